@@ -62,7 +62,7 @@ func (a *applier) checkStrategy(ctx context.Context) error {
 	return nil
 }
 
-// strategy applies the strategy's children, or deletes them if the spec has no container. While the
+// strategy applies the strategy's children, or deletes them if the spec has no program. While the
 // daemon keeps an earlier configuration, its strategy only starts and stops with it.
 func (a *applier) strategy(ctx context.Context) error {
 	td, s, wanted := a.o.TauDaemon, &a.o.Strategy, a.o.Wanted

@@ -66,7 +66,7 @@ var mayImport = map[string][]string{
 	"daemon/config/agentspec": {
 		"api/v1alpha1", "daemon/config/proof", "daemon/core/maxloss", "daemon/fixed", "daemon/sys/credential",
 	},
-	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling"},
+	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling", "specs"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
 	"daemon/config/proof": {"daemon/core/contract", "specs"},

@@ -26,10 +26,10 @@ const samplesDir = "../../config/samples"
 var sampleLines = map[string]int{
 	"01-first-try/agent.yaml":                        7,
 	"02-recorded-prices/agent.yaml":                  9,
-	"03-live-kraken/agent.yaml":                      12,
-	"04-live-uniswap/agent.yaml":                     19,
-	"05-dry-run-then-live/1-dry-run.yaml":            12,
-	"05-dry-run-then-live/2-live.yaml":               12,
+	"03-live-kraken/agent.yaml":                      14,
+	"04-live-uniswap/agent.yaml":                     21,
+	"05-dry-run-then-live/1-dry-run.yaml":            14,
+	"05-dry-run-then-live/2-live.yaml":               14,
 	"06-own-model/agent.yaml":                        14,
 	"07-tradingview/agent.yaml":                      23,
 	"08-production-patch/prod":                       34, // as kustomize writes it
@@ -42,7 +42,7 @@ var sampleLines = map[string]int{
 	"14-restore-a-ledger/2-resume.yaml":              7,
 	"15-tau-binary/from-image.yaml":                  9,
 	"15-tau-binary/from-claim.yaml":                  10,
-	"16-binance-testnet/agent.yaml":                  12,
+	"16-binance-testnet/agent.yaml":                  14,
 	"17-risk-policy/1-capital.yaml":                  12,
 	"17-risk-policy/2-one-account-btc.yaml":          12,
 	"17-risk-policy/2-one-account-eth.yaml":          12,

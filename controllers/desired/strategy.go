@@ -37,6 +37,9 @@ const (
 )
 
 const (
+	// strategyDir is the working folder, with the files of configMapRef.
+	strategyDir = "/strategy"
+
 	strategyTempBytes    = 64 << 20
 	strategyMemory       = "128Mi"
 	strategyMemoryAtMost = "512Mi"
@@ -56,7 +59,7 @@ func ResourceName(labels map[string]string) string {
 	return strings.TrimSuffix(labels[LabelName], strategyLabelSuffix)
 }
 
-// HasStrategyPod reports whether the spec runs a strategy's container.
+// HasStrategyPod reports whether the spec runs a strategy's program.
 func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
 	return td.Spec.Strategy != nil && td.Spec.Strategy.Program != nil
 }
@@ -66,10 +69,13 @@ func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
 // it the daemon's privileges.
 func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
 	c, p := td.Spec.Strategy.Program, &td.Spec.Pod
+	if c.Image == "" {
+		return nil, errors.New("spec.strategy.program.image: is required in a cluster, such as python:3.13-slim; " +
+			"configMapRef supplies the program's files")
+	}
 	container := applycore.Container().
 		WithName(StrategyContainerName).
 		WithImage(c.Image).
-		WithCommand(c.Command...).
 		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
 		WithResources(strategyResources(c.Resources)).
 		WithSecurityContext(restricted()).
@@ -80,14 +86,24 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 			WithPeriodSeconds(1).
 			WithFailureThreshold(strategyStartSeconds)).
 		WithVolumeMounts(applycore.VolumeMount().WithName("tmp").WithMountPath("/tmp"))
+	for _, word := range c.Command {
+		container.WithCommand(literal(word))
+	}
 	for _, v := range c.Env {
-		container.WithEnv(applycore.EnvVar().WithName(v.Name).WithValue(v.Value))
+		container.WithEnv(applycore.EnvVar().WithName(v.Name).WithValue(literal(v.Value)))
 	}
 	if !slices.ContainsFunc(c.Env, func(v v1alpha1.EnvVar) bool { return v.Name == "HOST" }) {
 		container.WithEnv(applycore.EnvVar().WithName("HOST").WithValue("0.0.0.0"))
 	}
 	container.WithEnv(applycore.EnvVar().WithName("PORT").WithValue(strconv.Itoa(agentspec.StrategyPort)))
-	spec := applycore.PodSpec().
+	spec := applycore.PodSpec()
+	if c.ConfigMapRef != nil {
+		container.WithWorkingDir(strategyDir)
+		container.WithVolumeMounts(applycore.VolumeMount().WithName("program").WithMountPath(strategyDir).WithReadOnly(true))
+		files := applycore.ConfigMapVolumeSource().WithName(c.ConfigMapRef.Name).WithDefaultMode(0o555) // one may be the command
+		spec.WithVolumes(applycore.Volume().WithName("program").WithConfigMap(files))
+	}
+	spec.
 		WithAutomountServiceAccountToken(false).
 		WithEnableServiceLinks(false).
 		WithTerminationGracePeriodSeconds(strategyStopSeconds).
@@ -103,6 +119,9 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 	}
 	return spec, err
 }
+
+// literal escapes text, in which the kubelet would expand $(NAME) and $$. A host expands nothing.
+func literal(text string) string { return strings.ReplaceAll(text, "$", "$$") }
 
 // strategyResources returns r with defaults for CPU and memory. There is always a memory limit.
 func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequirementsApplyConfiguration {

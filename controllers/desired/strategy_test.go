@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -113,5 +114,29 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 		if err := lists.Check(td, settings.Image); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: expected the error %q, found %v", spec, want, err)
 		}
+	}
+}
+
+func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
+	for want, s := range map[string]v1alpha1.StrategySpec{
+		"spec.strategy.container: was replaced: write program:":  {Container: &runtime.RawExtension{Raw: []byte(`{"image":"a"}`)}},
+		"spec.strategy: must set exactly one of":                 {},
+		"spec.strategy.program.image: is required in a cluster,": {Program: &v1alpha1.ProgramStrategy{Command: []string{"a"}}},
+	} {
+		td := liveModel(t)
+		td.Spec.Strategy = &s
+		if _, err := desired.Render(td, desired.Settings{Image: "taud"}, map[string]string{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("expected %q, found %v", want, err)
+		}
+	}
+}
+
+func TestTheKubeletExpandsNothingInAProgram(t *testing.T) {
+	td := liveModel(t)
+	td.Spec.Strategy.Program.Command = []string{"echo", "$(PORT)"}
+	td.Spec.Strategy.Program.Env = []v1alpha1.EnvVar{{Name: "A", Value: "a$$b"}}
+	c := render(t, td).Strategy.Containers[0]
+	if c.Command[1] != "$$(PORT)" || *c.Env[0].Value != "a$$$$b" {
+		t.Errorf("expected each $ doubled, found %q and %q", c.Command, *c.Env[0].Value)
 	}
 }

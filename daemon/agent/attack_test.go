@@ -122,7 +122,7 @@ for name, path, mode in [
     ("ledger", "data/ledger/ledger.key", "r"),
     ("key", "secrets/secret/key", "r"),
     ("linked", "keys/key", "r"),
-    ("own", "strategy/main.py", "r"),
+    ("own", "main.py", "r"),
 ]:
     try: open(sys.argv[1] + "/" + path, mode)
     except OSError: continue
@@ -141,16 +141,16 @@ func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	for unconfined, want := range map[bool]string{true: "release ledger key linked own", false: "own"} {
 		dir := t.TempDir()
 		in := func(path string) string { return filepath.Join(dir, path) }
-		for _, file := range []string{"strategy/main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key"} {
+		for _, file := range []string{"main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key"} {
 			put(t, filepath.Dir(in(file)), filepath.Base(file), intruder)
 		}
 		if err := os.Symlink(in("keys"), in("secrets/linked")); err != nil {
 			t.Fatal(err)
 		}
+		program := configtest.Program(python, "main.py", dir, in("data"), in("secrets"), in("keys"))
 		s := NewStrategy(configtest.New(t, config.Machine{
-			DataDir: in("data"), SecretsDir: in("secrets"), UnconfinedStrategy: unconfined,
-			Program: []string{python, in("strategy/main.py"), dir, in("data"), in("secrets"), in("keys")},
-		}, configtest.Simulated), time.Minute, logr.Discard())
+			Dir: dir, DataDir: in("data"), SecretsDir: in("secrets"), UnconfinedStrategy: unconfined,
+		}, configtest.Simulated, program), time.Minute, logr.Discard())
 		if p := s.Ask(t.Context(), &strategy.Request{Tick: 1}); p.Why != want {
 			t.Errorf("unconfined %t: want %q to work, got %+v", unconfined, want, p)
 		}

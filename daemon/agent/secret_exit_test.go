@@ -37,8 +37,8 @@ type holder struct {
 	change    func(*config.Config)
 }
 
-// newHolder returns an agent that has bought at 2000, and is stopped.
-func newHolder(t *testing.T) *holder {
+// newHolder returns an agent that has bought at 2000, and is stopped. more is merged into its spec.
+func newHolder(t *testing.T, more ...string) *holder {
 	t.Helper()
 	exchange := krakentest.New(krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
@@ -56,7 +56,7 @@ func newHolder(t *testing.T) *holder {
 	t.Cleanup(feed.Close)
 	dir := folder(t, configtest.Eager, "risk: {stopLossBps: 100}", fmt.Sprintf(`tick: {interval: 1m, deadline: 30s}
 oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}, {name: paid, http: {url: %q, price: $.p, secretRef: {name: other}}}]}
-`+krakenVenue, feed.URL, feed.URL+"/$(token)", server.URL))
+`+krakenVenue, feed.URL, feed.URL+"/$(token)", server.URL), strings.Join(more, "\n"))
 	put(t, secretOf(dir), credential.APIKey, apiKey)
 	put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")

@@ -1,14 +1,20 @@
 package agent
 
 import (
+	"encoding/json"
+	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -33,5 +39,45 @@ func TestAPositionEndsUnderItsSpecsAndThenTheNewOnesRun(t *testing.T) {
 	waitFor(t, "a boot with the new specs", func() bool { return countRecords(h.dir, "a new comment") > 0 })
 	if more, anomalies := countRecords(h.dir, `"side":"buy","result"`)-buys, countRecords(h.dir, `"anomalies"`); more > 0 || anomalies > 0 {
 		t.Errorf("want no buy and no anomaly, got %d and %d", more, anomalies)
+	}
+}
+
+// The built-in signal's target is reached, and so is its default holding period.
+func TestTheBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
+	t.Parallel()
+	long := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var request struct{ Tick int }
+		_ = json.NewDecoder(r.Body).Decode(&request) // with tick 0, the agent rejects the response
+		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, request.Tick)
+	}))
+	defer long.Close()
+	h := newHolder(t, fmt.Sprintf("strategy: {signal: null, http: {url: %q}}", long.URL))
+	text, err := os.ReadFile(filepath.Join(h.dir, "agent.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	td := configtest.Resource(string(text))
+	td.Spec.Strategy = configtest.Resource(configtest.Manifest(configtest.Eager)).Spec.Strategy
+	edited, err := json.Marshal(td)
+	if err != nil {
+		t.Fatal(err)
+	}
+	put(t, h.dir, "agent.yaml", string(edited))
+	h.setPrice("2060")
+	for start := range 2 {
+		held, decision, err := h.run(8, func() {})
+		if !held || err != nil {
+			t.Fatalf("start %d: want the position to be kept, got %q and %v", start, decision, err)
+		}
+	}
+	h.setPrice("1970")
+	if held, decision, err := h.run(6, func() {}); held || err != nil || !strings.Contains(decision, "the strategy has changed") {
+		t.Fatalf("want a sell at the stop, and buys denied, got a position %t, %q and %v", held, decision, err)
+	}
+	if buys := countRecords(h.dir, `"side":"buy","result"`); buys != 1 {
+		t.Errorf("want only the first buy, got %d", buys)
+	}
+	if _, _, err := h.run(8, func() {}); err != nil || countRecords(h.dir, `"side":"buy","result"`) == 1 {
+		t.Errorf("once flat: want a buy by the built-in signal, got none and %v", err)
 	}
 }

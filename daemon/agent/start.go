@@ -79,8 +79,8 @@ type daemon struct {
 	lastBoot *core.Boot
 	// noSandbox is the result of sandbox.Check.
 	noSandbox error
-	// earlierSpecs is true if the specs of the last boot record run in place of Texts: see specs.go.
-	earlierSpecs bool
+	// earlier is why the configured specs or strategy wait for the position to end, or nil: see specs.go.
+	earlier error
 	// stopLoop shuts the loop down gracefully.
 	stopLoop context.CancelCauseFunc
 	// fault is the last result of findFault: see guard.go.
@@ -257,7 +257,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err := d.requirePosition(&recovered.State); err != nil {
 		return nil, err
 	}
-	texts := d.specsToRun(recovered)
+	c = d.configToRun(recovered)
+	texts := d.specsToRun(c, recovered)
 	//nolint:contextcheck // the binary runs until Close
 	nine, err := engine.Start(c, texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {

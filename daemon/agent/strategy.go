@@ -31,7 +31,7 @@ type Strategy interface {
 func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strategy {
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
-		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
+		return strategy.NewExec(strategy.Program{Command: s.Exec, Dir: s.Dir, Env: s.Env, Timeout: timeout, Pause: time.Second,
 			Log: log.WithName("strategy"), Private: privatePaths(c), Port: portOf(c.Report.Listen), Unconfined: s.Unconfined})
 	case "http":
 		if s.Image != "" {
@@ -65,6 +65,8 @@ func portOf(address string) uint16 {
 // another place, so each is listed.
 func privatePaths(c *config.Config) []string {
 	paths := []string{c.Paths.DataRoot, c.Paths.StateDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
+	// Other agents in the manifest's folder may use the default folders, even if this one does not.
+	paths = append(paths, filepath.Join(c.Strategy.Dir, "data"), filepath.Join(c.Strategy.Dir, "secrets"))
 	for _, pattern := range []string{"*", "*/*"} {
 		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
 		for _, name := range names {

@@ -38,7 +38,7 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := configtest.New(t, config.Machine{Program: []string{python, file}}, strategySpec)
+	c := configtest.New(t, config.Machine{}, strategySpec, configtest.Program(python, file))
 	var csv strings.Builder
 	csv.WriteString("ts_ms,price,quantity,taker_side\n")
 	random, price := rand.New(rand.NewPCG(1, 2)), 100_000

@@ -3,18 +3,21 @@ package config
 import (
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// CheckFiles checks the files that the configuration names: the user's specs, recordings and
-// credentials must exist. Other users must not be able to read a credential, and its owner must
+// CheckFiles checks the files that the configuration names: the user's specs, program, recordings
+// and credentials must exist. Other users must not be able to read a credential, and its owner must
 // allow its use. The error joins one *agentspec.Error for each problem.
 func (c *Config) CheckFiles() error { return c.checkFiles(false) }
 
-// CheckFilesForExit is like CheckFiles, but skips what no sell depends on: every credential but
-// the venue's, and its limits on buys and burns.
+// CheckFilesForExit is like CheckFiles, but skips what no sell depends on: the program, every
+// credential but the venue's, and its limits on buys and burns.
 func (c *Config) CheckFilesForExit() error { return c.checkFiles(true) }
 
 func (c *Config) checkFiles(forExit bool) error {
@@ -35,6 +38,8 @@ func (c *Config) checkFiles(forExit bool) error {
 	credentials := c.Credentials()
 	if forExit {
 		credentials = c.venueCredentials()
+	} else {
+		needProgram(&p, &c.Strategy)
 	}
 	for _, each := range credentials {
 		if forExit && each.CheckExit != nil {
@@ -43,6 +48,46 @@ func (c *Config) checkFiles(forExit bool) error {
 		needCredential(&p, each)
 	}
 	return p.Err(c.origin)
+}
+
+// CheckProgram is like CheckFiles, but checks only the strategy's program.
+func (c *Config) CheckProgram() error {
+	var p agentspec.Problems
+	needProgram(&p, &c.Strategy)
+	return p.Err(c.origin)
+}
+
+// scriptTypes are the extensions by which the first argument of an interpreter is known to be a file.
+var scriptTypes = []string{".py", ".js", ".mjs", ".ts", ".rb", ".pl", ".lua", ".jl", ".R", ".sh", ".jar"}
+
+// needProgram checks that the strategy's program and its script exist. Other arguments need not be files.
+func needProgram(p *agentspec.Problems, s *Strategy) {
+	if len(s.Exec) == 0 {
+		return
+	}
+	const key = "spec.strategy.program.command"
+	inDir := func(path string) string {
+		if filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(s.Dir, path)
+	}
+	program := s.Exec[0]
+	if strings.Contains(program, "/") {
+		program = inDir(program)
+	}
+	if _, err := exec.LookPath(program); err != nil {
+		p.Add(key, "expected a program and then its arguments, such as [python3, ema.py] or [./strategy]: %v", err)
+	}
+	for _, arg := range s.Exec[1:] {
+		if strings.HasPrefix(arg, "-") {
+			continue
+		}
+		if slices.Contains(scriptTypes, filepath.Ext(arg)) {
+			needFile(p, key, inDir(arg))
+		}
+		return
+	}
 }
 
 // needCredential checks a credential's file, its permissions and its owner's limits.

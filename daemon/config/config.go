@@ -39,6 +39,8 @@ type Config struct {
 	Warnings []string
 
 	origin agentspec.Origin
+	// ownLimits is for WithoutSignal.
+	ownLimits ownLimits
 	// market and candleExchange are the defaults of CandlesAt.
 	market         v1alpha1.Market
 	candleExchange v1alpha1.Exchange
@@ -124,8 +126,10 @@ type Paths struct {
 // Strategy is a strategy of the user's own: Exec, HTTP or Inbox. With none of them the built-in
 // signal decides.
 type Strategy struct {
-	// Exec is a program and its arguments.
-	Exec []string
+	// Exec is a program and its arguments. It works in the folder Dir, with the variables in Env,
+	// each as NAME=VALUE.
+	Exec, Env []string
+	Dir       string
 	// Unconfined runs that program without its sandbox.
 	Unconfined bool
 	// HTTP is the URL that requests are posted to, with the token in HTTPToken if that is set.

@@ -125,15 +125,18 @@ func TestNoStrategyIsTheSignalWithTheDefaultsOfTheCRD(t *testing.T) {
 }
 
 func TestDefaultsFollowTheStrategy(t *testing.T) {
-	program := config.Machine{Program: []string{"python3", "ema.py"}}
-	for _, source := range []string{"signal: {}", "program: {image: a}", "http: {url: 'https://a.example', secretRef: {name: a}}"} {
-		c := configtest.New(t, program, quantity, "strategy: {history: 9, "+source+"}")
-		expect(t, source, c.Strategy, config.Strategy{Exec: program.Program, Every: 1, Timeout: 2500 * time.Millisecond, History: 9})
-		if p := c.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 300_000 ||
-			!p.HoldIsProgress || p.Strategy.Kind != "exec" {
-			t.Errorf("%s: expected a long hold, 10 %% of drawdown and old prices while holding, found %+v", source, p)
-		}
+	own := configtest.New(t, config.Machine{}, quantity, "strategy: {history: 9, program: {command: [python3, ema.py], env: [{name: A, value: b}]}}")
+	expect(t, "a program", own.Strategy, config.Strategy{
+		Exec: []string{"python3", "ema.py"}, Env: []string{"A=b"}, Dir: "/agent", Every: 1, Timeout: 2500 * time.Millisecond, History: 9,
+	})
+	if p := own.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 300_000 ||
+		!p.HoldIsProgress || p.Strategy.Kind != "exec" {
+		t.Errorf("expected a long hold, 10 %% of drawdown and old prices while holding, found %+v", p)
 	}
+	expect(t, "without the signal", configtest.New(t, config.Machine{}, quantity).WithoutSignal("exec").Params, own.Params)
+	strict := configtest.New(t, config.Machine{}, quantity, "risk: {maxDrawdownBps: 50}").WithoutSignal("exec")
+	expect(t, "a limit that is set, without the signal", strict.Params.Risk.MaxDrawdownBps, int64(50))
+
 	c := configtest.New(t, config.Machine{}, quantity, "risk: {maxDrawdownBps: 300}",
 		"strategy: {silentTicks: 4, http: {url: 'https://a.example', secretRef: {name: a}}}")
 	if c.Params.Strategy != (core.StrategyParams{Kind: "http", SilentTicks: 4}) || c.Params.Risk.MaxDrawdownBps != 300 ||

@@ -18,9 +18,9 @@ import (
 type Machine struct {
 	// Admitted reports that an API server has defaulted and validated the resource, as in a pod.
 	Admitted bool
-	// Program is a local strategy with its arguments. It replaces the source in spec.strategy.
-	Program []string
-	// UnconfinedStrategy runs Program without its sandbox.
+	// Dir is the manifest's folder, in which a strategy's program works. It is no flag.
+	Dir string
+	// UnconfinedStrategy runs that program without its sandbox.
 	UnconfinedStrategy bool
 
 	DataDir, SecretsDir string
@@ -57,6 +57,7 @@ const (
 
 // WithDefaults returns m with its defaults filled in. dir is the folder of the manifest.
 func (m Machine) WithDefaults(dir string) Machine {
+	m.Dir = cmp.Or(m.Dir, dir)
 	m.DataDir = cmp.Or(m.DataDir, filepath.Join(dir, "data"))
 	m.SecretsDir = cmp.Or(m.SecretsDir, filepath.Join(dir, "secrets"))
 	m.TauStartDeadline = cmp.Or(m.TauStartDeadline, DefaultTauStartDeadline)

@@ -30,9 +30,6 @@ const (
 // by origin.
 func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, error) {
 	s := &td.Spec
-	if len(m.Program) > 0 {
-		s = withoutSource(s)
-	}
 	dataRoot := m.DataDir
 	m.DataDir, m.LedgerDir = m.Folders(agentspec.IdentityOf(td)) // from here on, m serves this agent alone
 	problems := agentspec.Validate(s)
@@ -70,6 +67,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		return nil, err
 	}
 	c.setAges()
+	c.ownLimits = newOwnLimits(s)
 	c.setEngine(&s.Engine, &m)
 	if m.LedgerAnchor != "" {
 		c.Ledger.Retention, c.Ledger.Anchor = duration(s.Ledger.Retention), m.LedgerAnchor
@@ -91,25 +89,20 @@ func Digest(td *v1alpha1.TauDaemon) string {
 	return fmt.Sprintf("%x", sha256.Sum256(canonical))
 }
 
-// withoutSource returns a copy of s whose strategy has no source, so that a local program can take
-// its place. It then counts as the user's own strategy.
-func withoutSource(s *v1alpha1.TauDaemonSpec) *v1alpha1.TauDaemonSpec {
-	s = s.DeepCopy()
-	t := agentspec.Strategy(s)
-	t.Signal, t.HTTP, t.Program, t.Inbox = nil, nil, nil, nil
-	s.Strategy = t
-	return s
-}
-
 func newStrategy(td *v1alpha1.TauDaemon, t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) Strategy {
 	if t.Signal != nil {
 		return Strategy{}
 	}
-	s := Strategy{Exec: m.Program, Every: int64(t.Every), Timeout: cmp.Or(duration(t.Timeout), deadline/2), History: int64(t.History)}
+	s := Strategy{Every: int64(t.Every), Timeout: cmp.Or(duration(t.Timeout), deadline/2), History: int64(t.History)}
 	s.Unconfined = m.UnconfinedStrategy
 	switch {
 	case t.HTTP != nil:
 		s.HTTP, s.HTTPToken = t.HTTP.URL, m.secret(t.HTTP.SecretRef).File(credential.Token)
+	case t.Program != nil && !m.Admitted && len(t.Program.Command) > 0:
+		s.Exec, s.Dir = t.Program.Command, m.Dir
+		for _, v := range t.Program.Env {
+			s.Env = append(s.Env, v.Name+"="+v.Value)
+		}
 	case t.Program != nil:
 		host := "127.0.0.1"
 		if m.Admitted {
@@ -156,7 +149,7 @@ func warnings(c *Config, s *v1alpha1.TauDaemonSpec, m *Machine) (all []string) {
 		return all
 	}
 	if c.Strategy.Image != "" {
-		all = append(all, "spec.strategy.container: only a pod starts the container; pass the strategy's program after --, or serve it at "+
+		all = append(all, "spec.strategy.program: only a cluster starts an image; set command, or serve the strategy at "+
 			c.Strategy.HTTP)
 	}
 	if c.Engine.Type == EngineEmbedded && m.TauBin+m.TauRoot != "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -29,7 +30,7 @@ func BenchmarkLiveTick(b *testing.B) {
 		r := agenttest.New(b)
 		file, err := filepath.Abs("../../config/samples/strategies/ema.py")
 		r.Must(err)
-		r.Machine.Program = []string{"python3"}
+		r.Spec += configtest.Program("python3")
 		program := strategy.NewExec(strategy.Program{Command: []string{"python3", file}, Timeout: time.Minute, Log: logr.Discard()})
 		defer program.Close()
 		r.Strategy = program

@@ -19,8 +19,8 @@ import (
 )
 
 // Batch gets all signals of a backtest from a program in one request, with the candles in columns.
-// It asks once for each command line, and one process serves all that differ only in the script's
-// arguments. It is safe for concurrent use, and must be closed.
+// It asks once for each command line and environment, and one process serves all that differ only in
+// the script's arguments. It is safe for concurrent use, and must be closed.
 type Batch struct {
 	// Candles are the whole recording. There is at least one.
 	Candles []Bar
@@ -43,7 +43,7 @@ type batchResult struct {
 func (b *Batch) Signals(ctx context.Context, p Program) (*Signals, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	key := strings.Join(p.Command, "\x00")
+	key := fmt.Sprintf("%q %q", p.Command, p.Env)
 	r, known := b.results[key]
 	if !known {
 		if b.results == nil {
@@ -72,7 +72,7 @@ func (b *Batch) Close() error {
 const greetingBars = 1000
 
 func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
-	args, shared := b.program.argsFor(p.Command)
+	args, shared := b.program.argsFor(&p)
 	if !shared {
 		if err := b.Close(); err != nil {
 			return nil, err
@@ -132,10 +132,11 @@ func (b *Batch) checkRepeatable(ctx context.Context, args []string, s *Signals) 
 	return nil
 }
 
-// argsFor returns the arguments with which the running program responds as command would, and
+// argsFor returns the arguments with which the running program responds as p would, and
 // reports whether there are any. s may be nil.
-func (s *Exec) argsFor(command []string) (args []string, ok bool) {
-	if s == nil || s.run == nil || len(command) != len(s.Command) {
+func (s *Exec) argsFor(p *Program) (args []string, ok bool) {
+	command := p.Command
+	if s == nil || s.run == nil || len(command) != len(s.Command) || !slices.Equal(p.Env, s.Env) {
 		return nil, false
 	}
 	n := len(command) - len(s.last.Args)
@@ -143,7 +144,7 @@ func (s *Exec) argsFor(command []string) (args []string, ok bool) {
 		return nil, false
 	}
 	for i, arg := range command {
-		if _, err := os.Stat(arg); err == nil && arg != s.Command[i] { // the sandbox was not set up for that file
+		if _, err := os.Stat(p.inDir(arg)); err == nil && arg != s.Command[i] { // the sandbox was not set up for that file
 			return nil, false
 		}
 	}

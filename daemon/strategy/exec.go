@@ -18,7 +18,6 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
-	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
@@ -36,6 +35,8 @@ type Program struct {
 	// Command is the program and its arguments. It runs in the directory Dir.
 	Command []string
 	Dir     string
+	// Env holds its variables, each as NAME=VALUE.
+	Env []string
 	// Timeout bounds the wait for a response.
 	Timeout time.Duration
 	// Pause is the delay between the program's exit and its restart.
@@ -304,13 +305,12 @@ func (s *Exec) begin() error {
 		}
 		s.tmp = tmp
 		// It is written only once: later the program could have put a link in its place.
-		if err := os.WriteFile(filepath.Join(tmp, "taud.py"), strategies.Module, 0o600); err != nil {
+		if err := s.provideModules(tmp); err != nil {
 			return err
 		}
 	}
-	// Python finds this taud.py if the script has none next to it, or may not read its own folder.
-	modules := append(filepath.SplitList(os.Getenv("PYTHONPATH")), s.tmp)
-	cmd.Env = append(environment(), "TMPDIR="+s.tmp, "PYTHONPATH="+strings.Join(modules, string(filepath.ListSeparator)))
+	modules := append(s.pythonPath(), s.tmp)
+	cmd.Env = append(slices.Concat(environment(), s.Env), "TMPDIR="+s.tmp, "PYTHONPATH="+strings.Join(modules, string(filepath.ListSeparator)))
 	cmd.WaitDelay = time.Second // for a child of the program that holds its standard error open
 	cmd.SysProcAttr = childAttributes()
 	childIn, stdin, err := os.Pipe()

@@ -46,15 +46,9 @@ func (p *Program) readable() []string {
 	for _, path := range slices.Concat(sandbox.System(), systemFiles) {
 		r.addAround(resolve(path))
 	}
-	inDir := func(path string) string {
-		if filepath.IsAbs(path) {
-			return path
-		}
-		return filepath.Join(p.Dir, path)
-	}
 	program := p.Command[0]
 	if strings.Contains(program, "/") {
-		program = inDir(program)
+		program = p.inDir(program)
 		r.addOwn(program)
 	}
 	for _, name := range slices.Concat([]string{program}, interpreter(program)) {
@@ -64,9 +58,9 @@ func (p *Program) readable() []string {
 			r.addPyenv(resolve(path))
 		}
 	}
-	for _, arg := range slices.Concat(p.Command[1:], filepath.SplitList(os.Getenv("PYTHONPATH"))) {
+	for _, arg := range slices.Concat(p.Command[1:], p.pythonPath(), p.modules()) {
 		if arg != "" {
-			r.addOwn(inDir(arg))
+			r.addOwn(p.inDir(arg))
 		}
 	}
 	if home != "" {
@@ -76,6 +70,14 @@ func (p *Program) readable() []string {
 		r.add(filepath.Join(dir, ".python-version")) // pyenv's choice
 	}
 	return r.paths
+}
+
+// inDir returns what a path on the program's command line refers to.
+func (p *Program) inDir(path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(p.Dir, path)
 }
 
 // add allows a path and reports whether it did. It does not if the path is a link, or would expose

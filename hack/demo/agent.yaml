@@ -1,10 +1,8 @@
-apiVersion: v1
-kind: Namespace
-metadata: {name: demo, labels: {pod-security.kubernetes.io/enforce: restricted}}
----
+# A patch for the manifest of taud init. The agent reads price feeds that the demo can break, and has
+# short averages, so that it soon reaches its limit of trades.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
-metadata: {name: sp500, namespace: demo}
+metadata: {name: sp500}
 spec:
   tick: {interval: 500ms, deadline: 1s}
   quarantine: {clearTicks: 6}
@@ -17,10 +15,8 @@ spec:
     - {name: b, http: {url: "http://feed-b.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
     - {name: c, http: {url: "http://feed-c.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
   economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 20, tradeQuantity: "2"}
-  # config/samples/strategies/breakout.py wants to hold above the highest price of the last bars. The specs decide.
   strategy:
-    history: 4
-    program: {image: localhost/breakout:dev, env: [{name: BARS, value: "4"}]}
+    program: {env: [{name: FAST, value: "2"}, {name: SLOW, value: "4"}]}
   risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTradesPerDay: 3}
   ledger: {volume: {size: 64Mi}}
   lease: {duration: 10s}

@@ -5,9 +5,11 @@ metadata: {name: eth-usdt}
 spec:
   mode: Live
   market: ETH/USDT
-  tick: {interval: 5m}
+  tick: {interval: 1h}
   oracle: {exchanges: [Binance, Kraken, Coinbase]}
   economics: {capital: "1000", tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 20}
   risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300, exchangeStop: true}
-  strategy: {signal: {targetBps: 200}}
+  strategy:                                # ema.py and its ConfigMap come from taud init
+    history: 300
+    program: {command: [python3, ema.py], image: "python:3.13-slim", configMapRef: {name: ema}}
   venue: {binance: {testnet: true, secretRef: {name: binance-testnet}}}

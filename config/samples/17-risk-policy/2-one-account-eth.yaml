@@ -5,9 +5,9 @@ metadata: {name: eth}
 spec:
   mode: Live
   market: ETH/USD
-  tick: {interval: 5m}
+  tick: {interval: 1h}
   oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
   economics: {capital: "3000", tradeQuantity: "0.6", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
   risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
-  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  strategy: {http: {url: "http://model.quant.svc/"}}
   venue: {kraken: {secretRef: {name: kraken-eth}}}

@@ -1,4 +1,4 @@
-# breakout.py as an image, for spec.strategy.container. It listens on $HOST:$PORT.
+# breakout.py as an image, for spec.strategy.program.image. It listens on $HOST:$PORT.
 FROM debian:13-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
 COPY breakout.py taud.py /

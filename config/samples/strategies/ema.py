@@ -1,11 +1,14 @@
 """Two moving averages: hold a position while the fast one is above the slow one.
 
-    taud backtest --data sp500-daily -- python3 strategy/ema.py
-    taud run -- python3 strategy/ema.py
-
-Two arguments change the periods of the averages: ema.py 5 20.
+The variables FAST and SLOW set their periods, in spec.strategy.program.env. So do two arguments,
+as in ema.py 5 20, which a search varies without restarting Python.
 """
+import os
+
 import taud
+
+FAST = int(os.environ.get("FAST", "12"))
+SLOW = int(os.environ.get("SLOW", "48"))
 
 
 def ema(prices, period):
@@ -16,7 +19,7 @@ def ema(prices, period):
         yield average
 
 
-def wants(candles, fast=12, slow=48):
+def wants(candles, fast=FAST, slow=SLOW):
     """Returns a signal for each candle. candles has the lists time, open, high, low, close and volume."""
     close = candles["close"]
     return [

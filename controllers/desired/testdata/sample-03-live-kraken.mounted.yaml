@@ -25,7 +25,7 @@ spec:
     - Coinbase
     - Bitstamp
     maxAge: 1m
-    maxAgeHeld: 1m
+    maxAgeHeld: 5m
     maxSkew: 0s
     minQuorum: 2
     toleranceBps: 50
@@ -40,21 +40,20 @@ spec:
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.02"
-    maxPositionTicks: 12
+    maxPositionTicks: 1000000
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
     every: 1
-    signal:
-      bandBps: 50
-      bandWindow: 20
-      minVolume: "0"
-      targetBps: 300
-      trendWindow: 1
-      volumeWindow: 1
+    history: 300
+    program:
+      command:
+      - python3
+      - ema.py
+      image: python:3.13-slim
   tick:
     deadline: 5s
-    interval: 5m
+    interval: 1h
   venue:
     kraken:
       secretRef:

@@ -1,7 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 77d89d091eb96cfeee39091554d294476b64120f6a0c679951107fbdf20b9527
+    taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
+    taudaemon.io/template-digest: 01138ce53910a82c463e8628961dd6f1527b5d7a71378794f3f4ec6d873e5f71
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-f646e59c87
+      name: eth-usd-taud-9d57998a3a
     name: config
   - name: data
     persistentVolumeClaim:

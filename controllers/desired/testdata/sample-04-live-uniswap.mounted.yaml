@@ -24,7 +24,7 @@ spec:
     - Coinbase
     - Bitstamp
     maxAge: 1m
-    maxAgeHeld: 1m
+    maxAgeHeld: 5m
     maxSkew: 0s
     minQuorum: 2
     toleranceBps: 50
@@ -38,21 +38,20 @@ spec:
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "1"
-    maxPositionTicks: 12
+    maxPositionTicks: 1000000
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
     every: 1
-    signal:
-      bandBps: 50
-      bandWindow: 20
-      minVolume: "0"
-      targetBps: 400
-      trendWindow: 1
-      volumeWindow: 1
+    history: 300
+    program:
+      command:
+      - python3
+      - ema.py
+      image: python:3.13-slim
   tick:
     deadline: 30s
-    interval: 15m
+    interval: 1h
   venue:
     uniswapV2:
       account: "0x00000000000000000000000000000000000000aa"

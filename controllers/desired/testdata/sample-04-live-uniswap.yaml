@@ -1,7 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 999698bdf8ca9e2d0c15ef5ee5060b3f390a1afbc442c14dd0b3cb0b9285975f
+    taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
+    taudaemon.io/template-digest: 8f23f685448a0559940a6cdd28083c46b93a899b6b5d33cb5c3a3b9a7efe7a34
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-ad8c9f24f3
+      name: eth-usdc-taud-d7f1e1e664
     name: config
   - name: data
     persistentVolumeClaim:

@@ -43,10 +43,10 @@ spec:
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
-    container:
-      image: registry.example/eth-model:1.4
     every: 1
     history: 200
+    program:
+      image: registry.example/eth-model:1.4
   tick:
     deadline: 5s
     interval: 1m

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 413e1170e1c0d3103a96aa14a0475611d228d12468acbe66b4aef2dde4142667
+    taudaemon.io/template-digest: c54f863b690741110a863d8eb620774d5947cdd96190b3745b1062f1fd9a7147
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-3c8213e878
+      name: eth-model-taud-8b5399c1e6
     name: config
   - name: data
     persistentVolumeClaim:

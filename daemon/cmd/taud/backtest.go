@@ -41,12 +41,12 @@ type backtestFlags struct {
 func backtestCommand() *cobra.Command {
 	var f backtestFlags
 	c := &cobra.Command{
-		Use: "backtest [-- PROGRAM [ARG...]]",
+		Use: "backtest",
 		// A shell expands --data *.csv to one value of the flag, and arguments.
-		Args:  func(c *cobra.Command, args []string) error { return programArgs(len(beforeDash(c, args)))(c, args) },
+		Args:  noProgram(cobra.ArbitraryArgs),
 		Short: "Run recorded trades or candles through the daemon's loop, or search for good settings",
 		RunE: func(c *cobra.Command, args []string) error {
-			f.data = append(f.data, beforeDash(c, args)...)
+			f.data = append(f.data, args...)
 			return runBacktest(c.Context(), c.OutOrStdout(), c.ErrOrStderr(), &f)
 		},
 	}
@@ -64,7 +64,7 @@ func backtestCommand() *cobra.Command {
 	c.Flags().DurationVar(&f.releaseAfter, "release-after", 0,
 		"release a manual quarantine, such as after the drawdown limit, after this delay (0: it ends the run)")
 	c.Flags().StringArrayVar(&f.sets, "set", nil,
-		"PATH=VALUE overrides a field of the spec, or {PATH} in the program's arguments; several values (10..100/10 or 10,20,50) start a search")
+		"PATH=VALUE overrides a field of the spec, such as strategy.program.env[FAST].value; several values (10..100/10 or 10,20,50) start a search")
 	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the out-of-sample share, at the end of the recording")
 	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of walk-forward folds in the out-of-sample share")
 	c.Flags().BoolVar(&f.csv, "csv", false, "in a search: print all combinations as CSV")
@@ -89,6 +89,9 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	}
 	c, err := backtestConfig(file, grid.At(0))
 	if err != nil {
+		return err
+	}
+	if err := c.CheckProgram(); err != nil {
 		return err
 	}
 	specs, err := agent.ReadSpecs(c)
@@ -126,29 +129,16 @@ func backtestConfig(file *manifest.File, settings []manifest.Setting) (*config.C
 	case err != nil:
 		return nil, err
 	case c.Strategy.Inbox != nil:
-		return nil, errors.New("spec.strategy.inbox: a recording has no pushed proposals; pass a strategy's program after --")
+		return nil, errors.New("spec.strategy.inbox: a recording has no pushed proposals; test a strategy.program instead")
 	case c.Strategy.Image != "":
-		return nil, errors.New("spec.strategy.container: a backtest starts no container; pass the strategy's program after --")
+		return nil, errors.New("spec.strategy.program.command: is required, such as [python3, ema.py], because a backtest starts no image")
 	}
 	return c, nil
-}
-
-// beforeDash returns the arguments that are not the strategy's program.
-func beforeDash(c *cobra.Command, args []string) []string {
-	if dash := c.ArgsLenAtDash(); dash >= 0 {
-		return args[:dash]
-	}
-	return args
 }
 
 // readRecording reads files, or the recording of that name that is bundled with taud. tick is the
 // length of the candles that are built from trades.
 func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
-	for _, name := range names {
-		if strings.HasSuffix(name, ".py") {
-			return nil, fmt.Errorf("--data: expected price files, found %s; a strategy's program goes after --, as in -- python3 %[1]s", name)
-		}
-	}
 	shipped, err := series.Get(names[0])
 	if err != nil {
 		s, err := candle.ReadFiles(names, tick)
@@ -161,7 +151,7 @@ func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
 		return backtest.NewData(s), nil
 	}
 	if len(names) > 1 {
-		return nil, fmt.Errorf("--data: expected %s alone, found %s too; a strategy's program goes after --", names[0], names[1])
+		return nil, fmt.Errorf("--data: expected %s alone, found %s too", names[0], names[1])
 	}
 	candles := bytes.NewBufferString("ts_ms,open,high,low,close,volume\n")
 	for _, row := range shipped.Rows {

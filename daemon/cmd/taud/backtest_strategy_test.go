@@ -11,8 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// backtestScript backtests a script on 400 hourly candles. The script is next to the manifest, where
-// the sandbox lets it read no other file.
+// backtestScript backtests a script on 400 hourly candles. The script is next to the manifest.
 func backtestScript(t *testing.T, dir, script string, flags ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	csv := []byte("time,open,high,low,close,volume\n")
@@ -25,7 +24,7 @@ func backtestScript(t *testing.T, dir, script string, flags ...string) (code int
 	put(t, dir, "candles.csv", string(csv))
 	put(t, dir, "script.py", script)
 	return command(t, slices.Concat([]string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "candles.csv")},
-		flags, []string{"--", tier.Program(t, "python3"), filepath.Join(dir, "script.py")})...)
+		flags, []string{"--set", "strategy={program: {command: [" + tier.Program(t, "python3") + ", script.py]}}"})...)
 }
 
 func TestColumnsAndCandleByCandleWriteTheSameLedger(t *testing.T) {
@@ -75,9 +74,14 @@ func TestASearchOverRiskSettingsAsksOnce(t *testing.T) {
 	}
 }
 
-func TestAScriptWithoutTheDashIsNotReadAsPrices(t *testing.T) {
-	_, err := readRecording([]string{"prices.csv", "python3", "ema.py"}, 0)
-	if want := "as in -- python3 ema.py"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("expected %q, found %v", want, err)
+func TestAProgramOnTheCommandLineGetsTheLinesOfTheManifest(t *testing.T) {
+	const want = "\nspec:\n  strategy:\n    program:\n      command: [\"python3\",\"ema.py\",\"5\"]\n"
+	for _, line := range []string{
+		"run -- python3 ema.py 5", "run ema.py 5", "check -- python3 ema.py 5", "spec prove specs -- python3 ema.py 5",
+		"backtest --data a.csv b.csv -- python3 ema.py 5", "backtest --data a.csv python3 ema.py 5",
+	} {
+		if code, _, stderr := command(t, strings.Fields(line)...); code != 2 || !strings.Contains(stderr, want) {
+			t.Errorf("taud %s: expected exit 2 and %q, found %d and %q", line, want, code, stderr)
+		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,13 +25,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 func checkCommand() *cobra.Command {
 	var a agentFlags
 	var atVenue bool
 	c := &cobra.Command{
-		Use: "check [-- PROGRAM [ARG...]]", Short: "Validate and summarize the manifest without starting anything", Args: programArgs(0),
+		Use: "check", Short: "Validate and summarize the manifest without starting anything", Args: noProgram(cobra.NoArgs),
 		Long: "Validate and summarize the manifest without starting anything.\n" +
 			"If the file also holds a RiskPolicy, validate that, and check the agent against it.\n" +
 			"With --venue, also run the preflight of a Live start, which trades nothing. Exit code 1: the preflight failed.",
@@ -105,7 +106,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	case "http":
 		strategy = "the service at " + asked.HTTP
 		if asked.Image != "" {
-			strategy = "the container " + asked.Image
+			strategy = "the image " + asked.Image
 		}
 	case "inbox":
 		strategy = "proposals that are pushed to " + cmp.Or(asked.Inbox.Listen, "its inbox")
@@ -128,7 +129,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"order size", orderSize(ctx, s)},
 		{"round trip", roundTrip(c)},
 		{"position limit", largest},
-		{"holding period", holdingPeriod(c.Params.Risk.MaxPositionTicks, c.Tick.Interval)},
+		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
@@ -183,6 +184,19 @@ func worstDay(ctx context.Context, s *agent.Setup) string {
 		exposure = min(worth, exposure)
 	}
 	return text + ", " + explain.Proviso + "; " + explain.Gap(exposure.String()) + " at entry"
+}
+
+// v35HoldTicks is the number of ticks after which the kernel specs.KernelV35 sells.
+const v35HoldTicks = 3
+
+// longestHold returns the most ticks for which the limits and the kernel keep a position.
+func longestHold(s *agent.Setup) uint64 {
+	ticks := s.Config.Params.Risk.MaxPositionTicks
+	v35, _ := specs.FS.ReadFile(specs.KernelV35) // it is embedded
+	if s.Specs.Info().SpecDigest == tau.Digest(v35) {
+		return min(ticks, v35HoldTicks)
+	}
+	return ticks
 }
 
 // holdingPeriod describes the longest time that a position is held.
@@ -303,10 +317,7 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	case worth > c.Params.Capital:
 		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy of %s", c.Params.Capital, orderSize(ctx, s)))
 	}
-	if own := c.Strategy.Exec; len(own) > 0 {
-		if _, err := exec.LookPath(own[0]); err != nil {
-			all = append(all, fmt.Sprintf("the strategy's program was not found: %v; nothing is bought until you install it", err))
-		}
+	if len(c.Strategy.Exec) > 0 {
 		if c.Strategy.Unconfined {
 			all = append(all, "--unconfined-strategy: the strategy's program can read keys, and give commands to the daemon")
 		} else if err := sandbox.Check(); err != nil {

@@ -52,7 +52,7 @@ func inputFlags(a *agentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.SecretsDir, "secrets-dir", "", "the folder with a folder for each secretRef (default: secrets, next to the manifest)")
 	f.StringVar(&m.SpecsDir, "specs-dir", "", "a folder with your own kernel.tau, supporting specs, or both (default: the bundled specs)")
 	f.StringVar(&m.Kernel, "kernel", "", "the file of your own kernel, instead of kernel.tau in --specs-dir")
-	f.BoolVar(&m.UnconfinedStrategy, "unconfined-strategy", false, "run the program after -- without its sandbox: it can read keys and give commands")
+	f.BoolVar(&m.UnconfinedStrategy, "unconfined-strategy", false, "run spec.strategy.program without its sandbox: it can read keys and give commands")
 	f.Int64Var(&m.SegmentBytes, "segment-bytes", config.DefaultSegmentBytes, "the size at which a ledger segment is sealed")
 }
 
@@ -70,8 +70,7 @@ func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
 }
 
 // addTo gives a command the location flags and more. Each flag can also be set by its variable,
-// such as TAUD_DATA_DIR for --data-dir; the command line wins. Arguments after -- become the
-// strategy's program, if the command's Args allow any.
+// such as TAUD_DATA_DIR for --data-dir; the command line wins.
 func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, add := range append(more, locationFlags) {
@@ -80,8 +79,7 @@ func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 	variable := func(f *pflag.Flag) string { return "TAUD_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_")) }
 	flags.VisitAll(func(f *pflag.Flag) { f.Usage += " [$" + variable(f) + "]" })
 	c.Flags().AddFlagSet(flags)
-	c.PreRunE = func(c *cobra.Command, args []string) (err error) {
-		a.machine.Program = args[len(beforeDash(c, args)):]
+	c.PreRunE = func(*cobra.Command, []string) (err error) {
 		flags.VisitAll(func(f *pflag.Flag) {
 			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
 				err = fmt.Errorf("%s: expected %s, as for --%s", variable(f), usage.Expected(f), f.Name)
@@ -101,18 +99,6 @@ func (a *agentFlags) readLedgerVariable() error {
 	}
 	a.machine.LedgerDir = dir
 	return nil
-}
-
-// programArgs accepts n arguments, optionally followed by -- and the strategy's program.
-func programArgs(n int) cobra.PositionalArgs {
-	return func(c *cobra.Command, args []string) error {
-		switch dash := c.ArgsLenAtDash(); {
-		case dash == n && len(args) > n, dash < 0 && len(args) == n:
-			return nil
-		default:
-			return fmt.Errorf("usage: %s %s", c.Parent().CommandPath(), c.Use)
-		}
-	}
 }
 
 // load reads and validates the manifest.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/config/crd"
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 )
@@ -18,12 +19,29 @@ import (
 //go:embed init.yaml
 var firstManifest []byte
 
-// firstStrategy has a folder of its own, because a program may read the folder that it is in only
-// if neither the data nor the secrets are there.
-const firstStrategy = "strategy/ema.py"
+const firstKustomization = `# kubectl apply -k . deploys the agent. An edit of these files renames the ConfigMap, which
+# restarts the strategy. List every file that the strategy reads.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources: [agent.yaml]
+configMapGenerator:
+- name: ema
+  files: [ema.py, taud.py]
+configurations: [kustomizeconfig.yaml]
+`
 
-// pythonModule is next to the strategy, where Python finds it and the sandbox lets it be read.
-const pythonModule = "strategy/taud.py"
+const kustomizeConfig = `# Lets kustomize write the generated name of the ConfigMap into the TauDaemon.
+nameReference:
+- kind: ConfigMap
+  fieldSpecs:
+  - {kind: TauDaemon, path: spec/strategy/program/configMapRef/name}
+`
+
+const gitignore = `# Exchange keys, and the ledgers with their signing keys.
+secrets/
+data/
+__pycache__/
+`
 
 func initCommand() *cobra.Command {
 	var from string
@@ -37,8 +55,8 @@ func initCommand() *cobra.Command {
 			if err := writeFirst(dir); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s, %s and %s\nnext: taud run --config %[1]s -- python3 %[2]s\n",
-				filepath.Join(dir, defaultManifest), filepath.Join(dir, firstStrategy), filepath.Join(dir, pythonModule))
+			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
+				"next: taud run --config %[1]s\n", filepath.Join(dir, defaultManifest))
 			return err
 		},
 	}
@@ -57,18 +75,23 @@ func printConverted(out io.Writer, file string, args []string) error {
 	return err
 }
 
-// writeFirst writes the files of taud init. It changes nothing if one of them exists.
+// writeFirst writes the files of taud init. It changes nothing if one of them exists, except
+// that it adds to a .gitignore.
 func writeFirst(dir string) error {
 	files := []struct {
 		name string
 		text []byte
-	}{{firstStrategy, strategies.EMA}, {pythonModule, strategies.Module}, {defaultManifest, firstManifest}}
+	}{
+		{defaultManifest, append([]byte(schemaLine), firstManifest...)}, {schemaFile, crd.TauDaemonSchema},
+		{"ema.py", strategies.EMA}, {"taud.py", strategies.Module},
+		{"kustomization.yaml", []byte(firstKustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
+	}
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))
 		}
 	}
-	if err := os.MkdirAll(filepath.Join(dir, filepath.Dir(firstStrategy)), 0o750); err != nil {
+	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 	}
 	for _, f := range files {
@@ -76,5 +99,19 @@ func writeFirst(dir string) error {
 			return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 		}
 	}
-	return nil
+	return ignoreKeys(filepath.Join(dir, ".gitignore"))
+}
+
+// ignoreKeys appends gitignore to a file, which it creates if needed.
+func ignoreKeys(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	text := gitignore
+	if info, err := file.Stat(); err != nil || info.Size() > 0 {
+		text = "\n" + text // its last line may be unterminated
+	}
+	_, err = file.WriteString(text)
+	return errors.Join(err, file.Close())
 }

@@ -1,11 +1,9 @@
 # A paper-trading agent on recorded prices. The same file serves every command:
 #
-#   taud check -- python3 strategy/ema.py                        validate and summarize it
-#   taud backtest --data sp500-daily -- python3 strategy/ema.py  test it on a recording
-#   taud run -- python3 strategy/ema.py                          trade: http://localhost:8080/
-#   kubectl apply -f agent.yaml                                  run it in a cluster
-#
-# A program after -- is the strategy. Without one, and in a cluster, spec.strategy decides.
+#   taud check                        validate and summarize it
+#   taud backtest --data sp500-daily  test it on a recording
+#   taud run                          trade on this machine
+#   kubectl apply -k .                trade in a cluster
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata:
@@ -24,7 +22,13 @@ spec:
     - name: sp500            # the S&P 500 from 2000 to 2020
       replay: {series: sp500-daily}
   strategy:
-    signal: {targetBps: 700} # the built-in example; to deploy ema.py, use container: {image: ...}
+    program:
+      command: [python3, ema.py]
+      env:                   # the periods of its two moving averages
+      - {name: FAST, value: "12"}
+      - {name: SLOW, value: "48"}
+      image: python:3.13-slim   # only a cluster needs these two
+      configMapRef: {name: ema} # its files are the working folder: see kustomization.yaml
     history: 300             # the bars that your strategy gets when it starts
   risk:                      # no strategy can override these; to do without a stop, delete its line
     stopLossBps: 500         # sell 5 % below the entry price

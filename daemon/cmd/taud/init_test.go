@@ -1,12 +1,30 @@
 package main
 
 import (
+	"errors"
+	"fmt"
+	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 // TestWhatInitWritesIsGoodAndIsNeverOverwritten checks the files of taud init, and runs the
@@ -17,8 +35,8 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	file := filepath.Join(dir, "agent.yaml")
-	ema := filepath.Join(dir, "strategy", "ema.py")
-	if code, out, stderr := command(t, "check", "--config", file, "--", "python3", ema); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
+	tier.Program(t, "python3")
+	if code, out, stderr := command(t, "check", "--config", file); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}
 	before, err := os.ReadFile(file)
@@ -31,7 +49,6 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	if after, err := os.ReadFile(file); err != nil || string(after) != string(before) {
 		t.Errorf("the file was changed: %v", err)
 	}
-	tier.Program(t, "python3")
 	csv := "ts_ms,open,high,low,close,volume\n"
 	for i := range 200 {
 		price := []string{"100", "101", "103", "106", "104", "101", "98", "97"}[i/10%8]
@@ -43,7 +60,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	ledger := filepath.Join(dir, "backtest")
-	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger, "--", "python3", ema); code != 0 ||
+	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger); code != 0 ||
 		!strings.Contains(out, "trades") {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}
@@ -53,4 +70,161 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	if code, _, stderr := command(t, "replay", ledger); code != 0 {
 		t.Errorf("replay: %d, %s", code, stderr)
 	}
+}
+
+func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
+	dir := folder(t, "strategy: {inbox: {secretRef: {name: secret}}}")
+	put(t, secretOf(dir), "token", "a-token-of-enough-characters")
+	if out, err := exec.CommandContext(t.Context(), tier.Program(t, "git"), "init", dir).CombinedOutput(); err != nil {
+		t.Fatalf("git init: %v: %s", err, out)
+	}
+	const warning = "git would add it"
+	file := filepath.Join(dir, "inbox.yaml")
+	if err := errors.Join(os.Rename(filepath.Join(dir, "agent.yaml"), file), os.WriteFile(dir+"/.gitignore", []byte("mine"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, stderr := command(t, "check", "--config", file); !strings.Contains(stderr, warning) {
+		t.Errorf("before init: expected %q, found %s", warning, stderr)
+	}
+	command(t, "init", dir)
+	if code, _, stderr := command(t, "check", "--config", file); code != 0 || strings.Contains(stderr, warning) {
+		t.Errorf("after init: expected no such warning, found exit %d, %s", code, stderr)
+	}
+	if text := readText(t, dir+"/.gitignore"); !strings.HasPrefix(text, "mine\n") || !strings.Contains(text, "\ndata/\n") {
+		t.Errorf("expected the earlier line, and data/, found %q", text)
+	}
+}
+
+// TestTheFilesOfInitGiveTheSameSignalsEverywhere edits the variables, and adds a module, so that the
+// signals show whether each way to run the program has both.
+func TestTheFilesOfInitGiveTheSameSignalsEverywhere(t *testing.T) {
+	tier.Long(t)
+	tier.Program(t, "python3")
+	t.Parallel()
+	const ticks = 30
+	dir := t.TempDir()
+	file := filepath.Join(dir, "agent.yaml")
+	command(t, "init", dir)
+	unedited, _ := kustomized(t, dir)
+	edit := func(name string, pairs ...string) {
+		put(t, dir, name, strings.NewReplacer(pairs...).Replace(readText(t, filepath.Join(dir, name))))
+	}
+	edit("agent.yaml", `"12"`, `"2"`, `"48"`, `"5"`, "interval: 250ms", "interval: 50ms\n    deadline: 1m")
+	edit("ema.py", "import taud", "import taud\nfrom words import LONG", `"long" if`, "LONG if")
+	edit("kustomization.yaml", "taud.py]", "taud.py, words.py]")
+	put(t, dir, "words.py", `LONG = "long"`)
+	td, files := kustomized(t, dir)
+	if name := td.Spec.Strategy.Program.ConfigMapRef.Name; name != files.Name || name == unedited.Spec.Strategy.Program.ConfigMapRef.Name {
+		t.Fatalf("expected a reference to the ConfigMap %s, which an edit renames, found %s", files.Name, name)
+	}
+
+	recorded, err := series.Get(series.Sp500Daily)
+	if err != nil {
+		t.Fatal(err)
+	}
+	csv := []byte("ts_ms,open,high,low,close,volume\n")
+	for _, row := range recorded.Rows[1 : ticks+2] { // a replay source plays row N at tick N
+		csv = fmt.Appendf(csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", row.MS, row.Price)
+	}
+	put(t, dir, "candles.csv", string(csv))
+	backtest := func(flags ...string) []string {
+		out := filepath.Join(t.TempDir(), "ledger")
+		args := append([]string{"backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"), "--ledger", out}, flags...)
+		if code, _, stderr := command(t, args...); code != 0 {
+			t.Fatalf("backtest %q: exit %d, %s", flags, code, stderr)
+		}
+		return signalsIn(t, out)[:ticks]
+	}
+	want := backtest()
+	if !slices.Contains(want, "long") || !slices.Contains(want, "flat") {
+		t.Fatalf("expected both long and flat, found %q", want)
+	}
+
+	url := serveAsInAPod(t, td, files)
+	if got := backtest("--set", "strategy.program=null", "--set", "strategy.http.url="+url); !slices.Equal(got, want) {
+		t.Errorf("as in a pod: expected %q, found %q", want, got)
+	}
+
+	daemon := taud(t, "run", "--config", file)
+	if err := daemon.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ledgerDir := configFor(t, "--config", file).Paths.LedgerDir
+	waitFor(t, "enough ticks", func() bool { return len(signalsIn(t, ledgerDir)) >= ticks })
+	if err := errors.Join(daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()); err != nil {
+		t.Error(err)
+	}
+	if got := signalsIn(t, ledgerDir)[:ticks]; !slices.Equal(got, want) {
+		t.Errorf("taud run: expected %q, found %q", want, got)
+	}
+}
+
+// kustomized returns what kubectl apply -k creates from a folder of taud init.
+func kustomized(t *testing.T, dir string) (*v1alpha1.TauDaemon, *corev1.ConfigMap) {
+	t.Helper()
+	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
+	if err != nil || stderr != "" {
+		t.Fatalf("kubectl kustomize: %v: %s", err, stderr)
+	}
+	configMap, agent, _ := strings.Cut(text, "\n---\n")
+	files := &corev1.ConfigMap{}
+	if err := yaml.UnmarshalStrict([]byte(configMap), files); err != nil {
+		t.Fatal(err)
+	}
+	return configtest.Resource(agent), files
+}
+
+// serveAsInAPod starts the container of the strategy's pod on this machine, and returns its URL.
+func serveAsInAPod(t *testing.T, td *v1alpha1.TauDaemon, files *corev1.ConfigMap) string {
+	t.Helper()
+	rendered, err := desired.Render(td, desired.Settings{Image: "taud"}, specs.Bundled())
+	if err != nil {
+		t.Fatal(err)
+	}
+	container, volume := rendered.Strategy.Containers[0], rendered.Strategy.Volumes[0]
+	mount := container.VolumeMounts[len(container.VolumeMounts)-1]
+	if *volume.ConfigMap.Name != files.Name || *mount.Name != *volume.Name || *mount.MountPath != *container.WorkingDir {
+		t.Fatalf("expected the ConfigMap %s as the working folder, found %s at %s", files.Name, *volume.ConfigMap.Name, *mount.MountPath)
+	}
+	c := exec.CommandContext(t.Context(), container.Command[0], container.Command[1:]...)
+	c.Dir, c.Env = t.TempDir(), os.Environ()
+	for name, text := range files.Data {
+		put(t, c.Dir, name, text)
+	}
+	for _, v := range container.Env {
+		c.Env = append(c.Env, *v.Name+"="+*v.Value)
+	}
+	address := port.Free(t)
+	host, number, _ := net.SplitHostPort(address)
+	c.Env = append(c.Env, "HOST="+host, "PORT="+number)
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Wait() }) // the test's context has killed it
+	waitFor(t, "a service", func() bool {
+		conn, err := net.Dial("tcp", address)
+		return err == nil && conn.Close() == nil
+	})
+	return "http://" + address + "/"
+}
+
+// signalsIn returns the strategy's signal at each tick of a ledger, which may be growing.
+func signalsIn(t *testing.T, dir string) (all []string) {
+	t.Helper()
+	for rec, err := range ledger.Scan(dir, 0) {
+		if err != nil {
+			break // the caller counts the signals
+		}
+		if rec.Kind != ledger.KindTick {
+			continue
+		}
+		tick, err := replay.DecodeTick(rec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p := tick.Obs.Proposal; p != nil {
+			all = append(all, string(p.Want)+p.Missing)
+		}
+	}
+	return all
 }

@@ -38,12 +38,16 @@ func TestBadInputIsOneLineExitTwoNothingStartedNothingWritten(t *testing.T) {
 		flags []string
 		want  string
 	}{
-		"an unknown field":     {head + "  risk: {feeBps: 3}", nil, "agent.yaml:6: spec.risk.feeBps: unknown field"},
-		"a wrong type":         {head + "  risk: {stopLossBps: fast}", nil, "agent.yaml:6: spec.risk.stopLossBps: must be a whole number"},
-		"out of bounds":        {head + "  tick: {interval: 3ms}", nil, `agent.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "3ms"`},
-		"a missing kernel":     {head, []string{"--kernel", "gone.tau"}, "--kernel: expected a readable file at gone.tau, found none"},
-		"no YAML at all":       {head + "  tick: a: b", nil, "agent.yaml:6: invalid YAML"},
-		"a program without --": {head, []string{"python3", "ema.py"}, "[-- PROGRAM"},
+		"an unknown field": {head + "  risk: {feeBps: 3}", nil, "agent.yaml:6: spec.risk.feeBps: unknown field"},
+		"a wrong type":     {head + "  risk: {stopLossBps: fast}", nil, "agent.yaml:6: spec.risk.stopLossBps: must be a whole number"},
+		"out of bounds":    {head + "  tick: {interval: 3ms}", nil, `agent.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "3ms"`},
+		"a missing kernel": {head, []string{"--kernel", "gone.tau"}, "--kernel: expected a readable file at gone.tau, found none"},
+		"no YAML at all":   {head + "  tick: a: b", nil, "agent.yaml:6: invalid YAML"},
+		"a missing program": {head + "  strategy: {program: {command: [python3 ema.py]}}", nil,
+			"agent.yaml:6: spec.strategy.program.command: expected a program"},
+		"a missing script": {head + "  strategy: {program: {command: [sh, -e, gone.sh]}}", nil, "/gone.sh, found none"},
+		"a container": {head + "  strategy: {container: {image: a}}", nil,
+			"agent.yaml:6: spec.strategy.container: was replaced: write program: {"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -98,7 +102,7 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"the defaults": {"", nil, []string{
 			"agent.yaml is valid", "orders          paper trading", "order size      1, worth 99.8", "strategy        the built-in signal",
 			"burn            none", "position limit  1\n", "unless you release the drawdown limit",
-			"stops           sell at 2 % below the highest equity",
+			"stops           sell at 2 % below the highest equity", "holding period  at most 3 ticks",
 		}, nil},
 		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"order size      0.000000001, worth 0.00000009"},
 			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
@@ -109,14 +113,14 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 			"risk: {exchangeStop: true, trailingStopBps: 300, trailingStartBps: 100, takeProfitAfter: [{ticks: 6, bps: 50}]}", nil,
 			[]string{"a stop-limit order that triggers 1 % below the highest stop or loss limit, and sells at most 2 % below it",
 				"once that is 1 % above the entry price", "0.5 % above the entry price after 6 ticks"}, nil},
-		"a holding period beyond the range of a Duration": {"tick: {interval: 24h}\nrisk: {maxPositionTicks: 1000000}", nil,
+		"a holding period beyond the range of a Duration": {"tick: {interval: 24h}\nstrategy: {http: {url: 'http://a.test'}}", nil,
 			[]string{"holding period  at most 1000000 ticks, or about 1000000 days\n"}, nil},
 		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
-		"a strategy whose program is missing": {"risk: {stopLossBps: 250}", []string{"--", "no-such-program", "x"},
-			[]string{"strategy        the program no-such-program x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
-			[]string{"the strategy's program was not found", "install it"}},
-		"a container": {"strategy: {program: {image: model}}", nil, []string{"strategy        the container model"},
-			[]string{"only a pod starts the container"}},
+		"a program": {"risk: {stopLossBps: 250}" + configtest.Program("sh", "x"), []string{"--unconfined-strategy"},
+			[]string{"strategy        the program sh x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
+			[]string{"the strategy's program can read keys"}},
+		"only an image": {"strategy: {program: {image: model}}", nil, []string{"strategy        the image model"},
+			[]string{"only a cluster starts an image"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := command(t, append([]string{"check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml")}, c.args...)...)

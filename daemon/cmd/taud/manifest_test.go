@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -127,7 +128,11 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 				if c.Venue.Live != nil { // the state folders differ
 					reflect.ValueOf(c.Venue.Live).Elem().FieldByName("BuysFile").SetString("")
 				}
-				return []any{c.Params, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Kind(), c.Report.LeaseDuration, fmt.Sprint(c.Hours)}
+				p := c.Params
+				if c.Resource.Spec.Strategy.Program != nil {
+					p.Strategy.Kind = "" // a pipe on this machine, and HTTP in a pod
+				}
+				return []any{p, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Candles, c.Report.LeaseDuration, fmt.Sprint(c.Hours)}
 			}
 			if !reflect.DeepEqual(parts(pod), parts(local)) {
 				t.Errorf("expected\n%+v\nfound in the pod\n%+v", parts(local), parts(pod))
@@ -143,8 +148,11 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 }
 
 func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
-	const file = "../../../config/samples/03-live-kraken/agent.yaml"
+	tier.Program(t, "python3")
 	dir := t.TempDir()
+	file := filepath.Join(dir, "agent.yaml")
+	put(t, dir, "agent.yaml", readText(t, "../../../config/samples/03-live-kraken/agent.yaml"))
+	put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
 	put(t, dir, "candles.csv", "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1")
 	if code, out, stderr := command(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
 		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25"); code != 0 || !strings.Contains(out, "0.25") {
@@ -189,14 +197,11 @@ func TestTheDocsListEveryFlagOfRun(t *testing.T) {
 	}
 }
 
-// TestTheMissionsFileRunsAndConverts runs it next to the specs that it names.
+// TestTheMissionsFileRunsAndConverts runs it in a folder that has nothing else.
 func TestTheMissionsFileRunsAndConverts(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "taud.toml")
 	put(t, dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))
-	if err := os.CopyFS(filepath.Join(dir, "specs"), specs.FS); err != nil {
-		t.Fatal(err)
-	}
 	want, err := manifest.FromTOML(file)
 	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
 		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)

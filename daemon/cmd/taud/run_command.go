@@ -17,7 +17,7 @@ func runCommand() *cobra.Command {
 	var a agentFlags
 	o := agent.Options{Load: a.load, Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
-		Use: "run [-- PROGRAM [ARG...]]", Short: "Run the agent until SIGTERM", Args: programArgs(0),
+		Use: "run", Short: "Run the agent until SIGTERM", Args: noProgram(cobra.NoArgs),
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)

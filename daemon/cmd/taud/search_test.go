@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -50,19 +51,26 @@ func TestASearchFromTheCommandLine(t *testing.T) {
 	}
 }
 
-func TestASearchOverTheProgramsArguments(t *testing.T) {
+func TestASearchOverTheProgramsArgumentsAndVariables(t *testing.T) {
 	tier.Long(t)
 	python := tier.Program(t, "python3")
-	dir := folder(t, "economics: {slippageBpsLimit: 300}", "risk: {maxDrawdownBps: 10000}")
-	code, stdout, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily", "--csv",
-		"--set", "fast=2,20", "--set", "strategy.history=50", "--", python, filepath.Join(samples, "ema.py"), "{fast}", "48")
-	rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
-	if code != 0 || err != nil || len(rows) != 3 || rows[0][0] != "fast" || slices.Equal(rows[1][1:], rows[2][1:]) {
-		t.Fatalf("expected a header and two different results, found %d, %s%s, %v", code, stdout, stderr, err)
+	for key, program := range map[string][]string{
+		"strategy.program.command[2]":      {python, "ema.py", "12"},
+		"strategy.program.env[FAST].value": {python, "ema.py"},
+	} {
+		dir := folder(t, "economics: {slippageBpsLimit: 300}", "risk: {maxDrawdownBps: 10000}", configtest.Program(program...),
+			"strategy: {history: 50, program: {env: [{name: FAST, value: '12'}]}}")
+		put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
+		code, stdout, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily", "--csv",
+			"--set", key+"=2,20")
+		rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
+		if code != 0 || err != nil || len(rows) != 3 || rows[0][0] != key || slices.Equal(rows[1][1:], rows[2][1:]) {
+			t.Errorf("%s: expected a header and two different results, found %d, %s%s, %v", key, code, stdout, stderr, err)
+		}
 	}
 }
 
-// A shell expands --data *.csv to several arguments. None of them is the strategy's program.
+// A shell expands --data *.csv to several arguments.
 func TestABacktestReadsSeveralFiles(t *testing.T) {
 	dir := folder(t)
 	put(t, dir, "a.csv", "1704067200,1,1,1,1,1\n1704067260,1,1,1,1,1")

@@ -39,9 +39,9 @@ func specProveCommand() *cobra.Command {
 		set          prove.Limits
 	)
 	c := &cobra.Command{
-		Use: "prove SPECS_DIR [-- PROGRAM [ARG...]]",
+		Use: "prove SPECS_DIR",
 		Short: "Prove the safety and liveness properties of a set of specs, over every " +
-			"reachable state", Args: programArgs(1),
+			"reachable state", Args: noProgram(cobra.ExactArgs(1)),
 		Long: "Explore every state that the nine specs can reach together with the daemon's own decision code, for any venue\n" +
 			"response, any strategy proposal, any input, and a crash after any record.\n" +
 			"Each discipline is proven, or refuted with the shortest counterexample. The limits come from --config, or are the " +
@@ -53,7 +53,7 @@ func specProveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			limits, err := limitsOf(file, config.Machine{SpecsDir: args[0], Program: args[1:]})
+			limits, err := limitsOf(file, config.Machine{SpecsDir: args[0]})
 			if err != nil {
 				return err
 			}
@@ -91,7 +91,7 @@ func specProveCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel/v35_integrated.tau in SPECS_DIR")
-	f.StringVarP(&file, "config", "c", "", "take the limits from this manifest; a program after -- is not run, but counts as your own strategy")
+	f.StringVarP(&file, "config", "c", "", "take the limits from this manifest")
 	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", 0, "overrides spec.quarantine.failHoldTicks")
 	f.Uint64Var(&set.ClearTicks, "clear-ticks", 0, "overrides spec.quarantine.clearTicks")
 	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", 0, "overrides spec.risk.cooldownTicks; 0 for none")

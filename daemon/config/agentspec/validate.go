@@ -39,9 +39,7 @@ func Validate(s *v1alpha1.TauDaemonSpec) (p Problems) {
 	for i := range s.Oracle.Sources {
 		p.checkSource(fmt.Sprintf("spec.oracle.sources[%d]", i), &s.Oracle.Sources[i])
 	}
-	if h := Strategy(s).HTTP; h != nil {
-		p.checkTokenURL("spec.strategy.http.url", h.URL, h.SecretRef)
-	}
+	p.checkStrategy(Strategy(s))
 	for i := range s.Notifications.Receivers {
 		p.checkEndpoint(fmt.Sprintf("spec.notifications.receivers[%d]", i), &s.Notifications.Receivers[i].Endpoint)
 	}
@@ -50,6 +48,20 @@ func Validate(s *v1alpha1.TauDaemonSpec) (p Problems) {
 		p.checkLive(s)
 	}
 	return p
+}
+
+// checkStrategy checks the source of proposals. A resource that an earlier CRD has admitted may
+// have none that this version knows, and must not run with another one.
+func (p *Problems) checkStrategy(s *v1alpha1.StrategySpec) {
+	switch {
+	case s.Container != nil:
+		p.Add("spec.strategy.container", "was replaced: write program: {image: IMAGE, command: [PROGRAM, ARG]}, "+
+			"with args at the end of command; env and resources stay as they are")
+	case s.HTTP != nil:
+		p.checkTokenURL("spec.strategy.http.url", s.HTTP.URL, s.HTTP.SecretRef)
+	case s.Program == nil && s.Inbox == nil && s.Signal == nil:
+		p.Add("spec.strategy", "must set exactly one of program, http, inbox and signal")
+	}
 }
 
 // checkLimits checks the rules that involve a derived value or exact arithmetic.

@@ -213,27 +213,30 @@ func TestASettingOfAnAmountIsAnExactDecimal(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	const text = shortest + "  risk: {stopLossBps: 5}\n  oracle: {sources: [{name: a, simulated: {}}]}\n"
-	m := config.Machine{Program: []string{"ema.py", "--fast={fast}"}}
+	const text = shortest + "  risk: {stopLossBps: 5}\n  oracle: {sources: [{name: a, simulated: {}}]}\n" +
+		"  strategy: {program: {command: [ema.py, '5'], env: [{name: A, value: a}, {name: SLOW, value: '20'}]}}\n"
+	var m config.Machine
 	c, problems := load(t, "a.yaml", text, m, []manifest.Setting{
 		{Key: "risk.stopLossBps", Value: "null"}, {Key: "spec.tick.interval", Value: "2s"}, {Key: "oracle.sources[0].maxAge", Value: "7s"},
-		{Key: "quarantine", Value: "{clearTicks: 4}"}, {Key: "strategy.history", Value: "010"}, {Key: "fast", Value: "12"},
+		{Key: "quarantine", Value: "{clearTicks: 4}"}, {Key: "strategy.history", Value: "010"}, {Key: "strategy.program.command[1]", Value: "12"},
+		{Key: "strategy.program.env[SLOW].value", Value: "48"},
 	}...)
 	if problems != "" {
 		t.Fatal(problems)
 	}
 	found := fmt.Sprint(c.Params.Risk.Stops.LossBps, c.Tick.Interval, c.Params.Freshness.MaxAgeMS, c.Params.ClearTicks, c.Strategy.History,
-		c.Strategy.Exec, m.Program)
-	if want := "0 2s [7000] 4 10 [ema.py --fast=12] [ema.py --fast={fast}]"; found != want {
+		c.Strategy.Exec, c.Strategy.Env)
+	if want := "0 2s [7000] 4 10 [ema.py 12] [A=a SLOW=48]"; found != want {
 		t.Errorf("expected %s, found %s", want, found)
 	}
 	for s, want := range map[manifest.Setting]string{
-		{Key: "risk.stopLossBps", Value: "10000"}:         "a.yaml: spec.risk.stopLossBps: must be 1 to 9999, got 10000",
-		{Key: "risk.stopLossBps", Value: ""}:              "--set risk.stopLossBps: expected a value, or null",
-		{Key: "risk.stop_loss_bps", Value: "1"}:           `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; did you mean stopLossBps?`,
-		{Key: "oracle.sources[1].name", Value: "b"}:       "expected an index into a list of length 1, found [1]",
-		{Key: "economics.tradeQuantity", Value: "1e3"}:    "or a decimal number in quotes",
-		{Key: "economics", Value: "{tradeQuantity: 0.1}"}: "must be in quotes",
+		{Key: "risk.stopLossBps", Value: "10000"}:             "a.yaml: spec.risk.stopLossBps: must be 1 to 9999, got 10000",
+		{Key: "risk.stopLossBps", Value: ""}:                  "--set risk.stopLossBps: expected a value, or null",
+		{Key: "risk.stop_loss_bps", Value: "1"}:               `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; did you mean stopLossBps?`,
+		{Key: "oracle.sources[1].name", Value: "b"}:           "an index into a list of length 1, found [1]",
+		{Key: "strategy.program.env[FAST].value", Value: "1"}: "expected an item's name or an index into a list of length 2, found [FAST]",
+		{Key: "economics.tradeQuantity", Value: "1e3"}:        "or a decimal number in quotes",
+		{Key: "economics", Value: "{tradeQuantity: 0.1}"}:     "must be in quotes",
 	} {
 		if _, found := load(t, "a.yaml", text, config.Machine{}, s); !strings.Contains(found, want) {
 			t.Errorf("%v: expected %q, found %q", s, want, found)
@@ -285,7 +288,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 			Signal:    signal.Params{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1},
 		}},
 		{c.Tick, config.Tick{Interval: 250 * time.Millisecond, Deadline: time.Second, StopCheck: 10 * time.Second}},
-		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau", KernelSpec: dir + "/specs/kernel/v35_integrated.tau", SpecsRoot: dir + "/specs",
+		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau",
 			SecretsDir: dir + "/secrets",
 			DataRoot:   "/flag", StateDir: "/flag", LedgerDir: dir + "/data/ledger"}},
 		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second}},
@@ -302,8 +305,31 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	converted, problems := load(t, "a.yaml", string(text), config.Machine{})
-	if problems != "" || converted.Digest != c.Digest || !strings.Contains(string(text), `--kernel "../testdata/specs/kernel/v35_integrated.tau"`) {
+	if problems != "" || converted.Digest != c.Digest || !strings.Contains(string(text), `--data-dir "../testdata/data"`) {
 		t.Errorf("expected a manifest with the same digest, and the paths as flags, found\n%s%s", text, problems)
+	}
+}
+
+func TestOnlyTheMissionsAbsentPathsSelectTheBundledSpecs(t *testing.T) {
+	for _, c := range []struct{ kernel, root, exists, want string }{
+		{"kernel/v35_integrated.tau", "specs", "other", " "},
+		{"./specs/kernel/v35_integrated.tau", "./specs/", "other", " "},
+		{"kernel/v35_integrated.tau", "specs", "specs", " /specs"},
+		{"kernel/v35_integrated.tau", "specs", "kernel/v35_integrated.tau", "/kernel/v35_integrated.tau "},
+		{"mine/v35_integrated.tau", "spces", "other", "/mine/v35_integrated.tau /spces"},
+	} {
+		file := write(t, "a.toml", fmt.Sprintf("economics.trade_qty = 1\npaths = {kernel_spec = %q, specs_root = %q}", c.kernel, c.root))
+		dir := filepath.Dir(file)
+		if err := os.MkdirAll(filepath.Join(dir, c.exists), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		f, err := manifest.Read(file, config.Machine{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.ReplaceAll(f.Machine.Kernel+" "+f.Machine.SpecsDir, dir, ""); got != c.want {
+			t.Errorf("%+v: found the paths %q", c, got)
+		}
 	}
 }
 

@@ -14,10 +14,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Setting overrides one field of the spec, or one argument of the strategy's program.
+// Setting overrides one field of the spec.
 type Setting struct {
-	// Key is a path in the spec, such as risk.stopLossBps or oracle.sources[0].maxAge. If the
-	// program's arguments contain {Key}, the value replaces that instead.
+	// Key is a path in the spec, such as risk.stopLossBps or strategy.program.command[2]. An item
+	// that has a name can be selected by it, as in strategy.program.env[FAST].value.
 	Key string
 	// Value is taken literally if the field is a string, so an amount never passes through a float.
 	// Otherwise it is YAML. "null" removes the field.
@@ -28,18 +28,8 @@ type Setting struct {
 // object in place, and copies whatever else it changes.
 func (f *File) apply(settings []Setting, p *agentspec.Problems) {
 	object, m, o := f.object, &f.Machine, &f.origin
-	o.Lines, m.Program, m.Admitted = maps.Clone(o.Lines), slices.Clone(m.Program), false
-	if spec, ok := object["spec"].(map[string]any); ok && len(m.Program) > 0 && spec["strategy"] == nil {
-		spec["strategy"] = map[string]any{"signal": map[string]any{}} // the program replaces it; now strategy.history can be set
-	}
+	o.Lines, m.Admitted = maps.Clone(o.Lines), false
 	for _, s := range settings {
-		placeholder := "{" + s.Key + "}"
-		if slices.ContainsFunc(m.Program, func(arg string) bool { return strings.Contains(arg, placeholder) }) {
-			for i, arg := range m.Program {
-				m.Program[i] = strings.ReplaceAll(arg, placeholder, s.Value)
-			}
-			continue
-		}
 		path := "spec." + strings.TrimPrefix(s.Key, "spec.")
 		if _, err := set(object, tauDaemons.structural(), strings.Split(strings.ReplaceAll(path, "[", ".["), "."), s.Value); err != nil {
 			p.Add("--set "+s.Key, "%v", err)
@@ -71,9 +61,9 @@ func set(parent any, s *schema.Structural, path []string, value string) (_ any, 
 	step := path[0]
 	if s.Items != nil {
 		list, _ := parent.([]any)
-		i, err := strconv.Atoi(strings.Trim(step, "[]"))
-		if err != nil || i < 0 || i >= len(list) {
-			return parent, fmt.Errorf("expected an index into a list of length %d, found %s", len(list), step)
+		i := indexOf(list, strings.Trim(step, "[]"))
+		if i < 0 || i >= len(list) {
+			return parent, fmt.Errorf("expected an item's name or an index into a list of length %d, found %s", len(list), step)
 		}
 		list[i], err = set(list[i], s.Items, path[1:], value)
 		return list, err
@@ -91,6 +81,17 @@ func set(parent any, s *schema.Structural, path []string, value string) (_ any, 
 	}
 	object[step], err = set(object[step], child, path[1:], value)
 	return object, err
+}
+
+// indexOf returns the index that key is, or that of the item whose name it is, or -1.
+func indexOf(list []any, key string) int {
+	if i, err := strconv.Atoi(key); err == nil {
+		return i
+	}
+	return slices.IndexFunc(list, func(item any) bool {
+		object, _ := item.(map[string]any)
+		return object["name"] == key
+	})
 }
 
 func parseValue(s *schema.Structural, text string) (any, error) {

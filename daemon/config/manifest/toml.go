@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"math/big"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 // mission is the TOML file of the project's mission, with exactly its keys. It gets no new ones.
@@ -88,6 +91,7 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	f.object = map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": kind, "metadata": map[string]any{"name": "taud"}, "spec": spec,
 	}
+	t.preferBundledSpecs(dir)
 	m := &f.Machine
 	for flag, path := range map[*string]string{
 		&m.TauBin: t.Paths.TauBin, &m.Kernel: t.Paths.KernelSpec, &m.SpecsDir: t.Paths.SpecsRoot,
@@ -100,6 +104,23 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	}
 	m.Admitted, m.TauIfPresent = false, m.TauBin != ""
 	return nil
+}
+
+// preferBundledSpecs clears the paths that the mission gives for the kernel and the supporting specs, if
+// nothing is there. Any other path must exist, so a typo never selects other specs.
+func (t *mission) preferBundledSpecs(dir string) {
+	const root = "specs"
+	isAbsent := func(path string) bool {
+		_, err := os.Lstat(filepath.Join(dir, path))
+		return errors.Is(err, fs.ErrNotExist)
+	}
+	kernel := filepath.Clean(t.Paths.KernelSpec)
+	if strings.TrimPrefix(kernel, root+"/") == specs.KernelV35 && isAbsent(kernel) {
+		t.Paths.KernelSpec = ""
+	}
+	if filepath.Clean(t.Paths.SpecsRoot) == root && isAbsent(root) {
+		t.Paths.SpecsRoot = ""
+	}
 }
 
 func (f *File) tomlError(err error) error {

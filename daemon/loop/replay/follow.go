@@ -69,6 +69,7 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		LeaseMS                      int64  `json:"lease_ms"`
 		Torn                         int64
 		Specs                        []core.Spec
+		Params                       struct{ Strategy struct{ Kind string } }
 	}
 	if err := decode(rec, &b); err != nil {
 		return nil, err
@@ -77,6 +78,7 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		Rules: b.Rules, Mode: b.Mode, Market: b.Market, Secret: b.Secret, Config: b.Config, PodUID: b.PodUID, LeaseMS: b.LeaseMS, Torn: b.Torn,
 	}
 	copy(boot.Specs[:], b.Specs)
+	boot.Params.Strategy.Kind = b.Params.Strategy.Kind
 	return boot, nil
 }
 

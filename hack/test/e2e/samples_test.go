@@ -91,10 +91,15 @@ func firstTry(s story, _ *internet) {
 	}
 }
 
+// createEMA creates the ConfigMap that the Live samples name.
+const createEMA = "kubectl create configmap ema --from-file=../strategies/ema.py --from-file=../strategies/taud.py"
+
 func liveKraken(s story, world *internet) {
 	world.account(s, "kraken", "ETH")
+	s.run(createEMA)
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("live", runsIn(v1alpha1.ModeLive))
+	s.run("kubectl wait pod eth-usd-strategy-0 --for=condition=Ready --timeout=2m") // it listens, so it has found its files
 }
 
 // liveUniswap can't trade: nobody has the key of the sample's account. The tests in
@@ -106,6 +111,7 @@ func liveUniswap(s story, _ *internet) {
 		"--from-literal=max-order=5000,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=token-decimals=6,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=allowed-router=0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D")
+	s.run(createEMA)
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("halted for the wrong key", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message,
@@ -115,6 +121,7 @@ func liveUniswap(s story, _ *internet) {
 
 func dryRunThenLive(s story, world *internet) {
 	kraken := world.account(s, "kraken", "ETH")
+	s.run(createEMA)
 	s.run("kubectl apply -f 1-dry-run.yaml")
 	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
 	if calls := kraken.Log(); len(calls) > 0 {

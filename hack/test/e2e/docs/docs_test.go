@@ -19,7 +19,7 @@ const root = "../../../.."
 // given makes what a page takes for granted.
 var given = map[string]string{
 	"docs/backtest.md": "taud init agent\ncd agent",
-	"docs/recovery.md": "taud init agent\ncd agent\ntaud run -- python3 strategy/ema.py\nctrl_c",
+	"docs/recovery.md": "taud init agent\ncd agent\ntaud run\nctrl_c",
 }
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {

@@ -28,8 +28,8 @@ ctrl_c() {
 }
 
 taud() {
-  local flags=" ${*:2}" # taud why takes them too, but not the strategy's program after --
-  if [ "$1" = run ]; then background "command taud why ${flags%% -- *}" taud "$@"; else command taud "$@"; fi
+  local flags=" ${*:2}" # taud why takes them too
+  if [ "$1" = run ]; then background "command taud why $flags" taud "$@"; else command taud "$@"; fi
 }
 
 make() {

@@ -47,6 +47,13 @@ economics: {capital: "1000"}
 risk: {maxDailyLossBps: 10000, exchangeStop: false}
 `
 
+// Program makes a command the strategy, in place of the built-in signal.
+func Program(command ...string) string {
+	list, err := json.Marshal(command)
+	must(err)
+	return "\nstrategy: {signal: null, program: {command: " + string(list) + "}}\n"
+}
+
 // New returns the configuration of a spec on machine m, whose default folders are under /agent.
 func New(t testing.TB, m config.Machine, spec ...string) *config.Config {
 	t.Helper()

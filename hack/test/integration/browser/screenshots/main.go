@@ -111,8 +111,7 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 	}
 	for _, args := range [][]string{
 		{"init", agent},
-		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir, "--set", "oracle.maxAge=2s",
-			"--", "python3", filepath.Join(agent, "strategy", "ema.py")},
+		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir, "--set", "oracle.maxAge=2s"},
 	} {
 		if text, err := exec.CommandContext(ctx, taud, args...).CombinedOutput(); err != nil {
 			return "", fmt.Errorf("taud %s: %w: %s", strings.Join(args, " "), err, text)
