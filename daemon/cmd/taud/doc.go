@@ -19,8 +19,8 @@
 //	taud version
 //
 // Commands that need an agent read its TauDaemon manifest from --config FILE, agent.yaml by
-// default. Settings of the machine are flags, each with a TAUD_ variable. A program after -- is the
-// strategy. See docs/running.md, and each command's --help.
+// default. Settings of the machine are flags, each with a TAUD_ variable.
+// See docs/running.md, and each command's --help.
 //
 // Exit codes: 0 success, 1 a check failed (tampered, diverged, refuted, a command that changed
 // nothing), 2 inconclusive (usage, unreadable input, bad configuration, no response). In a pod
