@@ -337,7 +337,7 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 		return nil
 	}
 	return &v1alpha1.BuyRequest{
-		ID: r.ID, Quantity: r.Qty.String(), Price: r.Ask.String(), WorstPrice: r.WorstPrice(&status.Boot.Params).String(),
+		ID: r.ID, Quantity: r.Qty.String(), Price: r.Ask.Rounded().String(), WorstPrice: r.WorstPrice(&status.Boot.Params).Rounded().String(),
 		Expires: metav1.NewTime(time.UnixMilli(r.Expires)), Approved: r.Approved,
 	}
 }

@@ -136,6 +136,11 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"burn", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
+	if a := c.Params.Approval; a.Required() {
+		text := fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %d bps meanwhile; no sell waits",
+			time.Duration(a.TimeoutMS)*time.Millisecond, a.BandBps)
+		lines = append(lines, [2]string{"approval", text})
+	}
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
 		lines = slices.Insert(lines, 4, [2]string{"bars", bars(c)})
 	}
