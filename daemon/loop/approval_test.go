@@ -123,7 +123,8 @@ func TestAnApprovedBuyHasTheTermsOfItsRequest(t *testing.T) {
 
 func TestAFlatResponseToAHeldSignalReplays(t *testing.T) {
 	t.Parallel()
-	a := newAsking(t, core.Proposal{Want: core.Long, Size: fixed.One / 2})
+	a := newAsking(t, core.Proposal{Want: core.Long, Size: fixed.One / 2}, "economics: {tradeQuantity: null, tradeShareBps: 5000}")
+	a.Price = agenttest.At("100.2") // half an entry is now less than the request's quantity
 	a.strategy.next.Want = core.Flat
 	a.Tick(1)
 	a.CheckReplay()
