@@ -131,7 +131,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	}
 	const lift, stop = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`, `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
 	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,
-		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"container":{"image":"mine"}}}}`,
+		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/approve":"3f9c ada"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`, `{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)

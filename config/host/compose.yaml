@@ -1,6 +1,6 @@
 # Copy this file next to your manifests, and give each one a service. Then, in that folder:
 #
-#   mkdir -p data
+#   mkdir -p data empty
 #   TAUD_IMAGE=localhost/taud:dev OWNER=$(id -u):$(id -g) docker compose up --detach
 #
 # The containers have the host's network and paths, so taud status --all and the four verbs work on
@@ -12,7 +12,7 @@ x-agent: &agent
       FROM ${TAUD_IMAGE:?the image of taud} AS taud
       FROM python:3.13-slim
       COPY --from=taud /taud /usr/local/bin/taud
-    context: ${PWD}/strategy # not the folder itself, which has the keys
+    context: ${PWD}/empty # not the folder itself, which has the keys
   user: ${OWNER:?the user and group that own this folder}
   working_dir: ${PWD}
   volumes:

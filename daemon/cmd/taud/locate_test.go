@@ -139,10 +139,10 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 		case "folder":
 			file, args = filepath.Join(dir, "1.yaml"), append(args, "--agent", agents[0])
 		}
-		_, _, stderr := command(t, append(args, "--config", file)...)
+		_, stdout, stderr := command(t, append(args, "--config", file)...)
 		id, _ := agentspec.ParseIdentity(agents[0])
-		if got := asked(dir); !slices.Equal(got, agents[:1]) || !strings.HasPrefix(stderr, id.String()+": ") {
-			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s", agents[0], got, stderr)
+		if got := asked(dir); !slices.Equal(got, agents[:1]) || !strings.HasPrefix(stdout+stderr, id.String()+": ") {
+			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s", agents[0], got, stdout+stderr)
 		}
 	})
 }
