@@ -113,13 +113,15 @@ var mayImport = map[string][]string{
 	"daemon/report/chart": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
 		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/chart",
-		"daemon/report/history", "daemon/venue/preflight",
+		"daemon/report/history", "daemon/report/trades", "daemon/venue/preflight",
 	},
+	"daemon/report/trades":  {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/sys/terminal"},
 	"daemon/report/history": {"daemon/core/...", "daemon/explain", "daemon/fixed"},
 	// The MCP server is an HTTP client of an agent. It reads no manifest, and imports neither the
 	// commands nor a venue.
 	"daemon/report/mcp": {
 		"api/v1alpha1", "daemon/core/...", "daemon/report", "daemon/report/history", "daemon/sys/credential", "daemon/sys/httpx",
+		"daemon/config", "daemon/config/agentspec", "daemon/market/candle/exchange", "daemon/report/trades",
 	},
 	// engine is the one package that knows where a spec runs.
 	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/tau/..."},
@@ -152,7 +154,7 @@ var mayImport = map[string][]string{
 	"daemon/backtest": {
 		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger",
 		"daemon/loop", "daemon/loop/engine", "daemon/loop/replay", "daemon/market/candle", "daemon/report/chart", "daemon/strategy",
-		"daemon/venue", "daemon/venue/paper",
+		"daemon/report/trades", "daemon/sys/terminal", "daemon/venue", "daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.
 	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},
@@ -173,7 +175,7 @@ var mayImport = map[string][]string{
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {
 		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/config/agentspec", "daemon/core", "daemon/explain",
-		"daemon/ledger", "daemon/sys/terminal", "daemon/sys/usage",
+		"daemon/ledger", "daemon/report/trades", "daemon/sys/terminal", "daemon/sys/usage",
 	},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},

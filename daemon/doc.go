@@ -22,6 +22,7 @@
 //	report/mcp                 the MCP server, an HTTP client of an agent
 //	report/notify              notifications
 //	report/page                the dashboard
+//	report/trades              turns the orders of a ledger or a backtest into trades; CSV
 //
 //	loop                       the nine steps of a tick, around core, and the work between ticks
 //	loop/command               manual requests on the daemon's machine: the four verbs

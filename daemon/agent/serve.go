@@ -54,13 +54,14 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick, fall
 		shown.RealMoney = c.Mode == config.ModeLive && !c.Venue.Testnet
 		shown.History = history.New(history.Agent{
 			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: shown.RealMoney,
-			IntervalMillis: tick.Interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil,
+			IntervalMillis: tick.Interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil, Exchanges: c.Exchanges,
 		})
 	}
 	d.page = page.New(shown)
 	d.server.Handle("GET /{$}", d.page.Document())
 	d.server.Handle("GET /events", d.page.Events())
 	d.server.Handle("GET /ticks", d.page.History)
+	d.server.Handle("GET /trades", d.page.Trades())
 	go d.page.Run(serving)
 	if d.server.NotListening() == "" {
 		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")

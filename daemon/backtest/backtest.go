@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
@@ -139,16 +140,22 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if o.Data.Kind == Candles {
 		c.Tick.Interval = time.Duration(o.Data.SpacingMS) * time.Millisecond
 	}
-	book := newBook(c, o)
+	book := newBook(&c.Params, &trades.Journal{})
+	book.byCandle = o.Data.Kind == Candles
+	if !o.noCurve {
+		book.curve = make([]Point, 0, len(o.Data.Candles))
+	}
 	f, candles := newFeed(c, o, book)
 	measured := newPeriod(c, o, f.clock())
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
+	var l *loop.Loop
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Candles: candles, Ledger: led,
 		Unrecorded: o.Dir == "", Leadership: user, Clock: f.clock(), Log: logr.Discard(),
 		Gates: []loop.Gate{measured},
 		Observers: []loop.Observer{
-			{Outcome: book.outcome, Tick: func(e *loop.TickEvent) {
+			{Outcome: func(order venue.Order, out *core.Outcome) { book.outcome(&order, out, l.State()) }},
+			{Tick: func(e *loop.TickEvent) {
 				if measured.tick(e) {
 					book.tick(e.Obs, e.Decision, e.State)
 				}
@@ -156,7 +163,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 			{Tick: func(e *loop.TickEvent) { user.look(e.State, e.Obs.MS) }},
 		},
 		NewVenue: func(*core.State) (venue.Venue, error) { return paperVenue(c, f), nil },
-		Boot:     core.Boot{Version: o.Version, Name: c.Name, BootID: "backtest", Mode: string(c.Mode), Specs: o.Specs},
+		Boot: core.Boot{
+			Version: o.Version, Name: c.Name, BootID: trades.BacktestBootID, Mode: string(c.Mode), Market: c.Venue.PaperMarket(), Specs: o.Specs,
+		},
 	}, recovered)
 	if err != nil {
 		return nil, err
@@ -188,7 +197,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if exited != "" {
 		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", measured.ticks, exited)
 	}
-	s, err := book.summary(o.Data)
+	d := o.Data
+	s, err := book.summary(&DataSummary{Kind: d.Kind, Rows: len(d.Rows), Digest: d.Digest, SpacingMS: d.SpacingMS, FirstMS: d.Rows[0].MS,
+		LastMS: d.Rows[len(d.Rows)-1].MS, Notes: d.Notes})
 	if err != nil {
 		return nil, err
 	}

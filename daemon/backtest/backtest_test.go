@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -118,25 +118,27 @@ func TestARunWorkedOutByHand(t *testing.T) {
 	want := backtest.Summary{
 		Period: backtest.Period{FromMS: 1700000001000, ToMS: 1700000016000}, // tick 1 is the warm-up
 		Ticks:  17, FreshTicks: 14, QuarantinedTicks: 5, Buys: 3, Sells: 2, Won: 2,
-		Trades: []backtest.Trade{
+		Trades: []trades.Trade{
 			{
-				EntryTick: 3, EntryMS: 1700000002000, ExitTick: 5, ExitMS: 1700000004000, Qty: val("2"), Entry: val("101.0505"), Exit: val("103.948"),
+				EntryTick: 2, EntryMS: 1700000002000, ExitTick: 4, ExitMS: 1700000004000, Qty: val("2"), Entry: val("101.0505"), Exit: val("103.948"),
+				Status: trades.Closed, Sold: val("2"), Cost: val("202.101"), Proceeds: val("207.896"),
 				// The reference prices are 100 and 103.
-				Gross: val("6"), Costs: backtest.Costs{Fees: val("0.617893"), Slippage: val("0.205"), Gas: val("0.02")}, Net: val("5.157107"),
+				Gross: val("6"), Costs: trades.Costs{Fees: val("0.617893"), Slippage: val("0.205"), Gas: val("0.02")}, Net: val("5.157107"),
 				Burned: val("0.5157107"), Reason: "target",
 			},
 			{
-				EntryTick: 8, EntryMS: 1700000007000, ExitTick: 13, ExitMS: 1700000012000,
+				EntryTick: 7, EntryMS: 1700000007000, ExitTick: 12, ExitMS: 1700000012000,
 				Qty: val("2"), Entry: val("104.55225"), Exit: val("104.9475"),
+				Status: trades.Closed, Sold: val("2"), Cost: val("209.1045"), Proceeds: val("209.895"),
 				// The market rose after both decisions at 104.5. That is negative slippage.
-				Gross: val("0"), Costs: backtest.Costs{Fees: val("0.6288945"), Slippage: val("-0.7905"), Gas: val("0.02")}, Net: val("0.1416055"),
+				Gross: val("0"), Costs: trades.Costs{Fees: val("0.6288945"), Slippage: val("-0.7905"), Gas: val("0.02")}, Net: val("0.1416055"),
 				Reason: "stale prices", Forced: true,
 			},
 		},
 		Exits: []backtest.Exits{{Reason: "stale prices", Trades: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trades: 1, Won: 1,
 			Net: val("5.157107")}},
 		// Gas: two actions a trade, the third buy, and the burn.
-		PnL: backtest.PnL{Gross: val("8"), Costs: backtest.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},
+		PnL: backtest.PnL{Gross: val("8"), Costs: trades.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},
 			Net: val("4.9576055")},
 		// Bought at 100.05 with a fee of 0.2001, sold at 106.9465 with one of 0.427786, and gas.
 		Hold:   backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("107"), Net: val("13.145114")},
@@ -155,8 +157,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 	for i := range got.Trades {
 		got.Trades[i].Return = nil
 	}
-	// Clear the unexported counts, which are not part of the result.
-	if g, w := fmt.Sprintf("%+v", strip(*got)), fmt.Sprintf("%+v", strip(want)); g != w {
+	if g, w := fmt.Sprintf("%+v", *got), fmt.Sprintf("%+v", want); g != w {
 		t.Errorf("expected\n%s\nfound\n%s", w, g)
 	}
 
@@ -165,21 +166,6 @@ func TestARunWorkedOutByHand(t *testing.T) {
 	if a, b := got.Trades[0], want.Trades[0]; a.Entry != b.Entry || a.Exit != b.Exit || a.Net != b.Net || got.QuarantinedTicks != 0 {
 		t.Errorf("expected %+v and no quarantine, found %+v and %d ticks of it", b, a, got.QuarantinedTicks)
 	}
-}
-
-// strip returns copies of the trades without their unexported counts.
-func strip(s backtest.Summary) backtest.Summary {
-	trades := make([]backtest.Trade, len(s.Trades))
-	for i := range s.Trades {
-		from, to := reflect.ValueOf(s.Trades[i]), reflect.ValueOf(&trades[i]).Elem()
-		for f := range from.NumField() {
-			if to.Field(f).CanSet() {
-				to.Field(f).Set(from.Field(f))
-			}
-		}
-	}
-	s.Trades = trades
-	return s
 }
 
 func TestTheLedgerIsOneThatVerifiesAndReplays(t *testing.T) {

@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -22,12 +22,7 @@ import (
 type book struct {
 	start    fixed.Value // the cash at the beginning
 	done     []done      // at the venue since the last tick
-	costs    Costs
-	trades   []Trade
-	open     *Trade
-	buys     int
-	sells    int
-	rejected int
+	journal  *trades.Journal
 	strategy StrategyStats
 	missed   missedEntries
 
@@ -52,42 +47,41 @@ type book struct {
 
 // holdings is what the summary needs of the state after the last tick.
 type holdings struct {
-	position              core.Position
-	open                  *core.Intent
-	burned, price, equity fixed.Value
-	err                   error // of equity
+	position       core.Position
+	open           *core.Intent
+	burned, equity fixed.Value
+	err            error // of equity
 }
 
-// done is an order and the venue's response. more is true if earlier responses had fills of the
-// same order.
+// done is an outcome of an order, and the books after it.
 type done struct {
-	core.Action
-	venue.OrderStatus
-	more bool
+	order core.Intent
+	out   core.Outcome
+	books trades.Books
 }
 
-func newBook(c *config.Config, o *Options) *book {
-	cash := c.Params.Capital
-	b := &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		missed: missedEntries{}, params: &c.Params, byCandle: o.Data.Kind == Candles}
-	if !o.noCurve {
-		b.curve = make([]Point, 0, len(o.Data.Candles))
-	}
-	return b
+func newBook(p *core.Params, j *trades.Journal) *book {
+	return &book{start: p.Capital, peak: p.Capital, journal: j, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
+		missed: missedEntries{}, params: p}
 }
 
-// outcome books an outcome that has fills or a terminal status. "Not found" ends an order only
-// after its expiry, and then it never arrived.
-func (b *book) outcome(o venue.Order, out *core.Outcome) {
-	if len(out.Fills) > 0 || out.Result.Final() && out.Result != core.NotFound {
-		b.done = append(b.done, done{o.Action, venue.OrderStatus{Result: out.Result, Fills: out.Fills, Gas: out.Gas}, o.Booked.Qty > 0})
-	}
+// outcome notes an outcome, after which the state is s.
+func (b *book) outcome(o *venue.Order, out *core.Outcome, s *core.State) {
+	did := done{core.Intent{Action: o.Action, Booked: o.Booked}, *out, trades.BooksOf(s)}
+	did.out.ID = "" // it depends on whether the run is recorded, and the result must not
+	b.done = append(b.done, did)
+}
+
+// hold notes what the account holds, and its price.
+func (b *book) hold(s *core.State, price fixed.Value) {
+	b.last = holdings{position: s.Position, open: s.Open, burned: s.Burned}
+	b.last.equity, b.last.err = s.Equity(price)
 }
 
 // tick adds a tick that has ended, with the venue's responses in it.
 func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
-	b.last = holdings{position: s.Position, open: s.Open, burned: s.Burned, price: d.Facts.Price}
-	if b.last.equity, b.last.err = s.Equity(d.Facts.Price); o.Unlock { // it is no part of the market's time
+	b.hold(s, d.Facts.Price)
+	if o.Unlock { // it is no part of the market's time
 		return
 	}
 	b.ticks++
@@ -164,7 +158,8 @@ func (b *book) levels(s *core.State) {
 // time within a candle is unknown.
 func (b *book) end(s *core.State) {
 	for i := range b.done {
-		b.take(&b.done[i], s.Tick, b.point.MS)
+		did := &b.done[i]
+		b.journal.Outcome(b.point.MS, &did.order, &did.out, &did.books)
 	}
 	b.done = b.done[:0]
 	b.mark(s)
@@ -189,95 +184,38 @@ func (b *book) mark(s *core.State) {
 	b.err = m.err
 }
 
-// take books the fills. Slippage is the difference between a fill and the reference price of its
-// decision, so it includes the market's move in between. Both are rounded as core rounds them. So
-// the sums agree to the last unit.
-func (b *book) take(did *done, tick uint64, ms int64) {
-	m := checked{b.err}
-	defer func() { b.err = m.err }()
-	if did.Side == core.Burn {
-		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
-		if did.Result == core.Filled {
-			if n := len(b.trades); n > 0 {
-				b.trades[n-1].Burned = m.add(b.trades[n-1].Burned, did.Qty)
-			}
-		}
-		return
-	}
-	if len(did.Fills) == 0 && !did.more {
-		if did.Trigger == 0 || did.Result == core.Rejected { // a cancelled stop has done its job
-			b.rejected++
-		}
-		if did.Side == core.Buy && b.strategy.Requests > 0 {
-			b.missed[buyNotFilled]++
-		}
-		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
-		return
-	}
-	if b.open == nil {
-		b.open = &Trade{EntryTick: tick, EntryMS: ms}
-	}
-	t := b.open
-	t.Costs.Gas = m.add(t.Costs.Gas, did.Gas)
-	for _, f := range did.Fills {
-		t.Costs.Fees = m.add(t.Costs.Fees, f.Fee)
-		if did.Side == core.Buy {
-			real, ideal := m.keep(f.Qty.Mul(f.Price, fixed.Ceil)), m.keep(f.Qty.Mul(did.Reference, fixed.Ceil))
-			t.Gross, t.Costs.Slippage = m.sub(t.Gross, ideal), m.add(t.Costs.Slippage, m.sub(real, ideal))
-			t.Qty, t.paid = m.add(t.Qty, f.Qty), m.add(t.paid, real)
-			continue
-		}
-		real, ideal := m.keep(f.Qty.Mul(f.Price, fixed.Floor)), m.keep(f.Qty.Mul(did.Reference, fixed.Floor))
-		t.Gross, t.Costs.Slippage = m.add(t.Gross, ideal), m.add(t.Costs.Slippage, m.sub(ideal, real))
-		t.sold, t.got = m.add(t.sold, f.Qty), m.add(t.got, real)
-	}
-	if did.Result.Final() && did.Side == core.Buy {
-		b.buys++
-	} else if did.Result.Final() {
-		b.sells++
-	}
-	if did.Side == core.Buy || t.sold < t.Qty {
-		return
-	}
-	t.ExitTick, t.ExitMS, t.Reason, t.Forced = tick, ms, explain.Reason(did.Action.Reason), did.Forced
-	t.Entry, t.Exit = m.keep(fixed.MulDiv(t.paid, fixed.One, t.Qty, fixed.Ceil)), m.keep(fixed.MulDiv(t.got, fixed.One, t.sold, fixed.Floor))
-	t.Net = m.sub(t.Gross, t.Costs.total(&m))
-	b.costs.plus(&t.Costs, &m)
-	b.trades, b.open = append(b.trades, *t), nil
-}
-
 // summary closes the accounts. An open position is marked at the last price.
-func (b *book) summary(d *Data) (*Summary, error) {
-	m := checked{b.err}
+func (b *book) summary(d *DataSummary) (*Summary, error) {
+	totals, err := b.journal.Totals()
+	m := checked{cmp.Or(b.err, err)}
 	s := &Summary{
-		Data: DataSummary{Kind: d.Kind, Rows: len(d.Rows), Digest: d.Digest, SpacingMS: d.SpacingMS, FirstMS: d.Rows[0].MS,
-			LastMS: d.Rows[len(d.Rows)-1].MS, Notes: d.Notes},
-		Ticks: b.ticks, FreshTicks: b.fresh, QuarantinedTicks: b.quarantined,
-		Buys: b.buys, Sells: b.sells, RejectedOrders: b.rejected, Trades: b.trades,
+		Data: *d, Ticks: b.ticks, FreshTicks: b.fresh, QuarantinedTicks: b.quarantined,
+		Buys: totals.Buys, Sells: totals.Sells, RejectedOrders: totals.Rejected,
 		Burned: b.last.burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
-		OpenQty: b.last.position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
+		OpenQty: b.last.position.Qty, OpenEntry: b.last.position.Entry, EquityStart: b.start, Quarantines: []Quarantines{},
 	}
 	if b.strategy.Requests > 0 {
 		s.Strategy = &b.strategy
+		if totals.UnfilledBuys > 0 {
+			b.missed[buyNotFilled] = totals.UnfilledBuys
+		}
 		if open := b.last.open; open != nil && open.Side == core.Buy && b.last.position.Qty == 0 {
 			b.missed[dataEnded]++
 		}
 	}
 	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve
-	s.PnL.Costs = b.costs
-	for _, t := range b.trades {
-		s.PnL.Gross = m.add(s.PnL.Gross, t.Gross)
-		if t.Net > 0 {
-			s.Won++
-		}
+	rows := b.journal.Rows()
+	if s.OpenQty > 0 && len(rows) > 0 {
+		s.OpenMS = rows[len(rows)-1].EntryMS
 	}
-	if b.open != nil {
-		s.OpenEntry, s.OpenMS = b.last.position.Entry, b.open.EntryMS
-		s.PnL.Costs.plus(&b.open.Costs, &m)
-		s.PnL.Gross = m.add(m.add(s.PnL.Gross, b.open.Gross), m.keep(s.OpenQty.Mul(b.last.price, fixed.Floor)))
+	s.Trades = slices.DeleteFunc(rows, func(t trades.Trade) bool { return t.Status != trades.Closed })
+	s.Exits = exits(s.Trades)
+	for _, e := range s.Exits {
+		s.Won += e.Won
 	}
-	s.PnL.Net = m.sub(s.PnL.Gross, s.PnL.Costs.total(&m))
 	s.EquityEnd = m.keep(b.last.equity, b.last.err)
+	net := m.sub(m.add(s.EquityEnd, s.Burned), s.EquityStart)
+	s.PnL = PnL{Gross: m.add(net, m.add(m.add(totals.Fees, totals.Slippage), totals.Gas)), Costs: totals.Costs, Net: net}
 	if b.ticks > 0 {
 		s.ExposureBps = int64(b.held * 10_000 / b.ticks)
 	}
@@ -287,41 +225,41 @@ func (b *book) summary(d *Data) (*Summary, error) {
 	slices.SortFunc(s.Quarantines, func(x, y Quarantines) int {
 		return cmp.Or(cmp.Compare(y.Incidents, x.Incidents), cmp.Compare(x.Reason, y.Reason))
 	})
-	s.Notes = b.notes(s, &m)
+	s.Notes = b.notes(s, totals.Unbooked)
 	return s, m.err
 }
 
 // notes returns the caveats that the summary's figures do not show.
-func (b *book) notes(s *Summary, m *checked) (notes []string) {
+func (b *book) notes(s *Summary, unbooked fixed.Value) (notes []string) {
 	for _, why := range slices.Sorted(maps.Keys(b.noEntry)) {
 		notes = append(notes, fmt.Sprintf("buys were blocked at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
 	}
 	if b.ignored != "" {
 		notes = append(notes, "a part of a signal had no effect: "+b.ignored)
 	}
-	if s.PnL.Slippage < 0 {
+	if s.PnL.Slippage < 0 && s.Data.Kind != Ticks {
 		notes = append(notes, "negative slippage is a gain: an order fills at a better next price, but is rejected at a much worse one. "+
 			"Do not count on that gain in a real market")
 	}
-	if unbooked := m.sub(m.add(s.EquityStart, s.PnL.Net), m.add(s.EquityEnd, s.Burned)); unbooked > 0 {
-		notes = append(notes, fmt.Sprintf("equity is %s lower than net PnL implies: a fill was far better than its decision price, and "+
+	if unbooked > 0 {
+		notes = append(notes, fmt.Sprintf("net PnL is %s lower than the fills imply: a fill was far better than its decision price, and "+
 			"the agent booked it at the best plausible price (%s)", unbooked, core.SettlementMismatch))
 	}
 	return notes
 }
 
 // exits groups trades by the reason of their exit, the most frequent first.
-func exits(trades []Trade) []Exits {
+func exits(closed []trades.Trade) []Exits {
 	all := []Exits{}
-	for i := range trades {
-		t := &trades[i]
+	for i := range closed {
+		t := &closed[i]
 		at := slices.IndexFunc(all, func(e Exits) bool { return e.Reason == t.Reason })
 		if at < 0 {
 			at, all = len(all), append(all, Exits{Reason: t.Reason})
 		}
 		e := &all[at]
 		e.Trades++
-		e.Net += t.Net // a part of the sum that summary checks
+		e.Net += t.Net // a part of the realized PnL, which did not overflow
 		if t.Net > 0 {
 			e.Won++
 		}

@@ -156,7 +156,7 @@ func TestExitsWithinACandle(t *testing.T) {
 		"a high does not trail":    {"trailingStopBps: 500", "L", "100,120,100,100 100,100,96,100", "open"},
 		"a tick trails":            {"trailingStopBps: 500", "L", "100,120,100,110 110,110,96,100", "1@100 to 2@104.5 trailing stop"},
 		"the daily loss":           {"maxDailyLossBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 daily loss"},
-		"the drawdown":             {"maxDrawdownBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 drawdown; RiskHalted"},
+		"the drawdown":             {"maxDrawdownBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 drawdown limit; RiskHalted"},
 		"before the exchange stop": {both + ", exchangeStop: true", "L", quiet + " 100,100,90,100", "1@100 to 2@98 stop-loss"},
 		"the exchange stop alone": {
 			both + ", exchangeStop: true, stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "1@100 to 2@97.02 exchange stop",

@@ -11,15 +11,19 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // printedTrades is how many of the latest trades Print lists. The report and the JSON have all.
 const printedTrades = 10
 
-// Print writes the result of [Run] for a terminal: the tables first, and the key figures last, where
-// they stay on the screen.
+// Print writes the result of [Run] or [FromLedger] for a terminal: the tables first, and the key
+// figures last, where they stay on the screen.
 func (s *Summary) Print(w io.Writer) error {
 	var b strings.Builder
+	if s.Agent != "" {
+		b.WriteString(terminal.Line(s.Agent) + "\n\n")
+	}
 	for _, part := range []struct {
 		write func(io.Writer)
 		flags uint
@@ -48,7 +52,9 @@ func (s *Summary) printTrades(w io.Writer) {
 		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t  %s\n", from+i+1, s.clock(t.EntryMS), s.clock(t.ExitMS), s.price(t.Entry), s.price(t.Exit),
 			s.gain(t.Net), change(t.Return), t.Reason)
 	}
-	if from > 0 {
+	if from > 0 && s.Agent != "" {
+		fmt.Fprintf(w, "  taud trades lists all %d trades\n", len(s.Trades))
+	} else if from > 0 {
 		fmt.Fprintf(w, "  --report and --json list all %d trades\n", len(s.Trades))
 	}
 }
@@ -90,7 +96,9 @@ func (s *Summary) printRun(w io.Writer) {
 		}
 		line += " " + pair
 	}
-	row(name, "%s", strings.TrimSpace(line))
+	if line != "" {
+		row(name, "%s", line[1:])
+	}
 	row("ticks", "%d, %s with fresh prices, %s in quarantine", s.Ticks, share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
 	for i, q := range s.Quarantines {
 		row(first(i, "quarantines"), "%d %s, %d ticks", q.Incidents, q.Reason, q.Ticks)
@@ -108,7 +116,9 @@ func (s *Summary) printRun(w io.Writer) {
 		row("ledger", "%d records, %s", s.Ledger.Records, s.Ledger.Origin)
 		row("head", "%s", s.Ledger.Head)
 	}
-	row("took", "%v", s.Took.Round(time.Millisecond))
+	if s.Agent == "" {
+		row("took", "%v", s.Took.Round(time.Millisecond))
+	}
 	for _, n := range s.Notes {
 		row("note", "%s", n)
 	}
@@ -232,6 +242,9 @@ func (s *Summary) describePeriod() string {
 
 // clock formats a UTC time as finely as the data needs.
 func (s *Summary) clock(ms int64) string {
+	if ms == 0 && s.Agent != "" {
+		return "unknown"
+	}
 	layout := time.DateTime
 	if spacing := s.Data.SpacingMS; spacing >= dayMS {
 		layout = time.DateOnly

@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 var (
@@ -29,7 +30,7 @@ var (
 // bounds the chart's share of the file to a few megabytes.
 const reportColumns = 1 << 17
 
-// Report writes the result of [Run] as one HTML page that needs no network and no other file. Equal
+// Report writes the result of [Run] or [FromLedger] as one HTML page that needs no network and no other file. Equal
 // runs give equal pages.
 func Report(w io.Writer, name string, s *Summary) error {
 	if len(s.Curve) == 0 {
@@ -40,7 +41,7 @@ func Report(w io.Writer, name string, s *Summary) error {
 		"money": s.money, "price": s.price, "gain": s.gain, "clock": s.clock,
 		"held":    s.held,
 		"ordinal": func(i int) int { return i + 1 },
-		"costs":   func(t Trade) string { return s.money(t.Gross - t.Net) },
+		"costs":   func(t trades.Trade) string { return s.money(t.Gross - t.Net) },
 	}).Parse(reportPage)
 	if err != nil {
 		return err
@@ -86,7 +87,10 @@ func (s *Summary) chart() *chart.Chart {
 }
 
 // held returns a trade's duration. The time within a candle is unknown.
-func (s *Summary) held(t Trade) string {
+func (s *Summary) held(t trades.Trade) string {
+	if t.EntryMS == 0 {
+		return "unknown"
+	}
 	if t.ExitMS == t.EntryMS && s.Data.SpacingMS > 0 {
 		return "< " + span(s.Data.SpacingMS)
 	}

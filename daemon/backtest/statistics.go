@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 const (
@@ -42,7 +43,7 @@ type Statistics struct {
 	// loss.
 	ProfitFactor *float64 `json:"profit_factor"`
 	// Expectancy is the mean net PnL of a trade, in quote units. MeanTrade, BestTrade and WorstTrade
-	// are of [Trade.Return].
+	// are of [trades.Trade.Return].
 	Expectancy *float64 `json:"expectancy"`
 	MeanTrade  *float64 `json:"mean_trade"`
 	BestTrade  *float64 `json:"best_trade"`
@@ -109,11 +110,11 @@ func (st *Statistics) measureDays(days []PeriodReturn, calendarDays int64) {
 	st.Sortino = ratio(mean*math.Sqrt(perYear), math.Sqrt(downside/n))
 }
 
-func (st *Statistics) measureTrades(trades []Trade) {
+func (st *Statistics) measureTrades(closed []trades.Trade) {
 	var won, profit, loss, sum float64
 	best, worst := math.Inf(-1), math.Inf(1)
-	for i := range trades {
-		t := &trades[i]
+	for i := range closed {
+		t := &closed[i]
 		net := float(t.Net)
 		r := net / (float(t.Qty) * float(t.Entry))
 		t.Return = defined(r)
@@ -123,7 +124,7 @@ func (st *Statistics) measureTrades(trades []Trade) {
 			won++
 		}
 	}
-	n := float64(len(trades))
+	n := float64(len(closed))
 	st.WinRate, st.ProfitFactor, st.Expectancy = ratio(won, n), ratio(profit, loss), ratio(profit-loss, n)
 	st.MeanTrade, st.BestTrade, st.WorstTrade = ratio(sum, n), defined(best), defined(worst)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // measured returns a run of 12-hour candles from Thursday, 25 January 2024, with a capital of 1000.
@@ -23,7 +24,7 @@ func measured(equity []fixed.Value, nets ...fixed.Value) *backtest.Summary {
 		}
 	}
 	for _, net := range nets {
-		s.Trades = append(s.Trades, backtest.Trade{Qty: val("2"), Entry: val("100"), Net: net * fixed.One})
+		s.Trades = append(s.Trades, trades.Trade{Qty: val("2"), Entry: val("100"), Net: net * fixed.One})
 	}
 	s.Measure()
 	return s

@@ -91,7 +91,7 @@ func TestTheSampleStrategyTrades(t *testing.T) {
 	}
 	for _, trade := range s.Trades {
 		switch trade.Reason {
-		case "strategy", "stale prices", "stop-loss", "trailing stop", "failure echo":
+		case "strategy", "stale prices", "stop-loss", "trailing stop", "failure echo", "drawdown limit":
 		default:
 			t.Errorf("a trade that ended by %q", trade.Reason)
 		}

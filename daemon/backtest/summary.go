@@ -6,12 +6,15 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // Summary is the result of a run. Amounts are in quote units, and strings in JSON. Shares are in
 // basis points.
 type Summary struct {
-	Data DataSummary `json:"data"`
+	// Agent is the name and mode of the agent whose ledger was read; empty for a backtest.
+	Agent string      `json:"agent,omitempty"`
+	Data  DataSummary `json:"data"`
 	// Period is what the statistics, the curve and the benchmark cover: from the end of the lead-in
 	// and of the strategy's warm-up to the end of the run.
 	Period Period `json:"period"`
@@ -29,8 +32,8 @@ type Summary struct {
 	Sells          int `json:"sells"`
 	RejectedOrders int `json:"rejected_orders"`
 	// Trades are the closed positions. Won counts those with a profit.
-	Trades []Trade `json:"trades"`
-	Won    int     `json:"won"`
+	Trades []trades.Trade `json:"trades"`
+	Won    int            `json:"won"`
 	// Exits are the trades grouped by exit reason.
 	Exits []Exits `json:"exits"`
 	PnL   PnL     `json:"pnl"`
@@ -46,7 +49,7 @@ type Summary struct {
 	// Burned is the burned part of the realized profit.
 	Burned fixed.Value `json:"burned"`
 	// EquityStart and EquityEnd are the equity before and after the run. EquityEnd = EquityStart +
-	// net - Burned, except where a note explains a difference.
+	// net - Burned.
 	EquityStart fixed.Value `json:"equity_start"`
 	EquityEnd   fixed.Value `json:"equity_end"`
 	// OpenQty is the position at the end, in base units. It is marked at the last price, without
@@ -136,47 +139,8 @@ type PnL struct {
 	// Gross is the profit at the prices at which the trades were decided. An open position is
 	// marked at the last price.
 	Gross fixed.Value `json:"gross"`
-	Costs
+	trades.Costs
 	Net fixed.Value `json:"net"`
-}
-
-// Costs are the trading costs. A positive value is a loss.
-type Costs struct {
-	Fees     fixed.Value `json:"fees"`
-	Slippage fixed.Value `json:"slippage"`
-	Gas      fixed.Value `json:"gas"`
-}
-
-func (c *Costs) total(m *checked) fixed.Value { return m.add(m.add(c.Fees, c.Slippage), c.Gas) }
-
-func (c *Costs) plus(d *Costs, m *checked) {
-	c.Fees, c.Slippage, c.Gas = m.add(c.Fees, d.Fees), m.add(c.Slippage, d.Slippage), m.add(c.Gas, d.Gas)
-}
-
-// Trade is a position from the first buy to the last sell.
-type Trade struct {
-	EntryTick uint64 `json:"entry_tick"`
-	EntryMS   int64  `json:"entry_ms"`
-	ExitTick  uint64 `json:"exit_tick"`
-	ExitMS    int64  `json:"exit_ms"`
-	// Qty is the bought amount in base units. Entry and Exit are the average prices of the fills.
-	Qty   fixed.Value `json:"qty"`
-	Entry fixed.Value `json:"entry"`
-	Exit  fixed.Value `json:"exit"`
-	// Gross, costs and net are as in PnL. A burn's gas belongs to no trade.
-	Gross fixed.Value `json:"gross"`
-	Costs
-	Net fixed.Value `json:"net"`
-	// Return is Net / (Qty * Entry). It is set with the Statistics.
-	Return *float64 `json:"return"`
-	// Burned is the burned part of the trade's profit.
-	Burned fixed.Value `json:"burned"`
-	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the
-	// exit needed no fresh price.
-	Reason string `json:"reason"`
-	Forced bool   `json:"forced,omitempty"`
-
-	paid, sold, got fixed.Value
 }
 
 // Quarantines counts the quarantines of one reason.

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,17 +33,27 @@ func (c *Config) CandlesAt(exchange string) (*CandleSource, error) {
 			return nil, fmt.Errorf("spec.oracle.exchanges: none has candles of %v; change spec.tick.interval, or name an exchange with --exchange", c.Tick.Interval)
 		}
 	}
-	base, quote, _ := strings.Cut(string(c.market), "/")
+	s, err := NewCandleSource(exchange, c.market, c.Tick.Interval)
+	if s != nil {
+		s.Offset = c.Tick.CandleOffset()
+	}
+	return s, err
+}
+
+// NewCandleSource returns the candles of a market and interval at an exchange, whose name may be in
+// any case.
+func NewCandleSource(exchange string, market v1alpha1.Market, interval time.Duration) (*CandleSource, error) {
+	base, quote, _ := strings.Cut(string(market), "/")
 	for _, s := range []CandleSource{
 		{Exchange: "Binance", URL: "https://api.binance.com", Symbol: base + quote},
 		{Exchange: "Bitstamp", URL: "https://www.bitstamp.net", Symbol: strings.ToLower(base + quote)},
 		{Exchange: "Coinbase", URL: "https://api.exchange.coinbase.com", Symbol: base + "-" + quote},
-		{Exchange: "Kraken", URL: "https://api.kraken.com", Symbol: krakenPair(c.market)},
+		{Exchange: "Kraken", URL: "https://api.kraken.com", Symbol: krakenPair(market)},
 	} {
 		if !strings.EqualFold(s.Exchange, exchange) {
 			continue
 		}
-		s.Market, s.Interval, s.Offset = string(c.market), c.Tick.Interval, c.Tick.CandleOffset()
+		s.Market, s.Interval = string(market), interval
 		return &s, agentspec.CheckCandleInterval(v1alpha1.Exchange(s.Exchange), s.Interval)
 	}
 	return nil, fmt.Errorf("exchange: expected Binance, Bitstamp, Coinbase or Kraken, got %q", exchange)
@@ -51,6 +62,11 @@ func (c *Config) CandlesAt(exchange string) (*CandleSource, error) {
 // setCandles sets the source of the strategy's bars.
 func (c *Config) setCandles(s *v1alpha1.TauDaemonSpec, source v1alpha1.CandleSource) (err error) {
 	c.market, c.candleExchange = s.Market, agentspec.CandleExchange(s)
+	for _, exchange := range append([]v1alpha1.Exchange{c.candleExchange}, s.Oracle.Exchanges...) {
+		if exchange != "" && !slices.Contains(c.Exchanges, string(exchange)) {
+			c.Exchanges = append(c.Exchanges, string(exchange))
+		}
+	}
 	if source != "" && source != v1alpha1.CandlesSampled {
 		c.Strategy.Candles, err = c.CandlesAt(string(source))
 	}

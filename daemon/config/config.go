@@ -35,6 +35,8 @@ type Config struct {
 	Digest string
 	// Resource is agentspec.ForDaemon, which a RiskPolicy judges.
 	Resource *v1alpha1.TauDaemon
+	// Exchanges are those that the manifest names for prices or candles, the default of CandlesAt first.
+	Exchanges []string
 	// Warnings are problems that do not prevent a start, one line each.
 	Warnings []string
 

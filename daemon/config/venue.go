@@ -40,13 +40,18 @@ func (v Venue) Symbol() string { return string(v.symbol) }
 // Market names the account that holds a ledger's position, and what is traded. It is "" on paper
 // without spec.market.
 func (v Venue) Market() string {
-	switch {
-	case v.Live != nil:
+	if v.Live != nil {
 		return v.Live.market()
-	case v.symbol != "":
-		return "paper " + string(v.symbol)
 	}
-	return ""
+	return v.PaperMarket()
+}
+
+// PaperMarket is the Market of the paper venue, which a backtest uses in either mode.
+func (v Venue) PaperMarket() string {
+	if v.symbol == "" {
+		return ""
+	}
+	return "paper " + string(v.symbol)
 }
 
 // PaperVenue is the simulated venue inside the daemon.

@@ -21,6 +21,18 @@ import (
 // guard's result. It returns "" for the empty code.
 func Reason(c reason.Code) string { return new(values).reason(c) }
 
+// ExitCause returns the cause of an exit that was recorded as c during the quarantine q. A tick
+// records the drawdown limit as the failure echo, because the breach is an anomaly too.
+func ExitCause(c reason.Code, q *core.Quarantine) reason.Code {
+	if c == reason.FailureEcho && q.RiskHalted {
+		return reason.MaxDrawdown
+	}
+	return c
+}
+
+// Exit returns the message of ExitCause.
+func Exit(c reason.Code, q *core.Quarantine) string { return Reason(ExitCause(c, q)) }
+
 // InTick returns the message of a code in a tick's record, with its arguments from that record.
 func InTick(c reason.Code, t *core.Tick) string {
 	v := tickValues(t.Facts, t.Obs, &t.Quarantine)

@@ -59,4 +59,13 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	}
 	kept := r.sales[max(0, len(r.sales)+1-reportedSales):]
 	r.sales = append(slices.Clip(kept), sale) // a copy, because published reports share the slice
+	r.newSales = min(r.newSales+1, len(r.sales))
+}
+
+// explainSales corrects the causes of the sales that have led to s, before they are first reported.
+func (r *Reporter) explainSales(s *core.State) {
+	for ; r.newSales > 0; r.newSales-- {
+		sale := &r.sales[len(r.sales)-r.newSales]
+		sale.Cause = string(explain.ExitCause(reason.Code(sale.Cause), &s.Quarantine))
+	}
 }

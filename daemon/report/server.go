@@ -197,6 +197,8 @@ type Status struct {
 	LeaseMarginMillis *int64 `json:"leaseMarginMs,omitempty"`
 	// Equity is in quote units.
 	Equity string `json:"equity,omitempty"`
+	// Limits bind the strategy; absent before the first tick.
+	Limits *Limits `json:"limits,omitempty"`
 	// Sources are the price sources at the last tick.
 	Sources []Source `json:"sources,omitempty"`
 	// Preflight holds the checks of a Live daemon's last preflight.
@@ -215,7 +217,7 @@ func (s *Server) Status() Status {
 	out := Status{Name: s.name, Mode: s.mode, NotReady: notReady(st, f, s.loadWaiting(), now, s.limit)}
 	if st != nil {
 		out.Report, out.Equity, out.Sources, out.Why, out.Solver, out.Detail = &st.Report, st.Equity, st.Sources, st.Why, st.Solver, st.Detail
-		out.TickAgeMillis, out.Preflight = now.Sub(st.ticked).Milliseconds(), st.Preflight
+		out.TickAgeMillis, out.Preflight, out.Limits = now.Sub(st.ticked).Milliseconds(), st.Preflight, st.Limits
 	}
 	if f != nil && f.Margin() != math.MaxInt64 {
 		out.LeaseMarginMillis = new(f.Margin().Milliseconds())

@@ -19,6 +19,8 @@ type Snapshot struct {
 	// DailyLossLimit is the loss at which today's limit is breached, in quote units. "" if there is
 	// none.
 	DailyLossLimit string
+	// Limits is nil before the first tick.
+	Limits *Limits
 	// Sources are the price sources at the last tick.
 	Sources []Source
 	// Anomalies are the codes of the last tick's anomalies and warnings. A code may repeat.

@@ -47,6 +47,7 @@ type Reporter struct {
 
 	last         lastTick
 	sales        []v1alpha1.Sale
+	newSales     int    // how many of them no report has had yet
 	quarantined  bool   // at the last tick, or in the recovered state
 	missed       string // why the strategy last missed a response
 	ignored      string // the last part of a response that had no effect
@@ -202,6 +203,7 @@ func (r *Reporter) Publish(status loop.Status) {
 		if pnl, err := status.State.PnL(&status.Boot.Params); err == nil && pnl.DailyLimit > 0 {
 			s.DailyLossLimit = pnl.DailyLimit.String()
 		}
+		s.Limits = limitsOf(&status.Boot.Params, status.State)
 		s.Why, s.Solver, s.Detail = r.why(status), r.last.breakEven, t
 		for _, a := range slices.Concat(t.Anomalies, r.last.warnings) {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
@@ -227,6 +229,7 @@ const strategyDownAfter = 3
 // command.
 func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Report {
 	s := status.State
+	r.explainSales(s)
 	out := v1alpha1.Report{
 		UnixMilli: time.Now().UnixMilli(), Phase: phase, Epoch: r.leadership.Epoch(),
 		ConfigDigest: status.Boot.Config, SpecDigest: status.Boot.Specs[contract.Kernel].Digest, Engine: status.Boot.Engine,

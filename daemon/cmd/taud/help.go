@@ -41,6 +41,8 @@ var examples = map[string][]string{
 	"run":     {"run", "run --config live.yaml --log-level debug"},
 	"status":  {"status", "status --config live.yaml --json", "status --all"},
 	"why":     {"why", "why --tick 120"},
+	"trades":  {"trades", "trades --csv > trades.csv", "trades /mnt/backup"},
+	"report":  {"report", "report --html report.html"},
 	"mcp":     {"mcp --config /path/to/agent.yaml"},
 	"pause":   {"pause", "pause --config live.yaml"},
 	"flatten": {"flatten", "flatten --config live.yaml --wait 2m", "flatten --all"},

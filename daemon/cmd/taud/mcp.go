@@ -17,11 +17,11 @@ const proposalWait = 20 * time.Second
 
 func mcpCommand() *cobra.Command {
 	var a agentFlags
-	o := mcp.Options{Wait: proposalWait, Version: fullVersion()}
+	o := mcp.Options{Wait: proposalWait, ExchangePause: 2 * time.Second, Version: fullVersion()}
 	c := &cobra.Command{
 		Use: "mcp", Short: "Serve the Model Context Protocol on stdio, so that an AI agent can be the strategy", Args: cobra.NoArgs,
 		Long: "Serve the Model Context Protocol on stdin and stdout, for a running agent with spec.strategy.inbox." +
-			"\nThe tools read its status, candles and explanations, and propose long or flat." +
+			"\nThe tools read its status, limits, trades, candles and explanations, and propose long or flat." +
 			"\nNo tool places an order, changes a limit or releases a quarantine.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := a.findInbox(&o); err != nil {

@@ -36,6 +36,10 @@ type Options struct {
 	Token credential.File
 	// Wait is how long propose waits for the tick that decides a proposal.
 	Wait time.Duration
+	// ExchangePause is the least time between two fetches of candles. ExchangeURL, if set, replaces
+	// the address of every exchange.
+	ExchangePause time.Duration
+	ExchangeURL   string
 	// Version is the program's version.
 	Version string
 }
@@ -45,6 +49,7 @@ type agent struct {
 	Options
 	client    *http.Client
 	inboxHost string
+	fetching  chan struct{} // holds a value during a fetch of candles, and the pause after it
 }
 
 // newAgent validates the options. Its errors quote none of them, because a mistaken one may hold
@@ -59,7 +64,7 @@ func newAgent(o Options) (*agent, error) {
 			"with no path other than /inbox/; the token belongs in --token-file")
 	}
 	o.StatusURL = strings.TrimSuffix(o.StatusURL, "/")
-	a := &agent{Options: o, client: httpx.NewClient(), inboxHost: inbox.Host}
+	a := &agent{Options: o, client: httpx.NewClient(), inboxHost: inbox.Host, fetching: make(chan struct{}, 1)}
 	_, err := a.token()
 	return a, err
 }

@@ -1,5 +1,6 @@
 // Package mcp is the Model Context Protocol server of taud mcp. It lets a language model read a
-// running agent's status, candles and explanations, and propose a target position.
+// running agent's status, limits, trades and explanations and its exchange's candles, and propose a
+// target position.
 //
 // # Guarantees
 //
@@ -10,6 +11,9 @@
 //
 // A proposal's outcome is read from the record of the tick that decided it, and is never predicted.
 // An agent that is unreachable, halted or stale is an error. A flat is sent even then.
+//
+// Text from a sender or an exchange is returned in fields of its own, and never within a sentence of
+// the daemon. Candles are fetched from the exchange's public API by this process, not by the agent.
 //
 // # Limitations
 //

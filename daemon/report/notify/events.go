@@ -106,6 +106,7 @@ func (n *Notifier) announceWriteOff(s *core.State) {
 // announceTrades announces the trades that have led to s.
 func (n *Notifier) announceTrades(s *core.State) {
 	for i, t := range n.trades {
+		t.cause = explain.ExitCause(t.cause, &s.Quarantine)
 		price, _ := t.value.Div(t.quantity, fixed.Floor) // it lies between the prices of the fills
 		m := Notification{Event: Bought, Reason: string(t.cause), Quantity: t.quantity.String(), Price: price.String(), Value: t.value.String()}
 		m.Text = fmt.Sprintf("%s at %s for %s", n.coins(t.quantity), n.money(price), n.money(t.value))

@@ -5,6 +5,7 @@
 //	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
 //	server.Handle("GET /events", p.Events())
+//	server.Handle("GET /trades", p.Trades())
 //	go p.Run(ctx)
 //	ledger := p.Wrap(ledger)  // the loop commits to this one
 //

@@ -15,12 +15,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 const (
 	// pastRecords is how far back the page reads the ledger after a start. That takes about a
 	// second of CPU time.
 	pastRecords = 10_000
+	// pastTradeRecords is how far back it reads the trades. Most records state no books, and so are not
+	// decoded.
+	pastTradeRecords = 100_000
+	// MaxTrades is how many finished rows of trades are kept.
+	MaxTrades = 100
 	// waitingRecords is the capacity of the page's queue. Records beyond them are read from the
 	// ledger later.
 	waitingRecords = 256
@@ -54,6 +60,8 @@ type Page struct {
 	next       uint64
 	last       *core.Tick
 	plots      plots
+	trades     trades.Reader
+	detailed   uint64     // records before this one count only for the trades
 	activities []activity // the newest first
 
 	made [2]struct { // the contents of latest and whole, as JSON
@@ -77,7 +85,7 @@ func New(o Options) *Page {
 	if o.History == nil {
 		o.History = history.New(history.Agent{})
 	}
-	p := &Page{Options: o, records: make(chan record, waitingRecords)}
+	p := &Page{Options: o, records: make(chan record, waitingRecords), trades: newTrades()}
 	p.plots.reset()
 	return p
 }
@@ -136,10 +144,10 @@ func (p *Page) Run(ctx context.Context) {
 func (p *Page) catchUp(ctx context.Context, end uint64) {
 	p.mu.Lock()
 	from := p.next
-	p.mu.Unlock()
 	if from == 0 {
-		from = end - min(end, pastRecords)
+		from, p.detailed = end-min(end, pastTradeRecords), end-min(end, pastRecords)
 	}
+	p.mu.Unlock()
 	for from < end && ctx.Err() == nil {
 		var gap *ledger.PrunedError
 		for rec, err := range ledger.Scan(p.LedgerDir, from) {
@@ -166,6 +174,10 @@ func (p *Page) take(r record) {
 		return
 	}
 	p.next = r.seq + 1
+	_ = p.trades.Take(trades.Record{Seq: r.seq, Kind: r.kind, MS: r.ms, Body: r.body}) // the list says what it lacks
+	if r.seq < p.detailed {
+		return
+	}
 	switch r.kind {
 	case ledger.KindTick:
 		t := &core.Tick{}

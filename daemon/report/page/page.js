@@ -26,6 +26,14 @@
     return group("div", make("dt", f.name), value);
   };
   const check = c => Object.assign(group("li", make("b", c.name), make("span", c.text)), { className: c.ok ? "" : "no" });
+  function trades(e, table) {
+    e.hidden = !table;
+    if (!table) return;
+    const row = (name, cells) => group("tr", ...cells.map(text => make(name, text)));
+    e.querySelector("p").textContent = (table.warnings || []).join(". ");
+    e.querySelector("thead").replaceChildren(row("th", table.rows[0]));
+    e.querySelector("tbody").replaceChildren(...table.rows.slice(1).map(cells => row("td", cells)));
+  }
 
   function show(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
@@ -37,6 +45,7 @@
     change("why", now.why, (e, why) => { e.textContent = why; });
     list("cards", now.cards, fact);
     list("ledger", now.ledger, fact);
+    change("trades", now.trades, trades);
     list("guards", now.guards, check);
     list("sources", now.sources, check);
     list("preflight", now.preflight, check);

@@ -80,7 +80,7 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	}
 	t.Cleanup(a.stop)
 	if led.Head().Size == 0 {
-		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Params: core.Params{Risk: guard.RiskLimits{
+		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Rules: core.Rules, Params: core.Params{Risk: guard.RiskLimits{
 			Stops: guard.StopLimits{LossBps: 200, TrailingBps: 400, ProfitBps: 1000}}}})
 	}
 	return a
@@ -160,6 +160,10 @@ type contents struct {
 	Activities []struct {
 		From, To   uint64
 		Kind, Text string
+	}
+	Trades *struct {
+		Rows     [][]string
+		Warnings []string
 	}
 	Chart struct {
 		Last                  uint64
@@ -426,5 +430,28 @@ func TestThePolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
 	markup := regexp.MustCompile(`(?s)<(style|script)>.*?</(style|script)>`).ReplaceAllString(text, "")
 	if found := regexp.MustCompile(`(?i)\s(style|on[a-z]+|src)=|https?://[^w]`).FindString(markup); found != "" {
 		t.Errorf("expected no inline style, no handler and no other address, found %q", found)
+	}
+}
+
+func TestThePageListsTradesAfterARestart(t *testing.T) {
+	dir := t.TempDir()
+	a := start(t, dir, false)
+	a.ticks(100, nil)
+	for _, step := range []struct {
+		side  core.Side
+		after core.Accounts
+	}{
+		{core.Buy, core.Accounts{Position: core.Position{Qty: fixed.One, Cost: 100 * fixed.One}, Cash: -100 * fixed.One}},
+		{core.Sell, core.Accounts{Cash: -fixed.One, RealizedPnL: -fixed.One}},
+	} {
+		a.commit(ledger.KindOutcome, struct {
+			core.Outcome
+			Books core.Books `json:"books"`
+		}{core.Outcome{Side: step.side, Result: core.Filled, Fills: []core.Fill{{Qty: fixed.One, Price: 100 * fixed.One}}}, core.Books{Accounts: step.after}})
+	}
+	a.stop()
+	got := start(t, dir, true).until("/events", func(c *contents) bool { return c.Trades != nil && c.Trades.Rows[1][0] == "closed" })
+	if rows := got.Trades.Rows; len(rows) != 2 || rows[1][7] != "-1" {
+		t.Errorf("want one trade with a PnL of -1, got %q", rows)
 	}
 }

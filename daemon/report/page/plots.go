@@ -19,6 +19,7 @@ type plots struct {
 	latest, whole *chart.Chart
 	last          uint64 // tick
 	action        core.Action
+	quarantine    core.Quarantine // at the last tick
 
 	// A tick's record has no stop levels, so the manifest's follow from the boot record and the fills.
 	// If the page has not seen either, it draws no level. The card "Mark" has the whole stop price.
@@ -37,6 +38,7 @@ func (p *plots) tick(t *core.Tick) {
 		p.reset()
 	}
 	p.last = t.Tick
+	p.quarantine = t.Quarantine
 	p.intent(t.Act)
 	if t.Obs.Unlock { // it repeats the previous observation
 		return
@@ -80,7 +82,7 @@ func (p *plots) outcome(o *core.Outcome) {
 	if o.Stop {
 		order.Reason = "exchange stop"
 	} else if p.action.Side == o.Side {
-		order.Qty, order.Reason = p.action.Qty, explain.Reason(p.action.Reason)
+		order.Qty, order.Reason = p.action.Qty, explain.Exit(p.action.Reason, &p.quarantine)
 	}
 	switch {
 	case len(o.Fills) > 0:

@@ -33,6 +33,7 @@ type contents struct {
 	Sources    []check      `json:"sources"`
 	Preflight  []check      `json:"preflight"`
 	Activities []activity   `json:"activities"`
+	Trades     *tradeTable  `json:"trades"`
 	Ledger     []fact       `json:"ledger"`
 	Chart      *chart.Chart `json:"chart"`
 }
@@ -133,7 +134,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Ledger: ledgerFacts(s)}
 	c.Level, c.State = state(s)
-	c.RealMoney = p.RealMoney
+	c.RealMoney, c.Trades = p.RealMoney, p.tradeTable()
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {

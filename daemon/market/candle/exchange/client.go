@@ -3,6 +3,7 @@ package exchange
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -46,6 +47,32 @@ func sleep(ctx context.Context, d time.Duration) error {
 	case <-time.After(d):
 		return nil
 	}
+}
+
+// Latest returns up to count of the candles that have closed by now, oldest first. No candle at all
+// is an error.
+func (c *Client) Latest(ctx context.Context, now time.Time, count int) ([]candle.Candle, error) {
+	defer c.http.CloseIdleConnections()
+	all, err := c.since(ctx, now.UnixMilli()-int64(count+2)*c.step, now.UnixMilli())
+	if err == nil && len(all) == 0 {
+		err = errors.New("expected a closed candle, found none")
+	}
+	return all[max(0, len(all)-count):], err
+}
+
+// since returns the closed candles that open from one Unix time in milliseconds until ms.
+func (c *Client) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
+	most := 2*(ms-from)/c.step + c.api.page // generous, for candles off the grid
+	err := c.read(ctx, from, ms, func(closed []candle.Candle, _ int64) error {
+		if all = append(all, closed...); int64(len(all)) > most {
+			return fmt.Errorf("expected at most %d candles since %s, found more", most, timestamp(from))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 // read passes on the closed candles that open from one Unix time in milliseconds until another, a

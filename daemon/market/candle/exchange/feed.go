@@ -104,34 +104,20 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 	step := f.client.step
 	oldest := ms - (candle.MaxMissed+2)*step
 	if f.newest != 0 { // only this goroutine writes it
-		return f.since(ctx, max(f.newest+1, oldest), ms)
+		return f.client.since(ctx, max(f.newest+1, oldest), ms)
 	}
 	from := ms - (f.history+2)*step
 	if f.seen != 0 {
 		from = min(from, max(f.seen+1, oldest))
 	}
-	closed, err := f.since(ctx, from, ms)
+	closed, err := f.client.since(ctx, from, ms)
 	if wider := ms - sparseFactor*(f.history+2)*step; err == nil && int64(len(closed)) <= f.history && wider < from && !f.client.api.onlyLatest {
-		closed, err = f.since(ctx, wider, ms)
+		closed, err = f.client.since(ctx, wider, ms)
 	}
 	if n := int64(len(closed)); n > 0 && n <= f.history {
 		logging.Warn(f.log, fmt.Sprintf("strategy.history is %d, but %s has only %d earlier candles", f.history, f.client.source.Exchange, n-1))
 	}
 	return closed, err
-}
-
-func (f *Feed) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
-	most := 2*(ms-from)/f.client.step + f.client.api.page // generous, for candles off the grid
-	err := f.client.read(ctx, from, ms, func(closed []candle.Candle, _ int64) error {
-		if all = append(all, closed...); int64(len(all)) > most {
-			return fmt.Errorf("expected at most %d candles since %s, found more", most, timestamp(from))
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return all, nil
 }
 
 // shifted returns a Unix time in milliseconds less the agent's offset. Candles are due by that time.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // longReport writes the report of 100,000 hourly candles from 2010 on, with a trade in March 2015.
@@ -26,7 +27,7 @@ func longReport(t *testing.T) (url string) {
 			High: max(price, next) + step(), Low: min(price, next) - step(), Equity: 50_000*fixed.One + next})
 		price = next
 	}
-	s.Trades = []backtest.Trade{{EntryMS: entry, ExitMS: entry + 4*hour, Qty: fixed.One, Entry: price, Exit: price, Reason: markup}}
+	s.Trades = []trades.Trade{{EntryMS: entry, ExitMS: entry + 4*hour, Qty: fixed.One, Entry: price, Exit: price, Reason: markup}}
 	s.Measure()
 	var page bytes.Buffer
 	if err := backtest.Report(&page, markup, s); err != nil {

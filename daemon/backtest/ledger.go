@@ -1,0 +1,160 @@
+package backtest
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+// Ticks is the Kind of a summary that was read from a ledger.
+const Ticks Kind = "ticks"
+
+// mostPoints is the length at which a ledger's curve is merged. It bounds the memory of a report.
+const mostPoints = 1 << 16
+
+// FromLedger returns the summary of the ledger in dir, with the accounting and the statistics of a
+// backtest. It takes no lock, so the agent may be running.
+//
+// Equity leaves out changes of capital and the PnL of missing records, and the notes say so.
+func FromLedger(ctx context.Context, dir string) (*Summary, error) {
+	r := &ledgerRun{}
+	r.book = newBook(&core.Params{}, &r.reader.Journal)
+	r.book.curve = []Point{}
+	if err := trades.Scan(ctx, dir, r.take); err != nil {
+		return nil, err
+	}
+	list := r.reader.List()
+	if r.data.FirstMS == 0 {
+		return nil, fmt.Errorf("%s: expected a ledger with a price, found none yet in %s", list.Title(), dir)
+	}
+	return r.summary(list)
+}
+
+// ledgerRun gives a ledger's ticks to a book.
+type ledgerRun struct {
+	reader trades.Reader
+	book   *book
+	data   DataSummary
+	hold   Hold
+}
+
+func (r *ledgerRun) take(rec trades.Record) error {
+	if err := r.reader.Take(rec); err != nil {
+		return err
+	}
+	if rec.Kind == ledger.KindBoot {
+		var boot core.Boot
+		err := decode(rec, &boot)
+		r.book.params = &boot.Params
+		return err
+	}
+	if rec.Kind != ledger.KindTick || !r.reader.Current() {
+		return nil
+	}
+	var t core.Tick
+	if err := decode(rec, &t); err != nil {
+		return err
+	}
+	if t.Obs == nil || t.Facts == nil {
+		return fmt.Errorf("record %d: expected a tick with an observation and facts, found none", rec.Seq)
+	}
+	r.tick(rec.MS, &t)
+	return nil
+}
+
+// decode reads a record of any rules version. Members that have another type there stay empty.
+func decode(rec trades.Record, into any) error {
+	if err := json.Unmarshal(rec.Body, into); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
+		return fmt.Errorf("record %d: %s: %w", rec.Seq, rec.Kind, err)
+	}
+	return nil
+}
+
+func (r *ledgerRun) tick(ms int64, t *core.Tick) {
+	b, price := r.book, t.Facts.Price
+	if r.data.FirstMS == 0 {
+		if price == 0 {
+			return
+		}
+		b.start = r.reader.State.Capital
+		b.peak, r.data.FirstMS, r.hold.Entry = b.start, ms, price
+	}
+	r.data.LastMS, r.hold.Exit = max(ms, r.data.LastMS), cmp.Or(price, r.hold.Exit) // a clock may step back
+	t.Obs.MS, t.Facts.Price = r.data.LastMS, r.hold.Exit
+	s := r.state()
+	s.Tick, s.Quarantine = t.Tick, t.Quarantine
+	b.tick(t.Obs, &core.Decision{Facts: *t.Facts, Action: t.Act, Blocked: t.Blocked}, &s)
+	if len(b.curve) >= mostPoints {
+		b.curve = halve(b.curve)
+	}
+}
+
+// state returns the newest books, without what is no result of the ticks that were read.
+func (r *ledgerRun) state() core.State {
+	s := r.reader.State
+	totals, _ := r.reader.Totals() // Take has reported an overflow
+	s.Cash = s.CashWith(r.book.start) - totals.MissingPnL
+	return s
+}
+
+// halve merges a curve's points in pairs. A pair never spans two UTC days, so daily returns stay exact.
+func halve(curve []Point) []Point {
+	merged := curve[:0]
+	for i := 0; i < len(curve); i++ {
+		p := curve[i]
+		if i+1 < len(curve) && day(p.MS) == day(curve[i+1].MS) {
+			i++
+			first := p
+			p = curve[i]
+			p.MS, p.Open, p.High, p.Low = first.MS, first.Open, max(first.High, p.High), min(first.Low, p.Low)
+			p.Held, p.Flags, p.Quarantine = p.Held || first.Held, p.Flags|first.Flags, cmp.Or(p.Quarantine, first.Quarantine)
+		}
+		merged = append(merged, p)
+	}
+	return merged
+}
+
+func (r *ledgerRun) summary(list *trades.List) (*Summary, error) {
+	b, last := r.book, r.state()
+	b.hold(&last, r.hold.Exit) // the last tick's order follows its record
+	b.mark(&last)
+	if n := len(b.curve); n > 0 {
+		b.curve[n-1].Equity = b.point.Equity
+	}
+	r.data.Kind, r.data.Rows, r.data.Notes = Ticks, int(b.ticks), list.Warnings
+	s, err := b.summary(&r.data)
+	if err != nil {
+		return nil, err
+	}
+	if s.Hold, err = r.benchmark(); err != nil {
+		return nil, err
+	}
+	totals, _ := r.reader.Totals() // summary has reported an overflow
+	if totals.MissingPnL != 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("all figures leave out the realized PnL of the missing records, which is %s", totals.MissingPnL))
+	}
+	if capital := r.reader.State.Capital; capital != b.start {
+		s.Notes = append(s.Notes, fmt.Sprintf("the capital has changed from %s to %s; equity and returns are based on the first", b.start, capital))
+	}
+	s.Notes = append(s.Notes, "equity is marked at each tick's price, and buy and hold has no costs")
+	s.Agent, s.Period = list.Title(), Period{FromMS: r.data.FirstMS, ToMS: r.data.LastMS}
+	s.Measure()
+	return s, nil
+}
+
+// benchmark returns the result of holding one buy from the first price to the last.
+func (r *ledgerRun) benchmark() (h Hold, err error) {
+	h = r.hold
+	if h.Qty, err = r.book.params.FullEntry(r.book.start, r.book.start, h.Entry); err != nil {
+		return h, err
+	}
+	h.Net, err = h.Qty.Mul(h.Exit-h.Entry, fixed.Floor)
+	return h, err
+}

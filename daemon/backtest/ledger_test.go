@@ -1,0 +1,49 @@
+package backtest_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+func TestTheReportOfABacktestsLedgerHasItsTradesAndItsPnL(t *testing.T) {
+	dir := t.TempDir()
+	want := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), dir)
+	got, err := backtest.FromLedger(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.PnL != want.PnL || got.EquityEnd != want.EquityEnd || got.Ticks != want.Ticks || len(got.Trades) != len(want.Trades) {
+		t.Fatalf("want %+v\ngot  %+v", want, got)
+	}
+	for i, trade := range got.Trades {
+		trade.BuyOrders, trade.SellOrders, trade.Return = "", "", want.Trades[i].Return
+		if trade != want.Trades[i] {
+			t.Errorf("want %+v\ngot  %+v", want.Trades[i], trade)
+		}
+	}
+	var text, page bytes.Buffer
+	if err := got.Print(&text); err != nil || !strings.HasPrefix(text.String(), got.Agent) || !strings.Contains(got.Agent, ", backtest") {
+		t.Errorf("want the name and the mode backtest first, got %v and\n%s", err, &text)
+	}
+	if err := backtest.Report(&page, got.Agent, got); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAChangeOfCapitalIsNoReturn(t *testing.T) {
+	a := agenttest.New(t)
+	a.Start()
+	a.Tick(6)
+	a.Spec += `economics: {capital: "5000"}` + "\n"
+	a.Restart()
+	a.Tick(1)
+	s, err := backtest.FromLedger(t.Context(), a.Dir)
+	a.Must(err)
+	if s.PnL.Net != val("-0.2") || !strings.Contains(strings.Join(s.Notes, "\n"), "from 1000 to 5000") {
+		t.Errorf("want a net PnL of -0.2 and a note on the capital, got %s and %q", s.PnL.Net, s.Notes)
+	}
+}

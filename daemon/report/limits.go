@@ -1,0 +1,75 @@
+package report
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Limits are the costs and limits that bind a strategy, as of the last tick. One that is not set is
+// absent. The jsonschema tags describe them to the clients of taud mcp.
+type Limits struct {
+	FeeBpsBuy   int64  `json:"feeBpsBuy" jsonschema:"the configured fee of a buy, in basis points"`
+	FeeBpsSell  int64  `json:"feeBpsSell" jsonschema:"the configured fee of a sell, in basis points"`
+	SlippageBps int64  `json:"slippageBps" jsonschema:"how much worse than the price an order may fill, apart from a forced exit"`
+	Gas         string `json:"gas,omitempty" jsonschema:"the configured gas cost of an order"`
+	BuyQuantity string `json:"buyQuantity,omitempty" jsonschema:"about what a long of size 1 would buy; absent with a position"`
+
+	StopLossBps     int64   `json:"stopLossBps,omitempty" jsonschema:"a position is sold this far below its entry price"`
+	TrailingStopBps int64   `json:"trailingStopBps,omitempty" jsonschema:"a position is sold this far below its highest price"`
+	TakeProfitBps   int64   `json:"takeProfitBps,omitempty" jsonschema:"a position is sold this far above its entry price"`
+	EntryPrice      string  `json:"entryPrice,omitempty" jsonschema:"the position's average price, without fees"`
+	StopPrice       string  `json:"stopPrice,omitempty" jsonschema:"the position is sold at or below this price"`
+	TargetPrice     string  `json:"targetPrice,omitempty" jsonschema:"the position is sold at or above this price"`
+	HoldTicksLeft   uint64  `json:"holdTicksLeft" jsonschema:"a position is sold after at most this many more ticks"`
+	TradesLeftToday *uint64 `json:"tradesLeftToday,omitempty" jsonschema:"how many more positions may be opened in this UTC day"`
+	DailyLossLeft   string  `json:"dailyLossLeft,omitempty" jsonschema:"a further loss of this much sells, and blocks buys for this UTC day"`
+	DrawdownLeft    string  `json:"drawdownLeft,omitempty" jsonschema:"a further loss of this much sells, and blocks buys until the user resumes"`
+}
+
+// limitsOf returns the limits in the state s. It leaves out an amount that overflows.
+func limitsOf(p *core.Params, s *core.State) *Limits {
+	risk, held := s.RiskLimits(p), &s.Position
+	l := &Limits{
+		FeeBpsBuy: p.Costs.FeeBpsBuy, FeeBpsSell: p.Costs.FeeBpsSell, SlippageBps: p.Costs.SlippageBps, Gas: ifSet(p.Costs.Gas),
+		StopLossBps: risk.Stops.LossBps, TrailingStopBps: risk.Stops.TrailingBps, TakeProfitBps: risk.Stops.ProfitBps,
+		HoldTicksLeft: risk.MaxPositionTicks,
+	}
+	if held.Qty > 0 {
+		age := s.Tick - held.EntryTick
+		target, _ := guard.Target(risk.StopsAt(age, held.Entry, held.High), held.Entry)
+		if own := s.Strategy.Target; own > 0 && (target == 0 || own < target) {
+			target = own
+		}
+		l.EntryPrice, l.StopPrice, l.TargetPrice = ifSet(held.Entry), ifSet(s.StopPrice(p)), ifSet(target)
+		l.HoldTicksLeft -= min(age, l.HoldTicksLeft)
+	} else if s.LastPrice > 0 {
+		qty, _ := p.FullEntry(s.Cash, s.Cash, s.LastPrice)
+		l.BuyQuantity = ifSet(qty)
+	}
+	if most := risk.MaxTradesPerDay; most > 0 {
+		l.TradesLeftToday = new(most - min(s.Trades.Count, most))
+	}
+	l.DailyLossLeft, l.DrawdownLeft = lossLeft(s, s.DayStart.Equity, risk.MaxDailyLossBps), lossLeft(s, s.Peak, risk.MaxDrawdownBps)
+	return l
+}
+
+// lossLeft returns how far equity may fall until it is bps below baseline, or "" without a limit.
+func lossLeft(s *core.State, baseline fixed.Value, bps int64) string {
+	equity, err := s.Equity(s.LastPrice)
+	if err != nil || bps == 0 {
+		return ""
+	}
+	floor, err := guard.LimitBelow(baseline, bps-1) // guard.Risk rounds a loss up to whole basis points
+	if err != nil {
+		return ""
+	}
+	return max(equity-floor, 0).String()
+}
+
+func ifSet(v fixed.Value) string {
+	if v == 0 {
+		return ""
+	}
+	return v.String()
+}

@@ -1,0 +1,57 @@
+package mcp
+
+import (
+	"context"
+	"slices"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+type tradesInput struct {
+	Count int `json:"count"`
+}
+
+type tradeList struct {
+	Name        string   `json:"name"`
+	Mode        string   `json:"mode"`
+	Base        string   `json:"base,omitempty" jsonschema:"the currency of quantities"`
+	Quote       string   `json:"quote,omitempty" jsonschema:"the currency of all other amounts"`
+	RealizedPnL string   `json:"realizedPnl" jsonschema:"of the agent's whole life, net of all costs"`
+	Trades      []trade  `json:"trades" jsonschema:"oldest first; an open position is the last"`
+	Omitted     int      `json:"omitted,omitempty" jsonschema:"how many older rows a higher count would add"`
+	Warnings    []string `json:"warnings,omitempty" jsonschema:"what the list lacks"`
+}
+
+type trade struct {
+	Status     trades.Status `json:"status" jsonschema:"closed, open, incomplete (exit unknown), adjustment (no position) or missing (unread records)"`
+	EntryTime  string        `json:"entryTime,omitempty"`
+	ExitTime   string        `json:"exitTime,omitempty"`
+	Quantity   string        `json:"quantity"`
+	EntryPrice string        `json:"entryPrice,omitempty"`
+	ExitPrice  string        `json:"exitPrice,omitempty"`
+	Fees       string        `json:"fees"`
+	PnL        string        `json:"pnl" jsonschema:"realized, net of all costs"`
+	ExitReason string        `json:"exitReason,omitempty"`
+	Note       string        `json:"note,omitempty"`
+}
+
+func (a *agent) getTrades(ctx context.Context, _ *sdk.CallToolRequest, in tradesInput) (*sdk.CallToolResult, *tradeList, error) {
+	var list trades.List
+	if err := a.get(ctx, "/trades", &list); err != nil {
+		return nil, nil, err
+	}
+	out := &tradeList{
+		Name: list.Name, Mode: list.Mode, Base: list.Base, Quote: list.Quote, RealizedPnL: list.RealizedPnL.String(),
+		Trades: []trade{}, Omitted: max(0, len(list.Rows)-in.Count), Warnings: list.Warnings,
+	}
+	for t := range slices.Values(list.Rows[out.Omitted:]) {
+		out.Trades = append(out.Trades, trade{
+			Status: t.Status, EntryTime: trades.Time(t.EntryMS), ExitTime: trades.Time(t.ExitMS), Quantity: t.Qty.String(),
+			EntryPrice: trades.Price(t.Entry), ExitPrice: trades.Price(t.Exit), Fees: t.Fees.String(), PnL: t.Net.String(),
+			ExitReason: t.Reason, Note: t.Note,
+		})
+	}
+	return nil, out, nil
+}

@@ -1,0 +1,267 @@
+package trades
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Books is what a Journal needs of a state.
+type Books struct {
+	tick             uint64
+	position         core.Position
+	realized, burned fixed.Value
+	flow             fixed.Value // the sum of all cash flows, which a change of capital leaves alone
+	exit             reason.Code
+	quarantine       core.Quarantine
+}
+
+// BooksOf returns the books of a state.
+func BooksOf(s *core.State) Books {
+	return Books{
+		tick: s.Tick, position: s.Position, realized: s.RealizedPnL, burned: s.Burned, flow: s.Cash - s.Capital, exit: s.Exit,
+		quarantine: s.Quarantine,
+	}
+}
+
+// Totals are the sums over all rows of a Journal.
+type Totals struct {
+	Costs
+	// Buys and Sells count the orders that ended with a fill. Rejected counts those that ended without
+	// one, other than cancelled exchange stops. UnfilledBuys is the part of them that were buys.
+	Buys, Sells, Rejected, UnfilledBuys int
+	// MissingPnL is the realized PnL of missing records.
+	MissingPnL fixed.Value
+	// Unbooked is how much better the fills were than the books have them, because their prices were
+	// outside the price band.
+	Unbooked fixed.Value
+}
+
+// Journal does the accounting of trades. The zero value starts at an empty ledger. Give it every
+// change of the books, in order.
+type Journal struct {
+	// Keep bounds the number of finished rows: older ones are dropped. 0 keeps all.
+	Keep int
+
+	rows    []Trade
+	dropped int
+	open    *position
+	books   Books
+	totals  Totals
+	gap     string // why the records before the next books are missing
+	checked
+}
+
+// position is a trade that has not ended.
+type position struct {
+	Trade
+	paid, got fixed.Value // the values of the fills, as the venue reported them
+}
+
+// Rows returns a copy of the rows in the order in which they ended, and then the open position.
+func (j *Journal) Rows() []Trade {
+	rows := append(make([]Trade, 0, len(j.rows)+1), j.rows...)
+	if j.open != nil {
+		rows = append(rows, j.open.Trade)
+	}
+	return rows
+}
+
+// Totals returns the sums so far. The only error is an overflow.
+func (j *Journal) Totals() (Totals, error) { return j.totals, j.err }
+
+// Gap notes that records are missing before the next books.
+func (j *Journal) Gap(why string) { j.gap = with(j.gap, "; ", why) }
+
+// Change takes the books after a record that is no outcome.
+func (j *Journal) Change(ms int64, after *Books) {
+	before := &j.books
+	realized, flow := j.sub(after.realized, before.realized), j.sub(after.flow, before.flow)
+	switch {
+	case j.gap != "":
+		j.bridge(ms, after, &core.Outcome{})
+	case j.open != nil && (after.position.Cost < before.position.Cost || after.position.Qty == 0):
+		t := j.open
+		t.Proceeds, t.Gross, t.Net = j.add(t.Proceeds, flow), j.add(t.Gross, flow), j.add(t.Net, realized)
+		t.Reason = cmp.Or(t.Reason, explain.Exit(before.exit, &before.quarantine))
+		t.note("coins were written off, so the proceeds are an estimate")
+		j.closeIfFlat(ms, after)
+	case realized != 0:
+		j.finish(&Trade{Status: Adjustment, ExitTick: after.tick, ExitMS: ms, Proceeds: flow, Net: realized,
+			Note: "the venue's report corrected an earlier order"})
+	}
+	j.books = *after
+}
+
+// Outcome takes an outcome of an order, and the books after it. Of the order, it reads the action
+// and what earlier outcomes have booked.
+func (j *Journal) Outcome(ms int64, order *core.Intent, out *core.Outcome, after *Books) {
+	j.count(order, out)
+	switch {
+	case j.gap != "":
+		j.bridge(ms, after, out)
+	case out.Side == core.Burn || j.open == nil && len(out.Fills) == 0:
+		j.outsideTrade(ms, out, after)
+	default:
+		j.trade(ms, &order.Action, out, after)
+	}
+	j.books = *after
+}
+
+func (j *Journal) count(order *core.Intent, out *core.Outcome) {
+	executed := len(out.Fills) > 0 || order.Booked.Qty > 0
+	switch t := &j.totals; {
+	case out.Side == core.Burn || !out.Result.Final():
+	case executed && out.Side == core.Buy:
+		t.Buys++
+	case executed:
+		t.Sells++
+	case out.Result == core.NotFound: // it never arrived
+	case out.Side == core.Buy:
+		t.Rejected++
+		t.UnfilledBuys++
+	case order.Trigger == 0 || out.Result == core.Rejected: // a cancelled stop has done its job
+		t.Rejected++
+	}
+}
+
+// charge adds an outcome's fees and gas to a row, and returns their sum in quote units.
+func (j *Journal) charge(t *Trade, out *core.Outcome) fixed.Value {
+	var fees fixed.Value
+	for _, f := range out.Fills {
+		fees, t.BaseFees = j.add(fees, j.add(f.Fee, f.OtherFee)), j.add(t.BaseFees, f.BaseFee)
+	}
+	t.Fees, j.totals.Fees = j.add(t.Fees, fees), j.add(j.totals.Fees, fees)
+	t.Gas, j.totals.Gas = j.add(t.Gas, out.Gas), j.add(j.totals.Gas, out.Gas)
+	return j.add(fees, out.Gas)
+}
+
+// outsideTrade books a burn, or an order that opened no position.
+func (j *Journal) outsideTrade(ms int64, out *core.Outcome, after *Books) {
+	row := Trade{Status: Adjustment, ExitTick: after.tick, ExitMS: ms, Note: "an order without a fill"}
+	row.Net, row.Burned = j.sub(after.realized, j.books.realized), j.sub(after.burned, j.books.burned)
+	j.charge(&row, out)
+	if out.Side == core.Burn {
+		row.Note = "a burn"
+	}
+	if last := j.lastClosed(); last != nil {
+		last.Burned, row.Burned = j.add(last.Burned, row.Burned), 0
+	}
+	if row.Net != 0 || row.Burned != 0 {
+		j.finish(&row)
+	}
+}
+
+// lastClosed returns the trade whose profit a burn takes, or nil if it is missing.
+func (j *Journal) lastClosed() *Trade {
+	for i := len(j.rows) - 1; i >= 0 && j.rows[i].Status != Missing; i-- {
+		if j.rows[i].Status == Closed {
+			return &j.rows[i]
+		}
+	}
+	return nil
+}
+
+// trade books an outcome that opens a position, or that comes while one is open. Values are rounded
+// as core rounds them.
+func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *Books) {
+	if j.open == nil {
+		j.open = &position{Trade: Trade{Status: Open, EntryTick: after.tick, EntryMS: ms}}
+	}
+	t := j.open
+	t.Net = j.add(t.Net, j.sub(after.realized, j.books.realized))
+	booked := j.add(j.sub(after.flow, j.books.flow), j.charge(&t.Trade, out))
+
+	// These are cash flows, so they are negative for a buy.
+	rounding, sign := fixed.Floor, fixed.Value(1)
+	if out.Side == core.Buy {
+		rounding, sign = fixed.Ceil, -1
+	}
+	var qty, reported, decided fixed.Value
+	for _, f := range out.Fills {
+		qty = j.add(qty, f.Qty)
+		reported = j.add(reported, sign*j.keep(f.Qty.Mul(f.Price, rounding)))
+		decided = j.add(decided, sign*j.keep(f.Qty.Mul(cmp.Or(order.Reference, f.Price), rounding)))
+		if order.Best > 0 && sign*f.Price > sign*order.Best {
+			t.note("a fill outside the price band is booked at the band's edge")
+			j.totals.Unbooked = j.add(j.totals.Unbooked, j.keep(f.Qty.Mul(sign*(f.Price-order.Best), fixed.Floor)))
+		}
+	}
+	slippage := j.sub(decided, booked)
+	t.Gross, t.Slippage, j.totals.Slippage = j.add(t.Gross, decided), j.add(t.Slippage, slippage), j.add(j.totals.Slippage, slippage)
+
+	switch {
+	case qty == 0:
+	case out.Side == core.Buy:
+		t.Qty, t.Cost, t.paid = j.add(t.Qty, qty), j.sub(t.Cost, booked), j.sub(t.paid, reported)
+		t.Entry, t.BuyOrders = j.keep(t.paid.Div(t.Qty, fixed.Ceil)), with(t.BuyOrders, " ", out.ID)
+	default:
+		t.Sold, t.Proceeds, t.got = j.add(t.Sold, qty), j.add(t.Proceeds, booked), j.add(t.got, reported)
+		t.Exit, t.SellOrders = j.keep(t.got.Div(t.Sold, fixed.Floor)), with(t.SellOrders, " ", out.ID)
+	}
+	if out.Resolution != nil && qty > 0 {
+		t.note("a fill was stated manually")
+	}
+	gone := j.books.position.Qty - after.position.Qty
+	if out.Side == core.Sell && gone > 0 {
+		t.Reason, t.Forced = explain.Exit(order.Reason, &after.quarantine), order.Forced
+		if dust := gone - taken(out.Fills); dust > 0 {
+			t.note("dust of " + dust.String() + " stays in the account, and is booked as sold at 0")
+		}
+	}
+	j.closeIfFlat(ms, after)
+}
+
+// taken returns the coins that the fills of a sell take from the account.
+func taken(fills []core.Fill) (qty fixed.Value) {
+	for _, f := range fills {
+		qty += f.Qty + f.BaseFee
+	}
+	return qty
+}
+
+func (j *Journal) closeIfFlat(ms int64, after *Books) {
+	if after.position.Qty > 0 {
+		return
+	}
+	t := &j.open.Trade
+	t.Status, t.ExitTick, t.ExitMS = Closed, after.tick, ms
+	j.finish(t)
+	j.open = nil
+}
+
+// bridge takes the first books after missing records. Without the books before it, an outcome
+// can't be told from those records, and so shares their row.
+func (j *Journal) bridge(ms int64, after *Books, out *core.Outcome) {
+	was, is := &j.books.position, &after.position
+	untouched := was.EntryTick == is.EntryTick && was.Qty == is.Qty && was.Cost == is.Cost
+	if j.open != nil && !untouched {
+		j.open.Status = Incomplete
+		j.open.note("its later orders are in missing records")
+		j.finish(&j.open.Trade)
+		j.open = nil
+	}
+	row := Trade{Status: Missing, ExitTick: after.tick, ExitMS: ms, Note: j.gap}
+	row.Net, row.Burned = j.sub(after.realized, j.books.realized), j.sub(after.burned, j.books.burned)
+	j.charge(&row, out)
+	j.finish(&row)
+	j.gap, j.totals.MissingPnL = "", j.add(j.totals.MissingPnL, row.Net)
+	if j.open == nil && is.Qty > 0 {
+		j.open = &position{paid: j.keep(is.Qty.Mul(is.Entry, fixed.Ceil)), Trade: Trade{
+			Status: Open, EntryTick: is.EntryTick, Qty: is.Qty, Entry: is.Entry, Cost: is.Cost, Gross: -is.Cost,
+			Note: "its buy is in missing records, so the cost includes the buy's fees",
+		}}
+	}
+}
+
+func (j *Journal) finish(row *Trade) {
+	if j.Keep > 0 && len(j.rows) == j.Keep {
+		j.rows = slices.Delete(j.rows, 0, 1)
+		j.dropped++
+	}
+	j.rows = append(j.rows, *row)
+}

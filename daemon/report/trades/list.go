@@ -1,0 +1,97 @@
+package trades
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// List is the trades of a ledger. It is also the body of /trades on the status port.
+type List struct {
+	// Name and Mode are those of the newest boot record. Mode is paper, live, testnet or backtest.
+	Name string `json:"name"`
+	Mode string `json:"mode"`
+	// Base and Quote are the currencies of quantities and of all other amounts; empty if the ledger
+	// does not name them. On Uniswap they are the tokens' addresses.
+	Base  string  `json:"base"`
+	Quote string  `json:"quote"`
+	Rows  []Trade `json:"trades"`
+	// Held, RealizedPnL and Burned are those of the newest books.
+	Held        fixed.Value `json:"held"`
+	RealizedPnL fixed.Value `json:"realized_pnl"`
+	Burned      fixed.Value `json:"burned"`
+	// Fees and Gas are those of all records that were read.
+	Fees fixed.Value `json:"fees"`
+	Gas  fixed.Value `json:"gas"`
+	// Warnings say what the rows lack.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// List returns the trades so far.
+func (r *Reader) List() *List {
+	l := &List{
+		Name: r.boot.Name, Mode: r.boot.mode(), Rows: r.Rows(), Held: r.State.Position.Qty, RealizedPnL: r.State.RealizedPnL,
+		Burned: r.State.Burned, Fees: r.totals.Fees, Gas: r.totals.Gas,
+	}
+	l.Base, l.Quote = currencies(r.boot.Market)
+	if r.dropped > 0 {
+		l.Warnings = append(l.Warnings, fmt.Sprintf("%d older rows are not shown; taud trades lists all", r.dropped))
+	}
+	for i := range l.Rows {
+		if row := &l.Rows[i]; row.Status == Missing {
+			l.Warnings = append(l.Warnings, "the history is incomplete: "+row.Note)
+		}
+	}
+	if r.gap != "" {
+		l.Warnings = append(l.Warnings, "the history is incomplete at its end: "+r.gap)
+	}
+	if open := r.State.Open; open != nil && (open.Trigger == 0 || open.Ambiguous) {
+		l.Warnings = append(l.Warnings, fmt.Sprintf("a %s has no final status yet, so it may have more fills", open.Side))
+	}
+	return l
+}
+
+// Title returns the agent's name and mode, and its market if that is known.
+func (l *List) Title() string {
+	title := cmp.Or(l.Name, "unknown agent") + ", " + cmp.Or(l.Mode, "unknown mode")
+	if l.Quote != "" {
+		title += ", " + l.Base + "/" + l.Quote
+	}
+	return title
+}
+
+func (b *bootRecord) mode() string {
+	switch {
+	case b.BootID == BacktestBootID:
+		return "backtest"
+	case slices.Contains(strings.Fields(b.Market), "testnet"):
+		return "testnet"
+	}
+	return b.Mode
+}
+
+// quotes lists each exchange's quote currencies. One that ends in another comes before it.
+var quotes = map[string]string{
+	"kraken":  "PYUSD RLUSD USD USDT USDC EUR GBP CAD CHF AUD JPY DAI XBT ETH",
+	"binance": "USDT USDC FDUSD TUSD EUR TRY BRL JPY MXN PLN ZAR ARS DAI BTC ETH BNB",
+}
+
+// currencies splits the pair at the end of a boot record's market, which an exchange writes without
+// a slash. A pair that it can't split is returned as base.
+func currencies(market string) (base, quote string) {
+	venue, _, _ := strings.Cut(market, " ")
+	pair := market[strings.LastIndexByte(market, ' ')+1:]
+	if base, quote, ok := strings.Cut(pair, "/"); ok {
+		return base, quote
+	}
+	common := map[string]string{"XBT": "BTC", "XDG": "DOGE"} // Kraken's own names
+	for quote := range strings.FieldsSeq(quotes[venue]) {
+		if base, ok := strings.CutSuffix(pair, quote); ok {
+			return cmp.Or(common[base], base), cmp.Or(common[quote], quote)
+		}
+	}
+	return pair, ""
+}

@@ -1,0 +1,102 @@
+package trades
+
+import (
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Status is the kind of a row.
+type Status string
+
+// The kinds of rows. The first three are positions.
+const (
+	// Closed is a position that was sold or written off.
+	Closed Status = "closed"
+	// Open is the position that is still held. Its Net is what its sells have realized so far.
+	Open Status = "open"
+	// Incomplete is a position whose exit is in missing records.
+	Incomplete Status = "incomplete"
+	// Adjustment is a gain or cost outside any position, such as the gas of a burn.
+	Adjustment Status = "adjustment"
+	// Missing stands for records that could not be read, and has their PnL and burns.
+	Missing Status = "missing"
+)
+
+// Trade is a position from the first buy to the last sell, or another row that Status names.
+// Amounts are in quote units, and times in Unix milliseconds. An unknown time is 0.
+type Trade struct {
+	Status Status `json:"status"`
+	// EntryTick and ExitTick are the last ticks that were recorded before the fills.
+	EntryTick uint64 `json:"entry_tick"`
+	EntryMS   int64  `json:"entry_ms"`
+	ExitTick  uint64 `json:"exit_tick"`
+	ExitMS    int64  `json:"exit_ms"`
+	// Qty and Sold are the quantities of the buys' and the sells' fills, in base units. Entry and Exit
+	// are their average prices.
+	Qty   fixed.Value `json:"qty"`
+	Sold  fixed.Value `json:"sold"`
+	Entry fixed.Value `json:"entry"`
+	Exit  fixed.Value `json:"exit"`
+	// Cost and Proceeds are the booked values of the buys and the sells, without fees and gas.
+	Cost     fixed.Value `json:"cost"`
+	Proceeds fixed.Value `json:"proceeds"`
+	// Gross is Proceeds - Cost at the prices at which the orders were decided.
+	Gross fixed.Value `json:"gross"`
+	Costs
+	// BaseFees are the fees that the venue took in coins, in base units. They are not part of Fees:
+	// they lower Proceeds, because those coins are never sold.
+	BaseFees fixed.Value `json:"base_fees,omitzero"`
+	// Net is the realized PnL. For a closed trade with all its records, it is Proceeds - Cost - Fees -
+	// Gas.
+	Net fixed.Value `json:"net"`
+	// Return is Net / (Qty * Entry). Only the statistics of a report set it.
+	Return *float64 `json:"return"`
+	// Burned is the burned part of the trade's profit.
+	Burned fixed.Value `json:"burned"`
+	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the
+	// exit needed no fresh price.
+	Reason string `json:"reason"`
+	Forced bool   `json:"forced,omitempty"`
+	// BuyOrders and SellOrders are the client order IDs of the orders with fills, separated by spaces.
+	BuyOrders  string `json:"buy_orders,omitempty"`
+	SellOrders string `json:"sell_orders,omitempty"`
+	// Note says what is unusual about the row. It never quotes a venue or a strategy.
+	Note string `json:"note,omitempty"`
+}
+
+// Costs are the trading costs. A positive value is a loss.
+type Costs struct {
+	// Fees include those in a third asset, at their value in quote units.
+	Fees fixed.Value `json:"fees"`
+	// Slippage is the difference between the fills and the prices of their decisions, so it includes
+	// the market's move in between.
+	Slippage fixed.Value `json:"slippage"`
+	Gas      fixed.Value `json:"gas"`
+}
+
+func (t *Trade) note(text string) { t.Note = with(t.Note, "; ", text) }
+
+// with returns a list with item at its end, unless it has that item.
+func with(list, separator, item string) string {
+	switch {
+	case strings.Contains(list, item):
+		return list
+	case list == "":
+		return item
+	}
+	return list + separator + item
+}
+
+// checked adds and multiplies, and keeps the first error.
+type checked struct{ err error }
+
+func (m *checked) keep(v fixed.Value, err error) fixed.Value {
+	if m.err == nil {
+		m.err = err
+	}
+	return v
+}
+
+func (m *checked) add(v, w fixed.Value) fixed.Value { return m.keep(v.Add(w)) }
+func (m *checked) sub(v, w fixed.Value) fixed.Value { return m.keep(v.Sub(w)) }

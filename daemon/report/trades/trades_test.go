@@ -1,0 +1,335 @@
+package trades_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+var val = fixed.MustParse
+
+// sheet is a parsed CSV, with the text that came on stderr.
+type sheet struct {
+	rows     []map[string]string
+	text     string
+	warnings string
+}
+
+func parse(t testing.TB, list *trades.List) *sheet {
+	t.Helper()
+	var out, warn bytes.Buffer
+	if err := list.WriteCSV(&out, &warn); err != nil {
+		t.Fatal(err)
+	}
+	s := &sheet{text: out.String(), warnings: warn.String()}
+	records, err := csv.NewReader(&out).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, record := range records[1:] {
+		row := map[string]string{}
+		for i, name := range records[0] {
+			row[name] = record[i]
+		}
+		s.rows = append(s.rows, row)
+	}
+	return s
+}
+
+func (s *sheet) sum(column string) (total fixed.Value) {
+	for _, row := range s.rows {
+		total += val(row[column])
+	}
+	return total
+}
+
+func (s *sheet) expect(t *testing.T, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(s.warnings+s.text, text) {
+			t.Errorf("want %q in\n%s%s", text, s.warnings, s.text)
+		}
+	}
+}
+
+// export returns the CSV of the agent's ledger, and checks its sums against the ledger.
+func export(t *testing.T, a *agenttest.Agent) *sheet {
+	t.Helper()
+	list, err := trades.Read(t.Context(), a.Dir)
+	a.Must(err)
+	s := parse(t, list)
+	head, err := replay.Head(a.Dir)
+	a.Must(err)
+	want := map[string]fixed.Value{"pnl": head.State.RealizedPnL, "burned": head.State.Burned}
+	if !strings.Contains(s.warnings, "retention") {
+		for _, out := range a.Outcomes() {
+			want["gas"] += out.Gas
+			for _, f := range out.Fills {
+				want["fees"] += f.Fee + f.OtherFee
+				want["base_fees"] += f.BaseFee
+			}
+		}
+	}
+	for column, total := range want {
+		if got := s.sum(column); got != total {
+			t.Errorf("want the column %s to sum to the ledger's %s, got %s in\n%s", column, total, got, s.text)
+		}
+	}
+	for _, row := range s.rows {
+		rest := val(row["proceeds"]) - val(row["cost"]) - val(row["fees"]) - val(row["gas"])
+		if row["status"] == "closed" && rest != val(row["pnl"]) {
+			t.Errorf("want pnl to be proceeds less cost, fees and gas, which is %s, got %v", rest, row)
+		}
+	}
+	open := len(s.rows) > 0 && s.rows[len(s.rows)-1]["status"] == "open"
+	if held := head.State.Position.Qty; open != (held > 0) {
+		t.Errorf("want an open row if and only if a position is held (%s), got\n%s", held, s.text)
+	}
+	return s
+}
+
+func TestTheCSVSumsToTheLedgerAfterPartialFillsBurnsAndRestarts(t *testing.T) {
+	a := agenttest.New(t, `economics: {gasUnitCost: "0.003"}`)
+	a.UseMarket(paper.Config{FeeBpsBuy: 7, FeeBpsSell: 9, SlippageBps: 3, Gas: val("0.003"), PartialBps: 4000, RejectBps: 500, Seed: 1})
+	a.Price = agenttest.Wave
+	a.Start()
+	a.Tick(150)
+	export(t, a)
+	a.Spec += `economics: {capital: "900"}` + "\n"
+	a.Restart()
+	a.Tick(150)
+	a.Until("a position", 50, a.Holding)
+	s := export(t, a)
+	s.expect(t, "\r\nadjustment,", "a burn", "\r\nopen,")
+	partial := false
+	for _, out := range a.Outcomes() {
+		partial = partial || out.Result != core.Filled && len(out.Fills) > 0
+	}
+	if !partial || s.sum("burned") == 0 {
+		t.Errorf("want a partial fill and a burn in the run, got %t and %s", partial, s.sum("burned"))
+	}
+}
+
+// editedVenue changes the responses of a market.
+type editedVenue struct {
+	*agenttest.Market
+	edit func(venue.Order, *venue.OrderStatus)
+}
+
+func (v *editedVenue) edited(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
+	v.edit(o, &status)
+	return status
+}
+
+func (v *editedVenue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.edited(o, v.Market.Do(ctx, o))
+}
+
+func (v *editedVenue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.edited(o, v.Market.Query(ctx, o))
+}
+
+func (v *editedVenue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.edited(o, v.Market.Cancel(ctx, o))
+}
+
+func editedAgent(t *testing.T, edit func(venue.Order, *venue.OrderStatus)) *agenttest.Agent {
+	a := agenttest.New(t)
+	a.UseVenue(&editedVenue{a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10}), edit})
+	return a
+}
+
+func TestDustAndFeesInOtherAssetsAreInTheTrade(t *testing.T) {
+	a := editedAgent(t, func(o venue.Order, s *venue.OrderStatus) {
+		switch {
+		case o.Side == core.Buy:
+			s.Fills = []core.Fill{{Qty: fixed.One, Price: val("100"), BaseFee: val("0.001")}}
+		case o.Qty > val("0.9"):
+			*s = venue.OrderStatus{Result: core.Partial, Fills: []core.Fill{{Qty: val("0.99"), Price: val("100"), OtherFee: val("0.07")}}}
+		default:
+			*s = venue.OrderStatus{Result: core.Dust}
+		}
+	})
+	a.Market.Foreign = 0 // the market itself fills each sell in full
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Until("the exit", 20, a.Flat)
+	export(t, a).expect(t, ",1,0.99,100,100,100,99,0.07,0.001,0,-1.07,0,", "dust of 0.009 ")
+}
+
+func TestAManualResolutionAndItsCorrectionAreListed(t *testing.T) {
+	lost := true
+	a := editedAgent(t, func(o venue.Order, s *venue.OrderStatus) {
+		if lost && o.Side == core.Sell {
+			*s = venue.OrderStatus{Result: core.Ambiguous, Reason: "status 520"}
+		}
+	})
+	data := t.TempDir()
+	inbox, err := command.Open(data)
+	a.Must(err)
+	a.Local = inbox
+	a.Start()
+	a.Tick(30)
+	export(t, a).expect(t, "warning: a sell has no final status yet")
+	stated := core.Resolution{ID: a.State().Open.ID, By: "ada", Total: core.Fill{Qty: fixed.One, Price: val("100")}}
+	_, err = command.Submit(data, command.Request{Resolve: stated})
+	a.Must(err)
+	a.Tick(1)
+	export(t, a).expect(t, stated.ID, "stated manually")
+	lost = false
+	a.Clock.Advance(time.Hour)
+	a.Tick(3)
+	export(t, a).expect(t, ",-0.1,0,,,,", "the venue's report corrected an earlier order")
+}
+
+func TestAWriteOffEndsATrade(t *testing.T) {
+	a := agenttest.New(t)
+	m := a.UseMarket(paper.Config{})
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	m.Venue.Do(t.Context(), venue.Order{ID: "by hand", Action: core.Action{Side: core.Sell, Qty: 6 * fixed.One, Reference: val("100")}})
+	m.Foreign, a.Price = 0, agenttest.At("99")
+	a.Tick(70)
+	a.Lease.Resume(a.State().Quarantine.Incident)
+	a.Until("the write-off", 3, a.Flat)
+	export(t, a).expect(t, "\r\nclosed,", ",100,99,0,0,0,-1,", "written off")
+}
+
+func TestASaleAtTheDrawdownLimitSaysSo(t *testing.T) {
+	a := agenttest.New(t, "risk: {maxDrawdownBps: 25}")
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Price = agenttest.At("97")
+	a.Until("the exit", 2, a.Flat)
+	export(t, a).expect(t, ",drawdown limit,")
+	if got := a.Server.Status().Report.Sales; len(got) != 1 || got[0].Cause != "MaxDrawdown" {
+		t.Errorf("want the report to have a sale by MaxDrawdown, got %+v", got)
+	}
+}
+
+func TestTheTradesOfEveryRulesVersionContinue(t *testing.T) {
+	for rules := 4; rules <= core.Rules; rules++ {
+		t.Run(fmt.Sprint(rules), func(t *testing.T) {
+			a := agenttest.New(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}", "risk: {stopLossBps: 300, exchangeStop: true}")
+			m := a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+			a.Must(os.CopyFS(a.Dir, os.DirFS(fmt.Sprint("../../loop/testdata/rules-", rules))))
+			export(t, a).expect(t,
+				"\r\nclosed,2023-11-14T22:13:21.000Z,2023-11-14T22:13:23.000Z,,,1,1,100,99,100,99,0.199,0,0,-1.199,0,strategy,", "\r\nopen,")
+
+			before, err := replay.Head(a.Dir)
+			a.Must(err)
+			a.Specs = &before.Boot.Specs
+			m.Foreign -= fixed.One
+			m.SetPrice(100*fixed.One, 100*fixed.One)
+			m.Venue.Do(t.Context(), venue.OrderOf(before.State.Stop()))
+			a.Clock.Advance(time.Minute)
+			a.Price = agenttest.At("96.9")
+			a.Start()
+			a.Until("the stop-loss", 5, a.Flat)
+			if s := export(t, a); len(s.rows) != 2 || s.rows[1]["pnl"] != "-3.2969" {
+				t.Errorf("want two trades, the second with a PnL of -3.2969, got\n%s", s.text)
+			}
+		})
+	}
+}
+
+func TestPrunedRecordsHaveARowAndAWarning(t *testing.T) {
+	a := agenttest.New(t)
+	a.Price, a.LedgerOptions.SegmentBytes = agenttest.Wave, 40_000
+	a.Start()
+	a.Tick(120)
+	a.Restart() // all that is full is sealed
+	head := a.Ledger.Head()
+	_, err := a.Ledger.Prune(t.Context(), ledger.PruneOptions{
+		BeforeMS: a.Clock.Now().UnixMilli() - 50_000, Anchor: ledger.Checkpoint{Origin: a.Ledger.Origin(), Size: head.Size, Root: head.Root},
+	})
+	a.Must(err)
+	export(t, a).expect(t, "warning: the history is incomplete: records ", "were deleted by retention", "\r\nmissing,", "\r\nclosed,")
+}
+
+// TestAnyGapKeepsTheSums leaves out each run of records in turn.
+func TestAnyGapKeepsTheSums(t *testing.T) {
+	a := agenttest.New(t)
+	a.Price = agenttest.Wave
+	a.Start()
+	a.Tick(30)
+	a.Stop()
+	records := a.Records()
+	for from := range len(records) - 10 {
+		var r trades.Reader
+		for i, rec := range records {
+			if i < from || i > from+from%7 {
+				a.Must(r.Take(trades.Record{Seq: rec.Seq, Kind: rec.Kind, MS: rec.UnixMilli, Body: rec.Body()}))
+			}
+		}
+		list := r.List()
+		s := parse(t, list)
+		s.expect(t, "the history is incomplete")
+		if list.RealizedPnL == 0 || s.sum("pnl") != list.RealizedPnL || s.sum("burned") != list.Burned {
+			t.Errorf("gap at %d: want a PnL of %s and %s burned, got\n%s", from, list.RealizedPnL, list.Burned, s.text)
+		}
+	}
+}
+
+func TestTheCurrenciesComeFromTheBootRecord(t *testing.T) {
+	for market, want := range map[string]string{
+		"paper ETH/USD":                                    "a, live, ETH/USD",
+		"kraken https://api.kraken.com XBTUSD":             "a, live, BTC/USD",
+		"binance testnet https://testnet.example ETHFDUSD": "a, testnet, ETH/FDUSD",
+		"kraken https://api.kraken.com ETHXYZ":             "a, live",
+	} {
+		var r trades.Reader
+		err := r.Take(trades.Record{Kind: ledger.KindBoot, Body: fmt.Appendf(nil, `{"name":"a","mode":"live","market":%q}`, market)})
+		if got := r.List().Title(); err != nil || got != want {
+			t.Errorf("%s: want %s, got %s, %v", market, want, got, err)
+		}
+	}
+}
+
+func FuzzNoCellIsAFormula(f *testing.F) {
+	for _, text := range []string{"=1+1", " @SUM(A1)", "-2", "+2", "\t=1", "a\r\n=1", `a;=1`, `",=1`} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		row := trades.Trade{Status: trades.Status(text), Reason: text, BuyOrders: text, SellOrders: text, Note: text}
+		s := parse(t, &trades.List{Name: text, Mode: text, Base: text, Quote: text, Rows: []trades.Trade{row}})
+		for column, cell := range s.rows[0] {
+			for part := range strings.SplitSeq(cell, ";") {
+				if strings.IndexAny(strings.TrimLeft(part, " "), "=+-@") == 0 || strings.ContainsAny(part, "\t\r\n") {
+					t.Errorf("%s: want no formula and no control character, got %q", column, cell)
+				}
+			}
+		}
+	})
+}
+
+func FuzzAForgedRecordDoesNotPanic(f *testing.F) {
+	f.Add(`{"side":"buy","fills":[{"qty":"1","px":"2"}],"books":{"position":{"qty":"1"}}}`, `{"side":"sell","fills":[{"qty":"1"}]}`)
+	f.Add(`{"side":"sell","fills":[{"qty":"-1"}],"books":{}}`, `{"books":null}`)
+	f.Fuzz(func(t *testing.T, first, second string) {
+		var r trades.Reader
+		for i, body := range []string{first, second} {
+			if !json.Valid([]byte(body)) { // the ledger checks that
+				return
+			}
+			_ = r.Take(trades.Record{Seq: uint64(i), Kind: ledger.KindOutcome, Body: []byte(body)})
+		}
+		parse(t, r.List())
+	})
+}
