@@ -69,7 +69,6 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		LeaseMS                      int64  `json:"lease_ms"`
 		Torn                         int64
 		Specs                        []core.Spec
-		Params                       struct{ Strategy struct{ Kind string } }
 	}
 	if err := decode(rec, &b); err != nil {
 		return nil, err
@@ -78,8 +77,20 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		Rules: b.Rules, Mode: b.Mode, Market: b.Market, Secret: b.Secret, Config: b.Config, PodUID: b.PodUID, LeaseMS: b.LeaseMS, Torn: b.Torn,
 	}
 	copy(boot.Specs[:], b.Specs)
-	boot.Params.Strategy.Kind = b.Params.Strategy.Kind
+	boot.Params.Strategy.Kind = strategyKind(rec)
 	return boot, nil
+}
+
+// strategyKind returns the kind of strategy in a boot record of another version. Its parameters may have
+// any format. If they can't be read, the kind is "unknown", because an empty one is the built-in signal.
+func strategyKind(rec *ledger.Record) string {
+	var b struct {
+		Params struct{ Strategy struct{ Kind string } }
+	}
+	if err := decode(rec, &b); err != nil {
+		return "unknown"
+	}
+	return b.Params.Strategy.Kind
 }
 
 // follow applies a record of another rules version.
