@@ -58,9 +58,17 @@ func (p *Program) readable() []string {
 			r.addPyenv(resolve(path))
 		}
 	}
-	for _, arg := range slices.Concat(p.Command[1:], p.pythonPath(), p.modules()) {
+	for _, arg := range slices.Concat(p.Command[1:], p.pythonPath()) {
 		if arg != "" {
 			r.addOwn(p.inDir(arg))
+		}
+	}
+	for _, module := range p.modules(".") {
+		r.add(resolve(p.inDir(module)))
+	}
+	for _, v := range p.Env {
+		if _, value, _ := strings.Cut(v, "="); value != "" {
+			r.add(resolve(p.inDir(value))) // without its folder: a key's neighbours are often keys too
 		}
 	}
 	if home != "" {

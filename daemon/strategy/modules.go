@@ -14,12 +14,21 @@ import (
 // holds the data and the secrets, so the sandbox does not let Python list it. The modules are
 // readable one by one instead, and have links in a folder of PYTHONPATH.
 
-// modules returns the absolute paths of the Python files in the working folder.
-func (p *Program) modules() (paths []string) {
-	entries, _ := os.ReadDir(p.Dir) // what cannot be listed stays denied
+// modules returns the Python files in a folder and below it, relative to the working folder. The
+// search ends at a hidden folder and at one without such a file, so it stays out of a venv.
+func (p *Program) modules(folder string) (paths []string) {
+	entries, _ := os.ReadDir(filepath.Join(resolve(p.Dir), folder)) // what cannot be listed stays denied
 	for _, entry := range entries {
 		if !entry.IsDir() && filepath.Ext(entry.Name()) == ".py" {
-			paths = append(paths, filepath.Join(resolve(p.Dir), entry.Name()))
+			paths = append(paths, filepath.Join(folder, entry.Name()))
+		}
+	}
+	if len(paths) == 0 {
+		return nil
+	}
+	for _, entry := range entries {
+		if entry.IsDir() && !strings.HasPrefix(entry.Name(), ".") {
+			paths = append(paths, p.modules(filepath.Join(folder, entry.Name()))...)
 		}
 	}
 	return paths
@@ -27,8 +36,12 @@ func (p *Program) modules() (paths []string) {
 
 // provideModules links the modules into the empty folder dir, and adds taud.py if it is not one of them.
 func (p *Program) provideModules(dir string) error {
-	for _, path := range p.modules() {
-		if err := os.Symlink(path, filepath.Join(dir, filepath.Base(path))); err != nil {
+	for _, path := range p.modules(".") {
+		link := filepath.Join(dir, path)
+		if err := os.MkdirAll(filepath.Dir(link), 0o700); err != nil {
+			return err
+		}
+		if err := os.Symlink(filepath.Join(resolve(p.Dir), path), link); err != nil {
 			return err
 		}
 	}

@@ -120,6 +120,47 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 	}
 }
 
+// reader imports from subfolders, and exits with the files that it can read.
+const reader = `
+import sys
+from lib import util
+from lib.deep import more
+sys.stdin.readline()
+def readable(name):
+    try: open(name).close()
+    except OSError: return False
+    return True
+sys.exit("read: " + " ".join(filter(readable, sys.argv[1].split())) + ".")
+`
+
+func TestAProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
+	python := tier.Program(t, "python3")
+	needSandbox(t)
+	dir := t.TempDir()
+	files := []string{
+		"lib/util.py", "lib/deep/more.py", "model.csv", "models/a", "keys/named", // allowed
+		"api-key", "lib/secrets/key", "keys/other", "secrets/key", "secrets/key.py", ".hidden/a.py", "venv/lib/a.py",
+	}
+	for _, file := range append([]string{"main.py"}, files...) {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, file)), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, file), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(dir, "main.py"), []byte(reader), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	found := lastWords(t, strategy.Program{
+		Command: []string{python, "main.py", strings.Join(files, " ")}, Dir: dir, Private: []string{filepath.Join(dir, "secrets")},
+		Env: []string{"MODEL=model.csv", "MODELS=models", "KEY_FILE=keys/named", "SECRET=secrets/key", "ALL=.", "EMPTY="},
+	})
+	if want := "read: lib/util.py lib/deep/more.py model.csv models/a keys/named."; !strings.HasSuffix(found, want) {
+		t.Errorf("expected %q, found %q", want, found)
+	}
+}
+
 func TestADeniedWriteNamesTheSandbox(t *testing.T) {
 	needSandbox(t)
 	const hint = "the strategy runs in a sandbox: it can write only to $TMPDIR"

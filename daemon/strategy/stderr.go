@@ -35,7 +35,8 @@ func (b *logBudget) take() bool {
 }
 
 // sandboxHint follows a denial. The kernel does not tell the daemon whether the sandbox caused it.
-const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR, and read only its own folder and the system's files"
+const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR; to let it read a file or a folder, " +
+	"name that in spec.strategy.program.env, as in {name: MODEL, value: model.csv}"
 
 // logged copies a program's standard error to the log, line by line.
 type logged struct {

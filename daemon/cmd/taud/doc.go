@@ -1,6 +1,6 @@
 // Command taud is the tick daemon and the tools around its ledger.
 //
-//	taud init      write a manifest that is ready to run, and a strategy in its own folder
+//	taud init      write a manifest that is ready to run, and a strategy
 //	taud run       tick until SIGTERM or a halt command
 //	taud check     explain the configuration without starting anything
 //	taud status    show what the local daemon is doing

@@ -37,8 +37,9 @@ nameReference:
   - {kind: TauDaemon, path: spec/strategy/program/configMapRef/name}
 `
 
-const gitignore = `# Exchange keys, and the ledgers with their signing keys.
+const gitignore = `# Keys of the exchange and the strategy, and the ledgers with their signing keys.
 secrets/
+*.key
 data/
 __pycache__/
 `

@@ -90,7 +90,7 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 	if code, _, stderr := command(t, "check", "--config", file); code != 0 || strings.Contains(stderr, warning) {
 		t.Errorf("after init: expected no such warning, found exit %d, %s", code, stderr)
 	}
-	if text := readText(t, dir+"/.gitignore"); !strings.HasPrefix(text, "mine\n") || !strings.Contains(text, "\ndata/\n") {
+	if text := readText(t, dir+"/.gitignore"); !strings.HasPrefix(text, "mine\n") || !strings.Contains(text, "\n*.key\ndata/\n") {
 		t.Errorf("expected the earlier line, and data/, found %q", text)
 	}
 }
