@@ -62,6 +62,7 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"run -config a.yaml":            "unknown flag -config; did you mean --config?",
 		"run --xyzzy":                   "unknown flag --xyzzy; taud run --help lists the flags",
 		"why live.yaml":                 `unexpected argument "live.yaml"; did you mean taud why --config live.yaml?`,
+		"flatten eth":                   `unexpected argument "eth"; to name an agent, write --agent eth`,
 		"spec check":                    "an argument is missing; usage: taud spec check FILE...; for example: taud spec check kernel.tau",
 		"backtest":                      "missing --data; for example: taud backtest --data sp500-daily",
 		"backtest --data":               "--data needs a value: files of candles",

@@ -120,6 +120,10 @@ func TestAMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
 		{"risk: {stopLossBps: 99999999999}", "risk.stopLossBps: must be 1 to 9999, got 99999999999"},
 		{"risk: {cooldownTicks: 5m}", `risk.cooldownTicks: must be a whole number, got "5m"`},
 		{"risk: {stoplossBps: 300, exchangeStop: true}", "risk.stoplossBps: unknown field; did you mean stopLossBps?"},
+		{
+			"strategy: {signal: null, program: {command: [sh], env: [{name: KEY, valueFrom: {}}]}}",
+			"strategy.program.env[0].valueFrom: unknown field; a strategy gets no Secret: keep its key in a file, and name that file in value",
+		},
 		{"stopLossBps: 300", "stopLossBps: unknown field; did you mean spec.risk.stopLossBps?"},
 		{"risk: {exchangeStop: 'true'}", `risk.exchangeStop: must be true or false, without quotes, got "true"`},
 		{"risk: {maxPositionQuantity: 1 ETH}", "risk.maxPositionQuantity: must be a whole number, or a decimal number in quotes such as '0.02', " +

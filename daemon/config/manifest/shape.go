@@ -77,6 +77,9 @@ func fieldOf(object *schema.Structural, name string) *schema.Structural {
 // fieldHint names the field that an unknown one may stand for: in the same object, or, because
 // indentation is easy to get wrong, in another.
 func (d definition) fieldHint(name string, object *schema.Structural) string {
+	if name == "valueFrom" { // "did you mean value?" would put a key into the manifest
+		return "a strategy gets no Secret: keep its key in a file, and name that file in value"
+	}
 	siblings, paths := slices.Sorted(maps.Keys(object.Properties)), map[string][]string{}
 	collectPaths("", d.structural(), paths)
 	meant := spelling.Closest(name, slices.Concat(siblings, slices.Sorted(maps.Keys(paths))))

@@ -62,20 +62,27 @@ func checkArgs(c *cobra.Command) {
 // cobraCount matches cobra's errors for a wrong number of arguments.
 var cobraCount = regexp.MustCompile(`^(accepts|requires) .*arg\(s\)|^unknown command`)
 
-var manifestName = regexp.MustCompile(`[.](ya?ml|toml)$`)
+var (
+	manifestName = regexp.MustCompile(`[.](ya?ml|toml)$`)
+	agentName    = regexp.MustCompile(`^[a-z][\w/-]*$`)
+)
 
 func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, err error) error {
 	if !cobraCount.MatchString(err.Error()) {
 		return err
 	}
-	problem := "an argument is missing"
+	problem, extra := "an argument is missing", ""
 	for n := range args {
 		if accepts(c, args[:n]) == nil {
-			problem = fmt.Sprintf("unexpected argument %q", args[n])
+			extra = args[n]
+			problem = fmt.Sprintf("unexpected argument %q", extra)
 		}
 	}
 	if i := slices.IndexFunc(args, manifestName.MatchString); i >= 0 && c.Flag("config") != nil {
 		return fmt.Errorf("%s; did you mean %s --config %s?", problem, c.CommandPath(), args[i])
+	}
+	if agentName.MatchString(extra) && c.Flag("agent") != nil { // kubectl tau takes the name as an argument
+		return fmt.Errorf("%s; to name an agent, write --agent %s", problem, extra)
 	}
 	return fmt.Errorf("%s; usage: %s%s", problem, strings.TrimSuffix(c.UseLine(), " [flags]"), example(c))
 }
