@@ -10,6 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
+// This file holds the rule by which orders and their fills become trades.
+
 // Books is what a Journal needs of a state.
 type Books struct {
 	tick             uint64
