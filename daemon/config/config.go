@@ -200,3 +200,6 @@ type Log struct {
 	// Level is debug, info, warn or error.
 	Level string
 }
+
+// Identity returns the agent's name, mode and market.
+func (c *Config) Identity() agentspec.Identity { return agentspec.IdentityOf(c.Resource) }

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -67,7 +68,7 @@ func (a *agentFlags) showStatus(c *cobra.Command, of *state.Agent, asJSON bool) 
 		td, _ = f.Unvalidated() // a bad edit must not hide the status
 	}
 	fmt.Fprintf(out, "%s: ", of.Identity)
-	if err := printStatus(out, td, &s); err != nil || !a.all {
+	if err := printStatus(out, of.Identity, td, &s); err != nil || !a.all {
 		return err
 	}
 	_, err = fmt.Fprintln(out)
@@ -129,7 +130,7 @@ func headline(r *v1alpha1.Report) string {
 }
 
 // printStatus prints a daemon's status. td is its manifest, or nil if that is invalid or gone.
-func printStatus(out io.Writer, td *v1alpha1.TauDaemon, s *report.Status) error {
+func printStatus(out io.Writer, of agentspec.Identity, td *v1alpha1.TauDaemon, s *report.Status) error {
 	p := &printer{w: out}
 	if s.NotReady != "" {
 		p.line("not ready: %s", s.NotReady)
@@ -154,7 +155,7 @@ func printStatus(out io.Writer, td *v1alpha1.TauDaemon, s *report.Status) error 
 	if request := r.BuyRequest; request != nil && request.Approved {
 		p.line("%s", request)
 	} else if request != nil {
-		p.line("%s: run taud approve %s", request, request.ID)
+		p.line("%s: run taud approve %s --agent %s", request, request.ID, of.Path())
 	}
 	if r.Preflight != "" {
 		p.line("preflight %s: %s", r.Preflight, r.PreflightFindings)

@@ -153,7 +153,7 @@ func (n *Notifier) announceRequest(s loop.Status) {
 	if now.Stop > 0 {
 		text += ", with a stop at " + n.money(now.Stop)
 	}
-	command := "taud approve " + now.ID
+	command := "taud approve " + now.ID + " --agent " + n.path
 	if s.Boot.PodUID != "" {
 		command = "kubectl tau approve " + n.about.Agent + " " + now.ID
 	}

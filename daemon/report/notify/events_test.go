@@ -103,12 +103,14 @@ func TestARequestIsAnnouncedOnceAndSoIsAnApprovalThatLapses(t *testing.T) {
 		r.Observe(status, &v1alpha1.Report{})
 	}
 	const wants = "wants to buy 0.5 ETH at about 2,000 USD (at most 2,010 USD); before 2023-11-14 22:13:20 UTC, run: "
+	r.path = "eth/live-ETH-USD"
 	see(core.State{}, "a1", false)
 	see(core.State{}, "a1", false)
 	see(core.State{}, "b2", false)
 	see(core.State{}, "b2", true)
 	see(core.State{}, "", false)
-	r.expect(wants+"taud approve a1", wants+"taud approve b2", "the approved request b2 has ended without a buy")
+	r.expect(wants+"taud approve a1 --agent eth/live-ETH-USD", wants+"taud approve b2 --agent eth/live-ETH-USD",
+		"the approved request b2 has ended without a buy")
 
 	boot.PodUID = "pod"
 	see(core.State{}, "c3", false)

@@ -33,6 +33,8 @@ type Notifier struct {
 	senders   sync.WaitGroup
 	cancel    context.CancelFunc
 
+	// path names the agent in a command, as the value of --agent.
+	path string
 	// about has the fields that all notifications share. base and quote are the market's assets, or "".
 	about       Notification
 	base, quote string
@@ -59,7 +61,7 @@ func New(c *config.Config, log logr.Logger) *Notifier {
 	spec := &c.Resource.Spec
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &Notifier{
-		cancel: cancel, haltFile: filepath.Join(c.Paths.StateDir, "notified-halt"),
+		cancel: cancel, haltFile: filepath.Join(c.Paths.StateDir, "notified-halt"), path: c.Identity().Path(),
 		about: Notification{Agent: c.Name, Mode: string(spec.Mode), Market: string(spec.Market)},
 	}
 	if e := spec.Venue.Exchange(); e != nil && e.Testnet { // Resource has no exchange in mode Paper
