@@ -281,7 +281,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		return nil, &loop.HaltError{Reason: loop.HaltOrdered, Err: errors.New(why)}
 	}
 	boot := core.Boot{Version: d.version, Name: c.Name, PodUID: d.podUID, BootID: d.bootID, Mode: string(c.Mode), Market: c.Venue.Market(),
-		Specs: texts}
+		Symbol: c.Venue.Symbol(), Specs: texts}
 	if d.api != nil {
 		boot.LeaseMS = c.Report.LeaseDuration.Milliseconds()
 	}

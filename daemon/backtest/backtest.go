@@ -164,7 +164,8 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		},
 		NewVenue: func(*core.State) (venue.Venue, error) { return paperVenue(c, f), nil },
 		Boot: core.Boot{
-			Version: o.Version, Name: c.Name, BootID: trades.BacktestBootID, Mode: string(c.Mode), Market: c.Venue.PaperMarket(), Specs: o.Specs,
+			Version: o.Version, Name: c.Name, BootID: trades.BacktestBootID, Mode: string(c.Mode), Market: c.Venue.PaperMarket(),
+			Symbol: c.Venue.Symbol(), Specs: o.Specs,
 		},
 	}, recovered)
 	if err != nil {

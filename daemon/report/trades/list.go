@@ -14,8 +14,8 @@ type List struct {
 	// Name and Mode are those of the newest boot record. Mode is paper, live, testnet or backtest.
 	Name string `json:"name"`
 	Mode string `json:"mode"`
-	// Base and Quote are the currencies of quantities and of all other amounts; empty if the ledger
-	// does not name them. On Uniswap they are the tokens' addresses.
+	// Base and Quote are the currencies of quantities and of all other amounts; empty if the newest
+	// boot record does not name them.
 	Base  string  `json:"base"`
 	Quote string  `json:"quote"`
 	Rows  []Trade `json:"trades"`
@@ -36,7 +36,7 @@ func (r *Reader) List() *List {
 		Name: r.boot.Name, Mode: r.boot.mode(), Rows: r.Rows(), Held: r.State.Position.Qty, RealizedPnL: r.State.RealizedPnL,
 		Burned: r.State.Burned, Fees: r.totals.Fees, Gas: r.totals.Gas,
 	}
-	l.Base, l.Quote = currencies(r.boot.Market)
+	l.Base, l.Quote, _ = strings.Cut(r.boot.Symbol, "/")
 	if r.dropped > 0 {
 		l.Warnings = append(l.Warnings, fmt.Sprintf("%d older rows are not shown; taud trades lists all", r.dropped))
 	}
@@ -71,27 +71,4 @@ func (b *bootRecord) mode() string {
 		return "testnet"
 	}
 	return b.Mode
-}
-
-// quotes lists each exchange's quote currencies. One that ends in another comes before it.
-var quotes = map[string]string{
-	"kraken":  "PYUSD RLUSD USD USDT USDC EUR GBP CAD CHF AUD JPY DAI XBT ETH",
-	"binance": "USDT USDC FDUSD TUSD EUR TRY BRL JPY MXN PLN ZAR ARS DAI BTC ETH BNB",
-}
-
-// currencies splits the pair at the end of a boot record's market, which an exchange writes without
-// a slash. A pair that it can't split is returned as base.
-func currencies(market string) (base, quote string) {
-	venue, _, _ := strings.Cut(market, " ")
-	pair := market[strings.LastIndexByte(market, ' ')+1:]
-	if base, quote, ok := strings.Cut(pair, "/"); ok {
-		return base, quote
-	}
-	common := map[string]string{"XBT": "BTC", "XDG": "DOGE"} // Kraken's own names
-	for quote := range strings.FieldsSeq(quotes[venue]) {
-		if base, ok := strings.CutSuffix(pair, quote); ok {
-			return cmp.Or(common[base], base), cmp.Or(common[quote], quote)
-		}
-	}
-	return pair, ""
 }

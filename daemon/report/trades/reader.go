@@ -37,9 +37,9 @@ type Reader struct {
 
 // bootRecord has the members of a boot record that a Reader needs.
 type bootRecord struct {
-	Rules              int
-	Name, Mode, Market string
-	BootID             string `json:"boot_id"`
+	Rules                      int
+	Name, Mode, Market, Symbol string
+	BootID                     string `json:"boot_id"`
 }
 
 // firstWithBooks is the first rules version that states its books outside snapshots.

@@ -288,16 +288,15 @@ func TestAnyGapKeepsTheSums(t *testing.T) {
 }
 
 func TestTheCurrenciesComeFromTheBootRecord(t *testing.T) {
-	for market, want := range map[string]string{
-		"paper ETH/USD":                                    "a, live, ETH/USD",
-		"kraken https://api.kraken.com XBTUSD":             "a, live, BTC/USD",
-		"binance testnet https://testnet.example ETHFDUSD": "a, testnet, ETH/FDUSD",
-		"kraken https://api.kraken.com ETHXYZ":             "a, live",
+	for members, want := range map[string]string{
+		`"market":"kraken https://api.kraken.com XBTUSD","symbol":"BTC/USD"`:               "a, live, BTC/USD",
+		`"market":"binance testnet https://testnet.example ETHFDUSD","symbol":"ETH/FDUSD"`: "a, testnet, ETH/FDUSD",
+		`"market":"kraken https://api.kraken.com APYUSD"`:                                  "a, live",
 	} {
 		var r trades.Reader
-		err := r.Take(trades.Record{Kind: ledger.KindBoot, Body: fmt.Appendf(nil, `{"name":"a","mode":"live","market":%q}`, market)})
+		err := r.Take(trades.Record{Kind: ledger.KindBoot, Body: []byte(`{"name":"a","mode":"live",` + members + `}`)})
 		if got := r.List().Title(); err != nil || got != want {
-			t.Errorf("%s: want %s, got %s, %v", market, want, got, err)
+			t.Errorf("%s: want %s, got %s, %v", members, want, got, err)
 		}
 	}
 }
