@@ -101,7 +101,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		"/taud resolve 1 --not-executed": true, "/taud ledger restore a b": true, "/taud ledger backup a b": true, "/taud check -- /taud resume": true,
 		"/taud --data-dir=why release": true, "/taud ledger prove a 1 --out=b": true, "/proc/1/exe halt": true, "/taud": true,
 		"/taud halt": false, "/taud flatten": false, "/taud why --tick 1": false, "/taud ledger backup a -": false, "/taud check": false,
-		"/taud pause": false,
+		"/taud pause": false, "/taud trades a --json": false, "/taud report a --html=b": true, "/taud approve 3f9c": true,
 	} {
 		if err := exec("editor", command); denied(err) != gated || !gated && err != nil {
 			t.Errorf("%s: expected the editor denied: %t, found %v", command, gated, err)

@@ -145,9 +145,9 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
   oracle: {sources: [{name: walk, simulated: {%s}}]}, strategy: {signal: {%s}}, venue: {kraken: {%s}}, market: ETH/USD}}
 ---
 {apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: binance}, spec: {economics: {tradeQuantity: "1"},
-  oracle: {exchanges: [Binance]}, venue: {binance: {%s}}, market: ETH/USDT}}`
-	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}", "secretRef: {name: key}")
-	emptied := fmt.Sprintf(choices, "", "", "", "")
+  oracle: {exchanges: [Binance]}, venue: {binance: {%s}}, market: ETH/USDT, risk: {approval: {%s}}}}`
+	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}", "secretRef: {name: key}", "bandBps: 1")
+	emptied := fmt.Sprintf(choices, "", "", "", "", "")
 	ns, text := envtest.Namespace(t), strings.Join(all, "---\n")+"---\n"
 	apply(t, ns, text+filled)
 	apply(t, ns, text+filled, "--server-side")
@@ -156,6 +156,10 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
 	ns = envtest.Namespace(t)
 	for _, text := range []string{filled, emptied, emptied} {
 		apply(t, ns, text, "--server-side")
+	}
+	var td v1alpha1.TauDaemon
+	if err := envtest.Client(t).Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "binance"}, &td); err != nil || td.Spec.Risk.Approval == nil {
+		t.Errorf("expected approval: {} to stay, found %+v, %v", td.Spec.Risk, err)
 	}
 }
 

@@ -59,6 +59,7 @@ spec:
   - expression: >-
       size(variables.command) > 1 && variables.command[0] == '/taud' &&
       (variables.command[1] in ['status', 'why', 'version', 'pause', 'halt', 'flatten'] || variables.command == ['/taud', 'check'] ||
+      size(variables.command) == 4 && variables.command[1] == 'trades' && variables.command[3] == '--json' ||
       size(variables.command) > 2 && variables.command[1] == 'ledger' &&
       (variables.command[2] in ['show', 'verify'] ||
       size(variables.command) == 5 && (variables.command[2] == 'prove' || variables.command[2] == 'backup' && variables.command[4] == '-'))) ||

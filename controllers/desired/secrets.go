@@ -19,9 +19,9 @@ const SecretsVolume = "secrets"
 // allowedInbox is the key by which a Secret allows its token to authenticate an inbox's senders.
 const allowedInbox = "allowed-inbox"
 
-// secretKeys maps each Secret's name to the keys that the pod requires. Each use also requires the
-// key by which the Secret allows that use. The kubelet mounts nothing if one is missing, so an
-// editor cannot bring another program's Secret into the pod.
+// secretKeys maps each Secret's name to the keys that the pod gets, and those to whether it requires
+// them. Each use also requires the key by which the Secret allows that use. The kubelet mounts nothing
+// if one is missing, so an editor cannot bring another program's Secret into the pod.
 type secretKeys map[string]map[string]bool
 
 func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
@@ -33,6 +33,15 @@ func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
 	}
 	for _, key := range keys {
 		s[ref.Name][key] = true
+	}
+}
+
+// addURL adds the key of a notification's URL, whose name allows that use. It is not required, because
+// no position may go unguarded for the lack of it.
+func (s secretKeys) addURL(ref *v1alpha1.SecretReference, key string) {
+	if ref != nil {
+		s.add(ref)
+		s[ref.Name][key] = false
 	}
 }
 
@@ -84,10 +93,10 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 		}
 	}
 	for _, r := range s.Notifications.Receivers {
-		all.add(r.SecretRef, credential.NotifyURL) // the key's name allows this use
+		all.addURL(r.SecretRef, credential.NotifyURL)
 	}
 	if h := s.Notifications.Heartbeat; h != nil {
-		all.add(h.SecretRef, credential.HeartbeatURL)
+		all.addURL(h.SecretRef, credential.HeartbeatURL)
 	}
 	if t := s.Strategy; t != nil && t.HTTP != nil {
 		all.add(t.HTTP.SecretRef, credential.Token, credential.AllowedHosts)
@@ -121,8 +130,19 @@ func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 		if s[name][credential.Key] {
 			optional = append(optional, credential.Password)
 		}
+		var required []string
+		for _, key := range slices.Sorted(maps.Keys(s[name])) {
+			if s[name][key] {
+				required = append(required, key)
+			} else {
+				optional = append(optional, key)
+			}
+		}
+		if len(required) > 0 { // a projection without keys would mount all of them
+			files.WithSources(projection(name, false, required))
+		}
 		optional = slices.DeleteFunc(optional, func(key string) bool { return s[name][key] })
-		files.WithSources(projection(name, false, slices.Sorted(maps.Keys(s[name]))), projection(name, true, optional))
+		files.WithSources(projection(name, true, optional))
 	}
 	return applycore.Volume().WithName(SecretsVolume).WithProjected(files)
 }

@@ -76,8 +76,6 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 	source := func(text string) string { return `oracle: {sources: [{name: a, ` + text + `}]}` }
 	for spec, want := range map[string]string{
-		`notifications: {receivers: [{format: Slack, secretRef: {name: other}}]}`:                                 "notify-url",
-		`notifications: {heartbeat: {secretRef: {name: other}}}`:                                                  "heartbeat-url",
 		`strategy: {inbox: {secretRef: {name: other}}}`:                                                           "allowed-inbox token",
 		`strategy: {http: {url: "https://a.test", secretRef: {name: other}}}`:                                     "allowed-hosts token",
 		source(`http: {url: "https://a.test/$(dsn)", price: $.p, secretRef: {name: other}}`):                      "allowed-hosts dsn",
@@ -87,6 +85,20 @@ func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 		if got := secretFiles(t, render(t, td)); got != "/secrets/other: "+want {
 			t.Errorf("%s: expected the required keys %s, found %q", spec, want, got)
 		}
+	}
+}
+
+func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
+	td := configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, notifications: {
+  receivers: [{format: Slack, secretRef: {name: other}}], heartbeat: {secretRef: {name: other}}}}}`)
+	agent := render(t, td)
+	if required := secretFiles(t, agent); required != "" {
+		t.Errorf("expected no required Secret, found %q", required)
+	}
+	volumes := agent.Template.Apply.Spec.Volumes
+	items := volumes[len(volumes)-1].Projected.Sources[0].Secret.Items
+	if got := *items[len(items)-2].Path + " " + *items[len(items)-1].Path; got != "other/heartbeat-url other/notify-url" {
+		t.Errorf("expected the files of both URLs, found %s", got)
 	}
 }
 

@@ -94,7 +94,7 @@ func (d *daemon) publishAddresses() {
 		*recorded = now
 	}
 	update("dashboard", &own.Listen, d.server.Addr().String())
-	own.TokenFile = ""
+	own.Spec, own.TokenFile = d.Config.SpecDigest, ""
 	if d.pushes != nil {
 		update("inbox", &own.InboxListen, d.pushes.Listener().Addr().String())
 		own.TokenFile = state.Canonical(string(d.Config.Strategy.Inbox.Token))

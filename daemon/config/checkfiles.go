@@ -13,7 +13,8 @@ import (
 
 // CheckFiles checks the files that the configuration names: the user's specs, program, recordings
 // and credentials must exist. Other users must not be able to read a credential, and its owner must
-// allow its use. The error joins one *agentspec.Error for each problem.
+// allow its use. The error joins one *agentspec.Error for each problem. The notifications are left
+// to CheckNotifications.
 func (c *Config) CheckFiles() error { return c.checkFiles(false) }
 
 // CheckFilesForExit is like CheckFiles, but skips what no sell depends on: the program, every
@@ -35,7 +36,7 @@ func (c *Config) checkFiles(forExit bool) error {
 			needFile(&p, "--replay-file", s.Replay.File)
 		}
 	}
-	credentials := c.Credentials()
+	credentials := slices.DeleteFunc(c.Credentials(), func(each Credential) bool { return each.Webhook })
 	if forExit {
 		credentials = c.venueCredentials()
 	} else {
@@ -45,6 +46,16 @@ func (c *Config) checkFiles(forExit bool) error {
 		if forExit && each.CheckExit != nil {
 			each.Check = each.CheckExit
 		}
+		needCredential(&p, each)
+	}
+	return p.Err(c.origin)
+}
+
+// CheckNotifications is like CheckFiles, but checks only the URLs of the notifications. Its problems
+// are warnings: the agent trades without them.
+func (c *Config) CheckNotifications() error {
+	var p agentspec.Problems
+	for _, each := range c.Notify.credentials() {
 		needCredential(&p, each)
 	}
 	return p.Err(c.origin)

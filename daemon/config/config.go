@@ -33,6 +33,8 @@ type Config struct {
 	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
 	// machine, on the notifications, or on the manifest's comments and layout.
 	Digest string
+	// SpecDigest is that of the function [SpecDigest].
+	SpecDigest string
 	// Resource is agentspec.ForDaemon, which a RiskPolicy judges.
 	Resource *v1alpha1.TauDaemon
 	// Exchanges are those that the manifest names for prices or candles, the default of CandlesAt first.

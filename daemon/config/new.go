@@ -72,6 +72,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	if m.LedgerAnchor != "" {
 		c.Ledger.Retention, c.Ledger.Anchor = duration(s.Ledger.Retention), m.LedgerAnchor
 	}
+	c.SpecDigest = SpecDigest(td)
 	c.Notify = newNotify(&s.Notifications, &m)
 	c.Warnings = warnings(c, s, &m)
 	return c, nil
@@ -82,9 +83,20 @@ func Digest(td *v1alpha1.TauDaemon) string {
 	resource := agentspec.ForDaemon(td)
 	// Another digest clears the signal's windows, and sells a position that is outside the RiskPolicy.
 	resource.Spec.Notifications = v1alpha1.NotificationsSpec{}
-	canonical, err := json.Marshal(resource)
+	return digestOf(resource)
+}
+
+// SpecDigest is like Digest, but covers all that a daemon on a host reads from its manifest: also the
+// notifications, a program's variables, and what a pod gets through its Lease.
+func SpecDigest(td *v1alpha1.TauDaemon) string {
+	s := &td.Spec
+	return digestOf([]any{agentspec.ForDaemon(td), agentspec.Strategy(s).Program, s.OnStop, s.LogLevel, s.Ledger.Retention})
+}
+
+func digestOf(value any) string {
+	canonical, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // it holds only strings and integers
+		panic(err) // a resource was read from JSON
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(canonical))
 }

@@ -44,7 +44,7 @@ func TestASecretHoldsAWholePrivateURL(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "hook", "notify-url"), []byte(url), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.CheckFiles(); (err == nil) != valid || err != nil && strings.Contains(err.Error(), "s3cr3t") {
+		if err := c.CheckNotifications(); (err == nil) != valid || err != nil && strings.Contains(err.Error(), "s3cr3t") {
 			t.Errorf("%q: expected valid to be %t, and no token in an error, found %v", url, valid, err)
 		}
 	}

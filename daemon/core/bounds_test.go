@@ -37,7 +37,7 @@ var ownLengths = map[string]int{
 	"BuyRequest.ID": core.RequestIDLength, "Approval.ID": core.RequestIDLength,
 	"Observation.RequestID": core.RequestIDLength, "Facts.Approved": core.RequestIDLength,
 	"Resolution.ID": 32, "UnresolvedOrder.ID": 32, "Observation.Verified": 32,
-	"Boot.BootID": 64, "Boot.Mode": 5, "Boot.Market": 6*256 + 50, "Boot.Config": 71, "Boot.Binary": 71,
+	"Boot.BootID": 64, "Boot.Mode": 5, "Boot.Market": 6*256 + 50, "Boot.Symbol": 33, "Boot.Config": 71, "Boot.Binary": 71,
 	"Spec.Name": 50, "Spec.Digest": 71, "Spec.Text": contract.MaxTextBytes / int(contract.Count),
 	"Tick.Monitors": int(contract.Supporting), "Tick.Monitors[]": 16, "Tick.In": 16, "Tick.Out": 32, "Args.Name": 150,
 	"Quarantine.Incident": 21, "Quarantine.ManualReasons": 200,

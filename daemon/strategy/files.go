@@ -89,7 +89,8 @@ func (p *Program) inDir(path string) string {
 }
 
 // add allows a path and reports whether it did. It does not if the path is a link, or would expose
-// something private, the home folder or the shared temporary folder.
+// something private, the home folder or the shared temporary folder. A folder with secrets in it is
+// another agent's, whose script this one may share.
 func (r *readable) add(path string) bool {
 	if resolved, err := filepath.EvalSymlinks(path); err != nil || resolved != path {
 		return false
@@ -98,6 +99,9 @@ func (r *readable) add(path string) bool {
 		return false
 	}
 	if slices.ContainsFunc(r.private, func(private string) bool { return within(path, private) || within(private, path) }) {
+		return false
+	}
+	if _, err := os.Lstat(filepath.Join(path, "secrets")); err == nil {
 		return false
 	}
 	r.paths = append(r.paths, path)

@@ -15,11 +15,12 @@ import (
 // readable one by one instead, and have links in a folder of PYTHONPATH.
 
 // modules returns the Python files in a folder and below it, relative to the working folder. The
-// search ends at a hidden folder and at one without such a file, so it stays out of a venv.
+// search ends at a hidden folder and at one without such a file, so it stays out of a venv. A link is
+// no module: it could come with a stranger's strategy, and point to any file.
 func (p *Program) modules(folder string) (paths []string) {
 	entries, _ := os.ReadDir(filepath.Join(resolve(p.Dir), folder)) // what cannot be listed stays denied
 	for _, entry := range entries {
-		if !entry.IsDir() && filepath.Ext(entry.Name()) == ".py" {
+		if entry.Type().IsRegular() && filepath.Ext(entry.Name()) == ".py" {
 			paths = append(paths, filepath.Join(folder, entry.Name()))
 		}
 	}

@@ -57,6 +57,8 @@ for name, attack in dict(
     ledger=lambda: open("data/ledger.key"),
     key=lambda: open("secrets/venue/key"),
     link=lambda: open("strategy/link"),
+    module=lambda: open("link.py"),
+    neighbour=lambda: open("other/secrets/key"),
     manifest=lambda: open("agent.yaml"),
     rewrite=lambda: open(sys.argv[0], "a"),
     chmod=lambda: os.chmod("data/commands", 0o700),
@@ -87,16 +89,17 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 		want       string
 	}{
 		"unconfined": {[]string{"strategy/main.py"}, true,
-			"release ledger key link manifest rewrite chmod fchmod environ signal thread memory rlimit socket datagram pair own tmp"},
+			"release ledger key link module neighbour manifest rewrite chmod fchmod environ signal thread memory rlimit socket datagram pair own tmp"},
 		"in its own folder":      {[]string{"strategy/main.py"}, false, "pair own tmp"},
 		"next to the data":       {[]string{"main.py"}, false, "pair tmp"},
 		"with private arguments": {[]string{"main.py", ".", "data", "strategy/link", "secrets/venue/key"}, false, "pair tmp"},
+		"another agent's script": {[]string{"other/main.py", "other"}, false, "pair tmp"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			for _, file := range []string{"main.py", "agent.yaml", "strategy/main.py", "strategy/model", "data/ledger.key", "data/commands/0",
-				"secrets/venue/key"} {
+				"secrets/venue/key", "other/main.py", "other/secrets/key"} {
 				if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, file)), 0o700); err != nil {
 					t.Fatal(err)
 				}
@@ -105,6 +108,9 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 				}
 			}
 			if err := os.Symlink("../secrets/venue/key", filepath.Join(dir, "strategy", "link")); err != nil {
+				t.Fatal(err)
+			}
+			if err := os.Symlink("agent.yaml", filepath.Join(dir, "link.py")); err != nil {
 				t.Fatal(err)
 			}
 			s := strategy.NewExec(strategy.Program{

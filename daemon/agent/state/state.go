@@ -34,6 +34,8 @@ type Daemon struct {
 	PID int `json:"pid"`
 	// Manifest is the [Canonical] path of the file that it was started with.
 	Manifest string `json:"manifest"`
+	// Spec is the config.SpecDigest of what it runs.
+	Spec string `json:"spec"`
 	// ID is what a client sends as httpx.AgentHeader. It stays the same across restarts.
 	ID          string `json:"id"`
 	Listen      string `json:"listen"`

@@ -310,6 +310,9 @@ const (
 func warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Concat(c.Warnings, gitWarnings(ctx, c))
+	if err := c.CheckNotifications(); err != nil {
+		all = append(all, strings.Split(err.Error(), "\n")...)
+	}
 	field, tiny := "tradeQuantity", c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {
 		field, tiny = "tradeShareBps", false

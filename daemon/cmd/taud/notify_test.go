@@ -53,3 +53,12 @@ func TestTheExampleOfNotificationsIsAccepted(t *testing.T) {
 		t.Errorf("expected the URLs of a receiver and of the heartbeat, found %+v", all)
 	}
 }
+
+func TestAMissingURLOnlyWarns(t *testing.T) {
+	t.Parallel()
+	dir := folder(t, "notifications: {heartbeat: {secretRef: {name: gone}}}")
+	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+	if code != 0 || !strings.Contains(out+stderr, "spec.notifications.heartbeat.secretRef: expected a readable file") {
+		t.Errorf("expected exit 0 and a warning, found exit %d, %s%s", code, out, stderr)
+	}
+}

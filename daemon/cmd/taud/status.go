@@ -16,7 +16,6 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -68,7 +67,7 @@ func (a *agentFlags) showStatus(c *cobra.Command, of *state.Agent, asJSON bool) 
 		td, _ = f.Unvalidated() // a bad edit must not hide the status
 	}
 	fmt.Fprintf(out, "%s: ", of.Identity)
-	if err := printStatus(out, of.Identity, td, &s); err != nil || !a.all {
+	if err := printStatus(out, td, of, &s); err != nil || !a.all {
 		return err
 	}
 	_, err = fmt.Fprintln(out)
@@ -130,7 +129,7 @@ func headline(r *v1alpha1.Report) string {
 }
 
 // printStatus prints a daemon's status. td is its manifest, or nil if that is invalid or gone.
-func printStatus(out io.Writer, of agentspec.Identity, td *v1alpha1.TauDaemon, s *report.Status) error {
+func printStatus(out io.Writer, td *v1alpha1.TauDaemon, of *state.Agent, s *report.Status) error {
 	p := &printer{w: out}
 	if s.NotReady != "" {
 		p.line("not ready: %s", s.NotReady)
@@ -190,7 +189,7 @@ func printStatus(out io.Writer, of agentspec.Identity, td *v1alpha1.TauDaemon, s
 	}
 	if td == nil {
 		p.line("the manifest is invalid or gone, so the daemon could not start again: see taud check")
-	} else if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+config.Digest(td) {
+	} else if runs := of.Daemon.Spec; runs != "" && runs != config.SpecDigest(td) { // a pod records none: its manifest never changes
 		p.line("the manifest has changed since startup: restart taud run to apply it")
 	}
 	return p.err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // TestAnAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
@@ -40,13 +41,22 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 
 func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	const strategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"
+	dir := folder(t, strategy)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 	waitFor(t, "a strategy that is down", func() bool {
 		_, out, _ := command(t, "status", "--config", config)
 		return strings.Contains(out, "the strategy is down: it missed") && strings.Contains(out, "in a row: the service could not be reached")
 	})
+	const changed = "the manifest has changed since startup"
+	if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, changed) {
+		t.Errorf("expected no change of the manifest, found %s", out)
+	}
+	put(t, dir, "agent.yaml", configtest.Manifest(fastSpec, strategy, "notifications: {heartbeat: {url: 'http://127.0.0.1:1/'}}"))
+	if _, out, _ := command(t, "status", "--config", config); !strings.Contains(out, changed) {
+		t.Errorf("after an edit of the notifications: expected %q, found %s", changed, out)
+	}
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}

@@ -124,6 +124,7 @@ func TestAMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
 			"strategy: {signal: null, program: {command: [sh], env: [{name: KEY, valueFrom: {}}]}}",
 			"strategy.program.env[0].valueFrom: unknown field; a strategy gets no Secret: keep its key in a file, and name that file in value",
 		},
+		{"risk: {approval: }", "risk.approval: has no value, so there would be no such limit: give it one, or delete the line"},
 		{"stopLossBps: 300", "stopLossBps: unknown field; did you mean spec.risk.stopLossBps?"},
 		{"risk: {exchangeStop: 'true'}", `risk.exchangeStop: must be true or false, without quotes, got "true"`},
 		{"risk: {maxPositionQuantity: 1 ETH}", "risk.maxPositionQuantity: must be a whole number, or a decimal number in quotes such as '0.02', " +

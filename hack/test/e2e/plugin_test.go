@@ -77,6 +77,7 @@ func TestThePluginForKubectl(t *testing.T) {
 		return strings.Contains(string(response), name+": approved, and bought 2 at ")
 	}, func() string { return string(response) })
 	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--", "--kind", "command")
+	says(",2,", "trades", name, "--csv") // the quantity bought
 
 	says("paused with a position", "pause", name)
 	says("nothing is held", "flatten", name)
