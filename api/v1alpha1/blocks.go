@@ -54,6 +54,8 @@ type Sale struct {
 	Record int64 `json:"record"`
 	// cause is the reason code of the order, such as StopLoss.
 	Cause string `json:"cause"`
+	// rule is the entry of spec.risk.rules that ordered the sell, if one did.
+	Rule string `json:"rule,omitempty"`
 	// quantity sold, in base units, and its average price.
 	Quantity string `json:"quantity"`
 	Price    string `json:"price"`

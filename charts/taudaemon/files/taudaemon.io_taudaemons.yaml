@@ -2604,6 +2604,72 @@ spec:
                     maximum: 1000000
                     minimum: 1
                     type: integer
+                  rules:
+                    description: |-
+                      rules are your own, such as a pause after two losses. A rule can block buys or order an exit, and
+                      nothing else. Each is proven before it runs. See docs/rules.md.
+                    items:
+                      description: Rule is a rule of the agent's owner. See docs/rules.md.
+                      properties:
+                        for:
+                          description: |-
+                            for is how long the rule lasts after when was last true, such as 90m or 240h. If absent, it lasts
+                            only while when is true.
+                          maxLength: 24
+                          minLength: 1
+                          type: string
+                        name:
+                          description: name is shown whenever the rule acts, such
+                            as two-losses.
+                          maxLength: 32
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        prove:
+                          description: |-
+                            prove lists claims that must be true after any history, such as "after lost, lost: blocked",
+                            "after won: allowed" or "never sold, bought". A rule with a false claim is refused.
+                          items:
+                            maxLength: 256
+                            type: string
+                          maxItems: 8
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        tau:
+                          description: |-
+                            tau is the rule as a Tau spec over bits, in place of when. The path of each input names a fact, and
+                            the rule fires while the output ofire is 1.
+                          maxLength: 4096
+                          minLength: 1
+                          type: string
+                        then:
+                          default: Block
+                          description: |-
+                            then is what the rule does while it fires. Block blocks buys. Exit also sells the position.
+                            Default: Block.
+                          enum:
+                          - Block
+                          - Exit
+                          type: string
+                        when:
+                          description: when is the condition on which the rule fires,
+                            such as "lost and count(lost, since(won)) >= 2".
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: must set exactly one of when and tau
+                        rule: has(self.when) != has(self.tau)
+                      - message: for needs when; in tau, read the fact within(OUTPUT,
+                          DURATION)
+                        rule: '!(has(self.tau) && has(self.__for__))'
+                    maxItems: 12
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   stopCheckInterval:
                     default: 10s
                     description: |-
