@@ -113,8 +113,7 @@ func (f *Facts) awaitApproval(p *Params, s *State, o *Observation, size fixed.Va
 		return
 	}
 	f.Unapproved, f.Approved, f.request = true, "", nil
-	signals := f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
-	if !signals || f.EntryBlocked(s, o) != "" {
+	if !f.wantsEntry() || f.EntryBlocked(s, o) != "" {
 		return
 	}
 	switch held := s.RequestAt(o.MS); {
