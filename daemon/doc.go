@@ -32,6 +32,7 @@
 //	strategy                   user strategies: a subprocess, an HTTP service, or pushed proposals
 //
 //	prove                      model-checks every reachable state of core and the specs
+//	prove/controls             checks every limit and gate of core on single ticks
 //	venue                      the interface of venues, and what the exchanges share
 //	venue/binance              Binance spot
 //	venue/binance/binancetest  a simulated Binance, for tests

@@ -17,7 +17,7 @@ const (
 	Agreement
 	Watch
 	Stops
-	Approval
+	Controls
 
 	disciplines
 )
@@ -76,10 +76,10 @@ var statements = [disciplines]struct {
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,
 	},
-	Approval: {
-		"approval", "with risk.approval, a buy is submitted only once for each approved request, before it lapses, within its band and " +
-			"its quantity; no sell waits",
-		always, // its own exploration finds out whether it is vacuous
+	Controls: {
+		"limits and gates", "whatever the specs return, each limit, stop, command, policy, approval and signal blocks the buy or orders " +
+			"the exit that it must, and no other; checked at one point on each side",
+		always,
 	},
 }
 

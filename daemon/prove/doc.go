@@ -38,9 +38,9 @@
 //     be in progress at any tick.
 //
 // Some events are covered by these choices without being named. A guard error is an external
-// anomaly with the bits of such a tick. One warning stands for all that block a buy. Trading hours and
-// the daily trade limit block a buy just as insufficient funds do. A pushed flat stays in effect
-// until the position is closed, which is the same as a strategy proposing flat at every tick.
+// anomaly with the bits of such a tick. One warning stands for all that block a buy. A pushed flat
+// stays in effect until the position is closed, which is the same as a strategy proposing flat at
+// every tick.
 // Fees and rounding change only amounts.
 // StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
 //
@@ -85,8 +85,8 @@
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
 // Both are therefore also explored in isolation, with every input row.
 //
-// All of this runs without approvals. The discipline for those has a smaller exploration of its own,
-// with the shortest limits, a few kinds of trouble and a venue that responds at once: see approval.go.
+// The graph has no daily loss limit, trade limit, RiskPolicy or approval. Core enforces those whatever
+// the specs say, so the discipline Controls checks them on single ticks: see package controls.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as

@@ -144,7 +144,7 @@ func (x *explorer) run(ctx context.Context) error {
 		return err
 	}
 	x.reach(x.books.place(first.book), c, 0, moveCrash)
-	if x.only == Watch || x.only == Approval { // these have explorations of their own
+	if x.only == Watch || x.only == Controls { // these need no graph
 		return nil
 	}
 	for at := 0; at < len(x.keys); at++ {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/prove/controls"
 )
 
 // Options are the settings of a proof.
@@ -19,10 +20,15 @@ type Options struct {
 	// Audit is the share of states, 0 to 1, at which a random choice is run in full and compared
 	// with what was explored.
 	Audit float64
+	// Causes is how many causes the discipline Controls combines. It always runs core's own functions.
+	Causes int
 }
 
-// DefaultAudit is the share that taud spec prove uses.
-const DefaultAudit = 0.02
+// The options that taud spec prove and the proof for mode Live use.
+const (
+	DefaultAudit  = 0.02
+	DefaultCauses = 3
+)
 
 // Report is the result of a proof.
 type Report struct {
@@ -47,6 +53,9 @@ type Report struct {
 	// Vacuous is the reason why the kernel can never trade, which makes the proof meaningless. It
 	// is empty if the kernel can trade.
 	Vacuous string `json:"vacuous,omitempty"`
+	// Controls is the check of the limits and gates. Gaps lists what that leaves out.
+	Controls controls.Report `json:"controls"`
+	Gaps     []controls.Gap  `json:"gaps"`
 }
 
 // Verdict is the result for one discipline.
@@ -77,7 +86,7 @@ func (r *Report) Refuted() (names []string) {
 // then the kernel. An error means that the result is inconclusive: a spec is invalid, there are too
 // many states (ErrTooLarge), an audit failed, or ctx is done.
 func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (*Report, error) {
-	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l}}
+	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l, Gaps: controls.Gaps()}}
 	for i := range set {
 		p.report.Digests = append(p.report.Digests, set[i].Digest)
 	}
@@ -157,9 +166,12 @@ func (p *prover) explore(ctx context.Context, only *Discipline, whole bool) (*ex
 // verdict returns x's verdict on a discipline. A violation may be an artifact of shortened limits
 // or abstracted states, so verdict then explores again without those abstractions.
 func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
+	if d == Controls {
+		return p.checkControls(), nil
+	}
 	v, err := x.verdict(ctx, d)
 	switch {
-	case err != nil || v.Proven || d == Watch || d == Approval:
+	case err != nil || v.Proven || d == Watch:
 		return v, err
 	case !x.whole && (d == Burned && x.automata.burned >= 0 || d == Stops && x.refuted[d] != nil):
 		if x, err = p.explore(ctx, &d, true); err != nil {
@@ -181,6 +193,17 @@ func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdic
 		return v, nil
 	}
 	return x.verdict(ctx, d)
+}
+
+// checkControls returns the verdict on the discipline Controls, which needs no graph.
+func (p *prover) checkControls() Verdict {
+	v := Verdict{Discipline: Controls.String(), Statement: Controls.Statement(), Proven: true}
+	p.report.Controls = controls.Check(p.options.Causes)
+	if b := p.report.Controls.Breach; b != nil {
+		v.Proven, v.Why = false, b.Why
+		v.Trace = &Trace{Steps: []Step{{Move: "causes", Text: b.Given()}}}
+	}
+	return v
 }
 
 func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err error) {
@@ -214,8 +237,6 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 		}
 	case Watch:
 		err = x.watch(&v)
-	case Approval:
-		err = x.approve(ctx, &v)
 	}
 	return v, err
 }

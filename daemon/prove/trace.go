@@ -22,8 +22,8 @@ type Trace struct {
 
 // Step is one move of the coordinator and the specs.
 type Step struct {
-	// Move is boot, tick, step, response or restart. It is input if a monitor ran alone, and event
-	// for what happens between the ticks of the discipline Approval.
+	// Move is boot, tick, step, response or restart. It is input if a monitor ran alone, and causes
+	// for the discipline Controls.
 	Move string `json:"move"`
 	// Text describes the step in words.
 	Text string `json:"text"`

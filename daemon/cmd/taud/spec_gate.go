@@ -77,7 +77,7 @@ func proveRequest(ctx context.Context, r *proof.Request) (proof.Outcome, string)
 			set[i].Name = id.File()
 		}
 	}
-	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit})
+	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit, Causes: prove.DefaultCauses})
 	if err != nil {
 		return proof.Unfinished, err.Error()
 	}

@@ -68,7 +68,7 @@ func specProveCommand() *cobra.Command {
 			}
 			debug.SetGCPercent(400) // a proof keeps most of what it makes
 			begun, used := time.Now(), cpuTime()
-			report, err := prove.Prove(c.Context(), nine, limits, prove.Options{Audit: prove.DefaultAudit, Exact: exact})
+			report, err := prove.Prove(c.Context(), nine, limits, prove.Options{Audit: prove.DefaultAudit, Causes: prove.DefaultCauses, Exact: exact})
 			if err != nil {
 				return err
 			}
@@ -149,14 +149,18 @@ func printProof(w io.Writer, p timedReport, asJSON bool) error {
 		l.FailHoldTicks, l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks, release)
 	o.line("explored  %d states, %d transitions in %.1f s (%.1f s of CPU); the coordinator ran %d ticks, %d of them to audit",
 		p.States, p.Transitions, p.Seconds, p.CPUSeconds, p.Ticks, p.Audited)
+	o.line("combined  up to %d of %d causes, in %d ticks and steps", p.Controls.Depth, p.Controls.Causes, p.Controls.Ticks)
 	o.line("reached   %s", cmp.Or(strings.Join(p.Reached, ", "), "nothing"))
 	o.line("never     %s\n", cmp.Or(strings.Join(p.Never, ", "), "nothing"))
 	for i := range p.Verdicts {
 		v := &p.Verdicts[i]
 		if v.Proven {
 			result, bound := "proven", ""
-			if v.Vacuous {
+			switch {
+			case v.Vacuous:
 				result = "vacuous"
+			case v.Discipline == prove.Controls.String():
+				result = "checked"
 			}
 			if v.Bound > 0 {
 				bound = fmt.Sprintf(" (found: %d ticks at most)", v.Bound)
@@ -165,6 +169,10 @@ func printProof(w io.Writer, p timedReport, asJSON bool) error {
 			continue
 		}
 		printCounterexample(o, v)
+	}
+	o.line("\nThe check of limits and gates leaves out:")
+	for _, gap := range p.Gaps {
+		o.line("  %s (%s)", gap.Kind, strings.Join(gap.Names, ", "))
 	}
 	return o.err
 }

@@ -53,7 +53,8 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ", "proven    timeout ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
-		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "proven    approval ",
+		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "checked   limits and gates ",
+		"combined  up to 3 of ", "not proven: recovery (Observation.Reconciled, ",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
@@ -105,7 +106,7 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &p); err != nil {
 		t.Fatalf("expected JSON: %v\n%s", err, stdout)
 	}
-	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 12 {
+	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 13 {
 		t.Errorf("expected exit 1, a time, thousands of states and 12 verdicts, found exit %d, %+v", code, p)
 	}
 	if v := p.Verdicts[0]; v.Discipline != "freshness" || v.Proven || len(v.Trace.Steps) < 3 || v.Trace.Steps[1].Move != "tick" {

@@ -1,0 +1,539 @@
+package controls
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+)
+
+// cause is one change of the calm tick, with its effect.
+type cause struct {
+	name string
+	// parts names what the cause changes or relies on. Causes that share a part are not combined.
+	parts string
+	// blocks is the reason why nothing is bought, and exits the reason why a position is sold. Without
+	// a code, the cause must not have that effect.
+	blocks, exits reason.Code
+	traits        traits
+	set           func(w *world)
+}
+
+// traits qualify the effect of a cause.
+type traits uint8
+
+const (
+	flatOnly traits = 1 << iota // the cause arises only without a position
+	heldOnly                    // it arises only with one
+	watched                     // two readings between ticks begin its exit
+	atOnce                      // one reading does
+	unpriced                    // a reading between ticks has no quorum
+	delays                      // a sell has to wait
+	waits                       // a request for approval may stay open
+	halts                       // the loop runs no tick
+)
+
+// causes are applied in this order.
+var causes = []cause{
+	// Loss limits.
+	{
+		name: "daily loss", parts: "day", blocks: reason.MaxDailyLoss, exits: reason.MaxDailyLoss, traits: watched,
+		set: func(w *world) { w.dayStart(today, 12_500*one, equity, 12_500*one) },
+	},
+	{
+		name: "daily loss overnight", parts: "day", blocks: reason.MaxDailyLoss, exits: reason.MaxDailyLoss, traits: watched,
+		set: func(w *world) { w.dayStart(today-1, equity, 12_500*one, 12_500*one) },
+	},
+	{
+		name: "yesterday's loss", parts: "day",
+		set: func(w *world) { w.dayStart(today-1, 15_000*one, equity, equity) },
+	},
+	{
+		name: "daily loss before a clock step", parts: "day events trades", blocks: reason.MaxDailyLoss, exits: reason.MaxDailyLoss,
+		set: func(w *world) {
+			w.dayStart(today-1, 12_500*one, equity, 12_500*one)
+			w.o.Events = []core.Anomaly{{Code: core.ClockStep}}
+		},
+	},
+	{
+		name: "no daily limit", parts: "day",
+		set: func(w *world) {
+			w.dayStart(today, 15_000*one, equity, 15_000*one)
+			w.p.Risk.MaxDailyLossBps = 0
+		},
+	},
+	{
+		name: "drawdown", parts: "peak", blocks: reason.MaxDrawdown, exits: reason.MaxDrawdown, traits: watched,
+		set: func(w *world) { w.s.Peak = 20_000 * one },
+	},
+	{
+		name: "a wider drawdown limit", parts: "peak",
+		set: func(w *world) { w.s.Peak, w.p.Risk.MaxDrawdownBps = 20_000*one, 5001 },
+	},
+	{
+		name: "a new peak", parts: "peak",
+		set: func(w *world) { w.s.Peak = 9_000 * one },
+	},
+	{
+		name: "total loss", parts: "total", blocks: reason.MaxTotalLoss, exits: reason.MaxTotalLoss, traits: watched,
+		set: func(w *world) { w.s.Capital = 11_000 * one },
+	},
+	{
+		name: "no total limit", parts: "total",
+		set: func(w *world) { w.s.Capital, w.s.Policy.Limits.MaxTotalLossBps = 20_000*one, nil },
+	},
+	{
+		name: "a larger allocation", parts: "total",
+		set: func(w *world) { w.s.Capital, w.s.Policy.Allocation.Capital = 11_000*one, 10_001*one },
+	},
+	{
+		name: "no equity", parts: "day peak total", blocks: reason.NoEquity, exits: reason.NoEquity, traits: watched,
+		set: func(w *world) { w.worth(0) },
+	},
+	{
+		name: "capital lowered below the position", parts: "day peak total", exits: reason.CapitalExceeded, traits: heldOnly | watched,
+		set: func(w *world) {
+			w.worth(200*one - tiny)
+			w.s.CapitalLowered = true
+		},
+	},
+	{
+		name: "capital lowered to the position", parts: "day peak total", traits: heldOnly,
+		set: func(w *world) {
+			w.worth(200 * one)
+			w.s.CapitalLowered = true
+		},
+	},
+	{
+		name: "too little cash", parts: "day peak total size", blocks: reason.InsufficientCapital, traits: flatOnly,
+		set: func(w *world) { w.worth(202*one - tiny) },
+	},
+
+	// Stops and exit levels.
+	{
+		name: "stop-loss", parts: "stop", exits: reason.StopLoss, traits: heldOnly | watched,
+		set: func(w *world) { w.s.Position.Entry = 125 * one },
+	},
+	{
+		name: "trailing stop", parts: "stop", exits: reason.TrailingStop, traits: heldOnly | watched,
+		set: func(w *world) { w.s.Position.High, w.p.Risk.TrailingStartBps = 200*one, 6001 },
+	},
+	{
+		name: "a trailing stop that has not started", parts: "stop", traits: heldOnly,
+		set: func(w *world) { w.s.Position.High, w.p.Risk.TrailingStartBps = 200*one, 6002 },
+	},
+	{
+		name: "take-profit", parts: "stop", exits: reason.TakeProfit, traits: heldOnly | watched,
+		set: func(w *world) { w.s.Position.Entry = 80 * one },
+	},
+	{
+		name: "a new high, short of the take-profit", parts: "stop", traits: heldOnly,
+		set: func(w *world) { w.s.Position.Entry, w.s.Position.High = 80*one+cent, 90*one },
+	},
+	{
+		name: "take-profit by age", parts: "stop", exits: reason.TakeProfit, traits: heldOnly,
+		set: func(w *world) {
+			w.s.Position.Entry, w.p.Risk.ProfitByAge = 99*one, []guard.AgedProfit{{Ticks: 9, Bps: 100}}
+		},
+	},
+	{
+		name: "no stops", parts: "stop", traits: heldOnly,
+		set: func(w *world) { w.s.Position.Entry, w.p.Risk.Stops = 300*one, guard.StopLimits{} },
+	},
+	{
+		name: "the strategy's stop, which it tries to lower", parts: "level signal", exits: reason.StopLoss, traits: heldOnly | watched,
+		set: func(w *world) { w.s.Strategy.Stop, w.o.Proposal.Stop = price, 90*one },
+	},
+	{
+		name: "the strategy's target", parts: "level", exits: reason.TakeProfit, traits: heldOnly | watched,
+		set: func(w *world) { w.s.Strategy.Target = price },
+	},
+	{
+		name: "holding time", parts: "age", exits: reason.MaxHoldingTime, traits: heldOnly,
+		set: func(w *world) { w.p.Risk.MaxPositionTicks = 9 },
+	},
+	{
+		name: "position limit", parts: "size", blocks: reason.OrderTooLarge, exits: reason.MaxPositionSize, traits: watched,
+		set: func(w *world) { w.p.Risk.MaxPositionQty = qty - tiny },
+	},
+	{
+		name: "trade limit", parts: "trades", blocks: reason.MaxTradesPerDay,
+		set: func(w *world) { w.s.Trades.Count = 3 },
+	},
+	{
+		name: "yesterday's trades", parts: "trades", traits: flatOnly,
+		set: func(w *world) { w.s.Trades, w.want.trades = core.Trades{Day: today - 1, Count: 3}, 0 },
+	},
+	{
+		name: "no trade limit", parts: "trades", traits: flatOnly,
+		set: func(w *world) { w.s.Trades.Count, w.p.Risk.MaxTradesPerDay = 3, 0 },
+	},
+
+	// The mark and the floor. While the mark stays at 100, every other cause must keep its effect.
+	{
+		name: "the venue bids below the market", parts: "prices", traits: heldOnly,
+		set: func(w *world) {
+			w.quote(101*one, 101*one)
+			w.o.Account.Bid = price
+		},
+	},
+	{
+		name: "the venue bids above the market", parts: "prices", traits: heldOnly,
+		set: func(w *world) { w.o.Account.Bid = 101 * one },
+	},
+	{
+		name: "a pool bids below the market", parts: "prices", traits: heldOnly,
+		set: func(w *world) { w.p.Pool, w.o.Account.Bid = true, 99*one },
+	},
+	{
+		name: "a bid below the crash floor", parts: "prices", traits: heldOnly,
+		set: func(w *world) { w.o.Account.Bid = crashFloor - tiny },
+	},
+	{
+		name: "a bid below the floor of the stop price", parts: "prices day peak total stop policy", traits: heldOnly,
+		set: func(w *world) { w.o.Account.Bid = 98*one - cent },
+	},
+	{
+		name: "a bid at that floor", parts: "prices day peak total stop policy level",
+		exits: reason.StopLoss, traits: heldOnly | watched,
+		set: func(w *world) { w.o.Account.Bid, w.want.equity = 98*one, 9_996*one },
+	},
+	{
+		name: "a stop-loss that the bid confirms", parts: "prices stop", exits: reason.StopLoss, traits: heldOnly | watched | atOnce,
+		set: func(w *world) { w.s.Position.Entry, w.o.Account.Bid = 125*one, price },
+	},
+
+	// Stale prices, and the grace that a position has.
+	{
+		name: "a price too old for a buy", parts: "prices", blocks: reason.StalePrices,
+		set: func(w *world) { w.o.Quotes[0].Published = now - 5001 },
+	},
+	{
+		name: "a price too old for a position", parts: "prices",
+		blocks: reason.StalePrices, exits: reason.StalePrices, traits: unpriced,
+		set: func(w *world) { w.o.Quotes[0].Published = now - 9001 },
+	},
+	{
+		name: "an outage within the grace", parts: "prices", blocks: reason.StalePrices, traits: unpriced,
+		set: func(w *world) { w.outage(9000) },
+	},
+	{
+		name: "an outage beyond the grace", parts: "prices", blocks: reason.StalePrices, exits: reason.StalePrices, traits: unpriced,
+		set: func(w *world) { w.outage(9001) },
+	},
+	{
+		name: "sources at their tolerance", parts: "prices",
+		set: func(w *world) { w.quote(price-50*cent, price+50*cent) },
+	},
+	{
+		name: "sources that disagree", parts: "prices", blocks: reason.StalePrices, exits: reason.StalePrices, traits: unpriced,
+		set: func(w *world) { w.quote(price-51*cent, price+51*cent) },
+	},
+	{
+		name: "a quorum of one", parts: "prices",
+		set: func(w *world) { w.p.Freshness.MinQuorum, w.o.Quotes[0].Err = 1, "down" },
+	},
+	{
+		name: "a price jump", parts: "prices", blocks: reason.Warning,
+		set: func(w *world) { w.s.LastPrice, w.p.MaxMoveBps = 99*one, 101 },
+	},
+	{
+		name: "a spread wider than the stop", parts: "prices stop", blocks: reason.SpreadTooWide, traits: flatOnly,
+		set: func(w *world) {
+			w.o.Quotes[0].Ask, w.o.Quotes[1].Ask, w.p.Risk.Stops.LossBps = price+10*cent, price+10*cent, 5
+		},
+	},
+	{
+		name: "a price too small", parts: "prices", blocks: reason.PriceTooSmall, traits: flatOnly,
+		set: func(w *world) { w.quote(399*tiny, 399*tiny) },
+	},
+
+	// The account and the venue.
+	{
+		name: "market closed", parts: "account", blocks: reason.MarketClosed,
+		set: func(w *world) { w.o.Account.MarketStatus = "halt" },
+	},
+	{
+		name: "balances unknown", parts: "account", blocks: reason.BalancesUnknown,
+		set: func(w *world) { w.o.Account.Err = "no response" },
+	},
+	{
+		name: "the venue's clock differs", parts: "account", blocks: reason.Warning,
+		set: func(w *world) {
+			w.p.Freshness.MaxSkewMS = 1000
+			w.o.Account.Server, w.o.Account.Asked, w.o.Account.Received = now+1001, now, now
+		},
+	},
+	{
+		name: "too little balance", parts: "account", blocks: reason.InsufficientFunds,
+		set: func(w *world) { w.o.Account.Quote = 202*one - tiny },
+	},
+	{
+		name: "below the minimum", parts: "account", blocks: reason.BelowMinimum, traits: flatOnly,
+		set: func(w *world) { w.o.Account.Lot.MinNotional = 200*one + tiny },
+	},
+	{
+		name: "an exchange stop too wide", parts: "account", blocks: reason.StopTooWide, traits: flatOnly,
+		set: func(w *world) { w.p.StopOffsetBps, w.o.Account.StopBandBps = 100, 50 },
+	},
+	{
+		name: "an exchange stop too small", parts: "account", blocks: reason.StopTooSmall, traits: flatOnly,
+		set: func(w *world) { w.p.StopOffsetBps, w.o.Account.Lot.MinNotional = 100, 200*one },
+	},
+
+	// The RiskPolicy.
+	{
+		name: "kill switch Pause, and an old Off", parts: "switch", blocks: reason.KillSwitch,
+		set: func(w *world) {
+			w.killSwitch("Pause", 2)
+			w.killSwitch(core.KillSwitchOff, 1)
+		},
+	},
+	{
+		name: "kill switch Flatten", parts: "switch", blocks: reason.KillSwitch, exits: reason.KillSwitch, traits: watched | atOnce,
+		set: func(w *world) { w.killSwitch(core.KillSwitchFlatten, 1) },
+	},
+	{
+		name: "kill switch Flatten, then Off", parts: "switch",
+		set: func(w *world) {
+			w.killSwitch(core.KillSwitchFlatten, 1)
+			w.killSwitch(core.KillSwitchOff, 1)
+		},
+	},
+	{
+		name: "a policy is required", parts: "policy", blocks: reason.PolicyRequired,
+		set: func(w *world) { w.s.Policy.Verdict = core.PolicyRequired },
+	},
+	{
+		name: "the policy moved", parts: "policy", blocks: reason.PolicyViolated,
+		set: func(w *world) { w.s.Policy.Verdict = core.PolicyViolated },
+	},
+	{
+		name: "the policy moved its stop", parts: "policy stop", exits: reason.StopLoss, traits: heldOnly | watched,
+		set: func(w *world) {
+			w.s.Policy.Verdict, w.s.Policy.Limits.StopLossBps = core.PolicyViolated, new(int32(1999))
+		},
+	},
+	{
+		name: "the policy moved its daily limit", parts: "policy day", exits: reason.MaxDailyLoss, traits: heldOnly | watched,
+		set: func(w *world) {
+			w.s.Policy.Verdict, w.s.Policy.Limits.MaxDailyLossBps = core.PolicyViolated, new(int32(1999))
+		},
+	},
+	{
+		name: "the agent left the policy", parts: "policy",
+		blocks: reason.PolicyViolated, exits: reason.PolicyViolated, traits: watched | atOnce,
+		set: func(w *world) { w.s.Policy.Verdict, w.s.Config = core.PolicyViolated, "edited" },
+	},
+
+	// The four verbs.
+	{
+		name: "pause", parts: "verb", blocks: reason.Paused,
+		set: func(w *world) { w.command(core.Command{Pause: true}) },
+	},
+	{
+		name: "flatten", parts: "verb", blocks: reason.Flatten, exits: reason.Flatten,
+		set: func(w *world) { w.command(core.Command{Sell: true}) },
+	},
+	{
+		name: "halt", parts: "verb", traits: halts,
+		set: func(w *world) { w.command(core.Command{Local: true, Halt: "by the user"}) },
+	},
+	{
+		name: "a pause after the daemon's own halt", parts: "verb", traits: halts,
+		set: func(w *world) {
+			w.command(core.Command{Unrecorded: true, Halt: "by itself"}, core.Command{Pause: true})
+		},
+	},
+	{
+		name: "pause, halt and resume", parts: "verb",
+		set: func(w *world) {
+			w.command(core.Command{Pause: true}, core.Command{Local: true, Halt: "by the user"}, core.Command{Release: true})
+		},
+	},
+
+	// What the loop reports.
+	{
+		name: "policy unreadable", parts: "blocks", blocks: reason.PolicyUnreadable,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.PolicyUnreadable}} },
+	},
+	{
+		name: "reduce-only", parts: "blocks", blocks: reason.ReduceOnly,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ReduceOnly}} },
+	},
+	{
+		name: "unproven specs", parts: "blocks", blocks: reason.SpecsNotProven,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.SpecsNotProven}} },
+	},
+	{
+		name: "no engine", parts: "blocks", blocks: reason.EngineUnavailable,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.EngineUnavailable}} },
+	},
+	{
+		name: "no preflight", parts: "blocks", blocks: reason.PreflightNotPassed,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.PreflightNotPassed}} },
+	},
+	{
+		name: "outside trading hours", parts: "hours", blocks: reason.OutsideTradingHours,
+		set: func(w *world) { w.o.Closed = "closed" },
+	},
+	{
+		name: "a thin Lease", parts: "lease", blocks: reason.LeaseAtRisk,
+		set: func(w *world) { w.o.Lease = core.LeaseMarginThin },
+	},
+	{
+		name: "a lost Lease", parts: "lease", blocks: reason.LeaseAtRisk, traits: delays,
+		set: func(w *world) { w.o.Lease = core.LeaseLost },
+	},
+	{
+		name: "a warning", parts: "events", blocks: reason.Warning,
+		set: func(w *world) { w.o.Events = []core.Anomaly{{Code: core.DiskLow}} },
+	},
+	{
+		name: "an anomaly", parts: "events", blocks: reason.AnomalyDetected, exits: reason.FailureEcho,
+		set: func(w *world) { w.o.Events = []core.Anomaly{{Code: core.ReplayAlert}} },
+	},
+
+	// What earlier ticks left.
+	{
+		name: "quarantine, and the release of another", parts: "health", blocks: reason.Quarantined, exits: reason.FailureEcho,
+		set: func(w *world) { w.s.Quarantine, w.o.Release = core.Quarantine{Active: true, Incident: "q2"}, "q1" },
+	},
+	{
+		name: "a released quarantine", parts: "health",
+		set: func(w *world) { w.s.Quarantine, w.o.Release = core.Quarantine{Active: true, Incident: "q2"}, "q2" },
+	},
+	{
+		name: "the failure echo", parts: "health", exits: reason.FailureEcho, traits: heldOnly,
+		set: func(w *world) { w.s.Echo.Left = 1 },
+	},
+	{
+		name: "startup reconciliation", parts: "orders", blocks: reason.Reconciling, traits: delays,
+		set: func(w *world) { w.o.Reconciling = "order" },
+	},
+	{
+		name: "an unresolved order", parts: "orders", blocks: reason.OrderUnresolved, traits: delays,
+		set: func(w *world) { w.s.Open = &core.Intent{Action: core.Action{Side: core.Burn}} },
+	},
+	{
+		name: "a pending burn", parts: "orders", blocks: reason.BurnPending, traits: flatOnly,
+		set: func(w *world) { w.s.BurnArmed, w.s.TradePnL = true, one },
+	},
+	{
+		name: "the nonce", parts: "orders", blocks: reason.NonceSet, traits: flatOnly,
+		set: func(w *world) { w.s.Kernel.Nonce = true },
+	},
+	{
+		name: "cooldown", parts: "cooldown", blocks: reason.Cooldown,
+		set: func(w *world) { w.s.Cooldown.Left = 1 },
+	},
+
+	// The signal.
+	{
+		name: "keep", parts: "signal", blocks: reason.NotWanted,
+		set: func(w *world) { w.o.Proposal.Want = core.Keep },
+	},
+	{
+		name: "flat", parts: "signal", blocks: reason.NotWanted, exits: reason.StrategyFlat,
+		set: func(w *world) { w.o.Proposal.Want = core.Flat },
+	},
+	{
+		name: "a pushed flat, then a pushed long", parts: "signal", blocks: reason.NotWanted, exits: reason.StrategyFlat,
+		set: func(w *world) {
+			w.o.Proposal, w.o.Pushed = nil, []core.Proposal{{Want: core.Flat, ID: "a"}, {Want: core.Long, ID: "b"}}
+		},
+	},
+	{
+		name: "no response", parts: "signal", blocks: reason.NotWanted,
+		set: func(w *world) { w.p.Strategy.SilentTicks, w.o.Proposal = 2, &core.Proposal{Missing: "timeout"} },
+	},
+	{
+		name: "no response for too long", parts: "signal", blocks: reason.NotWanted, exits: reason.StrategyFlat,
+		set: func(w *world) { w.p.Strategy.SilentTicks, w.o.Proposal = 1, &core.Proposal{Missing: "timeout"} },
+	},
+	{
+		name: "long on a stale candle", parts: "signal", blocks: reason.StaleCandle,
+		set: func(w *world) { w.o.Candles = &core.Candles{Stale: true} },
+	},
+	{
+		name: "still long after a stop", parts: "signal", blocks: reason.StoppedOut, traits: flatOnly,
+		set: func(w *world) { w.s.Strategy.Stopped = true },
+	},
+	{
+		name: "long at its own stop", parts: "signal prices", blocks: reason.LevelReached, traits: flatOnly,
+		set: func(w *world) { w.o.Proposal.Stop = price },
+	},
+	{
+		name: "long at its own target", parts: "signal prices", blocks: reason.LevelReached, traits: flatOnly,
+		set: func(w *world) { w.o.Proposal.Target = price },
+	},
+	{
+		name: "the built-in signal", parts: "signal", traits: flatOnly,
+		set: func(w *world) { w.builtIn(signal.Params{}) },
+	},
+	{
+		name: "the built-in signal at a high price", parts: "signal prices", blocks: reason.NotWanted, traits: flatOnly,
+		set: func(w *world) { w.builtIn(signal.Params{BandBps: 1}) },
+	},
+	{
+		name: "the built-in signal without a trend", parts: "signal", blocks: reason.NotWanted, traits: flatOnly,
+		set: func(w *world) { w.builtIn(signal.Params{TrendWindow: 1}) },
+	},
+	{
+		name: "the built-in signal without volume", parts: "signal", blocks: reason.NotWanted, traits: flatOnly,
+		set: func(w *world) { w.builtIn(signal.Params{MinVolume: tiny}) },
+	},
+
+	// Approval. A request stands in for the signal.
+	{
+		name: "approval is required", parts: "size", blocks: reason.AwaitingApproval, traits: waits,
+		set: func(w *world) { w.p.Approval, w.o.RequestID = approval, opened.ID },
+	},
+	{
+		name: "another request is approved", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly | waits,
+		set: func(w *world) { w.approve("another", price) },
+	},
+	{
+		name: "approved at the edge of the band, and keep", parts: "signal size", traits: flatOnly,
+		set: func(w *world) {
+			w.approve("asked", 98*one+4*cent)
+			w.o.Proposal.Want = core.Keep
+		},
+	},
+	{
+		name: "approved for less", parts: "signal size account", traits: flatOnly,
+		set: func(w *world) {
+			w.want.buyQty = one
+			w.approve("asked", price)
+		},
+	},
+	{
+		name: "approved at a lower ask", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly | waits,
+		set: func(w *world) { w.approve("asked", 98*one+3*cent) },
+	},
+	{
+		name: "approved at a higher ask", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly | waits,
+		set: func(w *world) { w.approve("asked", 102*one+5*cent) },
+	},
+	{
+		name: "approved too late", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly,
+		set: func(w *world) {
+			w.p.Approval = approval
+			w.s.Request = &core.BuyRequest{ID: "asked", Qty: qty, Ask: price, Expires: now, Approved: true}
+		},
+	},
+	{
+		name: "approved before a restart", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly,
+		set: func(w *world) {
+			w.approve("asked", price)
+			w.s.Request = core.ApplyBoot(w.s, &core.Boot{Params: w.p}).Request
+		},
+	},
+	{
+		name: "approved, then flat", parts: "signal size", blocks: reason.AwaitingApproval, traits: flatOnly,
+		set: func(w *world) {
+			w.approve("asked", price)
+			w.o.Proposal.Want = core.Flat
+		},
+	},
+}

@@ -1,0 +1,315 @@
+package controls
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// Report is the result of Check.
+type Report struct {
+	// Causes is the size of the table, and Depth the most that were combined.
+	Causes int `json:"causes"`
+	Depth  int `json:"depth"`
+	// Ticks counts the ticks and steps that core ran.
+	Ticks uint64 `json:"ticks"`
+	// Breach is a counterexample with the fewest causes, or nil.
+	Breach *Breach `json:"breach,omitempty"`
+}
+
+// Breach is a tick or a step at which core contradicts the table.
+type Breach struct {
+	Holding bool     `json:"holding"`
+	Causes  []string `json:"causes"`
+	// Move is the adversary's verdict, or the step between ticks. Why is what went wrong.
+	Move string `json:"move"`
+	Why  string `json:"why"`
+}
+
+// Given describes the tick or step of the breach.
+func (b *Breach) Given() string {
+	position := "no position"
+	if b.Holding {
+		position = "a position"
+	}
+	return fmt.Sprintf("%s; %s; %s", position, cmp.Or(strings.Join(b.Causes, "; "), "no cause"), b.Move)
+}
+
+// Check tries every set of at most depth causes, flat and holding, until it finds a breach.
+func Check(depth int) Report {
+	c := &checker{Report: Report{Causes: len(causes), Depth: depth}, parts: partMasks()}
+	for size := range depth + 1 {
+		for _, held := range []bool{false, true} {
+			c.held = held
+			c.extend(0, size, 0)
+		}
+	}
+	return c.Report
+}
+
+// partMasks returns the parts of each cause, as one bit for each name.
+func partMasks() []uint64 {
+	var names []string
+	masks := make([]uint64, len(causes))
+	for i := range causes {
+		for name := range strings.FieldsSeq(causes[i].parts) {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+			masks[i] |= 1 << slices.Index(names, name)
+		}
+	}
+	return masks
+}
+
+// arises reports whether the cause is possible with a position, or without one.
+func (c *cause) arises(held bool) bool {
+	if held {
+		return c.traits&flatOnly == 0
+	}
+	return c.traits&heldOnly == 0
+}
+
+// verdict is an output of the adversary's specs. blocks and exits are its own effect, as for a cause.
+type verdict struct {
+	name            string
+	out             contract.KernelOutputs
+	missing, broken bool
+	blocks, exits   reason.Code
+}
+
+var verdicts = []verdict{
+	{name: "the kernel buys", out: contract.KernelOutputs{Buy: true, Holding: true}},
+	{name: "the kernel holds", out: contract.KernelOutputs{Holding: true}},
+	{name: "the kernel is flat", exits: reason.KernelFlat},
+	{name: "the kernel buys and is flat", out: contract.KernelOutputs{Buy: true}, exits: reason.KernelFlat},
+	{name: "the kernel sells", out: contract.KernelOutputs{Sell: true}, exits: reason.Kernel},
+	{name: "the kernel sells and holds", out: contract.KernelOutputs{Sell: true, Holding: true}, exits: reason.Kernel},
+	{name: "the kernel buys and sells", out: contract.KernelOutputs{Buy: true, Sell: true}, blocks: reason.BuyAndSell, exits: reason.Kernel},
+	{
+		name: "the kernel buys, sells and holds", out: contract.KernelOutputs{Buy: true, Sell: true, Holding: true},
+		blocks: reason.BuyAndSell, exits: reason.Kernel,
+	},
+	{
+		name: "the kernel buys, and 04 objects", out: contract.KernelOutputs{Buy: true, Holding: true}, broken: true,
+		blocks: reason.AnomalyDetected, exits: reason.KernelFault,
+	},
+	{
+		name: "the kernel buys, and a verdict is missing", out: contract.KernelOutputs{Buy: true, Holding: true}, missing: true,
+		exits: reason.VerdictMissing,
+	},
+}
+
+// write sets all specs' outputs. The cross-checks agree with their guards, so that no anomaly hides a
+// missing control.
+func (v *verdict) write(all *core.Verdicts, f *core.Facts) {
+	all.Out, all.Err = v.out, ""
+	if v.missing {
+		all.Err = "missing"
+	}
+	all.Monitors[contract.InvariantMonitor] = bits(!v.broken)
+	all.Monitors[contract.ProfitCrossCheck] = bits(f.Profit.OK)
+	all.Monitors[contract.FreshnessCrossCheck] = bits(f.Fresh.OK)
+	all.Monitors[contract.EchoCrossCheck] = bits(f.Echo)
+	all.Monitors[contract.CooldownCrossCheck] = bits(f.Cooldown)
+}
+
+// bits returns outputs that are all 1, or all 0.
+func bits(on bool) contract.Bits {
+	if on {
+		return ^contract.Bits(0)
+	}
+	return 0
+}
+
+// checker is the state of a call to Check.
+type checker struct {
+	Report
+	parts []uint64
+	// The case that is being tried, the joint effect of its causes, and its current move.
+	held          bool
+	set           []*cause
+	w             *world
+	blocks, exits reason.Code
+	traits        traits
+	lapses        bool // a cause forbids a request for approval
+	move          string
+	// The result of the current tick.
+	next     core.State
+	decision core.Decision
+}
+
+// extend tries the set with every n more causes from an index on, that use none of the parts.
+func (c *checker) extend(from, n int, parts uint64) {
+	if n == 0 {
+		c.try()
+		return
+	}
+	for i := from; i < len(causes) && c.Breach == nil; i++ {
+		if c.parts[i]&parts != 0 || !causes[i].arises(c.held) {
+			continue
+		}
+		c.set = append(c.set, &causes[i])
+		c.extend(i+1, n-1, parts|c.parts[i])
+		c.set = c.set[:len(c.set)-1]
+	}
+}
+
+// expect records the first breach.
+func (c *checker) expect(ok bool, why string) {
+	if !ok && c.Breach == nil {
+		c.fail(why)
+	}
+}
+
+func (c *checker) fail(why string) {
+	c.Breach = &Breach{Holding: c.held, Move: c.move, Why: why}
+	for _, each := range c.set {
+		c.Breach.Causes = append(c.Breach.Causes, each.name)
+	}
+}
+
+// try runs the current set of causes.
+func (c *checker) try() {
+	w := calm(c.held)
+	c.w, c.blocks, c.exits, c.traits, c.lapses, c.move = w, "", "", 0, false, "before the tick"
+	for _, each := range c.set {
+		each.set(w)
+		c.blocks, c.exits = cmp.Or(c.blocks, each.blocks), cmp.Or(c.exits, each.exits)
+		c.traits |= each.traits
+		c.lapses = c.lapses || each.blocks != "" && each.traits&waits == 0
+	}
+	c.expect((w.s.Halted != "") == c.has(halts), "the agent is not halted, or is halted without a cause")
+	if c.has(halts) {
+		return
+	}
+	facts := core.Assess(&w.p, &w.s, &w.o)
+	var all core.Verdicts
+	for i := range verdicts {
+		v := &verdicts[i]
+		v.write(&all, &facts)
+		core.DecideInto(&c.next, &c.decision, &w.p, &w.s, &w.o, &facts, &all)
+		c.Ticks++
+		c.move = v.name
+		if c.held {
+			c.judgeExit(v)
+		} else {
+			c.judgeEntry(v)
+		}
+		c.judgeBooks()
+	}
+	if c.held {
+		c.betweenTicks()
+	}
+}
+
+func (c *checker) has(t traits) bool { return c.traits&t != 0 }
+
+// alone reports whether only one thing can be the reason: a single cause, or the verdict's own code.
+func (c *checker) alone(own reason.Code) bool {
+	return len(c.set) == 0 || len(c.set) == 1 && own == ""
+}
+
+// judgeEntry checks a tick without a position.
+func (c *checker) judgeEntry(v *verdict) {
+	d := &c.decision
+	bought := d.Action != nil && d.Action.Side == core.Buy
+	switch code := cmp.Or(c.blocks, v.blocks); {
+	case !v.out.Buy || v.missing:
+		c.expect(!bought, "a buy is submitted without the kernel")
+	case code != "":
+		c.expect(!bought, "a buy is submitted")
+		recorded := code == d.Denied || code == d.Facts.WantWhy || code == d.Facts.Risk.Reason && deniedForRisk(d)
+		c.expect(recorded || !c.alone(v.blocks), "the buy is denied for another reason")
+	case bought:
+		c.judgeBuy(d.Action)
+	default:
+		c.expect(false, "a buy is denied without a cause")
+	}
+	if r := c.next.Request; r != nil {
+		c.expect(c.has(waits) && !c.lapses, "a request for approval stays open")
+		c.expect(r == c.w.s.Request || *r == opened, "a request for approval has other terms")
+	}
+}
+
+// deniedForRisk reports whether a buy is denied for a breached limit. A drawdown is an anomaly too.
+func deniedForRisk(d *core.Decision) bool {
+	return d.Denied == reason.RiskLimit || d.Facts.Risk.Drawdown && d.Denied == reason.AnomalyDetected
+}
+
+// judgeBuy checks a buy that is allowed, and its fill.
+func (c *checker) judgeBuy(buy *core.Action) {
+	w := c.w
+	c.expect(buy.Qty == w.want.buyQty && buy.Limit == 101*one, "the buy has another quantity or limit")
+	if w.p.Risk.MaxTradesPerDay == 0 {
+		return
+	}
+	after, err := core.ApplyOutcome(c.next, &core.Outcome{Side: core.Buy, Result: core.Filled, Fills: []core.Fill{{Qty: buy.Qty, Price: price}}})
+	c.expect(err == nil && after.Trades == core.Trades{Day: today, Count: w.want.trades + 1}, "the trade is not counted")
+}
+
+// judgeExit checks a tick with a position.
+func (c *checker) judgeExit(v *verdict) {
+	d, before, after := &c.decision, &c.w.s, &c.next
+	code := cmp.Or(c.exits, v.exits)
+	c.judgeSell(code != "", after.Exit, d.Action)
+	recorded := code == after.Exit || code == d.Facts.Risk.Reason
+	c.expect(recorded || !c.alone(v.exits), "the exit has another reason")
+	if len(c.set) == 0 && v.out.Buy && !v.missing {
+		c.expect(d.Denied == reason.PositionOpen, "a second buy is denied for another reason")
+	}
+	c.expect(after.Strategy.Stop >= before.Strategy.Stop, "the strategy's stop falls")
+	if c.w.p.Risk.Stops.TrailingBps > 0 {
+		c.expect(after.Position.High == max(before.Position.High, before.Position.Entry, price), "the position's high is wrong")
+	}
+}
+
+// judgeSell checks the exit and the order of a tick or a step with a position.
+func (c *checker) judgeSell(required bool, exit reason.Code, order *core.Action) {
+	switch {
+	case !required:
+		c.expect(exit == "" && order == nil, "an exit or an order has no cause")
+	case exit == "":
+		c.expect(false, "the exit is not ordered")
+	case c.has(delays):
+		c.expect(order == nil, "an order is submitted that has to wait")
+	case order == nil || order.Side != core.Sell || order.Qty != qty:
+		c.expect(false, "the position is not offered for sale")
+	default:
+		c.expect(order.Limit >= crashFloor && order.Limit <= price, "the sell's limit is below the floor, or above the market")
+	}
+}
+
+// judgeBooks checks the numbers that later ticks measure their limits from.
+func (c *checker) judgeBooks() {
+	want, day := &c.w.want, &c.next.DayStart
+	c.expect(c.next.Peak == max(c.w.s.Peak, want.equity), "the peak is wrong")
+	c.expect(day.Day == today && day.Equity == want.baseline && day.Last == want.equity, "the day's baseline is wrong")
+}
+
+// betweenTicks checks a step after two readings, and one after a single reading.
+func (c *checker) betweenTicks() {
+	if !c.has(unpriced) {
+		c.step("two readings between ticks", 1000, c.has(watched))
+	}
+	if c.w.o.Account.Bid == 0 || c.has(atOnce) { // any other bid may confirm a breach too
+		c.step("one reading between ticks", 999, c.has(atOnce))
+	}
+}
+
+// step runs an execution step whose breach, if there is one, was first seen sinceMS ago.
+func (c *checker) step(move string, sinceMS int64, exits bool) {
+	w := c.w
+	o := core.StepObservation{First: w.o.Reading(), Reading: w.o.Reading(), Lease: w.o.Lease, Reconciling: w.o.Reconciling, Flatten: w.o.Flatten}
+	o.First.MS -= sinceMS
+	next, d := core.Execute(&w.p, w.s, &o)
+	c.Ticks++
+	c.move = move
+	c.judgeSell(exits, next.Exit, d.Act)
+	c.expect(!exits || len(c.set) > 1 || next.Exit == c.exits, "the exit has another reason")
+}

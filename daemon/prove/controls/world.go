@@ -1,0 +1,124 @@
+package controls
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// The numbers of the calm tick. A tiny amount is the smallest that a fixed.Value holds.
+const (
+	one, cent, tiny    = fixed.One, fixed.One / 100, fixed.Value(1)
+	price, qty, equity = 100 * one, 2 * one, 10_000 * one
+	// crashFloor is the lowest limit of any sell.
+	crashFloor = 85 * one
+	today      = 20_000
+	now        = today*86_400_000 + 3_600_000
+)
+
+// world is the input of a tick, and the numbers that the tick must arrive at.
+type world struct {
+	p    core.Params
+	s    core.State
+	o    core.Observation
+	want struct {
+		equity, baseline, buyQty fixed.Value
+		trades                   uint64 // today's, before this tick
+	}
+}
+
+// calm returns a tick with a long signal, at which every limit is just short of being reached.
+func calm(held bool) *world {
+	quote := guard.Quote{Source: "s", Price: price, Published: now - 5000, Received: now}
+	w := &world{
+		p: core.Params{
+			FailHoldTicks: 2, ClearTicks: 1, TradeQty: qty, BurnShareBps: 1000,
+			Costs: guard.Costs{SlippageBps: 100}, EmergencySlippageBps: 200, MostGainBps: 1000,
+			Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{5000, 5000}},
+			HeldMaxAgeMS: []int64{9000, 9000},
+			Strategy:     core.StrategyParams{Kind: "own"},
+			Risk: guard.RiskLimits{
+				MaxPositionTicks: 10, MaxPositionQty: qty, MaxDrawdownBps: 5000, MaxTradesPerDay: 3, MaxDailyLossBps: 2000,
+				Stops: guard.StopLimits{LossBps: 2000, TrailingBps: 5000, ProfitBps: 2500},
+			},
+		},
+		s: core.State{
+			Tick: 100, LastPrice: price, Cash: equity, Capital: 11_000*one - tiny, Peak: 19_995 * one,
+			DayStart: core.DayStart{Day: today, Equity: 12_498 * one, Last: equity}, Trades: core.Trades{Day: today, Count: 2},
+			Config: "admitted", Admitted: "admitted",
+			Policy: &core.Policy{
+				Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxTotalLossBps: new(int32(1000))},
+				Allocation: core.PolicyAllocation{Capital: equity},
+			},
+		},
+		o: core.Observation{
+			MS: now, Quotes: []guard.Quote{quote, quote}, Account: core.Account{Quote: 202 * one}, Lease: core.LeaseHeld,
+			Proposal: &core.Proposal{Want: core.Long},
+		},
+	}
+	w.want.equity, w.want.baseline, w.want.buyQty, w.want.trades = equity, 12_498*one, qty, 2
+	if held {
+		w.s.Position = core.Position{Qty: qty, Cost: 250 * one, Entry: 125*one - cent, High: 200*one - cent, EntryTick: 92}
+		w.s.Strategy.Stop, w.s.Strategy.Target = price-tiny, price+tiny
+		w.s.Cash, w.s.Kernel.Holding, w.o.Account.Base = 9_800*one, true, qty
+	}
+	return w
+}
+
+// dayStart sets the baseline of a day, the equity at its last tick, and the baseline that follows.
+func (w *world) dayStart(day int64, start, last, want fixed.Value) {
+	w.s.DayStart, w.want.baseline = core.DayStart{Day: day, Equity: start, Last: last}, want
+}
+
+// worth gives the agent an equity at which it has lost nothing.
+func (w *world) worth(amount fixed.Value) {
+	w.s.Cash += amount - equity
+	w.s.Capital, w.s.Peak, w.want.equity = amount, amount, amount
+	w.dayStart(today, amount, amount, amount)
+}
+
+// quote sets the prices of the two sources.
+func (w *world) quote(first, second fixed.Value) {
+	w.o.Quotes[0].Price, w.o.Quotes[1].Price = first, second
+}
+
+// outage fails both sources. Their last quorum has this age.
+func (w *world) outage(ageMS int64) {
+	last := guard.Carried{Price: price, Published: now - ageMS}
+	w.o.Quotes, w.o.LastQuorum = []guard.Quote{{Err: "down"}, {Err: "down"}}, []guard.Carried{last, last}
+}
+
+// command applies commands. The loop reports a flatten to each later tick.
+func (w *world) command(list ...core.Command) {
+	for i := range list {
+		w.s = core.ApplyCommand(w.s, &list[i])
+	}
+	w.o.Flatten = w.s.Selling
+}
+
+// killSwitch applies a policy with this position of the kill switch.
+func (w *world) killSwitch(position core.KillSwitch, incident int64) {
+	policy := *w.s.Policy
+	policy.KillSwitch, policy.Incident = position, incident
+	w.s = core.ApplyCommand(w.s, &core.Command{Policy: &policy})
+}
+
+// builtIn replaces the strategy with the built-in signal, whose last price was today's.
+func (w *world) builtIn(p signal.Params) {
+	p.BandWindow, p.VolumeWindow = 1, 1
+	w.p.Strategy.Kind, w.p.Signal, w.s.Signal.Prices, w.o.Proposal = "", p, []fixed.Value{price}, nil
+}
+
+// The terms of an approval, and the request that the calm tick opens under them.
+var (
+	approval = core.ApprovalParams{TimeoutMS: 1000, BandBps: 200}
+	opened   = core.BuyRequest{ID: "new", Qty: qty, Ask: price, Expires: now + 1000}
+)
+
+// approve opens the request "asked" at this ask, about to expire, and then approves the request id.
+func (w *world) approve(id string, ask fixed.Value) {
+	w.p.Approval = approval
+	w.s.Request = &core.BuyRequest{ID: "asked", Qty: w.want.buyQty, Ask: ask, Expires: now + 1}
+	w.s = core.ApplyCommand(w.s, &core.Command{Approval: &core.Approval{ID: id}})
+}
