@@ -29,7 +29,9 @@ func (r *Reconciler) observeProof(ctx context.Context, o *plan.Observed) {
 		return
 	}
 	s := &v1alpha1.ProofStatus{Digest: p.Request.Digest(), Image: r.Settings.Image}
-	if was := td.Status.Proof; was != nil && was.Digest == s.Digest && was.Image == s.Image {
+	if err := p.Request.Checkable(); err != nil {
+		s.Outcome, s.Detail = string(proof.NotChecked), err.Error()
+	} else if was := td.Status.Proof; was != nil && was.Digest == s.Digest && was.Image == s.Image {
 		*s = *was
 	}
 	if p.Status = s; proof.Outcome(s.Outcome).Final() {

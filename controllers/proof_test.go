@@ -148,6 +148,26 @@ func TestSpecsThatAreNotProvenLeaveTheLivePodAlone(t *testing.T) {
 	}
 }
 
+func TestAnEditedFreshnessWitnessGetsNoJobAndNoLivePod(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	cm := &corev1.ConfigMap{}
+	w.must(w.c.Get(w.ctx, w.key("my-specs"), cm))
+	cm.Data = map[string]string{specs.FreshnessWitness: strings.ReplaceAll(specs.Bundled()[specs.FreshnessWitness], ">=", "=")}
+	w.must(w.c.Update(w.ctx, cm))
+	w.create(liveWithMySpecs)
+	w.settle()
+	td := w.resource()
+	td.Status.Proof.Outcome = string(proof.Proven) // as an earlier prover found
+	w.must(w.c.Status().Update(w.ctx, td))
+	w.settle()
+	w.expectNoStatefulSet("with an edited 02")
+	w.expectCondition(v1alpha1.ConditionSpecsProven, metav1.ConditionFalse, string(proof.NotChecked))
+	if err := w.c.Get(w.ctx, w.key(desired.ProofName(agentName)), &batchv1.Job{}); !apierrors.IsNotFound(err) {
+		t.Errorf("expected no Job, found %v", err)
+	}
+}
+
 func TestAProofCannotBeForged(t *testing.T) {
 	t.Parallel()
 	w := withEditedKernel(t)

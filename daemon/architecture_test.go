@@ -69,7 +69,7 @@ var mayImport = map[string][]string{
 	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling", "specs"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
-	"daemon/config/proof":   {"daemon/core/contract", "specs"},
+	"daemon/config/proof":   {"daemon/core/contract", "daemon/tau/lang", "specs"},
 	"daemon/prove":          {"daemon/config/proof", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/prove/controls", "daemon/tau"},
 	"daemon/prove/controls": {"daemon/core/...", "daemon/fixed"},
 	"daemon/venue":          {"daemon/core", "daemon/fixed"},

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -56,12 +55,8 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 	set := maps.Clone(bundled)
 	var errs []error
 	supporting := map[string]contract.ID{}
-	var missing []string
 	for id := range contract.Supporting {
 		supporting[id.File()] = id
-		if _, found := own.Data[id.File()]; !found {
-			missing = append(missing, id.File())
-		}
 	}
 	for _, file := range slices.Sorted(maps.Keys(own.Data)) {
 		id, isSupporting := supporting[file]
@@ -86,12 +81,8 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 	for _, file := range slices.Sorted(maps.Keys(own.BinaryData)) {
 		errs = append(errs, fmt.Errorf("key %s: expected text under data, found bytes under binaryData", file))
 	}
-	switch none := len(missing) == int(contract.Supporting); {
-	case len(own.Data)+len(own.BinaryData) == 0:
-		errs = append(errs, fmt.Errorf("expected the key %s, or the eight supporting specs, or all of them; found no key", ownKernel))
-	case !none && len(missing) > 0:
-		errs = append(errs, fmt.Errorf("expected all eight supporting specs or none, since they are proven together; missing: %s",
-			strings.Join(missing, ", ")))
+	if len(own.Data)+len(own.BinaryData) == 0 {
+		errs = append(errs, fmt.Errorf("expected the key %s, or that of a supporting spec; found no key", ownKernel))
 	}
 	err := errors.Join(errs...)
 	if err == nil {

@@ -47,6 +47,7 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 	}{
 		"the kernel alone":     {map[string]string{"kernel.tau": longHold(t)}, "/etc/taud/kernel.tau"},
 		"the eight supporting": {supporting(), "/etc/taud/v35_integrated.tau"},
+		"one supporting":       {map[string]string{specs.EntryAdapter: all[specs.EntryAdapter]}, "/etc/taud/v35_integrated.tau"},
 		"all nine":             {all, "/etc/taud/kernel.tau"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -91,8 +92,6 @@ func TestUsersSpecsThatTheDaemonCouldNotRunAreRefusedWithTheirPlace(t *testing.T
 		}
 		return map[string]string{"kernel.tau": strings.Replace(text, old, replacement, 1)}
 	}
-	some := supporting()
-	delete(some, "03_failure_echo_kill_switch.tau")
 	swapped := supporting()
 	swapped["07_entry_adapter.tau"] = swapped["08_exit_adapter.tau"]
 	for name, test := range map[string]struct {
@@ -105,8 +104,6 @@ func TestUsersSpecsThatTheDaemonCouldNotRunAreRefusedWithTheirPlace(t *testing.T
 		"the bundled one's name": {own(map[string]string{"v35_integrated.tau": "x"}), []string{"key v35_integrated.tau: expected kernel.tau"}},
 		"bytes": {&corev1.ConfigMap{BinaryData: map[string][]byte{"kernel.tau": {1}}},
 			[]string{"key kernel.tau: expected text under data"}},
-		"seven of eight": {own(some), []string{"expected all eight supporting specs or none",
-			"missing: 03_failure_echo_kill_switch.tau"}},
 		"no Tau":        {own(map[string]string{"kernel.tau": "# mine\n\nhello 1 .\n"}), []string{"my-specs/kernel.tau:3:"}},
 		"an empty file": {own(map[string]string{"kernel.tau": ""}), []string{"my-specs/kernel.tau:1:"}},
 		"an output without an equation": {own(kernel(`obuy_signal       : sbf := out file("buy_signal.out").`,
@@ -139,8 +136,7 @@ func TestEveryFaultOfTheUsersSpecsIsNamedAtOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("expected a refusal, found none")
 	}
-	for _, want := range []string{"my-specs/kernel.tau:1:", "my-specs/02_freshness_witness.tau:1:", "key a:",
-		"missing: 01_profit_witness.tau, 03_"} {
+	for _, want := range []string{"my-specs/kernel.tau:1:", "my-specs/02_freshness_witness.tau:1:", "key a:"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("expected %q, found %v", want, err)
 		}

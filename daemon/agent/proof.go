@@ -36,13 +36,16 @@ func (s *Setup) proofRequest() *proof.Request {
 // run the proof. Elsewhere run does, in the background, until d.stopProof is called.
 func (d *daemon) gateSpecs(ctx context.Context, run func(context.Context, *proof.Request) proof.Result) (unproven func() bool) {
 	request, log := d.proofRequest(), d.log.WithName("proof")
-	digest := request.Digest()
+	digest, uncheckable := request.Digest(), request.Checkable()
 	switch {
 	case request.Bundled():
 		return nil
 	case d.Config.Mode != config.ModeLive:
 		logging.Warn(log, "mode Paper runs your specs unproven; mode Live buys only after they are proven")
 		return nil
+	case uncheckable != nil:
+		logProof(log, proof.Result{Digest: digest, Outcome: proof.NotChecked, Detail: uncheckable.Error()})
+		return func() bool { return true }
 	case d.api != nil && os.Getenv(proof.EnvProven) == digest:
 		return nil
 	case d.api != nil:

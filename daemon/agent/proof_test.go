@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 // withOwnSpecs returns a Live daemon whose spec 08 is not the bundled one.
@@ -50,7 +52,7 @@ func gated(t *testing.T, d *daemon, outcome proof.Outcome) (allowed, ran bool) {
 }
 
 func TestOwnSpecsBuyLiveOnlyWhenProven(t *testing.T) {
-	for _, outcome := range []proof.Outcome{proof.Proven, proof.Refuted, proof.Vacuous, proof.Unfinished} {
+	for _, outcome := range []proof.Outcome{proof.Proven, proof.Refuted, proof.Vacuous, proof.NotChecked, proof.Unfinished} {
 		dir := t.TempDir()
 		if allowed, ran := gated(t, withOwnSpecs(t, dir), outcome); !ran || allowed != (outcome == proof.Proven) {
 			t.Errorf("%s: found buys allowed %t, prover ran %t", outcome, allowed, ran)
@@ -74,6 +76,28 @@ func TestAProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
 		if allowed, ran := gated(t, d, proof.Unfinished); allowed || !ran {
 			t.Errorf("another %s: expected a new proof, found buys allowed %t, prover ran %t", name, allowed, ran)
 		}
+	}
+}
+
+func TestAnEditedWitnessNeverBuysLiveWhateverWasProvenBefore(t *testing.T) {
+	for text, want := range map[string]bool{"\n  >= # mine\n": true, "=": false} {
+		for _, api := range []lease.API{nil, struct{ lease.API }{}} {
+			d := withOwnSpecs(t, t.TempDir())
+			d.api, d.Texts[1].Text = api, strings.Replace(d.Texts[1].Text, "iquorum[t] >=", "iquorum[t] "+text, 1)
+			t.Setenv(proof.EnvProven, d.proofRequest().Digest())
+			if allowed, _ := gated(t, d, proof.Proven); allowed != want {
+				t.Errorf("%q, in a pod %t: expected buys allowed %t, found %t", text, api != nil, want, allowed)
+			}
+		}
+	}
+}
+
+func TestSpecsThatAFolderLacksAreTheBundledOnes(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, specs.EntryAdapter, "mine")
+	set, err := ReadSpecs(&config.Config{Paths: config.Paths{SpecsRoot: dir}})
+	if err != nil || set[6].Text != "mine" || set[7].Text != specs.Bundled()[specs.ExitAdapter] {
+		t.Errorf("expected my 07 and the bundled 08, found %q, %q and %v", set[6].Text, set[7].Text, err)
 	}
 }
 

@@ -67,27 +67,32 @@ func runDir(c *config.Config) string {
 	return filepath.Join(c.Paths.StateDir, "taud-run")
 }
 
-// ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the
-// supporting specs, it must hold all. What the user does not supply is taken from the bundled set,
-// whose long-hold kernel serves a user's strategy.
+// ReadSpecs reads the kernel and the supporting specs. What the user does not supply is taken from
+// the bundled set.
 func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 	own := func(name string) bool {
-		_, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, name))
+		_, err := os.Lstat(filepath.Join(c.Paths.SpecsRoot, name)) // a broken link is an error, not an absent file
 		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
 	}
-	read := specs.FS.ReadFile
-	for id := range contract.Supporting {
-		if own(id.File()) {
-			read = func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name)) }
+	read := func(name string) ([]byte, error) {
+		if own(name) {
+			return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name))
 		}
+		return specs.FS.ReadFile(name)
 	}
 	switch {
 	case c.Paths.KernelSpec != "":
 		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
 	case own("kernel.tau"):
-		return engine.ReadTexts(read, os.ReadFile, filepath.Join(c.Paths.SpecsRoot, "kernel.tau"))
-	case c.Strategy.Kind() != "":
-		return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelLongHold)
+		return engine.ReadTexts(read, read, "kernel.tau")
 	}
-	return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelV35)
+	return engine.ReadTexts(read, specs.FS.ReadFile, BundledKernel(c))
+}
+
+// BundledKernel returns the path in specs.FS of the kernel that fits the strategy.
+func BundledKernel(c *config.Config) string {
+	if c.Strategy.Kind() != "" {
+		return specs.KernelLongHold
+	}
+	return specs.KernelV35
 }

@@ -1,5 +1,7 @@
 package prove
 
+import "slices"
+
 // conditions are what may happen to a tick, apart from the market.
 type conditions struct {
 	event       uint8 // noAnomaly, autoAnomaly or manualAnomaly: what the shell found
@@ -236,3 +238,19 @@ var allMarkets = func() (all [carried + 1][]market) {
 	}
 	return all
 }()
+
+// marketsOf returns the markets of a freshness. Edited specs may treat a strategy's target
+// differently while the position is in profit, so they get that combination too.
+func marketsOf(f uint8, edited bool) []market {
+	list := slices.Clip(allMarkets[f])
+	if !edited {
+		return list
+	}
+	for _, m := range allMarkets[f] {
+		if m.signal != noStrategy {
+			m.profit = true
+			list = append(list, m)
+		}
+	}
+	return list
+}

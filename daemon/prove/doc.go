@@ -61,7 +61,8 @@
 //
 // Equivalent choices. The function reduce maps each choice to a representative. A state has two
 // halves, the book and the counts, that interact only through a few bits, so a tick runs once for
-// each book and value of those bits.
+// each book and value of those bits. The rules that rely on what the bundled specs do are off if
+// any spec differs from them in its parsed form: see explorer.edited. The others rely only on core.
 //
 // The package does not rely on these arguments alone. At a sample of the states, an audit draws a
 // choice from the full set and runs it on the complete state. If the result is not among the
@@ -99,7 +100,7 @@
 // # What is not proven
 //
 //   - Arithmetic. The tests of guard and specs show that the guards compute correctly, and that 01
-//     and 02 compare correctly.
+//     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The tests

@@ -18,6 +18,9 @@ type explorer struct {
 	// tick begins with that memory or without it, as its choice needs it, and every step is checked to
 	// keep it.
 	whole bool
+	// edited: some spec is not the bundled one. Choices are then merged only if they give every spec
+	// the same inputs.
+	edited bool
 	// explored are the limits that are explored. meant are the real limits that they stand for; see
 	// cut.go.
 	explored, meant setting
@@ -79,8 +82,10 @@ func newExplorer(set [SpecCount]core.Spec, l Limits, c Coordinator, whole bool) 
 		books:    newTable[book](), counts: newTable[counts](), memo: newMemo(), rng: rand.New(rand.NewPCG(35, 8)), only: disciplines,
 		draws: 1,
 	}
+	request := requestOf(set)
 	for i := range set {
 		x.digests[i] = set[i].Digest
+		x.edited = x.edited || request.Edited(contract.ID(i))
 	}
 	x.meant = x.explored
 	x.boot = core.Boot{Config: bootDigest, Specs: set, Params: x.explored.world.params}

@@ -166,7 +166,10 @@ func refuteAll(t *testing.T, kernel string, list []mutant) {
 			head := s.Text[:len(s.Text)-len(formula(s.Text))]
 			*s = spec(s.Name, head+strings.Replace(formula(s.Text), m.from, m.to, 1))
 			d, l := m.breaks, limitsFor(m.breaks)
-			r := prove(t, set, l, Options{Only: &d, Audit: 0.05})
+			r, err := newProver(set, l, Options{Only: &d, Audit: 0.05}).prove(t.Context()) // Prove refuses an edited 01 or 02
+			if err != nil {
+				t.Fatal(err)
+			}
 			v := &r.Verdicts[0]
 			if v.Proven {
 				t.Fatalf("expected %s to be refuted, found it proven over %d states", d, r.States)

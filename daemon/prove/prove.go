@@ -2,10 +2,14 @@ package prove
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/prove/controls"
 )
 
@@ -35,6 +39,8 @@ type Report struct {
 	Kernel string `json:"kernel"`
 	// Digests of the specs: 01 to 08, then the kernel.
 	Digests []string `json:"digests"`
+	// Edited names the specs that differ from the bundled ones in more than comments and white space.
+	Edited []string `json:"edited,omitempty"`
 	// Limits are the limits that the proof is for. Explored are the shorter ones that stood for
 	// them.
 	Limits   Limits `json:"limits"`
@@ -63,6 +69,8 @@ type Verdict struct {
 	Discipline string `json:"discipline"`
 	Statement  string `json:"statement"`
 	Proven     bool   `json:"proven"`
+	// NotChecked means that it is neither proven nor refuted. That happens only if another is refuted.
+	NotChecked bool `json:"not_checked,omitempty"`
 	// Vacuous means that the discipline holds only because its event never happens.
 	Vacuous bool `json:"vacuous,omitempty"`
 	// Bound is the largest number of ticks found, for a liveness discipline.
@@ -75,7 +83,7 @@ type Verdict struct {
 // Refuted returns the names of the disciplines that do not hold.
 func (r *Report) Refuted() (names []string) {
 	for i := range r.Verdicts {
-		if v := &r.Verdicts[i]; !v.Proven {
+		if v := &r.Verdicts[i]; !v.Proven && !v.NotChecked {
 			names = append(names, v.Discipline)
 		}
 	}
@@ -83,13 +91,48 @@ func (r *Report) Refuted() (names []string) {
 }
 
 // Prove explores every reachable state and checks the disciplines. set holds the specs 01 to 08,
-// then the kernel. An error means that the result is inconclusive: a spec is invalid, there are too
-// many states (ErrTooLarge), an audit failed, or ctx is done.
+// then the kernel. An error means that the result is inconclusive: a spec is invalid, 01 or 02 is
+// edited, there are too many states (ErrTooLarge), an audit failed, or ctx is done. Only the last
+// can end differently in another attempt.
 func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (*Report, error) {
+	if _, err := newAutomata(set, true); err != nil {
+		return nil, err
+	}
+	request := requestOf(set)
+	if err := request.Checkable(); err != nil {
+		return nil, err
+	}
+	p := newProver(set, l, o)
+	report, err := p.prove(ctx)
+	if errors.Is(err, errAbstraction) && len(p.report.Edited) > 0 {
+		return nil, fmt.Errorf("not checked: the prover's abstractions do not fit your edit of %s", strings.Join(p.report.Edited, ", "))
+	}
+	return report, err
+}
+
+// requestOf returns a request with the texts of the specs.
+func requestOf(set [SpecCount]core.Spec) *proof.Request {
+	r := &proof.Request{}
+	for i := range set {
+		r.Specs[i] = []byte(set[i].Text)
+	}
+	return r
+}
+
+func newProver(set [SpecCount]core.Spec, l Limits, o Options) *prover {
 	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l, Gaps: controls.Gaps()}}
+	request := requestOf(set)
 	for i := range set {
 		p.report.Digests = append(p.report.Digests, set[i].Digest)
+		if request.Edited(contract.ID(i)) {
+			p.report.Edited = append(p.report.Edited, set[i].Name)
+		}
 	}
+	return p
+}
+
+func (p *prover) prove(ctx context.Context) (*Report, error) {
+	o := p.options
 	x, err := p.explore(ctx, o.Only, false)
 	if err != nil {
 		return nil, err
@@ -98,7 +141,8 @@ func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (
 	if o.Only == nil {
 		p.report.reach(x.happened)
 	}
-	for d := range disciplines {
+	var verdicts [disciplines]*Verdict
+	for _, d := range cheapestFirst() {
 		if o.Only != nil && d != *o.Only {
 			continue
 		}
@@ -110,9 +154,27 @@ func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (
 		if v.Proven && o.Only == nil && about != always {
 			v.Vacuous = !x.happened.has(about)
 		}
-		p.report.Verdicts = append(p.report.Verdicts, v)
+		verdicts[d], p.refuted = &v, p.refuted || !v.Proven
+	}
+	for _, v := range verdicts {
+		if v != nil {
+			p.report.Verdicts = append(p.report.Verdicts, *v)
+		}
 	}
 	return &p.report, nil
+}
+
+// liveness are the disciplines whose counterexample may need every state of the real limits.
+var liveness = []Discipline{Stops, Trapped, Release}
+
+// cheapestFirst returns all disciplines, with those of liveness last.
+func cheapestFirst() (list []Discipline) {
+	for d := range disciplines {
+		if !slices.Contains(liveness, d) {
+			list = append(list, d)
+		}
+	}
+	return append(list, liveness...)
 }
 
 // reach notes which events can happen.
@@ -135,6 +197,7 @@ type prover struct {
 	options Options
 	report  Report
 	exact   *explorer // the exploration of the real limits, once it was needed
+	refuted bool      // some discipline has a counterexample
 }
 
 // explore creates an explorer and runs it. With only, it stops at the first violation of that
@@ -177,7 +240,10 @@ func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdic
 		if x, err = p.explore(ctx, &d, true); err != nil {
 			return v, err
 		}
-	case x.cuts.on && (d == Trapped || d == Release || d == Stops) && x.refuted[d] == nil:
+	case x.cuts.on && slices.Contains(liveness, d) && x.refuted[d] == nil:
+		if p.exact == nil && p.refuted { // one counterexample is enough, and this one may take gigabytes
+			return Verdict{Discipline: v.Discipline, Statement: v.Statement, NotChecked: true}, nil
+		}
 		if p.exact == nil {
 			p.options.Exact = true
 			if p.exact, err = p.explore(ctx, nil, false); err != nil {

@@ -19,11 +19,15 @@ type situation struct {
 	quarantined, riskHalted bool
 	pending                 uint8
 	whole                   bool // see explorer.whole
+	edited                  bool // see explorer.edited
 	stopped                 bool // core remembers that a stop was hit; only if whole is set
 }
 
 // reduce returns one choice that stands for all choices with the same result. Pending anomalies
 // count as anomalies of the tick. Each rule gives its reason; explorer.audit checks the rules.
+//
+// Only situation.asBundled relies on what the specs do. Every other rule must leave each input of 03 to 08
+// and of the kernel as it is, so that it holds for any specs.
 func reduce(s situation, o conditions, m market) (conditions, market) {
 	if m.fresh == carried { // a carried quorum has no volume
 		m.vol = false
@@ -31,15 +35,12 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	if !alone(o, m.fresh) {
 		o, m.fresh = s.common(o, m.fresh)
 	}
-	if !s.triesAll(o, m.fresh) {
-		// A stop has the same effect on the kernel as the target, and blocks a buy.
-		if o.risk >= stop {
-			o.risk, o.noFunds = riskFine, true
-			m = market{fresh: m.fresh, profit: m.profit, signal: signalFlat}
-		}
-		if m.signal != noStrategy {
-			m = s.asSignal(m)
-		}
+	switch {
+	case s.triesAll(o, m.fresh):
+	case s.edited:
+		m = s.byTarget(o, m)
+	default:
+		o, m = s.asBundled(o, m)
 	}
 	// A released quarantine is over. If a drawdown started it, drawdown is measured from here.
 	halted := s.riskHalted
@@ -138,6 +139,40 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	return o, m
 }
 
+// asBundled merges the choices that the bundled specs treat alike. For them a stop has the same effect
+// as the target, and blocks a buy.
+func (s situation) asBundled(o conditions, m market) (conditions, market) {
+	if o.risk >= stop {
+		o.risk, o.noFunds = riskFine, true
+		m = market{fresh: m.fresh, profit: m.profit, signal: signalFlat}
+	}
+	if m.signal != noStrategy {
+		m = s.asSignal(m)
+	}
+	return o, m
+}
+
+// byTarget returns the market with one proposal for each target of a strategy. No target gives the
+// specs the same inputs as a built-in signal that has no bit set.
+func (s situation) byTarget(o conditions, m market) market {
+	if m.signal == noStrategy {
+		return m
+	}
+	bits := m.asSignal()
+	long := bits.below || m.signal == signalBeyond && s.holds // a stop that is reached voids only an entry
+	mayLackPrice := s.qty == 0 && m.fresh != fresh
+	switch {
+	case long && (s.breach || o.risk >= stop || mayLackPrice): // that voids only some of these proposals, so each is tried
+	case long:
+		m.signal = signalLong
+	case bits.above:
+		m.signal = signalFlat
+	default:
+		m.signal = noStrategy
+	}
+	return m
+}
+
 // alone reports whether nothing happens at a tick but at most one of these: a stop or a level is
 // reached, something hinders a buy, or the quorum is carried. Such a tick is run as it is.
 func alone(o conditions, f uint8) bool {
@@ -210,6 +245,7 @@ type options struct {
 	canExit, calm bool
 	known         bool // an anomaly is known before the kernel runs
 	triesAll      bool // see situation.triesAll
+	edited        bool // see explorer.edited
 }
 
 // marketsKey returns a text that identifies the option's markets and triesAll.
@@ -257,7 +293,7 @@ func optionsIn(s situation) (list []options) {
 				seen[k] = true
 				list = append(list, options{
 					conditions: r, raw: o, markets: marketsIn(s, o, f), canExit: rank.canExit, calm: rank.calm, known: known(s, r, f),
-					triesAll: s.triesAll(o, f), distinct: map[[4]uint32][]market{},
+					triesAll: s.triesAll(o, f), edited: s.edited, distinct: map[[4]uint32][]market{},
 				})
 			}
 		}
@@ -272,7 +308,7 @@ func known(s situation, o conditions, f uint8) bool {
 }
 
 func marketsIn(s situation, o conditions, fresh uint8) (list []market) {
-	for _, m := range allMarkets[fresh] {
+	for _, m := range marketsOf(fresh, s.edited) {
 		if s.stopped && m.signal == noStrategy { // only a strategy's state remembers a stop
 			continue
 		}

@@ -63,8 +63,8 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 // ones were run before.
 func (x *explorer) resultsOf(b, c uint32, o *options) ([]tickResult, error) {
 	canon, r, choice := x.representative(b, o.markets[0].fresh == fresh), x.countFlags[c], o.conditions
-	// After a recent failure a strategy only tries to buy.
-	onlyBuys := o.triesAll && !x.whole && r&(flagQuarantined|flagEcho) != 0
+	// After a recent failure a strategy only tries to buy: the bundled specs ignore its other proposals.
+	onlyBuys := o.triesAll && !x.whole && !x.edited && r&(flagQuarantined|flagEcho) != 0
 	if choice.released { // a released quarantine is over
 		r &^= flagQuarantined | flagRiskHalted
 		choice.released = false
@@ -103,7 +103,9 @@ func (x *explorer) resultsOf(b, c uint32, o *options) ([]tickResult, error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, out)
+		if !slices.ContainsFunc(list, func(r tickResult) bool { return r.effect == out.effect && r.events == out.events }) {
+			list = append(list, out)
+		}
 	}
 	x.memo.results[canon][key] = list
 	return list, nil
@@ -173,7 +175,7 @@ func (x *explorer) count(b, c uint32, e *edge) error {
 
 // adapts reports whether only 07, 08 and the profit guard distinguish the market from others.
 func (o *options) adapts(m market) bool {
-	return o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll)
+	return o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll && !o.edited)
 }
 
 // distinctMarkets returns the markets of o without those that are equivalent to an earlier one, which
@@ -274,7 +276,7 @@ func (x *explorer) audit(id uint32) error {
 	}
 	n := node{x.books.all[b], x.counts.all[c]}
 	o := x.memo.conditions[x.rng.IntN(len(x.memo.conditions))]
-	all := allMarkets[x.rng.IntN(len(allMarkets))]
+	all := marketsOf(uint8(x.rng.IntN(len(allMarkets))), x.edited)
 	m := all[x.rng.IntN(len(all))]
 	if n.qty == 0 && o.risk >= excess { // these need a position
 		o.risk = riskFine
@@ -305,7 +307,7 @@ func (x *explorer) audit(id uint32) error {
 		return err
 	}
 	if !found {
-		ro, rm := reduce(n.situation(x.whole), o, m)
+		ro, rm := reduce(n.situation(x.whole, x.edited), o, m)
 		return fmt.Errorf("%w: in %+v the choice %+v %+v leads to %+v and breaks %b; expected what its representative (%+v %+v) does",
 			errAbstraction, meant, o, m, next, broken, ro, rm)
 	}

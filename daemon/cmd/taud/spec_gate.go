@@ -78,15 +78,18 @@ func proveRequest(ctx context.Context, r *proof.Request) (proof.Outcome, string)
 		}
 	}
 	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit, Causes: prove.DefaultCauses})
-	if err != nil {
-		return proof.Unfinished, err.Error()
+	switch {
+	case ctx.Err() != nil:
+		return proof.Unfinished, "the proof was interrupted"
+	case err != nil:
+		return proof.NotChecked, err.Error()
 	}
 	if refuted := report.Refuted(); len(refuted) > 0 {
 		var text strings.Builder
 		o := &printer{w: &text}
 		o.line("refuted: %s", strings.Join(refuted, ", "))
 		for i := range report.Verdicts {
-			if v := &report.Verdicts[i]; !v.Proven {
+			if v := &report.Verdicts[i]; !v.Proven && !v.NotChecked {
 				printCounterexample(o, v)
 			}
 		}

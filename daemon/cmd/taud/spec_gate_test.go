@@ -33,6 +33,12 @@ func TestAProofStopsAtItsMemoryBound(t *testing.T) {
 	}
 }
 
+func TestWhatNoProofCanCoverIsFinal(t *testing.T) {
+	if outcome, detail := proveRequest(t.Context(), &proof.Request{}); outcome != proof.NotChecked {
+		t.Errorf("expected NotChecked for empty specs, found %s: %s", outcome, detail)
+	}
+}
+
 // TestRunProvesOwnSpecsBeforeItsFirstLiveBuy runs a real taud, with its prover, against an exchange.
 func TestRunProvesOwnSpecsBeforeItsFirstLiveBuy(t *testing.T) {
 	tier.Long(t)

@@ -9,16 +9,18 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/sys/unix"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/prove"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -47,13 +49,9 @@ func specProveCommand() *cobra.Command {
 			"Each discipline is proven, or refuted with the shortest counterexample. The limits come from --config, or are the " +
 			"defaults.\n\nExit code 0: every discipline holds, and the kernel can trade.\n" +
 			"Exit code 1: a discipline is refuted, or the kernel can never buy (vacuous).\n" +
-			"Exit code 2: the result is inconclusive.",
+			"Exit code 2: the result is inconclusive, or the specs are not checked because 01 or 02 is edited.",
 		RunE: func(c *cobra.Command, args []string) error {
-			nine, err := specsIn(args[0], kernel)
-			if err != nil {
-				return err
-			}
-			limits, err := limitsOf(file, config.Machine{SpecsDir: args[0]})
+			nine, limits, err := toProve(file, args[0], kernel)
 			if err != nil {
 				return err
 			}
@@ -67,6 +65,7 @@ func specProveCommand() *cobra.Command {
 				}
 			}
 			debug.SetGCPercent(400) // a proof keeps most of what it makes
+			debug.SetMemoryLimit(proof.MaxMemoryBytes * 3 / 4)
 			begun, used := time.Now(), cpuTime()
 			report, err := prove.Prove(c.Context(), nine, limits, prove.Options{Audit: prove.DefaultAudit, Causes: prove.DefaultCauses, Exact: exact})
 			if err != nil {
@@ -90,7 +89,7 @@ func specProveCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel/v35_integrated.tau in SPECS_DIR")
+	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel.tau in SPECS_DIR, or else the one that fits the strategy")
 	f.StringVarP(&file, "config", "c", "", "take the limits from this manifest")
 	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", 0, "overrides spec.quarantine.failHoldTicks")
 	f.Uint64Var(&set.ClearTicks, "clear-ticks", 0, "overrides spec.quarantine.clearTicks")
@@ -110,26 +109,33 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// limitsOf returns the limits of the manifest in file, or the defaults if file is empty.
-func limitsOf(file string, m config.Machine) (prove.Limits, error) {
-	if file == "" {
-		limits := prove.LimitsOf(manifest.Defaults().Params)
-		limits.HoldIsProgress = true // it matters only to the long-hold kernel, which serves a user's strategy
-		return limits, nil
+// toProve returns the specs and limits of the manifest in file, or the default limits if file is
+// empty. The specs are those that taud run takes from dir and kernel. A copy of the project's
+// folder specs may also hold the kernel under its bundled name.
+func toProve(file, dir, kernel string) (set [prove.SpecCount]core.Spec, limits prove.Limits, err error) {
+	c := &config.Config{Params: manifest.Defaults().Params}
+	c.Params.HoldIsProgress = true // it matters only to the long-hold kernel, which serves a user's strategy
+	if file != "" {
+		if c, err = manifest.Load(file, config.Machine{SpecsDir: dir}); err != nil {
+			return set, limits, err
+		}
 	}
-	c, err := manifest.Load(file, m)
-	if err != nil {
-		return prove.Limits{}, err
+	if _, err := os.ReadDir(dir); err != nil {
+		return set, limits, err
 	}
-	return prove.LimitsOf(c.Params), nil
-}
-
-// specsIn reads the nine specs in a folder. The kernel may be another file.
-func specsIn(dir, kernel string) (set [prove.SpecCount]core.Spec, err error) {
-	if kernel == "" {
-		kernel = filepath.Join(dir, specs.KernelV35)
+	has := func(name string) bool {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		return err == nil
 	}
-	return engine.ReadTexts(func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }, os.ReadFile, kernel)
+	if copied := agent.BundledKernel(c); kernel == "" && !has("kernel.tau") && has(copied) {
+		kernel = filepath.Join(dir, copied)
+	}
+	if kernel == "" && !has("kernel.tau") && !slices.ContainsFunc(specs.Supporting, has) {
+		return set, limits, fmt.Errorf("%s: expected kernel.tau or a supporting spec such as %s, found none", dir, specs.EntryAdapter)
+	}
+	c.Paths.SpecsRoot, c.Paths.KernelSpec = dir, kernel
+	set, err = agent.ReadSpecs(c)
+	return set, prove.LimitsOf(c.Params), err
 }
 
 func printProof(w io.Writer, p timedReport, asJSON bool) error {
@@ -145,6 +151,7 @@ func printProof(w io.Writer, p timedReport, asJSON bool) error {
 		release = "manual"
 	}
 	o.line("kernel    %s %s", p.Kernel, p.Digests[len(p.Digests)-1])
+	o.line("edited    %s", cmp.Or(strings.Join(p.Edited, ", "), "nothing"))
 	o.line("limits    fail hold %d, clear %d, cooldown %d, position %d ticks; release %s",
 		l.FailHoldTicks, l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks, release)
 	o.line("explored  %d states, %d transitions in %.1f s (%.1f s of CPU); the coordinator ran %d ticks, %d of them to audit",
@@ -154,6 +161,10 @@ func printProof(w io.Writer, p timedReport, asJSON bool) error {
 	o.line("never     %s\n", cmp.Or(strings.Join(p.Never, ", "), "nothing"))
 	for i := range p.Verdicts {
 		v := &p.Verdicts[i]
+		if v.NotChecked {
+			o.line("%-9s %-21s not checked, because another property is refuted", "open", v.Discipline)
+			continue
+		}
 		if v.Proven {
 			result, bound := "proven", ""
 			switch {

@@ -157,13 +157,16 @@ func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
 func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 	dir := specsFolder(t)
 	bad := write(t, "bad.tau", "i1 : sbf := in console.\no1 : sbf := out console.\nalways (o1[t] = i1[t]).\n")
+	witness := write(t, specs.FreshnessWitness, strings.ReplaceAll(specs.Bundled()[specs.FreshnessWitness], ">=", "="))
 	signal := write(t, "signal.yaml", configtest.Manifest(fastSpec, "risk: {maxPositionTicks: 1020}"))
 	for _, c := range []struct {
 		name string
 		args []string
 		want string
 	}{
-		{"a folder without specs", []string{t.TempDir()}, "01_profit_witness.tau: no such file"},
+		{"a folder without specs", []string{t.TempDir()}, "expected kernel.tau or a supporting spec"},
+		{"an edited 02, alone in its folder", []string{filepath.Dir(witness)}, "not checked: 02_freshness_witness.tau is edited"},
+		{"the kernel that taud run would take", []string{filepath.Dir(write(t, "kernel.tau", "mine"))}, "kernel.tau:1:"},
 		{"a kernel that is not there", []string{dir, "--kernel", bad + ".gone"}, "bad.tau.gone: no such file"},
 		{"a kernel that is none", []string{dir, "--kernel", bad}, "does not have the streams that the daemon needs"},
 		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"}, "failHoldTicks: expected 2 to 63, found 1"},

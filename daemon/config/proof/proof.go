@@ -8,10 +8,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -73,6 +75,36 @@ func (r *Request) Bundled() bool {
 	return kernel == bundled[path.Base(specs.KernelV35)] || kernel == bundled[path.Base(specs.KernelLongHold)]
 }
 
+// Edited reports whether a spec differs from the bundled one, or a kernel from both bundled ones, in
+// its parsed form. Comments and white space are no edit. A text that does not parse is edited.
+func (r *Request) Edited(id contract.ID) bool {
+	own, err := lang.Parse(id.String(), r.Specs[id])
+	if err != nil {
+		return true
+	}
+	files := []string{path.Base(specs.KernelV35), path.Base(specs.KernelLongHold)}
+	if id != contract.Kernel {
+		files = []string{id.File()}
+	}
+	return !slices.ContainsFunc(files, func(file string) bool {
+		bundled, err := lang.Parse(file, []byte(specs.Bundled()[file]))
+		return err == nil && bundled.String() == own.String()
+	})
+}
+
+// Checkable returns an error if no proof can cover the specs. The prover tries only a few values of
+// a number, so it can't judge an edit of the two specs that read numbers. Callers ask before they
+// accept a saved result, because earlier provers reported such specs as Proven.
+func (r *Request) Checkable() error {
+	for _, id := range []contract.ID{contract.ProfitCrossCheck, contract.FreshnessCrossCheck} {
+		if r.Edited(id) {
+			return fmt.Errorf("not checked: %s is edited, and the prover cannot try every value of its 64-bit inputs: "+
+				"remove the file to use the bundled one", id.File())
+		}
+	}
+	return nil
+}
+
 // Outcome is how a proof ended. Only Proven allows a Live buy.
 type Outcome string
 
@@ -83,12 +115,14 @@ const (
 	Refuted Outcome = "Refuted"
 	// Vacuous: the kernel can never buy, so the proof shows nothing about trading.
 	Vacuous Outcome = "Vacuous"
+	// NotChecked: the prover cannot cover these specs, however often it runs.
+	NotChecked Outcome = "NotChecked"
 	// Unfinished: there is no verdict. Another attempt may reach one.
 	Unfinished Outcome = "Unfinished"
 )
 
 // Final reports whether o is a verdict, which another attempt would only repeat.
-func (o Outcome) Final() bool { return o == Proven || o == Refuted || o == Vacuous }
+func (o Outcome) Final() bool { return o == Proven || o == Refuted || o == Vacuous || o == NotChecked }
 
 // Result is the response to a Request.
 type Result struct {
