@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -78,6 +79,12 @@ func printConverted(out io.Writer, file string, args []string) error {
 // writeFirst writes the files of taud init. It changes nothing if one of them exists, except
 // that it adds to a .gitignore.
 func writeFirst(dir string) error {
+	info, err := os.Stat(dir)
+	isFile := err == nil && !info.IsDir()
+	namesManifest := err != nil && slices.Contains([]string{".yaml", ".yml", ".toml"}, filepath.Ext(dir))
+	if isFile || namesManifest {
+		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER", dir, defaultManifest)
+	}
 	files := []struct {
 		name string
 		text []byte

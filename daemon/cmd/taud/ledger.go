@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -181,6 +182,12 @@ func (p *printer) line(format string, args ...any) {
 	}
 }
 
+// recordKinds are the values of --kind.
+var recordKinds = []string{
+	string(ledger.KindBoot), string(ledger.KindTick), string(ledger.KindStep), string(ledger.KindOutcome), string(ledger.KindCommand),
+	string(ledger.KindSnapshot), string(ledger.KindShutdown),
+}
+
 func showCommand() *cobra.Command {
 	var f ledger.ShowFilter
 	var kinds []string
@@ -190,6 +197,9 @@ func showCommand() *cobra.Command {
 		Use: "show LEDGER", Short: "Print a ledger's records", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			for _, k := range kinds {
+				if !slices.Contains(recordKinds, k) {
+					return fmt.Errorf("--kind: expected one of %s, found %q", strings.Join(recordKinds, ", "), k)
+				}
 				f.Kinds = append(f.Kinds, ledger.Kind(k))
 			}
 			for _, t := range []struct {
@@ -215,7 +225,7 @@ func showCommand() *cobra.Command {
 			return found(ledger.Show(out, args[0], f))
 		},
 	}
-	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: boot, tick, step, outcome, command, snapshot, shutdown")
+	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: "+strings.Join(recordKinds, ", "))
 	c.Flags().Uint64Var(&f.From, "from", 0, "the first sequence number")
 	c.Flags().Uint64Var(&f.Limit, "limit", 0, "maximum number of records (0: all)")
 	c.Flags().Uint64Var(&f.FromTick, "from-tick", 0, "only records of this tick and later")

@@ -106,6 +106,9 @@ func onLedger(c *cobra.Command, n, at int) *cobra.Command {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == n {
+			if info, err := os.Stat(args[at]); err == nil && !info.IsDir() {
+				return fmt.Errorf("%s is not a ledger: expected a ledger's folder, found a file", args[at])
+			}
 			return run(c, args)
 		}
 		dir, err := a.ledgerDir(nil)

@@ -237,3 +237,21 @@ func size(file string) int64 {
 	}
 	return info.Size()
 }
+
+func TestAnArgumentOfTheWrongKindIsNamed(t *testing.T) {
+	dir, file := t.TempDir(), write(t, "agent.yaml", "")
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{[]string{"ledger", "show", dir, "--kind", "trade"}, "--kind: expected one of boot, tick, "},
+		{[]string{"replay", dir}, "is not a ledger"},
+		{[]string{"ledger", "verify", file}, "is not a ledger"},
+		{[]string{"init", file}, "expected a folder"},
+		{[]string{"init", filepath.Join(dir, "agent.yaml")}, "expected a folder"},
+	} {
+		if code, _, stderr := command(t, c.args...); code != 2 || !strings.Contains(stderr, c.want) {
+			t.Errorf("%v: expected exit 2 and %q, found exit %d, %q", c.args, c.want, code, stderr)
+		}
+	}
+}

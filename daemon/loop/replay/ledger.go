@@ -60,7 +60,11 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 		}
 		var gap *ledger.PrunedError
 		if !errors.As(err, &gap) {
-			if err == nil && a.result.Records == 0 && len(a.result.Followed) == 0 {
+			switch {
+			case err != nil || a.result.Records > 0 || len(a.result.Followed) > 0:
+			case a.result.Pruned == 0:
+				err = fmt.Errorf("%s is not a ledger: expected records in it, found none", dir)
+			default:
 				err = fmt.Errorf("replay of %s: expected a snapshot behind the pruned records, found none", dir)
 			}
 			return a.result, err

@@ -76,7 +76,8 @@ func plainURL(text string) *url.URL {
 func (a *agent) token() (credential.Hidden[string], error) {
 	token, err := a.Token.Token(a.InboxURL, a.inboxHost)
 	if err != nil {
-		return token, errors.New("--token-file must name a file with the inbox's token: " + strings.ReplaceAll(err.Error(), string(a.Token), "FILE"))
+		// The error begins with the flag's value, which may be the token itself.
+		return token, errors.New("--token-file must name a file with the inbox's token: " + strings.TrimPrefix(err.Error(), string(a.Token)+": "))
 	}
 	return token, nil
 }

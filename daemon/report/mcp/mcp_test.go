@@ -278,3 +278,10 @@ func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
 	r.expect("get_candles", `{"intervalSeconds": 2}`, "The exchange's",
 		`"candles":[{"close":"3","high":"4","low":"1","open":"2","time":"1970-01-01T00:00:00Z","volume":"30000000001"}]`)
 }
+
+func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
+	_, err := mcp.New(mcp.Options{StatusURL: "http://127.0.0.1:8080", InboxURL: "http://127.0.0.1:8081", Token: "x"})
+	if want := "token: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("want %q, got %v", want, err)
+	}
+}
