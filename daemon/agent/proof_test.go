@@ -96,7 +96,7 @@ func TestSpecsThatAFolderLacksAreTheBundledOnes(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, specs.EntryAdapter, "mine")
 	set, err := ReadSpecs(&config.Config{Paths: config.Paths{SpecsRoot: dir}})
-	if err != nil || set[6].Text != "mine" || set[7].Text != specs.Bundled()[specs.ExitAdapter] {
+	if err != nil || set[6].Text != "mine\n" || set[7].Text != specs.Bundled()[specs.ExitAdapter] {
 		t.Errorf("expected my 07 and the bundled 08, found %q, %q and %v", set[6].Text, set[7].Text, err)
 	}
 }
