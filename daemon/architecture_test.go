@@ -48,6 +48,7 @@ var mayImport = map[string][]string{
 	"daemon/core/reason":          nil,
 	"daemon/core/guard":           {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":          {"daemon/core/guard", "daemon/fixed"},
+	"daemon/core/rules":           {"daemon/fixed", "daemon/sys/spelling", "daemon/tau", "daemon/tau/lang"},
 	"daemon/core/signal":          {"daemon/fixed"},
 	"daemon/config":               {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/sys/credential"},
 	"daemon/core/contract":        {"daemon/tau"},
@@ -123,10 +124,10 @@ var mayImport = map[string][]string{
 		"api/v1alpha1", "daemon/core/...", "daemon/report", "daemon/report/history", "daemon/sys/credential", "daemon/sys/httpx",
 	},
 	// engine is the one package that knows where a spec runs.
-	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/tau/..."},
+	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/core/rules", "daemon/tau/..."},
 	"daemon/loop/replay": {
-		"daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/loop/engine", "daemon/strategy",
-		"daemon/tau",
+		"daemon/config", "daemon/core", "daemon/core/rules", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/loop/engine",
+		"daemon/strategy", "daemon/tau",
 	},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
 	"daemon/loop/execution": {
@@ -185,7 +186,7 @@ var mayImport = map[string][]string{
 var (
 	pure = []string{
 		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
-		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss",
+		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss", "daemon/core/rules", "daemon/sys/spelling",
 	}
 	pureStandard = []string{
 		"bytes", "cmp", "encoding/json", "errors", "fmt", "iter", "math", "math/bits", "path", "slices", "sort", "strconv", "strings",

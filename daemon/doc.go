@@ -62,6 +62,7 @@
 //	core/guard                 pure: freshness, profit, failure echo, cooldown, risk
 //	core/maxloss               pure: the most that a day can cost
 //	core/reason                pure: the reason codes
+//	core/rules                 pure: an owner's rules: notation, proof, runtime and journal
 //	core/signal                pure: the built-in signal
 //	core/solver                pure: break-even price and trade size after all costs
 //

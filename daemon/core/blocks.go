@@ -40,7 +40,7 @@ func (d *Decision) Blocks(s *State, o *Observation) []reason.Code {
 func endsWithPosition(breach reason.Code) bool {
 	switch breach {
 	case reason.StopLoss, reason.TrailingStop, reason.TakeProfit, reason.MaxHoldingTime, reason.MaxPositionSize, reason.CapitalExceeded,
-		reason.ExchangeStop, reason.NoExchangeStop, reason.KillSwitch, reason.PolicyViolated:
+		reason.ExchangeStop, reason.NoExchangeStop, reason.KillSwitch, reason.PolicyViolated, reason.OwnerRule:
 		return true
 	}
 	return false
@@ -65,7 +65,8 @@ func (f *Facts) restrictions(s *State, o *Observation) iter.Seq[reason.Code] {
 		_ = check(o.Closed != "", reason.OutsideTradingHours) &&
 			check(account != "", account) &&
 			check(slices.ContainsFunc(f.Warnings, func(a Anomaly) bool { return a.Code != TickOverrun }), reason.Warning) &&
-			check(f.tradeLimit, reason.MaxTradesPerDay)
+			check(f.tradeLimit, reason.MaxTradesPerDay) &&
+			check(len(f.Rules) > 0, reason.OwnerRule)
 	}
 }
 

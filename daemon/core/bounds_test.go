@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -43,6 +44,10 @@ var ownLengths = map[string]int{
 	"Quarantine.Incident": 21, "Quarantine.ManualReasons": 200,
 	"State.Config": 71, "State.Admitted": 71, "State.Specs[]": 71, "State.Words[]": contract.MaxStateValues/int(contract.Count) + 1,
 	"State.Prices": maxWindow + 1, "State.Volumes": maxWindow, "State.Resolved": 8,
+	"Params.OwnerRules": rules.MaxRules, "Facts.Rules": rules.MaxRules, "Journal.Runs": rules.MaxRules, "Observation.ZoneOffsets": rules.MaxRules,
+	"Rule.Name": rules.MaxName, "Verdict.Name": rules.MaxName, "Action.Rule": rules.MaxName, "State.ExitRule": rules.MaxName,
+	"Verdict.Because": rules.MaxBecause, "Journal.Events": rules.MaxEvents, "Run.Key": rules.KeyLength,
+	"Rule.Spec":   0, // it counts towards Spec.Text
 	"Action.Side": len(core.Sell), "Policy.KillSwitch": len("Pause"), "Policy.Verdict": len(core.PolicyCompliant),
 }
 
@@ -55,6 +60,8 @@ func inflate[T any](text string) *T {
 		switch v.Kind() {
 		case reflect.Bool:
 			v.SetBool(true)
+		case reflect.Int16:
+			v.SetInt(math.MinInt16)
 		case reflect.Int32:
 			v.SetInt(math.MinInt32)
 		case reflect.Int, reflect.Int64:
@@ -154,6 +161,9 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 	}
 	for i := range tick.Obs.Pushed {
 		tick.Obs.Pushed[i].Missing = "" // only a response has it
+	}
+	for i := 1; i < len(tick.Facts.Rules); i++ {
+		tick.Facts.Rules[i].Because = "" // only the first has it
 	}
 	tick.Obs.Clip()
 	tick.Obs.Proposal, tick.NoVerdict = clipped[core.Proposal](text), clipped[core.Verdicts](text).Err

@@ -1,6 +1,9 @@
 package core
 
-import "github.com/taudaemon/taudaemon/daemon/fixed"
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
 
 // Opening is the part of the Books that a daemon reports, so that it outlives the volume. A new or
 // restored ledger opens with it: see loop/opening.go. Other versions read it, so its keys are as
@@ -36,6 +39,7 @@ func (o *Opening) apply(before *State, halt string) State {
 	books := Books{Accounts: o.Accounts, Open: o.Open, Fallback: o.Fallback, Policy: before.Policy, Tick: o.Tick, LastPrice: o.LastPrice}
 	s := books.State()
 	s.Config, s.Specs, s.Admitted = before.Config, before.Specs, before.Admitted
+	s.Journal = rules.Incomplete(o.MS)
 	s.haltItself(halt)
 	return s
 }

@@ -20,7 +20,7 @@ import (
 
 // decides lists the packages through which a price becomes a decision and a record. The solver is
 // among them: it shows users what a decision needs.
-var decides = []string{"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver"}
+var decides = []string{"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver", "core/rules"}
 
 // TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a
 // package's variable through a copy of a slice, map or pointer in it. The architecture test checks

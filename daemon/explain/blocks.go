@@ -56,6 +56,7 @@ var remedies = map[reason.Code]struct {
 	reason.BalancesUnknown:     {Limit, "check the venue and its API key"},
 	reason.MarketClosed:        {Limit, "wait for the venue to open it"},
 	reason.MaxTradesPerDay:     {Limit, "it ends with the UTC day"},
+	reason.OwnerRule:           {Limit, "wait, or change spec.risk.rules"},
 	reason.PriceTooSmall:       {Limit, "raise economics.slippageBpsLimit, or trade another market"},
 	reason.SpreadTooWide:       {Limit, "wait for a narrower spread, or widen the stop"},
 	reason.InsufficientCapital: {Limit, "raise economics.capital, or buy less at a time"},

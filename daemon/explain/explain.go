@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -131,16 +132,20 @@ type values struct {
 	echoLeft, cooldownLeft uint64
 	equity, buyQty         fixed.Value
 	widestStopBps          int64
+	rules                  []rules.Verdict
 }
 
 func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
 	return values{
 		obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft,
-		equity: f.Equity, buyQty: f.BuyQty, widestStopBps: f.WidestStopBps,
+		equity: f.Equity, buyQty: f.BuyQty, widestStopBps: f.WidestStopBps, rules: f.Rules,
 	}
 }
 
 func (v *values) reason(c reason.Code) string {
+	if c == reason.OwnerRule && len(v.rules) > 0 {
+		return describeRules(v.rules)
+	}
 	if w, ok := reasons[c]; ok {
 		return v.fill(w.message)
 	}

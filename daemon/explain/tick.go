@@ -37,7 +37,7 @@ func Step(s *core.Step) string {
 	case a != nil && a.Trigger > 0:
 		return text + fmt.Sprintf("ordered an exchange stop for %s at %s", amount(a.Qty), amount(a.Trigger))
 	case a != nil:
-		return text + fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), Reason(a.Reason))
+		return text + fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), Exit(a))
 	case s.Cancel != "" && s.Exit == "":
 		return text + "cancelling the exchange stop, whose terms are out of date"
 	case s.Cancel != "":
@@ -125,7 +125,7 @@ func result(t *core.Tick) string {
 		}
 		return text
 	case a != nil && a.Side == core.Sell:
-		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(a.Reason, t))
+		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(t))
 	case a != nil:
 		return "ordered a burn of " + amount(a.Qty)
 	case t.Obs.Unresolved != nil:
@@ -177,11 +177,13 @@ func waitsFor(t *core.Tick) string {
 	return text + ", which blocks other orders"
 }
 
-// withCause extends a failure echo exit reason with the anomaly that caused it, if the record has
-// it.
-func withCause(c reason.Code, t *core.Tick) string {
-	text := Reason(c)
+// withCause returns the reason for a tick's sell, with the anomaly or the rule's facts that caused it,
+// if the record has them.
+func withCause(t *core.Tick) string {
+	c, text := t.Act.Reason, Exit(t.Act)
 	switch {
+	case c == reason.OwnerRule && len(t.Facts.Rules) > 0 && t.Facts.Rules[0].Name == t.Act.Rule:
+		return Rule(&t.Facts.Rules[0])
 	case c != reason.FailureEcho:
 	case len(t.Anomalies) > 0:
 		return fmt.Sprintf("%s of %s (%s)", text, t.Anomalies[0].Code, Anomaly(&t.Anomalies[0]))
@@ -202,8 +204,8 @@ func blocked(t *core.Tick) string {
 		return t.Obs.Closed
 	}
 	wanted := f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
-	if byPolicy(t.Blocked) {
-		return Reason(t.Blocked)
+	if byPolicy(t.Blocked) || t.Blocked == reason.OwnerRule {
+		return InTick(t.Blocked, t)
 	}
 	if !wanted && f.WantWhy != "" && t.Obs.Account.Err == "" {
 		return InTick(f.WantWhy, t)

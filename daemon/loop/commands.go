@@ -304,6 +304,7 @@ func (w *stopwatch) reached(ms int64, now time.Duration) bool {
 // command commits a command record and applies it.
 func (l *Loop) command(ms int64, c *core.Command) error {
 	c.Clip()
+	c.MS = ms
 	next := core.ApplyCommand(l.state, c)
 	if _, err := l.commit(ledger.KindCommand, ms, *c, core.ChangedBooks(&l.state, &next)); err != nil {
 		return err

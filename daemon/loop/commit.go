@@ -64,7 +64,7 @@ func (l *Loop) encode(body any, books *core.Books) (err error) {
 
 // commitOutcome commits an outcome record for the Executor, which has applied it already.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
-	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out, l.state.Books())
+	receipt, err := l.commit(ledger.KindOutcome, out.MS, out, l.state.Books())
 	return receipt.Seq, err
 }
 

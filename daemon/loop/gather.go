@@ -55,7 +55,9 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	l.takeDamage()
 	obs.Events, l.events = l.events, nil
 	l.Executor.Explain(obs, &reply)
+	obs.ZoneOffsets = l.zones.offsets(obs.MS)
 	if step := l.clockStep(wall, now); step != 0 {
+		obs.ClockStepMS = step.Milliseconds()
 		obs.Events = append(obs.Events,
 			core.Anomaly{Code: core.ClockStep, Detail: fmt.Sprintf("the wall clock moved by %v more than time passed", step)})
 	}

@@ -14,7 +14,7 @@ const (
 	MaxStateValues = 128
 )
 
-// CheckSize returns an error if specs with these texts, and this many state values in all, are too
+// CheckSize returns an error if specs and rules with these texts, and this many state values in all, are too
 // large for the ledger.
 func CheckSize(texts []string, stateValues int) error {
 	size := 0

@@ -331,6 +331,7 @@ func (e *Executor) complete(out *core.Outcome, o venue.Order, status venue.Order
 	if out.Stop = o.Trigger > 0; out.Stop {
 		out.WouldTrigger, out.Transient = status.WouldTrigger, status.Transient
 	}
+	out.MS = e.Clock.Wall().UnixMilli()
 	out.Clip()
 	next, err := core.ApplyOutcome(*e.State, out)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -102,18 +103,37 @@ func (r *Replayer) follow(rec *ledger.Record) error {
 	if err := json.Unmarshal(stated, &books); err != nil {
 		return &DivergedError{rec.Seq, "books", "books that can be read", err.Error()}
 	}
-	r.open(&books, r.State.Strategy.Seen)
+	before := r.State
+	r.open(&books, before.Strategy.Seen)
+	r.State.Journal = before.Journal
+	r.State.NoteEvents(&before, rec.UnixMilli)
+	if r.Opened { // these books replace those of a lost volume
+		r.State.Journal = rules.Incomplete(rec.UnixMilli)
+	}
 	r.State = r.State.Named(rec.Seq, core.OrderID(rec.Leaf)).Authorized(rec.Seq)
 	return nil
 }
 
-// followSnapshot takes the books from a snapshot, whose state has their keys.
+// followSnapshot takes the books from a snapshot, whose state has their keys, and the journal. A
+// version before 7 kept no journal, so its trades up to the snapshot are unknown.
 func (r *Replayer) followSnapshot(rec *ledger.Record) error {
-	var snapshot struct{ State core.Books }
+	var snapshot struct {
+		State struct {
+			core.Books
+			Journal *rules.Journal
+		}
+	}
 	if err := decode(rec, &snapshot); err != nil {
 		return err
 	}
-	r.open(&snapshot.State, snapshot.State.Strategy.Seen)
+	state := &snapshot.State
+	r.open(&state.Books, state.Strategy.Seen)
+	switch {
+	case state.Journal != nil:
+		r.State.Journal = *state.Journal
+	case state.Tick > 0:
+		r.State.Journal = rules.Incomplete(rec.UnixMilli)
+	}
 	return nil
 }
 

@@ -182,6 +182,7 @@ func (r *Replayer) command(rec *ledger.Record) error {
 	if err := decode(rec, &c); err != nil {
 		return err
 	}
+	c.MS = rec.UnixMilli
 	before := r.State
 	r.State = core.ApplyCommand(before, &c)
 	return compareBooks(rec, core.ChangedBooks(&before, &r.State))
@@ -320,6 +321,7 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 	if err := decode(rec, &out); err != nil {
 		return err
 	}
+	out.MS = rec.UnixMilli
 	next, err := core.ApplyOutcome(r.State, &out)
 	if err != nil {
 		return &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}

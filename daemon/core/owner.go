@@ -1,0 +1,93 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds all that connects an owner's rules to a tick. A rule that fires restricts entries.
+// One that orders an exit also counts as a breached limit, unless another one is breached already.
+// Rules run at ticks only.
+//
+// Every agent keeps the journal, so that its first rule has a past:
+//
+//	bought       the first fill of a position
+//	won, lost    the position is closed or written off; won if the whole trade's booked PnL is above 0
+//	stopped      the reason for that exit is a stop-loss or a trailing stop, or the exchange stop filled
+//	quarantined  a quarantine begins
+
+// runRules sets Rules.
+func (f *Facts) runRules(p *Params, s *State, o *Observation) {
+	if len(p.OwnerRules) == 0 || o.betweenTicks {
+		return
+	}
+	now := rules.Now{MS: o.MS, StepMS: o.ClockStepMS, Holding: s.Position.Qty > 0, Offsets: o.ZoneOffsets}
+	if equity, err := s.Equity(f.Price); err == nil && f.Fresh.OK {
+		now.DayLoss = shareOf(f.dayStart.Equity, equity, f.dayStart.Equity)
+		now.Spread = shareOf(f.Fresh.Spread, 0, f.Fresh.Median)
+		now.Gain = shareOf(equity-s.Cash, s.Position.Cost, s.Position.Cost) // not the profit guard, which assumes the worst fill
+	}
+	f.journal = new(s.Journal)
+	f.Rules = f.journal.Tick(p.OwnerRules, &now)
+}
+
+// shareOf returns (a-b)/whole, rounded towards zero.
+func shareOf(a, b, whole fixed.Value) rules.Level {
+	var m math
+	part, rounding := m.sub(a, b), fixed.Floor
+	if part < 0 {
+		rounding = fixed.Ceil
+	}
+	share := m.keep(part.Div(whole, rounding))
+	return rules.Level{Value: share, Known: m.err == nil && whole > 0}
+}
+
+// applyRules adds an exit that a rule orders to the risk guard's result.
+func (f *Facts) applyRules(s *State) {
+	if len(f.Rules) > 0 && f.Rules[0].Exit && f.Risk.OK && s.Position.Qty > 0 {
+		f.Risk.OK, f.Risk.Reason = false, reason.OwnerRule
+	}
+}
+
+// tickJournal moves the journal to this tick.
+func (s *State) tickJournal(o *Observation, f *Facts) {
+	if f.journal != nil {
+		s.Journal = *f.journal
+		return
+	}
+	s.Journal.Tick(nil, &rules.Now{MS: o.MS, StepMS: o.ClockStepMS})
+}
+
+// NoteEvents adds to the journal what has happened between before and s, in a record of the Unix time
+// ms. It reads only the books, so it also serves for the records of another rules version.
+func (s *State) NoteEvents(before *State, ms int64) {
+	j := &s.Journal
+	switch was, is := before.Position.Qty > 0, s.Position.Qty > 0; {
+	case is:
+		j.Cost = max(j.Cost, before.Position.Cost, s.Position.Cost)
+		if !was {
+			j.Note(rules.Event{MS: ms, Kind: rules.Bought})
+		}
+	case was:
+		gain := shareOf(s.TradePnL, 0, max(j.Cost, before.Position.Cost))
+		j.Note(rules.Event{MS: ms, Kind: s.sale(before), Profit: s.TradePnL, Gain: gain.Value})
+		j.Cost = 0
+	}
+	if s.Quarantine.Active && s.Quarantine.Since != before.Quarantine.Since {
+		j.Note(rules.Event{MS: ms, Kind: rules.Quarantined})
+	}
+}
+
+// sale classifies the trade that ended between before and s.
+func (s *State) sale(before *State) rules.Kind {
+	kind := rules.Lost
+	if s.TradePnL > 0 {
+		kind = rules.Won
+	}
+	switch exit := before.Exit; {
+	case exit == reason.StopLoss, exit == reason.TrailingStop, exit == reason.ExchangeStop, before.Stop() != nil:
+		kind |= rules.Stopped
+	}
+	return kind
+}

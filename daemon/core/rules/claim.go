@@ -1,0 +1,120 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+)
+
+// claim is "after A, B: blocked", "after A, B: allowed" or "never A, B".
+//
+// Any history may come before A. From A on, time passes only at a wait, and an event of a sort that
+// the claim names happens only where it is named. All sales are one sort. The buy that a named sale
+// needs may be left out, and so may the sale before a named buy.
+type claim struct {
+	words []word
+	then  string // blocked or allowed; empty for never
+	sorts Kind
+}
+
+// word is an event, a fact of the rule, or a wait.
+type word struct {
+	kind Kind
+	fact uint8 // as a set
+	wait bool
+	// implied is the trade that may come before this word without being named.
+	implied Kind
+}
+
+// maxWords leaves a bit of node.matched for the empty beginning.
+const maxWords = 15
+
+func (r *Rule) parseClaim(text string) (*claim, error) {
+	s, c := newScanner(text), &claim{sorts: newDay}
+	never := s.take("never")
+	if !never && !s.take("after") {
+		s.expected(`"after A, B: blocked", "after A, B: allowed" or "never A, B"`, "")
+	}
+	for more := true; more; more = s.take(",") {
+		if len(c.words) == maxWords {
+			s.fail("expected at most %d words: use a fact of the rule in place of many events", maxWords)
+		}
+		c.words = append(c.words, r.parseWord(s))
+	}
+	if !never {
+		if !s.take(":") {
+			s.expected(`",", ": blocked" or ": allowed"`, "")
+		}
+		if s.token != "blocked" && s.token != "allowed" {
+			s.expected("blocked or allowed", "")
+		}
+		c.then = s.next()
+	}
+	if s.token != "" {
+		s.expected("the end of the claim", "")
+	}
+	var implied Kind
+	for i := range slices.Backward(c.words) {
+		w := &c.words[i]
+		c.sorts |= w.kind
+		switch {
+		case w.kind == Bought:
+			implied = sold
+		case w.kind&(sold|Stopped) != 0:
+			implied = Bought
+			c.sorts |= sold
+		}
+		w.implied = implied
+	}
+	return c, s.err
+}
+
+func (r *Rule) parseWord(s *scanner) word {
+	if s.take("wait") {
+		return word{wait: true}
+	}
+	if kind := eventNamed(s.token); kind != 0 {
+		s.next()
+		return word{kind: kind}
+	}
+	ahead := *s
+	text := ahead.fact().text
+	choices := slices.Concat(eventNames, []string{"wait"})
+	for i := range r.facts {
+		f := &r.facts[i]
+		if f.text == text && ahead.err == nil {
+			*s = ahead
+			return word{fact: 1 << i}
+		}
+		if f.form != event && f.form != within {
+			choices = append(choices, f.text)
+		}
+	}
+	s.expected("an event, wait, or a fact as the rule has it", ": write one of "+strings.Join(choices, ", "))
+	return word{}
+}
+
+// follow returns node.matched after a move whose step had the facts in.
+func (c *claim) follow(matched uint16, m *move, in uint8) uint16 {
+	takesTime := m.action != steps || m.kind == newDay
+	next := uint16(1)
+	for i := range len(c.words) + 1 {
+		if !has(matched, i) {
+			continue
+		}
+		var w word
+		if i < len(c.words) {
+			w = c.words[i]
+		}
+		if m.kind&w.kind != 0 || in&w.fact != 0 || w.wait && m.action == waits {
+			next |= 2 << i
+		}
+		goesOn := m.kind&c.sorts == 0 || m.kind&w.implied != 0
+		if takesTime {
+			goesOn = i > 0 && c.words[i-1].wait // a wait may end at any time of any day
+		}
+		if goesOn {
+			next |= 1 << i
+		}
+	}
+	return next
+}

@@ -1,0 +1,304 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
+)
+
+// This file parses facts:
+//
+//	fact   = event | "holding" | ("day_loss" | "spread" | "gain" | "held") comparison
+//	       | "count(" event "," window ") >=" N
+//	       | ("sum(profit," | "sum(gain," | "fall(gain,") window ")" comparison
+//	       | "between(" time "," time [ "," zone ] ")"
+//	       | "within(" output "," duration ")"
+//	window = duration | "today"
+
+const (
+	minuteMS = 60_000
+	dayMS    = 24 * 60 * minuteMS
+	// maxSpanMS is the longest duration.
+	maxSpanMS = 366 * dayMS
+	// today is the span of a window that begins with the UTC day.
+	today = -1
+	// maxZone is the length of the longest IANA name.
+	maxZone = 32
+)
+
+// The events, and their names.
+var (
+	eventNames = []string{"bought", "sold", "won", "lost", "stopped", "quarantined", "new_day"}
+	eventKinds = []Kind{Bought, sold, Won, Lost, Stopped, Quarantined, newDay}
+)
+
+func eventNamed(name string) Kind {
+	if i := slices.Index(eventNames, name); i >= 0 {
+		return eventKinds[i]
+	}
+	return 0
+}
+
+type form uint8
+
+// The forms of facts, in the order of formNames.
+const (
+	dayLoss form = iota
+	spread
+	gain
+	held
+	holding
+	count
+	sum
+	fall
+	between
+	within
+	event
+)
+
+var formNames = []string{"day_loss", "spread", "gain", "held", "holding", "count", "sum", "fall", "between", "within"}
+
+// fact is an input of a rule.
+type fact struct {
+	text     string // with regular spacing
+	form     form
+	of       string // the first argument
+	kind     Kind   // of an event or a count
+	span     int64  // of a window or a within, or the period of a between, in milliseconds
+	op       string
+	bound    int64 // a count, milliseconds, or a fixed.Value
+	from, to int64 // of a between: milliseconds into its period
+	zone     string
+	output   int // of a within
+}
+
+func (f *fact) isWindow() bool { return f.form == count || f.form == sum || f.form == fall }
+
+// isLevel reports whether the fact compares a number that only a tick with prices knows.
+func (f *fact) isLevel() bool { return f.form <= gain }
+
+func (f *fact) compare(v int64) bool {
+	switch {
+	case v < f.bound:
+		return f.op[0] == '<'
+	case v > f.bound:
+		return f.op[0] == '>'
+	}
+	return strings.HasSuffix(f.op, "=")
+}
+
+func parseFact(text string) (fact, error) {
+	s := newScanner(text)
+	f := s.fact()
+	if s.token != "" {
+		s.expected("the end of the fact", "")
+	}
+	return f, s.err
+}
+
+func (s *scanner) fact() fact {
+	f := fact{text: s.token, form: event, kind: eventNamed(s.token)}
+	if i := slices.Index(formNames, s.token); i >= 0 {
+		f.form = form(i)
+	} else if f.kind == 0 {
+		s.expected("a fact", suggest(s.token, slices.Concat(eventNames, formNames[:within], []string{"once", "not"})))
+	}
+	s.next()
+	switch f.form {
+	case dayLoss, spread, gain:
+		s.comparison(&f, parseShare)
+	case held:
+		s.comparison(&f, parseDuration)
+	case count:
+		s.window(&f, eventNames[:len(eventNames)-1]...)
+		f.kind, f.op, f.bound = eventNamed(f.of), ">=", int64(s.atLeast(MaxEvents/2))
+		f.text += fmt.Sprintf(" >= %d", f.bound)
+	case sum:
+		s.window(&f, "profit", "gain")
+		if f.of == "profit" {
+			s.comparison(&f, parseAmount)
+		} else {
+			s.comparison(&f, parseShare)
+		}
+	case fall:
+		s.window(&f, "gain")
+		s.comparison(&f, parseShare)
+	case between:
+		s.between(&f)
+	case within:
+		s.need("(")
+		f.of = s.next()
+		s.need(",")
+		f.text += "(" + f.of + ", " + s.token + ")"
+		f.span = s.value(parseDuration)
+		s.need(")")
+	case event, holding:
+	}
+	if negative := f.bound < 0; negative && (f.form == dayLoss || f.form == spread || f.form == fall) {
+		s.fail("%s is measured as a positive number: remove the minus sign in %s", formNames[f.form], f.text)
+	}
+	return f
+}
+
+// suggest returns the remedy for a word that is none of names.
+func suggest(word string, names []string) string {
+	if meant := spelling.Closest(word, names); meant != "" && word != "" {
+		return ": did you mean " + meant + "?"
+	}
+	return ": write one of " + strings.Join(names, ", ")
+}
+
+// value parses the current token, and moves past it.
+func (s *scanner) value(parse func(string) (int64, error)) int64 {
+	v, err := parse(s.token)
+	if err != nil {
+		s.fail("%v", err)
+	}
+	s.next()
+	return v
+}
+
+func (s *scanner) comparison(f *fact, parse func(string) (int64, error)) {
+	if !slices.Contains([]string{"<", "<=", ">", ">="}, s.token) {
+		s.expected("<, <=, > or >= after "+f.text, "")
+	}
+	f.op = s.next()
+	f.text += " " + f.op + " " + s.token
+	f.bound = s.value(parse)
+}
+
+// atLeast parses ">= N" after a count.
+func (s *scanner) atLeast(most int) int {
+	if !s.take(">=") {
+		s.expected(">= after a count", `: write "more than 2" as count(…) >= 3, and "fewer than 2" as not count(…) >= 2`)
+	}
+	n, err := strconv.Atoi(s.token)
+	if err != nil || n < 1 || n > most {
+		s.expected(fmt.Sprintf("a count from 1 to %d", most), "")
+		return 0
+	}
+	s.next()
+	return n
+}
+
+// window parses "(of, duration)" or "(of, today)".
+func (s *scanner) window(f *fact, choices ...string) {
+	s.need("(")
+	if !slices.Contains(choices, s.token) {
+		s.expected("what to "+f.text+" over a window", suggest(s.token, choices))
+	}
+	f.of = s.next()
+	s.need(",")
+	f.text += "(" + f.of + ", " + s.token + ")"
+	switch {
+	case s.take("today"):
+		f.span = today
+	case s.token == "since":
+		s.expected("a duration or today", ": only count and once in when take since")
+	default:
+		f.span = s.value(parseDuration)
+	}
+	s.need(")")
+}
+
+func (s *scanner) between(f *fact) {
+	s.need("(")
+	from := unquote(s.token)
+	f.from, f.span = s.timeOfWeek()
+	s.need(",")
+	to, start := unquote(s.token), *s
+	var period int64
+	f.to, period = s.timeOfWeek()
+	if s.err == nil && (period != f.span || f.to == f.from) {
+		*s = start
+		s.expected("another time than the first, with a weekday in both or in neither", "")
+	}
+	f.text = fmt.Sprintf("between('%s', '%s'", from, to)
+	if s.take(",") {
+		const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/_+-"
+		f.zone = unquote(s.token)
+		if f.zone == "" || len(f.zone) > maxZone || strings.Trim(f.zone, allowed) != "" {
+			s.expected("a time zone in quotes, such as 'Europe/Berlin'", "")
+		}
+		f.text += ", '" + f.zone + "'"
+		s.next()
+	}
+	f.text += ")"
+	s.need(")")
+}
+
+// unquote returns the text of a quoted token, or "".
+func unquote(token string) string {
+	if len(token) < 2 || token[0] != '\'' && token[0] != '"' {
+		return ""
+	}
+	return token[1 : len(token)-1]
+}
+
+// timeOfWeek parses '16:00' or 'Fri 16:00'. It returns milliseconds since the start of the period,
+// which is a day or a week. A week starts on Thursday, as Unix time does.
+func (s *scanner) timeOfWeek() (ms, period int64) {
+	clock, day := unquote(s.token), 0
+	period = dayMS
+	if name, rest, ok := strings.Cut(clock, " "); ok {
+		clock, period = rest, 7*dayMS
+		day = slices.Index([]string{"Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"}, name)
+	}
+	hh, mm, _ := strings.Cut(clock, ":")
+	hour, hourErr := strconv.ParseUint(hh, 10, 8)
+	minute, minuteErr := strconv.ParseUint(mm, 10, 8)
+	valid := hourErr == nil && minuteErr == nil && len(hh) <= 2 && len(mm) == 2 && hour < 24 && minute < 60
+	if !valid || day < 0 {
+		s.expected("a time in quotes from '00:00' to '23:59', or with a weekday such as 'Fri 16:00'", "")
+	}
+	s.next()
+	return int64(day)*dayMS + int64(hour*60+minute)*minuteMS, period
+}
+
+func parseAmount(text string) (int64, error) {
+	v, err := fixed.Parse(strings.TrimPrefix(text, "+"))
+	if err != nil {
+		return 0, fmt.Errorf("expected an amount in quote units such as 300 or -50, found %q: for a percentage, use sum(gain, …)", text)
+	}
+	return int64(v), nil
+}
+
+func parseShare(text string) (int64, error) {
+	number, percent := strings.CutSuffix(text, "%")
+	v, err := parseAmount(number)
+	if err != nil || !percent {
+		return 0, fmt.Errorf("expected a percentage such as 3%% or -0.5%%, found %q", text)
+	}
+	return v / 100, nil
+}
+
+// parseDuration returns the milliseconds of a duration in Go's notation.
+func parseDuration(text string) (int64, error) {
+	const digits = "0123456789."
+	wrong := fmt.Errorf("expected a duration from 1ms to 8784h such as 90s, 10m or 1h30m, found %q: a day is 24h", text)
+	var total int64
+	for rest := text; rest != ""; {
+		number := rest[:len(rest)-len(strings.TrimLeft(rest, digits))]
+		rest = rest[len(number):]
+		unit := rest[:len(rest)-len(strings.TrimLeft(rest, "hms"))]
+		rest = rest[len(unit):]
+		v, err := fixed.Parse(number)
+		i := slices.Index([]string{"h", "m", "s", "ms"}, unit)
+		if err != nil || i < 0 {
+			return 0, wrong
+		}
+		ms, err := v.Mul([]fixed.Value{60 * minuteMS, minuteMS, 1000, 1}[i], fixed.Floor)
+		if err != nil || int64(ms) > maxSpanMS-total {
+			return 0, wrong
+		}
+		total += int64(ms)
+	}
+	if total == 0 {
+		return 0, wrong
+	}
+	return total, nil
+}

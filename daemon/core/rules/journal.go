@@ -1,0 +1,142 @@
+package rules
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Kind is a set of events. Its values are part of the ledger's format.
+type Kind uint8
+
+// The events. A sale is either Won or Lost, and may be Stopped too.
+const (
+	Bought Kind = 1 << iota
+	Won
+	Lost
+	Stopped
+	Quarantined
+	newDay
+
+	sold = Won | Lost
+)
+
+// Event is an entry of the journal.
+type Event struct {
+	// MS is the Unix time in milliseconds of its record, moved by every clock step since.
+	MS int64
+	// Day numbers its UTC day. Unlike the day of MS, no clock step changes it.
+	Day  uint16
+	Kind Kind
+	// Profit is that of a sale's whole trade, in quote units. Gain is the profit as a share of the cost.
+	Profit, Gain fixed.Value
+}
+
+// MarshalJSON returns the fields as an array of integers. With their names, the journal would not fit a
+// snapshot.
+func (e Event) MarshalJSON() ([]byte, error) {
+	return json.Marshal([...]int64{e.MS, int64(e.Day), int64(e.Kind), int64(e.Profit), int64(e.Gain)})
+}
+
+// UnmarshalJSON reads what MarshalJSON returns.
+func (e *Event) UnmarshalJSON(data []byte) error {
+	var v [5]int64
+	err := json.Unmarshal(data, &v)
+	*e = Event{MS: v[0], Day: uint16(v[1]), Kind: Kind(v[2]), Profit: fixed.Value(v[3]), Gain: fixed.Value(v[4])}
+	return err
+}
+
+// Journal is the rules' part of core's state. Its methods never modify a list in place, so a copy of a
+// Journal is independent. Other rules versions read it from snapshots, so its keys are as stable as
+// those of the books.
+type Journal struct {
+	// Events holds the latest events, oldest first. No tick has seen the last Unseen of them yet.
+	Events []Event `json:"events,omitempty"`
+	Unseen uint16  `json:"unseen,omitzero"`
+	// Horizon has the latest time at which an event may be missing. It is zero if none is.
+	Horizon Event `json:"horizon,omitzero"`
+	// MS and Day are those of the last tick.
+	MS  int64  `json:"ms"`
+	Day uint16 `json:"day"`
+	// Cost is the highest cost basis of the open trade so far, which a partial sale does not lower.
+	Cost fixed.Value `json:"cost,omitzero"`
+	// Runs has the memory of each rule of the last tick.
+	Runs []Run `json:"runs,omitempty"`
+}
+
+// Incomplete returns an empty journal for an agent whose events up to the Unix time ms are unknown.
+func Incomplete(ms int64) Journal {
+	var j Journal
+	j.Horizon = j.at(ms)
+	j.MS, j.Day = ms, j.Horizon.Day
+	return j
+}
+
+// at returns a step without an event at the time ms, or at the last tick or event if that is later.
+func (j *Journal) at(ms int64) Event {
+	ms = max(ms, j.MS)
+	if n := len(j.Events); n > 0 && j.Events[n-1].MS > ms {
+		return Event{MS: j.Events[n-1].MS, Day: j.Events[n-1].Day}
+	}
+	return Event{MS: ms, Day: j.Day + midnights(j.MS, ms)}
+}
+
+// midnights returns how many UTC days begin after from, up to to.
+func midnights(from, to int64) uint16 { return uint16(to/dayMS - from/dayMS) }
+
+// Note adds an event, and sets its Day.
+func (j *Journal) Note(e Event) {
+	when := j.at(e.MS)
+	e.MS, e.Day = when.MS, when.Day
+	kept := j.Events
+	if len(kept) >= MaxEvents {
+		j.Horizon, kept = Event{MS: kept[0].MS, Day: kept[0].Day}, kept[1:]
+	}
+	j.Events = slices.Concat(kept, []Event{e})
+	j.Unseen = min(j.Unseen+1, MaxEvents)
+}
+
+// seen returns the number of events that a tick has seen.
+func (j *Journal) seen() int { return max(len(j.Events)-int(j.Unseen), 0) }
+
+// maxAheadMS is how much later than a tick's time an event that it sees can be. A tick has the time of
+// its prices, and books outcomes after that.
+const maxAheadMS = 10 * minuteMS
+
+// setClock moves the journal to a tick at the time ms. step is the clock step since the last tick.
+//
+// A step moves every stored time with it, so it ends no pause, window or day. A clock that went back
+// while no daemon ran is a step too. One that went forward meanwhile cannot be detected.
+func (j *Journal) setClock(ms, step int64) {
+	if step == 0 && ms < j.MS {
+		step = ms - j.MS
+	}
+	j.Day += midnights(j.MS, max(ms-step, j.MS))
+	j.MS = ms
+	ahead := j.Unseen > 0 && j.at(ms).MS > ms+maxAheadMS
+	if step == 0 && !ahead {
+		return
+	}
+	j.Events, j.Runs = slices.Clone(j.Events), slices.Clone(j.Runs)
+	for i := range j.Events {
+		e := &j.Events[i]
+		e.MS += step
+		if i >= j.seen() { // it may be from before or after the step, so it gets the later time
+			e.MS, e.Day = ms, j.Day
+		}
+	}
+	move := func(ms *int64) {
+		if *ms != 0 {
+			*ms += step
+		}
+	}
+	move(&j.Horizon.MS)
+	for i := range j.Runs {
+		run := &j.Runs[i]
+		move(&run.Since)
+		for k := range run.Until {
+			move(&run.Until[k])
+		}
+	}
+}

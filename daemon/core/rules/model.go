@@ -1,0 +1,198 @@
+package rules
+
+import "math"
+
+// This file holds the prover's model of an agent. Time has no numbers here. Between two steps, a pause
+// may end, a count may lose its oldest event, and a sum or a between may change, each by itself. A sum
+// may also change at a sale, and day_loss, spread and gain at any step.
+
+// node is a state of the model.
+type node struct {
+	bits uint16
+	// facts has a count up to its bound, or 1 for another fact that is true until time or a trade changes
+	// it. A sum also has the bit hasSales.
+	facts   [maxFacts]uint8
+	matched uint16 // bit i: the first i words of the claim have just happened
+	holding bool
+	ordered bool // a buy was let through, and may fill at any time
+	inPast  bool // the rule is catching up on a journal whose buys did not obey it
+}
+
+const hasSales = 2
+
+// starts are the nodes of a new rule. A journal may begin with a position.
+func (p *prover) starts() []node {
+	flat := node{bits: p.initial, matched: 1, inPast: true}
+	open := flat
+	open.holding = true
+	return []node{flat, open}
+}
+
+type action uint8
+
+const (
+	steps action = iota // the rule steps through an event or a tick
+	ages                // time passes for one fact
+	waits               // time outlasts every duration
+	added               // the rule has caught up
+)
+
+// move is a transition of the model.
+type move struct {
+	name   string
+	action action
+	kind   Kind  // of a step; 0 for a tick
+	free   uint8 // of a step: the values of the facts that it may choose
+	fact   int   // that ages
+}
+
+func (m *move) isTick() bool { return m.action == steps && m.kind == 0 }
+
+func (r *Rule) moves() []move {
+	all := []move{
+		{name: "tick"}, {name: "bought", kind: Bought}, {name: "won", kind: Won}, {name: "lost", kind: Lost},
+		{name: "stopped at a loss", kind: Lost | Stopped}, {name: "stopped at a gain", kind: Won | Stopped},
+		{name: "quarantined", kind: Quarantined}, {name: "new_day", kind: newDay},
+	}
+	others := []move{{action: added}, {name: "wait", action: waits}}
+	for i := range r.facts {
+		f := &r.facts[i]
+		for _, m := range all {
+			if f.isLevel() || (f.form == sum || f.form == fall) && m.kind&sold != 0 {
+				m.name += " with " + f.text
+				m.free |= 1 << i
+				all = append(all, m)
+			}
+		}
+		if f.form == held || f.span > 0 {
+			others = append(others, move{name: "time passes for " + f.label(), action: ages, fact: i})
+		}
+	}
+	return append(all, others...)
+}
+
+// label names a fact in a counterexample.
+func (f *fact) label() string {
+	if f.form == within && f.of == "owhen" {
+		return "the pause"
+	}
+	return f.text
+}
+
+// result is what a move leads to.
+type result struct {
+	node
+	in    uint8 // the facts of a step
+	fires bool
+}
+
+// apply returns the result of a move, and whether the move can happen.
+func (p *prover) apply(n node, m *move) (result, bool) {
+	switch m.action {
+	case added:
+		possible := n.inPast
+		n.inPast, n.ordered = false, !n.holding // an order of the past may still be open
+		return result{node: n}, possible
+	case ages:
+		n.facts[m.fact] = p.facts[m.fact].aged(n.facts[m.fact], n.holding)
+		return result{node: n}, true
+	case waits:
+		for i := range p.facts {
+			switch f := &p.facts[i]; {
+			case f.form == held:
+				n.facts[i] = f.aged(n.facts[i], n.holding)
+			case f.form != between && f.span != today:
+				n.facts[i] = 0
+			}
+		}
+		return result{node: n}, true
+	default:
+		return p.step(n, m)
+	}
+}
+
+// aged returns a fact's entry in node.facts after some time.
+func (f *fact) aged(v uint8, holding bool) uint8 {
+	switch {
+	case f.form == held && holding:
+		return 1
+	case f.form == between, (f.form == sum || f.form == fall) && v&hasSales != 0:
+		return v ^ 1
+	}
+	return max(v, 1) - 1
+}
+
+func (p *prover) step(n node, m *move) (result, bool) {
+	switch {
+	case m.kind&sold != 0 && !n.holding, m.kind == Bought && (n.holding || !n.ordered && !n.inPast):
+		return result{}, false
+	case m.kind&(Bought|sold) != 0:
+		n.holding, n.ordered = m.kind == Bought, false
+	}
+	var in uint8
+	for i := range p.facts {
+		f := &p.facts[i]
+		on := f.inModel(&n.facts[i], m.kind, n.holding, has(m.free, i))
+		if f.isLevel() && on != has(m.free, i) {
+			return result{}, false
+		}
+		if on {
+			in |= 1 << i
+		}
+	}
+	var out uint32
+	n.bits, out = p.machine.step(n.bits, in)
+	for i := range p.facts {
+		if f := &p.facts[i]; f.form == within && has(out, f.output) {
+			n.facts[i] = 1
+		}
+	}
+	fires := has(out, p.fire)
+	if m.kind == 0 && !fires && !n.holding && !n.inPast {
+		n.ordered = true
+	}
+	return result{n, in, fires}, true
+}
+
+// inModel returns the fact's value at a step, and updates v, its entry in node.facts. chosen is its
+// value if the step is free to choose one.
+func (f *fact) inModel(v *uint8, kind Kind, open, chosen bool) bool {
+	if kind == newDay && f.span == today {
+		*v = 0
+	}
+	switch f.form {
+	case event:
+		return kind&f.kind != 0
+	case holding:
+		return open
+	case dayLoss:
+		if kind == newDay {
+			return f.compare(0)
+		}
+		return chosen
+	case spread:
+		return chosen
+	case gain:
+		return chosen && open
+	case held: // v is 1 once the position is older than the bound
+		if !open {
+			*v = 0
+		}
+		return open && f.compare(int64(*v)*math.MaxInt64)
+	case count:
+		if kind&f.kind != 0 {
+			*v = min(*v+1, uint8(f.bound))
+		}
+		return f.compare(int64(*v))
+	case sum, fall:
+		if kind&sold != 0 {
+			*v = hasSales
+		}
+		if chosen {
+			*v |= 1
+		}
+		return *v == hasSales|1 || *v == 0 && f.compare(0)
+	default:
+		return *v == 1
+	}
+}

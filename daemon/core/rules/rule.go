@@ -1,0 +1,276 @@
+package rules
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/daemon/tau/lang"
+)
+
+// The bounds that make rules fit the ledger's records. Their specs count towards contract.MaxTextBytes.
+const (
+	MaxRules  = 12
+	MaxName   = 32
+	MaxClaims = 16
+	// MaxEvents is the length of the journal.
+	MaxEvents = 256
+	// MaxBecause bounds Verdict.Because, in bytes of JSON.
+	MaxBecause = 128
+	// KeyLength is the length of Run.Key.
+	KeyLength = 16
+
+	maxFacts = 8
+	// maxBits is the most memory with which the Tau binary is known to start quickly from any state.
+	maxBits    = 16
+	maxOutputs = 32
+	maxLine    = 1024
+	maxSpec    = 8192
+)
+
+// Source is a rule as its owner wrote it. It has either When, with an optional For, or Tau.
+type Source struct {
+	Name, When, For, Tau string
+	// Exit is true if the rule also sells.
+	Exit bool
+	// Prove holds the owner's claims.
+	Prove []string
+}
+
+// Error is why a rule is refused.
+type Error struct {
+	// Index is the rule's position in the list, and Name is its name.
+	Index int
+	Name  string
+	// Field is the member at fault: "name", "when", "for", "tau", or such as "prove[1]".
+	Field string
+	// Err has the place in the member's text, and a remedy or a counterexample.
+	Err error
+}
+
+func (e *Error) Error() string { return e.Name + ": " + e.Err.Error() }
+func (e *Error) Unwrap() error { return e.Err }
+
+// Rule is a loaded rule. The boot record holds its spec, so a replay translates and proves nothing.
+type Rule struct {
+	Name string `json:"name"`
+	Exit bool   `json:"exit,omitempty"`
+	Spec string `json:"spec"`
+
+	key     string // identifies its memory, which a renamed rule therefore keeps
+	zone    string
+	program *lang.Program
+	facts   []fact
+	fire    int // the index of ofire
+}
+
+// Compile translates and proves rules. It returns them, or else an error for each one that is refused.
+// hasZone reports whether a time zone exists.
+func Compile(sources []Source, hasZone func(name string) bool) ([]Rule, []*Error) {
+	var all []Rule
+	var refused []*Error
+	for i := range sources {
+		var r Rule
+		field, err := "name", checkName(sources[:i], sources[i].Name)
+		if err == nil {
+			r, field, err = compile(&sources[i], hasZone)
+		}
+		if err != nil {
+			refused = append(refused, &Error{Index: i, Name: sources[i].Name, Field: field, Err: err})
+		}
+		all = append(all, r)
+	}
+	if len(refused) > 0 {
+		return nil, refused
+	}
+	return all, nil
+}
+
+func checkName(earlier []Source, name string) error {
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
+	switch {
+	case len(earlier) >= MaxRules:
+		return fmt.Errorf("an agent can have at most %d rules: join some with or", MaxRules)
+	case name == "" || len(name) > MaxName || strings.Trim(name, allowed) != "":
+		return fmt.Errorf("name must have 1 to %d letters, digits, dashes, underscores or dots, got %q", MaxName, name)
+	case slices.ContainsFunc(earlier, func(s Source) bool { return s.Name == name }):
+		return errors.New("an earlier rule has the same name: rename one")
+	}
+	return nil
+}
+
+// compile returns the rule, or the member at fault and why.
+func compile(s *Source, hasZone func(string) bool) (r Rule, field string, err error) {
+	spec, field, err := s.spec()
+	if err != nil {
+		return r, field, err
+	}
+	r, err = load(s.Name, spec, s.Exit)
+	if _, inTau := errors.AsType[*tauError](err); inTau && s.Tau == "" {
+		err = fmt.Errorf("a part of when has no effect, such as a since that is always true: remove it (%w)", err)
+	}
+	switch {
+	case err != nil:
+		return r, field, err
+	case r.zone != "" && (r.zone == "Local" || !hasZone(r.zone)):
+		return r, field, fmt.Errorf("between: expected a time zone by its IANA name, such as 'Europe/Berlin', found '%s'", r.zone)
+	case len(s.Prove) > MaxClaims:
+		return r, "prove", fmt.Errorf("prove must have at most %d claims, got %d", MaxClaims, len(s.Prove))
+	}
+	p := newProver(&r)
+	if err := p.checkUseful(); err != nil {
+		return r, field, err
+	}
+	for i, text := range s.Prove {
+		if err := p.checkClaim(text); err != nil {
+			return r, fmt.Sprintf("prove[%d]", i), fmt.Errorf("%q: %w", text, err)
+		}
+	}
+	return r, "", nil
+}
+
+// spec returns the rule's Tau, and the member that it or the error comes from.
+func (s *Source) spec() (spec, field string, err error) {
+	switch {
+	case (s.When == "") == (s.Tau == ""):
+		return "", "when", errors.New("expected exactly one of when and tau")
+	case s.Tau != "" && s.For != "":
+		return "", "for", errors.New(`for needs when: in tau, use an input such as file("within(ostart, 1h)")`)
+	case s.Tau != "":
+		return s.Tau, "tau", nil
+	}
+	if s.For != "" {
+		if _, err := parseDuration(s.For); err != nil {
+			return "", "for", fmt.Errorf("for: %w", err)
+		}
+	}
+	spec, err = translate(s.When, s.For)
+	if err != nil {
+		return "", "when", fmt.Errorf("when, %w", err)
+	}
+	return spec, "when", nil
+}
+
+// tauError is an error of the Tau language.
+type tauError struct{ error }
+
+func load(name, spec string, exit bool) (Rule, error) {
+	r := Rule{Name: name, Exit: exit, Spec: spec}
+	if len(spec) > maxSpec {
+		return r, fmt.Errorf("its Tau must have at most %d bytes, got %d: split the rule", maxSpec, len(spec))
+	}
+	program, err := lang.Load("tau", []byte(spec))
+	if err != nil {
+		return r, &tauError{err}
+	}
+	info := program.Info()
+	output := func(name string) int {
+		return slices.IndexFunc(info.Outputs, func(s lang.Stream) bool { return s.Name == name })
+	}
+	r.program, r.fire = program, output("ofire")
+	r.key = strings.TrimPrefix(tau.Digest([]byte(spec)), "sha256:")[:KeyLength]
+	for _, s := range slices.Concat(info.Inputs, info.Outputs) {
+		if s.Bits > 0 {
+			return r, fmt.Errorf("%s must have the type sbf, got bv[%d]: compare numbers in an input's path", s.Name, s.Bits)
+		}
+	}
+	switch {
+	case r.fire < 0:
+		return r, errors.New(`expected the output ofire: declare ofire : sbf := out file("fire")`)
+	case len(info.Inputs) > maxFacts:
+		return r, fmt.Errorf("expected at most %d facts, of which for is one, found %d: split the rule", maxFacts, len(info.Inputs))
+	case len(info.State) > maxBits:
+		return r, fmt.Errorf("expected at most %d bits of memory, found %d: count over a duration, or split the rule", maxBits, len(info.State))
+	case len(info.Outputs) > maxOutputs:
+		return r, fmt.Errorf("expected at most %d outputs, found %d: split the rule", maxOutputs, len(info.Outputs))
+	}
+	for _, in := range info.Inputs {
+		f, err := parseFact(in.Path)
+		if err != nil {
+			return r, fmt.Errorf("the path %q of input %s, %w", in.Path, in.Name, err)
+		}
+		if f.form == within {
+			f.output = output(f.of)
+		}
+		switch {
+		case f.output < 0:
+			return r, fmt.Errorf("%s: expected the name of an output, found %s", f.text, f.of)
+		case f.zone != "" && r.zone != "" && f.zone != r.zone:
+			return r, fmt.Errorf("expected one time zone, found %s and %s: split the rule", r.zone, f.zone)
+		case f.zone != "":
+			r.zone = f.zone
+		}
+		r.facts = append(r.facts, f)
+	}
+	return r, nil
+}
+
+// UnmarshalJSON loads the rule of a boot record.
+func (r *Rule) UnmarshalJSON(data []byte) error {
+	type members Rule
+	var m members
+	if err := json.Unmarshal(data, &m); err != nil {
+		return err
+	}
+	loaded, err := load(m.Name, m.Spec, m.Exit)
+	if err != nil {
+		return fmt.Errorf("rule %s: %w", m.Name, err)
+	}
+	*r = loaded
+	return nil
+}
+
+// Zone returns the IANA name of the time zone that the rule's between names, or "".
+func (r *Rule) Zone() string { return r.zone }
+
+// Specs returns the Tau text of each rule, for contract.CheckSize.
+func Specs(all []Rule) []string {
+	var texts []string
+	for i := range all {
+		texts = append(texts, all[i].Spec)
+	}
+	return texts
+}
+
+// machine steps a rule's spec from any state.
+type machine struct {
+	*lang.Machine
+	state, in, out []uint64
+}
+
+func (r *Rule) newMachine() machine {
+	info := r.program.Info()
+	words := make([]uint64, len(info.State)+len(info.Inputs)+len(info.Outputs))
+	state, streams := words[:len(info.State)], words[len(info.State):]
+	return machine{r.program.NewMachine(), state, streams[:len(info.Inputs)], streams[len(info.Inputs):]}
+}
+
+// bits returns the machine's state, which is the initial one before the first step.
+func (m *machine) bits() uint16 { return uint16(pack(m.Snapshot(m.state[:0]))) }
+
+// step runs the spec once. Each argument and result has one bit for each slot or stream.
+func (m *machine) step(bits uint16, in uint8) (next uint16, out uint32) {
+	unpack(m.state, uint32(bits))
+	unpack(m.in, uint32(in))
+	_ = m.Restore(m.state) // the right number of bits always fits
+	_ = m.Step(m.in, m.out)
+	return m.bits(), pack(m.out)
+}
+
+func pack(words []uint64) (bits uint32) {
+	for i, w := range words {
+		bits |= uint32(w) << i
+	}
+	return bits
+}
+
+func unpack(words []uint64, bits uint32) {
+	for i := range words {
+		words[i] = uint64(bits >> i & 1)
+	}
+}
+
+func has[T uint8 | uint16 | uint32](bits T, i int) bool { return bits>>i&1 == 1 }

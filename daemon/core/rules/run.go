@@ -1,0 +1,389 @@
+package rules
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Now is what a tick shows the rules.
+type Now struct {
+	// MS is the tick's Unix time, and StepMS is how far the wall clock jumped since the last tick. Both
+	// are in milliseconds.
+	MS, StepMS int64
+	// Holding is true if a position is open.
+	Holding bool
+	// DayLoss, Spread and Gain are shares of the day's baseline, the price and the position's cost.
+	DayLoss, Spread, Gain Level
+	// Offsets has, for each rule, the minutes by which its Zone is ahead of UTC. A rule with a Zone and
+	// no offset is blind.
+	Offsets []int16
+}
+
+// Level is a number of a tick.
+type Level struct {
+	Value fixed.Value
+	Known bool
+}
+
+// Run is the memory of one rule.
+type Run struct {
+	// Key is the beginning of the digest of the rule's spec.
+	Key string `json:"key"`
+	// Bits is the spec's state, and Day is the day of its last step.
+	Bits uint16 `json:"bits,omitzero"`
+	Day  uint16 `json:"day"`
+	// Until has the end of each fact that is a within.
+	Until [maxFacts]int64 `json:"until,omitzero"`
+	// Since is when the rule began to fire; 0 if it does not. Facts has the facts that were true then.
+	Since int64 `json:"since,omitzero"`
+	Facts uint8 `json:"facts,omitzero"`
+}
+
+// Verdict is a rule that blocks buys at a tick.
+type Verdict struct {
+	Name string `json:"name"`
+	// Exit is true if it also orders an exit.
+	Exit bool `json:"exit,omitempty"`
+	// Since is when it began to fire, and Until is when its pause ends, in Unix milliseconds. Until is 0
+	// if it has no pause, or while its condition is still true.
+	Since int64 `json:"since,omitzero"`
+	Until int64 `json:"until,omitzero"`
+	// Blind is true if a window reaches beyond the journal, or the time zone is unknown. The rule then
+	// blocks buys whether or not it fires, and never sells.
+	Blind bool `json:"blind,omitempty"`
+	// Because has the facts that were true at Since, or those that are blind. A record has room for it
+	// only in a tick's first verdict.
+	Because string `json:"because,omitempty"`
+}
+
+// Tick steps each rule through the events since the last tick, and then through the tick. It returns
+// the rules that block buys, with those that order an exit first.
+func (j *Journal) Tick(all []Rule, now *Now) []Verdict {
+	j.setClock(now.MS, now.StepMS)
+	var runs []Run
+	var verdicts []Verdict
+	for i := range all {
+		r := runner{Rule: &all[i], machine: all[i].newMachine(), journal: j, now: now}
+		if i < len(now.Offsets) {
+			r.offset, r.zoneKnown = int64(now.Offsets[i])*minuteMS, true
+		}
+		r.tick()
+		runs = append(slices.Grow(runs, len(all)-i), r.run)
+		if v, blocks := r.verdict(); blocks {
+			verdicts = append(verdicts, v)
+		}
+	}
+	j.Runs, j.Unseen = runs, 0
+	if i := slices.IndexFunc(verdicts, func(v Verdict) bool { return v.Exit }); i > 0 {
+		verdicts = slices.Concat(verdicts[i:i+1], verdicts[:i], verdicts[i+1:])
+	}
+	for i := 1; i < len(verdicts); i++ {
+		verdicts[i].Because = ""
+	}
+	return verdicts
+}
+
+// runner is the working state of one rule in one tick.
+type runner struct {
+	*Rule
+	machine   machine
+	journal   *Journal
+	now       *Now
+	offset    int64 // of the rule's zone, in milliseconds
+	zoneKnown bool
+
+	run     Run
+	done    int   // the number of events that it has stepped through
+	lastMS  int64 // the time of its last step in this tick
+	inPast  bool  // it is catching up, so no level is known
+	renewed bool  // its last step started a pause
+}
+
+func (r *runner) tick() {
+	j := r.journal
+	now := j.at(r.now.MS)
+	if i := slices.IndexFunc(j.Runs, func(run Run) bool { return run.Key == r.key }); i >= 0 {
+		r.run, r.done = j.Runs[i], j.seen()
+	} else {
+		r.catchUp(now)
+	}
+	for _, e := range j.Events[r.done:] {
+		r.advance(e)
+	}
+	r.advance(now)
+}
+
+// catchUp steps a new rule through the events that earlier ticks have seen.
+func (r *runner) catchUp(now Event) {
+	events := r.journal.Events
+	r.run = Run{Key: r.key, Bits: r.machine.bits(), Day: now.Day}
+	if len(events) == 0 {
+		return
+	}
+	r.run.Day, r.inPast = events[0].Day, true
+	for i, e := range events[:r.journal.seen()] {
+		r.advance(e)
+		if i+1 < len(events) {
+			r.pass(events[i+1])
+		} else {
+			r.pass(now)
+		}
+	}
+	r.inPast = false
+}
+
+// pass stands in for the ticks before the step next, which the journal lacks. It steps on both sides of
+// each change of a fact, so that a pause lasts from the last moment at which its condition was true.
+func (r *runner) pass(next Event) {
+	tick := func(ms int64) {
+		day := next.Day - midnights(ms, next.MS)
+		if int16(day-r.run.Day) < 0 { // after a clock step
+			day = r.run.Day
+		}
+		r.advance(Event{MS: ms, Day: day})
+	}
+	for ms := max(r.lastMS, next.MS-2*maxSpanMS); ms < next.MS; {
+		tick(ms)
+		change := min(r.nextChange(ms), next.MS)
+		if change-1 > ms {
+			tick(change - 1)
+		}
+		ms = max(change, ms+1)
+	}
+}
+
+// nextChange returns the first time after ms at which a day begins, or time alone may change a fact.
+func (r *runner) nextChange(ms int64) int64 {
+	first := ms + dayMS - mod(ms, dayMS)
+	consider := func(change int64) {
+		if change > ms {
+			first = min(first, change)
+		}
+	}
+	for i := range r.facts {
+		switch f := &r.facts[i]; {
+		case f.form == within:
+			consider(r.run.Until[i])
+		case f.form == held:
+			_, since := r.position()
+			consider(since + f.bound)
+			consider(since + f.bound + 1)
+		case f.form == between:
+			consider(ms + mod(f.from-r.local(f, ms), f.span))
+			consider(ms + mod(f.to-r.local(f, ms), f.span))
+		case f.isWindow() && f.span != today:
+			for _, e := range r.journal.Events[:r.done] {
+				consider(e.MS + f.span)
+			}
+		}
+	}
+	return first
+}
+
+// advance steps the rule through an event, or a tick if e has no Kind. A new day comes first.
+func (r *runner) advance(e Event) {
+	if e.Day != r.run.Day {
+		r.run.Day = e.Day
+		r.step(Event{MS: max(e.MS-mod(e.MS, dayMS), r.lastMS), Day: e.Day, Kind: newDay})
+	}
+	if e.Kind != 0 {
+		r.done++
+	}
+	r.step(e)
+}
+
+func (r *runner) step(e Event) {
+	var in, unknown uint8
+	for i := range r.facts {
+		switch on, known := r.value(i, &e); {
+		case !known:
+			unknown |= 1 << i
+		case on:
+			in |= 1 << i
+		}
+	}
+	var out uint32
+	r.run.Bits, out = r.machine.step(r.run.Bits, in|r.quietest(in, unknown))
+	r.lastMS, r.renewed = e.MS, false
+	for i := range r.facts {
+		if f := &r.facts[i]; f.form == within && has(out, f.output) {
+			r.run.Until[i], r.renewed = e.MS+f.span, true
+		}
+	}
+	switch {
+	case !has(out, r.fire):
+		r.run.Since, r.run.Facts = 0, 0
+	case r.run.Since == 0:
+		r.run.Since, r.run.Facts = cmp.Or(e.MS, 1), in
+	}
+}
+
+// quietest returns the values to assume for the unknown facts. They are false, unless other values
+// start fewer pauses and set fewer bits. So "not spread < 1%" starts nothing without a spread.
+func (r *runner) quietest(in, unknown uint8) (best uint8) {
+	if unknown == 0 {
+		return 0
+	}
+	least := maxBits + maxFacts + 1
+	for guess := uint8(0); ; guess = (guess - unknown) & unknown { // each subset, in ascending order
+		next, out := r.machine.step(r.run.Bits, in|guess)
+		starts := bits.OnesCount16(next &^ r.run.Bits)
+		for i := range r.facts {
+			if f := &r.facts[i]; f.form == within && has(out, f.output) {
+				starts++
+			}
+		}
+		if starts < least {
+			best, least = guess, starts
+		}
+		if least == 0 || guess == unknown {
+			return best
+		}
+	}
+}
+
+// value computes fact i at a step.
+func (r *runner) value(i int, e *Event) (on, known bool) {
+	switch f := &r.facts[i]; f.form {
+	case event:
+		return e.Kind&f.kind != 0, true
+	case within:
+		return r.run.Until[i] != 0 && e.MS < r.run.Until[i], true
+	case between:
+		return mod(r.local(f, e.MS)-f.from, f.span) < mod(f.to-f.from, f.span), true
+	case holding:
+		open, _ := r.position()
+		return open, true
+	case held:
+		open, since := r.position()
+		return open && f.compare(e.MS-since), true
+	case dayLoss:
+		if e.Kind == newDay {
+			return f.compare(0), true
+		}
+		return r.level(f, r.now.DayLoss)
+	case spread:
+		return r.level(f, r.now.Spread)
+	case gain:
+		if open, _ := r.position(); !open {
+			return false, true
+		}
+		return r.level(f, r.now.Gain)
+	default:
+		return f.compare(f.measure(r.journal.Events[:r.done], e)), true
+	}
+}
+
+func (r *runner) level(f *fact, l Level) (on, known bool) {
+	return f.compare(int64(l.Value)), l.Known && !r.inPast
+}
+
+// local returns the time ms in the zone of a between.
+func (r *runner) local(f *fact, ms int64) int64 {
+	if f.zone == "" {
+		return ms
+	}
+	return ms + r.offset
+}
+
+// position reports whether a position is open at this step, and since when. One whose buy is beyond the
+// journal counts from the horizon.
+func (r *runner) position() (open bool, since int64) {
+	j := r.journal
+	for _, e := range slices.Backward(j.Events[:r.done]) {
+		if e.Kind&(Bought|sold) != 0 {
+			return e.Kind == Bought, e.MS
+		}
+	}
+	for _, e := range j.Events[r.done:] {
+		if e.Kind&(Bought|sold) != 0 {
+			return e.Kind != Bought, j.Horizon.MS
+		}
+	}
+	return r.now.Holding, j.Horizon.MS
+}
+
+// covers reports whether e is in the window that ends at now.
+func (f *fact) covers(now, e *Event) bool {
+	if f.span == today {
+		return e.Day == now.Day
+	}
+	return now.MS-e.MS < f.span
+}
+
+// measure returns the count, sum or fall of the window that ends at now. A fall is the largest drop of
+// the running sum from an earlier high, which is the lowest sum of consecutive trades.
+func (f *fact) measure(events []Event, now *Event) int64 {
+	var total, streak, deepest int64
+	ofProfit := f.of == "profit"
+	for i := len(events) - 1; i >= 0 && f.covers(now, &events[i]); i-- {
+		switch e := &events[i]; {
+		case f.form == count && e.Kind&f.kind != 0:
+			total++
+		case f.form == count:
+		case f.form == fall:
+			streak = min(add(streak, e.Gain), 0)
+			deepest = min(deepest, streak)
+		case ofProfit:
+			total = add(total, e.Profit)
+		default:
+			total = add(total, e.Gain)
+		}
+	}
+	if f.form == fall {
+		return -deepest
+	}
+	return total
+}
+
+// add returns a+b, or the nearest value that does not overflow.
+func add(a int64, b fixed.Value) int64 {
+	total, err := fixed.Value(a).Add(b)
+	if err != nil {
+		return int64(b.Sign()) * int64(fixed.Max)
+	}
+	return int64(total)
+}
+
+// mod returns a modulo n, from 0 to n-1.
+func mod(a, n int64) int64 { return (a%n + n) % n }
+
+// verdict returns the rule's verdict after the tick, and whether it blocks buys.
+func (r *runner) verdict() (Verdict, bool) {
+	v := Verdict{Name: r.Name, Since: r.run.Since}
+	horizon, now := &r.journal.Horizon, r.journal.at(r.now.MS)
+	var blind uint8
+	for i := range r.facts {
+		switch f := &r.facts[i]; {
+		case f.isWindow() && horizon.MS != 0 && f.covers(&now, horizon), f.zone != "" && !r.zoneKnown:
+			blind |= 1 << i
+		case f.form == within && r.run.Until[i] > now.MS && !r.renewed:
+			v.Until = max(v.Until, r.run.Until[i])
+		}
+	}
+	if blind != 0 {
+		return Verdict{Name: r.Name, Blind: true, Because: r.list(blind)}, true
+	}
+	v.Exit, v.Because = r.Exit, r.list(r.run.Facts)
+	return v, v.Since != 0
+}
+
+// list returns those of the facts in the set that fit MaxBecause.
+func (r *Rule) list(set uint8) string {
+	const separator = "; "
+	var texts []string
+	room := MaxBecause + len(separator)
+	for i := range r.facts {
+		f := &r.facts[i]
+		size := len(f.text) + len(separator) + len("u003c") // JSON escapes its one < or >
+		if has(set, i) && f.form != within && size <= room {
+			texts = append(texts, f.text)
+			room -= size
+		}
+	}
+	return strings.Join(texts, separator)
+}

@@ -1,0 +1,55 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+)
+
+// Rule describes why an owner's rule blocks buys. Times are in UTC.
+func Rule(v *rules.Verdict) string {
+	because := ""
+	if v.Because != "" {
+		because = " (" + v.Because + ")"
+	}
+	if v.Blind {
+		return fmt.Sprintf("rule %s blocks buys and sells nothing, because it looks further back than the journal reaches%s", v.Name, because)
+	}
+	text := fmt.Sprintf("rule %s fired at %s%s", v.Name, minute(v.Since), because)
+	if v.Until != 0 {
+		text += " and lasts until " + minute(v.Until)
+	}
+	return text
+}
+
+// Exit returns the reason for an order, with the name of the owner's rule that ordered it.
+func Exit(a *core.Action) string {
+	if a.Reason == reason.OwnerRule && a.Rule != "" {
+		return "rule " + a.Rule
+	}
+	return Reason(a.Reason)
+}
+
+func describeRules(all []rules.Verdict) string {
+	texts := make([]string, len(all))
+	for i := range all {
+		texts[i] = Rule(&all[i])
+	}
+	return strings.Join(texts, "; ")
+}
+
+// minute formats a Unix time in milliseconds, such as "2000-02-24 00:00". A pure package cannot import
+// time, so this is Howard Hinnant's civil_from_days, whose years begin in March.
+func minute(ms int64) string {
+	const epochDays, daysPerEra, dayMinutes = 719_468, 146_097, 24 * 60
+	minutes := (ms + epochDays*dayMinutes*60_000) / 60_000
+	era, dayOfEra := minutes/dayMinutes/daysPerEra, minutes/dayMinutes%daysPerEra
+	yearOfEra := (dayOfEra - dayOfEra/1460 + dayOfEra/36_524 - dayOfEra/146_096) / 365
+	dayOfYear := dayOfEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
+	sinceMarch := (5*dayOfYear + 2) / 153
+	year, month, day := era*400+yearOfEra+sinceMarch/10, (sinceMarch+2)%12+1, dayOfYear-(153*sinceMarch+2)/5+1
+	return fmt.Sprintf("%04d-%02d-%02d %02d:%02d", year, month, day, minutes/60%24, minutes%60)
+}
