@@ -215,10 +215,13 @@ var notLinkedInto = map[string][]string{
 		"k8s.io/client-go/tools/cache",
 		"k8s.io/client-go/dynamic", "k8s.io/api/apps",
 	},
-	// The operator cannot trade. Of core it links only the specs' contract and maxloss: see overlinked.
+	// The operator cannot trade. Of core it links only the specs' contract, maxloss and rules: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
 		module + "daemon/market/oracle", module + "daemon/loop", module + "daemon/prove", "github.com/adshao/go-binance"},
 }
+
+// sharedWithOperator lists the packages below core that the operator may link.
+var sharedWithOperator = []string{"daemon/core/contract", "daemon/core/maxloss", "daemon/core/rules"}
 
 // pkg is a package and its imports, by import path.
 type pkg struct {
@@ -440,7 +443,7 @@ func overlinked(pkgs map[string]pkg) (found []string) {
 			}
 			linked[path] = true
 			for _, f := range forbidden {
-				if within(path, f) && path != module+"daemon/core/contract" && path != module+"daemon/core/maxloss" {
+				if within(path, f) && !slices.Contains(sharedWithOperator, strings.TrimPrefix(path, module)) {
 					found = append(found, fmt.Sprintf("%s links %s, through %s", main, path, by))
 				}
 			}
