@@ -428,6 +428,16 @@ var causes = []cause{
 		set: func(w *world) { w.s.Cooldown.Left = 1 },
 	},
 
+	// An owner's rules. Two causes stand for all, because a rule only fires or does not.
+	{
+		name: "a rule blocks", parts: "rules", blocks: reason.OwnerRule,
+		set: func(w *world) { w.p.OwnerRules = blockingRule() },
+	},
+	{
+		name: "a rule exits", parts: "rules", blocks: reason.OwnerRule, exits: reason.OwnerRule,
+		set: func(w *world) { w.p.OwnerRules = exitRule() },
+	},
+
 	// The signal.
 	{
 		name: "keep", parts: "signal", blocks: reason.NotWanted,

@@ -69,7 +69,9 @@ func compare(varied map[string]bool, whole []string, path string, a, b reflect.V
 		return
 	}
 	for i := range a.NumField() {
-		compare(varied, whole, path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
+		if field := a.Type().Field(i); field.IsExported() { // the others are no input
+			compare(varied, whole, path+"."+field.Name, a.Field(i), b.Field(i))
+		}
 	}
 }
 

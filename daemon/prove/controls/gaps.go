@@ -19,6 +19,9 @@ func Gaps() []Gap {
 		{"not proven: other values than the calm tick's", []string{
 			"Params.Freshness.ToleranceBps", "Params.Freshness.MaxAgeMS", "Params.HeldMaxAgeMS",
 		}},
+		{"not proven: the time of an owner's rules", []string{
+			"Observation.ClockStepMS", "Observation.ZoneOffsets",
+		}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.StopUnlisted", "LedgerFailed",
 		}},

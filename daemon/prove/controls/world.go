@@ -1,8 +1,11 @@
 package controls
 
 import (
+	"sync"
+
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -108,6 +111,17 @@ func (w *world) killSwitch(position core.KillSwitch, incident int64) {
 func (w *world) builtIn(p signal.Params) {
 	p.BandWindow, p.VolumeWindow = 1, 1
 	w.p.Strategy.Kind, w.p.Signal, w.s.Signal.Prices, w.o.Proposal = "", p, []fixed.Value{price}, nil
+}
+
+var blockingRule, exitRule = firing(false), firing(true)
+
+// firing returns a function for a rule that fires at any fresh price. It compiles the rule at its
+// first call, so that a daemon's start does not.
+func firing(exit bool) func() []rules.Rule {
+	return sync.OnceValue(func() []rules.Rule {
+		list, _ := rules.Compile([]rules.Source{{Name: "any", When: "spread >= 0%", Exit: exit}}, nil) // without a rule, the check fails
+		return list
+	})
 }
 
 // The terms of an approval, and the request that the calm tick opens under them.
