@@ -32,6 +32,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 func TestMain(m *testing.M) {
@@ -181,7 +182,7 @@ func (w *world) restartOperator() {
 	})
 	counted := counting(scoped, w.writes)
 	w.r = &Reconciler{Client: counted, Live: counted, Recorder: w.recorder, Clock: w.clock,
-		Settings: desired.Settings{Image: testImage}, Specs: plantest.Specs}
+		Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled()}
 }
 
 // manifest returns the smallest resource. The API server fills in the defaults.
