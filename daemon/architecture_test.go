@@ -65,7 +65,8 @@ var mayImport = map[string][]string{
 	},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
 	"daemon/config/agentspec": {
-		"api/v1alpha1", "daemon/config/proof", "daemon/core/maxloss", "daemon/fixed", "daemon/sys/credential",
+		"api/v1alpha1", "daemon/config/proof", "daemon/core/contract", "daemon/core/maxloss", "daemon/core/rules", "daemon/fixed",
+		"daemon/sys/credential",
 	},
 	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling", "specs"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides

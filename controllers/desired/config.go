@@ -27,8 +27,9 @@ type Agent struct {
 }
 
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to
-// mount, by file name. The result has passed the checks that the daemon makes at startup. An error
-// lists the spec's problems, one per line; no part of that spec may then reach a pod.
+// mount, by file name. The result has passed the checks that the daemon makes at startup, except for
+// CheckRules. An error lists the spec's problems, one per line; no part of that spec may
+// then reach a pod.
 func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) (*Agent, error) {
 	if settings.Image == "" && td.Spec.Pod.Image == "" {
 		return nil, errors.New("spec.pod.image: expected an image, since the operator was started without a default one")

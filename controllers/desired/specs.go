@@ -38,6 +38,15 @@ func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	return set
 }
 
+// CheckRules proves spec.risk.rules, and checks that they fit the ledger beside the specs in set.
+func CheckRules(td *v1alpha1.TauDaemon, set map[string]string) error {
+	proven, problems := agentspec.ProveRules(td.Spec.Risk.Rules)
+	if err := problems.Err(agentspec.Origin{}); err != nil {
+		return err
+	}
+	return agentspec.CheckRulesFit(proven, slices.Collect(maps.Values(specsOf(td, set))))
+}
+
 // kernelOf returns the file name of the kernel in a set of specs.
 func kernelOf(set map[string]string) string {
 	for _, kernel := range []string{ownKernel, longHoldKernel} {

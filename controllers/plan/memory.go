@@ -33,6 +33,9 @@ type Memory struct {
 	// Rendered is the last result of desired.Render, or nil. RenderedFrom is a hash of its inputs.
 	Rendered     *desired.Agent
 	RenderedFrom uint64
+	// RulesErr is why spec.risk.rules is refused, or nil. RulesFrom is a hash of its inputs.
+	RulesErr  error
+	RulesFrom uint64
 	// ResizeError is the reason why the volume cannot grow. ResizeAttempt identifies the attempt,
 	// by the resource's generation and the claim's resource version.
 	ResizeError, ResizeAttempt string

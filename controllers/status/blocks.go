@@ -65,9 +65,10 @@ func Sales(before, after *v1alpha1.TauDaemonStatus, r *v1alpha1.Report) (events 
 	}
 	for _, s := range r.Sales {
 		if witnessed <= s.Record && s.Record < after.Ledger.Size {
+			cause := strings.TrimSpace(s.Cause + " " + s.Rule)
 			// The recorder merges Events that differ only in their message, so the action names the record.
 			events = append(events, Event{normal, "Sold", fmt.Sprint("Sell", s.Record),
-				fmt.Sprintf("sold %s at %s: %s (ledger record %d)", s.Quantity, s.Price, s.Cause, s.Record)})
+				fmt.Sprintf("sold %s at %s: %s (ledger record %d)", s.Quantity, s.Price, cause, s.Record)})
 		}
 	}
 	return events

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -33,10 +34,15 @@ func NewSetup(c *config.Config) (*Setup, error) {
 	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
-	return readSetup(c)
+	s, err := readSetup(c)
+	if err != nil {
+		return nil, err
+	}
+	return s, s.Config.BadRules
 }
 
-// readSetup is NewSetup without the checks of the files and the sandbox.
+// readSetup is NewSetup without the checks of the files and the sandbox. Rules that do not fit the
+// ledger become Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
 	set, err := ReadSpecs(c)
 	if err != nil {
@@ -54,6 +60,15 @@ func readSetup(c *config.Config) (*Setup, error) {
 	sources, err := oracle.New(c.Oracle.Sources)
 	if err != nil {
 		return nil, err
+	}
+	var texts []string
+	for _, spec := range set {
+		texts = append(texts, spec.Text)
+	}
+	if err := agentspec.CheckRulesFit(c.Params.OwnerRules, texts); err != nil {
+		without := *c
+		without.Params.OwnerRules, without.BadRules = nil, err
+		c = &without
 	}
 	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
 }

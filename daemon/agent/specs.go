@@ -22,6 +22,9 @@ import (
 // target and its tighter default limits. So it starts only once the agent is flat. Until then nothing
 // proposes, and only the stops, the limits and the user sell. A user's strategy takes over a position
 // at once, because it sells only by proposing flat.
+//
+// Valid rules take over at once too. If the configured rules are invalid, the position keeps those of
+// the last boot record.
 
 // errEarlierStrategy is why a daemon whose built-in signal has not started does not buy.
 var errEarlierStrategy = errors.New("the strategy has changed to the built-in signal, which starts once the position and its cooldown " +
@@ -46,6 +49,18 @@ func (d *daemon) configToRun(recovered *replay.Replayer) *config.Config {
 	return d.Config.WithoutSignal(was)
 }
 
+// withEarlierRules returns c, with the rules of the last boot record if its own are invalid.
+func (d *daemon) withEarlierRules(c *config.Config) *config.Config {
+	if c.BadRules == nil {
+		return c
+	}
+	d.earlier = cmp.Or(d.earlier, c.BadRules)
+	d.log.Info("spec.risk.rules is invalid; the position keeps the earlier rules until the next start")
+	held := *c
+	held.Params.OwnerRules = d.lastBoot.Params.OwnerRules
+	return &held
+}
+
 // specsToRun returns the configured specs, or those that the ledger's position needs. The RiskPolicy and
 // the proof judge only the configured ones, because no others can buy.
 func (d *daemon) specsToRun(c *config.Config, recovered *replay.Replayer) [contract.Count]core.Spec {
@@ -66,15 +81,15 @@ func (d *daemon) specsToRun(c *config.Config, recovered *replay.Replayer) [contr
 	return recovered.Boot.Specs
 }
 
-// startOverWhenFlat returns the observer that ends a run with the earlier specs or strategy. New specs
-// reset the cooldown and the failure echo, so it waits for those too.
+// startOverWhenFlat returns the observer that ends a run with the earlier specs, strategy or rules. New
+// specs reset the cooldown and the failure echo, so it waits for those too.
 func (d *daemon) startOverWhenFlat() loop.Observer {
 	return loop.Observer{Tick: func(e *loop.TickEvent) {
 		s := e.State
 		flat := s.Position.Qty == 0 && s.Open == nil && !e.Reconciling && !s.Kernel.Holding
 		settled := !s.BurnArmed && s.Cooldown.Judge().OK && s.Echo.Left == 0
 		if d.earlier != nil && flat && settled {
-			d.log.Info("the agent is flat: starting over with the new specs and strategy")
+			d.log.Info("the agent is flat: starting over with the new configuration")
 			d.stopLoop(errRestart)
 		}
 	}}

@@ -79,7 +79,7 @@ type daemon struct {
 	lastBoot *core.Boot
 	// noSandbox is the result of sandbox.Check.
 	noSandbox error
-	// earlier is why the configured specs or strategy wait for the position to end, or nil: see specs.go.
+	// earlier is why the configured specs, strategy or rules wait for the position to end, or nil: see specs.go.
 	earlier error
 	// stopLoop shuts the loop down gracefully.
 	stopLoop context.CancelCauseFunc
@@ -218,8 +218,16 @@ func (d *daemon) configure() error {
 	if d.fault = d.findFault(c); d.fault != nil && !mayGuard(c) {
 		return d.fault
 	}
-	d.Setup, err = readSetup(c)
-	return err
+	s, err := readSetup(c)
+	if err != nil {
+		return err
+	}
+	d.fault = errors.Join(s.Config.BadRules, d.fault) // it lasts for the whole run: see withEarlierRules
+	if d.fault != nil && !mayGuard(c) {
+		return d.fault
+	}
+	d.Setup = s
+	return nil
 }
 
 // start brings the daemon to its first tick, also after a crash. It opens and replays the ledger,
@@ -257,7 +265,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err := d.requirePosition(&recovered.State); err != nil {
 		return nil, err
 	}
-	c = d.configToRun(recovered)
+	c = d.withEarlierRules(d.configToRun(recovered))
 	texts := d.specsToRun(c, recovered)
 	//nolint:contextcheck // the binary runs until Close
 	nine, err := engine.Start(c, texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))

@@ -101,7 +101,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	if s.Position.Qty > 0 {
 		b.held++
 	} else if why := d.Facts.Risk.NoEntry; why != "" && o.Closed == "" {
-		b.noEntry[explain.Reason(why)]++
+		b.noEntry[explain.ByRule(why, blockingRule(why, d))]++
 	}
 	if q := &s.Quarantine; q.Active {
 		b.quarantined++
@@ -209,7 +209,7 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 			b.rejected++
 		}
 		if did.Side == core.Buy && b.strategy.Requests > 0 {
-			b.missed[buyNotFilled]++
+			b.missed[obstacle{code: buyNotFilled}]++
 		}
 		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
 		return
@@ -239,7 +239,7 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	if did.Side == core.Buy || t.sold < t.Qty {
 		return
 	}
-	t.ExitTick, t.ExitMS, t.Reason, t.Forced = tick, ms, explain.Reason(did.Action.Reason), did.Forced
+	t.ExitTick, t.ExitMS, t.Reason, t.Forced = tick, ms, explain.Exit(&did.Action), did.Forced
 	t.Entry, t.Exit = m.keep(fixed.MulDiv(t.paid, fixed.One, t.Qty, fixed.Ceil)), m.keep(fixed.MulDiv(t.got, fixed.One, t.sold, fixed.Floor))
 	t.Net = m.sub(t.Gross, t.Costs.total(&m))
 	b.costs.plus(&t.Costs, &m)
@@ -260,7 +260,7 @@ func (b *book) summary(d *Data) (*Summary, error) {
 	if b.strategy.Requests > 0 {
 		s.Strategy = &b.strategy
 		if open := b.last.open; open != nil && open.Side == core.Buy && b.last.position.Qty == 0 {
-			b.missed[dataEnded]++
+			b.missed[obstacle{code: dataEnded}]++
 		}
 	}
 	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve

@@ -30,7 +30,21 @@ var missedWording = map[reason.Code]string{
 }
 
 // missedEntries counts a strategy's long signals that met no position and opened none.
-type missedEntries map[reason.Code]int
+type missedEntries map[obstacle]int
+
+// obstacle is why an entry was missed. rule is set if code is OwnerRule.
+type obstacle struct {
+	code reason.Code
+	rule string
+}
+
+// blockingRule returns the name of the first rule that blocks buys, if code is OwnerRule.
+func blockingRule(code reason.Code, d *core.Decision) string {
+	if code != reason.OwnerRule || len(d.Facts.Rules) == 0 {
+		return ""
+	}
+	return d.Facts.Rules[0].Name
+}
 
 // tick counts a long that led to no order.
 func (m missedEntries) tick(o *core.Observation, d *core.Decision) {
@@ -39,19 +53,20 @@ func (m missedEntries) tick(o *core.Observation, d *core.Decision) {
 	}
 	switch {
 	case d.Action == nil:
-		m[cmp.Or(d.Facts.WantWhy, d.Blocked, reason.Kernel)]++
+		code := cmp.Or(d.Facts.WantWhy, d.Blocked, reason.Kernel)
+		m[obstacle{code, blockingRule(code, d)}]++
 	case d.Action.Side == core.Burn:
-		m[reason.BurnPending]++
+		m[obstacle{code: reason.BurnPending}]++
 	}
 }
 
 // sorted returns the counts, the commonest reason first.
 func (m missedEntries) sorted() (all []MissedEntries) {
-	for code, n := range m {
-		all = append(all, MissedEntries{Code: code, Reason: cmp.Or(missedWording[code], explain.Reason(code)), Signals: n})
+	for o, n := range m {
+		all = append(all, MissedEntries{Code: o.code, Reason: cmp.Or(missedWording[o.code], explain.ByRule(o.code, o.rule)), Signals: n})
 	}
 	slices.SortFunc(all, func(x, y MissedEntries) int {
-		return cmp.Or(cmp.Compare(y.Signals, x.Signals), cmp.Compare(x.Code, y.Code))
+		return cmp.Or(cmp.Compare(y.Signals, x.Signals), cmp.Compare(x.Code, y.Code), cmp.Compare(x.Reason, y.Reason))
 	})
 	return all
 }

@@ -53,6 +53,12 @@ func settings(c *config.Config) (all []Setting) {
 	ifSet("risk.maxTradesPerDay", p.Risk.MaxTradesPerDay)
 	ifSet("risk.maxPositionQuantity", p.Risk.MaxPositionQty)
 	always("risk.maxPositionTicks", p.Risk.MaxPositionTicks)
+	for _, r := range c.Resource.Spec.Risk.Rules {
+		path := "risk.rules[" + r.Name + "]"
+		ifSet(path+".when", r.When)
+		ifSet(path+".for", r.For)
+		always(path+".then", r.Then)
+	}
 	ifSet("oracle.maxMoveBps", p.MaxMoveBps)
 	return all
 }

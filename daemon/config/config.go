@@ -31,12 +31,15 @@ type Config struct {
 	Notify Notify
 
 	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
-	// machine, on the notifications, or on the manifest's comments and layout.
+	// machine, on the notifications, on the rules, or on the manifest's comments and layout.
 	Digest string
 	// Resource is agentspec.ForDaemon, which a RiskPolicy judges.
 	Resource *v1alpha1.TauDaemon
 	// Warnings are problems that do not prevent a start, one line each.
 	Warnings []string
+	// BadRules is why spec.risk.rules was left out, or nil. Such a configuration must not buy. See
+	// manifest.LoadToRun.
+	BadRules error
 
 	origin agentspec.Origin
 	// ownLimits is for WithoutSignal.

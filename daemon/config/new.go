@@ -35,6 +35,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	problems := agentspec.Validate(s)
 	m.check(s, &problems)
 	hours := newHours(s, &problems)
+	ownerRules := newRules(s.Risk.Rules, &problems)
 	if err := problems.Err(origin); err != nil {
 		return nil, err
 	}
@@ -63,6 +64,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		v.Phase = c.Tick.Phase
 	}
 	c.Params = newParams(s, c.Strategy.Kind())
+	c.Params.OwnerRules = ownerRules
 	if err := c.setCandles(s, e.Strategy.Candles); err != nil {
 		return nil, err
 	}
@@ -82,6 +84,7 @@ func Digest(td *v1alpha1.TauDaemon) string {
 	resource := agentspec.ForDaemon(td)
 	// Another digest clears the signal's windows, and sells a position that is outside the RiskPolicy.
 	resource.Spec.Notifications = v1alpha1.NotificationsSpec{}
+	resource.Spec.Risk.Rules = nil // the boot record has their text
 	canonical, err := json.Marshal(resource)
 	if err != nil {
 		panic(err) // it holds only strings and integers

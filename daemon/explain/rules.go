@@ -26,11 +26,14 @@ func Rule(v *rules.Verdict) string {
 }
 
 // Exit returns the reason for an order, with the name of the owner's rule that ordered it.
-func Exit(a *core.Action) string {
-	if a.Reason == reason.OwnerRule && a.Rule != "" {
-		return "rule " + a.Rule
+func Exit(a *core.Action) string { return ByRule(a.Reason, a.Rule) }
+
+// ByRule is Reason, except that OwnerRule becomes the name of the rule.
+func ByRule(c reason.Code, rule string) string {
+	if c == reason.OwnerRule && rule != "" {
+		return "rule " + rule
 	}
-	return Reason(a.Reason)
+	return Reason(c)
 }
 
 func describeRules(all []rules.Verdict) string {

@@ -55,7 +55,8 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	}
 	price, _ := value.Div(quantity, fixed.Floor)
 	sale := v1alpha1.Sale{
-		Record: int64(r.ledger.Head().Size) - 1, Cause: string(order.Reason), Quantity: quantity.String(), Price: price.Rounded().String(),
+		Record: int64(r.ledger.Head().Size) - 1, Cause: string(order.Reason), Rule: order.Rule,
+		Quantity: quantity.String(), Price: price.Rounded().String(),
 	}
 	kept := r.sales[max(0, len(r.sales)+1-reportedSales):]
 	r.sales = append(slices.Clip(kept), sale) // a copy, because published reports share the slice

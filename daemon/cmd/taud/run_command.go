@@ -9,13 +9,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func runCommand() *cobra.Command {
 	var a agentFlags
-	o := agent.Options{Load: a.load, Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
+	load := func() (*config.Config, error) { return manifest.LoadToRun(a.file, a.machine) }
+	o := agent.Options{Load: load, Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
 		Use: "run", Short: "Run the agent until SIGTERM", Args: noProgram(cobra.NoArgs),
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -18,7 +18,7 @@ import (
 
 func specCommand() *cobra.Command {
 	c := &cobra.Command{Use: "spec", Short: "Check, run and prove Tau specs"}
-	c.AddCommand(specCheckCommand(), specRunCommand(), specProveCommand(), specGateCommand())
+	c.AddCommand(specCheckCommand(), specRunCommand(), specShowCommand(), specProveCommand(), specGateCommand())
 	return c
 }
 

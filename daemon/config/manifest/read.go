@@ -48,6 +48,28 @@ func Load(path string, m config.Machine) (*config.Config, error) {
 	return f.Config()
 }
 
+// LoadToRun is Load for a daemon, which may have a position to guard. If only spec.risk.rules is
+// invalid, it returns the configuration without rules, and the error in its field BadRules.
+func LoadToRun(path string, m config.Machine) (*config.Config, error) {
+	f, err := Read(path, m)
+	if err != nil {
+		return nil, err
+	}
+	c, invalid := f.Config()
+	if invalid == nil {
+		return c, nil
+	}
+	spec, _ := f.object["spec"].(map[string]any)
+	risk, _ := spec["risk"].(map[string]any)
+	delete(risk, "rules")
+	c, err = f.Config()
+	if err != nil {
+		return nil, invalid
+	}
+	c.BadRules = invalid
+	return c, nil
+}
+
 // Read parses the file at path. It may hold several YAML documents, of which exactly one must be a
 // TauDaemon. A name that ends in .toml is read as the mission's TOML.
 func Read(path string, m config.Machine) (*File, error) {

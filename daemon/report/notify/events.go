@@ -80,12 +80,13 @@ func (n *Notifier) holding(s *core.State) string {
 type trade struct {
 	side            core.Side
 	cause           reason.Code
+	rule            string
 	quantity, value fixed.Value
 }
 
 // noteOutcome keeps an outcome's fills until the state that they lead to is known.
 func (n *Notifier) noteOutcome(order venue.Order, out *core.Outcome) {
-	t := trade{side: out.Side, cause: order.Reason}
+	t := trade{side: out.Side, cause: order.Reason, rule: order.Rule}
 	for _, f := range out.Fills {
 		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
 		t.quantity, t.value = t.quantity+f.Qty, t.value+worth
@@ -110,7 +111,7 @@ func (n *Notifier) announceTrades(s *core.State) {
 		m := Notification{Event: Bought, Reason: string(t.cause), Quantity: t.quantity.String(), Price: price.String(), Value: t.value.String()}
 		m.Text = fmt.Sprintf("%s at %s for %s", n.coins(t.quantity), n.money(price), n.money(t.value))
 		if t.side == core.Sell {
-			m.Event, m.Text = Sold, m.Text+" ("+explain.Reason(t.cause)+")"
+			m.Event, m.Text = Sold, m.Text+" ("+explain.ByRule(t.cause, t.rule)+")"
 		}
 		m.Text = string(m.Event) + " " + m.Text
 		if i == len(n.trades)-1 {

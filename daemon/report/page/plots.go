@@ -80,7 +80,7 @@ func (p *plots) outcome(o *core.Outcome) {
 	if o.Stop {
 		order.Reason = "exchange stop"
 	} else if p.action.Side == o.Side {
-		order.Qty, order.Reason = p.action.Qty, explain.Reason(p.action.Reason)
+		order.Qty, order.Reason = p.action.Qty, explain.Exit(&p.action)
 	}
 	switch {
 	case len(o.Fills) > 0:

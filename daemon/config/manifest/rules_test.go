@@ -1,0 +1,62 @@
+package manifest_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+)
+
+// withRisk writes a manifest with that text as spec.risk, and returns its path.
+func withRisk(t *testing.T, risk string) string {
+	t.Helper()
+	const head = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: a}\nspec:\n  economics: {tradeQuantity: '1'}\n  risk:"
+	path := filepath.Join(t.TempDir(), "agent.yaml")
+	if err := os.WriteFile(path, []byte(head+strings.ReplaceAll("\n"+risk, "\n", "\n    ")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestTheRulesOfTheDocsAreProven(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/rules.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	risks := []string{regexp.MustCompile("(?s)```yaml\n(rules:.*?)```").FindStringSubmatch(string(page))[1]}
+	_, facts, _ := strings.Cut(string(page), "| fact | meaning |")
+	facts, _, _ = strings.Cut(facts, "\n\n")
+	for _, fact := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(facts, -1) {
+		risks = append(risks, `rules: [{name: a, for: 1h, when: "bought or lost and `+fact[1]+`"}]`)
+	}
+	paths := []string{"../../../config/samples/18-freqtrade-protections/agent.yaml"}
+	for _, risk := range risks {
+		paths = append(paths, withRisk(t, risk))
+	}
+	for _, path := range paths {
+		if _, err := manifest.Load(path, config.Machine{}); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestOnlyBadRulesAreLeftOutForADaemon(t *testing.T) {
+	for risk, want := range map[string]string{
+		"rules: [{name: a, when: lots, for: 1h}]":       "agent.yaml:7: spec.risk.rules[0].when: a: ",
+		"rules: [{name: a, when: holding, then: Sell}]": "spec.risk.rules[0].then",
+		"rules: [{name: a, whn: lost}]":                 "spec.risk.rules[0].whn",
+		"rules: [{name: a, tau: x, for: 1h}]":           "for needs when",
+	} {
+		c, err := manifest.LoadToRun(withRisk(t, risk), config.Machine{})
+		if err != nil || c.BadRules == nil || !strings.Contains(c.BadRules.Error(), want) {
+			t.Errorf("%s: expected BadRules with %q, found %v and %+v", risk, want, err, c)
+		}
+	}
+	if _, err := manifest.LoadToRun(withRisk(t, "stopLossBps: 0\nrules: [{name: a}]"), config.Machine{}); err == nil {
+		t.Error("expected an error for the stop, found none")
+	}
+}

@@ -1,0 +1,27 @@
+package explain
+
+import (
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+)
+
+func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
+	fired := []rules.Verdict{{Name: "two-losses", Since: 951350400000, Until: 952214400000, Because: "lost"}}
+	tick := &core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Rules: fired}, Blocked: reason.OwnerRule}
+	const want = "nothing was bought: rule two-losses fired at 2000-02-24 00:00 (lost) and lasts until 2000-03-05 00:00"
+	if got := result(tick); got != want {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
+
+func TestMinuteAgreesWithPackageTime(t *testing.T) {
+	for ms := int64(0); ms < 5e12; ms += 80_000_001 {
+		if got, want := minute(ms), time.UnixMilli(ms).UTC().Format("2006-01-02 15:04"); got != want {
+			t.Fatalf("%d: expected %s, found %s", ms, want, got)
+		}
+	}
+}
