@@ -36,6 +36,14 @@ func ByRule(c reason.Code, rule string) string {
 	return Reason(c)
 }
 
+// pendingExit returns the reason for a tick's pending exit, with the rule's name if it still fires.
+func pendingExit(t *core.Tick) string {
+	if all := t.Facts.Rules; len(all) > 0 && all[0].Exit {
+		return ByRule(t.Exit, all[0].Name)
+	}
+	return Reason(t.Exit)
+}
+
 func describeRules(all []rules.Verdict) string {
 	texts := make([]string, len(all))
 	for i := range all {

@@ -131,9 +131,9 @@ func result(t *core.Tick) string {
 	case t.Obs.Unresolved != nil:
 		return waitsFor(t)
 	case t.Cancel != "":
-		return "cancelling a live order before the exit: " + Reason(t.Exit)
+		return "cancelling a live order before the exit: " + pendingExit(t)
 	case t.Exit != "":
-		return fmt.Sprintf("an exit of %s is pending (%s), but %s", amount(t.Position), Reason(t.Exit), InTick(t.Denied, t))
+		return fmt.Sprintf("an exit of %s is pending (%s), but %s", amount(t.Position), pendingExit(t), InTick(t.Denied, t))
 	case t.Position > 0 && t.Obs.Account.Err != "":
 		return fmt.Sprintf("the position of %s is held, but %s", amount(t.Position), InTick(reason.BalancesUnknown, t))
 	case t.Position > 0:
@@ -172,7 +172,7 @@ func waitsFor(t *core.Tick) string {
 	o := t.Obs.Unresolved
 	text := fmt.Sprintf("the status of %s %s is unknown (%s)", o.Side, o.ID, o.Err)
 	if t.Exit != "" {
-		return fmt.Sprintf("%s, which blocks the exit (%s)", text, Reason(t.Exit))
+		return fmt.Sprintf("%s, which blocks the exit (%s)", text, pendingExit(t))
 	}
 	return text + ", which blocks other orders"
 }
