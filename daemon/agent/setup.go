@@ -54,6 +54,9 @@ func readSetup(c *config.Config) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := engine.CheckRules(set, c.Params.OwnerRules); err != nil {
+		return nil, err
+	}
 	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
 		return nil, err
 	}

@@ -16,6 +16,8 @@ const (
 	MaxRules  = 12
 	MaxName   = 32
 	MaxClaims = 16
+	// MaxSpecBytes bounds the specs of all rules, as JSON strings. So many fit beside the bundled specs.
+	MaxSpecBytes = 10 << 10
 	// MaxEvents is the length of the journal.
 	MaxEvents = 256
 	// MaxBecause bounds Verdict.Because, in bytes of JSON.
@@ -72,11 +74,18 @@ type Rule struct {
 func Compile(sources []Source, hasZone func(name string) bool) ([]Rule, []*Error) {
 	var all []Rule
 	var refused []*Error
+	size := 0
 	for i := range sources {
 		var r Rule
 		field, err := "name", checkName(sources[:i], sources[i].Name)
 		if err == nil {
 			r, field, err = compile(&sources[i], hasZone)
+		}
+		encoded, _ := json.Marshal(r.Spec) // a string never fails
+		size += len(encoded)
+		if err == nil && size > MaxSpecBytes {
+			field, err = "name", fmt.Errorf("the Tau of all rules must have at most %d bytes, got %d with this one, where each of <, > and & "+
+				"counts as six: remove a rule, or count over a duration in place of since", MaxSpecBytes, size)
 		}
 		if err != nil {
 			refused = append(refused, &Error{Index: i, Name: sources[i].Name, Field: field, Err: err})

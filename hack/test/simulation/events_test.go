@@ -21,8 +21,8 @@ type kind struct {
 	weight int
 	// live kinds need an exchange, and cluster kinds a Lease. Without that they do nothing.
 	live, cluster bool
-	// streams and approval kinds need the trait of that name.
-	streams, approval bool
+	// streams, approval and rules kinds need the trait of that name.
+	streams, approval, rules bool
 	// harmless kinds give the agent no reason to sell.
 	harmless bool
 	apply    func(w *world, arg string)
@@ -92,6 +92,7 @@ var kinds = []kind{
 		w.manifest = append(w.manifest, edits[name])
 		w.stop()
 	}},
+	{name: "rule", args: "first renamed edited removed", rules: true, apply: (*world).editRule},
 
 	// The user at the daemon's machine.
 	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Halt: "maintenance"}) }},
@@ -179,7 +180,7 @@ func kindOf(name string) *kind {
 
 func (k *kind) fits(s *script) bool {
 	hasTraits := (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams")) && (!k.approval || s.has("approval"))
-	return hasTraits && (!k.live || s.venue != "paper")
+	return hasTraits && (!k.rules || s.has("rules")) && (!k.live || s.venue != "paper")
 }
 
 func duration(text string) time.Duration { return must(time.ParseDuration(text)) }

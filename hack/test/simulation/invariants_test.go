@@ -51,6 +51,7 @@ var invariants = []invariant{
 	{name: "sends nothing without the Lease", submit: holdsTheLease},
 	{name: "buys only when it may", submit: mayBuy},
 	{name: "buys only with an approval", submit: wasApproved},
+	{name: "buys only as often as its rule allows", submit: obeysItsRule, always: notesBuys},
 	{name: "keeps its position when nothing is wrong", submit: hasAReasonToSell},
 	{name: "never sells into a wick", always: sellsAboveTheFloor},
 	{name: "sells in time", always: sellsInTime},

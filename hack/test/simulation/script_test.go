@@ -44,6 +44,7 @@ var traits = []trait{
 	{name: "notify", spec: notifySpec},                                                 // never drawn: see TestNotifications
 	{name: "streams"},                                                                  // the sources are exchanges: see addStreams
 	{name: "approval", spec: "risk: {approval: {timeout: 1m}}"},                        // see addApproval
+	{name: "rules", spec: ruleVersions["first"]},                                       // never drawn: see TestRules
 	{name: "cluster", percent: 50},                                                     // in a pod, with a Lease and a RiskPolicy
 	{name: "foreign", percent: 60, venues: "kraken binance"},                           // the account has coins of its owner
 	{name: "lowtier", percent: 30, venues: "kraken"},                                   // the lowest rate limit

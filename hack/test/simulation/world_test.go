@@ -67,6 +67,7 @@ type world struct {
 	approver                  approver
 
 	owner owner
+	rule  ruleEvidence
 	evidence
 }
 
