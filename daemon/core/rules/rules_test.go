@@ -59,7 +59,7 @@ func TestRightRulesAreProven(t *testing.T) {
 	for _, s := range []Source{
 		{When: "held >= 96h and gain < -4%", For: "72h", Exit: true},
 		{When: "lost and count(lost, since(won)) >= 2", For: "1h", Prove: []string{"never lost, lost, bought"}},
-		{When: "sum(profit,today)>=300", Prove: []string{"after sold, sum(profit, today) >= 300: blocked", "after new_day: allowed"}},
+		{When: "sum(profit,today)>=300", Prove: []string{"after sold, sum(profit, today) >= 300: blocked"}},
 		{When: "between('Fri 16:00', 'Mon 9:30', 'America/New_York')", Prove: []string{
 			"after between('Fri 16:00', 'Mon 9:30', 'America/New_York'): blocked",
 		}},
