@@ -48,6 +48,7 @@ var mayImport = map[string][]string{
 	"daemon/core/reason":          nil,
 	"daemon/core/guard":           {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":          {"daemon/core/guard", "daemon/fixed"},
+	"daemon/core/rules":           {"daemon/fixed", "daemon/sys/spelling", "daemon/tau", "daemon/tau/lang"},
 	"daemon/core/signal":          {"daemon/fixed"},
 	"daemon/config":               {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/sys/credential"},
 	"daemon/core/contract":        {"daemon/tau"},
@@ -64,15 +65,17 @@ var mayImport = map[string][]string{
 	},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
 	"daemon/config/agentspec": {
-		"api/v1alpha1", "daemon/config/proof", "daemon/core/maxloss", "daemon/fixed", "daemon/sys/credential",
+		"api/v1alpha1", "daemon/config/proof", "daemon/core/contract", "daemon/core/maxloss", "daemon/core/rules", "daemon/fixed",
+		"daemon/sys/credential",
 	},
 	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling", "specs"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
-	"daemon/config/proof": {"daemon/core/contract", "specs"},
-	"daemon/prove":        {"daemon/config/proof", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
-	"daemon/venue":        {"daemon/core", "daemon/fixed"},
-	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
+	"daemon/config/proof":   {"daemon/core/contract", "daemon/tau/lang", "specs"},
+	"daemon/prove":          {"daemon/config/proof", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/prove/controls", "daemon/tau"},
+	"daemon/prove/controls": {"daemon/core/...", "daemon/fixed"},
+	"daemon/venue":          {"daemon/core", "daemon/fixed"},
+	"daemon/venue/paper":    {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {
 		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/sys/ratelimit", "daemon/venue",
 	},
@@ -124,10 +127,10 @@ var mayImport = map[string][]string{
 		"daemon/config", "daemon/config/agentspec", "daemon/market/candle/exchange", "daemon/report/trades",
 	},
 	// engine is the one package that knows where a spec runs.
-	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/tau/..."},
+	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/core/rules", "daemon/tau/..."},
 	"daemon/loop/replay": {
-		"daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/loop/engine", "daemon/strategy",
-		"daemon/tau",
+		"daemon/config", "daemon/core", "daemon/core/rules", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/loop/engine",
+		"daemon/strategy", "daemon/tau",
 	},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
 	"daemon/loop/execution": {
@@ -186,7 +189,7 @@ var mayImport = map[string][]string{
 var (
 	pure = []string{
 		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
-		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss",
+		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss", "daemon/core/rules", "daemon/sys/spelling",
 	}
 	pureStandard = []string{
 		"bytes", "cmp", "encoding/json", "errors", "fmt", "iter", "math", "math/bits", "path", "slices", "sort", "strconv", "strings",
@@ -215,10 +218,13 @@ var notLinkedInto = map[string][]string{
 		"k8s.io/client-go/tools/cache",
 		"k8s.io/client-go/dynamic", "k8s.io/api/apps",
 	},
-	// The operator cannot trade. Of core it links only the specs' contract and maxloss: see overlinked.
+	// The operator cannot trade. Of core it links only the specs' contract, maxloss and rules: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
 		module + "daemon/market/oracle", module + "daemon/loop", module + "daemon/prove", "github.com/adshao/go-binance"},
 }
+
+// sharedWithOperator lists the packages below core that the operator may link.
+var sharedWithOperator = []string{"daemon/core/contract", "daemon/core/maxloss", "daemon/core/rules"}
 
 // pkg is a package and its imports, by import path.
 type pkg struct {
@@ -440,7 +446,7 @@ func overlinked(pkgs map[string]pkg) (found []string) {
 			}
 			linked[path] = true
 			for _, f := range forbidden {
-				if within(path, f) && path != module+"daemon/core/contract" && path != module+"daemon/core/maxloss" {
+				if within(path, f) && !slices.Contains(sharedWithOperator, strings.TrimPrefix(path, module)) {
 					found = append(found, fmt.Sprintf("%s links %s, through %s", main, path, by))
 				}
 			}

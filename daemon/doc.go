@@ -33,6 +33,7 @@
 //	strategy                   user strategies: a subprocess, an HTTP service, or pushed proposals
 //
 //	prove                      model-checks every reachable state of core and the specs
+//	prove/controls             checks every limit and gate of core on single ticks
 //	venue                      the interface of venues, and what the exchanges share
 //	venue/binance              Binance spot
 //	venue/binance/binancetest  a simulated Binance, for tests
@@ -62,6 +63,7 @@
 //	core/guard                 pure: freshness, profit, failure echo, cooldown, risk
 //	core/maxloss               pure: the most that a day can cost
 //	core/reason                pure: the reason codes
+//	core/rules                 pure: an owner's rules: notation, proof, runtime and journal
 //	core/signal                pure: the built-in signal
 //	core/solver                pure: break-even price and trade size after all costs
 //

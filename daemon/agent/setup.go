@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -33,10 +34,15 @@ func NewSetup(c *config.Config) (*Setup, error) {
 	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
-	return readSetup(c)
+	s, err := readSetup(c)
+	if err != nil {
+		return nil, err
+	}
+	return s, s.Config.BadRules
 }
 
-// readSetup is NewSetup without the checks of the files and the sandbox.
+// readSetup is NewSetup without the checks of the files and the sandbox. Rules that do not fit the
+// ledger become Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
 	set, err := ReadSpecs(c)
 	if err != nil {
@@ -48,12 +54,24 @@ func readSetup(c *config.Config) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := engine.CheckRules(set, c.Params.OwnerRules); err != nil {
+		return nil, err
+	}
 	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
 		return nil, err
 	}
 	sources, err := oracle.New(c.Oracle.Sources)
 	if err != nil {
 		return nil, err
+	}
+	var texts []string
+	for _, spec := range set {
+		texts = append(texts, spec.Text)
+	}
+	if err := agentspec.CheckRulesFit(c.Params.OwnerRules, texts); err != nil {
+		without := *c
+		without.Params.OwnerRules, without.BadRules = nil, err
+		c = &without
 	}
 	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
 }
@@ -67,27 +85,32 @@ func runDir(c *config.Config) string {
 	return filepath.Join(c.Paths.StateDir, "taud-run")
 }
 
-// ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the
-// supporting specs, it must hold all. What the user does not supply is taken from the bundled set,
-// whose long-hold kernel serves a user's strategy.
+// ReadSpecs reads the kernel and the supporting specs. What the user does not supply is taken from
+// the bundled set.
 func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 	own := func(name string) bool {
-		_, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, name))
+		_, err := os.Lstat(filepath.Join(c.Paths.SpecsRoot, name)) // a broken link is an error, not an absent file
 		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
 	}
-	read := specs.FS.ReadFile
-	for id := range contract.Supporting {
-		if own(id.File()) {
-			read = func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name)) }
+	read := func(name string) ([]byte, error) {
+		if own(name) {
+			return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name))
 		}
+		return specs.FS.ReadFile(name)
 	}
 	switch {
 	case c.Paths.KernelSpec != "":
 		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
 	case own("kernel.tau"):
-		return engine.ReadTexts(read, os.ReadFile, filepath.Join(c.Paths.SpecsRoot, "kernel.tau"))
-	case c.Strategy.Kind() != "":
-		return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelLongHold)
+		return engine.ReadTexts(read, read, "kernel.tau")
 	}
-	return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelV35)
+	return engine.ReadTexts(read, specs.FS.ReadFile, BundledKernel(c))
+}
+
+// BundledKernel returns the path in specs.FS of the kernel that fits the strategy.
+func BundledKernel(c *config.Config) string {
+	if c.Strategy.Kind() != "" {
+		return specs.KernelLongHold
+	}
+	return specs.KernelV35
 }

@@ -95,7 +95,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	if s.Position.Qty > 0 {
 		b.held++
 	} else if why := d.Facts.Risk.NoEntry; why != "" && o.Closed == "" {
-		b.noEntry[explain.Reason(why)]++
+		b.noEntry[explain.ByRule(why, blockingRule(why, d))]++
 	}
 	if q := &s.Quarantine; q.Active {
 		b.quarantined++
@@ -197,10 +197,10 @@ func (b *book) summary(d *DataSummary) (*Summary, error) {
 	if b.strategy.Requests > 0 {
 		s.Strategy = &b.strategy
 		if totals.UnfilledBuys > 0 {
-			b.missed[buyNotFilled] = totals.UnfilledBuys
+			b.missed[obstacle{code: buyNotFilled}] = totals.UnfilledBuys
 		}
 		if open := b.last.open; open != nil && open.Side == core.Buy && b.last.position.Qty == 0 {
-			b.missed[dataEnded]++
+			b.missed[obstacle{code: dataEnded}]++
 		}
 	}
 	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve

@@ -31,7 +31,7 @@ type Config struct {
 	Notify Notify
 
 	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
-	// machine, on the notifications, or on the manifest's comments and layout.
+	// machine, on the notifications, on the rules, or on the manifest's comments and layout.
 	Digest string
 	// SpecDigest is that of the function [SpecDigest].
 	SpecDigest string
@@ -41,6 +41,9 @@ type Config struct {
 	Exchanges []string
 	// Warnings are problems that do not prevent a start, one line each.
 	Warnings []string
+	// BadRules is why spec.risk.rules was left out, or nil. Such a configuration must not buy. See
+	// manifest.LoadToRun.
+	BadRules error
 
 	origin agentspec.Origin
 	// ownLimits is for WithoutSignal.

@@ -38,9 +38,9 @@
 //     be in progress at any tick.
 //
 // Some events are covered by these choices without being named. A guard error is an external
-// anomaly with the bits of such a tick. One warning stands for all that block a buy. Trading hours and
-// the daily trade limit block a buy just as insufficient funds do. A pushed flat stays in effect
-// until the position is closed, which is the same as a strategy proposing flat at every tick.
+// anomaly with the bits of such a tick. One warning stands for all that block a buy. A pushed flat
+// stays in effect until the position is closed, which is the same as a strategy proposing flat at
+// every tick.
 // Fees and rounding change only amounts.
 // StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
 //
@@ -61,7 +61,8 @@
 //
 // Equivalent choices. The function reduce maps each choice to a representative. A state has two
 // halves, the book and the counts, that interact only through a few bits, so a tick runs once for
-// each book and value of those bits.
+// each book and value of those bits. The rules that rely on what the bundled specs do are off if
+// any spec differs from them in its parsed form: see explorer.edited. The others rely only on core.
 //
 // The package does not rely on these arguments alone. At a sample of the states, an audit draws a
 // choice from the full set and runs it on the complete state. If the result is not among the
@@ -85,8 +86,8 @@
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
 // Both are therefore also explored in isolation, with every input row.
 //
-// All of this runs without approvals. The discipline for those has a smaller exploration of its own,
-// with the shortest limits, a few kinds of trouble and a venue that responds at once: see approval.go.
+// The graph has no daily loss limit, trade limit, RiskPolicy or approval. Core enforces those whatever
+// the specs say, so the discipline Controls checks them on single ticks: see package controls.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
@@ -99,7 +100,7 @@
 // # What is not proven
 //
 //   - Arithmetic. The tests of guard and specs show that the guards compute correctly, and that 01
-//     and 02 compare correctly.
+//     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The tests

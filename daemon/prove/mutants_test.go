@@ -104,6 +104,9 @@ var monitorMutants = []mutant{
 	{"08 does not pass the echo on", int(contract.ExitAdapter), "(ofailure_echo[t] = iecho[t] | iquarantined[t])",
 		"(ofailure_echo[t] = iquarantined[t])", Echo},
 	{"08 does not pass a breached limit on", int(contract.ExitAdapter), "| irisk_breached[t])", "| irisk_breached[t] & iposition[t]')", Stops},
+	{"08 ignores flat", int(contract.ExitAdapter), "(iabove_target[t] | irisk_breached[t])", "irisk_breached[t]", Agreement},
+	{"07 buys without a signal", int(contract.EntryAdapter), "iholding[t]' & ibelow_band[t]'", "iholding[t]' & ibelow_band[t]' & itrend_up[t]'",
+		Agreement},
 	{"08 passes a profit on under an echo", int(contract.ExitAdapter), "ifresh[t] & iposition[t] & iecho[t]' & iquarantined[t]'",
 		"ifresh[t] & iposition[t] & iquarantined[t]'", Profit},
 	{"08 passes a profit on that the guard denies", int(contract.ExitAdapter), "(oprofit_guard[t] = iprofit_ok[t] & ifresh[t]",
@@ -163,7 +166,10 @@ func refuteAll(t *testing.T, kernel string, list []mutant) {
 			head := s.Text[:len(s.Text)-len(formula(s.Text))]
 			*s = spec(s.Name, head+strings.Replace(formula(s.Text), m.from, m.to, 1))
 			d, l := m.breaks, limitsFor(m.breaks)
-			r := prove(t, set, l, Options{Only: &d, Audit: 0.05})
+			r, err := newProver(set, l, Options{Only: &d, Audit: 0.05}).prove(t.Context()) // Prove refuses an edited 01 or 02
+			if err != nil {
+				t.Fatal(err)
+			}
 			v := &r.Verdicts[0]
 			if v.Proven {
 				t.Fatalf("expected %s to be refuted, found it proven over %d states", d, r.States)

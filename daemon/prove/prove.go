@@ -2,10 +2,15 @@ package prove
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/prove/controls"
 )
 
 // Options are the settings of a proof.
@@ -19,16 +24,23 @@ type Options struct {
 	// Audit is the share of states, 0 to 1, at which a random choice is run in full and compared
 	// with what was explored.
 	Audit float64
+	// Causes is how many causes the discipline Controls combines. It always runs core's own functions.
+	Causes int
 }
 
-// DefaultAudit is the share that taud spec prove uses.
-const DefaultAudit = 0.02
+// The options that taud spec prove and the proof for mode Live use.
+const (
+	DefaultAudit  = 0.02
+	DefaultCauses = 3
+)
 
 // Report is the result of a proof.
 type Report struct {
 	Kernel string `json:"kernel"`
 	// Digests of the specs: 01 to 08, then the kernel.
 	Digests []string `json:"digests"`
+	// Edited names the specs that differ from the bundled ones in more than comments and white space.
+	Edited []string `json:"edited,omitempty"`
 	// Limits are the limits that the proof is for. Explored are the shorter ones that stood for
 	// them.
 	Limits   Limits `json:"limits"`
@@ -47,6 +59,9 @@ type Report struct {
 	// Vacuous is the reason why the kernel can never trade, which makes the proof meaningless. It
 	// is empty if the kernel can trade.
 	Vacuous string `json:"vacuous,omitempty"`
+	// Controls is the check of the limits and gates. Gaps lists what that leaves out.
+	Controls controls.Report `json:"controls"`
+	Gaps     []controls.Gap  `json:"gaps"`
 }
 
 // Verdict is the result for one discipline.
@@ -54,6 +69,8 @@ type Verdict struct {
 	Discipline string `json:"discipline"`
 	Statement  string `json:"statement"`
 	Proven     bool   `json:"proven"`
+	// NotChecked means that it is neither proven nor refuted. That happens only if another is refuted.
+	NotChecked bool `json:"not_checked,omitempty"`
 	// Vacuous means that the discipline holds only because its event never happens.
 	Vacuous bool `json:"vacuous,omitempty"`
 	// Bound is the largest number of ticks found, for a liveness discipline.
@@ -66,7 +83,7 @@ type Verdict struct {
 // Refuted returns the names of the disciplines that do not hold.
 func (r *Report) Refuted() (names []string) {
 	for i := range r.Verdicts {
-		if v := &r.Verdicts[i]; !v.Proven {
+		if v := &r.Verdicts[i]; !v.Proven && !v.NotChecked {
 			names = append(names, v.Discipline)
 		}
 	}
@@ -74,13 +91,48 @@ func (r *Report) Refuted() (names []string) {
 }
 
 // Prove explores every reachable state and checks the disciplines. set holds the specs 01 to 08,
-// then the kernel. An error means that the result is inconclusive: a spec is invalid, there are too
-// many states (ErrTooLarge), an audit failed, or ctx is done.
+// then the kernel. An error means that the result is inconclusive: a spec is invalid, 01 or 02 is
+// edited, there are too many states (ErrTooLarge), an audit failed, or ctx is done. Only the last
+// can end differently in another attempt.
 func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (*Report, error) {
-	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l}}
+	if _, err := newAutomata(set, true); err != nil {
+		return nil, err
+	}
+	request := requestOf(set)
+	if err := request.Checkable(); err != nil {
+		return nil, err
+	}
+	p := newProver(set, l, o)
+	report, err := p.prove(ctx)
+	if errors.Is(err, errAbstraction) && len(p.report.Edited) > 0 {
+		return nil, fmt.Errorf("not checked: the prover's abstractions do not fit your edit of %s", strings.Join(p.report.Edited, ", "))
+	}
+	return report, err
+}
+
+// requestOf returns a request with the texts of the specs.
+func requestOf(set [SpecCount]core.Spec) *proof.Request {
+	r := &proof.Request{}
+	for i := range set {
+		r.Specs[i] = []byte(set[i].Text)
+	}
+	return r
+}
+
+func newProver(set [SpecCount]core.Spec, l Limits, o Options) *prover {
+	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l, Gaps: controls.Gaps()}}
+	request := requestOf(set)
 	for i := range set {
 		p.report.Digests = append(p.report.Digests, set[i].Digest)
+		if request.Edited(contract.ID(i)) {
+			p.report.Edited = append(p.report.Edited, set[i].Name)
+		}
 	}
+	return p
+}
+
+func (p *prover) prove(ctx context.Context) (*Report, error) {
+	o := p.options
 	x, err := p.explore(ctx, o.Only, false)
 	if err != nil {
 		return nil, err
@@ -89,7 +141,8 @@ func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (
 	if o.Only == nil {
 		p.report.reach(x.happened)
 	}
-	for d := range disciplines {
+	var verdicts [disciplines]*Verdict
+	for _, d := range cheapestFirst() {
 		if o.Only != nil && d != *o.Only {
 			continue
 		}
@@ -101,9 +154,27 @@ func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (
 		if v.Proven && o.Only == nil && about != always {
 			v.Vacuous = !x.happened.has(about)
 		}
-		p.report.Verdicts = append(p.report.Verdicts, v)
+		verdicts[d], p.refuted = &v, p.refuted || !v.Proven
+	}
+	for _, v := range verdicts {
+		if v != nil {
+			p.report.Verdicts = append(p.report.Verdicts, *v)
+		}
 	}
 	return &p.report, nil
+}
+
+// liveness are the disciplines whose counterexample may need every state of the real limits.
+var liveness = []Discipline{Stops, Trapped, Release}
+
+// cheapestFirst returns all disciplines, with those of liveness last.
+func cheapestFirst() (list []Discipline) {
+	for d := range disciplines {
+		if !slices.Contains(liveness, d) {
+			list = append(list, d)
+		}
+	}
+	return append(list, liveness...)
 }
 
 // reach notes which events can happen.
@@ -126,6 +197,7 @@ type prover struct {
 	options Options
 	report  Report
 	exact   *explorer // the exploration of the real limits, once it was needed
+	refuted bool      // some discipline has a counterexample
 }
 
 // explore creates an explorer and runs it. With only, it stops at the first violation of that
@@ -157,15 +229,21 @@ func (p *prover) explore(ctx context.Context, only *Discipline, whole bool) (*ex
 // verdict returns x's verdict on a discipline. A violation may be an artifact of shortened limits
 // or abstracted states, so verdict then explores again without those abstractions.
 func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
+	if d == Controls {
+		return p.checkControls(), nil
+	}
 	v, err := x.verdict(ctx, d)
 	switch {
-	case err != nil || v.Proven || d == Watch || d == Approval:
+	case err != nil || v.Proven || d == Watch:
 		return v, err
 	case !x.whole && (d == Burned && x.automata.burned >= 0 || d == Stops && x.refuted[d] != nil):
 		if x, err = p.explore(ctx, &d, true); err != nil {
 			return v, err
 		}
-	case x.cuts.on && (d == Trapped || d == Release || d == Stops) && x.refuted[d] == nil:
+	case x.cuts.on && slices.Contains(liveness, d) && x.refuted[d] == nil:
+		if p.exact == nil && p.refuted { // one counterexample is enough, and this one may take gigabytes
+			return Verdict{Discipline: v.Discipline, Statement: v.Statement, NotChecked: true}, nil
+		}
 		if p.exact == nil {
 			p.options.Exact = true
 			if p.exact, err = p.explore(ctx, nil, false); err != nil {
@@ -181,6 +259,17 @@ func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdic
 		return v, nil
 	}
 	return x.verdict(ctx, d)
+}
+
+// checkControls returns the verdict on the discipline Controls, which needs no graph.
+func (p *prover) checkControls() Verdict {
+	v := Verdict{Discipline: Controls.String(), Statement: Controls.Statement(), Proven: true}
+	p.report.Controls = controls.Check(p.options.Causes)
+	if b := p.report.Controls.Breach; b != nil {
+		v.Proven, v.Why = false, b.Why
+		v.Trace = &Trace{Steps: []Step{{Move: "causes", Text: b.Given()}}}
+	}
+	return v
 }
 
 func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err error) {
@@ -214,8 +303,6 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 		}
 	case Watch:
 		err = x.watch(&v)
-	case Approval:
-		err = x.approve(ctx, &v)
 	}
 	return v, err
 }

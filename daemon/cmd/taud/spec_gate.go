@@ -77,16 +77,19 @@ func proveRequest(ctx context.Context, r *proof.Request) (proof.Outcome, string)
 			set[i].Name = id.File()
 		}
 	}
-	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit})
-	if err != nil {
-		return proof.Unfinished, err.Error()
+	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit, Causes: prove.DefaultCauses})
+	switch {
+	case ctx.Err() != nil:
+		return proof.Unfinished, "the proof was interrupted"
+	case err != nil:
+		return proof.NotChecked, err.Error()
 	}
 	if refuted := report.Refuted(); len(refuted) > 0 {
 		var text strings.Builder
 		o := &printer{w: &text}
 		o.line("refuted: %s", strings.Join(refuted, ", "))
 		for i := range report.Verdicts {
-			if v := &report.Verdicts[i]; !v.Proven {
+			if v := &report.Verdicts[i]; !v.Proven && !v.NotChecked {
 				printCounterexample(o, v)
 			}
 		}

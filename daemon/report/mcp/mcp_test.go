@@ -349,3 +349,10 @@ func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 		t.Errorf("want 100 candles and the note %q, got %d in %s", note, n, got)
 	}
 }
+
+func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
+	_, err := mcp.New(mcp.Options{StatusURL: "http://127.0.0.1:8080", InboxURL: "http://127.0.0.1:8081", Token: "x"})
+	if want := "token: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("want %q, got %v", want, err)
+	}
+}

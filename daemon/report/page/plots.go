@@ -82,7 +82,7 @@ func (p *plots) outcome(o *core.Outcome) {
 	if o.Stop {
 		order.Reason = "exchange stop"
 	} else if p.action.Side == o.Side {
-		order.Qty, order.Reason = p.action.Qty, explain.Exit(p.action.Reason, &p.quarantine)
+		order.Qty, order.Reason = p.action.Qty, explain.Exit(&p.action, &p.quarantine)
 	}
 	switch {
 	case len(o.Fills) > 0:

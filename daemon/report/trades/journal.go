@@ -89,7 +89,7 @@ func (j *Journal) Change(ms int64, after *Books) {
 	case j.open != nil && (after.position.Cost < before.position.Cost || after.position.Qty == 0):
 		t := j.open
 		t.Proceeds, t.Gross, t.Net = j.add(t.Proceeds, flow), j.add(t.Gross, flow), j.add(t.Net, realized)
-		t.Reason = cmp.Or(t.Reason, explain.Exit(before.exit, &before.quarantine))
+		t.Reason = cmp.Or(t.Reason, explain.Reason(explain.ExitCause(before.exit, &before.quarantine)))
 		t.note("coins were written off, so the proceeds are an estimate")
 		j.closeIfFlat(ms, after)
 	case realized != 0:
@@ -210,7 +210,7 @@ func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *
 	}
 	gone := j.books.position.Qty - after.position.Qty
 	if out.Side == core.Sell && gone > 0 {
-		t.Reason, t.Forced = explain.Exit(order.Reason, &after.quarantine), order.Forced
+		t.Reason, t.Forced = explain.Exit(order, &after.quarantine), order.Forced
 		if dust := gone - taken(out.Fills); dust > 0 {
 			t.note("dust of " + dust.String() + " stays in the account, and is booked as sold at 0")
 		}
