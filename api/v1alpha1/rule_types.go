@@ -44,8 +44,7 @@ type Rule struct {
 	Tau string `json:"tau,omitempty"`
 
 	// then is what the rule does while it fires. Block blocks buys. Exit also sells the position.
-	// Default: Block.
-	// +kubebuilder:default=Block
+	// If absent, it is Block.
 	// +optional
 	Then RuleEffect `json:"then,omitempty"`
 

@@ -57,7 +57,7 @@ func settings(c *config.Config) (all []Setting) {
 		path := "risk.rules[" + r.Name + "]"
 		ifSet(path+".when", r.When)
 		ifSet(path+".for", r.For)
-		always(path+".then", r.Then)
+		ifSet(path+".then", r.Then)
 	}
 	ifSet("oracle.maxMoveBps", p.MaxMoveBps)
 	return all
