@@ -379,9 +379,10 @@ func TestVerdicts(t *testing.T) {
 		"a step back prolongs none": {"sold", "1h", trade, Now{MS: noon - dayMS + hourMS, StepMS: -dayMS}, nil},
 		"a zone": {"between('08:00', '08:30', 'America/New_York')", "", trade, Now{MS: noon, Offsets: []int16{-240}},
 			[]Verdict{{Since: noon, Because: "between('08:00', '08:30', 'America/New_York')"}}},
-		"a weekday":              {"between('Tue 00:00', 'Mon 12:00')", "", trade, Now{MS: noon}, nil},
-		"an unknown level":       {"not spread < 1%", "1h", trade, Now{MS: noon}, nil},
-		"beyond the journal":     {"count(sold, 2h) >= 3", "", func(j *Journal) { *j = Incomplete(noon) }, Now{MS: noon + hourMS}, []Verdict{{Blind: true, Because: "count(sold, 2h) >= 3"}}},
+		"a weekday":        {"between('Tue 00:00', 'Mon 12:00')", "", trade, Now{MS: noon}, nil},
+		"an unknown level": {"not spread < 1%", "1h", trade, Now{MS: noon}, nil},
+		"beyond the journal": {"count(sold, 2h) >= 3", "", func(j *Journal) { *j = Incomplete(noon) }, Now{MS: noon + hourMS},
+			[]Verdict{{Blind: true, Because: "count(sold, 2h) >= 3"}}},
 		"within the journal now": {"count(sold, 2h) >= 3", "", func(j *Journal) { *j = Incomplete(noon) }, Now{MS: noon + 2*hourMS}, nil},
 		"a full journal": {"count(won, 2h) >= 1", "", func(j *Journal) {
 			for range MaxEvents/2 + 1 {
