@@ -49,7 +49,7 @@ func TestASaleIsReportedWithItsCauseAndRecord(t *testing.T) {
 	}
 	outcomes := g.Outcomes()
 	fill := outcomes[len(outcomes)-1].Fills[0]
-	want := fmt.Sprintf("[{%d StopLoss %s %s}]", last, fill.Qty, fill.Price.Rounded())
+	want := fmt.Sprintf("[{%d StopLoss  %s %s}]", last, fill.Qty, fill.Price.Rounded()) // no rule
 	if got := fmt.Sprint(g.Report(v1alpha1.PhaseRunning).Sales); got != want {
 		t.Errorf("expected %s, found %s", want, got)
 	}
