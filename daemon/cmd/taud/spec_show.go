@@ -46,7 +46,7 @@ func specShowCommand() *cobra.Command {
 func ruleLines(r *v1alpha1.Rule) [][2]string {
 	text := r.Name + ": blocks buys"
 	if r.Then == v1alpha1.RuleExit {
-		text += " and sells"
+		text = r.Name + ": sells, and blocks buys"
 	}
 	switch when := strings.Join(strings.Fields(r.When), " "); {
 	case r.Tau != "":

@@ -33,6 +33,8 @@ type File struct {
 
 	object map[string]any
 	origin agentspec.Origin
+	// text is the YAML that was parsed, by lines.
+	text []string
 	// policies are the file's documents of kind RiskPolicy. Only CheckPolicy reads them.
 	policies []*yamlv3.Node
 	// accepted holds the groups of settings that have passed the CRD's validation: see groups.
@@ -135,6 +137,7 @@ func (f *File) parseYAML(text []byte) error {
 		e.Line = failingLine(text, err)
 		return e
 	}
+	f.text = strings.Split(string(text), "\n")
 	var found []*yamlv3.Node
 	for _, document := range all {
 		switch name := kindOf(document); {
@@ -179,7 +182,7 @@ func kindOf(n *yamlv3.Node) *yamlv3.Node {
 
 // index records the line of every field below n, and reports duplicate keys and misread values.
 func (f *File) index(path string, n *yamlv3.Node, p *agentspec.Problems) {
-	if problem := misread(path, n); problem != "" {
+	if problem := f.misread(path, n); problem != "" {
 		p.Add(path, "%s", problem)
 	}
 	for i, child := range n.Content {

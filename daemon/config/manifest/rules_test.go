@@ -31,7 +31,7 @@ func TestTheRulesOfTheDocsAreProven(t *testing.T) {
 	_, facts, _ := strings.Cut(string(page), "| fact | meaning |")
 	facts, _, _ = strings.Cut(facts, "\n\n")
 	for _, fact := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(facts, -1) {
-		risks = append(risks, `rules: [{name: a, for: 1h, when: "bought or lost and `+fact[1]+`"}]`)
+		risks = append(risks, `rules: [{name: a, for: 1h, when: "bought or (lost and `+fact[1]+`)"}]`)
 	}
 	paths := []string{"../../../config/samples/18-freqtrade-protections/agent.yaml"}
 	for _, risk := range risks {

@@ -178,6 +178,7 @@ func isCollection(value any) bool {
 // typeMismatch says what to write instead of a value of the wrong type.
 func typeMismatch(path string, value any, s *schema.Structural) string {
 	_, isFraction := value.(float64)
+	_, isMap := value.(map[string]any)
 	switch {
 	case s.Type == "object" && len(s.Properties) > 0:
 		return "must have fields below it (" + strings.Join(slices.Sorted(maps.Keys(s.Properties)), ", ") + ")" + got(value)
@@ -195,6 +196,8 @@ func typeMismatch(path string, value any, s *schema.Structural) string {
 		return fmt.Sprintf("must be in quotes unless it is a whole number: write %q", plain(value))
 	case formatOf(s) != "":
 		return formatOf(s) + got(value)
+	case isMap:
+		return "must be a single value" + got(value) + ": quote a value that contains ': '"
 	case isCollection(value) || value == nil:
 		return "must be a single value" + got(value)
 	}

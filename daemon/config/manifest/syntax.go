@@ -71,8 +71,10 @@ var (
 )
 
 // misread returns why YAML would read an unquoted value otherwise than the user meant it, or "".
-func misread(path string, n *yamlv3.Node) string {
+func (f *File) misread(path string, n *yamlv3.Node) string {
 	switch {
+	case n.Kind == yamlv3.ScalarNode && f.hasLocalTag(n):
+		return "must not begin with !, which YAML drops as a tag: write not in a rule, or quote a string"
 	case n.Kind != yamlv3.ScalarNode || n.Style != 0:
 		return ""
 	case octal.MatchString(n.Value):
@@ -83,4 +85,20 @@ func misread(path string, n *yamlv3.Node) string {
 		return "has no value, so there would be no such limit: give it one, or delete the line"
 	}
 	return ""
+}
+
+// hasLocalTag reports whether a value begins with a single "!". It reads the text, because the parser
+// keeps no trace of the tag in "! holding".
+func (f *File) hasLocalTag(n *yamlv3.Node) bool {
+	if n.Line < 1 || n.Line > len(f.text) {
+		return false
+	}
+	column := 0
+	for at, r := range f.text[n.Line-1] {
+		column++
+		if column == n.Column {
+			return r == '!' && !strings.HasPrefix(f.text[n.Line-1][at:], "!!")
+		}
+	}
+	return false
 }

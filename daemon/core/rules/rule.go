@@ -124,8 +124,8 @@ func compile(s *Source, hasZone func(string) bool) (r Rule, field string, err er
 	switch {
 	case err != nil:
 		return r, field, err
-	case r.zone != "" && (r.zone == "Local" || !hasZone(r.zone)):
-		return r, field, fmt.Errorf("between: expected a time zone by its IANA name, such as 'Europe/Berlin', found '%s'", r.zone)
+	case r.zone != "" && (isMisleading(r.zone) || !hasZone(r.zone)):
+		return r, field, fmt.Errorf("between: expected a time zone by the IANA name of a place, such as 'America/New_York', found '%s'", r.zone)
 	case len(s.Prove) > MaxClaims:
 		return r, "prove", fmt.Errorf("prove must have at most %d claims, got %d", MaxClaims, len(s.Prove))
 	}
@@ -139,6 +139,12 @@ func compile(s *Source, hasZone func(string) bool) (r Rule, field string, err er
 		}
 	}
 	return r, "", nil
+}
+
+// isMisleading reports whether a zone names neither a place nor UTC. EST has no daylight saving time,
+// Etc/GMT+2 is two hours behind UTC, and Local depends on the machine.
+func isMisleading(zone string) bool {
+	return zone != "UTC" && (!strings.Contains(zone, "/") || strings.HasPrefix(zone, "Etc/GMT"))
 }
 
 // spec returns the rule's Tau, and the member that it or the error comes from.

@@ -23,7 +23,9 @@ const (
 	monday = 20_003 * dayMS // 2024-10-07 00:00 UTC
 )
 
-func hasZone(name string) bool { return name == "America/New_York" }
+func hasZone(name string) bool {
+	return slices.Contains([]string{"America/New_York", "EST", "Etc/GMT+2"}, name)
+}
 
 func compiled(t testing.TB, sources ...Source) []Rule {
 	t.Helper()
@@ -98,7 +100,11 @@ func TestMistakesAreRefused(t *testing.T) {
 		{Source{When: "sold", For: "2d"}, "a day is 24h"},
 		{Source{When: "day_loss <= -3%"}, "remove the minus sign"},
 		{Source{When: "between('9:00', 'Fri 16:00')"}, "column 17: expected another time"},
-		{Source{When: "between('9:00', '16:00', 'Mars')"}, "IANA name"},
+		{Source{When: "between('9:00', '16:00', 'Mars/Olympus')"}, "IANA name"},
+		{Source{When: "between('9:00', '16:00', 'EST')"}, "IANA name"},
+		{Source{When: "between('9:00', '16:00', 'Etc/GMT+2')"}, "IANA name"},
+		{Source{When: "won or lost and spread > 1%", For: "1h"}, `column 13: "and" after "or" needs parentheses: write (a or b) and c`},
+		{Source{When: "lost and spread > 1% or won", For: "1h"}, `column 22: "or" after "and" needs parentheses`},
 		{Source{When: "sold", For: "1h", Prove: claim("after spread > 1%: blocked")}, "column 7: expected an event"},
 		{Source{}, "exactly one of when and tau"},
 	} {

@@ -8,15 +8,14 @@ import (
 
 // translate returns the Tau spec of a rule that fires while when is true, and for lasting after that.
 //
-//	when = and { "or" and }
-//	and  = not { "and" not }
+//	when = not { "and" not } | not { "or" not }
 //	not  = "not" not | "(" when ")" | fact
 //	     | "once(" when ", since(" when "))" | "count(" when ", since(" when ")) >=" N
 //
 // The formula is on one line, because the Tau binary takes ten times as long to parse several.
 func translate(when, lasting string) (string, error) {
 	t := &translator{scanner: newScanner(when)}
-	term := t.or()
+	term := t.when()
 	if t.token != "" {
 		t.expected(`"and", "or" or the end`, "")
 	}
@@ -53,18 +52,18 @@ func (t *translator) define(name, term string) string {
 	return name + "[t]"
 }
 
-func (t *translator) or() string {
-	term := t.and()
-	for t.take("or") {
-		term = "(" + term + " | " + t.and() + ")"
-	}
-	return term
-}
-
-func (t *translator) and() string {
+// when gives neither operator precedence, because readers disagree on what "a or b and c" means.
+func (t *translator) when() string {
 	term := t.not()
-	for t.take("and") {
+	operator := t.token
+	for operator == "and" && t.take("and") {
 		term += " & " + t.not()
+	}
+	for operator == "or" && t.take("or") {
+		term = "(" + term + " | " + t.not() + ")"
+	}
+	if t.token == "and" || t.token == "or" {
+		t.fail("%q after %q needs parentheses: write (a %[2]s b) %[1]s c, or a %[2]s (b %[1]s c)", t.token, operator)
 	}
 	return term
 }
@@ -74,7 +73,7 @@ func (t *translator) not() string {
 	case t.take("not"):
 		return "(" + t.not() + ")'"
 	case t.take("("):
-		term := t.or()
+		term := t.when()
 		t.need(")")
 		return "(" + term + ")"
 	case t.take("once"):
@@ -109,13 +108,13 @@ func (t *translator) countsSince() bool {
 // since parses "(what, since(reset))".
 func (t *translator) since() (what, reset string) {
 	t.need("(")
-	what = t.or()
+	what = t.when()
 	t.need(",")
 	if !t.take("since") {
 		t.expected("since(…)", ": write today as since(new_day), and a duration as count(event, duration) >= 1")
 	}
 	t.need("(")
-	reset = t.or()
+	reset = t.when()
 	t.need(")")
 	t.need(")")
 	return what, reset
