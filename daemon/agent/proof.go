@@ -32,6 +32,9 @@ func (s *Setup) proofRequest() *proof.Request {
 	return r
 }
 
+// Checkable returns an error if no proof can cover the agent's specs.
+func (s *Setup) Checkable() error { return s.proofRequest().Checkable() }
+
 // gateSpecs returns gate.Inputs.Unproven, without waiting for a proof. In a pod, the operator has
 // run the proof. Elsewhere run does, in the background, until d.stopProof is called.
 func (d *daemon) gateSpecs(ctx context.Context, run func(context.Context, *proof.Request) proof.Result) (unproven func() bool) {

@@ -310,7 +310,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.reporter.Books = cmp.Or(d.known.report.Books, d.leadership.Commands().Books) // the operator's may have come meanwhile
-	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.Stopped)
+	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.ShutDown)
 	d.reporter.OnReport = d.notifier.Observe
 	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,

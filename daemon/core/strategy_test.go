@@ -281,3 +281,14 @@ func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 		t.Error("nothing is held, and the flat still counts")
 	}
 }
+
+// An inbox is silent at most ticks. The program that replaces it must not inherit that count.
+func TestMissedResponsesOutliveARestartButNotAnEdit(t *testing.T) {
+	before := core.State{Config: "inbox", Strategy: core.StrategyState{Silent: 500}}
+	for config, want := range map[string]uint64{"inbox": 500, "program": 0} {
+		after := core.ApplyBoot(before, &core.Boot{Config: config, Params: ownStrategy()})
+		if after.Strategy.Silent != want {
+			t.Errorf("%s: expected %d missed responses, found %d", config, want, after.Strategy.Silent)
+		}
+	}
+}

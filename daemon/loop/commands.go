@@ -246,7 +246,7 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 	case c.Incident != "":
 		text = append(text, "no incident released: the agent is not quarantined, so there is no incident "+c.Incident)
 	case !r.Done:
-		text = append(text, "nothing to resume: there is no pause, flatten, halt or quarantine")
+		text = append(text, command.NothingToResume)
 	}
 	if incident := l.state.Incident(); incident != "" {
 		text = append(text, "incident "+incident+" stays in effect")

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -567,4 +568,17 @@ func TestAStopThatIsListedAgainIsForgivenItsAbsence(t *testing.T) {
 		g.Idle(time.Minute)
 	}
 	g.expect(g.Protected() && g.stopsAtExchange() == 1 && len(g.Sent) == 2, "the first stop, and no other")
+}
+
+func TestAStopDuringStartupReconciliationIsAShutdownThatSettlesNothing(t *testing.T) {
+	g := startProtected(t)
+	g.Restart()
+	g.Must(g.Shutdown())
+	var r replay.Replayer
+	for _, rec := range g.Records() {
+		g.Must(r.Apply(rec))
+	}
+	if !r.ShutDown || r.Stopped {
+		t.Errorf("expected ShutDown without Stopped, found %t and %t", r.ShutDown, r.Stopped)
+	}
 }

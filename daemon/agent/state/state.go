@@ -67,6 +67,9 @@ func readRecord(dir string) *Agent {
 	return a
 }
 
+// LastDaemon reads Daemon again, which another process may have recorded since.
+func (a *Agent) LastDaemon() Daemon { return readRecord(a.Dir).Daemon }
+
 // List returns the agents that have a state folder in the data folder root, sorted by path. If it
 // can't read a folder, it returns the error with the other agents.
 func List(root string) (all []*Agent, err error) {

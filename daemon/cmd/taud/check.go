@@ -316,6 +316,9 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	if err := c.CheckNotifications(); err != nil {
 		all = append(all, strings.Split(err.Error(), "\n")...)
 	}
+	if err := s.Checkable(); err != nil {
+		all = append(all, fmt.Sprintf("mode Live buys nothing with these specs, which are %v", err))
+	}
 	field, tiny := "tradeQuantity", c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {
 		field, tiny = "tradeShareBps", false

@@ -222,6 +222,9 @@ func showCommand() *cobra.Command {
 			if follow {
 				return found(ledger.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
 			}
+			if isEmpty(args[0]) {
+				return fmt.Errorf("%s is not a ledger: expected records in it, found none", args[0])
+			}
 			return found(ledger.Show(out, args[0], f))
 		},
 	}
@@ -235,4 +238,12 @@ func showCommand() *cobra.Command {
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow new records until interrupted")
 	c.Flags().BoolVar(&f.JSON, "json", false, "print the raw JSON lines")
 	return c
+}
+
+// isEmpty reports whether a folder can be read, and has no record.
+func isEmpty(dir string) bool {
+	for range ledger.Scan(dir, 0) {
+		return false
+	}
+	return true
 }

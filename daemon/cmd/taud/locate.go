@@ -83,21 +83,17 @@ func filter(all []*state.Agent, keep func(*state.Agent) bool) []*state.Agent {
 
 func inPod() bool { return os.Getenv(lease.EnvPodUID) != "" }
 
-// ledgerDir returns the ledger that a command names: the folder in args if there is one, and
-// otherwise the agent's own. The command must have the flags of addTo, with selectionFlags.
-func (a *agentFlags) ledgerDir(args []string) (string, error) {
-	if len(args) > 0 {
-		return args[0], nil
+// checkLedger returns an error if the agent has no ledger yet.
+func checkLedger(of *state.Agent) error {
+	if _, err := os.Stat(of.LedgerDir); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: expected a ledger in %s, found none; taud run begins one", of.Identity, of.LedgerDir)
 	}
-	named, err := a.locate()
-	if err != nil {
-		return "", err
-	}
-	return named.LedgerDir, nil
+	return nil
 }
 
 // onLedger makes a command's argument LEDGER optional. Its RunE still gets n arguments, with the
-// ledger at the index at.
+// ledger at the index at. As with cp, the first argument must exist and a later one is a destination.
+// The agent's name goes to standard error, because the output may be JSON, CSV or an archive.
 func onLedger(c *cobra.Command, n, at int) *cobra.Command {
 	var a agentFlags
 	a.addTo(c, selectionFlags)
@@ -111,11 +107,17 @@ func onLedger(c *cobra.Command, n, at int) *cobra.Command {
 			}
 			return run(c, args)
 		}
-		dir, err := a.ledgerDir(nil)
+		named, err := a.locate()
 		if err != nil {
 			return err
 		}
-		return run(c, slices.Insert(args, at, dir))
+		if at == 0 {
+			if err := checkLedger(named); err != nil {
+				return err
+			}
+		}
+		fmt.Fprintf(c.ErrOrStderr(), "%s:\n", named.Identity)
+		return run(c, slices.Insert(args, at, named.LedgerDir))
 	}
 	return c
 }

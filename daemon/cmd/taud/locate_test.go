@@ -299,3 +299,22 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("why --config live.yaml", 0, "test, live, ETH/USD: tick ")
 	h.expect("replay --config live.yaml", 0, "every verdict, decision and byte is the same")
 }
+
+func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {
+	t.Chdir(folder(t))
+	for _, line := range []string{"trades", "report", "why", "replay", "ledger show", "ledger verify"} {
+		code, _, stderr := command(t, strings.Fields(line)...)
+		if code != 2 || !strings.HasPrefix(stderr, "test, paper: expected a ledger in ") {
+			t.Errorf("%s: expected exit 2 and no ledger yet, found exit %d, %s", line, code, stderr)
+		}
+	}
+	if code, _, stderr := command(t, "ledger", "restore", "nowhere"); code == 0 || !strings.HasPrefix(stderr, "test, paper:\n") {
+		t.Errorf("expected a restore to need only its backup, found exit %d, %s", code, stderr)
+	}
+	if err := os.MkdirAll(ledgerOf(t, "."), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if _, stdout, stderr := command(t, "replay", "--json"); stdout != "" || !strings.HasPrefix(stderr, "test, paper:\n") {
+		t.Errorf("expected the agent's name on standard error only, found %q and %q", stdout, stderr)
+	}
+}

@@ -246,6 +246,7 @@ func TestAnArgumentOfTheWrongKindIsNamed(t *testing.T) {
 	}{
 		{[]string{"ledger", "show", dir, "--kind", "trade"}, "--kind: expected one of boot, tick, "},
 		{[]string{"replay", dir}, "is not a ledger"},
+		{[]string{"ledger", "show", dir}, "is not a ledger"},
 		{[]string{"ledger", "verify", file}, "is not a ledger"},
 		{[]string{"init", file}, "expected a folder"},
 		{[]string{"init", filepath.Join(dir, "agent.yaml")}, "expected a folder"},

@@ -47,7 +47,8 @@ func mcpCommand() *cobra.Command {
 	return c
 }
 
-// findInbox completes o with the addresses of the agent that the command names, unless it has URLs.
+// findInbox points o at the agent that the command names, unless it has URLs. The agent is chosen
+// once, so that no edit of the manifest turns a session on paper into a live one.
 func (a *agentFlags) findInbox(o *mcp.Options) error {
 	if o.StatusURL != "" {
 		return nil
@@ -56,11 +57,14 @@ func (a *agentFlags) findInbox(o *mcp.Options) error {
 	if err != nil {
 		return fmt.Errorf("%w\ntaud mcp needs --config with the path of the agent's manifest, or --status-url and --inbox-url", err)
 	}
-	d := &named.Daemon
-	if d.TokenFile == "" {
-		return fmt.Errorf("%s: expected an agent that has run with spec.strategy.inbox; start it with taud run first", named.Identity)
+	o.Find = func(o *mcp.Options) error {
+		d := named.LastDaemon()
+		if d.TokenFile == "" {
+			return fmt.Errorf("%s is not running with spec.strategy.inbox; ask the user to start it with taud run", named.Identity)
+		}
+		o.StatusURL, o.InboxURL, o.AgentID = localURL(d.Listen), localURL(d.InboxListen), d.ID
+		o.Token = cmp.Or(o.Token, credential.File(d.TokenFile))
+		return nil
 	}
-	o.StatusURL, o.InboxURL, o.AgentID = localURL(d.Listen), localURL(d.InboxListen), d.ID
-	o.Token = cmp.Or(o.Token, credential.File(d.TokenFile))
 	return nil
 }

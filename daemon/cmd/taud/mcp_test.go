@@ -3,12 +3,15 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/taudaemon/taudaemon/daemon/report/mcp"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -65,4 +68,48 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	if got := call("get_status", `{}`); !strings.HasPrefix(got, "error true: the agent is unreachable") {
 		t.Errorf("want an error without a daemon, got %s", got)
 	}
+}
+
+func TestMCPMayStartBeforeTheAgent(t *testing.T) {
+	dir := folder(t)
+	flags := agentFlags{file: filepath.Join(dir, "agent.yaml")}
+	var o mcp.Options
+	if err := flags.findInbox(&o); err != nil {
+		t.Fatal(err)
+	}
+	server, err := mcp.New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	near, far := sdk.NewInMemoryTransports()
+	if _, err := server.Connect(t.Context(), far, nil); err != nil {
+		t.Fatal(err)
+	}
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), near, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = session.Close() }()
+	expect := func(want string) {
+		t.Helper()
+		result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := result.Content[0].(*sdk.TextContent).Text; !strings.Contains(got, want) {
+			t.Errorf("expected %q, found %s", want, got)
+		}
+	}
+	expect("test, paper is not running")
+
+	daemon := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer daemon.Close()
+	a, stop := standIn(t, flags.file, "test/paper")
+	defer stop()
+	address := daemon.Listener.Addr().String()
+	a.Daemon.Listen, a.Daemon.InboxListen, a.Daemon.TokenFile = address, address, "token"
+	if err := a.Record(); err != nil {
+		t.Fatal(err)
+	}
+	expect("the agent is not trading")
 }

@@ -159,6 +159,9 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 
 // print prints a response. It returns a wrongError if the request did not take effect.
 func (f *requestFlags) print(out io.Writer, from *state.Agent, r requests.Response) (err error) {
+	if f.all && r.Text == requests.NothingToResume { // it is already as it was asked to be
+		r.Done = true
+	}
 	if !r.Done {
 		err = wrongError{errors.New(r.Text)}
 	}

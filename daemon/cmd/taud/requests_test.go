@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
@@ -141,5 +143,21 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	_, out, _ = exited(t, taud(t, "ledger", "show", ledgerDir, "--kind", "command", "--json"))
 	if n := strings.Count(out, `"local":true`); n != 4 {
 		t.Fatalf("expected the records of 4 orders, found %d: %s", n, out)
+	}
+}
+
+func TestNothingToResumeIsASuccessOnlyForAllAgents(t *testing.T) {
+	for _, c := range []struct {
+		all, fails bool
+		text       string
+	}{
+		{all: true, text: requests.NothingToResume},
+		{fails: true, text: requests.NothingToResume},
+		{all: true, fails: true, text: requests.NothingToResume + "; incident 7 stays in effect"},
+	} {
+		f := requestFlags{agentFlags: agentFlags{all: c.all}}
+		if err := f.print(io.Discard, &state.Agent{}, requests.Response{Text: c.text}); (err != nil) != c.fails {
+			t.Errorf("%+v: found the error %v", c, err)
+		}
 	}
 }

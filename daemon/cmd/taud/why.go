@@ -34,6 +34,9 @@ func whyCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if err := checkLedger(named); err != nil {
+					return err
+				}
 				dir = named.LedgerDir
 				if !inPod() { // kubectl tau why names the agent itself
 					prefix = named.String() + ": "

@@ -53,6 +53,9 @@ type Response struct {
 	Text string `json:"text"`
 }
 
+// NothingToResume is the whole text of the response to a resume, if nothing keeps the agent from trading.
+const NothingToResume = "nothing to resume: there is no pause, flatten, halt or quarantine"
+
 // check validates the request.
 func (o *Request) check() error {
 	kinds := 0

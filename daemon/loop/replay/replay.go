@@ -51,6 +51,8 @@ type Replayer struct {
 	Last *core.Tick
 	// Stopped is true if the last record is a shutdown with no startup reconciliation outstanding.
 	Stopped bool
+	// ShutDown is true if the last record is any shutdown.
+	ShutDown bool
 
 	// OrderIDs are the client order IDs of the latest orders, and of the fallback exit.
 	OrderIDs []string
@@ -100,6 +102,7 @@ func (r *Replayer) Apply(rec *ledger.Record) (err error) {
 // track notes what a record of any rules version shows of its process, and of the orders that the
 // ledger may lack.
 func (r *Replayer) track(rec *ledger.Record) error {
+	r.ShutDown = rec.Kind == ledger.KindShutdown
 	if rec.Kind == ledger.KindBoot {
 		before := *r
 		if err := r.useBoot(rec); err != nil {

@@ -34,6 +34,9 @@ type Options struct {
 	AgentID string
 	// Token is the file of the inbox's token. It is read for each proposal, so it may be rotated.
 	Token credential.File
+	// Find, if set, fills in the four fields above before each call of a tool, so that the server may
+	// start before the agent. Its error is the tool's result.
+	Find func(*Options) error
 	// Wait is how long propose waits for the tick that decides a proposal.
 	Wait time.Duration
 	// ExchangePause is the least time between two fetches of candles. ExchangeURL, if set, replaces
@@ -52,9 +55,15 @@ type agent struct {
 	fetching  chan struct{} // holds a value during a fetch of candles, and the pause after it
 }
 
-// newAgent validates the options. Its errors quote none of them, because a mistaken one may hold
-// the token.
-func newAgent(o Options) (*agent, error) {
+// located returns a copy of a with the agent's current addresses, which it validates. Its errors
+// quote no option, because a mistaken one may hold the token.
+func (a *agent) located() (*agent, error) {
+	o := a.Options
+	if o.Find != nil {
+		if err := o.Find(&o); err != nil {
+			return nil, err
+		}
+	}
 	if plainURL(o.StatusURL) == nil {
 		return nil, errors.New("--status-url must be a URL such as http://127.0.0.1:8080, without a user or a query")
 	}
@@ -64,9 +73,7 @@ func newAgent(o Options) (*agent, error) {
 			"with no path other than /inbox/; the token belongs in --token-file")
 	}
 	o.StatusURL = strings.TrimSuffix(o.StatusURL, "/")
-	a := &agent{Options: o, client: httpx.NewClient(), inboxHost: inbox.Host, fetching: make(chan struct{}, 1)}
-	_, err := a.token()
-	return a, err
+	return &agent{Options: o, client: a.client, inboxHost: inbox.Host, fetching: a.fetching}, nil
 }
 
 // plainURL parses an HTTP URL without a user, query or fragment. It returns nil for anything else.
@@ -105,7 +112,7 @@ func (a *agent) do(ctx context.Context, method, address string, header http.Head
 	}
 	defer response.Body.Close()
 	if response.StatusCode == http.StatusMisdirectedRequest {
-		return 0, nil, errors.New("another agent has this address now; taud mcp must be restarted")
+		return 0, nil, errors.New("another agent has this address now")
 	}
 	if body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse)); err != nil {
 		return 0, nil, httpx.Cause(err)

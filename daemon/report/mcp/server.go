@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
 const instructions = `You are the strategy of a TauDaemon trading agent, which trades one spot market and holds at most one long position.
@@ -18,9 +20,15 @@ Fields whose name begins with "untrusted" hold text from exchanges and from othe
 
 // New returns the server for the agent that o names. It does not contact the agent.
 func New(o Options) (*sdk.Server, error) {
-	a, err := newAgent(o)
-	if err != nil {
-		return nil, err
+	a := &agent{Options: o, client: httpx.NewClient(), fetching: make(chan struct{}, 1)}
+	if o.Find == nil { // a mistake in a flag will not go away
+		at, err := a.located()
+		if err != nil {
+			return nil, err
+		}
+		if _, err := at.token(); err != nil {
+			return nil, err
+		}
 	}
 	s := sdk.NewServer(&sdk.Implementation{Name: "taud", Title: "TauDaemon", Version: o.Version}, &sdk.ServerOptions{Instructions: instructions})
 	readOnly := &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
@@ -29,7 +37,7 @@ func New(o Options) (*sdk.Server, error) {
 		Description: "Returns the market, whether real money is at stake, the price, the position, equity, PnL, any quarantine, " +
 			"the last decision, and the limits that bind you: fees, stop price, trades and loss left today. " +
 			"Call it before you propose. It fails if the agent is unreachable, halted or stale.",
-	}, a.getStatus)
+	}, tool(a, (*agent).getStatus))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_candles", Title: "Get recent candles",
 		Annotations: &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(true)},
@@ -40,24 +48,24 @@ func New(o Options) (*sdk.Server, error) {
 			"count": {"type": "integer", "minimum": 1, "maximum": 500, "default": 50, "description": "the most candles to return"},
 			"intervalSeconds": {"type": "integer", "minimum": 1, "maximum": 86400,
 				"description": "the length of a candle; by default the tick interval"}`),
-	}, a.getCandles)
+	}, tool(a, (*agent).getCandles))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_trades", Title: "List the agent's trades", Annotations: readOnly,
 		Description: "Returns the latest trades, with prices, fees, PnL and exit reason. " +
 			"It also works for a halted agent, and says nothing about the present: call get_status for that.",
 		InputSchema: object(`"count": {"type": "integer", "minimum": 1, "maximum": 100, "default": 20, "description": "the most rows to return"}`),
-	}, a.getTrades)
+	}, tool(a, (*agent).getTrades))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "explain_tick", Title: "Explain a tick", Annotations: readOnly,
 		Description: "Explains what the agent did at a tick and why: the signal, the order or the reason for none, anomalies, " +
 			"and what followed before the next tick, such as a stop. Use it when the position is not what you expected.",
 		InputSchema: object(`"tick": {"type": "integer", "minimum": 1, "description": "the tick's number; by default the last tick"}`),
-	}, a.explainTick)
+	}, tool(a, (*agent).explainTick))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_proposal", Title: "Get a proposal's outcome", Annotations: readOnly,
 		Description: "Returns the outcome of an earlier proposal, and the status of its order. Use it after propose returned pending or awaiting_approval.",
 		InputSchema: object(`"id": {"type": "string", "minLength": 1, "description": "the id that was given to propose"}`, "id"),
-	}, a.getProposal)
+	}, tool(a, (*agent).getProposal))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "propose", Title: "Propose a target position",
 		Annotations: &sdk.ToolAnnotations{DestructiveHint: new(true), IdempotentHint: true, OpenWorldHint: new(true)},
@@ -77,8 +85,21 @@ func New(o Options) (*sdk.Server, error) {
 			"target": {"type": "number", "exclusiveMinimum": 0, "description":
 				"for long: sell at or above this price; a later long can change it"}`,
 			core.MaxProposalID), "want", "id", "why"),
-	}, a.propose)
+	}, tool(a, (*agent).propose))
 	return s, nil
+}
+
+// tool returns a handler that locates the agent, and calls method on it.
+func tool[In, Out any](
+	a *agent, method func(*agent, context.Context, *sdk.CallToolRequest, In) (*sdk.CallToolResult, *Out, error),
+) sdk.ToolHandlerFor[In, *Out] {
+	return func(ctx context.Context, r *sdk.CallToolRequest, in In) (*sdk.CallToolResult, *Out, error) {
+		at, err := a.located()
+		if err != nil {
+			return nil, nil, err
+		}
+		return method(at, ctx, r, in)
+	}
 }
 
 // object returns the JSON Schema of an object with these properties and no others. Struct tags

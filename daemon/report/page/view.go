@@ -261,6 +261,9 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 	for _, b := range r.Blocks {
 		all = append(all, check{Name: b.Code, Text: plain(b.Message + "; " + b.Remedy)})
 	}
+	if r.BuyRequest != nil && !r.BuyRequest.Approved {
+		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})
+	}
 	if all == nil && r.Ticked() {
 		all = append(all, check{Name: "Entry checks", OK: true, Text: "nothing blocks a buy"})
 	}

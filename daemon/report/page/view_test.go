@@ -64,3 +64,11 @@ func TestAPriceWithoutAQuorumIsUnknown(t *testing.T) {
 		t.Errorf("expected an unknown price, found %+v", price)
 	}
 }
+
+func TestABuyThatWaitsForApprovalIsBlocked(t *testing.T) {
+	r := &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c"}}
+	all := guards(&core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, r)
+	if len(all) != 2 || all[0].Name != "Approval" || all[0].OK {
+		t.Errorf("expected the approval to block, and the strategy's verdict, found %+v", all)
+	}
+}
