@@ -364,6 +364,17 @@ func TestNoRestartOrEditEndsABlock(t *testing.T) {
 	}
 }
 
+// Catching up happens within a tick, so it must not delay an exit. This rule counts its own steps.
+func TestCatchingUpTakesNoStepForEachShortPause(t *testing.T) {
+	all := compiled(t, Source{Name: "r", When: "holding and not count(holding, since(bought)) >= 16", For: "1ms", Exit: true})
+	var j Journal
+	j.Note(Event{MS: monday, Kind: Bought})
+	j.Tick(nil, &Now{MS: monday, Holding: true})
+	if got := j.Tick(all, &Now{MS: monday + hourMS, Holding: true}); len(got) != 1 {
+		t.Errorf("want fewer than 16 steps for an hour, so that the rule still fires, got %v", got)
+	}
+}
+
 func TestVerdicts(t *testing.T) {
 	const noon = monday + 12*hourMS
 	trade := func(j *Journal) {

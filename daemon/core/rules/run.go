@@ -138,7 +138,11 @@ func (r *runner) catchUp(now Event) {
 
 // pass stands in for the ticks before the step next, which the journal lacks. It steps on both sides of
 // each change of a fact, so that a pause lasts from the last moment at which its condition was true.
+//
+// The end of a pause that these steps start is no such change. Otherwise a short pause that renews
+// itself would take a step for each of its lengths, and hold up the tick.
 func (r *runner) pass(next Event) {
+	pauses := r.run.Until
 	tick := func(ms int64) {
 		day := next.Day - midnights(ms, next.MS)
 		if int16(day-r.run.Day) < 0 { // after a clock step
@@ -148,7 +152,7 @@ func (r *runner) pass(next Event) {
 	}
 	for ms := max(r.lastMS, next.MS-2*maxSpanMS); ms < next.MS; {
 		tick(ms)
-		change := min(r.nextChange(ms), next.MS)
+		change := min(r.nextChange(ms, &pauses), next.MS)
 		if change-1 > ms {
 			tick(change - 1)
 		}
@@ -157,7 +161,8 @@ func (r *runner) pass(next Event) {
 }
 
 // nextChange returns the first time after ms at which a day begins, or time alone may change a fact.
-func (r *runner) nextChange(ms int64) int64 {
+// pauses has the end of each within.
+func (r *runner) nextChange(ms int64, pauses *[maxFacts]int64) int64 {
 	first := ms + dayMS - mod(ms, dayMS)
 	consider := func(change int64) {
 		if change > ms {
@@ -167,7 +172,7 @@ func (r *runner) nextChange(ms int64) int64 {
 	for i := range r.facts {
 		switch f := &r.facts[i]; {
 		case f.form == within:
-			consider(r.run.Until[i])
+			consider(pauses[i])
 		case f.form == held:
 			_, since := r.position()
 			consider(since + f.bound)
