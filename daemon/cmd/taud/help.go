@@ -70,6 +70,7 @@ var examples = map[string][]string{
 	"spec check": {"spec check kernel.tau"},
 	"spec run":   {"spec run kernel.tau --inputs inputs.csv"},
 	"spec prove": {"spec prove specs", "spec prove specs --config agent.yaml"},
+	"spec show":  {"spec show two-losses"},
 }
 
 // synonyms are words that users try for a command.
