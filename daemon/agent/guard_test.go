@@ -130,15 +130,15 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 			load: o.Load, level: first.level, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(), known: leaseHistory{report: before.retried},
 		}
 	}
-	path := filepath.Join(dir, "data", "ledger")
-	if err := errors.Join(os.Rename(path, path+".away"), os.WriteFile(path, nil, 0o600)); err != nil {
+	path, away := filepath.Join(dir, "data", "ledger"), filepath.Join(dir, "away")
+	if err := errors.Join(os.Rename(path, away), os.WriteFile(path, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	second := next(first)
 	if err := second.run(t.Context(), &o); !errors.Is(err, errRestart) || second.retried.Position.Quantity != "1" {
 		t.Fatalf("want another restart for the position of 1, got %v and %+v", err, second.retried)
 	}
-	if err := errors.Join(os.Remove(path), os.Rename(path+".away", path)); err != nil {
+	if err := errors.Join(os.Remove(path), os.Rename(away, path)); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())

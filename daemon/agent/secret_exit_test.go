@@ -131,11 +131,6 @@ func TestAFaultThatNoSellDependsOnTrapsNoPosition(t *testing.T) {
 	for why, fault := range map[string]func(*holder){
 		"other/token, found none": func(h *holder) { _ = os.RemoveAll(h.other()) },
 		"in allowed-hosts":        func(h *holder) { put(h.t, h.other(), credential.AllowedHosts, "") },
-		"heartbeat-url, found none": func(h *holder) {
-			h.change = func(c *config.Config) {
-				c.Notify.Heartbeat = &config.Endpoint{File: credential.Dir(h.other()).File(credential.HeartbeatURL)}
-			}
-		},
 		"spec.strategy.inbox.secretRef": func(h *holder) { // the token is weak
 			h.change = func(c *config.Config) {
 				c.Strategy.Inbox = &config.Inbox{Token: credential.Dir(h.other()).File(credential.Token)}

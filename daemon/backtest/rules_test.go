@@ -7,6 +7,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -26,7 +27,7 @@ func TestRulesAreNamedAndACooldownPeriodEntersAsFreqtradeDoes(t *testing.T) {
 }
 
 // buysInPause counts the buys within 240 hours after a second or later loss in a row.
-func buysInPause(trades []backtest.Trade) (n int) {
+func buysInPause(trades []trades.Trade) (n int) {
 	for i := 2; i < len(trades); i++ {
 		if trades[i-2].Net <= 0 && trades[i-1].Net <= 0 && trades[i].EntryMS-trades[i-1].ExitMS < 240*3_600_000 {
 			n++

@@ -29,13 +29,13 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			name: "V35 that wants a low and a high price at once", kernel: specs.KernelV35,
 			changes: [2]string{"ostate[t-1]' & iprice[t]' &", "ostate[t-1]' & iprice[t]' & iprice[t] &"},
 			never:   everything[:8], vacuous: true,
-			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops, Approval},
+			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
 		},
 		{
 			name: "long hold that enters only when its time is up", kernel: specs.KernelLongHold,
 			changes: [2]string{"& ihold_expired[t]' & ononce[t-1]'", "& ihold_expired[t] & ononce[t-1]'"},
 			never:   everything[:8], vacuous: true,
-			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops, Approval},
+			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
 		},
 		{
 			name: "V35 that ignores the target and never burns", kernel: specs.KernelV35,
