@@ -47,6 +47,7 @@ var stories = map[string]func(story, *internet){
 	"15-tau-binary":                 tauBinary,
 	"16-binance-testnet":            binanceTestnet,
 	"17-risk-policy":                riskPolicy,
+	"18-freqtrade-protections":      protections,
 }
 
 // TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -81,6 +82,21 @@ func binanceTestnet(s story, _ *internet) { s.run("kubectl apply --dry-run=serve
 func riskPolicy(s story, _ *internet) {
 	s.run("kubectl apply --dry-run=server -f . && kubectl apply -f 3-policy.yaml && sh 4-kill-switch.sh")
 	s.run("kubectl wait riskpolicy default --for=jsonpath='{.status.killSwitch}'=Flatten --timeout=3m")
+}
+
+// protections runs the rules, and then breaks one. The pod must stay.
+func protections(s story, _ *internet) {
+	const podUID = "kubectl get pod eth-usd-0 -o jsonpath='{.metadata.uid}{.metadata.deletionTimestamp}'"
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
+	before := s.run(podUID)
+	s.run("sed 's/count(stopped, 24h) >= 3/count(stopped, 24h) >= 4/' agent.yaml | kubectl apply -f -")
+	s.eventually("the refuted rule", func(td v1alpha1.TauDaemon) bool {
+		return strings.Contains(condition(td, v1alpha1.ConditionStalled).Message, "stoploss-guard")
+	})
+	if after := s.run(podUID); after != before {
+		s.Errorf("expected the pod %s to stay, found %s", before, after)
+	}
 }
 
 func firstTry(s story, _ *internet) {
