@@ -121,7 +121,8 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
 	}
-	want("a resume after the halted daemon has exited", taud(t, "resume", "--config", config), 0, "test, paper: no daemon is running; the next taud run resumes", "")
+	want("a resume after the halted daemon has exited", taud(t, "resume", "--config", config), 0,
+		"test, paper: no daemon is running; the next taud run resumes", "")
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))
