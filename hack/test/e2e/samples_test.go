@@ -86,7 +86,7 @@ func riskPolicy(s story, _ *internet) {
 
 // protections runs the rules, and then breaks one. The pod must stay.
 func protections(s story, _ *internet) {
-	const podUID = "kubectl get pod eth-usd-0 -o jsonpath='{.metadata.uid}{.metadata.deletionTimestamp}'"
+	const podUID = "kubectl get pod eth-usd-taud-0 -o jsonpath='{.metadata.uid}{.metadata.deletionTimestamp}'"
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
 	before := s.run(podUID)
