@@ -105,7 +105,8 @@ func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 	}
 }
 
-// The ledger fails under a position, and the first attempt to reopen it fails too.
+// The ledger fails under a position, and the first attempt to reopen it fails too. A stray ledger must
+// not end the attempts.
 func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 	tier.Long(t)
 	dir := folder(t, configtest.Eager)
@@ -131,7 +132,7 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 			known: leaseHistory{report: before.retried},
 		}
 	}
-	path, away := filepath.Join(dir, "data", "ledger"), filepath.Join(dir, "away")
+	path, away := filepath.Join(dir, "data", "ledger"), filepath.Join(dir, "data", "stray")
 	if err := errors.Join(os.Rename(path, away), os.WriteFile(path, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}

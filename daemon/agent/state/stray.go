@@ -81,7 +81,7 @@ func CheckStrays(c *config.Config) (warnings []string, err error) {
 		warnings = append(warnings, s.Text)
 		blocked = blocked || s.blocks
 	}
-	if entries, _ := os.ReadDir(c.Paths.LedgerDir); len(entries) > 0 || !blocked {
+	if !blocked || mayHoldLedger(c.Paths.LedgerDir) {
 		return warnings, nil
 	}
 	lines := append([]string{fmt.Sprintf("%s: no new ledger is begun while another one may be left behind", Of(c).Identity)}, warnings...)
@@ -91,6 +91,16 @@ func CheckStrays(c *config.Config) (warnings []string, err error) {
 		}
 	}
 	return nil, errors.New(strings.Join(lines, "\n"))
+}
+
+// mayHoldLedger reports whether dir is neither missing nor empty. One that can't be read may have a
+// position, so the daemon must start, and keep trying to open it.
+func mayHoldLedger(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return !errors.Is(err, os.ErrNotExist)
+	}
+	return len(entries) > 0
 }
 
 // moveCommand returns the shell command that moves an old ledger into a state folder, with the
