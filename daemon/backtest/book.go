@@ -62,7 +62,7 @@ type done struct {
 
 func newBook(p *core.Params, j *trades.Journal) *book {
 	return &book{start: p.Capital, peak: p.Capital, journal: j, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		missed: missedEntries{}, params: p}
+		missed: missedEntries{}, params: p, point: Point{Candle: &candle.Candle{}}}
 }
 
 // outcome notes an outcome, after which the state is s.
@@ -136,7 +136,7 @@ func (b *book) takeProposal(p *core.Proposal) {
 
 // begin starts the point of a candle, or of a tick on trades.
 func (b *book) begin(c *candle.Candle, s *core.State) {
-	b.point = Point{MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close}
+	b.point = Point{Candle: c}
 	b.levels(s)
 }
 

@@ -4,26 +4,26 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 // Point is one candle of a run, and the account at its close. In a recording of trades it is one
 // tick, and its four prices are equal.
 type Point struct {
-	// MS is the candle's open time, or the tick's time, in Unix milliseconds.
-	MS                     int64
-	Open, High, Low, Close fixed.Value
+	// Candle belongs to the recording, and must not be changed. For a tick, MS is the tick's time.
+	*candle.Candle
 	// Equity is marked at Close, with burned amounts added back.
 	Equity fixed.Value
-	// Held is true if a position was open at any time in the candle.
-	Held bool
 	// Stop is the higher of the stop-loss and the trailing stop during the candle, and Target is the
 	// take-profit. Each is 0 if it is not set, or without a position.
 	Stop, Target fixed.Value
 	// Tick is the tick at the close. Flags has its guards, and Quarantine the reason of an active one.
 	Tick       uint64
-	Flags      chart.Flags
 	Quarantine core.Code
+	Flags      chart.Flags
+	// Held is true if a position was open at any time in the candle.
+	Held bool
 }
 
 // MissedEntries counts the long signals that met no position and opened none, for one reason.

@@ -19,9 +19,8 @@ type Row struct {
 	// MS is when the row becomes known, in Unix milliseconds: a trade's time, or a candle's end. A
 	// candle ends after one interval, or when the next one opens if that is earlier.
 	MS int64
-	// Open is the first price of the row and Price the last: a candle's open and close, and for a
-	// trade the same. Both are above 0.
-	Open, Price fixed.Value
+	// Price is a trade's price or a candle's close. It is above 0.
+	Price fixed.Value
 	// Volume is the traded amount in base units, at least 0, and clamped to fixed.Max.
 	Volume fixed.Value
 }
@@ -51,14 +50,14 @@ func NewData(s *candle.Series) *Data {
 		Candles: s.Candles, Rows: make([]Row, 0, len(s.Candles)+len(s.Trades))}
 	for _, t := range s.Trades {
 		d.Kind = Trades
-		d.Rows = append(d.Rows, Row{MS: t.MS, Open: t.Price, Price: t.Price, Volume: t.Quantity.Clamped()})
+		d.Rows = append(d.Rows, Row{MS: t.MS, Price: t.Price, Volume: t.Quantity.Clamped()})
 	}
 	for i, c := range s.Candles {
 		end := c.MS + d.SpacingMS
 		if i+1 < len(s.Candles) {
 			end = min(end, s.Candles[i+1].MS)
 		}
-		d.Rows = append(d.Rows, Row{MS: end, Open: c.Open, Price: c.Close, Volume: c.Volume.Clamped()})
+		d.Rows = append(d.Rows, Row{MS: end, Price: c.Close, Volume: c.Volume.Clamped()})
 	}
 	return d
 }

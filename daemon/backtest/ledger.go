@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -113,7 +114,7 @@ func halve(curve []Point) []Point {
 			i++
 			first := p
 			p = curve[i]
-			p.MS, p.Open, p.High, p.Low = first.MS, first.Open, max(first.High, p.High), min(first.Low, p.Low)
+			p.Candle = &candle.Candle{MS: first.MS, Open: first.Open, High: max(first.High, p.High), Low: min(first.Low, p.Low), Close: p.Close}
 			p.Held, p.Flags, p.Quarantine = p.Held || first.Held, p.Flags|first.Flags, cmp.Or(p.Quarantine, first.Quarantine)
 		}
 		merged = append(merged, p)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -20,7 +21,7 @@ func measured(equity []fixed.Value, nets ...fixed.Value) *backtest.Summary {
 		Hold: backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: val("19")}}
 	for i, e := range equity {
 		if e != 0 {
-			s.Curve = append(s.Curve, backtest.Point{MS: begin + int64(i)*step, Equity: e * fixed.One})
+			s.Curve = append(s.Curve, backtest.Point{Candle: &candle.Candle{MS: begin + int64(i)*step}, Equity: e * fixed.One})
 		}
 	}
 	for _, net := range nets {

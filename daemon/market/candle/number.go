@@ -45,8 +45,11 @@ func parseDecimal(s string) (d decimal, ok bool) {
 		return d, false
 	}
 	if s != "" {
+		if s[0] != 'e' && s[0] != 'E' {
+			return d, false
+		}
 		exponent, err := strconv.ParseInt(s[1:], 10, 8)
-		if err != nil || s[0] != 'e' && s[0] != 'E' {
+		if err != nil {
 			return d, false
 		}
 		padding := strings.Repeat("0", int(max(exponent, -exponent)))
@@ -56,12 +59,13 @@ func parseDecimal(s string) (d decimal, ok bool) {
 	return decimal{strings.TrimLeft(d.whole, "0"), strings.TrimRight(d.fraction, "0")}, true
 }
 
+// volume returns a copy of the digits, so that a candle does not keep its file's text in memory.
 func (d decimal) volume() Volume {
 	if d.whole == "" {
 		d.whole = "0"
 	}
 	if d.fraction == "" {
-		return Volume(d.whole)
+		return Volume(strings.Clone(d.whole))
 	}
 	return Volume(d.whole + "." + d.fraction)
 }

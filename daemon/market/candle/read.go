@@ -2,7 +2,6 @@ package candle
 
 import (
 	"archive/zip"
-	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/binary"
@@ -76,7 +75,7 @@ func ReadFiles(names []string, interval time.Duration) (*Series, error) {
 // Read is ReadFiles for one stream. Errors and notes call it name.
 func Read(name string, in io.Reader, interval time.Duration) (*Series, error) {
 	r := newReader()
-	if err := r.file(name, in); err != nil {
+	if err := r.file(name, in, 0); err != nil {
 		return nil, err
 	}
 	return r.series(name, interval)
@@ -104,33 +103,45 @@ func (r *reader) open(name string) error {
 		return err
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err == nil && info.IsDir() {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	if info.IsDir() {
 		return refuse(name, 0, "expected a file, found a folder; name its files, such as %s", filepath.Join(name, "*.csv"))
 	}
-	return r.file(name, f)
+	return r.file(name, f, info.Size())
 }
 
-func (r *reader) file(name string, in io.Reader) error {
-	content, err := io.ReadAll(io.LimitReader(in, r.budget+1))
+// readAll returns at most limit+1 bytes. It allocates only once if they have the expected size.
+func readAll(in io.Reader, size, limit int64) (string, error) {
+	var text strings.Builder
+	text.Grow(int(min(size, limit+1)))
+	_, err := io.Copy(&text, io.LimitReader(in, limit+1))
+	return text.String(), err
+}
+
+// file reads a file. size is 0 if it is unknown.
+func (r *reader) file(name string, in io.Reader, size int64) error {
+	content, err := readAll(io.TeeReader(in, r.digest), size, r.budget)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if int64(len(content)) > r.budget {
 		return refuse(name, 0, "the files must have at most 1 GiB together; use a shorter period or longer candles")
 	}
-	r.digest.Write(content)
 	room := maxRatio*int64(len(content)) + 1<<20
 	switch {
-	case bytes.HasPrefix(content, []byte("\x1f\x8b")):
-		return r.expand(name, &room, func() (io.ReadCloser, error) { return gzip.NewReader(bytes.NewReader(content)) })
-	case bytes.HasPrefix(content, []byte("PK\x03\x04")):
+	case strings.HasPrefix(content, "\x1f\x8b"):
+		return r.expand(name, &room, func() (io.ReadCloser, error) { return gzip.NewReader(strings.NewReader(content)) })
+	case strings.HasPrefix(content, "PK\x03\x04"):
 		return r.unzip(name, content, room)
 	}
 	return r.content(name, content)
 }
 
-func (r *reader) unzip(name string, content []byte, room int64) error {
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+func (r *reader) unzip(name, content string, room int64) error {
+	archive, err := zip.NewReader(strings.NewReader(content), int64(len(content)))
 	if err != nil {
 		return refuse(name, 0, "the archive is damaged (%v); download it again", err)
 	}
@@ -150,12 +161,12 @@ func (r *reader) unzip(name string, content []byte, room int64) error {
 
 // expand reads a compressed file, and subtracts its size from room.
 func (r *reader) expand(name string, room *int64, open func() (io.ReadCloser, error)) error {
-	var content []byte
+	var content string
 	limit := min(*room, r.budget)
 	in, err := open()
 	if err == nil {
 		defer in.Close()
-		content, err = io.ReadAll(io.LimitReader(in, limit+1))
+		content, err = readAll(in, 0, limit)
 	}
 	if err != nil {
 		return refuse(name, 0, "the archive is damaged (%v); download it again", err)
@@ -167,10 +178,10 @@ func (r *reader) expand(name string, room *int64, open func() (io.ReadCloser, er
 	return r.content(name, content)
 }
 
-func (r *reader) content(name string, content []byte) error {
+func (r *reader) content(name, content string) error {
 	r.budget -= int64(len(content))
 	for _, format := range []struct{ magic, name string }{{"PAR1", "Parquet"}, {"ARROW1", "Feather"}, {"FEA1", "Feather"}} {
-		if bytes.HasPrefix(content, []byte(format.magic)) {
+		if strings.HasPrefix(content, format.magic) {
 			return refuse(name, 0, "%s is not supported; convert it with pandas and pyarrow:\n"+
 				`  python3 -c 'import sys, pandas; pandas.read_%s(sys.argv[1]).to_csv(sys.argv[2])' %s %s`,
 				format.name, strings.ToLower(format.name), shellQuote(name), shellQuote(name+".csv"))
@@ -182,7 +193,7 @@ func (r *reader) content(name string, content []byte) error {
 	}
 	if start := strings.TrimSpace(t.text); strings.HasPrefix(start, "[") || strings.HasPrefix(start, "{") {
 		var ok bool
-		if t.text, ok = jsonToCSV([]byte(start)); !ok {
+		if t.text, ok = jsonToCSV(start); !ok {
 			return refuse(name, 0, "expected a complete JSON array of rows, such as [[time, open, high, low, close, volume], ...]; export it so, or as CSV")
 		}
 		t.json = true
@@ -195,7 +206,7 @@ func shellQuote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''
 
 // decode returns UTF-8 without a byte order mark, in which each line ends with a line feed.
 // MetaTrader and Excel write UTF-16.
-func decode(content []byte) string {
+func decode(content string) string {
 	var order binary.ByteOrder
 	switch {
 	case len(content) < 2:
@@ -204,11 +215,11 @@ func decode(content []byte) string {
 	case content[0] == 0xfe && content[1] == 0xff:
 		order = binary.BigEndian
 	}
-	text := string(content)
+	text := content
 	if order != nil {
 		units := make([]uint16, len(content)/2)
 		for i := range units {
-			units[i] = order.Uint16(content[2*i:])
+			units[i] = order.Uint16([]byte(content[2*i : 2*i+2]))
 		}
 		text = string(utf16.Decode(units))
 	}
@@ -219,55 +230,69 @@ func decode(content []byte) string {
 }
 
 // jsonToCSV converts an array of arrays, or of objects, so that one set of rules reads all rows.
-func jsonToCSV(text []byte) (string, bool) {
-	if text[0] != '[' || !json.Valid(text) {
+func jsonToCSV(text string) (string, bool) {
+	if text[0] != '[' || !json.Valid([]byte(text)) {
 		return "", false
 	}
-	if bytes.HasPrefix(bytes.TrimSpace(text[1:]), []byte("{")) {
+	if strings.HasPrefix(strings.TrimSpace(text[1:]), "{") {
 		return objectsToCSV(text)
 	}
 	// The text is valid, so dropping brackets is enough. That is several times faster than decoding.
-	out := make([]byte, 0, len(text))
+	var out strings.Builder
+	out.Grow(len(text))
 	depth, quoted := 0, false
-	for _, c := range text {
+	for _, c := range []byte(text) {
 		switch {
 		case c == '\\', !quoted && (c == '{' || depth > 2):
 			return "", false
 		case c == '"':
 			quoted = !quoted
-			out = append(out, c)
+			out.WriteByte(c)
 		case quoted:
-			out = append(out, c)
+			out.WriteByte(c)
 		case c == '[':
 			depth++
 		case c == ']':
 			depth--
-			out = append(out, '\n')
+			out.WriteByte('\n')
 		case depth == 2 && c > ' ':
-			out = append(out, c)
+			out.WriteByte(c)
 		}
 	}
-	return string(out), true
+	return out.String(), true
 }
 
-func objectsToCSV(text []byte) (string, bool) {
-	var rows []map[string]json.RawMessage
-	if json.Unmarshal(text, &rows) != nil {
+// objectsToCSV converts a valid array that begins with an object, whose keys become the header. It
+// decodes one row at a time to save memory.
+func objectsToCSV(text string) (string, bool) {
+	rows := json.NewDecoder(strings.NewReader(text))
+	if _, err := rows.Token(); err != nil {
 		return "", false
 	}
-	names := slices.Sorted(maps.Keys(rows[0]))
-	if len(names) > 100 { // each row gets a field for each name, however short the row is
-		return "", false
-	}
-	out := []byte(strings.Join(names, ","))
-	for _, row := range rows {
+	var out strings.Builder
+	out.Grow(len(text))
+	var names []string
+	var row map[string]json.RawMessage
+	for first := true; rows.More(); first = false {
+		clear(row)
+		if rows.Decode(&row) != nil {
+			return "", false
+		}
+		if first {
+			names = slices.Sorted(maps.Keys(row))
+			out.WriteString(strings.Join(names, ","))
+		}
+		if len(names) > 100 { // each row gets a field for each name, however short the row is
+			return "", false
+		}
 		separator := byte('\n')
 		for _, name := range names {
-			out, separator = append(out, separator), ','
+			out.WriteByte(separator)
+			separator = ','
 			if value := row[name]; len(value) > 0 && value[0] != '{' && value[0] != '[' {
-				out = append(out, value...)
+				out.Write(value)
 			}
 		}
 	}
-	return string(out), true
+	return out.String(), true
 }

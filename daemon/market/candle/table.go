@@ -101,9 +101,13 @@ func (t *table) unquotedRecords(yield func(int, []string) bool) {
 			continue
 		}
 		fields = fields[:0]
-		for field := range strings.SplitSeq(text, string(t.separator)) {
-			fields = append(fields, strings.TrimSpace(field))
+		start := 0
+		for i := range len(text) { // fields are too short for strings.Split to pay off
+			if rune(text[i]) == t.separator {
+				fields, start = append(fields, strings.TrimSpace(text[start:i])), i+1
+			}
 		}
+		fields = append(fields, strings.TrimSpace(text[start:]))
 		if !yield(line, fields) {
 			return
 		}
@@ -201,7 +205,7 @@ func (t *table) read() error {
 			return err
 		}
 	}
-	t.text = ""
+	t.releaseText()
 	if m := dumpName.FindStringSubmatch(path.Base(t.name)); m != nil && t.market == "" {
 		t.market = m[1]
 	}
@@ -215,6 +219,14 @@ func (t *table) read() error {
 			"or none of the prices are adjusted", t.widened, n)
 	}
 	return nil
+}
+
+// releaseText frees the text, of which any part would keep the whole in memory.
+func (t *table) releaseText() {
+	t.text, t.market = "", strings.Clone(t.market)
+	for i, name := range t.header {
+		t.header[i] = strings.Clone(name)
+	}
 }
 
 func (t *table) wrongOrder(line int) error {
