@@ -54,6 +54,7 @@
 //
 //	config                     the configuration, derived from the manifest
 //	config/agentspec           the checks of a spec that the operator shares
+//	config/freqtrade           translates the settings of a freqtrade strategy into a manifest
 //	config/manifest            reads a manifest, or the mission's TOML file
 //	config/proof               the request for a proof of a user's specs, and its result
 //	explain                    pure: the wording of reasons, anomalies and ticks

@@ -99,10 +99,10 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 	if err != nil {
 		return nil, err
 	}
-	differ, probed, err := s.probe(func(from, to int) (core.Proposal, error) {
+	differ, probed, err := s.probe(func(from, to int) (conditional, error) {
 		wants, err := b.program.askColumns(ctx, args, appendColumns(nil, b.Candles[from:to]), to-from)
 		if err != nil {
-			return core.Proposal{}, fmt.Errorf("the strategy failed on the %d candles up to %s: %w", to-from, openTime(&b.Candles[to-1]), err)
+			return conditional{}, fmt.Errorf("the strategy failed on the %d candles up to %s: %w", to-from, openTime(&b.Candles[to-1]), err)
 		}
 		return parseSignal(wants[len(wants)-1])
 	})
@@ -212,20 +212,20 @@ func appendColumns(b []byte, bars []Bar) []byte {
 
 // parseSignal parses an element of wants: a target position, or an object as in a response. It
 // refuses every unknown key, because only a backtest has columns.
-func parseSignal(text []byte) (core.Proposal, error) {
+func parseSignal(text []byte) (conditional, error) {
 	object := text
 	if !bytes.HasPrefix(text, []byte{'{'}) {
 		object = fmt.Appendf(nil, `{"want":%s}`, text)
 	}
 	s, err := decodeSignal(object)
 	if err != nil {
-		return core.Proposal{}, err
+		return conditional{}, err
 	}
-	p, err := s.proposal()
+	p, err := s.conditional()
 	if err != nil {
 		return p, fmt.Errorf("%w; it returned %.100s", err, text)
 	}
-	return p, CheckKeys(&p)
+	return p, CheckKeys(&p.Proposal)
 }
 
 func openTime(bar *Bar) string { return time.UnixMilli(bar.MS).UTC().Format(time.RFC3339) }
@@ -236,7 +236,7 @@ type Signals struct {
 	candles  []Bar
 	spacing  int64 // the mean time between candles in milliseconds, at least 1
 	window   int
-	distinct []core.Proposal
+	distinct []conditional
 	rows     []signalRow
 }
 
@@ -268,7 +268,7 @@ func newSignals(candles []Bar, wants []json.RawMessage, window int) (*Signals, e
 	return s, nil
 }
 
-func (s *Signals) at(row int) core.Proposal { return s.distinct[s.rows[row].signal] }
+func (s *Signals) at(row int) conditional { return s.distinct[s.rows[row].signal] }
 
 // Window returns the number of candles that the signals depend on, as the program declared it.
 func (s *Signals) Window() int { return s.window }
@@ -291,5 +291,5 @@ func (s *Signals) Ask(_ context.Context, q *Request) core.Proposal {
 	if p.Want == core.Keep && s.rows[row].flat && q.Position != nil {
 		return core.Proposal{Want: core.Flat}
 	}
-	return p
+	return p.resolve(q.Position)
 }

@@ -129,7 +129,17 @@ func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 	if err != nil {
 		return missing("%v", err)
 	}
-	return p
+	return p.resolve(q.Position)
+}
+
+// FirstLine runs a program that gets no request, and returns the first line that it writes.
+func FirstLine(ctx context.Context, p Program) ([]byte, error) {
+	s := NewExec(p)
+	defer s.Close()
+	if err := s.start(); err != nil {
+		return nil, err
+	}
+	return s.read(ctx, time.Now().Add(p.Timeout), MaxResponseBytes)
 }
 
 // catchUp waits until the program has read an earlier request that timed out.
@@ -146,7 +156,7 @@ func (s *Exec) catchUp(ctx context.Context, until time.Time) (err error) {
 
 // receive reads until the response to a tick. It skips late responses and stray output. Its errors
 // quote the line.
-func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, first bool) (core.Proposal, error) {
+func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, first bool) (conditional, error) {
 	r, until := s.run, deadline
 	var stray error
 	for {
@@ -156,7 +166,7 @@ func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, fir
 			if stray != nil && s.run != nil {
 				err = stray
 			}
-			return core.Proposal{}, err
+			return conditional{}, err
 		}
 		var got response
 		p, err := got.parse(line, tick)
@@ -167,7 +177,7 @@ func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, fir
 		stray = fmt.Errorf("%w; it wrote %#.100q to standard output", err, line)
 		if got.Tick != nil && *got.Tick == tick || !first && !r.responded && !r.overdue {
 			r.overdue = false
-			return core.Proposal{}, stray
+			return conditional{}, stray
 		}
 		if got.Tick == nil {
 			r.stderr.print(string(line[:min(len(line), maxLogLine)]))

@@ -98,7 +98,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 		return missing("%v", err)
 	}
 	s.asked, s.window = true, r.Window
-	return p
+	return p.resolve(q.Position)
 }
 
 // Close closes idle connections.

@@ -18,7 +18,7 @@ const probes = 32
 // A signal that differs even with all earlier candles depends on later ones, which is an error. One
 // that differs only with the window, as that of a long EMA can, is counted in differ. Probes are a
 // sample: passing them does not prove that there is no look-ahead bias.
-func (s *Signals) probe(last func(from, to int) (core.Proposal, error)) (differ, probed int, _ error) {
+func (s *Signals) probe(last func(from, to int) (conditional, error)) (differ, probed int, _ error) {
 	rows := s.probedRows()
 	for _, row := range rows {
 		whole, from := s.at(row), max(0, row+1-s.window)
@@ -49,7 +49,7 @@ func (s *Signals) probe(last func(from, to int) (core.Proposal, error)) (differ,
 func (s *Signals) probedRows() []int {
 	var changes, others []int
 	for row := min(s.window-1, len(s.rows)/2); row < len(s.rows); row++ {
-		if want := s.at(row).Want; want != core.Keep && (row == 0 || want != s.at(row-1).Want) {
+		if want := s.at(row).mayWant(); want != core.Keep && (row == 0 || want != s.at(row-1).mayWant()) {
 			changes = append(changes, row)
 		} else {
 			others = append(others, row)
@@ -67,14 +67,15 @@ func (s *Signals) probedRows() []int {
 }
 
 // sameTarget ignores the reason, which may quote an indicator to its last digit.
-func sameTarget(a, b core.Proposal) bool {
-	return a.Want == b.Want && a.Size == b.Size && sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target)
+func sameTarget(a, b conditional) bool {
+	sameCondition := a.hasFlatAbove == b.hasFlatAbove && a.flatAbove == b.flatAbove
+	return sameCondition && a.Want == b.Want && a.Size == b.Size && sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target)
 }
 
 // sameLevel allows a basis point, because a smoothed range depends a little on its first candle.
 func sameLevel(a, b fixed.Value) bool { return max(a, b)-min(a, b) <= min(a, b)/fixed.BpsScale }
 
-func target(p core.Proposal) string {
+func target(p conditional) string {
 	var parts []string
 	add := func(name string, v fixed.Value) {
 		if v > 0 {
@@ -84,6 +85,9 @@ func target(p core.Proposal) string {
 	add("size", p.Size)
 	add("stop", p.Stop)
 	add("target", p.Target)
+	if p.hasFlatAbove {
+		parts = append(parts, flatAboveKey+" "+p.flatAbove.String())
+	}
 	if len(parts) == 0 {
 		return string(p.Want)
 	}

@@ -12,3 +12,8 @@ var EMA []byte
 //
 //go:embed taud.py
 var Module []byte
+
+// Freqtrade is taud_freqtrade.py, which runs a freqtrade strategy with taud.py.
+//
+//go:embed taud_freqtrade.py
+var Freqtrade []byte

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -20,14 +21,14 @@ import (
 //go:embed init.yaml
 var firstManifest []byte
 
-const firstKustomization = `# kubectl apply -k . deploys the agent. An edit of these files renames the ConfigMap, which
+const kustomizationFormat = `# kubectl apply -k . deploys the agent. An edit of these files renames the ConfigMap, which
 # restarts the strategy. List every file that the strategy reads.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [agent.yaml]
 configMapGenerator:
-- name: ema
-  files: [ema.py, taud.py]
+- name: %q
+  files: [%s, taud.py]
 configurations: [kustomizeconfig.yaml]
 `
 
@@ -47,14 +48,21 @@ __pycache__/
 
 func initCommand() *cobra.Command {
 	var from string
+	var freqtrade freqtradeFlags
 	c := &cobra.Command{
 		Use: "init [FOLDER]", Short: "Write a manifest that is ready to run, and a strategy in Python", Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			dir := filepath.Join(append(args, ".")...)
+			if freqtrade.path != "" {
+				return freqtrade.write(c, dir)
+			}
+			if err := freqtrade.checkUnused(c); err != nil {
+				return err
+			}
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			dir := filepath.Join(append(args, ".")...)
-			if err := writeFirst(dir); err != nil {
+			if err := writeAgent(dir, firstManifest, kustomizationOf("ema", "ema.py"), newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
 			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
@@ -63,6 +71,8 @@ func initCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
+	freqtrade.register(c)
+	c.MarkFlagsMutuallyExclusive("from", "freqtrade")
 	return c
 }
 
@@ -77,23 +87,30 @@ func printConverted(out io.Writer, file string, args []string) error {
 	return err
 }
 
-// writeFirst writes the files of taud init. It changes nothing if one of them exists, except
+// kustomizationOf returns a kustomization whose ConfigMap has the files, and taud.py.
+func kustomizationOf(configMap string, files ...string) string {
+	return fmt.Sprintf(kustomizationFormat, configMap, strings.Join(files, ", "))
+}
+
+type newFile struct {
+	name string
+	text []byte
+}
+
+// writeAgent writes the files of taud init. It changes nothing if one of them exists, except
 // that it adds to a .gitignore.
-func writeFirst(dir string) error {
+func writeAgent(dir string, agent []byte, kustomization string, program ...newFile) error {
 	info, err := os.Stat(dir)
 	isFile := err == nil && !info.IsDir()
 	namesManifest := err != nil && slices.Contains([]string{".yaml", ".yml", ".toml"}, filepath.Ext(dir))
 	if isFile || namesManifest {
 		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER", dir, defaultManifest)
 	}
-	files := []struct {
-		name string
-		text []byte
-	}{
-		{defaultManifest, append([]byte(schemaLine), firstManifest...)}, {schemaFile, crd.TauDaemonSchema},
-		{"ema.py", strategies.EMA}, {"taud.py", strategies.Module},
-		{"kustomization.yaml", []byte(firstKustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
-	}
+	files := append([]newFile{
+		{defaultManifest, append([]byte(schemaLine), agent...)}, {schemaFile, crd.TauDaemonSchema},
+		{"taud.py", strategies.Module},
+		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
+	}, program...)
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))

@@ -1,0 +1,205 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/freqtrade"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+)
+
+const freqtradePatch = `patches:
+- target: {kind: TauDaemon}
+  # The image has its own Python. In freqtrade's image, the packages belong to another user.
+  patch: |
+    - {op: replace, path: /spec/strategy/program/command/0, value: python3}
+    - {op: add, path: /spec/strategy/program/env/-, value: {name: PYTHONUSERBASE, value: /home/ftuser/.local}}
+`
+
+// describeTimeout bounds the import of freqtrade and of the class.
+const describeTimeout = 2 * time.Minute
+
+// strategyFile matches the name of a module or a parameter file that a ConfigMap can hold.
+var strategyFile = regexp.MustCompile(`^\w[\w.-]*\.(py|json)$`)
+
+// freqtradeFlags are the flags of taud init --freqtrade.
+type freqtradeFlags struct {
+	freqtrade.Options
+	path, class string
+}
+
+func (f *freqtradeFlags) register(c *cobra.Command) {
+	c.Flags().StringVar(&f.path, "freqtrade", "", "write an agent for the freqtrade strategy in this file")
+	c.Flags().StringVar(&f.class, "class", "", "with --freqtrade: the class, if the file has several")
+	c.Flags().StringVar(&f.Python, "python", "python3", "with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
+	c.Flags().StringVar(&f.Market, "market", "BTC/USDT", "with --freqtrade: the pair to trade")
+	c.Flags().IntVar(&f.FeeBps, "fee-bps", 10, "with --freqtrade: the fee of a buy and of a sell, in basis points")
+}
+
+// checkUnused returns an error if a flag is set that needs --freqtrade.
+func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
+	for _, name := range []string{"freqtrade", "class", "python", "market", "fee-bps"} {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s: expected --freqtrade with the strategy's file, found none", name)
+		}
+	}
+	return nil
+}
+
+// write writes the agent into dir, or nothing if the strategy is refused.
+func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
+	scratch, err := os.MkdirTemp("", "taud-init-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	if err := f.locate(c.Context(), scratch); err != nil {
+		return err
+	}
+	class, err := f.describe(c.Context(), scratch, c.ErrOrStderr())
+	if err != nil {
+		return fmt.Errorf("%s could not be loaded: %w", f.File, err)
+	}
+	if parameters := strings.TrimSuffix(f.File, ".py") + ".json"; slices.Contains(class.Files, parameters) {
+		f.Parameters = parameters
+	}
+	agent, err := freqtrade.Translate(class, f.Options)
+	if err != nil {
+		return err
+	}
+	if len(agent.Refused) > 0 {
+		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
+	}
+	if err := checkManifest(scratch, agent.Manifest); err != nil {
+		return fmt.Errorf("%s is refused, because its settings give an invalid manifest:\n%w", f.File, err)
+	}
+	files, err := f.copies(class.Files, dir)
+	if err != nil {
+		return err
+	}
+	files = append(files, newFile{freqtrade.Adapter, strategies.Freqtrade})
+	kustomization := kustomizationOf(agent.Name, append(class.Files, freqtrade.Adapter)...) + freqtradePatch
+	if err := writeAgent(dir, agent.Manifest, kustomization, files...); err != nil {
+		return err
+	}
+	out := c.OutOrStdout()
+	fmt.Fprintf(out, "wrote %s for the class %s, with %s, the adapter and a kustomization\n",
+		filepath.Join(dir, defaultManifest), class.Name, strings.Join(class.Files, ", "))
+	for _, note := range agent.Notes {
+		fmt.Fprintln(out, "note:", note)
+	}
+	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data CANDLES\n", filepath.Join(dir, defaultManifest))
+	return err
+}
+
+// locate finds the strategy, Python and freqtrade. It runs none of the strategy's code.
+func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
+	path, err := filepath.EvalSymlinks(f.path)
+	if err != nil {
+		return fmt.Errorf("--freqtrade: %w", err)
+	}
+	if filepath.Ext(path) != ".py" {
+		return fmt.Errorf("--freqtrade: expected a strategy's .py file, found %s", f.path)
+	}
+	f.File = filepath.Base(path)
+	if f.path, err = filepath.Abs(path); err != nil {
+		return err
+	}
+	if strings.Contains(f.Python, "/") { // links stay, because a venv's Python is one
+		if f.Python, err = filepath.Abs(f.Python); err != nil {
+			return err
+		}
+	}
+	// freqtrade's setup script leaves the package in its checkout, which the sandbox does not know.
+	const find = `import importlib.util as u; s = u.find_spec("freqtrade"); print(s and s.origin or "", end="")`
+	cmd := exec.CommandContext(ctx, f.Python, "-c", find)
+	cmd.Dir = scratch
+	origin, err := cmd.Output()
+	if err != nil {
+		return fmt.Errorf("--python: expected a Python that has freqtrade, found %s: %w", f.Python, err)
+	}
+	if len(origin) > 0 && !strings.Contains(string(origin), "-packages/") {
+		f.Package = filepath.Dir(string(origin))
+	}
+	return nil
+}
+
+// describe loads the class in the sandbox that it will have as an agent.
+func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io.Writer) (*freqtrade.Class, error) {
+	if err := sandbox.Check(); err != nil {
+		fmt.Fprintln(stderr, "warning: the strategy is not fully confined:", err)
+	}
+	adapter, folder := filepath.Join(scratch, freqtrade.Adapter), filepath.Dir(f.path)
+	if err := os.WriteFile(adapter, strategies.Freqtrade, 0o600); err != nil {
+		return nil, err
+	}
+	env := []string{"PAIR=" + f.Market, "PARAMETERS=" + strings.TrimSuffix(f.File, ".py") + ".json"}
+	if f.Package != "" {
+		env = append(env, "FREQTRADE="+f.Package)
+	}
+	line, err := strategy.FirstLine(ctx, strategy.Program{
+		Command: []string{f.Python, adapter, "--describe", f.path, f.class}, Dir: folder, Env: env,
+		Timeout: describeTimeout, Log: logr.Discard(), Stderr: stderr,
+		// With anything private in the folder, only its modules are readable. freqtrade's config.json,
+		// which has the keys of the exchange, may be there too.
+		Private: []string{filepath.Join(folder, "secrets")},
+	})
+	if err != nil {
+		return nil, err
+	}
+	class := &freqtrade.Class{}
+	return class, json.Unmarshal(line, class)
+}
+
+// checkManifest validates a manifest before it is written.
+func checkManifest(scratch string, text []byte) error {
+	path := filepath.Join(scratch, defaultManifest)
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		return err
+	}
+	if _, err := manifest.Load(path, config.Machine{}); err != nil {
+		return errors.New(strings.ReplaceAll(err.Error(), path, defaultManifest))
+	}
+	return nil
+}
+
+// copies reads the strategy's files, unless they are in dir already. The strategy has chosen their
+// names, so only what it could read itself is accepted.
+func (f *freqtradeFlags) copies(names []string, dir string) (files []newFile, _ error) {
+	for _, name := range names {
+		path := filepath.Join(filepath.Dir(f.path), name)
+		info, err := os.Lstat(path)
+		isOwn := filepath.Ext(name) == ".py" || name == f.Parameters
+		isTaken := name == "taud.py" || name == freqtrade.Adapter
+		if err != nil || !info.Mode().IsRegular() || !strategyFile.MatchString(name) || !isOwn || isTaken {
+			return nil, fmt.Errorf("%q: expected a regular file whose name has only letters, digits, '_', '-' and '.', "+
+				"and is not one of taud's; rename it", name)
+		}
+		if there, err := os.Stat(filepath.Join(dir, name)); err == nil && os.SameFile(info, there) {
+			continue
+		}
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, newFile{name, text})
+	}
+	return files, nil
+}

@@ -1,0 +1,63 @@
+package freqtrade
+
+import (
+	"maps"
+	"slices"
+)
+
+// maxTakeProfitBps is the manifest's highest take-profit. A class sets a higher ROI to have none.
+const maxTakeProfitBps = 100_000
+
+// takeProfit is a row of the ROI table, from the first candle that sees it.
+type takeProfit struct {
+	Ticks, Bps int
+	ROI        float64
+}
+
+// setROI translates minimal_roi. A take-profit is above the entry and never rises, so a row that
+// accepts a loss, or is lower than a later one, becomes an Exit rule.
+func (t *translation) setROI(table map[int]float64) {
+	rows := t.roiRows(table)
+	for i, row := range rows {
+		highest := row.Bps
+		for _, later := range rows[i+1:] {
+			highest = max(highest, later.Bps)
+		}
+		if row.Bps < highest || row.Bps < 0 {
+			t.addROIRule(row, rows[i+1:])
+		}
+		if highest >= 0 && highest <= maxTakeProfitBps {
+			t.TakeProfits = append(t.TakeProfits, takeProfit{Ticks: row.Ticks, Bps: max(highest, 1)})
+		}
+	}
+}
+
+// roiRows returns the rows in the order of time. Of those that begin in one candle, the last counts.
+func (t *translation) roiRows(table map[int]float64) (rows []takeProfit) {
+	for _, minutes := range slices.Sorted(maps.Keys(table)) {
+		row := takeProfit{Ticks: (minutes + t.Minutes - 1) / t.Minutes, ROI: table[minutes]}
+		row.Bps = min(t.grossBps(row.ROI), maxTakeProfitBps+1)
+		if len(rows) > 0 && rows[len(rows)-1].Ticks == row.Ticks {
+			rows = rows[:len(rows)-1]
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (t *translation) addROIRule(row takeProfit, later []takeProfit) {
+	from := duration(row.Ticks * t.Minutes)
+	when := "holding"
+	if row.Ticks > 0 {
+		when = "held >= " + from
+	}
+	if len(later) > 0 {
+		when += " and held < " + duration(later[0].Ticks*t.Minutes)
+	}
+	if row.ROI > -1 {
+		when += " and gain > " + percent(row.ROI)
+	}
+	name := "roi-" + from
+	t.Rules = append(t.Rules, rule{Name: name, When: when, Exit: true})
+	t.note("minimal_roi %v after %s is the rule %s, which sells only at ticks", row.ROI, from, name)
+}
