@@ -49,6 +49,9 @@ func (s *Summary) printTrades(w io.Writer) {
 	from := max(0, len(s.Trades)-printedTrades)
 	fmt.Fprintln(w, "trade\tentry (UTC)\texit (UTC)\tbought at\tsold at\tnet\treturn\t  exit reason")
 	for i, t := range s.Trades[from:] {
+		if t.Warning != "" {
+			t.Reason += " (warning: " + t.Warning + ")"
+		}
 		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t  %s\n", from+i+1, s.clock(t.EntryMS), s.clock(t.ExitMS), s.price(t.Entry), s.price(t.Exit),
 			s.gain(t.Net), change(t.Return), t.Reason)
 	}
@@ -151,6 +154,11 @@ func (s *Summary) printFigures(w io.Writer) {
 			f.Value += " (" + f.Detail + ")"
 		}
 		row(f.Name, "%s", f.Value)
+		if f.Name == "return" {
+			for _, warning := range s.Warnings {
+				row("  WARNING", "%s", warning)
+			}
+		}
 	}
 	row("exposure", "%s of the ticks", percent(s.ExposureBps))
 	if st.PeriodsPerYear != nil && s.Curve[len(s.Curve)-1].MS-s.Curve[0].MS < 90*dayMS {

@@ -68,6 +68,8 @@ type SearchResult struct {
 	// data. ChosenNet is their net PnL in the folds, which is the result to expect from searching.
 	Chosen    []Chosen    `json:"chosen"`
 	ChosenNet fixed.Value `json:"chosen_net"`
+	// Warnings are the reasons why these figures may be false. Result.Warning refers to their codes.
+	Warnings []Warning `json:"warnings,omitempty"`
 }
 
 // Period is a part of the recording, in Unix milliseconds.
@@ -94,6 +96,8 @@ type Result struct {
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
 	// Ended counts the runs that a quarantine ended early, such as that of the drawdown limit.
 	Ended int `json:"ended"`
+	// Warning has the codes of the warnings that touch a position, separated by commas.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Chosen is the candidate that was best before a fold, and its PnL in the fold.
@@ -201,6 +205,7 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 		return r, err
 	}
 	r = Result{Net: sum.PnL.Net, Hold: sum.Hold.Net, Trades: len(sum.Trades), Won: sum.Won, MaxDrawdownBps: sum.MaxDrawdownBps}
+	r.Warning = sum.touching()
 	if sum.Ended != "" {
 		r.Ended = 1
 	}
@@ -210,6 +215,7 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 // found sorts the results, and makes the walk-forward selection.
 func (s *Search) found(parts []*Data, results []Result) (*SearchResult, error) {
 	f := &SearchResult{Keys: s.Keys, InSample: periodOf(parts[0])}
+	f.Warnings = s.warnings(results)
 	var m checked
 	before := make([]fixed.Value, len(s.Candidates)) // each candidate's PnL before a fold
 	for i, c := range s.Candidates {
@@ -249,5 +255,6 @@ func periodOf(d *Data) Period {
 func (r *Result) plus(o *Result, m *checked) {
 	r.Net, r.Hold = m.add(r.Net, o.Net), m.add(r.Hold, o.Hold)
 	r.Trades, r.Won, r.Ended = r.Trades+o.Trades, r.Won+o.Won, r.Ended+o.Ended
+	r.Warning = joinCodes(r.Warning, o.Warning)
 	r.MaxDrawdownBps = max(r.MaxDrawdownBps, o.MaxDrawdownBps)
 }

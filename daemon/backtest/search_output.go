@@ -19,8 +19,9 @@ const printed = 30
 func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
-	cells := func(all ...string) { fmt.Fprintln(t, strings.Join(all, "\t")+"\t") }
+	cells := func(all ...string) { fmt.Fprint(t, strings.Join(all, "\t")+"\t") }
 	cells(slices.Concat([]string{""}, f.Keys, []string{"OUT OF SAMPLE", "buy and hold", "trades", "won", "drawdown", "in sample"})...)
+	fmt.Fprintln(t)
 	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
 		h := &c.OutOfSample
 		drawdown := percent(h.MaxDrawdownBps)
@@ -29,6 +30,10 @@ func (f *SearchResult) Print(w io.Writer) error {
 		}
 		cells(slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{signed(h.Net), signed(h.Hold), strconv.Itoa(h.Trades),
 			strconv.Itoa(h.Won), drawdown, signed(c.InSample.Net)})...)
+		if codes := joinCodes(c.InSample.Warning, h.Warning); codes != "" {
+			fmt.Fprint(t, "  warning: ", codes)
+		}
+		fmt.Fprintln(t)
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -45,6 +50,9 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	fmt.Fprintf(&b, "\nWalk-forward result: %s. Expect that, not the top of the table: of %d combinations, some are lucky.\n", signed(f.ChosenNet),
 		len(f.Tried))
+	for _, warning := range f.Warnings {
+		fmt.Fprintln(&b, "WARNING", warning)
+	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -58,14 +66,14 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 			header = append(header, part+name)
 		}
 	}
-	_ = c.Write(header) // Flush keeps the error
+	_ = c.Write(append(header, "warning")) // Flush keeps the error
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
 			row = append(row, r.Net.String(), r.Hold.String(), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended))
 		}
-		_ = c.Write(row)
+		_ = c.Write(append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning)))
 	}
 	c.Flush()
 	return c.Error()

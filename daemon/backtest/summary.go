@@ -69,6 +69,8 @@ type Summary struct {
 	Strategy *StrategyStats `json:"strategy,omitempty"`
 	// Ledger is nil for a run that was not recorded.
 	Ledger *LedgerSummary `json:"ledger,omitempty"`
+	// Warnings are the reasons why these figures may be false.
+	Warnings []Warning `json:"warnings,omitempty"`
 	// Notes are caveats about these figures.
 	Notes []string `json:"notes"`
 	// Took is how long the run took, in nanoseconds, ledger included. Only this field differs

@@ -67,7 +67,7 @@ func backtestCommand() *cobra.Command {
 		"PATH=VALUE overrides a field of the spec, such as strategy.program.env[FAST].value; several values (10..100/10 or 10,20,50) start a search")
 	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the out-of-sample share, at the end of the recording")
 	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of walk-forward folds in the out-of-sample share")
-	c.Flags().BoolVar(&f.csv, "csv", false, "in a search: print all combinations as CSV")
+	c.Flags().BoolVar(&f.csv, "csv", false, "print the closed trades as CSV, or in a search all combinations")
 	_ = c.MarkFlagRequired("data")
 	for _, name := range []string{"data-dir", "listen", "segment-bytes"} { // they come with the flags of taud run
 		_ = c.Flags().MarkHidden(name)
@@ -177,9 +177,6 @@ func missingRecording(name string) error {
 
 // single runs one configuration.
 func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backtest.Options) (err error) {
-	if f.csv {
-		return errors.New("--csv requires --set with several values")
-	}
 	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
 	strategies := newBacktestStrategies(f, o.Data, warn)
 	defer func() { err = errors.Join(err, strategies.Close()) }()
@@ -200,6 +197,9 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 	}
 	if f.json {
 		return json.NewEncoder(out).Encode(result)
+	}
+	if f.csv {
+		return result.WriteCSV(out, warn, o.Config.Name)
 	}
 	return result.Print(out)
 }

@@ -2,8 +2,9 @@
 // and data libraries write.
 //
 // [ReadFiles] detects the format from the content. It reports what it detected and each repair, and
-// refuses a file that it could only read by guessing. It does not know a file's time zone unless
-// the file names one, and it cannot tell whether prices are true. docs/price-files.md has the rules.
+// refuses a file that it could only read by guessing. It adjusts splits, removes prices that could
+// not be traded, and lists the candles that it doubts. It does not know a file's time zone unless the
+// file names one, and it cannot tell whether a plausible price is true. docs/price-files.md has the rules.
 package candle
 
 import (
@@ -64,6 +65,10 @@ type Series struct {
 	Interval time.Duration
 	// Aggregated is set if the candles were built from trades, at the interval that the caller chose.
 	Aggregated bool
+	// BaseVolume is set if the candles have volumes, and these count base units rather than ticks.
+	BaseVolume bool
+	// Doubts are the candles that may be wrong, in no particular order.
+	Doubts []Doubt
 	// Notes report what was detected and repaired, one finding each.
 	Notes []string
 	// Digest is "sha256:" and the hex digest of the files' bytes.

@@ -28,6 +28,8 @@ type columns struct {
 	// prices are open, high, low and close. They are the same column if a row has one price.
 	prices         [4]int
 	volume, symbol int
+	// adjusted is a close that is adjusted for splits and dividends, beside the close in prices.
+	adjusted, split int
 }
 
 var (
@@ -40,10 +42,14 @@ var (
 	symbolNames = []string{"symbol", "ticker", "pair", "instrument", "market", "tic", "code", "name"}
 )
 
-// normalize reduces "<OPEN>", "Open_Time" and "AAPL.Open" to open, opentime and open.
+// normalize reduces "<OPEN>", "Open_Time", "AAPL.Open" and "1. open" to open, opentime, open and open.
 func normalize(name string) string {
 	name = strings.ToLower(name)
-	if prefix, last, ok := strings.Cut(name, "."); ok && prefix != "adj" && (last == "volume" || slices.Contains(priceNames[:], last)) {
+	if number, rest := cutDigits(name); number != "" && strings.HasPrefix(rest, ". ") { // Alpha Vantage
+		name = rest[2:]
+	}
+	prefix, last, _ := strings.Cut(name, ".")
+	if prefix != "adj" && (last == "volume" || last == "adjusted" || slices.Contains(priceNames[:], last)) {
 		return last
 	}
 	return strings.Map(func(r rune) rune {
@@ -130,9 +136,11 @@ func (t *table) byName(line int, sample [][]string) error {
 	case found < 4:
 		return refuse(t.name, line, "expected a column %s, found none; name the columns open, high, low and close", priceNames[slices.Index(t.prices[:], none)])
 	}
-	if adjusted := h.find("adjclose", "adjustedclose"); adjusted != none && adjusted != t.prices[3] {
-		t.notes.add("Adj Close is ignored: prices are not adjusted for dividends")
+	if adjusted := h.find(adjustedNames...); adjusted != t.prices[3] && t.kind == candleRows {
+		t.adjusted, t.split = adjusted, h.find(splitNames...)
 	}
+	t.evidence.adjustedClose = t.evidence.adjustedClose || t.adjusted != none
+	t.evidence.splitColumn = t.evidence.splitColumn || t.split != none
 	return nil
 }
 
@@ -141,6 +149,7 @@ func (t *table) volumeColumn(h header, sample [][]string) int {
 	// MetaTrader's real volume is 0 for currencies, where it counts ticks.
 	traded := func(row []string) bool { return strings.Trim(at(row, column), "0.") != "" }
 	if ticks := h.find(tickNames...); ticks != none && !slices.ContainsFunc(sample, traded) {
+		t.evidence.tickVolume = true
 		return ticks
 	}
 	if column != none {
@@ -161,7 +170,9 @@ func (t *table) byPosition(line int, sample [][]string) error {
 	first, next := sample[0], 1
 	if strings.Contains(at(first, 1), ":") { // MetaTrader 4
 		t.clock, next = 1, 2
+		t.evidence.tickVolume = true
 	}
+	t.evidence.headerless = true
 	switch left := len(first) - next; {
 	case left == 6 && (first[3] == "buy" || first[3] == "sell"): // freqtrade: time, ID, type, side, price, amount, cost
 		t.kind, t.prices, t.volume = tradeRows, [4]int{4, 4, 4, 4}, 5

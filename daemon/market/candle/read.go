@@ -83,10 +83,11 @@ func Read(name string, in io.Reader, interval time.Duration) (*Series, error) {
 
 // reader collects the tables of several files.
 type reader struct {
-	digest hash.Hash
-	budget int64 // the bytes that may still be read
-	tables []*table
-	notes  notes
+	digest   hash.Hash
+	budget   int64 // the bytes that may still be read
+	tables   []*table
+	notes    notes
+	evidence evidence
 }
 
 func newReader() *reader { return &reader{digest: sha256.New(), budget: maxBytes} }
@@ -187,7 +188,7 @@ func (r *reader) content(name, content string) error {
 				format.name, strings.ToLower(format.name), shellQuote(name), shellQuote(name+".csv"))
 		}
 	}
-	t := &table{name: name, text: decode(content), notes: &r.notes}
+	t := &table{name: name, text: decode(content), notes: &r.notes, evidence: &r.evidence}
 	if strings.Contains(t.text, "\x00") {
 		return refuse(name, 0, "expected CSV or JSON, plain or in a zip or gzip file, found binary data; unpack it, or export it as CSV")
 	}

@@ -49,7 +49,7 @@ func (n note) String() string {
 func byTime(a, b row) int { return cmp.Compare(a.MS, b.MS) }
 
 // sort puts the rows in order of time. Trades of one millisecond keep their sequence.
-func (t *table) sort() {
+func (t *table) sort() error {
 	if t.rows[0].MS > t.rows[len(t.rows)-1].MS {
 		slices.Reverse(t.rows)
 		t.notes.add("the newest row came first")
@@ -59,9 +59,16 @@ func (t *table) sort() {
 			t.notes.count("rows out of order sorted", t.name, t.rows[i].line)
 		}
 	}
-	if !slices.IsSortedFunc(t.rows, byTime) {
-		slices.SortStableFunc(t.rows, byTime)
+	if slices.IsSortedFunc(t.rows, byTime) {
+		return nil
 	}
+	unsorted := roughness(t.rows)
+	slices.SortStableFunc(t.rows, byTime)
+	if t.kind == candleRows && len(t.rows) >= 20 && roughness(t.rows) > 1.5*unsorted {
+		return refuse(t.name, 0, "the prices fit the order of the rows better than the order of their times; "+
+			"check whether day and month are swapped in some rows")
+	}
+	return nil
 }
 
 // series joins the tables. name stands for all files.
@@ -92,8 +99,10 @@ func (r *reader) series(name string, interval time.Duration) (*Series, error) {
 		}
 		r.inspect(rows, s.Interval)
 	}
-	if s.Trades == nil && len(s.Candles) < 2 {
-		return nil, refuse(name, 0, "expected at least two candles, found one; use a longer period")
+	if s.Trades == nil {
+		if err := r.examine(name, s); err != nil {
+			return nil, err
+		}
 	}
 	for _, n := range r.notes {
 		s.Notes = append(s.Notes, n.String())
@@ -108,7 +117,9 @@ func (r *reader) join(name string) ([]row, error) {
 		return nil, refuse(name, 0, "expected at least one row with prices, found none")
 	}
 	for _, t := range tables {
-		t.sort()
+		if err := t.sort(); err != nil {
+			return nil, err
+		}
 	}
 	if len(tables) == 1 {
 		return tables[0].rows, nil
@@ -199,7 +210,7 @@ func intervalName(d time.Duration) string {
 	return d.String()
 }
 
-// inspect notes the interval, and what is suspicious but may be true.
+// inspect notes the interval, and the spacings that differ from it.
 func (r *reader) inspect(rows []row, interval time.Duration) {
 	r.notes.add("the interval is " + intervalName(interval))
 	var slack time.Duration
@@ -214,9 +225,6 @@ func (r *reader) inspect(rows []row, interval time.Duration) {
 			r.notes.count("gaps, read as a closed market", next.table.name, next.line)
 		case spacing < interval-slack:
 			r.notes.count("candles that begin less than an interval after the previous one", next.table.name, next.line)
-		}
-		if low, high := min(before.Close, next.Open), max(before.Close, next.Open); low < high/5*3 {
-			r.notes.count("price jumps that may be a split or another symbol", next.table.name, next.line)
 		}
 	}
 }

@@ -29,6 +29,7 @@ type table struct {
 	name, text string
 	json       bool
 	notes      *notes
+	evidence   *evidence
 
 	columns
 	separator    rune
@@ -45,6 +46,8 @@ type table struct {
 	rows     []row
 	// widened counts the candles whose high or low was widened, from line firstWidened on.
 	widened, firstWidened int
+	// tooWide refuses the first candle that needs more than maxWidening.
+	tooWide error
 }
 
 // at returns a field, or "" if the row has none there.
@@ -173,7 +176,7 @@ func (t *table) detectLayout() error {
 			t.notes.count("lines above the table skipped", t.name, lines[i])
 		}
 	}
-	t.columns = columns{kind: candleRows, clock: none, volume: none, symbol: none}
+	t.columns = columns{kind: candleRows, clock: none, volume: none, symbol: none, adjusted: none, split: none}
 	t.first = lines[start]
 	if t.header == nil {
 		t.width = len(head[start])
@@ -218,7 +221,7 @@ func (t *table) read() error {
 		return refuse(t.name, t.firstWidened, "open or close is outside low to high in %d of %d rows; check the columns' names, and that all "+
 			"or none of the prices are adjusted", t.widened, n)
 	}
-	return nil
+	return t.tooWide
 }
 
 // releaseText frees the text, of which any part would keep the whole in memory.
@@ -289,6 +292,9 @@ func (t *table) readRow(line int, fields []string) error {
 	if r.Volume, err = t.readVolume(line, at(fields, t.volume)); err != nil {
 		return err
 	}
+	if err := t.readAdjustment(line, &r.Candle, fields); err != nil {
+		return err
+	}
 	if side := fields[len(fields)-1]; t.kind == recordedRows && side != "buy" && side != "sell" {
 		return refuse(t.name, line, "taker_side: expected buy or sell, found %s", quote(side))
 	}
@@ -356,13 +362,30 @@ func (t *table) readPrices(r *row, fields []string) error {
 	case r.Low > r.High:
 		return refuse(t.name, r.line, "low: expected at most the high of %s, found %s; fix or delete the line", r.High, r.Low)
 	case high != r.High || low != r.Low:
-		r.High, r.Low = high, low
-		if t.widened++; t.widened == 1 {
-			t.firstWidened = r.line
-		}
-		t.notes.count("candles whose high or low was widened to include open and close", t.name, r.line)
+		t.widen(r, high, low)
 	}
 	return nil
+}
+
+// widen makes a candle's high and low include its open and close.
+func (t *table) widen(r *row, high, low fixed.Value) {
+	d := Doubt{Widened, r.MS, high, r.High}
+	if ratio(r.Low, low) > ratio(high, r.High) {
+		d.Price, d.Reference = low, r.Low
+	}
+	switch by := apart(float64(d.Price), float64(d.Reference)); {
+	case by > maxWidening && t.tooWide == nil:
+		t.tooWide = refuse(t.name, r.line, "expected open and close within 5 %% of the low of %s to the high of %s, found %s; "+
+			"fix or delete the line", r.Low, r.High, d.Price)
+	case by > doubtfulWidening:
+		t.evidence.doubts = append(t.evidence.doubts, d)
+	}
+	r.High, r.Low = high, low
+	t.widened++
+	if t.widened == 1 {
+		t.firstWidened = r.line
+	}
+	t.notes.count("candles whose high or low was widened to include open and close", t.name, r.line)
 }
 
 func (t *table) readVolume(line int, field string) (Volume, error) {

@@ -63,6 +63,8 @@ type Trade struct {
 	SellOrders string `json:"sell_orders,omitempty"`
 	// Note says what is unusual about the row. It never quotes a venue or a strategy.
 	Note string `json:"note,omitempty"`
+	// Warning has the codes of a backtest's warnings that touch the trade, separated by commas.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Costs are the trading costs. A positive value is a loss.

@@ -1,0 +1,199 @@
+package backtest
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+// Warning is a reason why a result may be false. Unlike a note, it is shown next to the return.
+type Warning struct {
+	// Code is a short name. It also marks the trades: see trades.Trade.Warning.
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	// Count is the number of candles or fills, and First describes the first.
+	Count int    `json:"count,omitempty"`
+	First string `json:"first,omitempty"`
+	// Trades are the numbers of the closed trades that it touches, from 1. Open is set if it touches
+	// the position at the end.
+	Trades []int `json:"trades,omitempty"`
+	Open   bool  `json:"open_position,omitempty"`
+}
+
+// The codes that are no candle.DoubtKind.
+const (
+	otherInterval = "interval"
+	aboveVolume   = "above volume"
+	flatCandle    = "flat candle"
+)
+
+var warningMessages = map[string]string{
+	string(candle.Jump):    "a jump between two candles may be a split or another symbol, and counts as a real move",
+	string(candle.BadOpen): "a candle that opens far from the prices before and after it was skipped",
+	string(candle.BadHigh): "a high of at least twice the open and close was ignored",
+	string(candle.Spike):   "an order filled in a candle whose high or low may be wrong",
+	string(candle.Widened): "an order filled in a candle whose open or close is outside its low to high",
+	aboveVolume:            "an order filled more than its candle's whole volume",
+	flatCandle:             "an order filled in a flat candle without volume, when the market may have been closed",
+}
+
+// String returns the warning as one line.
+func (w Warning) String() string {
+	text := w.Code + ": " + w.Message
+	if w.Count > 1 {
+		text += fmt.Sprintf(" (%d times, first %s)", w.Count, w.First)
+	} else if w.First != "" {
+		text += " (" + w.First + ")"
+	}
+	const listed = 5
+	var touched []string
+	for _, n := range w.Trades[:min(listed, len(w.Trades))] {
+		touched = append(touched, fmt.Sprint("#", n))
+	}
+	if more := len(w.Trades) - listed; more > 0 {
+		touched = append(touched, fmt.Sprint(more, " more trades"))
+	}
+	if w.Open {
+		touched = append(touched, "the open position")
+	}
+	if touched != nil {
+		text += "; touches " + strings.Join(touched, ", ")
+	}
+	return text
+}
+
+// warn sets the warnings of a run over d, and marks the trades. tick is the manifest's interval.
+func (s *Summary) warn(d *Data, tick time.Duration) {
+	if d.Kind != Candles {
+		return
+	}
+	if d.SpacingMS != tick.Milliseconds() {
+		s.Warnings = append(s.Warnings, Warning{Code: otherInterval, Message: fmt.Sprintf(
+			"tested on candles of %s, but spec.tick.interval is %s: the agent will trade differently", span(d.SpacingMS), span(tick.Milliseconds()))})
+	}
+	doubts := slices.SortedStableFunc(slices.Values(d.Doubts), func(a, b candle.Doubt) int { return cmp.Compare(a.MS, b.MS) })
+	for _, doubt := range doubts {
+		inRun := doubt.MS >= s.Period.FromMS && doubt.MS < s.Period.ToMS
+		if inRun {
+			s.warnOfCandle(doubt)
+		}
+	}
+	hasRanges := slices.ContainsFunc(d.Candles, func(c candle.Candle) bool { return c.High != c.Low })
+	for i := range s.Trades {
+		t := &s.Trades[i]
+		s.warnOfFill(d, i, t.EntryMS, t.Qty, hasRanges)
+		s.warnOfFill(d, i, t.ExitMS, t.Sold, hasRanges)
+	}
+	if s.OpenQty > 0 {
+		s.warnOfFill(d, len(s.Trades), s.OpenMS, s.OpenQty, hasRanges)
+	}
+}
+
+// warnOfCandle reports a doubt. One about a single price matters only to the fills in its candle.
+// The others touch every position that is held then, and the benchmark.
+func (s *Summary) warnOfCandle(doubt candle.Doubt) {
+	onlyFills := doubt.Kind == candle.Spike || doubt.Kind == candle.Widened
+	var touched []int
+	i := sort.Search(len(s.Trades), func(i int) bool { return s.Trades[i].ExitMS >= doubt.MS })
+	for ; i < len(s.Trades) && s.Trades[i].EntryMS <= doubt.MS; i++ {
+		if !onlyFills || s.Trades[i].EntryMS == doubt.MS || s.Trades[i].ExitMS == doubt.MS {
+			touched = append(touched, i)
+		}
+	}
+	if s.OpenQty > 0 && (s.OpenMS == doubt.MS || !onlyFills && s.OpenMS < doubt.MS) {
+		touched = append(touched, len(s.Trades))
+	}
+	if touched != nil || !onlyFills {
+		s.addWarning(string(doubt.Kind), fmt.Sprintf("%s: %s against %s", s.clock(doubt.MS), amount(doubt.Price), amount(doubt.Reference)), touched...)
+	}
+}
+
+// warnOfFill checks a fill of a trade against its candle. hasRanges is false for a file of closes.
+func (s *Summary) warnOfFill(d *Data, trade int, ms int64, qty fixed.Value, hasRanges bool) {
+	i := min(d.rowsBefore(time.UnixMilli(ms)), len(d.Candles)-1)
+	c := &d.Candles[i]
+	volume := c.Volume.Clamped()
+	repeatsClose := i > 0 && c.High == c.Low && c.Close == d.Candles[i-1].Close
+	switch {
+	case d.BaseVolume && qty > volume:
+		s.addWarning(aboveVolume, fmt.Sprintf("%s: %s against %s", s.clock(ms), amount(qty), amount(volume)), trade)
+	case hasRanges && repeatsClose && volume == 0:
+		s.addWarning(flatCandle, s.clock(ms), trade)
+	}
+}
+
+// addWarning counts a case, and marks the trades of the given indexes. The index after the last
+// trade is the open position.
+func (s *Summary) addWarning(code, detail string, touched ...int) {
+	at := slices.IndexFunc(s.Warnings, func(w Warning) bool { return w.Code == code })
+	if at < 0 {
+		at = len(s.Warnings)
+		s.Warnings = append(s.Warnings, Warning{Code: code, Message: warningMessages[code], First: detail})
+	}
+	w := &s.Warnings[at]
+	w.Count++
+	for _, i := range touched {
+		if i == len(s.Trades) {
+			w.Open = true
+		} else if t := &s.Trades[i]; !strings.Contains(t.Warning, code) {
+			w.Trades = append(w.Trades, i+1)
+			t.Warning = joinCodes(t.Warning, code)
+		}
+	}
+}
+
+// touching returns the codes of the warnings that touch a position.
+func (s *Summary) touching() (codes string) {
+	for _, w := range s.Warnings {
+		if w.Trades != nil || w.Open {
+			codes = joinCodes(codes, w.Code)
+		}
+	}
+	return codes
+}
+
+// joinCodes returns the union of two lists of codes, which are separated by commas.
+func joinCodes(a, b string) string {
+	all := slices.Concat(strings.Split(a, ", "), strings.Split(b, ", "))
+	slices.Sort(all)
+	return strings.TrimPrefix(strings.Join(slices.Compact(all), ", "), ", ")
+}
+
+// warnings returns those of the recording, and one for each other code that touches a position.
+func (s *Search) warnings(results []Result) []Warning {
+	whole := Summary{Data: DataSummary{SpacingMS: s.Data.SpacingMS}, Period: Period{FromMS: s.Data.openMS(s.Data.LeadIn), ToMS: periodOf(s.Data).ToMS}}
+	whole.warn(s.Data, s.Candidates[0].Config.Tick.Interval)
+	codes := ""
+	for i := range results {
+		codes = joinCodes(codes, results[i].Warning)
+	}
+	for code := range strings.SplitSeq(codes, ", ") {
+		if code != "" && !slices.ContainsFunc(whole.Warnings, func(w Warning) bool { return w.Code == code }) {
+			whole.Warnings = append(whole.Warnings, Warning{Code: code, Message: warningMessages[code]})
+		}
+	}
+	return whole.Warnings
+}
+
+// WriteCSV writes the trades as taud trades does, with their warnings in the column note. The
+// warnings themselves go to warn.
+func (s *Summary) WriteCSV(out, warn io.Writer, name string) error {
+	list := trades.List{Name: name, Mode: "backtest", Rows: slices.Clone(s.Trades)}
+	for i := range list.Rows {
+		if t := &list.Rows[i]; t.Warning != "" {
+			t.Note = strings.TrimSpace("warning: " + t.Warning + ". " + t.Note)
+		}
+	}
+	for _, w := range s.Warnings {
+		list.Warnings = append(list.Warnings, w.String())
+	}
+	return list.WriteCSV(out, warn)
+}

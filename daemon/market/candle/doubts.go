@@ -1,0 +1,173 @@
+package candle
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// DoubtKind names a reason to distrust a candle.
+type DoubtKind string
+
+// The kinds.
+const (
+	// Jump is an open so far from the previous close that it may be a split or another symbol.
+	Jump DoubtKind = "price jump"
+	// BadOpen is a candle that was skipped, because it opens far from the prices on both sides.
+	BadOpen DoubtKind = "bad open"
+	// BadHigh is a high that was cut to the open or close.
+	BadHigh DoubtKind = "bad high"
+	// Spike is a high or low far beyond its candle's open and close, and beyond both neighbours.
+	Spike DoubtKind = "spike"
+	// Widened is an open or close outside the low to high that the file states.
+	Widened DoubtKind = "outside range"
+)
+
+// Doubt is a reason to distrust a candle that may yet be true, so the file is not refused.
+type Doubt struct {
+	Kind DoubtKind
+	// MS is the candle's open time.
+	MS int64
+	// Price is the doubtful price, and Reference the one that it was compared with.
+	Price, Reference fixed.Value
+}
+
+// These are factors between two prices.
+const (
+	// Widening by less than doubtfulWidening is rounding, and by more than maxWidening is refused.
+	doubtfulWidening, maxWidening = 1.001, 1.05
+	spikeFactor                   = 1.2
+	badPriceFactor                = 2
+	// maxJump is beyond any market, and below the 1,000 of a misread separator.
+	maxJump = 500
+)
+
+// evidence is what the rows state beside their candles.
+type evidence struct {
+	adjustments []adjustment
+	doubts      []Doubt
+	// These are set if any file has such a column, or lacks a header.
+	adjustedClose, splitColumn, tickVolume, headerless bool
+}
+
+// examine checks the finished candles against each other, and leaves only prices that could be
+// traded. It works in place. name stands for all files.
+func (r *reader) examine(name string, s *Series) error {
+	hasVolume := slices.ContainsFunc(s.Candles, func(c Candle) bool { return c.Volume.Clamped() > 0 })
+	s.BaseVolume = hasVolume && !r.evidence.tickVolume
+	if hasVolume {
+		s.Candles = r.skipClosed(s.Candles)
+	}
+	if len(s.Candles) < 2 {
+		return refuse(name, 0, "expected at least two candles with trades, found one; use a longer period")
+	}
+	if err := r.checkGuesses(name, s.Candles); err != nil {
+		return err
+	}
+	if err := r.adjustSplits(name, s.Candles); err != nil {
+		return err
+	}
+	s.Candles = r.skipBadOpens(s.Candles)
+	r.checkWicks(s.Candles)
+	if err := r.checkJumps(name, s.Candles); err != nil {
+		return err
+	}
+	s.Doubts = r.evidence.doubts
+	r.moveToOpenTimes(s)
+	return nil
+}
+
+func (r *reader) doubt(d Doubt, note string) {
+	r.evidence.doubts = append(r.evidence.doubts, d)
+	r.notes.count(note, when(d.MS), 0)
+}
+
+// skipClosed removes the candles with which vendors fill the hours of a closed market.
+func (r *reader) skipClosed(candles []Candle) []Candle {
+	first := ""
+	return slices.DeleteFunc(candles, func(c Candle) bool {
+		if c.High != c.Low || c.Volume.float() > 0 {
+			return false
+		}
+		if first == "" {
+			first = when(c.MS)
+		}
+		r.notes.count("flat candles of volume 0 skipped as a closed market", first, 0)
+		return true
+	})
+}
+
+// skipBadOpens removes the candles that open far above, or far below, the prices before and after
+// them. Orders fill at opens. A crash or a split does not come back, and so is kept.
+func (r *reader) skipBadOpens(candles []Candle) []Candle {
+	kept := candles[:1]
+	for i := 1; i < len(candles); i++ {
+		c := candles[i]
+		before, after := kept[len(kept)-1].Close, c.Close
+		if i+1 < len(candles) {
+			after = candles[i+1].Open
+		}
+		isBad := ratio(c.Open, max(before, after)) > badPriceFactor || ratio(min(before, after), c.Open) > badPriceFactor
+		if isBad {
+			r.doubt(Doubt{BadOpen, c.MS, c.Open, before}, "candles with a bad open skipped")
+			continue
+		}
+		kept = append(kept, c)
+	}
+	return kept
+}
+
+// checkWicks finds highs and lows that stand alone. One candle can't tell a wrong price from a flash
+// crash, so the less profitable reading wins: an extreme high is cut, and a low is always kept.
+func (r *reader) checkWicks(candles []Candle) {
+	const spikes = "highs and lows far beyond their neighbours"
+	for i := range candles {
+		c := &candles[i]
+		top, bottom := max(c.Open, c.Close), min(c.Open, c.Close)
+		if ratio(c.High, top) >= badPriceFactor {
+			r.doubt(Doubt{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
+			c.High = top
+		}
+		for _, j := range [...]int{i - 1, i + 1} {
+			if j >= 0 && j < len(candles) {
+				top, bottom = max(top, candles[j].High), min(bottom, candles[j].Low)
+			}
+		}
+		if ratio(c.High, top) > spikeFactor {
+			r.doubt(Doubt{Spike, c.MS, c.High, top}, spikes)
+		} else if ratio(bottom, c.Low) > spikeFactor {
+			r.doubt(Doubt{Spike, c.MS, c.Low, bottom}, spikes)
+		}
+	}
+}
+
+// checkJumps finds the splits that no column states. A market that never closes opens at the
+// previous close, also in a crash.
+func (r *reader) checkJumps(name string, candles []Candle) error {
+	statesSplits := r.evidence.splitColumn || len(r.evidence.adjustments) > 0
+	for i := 1; i < len(candles); i++ {
+		before, c := candles[i-1].Close, &candles[i]
+		fall := ratio(before, c.Open)
+		if apart(fall, 1) > maxJump {
+			return refuse(name, 0, "the price goes from %s to %s at %s; check for thousands separators, a change of unit, or a second symbol",
+				before, c.Open, when(c.MS))
+		}
+		if apart(fall, 1) > 1.9 || !statesSplits && resemblesSplit(fall) {
+			r.doubt(Doubt{Jump, c.MS, c.Open, before}, "price jumps that may be a split or another symbol")
+		}
+	}
+	return nil
+}
+
+// resemblesSplit reports whether a fall by this factor may be a split. Small ones must be near 5:4
+// or 4:3, because news moves a stock that far too.
+func resemblesSplit(fall float64) bool {
+	return fall > plainSplit || fall < 0.6 || apart(fall, 5.0/4) < 1.02 || apart(fall, 4.0/3) < 1.02
+}
+
+// when names a candle by its open time in UTC.
+func when(ms int64) string {
+	return strings.TrimSuffix(time.UnixMilli(ms).UTC().Format(time.DateTime), " 00:00:00")
+}
