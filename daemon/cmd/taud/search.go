@@ -72,6 +72,9 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 	case f.json:
 		return json.NewEncoder(out).Encode(result)
 	case f.csv:
+		for _, warning := range result.Warnings {
+			fmt.Fprintln(warn, "warning:", warning)
+		}
 		return result.WriteCSV(out)
 	}
 	return result.Print(out)

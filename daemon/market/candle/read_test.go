@@ -130,9 +130,9 @@ func TestDialects(t *testing.T) {
 			"01-02 14:30 2 4 1 3 0", "volume is none"},
 		{"MetaTrader 4", "2024.01.02,09:00,2,4,1,3,5\n2024.01.02,10:00,2,4,1,3,5\n", "01-02 09:00 2 4 1 3 5", ""},
 		{"HistData", "20240102 170000;2;4;1;3;0\n20240102 170100;2;4;1;3;0\n", "01-02 17:00 2 4 1 3 0", ""},
-		{"decimal commas", "Date;Open;High;Low;Close;Volume\n12.01.2024;1.002,5;1.004;1.001;1.003;5,5\n13.01.2024;1;1;1;1;1\n",
+		{"decimal commas", "Date;Open;High;Low;Close;Volume\n12.01.2024;1.002,5;1.004;1.001;1.003;5,5\n13.01.2024;999;999;999;999;1\n",
 			"01-12 00:00 1002.5 1004 1001 1003 5.5", "decimal comma"},
-		{"month first, with grouping", "Date,Price,Open,High,Low,Vol.\n01/13/2024,1,1,1,1,\n01/12/2024,\"1,003.5\",\"1,002\",\"$1,004\",999,1.5K\n",
+		{"month first, with grouping", "Date,Price,Open,High,Low,Vol.\n01/13/2024,999,999,998,999,\n01/12/2024,\"1,003.5\",\"1,002\",\"$1,004\",999,1.5K\n",
 			"01-12 00:00 1002 1004 999 1003.5 1500", "missing volumes read as 0: 1"},
 		{"a named month, afternoon", dated + "\"Jan 2, 2024 1:05 PM\",2,4,1,3,5\n" + second, "01-02 13:05 2 4 1 3 5", ""},
 		{"JSON objects", `[{"date":"2024-01-02T00:00:00.000Z","open":2,"high":4,"low":1,"close":"3"},{"date":1704240000,"open":2,"high":4,"low":1,"close":3}]`,
@@ -147,10 +147,12 @@ func TestDialects(t *testing.T) {
 		{"Coinbase with a header", "time,low,high,open,close,volume\n1704153600,1,4,2,3,5\n" + second, "01-02 00:00 2 4 1 3 5", ""},
 		{"quote volume first", "Date,Symbol,Open,High,Low,Close,Volume USD,Volume BTC\n2024-01-02 01-PM,BTCUSD,2,4,1,3,15,5\n2024-01-03,BTCUSD,1,1,1,1,1,1\n",
 			"01-02 13:00 2 4 1 3 5", ""},
+		{"close times", dated + "2024-01-02 23:59:59,2,4,1,3,5\n2024-01-03 23:59:59,1,1,1,1,1\n", "01-02 00:00 2 4 1 3 5", "close times"},
+		{"Alpha Vantage", "date,1. open,2. high,3. low,4. close,5. volume\n2024-01-02,2,4,1,3,5\n" + second, "01-02 00:00 2 4 1 3 5", ""},
 		{"closes alone", "date,close\n2024-01-02,3\n2024-01-03,4\n", "01-02 00:00 3 3 3 3 0", "see only closes"},
 		{"float noise", dated + "2024-01-02,0.09799899999999999,1e-1,9.7e-2,0.098,1.5e+22\n" + second,
 			"01-02 00:00 0.097999 0.1 0.097 0.098 15000000000000000000000", "rounded to nine decimals: 1"},
-		{"open and close outside", dated + "2024-01-02,5,3,2,1,1\n" + second, "01-02 00:00 5 5 1 1 1", "widened to include open and close: 1 (first at x.csv:2)"},
+		{"open and close outside", dated + "2024-01-02,3.1,3,2,1.95,1\n" + second, "01-02 00:00 3.1 3.1 1.95 1.95 1", "widened to include open and close: 1 (first at x.csv:2)"},
 		{"unsorted", dated + second + "2024-01-02,2,4,1,3,5\n2024-01-04,1,1,1,1,1\n", "01-02 00:00 2 4 1 3 5", "out of order sorted: 1"},
 		{"before 1970", dated + "1962-01-02,0,1,1,1,1\n2024-01-02,2,4,1,3,5\n" + second, "01-02 00:00 2 4 1 3 5", "before 1970 skipped: 1"},
 		{"concatenated", dated + "2024-01-02,2,4,1,3,5\n" + dated + second, "01-02 00:00 2 4 1 3 5", "repeated headers skipped: 1"},
@@ -264,6 +266,7 @@ func FuzzRead(f *testing.F) {
 		}
 	}
 	f.Add("\ufeff" + trades + "5,1e3,3,sell\r\n")
+	f.Add(daily(",Adj Close,Split", "150,153,147,150,4,100,1 100,100,100,100,0,, 100,102,98,100,5,100,3:2"))
 	f.Add(zipped("1704153601,2,1\n1704153661,2,1\n"))
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := read(text)
