@@ -70,7 +70,7 @@ func (r *reader) examine(name string, s *Series) error {
 		return err
 	}
 	s.Candles = r.skipBadOpens(s.Candles)
-	r.checkWicks(s.Candles)
+	r.checkWicks(s.Candles, s.Interval)
 	if err := r.checkJumps(name, s.Candles); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (r *reader) skipBadOpens(candles []Candle) []Candle {
 
 // checkWicks finds highs and lows that stand alone. One candle can't tell a wrong price from a flash
 // crash, so the less profitable reading wins: an extreme high is cut, and a low is always kept.
-func (r *reader) checkWicks(candles []Candle) {
+func (r *reader) checkWicks(candles []Candle, interval time.Duration) {
 	const spikes = "highs and lows far beyond their neighbours"
 	for i := range candles {
 		c := &candles[i]
@@ -129,6 +129,9 @@ func (r *reader) checkWicks(candles []Candle) {
 		if ratio(c.High, top) >= badPriceFactor {
 			r.doubt(Doubt{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
 			c.High = top
+		}
+		if interval > day { // a market moves by spikeFactor within a week
+			continue
 		}
 		for _, j := range [...]int{i - 1, i + 1} {
 			if j >= 0 && j < len(candles) {
@@ -146,7 +149,6 @@ func (r *reader) checkWicks(candles []Candle) {
 // checkJumps finds the splits that no column states. A market that never closes opens at the
 // previous close, also in a crash.
 func (r *reader) checkJumps(name string, candles []Candle) error {
-	statesSplits := r.evidence.splitColumn || len(r.evidence.adjustments) > 0
 	for i := 1; i < len(candles); i++ {
 		before, c := candles[i-1].Close, &candles[i]
 		fall := ratio(before, c.Open)
@@ -154,17 +156,24 @@ func (r *reader) checkJumps(name string, candles []Candle) error {
 			return refuse(name, 0, "the price goes from %s to %s at %s; check for thousands separators, a change of unit, or a second symbol",
 				before, c.Open, when(c.MS))
 		}
-		if apart(fall, 1) > 1.9 || !statesSplits && resemblesSplit(fall) {
+		if r.evidence.mayBeSplit(fall) {
 			r.doubt(Doubt{Jump, c.MS, c.Open, before}, "price jumps that may be a split or another symbol")
 		}
 	}
 	return nil
 }
 
-// resemblesSplit reports whether a fall by this factor may be a split. Small ones must be near 5:4
-// or 4:3, because news moves a stock that far too.
-func resemblesSplit(fall float64) bool {
-	return fall > plainSplit || fall < 0.6 || apart(fall, 5.0/4) < 1.02 || apart(fall, 4.0/3) < 1.02
+// mayBeSplit reports whether a fall by this factor may be a split. News moves a stock that far too,
+// so the more a file states about splits, the larger the jump must be.
+func (e *evidence) mayBeSplit(fall float64) bool {
+	switch {
+	case e.splitColumn || len(e.adjustments) > 0:
+		return apart(fall, 1) > 1.9
+	case fall > plainSplit || fall < 0.6:
+		return true
+	}
+	isSmallSplit := apart(fall, 5.0/4) < 1.02 || apart(fall, 4.0/3) < 1.02
+	return isSmallSplit && !e.adjustedClose
 }
 
 // when names a candle by its open time in UTC.

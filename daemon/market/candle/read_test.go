@@ -132,7 +132,7 @@ func TestDialects(t *testing.T) {
 		{"HistData", "20240102 170000;2;4;1;3;0\n20240102 170100;2;4;1;3;0\n", "01-02 17:00 2 4 1 3 0", ""},
 		{"decimal commas", "Date;Open;High;Low;Close;Volume\n12.01.2024;1.002,5;1.004;1.001;1.003;5,5\n13.01.2024;999;999;999;999;1\n",
 			"01-12 00:00 1002.5 1004 1001 1003 5.5", "decimal comma"},
-		{"month first, with grouping", "Date,Price,Open,High,Low,Vol.\n01/13/2024,999,999,998,999,\n01/12/2024,\"1,003.5\",\"1,002\",\"$1,004\",999,1.5K\n",
+		{"month first, with grouping", "Date,Price,Open,High,Low,Vol.\n01/13/2024,999,999,999,998,\n01/12/2024,\"1,003.5\",\"1,002\",\"$1,004\",999,1.5K\n",
 			"01-12 00:00 1002 1004 999 1003.5 1500", "missing volumes read as 0: 1"},
 		{"a named month, afternoon", dated + "\"Jan 2, 2024 1:05 PM\",2,4,1,3,5\n" + second, "01-02 13:05 2 4 1 3 5", ""},
 		{"JSON objects", `[{"date":"2024-01-02T00:00:00.000Z","open":2,"high":4,"low":1,"close":"3"},{"date":1704240000,"open":2,"high":4,"low":1,"close":3}]`,

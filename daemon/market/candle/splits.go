@@ -111,7 +111,11 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 			}
 			if factor != 1 {
 				splits = append(splits, split{i, factor})
-				r.notes.add(fmt.Sprintf("split of %s on %s: earlier prices and volumes are adjusted", splitName(factor), when(c.MS)))
+				event := "split"
+				if claimed == 1 { // the adjusted close does not tell them apart
+					event = "split or large payout"
+				}
+				r.notes.add(fmt.Sprintf("%s of %s on %s: earlier prices and volumes are adjusted", event, splitName(factor), when(c.MS)))
 			} else if claimed != 1 {
 				r.notes.count("stated splits that the prices already include", when(c.MS), 0)
 			}
@@ -121,8 +125,12 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 		}
 		before = now
 	}
+	note := "dividends are left out"
 	if dividends > 1.0001 {
-		r.notes.add(fmt.Sprintf("dividends are left out: by the adjusted close they add %.2f %% over the whole file", 100*(dividends-1)))
+		note += fmt.Sprintf(": by the adjusted close they add %.2f %% over the whole file", 100*(dividends-1))
+	}
+	if dividends > 1.0001 || splits != nil {
+		r.notes.add(note)
 	}
 	return rescale(name, candles, splits)
 }
