@@ -14,7 +14,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -45,6 +44,8 @@ type Options struct {
 
 	// noCurve leaves Summary.Curve empty, which speeds up a search.
 	noCurve bool
+	// track, if set, receives the track of the period's equity.
+	track *track
 }
 
 // NotEmptyError reports that the ledger's folder is not empty.
@@ -148,16 +149,25 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	f, candles := newFeed(c, o, book)
 	measured := newPeriod(c, o, f.clock())
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
+	asked := &strict{Strategy: o.Strategy, restart: o.RestartStrategy}
+	var own loop.Strategy
+	if o.Strategy != nil {
+		own = asked
+	}
 	var l *loop.Loop
 	l, err := loop.New(ctx, loop.Parts{
-		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Candles: candles, Ledger: led,
+		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: own, Candles: candles, Ledger: led,
 		Unrecorded: o.Dir == "", Leadership: user, Clock: f.clock(), Log: logr.Discard(),
 		Gates: []loop.Gate{measured},
 		Observers: []loop.Observer{
 			{Outcome: func(order venue.Order, out *core.Outcome) { book.outcome(&order, out, l.State()) }},
 			{Tick: func(e *loop.TickEvent) {
+				begun := measured.begun
 				if measured.tick(e) {
 					book.tick(e.Obs, e.Decision, e.State)
+				}
+				if !begun && measured.begun {
+					book.track.restart()
 				}
 			}},
 			{Tick: func(e *loop.TickEvent) { user.look(e.State, e.Obs.MS) }},
@@ -171,15 +181,11 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err != nil {
 		return nil, err
 	}
-	exited := ""
 	beat := func() bool {
-		if program, ok := o.Strategy.(interface{ Ended() string }); ok && !o.RestartStrategy {
-			exited = program.Ended()
-		}
 		if user.ended != "" && book.byCandle {
 			f.beat(ctx, l) // books the candle in which the last sell was filled
 		}
-		return exited == "" && book.refused == nil && user.ended == "" && f.beat(ctx, l)
+		return asked.err == nil && user.ended == "" && f.beat(ctx, l)
 	}
 	// The recording's digest is in the last record, not in the first. So no record depends on data
 	// that was unknown at its time.
@@ -192,11 +198,8 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err := l.Drive(ctx, beat, end); err != nil {
 		return nil, err
 	}
-	if book.refused != nil {
-		return nil, fmt.Errorf("the strategy's signal at tick %d: %w", measured.ticks, book.refused)
-	}
-	if exited != "" {
-		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", measured.ticks, exited)
+	if asked.err != nil {
+		return nil, asked.err
 	}
 	d := o.Data
 	s, err := book.summary(&DataSummary{Kind: d.Kind, Rows: len(d.Rows), Digest: d.Digest, SpacingMS: d.SpacingMS, FirstMS: d.Rows[0].MS,
@@ -205,9 +208,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		return nil, err
 	}
 	s.Ended, s.Releases = user.ended, user.releases
-	s.Hold, err = hold(ctx, c, measured.measure(s, book.held))
-	if err != nil {
-		return nil, err
+	s.Hold = measured.measure(s, book.held).hold(c)
+	if o.track != nil {
+		*o.track = book.track
 	}
 	s.warn(d, o.Config.Tick.Interval)
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
@@ -237,27 +240,6 @@ func paperVenue(c *config.Config, f feed) *paper.Venue {
 	p := paper.Configured(c, f.clock().Wall)
 	p.Market = f.market
 	return paper.New(p, 0, c.Params.Capital)
-}
-
-// hold returns the buy-and-hold result: one buy at the first price, sold at the last.
-func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
-	e := &c.Params.Costs
-	v := paper.New(paper.Config{SlippageBps: c.Venue.Paper.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell,
-		Gas: e.Gas}, 0, fixed.Max/2)
-	qty, err := c.Params.FullEntry(c.Params.Capital, c.Params.Capital, d.Rows[0].Price)
-	h := Hold{Qty: qty, Entry: d.Rows[0].Price, Exit: d.Rows[len(d.Rows)-1].Price}
-	if err != nil || qty == 0 {
-		return h, err
-	}
-	for _, a := range []core.Action{
-		{Side: core.Buy, Qty: h.Qty, Reference: h.Entry, Limit: fixed.Max}, {Side: core.Sell, Qty: h.Qty, Reference: h.Exit},
-	} {
-		if got := v.Do(ctx, venue.Order{ID: string(a.Side), Action: a}); got.Result != core.Filled {
-			return h, fmt.Errorf("buy and hold: %s of %s at %s: %s", a.Side, a.Qty, a.Reference, got.Reason)
-		}
-	}
-	h.Net = v.Account(ctx).Quote - fixed.Max/2
-	return h, nil
 }
 
 // IgnoresApproval is the caveat for an agent with risk.approval.

@@ -141,7 +141,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		PnL: backtest.PnL{Gross: val("8"), Costs: trades.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},
 			Net: val("4.9576055")},
 		// Bought at 100.05 with a fee of 0.2001, sold at 106.9465 with one of 0.427786, and gas.
-		Hold:   backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("107"), Net: val("13.145114")},
+		Hold:   backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("107"), Net: 13.145114},
 		Burned: val("0.5157107"), EquityStart: val("1000"), EquityEnd: val("1004.4418948"), OpenQty: val("2"),
 		OpenEntry: val("107.0535"), OpenMS: 1700000016000,
 		// From 1005.2887125 after the second trade down to 1004.9576055 after the third buy.
@@ -153,7 +153,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		t.Errorf("data: %+v", got.Data)
 	}
 	got.Data, got.Ledger, got.Notes, got.Took, got.Curve = backtest.DataSummary{}, nil, nil, 0, nil
-	got.Statistics, got.Settings = nil, nil
+	got.Statistics, got.Settings, got.Hold.MaxDrawdown = nil, nil, nil
 	for i := range got.Trades {
 		got.Trades[i].Return = nil
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -40,9 +39,9 @@ type book struct {
 	peak, drawdown                  fixed.Value
 	drawdownBps                     int64
 	last                            holdings
+	track                           track // of equity, for a search
 
-	err     error // the first overflow
-	refused error // the first signal with an unknown key
+	err error // the first overflow
 }
 
 // holdings is what the summary needs of the state after the last tick.
@@ -62,7 +61,7 @@ type done struct {
 
 func newBook(p *core.Params, j *trades.Journal) *book {
 	return &book{start: p.Capital, peak: p.Capital, journal: j, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		missed: missedEntries{}, params: p, point: Point{Candle: &candle.Candle{}}}
+		missed: missedEntries{}, params: p, point: Point{Candle: &candle.Candle{}}, track: newTrack(p.Capital)}
 }
 
 // outcome notes an outcome, after which the state is s.
@@ -129,9 +128,6 @@ func (b *book) takeProposal(p *core.Proposal) {
 	b.strategy.take(p)
 	b.ignored = cmp.Or(b.ignored, p.Ignored)
 	b.hadLevels = b.hadLevels || p.Stop > 0 || p.Target > 0
-	if b.refused == nil {
-		b.refused = strategy.CheckKeys(p)
-	}
 }
 
 // begin starts the point of a candle, or of a tick on trades.
@@ -163,6 +159,7 @@ func (b *book) end(s *core.State) {
 	}
 	b.done = b.done[:0]
 	b.mark(s)
+	b.track.add(b.point.MS, float(b.point.Equity))
 	if b.curve != nil {
 		b.levels(s)
 		b.curve = append(b.curve, b.point)
@@ -181,7 +178,9 @@ func (b *book) mark(s *core.State) {
 	if b.peak > 0 {
 		b.drawdownBps = max(b.drawdownBps, int64(m.keep(fixed.MulDiv(lost, fixed.BpsScale, b.peak, fixed.Ceil))))
 	}
-	b.err = m.err
+	if b.err == nil && m.err != nil {
+		b.err = fmt.Errorf("the strategy's equity at %s is too large; lower economics.capital or the size of a buy: %w", moment(b.point.MS), m.err)
+	}
 }
 
 // summary closes the accounts. An open position is marked at the last price.

@@ -43,7 +43,8 @@ type ledgerRun struct {
 	reader trades.Reader
 	book   *book
 	data   DataSummary
-	hold   Hold
+	// entry and price are the first and the latest price.
+	entry, price fixed.Value
 }
 
 func (r *ledgerRun) take(rec trades.Record) error {
@@ -85,10 +86,10 @@ func (r *ledgerRun) tick(ms int64, t *core.Tick) {
 			return
 		}
 		b.start = r.reader.State.Capital
-		b.peak, r.data.FirstMS, r.hold.Entry = b.start, ms, price
+		b.peak, r.data.FirstMS, r.entry = b.start, ms, price
 	}
-	r.data.LastMS, r.hold.Exit = max(ms, r.data.LastMS), cmp.Or(price, r.hold.Exit) // a clock may step back
-	t.Obs.MS, t.Facts.Price = r.data.LastMS, r.hold.Exit
+	r.data.LastMS, r.price = max(ms, r.data.LastMS), cmp.Or(price, r.price) // a clock may step back
+	t.Obs.MS, t.Facts.Price = r.data.LastMS, r.price
 	s := r.state()
 	s.Tick, s.Quarantine = t.Tick, t.Quarantine
 	b.tick(t.Obs, &core.Decision{Facts: *t.Facts, Action: t.Act, Blocked: t.Blocked}, &s)
@@ -124,7 +125,7 @@ func halve(curve []Point) []Point {
 
 func (r *ledgerRun) summary(list *trades.List) (*Summary, error) {
 	b, last := r.book, r.state()
-	b.hold(&last, r.hold.Exit) // the last tick's order follows its record
+	b.hold(&last, r.price) // the last tick's order follows its record
 	b.mark(&last)
 	if n := len(b.curve); n > 0 {
 		b.curve[n-1].Equity = b.point.Equity
@@ -134,9 +135,7 @@ func (r *ledgerRun) summary(list *trades.List) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.Hold, err = r.benchmark(); err != nil {
-		return nil, err
-	}
+	s.Hold = newHold(b.params, b.start, 0, r.prices)
 	totals, _ := r.reader.Totals() // summary has reported an overflow
 	if totals.MissingPnL != 0 {
 		s.Notes = append(s.Notes, fmt.Sprintf("all figures leave out the realized PnL of the missing records, which is %s", totals.MissingPnL))
@@ -150,12 +149,10 @@ func (r *ledgerRun) summary(list *trades.List) (*Summary, error) {
 	return s, nil
 }
 
-// benchmark returns the result of holding one buy from the first price to the last.
-func (r *ledgerRun) benchmark() (h Hold, err error) {
-	h = r.hold
-	if h.Qty, err = r.book.params.FullEntry(r.book.start, r.book.start, h.Entry); err != nil {
-		return h, err
+// prices yields the first price, which a merged curve may have lost, and then the curve's.
+func (r *ledgerRun) prices(yield func(int64, fixed.Value) bool) {
+	more := yield(r.data.FirstMS, r.entry)
+	for i := 0; more && i < len(r.book.curve); i++ {
+		more = yield(r.book.curve[i].MS, r.book.curve[i].Close)
 	}
-	h.Net, err = h.Qty.Mul(h.Exit-h.Entry, fixed.Floor)
-	return h, err
 }

@@ -66,7 +66,7 @@ type period struct {
 	history int64
 	builtIn bool
 
-	ticks, requests int64
+	requests        int64
 	warm, begun     bool
 	warmUpTicks     uint64 // after the lead-in
 	firstMS, lastMS int64  // of its ticks
@@ -97,7 +97,7 @@ func (p *period) tick(e *loop.TickEvent) bool {
 	}
 	bandIsFull := p.builtIn && e.Decision.Facts.Market.Warm
 	p.warm = p.warm || signalled || bandIsFull || e.Decision.Action != nil
-	p.ticks, p.lastMS = p.ticks+1, e.Obs.MS
+	p.lastMS = e.Obs.MS
 	switch {
 	case p.inLeadIn(e.Obs.MS):
 		return false

@@ -54,3 +54,23 @@ func TestAPeriodOutsideTheDataIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// The Sharpe ratio is numpy's, for the equity 1000, 1010, 999 and 1021.
+func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
+	d := read(t, "date,open,high,low,close,volume\n2024-01-01,100,100,100,100,1\n2024-01-02,100,110,100,110,1\n"+
+		"2024-01-03,110,110,99,99,1\n2024-01-04,99,121,99,121,1\n")
+	s, _ := scripted(t, d, "F")
+	text := printed(t, s)
+	for _, want := range []string{"buy and hold +2.10 %", "at most 0.00; buy and hold 1.09 %)", "do not vary; buy and hold 7.18)"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q, got %s", want, text)
+		}
+	}
+}
+
+func TestABenchmarkBeyondTheRangeOfMoneyDoesNotFailTheRun(t *testing.T) {
+	s, _ := scripted(t, hourly(t, "5,5,5,5", "5,50000,5,50000"), "F", `economics: {capital: "1000000", tradeQuantity: "200000"}`)
+	if s.Hold.Net != 9_999_000_000 {
+		t.Errorf("want a net of 9,999,000,000, got %v", s.Hold.Net)
+	}
+}

@@ -198,13 +198,14 @@ func (s *Summary) figures() []figure {
 	if st.CAGR == nil {
 		noCalmar = "no CAGR"
 	}
+	sharpe := of("Sharpe", st.Sharpe, plain, perYear, annual("daily returns do not vary"))
+	sharpe.Detail += "; buy and hold " + plain(s.Hold.Sharpe)
 	return []figure{
 		{"return", change(st.Return), fmt.Sprintf("equity %s to %s", s.money(s.EquityStart), s.money(s.EquityEnd)), tone(st.Return)},
-		{"buy and hold", change(st.HoldReturn), fmt.Sprintf("%s at equal size; market %s", s.gain(s.Hold.Net), change(st.MarketChange)),
-			tone(st.HoldReturn)},
+		s.benchmark(),
 		of("CAGR", st.CAGR, change, "", annual("out of range")),
-		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps), Detail: "at most " + s.money(s.MaxDrawdown)},
-		of("Sharpe", st.Sharpe, plain, perYear, annual("daily returns do not vary")),
+		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps), Detail: "at most " + s.money(s.MaxDrawdown) + "; buy and hold " + fall(s.Hold.MaxDrawdown)},
+		sharpe,
 		of("Sortino", st.Sortino, plain, "", annual("no losing day, or only one day")),
 		of("Calmar", st.Calmar, plain, "", annual(noCalmar)),
 		of("win rate", st.WinRate, rate, fmt.Sprintf("%d of %d trades", s.Won, len(s.Trades)), noTrade),
@@ -213,6 +214,16 @@ func (s *Summary) figures() []figure {
 		of("best trade", st.BestTrade, change, "", noTrade),
 		of("worst trade", st.WorstTrade, change, "", noTrade),
 	}
+}
+
+// benchmark returns the figure of buy and hold.
+func (s *Summary) benchmark() figure {
+	st, h := s.Statistics, &s.Hold
+	detail := "no buy is possible at the first price"
+	if h.Qty > 0 {
+		detail = fmt.Sprintf("%s at equal size; market %s", sign(h.Net)+decimal(h.Net, s.typical()), change(st.MarketChange))
+	}
+	return figure{"buy and hold", change(st.HoldReturn), detail, tone(st.HoldReturn)}
 }
 
 // year is a row of the monthly table. A month without a candle is nil.
@@ -293,20 +304,23 @@ func amount(v fixed.Value) string { return explain.Amount(v.String()) }
 
 // money formats a quote amount, and price a price. Each has the same decimals throughout a result.
 func (s *Summary) money(v fixed.Value) string {
-	return decimal(v, float(s.Hold.Entry)*float(s.Hold.Qty))
+	return decimal(float(v), s.typical())
 }
 
+// typical returns the worth of one buy.
+func (s *Summary) typical() float64 { return float(s.Hold.Entry) * float(s.Hold.Qty) }
+
 func (s *Summary) price(v fixed.Value) string {
-	return decimal(v, float(min(s.Hold.Entry, s.Hold.Exit))/10)
+	return decimal(float(v), float(min(s.Hold.Entry, s.Hold.Exit))/10)
 }
 
 // decimal formats v with at least two decimals, and enough for five digits of a typical value.
-func decimal(v fixed.Value, typical float64) string {
+func decimal(v, typical float64) string {
 	decimals := 2
 	for ; typical > 0 && typical < 100 && decimals < 9; typical *= 10 {
 		decimals++
 	}
-	whole, fraction, _ := strings.Cut(strconv.FormatFloat(float(v), 'f', decimals, 64), ".")
+	whole, fraction, _ := strings.Cut(strconv.FormatFloat(v, 'f', decimals, 64), ".")
 	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]
 	}
@@ -314,11 +328,14 @@ func decimal(v fixed.Value, typical float64) string {
 }
 
 // gain is money with a sign.
-func (s *Summary) gain(v fixed.Value) string {
+func (s *Summary) gain(v fixed.Value) string { return sign(float(v)) + s.money(v) }
+
+// sign returns the plus of a gain. A loss has its minus already.
+func sign(v float64) string {
 	if v > 0 {
-		return "+" + s.money(v)
+		return "+"
 	}
-	return s.money(v)
+	return ""
 }
 
 // number formats a figure times scale, or "n/a" if it is undefined.
@@ -336,4 +353,5 @@ func number(f *float64, scale float64, format string) string {
 
 func plain(f *float64) string  { return number(f, 1, "%.2f") }
 func rate(f *float64) string   { return number(f, 100, "%.1f %%") }
+func fall(f *float64) string   { return number(f, 100, "%.2f %%") }
 func change(f *float64) string { return number(f, 100, "%+.2f %%") }

@@ -11,6 +11,7 @@ import (
 	"html/template"
 	"io"
 	"math"
+	"strconv"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
@@ -69,8 +70,10 @@ func (s *Summary) chart() *chart.Chart {
 		c.Hold = &chart.Hold{Capital: s.EquityStart, Qty: s.Hold.Qty, Entry: s.Hold.Entry}
 	}
 	s.drawdowns(func(p *Point, drawdown float64) {
+		volume, _ := strconv.ParseFloat(p.Volume.String(), 64) // the reader has checked it
 		c.Add(&chart.Point{Tick: p.Tick, MS: p.MS, Open: p.Open, High: p.High, Low: p.Low, Close: p.Close, Equity: p.Equity.Rounded(),
-			Drawdown: int64(math.Round(drawdown * 1e6)), Stop: p.Stop, TakeProfit: p.Target, Flags: p.Flags, Quarantine: p.Quarantine})
+			Drawdown: int64(math.Round(drawdown * 1e6)), Stop: p.Stop, TakeProfit: p.Target, Flags: p.Flags, Quarantine: p.Quarantine,
+			Volume: volume})
 	})
 	for i := range s.Trades {
 		t := &s.Trades[i]

@@ -33,6 +33,8 @@ type Search struct {
 	// the number of folds that it is split into, at least 1.
 	HoldoutPercent int64
 	Folds          int
+	// Rank orders the candidates, and selects one before each fold. Empty means net.
+	Rank Rank
 	// Workers is the number of parallel runs; 0 means one per CPU.
 	Workers int
 	// RestartStrategy and ReleaseAfter are as in Options.
@@ -58,16 +60,19 @@ type Candidate struct {
 // SearchResult is the result of a search. It does not depend on the number of workers.
 type SearchResult struct {
 	Keys []string `json:"keys"`
+	Rank Rank     `json:"rank"`
 	// InSample is the in-sample part of the recording. OutOfSample are the out-of-sample folds
 	// after it.
 	InSample    Period   `json:"in_sample"`
 	OutOfSample []Period `json:"out_of_sample"`
-	// Tried are all candidates, the one with the best out-of-sample result first.
+	// Tried are all candidates, the best out of sample first. The in-sample figure breaks a tie, and
+	// then the order of Search.Candidates.
 	Tried []Tried `json:"tried"`
 	// Chosen are the walk-forward selections: for each fold, the best candidate on all earlier
-	// data. ChosenNet is their net PnL in the folds, which is the result to expect from searching.
-	Chosen    []Chosen    `json:"chosen"`
-	ChosenNet fixed.Value `json:"chosen_net"`
+	// data, or the first of several. WalkForward is their result in the folds, which is the one to
+	// expect from searching.
+	Chosen      []Chosen `json:"chosen"`
+	WalkForward Result   `json:"walk_forward"`
 	// Warnings are the reasons why these figures may be false. Result.Warning refers to their codes.
 	Warnings []Warning `json:"warnings,omitempty"`
 }
@@ -85,19 +90,27 @@ type Tried struct {
 	OutOfSample Result   `json:"out_of_sample"`
 }
 
-// Result aggregates the runs over some parts of the recording.
+// Result aggregates the runs over some parts of the recording. Each part starts with the capital, so
+// Return is Net / capital. The ratios are as in [Statistics], over the days of all parts.
 type Result struct {
-	Net fixed.Value `json:"net"`
+	Net     fixed.Value `json:"net"`
+	Return  float64     `json:"return"`
+	Sharpe  *float64    `json:"sharpe"`
+	Sortino *float64    `json:"sortino"`
+	Calmar  *float64    `json:"calmar"`
 	// Hold is the buy-and-hold PnL.
-	Hold   fixed.Value `json:"hold"`
-	Trades int         `json:"trades"`
-	Won    int         `json:"won"`
+	Hold   float64 `json:"hold,string"`
+	Trades int     `json:"trades"`
+	Won    int     `json:"won"`
 	// MaxDrawdownBps is the largest of all runs.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
 	// Ended counts the runs that a quarantine ended early, such as that of the drawdown limit.
 	Ended int `json:"ended"`
 	// Warning has the codes of the warnings that touch a position, separated by commas.
 	Warning string `json:"warning,omitempty"`
+
+	daily    returns
+	drawdown float64
 }
 
 // Chosen is the candidate that was best before a fold, and its PnL in the fold.
@@ -109,6 +122,9 @@ type Chosen struct {
 
 // Run runs all candidates over all parts.
 func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
+	if err := s.Rank.Check(); err != nil {
+		return nil, err
+	}
 	parts, err := s.parts()
 	if err != nil {
 		return nil, err
@@ -120,7 +136,8 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 	return s.found(parts, results)
 }
 
-// parts splits the recording: first the in-sample part, then the folds.
+// parts splits the recording: first the in-sample part, then the folds. The lead-in of each is all
+// that comes before it.
 func (s *Search) parts() ([]*Data, error) {
 	rows := s.Data.Rows
 	from := s.Data.LeadIn
@@ -138,14 +155,26 @@ func (s *Search) parts() ([]*Data, error) {
 				"or use fewer folds",
 				i+1, s.Folds+1, to-from)
 		}
-		part := s.Data.slice(from, to)
-		if i == 0 {
-			part = s.Data.slice(0, to)
-			part.LeadIn = from
-		}
+		part := s.Data.slice(0, to)
+		part.LeadIn = from
 		parts, from = append(parts, part), to
 	}
 	return parts, nil
+}
+
+// withWarmUp shortens the lead-in to what an agent has after a start: the strategy's history, or the
+// windows of the built-in signal. The whole past would multiply a search's time by its folds.
+func (d *Data) withWarmUp(c *config.Config) *Data {
+	signal := &c.Params.Signal
+	ticks := max((c.Strategy.History+1)*max(int64(c.Strategy.Every), 1), int64(max(signal.BandWindow, signal.TrendWindow, signal.VolumeWindow)))
+	first := d.LeadIn - int(ticks)
+	if d.Kind == Trades {
+		first = d.rowAt(d.Rows[d.LeadIn].MS - ticks*c.Tick.Interval.Milliseconds())
+	}
+	first = min(max(first, 0), d.LeadIn)
+	part := d.slice(first, len(d.Rows))
+	part.LeadIn = d.LeadIn - first
+	return part
 }
 
 // runAll fills in the results: those of a candidate's parts are adjacent.
@@ -192,7 +221,8 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 		}
 		w.set = c.Specs
 	}
-	o := Options{Config: c.Config, Data: d, Specs: c.Specs, RestartStrategy: s.RestartStrategy, ReleaseAfter: s.ReleaseAfter, noCurve: true}
+	o := Options{Config: c.Config, Data: d.withWarmUp(c.Config), Specs: c.Specs, RestartStrategy: s.RestartStrategy, ReleaseAfter: s.ReleaseAfter,
+		noCurve: true, track: &track{}}
 	if s.NewStrategy != nil {
 		var end func() error
 		if o.Strategy, end, err = s.NewStrategy(ctx, c.Config); err != nil {
@@ -204,7 +234,8 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 	if err != nil {
 		return r, err
 	}
-	r = Result{Net: sum.PnL.Net, Hold: sum.Hold.Net, Trades: len(sum.Trades), Won: sum.Won, MaxDrawdownBps: sum.MaxDrawdownBps}
+	r = Result{Net: sum.PnL.Net, Hold: sum.Hold.Net, Trades: len(sum.Trades), Won: sum.Won, MaxDrawdownBps: sum.MaxDrawdownBps,
+		Return: float(sum.PnL.Net) / float(sum.EquityStart), daily: o.track.returns(d.SpacingMS), drawdown: o.track.drawdown}
 	r.Warning = sum.touching()
 	if sum.Ended != "" {
 		r.Ended = 1
@@ -214,47 +245,52 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 
 // found sorts the results, and makes the walk-forward selection.
 func (s *Search) found(parts []*Data, results []Result) (*SearchResult, error) {
-	f := &SearchResult{Keys: s.Keys, InSample: periodOf(parts[0])}
+	f := &SearchResult{Keys: s.Keys, Rank: cmp.Or(s.Rank, "net"), InSample: periodOf(parts[0])}
 	f.Warnings = s.warnings(results)
 	var m checked
-	before := make([]fixed.Value, len(s.Candidates)) // each candidate's PnL before a fold
+	before := make([]Result, len(s.Candidates)) // each candidate's result before a fold
 	for i, c := range s.Candidates {
 		own := results[i*len(parts):][:len(parts)]
-		t := Tried{Values: c.Values, InSample: own[0]}
+		before[i].plus(&own[0], &m)
+		t := Tried{Values: c.Values, InSample: before[i]}
 		for _, r := range own[1:] {
 			t.OutOfSample.plus(&r, &m)
 		}
-		f.Tried, before[i] = append(f.Tried, t), own[0].Net
+		f.Tried = append(f.Tried, t)
 	}
 	for fold := 1; fold < len(parts); fold++ {
 		best := 0
-		for i, net := range before {
-			if net > before[best] {
+		for i := range before {
+			if f.Rank.compare(&before[i], &before[best]) < 0 {
 				best = i
 			}
 		}
-		p := periodOf(parts[fold])
+		p, result := periodOf(parts[fold]), &results[best*len(parts)+fold]
 		f.OutOfSample = append(f.OutOfSample, p)
-		net := results[best*len(parts)+fold].Net
-		f.Chosen = append(f.Chosen, Chosen{Period: p, Values: s.Candidates[best].Values, Net: net})
-		f.ChosenNet = m.add(f.ChosenNet, net)
+		f.Chosen = append(f.Chosen, Chosen{Period: p, Values: s.Candidates[best].Values, Net: result.Net})
+		f.WalkForward.plus(result, &m)
 		for i := range before {
-			before[i] = m.add(before[i], results[i*len(parts)+fold].Net)
+			before[i].plus(&results[i*len(parts)+fold], &m)
 		}
 	}
 	slices.SortStableFunc(f.Tried, func(a, b Tried) int {
-		return cmp.Or(cmp.Compare(b.OutOfSample.Net, a.OutOfSample.Net), cmp.Compare(b.InSample.Net, a.InSample.Net))
+		return cmp.Or(f.Rank.compare(&a.OutOfSample, &b.OutOfSample), f.Rank.compare(&a.InSample, &b.InSample))
 	})
 	return f, m.err
 }
 
+// periodOf returns what follows the lead-in, as --from and --to select it.
 func periodOf(d *Data) Period {
-	return Period{FromMS: d.Rows[d.LeadIn].MS, ToMS: d.Rows[len(d.Rows)-1].MS}
+	return Period{FromMS: d.openMS(d.LeadIn), ToMS: d.Rows[len(d.Rows)-1].MS}
 }
 
+// plus adds a run, and computes the ratios.
 func (r *Result) plus(o *Result, m *checked) {
-	r.Net, r.Hold = m.add(r.Net, o.Net), m.add(r.Hold, o.Hold)
+	r.Net, r.Return, r.Hold = m.add(r.Net, o.Net), r.Return+o.Return, r.Hold+o.Hold
 	r.Trades, r.Won, r.Ended = r.Trades+o.Trades, r.Won+o.Won, r.Ended+o.Ended
 	r.Warning = joinCodes(r.Warning, o.Warning)
-	r.MaxDrawdownBps = max(r.MaxDrawdownBps, o.MaxDrawdownBps)
+	r.MaxDrawdownBps, r.drawdown = max(r.MaxDrawdownBps, o.MaxDrawdownBps), max(r.drawdown, o.drawdown)
+	r.daily = r.daily.plus(o.daily)
+	r.Sharpe, r.Sortino = r.daily.sharpe(), r.daily.sortino()
+	_, r.Calmar = r.daily.annualGrowth(r.Return, r.drawdown)
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,17 +21,23 @@ func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	cells := func(all ...string) { fmt.Fprint(t, strings.Join(all, "\t")+"\t") }
-	cells(slices.Concat([]string{""}, f.Keys, []string{"OUT OF SAMPLE", "buy and hold", "trades", "won", "drawdown", "in sample"})...)
+	// The figure that ranks comes first, and is the only one of the in-sample part.
+	others := slices.DeleteFunc([]Rank{"net", "return", "sharpe", "drawdown"}, func(k Rank) bool { return k == f.Rank })
+	header := slices.Concat([]string{""}, f.Keys, []string{"OUT OF SAMPLE " + string(f.Rank)})
+	for _, k := range others {
+		header = append(header, string(k))
+	}
+	cells(append(header, "buy and hold", "trades", "won", "in sample "+string(f.Rank))...)
 	fmt.Fprintln(t)
 	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
-		h := &c.OutOfSample
-		drawdown := percent(h.MaxDrawdownBps)
-		if h.Ended > 0 {
-			drawdown += "*"
+		out := &c.OutOfSample
+		row := slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{f.Rank.text(out) + endedMark(out)})
+		for _, k := range others {
+			row = append(row, k.text(out))
 		}
-		cells(slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{signed(h.Net), signed(h.Hold), strconv.Itoa(h.Trades),
-			strconv.Itoa(h.Won), drawdown, signed(c.InSample.Net)})...)
-		if codes := joinCodes(c.InSample.Warning, h.Warning); codes != "" {
+		cells(append(row, sign(out.Hold)+decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades), strconv.Itoa(out.Won),
+			f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
+		if codes := joinCodes(c.InSample.Warning, out.Warning); codes != "" {
 			fmt.Fprint(t, "  warning: ", codes)
 		}
 		fmt.Fprintln(t)
@@ -41,15 +48,17 @@ func (f *SearchResult) Print(w io.Writer) error {
 	if more := len(f.Tried) - printed; more > 0 {
 		fmt.Fprintf(&b, "and %d more: use --csv or --json for all results\n", more)
 	}
-	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended > 0 }) {
+	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {
 		b.WriteString("* ended early by a quarantine that needs a manual release: use --release-after to continue\n")
 	}
 	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
 		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n", c.Period, describe(f.Keys, c.Values), signed(c.Net))
 	}
-	fmt.Fprintf(&b, "\nWalk-forward result: %s. Expect that, not the top of the table: of %d combinations, some are lucky.\n", signed(f.ChosenNet),
-		len(f.Tried))
+	all := &f.WalkForward
+	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n", signed(all.Net), change(&all.Return), plain(all.Sharpe),
+		percent(all.MaxDrawdownBps))
+	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
 	for _, warning := range f.Warnings {
 		fmt.Fprintln(&b, "WARNING", warning)
 	}
@@ -57,12 +66,27 @@ func (f *SearchResult) Print(w io.Writer) error {
 	return err
 }
 
+func endedMark(r *Result) string {
+	if r.Ended > 0 {
+		return "*"
+	}
+	return ""
+}
+
+// field returns a figure for CSV, which is empty if it is undefined.
+func field(f *float64) string {
+	if f == nil {
+		return ""
+	}
+	return strconv.FormatFloat(*f, 'f', -1, 64)
+}
+
 // WriteCSV writes all candidates in the order of Tried.
 func (f *SearchResult) WriteCSV(w io.Writer) error {
 	c := csv.NewWriter(w)
 	header := slices.Clone(f.Keys)
 	for _, part := range []string{"out_of_sample_", "in_sample_"} {
-		for _, name := range []string{"net", "hold", "trades", "won", "max_drawdown_bps", "ended"} {
+		for _, name := range []string{"net", "hold", "trades", "won", "max_drawdown_bps", "ended", "return", "sharpe", "sortino", "calmar"} {
 			header = append(header, part+name)
 		}
 	}
@@ -70,8 +94,8 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
-			row = append(row, r.Net.String(), r.Hold.String(), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
-				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended))
+			row = append(row, r.Net.String(), field(&r.Hold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
+				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe), field(r.Sortino), field(r.Calmar))
 		}
 		_ = c.Write(append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning)))
 	}
@@ -94,9 +118,4 @@ func describe(keys, values []string) string {
 	return strings.Join(all, " ")
 }
 
-func signed(v fixed.Value) string {
-	if v > 0 {
-		return "+" + amount(v)
-	}
-	return amount(v)
-}
+func signed(v fixed.Value) string { return sign(float(v)) + amount(v) }

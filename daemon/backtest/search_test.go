@@ -1,11 +1,14 @@
 package backtest_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -55,7 +58,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 		t.Fatalf("expected the last 1,200 rows to be out of sample, found all from %d on", cut)
 	}
 	first, last := *d, *d
-	first.Rows, last.Rows = d.Rows[:cut], d.Rows[cut:]
+	first.Rows, last.LeadIn = d.Rows[:cut], cut
 	traded := 0
 	for _, c := range s.Candidates {
 		at := slices.IndexFunc(found.Tried, func(t backtest.Tried) bool { return slices.Equal(t.Values, c.Values) })
@@ -69,7 +72,10 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 			if alone.Ended != "" {
 				want.Ended = 1
 			}
-			if part.got != want {
+			want.Return = *alone.Statistics.Return
+			got := backtest.Result{Net: part.got.Net, Hold: part.got.Hold, Trades: part.got.Trades, Won: part.got.Won,
+				MaxDrawdownBps: part.got.MaxDrawdownBps, Ended: part.got.Ended, Return: want.Return}
+			if got != want || math.Abs(part.got.Return-want.Return) > 1e-12 {
 				t.Errorf("%v: expected %+v, found %+v", c.Values, want, part.got)
 			}
 			traded += want.Trades
@@ -129,7 +135,55 @@ func TestASearchChoosesByWhatCameBefore(t *testing.T) {
 	for _, c := range found.Chosen {
 		sum += c.Net
 	}
-	if found.ChosenNet != sum || found.Chosen[0].FromMS <= found.InSample.ToMS {
+	if found.WalkForward.Net != sum || found.Chosen[0].FromMS <= found.InSample.ToMS {
 		t.Errorf("expected %s in folds after %d, found %+v", sum, found.InSample.ToMS, found)
+	}
+}
+
+// daily returns n daily candles of a random walk.
+func daily(t *testing.T, n int) *backtest.Data {
+	t.Helper()
+	csv := "ts_ms,open,high,low,close,volume\n"
+	for i, r := range walk(t, n).Rows {
+		csv += fmt.Sprintf("%d,%[2]s,%[2]s,%[2]s,%[2]s,1\n", 1_704_067_200_000+86_400_000*int64(i), r.Price)
+	}
+	return read(t, csv)
+}
+
+func TestASearchRanksAndSelectsByTheChosenFigure(t *testing.T) {
+	d := daily(t, 400)
+	s := searched(t, d, 1)
+	idle := byHand(t, "strategy: {signal: {bandBps: 9000}}") // it never trades, so it has no Sharpe ratio
+	s.Candidates = slices.Insert(s.Candidates[:9], 0, backtest.Candidate{Values: []string{"idle", "1"}, Config: idle, Specs: bundled(t)},
+		backtest.Candidate{Values: []string{"idle", "2"}, Config: idle, Specs: bundled(t)})
+	s.Rank = "sharpe"
+	found, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	ranked, last := found.Tried[:9], found.Tried[9:]
+	if got := fmt.Sprint(last[0].Values, last[1].Values); got != "[idle 1] [idle 2]" {
+		t.Fatalf("want the undefined ones last and in their order, got %s", got)
+	}
+	if !slices.IsSortedFunc(ranked, func(a, b backtest.Tried) int { return cmp.Compare(*b.OutOfSample.Sharpe, *a.OutOfSample.Sharpe) }) {
+		t.Errorf("want the highest Sharpe ratio first, got %+v", ranked)
+	}
+	if slices.IsSortedFunc(ranked, func(a, b backtest.Tried) int { return cmp.Compare(b.OutOfSample.Net, a.OutOfSample.Net) }) {
+		t.Error("want data on which net PnL gives another order, got the same")
+	}
+	best := slices.MaxFunc(ranked, func(a, b backtest.Tried) int { return cmp.Compare(*a.InSample.Sharpe, *b.InSample.Sharpe) })
+	if !slices.Equal(found.Chosen[0].Values, best.Values) {
+		t.Errorf("want %v to be selected, got %v", best.Values, found.Chosen[0].Values)
+	}
+
+	c := s.Candidates[slices.IndexFunc(s.Candidates, func(c backtest.Candidate) bool { return slices.Equal(c.Values, best.Values) })]
+	for p, got := range map[backtest.Period]*float64{found.InSample: best.InSample.Sharpe, found.OutOfSample[0]: found.WalkForward.Sharpe} {
+		part, err := d.Between(time.UnixMilli(p.FromMS), time.UnixMilli(p.ToMS))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := *run(t, c.Config, part, "").Statistics.Sharpe; *got != want {
+			t.Errorf("%v: want the Sharpe ratio %v of a single run, got %v", p, want, *got)
+		}
 	}
 }

@@ -62,8 +62,10 @@ type PeriodReturn struct {
 
 // Measure sets s.Statistics, and each trade's Return, from the curve, the trades and the benchmark.
 func (s *Summary) Measure() {
-	st := &Statistics{Months: s.periods(monthLayout), HoldReturn: ratio(float(s.Hold.Net), float(s.EquityStart)),
-		MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry))}
+	st := &Statistics{Months: s.periods(monthLayout), MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry))}
+	if s.Hold.Qty > 0 {
+		st.HoldReturn = ratio(s.Hold.Net, float(s.EquityStart))
+	}
 	s.Statistics = st
 	st.measureTrades(s.Trades)
 	if len(s.Curve) == 0 {
@@ -71,43 +73,16 @@ func (s *Summary) Measure() {
 	}
 	last := &s.Curve[len(s.Curve)-1]
 	st.Return = ratio(float(last.Equity)-float(s.EquityStart), float(s.EquityStart))
-	begin, end := s.Curve[0].MS, last.MS+s.Data.SpacingMS
-	if end-begin < dayMS || st.Return == nil {
+	t := newTrack(s.EquityStart)
+	for i := range s.Curve {
+		t.add(s.Curve[i].MS, float(s.Curve[i].Equity))
+	}
+	daily := t.returns(s.Data.SpacingMS)
+	if daily.spanMS < dayMS || st.Return == nil {
 		return
 	}
-	if st.CAGR = defined(math.Pow(1+*st.Return, daysPerYear*dayMS/float64(end-begin)) - 1); st.CAGR != nil {
-		deepest := 0.0
-		s.drawdowns(func(_ *Point, drawdown float64) { deepest = max(deepest, drawdown) })
-		st.Calmar = ratio(*st.CAGR, deepest)
-	}
-	// The last candle counts for the days of its length, at whatever hour it opens.
-	st.measureDays(s.periods(time.DateOnly), day(last.MS)-day(begin)+max(1, s.Data.SpacingMS/dayMS))
-}
-
-func (st *Statistics) measureDays(days []PeriodReturn, calendarDays int64) {
-	n := float64(len(days))
-	perYear := daysPerYear * n / float64(calendarDays)
-	st.PeriodsPerYear = &perYear
-	var sum, squares, downside float64
-	for _, d := range days {
-		if d.Return == nil {
-			return
-		}
-		sum += *d.Return
-	}
-	if len(days) < 2 {
-		return
-	}
-	mean := sum / n
-	for _, d := range days {
-		squares += math.Pow(*d.Return-mean, 2)
-		downside += math.Pow(min(*d.Return, 0), 2)
-	}
-	const noise = 1e-12 // equal returns differ from their mean by rounding
-	if deviation := math.Sqrt(squares / (n - 1)); deviation > noise*math.Abs(mean) {
-		st.Sharpe = ratio(mean*math.Sqrt(perYear), deviation)
-	}
-	st.Sortino = ratio(mean*math.Sqrt(perYear), math.Sqrt(downside/n))
+	st.CAGR, st.Calmar = daily.annualGrowth(*st.Return, t.drawdown)
+	st.PeriodsPerYear, st.Sharpe, st.Sortino = defined(daily.perYear()), daily.sharpe(), daily.sortino()
 }
 
 func (st *Statistics) measureTrades(closed []trades.Trade) {

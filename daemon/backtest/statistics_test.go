@@ -18,7 +18,7 @@ import (
 func measured(equity []fixed.Value, nets ...fixed.Value) *backtest.Summary {
 	step, begin := (12 * time.Hour).Milliseconds(), time.Date(2024, 1, 25, 0, 0, 0, 0, time.UTC).UnixMilli()
 	s := &backtest.Summary{EquityStart: val("1000"), Data: backtest.DataSummary{SpacingMS: step},
-		Hold: backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: val("19")}}
+		Hold: backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: 19}}
 	for i, e := range equity {
 		if e != 0 {
 			s.Curve = append(s.Curve, backtest.Point{Candle: &candle.Candle{MS: begin + int64(i)*step}, Equity: e * fixed.One})
@@ -62,7 +62,7 @@ func TestStatisticsOfAMarketWithAWeekend(t *testing.T) {
 		}
 	}
 	text := printed(t, s)
-	for _, want := range []string{"2024 +0.60 +0.30 +0.90", "return +0.90 % (equity 1,000.00", "Sharpe 2.89 (274 returns a year)", "-8.00 -4.00 %"} {
+	for _, want := range []string{"2024 +0.60 +0.30 +0.90", "return +0.90 % (equity 1,000.00", "Sharpe 2.89 (274 returns a year;", "-8.00 -4.00 %"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("expected %q, found %s", want, text)
 		}

@@ -29,6 +29,11 @@ risk: {cooldownTicks: 3, maxTradesPerDay: 2000, stopLossBps: 100, trailingStopBp
 strategy: {signal: {}, history: 100}
 `
 
+// excused passes every fault off as an exit, so that a run with RestartStrategy goes on as a live agent does.
+type excused struct{ *strategy.Exec }
+
+func (excused) Ended() string { return "it misbehaved" }
+
 // traded runs a strategy of config/samples/strategies over a random walk with so many ticks. It
 // returns the ledger's folder.
 func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backtest.Summary, string) {
@@ -56,7 +61,7 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	program := strategy.NewExec(strategy.Program{Command: []string{python, file}, Dir: t.TempDir(), Timeout: timeout, Log: logr.Discard()})
 	dir := t.TempDir()
 	s, err := backtest.Run(t.Context(),
-		backtest.Options{Config: c, Data: data, Dir: dir, Version: "test", Specs: set, Strategy: program, RestartStrategy: true})
+		backtest.Options{Config: c, Data: data, Dir: dir, Version: "test", Specs: set, Strategy: excused{program}, RestartStrategy: true})
 	if err := program.Close(); err != nil {
 		t.Error(err)
 	}

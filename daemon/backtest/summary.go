@@ -78,15 +78,6 @@ type Summary struct {
 	Took time.Duration `json:"took_ns"`
 }
 
-// Hold is the buy-and-hold benchmark: the quantity of one buy, bought at the first price of the
-// period and sold at the last one. Net is its PnL after the costs of both.
-type Hold struct {
-	Qty   fixed.Value `json:"qty"`
-	Entry fixed.Value `json:"entry"`
-	Exit  fixed.Value `json:"exit"`
-	Net   fixed.Value `json:"net"`
-}
-
 // Exits are the trades that ended for one reason.
 type Exits struct {
 	Reason string      `json:"reason"`

@@ -80,9 +80,9 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 		b.program = NewExec(p)
 		n := min(len(b.Candles), greetingBars) - 1
 		bar := b.Candles[n]
-		b.program.Ask(ctx, &Request{Tick: 1, Time: time.UnixMilli(bar.MS), Price: Number(bar.Close), Bar: bar, History: b.Candles[:n]})
-		if why := b.program.Ended(); why != "" {
-			return nil, fmt.Errorf("the strategy ended the run at its first request: %s", why)
+		q := &Request{Tick: 1, Time: time.UnixMilli(bar.MS), Price: Number(bar.Close), Bar: bar, History: b.Candles[:n]}
+		if first := b.program.Ask(ctx, q); first.Missing != "" {
+			return nil, errors.Join(Refusal(q, &first), b.Close())
 		}
 		if b.program.Window() <= 0 {
 			return nil, b.Close()
@@ -180,6 +180,9 @@ func (s *Exec) askColumns(ctx context.Context, args []string, columns []byte, n 
 			Wants []json.RawMessage `json:"wants"`
 		}
 		if json.Unmarshal(line, &r) != nil || r.Wants == nil {
+			if attempt.Match(line) {
+				return nil, fmt.Errorf(`expected {"wants": [...]} with a signal for each of the request's "candles", found %#.100q`, line)
+			}
 			s.run.stderr.print(string(line[:min(len(line), maxLogLine)]))
 			continue
 		}
@@ -211,7 +214,7 @@ func appendColumns(b []byte, bars []Bar) []byte {
 }
 
 // parseSignal parses an element of wants: a target position, or an object as in a response. It
-// refuses every unknown key, because only a backtest has columns.
+// refuses every unknown key and invalid value, because only a backtest has columns.
 func parseSignal(text []byte) (conditional, error) {
 	object := text
 	if !bytes.HasPrefix(text, []byte{'{'}) {
@@ -222,10 +225,13 @@ func parseSignal(text []byte) (conditional, error) {
 		return conditional{}, err
 	}
 	p, err := s.conditional()
+	if err == nil && faultOf(&p.Proposal) != "" {
+		err = errors.New(p.Ignored)
+	}
 	if err != nil {
 		return p, fmt.Errorf("%w; it returned %.100s", err, text)
 	}
-	return p, CheckKeys(&p.Proposal)
+	return p, nil
 }
 
 func openTime(bar *Bar) string { return time.UnixMilli(bar.MS).UTC().Format(time.RFC3339) }

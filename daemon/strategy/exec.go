@@ -41,6 +41,8 @@ type Program struct {
 	Timeout time.Duration
 	// Pause is the delay between the program's exit and its restart.
 	Pause time.Duration
+	// Strict is for a backtest, where no response is late: an invalid one is not skipped.
+	Strict bool
 	// Log receives what the program writes to standard error.
 	Log logr.Logger
 	// Stderr, if set, receives those lines instead, as they are.
@@ -172,10 +174,14 @@ func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, fir
 		p, err := got.parse(line, tick)
 		if err == nil {
 			r.responded, r.overdue, s.last = true, false, got
+			if s.Strict {
+				p = withResponse(p, line)
+			}
 			return p, nil
 		}
 		stray = fmt.Errorf("%w; it wrote %#.100q to standard output", err, line)
-		if got.Tick != nil && *got.Tick == tick || !first && !r.responded && !r.overdue {
+		isResponse := got.Tick != nil && *got.Tick == tick || s.Strict && attempt.Match(line)
+		if isResponse || !first && !r.responded && !r.overdue {
 			r.overdue = false
 			return conditional{}, stray
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptrace"
@@ -18,6 +19,9 @@ import (
 
 // HTTP calls a strategy service, with one POST per request.
 type HTTP struct {
+	// Quote puts an invalid response into the proposal. It is for a backtest, which only its user reads.
+	Quote bool
+
 	url     string
 	token   credential.File
 	timeout time.Duration
@@ -85,17 +89,24 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 		return missing("the service could not be reached")
 	}
 	defer reply.Body.Close()
-	if reply.StatusCode != http.StatusOK {
-		return missing("expected status 200, found %d", reply.StatusCode)
-	}
 	content, err := io.ReadAll(io.LimitReader(reply.Body, MaxResponseBytes+1))
-	if err != nil {
-		return missing("no complete response within %v", s.timeout)
-	}
 	var r response
-	p, err := r.parse(content, q.Tick)
-	if err != nil {
+	var p conditional
+	switch {
+	case reply.StatusCode != http.StatusOK:
+		err = fmt.Errorf("expected status 200, found %d", reply.StatusCode)
+	case err != nil:
+		err = fmt.Errorf("no complete response within %v", s.timeout)
+	default:
+		p, err = r.parse(content, q.Tick)
+	}
+	switch {
+	case err != nil && s.Quote:
+		return missing("%v; it responded %#.100q", err, bytes.TrimSpace(content))
+	case err != nil:
 		return missing("%v", err)
+	case s.Quote:
+		p = withResponse(p, content)
 	}
 	s.asked, s.window = true, r.Window
 	return p.resolve(q.Position)

@@ -31,8 +31,8 @@ var signalKeys = []string{"want", "size", "stop", "target", "why"}
 // errWant is the error for a signal without a valid target position.
 var errWant = errors.New("want: expected long, flat or keep")
 
-// unknownKey begins the text about a key that the protocol does not have.
-const unknownKey = "unknown key"
+// errFlatSize describes a size that is needless, but not invalid.
+var errFlatSize = errors.New("size: ignored, because a flat sells the whole position")
 
 // plainKey matches a key that an error may quote. It is too short for a token.
 var plainKey = regexp.MustCompile(`^[a-z_][a-z0-9_-]{0,19}$`)
@@ -74,7 +74,7 @@ func (s signal) proposal(transportKeys ...string) (core.Proposal, error) {
 	case p.Want == core.Long:
 		p.Size, sizeErr = s.number("size", fixed.One, "a number above 0 and at most 1, such as 0.5")
 	case p.Want == core.Flat && s["size"] != nil:
-		sizeErr = errors.New("size: ignored, because a flat sells the whole position")
+		sizeErr = errFlatSize
 	}
 	if p.Want != core.Flat {
 		p.Stop, stopErr = s.number("stop", fixed.Max, "a price above 0")
@@ -104,7 +104,7 @@ func (s signal) checkKeys(transportKeys []string) error {
 		if plainKey.MatchString(key) {
 			name = fmt.Sprintf("%q", key)
 		}
-		return fmt.Errorf("%s %s: expected only %s", unknownKey, name, strings.Join(slices.Concat(signalKeys, transportKeys), ", "))
+		return fmt.Errorf("unknown key %s: expected only %s", name, strings.Join(slices.Concat(signalKeys, transportKeys), ", "))
 	}
 	return nil
 }
@@ -131,11 +131,23 @@ func (s signal) number(key string, limit fixed.Value, expected string) (fixed.Va
 	return v, nil
 }
 
-// CheckKeys returns an error if the signal behind p had an unknown key, whether or not that voided it.
-// A backtest refuses such a strategy.
-func CheckKeys(p *core.Proposal) error {
-	if text := cmp.Or(p.Missing, p.Ignored); strings.HasPrefix(text, unknownKey) {
-		return errors.New(text)
+// faultOf returns why a response was missing or invalid, or "".
+func faultOf(p *core.Proposal) string {
+	if p.Ignored == errFlatSize.Error() {
+		return ""
 	}
-	return nil
+	return cmp.Or(p.Missing, p.Ignored)
+}
+
+// Refusal returns the error with which a backtest ends if p, the response to q, is missing or invalid.
+func Refusal(q *Request, p *core.Proposal) error {
+	fault := faultOf(p)
+	if fault == "" {
+		return nil
+	}
+	short, omitted := *q, ""
+	if len(q.History) > 0 {
+		short.History, omitted = nil, fmt.Sprintf(" (its history of %d is omitted)", len(q.History))
+	}
+	return fmt.Errorf("the strategy ended the run at tick %d: %s\nthe request was %s%s", q.Tick, fault, short.Append(nil), omitted)
 }

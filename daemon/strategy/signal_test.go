@@ -61,14 +61,14 @@ func TestLevelsPassThroughPython(t *testing.T) {
 import decimal, taud
 taud.run(lambda c: [{"want": "keep", "stop": decimal.Decimal("95.5"), "target": float("nan")} for _ in c["close"]], window=1)
 `, long)
-	signals, err := b.Signals(t.Context(), live.Program)
-	if err != nil {
-		t.Fatal(err)
-	}
 	q := &strategy.Request{Tick: 1, Bar: b.Candles[0]}
 	want := core.Proposal{Want: core.Keep, Stop: 955 * fixed.One / 10, Ignored: "target: expected a price above 0, found something else"}
-	if a, b := live.Ask(t.Context(), q), signals.Ask(t.Context(), q); a != want || b != want {
-		t.Errorf("expected %+v, found %+v live and %+v in columns", want, a, b)
+	if got := live.Ask(t.Context(), q); got != want {
+		t.Errorf("expected %+v, found %+v", want, got)
+	}
+	refusal := want.Ignored + `; it returned {"want": "keep", "stop": "95.5", "target": "nan"}`
+	if _, err := b.Signals(t.Context(), live.Program); err == nil || !strings.Contains(err.Error(), refusal) {
+		t.Errorf("in columns: expected %q, found %v", refusal, err)
 	}
 }
 

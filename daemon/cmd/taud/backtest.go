@@ -32,8 +32,8 @@ type backtestFlags struct {
 	json, csv, restart bool
 	candleByCandle     bool
 	releaseAfter       time.Duration
-	sets               []string
-	holdout            string
+	sets, where        []string
+	holdout, rank      string
 	folds              int
 	from, to           time.Time
 }
@@ -67,6 +67,9 @@ func backtestCommand() *cobra.Command {
 		"PATH=VALUE overrides a field of the spec, such as strategy.program.env[FAST].value; several values (10..100/10 or 10,20,50) start a search")
 	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the out-of-sample share, at the end of the recording")
 	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of walk-forward folds in the out-of-sample share")
+	c.Flags().StringVar(&f.rank, "rank", "",
+		fmt.Sprintf("in a search: the figure that orders the table and selects before each fold, one of %v (default net)", backtest.Ranks))
+	c.Flags().StringArrayVar(&f.where, "where", nil, "in a search: run only the combinations that meet a condition, such as 'FAST<SLOW'")
 	c.Flags().BoolVar(&f.csv, "csv", false, "print the closed trades as CSV, or in a search all combinations")
 	_ = c.MarkFlagRequired("data")
 	for _, name := range []string{"data-dir", "listen", "segment-bytes"} { // they come with the flags of taud run
@@ -81,6 +84,9 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	debug.SetGCPercent(200)
 	grid, err := manifest.ParseGrid(f.sets)
 	if err != nil {
+		return err
+	}
+	if err := grid.Keep(f.where); err != nil {
 		return err
 	}
 	file, err := manifest.Read(f.file, f.machine)
@@ -109,7 +115,7 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if c.Engine.Type == config.EngineTau || c.Engine.Type == config.EngineBoth {
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, regardless of spec.engine.type")
 	}
-	if grid.Len() > 1 {
+	if len(grid.Varied()) > 0 {
 		if c.Params.Approval.Required() { // a single run has the note in its summary
 			fmt.Fprintln(warn, "note:", backtest.IgnoresApproval)
 		}
@@ -177,6 +183,9 @@ func missingRecording(name string) error {
 
 // single runs one configuration.
 func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backtest.Options) (err error) {
+	if f.rank != "" {
+		return errors.New("--rank requires --set with several values")
+	}
 	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
 	strategies := newBacktestStrategies(f, o.Data, warn)
 	defer func() { err = errors.Join(err, strategies.Close()) }()

@@ -52,8 +52,11 @@ func (s *backtestStrategies) open(ctx context.Context, c *config.Config, log io.
 	if own == nil {
 		return nil, nothing, nil
 	}
+	if service, ok := own.(*strategy.HTTP); ok {
+		service.Quote = true
+	}
 	if program, ok := own.(*strategy.Exec); ok {
-		program.Pause, program.Stderr = 0, s.stderr
+		program.Pause, program.Stderr, program.Strict = 0, s.stderr, true
 		if !s.candleByCandle && c.Strategy.Every <= 1 {
 			signals, err := s.Signals(ctx, program.Program)
 			if err != nil {

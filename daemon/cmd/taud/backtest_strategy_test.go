@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -83,5 +85,35 @@ func TestAProgramOnTheCommandLineGetsTheLinesOfTheManifest(t *testing.T) {
 		if code, _, stderr := command(t, strings.Fields(line)...); code != 2 || !strings.Contains(stderr, want) {
 			t.Errorf("taud %s: expected exit 2 and %q, found %d and %q", line, want, code, stderr)
 		}
+	}
+}
+
+func TestTheFirstWrongResponseEndsABacktest(t *testing.T) {
+	tier.Long(t)
+	const script = "import json, sys\nfor line in sys.stdin:\n    q = json.loads(line)\n    t = q.get('tick')\n    print(json.dumps(%s))"
+	for response, want := range map[string]string{
+		`{"tick": t + 1, "want": "long"}`:          "different tick than 1; it wrote `{\"tick\": 2,",
+		`{"tick": t + (t == 7), "want": "keep"}`:   "standard output\nthe request was {\"tick\":7,",
+		`{"tick": t, "want": "keep", "stop": -t}`:  `stop: expected a price above 0, found something else; it responded`,
+		`{"tick": t, "want": "keep", "window": 1}`: `expected {"wants": [...]}`,
+	} {
+		for _, flags := range [][]string{nil, {"--set", "risk.stopLossBps=100,200"}} {
+			code, stdout, stderr := backtestScript(t, folder(t), fmt.Sprintf(script, response), flags...)
+			if code == 0 || stdout != "" || !strings.Contains(stderr, want) {
+				t.Errorf("%s %v: want no result and %q, got %d, %s%s", response, flags, want, code, stdout, stderr)
+			}
+		}
+	}
+}
+
+func TestAServicesWrongResponseEndsABacktest(t *testing.T) {
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no model", http.StatusTeapot) }))
+	defer service.Close()
+	dir := folder(t)
+	put(t, dir, "a.csv", "1704067200,1,1,1,1,1\n1704067260,1,1,1,1,1")
+	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "a.csv"),
+		"--set", "strategy={http: {url: '"+service.URL+"'}}")
+	if want := "expected status 200, found 418; it responded `no model`\nthe request was"; code == 0 || !strings.Contains(stderr, want) {
+		t.Errorf("want %q, got %d, %s", want, code, stderr)
 	}
 }

@@ -32,7 +32,7 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 		return fmt.Errorf("--folds: expected 1 to 100, found %d", f.folds)
 	}
 	s := backtest.Search{Data: data, HoldoutPercent: holdout, Folds: f.folds, RestartStrategy: f.restart,
-		ReleaseAfter: f.releaseAfter}
+		ReleaseAfter: f.releaseAfter, Rank: backtest.Rank(f.rank)}
 	s.Keys = grid.Varied()
 	for _, note := range data.Notes {
 		fmt.Fprintln(warn, "note:", note)

@@ -118,6 +118,7 @@ const maxCombinations = 100_000
 type Grid struct {
 	keys   []string
 	values [][]string
+	kept   []int // the combinations that Keep has left; nil for all
 }
 
 // ParseGrid parses flags of the form KEY=VALUES. VALUES is one value, a list such as 10,20,50, or a
@@ -189,6 +190,9 @@ func parseRange(from, rest string) (values []string, err error) {
 
 // Len returns the number of combinations. It is 1 without any key.
 func (g *Grid) Len() int {
+	if g.kept != nil {
+		return len(g.kept)
+	}
 	n := 1
 	for _, v := range g.values {
 		n *= len(v)
@@ -208,6 +212,7 @@ func (g *Grid) Varied() (keys []string) {
 
 // At returns combination i. The last key varies fastest.
 func (g *Grid) At(i int) []Setting {
+	i = g.index(i)
 	all := make([]Setting, len(g.keys))
 	for k, v := range slices.Backward(g.values) {
 		all[k] = Setting{Key: g.keys[k], Value: v[i%len(v)]}

@@ -23,6 +23,8 @@ type Point struct {
 	MS                     int64
 	Open, High, Low, Close fixed.Value
 	Equity                 fixed.Value
+	// Volume is in base units; 0 if it is unknown.
+	Volume float64
 	// Drawdown is in millionths of the peak of equity.
 	Drawdown int64
 	// Stop and TakeProfit are the position's exit levels; 0 for none.
@@ -62,7 +64,7 @@ type column struct {
 
 func (c *column) merge(next *column) {
 	c.High, c.Low, c.Close = max(c.High, next.High), min(c.Low, next.Low), next.Close
-	c.Equity, c.Drawdown = next.Equity, max(c.Drawdown, next.Drawdown)
+	c.Equity, c.Drawdown, c.Volume = next.Equity, max(c.Drawdown, next.Drawdown), c.Volume+next.Volume
 	c.Stop, c.TakeProfit = cmp.Or(next.Stop, c.Stop), cmp.Or(next.TakeProfit, c.TakeProfit)
 	c.Flags, c.always, c.Quarantine = c.Flags|next.Flags, c.always&next.always, cmp.Or(c.Quarantine, next.Quarantine)
 	for _, o := range next.orders {
@@ -188,6 +190,7 @@ func (c *Chart) MarshalJSON() ([]byte, error) {
 		"stop":       numbers(func(k *column) fixed.Value { return k.Stop.Rounded() }),
 		"takeProfit": numbers(func(k *column) fixed.Value { return k.TakeProfit.Rounded() }),
 		"drawdown":   series(c.columns, func(k *column) int64 { return k.Drawdown }),
+		"volume":     series(c.columns, func(k *column) float64 { return k.Volume }),
 		"any":        series(c.columns, func(k *column) int { return int(k.Flags) }),
 		"always":     series(c.columns, func(k *column) int { return int(k.always) }),
 		"quarantine": series(c.columns, func(k *column) core.Code { return k.Quarantine }),

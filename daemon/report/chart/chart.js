@@ -6,7 +6,7 @@ function charts(box) {
   const guards = [["fresh", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["echo", "warn"], ["quarantine", "warn"], ["holding", "held"]];
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
   const color = name => theme.getPropertyValue("--" + name);
-  let run, plots, frame = 0, width = 0;
+  let run, plots, frame = 0, width = 0, log = false;
   let zoom = null; // [from, to) in columns since the run began, so it stays put while a rolling chart moves on
   let bars = [], reading = -1, tipTop = 40; // the visible candles, and the one that the tooltip shows
 
@@ -17,11 +17,12 @@ function charts(box) {
 
   // merge returns the columns from a up to b as one candle.
   function merge(a, b) {
-    const bar = { a, b, open: run.open[a], high: 0, low: Infinity, close: run.close[b - 1], equity: run.equity[b - 1], drawdown: 0, any: 0, always: ~0, orders: [] };
+    const bar = { a, b, open: run.open[a], high: 0, low: Infinity, close: run.close[b - 1], equity: run.equity[b - 1], volume: 0, drawdown: 0, any: 0, always: ~0, orders: [] };
     for (let c = a; c < b; c++) {
       bar.high = Math.max(bar.high, run.high[c]);
       bar.low = Math.min(bar.low, run.low[c]);
       bar.drawdown = Math.max(bar.drawdown, run.drawdown[c] / 1e4);
+      bar.volume += run.volume[c];
       bar.stop = run.stop[c] || bar.stop;
       bar.takeProfit = run.takeProfit[c] || bar.takeProfit;
       bar.quarantine ||= run.quarantine[c];
@@ -47,7 +48,14 @@ function charts(box) {
     const [from, to] = visible(), by = (to - from) * share;
     setZoom(from + by, to + by);
   }
-  const actions = { in: () => scale(.5), out: () => scale(2), left: () => pan(-.5), right: () => pan(.5), all: () => setZoom(0, run.time.length) };
+  const actions = { in: () => scale(.5), out: () => scale(2), left: () => pan(-.5), right: () => pan(.5), all: () => setZoom(0, run.time.length), log: toggleLog };
+  // toggleLog switches the scale of price and equity. uPlot needs new plots for that.
+  function toggleLog() {
+    box.querySelector("[data-do=log]").setAttribute("aria-pressed", log = !log);
+    for (const u of Object.values(plots ?? {})) u.destroy();
+    plots = null;
+    later();
+  }
 
   // The time axis labels the first candle of each round period, in UTC. A period is its length in
   // seconds, or in months if negative.
@@ -90,7 +98,13 @@ function charts(box) {
     ctx.fillRect(x, y(bar.high), px, y(bar.low) - y(bar.high));
     ctx.fillRect(x - half, top, 2 * half + px, Math.max(px, y(Math.min(bar.open, bar.close)) - top));
   });
-  let markSize;
+  let markSize, mostVolume;
+  const volumes = paint((bar, { u, ctx, left, w, fill, px }) => { // in the lowest fifth of the price chart
+    const height = Math.ceil(bar.volume / mostVolume * u.bbox.height / 5) || 0;
+    fill("soft");
+    ctx.globalAlpha = .3;
+    ctx.fillRect(left, u.bbox.top + u.bbox.height - height, Math.max(px, w - px), height);
+  });
   const marks = paint((bar, { u, ctx, w, x, y, fill, px }) => {
     for (const side of ["buy", "sell", "burn"]) {
       const order = bar.orders.find(o => o.side === side), s = markSize * px;
@@ -112,24 +126,37 @@ function charts(box) {
     ctx.fillRect(left, y(-row + .36), w, y(-row - .36) - y(-row + .36));
   }));
 
-  const padded = (low, high) => { const p = (high - low) * .08 || Math.abs(high) * .001 || 1; return [low - p, high + p]; };
+  // padded leaves a share of the range free below it, and a little above.
+  function padded(low, high, below = .08) {
+    if (log) { const f = high / low > 1 ? high / low : 1.01; return [low / f ** below, high * f ** .08]; }
+    const span = high - low || Math.abs(high) * .0125 || 12.5;
+    return [low - span * below, high + span * .08];
+  }
   function priceRange() {
     const fills = bars.flatMap(bar => bar.orders.filter(o => o.side !== "burn").map(o => +o.price));
     const low = fills.reduce((a, b) => Math.min(a, b), Math.min(...bars.map(bar => bar.low)));
     const high = fills.reduce((a, b) => Math.max(a, b), Math.max(...bars.map(bar => bar.high)));
     // A distant stop would flatten the candles. The tooltip still shows it.
-    const near = bars.flatMap(bar => [bar.stop, bar.takeProfit]).filter(v => v > 2 * low - high && v < 2 * high - low);
-    return padded(Math.min(low, ...near), Math.max(high, ...near));
+    const near = bars.flatMap(bar => [bar.stop, bar.takeProfit]).filter(v => v > Math.max(0, 2 * low - high) && v < 2 * high - low);
+    return padded(Math.min(low, ...near), Math.max(high, ...near), mostVolume ? .3 : .08);
   }
   const decimals = step => Math.min(9, (step.toFixed(9).replace(/0+$/, "").split(".")[1] || "").length);
   const labels = unit => (u, splits, axis, space, step) =>
-    splits.map(v => (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
+    splits.map(v => v < 0 && u.root.parentNode === pane("price") ? "" : (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
 
-  function plot(name, { series, range, axis, draw = [] }) {
+  // logSplits returns round values at about equal distances. uPlot's own leave a narrow range without any.
+  function logSplits(u, axis, low, high) {
+    const n = Math.max(2, Math.floor(u.height / 45)), factor = (high / low) ** (1 / n);
+    const round = v => { const unit = 10 ** Math.floor(Math.log10(v * Math.min(1, (factor - 1) / 1.5))); return Math.round(v / unit) * unit; };
+    return [...new Set(Array.from({ length: n }, (_, i) => round(low * factor ** (i + .5))))].filter(v => v >= low && v <= high);
+  }
+  const logAxis = { splits: logSplits, filter: (u, splits) => splits, values: (u, splits) => splits.map(amount) };
+
+  function plot(name, { series, range, log, axis = log ? logAxis : {}, draw = [] }) {
     const style = { stroke: () => color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: () => color("grid"), width: 1 } };
     const u = new uPlot({
       width, height: pane(name).clientHeight, padding: [8, 2, 0, 0], legend: { show: false },
-      scales: { x: { time: false, range: () => [-.5, bars.length - .5] }, y: { range } },
+      scales: { x: { time: false, range: () => [-.5, bars.length - .5] }, y: { range, distr: log ? 3 : 1 } },
       axes: [{ ...style, size: 26, splits: timeSplits, values: (u, splits) => splits.map(timeLabel) }, { ...style, size: gutter, space: 30, values: labels(""), ...axis }],
       series: [{}, ...series.map(([stroke, more]) => ({ stroke: () => color(stroke), width: 1.5, points: { show: bars.length === 1 }, ...more }))],
       cursor: { y: false, points: { show: false }, drag: { setScale: false, dist: 6 }, bind: { dblclick: () => actions.all } },
@@ -163,18 +190,20 @@ function charts(box) {
     bars = [];
     for (let a = from, b; a < to; a = b) bars.push(merge(a, b = Math.min(to, a + size - (a + run.dropped) % size)));
     markSize = bars.filter(bar => bar.orders.length).length > bars.length / 3 && size > 1 ? 3.5 : 5.5;
+    mostVolume = Math.max(...bars.map(bar => bar.volume));
     plots ??= {
-      price: plot("price", { series: [["price"]], range: priceRange, draw: [candles, marks] }),
-      equity: plot("equity", { series: [["hold"], ["equity"]], range: (u, low, high) => padded(low, high) }),
+      price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, marks] }),
+      equity: plot("equity", { series: [["hold"], ["equity"]], log, range: (u, low, high) => padded(low, high) }),
       drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -.01, 0], axis: { values: labels(" %"), space: 24 } }),
       guards: plot("guards", {
         series: [["held"]], range: () => [.5 - guards.length, .5], draw: [strips],
         axis: { splits: () => guards.map((g, row) => -row), values: () => guards.map(g => g[0]), grid: { show: false } },
       }),
     };
+    const shown = v => log && v <= 0 ? null : v;
     const line = flat(), hold = run.hold, data = {
       price: [bar => line ? bar.close : null],
-      equity: [bar => hold ? +hold.capital + hold.qty * (bar.close - hold.entry) : null, bar => bar.equity],
+      equity: [bar => hold ? shown(+hold.capital + hold.qty * (bar.close - hold.entry)) : null, bar => shown(bar.equity)],
       drawdown: [bar => -bar.drawdown],
       guards: [() => null],
     };
@@ -184,7 +213,7 @@ function charts(box) {
     });
     const merged = size * run.width;
     box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 ? `, ${merged} ticks per candle` : "");
-    for (const b of box.querySelectorAll("button")) b.disabled = !zoom && b.dataset.do !== "in";
+    for (const b of box.querySelectorAll("button")) b.disabled = !zoom && !["in", "log"].includes(b.dataset.do);
     if (reading >= 0) read(Math.min(reading, bars.length - 1));
   }
   // later renders with the next frame, and so not while nobody sees the page.
@@ -192,14 +221,14 @@ function charts(box) {
 
   // read shows the values of a candle, with a cursor through all plots. -1 hides them.
   function read(i) {
-    const bar = bars[reading = i], x = bar ? plots.price.valToPos(i, "x") : -10;
+    const bar = plots && bars[reading = i], x = bar ? plots.price.valToPos(i, "x") : -10;
     for (const u of Object.values(plots ?? {})) u.setCursor({ left: x, top: bar ? 1 : -10 }, false);
     if (tip.hidden = !bar) return;
     const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
     const rows = [
       [moment(run.time[bar.a]), first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
       ...(bar.high === bar.low ? [["price", amount(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, amount(bar[k])])),
-      bar.stop && ["stop", amount(bar.stop)], bar.takeProfit && ["take-profit", amount(bar.takeProfit)],
+      bar.volume && ["volume", amount(bar.volume)], bar.stop && ["stop", amount(bar.stop)], bar.takeProfit && ["take-profit", amount(bar.takeProfit)],
       ["equity", amount(bar.equity)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", bar.quarantine],
       ...bar.orders.slice(0, 4).map(o => [`${o.side} ${amount(+o.qty)}` + (+o.price ? ` at ${amount(+o.price)}` : ""), o.reason]),
       bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
