@@ -36,7 +36,7 @@ const (
 )
 
 var warningMessages = map[string]string{
-	string(candle.Jump):    "a jump between two candles may be a split or another symbol, and counts as a real move",
+	string(candle.Jump):    "it may be a split or another symbol, and counts as a real move",
 	string(candle.BadOpen): "a candle that opens far from the prices before and after it was skipped",
 	string(candle.BadHigh): "a high of at least twice the open and close was ignored",
 	string(candle.Spike):   "an order filled in a candle whose high or low may be wrong",
@@ -77,7 +77,7 @@ func (s *Summary) warn(d *Data, tick time.Duration) {
 	}
 	if d.SpacingMS != tick.Milliseconds() {
 		s.Warnings = append(s.Warnings, Warning{Code: otherInterval, Message: fmt.Sprintf(
-			"tested on candles of %s, but spec.tick.interval is %s: the agent will trade differently", span(d.SpacingMS), span(tick.Milliseconds()))})
+			"tested on candles of %s, but spec.tick.interval is %s, so the agent will trade differently", span(d.SpacingMS), span(tick.Milliseconds()))})
 	}
 	doubts := slices.SortedStableFunc(slices.Values(d.Doubts), func(a, b candle.Doubt) int { return cmp.Compare(a.MS, b.MS) })
 	for _, doubt := range doubts {
@@ -169,7 +169,8 @@ func joinCodes(a, b string) string {
 
 // warnings returns those of the recording, and one for each other code that touches a position.
 func (s *Search) warnings(results []Result) []Warning {
-	whole := Summary{Data: DataSummary{SpacingMS: s.Data.SpacingMS}, Period: Period{FromMS: s.Data.openMS(s.Data.LeadIn), ToMS: periodOf(s.Data).ToMS}}
+	whole := Summary{Data: DataSummary{SpacingMS: s.Data.SpacingMS}}
+	whole.Period = Period{FromMS: s.Data.openMS(s.Data.LeadIn), ToMS: periodOf(s.Data).ToMS}
 	whole.warn(s.Data, s.Candidates[0].Config.Tick.Interval)
 	codes := ""
 	for i := range results {
@@ -189,7 +190,7 @@ func (s *Summary) WriteCSV(out, warn io.Writer, name string) error {
 	list := trades.List{Name: name, Mode: "backtest", Rows: slices.Clone(s.Trades)}
 	for i := range list.Rows {
 		if t := &list.Rows[i]; t.Warning != "" {
-			t.Note = strings.TrimSpace("warning: " + t.Warning + ". " + t.Note)
+			t.Note = strings.TrimSuffix("warning: "+t.Warning+". "+t.Note, ". ")
 		}
 	}
 	for _, w := range s.Warnings {

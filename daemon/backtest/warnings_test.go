@@ -72,3 +72,22 @@ func TestEveryOutputShowsAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchShowsItsWarnings(t *testing.T) {
+	d := hours(t, strings.Repeat("100,101,99,100,1 ", 10)+strings.Repeat("50,51,49,50,1 ", 10))
+	search := backtest.Search{Data: d, HoldoutPercent: 50, Folds: 1,
+		Candidates: []backtest.Candidate{{Config: byHand(t, "tick: {interval: 1h}"), Specs: bundled(t)}}}
+	result, err := search.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	if err := result.Print(&out); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"  warning: above volume", "WARNING above volume: an order", "WARNING price jump"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("expected %q, found\n%s", want, &out)
+		}
+	}
+}

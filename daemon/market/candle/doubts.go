@@ -1,6 +1,7 @@
 package candle
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -71,7 +72,7 @@ func (r *reader) examine(name string, s *Series) error {
 	}
 	s.Candles = r.skipBadOpens(s.Candles)
 	r.checkWicks(s.Candles, s.Interval)
-	if err := r.checkJumps(name, s.Candles); err != nil {
+	if err := r.checkJumps(name, s); err != nil {
 		return err
 	}
 	s.Doubts = r.evidence.doubts
@@ -148,7 +149,9 @@ func (r *reader) checkWicks(candles []Candle, interval time.Duration) {
 
 // checkJumps finds the splits that no column states. A market that never closes opens at the
 // previous close, also in a crash.
-func (r *reader) checkJumps(name string, candles []Candle) error {
+func (r *reader) checkJumps(name string, s *Series) error {
+	candles := s.Candles
+	mayBeUnadjusted := !r.evidence.adjustedClose && !r.evidence.splitColumn && closesAtWeekends(s)
 	for i := 1; i < len(candles); i++ {
 		before, c := candles[i-1].Close, &candles[i]
 		fall := ratio(before, c.Open)
@@ -156,11 +159,24 @@ func (r *reader) checkJumps(name string, candles []Candle) error {
 			return refuse(name, 0, "the price goes from %s to %s at %s; check for thousands separators, a change of unit, or a second symbol",
 				before, c.Open, when(c.MS))
 		}
+		if whole := math.Round(apart(fall, 1)); mayBeUnadjusted && whole >= 2 && apart(apart(fall, 1), whole) < 1.03 {
+			return refuse(name, 0, "the price goes from %s to %s at %s, like a split of %s; export adjusted prices, or add a column split "+
+				"with that ratio in this row and 1 in the others, or with 1 in all if the move is real",
+				before, c.Open, when(c.MS), splitName(nearest(fall, whole, 1/whole)))
+		}
 		if r.evidence.mayBeSplit(fall) {
 			r.doubt(Doubt{Jump, c.MS, c.Open, before}, "price jumps that may be a split or another symbol")
 		}
 	}
 	return nil
+}
+
+// closesAtWeekends reports whether s may be a stock: it has at least a week of candles of up to a
+// day, and none between Saturday noon and Sunday noon in UTC, when every stock exchange is closed.
+func closesAtWeekends(s *Series) bool {
+	atWeekend := func(c Candle) bool { return time.UnixMilli(c.MS).UTC().Add(12*time.Hour).Weekday() == time.Sunday }
+	length := time.Duration(s.Candles[len(s.Candles)-1].MS-s.Candles[0].MS) * time.Millisecond
+	return s.Interval <= day && length >= 7*day && !slices.ContainsFunc(s.Candles, atWeekend)
 }
 
 // mayBeSplit reports whether a fall by this factor may be a split. News moves a stock that far too,

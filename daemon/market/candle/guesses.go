@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// maxVotes is how many candles decide between two readings. More would only cost time.
+const maxVotes = 10_000
+
 // vote counts the pairs of neighbouring candles that fit another reading of the file better, and
 // those that fit ours better.
 type vote struct{ other, ours float64 }
@@ -27,7 +30,7 @@ func (v *vote) lost() bool { return v.other-v.ours > 3*math.Sqrt(v.other+v.ours)
 // checkGuesses refuses candles that are valid one by one, but fit another reading better.
 func (r *reader) checkGuesses(name string, candles []Candle) error {
 	var swapped, priceAsVolume vote
-	for i := 1; i < len(candles); i++ {
+	for i := 1; i < min(len(candles), maxVotes); i++ {
 		before, c := &candles[i-1], &candles[i]
 		swapped.add(math.Abs(float64(c.Close-before.Open)), math.Abs(float64(c.Open-before.Close)))
 		if r.evidence.headerless && c.Volume != before.Volume {

@@ -81,7 +81,12 @@ func TestAFileIsRefusedIfAnotherReadingFitsBetter(t *testing.T) {
 	if _, err := read(right); err != nil {
 		t.Fatal(err)
 	}
+	const stock = "date,close\n2024-01-04,700\n2024-01-05,700\n2024-01-08,101\n2024-01-11,101\n"
+	if _, err := read(stock + "2024-01-14,101\n"); err != nil {
+		t.Errorf("want the jump accepted in a market that trades on Sundays, got %v", err)
+	}
 	for _, c := range []struct{ name, text, want string }{
+		{"a stock's split that no column states", stock, "at 2024-01-08, like a split of 7 for 1"},
 		{"close before open", rising("2024-01-%02[1]d,%[5]d,%[3]d,%[4]d,%[2]d,7"), "open and close are swapped"},
 		{"an adjusted close as volume", rising("2024-01-%02d,%d,%d,%d,%d,%[5]d.5,7"), "behaves like a price"},
 		{"date and hour as Unix time", rising("202401%02d09,%d,%d,%d,%d,7"), "2024010109 read better as a date and hour"},
