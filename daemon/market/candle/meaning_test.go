@@ -81,7 +81,7 @@ func TestAFileIsRefusedIfAnotherReadingFitsBetter(t *testing.T) {
 	if _, err := read(right); err != nil {
 		t.Fatal(err)
 	}
-	const stock = "date,close\n2024-01-04,700\n2024-01-05,700\n2024-01-08,101\n2024-01-11,101\n"
+	const stock = "date,close\n2024-01-04,700\n2024-01-05,700\n2024-01-08,101\n2024-01-09,101\n2024-01-10,101\n2024-01-11,101\n"
 	if _, err := read(stock + "2024-01-14,101\n"); err != nil {
 		t.Errorf("want the jump accepted in a market that trades on Sundays, got %v", err)
 	}
