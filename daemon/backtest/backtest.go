@@ -212,7 +212,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if o.track != nil {
 		*o.track = book.track
 	}
-	s.warn(d, o.Config.Tick.Interval)
+	s.warn(d, o.Config)
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
 	s.Notes = append(s.Notes, stopNotes(c, o.Data, book.hadLevels)...)
 	if o.Config.Params.Approval.Required() {

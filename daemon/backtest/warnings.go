@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
@@ -70,12 +71,13 @@ func (w Warning) String() string {
 	return text
 }
 
-// warn sets the warnings of a run over d, and marks the trades. tick is the manifest's interval.
-func (s *Summary) warn(d *Data, tick time.Duration) {
+// warn sets the warnings of a run over d, and marks the trades.
+func (s *Summary) warn(d *Data, c *config.Config) {
 	if d.Kind != Candles {
 		return
 	}
-	if d.SpacingMS != tick.Milliseconds() {
+	playsRowPerTick := func(source config.Source) bool { return source.Replay != nil && !source.Replay.Recorded }
+	if tick := c.Tick.Interval; d.SpacingMS != tick.Milliseconds() && !slices.ContainsFunc(c.Oracle.Sources, playsRowPerTick) {
 		s.Warnings = append(s.Warnings, Warning{Code: otherInterval, Message: fmt.Sprintf(
 			"tested on candles of %s, but spec.tick.interval is %s, so the agent will trade differently", span(d.SpacingMS), span(tick.Milliseconds()))})
 	}
@@ -171,7 +173,7 @@ func joinCodes(a, b string) string {
 func (s *Search) warnings(results []Result) []Warning {
 	whole := Summary{Data: DataSummary{SpacingMS: s.Data.SpacingMS}}
 	whole.Period = Period{FromMS: s.Data.openMS(s.Data.LeadIn), ToMS: periodOf(s.Data).ToMS}
-	whole.warn(s.Data, s.Candidates[0].Config.Tick.Interval)
+	whole.warn(s.Data, s.Candidates[0].Config)
 	codes := ""
 	for i := range results {
 		codes = joinCodes(codes, results[i].Warning)

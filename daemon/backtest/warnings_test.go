@@ -24,6 +24,7 @@ func TestWarningsMarkTheTradesThatTheyTouch(t *testing.T) {
 	for _, c := range []struct{ name, candles, signals, change, want string }{
 		{"nothing is wrong", calm + calm + calm, "LF", "risk: {}", ""},
 		{"another interval", calm + calm, "", "tick: {interval: 5m}", "interval 0 [] false"},
+		{"a replay has no interval", calm + calm, "", "tick: {interval: 5m}\noracle: {minQuorum: 1, sources: [{name: a, replay: {series: sp500-daily}}]}", ""},
 		{"a jump in the second trade", calm + calm + calm + calm + half + half, "LFL.F", "risk: {}", "price jump 1 [2] false"},
 		{"a jump without a position", calm + half, "F", "risk: {}", "price jump 1 [] false"},
 		{"a bad high", calm + calm + "100,9000,99,100,5 " + calm, "L", "risk: {takeProfitBps: 5000}", "bad high 1 [] true"},
