@@ -84,3 +84,26 @@ func TestColumnsRefuseAnUnknownKeyAndALevelFromTheFuture(t *testing.T) {
 		}
 	}
 }
+
+func TestFlatAboveSellsOnlyAtThatReturn(t *testing.T) {
+	b, _ := batch(t, 8)
+	live := program(t, "import taud\n"+`taud.run(lambda c: [{"want": "keep", "flat_above": 0.01}] * len(c["close"]), window=1)`, long)
+	signals, err := b.Signals(t.Context(), live.Program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const one = strategy.Number(fixed.One)
+	for _, c := range []struct {
+		position *strategy.Position
+		want     core.Want
+	}{
+		{nil, core.Keep},
+		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, Profit: 2 * one}, core.Keep},
+		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, Profit: 2*one + 1}, core.Flat},
+	} {
+		q := &strategy.Request{Tick: 1, Bar: b.Candles[0], Position: c.position}
+		if a, b := live.Ask(t.Context(), q), signals.Ask(t.Context(), q); a.Want != c.want || a != b {
+			t.Errorf("%+v: expected %s, found %+v live and %+v in columns", c.position, c.want, a, b)
+		}
+	}
+}

@@ -233,6 +233,8 @@ def describe(file, strategy, causes):
         notes.append("custom_stoploss is not called, because use_custom_stoploss is False")
     if not causes and strategy.informative_pairs():
         notes.append("informative_pairs are not fetched: the class never reads them")
+    if any(getattr(node, "attr", None) == "runmode" or getattr(node, "value", None) == "runmode" for node in syntax(cls, IStrategy)):
+        notes.append("runmode is always backtest, so that the class signals the same live")
     if any(getattr(node, "value", None) == "enter_short" for node in syntax(cls, IStrategy)):
         notes.append("enter_short is ignored, as on a spot market in freqtrade")
 

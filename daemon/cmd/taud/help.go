@@ -30,7 +30,7 @@ var helpGroups = []struct {
 // examples has the examples of each command, without the leading "taud". The first one also ends the
 // command's usage errors.
 var examples = map[string][]string{
-	"init":     {"init", "init my-agent  # in a new folder", "init --from taud.toml > agent.yaml"},
+	"init":     {"init", "init my-agent  # in a new folder", "init --freqtrade MyStrategy.py my-agent", "init --from taud.toml > agent.yaml"},
 	"check":    {"check", "check --config live.yaml --venue  # also the key, the fees and the balance"},
 	"download": {"download --from 2024-01-01", "download --exchange Binance --from 2024-01-01 --to 2025-01-01"},
 	"backtest": {

@@ -94,7 +94,7 @@ const maxName = 30
 // Translate returns the agent that trades as the class does.
 func Translate(c *Class, o Options) (*Agent, error) {
 	t := &translation{Agent: Agent{Name: agentName(c.Name), Notes: c.Notes, Refused: c.Refused}, Options: o, Class: c}
-	if c.Settings == nil { // the class could not be started
+	if c.Settings == nil && len(c.Refused) > 0 { // the class could not be started
 		return &t.Agent, nil
 	}
 	var s settings

@@ -41,6 +41,7 @@ var notRun = map[string]string{
 	"docker ":                 "it needs a container engine and a registry",
 	"TAUD_TAU_BINARY=":        "it needs the Tau binary, which this project may not ship",
 	"--config eth-usd":        "it needs exchanges; TestGoingLiveWithAPreflightAtEachStep takes the same steps against our fakes",
+	"ft-agent":                "it needs freqtrade, which no test may contain; TestAFreqtradeClassGivesItsSignals uses a stand-in",
 	"monitoring.enabled=true": "it needs the Prometheus operator; hack/test/integration/monitoring runs what the chart makes",
 }
 

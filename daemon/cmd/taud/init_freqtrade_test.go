@@ -1,0 +1,241 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// byVolume enters at a volume of 1, exits at 2, and signals both at 3.
+const byVolume = `
+from freqtrade.strategy import IStrategy
+from volumes import ENTER, EXIT
+print('{"tick": 1, "want": "long"}')
+
+class ByVolume(IStrategy):
+    timeframe = "1h"
+    stoploss = -0.5
+    startup_candle_count = 2
+    order_types = {"entry": "market"}
+
+    def populate_entry_trend(self, frame, metadata):
+        print("populating", metadata["pair"])
+        frame["enter_long"] = [1 if v in ENTER else None for v in frame["volume"]]
+        frame["exit_long"] = [v in EXIT for v in frame["volume"]]
+        return frame
+`
+
+// standInPython returns a venv's Python. Its stand-in for freqtrade is outside it, as after
+// pip install -e.
+func standInPython(t *testing.T) string {
+	t.Helper()
+	venv := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), tier.Program(t, "python3"), "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {
+		t.Fatalf("python3 -m venv: %v: %s", err, out)
+	}
+	checkout := t.TempDir()
+	if err := os.CopyFS(checkout, os.DirFS("testdata/freqtrade")); err != nil {
+		t.Fatal(err)
+	}
+	packages, err := filepath.Glob(filepath.Join(venv, "lib", "*", "site-packages"))
+	if err != nil || len(packages) != 1 {
+		t.Fatalf("expected one site-packages, found %q, %v", packages, err)
+	}
+	put(t, packages[0], "freqtrade.pth", checkout)
+	put(t, packages[0], "pandas.py", readText(t, "testdata/freqtrade/pandas.py"))
+	return filepath.Join(venv, "bin", "python")
+}
+
+// freqtradeSource writes byVolume with more lines in its class, and returns the file.
+func freqtradeSource(t *testing.T, more string) string {
+	t.Helper()
+	dir := t.TempDir()
+	put(t, dir, "volumes.py", "ENTER, EXIT = (1, 3), (2, 3)")
+	put(t, dir, "unrelated.py", "raise SystemExit(1)")
+	put(t, dir, "mine.py", byVolume+more)
+	return filepath.Join(dir, "mine.py")
+}
+
+// freqtradeAgent runs taud init, adds candles, and returns the agent's folder.
+func freqtradeAgent(t *testing.T, python, source string) string {
+	t.Helper()
+	dir := t.TempDir()
+	code, out, stderr := command(t, "init", "--freqtrade", source, "--python", python, dir)
+	if code != 0 || !strings.Contains(out, "note: order_types is not used") {
+		t.Fatalf("expected an agent and a note, found exit %d, %s%s", code, out, stderr)
+	}
+	closes := []int{100, 100, 100, 100, 100, 99, 99, 120, 110, 105}
+	volumes := []int{9, 1, 3, 1, 3, 2, 9, 9, 9, 2}
+	csv := "ts_ms,open,high,low,close,volume"
+	for i := range 24 {
+		row := min(i, len(closes)-1)
+		csv += fmt.Sprintf("\n%d,%[2]d,%[2]d,%[2]d,%[2]d,%d", 1699999200000+i*3600000, closes[row], volumes[row])
+	}
+	put(t, dir, "candles.csv", csv)
+	return dir
+}
+
+func backtestIn(t *testing.T, dir string, flags ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	return command(t, append([]string{"backtest", "--config", dir + "/agent.yaml", "--data", dir + "/candles.csv"}, flags...)...)
+}
+
+// firstSignals returns the signals of a backtest for the first ten candles.
+func firstSignals(t *testing.T, dir string, flags ...string) string {
+	t.Helper()
+	ledger := filepath.Join(t.TempDir(), "ledger")
+	// A cooldown leaves out the unlock tick, so that each tick is a candle.
+	if code, _, stderr := backtestIn(t, dir, append(flags, "--ledger", ledger, "--set", "risk.cooldownTicks=1")...); code != 0 {
+		t.Fatalf("backtest %q: exit %d, %s", flags, code, stderr)
+	}
+	return strings.Join(signalsIn(t, ledger)[:10], " ")
+}
+
+func TestAFreqtradeClassGivesItsSignals(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	python := standInPython(t)
+	for setting, want := range map[string]string{
+		"pass":                    "keep keep keep long keep flat keep keep keep flat",
+		"use_exit_signal = False": "keep keep keep long keep keep keep keep keep keep",
+		"exit_profit_only = True": "keep keep keep long keep keep keep keep keep flat",
+	} {
+		dir := freqtradeAgent(t, python, freqtradeSource(t, "    "+setting))
+		if got := firstSignals(t, dir); got != want {
+			t.Errorf("%s, in columns: expected %s, found %s", setting, want, got)
+		}
+		if got := firstSignals(t, dir, "--candle-by-candle"); got != want {
+			t.Errorf("%s, candle by candle: expected %s, found %s", setting, want, got)
+		}
+	}
+}
+
+func TestAFreqtradeStopTrailsBeforeItsOffset(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	source := freqtradeSource(t, `
+    use_exit_signal, stoploss, trailing_stop = False, -0.1, True
+    trailing_stop_positive, trailing_stop_positive_offset = 0.01, 0.5`)
+	dir := freqtradeAgent(t, standInPython(t), source)
+	if _, out, stderr := backtestIn(t, dir); !strings.Contains(out, "1, 1 won") {
+		t.Errorf("expected a sale at 105, which is over 10 %% below the high, found %s%s", out, stderr)
+	}
+}
+
+func TestAFreqtradeAgentDeploys(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	source := freqtradeSource(t, "")
+	put(t, filepath.Dir(source), "mine.json", `{"stoploss": -0.25}`)
+	td, files := kustomized(t, freqtradeAgent(t, standInPython(t), source))
+	program := td.Spec.Strategy.Program
+	if want := []string{"python3", "taud_freqtrade.py", "mine.py", "ByVolume"}; !slices.Equal(program.Command, want) {
+		t.Errorf("expected the command %q, found %q", want, program.Command)
+	}
+	if program.ConfigMapRef.Name != files.Name || program.Env[0].Value != "BTC/USDT" || *td.Spec.Risk.StopLossBps != 2500 {
+		t.Errorf("expected the ConfigMap %s, the pair and the parameter file's stop, found %+v, %d", files.Name, program, *td.Spec.Risk.StopLossBps)
+	}
+	want := []string{"mine.json", "mine.py", "taud.py", "taud_freqtrade.py", "volumes.py"}
+	if got := slices.Sorted(maps.Keys(files.Data)); !slices.Equal(got, want) {
+		t.Errorf("expected the files %q, found %q", want, got)
+	}
+}
+
+func TestInitNamesAllThatItCannotHonour(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	python := standInPython(t)
+	for more, causes := range map[string][]string{
+		`
+    can_short = a_future_setting = True
+    timeframe = "1w"
+    def leverage(self): pass
+    def a_future_callback(self): pass
+    def live_only(self): return self.dp.orderbook(), self.wallets`: {
+			"can_short:", "a_future_setting:", "timeframe:", "leverage:", "a_future_callback:", "dp.orderbook:", "self.wallets:",
+		},
+		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
+	} {
+		dir := filepath.Join(t.TempDir(), "agent")
+		code, _, stderr := command(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)
+		for _, cause := range causes {
+			if code != 2 || !strings.Contains(stderr, cause) {
+				t.Errorf("expected a refusal with %q, found exit %d, %s", cause, code, stderr)
+			}
+		}
+		if _, err := os.Stat(dir); err == nil {
+			t.Errorf("%s: expected that nothing is written, found the folder", causes[0])
+		}
+	}
+}
+
+func TestInitLoadsAFreqtradeClassInTheSandbox(t *testing.T) {
+	tier.Long(t)
+	if err := sandbox.Check(); errors.Is(err, sandbox.ErrUnsupported) {
+		t.Skip(err)
+	}
+	t.Parallel()
+	source := freqtradeSource(t, `open("config.json")`)
+	put(t, filepath.Dir(source), "config.json", "the keys of the exchange")
+	code, _, stderr := command(t, "init", "--freqtrade", source, "--python", standInPython(t), t.TempDir())
+	if code != 2 || !strings.Contains(stderr, "PermissionError") {
+		t.Errorf("expected that config.json is unreadable, found exit %d, %s", code, stderr)
+	}
+}
+
+func TestInitSaysHowToInstallFreqtrade(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	python := standInPython(t)
+	links, _ := filepath.Glob(filepath.Join(python, "../../lib/*/site-packages/freqtrade.pth"))
+	if err := os.Remove(links[0]); err != nil {
+		t.Fatal(err)
+	}
+	code, _, stderr := command(t, "init", "--freqtrade", freqtradeSource(t, ""), "--python", python, t.TempDir())
+	if code != 2 || !strings.Contains(stderr, "pip install freqtrade") {
+		t.Errorf("expected how to install it, found exit %d, %s", code, stderr)
+	}
+}
+
+func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, ""))
+	refused := func(want string) {
+		t.Helper()
+		if code, _, stderr := backtestIn(t, dir); code == 0 || !strings.Contains(stderr, want) {
+			t.Errorf("expected a refusal with %q, found exit %d, %s", want, code, stderr)
+		}
+	}
+	const populate = "    def populate_entry_trend(self, frame, metadata):\n        %s\n        return frame"
+	for more, want := range map[string]string{
+		"    stoploss = -0.2":                                                       "stoploss is -0.2, but the manifest was written for -0.5",
+		"    def leverage(self): pass":                                              "leverage: taud trades spot",
+		fmt.Sprintf(populate, `getattr(self.dp, "ticker", None)`):                   "dp.ticker:",
+		fmt.Sprintf(populate, `self.stoploss -= 0.01`):                              "a populate method changes the stops",
+		fmt.Sprintf(populate, `frame["enter_long"] = [1] * (len(frame) - 1) + [0]`): "look-ahead bias",
+		fmt.Sprintf(populate, `frame["close"] = frame["close"][1:]`):                "must keep all 24 rows",
+	} {
+		put(t, dir, "mine.py", byVolume+more)
+		refused(want)
+	}
+
+	put(t, dir, "mine.py", byVolume)
+	csv := "ts_ms,open,high,low,close,volume"
+	for i := range 24 {
+		csv += fmt.Sprintf("\n%d,1,1,1,1,1", 1699999200000+i*300000)
+	}
+	put(t, dir, "candles.csv", csv)
+	refused("timeframe is 1h, but the candles are 5m apart")
+	put(t, dir, "mine.json", "{}")
+	refused("mine.json is new")
+}

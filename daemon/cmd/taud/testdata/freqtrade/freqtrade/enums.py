@@ -1,0 +1,3 @@
+from types import SimpleNamespace
+
+RunMode = CandleType = TradingMode = SimpleNamespace(BACKTEST="backtest", SPOT="spot")

@@ -1,0 +1,23 @@
+"""A stand-in for the few names of pandas that taud_freqtrade.py calls."""
+
+
+class Series(list):
+    def __init__(self, values, **_):
+        super().__init__(values)
+
+    def fillna(self, value):
+        return Series(value if each is None else each for each in self)
+
+    def tolist(self):
+        return list(self)
+
+
+to_datetime = Series
+
+
+class DataFrame(dict):
+    def __setitem__(self, name, values):
+        super().__setitem__(name, Series(values))
+
+    def __len__(self):
+        return len(self["close"])
