@@ -166,7 +166,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 				if measured.tick(e) {
 					book.tick(e.Obs, e.Decision, e.State)
 				}
-				if !begun && measured.begun {
+				if !begun {
 					book.track.restart()
 				}
 			}},

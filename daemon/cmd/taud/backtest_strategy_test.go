@@ -90,12 +90,14 @@ func TestAProgramOnTheCommandLineGetsTheLinesOfTheManifest(t *testing.T) {
 
 func TestTheFirstWrongResponseEndsABacktest(t *testing.T) {
 	tier.Long(t)
-	const script = "import json, sys\nfor line in sys.stdin:\n    q = json.loads(line)\n    t = q.get('tick')\n    print(json.dumps(%s))"
+	const script = "import json, sys\nfor line in sys.stdin:\n    q = json.loads(line)\n    t = q.get('tick')\n    print(json.dumps(%s))\n" +
+		"    if t == 7: print(json.dumps({'tick': t, 'want': 'keep'})) # a live agent would skip to this one"
 	for response, want := range map[string]string{
-		`{"tick": t + 1, "want": "long"}`:          "different tick than 1; it wrote `{\"tick\": 2,",
-		`{"tick": t + (t == 7), "want": "keep"}`:   "standard output\nthe request was {\"tick\":7,",
-		`{"tick": t, "want": "keep", "stop": -t}`:  `stop: expected a price above 0, found something else; it responded`,
-		`{"tick": t, "want": "keep", "window": 1}`: `expected {"wants": [...]}`,
+		`{"tick": t, "want": "keep"} if t < 7 else None`: "it wrote `null`",
+		`{"tick": t + 1, "want": "long"}`:                "different tick than 1; it wrote `{\"tick\": 2,",
+		`{"tick": t + (t == 7), "want": "keep"}`:         "standard output\nthe request was {\"tick\":7,",
+		`{"tick": t, "want": "keep", "stop": -t}`:        `stop: expected a price above 0, found something else; it responded`,
+		`{"tick": t, "want": "keep", "window": 1}`:       `expected {"wants": [...]}`,
 	} {
 		for _, flags := range [][]string{nil, {"--set", "risk.stopLossBps=100,200"}} {
 			code, stdout, stderr := backtestScript(t, folder(t), fmt.Sprintf(script, response), flags...)

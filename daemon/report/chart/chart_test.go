@@ -67,6 +67,18 @@ func TestALongRunKeepsItsExtremesInFewColumns(t *testing.T) {
 	})
 }
 
+func TestMergedColumnsAddTheirVolume(t *testing.T) {
+	c := chart.New(2)
+	for i, volume := range []float64{1, 2, 4, 8.5} {
+		p := point(i, 100)
+		p.Volume = volume
+		c.Add(p)
+	}
+	if text, err := json.Marshal(c); err != nil || !strings.Contains(string(text), `"volume":[3,12.5]`) {
+		t.Errorf("want the volumes 3 and 12.5, got %s, %v", text, err)
+	}
+}
+
 func TestARollingChartShowsTheLastTicks(t *testing.T) {
 	c := chart.NewRolling(10)
 	for tick := 1; tick <= 25; tick++ {

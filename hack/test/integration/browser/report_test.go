@@ -61,6 +61,10 @@ func TestALongReportZoomsToSingleCandles(t *testing.T) {
 	until(span + ` === "2015-03-09 04:00 to 2015-03-10 23:00 UTC"`)
 	must(b.Eval(`document.querySelector("[data-do=all]").click()`))
 	until(span + `.startsWith("2010-01-01") && document.images.length === 0`)
+	const pixels = `(c => c.getContext("2d").getImageData(0, 0, c.width, c.height).data.reduce((a, b) => a + b))` +
+		`(document.querySelector("[data-of=price] canvas"))`
+	must(b.Eval(`window.linear = ` + pixels + `; document.querySelector("[data-do=log]").click()`))
+	until(`document.querySelectorAll("#charts canvas").length === 4 && ![0, window.linear].includes(` + pixels + `)`)
 	if problems := b.Problems(); len(problems) != 0 {
 		t.Errorf("expected a report that its own policy allows, found %s", strings.Join(problems, "\n"))
 	}
