@@ -142,7 +142,8 @@ function charts(box) {
   }
   const decimals = step => Math.min(9, (step.toFixed(9).replace(/0+$/, "").split(".")[1] || "").length);
   const labels = unit => (u, splits, axis, space, step) =>
-    splits.map(v => v < 0 && u.root.parentNode === pane("price") ? "" : (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
+    splits.map(v => v < 0 && u === plots?.price ? "" // the room for the volume
+      : (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
 
   // logSplits returns round values at about equal distances. uPlot's own leave a narrow range without any.
   function logSplits(u, axis, low, high) {
