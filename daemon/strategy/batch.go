@@ -1,6 +1,7 @@
 package strategy
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -9,13 +10,11 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Batch gets all signals of a backtest from a program in one request, with the candles in columns.
@@ -30,7 +29,6 @@ type Batch struct {
 	mu      sync.Mutex
 	program *Exec // the last one that declared a window
 	results map[string]batchResult
-	all     []byte // Candles in columns
 }
 
 type batchResult struct {
@@ -80,7 +78,7 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 		b.program = NewExec(p)
 		n := min(len(b.Candles), greetingBars) - 1
 		bar := b.Candles[n]
-		q := &Request{Tick: 1, Time: time.UnixMilli(bar.MS), Price: Number(bar.Close), Bar: bar, History: b.Candles[:n]}
+		q := &Request{Tick: 1, Time: time.UnixMilli(bar.MS), Price: Number(bar.Close), Bar: bar, History: b.Candles[:n], offerPacked: true}
 		if first := b.program.Ask(ctx, q); first.Missing != "" {
 			return nil, errors.Join(Refusal(q, &first), b.Close())
 		}
@@ -88,10 +86,7 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 			return nil, b.Close()
 		}
 	}
-	if b.all == nil {
-		b.all = appendColumns(nil, b.Candles)
-	}
-	wants, err := b.program.askColumns(ctx, args, b.all, len(b.Candles))
+	wants, err := b.program.askColumns(ctx, args, b.Candles)
 	if err != nil {
 		return nil, fmt.Errorf("the strategy failed on all %d candles at once: %w", len(b.Candles), err)
 	}
@@ -100,7 +95,7 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 		return nil, err
 	}
 	differ, probed, err := s.probe(func(from, to int) (conditional, error) {
-		wants, err := b.program.askColumns(ctx, args, appendColumns(nil, b.Candles[from:to]), to-from)
+		wants, err := b.program.askColumns(ctx, args, b.Candles[from:to])
 		if err != nil {
 			return conditional{}, fmt.Errorf("the strategy failed on the %d candles up to %s: %w", to-from, openTime(&b.Candles[to-1]), err)
 		}
@@ -122,7 +117,7 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 // checkRepeatable returns an error if the program's signals are no longer s, which the probes would
 // mistake for look-ahead bias or a short window. If the program fails, it leaves the probes' result.
 func (b *Batch) checkRepeatable(ctx context.Context, args []string, s *Signals) error {
-	wants, _ := b.program.askColumns(ctx, args, b.all, len(b.Candles))
+	wants, _ := b.program.askColumns(ctx, args, b.Candles)
 	for row, text := range wants {
 		if p, err := parseSignal(text); err == nil && !sameTarget(p, s.at(row)) {
 			return fmt.Errorf("the strategy keeps state between calls, or is random: on the same candles, its signal for %s was %s, and then %s; "+
@@ -151,21 +146,22 @@ func (s *Exec) argsFor(p *Program) (args []string, ok bool) {
 	return command[n:], true
 }
 
-// askColumns sends n candles in columns, and returns a signal for each as JSON. args, unless nil,
+// askColumns sends at least one bar in columns, and returns a signal for each as JSON. args, unless nil,
 // replace the script's arguments.
-func (s *Exec) askColumns(ctx context.Context, args []string, columns []byte, n int) ([]json.RawMessage, error) {
+func (s *Exec) askColumns(ctx context.Context, args []string, bars []Bar) ([]json.RawMessage, error) {
 	if s.run == nil {
 		return nil, errors.New(s.why)
 	}
 	s.logs.refill()
-	request := []byte{'{'}
-	if args != nil {
-		list, _ := json.Marshal(args) // strings never fail
-		request = fmt.Appendf(request, `"args":%s,`, list)
-	}
+	n := len(bars)
 	timeout := s.Timeout * time.Duration(1+n/10_000)
 	until := time.Now().Add(timeout)
-	if err := s.write(slices.Concat(request, []byte(`"candles":`), columns, []byte("}\n")), until); err != nil {
+	w := bufio.NewWriterSize(requestWriter{s, until}, 64<<10)
+	writeColumns(w, args, bars, s.last.Packed)
+	if err := w.Flush(); err != nil {
+		if s.run != nil { // it would take the next request for the rest of this one
+			s.stop(err.Error())
+		}
 		return nil, err
 	}
 	for {
@@ -193,24 +189,17 @@ func (s *Exec) askColumns(ctx context.Context, args []string, columns []byte, n 
 	}
 }
 
-// appendColumns appends at least one bar as a JSON object with a list for each field.
-func appendColumns(b []byte, bars []Bar) []byte {
-	column := func(head string, value func(*Bar)) {
-		b = append(b, head...)
-		for i := range bars {
-			value(&bars[i])
-			b = append(b, ',')
-		}
-		b[len(b)-1] = ']'
+// requestWriter writes to a program until a deadline.
+type requestWriter struct {
+	program *Exec
+	until   time.Time
+}
+
+func (w requestWriter) Write(b []byte) (int, error) {
+	if err := w.program.write(b, w.until); err != nil {
+		return 0, err
 	}
-	price := func(v fixed.Value) { b = Number(v).append(b, "") }
-	column(`{"time":[`, func(c *Bar) { b = strconv.AppendInt(b, c.MS, 10) })
-	column(`,"open":[`, func(c *Bar) { price(c.Open) })
-	column(`,"high":[`, func(c *Bar) { price(c.High) })
-	column(`,"low":[`, func(c *Bar) { price(c.Low) })
-	column(`,"close":[`, func(c *Bar) { price(c.Close) })
-	column(`,"volume":[`, func(c *Bar) { b = append(b, c.Volume.String()...) })
-	return append(b, '}')
+	return len(b), nil
 }
 
 // parseSignal parses an element of wants: a target position, or an object as in a response. It
@@ -251,6 +240,9 @@ type signalRow struct {
 	flat   bool  // the last signal other than keep is flat
 }
 
+// maxParsed bounds the cache of parsed signals. With levels, most signals occur only once.
+const maxParsed = 1024
+
 func newSignals(candles []Bar, wants []json.RawMessage, window int) (*Signals, error) {
 	s := &Signals{candles: candles, window: window, rows: make([]signalRow, len(wants))}
 	last := len(candles) - 1
@@ -262,6 +254,9 @@ func newSignals(candles []Bar, wants []json.RawMessage, window int) (*Signals, e
 			p, err := parseSignal(text)
 			if err != nil {
 				return nil, fmt.Errorf("the strategy's signal for the candle of %s: %w", openTime(&candles[i]), err)
+			}
+			if len(parsed) == maxParsed {
+				clear(parsed)
 			}
 			n = int32(len(s.distinct))
 			parsed[string(text)], s.distinct = n, append(s.distinct, p)

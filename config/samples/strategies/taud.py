@@ -27,8 +27,8 @@ def run(wants, window=200):
     """Responds to taud's requests with wants: over HTTP if PORT is set, else on standard input.
 
     wants gets a dict of lists, oldest first: time (the open time, in Unix milliseconds), open, high,
-    low, close and volume. pandas.DataFrame accepts it as it is. Further parameters of wants get the
-    script's arguments, as numbers where they are numbers.
+    low, close and volume (floats). pandas.DataFrame accepts it as it is. Further parameters of wants
+    get the script's arguments, as numbers where they are numbers.
 
     It returns a list, array or Series with one signal for each candle: "long", "flat" or "keep", or
     a dict such as {"want": "long", "size": 0.5, "stop": 95, "target": 110, "why": "breakout"}.
@@ -62,7 +62,8 @@ class _Strategy:
         received = request.get("history", []) + [request["bar"]]
         newest = self.bars[-1]["time"] if self.bars else float("-inf")
         self.bars = ([bar for bar in self.bars if bar["time"] < received[0]["time"]] + received)[-self.window:]
-        signals = self.call({name: [bar[name] for bar in self.bars] for name in COLUMNS}, args)
+        candles = {name: [float(bar[name]) for bar in self.bars] for name in COLUMNS[1:]}
+        signals = self.call({"time": [bar["time"] for bar in self.bars], **candles}, args)
 
         # A crossover signals only once, perhaps on a candle that got no request or a late response.
         # An exit still applies afterwards. An entry does not: its price is gone.
@@ -77,6 +78,8 @@ class _Strategy:
         response.update(tick=request["tick"], window=self.window)
         if self.takes_args:
             response["args"] = args
+        if request.get("offer") == "packed":
+            response["packed"] = True
         return response
 
     def call(self, candles, args):
@@ -87,6 +90,8 @@ class _Strategy:
         signals = result.tolist() if hasattr(result, "tolist") else list(result)
         if len(signals) != count:
             raise ValueError(f"the strategy must return {count} signals, one for each candle, got {len(signals)}")
+        if set(map(type, signals)) == {str} and set(signals) <= set(WANTS):
+            return signals  # the usual case, several times faster than the loop
         for i, each in enumerate(signals):
             want = each
             if isinstance(each, dict):
@@ -134,6 +139,17 @@ def _print_exception():
     traceback.print_exception(kind, error, frame)
 
 
+def _read(line):
+    """Returns the request that a line of standard input begins. Packed columns follow their line."""
+    request = json.loads(line)
+    if "packed" in request:
+        request["candles"] = {
+            name: memoryview(sys.stdin.buffer.read(8 * request["packed"])).cast("q" if name == "time" else "d").tolist()
+            for name in COLUMNS
+        }
+    return request
+
+
 def _pipe(strategy):
     """Responds to one request per line. After an exception it exits, and taud decides on a restart."""
     print(flush=True)  # ends a line that the script has begun
@@ -141,7 +157,7 @@ def _pipe(strategy):
     os.dup2(2, 1)  # from here on, whatever Python or a C library prints goes to the log
     for line in sys.stdin.buffer:
         try:
-            response = json.dumps(strategy.respond(json.loads(line)))
+            response = json.dumps(strategy.respond(_read(line)))
         except Exception:
             _print_exception()
             sys.exit(1)

@@ -79,9 +79,7 @@ func backtestCommand() *cobra.Command {
 }
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
-	// A backtest leaves much garbage and little live data. Collecting even less often costs as much
-	// in fresh memory as it saves.
-	debug.SetGCPercent(200)
+	debug.SetGCPercent(gcPercent(0))
 	grid, err := manifest.ParseGrid(f.sets)
 	if err != nil {
 		return err
@@ -104,10 +102,12 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if err != nil {
 		return err
 	}
+	debug.SetGCPercent(minGCPercent) // the size is not known yet
 	data, err := readRecording(f.data, c.Tick.Interval)
 	if err != nil {
 		return err
 	}
+	debug.SetGCPercent(gcPercent(len(data.Rows)))
 	data, err = data.Between(f.from, f.to)
 	if err != nil {
 		return fmt.Errorf("--from and --to: %w", err)
@@ -125,6 +125,17 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 		fmt.Fprintln(warn, "warning:", warning)
 	}
 	return single(ctx, out, warn, f, backtest.Options{Config: c, Data: data, Specs: specs})
+}
+
+// A short backtest leaves much garbage and little live data. Collecting less often than at
+// maxGCPercent costs as much in fresh memory as it saves.
+const minGCPercent, maxGCPercent = 15, 200
+
+// gcPercent returns the collector's target for a recording of some rows. Most of a long one's heap
+// is the recording itself, so the percentage falls to leave the same room for garbage.
+func gcPercent(rows int) int {
+	const shortRows = 75_000
+	return max(minGCPercent, maxGCPercent*shortRows/max(rows, shortRows))
 }
 
 // backtestConfig returns the configuration with the settings, if a backtest can run its strategy.

@@ -67,7 +67,7 @@ func (j *Journal) Tick(all []Rule, now *Now) []Verdict {
 	var runs []Run
 	var verdicts []Verdict
 	for i := range all {
-		r := runner{Rule: &all[i], machine: all[i].newMachine(), journal: j, now: now}
+		r := runner{Rule: &all[i], machine: all[i].newMachine(), journal: j, now: *now}
 		if i < len(now.Offsets) {
 			r.offset, r.zoneKnown = int64(now.Offsets[i])*minuteMS, true
 		}
@@ -92,7 +92,7 @@ type runner struct {
 	*Rule
 	machine   machine
 	journal   *Journal
-	now       *Now
+	now       Now
 	offset    int64 // of the rule's zone, in milliseconds
 	zoneKnown bool
 
