@@ -164,6 +164,7 @@ func (s *Exec) askColumns(ctx context.Context, args []string, bars []Bar) ([]jso
 		}
 		return nil, err
 	}
+	room := make([]json.RawMessage, 0, n)
 	for {
 		line, err := s.read(ctx, until, MaxResponseBytes+n<<10)
 		if err != nil {
@@ -172,10 +173,10 @@ func (s *Exec) askColumns(ctx context.Context, args []string, bars []Bar) ([]jso
 			}
 			return nil, err
 		}
-		var r struct {
+		r := struct {
 			Wants []json.RawMessage `json:"wants"`
-		}
-		if json.Unmarshal(line, &r) != nil || r.Wants == nil {
+		}{room}
+		if json.Unmarshal(line, &r) != nil || len(r.Wants) == 0 {
 			if attempt.Match(line) {
 				return nil, fmt.Errorf(`expected {"wants": [...]} with a signal for each of the request's "candles", found %#.100q`, line)
 			}

@@ -261,11 +261,14 @@ const wait = 250 * time.Millisecond
 // line returns the next line. It blocks in the system call itself: with a reader goroutine, a
 // response would take twice as long.
 func (r *run) line(ctx context.Context, until time.Time, limit int) ([]byte, error) {
+	searched := 0 // a backtest's line has megabytes, and arrives in small parts
 	for {
-		if line, rest, whole := bytes.Cut(r.unread, []byte{'\n'}); whole {
-			r.unread = rest
+		if i := bytes.IndexByte(r.unread[searched:], '\n'); i >= 0 {
+			line := r.unread[:searched+i]
+			r.unread = r.unread[len(line)+1:]
 			return line, nil
 		}
+		searched = len(r.unread)
 		if len(r.unread) > limit {
 			return nil, fmt.Errorf("it wrote a line of more than %d bytes", limit)
 		}

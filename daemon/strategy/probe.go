@@ -47,7 +47,7 @@ func (s *Signals) probe(last func(from, to int) (conditional, error)) (differ, p
 // probedRows returns rows that are spread evenly over the recording, oldest first. It leaves out
 // those without a full window, unless they are most of the recording.
 func (s *Signals) probedRows() []int {
-	var changes, others []int
+	changes, others := []int{}, make([]int, 0, len(s.rows))
 	for row := min(s.window-1, len(s.rows)/2); row < len(s.rows); row++ {
 		if want := s.at(row).mayWant(); want != core.Keep && (row == 0 || want != s.at(row-1).mayWant()) {
 			changes = append(changes, row)
