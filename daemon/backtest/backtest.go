@@ -41,6 +41,9 @@ type Options struct {
 	// ReleaseAfter is the delay after which a quarantine that needs manual release is released. At
 	// 0 such a quarantine ends the run.
 	ReleaseAfter time.Duration
+	// DailyCurve keeps only the first candle and the last of each day in Summary.Curve. That changes
+	// no figure, but is too little for a report. It does not apply to a recording of trades.
+	DailyCurve bool
 
 	// noCurve leaves Summary.Curve empty, which speeds up a search.
 	noCurve bool
@@ -143,7 +146,12 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	book := newBook(&c.Params, &trades.Journal{})
 	book.byCandle = o.Data.Kind == Candles
-	if !o.noCurve {
+	book.daily = o.DailyCurve && book.byCandle
+	switch {
+	case o.noCurve:
+	case book.daily:
+		book.curve = []Point{}
+	default:
 		book.curve = make([]Point, 0, len(o.Data.Candles))
 	}
 	f, candles := newFeed(c, o, book)

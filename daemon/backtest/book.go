@@ -29,6 +29,7 @@ type book struct {
 	ignored   string // the first part of a signal that had no effect
 	hadLevels bool   // the strategy has proposed a stop or a target
 	byCandle  bool
+	daily     bool    // a point replaces the previous one of its day
 	point     Point   // the candle that is forming, or the last tick
 	curve     []Point // nil if it is not kept
 
@@ -160,10 +161,14 @@ func (b *book) end(s *core.State) {
 	b.done = b.done[:0]
 	b.mark(s)
 	b.track.add(b.point.MS, float(b.point.Equity))
-	if b.curve != nil {
-		b.levels(s)
-		b.curve = append(b.curve, b.point)
+	if b.curve == nil {
+		return
 	}
+	if n := len(b.curve); b.daily && n > 0 && day(b.curve[n-1].MS) == day(b.point.MS) {
+		b.curve = b.curve[:n-1]
+	}
+	b.levels(s)
+	b.curve = append(b.curve, b.point)
 }
 
 // mark values the account at the current point's close, and tracks its drawdown. Burned amounts are
@@ -203,6 +208,9 @@ func (b *book) summary(d *DataSummary) (*Summary, error) {
 		}
 	}
 	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve
+	if b.daily {
+		s.dailyCurveDrawdown = b.track.drawdown
+	}
 	rows := b.journal.Rows()
 	if s.OpenQty > 0 && len(rows) > 0 {
 		s.OpenMS = rows[len(rows)-1].EntryMS

@@ -127,5 +127,8 @@ func (p *period) measure(s *Summary, held uint64) *Data {
 	s.Period = Period{FromMS: d.openMS(first), ToMS: d.Rows[last].MS}
 	skipped, _ := slices.BinarySearchFunc(s.Curve, s.Period.FromMS, func(p Point, ms int64) int { return cmp.Compare(p.MS, ms) })
 	s.Curve = s.Curve[skipped:]
+	if d.Kind == Candles && len(s.Curve) > 0 && s.Curve[0].MS > s.Period.FromMS { // a daily curve has replaced the first point
+		s.Curve = slices.Insert(s.Curve, 0, Point{Candle: &d.Candles[first], Equity: s.EquityStart})
+	}
 	return d.slice(first, last+1)
 }

@@ -81,7 +81,7 @@ func (s *Summary) Measure() {
 	if daily.spanMS < dayMS || st.Return == nil {
 		return
 	}
-	st.CAGR, st.Calmar = daily.annualGrowth(*st.Return, t.drawdown)
+	st.CAGR, st.Calmar = daily.annualGrowth(*st.Return, max(t.drawdown, s.dailyCurveDrawdown))
 	st.PeriodsPerYear, st.Sharpe, st.Sortino = defined(daily.perYear()), daily.sharpe(), daily.sortino()
 }
 

@@ -39,8 +39,10 @@ type Summary struct {
 	PnL   PnL     `json:"pnl"`
 	// MissedEntries are the strategy's long signals that did not enter, the commonest reason first.
 	MissedEntries []MissedEntries `json:"missed_entries,omitempty"`
-	// Curve has a point for each candle. A search leaves it empty.
+	// Curve has a point for each candle, unless Options.DailyCurve is set. A search leaves it empty.
 	Curve []Point `json:"-"`
+	// dailyCurveDrawdown is the largest drawdown at any close, which a daily curve does not show.
+	dailyCurveDrawdown float64
 	// Statistics and Settings are set by Run. A search leaves them empty.
 	Statistics *Statistics `json:"statistics,omitempty"`
 	Settings   []Setting   `json:"settings,omitempty"`
