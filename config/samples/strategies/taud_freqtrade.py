@@ -151,9 +151,11 @@ def start(file, name, scratch):
 
     folder = scratch / "strategies"  # freqtrade runs every file of the folder that it searches
     folder.mkdir()
-    for each in (file, file.with_suffix(".json")):
-        if each.exists():
-            (folder / each.name).write_bytes(each.read_bytes())
+    # Unlike a copy, this keeps the file's own path in tracebacks and in __file__. The sandbox allows no link.
+    (folder / file.name).write_text(f"__file__ = {str(file.absolute())!a}\nexec(compile({file.read_bytes()!r}, __file__, 'exec'))\n")
+    parameters = file.with_suffix(".json")
+    if parameters.exists():
+        (folder / parameters.name).write_bytes(parameters.read_bytes())
     strategy = StrategyResolver.load_strategy({
         "strategy": name, "user_data_dir": scratch, "runmode": RunMode.BACKTEST, "dry_run": True, "stake_currency": PAIR.split("/")[-1],
         "trading_mode": TradingMode.SPOT, "candle_type_def": CandleType.SPOT, "exchange": {"name": "", "pair_whitelist": [PAIR]}})
