@@ -7,6 +7,7 @@ The class supplies entry and exit signals. Its stops, ROI table and protections 
 Anything else that it changes in IStrategy is refused. You install freqtrade: taud does not contain it.
 
 PAIR         the pair in the metadata of the class's methods
+WINDOW       the number of candles that it gets live
 SETTINGS     the class's settings when the manifest was written; it is refused if they have changed
 PARAMETERS   its parameter file, if it has one
 FREQTRADE    the package's folder, if that is outside the Python installation
@@ -96,7 +97,7 @@ class Provider:
 
 def load(file, name, scratch):
     """Returns the started strategy, and all that taud cannot honour in it."""
-    import_freqtrade()
+    import_freqtrade(scratch)
     from freqtrade.strategy import IStrategy
 
     cls = find_class(file, name, IStrategy)
@@ -118,7 +119,8 @@ def import_file(name, file):
     return module
 
 
-def import_freqtrade():
+def import_freqtrade(scratch):
+    os.environ.setdefault("NUMBA_CACHE_DIR", str(scratch))  # pandas_ta fails without a cache that it can write
     os.environ["JOBLIB_MULTIPROCESSING"] = "0"  # the sandbox has no semaphores, and joblib would warn
     try:
         # The sandbox lets Python read that folder, but not search its parent. An image has no such folder.
@@ -223,7 +225,11 @@ def settings(strategy):
 
 
 def window(strategy):
-    return strategy.startup_candle_count + SETTLING_CANDLES
+    """Returns the candles that the class gets live. With only its warm-up, it would never signal."""
+    candles = int(os.environ.get("WINDOW", strategy.startup_candle_count + SETTLING_CANDLES))
+    if candles <= strategy.startup_candle_count:
+        raise Refused(f"WINDOW must be above startup_candle_count, which is {strategy.startup_candle_count}, got {candles}")
+    return candles
 
 
 def describe(file, strategy, causes):

@@ -230,6 +230,9 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 	}
 
 	put(t, dir, "mine.py", byVolume)
+	if _, _, stderr := backtestIn(t, dir, "--set", "strategy.program.env[WINDOW].value=2"); !strings.Contains(stderr, "WINDOW must be above") {
+		t.Errorf("expected that a window within the warm-up is refused, found %s", stderr)
+	}
 	csv := "ts_ms,open,high,low,close,volume"
 	for i := range 24 {
 		csv += fmt.Sprintf("\n%d,1,1,1,1,1", 1699999200000+i*300000)
