@@ -26,6 +26,8 @@ const (
 	maxBytes = 1 << 30
 	// maxRatio bounds how much an archive may expand. Prices compress by 3 to 30.
 	maxRatio = 200
+	// largeBytes is the size from which the files' text is worth a garbage collection.
+	largeBytes = 32 << 20
 )
 
 // FileError reports why a price file was refused.
@@ -117,7 +119,7 @@ func (r *reader) open(name string) error {
 // readAll returns at most limit+1 bytes. It allocates only once if they have the expected size.
 func readAll(in io.Reader, size, limit int64) (string, error) {
 	var text strings.Builder
-	text.Grow(int(min(size, limit+1)))
+	text.Grow(int(max(0, min(size, limit+1))))
 	_, err := io.Copy(&text, io.LimitReader(in, limit+1))
 	return text.String(), err
 }
@@ -134,7 +136,10 @@ func (r *reader) file(name string, in io.Reader, size int64) error {
 	room := maxRatio*int64(len(content)) + 1<<20
 	switch {
 	case strings.HasPrefix(content, "\x1f\x8b"):
-		return r.expand(name, &room, func() (io.ReadCloser, error) { return gzip.NewReader(strings.NewReader(content)) })
+		var stated [4]byte // the file ends with the size of its content
+		copy(stated[:], content[max(0, len(content)-4):])
+		size := int64(binary.LittleEndian.Uint32(stated[:]))
+		return r.expand(name, &room, size, func() (io.ReadCloser, error) { return gzip.NewReader(strings.NewReader(content)) })
 	case strings.HasPrefix(content, "PK\x03\x04"):
 		return r.unzip(name, content, room)
 	}
@@ -153,21 +158,21 @@ func (r *reader) unzip(name, content string, room int64) error {
 		if f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".") { // macOS adds hidden files
 			continue
 		}
-		if err := r.expand(name+"/"+strings.Trim(strconv.Quote(f.Name), `"`), &room, f.Open); err != nil {
+		if err := r.expand(name+"/"+strings.Trim(strconv.Quote(f.Name), `"`), &room, int64(f.UncompressedSize64), f.Open); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// expand reads a compressed file, and subtracts its size from room.
-func (r *reader) expand(name string, room *int64, open func() (io.ReadCloser, error)) error {
+// expand reads a compressed file, and subtracts its size from room. size is as the archive states it.
+func (r *reader) expand(name string, room *int64, size int64, open func() (io.ReadCloser, error)) error {
 	var content string
 	limit := min(*room, r.budget)
 	in, err := open()
 	if err == nil {
 		defer in.Close()
-		content, err = readAll(in, 0, limit)
+		content, err = readAll(in, size, limit)
 	}
 	if err != nil {
 		return refuse(name, 0, "the archive is damaged (%v); download it again", err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/big"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -73,6 +74,9 @@ func (t *table) sort() error {
 
 // series joins the tables. name stands for all files.
 func (r *reader) series(name string, interval time.Duration) (*Series, error) {
+	if maxBytes-r.budget > largeBytes {
+		runtime.GC() // the candles then reuse the memory of the text, which lowers the peak
+	}
 	rows, err := r.join(name)
 	if err != nil {
 		return nil, err
