@@ -41,9 +41,10 @@ type Options struct {
 	// ReleaseAfter is the delay after which a quarantine that needs manual release is released. At
 	// 0 such a quarantine ends the run.
 	ReleaseAfter time.Duration
-	// DailyCurve keeps only the first candle and the last of each day in Summary.Curve. That changes
-	// no figure, but is too little for a report. It does not apply to a recording of trades.
-	DailyCurve bool
+	// DailyCurve keeps only the first candle and the last of each day in Summary.Curve, which changes
+	// no figure. [Report] then needs Chart, which draws the candles during the run. Neither applies
+	// to a recording of trades.
+	DailyCurve, Chart bool
 
 	// noCurve leaves Summary.Curve empty, which speeds up a search.
 	noCurve bool
@@ -151,6 +152,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	case o.noCurve:
 	case book.daily:
 		book.curve = []Point{}
+		if o.Chart {
+			book.plot = newPlot(o.Data.openMS(o.Data.LeadIn))
+		}
 	default:
 		book.curve = make([]Point, 0, len(o.Data.Candles))
 	}
@@ -176,6 +180,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 				}
 				if !begun {
 					book.track.restart()
+				}
+				if !begun && measured.begun && book.plot != nil { // forget the warm-up
+					book.plot = newPlot(o.Data.openMS(o.Data.rowAt(measured.firstMS)))
 				}
 			}},
 			{Tick: func(e *loop.TickEvent) { user.look(e.State, e.Obs.MS) }},

@@ -32,6 +32,7 @@ type book struct {
 	daily     bool    // a point replaces the previous one of its day
 	point     Point   // the candle that is forming, or the last tick
 	curve     []Point // nil if it is not kept
+	plot      *plot   // nil unless a report needs the points that a daily curve drops
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -159,6 +160,7 @@ func (b *book) end(s *core.State) {
 		b.journal.Outcome(b.point.MS, &did.order, &did.out, &did.books)
 	}
 	b.done = b.done[:0]
+	b.plotLast()
 	b.mark(s)
 	b.track.add(b.point.MS, float(b.point.Equity))
 	if b.curve == nil {
@@ -169,6 +171,14 @@ func (b *book) end(s *core.State) {
 	}
 	b.levels(s)
 	b.curve = append(b.curve, b.point)
+}
+
+// plotLast draws the curve's last point, which its tick has completed.
+func (b *book) plotLast() {
+	if b.plot != nil && len(b.curve) > 0 {
+		p := &b.curve[len(b.curve)-1]
+		b.plot.add(p, 1-float(p.Equity)/float(max(b.peak, 1)))
+	}
 }
 
 // mark values the account at the current point's close, and tracks its drawdown. Burned amounts are
@@ -209,7 +219,8 @@ func (b *book) summary(d *DataSummary) (*Summary, error) {
 	}
 	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve
 	if b.daily {
-		s.dailyCurveDrawdown = b.track.drawdown
+		b.plotLast()
+		s.dailyCurveDrawdown, s.plot = b.track.drawdown, b.plot
 	}
 	rows := b.journal.Rows()
 	if s.OpenQty > 0 && len(rows) > 0 {

@@ -1,6 +1,7 @@
 package backtest_test
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -24,7 +25,7 @@ func zigzag(n int, interval time.Duration) string {
 	return csv.String()
 }
 
-func TestADailyCurveChangesNoFigure(t *testing.T) {
+func TestADailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
 	all := read(t, zigzag(200, time.Hour))
 	for from, points := range map[time.Time]int{{}: 10, time.Date(2024, 1, 30, 7, 0, 0, 0, time.UTC): 8} {
 		d, err := all.Between(from, time.Time{})
@@ -32,7 +33,8 @@ func TestADailyCurveChangesNoFigure(t *testing.T) {
 			t.Fatal(err)
 		}
 		result := func(daily bool) (*backtest.Summary, string) {
-			s, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t), Data: d, Specs: bundled(t), DailyCurve: daily})
+			s, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t), Data: d, Specs: bundled(t), DailyCurve: daily,
+				Chart: daily})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -41,7 +43,11 @@ func TestADailyCurveChangesNoFigure(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return s, string(text)
+			var page strings.Builder
+			if err := backtest.Report(&page, "test", s); err != nil {
+				t.Fatal(err)
+			}
+			return s, fmt.Sprintf("%s and the report %x", text, sha256.Sum256([]byte(page.String())))
 		}
 		whole, want := result(false)
 		if whole.Statistics.Calmar == nil {

@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	_ "embed"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"html/template"
@@ -64,17 +63,35 @@ func Report(w io.Writer, name string, s *Summary) error {
 		template.CSS(style), template.HTML(chart.HTML), template.JS(script)})
 }
 
+// plot is the chart of the points from a time on.
+type plot struct {
+	chart  *chart.Chart
+	fromMS int64
+}
+
+func newPlot(fromMS int64) *plot { return &plot{chart.New(reportColumns), fromMS} }
+
+// add draws a point. drawdown is a fraction of the peak of equity.
+func (c *plot) add(p *Point, drawdown float64) {
+	if p.MS < c.fromMS {
+		return
+	}
+	volume, _ := strconv.ParseFloat(p.Volume.String(), 64) // the reader has checked it
+	c.chart.Add(&chart.Point{Tick: p.Tick, MS: p.MS, Open: p.Open, High: p.High, Low: p.Low, Close: p.Close, Equity: p.Equity.Rounded(),
+		Drawdown: int64(math.Round(drawdown * 1e6)), Stop: p.Stop, TakeProfit: p.Target, Flags: p.Flags, Quarantine: p.Quarantine,
+		Volume: volume})
+}
+
 func (s *Summary) chart() *chart.Chart {
-	c := chart.New(reportColumns)
+	drawn := s.plot
+	if drawn == nil {
+		drawn = newPlot(s.Curve[0].MS)
+		s.drawdowns(drawn.add)
+	}
+	c := drawn.chart
 	if s.Hold.Qty > 0 {
 		c.Hold = &chart.Hold{Capital: s.EquityStart, Qty: s.Hold.Qty, Entry: s.Hold.Entry}
 	}
-	s.drawdowns(func(p *Point, drawdown float64) {
-		volume, _ := strconv.ParseFloat(p.Volume.String(), 64) // the reader has checked it
-		c.Add(&chart.Point{Tick: p.Tick, MS: p.MS, Open: p.Open, High: p.High, Low: p.Low, Close: p.Close, Equity: p.Equity.Rounded(),
-			Drawdown: int64(math.Round(drawdown * 1e6)), Stop: p.Stop, TakeProfit: p.Target, Flags: p.Flags, Quarantine: p.Quarantine,
-			Volume: volume})
-	})
 	for i := range s.Trades {
 		t := &s.Trades[i]
 		c.Mark(t.EntryMS, chart.Order{Side: core.Buy, Price: t.Entry, Qty: t.Qty, Reason: fmt.Sprint("trade ", i+1)})
@@ -102,9 +119,14 @@ func (s *Summary) held(t trades.Trade) string {
 
 // pack returns the chart's JSON, gzipped and in URL-safe base64, as report.js unpacks it.
 func pack(c *chart.Chart) (string, error) {
+	text, err := c.MarshalJSON() // an Encoder would copy the megabytes again
+	if err != nil {
+		return "", err
+	}
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	err := errors.Join(json.NewEncoder(z).Encode(c), z.Close())
+	_, err = z.Write(append(text, '\n'))
+	err = errors.Join(err, z.Close())
 	return base64.RawURLEncoding.EncodeToString(packed.Bytes()), err
 }
 

@@ -43,6 +43,8 @@ type Summary struct {
 	Curve []Point `json:"-"`
 	// dailyCurveDrawdown is the largest drawdown at any close, which a daily curve does not show.
 	dailyCurveDrawdown float64
+	// plot is set if the run has drawn its points: see Options.Chart.
+	plot *plot
 	// Statistics and Settings are set by Run. A search leaves them empty.
 	Statistics *Statistics `json:"statistics,omitempty"`
 	Settings   []Setting   `json:"settings,omitempty"`

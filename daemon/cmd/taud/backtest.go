@@ -107,7 +107,7 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if err != nil {
 		return err
 	}
-	debug.SetGCPercent(gcPercent(len(data.Rows), f.report != ""))
+	debug.SetGCPercent(gcPercent(len(data.Rows)))
 	data, err = data.Between(f.from, f.to)
 	if err != nil {
 		return fmt.Errorf("--from and --to: %w", err)
@@ -132,13 +132,9 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 const minGCPercent, maxGCPercent = 15, 200
 
 // gcPercent returns the collector's target for a recording of some rows. Most of a long one's heap
-// is the recording itself, so the percentage falls to leave the same room for garbage. The curve of
-// a report takes most of that room.
-func gcPercent(rows int, report bool) int {
-	shortRows := 300_000
-	if report {
-		shortRows = 75_000
-	}
+// is the recording itself, so the percentage falls to leave the same room for garbage.
+func gcPercent(rows int) int {
+	const shortRows = 240_000
 	return max(minGCPercent, maxGCPercent*shortRows/max(rows, shortRows))
 }
 
@@ -202,7 +198,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 		return errors.New("--rank requires --set with several values")
 	}
 	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
-	o.DailyCurve = f.report == ""
+	o.DailyCurve, o.Chart = true, f.report != ""
 	strategies := newBacktestStrategies(f, o.Data, warn)
 	defer func() { err = errors.Join(err, strategies.Close()) }()
 	s, end, err := strategies.open(ctx, o.Config, warn)
@@ -216,6 +212,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 		return found(err)
 	}
 	if f.report != "" {
+		debug.SetGCPercent(gcPercent(len(o.Data.Rows)) / 3) // the report takes most of the room
 		if err := writeReport(f.report, o.Config.Name, result); err != nil {
 			return err
 		}
