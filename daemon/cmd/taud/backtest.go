@@ -134,7 +134,7 @@ const minGCPercent, maxGCPercent = 15, 200
 // gcPercent returns the collector's target for a recording of some rows. Most of a long one's heap
 // is the recording itself, so the percentage falls to leave the same room for garbage.
 func gcPercent(rows int) int {
-	const shortRows = 240_000
+	const shortRows = 180_000
 	return max(minGCPercent, maxGCPercent*shortRows/max(rows, shortRows))
 }
 
