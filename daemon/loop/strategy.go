@@ -70,9 +70,12 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	}
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {
+		costs := l.boot.Params.Costs
+		costs.SlippageBps = 0
+		marked, _ := guard.Profit(costs, held.Qty, held.Cost, facts.Price, 0) // 0 on an overflow
 		q.Position = &strategy.Position{
 			Quantity: strategy.Number(held.Qty), Entry: strategy.Number(held.Entry), Ticks: facts.TicksHeld,
-			Profit: strategy.Number(profit.Profit),
+			Profit: strategy.Number(profit.Profit), MarkedProfit: strategy.Number(marked.Profit),
 		}
 	}
 	if exiting {

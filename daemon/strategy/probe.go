@@ -68,7 +68,7 @@ func (s *Signals) probedRows() []int {
 
 // sameTarget ignores the reason, which may quote an indicator to its last digit.
 func sameTarget(a, b conditional) bool {
-	sameCondition := a.hasFlatAbove == b.hasFlatAbove && a.flatAbove == b.flatAbove
+	sameCondition := a.hasFlatAbove == b.hasFlatAbove && a.flatAbove == b.flatAbove && a.entryOnly == b.entryOnly
 	return sameCondition && a.Want == b.Want && a.Size == b.Size && sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target)
 }
 
@@ -87,6 +87,9 @@ func target(p conditional) string {
 	add("target", p.Target)
 	if p.hasFlatAbove {
 		parts = append(parts, flatAboveKey+" "+p.flatAbove.String())
+	}
+	if p.entryOnly {
+		parts = append(parts, entryOnlyKey)
 	}
 	if len(parts) == 0 {
 		return string(p.Want)

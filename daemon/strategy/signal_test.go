@@ -74,6 +74,8 @@ taud.run(lambda c: [{"want": "keep", "stop": decimal.Decimal("95.5"), "target": 
 
 func TestColumnsRefuseAnUnknownKeyAndALevelFromTheFuture(t *testing.T) {
 	for signal, want := range map[string]string{
+		`{"want": "keep", "entry_only": True}`:             "entry_only: expected",
+		`{"want": "long", "entry_only": 1}`:                "entry_only: expected",
 		`{"want": "flat", "sise": 0.1}`:                    `unknown key "sise"`,
 		`{"want": "long", "stop": 1000 / len(c["close"])}`: "look-ahead bias",
 	} {
@@ -98,8 +100,8 @@ func TestFlatAboveSellsOnlyAtThatReturn(t *testing.T) {
 		want     core.Want
 	}{
 		{nil, core.Keep},
-		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, Profit: 2 * one}, core.Keep},
-		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, Profit: 2*one + 1}, core.Flat},
+		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, MarkedProfit: 2 * one}, core.Keep},
+		{&strategy.Position{Quantity: 2 * one, Entry: 100 * one, MarkedProfit: 2*one + 1}, core.Flat},
 	} {
 		q := &strategy.Request{Tick: 1, Bar: b.Candles[0], Position: c.position}
 		if a, b := live.Ask(t.Context(), q), signals.Ask(t.Context(), q); a.Want != c.want || a != b {

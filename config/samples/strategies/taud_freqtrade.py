@@ -32,6 +32,9 @@ PAIR = os.environ.get("PAIR", "BTC/USDT")
 # The candles that the class gets besides its startup_candle_count, so that long averages settle.
 SETTLING_CANDLES = 500
 
+# freqtrade enters again after a stop while the signal lasts. A plain long would not.
+ENTER = {"want": "long", "entry_only": True}
+
 # The settings that taud init turns into the manifest.
 SETTINGS = ("timeframe", "startup_candle_count", "stoploss", "minimal_roi", "trailing_stop", "trailing_stop_positive",
             "trailing_stop_positive_offset", "trailing_only_offset_is_reached", "protections")
@@ -278,15 +281,32 @@ def check_parameters(file):
         raise Refused(f"{parameters} is missing: restore it, or remove PARAMETERS from spec.strategy.program.env")
 
 
+def seconds(timeframe):
+    return int(timeframe[:-1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[timeframe[-1]]
+
+
 def check_timeframe(times, timeframe):
     """Compares the usual distance of the candles. A few candles may have more gaps than neighbours."""
-    expected = int(timeframe[:-1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[timeframe[-1]]
+    expected = seconds(timeframe)
     times = times[:1000]
     if len(times) < 20:
         return
     [(found, _)] = collections.Counter(round((b - a) / 1000) for a, b in zip(times, times[1:])).most_common(1)
     if found != expected:
         raise Refused(f"timeframe is {timeframe}, but the candles are {found / 60:g}m apart; use data and a tick.interval of {timeframe}")
+
+
+def without_gaps(candles, timeframe):
+    """Returns the candles as a class expects them, with flat ones in each gap, and the row of each real one."""
+    step = seconds(timeframe) * 1000
+    filled, rows = [], []
+    for candle in zip(*(candles[name] for name in taud.COLUMNS)):
+        if filled:
+            time, _, _, _, close, _ = filled[-1]
+            filled += [(missing, close, close, close, close, 0) for missing in range(time + step, candle[0] - step + 1, step)]
+        rows.append(len(filled))
+        filled.append(candle)
+    return dict(zip(taud.COLUMNS, map(list, zip(*filled)))), rows
 
 
 def signals(strategy, candles):
@@ -297,27 +317,29 @@ def signals(strategy, candles):
     check_timeframe(candles["time"], strategy.timeframe)
     if count <= warm_up:
         return ["keep"] * count
-    prices = {name: pandas.Series(candles[name], dtype=float) for name in taud.COLUMNS[1:]}
-    frame = pandas.DataFrame({"date": pandas.to_datetime(candles["time"], unit="ms", utc=True), **prices})
+    filled, rows = without_gaps(candles, strategy.timeframe)
+    prices = {name: pandas.Series(filled[name], dtype=float) for name in taud.COLUMNS[1:]}
+    frame = pandas.DataFrame({"date": pandas.to_datetime(filled["time"], unit="ms", utc=True), **prices})
     before = settings(strategy)
     frame = strategy.ft_advise_signals(strategy.advise_indicators(frame, {"pair": PAIR}), {"pair": PAIR})
     causes = check_instance(strategy, IStrategy)
     if settings(strategy) != before:
         causes.append("a populate method changes the stops or the ROI table; set them in the class")
-    if len(frame) != count:
-        causes.append(f"the populate methods must keep all {count} rows, and returned {len(frame)}")
+    if len(frame) != len(filled["time"]):
+        causes.append(f"the populate methods must keep all {len(filled['time'])} rows, and returned {len(frame)}")
     if causes:
         raise Refused(*causes)
 
     def column(name):
-        return frame[name].fillna(0).tolist() if name in frame else [0] * count
+        values = frame[name].fillna(0).tolist() if name in frame else [0] * len(frame)
+        return [values[row] for row in rows]
 
     leave = "flat"
     if not strategy.use_exit_signal:
         leave = "keep"
     elif strategy.exit_profit_only:
         leave = {"want": "keep", "flat_above": strategy.exit_profit_offset}
-    choice = {(True, False): "long", (False, True): leave}  # both at once cancel each other
+    choice = {(True, False): ENTER, (False, True): leave}  # both at once cancel each other
     wants = [choice.get((enter == 1, exit_ == 1), "keep") for enter, exit_ in zip(column("enter_long"), column("exit_long"))]
     wants[:warm_up] = ["keep"] * warm_up
     if strategy.trailing_stop and not strategy.trailing_only_offset_is_reached and strategy.stoploss > -1:
@@ -329,7 +351,7 @@ def trail(want, candles, i, stoploss):
     """Adds the stop that trails by stoploss. The manifest has room only for trailing_stop_positive."""
     if want == "flat":
         return want
-    peak = candles["close" if want == "long" else "high"][i]  # the high before an entry is not the position's
+    peak = candles["close" if want == ENTER else "high"][i]  # the high before an entry is not the position's
     return {**(want if isinstance(want, dict) else {"want": want}), "stop": float(peak * (1 + stoploss))}
 
 

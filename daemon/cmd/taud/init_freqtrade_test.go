@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -116,6 +117,44 @@ func TestAFreqtradeClassGivesItsSignals(t *testing.T) {
 		if got := firstSignals(t, dir, "--candle-by-candle"); got != want {
 			t.Errorf("%s, candle by candle: expected %s, found %s", setting, want, got)
 		}
+	}
+}
+
+func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, `
+    exit_profit_only = True
+    def populate_entry_trend(self, frame, metadata):
+        before = [None] + frame["volume"][:-1]
+        frame["enter_long"] = [now == 1 or last == 0 for last, now in zip(before, frame["volume"])]
+        frame["exit_long"] = [now == 2 for now in frame["volume"]]
+        return frame`))
+	csv := "ts_ms,open,high,low,close,volume"
+	for _, c := range []struct{ hour, open, last, volume int }{
+		{0, 100, 100, 9}, {1, 100, 100, 9}, {2, 100, 100, 1}, {3, 100, 100, 1},
+		{4, 100, 40, 1}, // the stop sells, and the signal lasts
+		{5, 40, 50, 2},  // a profit at the close, but not at the next open
+		{6, 39, 39, 2},  // the reverse
+		{7, 45, 45, 9}, {8, 45, 45, 9},
+		{10, 45, 45, 9}, // it follows a candle without volume
+		{11, 46, 46, 2}, {12, 47, 47, 9}, {13, 47, 47, 9},
+	} {
+		csv += fmt.Sprintf("\n%d,%d,%d,%d,%d,%d", 1699999200000+c.hour*3600000, c.open, max(c.open, c.last), min(c.open, c.last),
+			c.last, c.volume)
+	}
+	put(t, dir, "candles.csv", csv)
+	_, out, stderr := backtestIn(t, dir, "--json")
+	var result struct {
+		Trades []struct {
+			Entry, Exit float64 `json:",string"`
+		}
+	}
+	if err := json.Unmarshal([]byte(out), &result); err != nil {
+		t.Fatalf("%v: %s%s", err, out, stderr)
+	}
+	if got, want := fmt.Sprintf("%.0f", result.Trades), "[{100 50} {40 45} {46 47}]"; got != want {
+		t.Errorf("expected the entries and exits %s, found %s", want, got)
 	}
 }
 
