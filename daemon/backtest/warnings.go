@@ -40,8 +40,8 @@ var warningMessages = map[string]string{
 	string(candle.Jump):    "it may be a split or another symbol, and counts as a real move",
 	string(candle.BadOpen): "a candle that opens far from the prices before and after it was skipped",
 	string(candle.BadHigh): "a high of at least twice the open and close was ignored",
-	string(candle.Spike):   "an order filled in a candle whose high or low may be wrong",
-	string(candle.Widened): "an order filled in a candle whose open or close is outside its low to high",
+	string(candle.Spike):   "a position was traded or valued in a candle whose high or low may be wrong",
+	string(candle.Widened): "a position was traded or valued in a candle whose open or close is outside its low to high",
 	aboveVolume:            "an order filled more than its candle's whole volume",
 	flatCandle:             "an order filled in a flat candle without volume, when the market may have been closed",
 }
@@ -82,10 +82,11 @@ func (s *Summary) warn(d *Data, c *config.Config) {
 			"tested on candles of %s, but spec.tick.interval is %s, so the agent will trade differently", span(d.SpacingMS), span(tick.Milliseconds()))})
 	}
 	doubts := slices.SortedStableFunc(slices.Values(d.Doubts), func(a, b candle.Doubt) int { return cmp.Compare(a.MS, b.MS) })
+	lastMS := d.openMS(max(d.rowAt(s.Period.ToMS), 0))
 	for _, doubt := range doubts {
 		inRun := doubt.MS >= s.Period.FromMS && doubt.MS < s.Period.ToMS
 		if inRun {
-			s.warnOfCandle(doubt)
+			s.warnOfCandle(doubt, doubt.MS == lastMS)
 		}
 	}
 	hasRanges := slices.ContainsFunc(d.Candles, func(c candle.Candle) bool { return c.High != c.Low })
@@ -99,9 +100,10 @@ func (s *Summary) warn(d *Data, c *config.Config) {
 	}
 }
 
-// warnOfCandle reports a doubt. One about a single price matters only to the fills in its candle.
-// The others touch every position that is held then, and the benchmark.
-func (s *Summary) warnOfCandle(doubt candle.Doubt) {
+// warnOfCandle reports a doubt. One about a single price matters only to the fills in its candle,
+// and in the last candle to the value of the open position. The others touch every position that is
+// held then, and the benchmark.
+func (s *Summary) warnOfCandle(doubt candle.Doubt, isLast bool) {
 	onlyFills := doubt.Kind == candle.Spike || doubt.Kind == candle.Widened
 	var touched []int
 	i := sort.Search(len(s.Trades), func(i int) bool { return s.Trades[i].ExitMS >= doubt.MS })
@@ -110,7 +112,7 @@ func (s *Summary) warnOfCandle(doubt candle.Doubt) {
 			touched = append(touched, i)
 		}
 	}
-	if s.OpenQty > 0 && (s.OpenMS == doubt.MS || !onlyFills && s.OpenMS < doubt.MS) {
+	if s.OpenQty > 0 && (isLast || s.OpenMS == doubt.MS || !onlyFills && s.OpenMS < doubt.MS) {
 		touched = append(touched, len(s.Trades))
 	}
 	if touched != nil || !onlyFills {

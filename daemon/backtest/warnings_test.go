@@ -30,6 +30,8 @@ func TestWarningsMarkTheTradesThatTheyTouch(t *testing.T) {
 		{"a bad high", calm + calm + "100,9000,99,100,5 " + calm, "L", "risk: {takeProfitBps: 5000}", "bad high 1 [] true"},
 		{"a stop in a spike", calm + calm + "100,101,1,100,5 " + calm, "L", "risk: {stopLossBps: 500}", "spike 1 [1] false"},
 		{"a spike without a fill", calm + calm + "100,130,99,100,5 " + calm, "L", "risk: {}", ""},
+		{"a take-profit at a bad close", calm + calm + "100,130,99,130,5 " + calm, "L", "risk: {takeProfitBps: 2000}", "spike 1 [1] false"},
+		{"a bad last close", calm + calm + "100,900,99,900,5", "L", "risk: {}", "spike 1 [] true"},
 		{"fills above the volume", calm + "100,101,99,100,0.5 " + none + calm, "LF", "risk: {}", "above volume 2 [1] false"},
 		{"a file without volumes", none + none + "100,100,100,100,0 " + none, "LF", "risk: {}", "flat candle 1 [1] false"},
 	} {

@@ -20,7 +20,7 @@ const (
 	BadOpen DoubtKind = "bad open"
 	// BadHigh is a high that was cut to the open or close.
 	BadHigh DoubtKind = "bad high"
-	// Spike is a high or low far beyond its candle's open and close, and beyond both neighbours.
+	// Spike is a high or low far beyond both neighbours. It may also be the open or the close.
 	Spike DoubtKind = "spike"
 	// Widened is an open or close outside the low to high that the file states.
 	Widened DoubtKind = "outside range"
@@ -126,25 +126,34 @@ func (r *reader) checkWicks(candles []Candle, interval time.Duration) {
 	const spikes = "highs and lows far beyond their neighbours"
 	for i := range candles {
 		c := &candles[i]
-		top, bottom := max(c.Open, c.Close), min(c.Open, c.Close)
-		if ratio(c.High, top) >= badPriceFactor {
+		if top := max(c.Open, c.Close); ratio(c.High, top) >= badPriceFactor {
 			r.doubt(Doubt{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
 			c.High = top
 		}
 		if interval > day { // a market moves by spikeFactor within a week
 			continue
 		}
-		for _, j := range [...]int{i - 1, i + 1} {
-			if j >= 0 && j < len(candles) {
-				top, bottom = max(top, candles[j].High), min(bottom, candles[j].Low)
-			}
-		}
+		top, bottom := rangeAround(candles, i)
 		if ratio(c.High, top) > spikeFactor {
 			r.doubt(Doubt{Spike, c.MS, c.High, top}, spikes)
 		} else if ratio(bottom, c.Low) > spikeFactor {
 			r.doubt(Doubt{Spike, c.MS, c.Low, bottom}, spikes)
 		}
 	}
+}
+
+// rangeAround returns the high and low of the neighbours of candle i. Its own open and close are no
+// evidence, because they may be the wrong price. The open only stands in for a missing neighbour.
+func rangeAround(candles []Candle, i int) (high, low fixed.Value) {
+	before := Candle{High: candles[i].Open, Low: candles[i].Open}
+	after := before
+	if i > 0 {
+		before = candles[i-1]
+	}
+	if i+1 < len(candles) {
+		after = candles[i+1]
+	}
+	return max(before.High, after.High), min(before.Low, after.Low)
 }
 
 // checkJumps finds the splits that no column states. A market that never closes opens at the
@@ -185,7 +194,7 @@ func (e *evidence) mayBeSplit(fall float64) bool {
 	switch {
 	case e.splitColumn || len(e.adjustments) > 0:
 		return apart(fall, 1) > 1.9
-	case fall > plainSplit || fall < 0.6:
+	case apart(fall, 1) > plainSplit:
 		return true
 	}
 	isSmallSplit := apart(fall, 5.0/4) < 1.02 || apart(fall, 4.0/3) < 1.02

@@ -30,6 +30,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		{"old Yahoo", ",Adj Close", before + ",50 " + after + ",50", adjusted, "", "1.5 for 1"},
 		{"old shares per new share", ",split", before + ", " + after + ",2/3", adjusted, "", "1.5 for 1"},
 		{"two splits", ",split", "300,306,294,300,2,1 " + before + ",2 " + after + ",3:2", "100,102,98,100,6 " + adjusted, "", "2 for 1"},
+		{"a running product", ",split", before + ",1.5 " + before + ",1.5 " + after + ",1", "100,102,98,100,6 " + adjusted, "", "1.5 for 1"},
 		{"a stock dividend", ",adjClose,splitFactor", "105,105,105,105,20,100,1 105,105,105,105,1,105,1.05", "100,100,100,100,21 105,105,105,105,1", "", ""},
 		{"a split on a closed day", ",split", before + ",1 150,150,150,150,0,1.5 " + after + ",1", adjusted, "", "closed market: 1"},
 		{"yfinance has adjusted it", ",Stock Splits", after + ",0 " + after + ",4", after + " " + after, "", "already include: 1"},
@@ -37,6 +38,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		{"only the adjusted close jumps", ",Adj Close", after + ",50 " + after + ",100", after + " " + after, "", ""},
 		{"a fall that the columns call real", ",Adj Close", before + ",135 " + after + ",90", before + " " + after, "", ""},
 		{"a split that no column states", "", before + " " + after, before + " " + after, "price jump@2", ""},
+		{"a reverse split that no column states", "", after + " " + before, after + " " + before, "price jump@2", ""},
 		{"5 for 4", "", "125,125,125,125,1 " + after, "125,125,125,125,1 " + after, "price jump@2", ""},
 		{"a crash", "", after + " 100,100,9,10,9 10,11,1,1,9 1,1,1,1,9", after + " 100,100,9,10,9 10,11,1,1,9 1,1,1,1,9", "", ""},
 		{"a closed market", "", after + " 100,100,100,100,0 " + after, after + " " + after, "", "closed market: 1 (first at 2024-01-02)"},
@@ -44,6 +46,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		{"a bad high", "", after + " 100,10100,98,100,5", after + " 100,100,98,100,5", "bad high@2", ""},
 		{"a bad low", "", after + " 100,102,1,100,5", after + " 100,102,1,100,5", "spike@2", ""},
 		{"a high that may be true", "", after + " 100,130,98,100,5", after + " 100,130,98,100,5", "spike@2", ""},
+		{"a bad close", "", after + " 100,130,98,130,5 " + after, after + " 100,130,98,130,5 " + after, "spike@2", ""},
 		{"a bad open", "", after + " 25,102,25,100,5 " + after, after + " " + after, "bad open@2", ""},
 		{"an open below the low", "", after + " 97,102,98,100,5", after + " 97,102,97,100,5", "outside range@2", ""},
 	} {

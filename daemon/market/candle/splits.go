@@ -85,6 +85,7 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 	var splits []split
 	var before adjustment
 	dividends := 1.0
+	isProduct := false // a split column whose value repeats is a running product, from either end
 	for i := range candles {
 		c := &candles[i]
 		now := adjustment{ratio: 1, split: 1}
@@ -97,12 +98,13 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 			}
 		}
 		if i > 0 {
-			step, claimed := 1.0, 1.0
+			step, claimed := 1.0, now.split
 			if before.ratio > 0 {
 				step = now.ratio / before.ratio
 			}
-			if now.split != before.split { // a value that repeats is a running product
-				claimed = now.split
+			isProduct = isProduct || now.split != 1 && now.split == before.split
+			if isProduct {
+				claimed = nearest(ratio(candles[i-1].Close, c.Open), now.split/before.split, before.split/now.split)
 			}
 			factor, ok := r.splitFactor(&candles[i-1], c, claimed, step)
 			if !ok {
