@@ -21,7 +21,6 @@ import json
 import os
 import sys
 import tempfile
-import textwrap
 import warnings
 from pathlib import Path
 
@@ -43,7 +42,7 @@ SETTINGS = ("timeframe", "startup_candle_count", "stoploss", "minimal_roi", "tra
 HONOURED = SETTINGS + (
     "populate_indicators", "populate_entry_trend", "populate_exit_trend", "populate_buy_trend", "populate_sell_trend", "bot_start",
     "use_exit_signal", "exit_profit_only", "exit_profit_offset", "informative_pairs", "INTERFACE_VERSION", "version", "plot_config",
-    "process_only_new_candles", "disable_dataframe_checks", "stake_currency")
+    "plot_annotations", "process_only_new_candles", "disable_dataframe_checks", "stake_currency")
 NOTED = {
     "order_types": "taud submits immediate-or-cancel limit orders, and spec.risk.exchangeStop keeps a stop at the exchange",
     "order_time_in_force": "taud's orders are immediate-or-cancel",
@@ -199,7 +198,8 @@ def syntax(cls, base):
             function = getattr(value, "fget", None) or getattr(value, "__func__", value)
             if inspect.isfunction(function) and (name != "custom_stoploss" or cls.use_custom_stoploss):
                 with contextlib.suppress(OSError, SyntaxError):  # Provider still catches what is missed here
-                    yield from ast.walk(ast.parse(textwrap.dedent(inspect.getsource(function))))
+                    source = inspect.getsource(function)  # not dedented, which a comment in the first column would prevent
+                    yield from ast.walk(ast.parse("if True:\n" + source if source[0].isspace() else source))
 
 
 def check_source(cls, base):
@@ -246,6 +246,8 @@ def describe(file, strategy, causes):
         notes.append("informative_pairs are not fetched: the class never reads them")
     if any(getattr(node, "attr", None) == "runmode" or getattr(node, "value", None) == "runmode" for node in syntax(cls, IStrategy)):
         notes.append("runmode is always backtest, so that the class signals the same live")
+    if any(getattr(node, "attr", None) == "config" for node in syntax(cls, IStrategy)):
+        notes.append("self.config has only the pair and the class's settings, because config.json is not read")
     if any(getattr(node, "value", None) == "enter_short" for node in syntax(cls, IStrategy)):
         notes.append("enter_short is ignored, as on a spot market in freqtrade")
 
@@ -327,11 +329,13 @@ def signals(strategy, candles):
         causes.append("a populate method changes the stops or the ROI table; set them in the class")
     if len(frame) != len(filled["time"]):
         causes.append(f"the populate methods must keep all {len(filled['time'])} rows, and returned {len(frame)}")
+    if not frame["date"].is_monotonic_increasing:
+        causes.append("the populate methods must keep the rows in the order of time")
     if causes:
         raise Refused(*causes)
 
     def column(name):
-        values = frame[name].fillna(0).tolist() if name in frame else [0] * len(frame)
+        values = frame[name].eq(1).fillna(False).tolist() if name in frame else [False] * len(frame)
         return [values[row] for row in rows]
 
     leave = "flat"
@@ -340,7 +344,7 @@ def signals(strategy, candles):
     elif strategy.exit_profit_only:
         leave = {"want": "keep", "flat_above": strategy.exit_profit_offset}
     choice = {(True, False): ENTER, (False, True): leave}  # both at once cancel each other
-    wants = [choice.get((enter == 1, exit_ == 1), "keep") for enter, exit_ in zip(column("enter_long"), column("exit_long"))]
+    wants = [choice.get((enter, exit_), "keep") for enter, exit_ in zip(column("enter_long"), column("exit_long"))]
     wants[:warm_up] = ["keep"] * warm_up
     if strategy.trailing_stop and not strategy.trailing_only_offset_is_reached and strategy.stoploss > -1:
         wants[warm_up:] = [trail(wants[i], candles, i, strategy.stoploss) for i in range(warm_up, count)]

@@ -28,6 +28,9 @@ class ByVolume(IStrategy):
     startup_candle_count = 2
     order_types = {"entry": "market"}
 
+    def stake(self):
+        return self.config["stake_amount"]
+
     def populate_entry_trend(self, frame, metadata):
         print("populating", metadata["pair"])
         frame["enter_long"] = [1 if v in ENTER else None for v in frame["volume"]]
@@ -71,8 +74,8 @@ func freqtradeAgent(t *testing.T, python, source string) string {
 	t.Helper()
 	dir := t.TempDir()
 	code, out, stderr := command(t, "init", "--freqtrade", source, "--python", python, dir)
-	if code != 0 || !strings.Contains(out, "note: order_types is not used") {
-		t.Fatalf("expected an agent and a note, found exit %d, %s%s", code, out, stderr)
+	if code != 0 || !strings.Contains(out, "note: order_types is not used") || !strings.Contains(out, "note: self.config") {
+		t.Fatalf("expected an agent and two notes, found exit %d, %s%s", code, out, stderr)
 	}
 	closes := []int{100, 100, 100, 100, 100, 99, 99, 120, 110, 105}
 	volumes := []int{9, 1, 3, 1, 3, 2, 9, 9, 9, 2}
@@ -199,7 +202,9 @@ func TestInitNamesAllThatItCannotHonour(t *testing.T) {
     timeframe = "1w"
     def leverage(self): pass
     def a_future_callback(self): pass
-    def live_only(self): return self.dp.orderbook(), self.wallets`: {
+    def live_only(self):
+# a comment in the first column
+        return self.dp.orderbook(), self.wallets`: {
 			"can_short:", "a_future_setting:", "timeframe:", "leverage:", "a_future_callback:", "dp.orderbook:", "self.wallets:",
 		},
 		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
@@ -262,6 +267,7 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 		fmt.Sprintf(populate, `getattr(self.dp, "ticker", None)`):                   "dp.ticker:",
 		fmt.Sprintf(populate, `self.stoploss -= 0.01`):                              "a populate method changes the stops",
 		fmt.Sprintf(populate, `frame["enter_long"] = [1] * (len(frame) - 1) + [0]`): "look-ahead bias",
+		fmt.Sprintf(populate, `frame["date"] = frame["date"][::-1]`):                "in the order of time",
 		fmt.Sprintf(populate, `frame["close"] = frame["close"][1:]`):                "must keep all 24 rows",
 	} {
 		put(t, dir, "mine.py", byVolume+more)

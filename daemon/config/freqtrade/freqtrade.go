@@ -86,6 +86,7 @@ var manifestText string
 var (
 	timeframe = regexp.MustCompile(`^([1-9]\d{0,3})([mhd])$`)
 	notInName = regexp.MustCompile(`[^a-z0-9]+`)
+	className = regexp.MustCompile(`^[\pL\pN_]+$`)
 )
 
 // maxName leaves room for the suffixes of the objects that an agent owns.
@@ -96,6 +97,10 @@ func Translate(c *Class, o Options) (*Agent, error) {
 	t := &translation{Agent: Agent{Name: agentName(c.Name), Notes: c.Notes, Refused: c.Refused}, Options: o, Class: c}
 	if c.Settings == nil && len(c.Refused) > 0 { // the class could not be started
 		return &t.Agent, nil
+	}
+	// The name becomes an argument, and the sandbox lets a program read the paths among those.
+	if !className.MatchString(c.Name) {
+		t.refuse("the name of the class: expected only letters, digits and '_', found %q", c.Name)
 	}
 	var s settings
 	if err := json.Unmarshal(c.Settings, &s); err != nil {

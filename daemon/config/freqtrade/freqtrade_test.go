@@ -39,6 +39,7 @@ func TestSettingsBecomeLevelsAndRules(t *testing.T) {
 			stop + "trailingStopBps: 1000 trailingStartBps: 220"},
 		{`"minimal_roi": {"0": 0.05, "6": 0.01, "9": 0.02, "100": 0}`,
 			stop + "takeProfitAfter: - {ticks: 0, bps: 521} - {ticks: 2, bps: 220} - {ticks: 20, bps: 20}"},
+		{`"minimal_roi": {"-10": 0.05}`, stop + "takeProfitAfter: - {ticks: 0, bps: 521}"},
 		{`"minimal_roi": {"0": 0.01, "10": 0.05}`, stop + "takeProfitAfter: - {ticks: 0, bps: 521} - {ticks: 2, bps: 521} " +
 			"rules: - name: roi-0h when: holding and held < 10m and gain > 1% then: Exit"},
 		{`"minimal_roi": {"60": -0.02, "120": -1}`,
@@ -81,12 +82,22 @@ func TestWhatTheManifestCannotExpressIsRefusedByName(t *testing.T) {
 	}
 }
 
+func TestAClassCannotNameAPathForItsSandbox(t *testing.T) {
+	for _, name := range []string{"/home/user/.ssh", "..", "Mine/../../keys", ""} {
+		class := &freqtrade.Class{Name: name, Window: 500, Settings: []byte(`{"timeframe": "5m", "stoploss": -0.1}`)}
+		agent, err := freqtrade.Translate(class, options)
+		if err != nil || agent.Manifest != nil || !strings.Contains(strings.Join(agent.Refused, ""), "the name of the class") {
+			t.Errorf("%q: expected a refusal, found %+v, %v", name, agent, err)
+		}
+	}
+}
+
 // FuzzTranslate checks that no settings give both a refusal and a manifest, or neither.
 func FuzzTranslate(f *testing.F) {
 	f.Add(`{"timeframe": "1h", "stoploss": -0.1, "minimal_roi": {"0": 0.1, "61": -1}, "protections": [{"method": "MaxDrawdown"}]}`)
 	f.Add(`{"timeframe": "0m", "minimal_roi": {"-5": 1e300}}`)
 	f.Fuzz(func(t *testing.T, settings string) {
-		agent, err := freqtrade.Translate(&freqtrade.Class{Settings: []byte(settings)}, options)
+		agent, err := freqtrade.Translate(&freqtrade.Class{Name: "Mine", Settings: []byte(settings)}, options)
 		if err == nil && (agent.Manifest == nil) == (agent.Refused == nil) {
 			t.Errorf("expected a manifest or a refusal, found %q and %q", agent.Manifest, agent.Refused)
 		}

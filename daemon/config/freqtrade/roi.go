@@ -35,7 +35,7 @@ func (t *translation) setROI(table map[int]float64) {
 // roiRows returns the rows in the order of time. Of those that begin in one candle, the last counts.
 func (t *translation) roiRows(table map[int]float64) (rows []takeProfit) {
 	for _, minutes := range slices.Sorted(maps.Keys(table)) {
-		row := takeProfit{Ticks: (minutes + t.Minutes - 1) / t.Minutes, ROI: table[minutes]}
+		row := takeProfit{Ticks: (max(minutes, 0) + t.Minutes - 1) / t.Minutes, ROI: table[minutes]}
 		row.Bps = min(t.grossBps(row.ROI), maxTakeProfitBps+1)
 		if len(rows) > 0 && rows[len(rows)-1].Ticks == row.Ticks {
 			rows = rows[:len(rows)-1]

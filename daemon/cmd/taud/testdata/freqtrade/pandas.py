@@ -5,6 +5,13 @@ class Series(list):
     def __init__(self, values, **_):
         super().__init__(values)
 
+    @property
+    def is_monotonic_increasing(self):
+        return self == sorted(self)
+
+    def eq(self, value):
+        return Series(None if each is None else each == value for each in self)
+
     def fillna(self, value):
         return Series(value if each is None else each for each in self)
 
