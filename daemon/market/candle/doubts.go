@@ -20,7 +20,7 @@ const (
 	BadOpen DoubtKind = "bad open"
 	// BadHigh is a high that was cut to the open or close.
 	BadHigh DoubtKind = "bad high"
-	// Spike is a high or low far beyond both neighbours. It may also be the open or the close.
+	// Spike is a high or low far beyond both neighbours, or a wick far longer than is usual in its file.
 	Spike DoubtKind = "spike"
 	// Widened is an open or close outside the low to high that the file states.
 	Widened DoubtKind = "outside range"
@@ -44,6 +44,9 @@ const (
 	// maxJump is beyond any market, and below the 1,000 of a misread separator.
 	maxJump = 500
 )
+
+// wickRanges is the length of a doubtful wick, in mean ranges of the candles of its file.
+const wickRanges = 10
 
 // evidence is what the rows state beside their candles.
 type evidence struct {
@@ -123,21 +126,26 @@ func (r *reader) skipBadOpens(candles []Candle) []Candle {
 // checkWicks finds highs and lows that stand alone. One candle can't tell a wrong price from a flash
 // crash, so the less profitable reading wins: an extreme high is cut, and a low is always kept.
 func (r *reader) checkWicks(candles []Candle, interval time.Duration) {
-	const spikes = "highs and lows far beyond their neighbours"
+	const spikes = "highs and lows far beyond the prices around them"
+	meanRange := 0.0
+	for i := range candles {
+		meanRange += (1 - ratio(candles[i].Low, candles[i].High)) / float64(len(candles))
+	}
+	longWick := max(spikeFactor, 1+wickRanges*meanRange)
 	for i := range candles {
 		c := &candles[i]
-		if top := max(c.Open, c.Close); ratio(c.High, top) >= badPriceFactor {
+		top, bottom := max(c.Open, c.Close), min(c.Open, c.Close)
+		if ratio(c.High, top) >= badPriceFactor {
 			r.doubt(Doubt{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
 			c.High = top
 		}
-		if interval > day { // a market moves by spikeFactor within a week
-			continue
-		}
-		top, bottom := rangeAround(candles, i)
-		if ratio(c.High, top) > spikeFactor {
-			r.doubt(Doubt{Spike, c.MS, c.High, top}, spikes)
-		} else if ratio(bottom, c.Low) > spikeFactor {
-			r.doubt(Doubt{Spike, c.MS, c.Low, bottom}, spikes)
+		high, low := rangeAround(candles, i)
+		isShort := interval <= day // a market moves by spikeFactor within a week
+		switch {
+		case isShort && ratio(c.High, high) > spikeFactor, ratio(c.High, top) > longWick:
+			r.doubt(Doubt{Spike, c.MS, c.High, min(high, top)}, spikes)
+		case isShort && ratio(low, c.Low) > spikeFactor, ratio(bottom, c.Low) > longWick:
+			r.doubt(Doubt{Spike, c.MS, c.Low, max(low, bottom)}, spikes)
 		}
 	}
 }
@@ -193,7 +201,8 @@ func closesAtWeekends(s *Series) bool {
 func (e *evidence) mayBeSplit(fall float64) bool {
 	switch {
 	case e.splitColumn || len(e.adjustments) > 0:
-		return apart(fall, 1) > 1.9
+		isStated := func(a adjustment) bool { return apart(apart(fall, 1), apart(a.split, 1)) < 1.03 } // in the wrong row
+		return apart(fall, 1) > 1.9 || apart(fall, 1) > spikeFactor && slices.ContainsFunc(e.adjustments, isStated)
 	case apart(fall, 1) > plainSplit:
 		return true
 	}

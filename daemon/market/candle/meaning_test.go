@@ -21,8 +21,10 @@ func daily(more, rows string) string {
 func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 	const (
 		before, after = "150,153,147,150,4", "100,102,98,100,5"
+		wick          = "100,150,98,100,5 "
 		adjusted      = "100,102,98,100,6 " + after
 	)
+	calm := strings.Repeat("100,100,99,100,5 ", 20) + after
 	for _, c := range []struct{ name, more, rows, want, doubts, note string }{
 		{"Alpha Vantage", ",adjusted_close,split_coefficient", before + ",100,1 " + after + ",100,1.5", adjusted, "", "split of 1.5 for 1 on 2024-01-02"},
 		{"Quandl", ",Split Ratio,Adj. Open,Adj. Close", before + ",1,90,90 " + after + ",1.5,90,90", adjusted, "", "1.5 for 1"},
@@ -39,6 +41,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		{"a fall that the columns call real", ",Adj Close", before + ",135 " + after + ",90", before + " " + after, "", ""},
 		{"a split that no column states", "", before + " " + after, before + " " + after, "price jump@2", ""},
 		{"a reverse split that no column states", "", after + " " + before, after + " " + before, "price jump@2", ""},
+		{"a split stated a day early", ",split", after + ",1 " + after + ",2/3 " + before + ",1", after + " " + after + " " + before, "price jump@3", ""},
 		{"5 for 4", "", "125,125,125,125,1 " + after, "125,125,125,125,1 " + after, "price jump@2", ""},
 		{"a crash", "", after + " 100,100,9,10,9 10,11,1,1,9 1,1,1,1,9", after + " 100,100,9,10,9 10,11,1,1,9 1,1,1,1,9", "", ""},
 		{"a closed market", "", after + " 100,100,100,100,0 " + after, after + " " + after, "", "closed market: 1 (first at 2024-01-02)"},
@@ -47,6 +50,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		{"a bad low", "", after + " 100,102,1,100,5", after + " 100,102,1,100,5", "spike@2", ""},
 		{"a high that may be true", "", after + " 100,130,98,100,5", after + " 100,130,98,100,5", "spike@2", ""},
 		{"a bad close", "", after + " 100,130,98,130,5 " + after, after + " 100,130,98,130,5 " + after, "spike@2", ""},
+		{"two bad highs in a row", "", wick + wick + calm, wick + wick + calm, "spike@1 spike@2", ""},
 		{"a bad open", "", after + " 25,102,25,100,5 " + after, after + " " + after, "bad open@2", ""},
 		{"an open below the low", "", after + " 97,102,98,100,5", after + " 97,102,97,100,5", "outside range@2", ""},
 	} {
