@@ -299,16 +299,15 @@ def check_timeframe(times, timeframe):
 
 
 def without_gaps(candles, timeframe):
-    """Returns the candles as a class expects them, with flat ones in each gap, and the row of each real one."""
+    """Returns the candles as a class expects them, with flat ones in each gap."""
     step = seconds(timeframe) * 1000
-    filled, rows = [], []
+    filled = []
     for candle in zip(*(candles[name] for name in taud.COLUMNS)):
         if filled:
             time, _, _, _, close, _ = filled[-1]
             filled += [(missing, close, close, close, close, 0) for missing in range(time + step, candle[0] - step + 1, step)]
-        rows.append(len(filled))
         filled.append(candle)
-    return dict(zip(taud.COLUMNS, map(list, zip(*filled)))), rows
+    return dict(zip(taud.COLUMNS, map(list, zip(*filled))))
 
 
 def signals(strategy, candles):
@@ -319,7 +318,7 @@ def signals(strategy, candles):
     check_timeframe(candles["time"], strategy.timeframe)
     if count <= warm_up:
         return ["keep"] * count
-    filled, rows = without_gaps(candles, strategy.timeframe)
+    filled = without_gaps(candles, strategy.timeframe)
     prices = {name: pandas.Series(filled[name], dtype=float) for name in taud.COLUMNS[1:]}
     frame = pandas.DataFrame({"date": pandas.to_datetime(filled["time"], unit="ms", utc=True), **prices})
     before = settings(strategy)
@@ -327,16 +326,16 @@ def signals(strategy, candles):
     causes = check_instance(strategy, IStrategy)
     if settings(strategy) != before:
         causes.append("a populate method changes the stops or the ROI table; set them in the class")
-    if len(frame) != len(filled["time"]):
-        causes.append(f"the populate methods must keep all {len(filled['time'])} rows, and returned {len(frame)}")
     if not frame["date"].is_monotonic_increasing:
         causes.append("the populate methods must keep the rows in the order of time")
     if causes:
         raise Refused(*causes)
 
-    def column(name):
-        values = frame[name].eq(1).fillna(False).tolist() if name in frame else [False] * len(frame)
-        return [values[row] for row in rows]
+    dates = pandas.to_datetime(candles["time"], unit="ms", utc=True).tolist()
+
+    def column(name):  # by date, because the class may have dropped rows
+        values = dict(zip(frame["date"], frame[name].eq(1).fillna(False))) if name in frame else {}
+        return [values.get(date, False) for date in dates]
 
     leave = "flat"
     if not strategy.use_exit_signal:

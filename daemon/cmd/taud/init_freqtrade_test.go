@@ -132,7 +132,7 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
         before = [None] + frame["volume"][:-1]
         frame["enter_long"] = [now == 1 or last == 0 for last, now in zip(before, frame["volume"])]
         frame["exit_long"] = [now == 2 for now in frame["volume"]]
-        return frame`))
+        return {name: type(values)(values[1:]) for name, values in frame.items()} # as after dropna`))
 	csv := "ts_ms,open,high,low,close,volume"
 	for _, c := range []struct{ hour, open, last, volume int }{
 		{0, 100, 100, 9}, {1, 100, 100, 9}, {2, 100, 100, 1}, {3, 100, 100, 1},
@@ -268,7 +268,6 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 		fmt.Sprintf(populate, `self.stoploss -= 0.01`):                              "a populate method changes the stops",
 		fmt.Sprintf(populate, `frame["enter_long"] = [1] * (len(frame) - 1) + [0]`): "look-ahead bias",
 		fmt.Sprintf(populate, `frame["date"] = frame["date"][::-1]`):                "in the order of time",
-		fmt.Sprintf(populate, `frame["close"] = frame["close"][1:]`):                "must keep all 24 rows",
 	} {
 		put(t, dir, "mine.py", byVolume+more)
 		refused(want)
