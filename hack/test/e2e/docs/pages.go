@@ -6,8 +6,10 @@
 //   - sh: commands. They run in the order of the page, in one shell.
 //   - console: commands after "$ ", each with lines that it prints. Numbers may differ, and an
 //     ellipsis stands for any text.
-//   - a file's name after the language, as in "yaml push.yaml": the file that the text tells the
-//     reader to write.
+//   - console, below a line "<!-- exact -->": the same, but the numbers must be the printed ones.
+//     A page takes its figures from such a block.
+//   - a file's name after the language, as in `yaml title="push.yaml"`: the file that the text
+//     tells the reader to write.
 //   - anything else is only looked at.
 //
 // Each page begins in a fresh copy of the repository, after `make build`. Blocks with kubectl, helm
@@ -76,10 +78,12 @@ type block struct {
 	line           int // where the block begins
 	language, file string
 	text           string
+	exact          bool // its numbers are those that its commands print
 }
 
 var (
 	fenced       = regexp.MustCompile("(?ms)^```(\\w*) ?([^\\n]*)\\n(.*?)^```$")
+	title        = regexp.MustCompile(`^title="(.+)"$`)
 	needsCluster = regexp.MustCompile(`\b(kubectl|helm|image)\b`)
 )
 
@@ -108,7 +112,15 @@ func Pages(t *testing.T, root string) (all []Page) {
 		p := Page{Name: name, Text: string(text)}
 		for _, at := range fenced.FindAllStringSubmatchIndex(p.Text, -1) {
 			part := func(i int) string { return p.Text[at[2*i]:at[2*i+1]] }
-			p.blocks = append(p.blocks, block{1 + strings.Count(p.Text[:at[0]], "\n"), part(1), part(2), part(3)})
+			before := p.Text[:at[0]]
+			b := block{line: 1 + strings.Count(before, "\n"), language: part(1), text: part(3)}
+			b.exact = strings.HasSuffix(before, "<!-- exact -->\n")
+			if file := title.FindStringSubmatch(part(2)); file != nil {
+				b.file = file[1]
+			} else if part(2) != "" {
+				t.Fatalf(`%s:%d: expected title="FILE" or nothing after the language, found %s`, name, b.line, part(2))
+			}
+			p.blocks = append(p.blocks, b)
 		}
 		all = append(all, p)
 	}
@@ -232,7 +244,7 @@ func (p *Page) Run(t *testing.T, repository string, cluster bool, before string)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if line := missing(b.text, string(printed)); line != "" {
+			if line := missing(b.text, string(printed), b.exact); line != "" {
 				t.Errorf("%s:%d: expected the line %q in the output, found\n%s", p.Name, b.line, line, printed)
 			}
 		}
@@ -261,14 +273,16 @@ func alone(t *testing.T, shell *exec.Cmd) {
 // varies matches what differs from run to run: numbers, times and hashes.
 var varies = regexp.MustCompile(`\b[0-9a-f]{12,}\b|[0-9]+([.,:][0-9]+)*`)
 
-// plain returns a line without what varies.
-func plain(line string) string {
-	return varies.ReplaceAllString(strings.Join(strings.Fields(line), " "), "0")
-}
-
 // missing returns the first line below a command that is not in the output, or "". The lines must
-// come in their order. Others may be between them.
-func missing(shown, printed string) string {
+// come in their order. Others may be between them. Unless exact, numbers may differ.
+func missing(shown, printed string, exact bool) string {
+	plain := func(line string) string {
+		line = strings.Join(strings.Fields(line), " ")
+		if exact {
+			return line
+		}
+		return varies.ReplaceAllString(line, "0")
+	}
 	rest := strings.Split(printed, "\n")
 	for line := range strings.Lines(shown) {
 		if strings.HasPrefix(line, "$ ") || strings.TrimSpace(line) == "" {

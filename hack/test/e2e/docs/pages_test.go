@@ -45,8 +45,16 @@ func TestShownOutputMustBePrinted(t *testing.T) {
 		"$ taud x\nrecords 12 in many segments\n":  "records 12 in many segments",
 		"$ taud x\n$ taud y\nwrote another file\n": "wrote another file",
 	} {
-		if got := missing(shown, printed); got != want {
+		if got := missing(shown, printed, false); got != want {
 			t.Errorf("%q: expected %q to be missing, found %q", shown, want, got)
+		}
+	}
+	for shown, want := range map[string]string{
+		"$ taud x\nrecords 134 in … segments\n": "",
+		"$ taud x\nrecords 12 in 2 segments\n":  "records 12 in 2 segments",
+	} {
+		if got := missing(shown, printed, true); got != want {
+			t.Errorf("%q, exact: expected %q to be missing, found %q", shown, want, got)
 		}
 	}
 }
