@@ -14,7 +14,7 @@ spec:
     - {name: a, http: {url: "http://feed-a.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
     - {name: b, http: {url: "http://feed-b.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
     - {name: c, http: {url: "http://feed-c.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
-  economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 20, tradeQuantity: "2"}
+  economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 20, capital: "100000", tradeShareBps: null, tradeQuantity: "2"}
   strategy:
     program: {env: [{name: FAST, value: "2"}, {name: SLOW, value: "4"}]}
   risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTradesPerDay: 3}

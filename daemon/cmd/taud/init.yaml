@@ -4,6 +4,9 @@
 #   taud backtest --data sp500-daily  test it on a recording
 #   taud run                          trade on this machine
 #   kubectl apply -k .                trade in a cluster
+#
+# taud run plays four trading days a second, so all their losses count towards today's limit. The
+# agent reaches it within a minute. To start over, stop it and delete the folder data.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata:
@@ -12,11 +15,11 @@ spec:
   tick:
     interval: 250ms          # the time between two ticks
   economics:
-    capital: "100000"        # the money to trade with; the loss limits are shares of it
-    tradeQuantity: "1"       # the size of one buy; or tradeShareBps, a share of equity
+    capital: "10000"         # the money to trade with; the loss limits are shares of it
+    tradeShareBps: 5000      # a buy spends 50 % of the equity; or tradeQuantity, a fixed size
     feeBpsBuy: 1             # the venue's fees, in hundredths of a percent
     feeBpsSell: 1
-    slippageBpsLimit: 300    # a price may move 3 % until the fill, because each tick is a day
+    slippageBpsLimit: 100    # an order may fill up to 1 % worse than the tick's price
   oracle:
     sources:                 # with real prices, use at least three sources
     - name: sp500            # the S&P 500 from 2000 to 2020
@@ -31,7 +34,8 @@ spec:
       configMapRef: {name: ema} # its files are the working folder: see kustomization.yaml
     history: 300             # the bars that your strategy gets when it starts
   risk:                      # no strategy can override these; to do without a stop, delete its line
+    maxDailyLossBps: 400     # 4 % down in a UTC day: sell, and buy nothing until the next day
+    maxDrawdownBps: 2500     # 25 % below the highest equity: sell, and wait for taud resume
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price since then
-    maxTradesPerDay: 1000    # the whole recording passes in 21 minutes
     cooldownTicks: 5         # no new entry for this long after a sell

@@ -36,7 +36,7 @@ import (
 const (
 	ticks, silentAt = 100_000, 900
 	interval        = 250                 // milliseconds
-	capital         = 100_000 * fixed.One // as in the manifest of taud init
+	capital         = 10_000 * fixed.One // as in the manifest of taud init
 )
 
 var format = flag.String("format", "webp", "the pictures' format: webp or png")
