@@ -23,6 +23,8 @@ func canBuy(v view) metav1.Condition {
 			return false, reason, message
 		}
 		switch first := r.Blocked(); {
+		case first.Code == "" && r.Preflight == v1alpha1.PreflightWarning:
+			return true, string(r.Preflight), "the preflight passed with warnings: " + r.PreflightFindings
 		case first.Code == "":
 			return true, reasonAllowed, "nothing blocks buys, except during a trade and its cooldown"
 		case first.Code == "PreflightNotPassed" && r.Preflight == v1alpha1.PreflightFailed:

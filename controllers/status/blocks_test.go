@@ -40,6 +40,17 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 	}
 }
 
+func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
+	s := plantest.New(t)
+	s.Report.Preflight, s.Report.PreflightFindings = v1alpha1.PreflightWarning, "fee: high"
+	o := s.Observed()
+	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionCanBuy)
+	const want = "True PassedWithWarnings: the preflight passed with warnings: fee: high"
+	if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
+
 func TestEachSaleIsOneEvent(t *testing.T) {
 	at := func(origin string, size int64) *v1alpha1.TauDaemonStatus {
 		return &v1alpha1.TauDaemonStatus{Ledger: &v1alpha1.LedgerReport{Origin: origin, Size: size}}

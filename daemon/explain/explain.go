@@ -93,46 +93,11 @@ func Ticks(n uint64) string {
 }
 
 // Amount rounds a decimal for display, such as "9,598.22". Any other text is returned as is.
-func Amount(decimal string) string {
-	if v, err := fixed.Parse(decimal); err == nil {
-		return amount(v)
-	}
-	return decimal
-}
-
-// Burned returns a clause to append about the burned amount. It is empty for 0, because most venues
-// cannot burn.
-func Burned(decimal string) string {
-	if decimal == "" || decimal == "0" {
-		return ""
-	}
-	return "; burned " + Amount(decimal)
-}
+func Amount(decimal string) string { return format(decimal, amount) }
 
 // Proviso is the condition under which a day costs at most its maximum loss.
 const Proviso = "provided that the price at your venue does not fall through your stop by more than emergencySlippageBps " +
 	"before the daemon or the exchange can sell"
-
-// Gap returns what it can cost if Proviso does not hold. exposure is the position's value.
-func Gap(exposure string) string {
-	const text = "a faster fall through the stop can cost up to the position's value"
-	if v, err := fixed.Parse(exposure); err != nil || v == 0 {
-		return text
-	}
-	return text + ", " + Amount(exposure)
-}
-
-// Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
-// ignored or "unknown". The last two may be empty.
-func Mark(mark string, ageMS int64, stopPrice, ignoredBid string) string {
-	text := fmt.Sprintf("%s, %d s old; stop price %s", Amount(mark), max(ageMS, 0)/1000, cmp.Or(Amount(stopPrice), "none"))
-	if ignoredBid == "unknown" {
-		text += "; the venue's bid is unknown"
-	} else if ignoredBid != "" {
-		text += "; the venue's bid of " + Amount(ignoredBid) + " is far below the market, and ignored"
-	}
-	return text
-}
 
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {

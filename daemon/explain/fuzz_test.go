@@ -64,7 +64,7 @@ func FuzzRecordBody(f *testing.F) {
 				Anomalies(tick.Anomalies)
 			}
 			if step := new(core.Step); json.Unmarshal(rec.Body(), step) == nil {
-				Step(step)
+				Units{}.Step(step)
 			}
 		}
 	})

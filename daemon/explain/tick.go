@@ -10,10 +10,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
+// Tick is Units.Tick without currencies.
+func Tick(t *core.Tick) string { return Units{}.Tick(t) }
+
 // Tick explains a tick in one sentence: the signal, and either the order or the reason for none,
 // followed by its warnings. It uses only the tick's record.
-func Tick(t *core.Tick) string {
-	text := fmt.Sprintf("tick %d: %s; %s", t.Tick, describeTarget(t), result(t))
+func (u Units) Tick(t *core.Tick) string {
+	text := fmt.Sprintf("tick %d: %s; %s", t.Tick, u.describeTarget(t), u.result(t))
 	for i := range t.Facts.Warnings {
 		w := &t.Facts.Warnings[i]
 		if w.Code == core.VenueUnreachable && strings.Contains(text, w.Detail) {
@@ -28,26 +31,26 @@ func Tick(t *core.Tick) string {
 }
 
 // Step explains an execution step in one sentence. It uses only the step's record.
-func Step(s *core.Step) string {
+func (u Units) Step(s *core.Step) string {
 	text := fmt.Sprintf("after tick %d: ", s.Tick)
 	if s.Began && !byPolicy(s.Exit) {
-		text += fmt.Sprintf("the stop check found the price at %s; ", amount(s.Price))
+		text += fmt.Sprintf("the stop check found the price at %s; ", u.price(s.Price))
 	}
 	switch a := s.Act; {
 	case a != nil && a.Trigger > 0:
-		return text + fmt.Sprintf("ordered an exchange stop for %s at %s", amount(a.Qty), amount(a.Trigger))
+		return text + fmt.Sprintf("ordered an exchange stop for %s at %s", u.quantity(a.Qty), u.price(a.Trigger))
 	case a != nil:
-		return text + fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), ByRule(a.Reason, a.Rule))
+		return text + fmt.Sprintf("ordered a sell of %s at %s or more: %s", u.quantity(a.Qty), u.price(a.Limit), ByRule(a.Reason, a.Rule))
 	case s.Cancel != "" && s.Exit == "":
 		return text + "cancelling the exchange stop, whose terms are out of date"
 	case s.Cancel != "":
 		return text + "cancelling a live order before the exit: " + Reason(s.Exit)
 	}
-	return text + fmt.Sprintf("an exit of %s is pending (%s), but no order can be submitted yet", amount(s.Position), Reason(s.Exit))
+	return text + fmt.Sprintf("an exit of %s is pending (%s), but no order can be submitted yet", u.quantity(s.Position), Reason(s.Exit))
 }
 
 // describeTarget describes the target of the strategy or the built-in signal.
-func describeTarget(t *core.Tick) string {
+func (u Units) describeTarget(t *core.Tick) string {
 	got, pushed := t.Obs.Proposal, t.Obs.Pushed
 	if i := slices.IndexFunc(pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
 		got = &pushed[i]
@@ -58,7 +61,7 @@ func describeTarget(t *core.Tick) string {
 	case got == nil && len(pushed) > 0:
 		return "the strategy pushed nothing new"
 	case t.Obs.Unlock:
-		return "this extra tick only cleared the kernel's nonce after its sell"
+		return "the strategy was not queried at this extra tick after a sell"
 	case got == nil:
 		return "the strategy was not queried"
 	case got.Missing != "":
@@ -72,10 +75,10 @@ func describeTarget(t *core.Tick) string {
 		text += " at size " + amount(got.Size)
 	}
 	if got.Stop > 0 {
-		text += ", stop " + amount(got.Stop)
+		text += ", stop " + u.price(got.Stop)
 	}
 	if got.Target > 0 {
-		text += ", target " + amount(got.Target)
+		text += ", target " + u.price(got.Target)
 	}
 	if got.Why != "" {
 		text += " (" + got.Why + ")"
@@ -116,31 +119,31 @@ func describeSignal(t *core.Tick) string {
 }
 
 // result describes the tick's order, or why there was none.
-func result(t *core.Tick) string {
+func (u Units) result(t *core.Tick) string {
 	switch a := t.Act; {
 	case a != nil && a.Side == core.Buy:
-		text := fmt.Sprintf("ordered a buy of %s at up to %s", amount(a.Qty), amount(a.Limit))
+		text := fmt.Sprintf("ordered a buy of %s at up to %s", u.quantity(a.Qty), u.price(a.Limit))
 		if t.Facts.Approved != "" {
 			text += ", as approved in request " + t.Facts.Approved
 		}
 		return text
 	case a != nil && a.Side == core.Sell:
-		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(t))
+		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", u.quantity(a.Qty), u.price(a.Limit), withCause(t))
 	case a != nil:
-		return "ordered a burn of " + amount(a.Qty)
+		return "ordered a burn of " + u.money(a.Qty)
 	case t.Obs.Unresolved != nil:
 		return waitsFor(t)
 	case t.Cancel != "":
 		return "cancelling a live order before the exit: " + pendingExit(t)
 	case t.Exit != "":
-		return fmt.Sprintf("an exit of %s is pending (%s), but %s", amount(t.Position), pendingExit(t), InTick(t.Denied, t))
+		return fmt.Sprintf("an exit of %s is pending (%s), but %s", u.quantity(t.Position), pendingExit(t), InTick(t.Denied, t))
 	case t.Position > 0 && t.Obs.Account.Err != "":
-		return fmt.Sprintf("the position of %s is held, but %s", amount(t.Position), InTick(reason.BalancesUnknown, t))
+		return fmt.Sprintf("the position of %s is held, but %s", u.quantity(t.Position), InTick(reason.BalancesUnknown, t))
 	case t.Position > 0:
-		return fmt.Sprintf("the position of %s is held", amount(t.Position))
+		return fmt.Sprintf("the position of %s is held", u.quantity(t.Position))
 	}
 	if r := t.Request; r != nil {
-		return describeRequest(r)
+		return u.describeRequest(r)
 	}
 	if why := blocked(t); why != "" {
 		return "nothing was bought: " + why
@@ -150,13 +153,13 @@ func result(t *core.Tick) string {
 
 // describeRequest describes the request that a tick leaves open. The sentence stays true after its
 // expiry, and has no ID, so that nobody is invited to approve a request that has lapsed.
-func describeRequest(r *core.BuyRequest) string {
+func (u Units) describeRequest(r *core.BuyRequest) string {
 	seconds := r.Expires / 1000
 	until := fmt.Sprintf("%02d:%02d:%02d UTC", seconds/3600%24, seconds/60%60, seconds%60)
 	if r.Approved {
-		return fmt.Sprintf("the price was outside the band of the approved buy at %s, which lapses at %s", amount(r.Ask), until)
+		return fmt.Sprintf("the price was outside the band of the approved buy at %s, which lapses at %s", u.price(r.Ask), until)
 	}
-	return fmt.Sprintf("a buy of %s at about %s needed approval by %s", amount(r.Qty), amount(r.Ask), until)
+	return fmt.Sprintf("a buy of %s at about %s needed approval by %s", u.quantity(r.Qty), u.price(r.Ask), until)
 }
 
 // Lapse explains why a tick ended a request for approval that had not expired, without a buy.

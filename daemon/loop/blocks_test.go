@@ -62,7 +62,7 @@ func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
 		g.showsBid = showsBid
 		g.Idle(11 * time.Second)
 		p := g.Report(v1alpha1.PhaseRunning).Position
-		if got := explain.Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid); strings.Contains(got, "the venue's bid is unknown") == showsBid {
+		if got := new(explain.Units).Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid); strings.Contains(got, "the venue's bid is unknown") == showsBid {
 			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
 		}
 	}

@@ -181,7 +181,7 @@ func (r *runner) step(o *stepChoice) Step {
 	seen := describe(o.conditions(), market{fresh: fresh})
 	did := "nothing is done"
 	if !d.Idle() {
-		_, did, _ = strings.Cut(explain.Step(&d), ": ")
+		_, did, _ = strings.Cut(explain.Units{}.Step(&d), ": ")
 	}
 	step.Text = fmt.Sprintf("between ticks: %s%s: %s", stepMarketNames[o.market], strings.TrimPrefix(seen, "fresh"), did)
 	return step

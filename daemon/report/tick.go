@@ -313,10 +313,11 @@ func preflightReport(checks preflight.Result, due bool) (state v1alpha1.Prefligh
 
 // why explains the last tick, and the last step after it.
 func (r *Reporter) why(status loop.Status) string {
+	units := explain.UnitsOf(status.Boot.Symbol)
 	if status.Step == nil {
-		return explain.Tick(r.last.record)
+		return units.Tick(r.last.record)
 	}
-	return explain.Tick(r.last.record) + "; " + explain.Step(status.Step)
+	return units.Tick(r.last.record) + "; " + units.Step(status.Step)
 }
 
 // ExchangeStop returns the report of the exchange stop, or nil if none is open and none is due. A

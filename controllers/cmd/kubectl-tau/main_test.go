@@ -93,13 +93,14 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
   buys blocked   Quarantined: q4709
   buys blocked   StalePrices: a (refused)
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
-  position       0.02 since tick 4702, cost 61.4
-  mark           3,006.17, 12 s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
-  realized PnL   3.1, after all costs
-  PnL today      -4.2
-  capital        1,000
-  max loss       50 a day, ` + explain.Proviso + `;
-                 a faster fall through the stop can cost up to the position's value, 60.1235
+  position       0.02 ETH since tick 4702, cost 61.40 USD
+  mark           3,006.17 USD, 12 s old; stop price 2,977.9 USD; the venue's bid of 390 USD is far below the market, and ignored
+  realized PnL   +3.10 USD, after all costs
+  PnL today      -4.20 USD (0.42 % of the capital)
+  capital        1,000 USD
+  max loss       50 USD a day (5 % of the capital),
+                 ` + explain.Proviso + `;
+                 a faster fall through the stop can cost up to the position's value, 60.12 USD
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
                  kubectl tau resume eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator
@@ -110,12 +111,20 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheWarningsOfThePreflight(t *testing.T) {
+	td := quarantined()
+	td.Status.Conditions[1] = metav1.Condition{Type: v1alpha1.ConditionCanBuy, Status: "True", Reason: "PassedWithWarnings", Message: "fee: high"}
+	if out, err := run(t, nil, []client.Object{td}, "status", "eth"); err != nil || !strings.Contains(out, "  warning        fee: high\n") {
+		t.Errorf("expected the warning, found %s, %v", out, err)
+	}
+}
+
 func TestStatusShowsTheExchangeStopOrThatItIsMissing(t *testing.T) {
 	for _, test := range []struct {
 		state        v1alpha1.ExchangeStopState
 		reason, want string
 	}{
-		{v1alpha1.ExchangeStopWorking, "Working", "  exchange stop  Working: sells 0.02 at 2950, order 3f9c\n"},
+		{v1alpha1.ExchangeStopWorking, "Working", "  exchange stop  Working: sells 0.02 ETH at 2,950 USD, order 3f9c\n"},
 		{v1alpha1.ExchangeStopNone, v1alpha1.ReasonNoExchangeStop, "  Protected      NoExchangeStop: why\n"},
 		{v1alpha1.ExchangeStopNone, v1alpha1.ReasonFlat, ""},
 	} {

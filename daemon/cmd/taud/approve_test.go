@@ -12,7 +12,7 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 		"approve":           "expected the ID that taud status shows",
 		"approve 3f9c":      "nothing was approved: no daemon is running",
 		"approve --base 10": "now set by taud allowance",
-		"check":             "each buy waits up to 10m0s for taud approve, and the ask may move 50 bps",
+		"check":             "each buy waits up to 10m0s for taud approve, and the ask may move 0.5 %",
 	} {
 		if _, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("taud %s: expected %q, found %s%s", args, want, stdout, stderr)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -74,6 +75,8 @@ func checkCommand() *cobra.Command {
 			if policy != nil {
 				p.line("%-15s %s", "risk policy", "valid, and not violated; it binds only agents in mode Live, and only in a cluster")
 			}
+			kernel := s.Specs.Info()
+			p.line("%-15s kernel %s, %s, engine %s", "details", kernel.SpecName, kernel.SpecDigest, cfg.Engine.Type)
 			if atVenue {
 				return checkVenue(c.Context(), p, s)
 			}
@@ -87,7 +90,7 @@ func checkCommand() *cobra.Command {
 
 // meaning describes what the configuration does, as pairs of a topic and a text.
 func meaning(ctx context.Context, s *agent.Setup) [][2]string {
-	c := s.Config
+	c, u := s.Config, unitsOf(s.Config)
 	orders := "on the " + c.Venue.Kind + " venue, with real money"
 	if c.Venue.Testnet {
 		orders = "on the " + c.Venue.Kind + " testnet, without real money"
@@ -111,21 +114,20 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	case "inbox":
 		strategy = "proposals that are pushed to " + cmp.Or(asked.Inbox.Listen, "its inbox")
 	}
-	burned := "none"
-	if share := c.Params.BurnShareBps; share > 0 {
-		burned = percent(share) + " of the profit of each trade; that can't be undone"
-	}
 	largest := "none besides the order size"
 	if limit := c.Params.Risk.MaxPositionQty; limit < fixed.Max {
-		largest = limit.String()
+		largest = u.Quantity(limit.String())
 	}
 	lines := [][2]string{
+		{"agent", agentspec.IdentityOf(c.Resource).String()},
 		{"orders", orders},
 		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
 		{"tick interval", c.Tick.Interval.String()},
 		{"strategy", strategy},
-		{"capital", explain.Amount(c.Params.Capital.String())},
-		{"max daily loss", worstDay(ctx, s)},
+		{"capital", u.Money(c.Params.Capital.String())},
+		{"max daily loss", worstDay(c)},
+		{"", explain.Proviso + ";"},
+		{"", u.Gap(exposure(ctx, s).String()) + " at entry"},
 		{"order size", orderSize(ctx, s)},
 		{"round trip", roundTrip(c)},
 		{"position limit", largest},
@@ -133,21 +135,22 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
-		{"burn", burned},
-		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
+	}
+	if share := c.Params.BurnShareBps; share > 0 {
+		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})
 	}
 	if a := c.Params.Approval; a.Required() {
-		text := fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %d bps meanwhile; no sell waits",
-			time.Duration(a.TimeoutMS)*time.Millisecond, a.BandBps)
+		text := fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %s meanwhile; no sell waits",
+			time.Duration(a.TimeoutMS)*time.Millisecond, percent(a.BandBps))
 		lines = append(lines, [2]string{"approval", text})
 	}
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
-		lines = slices.Insert(lines, 4, [2]string{"bars", bars(c)})
+		lines = slices.Insert(lines, 5, [2]string{"bars", bars(c)})
 	}
 	loads := agent.Loads(c)
 	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
-		lines = append(lines, [2]string{"requests", fmt.Sprintf("%s: %.1f a minute with a position, or %.1f while the streams are down",
-			exchange, loads[exchange].Streaming, loads[exchange].Polling)})
+		lines = append(lines, [2]string{"requests", fmt.Sprintf("%s: %s with a position, or %s while the streams are down",
+			exchange, rate(loads[exchange].Streaming), rate(loads[exchange].Polling))})
 	}
 	if c.Hours != nil {
 		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
@@ -178,20 +181,43 @@ func bars(c *config.Config) string {
 	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
 }
 
-// worstDay describes the most that the first day can cost, and under which condition.
-func worstDay(ctx context.Context, s *agent.Setup) string {
-	p := &s.Config.Params
-	text := explain.Amount(p.LossTerms().PerDay(p.Capital).String())
+func unitsOf(c *config.Config) explain.Units { return explain.UnitsOf(c.Venue.Symbol()) }
+
+// rate describes a number of requests a minute, in a unit of time in which it is at least 1.
+func rate(perMinute float64) string {
+	switch {
+	case perMinute == 0:
+		return "none"
+	case perMinute >= 1:
+		return fmt.Sprintf("%.0f a minute", perMinute)
+	case perMinute*60 >= 1:
+		return fmt.Sprintf("%.0f an hour", perMinute*60)
+	}
+	return fmt.Sprintf("%.0f a day", max(perMinute*60*24, 1))
+}
+
+// worstDay describes the most that the first day can cost, and why that is more than the limit.
+func worstDay(c *config.Config) string {
+	p := &c.Params
+	most := p.LossTerms().PerDay(p.Capital).String()
+	limit := "the daily limit of " + percent(p.Risk.MaxDailyLossBps)
 	if p.Risk.MaxDailyLossBps == 0 {
-		text += " (unless you release the drawdown limit)"
+		limit = "the drawdown limit of " + percent(p.Risk.MaxDrawdownBps) + " (unless you release it)"
 	}
-	exposure := p.Capital
+	return unitsOf(c).Money(most) + explain.Share(most, p.Capital.String()) + ": " + limit + " plus the costs of one last trade,"
+}
+
+// exposure returns the value of the first position, or the capital if no price is known here.
+func exposure(ctx context.Context, s *agent.Setup) fixed.Value {
+	p := &s.Config.Params
 	if p.TradeShareBps > 0 {
-		exposure, _ = p.Capital.MulBps(p.TradeShareBps, fixed.Ceil) // a fraction cannot overflow
-	} else if worth, source := buyWorth(ctx, s); source != "" {
-		exposure = min(worth, exposure)
+		share, _ := p.Capital.MulBps(p.TradeShareBps, fixed.Ceil) // a fraction cannot overflow
+		return share
 	}
-	return text + ", " + explain.Proviso + "; " + explain.Gap(exposure.String()) + " at entry"
+	if worth, source := buyWorth(ctx, s); source != "" {
+		return min(worth, p.Capital)
+	}
+	return p.Capital
 }
 
 // v35HoldTicks is the number of ticks after which the kernel specs.KernelV35 sells.
@@ -207,10 +233,17 @@ func longestHold(s *agent.Setup) uint64 {
 	return ticks
 }
 
+// noHoldingLimit is the maximum of risk.maxPositionTicks, and its default with a user's strategy.
+const noHoldingLimit = 1_000_000
+
 // holdingPeriod describes the longest time that a position is held.
 func holdingPeriod(ticks uint64, interval time.Duration) string {
+	days := float64(ticks) * interval.Hours() / 24 // a Duration could overflow
+	if ticks == noHoldingLimit && days > 365 {     // with fast ticks, a position can reach it
+		return "no limit"
+	}
 	text := "at most " + explain.Ticks(ticks) + ", or "
-	if days := float64(ticks) * interval.Hours() / 24; days >= 2 { // a Duration could overflow
+	if days >= 2 {
 		return text + fmt.Sprintf("about %.0f days", days)
 	}
 	return text + (time.Duration(ticks) * interval).String()
@@ -275,7 +308,8 @@ func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).Strin
 
 // orderSize describes one buy, and its notional if a price is known here.
 func orderSize(ctx context.Context, s *agent.Setup) string {
-	text := s.Config.Params.TradeQty.String()
+	u := unitsOf(s.Config)
+	text := u.Quantity(s.Config.Params.TradeQty.String())
 	if share := s.Config.Params.TradeShareBps; share > 0 {
 		text = percent(share) + " of equity"
 	}
@@ -283,7 +317,7 @@ func orderSize(ctx context.Context, s *agent.Setup) string {
 		text += " on " + k.Pair
 	}
 	if worth, source := buyWorth(ctx, s); source != "" {
-		text += fmt.Sprintf(", worth %s at the first price of %s", explain.Amount(worth.String()), source)
+		text += fmt.Sprintf(", worth %s at the first price of %s", u.Money(worth.String()), source)
 	}
 	return text
 }
@@ -352,10 +386,10 @@ func roundTrip(c *config.Config) string {
 	if err != nil {
 		return "has no known cost: " + err.Error()
 	}
-	text := fmt.Sprintf("costs %s bps of the price: fees %d and %d, slippage up to %d at either end", report.Hundredths(rise), costs.FeeBpsBuy,
-		costs.FeeBpsSell, costs.SlippageBps)
+	text := fmt.Sprintf("costs up to %s of the price: fees of %s and %s, slippage up to %s at either end",
+		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
 	if costs.Gas > 0 {
-		text += fmt.Sprintf("; and gas of %s an order", costs.Gas)
+		text += fmt.Sprintf("; and gas of %s an order", unitsOf(c).Money(costs.Gas.String()))
 	}
 	return text
 }

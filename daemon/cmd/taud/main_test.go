@@ -71,11 +71,11 @@ func TestCheckSaysWhatARoundTripCostsAndWarnsOfATargetBelowIt(t *testing.T) {
 		warning    bool
 	}{
 		"the mission's costs, and the default target of 100 bps": {"",
-			"round trip      costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end\n", false},
+			"round trip      costs up to 0.8 % of the price: fees of 0.3 % and 0.3 %, slippage up to 0.1 % at either end\n", false},
 		"with gas": {`economics: {gasUnitCost: "0.5"}`,
-			"round trip      costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end; and gas of 0.5 an order\n", false},
-		"a target below it": {"strategy: {signal: {targetBps: 80}}", "round trip      costs 80.33 bps", true},
-		"a target above it": {"strategy: {signal: {targetBps: 81}}", "round trip      costs 80.33 bps", false},
+			"round trip      costs up to 0.8 % of the price: fees of 0.3 % and 0.3 %, slippage up to 0.1 % at either end; and gas of 0.5 an order\n", false},
+		"a target below it": {"strategy: {signal: {targetBps: 80}}", "round trip      costs up to 0.8 %", true},
+		"a target above it": {"strategy: {signal: {targetBps: 81}}", "round trip      costs up to 0.8 %", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml"))
@@ -95,26 +95,29 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"a share of the capital": {
 			"economics: {capital: '1000', tradeQuantity: null, tradeShareBps: 5000, feeBpsBuy: 40, feeBpsSell: 40, slippageBpsLimit: 20}\n" +
 				"risk: {maxDailyLossBps: 200}", nil,
-			[]string{"capital         1,000", "max daily loss  50, provided that the price at your venue does not fall through your stop",
+			[]string{"capital         1,000", "max daily loss  50 (5 % of the capital): the daily limit of 2 % plus the costs",
+				"provided that the price at your venue does not fall through your stop",
 				"the position's value, 500 at entry", "exchange stop   none",
 				"order size      50 % of equity", "position limit  none"}, []string{"all prices are simulated"},
 		},
 		"the defaults": {"", nil, []string{
 			"agent.yaml is valid", "orders          paper trading", "order size      1, worth 99.8", "strategy        the built-in signal",
-			"burn            none", "position limit  1\n", "unless you release the drawdown limit",
+			"position limit  1\n", "the drawdown limit of 2 % (unless you release it)",
 			"stops           sell at 2 % below the highest equity", "holding period  at most 3 ticks",
 		}, nil},
 		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"order size      0.000000001, worth 0.00000009"},
 			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
 		"a quantity and gas": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
 			"economics: {capital: '1000', gasUnitCost: '0.5'}\nrisk: {maxDailyLossBps: 200}", nil,
-			[]string{"capital         1,000\n", "max daily loss  48, provided", "the position's value, 99.8"}, nil},
+			[]string{"capital         1,000\n", "max daily loss  48 (4.8 % of the capital)", "the position's value, 99.8"}, nil},
 		"an exchange stop, and levels that wait": {
 			"risk: {exchangeStop: true, trailingStopBps: 300, trailingStartBps: 100, takeProfitAfter: [{ticks: 6, bps: 50}]}", nil,
 			[]string{"a stop-limit order that triggers 1 % below the highest stop or loss limit, and sells at most 2 % below it",
 				"once that is 1 % above the entry price", "0.5 % above the entry price after 6 ticks"}, nil},
-		"a holding period beyond the range of a Duration": {"tick: {interval: 24h}\nstrategy: {http: {url: 'http://a.test'}}", nil,
-			[]string{"holding period  at most 1000000 ticks, or about 1000000 days\n"}, nil},
+		"no holding period": {"tick: {interval: 1h}\nstrategy: {http: {url: 'http://a.test'}}", nil, []string{"holding period  no limit\n"}, nil},
+		"a holding period beyond the range of a Duration": {
+			"tick: {interval: 24h}\nstrategy: {http: {url: 'http://a.test'}}\nrisk: {maxPositionTicks: 999999}", nil,
+			[]string{"holding period  at most 999999 ticks, or about 999999 days\n"}, nil},
 		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
 		"a program": {"risk: {stopLossBps: 250}" + configtest.Program("sh", "x"), []string{"--unconfined-strategy"},
 			[]string{"strategy        the program sh x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
@@ -146,7 +149,7 @@ func TestCheckSaysWhatExchangesAreAskedFor(t *testing.T) {
 	_, stdout, _ := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 	for _, want := range []string{
 		"stop check      at each change of a streamed price, and every 10s",
-		"requests        kraken: 0.0 a minute with a position, or 6.0 while the streams are down",
+		"requests        kraken: none with a position, or 6 a minute while the streams are down",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)

@@ -128,6 +128,45 @@ func headline(r *v1alpha1.Report) string {
 	return "Not buying"
 }
 
+// statusRows returns the decision and the books of a status with a report, as pairs of a topic and a text.
+func statusRows(u explain.Units, s *report.Status) (rows [][2]string) {
+	r, held := s.Report, &s.Report.Position
+	add := func(topic, text string) {
+		if text != "" {
+			rows = append(rows, [2]string{topic, text})
+		}
+	}
+	for _, b := range r.Blocks {
+		if b.Kind != v1alpha1.BlockTrade {
+			add("buys blocked", b.String())
+		}
+	}
+	add("last decision", s.Why)
+	if quantity := r.KnownQuantity(); quantity == "0" {
+		add("position", "flat")
+	} else {
+		add("position", u.Quantity(quantity))
+	}
+	if held.Mark != "" {
+		add("mark", u.Mark(held.Mark, time.Since(held.MarkTime.Time).Milliseconds(), held.StopPrice, held.IgnoredBid))
+	}
+	if stop := r.ExchangeStop; stop.Open() {
+		add("exchange stop", fmt.Sprintf("%s: sells %s at %s, order %s", stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID))
+	} else if stop != nil && held.Quantity != "0" {
+		add("exchange stop", "none: nothing guards the position while taud is down")
+	}
+	add("realized PnL", u.PnL(held.RealizedPnL)+u.Burned(held.Burned))
+	add("PnL today", u.PnL(held.PnLToday)+explain.Share(held.PnLToday, r.Capital))
+	add("equity", u.Money(s.Equity))
+	add("capital", u.Money(r.Capital))
+	if r.MaxLossPerDay != "" {
+		add("max loss", u.Money(r.MaxLossPerDay)+" a day"+explain.Share(r.MaxLossPerDay, r.Capital)+",")
+		add("", explain.Proviso+";")
+		add("", u.Gap(held.Value))
+	}
+	return rows
+}
+
 // printStatus prints a daemon's status. td is its manifest, or nil if that is invalid or gone.
 func printStatus(out io.Writer, td *v1alpha1.TauDaemon, of *state.Agent, s *report.Status) error {
 	p := &printer{w: out}
@@ -138,15 +177,9 @@ func printStatus(out io.Writer, td *v1alpha1.TauDaemon, of *state.Agent, s *repo
 	if r == nil {
 		return p.err
 	}
-	p.line("%s; tick %d was %v ago; equity %s", headline(r), r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
-	for _, b := range r.Blocks {
-		if b.Kind != v1alpha1.BlockTrade {
-			p.line("buys are blocked by %s", b)
-		}
-	}
-	p.line("position %s; realized PnL %s%s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Burned(r.Position.Burned))
-	if held := &r.Position; held.Mark != "" {
-		p.line("mark %s", explain.Mark(held.Mark, time.Since(held.MarkTime.Time).Milliseconds(), held.StopPrice, held.IgnoredBid))
+	p.line("%s; tick %d was %v ago", headline(r), r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond)
+	for _, row := range statusRows(explain.UnitsOf(string(of.Market)), s) {
+		p.line("  %-14s %s", row[0], row[1])
 	}
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
@@ -165,15 +198,6 @@ func printStatus(out io.Writer, td *v1alpha1.TauDaemon, of *state.Agent, s *repo
 	if r.NotListening != "" {
 		p.line("not listening: %s", r.NotListening)
 	}
-	if r.MaxLossPerDay != "" {
-		p.line("capital %s; PnL today %s", explain.Amount(r.Capital), explain.Amount(r.Position.PnLToday))
-		p.line("today can cost at most %s, %s; %s", explain.Amount(r.MaxLossPerDay), explain.Proviso, explain.Gap(r.Position.Value))
-	}
-	if stop := r.ExchangeStop; stop.Open() {
-		p.line("exchange stop %s for %s at %s: %s", stop.OrderID, stop.Quantity, stop.Trigger, stop.State)
-	} else if stop != nil && r.Position.Quantity != "0" {
-		p.line("the position has no exchange stop")
-	}
 	if q := &r.Quarantine; q.Active {
 		ends := fmt.Sprintf("%d clean ticks so far", q.CleanTicks)
 		if td != nil {
@@ -183,9 +207,6 @@ func printStatus(out io.Writer, td *v1alpha1.TauDaemon, of *state.Agent, s *repo
 			ends = "review it, then run taud resume"
 		}
 		p.line("in quarantine since tick %d (%s, incident %s): %s", q.SinceTick, q.Reason, q.Incident, ends)
-	}
-	if s.Why != "" {
-		p.line("%s", s.Why)
 	}
 	if td == nil {
 		p.line("the manifest is invalid or gone, so the daemon could not start again: see taud check")

@@ -28,7 +28,7 @@ func whyCommand() *cobra.Command {
 			"\nEach step between it and the next tick follows on a line of its own." +
 			"\nIt reads only the ledger, and can run while the daemon is running.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			prefix := ""
+			prefix, units := "", explain.Units{}
 			if dir == "" {
 				named, err := a.locate()
 				if err != nil {
@@ -37,7 +37,7 @@ func whyCommand() *cobra.Command {
 				if err := checkLedger(named); err != nil {
 					return err
 				}
-				dir = named.LedgerDir
+				dir, units = named.LedgerDir, explain.UnitsOf(string(named.Market))
 				if !inPod() { // kubectl tau why names the agent itself
 					prefix = named.String() + ": "
 				}
@@ -52,10 +52,10 @@ func whyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := fmt.Fprintln(c.OutOrStdout(), prefix+terminal.Line(explain.Tick(found))); err != nil {
+			if _, err := fmt.Fprintln(c.OutOrStdout(), prefix+terminal.Line(units.Tick(found))); err != nil {
 				return err
 			}
-			return explainSteps(c.OutOrStdout(), dir, rec.Seq+1)
+			return explainSteps(c.OutOrStdout(), units, dir, rec.Seq+1)
 		},
 	}
 	a.addTo(c, selectionFlags)
@@ -65,7 +65,7 @@ func whyCommand() *cobra.Command {
 }
 
 // explainSteps explains the steps from record from to the next tick.
-func explainSteps(w io.Writer, dir string, from uint64) error {
+func explainSteps(w io.Writer, units explain.Units, dir string, from uint64) error {
 	for rec, err := range ledger.Scan(dir, from) {
 		if err != nil || rec.Kind == ledger.KindTick {
 			return err
@@ -77,7 +77,7 @@ func explainSteps(w io.Writer, dir string, from uint64) error {
 		if err := json.Unmarshal(rec.Body(), &s); err != nil {
 			return fmt.Errorf("record %d: %w", rec.Seq, err)
 		}
-		if _, err := fmt.Fprintln(w, terminal.Line(explain.Step(&s))); err != nil {
+		if _, err := fmt.Fprintln(w, terminal.Line(units.Step(&s))); err != nil {
 			return err
 		}
 	}

@@ -193,7 +193,7 @@ func outcomeOf(t *core.Tick, p *core.Proposal) (Outcome, reason.Code) {
 func (l *Log) Step(s *core.Step) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.addAfter(explain.Step(s))
+	l.addAfter(explain.Units{}.Step(s))
 }
 
 // Outcome adds an order's outcome.

@@ -3,12 +3,13 @@ package notify
 import (
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -25,6 +26,7 @@ const (
 	WrittenOff Event = "written-off"
 	Approval   Event = "approval"
 	Lapsed     Event = "lapsed"
+	Rule       Event = "rule"
 	Problem    Event = "problem"
 	Resolved   Event = "resolved"
 	Started    Event = "started"
@@ -44,7 +46,7 @@ type Notification struct {
 	// Mode is Paper, Testnet or Live.
 	Mode   string `json:"mode"`
 	Market string `json:"market,omitempty"`
-	// Reason is the code of an order's cause, of a problem or of a halt.
+	// Reason is the code of an order's cause, of a problem or of a halt, or the name of a rule.
 	Reason string `json:"reason,omitempty"`
 	// Request is the ID of a buy that waits for approval.
 	Request string `json:"request,omitempty"`
@@ -60,20 +62,16 @@ type Notification struct {
 	TotalPnL string `json:"totalPnL,omitempty"`
 }
 
-// coins and money format an amount of the base and of the quote asset.
-func (n *Notifier) coins(v fixed.Value) string { return withUnit(v, n.base) }
-func (n *Notifier) money(v fixed.Value) string { return withUnit(v, n.quote) }
-
-func withUnit(v fixed.Value, unit string) string {
-	return strings.TrimSpace(explain.Amount(v.String()) + " " + unit)
-}
+func (n *Notifier) coins(v fixed.Value) string { return n.units.Quantity(v.String()) }
+func (n *Notifier) price(v fixed.Value) string { return n.units.Price(v.String()) }
+func (n *Notifier) pnl(v fixed.Value) string   { return n.units.PnL(v.String()) }
 
 // holding describes the position.
 func (n *Notifier) holding(s *core.State) string {
 	if s.Position.Qty == 0 {
 		return "no position"
 	}
-	return fmt.Sprintf("holds %s, bought at %s", n.coins(s.Position.Qty), n.money(s.Position.Entry))
+	return fmt.Sprintf("holds %s, bought at %s", n.coins(s.Position.Qty), n.price(s.Position.Entry))
 }
 
 // trade is the sum of one outcome's fills.
@@ -110,7 +108,7 @@ func (n *Notifier) announceTrades(s *core.State) {
 		t.cause = explain.ExitCause(t.cause, &s.Quarantine)
 		price, _ := t.value.Div(t.quantity, fixed.Floor) // it lies between the prices of the fills
 		m := Notification{Event: Bought, Reason: string(t.cause), Quantity: t.quantity.String(), Price: price.String(), Value: t.value.String()}
-		m.Text = fmt.Sprintf("%s at %s for %s", n.coins(t.quantity), n.money(price), n.money(t.value))
+		m.Text = fmt.Sprintf("%s at %s for %s", n.coins(t.quantity), n.price(price), n.units.Money(t.value.String()))
 		if t.side == core.Sell {
 			m.Event, m.Text = Sold, m.Text+" ("+explain.ByRule(t.cause, t.rule)+")"
 		}
@@ -129,7 +127,7 @@ func (n *Notifier) withResult(m Notification, s *core.State) Notification {
 	switch {
 	case s.Position.Qty == 0:
 		m.PnL = s.TradePnL.String()
-		m.Text += "; the trade's PnL is " + n.money(s.TradePnL)
+		m.Text += "; the trade's PnL is " + n.pnl(s.TradePnL) + explain.Share(s.TradePnL.String(), s.Capital.String())
 	case m.Event == Sold:
 		m.Text += "; still " + n.holding(s)
 	}
@@ -150,9 +148,9 @@ func (n *Notifier) announceRequest(s loop.Status) {
 	if now == nil {
 		return
 	}
-	text := fmt.Sprintf("wants to buy %s at about %s (at most %s)", n.coins(now.Qty), n.money(now.Ask), n.money(now.WorstPrice(&s.Boot.Params)))
+	text := fmt.Sprintf("wants to buy %s at about %s (at most %s)", n.coins(now.Qty), n.price(now.Ask), n.price(now.WorstPrice(&s.Boot.Params)))
 	if now.Stop > 0 {
-		text += ", with a stop at " + n.money(now.Stop)
+		text += ", with a stop at " + n.price(now.Stop)
 	}
 	command := "taud approve " + now.ID + " --agent " + n.path
 	if s.Boot.PodUID != "" {
@@ -160,6 +158,20 @@ func (n *Notifier) announceRequest(s loop.Status) {
 	}
 	text += "; before " + time.UnixMilli(now.Expires).UTC().Format("2006-01-02 15:04:05 UTC") + ", run: " + command
 	n.post(Notification{Event: Approval, Request: now.ID, Quantity: now.Qty.String(), Price: now.Ask.String(), Text: text})
+}
+
+// announceRules announces each rule that has begun to fire, at most once in quietTime. That is the
+// owner's own plan at work, so it is no problem, and its end is not announced.
+func (n *Notifier) announceRules(all []rules.Verdict, now time.Time) {
+	for _, v := range all {
+		fired := slices.ContainsFunc(n.rules, func(last rules.Verdict) bool { return last.Name == v.Name && !last.Blind })
+		if v.Blind || fired || now.Sub(n.ruleAnnounced[v.Name]) < quietTime {
+			continue
+		}
+		n.ruleAnnounced[v.Name] = now
+		n.post(Notification{Event: Rule, Reason: v.Name, Text: "buys are paused: " + explain.Rule(&v)})
+	}
+	n.rules = append(n.rules[:0], all...)
 }
 
 // announceDay sends the summary of a UTC day at the first tick of a later one. The ledger has both
@@ -174,8 +186,9 @@ func (n *Notifier) announceDay(s loop.Status, r *v1alpha1.Report) {
 		return // an overflow is an anomaly, which is announced
 	}
 	date := time.Unix(0, 0).UTC().AddDate(0, 0, int(n.last.DayStart.Day)).Format(time.DateOnly)
-	text := fmt.Sprintf("the PnL of %s is %s, and %s in total; %s", date, n.money(day.Today), n.money(now.Total), n.holding(s.State))
-	for _, p := range problemsOf(r) {
+	text := fmt.Sprintf("the PnL of %s is %s%s, and %s in total; %s", date, n.pnl(day.Today),
+		explain.Share(day.Today.String(), s.State.Capital.String()), n.pnl(now.Total), n.holding(s.State))
+	for _, p := range n.problemsOf(r) {
 		text += "; " + p.text
 	}
 	n.post(Notification{Event: Summary, Text: text, PnL: day.Today.String(), TotalPnL: now.Total.String(), Position: s.State.Position.Qty.String()})
@@ -232,7 +245,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 func (n *Notifier) leaves(s *core.State) string {
 	switch {
 	case s.Protected():
-		return n.holding(s) + ", which only the exchange stop at " + n.money(s.Stop().Trigger) + " guards now"
+		return n.holding(s) + ", which only the exchange stop at " + n.price(s.Stop().Trigger) + " guards now"
 	case s.Open != nil:
 		return n.holding(s) + ", and has an open order that nothing watches now"
 	case s.Position.Qty > 0:

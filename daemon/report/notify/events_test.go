@@ -12,6 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -26,7 +28,10 @@ type recorder struct {
 func newRecorder(t *testing.T) recorder {
 	r := &receiver{endpoint: newEndpoint(config.Endpoint{}, logr.Discard()), queue: make(chan Notification, queueSize)}
 	about := Notification{Agent: "eth", Mode: "Live", Market: "ETH/USD"}
-	return recorder{&Notifier{receivers: []*receiver{r}, about: about, base: "ETH", quote: "USD", haltFile: t.TempDir() + "/halt"}, t}
+	return recorder{&Notifier{
+		receivers: []*receiver{r}, about: about, units: explain.UnitsOf(about.Market), haltFile: t.TempDir() + "/halt",
+		ruleAnnounced: map[string]time.Time{},
+	}, t}
 }
 
 // expect takes the queued notifications, and compares their texts.
@@ -77,7 +82,7 @@ func TestEachTradeIsAnnounced(t *testing.T) {
 
 	r.fill(core.Sell, reason.ExchangeStop, at("0.3", "1930.12345"))
 	r.see(core.State{TradePnL: fixed.MustParse("-34.9629651")})
-	got := r.expect("sold 0.3 ETH at 1,930.12 USD for 579.037 USD (exchange stop); the trade's PnL is -34.963 USD")[0]
+	got := r.expect("sold 0.3 ETH at 1,930.12 USD for 579.04 USD (exchange stop); the trade's PnL is -34.96 USD")[0]
 	got.Text, got.Time = "", time.Time{}
 	want := Notification{
 		Event: Sold, Agent: "eth", Mode: "Live", Market: "ETH/USD", Reason: "ExchangeStop",
@@ -130,7 +135,7 @@ func TestADayIsSummedUpOnceAlsoAcrossARestart(t *testing.T) {
 	r.Resume(new(day(20000, 1050, 1040)), false)
 	r.see(day(20001, 1040, 1040))
 	r.see(day(20001, 1040, 1040))
-	r.expect("the PnL of 2024-10-04 is -10 USD, and 40 USD in total; no position")
+	r.expect("the PnL of 2024-10-04 is -10 USD (1 % of the capital), and +40 USD in total; no position")
 }
 
 func TestOnlyTheLeaderAnnouncesAStartOrAStop(t *testing.T) {
@@ -145,6 +150,36 @@ func TestOnlyTheLeaderAnnouncesAStartOrAStop(t *testing.T) {
 	r.Stopped(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bad hash")})
 	r.Stopped(nil, nil)
 	r.expect("started after an unclean stop; holds 1 ETH, bought at 2,000 USD", "halted; LedgerDamaged: a bad hash")
+}
+
+func TestARuleIsAnnouncedByNameAndIsAProblemOnlyIfItIsBlind(t *testing.T) {
+	r := newRecorder(t)
+	tick := func(minute int64, all ...rules.Verdict) {
+		var report v1alpha1.Report
+		if len(all) > 0 {
+			report.Blocks = []v1alpha1.Block{{Code: string(reason.OwnerRule), Kind: v1alpha1.BlockLimit, Message: "why"}}
+		}
+		r.announceRules(all, time.Unix(60*minute, 0))
+		r.announceProblems(&report, time.Unix(60*minute, 0))
+	}
+	losses := rules.Verdict{Name: "two-losses", Until: 3_600_000}
+	const fired = "buys are paused: rule two-losses fired at 1970-01-01 00:00 and lasts until 1970-01-01 01:00"
+	r.Observer().Tick(&loop.TickEvent{Decision: &core.Decision{Facts: core.Facts{Rules: []rules.Verdict{losses}}}})
+	r.expect(fired)
+
+	r = newRecorder(t)
+	tick(0, losses)
+	tick(1)
+	tick(2, losses) // within quietTime
+	tick(60, losses)
+	tick(61)
+	r.expect(fired)
+	tick(62, losses)
+	r.expect(fired)
+
+	tick(63, rules.Verdict{Name: "month", Blind: true})
+	tick(64, rules.Verdict{Name: "month", Blind: true})
+	r.expect("buys are blocked: why")
 }
 
 func TestProblems(t *testing.T) {

@@ -14,6 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
@@ -35,15 +37,18 @@ type Notifier struct {
 
 	// path names the agent in a command, as the value of --agent.
 	path string
-	// about has the fields that all notifications share. base and quote are the market's assets, or "".
-	about       Notification
-	base, quote string
+	// about has the fields that all notifications share.
+	about Notification
+	units explain.Units
 
 	last     core.State       // as last seen
 	trades   []trade          // since then
 	request  *core.BuyRequest // as last seen
 	problems []*problem
 	lastBeat time.Time
+	// rules are those of the last tick. ruleAnnounced is when each rule was last announced.
+	rules         []rules.Verdict
+	ruleAnnounced map[string]time.Time
 	// started and ended are set by Started and Stopped.
 	started, ended bool
 	unclean        bool
@@ -67,7 +72,7 @@ func New(c *config.Config, log logr.Logger) *Notifier {
 	if e := spec.Venue.Exchange(); e != nil && e.Testnet { // Resource has no exchange in mode Paper
 		n.about.Mode = "Testnet"
 	}
-	n.base, n.quote, _ = strings.Cut(n.about.Market, "/")
+	n.units, n.ruleAnnounced = explain.UnitsOf(n.about.Market), map[string]time.Time{}
 	log = log.WithName("notify")
 	for _, to := range c.Notify.Receivers {
 		r := &receiver{endpoint: newEndpoint(to, log), queue: make(chan Notification, queueSize)}
@@ -104,7 +109,7 @@ func (n *Notifier) Observer() loop.Observer {
 	if n == nil {
 		return loop.Observer{}
 	}
-	return loop.Observer{Outcome: n.noteOutcome}
+	return loop.Observer{Outcome: n.noteOutcome, Tick: func(e *loop.TickEvent) { n.announceRules(e.Decision.Facts.Rules, time.Now()) }}
 }
 
 // Observe announces what has changed since the last report. It is report.Reporter.OnReport.

@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
@@ -28,13 +29,15 @@ type finding struct {
 
 // problemsOf returns what needs the owner's attention. It is all in the report, so every status shows
 // it too.
-func problemsOf(r *v1alpha1.Report) (all []finding) {
+func (n *Notifier) problemsOf(r *v1alpha1.Report) (all []finding) {
 	p := &r.Position
 	holds := p.Cost != ""
+	blind := slices.ContainsFunc(n.rules, func(v rules.Verdict) bool { return v.Blind })
 	for _, b := range r.Blocks {
 		// After a restart, the preflight waits for the end of the position.
 		awaitsSale := holds && b.Code == string(reason.PreflightNotPassed) && r.Preflight == v1alpha1.PreflightPending
-		if awaitsSale || explain.Routine(reason.Code(b.Code)) {
+		ruleWorks := b.Code == string(reason.OwnerRule) && !blind // see announceRules
+		if awaitsSale || ruleWorks || explain.Routine(reason.Code(b.Code)) {
 			continue
 		}
 		f := finding{code: b.Code, text: "buys are blocked: " + b.Message, remedy: b.Remedy, grace: usualGrace}
@@ -73,7 +76,7 @@ type problem struct {
 
 // announceProblems announces the problems that have begun or ended.
 func (n *Notifier) announceProblems(r *v1alpha1.Report, now time.Time) {
-	findings := problemsOf(r)
+	findings := n.problemsOf(r)
 	for _, f := range findings {
 		if !slices.ContainsFunc(n.problems, func(p *problem) bool { return p.code == f.code }) {
 			n.problems = append(n.problems, &problem{code: f.code})

@@ -52,6 +52,7 @@ type Options struct {
 // Page holds the state that is shown for an agent.
 type Page struct {
 	Options
+	units   explain.Units
 	records chan record
 	missed  atomic.Uint64 // records before this one did not fit into the queue
 
@@ -85,7 +86,7 @@ func New(o Options) *Page {
 	if o.History == nil {
 		o.History = history.New(history.Agent{})
 	}
-	p := &Page{Options: o, records: make(chan record, waitingRecords), trades: newTrades()}
+	p := &Page{Options: o, units: explain.UnitsOf(o.Market), records: make(chan record, waitingRecords), trades: newTrades()}
 	p.plots.reset()
 	return p
 }
@@ -217,7 +218,7 @@ func (p *Page) tick(t *core.Tick) {
 	case t.Denied != "" || t.Exit != "":
 		kind = "denied"
 	}
-	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})
+	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: p.why(t)})
 }
 
 func (p *Page) step(s *core.Step) {
@@ -226,7 +227,7 @@ func (p *Page) step(s *core.Step) {
 	if s.Exit != "" {
 		kind = string(core.Sell)
 	}
-	_, text, _ := strings.Cut(explain.Step(s), ": ") // the page shows the tick's number itself
+	_, text, _ := strings.Cut(p.units.Step(s), ": ") // the page shows the tick's number itself
 	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: "between ticks: " + text})
 }
 
@@ -243,7 +244,7 @@ func (p *Page) outcome(o *core.Outcome) {
 	}
 	for i, f := range o.Fills {
 		if i < 3 {
-			text += fmt.Sprintf(", %s at %s", f.Qty, f.Price)
+			text += fmt.Sprintf(", %s at %s", p.units.Quantity(f.Qty.String()), p.units.Price(f.Price.String()))
 		}
 	}
 	p.plots.outcome(o)

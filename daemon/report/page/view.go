@@ -11,7 +11,6 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
@@ -74,8 +73,8 @@ func (p *Page) addActivity(s activity) {
 }
 
 // why returns a tick's signal and its outcome, without the tick's number.
-func why(t *core.Tick) string {
-	_, text, _ := strings.Cut(explain.Tick(t), ": ")
+func (p *Page) why(t *core.Tick) string {
+	_, text, _ := strings.Cut(p.units.Tick(t), ": ")
 	return text
 }
 
@@ -143,10 +142,9 @@ func (p *Page) contents(s *report.Status) *contents {
 		c.Preflight = append(c.Preflight, row)
 	}
 	if t := p.last; t != nil {
-		c.Why = plain(why(t))
+		c.Why = plain(p.why(t))
 		c.Guards = guards(t, s.Report)
-		c.Cards = cards(t, s.Report)
-		addUnits(c.Cards, p.Market)
+		c.Cards = cards(p.units, t, s.Report)
 	}
 	return c
 }
@@ -188,11 +186,11 @@ func state(s *report.Status) (level, text string) {
 	return "good", "Trading: flat"
 }
 
-func cards(t *core.Tick, r *v1alpha1.Report) []fact {
+func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	f := t.Facts
 	position := fact{Name: "Position", Value: t.Position.String(), Small: "flat"}
 	if t.Position > 0 {
-		position.Small = fmt.Sprintf("if sold now: %s after all costs", signed(f.Profit.Profit))
+		position.Small = fmt.Sprintf("if sold now: %s after all costs", u.PnL(f.Profit.Profit.String()))
 	}
 	switch {
 	case r == nil || r.Position.Quantity == "":
@@ -201,54 +199,34 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	case r.Position.Quantity != position.Value: // a tick's record precedes its fills, and a stop between ticks
 		position.Value, position.Small = r.Position.Quantity, "changed since the last tick"
 	}
-	equity := fact{Name: "Equity", Value: explain.Amount(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
-	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
+	position.Value = u.Quantity(position.Value)
+	equity := fact{Name: "Equity", Value: u.Money(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
+	price := fact{Name: "Price", Value: u.Price(f.Price.String()), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	if !f.Fresh.OK {
 		price.Value = v1alpha1.QuantityUnknown
 	}
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.Mark != "" {
 		p := &r.Position
-		value, rest, _ := strings.Cut(explain.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid), ", ")
+		value, rest, _ := strings.Cut(u.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid), ", ")
 		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
 	}
 	if r != nil && r.ExchangeStop != nil {
 		stop := fact{Name: "Exchange stop", Value: "none"}
 		if s := r.ExchangeStop; s.Open() {
-			stop.Value, stop.Small = explain.Amount(s.Trigger), fmt.Sprintf("%s, for %s", s.State, s.Quantity)
+			stop.Value, stop.Small = u.Price(s.Trigger), fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity))
 		}
 		all = append(all, stop)
 	}
 	if r != nil && r.Position.RealizedPnL != "" {
-		all = append(all, fact{Name: "Realized PnL", Value: explain.Amount(r.Position.RealizedPnL),
-			Small: "after all costs" + explain.Burned(r.Position.Burned)})
+		all = append(all, fact{Name: "Realized PnL", Value: u.PnL(r.Position.RealizedPnL),
+			Small: "after all costs" + u.Burned(r.Position.Burned)})
 	}
 	if r != nil && r.MaxLossPerDay != "" {
-		all = append(all, fact{Name: "PnL today", Value: explain.Amount(r.Position.PnLToday), Small: "capital: " + explain.Amount(r.Capital)},
-			fact{Name: "Max loss per day", Value: explain.Amount(r.MaxLossPerDay), Small: explain.Gap(r.Position.Value)})
+		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday), Small: "capital: " + u.Money(r.Capital)},
+			fact{Name: "Max loss per day", Value: u.Money(r.MaxLossPerDay), Small: u.Gap(r.Position.Value)})
 	}
 	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
-}
-
-// addUnits adds its currency to the name of each card with an amount. market is BASE/QUOTE, or "".
-func addUnits(cards []fact, market string) {
-	base, quote, known := strings.Cut(market, "/")
-	for i := range cards {
-		switch c := &cards[i]; {
-		case !known || c.Name == "Tick":
-		case c.Name == "Position":
-			c.Name += ", " + base
-		default:
-			c.Name += ", " + quote
-		}
-	}
-}
-
-func signed(v fixed.Value) string {
-	if v > 0 {
-		return "+" + explain.Amount(v.String())
-	}
-	return explain.Amount(v.String())
 }
 
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }

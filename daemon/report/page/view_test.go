@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
@@ -43,15 +44,15 @@ func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 		options Options
 		cards   []string
 	}{
-		{Options{Market: "ETH/USD", RealMoney: true}, []string{"Price, USD", "Position, ETH", "Equity, USD", "Tick"}},
-		{Options{}, []string{"Price", "Position", "Equity", "Tick"}},
+		{Options{Market: "ETH/USD", RealMoney: true}, []string{"unknown", "0 ETH", "0 USD", "0"}},
+		{Options{}, []string{"unknown", "0", "0", "0"}},
 	} {
 		p := New(test.options)
 		p.last = &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}
 		c := p.contents(&report.Status{})
 		var cards []string
 		for _, card := range c.Cards {
-			cards = append(cards, card.Name)
+			cards = append(cards, card.Value)
 		}
 		if !slices.Equal(cards, test.cards) || c.RealMoney != test.options.RealMoney {
 			t.Errorf("expected %q and real money %t, found %q and %t", test.cards, test.options.RealMoney, cards, c.RealMoney)
@@ -60,7 +61,7 @@ func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 }
 
 func TestAPriceWithoutAQuorumIsUnknown(t *testing.T) {
-	if price := cards(&core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, nil)[0]; price.Value != "unknown" {
+	if price := cards(explain.Units{}, &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, nil)[0]; price.Value != "unknown" {
 		t.Errorf("expected an unknown price, found %+v", price)
 	}
 }
