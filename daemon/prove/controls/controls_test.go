@@ -138,7 +138,7 @@ func TestEveryFieldAndCodeHasACauseOrIsListed(t *testing.T) {
 }
 
 func TestTheDocsListTheGaps(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/specs.md")
+	page, err := os.ReadFile("../../../docs/guarantee-tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,6 +147,6 @@ func TestTheDocsListTheGaps(t *testing.T) {
 		fmt.Fprintf(&table, "| %s | `%s` |\n", gap.Kind, strings.Join(gap.Names, "`, `"))
 	}
 	if !strings.Contains(string(page), table.String()) {
-		t.Errorf("expected these rows in docs/specs.md:\n%s", table.String())
+		t.Errorf("expected these rows in docs/guarantee-tests.md:\n%s", table.String())
 	}
 }
