@@ -1,6 +1,6 @@
 // Package binancetest is a fake of Binance's spot REST API for one symbol. It checks signatures,
 // timestamps, request weights and filters, keeps balances, fills orders and triggers stops. It
-// shares no code with package binance. docs/comparisons.md lists what it was compared with.
+// shares no code with package binance. docs/guarantee-tests.md lists what it was compared with.
 package binancetest
 
 import (
