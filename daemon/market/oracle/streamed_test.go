@@ -376,7 +376,8 @@ func TestAnExchangeMayAskForANewConnection(t *testing.T) {
 	}
 }
 
-// TestWhatOthersReported has the situations of ten public bug reports. docs/guarantee-tests.md lists them.
+// TestWhatOthersReported has the situations of ten public bug reports. docs/guarantee-tests.md
+// lists them.
 func TestWhatOthersReported(t *testing.T) {
 	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`
 	change := func(f *feed, changes string) {

@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// TestPublicBugReports tries what the users of other clients have met. docs/guarantee-tests.md cites the
-// reports.
+// TestPublicBugReports tries what the users of other clients have met. docs/guarantee-tests.md
+// cites the reports.
 func TestPublicBugReports(t *testing.T) {
 	for name, run := range map[string]func(*market){
 		"sell below the percent filter": func(m *market) {
