@@ -87,6 +87,7 @@ release: ## All that users of a version need, into bin/release; VERSION=v1.2.3 R
 screenshots: build ## Pictures of the daemon's page in every state, into bin/screenshots and docs; needs chromium
 	@go run -C hack/test/integration ./browser/screenshots -taud $(CURDIR)/bin/taud -out $(CURDIR)/bin/screenshots
 	@cp bin/screenshots/trading-1280.webp docs/page.webp
+	@cp bin/screenshots/report.webp docs/report.webp
 
 .PHONY: generate
 generate: ## Deepcopy code, CRD, JSON Schema, RBAC and docs/configuration.md from the Go types

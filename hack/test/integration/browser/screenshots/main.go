@@ -1,5 +1,5 @@
 // Command screenshots takes pictures of the daemon's page in each state: at the start, trading, in
-// quarantine, halted, and after 100,000 ticks.
+// quarantine, halted, and after 100,000 ticks. It also takes one of a backtest's report.
 //
 //	make screenshots
 //
@@ -67,6 +67,9 @@ func take(ctx context.Context, taud, out string) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
 	if err := os.MkdirAll(out, 0o750); err != nil {
 		return err
+	}
+	if err := takeReport(ctx, b, taud, work, out); err != nil {
+		return fmt.Errorf("report: %w", err)
 	}
 	ran, err := backtest(ctx, taud, work)
 	if err != nil {
