@@ -16,9 +16,17 @@ import (
 
 const root = "../../../.."
 
+// crossover writes the agent of docs/strategies.md, with which later pages continue.
+const crossover = `mkdir mine && cd mine
+for file in agent.yaml cross.py; do
+  sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/strategies.md >$file
+done`
+
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/backtest.md": "taud init agent\ncd agent",
+	"docs/backtest.md": crossover,
+	"docs/data.md":     crossover,
+	"docs/search.md":   crossover,
 	"docs/recovery.md": "taud init agent\ncd agent\ntaud run\nctrl_c",
 }
 

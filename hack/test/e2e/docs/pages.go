@@ -43,6 +43,8 @@ var notRun = map[string]string{
 	"docker ":                 "it needs a container engine and a registry",
 	"TAUD_TAU_BINARY=":        "it needs the Tau binary, which this project may not ship",
 	"--config eth-usd":        "it needs exchanges; TestGoingLiveWithAPreflightAtEachStep takes the same steps against our fakes",
+	"taud download":           "it needs an exchange; the tests of daemon/market/candle/exchange download from a fake",
+	"bitstamp-ETH-USD-1d.csv": "it is the file of that download",
 	"ft-agent":                "it needs freqtrade, which no test may contain; TestAFreqtradeClassGivesItsSignals uses a stand-in",
 	"monitoring.enabled=true": "it needs the Prometheus operator; hack/test/integration/monitoring runs what the chart makes",
 }
@@ -284,7 +286,7 @@ func missing(shown, printed string, exact bool) string {
 		return varies.ReplaceAllString(line, "0")
 	}
 	rest := strings.Split(printed, "\n")
-	for line := range strings.Lines(shown) {
+	for line := range strings.Lines(strings.ReplaceAll(shown, "\\\n", " ")) {
 		if strings.HasPrefix(line, "$ ") || strings.TrimSpace(line) == "" {
 			continue
 		}
