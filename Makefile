@@ -42,7 +42,7 @@ test: ## Every package once, with a real API server and helm; needs no root
 	@hack/test/run test
 
 .PHONY: lint
-lint: ## Linters, generated code, shellcheck, and a build for macOS
+lint: ## Linters, generated code, shellcheck, the links of the docs, and a build for macOS
 	@hack/lint
 
 .PHONY: test-long
@@ -83,6 +83,11 @@ image: ## The images of operator and daemon, bin/taudaemon.tar and bin/taud.tar,
 release: ## All that users of a version need, into bin/release; VERSION=v1.2.3 REGISTRY=... DOWNLOADS=... KEY=file
 	@go run -C hack/release .
 
+.PHONY: docs
+docs: ## The documentation as a site with search, into bin/site
+	@hack/site/build
+	@echo 'To read it: python3 -m http.server --bind 127.0.0.1 --directory bin/site 8000, then open http://127.0.0.1:8000'
+
 .PHONY: screenshots
 screenshots: build ## Pictures of the daemon's page in every state, into bin/screenshots and docs; needs chromium
 	@go run -C hack/test/integration ./browser/screenshots -taud $(CURDIR)/bin/taud -out $(CURDIR)/bin/screenshots
@@ -90,7 +95,7 @@ screenshots: build ## Pictures of the daemon's page in every state, into bin/scr
 	@cp bin/screenshots/report.webp docs/report.webp
 
 .PHONY: generate
-generate: ## Deepcopy code, CRD, JSON Schema, RBAC and docs/configuration.md from the Go types
+generate: ## Deepcopy code, CRD, JSON Schema, RBAC and the reference pages, from the Go code
 	@hack/generate.sh
 
 .PHONY: clean

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # hack/generate.sh generates what follows from Go types: the deepcopy code, the CRDs, the manager's
-# ClusterRole, the CRDs' reference pages and the JSON Schema. It copies the CRDs, the RBAC rules, the
+# ClusterRole, the reference pages and the JSON Schema. It copies the CRDs, the RBAC rules, the
 # alerts and the dashboards into the Helm chart, because a chart can only read its own files.
 #
 #   hack/generate.sh           writes them into the tree
@@ -28,7 +28,10 @@ generated=(
 	config/crd/taudaemon.schema.json
 	config/rbac/role.yaml
 	charts/taudaemon/files
+	docs/commands.md
 	docs/configuration.md
+	docs/metrics.md
+	docs/reasons.md
 	docs/risk-policy-reference.md
 )
 
@@ -46,8 +49,12 @@ api=./api/v1alpha1
 "$work/controller-gen" rbac:roleName=taudaemon-manager paths=./controllers output:rbac:dir=config/rbac
 cd "$root"
 mkdir -p "$work/tree/docs"
-go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/docs/configuration.md"
-go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_riskpolicies.yaml" >"$work/tree/docs/risk-policy-reference.md"
+go build -ldflags '-s -w' -o "$work/" ./hack/reference ./daemon/cmd/taud ./controllers/cmd/kubectl-tau
+"$work/reference" "$work" "$work/tree"
+# The wording of the reason codes is private to its package, so a test there writes their page.
+go test -c -vet=off -o "$work/explain.test" ./daemon/explain
+(cd "$work/tree/daemon/explain" && "$work/explain.test" -test.run TestTheReferencePageIsUpToDate -update) >"$work/log" ||
+	{ cat "$work/log" >&2 && exit 1; }
 go run ./hack/crdschema <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/config/crd/taudaemon.schema.json"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"

@@ -40,6 +40,7 @@ jobs:
           docker run --rm --privileged --cgroupns=host --shm-size=1g --volume /var/lib --env TARGETS \
             --volume "$PWD:/src" --workdir /src --volume "$(go env GOROOT):/usr/local/go:ro" debian:12 bash -ec '
               apt-get -qq update
-              apt-get -qq install -y --no-install-recommends ca-certificates git make >/dev/null
+              apt-get -qq install -y --no-install-recommends ca-certificates git make python3-venv >/dev/null
+              python3 -m venv /opt/mkdocs && /opt/mkdocs/bin/pip -q install -r hack/site/requirements.txt
               git config --global --add safe.directory /src
-              PATH=$PATH:/usr/local/go/bin .ci/run $TARGETS'
+              PATH=$PATH:/usr/local/go/bin:/opt/mkdocs/bin .ci/run $TARGETS'

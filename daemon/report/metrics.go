@@ -79,6 +79,12 @@ func (m *Metrics) handler() http.Handler {
 	})
 }
 
+// AllMetrics returns a registry with every metric that a daemon can export. docs/metrics.md is
+// generated from it.
+func AllMetrics() *prometheus.Registry {
+	return newMetrics(&Server{}, &Options{DroppedLogLines: func() uint64 { return 0 }}).registry
+}
+
 func newMetrics(s *Server, o *Options) *Metrics {
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),

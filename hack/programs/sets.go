@@ -79,6 +79,10 @@ var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 	name: "shellcheck", programs: []string{"shellcheck"}, versionFlag: "--version", oldest: "v0.9",
 	conda: []string{"shellcheck=0.11.0"},
 }, {
+	// A mkdocs in PATH needs the theme Material in its own Python environment.
+	name: "mkdocs", programs: []string{"mkdocs"}, versionFlag: "--version", oldest: "v1.6",
+	conda: []string{"mkdocs-material=9.7.6", "mkdocs=1.6.1", "pymdown-extensions=10.21", "markdown=3.11", "pygments=2.21.0", "python=3.12"},
+}, {
 	// Image volumes need containerd 2.1. conda-forge has none.
 	name: "containerd", programs: []string{"containerd", "containerd-shim-runc-v2", "ctr"}, versionFlag: "--version", oldest: "v2.1",
 	downloads: []download{withChecksumFile(

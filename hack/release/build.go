@@ -18,8 +18,7 @@ var packages = map[string]string{
 	manager: "./controllers/cmd/manager", taud: "./daemon/cmd/taud", plugin: "./controllers/cmd/kubectl-tau",
 }
 
-// platform is a system with the programs that it gets. The daemon confines its children with what
-// only Linux has.
+// platform is a system with the programs that it gets. The operator runs only in its image.
 type platform struct {
 	os, arch string
 	programs []string
@@ -28,8 +27,8 @@ type platform struct {
 var platforms = []platform{
 	{"linux", "amd64", []string{manager, taud, plugin}},
 	{"linux", "arm64", []string{manager, taud, plugin}},
-	{"darwin", "amd64", []string{plugin}},
-	{"darwin", "arm64", []string{plugin}},
+	{"darwin", "amd64", []string{taud, plugin}},
+	{"darwin", "arm64", []string{taud, plugin}},
 }
 
 // program returns the path of a built program.

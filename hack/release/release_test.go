@@ -142,6 +142,7 @@ func TestARelease(t *testing.T) {
 	t.Run("the public key verifies every signature", func(t *testing.T) { checkSignatures(t, r) })
 	t.Run("an image has both architectures and says its origin", func(t *testing.T) { checkImage(t, r) })
 	t.Run("krew finds the plugin in its archive", func(t *testing.T) { checkPlugin(t, r) })
+	t.Run("taud has an archive with a checksum for Linux and macOS", func(t *testing.T) { checkDaemon(t, r) })
 	t.Run("the list of parts names version and modules", func(t *testing.T) { checkParts(t, r) })
 	t.Run("helm installs the images of the release", func(t *testing.T) { checkChart(t, r) })
 }
@@ -371,25 +372,47 @@ func checkPlugin(t *testing.T, r *release) {
 		if sum := fmt.Sprintf("%x", sha256.Sum256(packed)); !ours || sum != p.SHA256 {
 			t.Errorf("%s: expected the checksum %s, found %s", p.URI, p.SHA256, sum)
 		}
-		zipped, err := gzip.NewReader(bytes.NewReader(packed))
-		if err != nil {
-			t.Fatal(err)
-		}
-		var names []string
-		for files := tar.NewReader(zipped); ; {
-			header, err := files.Next()
-			if errors.Is(err, io.EOF) {
-				break
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			names = append(names, header.Name)
-		}
+		names := archived(t, packed)
 		if !slices.Equal(names, []string{p.Bin, "LICENSE"}) {
 			t.Errorf("%s: expected %s and LICENSE, found %v", file, p.Bin, names)
 		}
 	}
+}
+
+func checkDaemon(t *testing.T, r *release) {
+	sums := string(r.read(t, "SHA256SUMS"))
+	for _, system := range []string{"linux_amd64", "linux_arm64", "darwin_amd64", "darwin_arm64"} {
+		file := "taud_v1.2.3_" + system
+		if names := archived(t, r.read(t, file+".tar.gz")); !slices.Equal(names, []string{"taud", "LICENSE", "LICENSE.uplot"}) {
+			t.Errorf("%s: expected taud and two licenses, found %v", file, names)
+		}
+		for _, name := range []string{file + ".tar.gz", file + ".cdx.json"} {
+			if !strings.Contains(sums, "  "+name+"\n") {
+				t.Errorf("expected %s in SHA256SUMS, found\n%s", name, sums)
+			}
+		}
+	}
+}
+
+// archived returns the names of the files in a tar.gz.
+func archived(t *testing.T, packed []byte) []string {
+	t.Helper()
+	zipped, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for files := tar.NewReader(zipped); ; {
+		header, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, header.Name)
+	}
+	return names
 }
 
 func checkParts(t *testing.T, r *release) {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode"
 
 	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -93,76 +92,6 @@ func commandsInTextExist(t *testing.T, pages []docs.Page, repository string) {
 					t.Errorf("%s: `%s`: expected the flag %s in the command's help, found none", p.Name, match[1], flag)
 				}
 			}
-		}
-	}
-}
-
-var (
-	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	heading = regexp.MustCompile(`(?m)^#+ (.+)$`)
-)
-
-// anchor returns the name that GitHub gives to a heading.
-func anchor(heading string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r == ' ':
-			return '-'
-		case r == '-' || r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r):
-			return unicode.ToLower(r)
-		}
-		return -1
-	}, heading)
-}
-
-func TestEachLinkLeadsSomewhere(t *testing.T) {
-	read := func(file string) string {
-		text, err := os.ReadFile(filepath.Join(root, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	texts := map[string]string{}
-	for _, p := range docs.Pages(t, root) {
-		texts[p.Name] = p.Text
-	}
-	for _, other := range []string{"CONTRIBUTING.md", "charts/taudaemon/README.md", "hack/cluster/README.md"} {
-		texts[other] = read(other)
-	}
-	for page, text := range texts {
-		for _, match := range link.FindAllStringSubmatch(text, -1) {
-			if strings.Contains(match[1], "://") {
-				continue
-			}
-			file, part, _ := strings.Cut(match[1], "#")
-			if file = filepath.Join(filepath.Dir(page), file); strings.HasPrefix(match[1], "#") {
-				file = page
-			}
-			if _, err := os.Stat(filepath.Join(root, file)); err != nil {
-				t.Errorf("%s: the link %s leads nowhere", page, match[1])
-				continue
-			}
-			if part == "" {
-				continue
-			}
-			headings := heading.FindAllStringSubmatch(read(file), -1)
-			if !slices.ContainsFunc(headings, func(h []string) bool { return anchor(h[1]) == part }) {
-				t.Errorf("%s: the link %s leads to no heading", page, match[1])
-			}
-		}
-	}
-}
-
-func TestTheIndexHasEveryPage(t *testing.T) {
-	index, err := os.ReadFile(root + "/docs/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range docs.Pages(t, root) {
-		folder, file := filepath.Split(p.Name)
-		if folder == "docs/" && file != "README.md" && !strings.Contains(string(index), "]("+file+")") {
-			t.Errorf("expected a link to %s in docs/README.md, found none", file)
 		}
 	}
 }

@@ -1,13 +1,8 @@
-// Command crdref renders a CRD as a reference page, with one table for each object of its spec and
-// status. hack/generate.sh runs it.
-//
-//	go run ./hack/crdref <CRD.yaml >docs/configuration.md
 package main
 
 import (
+	"cmp"
 	"fmt"
-	"io"
-	"log"
 	"maps"
 	"os"
 	"regexp"
@@ -18,17 +13,25 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// head follows the name of the kind.
-const head = ` reference
+const manifestIntro = `This page lists every field of a TauDaemon, the manifest of one agent. The same file serves a
+backtest, a host and a cluster. You write [spec](#spec), and in a cluster the operator writes
+[status](#status). For a first manifest, see the [quick start](quick-start.md).
+`
 
-This page lists every field of the manifest. It is generated from the CRD by ` + "`make generate`" + `.
+const policyIntro = `This page lists every field of a RiskPolicy, which limits the Live agents of a namespace.
+[Several markets and a risk policy](risk-policy.md) shows how to use one.
+`
 
+const notation = `
 - A required field must be set only if the object that contains it is.
 - A decimal is a whole number, or a number in quotes such as "0.02". It has at most nine digits on
   each side of the point.
 - A duration is a number with the unit ms, s, m or h, such as 250ms, 1.5s or 5m.
 - 100 basis points (bps) are 1 %.
 `
+
+// firstSections are the sections that every user needs. The others follow in alphabetical order.
+var firstSections = []string{"spec.economics", "spec.strategy", "spec.risk", "spec.tick", "spec.oracle", "spec.venue"}
 
 type schema = apiextensionsv1.JSONSchemaProps
 
@@ -41,48 +44,84 @@ var kubernetesTypes = map[string]string{
 // formats maps the start of a validation message that many strings share to the name of their type.
 var formats = map[string]string{"must be a whole number, or a decimal number": "decimal", "must be a duration in ms": "duration"}
 
-// defaultSentence ends a description for kubectl explain. The page has a column for it.
+// defaultSentence ends a description for kubectl explain. The page shows it with the type.
 var defaultSentence = regexp.MustCompile(` Default: \S+\.$`)
 
-func main() {
-	text, err := io.ReadAll(os.Stdin)
+// crdPage returns the page of the CRD in a file: a section for each object, and in it a heading for
+// each field, so that the site's search finds the field.
+func crdPage(title, intro, file string) (string, error) {
+	text, err := os.ReadFile(file)
 	if err != nil {
-		log.Fatal(err)
+		return "", err
 	}
 	var crd apiextensionsv1.CustomResourceDefinition
 	if err := yaml.UnmarshalStrict(text, &crd); err != nil {
-		log.Fatal(err)
+		return "", fmt.Errorf("%s: %w", file, err)
 	}
 	if len(crd.Spec.Versions) != 1 {
-		log.Fatalf("expected a CRD with one version, found %d", len(crd.Spec.Versions))
+		return "", fmt.Errorf("%s: expected a CRD with one version, found %d", file, len(crd.Spec.Versions))
 	}
-	fmt.Print("# ", crd.Spec.Names.Kind, head)
+	page := head(title, "the comments in api/v1alpha1") + intro + notation
 	for _, name := range []string{"spec", "status"} {
-		printObject(name, crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[name])
+		page += "\n## " + name + "\n" + fields(name, crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[name])
 	}
+	return page, nil
 }
 
-// printObject prints the table of an object's fields, and then those of the objects in it.
-func printObject(path string, object schema) {
-	fmt.Printf("\n## %s\n\n| field | type | default | valid values | description |\n| --- | --- | --- | --- | --- |\n", path)
-	names := slices.Sorted(maps.Keys(object.Properties))
-	for _, name := range names {
-		field := object.Properties[name]
-		kind, valid := describe(path, name, field)
-		value := ""
+// fields returns links to an object's sections, its plain fields, and then those sections.
+func fields(path string, object schema) string {
+	rank := func(name string) int {
+		if i := slices.Index(firstSections, path+"."+name); i >= 0 {
+			return i - len(firstSections)
+		}
 		if slices.Contains(object.Required, name) {
-			value = "**required**"
-		} else if field.Default != nil && field.Type != "object" && field.Type != "array" {
-			value = "`" + string(field.Default.Raw) + "`"
+			return 0
 		}
-		description := defaultSentence.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
-		fmt.Printf("| `%s` | %s | %s | %s | %s |\n", name, kind, value, escape(strings.Join(valid, "; ")), escape(description))
+		return 1
 	}
+	names := slices.SortedFunc(maps.Keys(object.Properties), func(a, b string) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a, b)) })
+
+	var links []string
+	var plain, sections strings.Builder
 	for _, name := range names {
-		if inner := element(object.Properties[name]); hasTable(name, inner) {
-			printObject(path+"."+name, inner)
+		field, inner := object.Properties[name], path+"."+name
+		text := entry(name, field, slices.Contains(object.Required, name))
+		if !hasSection(name, element(field)) {
+			fmt.Fprintf(&plain, "\n#### %s\n%s", inner, text)
+			continue
 		}
+		level := "###"
+		if path == "spec" {
+			level = "##"
+		}
+		links = append(links, link(name, inner))
+		fmt.Fprintf(&sections, "\n%s %s\n%s%s", level, inner, text, fields(inner, element(field)))
 	}
+	if len(links) == 0 {
+		return plain.String()
+	}
+	return "\nSections: " + strings.Join(links, " · ") + "\n" + plain.String() + sections.String()
+}
+
+// entry returns a line with a field's type, default and valid values, and then its description.
+func entry(name string, field schema, required bool) string {
+	kind, valid := describe(name, field)
+	facts := []string{"*" + kind + "*"}
+	if required {
+		facts = append(facts, "**required**")
+	} else if field.Default != nil && field.Type != "object" && field.Type != "array" {
+		facts = append(facts, "default `"+strings.Trim(string(field.Default.Raw), `"`)+"`")
+	}
+	text := "\n" + escape(strings.Join(append(facts, valid...), " · ")) + "\n"
+
+	description := defaultSentence.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
+	if description == "" {
+		return text
+	}
+	if rest, found := strings.CutPrefix(description, name); found {
+		description = "`" + name + "`" + rest
+	}
+	return text + "\n" + escape(description) + "\n"
 }
 
 // element returns the schema of a list's items, or else the field's own.
@@ -99,17 +138,17 @@ func isReference(object schema) bool {
 	return named && len(object.Properties) == 1
 }
 
-func hasTable(name string, object schema) bool {
+func hasSection(name string, object schema) bool {
 	return len(object.Properties) > 0 && kubernetesTypes[name] == "" && !isReference(object)
 }
 
 // describe returns a field's type and the constraints on its value. Rules that relate several
 // fields are left to the descriptions.
-func describe(path, name string, field schema) (kind string, valid []string) {
+func describe(name string, field schema) (kind string, valid []string) {
 	s := element(field)
 	switch kind = s.Type; {
-	case hasTable(name, s):
-		return plural(field, fmt.Sprintf("[object](#%s)", strings.ToLower(strings.ReplaceAll(path+name, ".", ""))), nil)
+	case hasSection(name, s):
+		return plural(field, "object", nil)
 	case kubernetesTypes[name] != "":
 		return plural(field, "Kubernetes "+kubernetesTypes[name], nil)
 	case isReference(s):
@@ -124,7 +163,7 @@ func describe(path, name string, field schema) (kind string, valid []string) {
 		for _, v := range s.Enum {
 			values = append(values, "`"+strings.Trim(string(v.Raw), `"`)+"`")
 		}
-		valid = append(valid, strings.Join(values, ", "))
+		valid = append(valid, "one of "+strings.Join(values, ", "))
 	}
 	for _, rule := range s.XValidations {
 		valid = append(valid, strings.TrimPrefix(rule.Message, "must be "))
@@ -162,5 +201,3 @@ func bounds[T int64 | float64](low, high *T, unit string) []string {
 	return nil
 }
 
-// escape keeps Markdown from reading a text as a table cell's end, as HTML or as a formula.
-var escape = strings.NewReplacer("|", `\|`, "<", `\<`, "$", `\$`).Replace

@@ -1,0 +1,106 @@
+"""MkDocs hooks that make a site of Markdown that was written to be read in the repository.
+
+The navigation is docs/README.md: a part for each "##" heading, and a page for each list item that
+begins with a link.
+
+A link may leave docs/. The repository has no public address, so the site gets a copy of the target
+below repository/: Markdown as a page, source code as a listing, and a folder as a list of its files.
+Every Markdown file is included, so MkDocs checks the anchors of all of them.
+"""
+
+import logging
+import posixpath
+import re
+import subprocess
+from pathlib import Path
+
+from mkdocs.structure.files import File, InclusionLevel
+
+ROOT = Path(__file__).resolve().parents[2]
+IMAGES = (".gif", ".jpg", ".png", ".svg", ".webp")
+
+# Code is matched too, so that what looks like a link in it is skipped.
+LINK = re.compile(
+    r"^```.*?^```$|`[^`]+`"
+    r'|(?P<before>\]\(|\b(?:src|srcset)=")(?P<path>[^\s)"#:]+)(?=[)"#]| ")',
+    re.MULTILINE | re.DOTALL,
+)
+
+log = logging.getLogger("mkdocs.hooks")
+
+
+def site_path(path):
+    """Returns where a file or folder of the repository is among the site's sources."""
+    if path == "docs" or path.startswith("docs/"):
+        inside = posixpath.relpath(path, "docs")
+        return posixpath.normpath(inside + "/README.md") if (ROOT / path).is_dir() else inside
+    # Web servers hide names that begin with a dot.
+    copy = "repository/" + re.sub(r"(^|/)\.", r"\1_", path)
+    return copy if path.endswith((".md", *IMAGES)) else copy + ".md"
+
+
+def on_config(config):
+    config.nav = [{"Home": "README.md"}]
+    for part in (ROOT / "docs/README.md").read_text("utf-8").split("\n## ")[1:]:
+        items = re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE)
+        pages = [{title: site_path(posixpath.normpath("docs/" + path))} for title, path in items]
+        config.nav.append({part.partition("\n")[0]: pages})
+
+
+def on_files(files, config):
+    known = repository_paths()
+    todo = sorted(path for path in known if path.endswith(".md") and "/testdata/" not in path)
+    done = set()
+    while todo:
+        path = todo.pop()
+        if path in done:
+            continue
+        done.add(path)
+        file = files.get_file_from_path(site_path(path))
+        if file is None:
+            file = File.generated(config, site_path(path), content=copy(path, known), inclusion=InclusionLevel.NOT_IN_NAV)
+            files.append(file)
+        if path.endswith(".md"):
+            file.content_string, targets = relink(path, known)
+            todo += targets
+
+
+def repository_paths():
+    """Returns the files that git has or would add, and their folders."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = subprocess.check_output(command, cwd=ROOT, encoding="utf-8").split("\0")
+    files = [Path(name) for name in names if (ROOT / name).is_file()]
+    return {path.as_posix() for file in files for path in (file, *file.parents)}
+
+
+def relink(page, known):
+    """Returns a page's text with links for the site, and the paths that they lead to."""
+    targets = []
+
+    def replace(match):
+        if not match["path"]:
+            return match[0]
+        target = posixpath.normpath(posixpath.join(posixpath.dirname(page), match["path"]))
+        if target not in known:
+            log.warning("%s: the link %s leads nowhere", page, match["path"])
+            return match[0]
+        targets.append(target)
+        return match["before"] + relative(target, page)
+
+    return LINK.sub(replace, (ROOT / page).read_text("utf-8")), targets
+
+
+def relative(target, page):
+    return posixpath.relpath(site_path(target), posixpath.dirname(site_path(page)) or ".")
+
+
+def copy(path, known):
+    """Returns the site's source for a file or folder outside docs/."""
+    if path.endswith((".md", *IMAGES)):
+        return (ROOT / path).read_bytes()
+    head = f"---\nsearch:\n  exclude: true\n---\n\n# {path}\n\n"
+    if (ROOT / path).is_dir():
+        names = sorted(posixpath.relpath(other, path) for other in known if posixpath.dirname(other) == path)
+        return head + "This folder of the repository contains:\n\n" + "".join(f"- `{name}`\n" for name in names)
+    language = Path(path).suffix.lstrip(".") or "text"
+    return f"{head}``````{language}\n{(ROOT / path).read_text('utf-8', 'replace')}\n``````\n"
