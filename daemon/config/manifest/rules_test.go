@@ -27,7 +27,13 @@ func TestTheRulesOfTheDocsAreProven(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	risks := []string{regexp.MustCompile("(?s)```yaml\n(rules:.*?)```").FindStringSubmatch(string(page))[1]}
+	var risks []string
+	for _, example := range regexp.MustCompile("(?s)```yaml\n(rules:.*?)```").FindAllStringSubmatch(string(page), -1) {
+		risks = append(risks, example[1])
+	}
+	if len(risks) == 0 {
+		t.Fatal("expected examples of rules, found none")
+	}
 	_, facts, _ := strings.Cut(string(page), "| fact | meaning |")
 	facts, _, _ = strings.Cut(facts, "\n\n")
 	for _, fact := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(facts, -1) {
