@@ -15,6 +15,13 @@ import (
 
 const root = "../../../.."
 
+// runningFlat starts an agent that never holds a position, because nobody approves its buys.
+const runningFlat = `mkdir agent
+cd agent
+echo '{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: first},
+  spec: {tick: {interval: 1s}, economics: {tradeQuantity: "1"}, risk: {approval: {}}}}' >agent.yaml
+taud run`
+
 // crossover writes the agent of docs/strategies.md, with which later pages continue.
 const crossover = `mkdir mine && cd mine
 for file in agent.yaml cross.py; do
@@ -23,10 +30,13 @@ done`
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/backtest.md": crossover,
-	"docs/data.md":     crossover,
-	"docs/search.md":   crossover,
-	"docs/recovery.md": "taud init agent\ncd agent\ntaud run\nctrl_c",
+	"docs/backtest.md":        crossover,
+	"docs/data.md":            crossover,
+	"docs/search.md":          crossover,
+	"docs/recovery.md":        "taud init agent\ncd agent\ntaud run\nctrl_c",
+	"docs/live.md":            "taud init eth\ncd eth\ncp ../config/samples/05-dry-run-then-live/1-dry-run.yaml eth-usd.yaml",
+	"docs/stop-everything.md": runningFlat,
+	"docs/trades.md":          "taud init agent\ncd agent",
 }
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
