@@ -35,7 +35,7 @@ import (
 // silentAt is the tick at which the prices stop for a while, which leads to a quarantine.
 const (
 	ticks, silentAt = 100_000, 900
-	interval        = 250                 // milliseconds
+	interval        = 250                // milliseconds
 	capital         = 10_000 * fixed.One // as in the manifest of taud init
 )
 

@@ -42,5 +42,9 @@ func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string)
 	if err := b.Eval(`for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.remove()`); err != nil {
 		return err
 	}
+	// The picture takes its height from the last layout, so wait for one without the tables.
+	if err := b.Until(`document.documentElement.scrollHeight < 2000`); err != nil {
+		return err
+	}
 	return b.Screenshot(filepath.Join(out, "report."+*format))
 }
