@@ -190,7 +190,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			if c := found(v1alpha1.ConditionHealthy); string(c.Status)+" "+c.Reason != test.health {
 				t.Errorf("Healthy: expected %s, found %s %s (%s)", test.health, c.Status, c.Reason, c.Message)
 			}
-			// The table of docs/running.md, which kstatus, Flux and Argo CD read.
+			// The conditions of each state, which kstatus, Flux and Argo CD read.
 			want := map[v1alpha1.State]string{
 				"Running": "True", "Paused": "True", "Suspended": "True", "Unknown": "Unknown",
 				"Pending": "False Reconciling", "Deleting": "False Reconciling", "Stalled": "False Stalled", "Halted": "False Stalled",

@@ -23,7 +23,7 @@ var Verbs = []Verb{
 	{
 		Name: "resume", Short: "End a pause, flatten or halt, and the current quarantine",
 		Long: "End a pause, flatten or halt, and the current quarantine. With --incident, only that incident ends, never a newer one\n" +
-			"that you have not reviewed. It lifts neither the kill switch nor a halt by the operator: see docs/witness.md.",
+			"that you have not reviewed. It lifts neither the kill switch nor a halt by the operator: see docs/recovery.md.",
 		Flag: "incident", Usage: "incident IDs, such as m3 or m3,q41 (default: the current ones, except a PositionGone)",
 	},
 }

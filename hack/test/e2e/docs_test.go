@@ -19,12 +19,12 @@ kubectl wait pod first-taud-0 --for=condition=Ready --timeout=1m
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/stop-everything.md": firstAgent,
 	"docs/audit.md":           firstAgent,
-	"docs/kubectl-tau.md":     firstAgent,
 	"docs/recovery.md":        firstAgent,
-	"docs/install.md":         "touch ca.crt\nkubectl create configmap argocd-cm\n",
+	"docs/gitops.md":          "kubectl create configmap argocd-cm\n",
+	"docs/restricted.md":      "touch ca.crt\n",
 	"docs/venues.md":          "touch keystore.json password\n",
+	"docs/stop-everything.md": firstAgent,
 }
 
 // TestTheCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.

@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// TestThePluginForKubectl gives the commands of docs/kubectl-tau.md to a running agent.
+// TestThePluginForKubectl gives the commands of kubectl tau to a running agent.
 func TestThePluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"

@@ -53,8 +53,8 @@ var notRun = map[string]string{
 var placeholders = strings.NewReplacer(
 	"YOURS/", "localhost/",
 	"=TAG", "=dev",
-	"team-a", "docs-install", // the page's own namespace
-	"-n argocd", "-n docs-install",
+	"team-a", "docs-restricted", // the namespace of the page that has it
+	"-n argocd", "-n docs-gitops",
 )
 
 // whyNotRun returns why no test runs the command, or "" if one does.
