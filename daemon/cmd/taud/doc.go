@@ -20,7 +20,7 @@
 //
 // Commands that need an agent read its TauDaemon manifest from --config FILE, agent.yaml by
 // default. Settings of the machine are flags, each with a TAUD_ variable.
-// See docs/running.md, and each command's --help.
+// See docs/host.md, and each command's --help.
 //
 // Exit codes: 0 success, 1 a check failed (tampered, diverged, refuted, a command that changed
 // nothing), 2 inconclusive (usage, unreadable input, bad configuration, no response). In a pod
