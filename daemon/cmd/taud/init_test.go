@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -69,6 +70,52 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	}
 	if code, _, stderr := command(t, "replay", ledger); code != 0 {
 		t.Errorf("replay: %d, %s", code, stderr)
+	}
+}
+
+// TestMakeTryTellsOfALimitThatStopsTheFirstAgent backtests the prices of the first minute of
+// make try at their pace, so within one UTC day, and gives the ledger to the narrator.
+func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
+	tier.Long(t)
+	python := tier.Program(t, "python3")
+	t.Parallel()
+	dir := t.TempDir()
+	command(t, "init", dir)
+	recorded, err := series.Get(series.Sp500Daily)
+	if err != nil {
+		t.Fatal(err)
+	}
+	csv := []byte("ts_ms,open,high,low,close,volume\n")
+	for i, row := range recorded.Rows[1:241] {
+		csv = fmt.Appendf(csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", 1_700_000_000_000+250*i, row.Price)
+	}
+	put(t, dir, "minute.csv", string(csv))
+	ran := filepath.Join(dir, "ledger")
+	if code, _, stderr := command(t, "backtest", "--config", dir+"/agent.yaml", "--data", dir+"/minute.csv", "--ledger", ran); code != 0 {
+		t.Fatal(stderr)
+	}
+	_, records, _ := command(t, "ledger", "show", ran, "--json")
+
+	why := taud(t)
+	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", why.Path, "--ledger", ran)
+	narrator.Env, narrator.Stdin = why.Env, strings.NewReader(records)
+	story, err := narrator.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, story)
+	}
+	want := regexp.MustCompile(`^  tick .* buy .*
+  tick .* sell .*stop-loss.*
+ +That trade made -3.*
+  tick .* buy .*
+  tick .* sell .*daily loss.*
+ +That trade made -.* has 9,5.* of its 10,000.00.
+  tick .*wanted long.*daily loss.*
+
+A loss limit has stopped the strategy.*
+.*make try again.
+$`)
+	if !want.Match(story) {
+		t.Errorf("expected\n%s\nfound\n%s", want, story)
 	}
 }
 
