@@ -123,7 +123,7 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, first, _ := strings.Cut(string(readme), "```yaml\n")
+	_, first, _ := strings.Cut(string(readme), "```yaml title=\"agent.yaml\"\n")
 	first, _, _ = strings.Cut(first, "```")
 	steps := samples(t, samplesDir)
 	steps["README.md"] = first

@@ -1,14 +1,15 @@
 """Narrates an agent's orders, and the first buy that a loss limit refuses after each.
 
-    taud ledger show --json --follow | narrate.py TAUD [FLAG...]
+    taud ledger show --json --follow | narrate.py taud why
 
-The records choose the moments, and `TAUD why FLAG...` words them.
+The records choose the moments, and the command in the arguments words them.
 """
 import json
+import signal
 import subprocess
 import sys
 
-taud, flags = sys.argv[1], sys.argv[2:]
+signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C is the usual end, and needs no traceback
 
 
 def say(text):
@@ -16,7 +17,7 @@ def say(text):
 
 
 def explain(tick):
-    why = subprocess.run([taud, "why", *flags, "--tick", str(tick)], stdout=subprocess.PIPE, text=True, check=False).stdout
+    why = subprocess.run([*sys.argv[1:], "--tick", str(tick)], stdout=subprocess.PIPE, text=True, check=False).stdout
     say("  " + why[why.find("tick "):].strip())  # without the agent's name
 
 

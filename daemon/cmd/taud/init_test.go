@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -86,36 +85,32 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	csv := []byte("ts_ms,open,high,low,close,volume\n")
-	for i, row := range recorded.Rows[1:241] {
-		csv = fmt.Appendf(csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", 1_700_000_000_000+250*i, row.Price)
+	for tick := 1; tick <= 240; tick++ {
+		// A backtest fills at the next open. With the last close there, it fills as taud run does.
+		open, price := recorded.Rows[tick-1].Price, recorded.Rows[tick].Price
+		csv = fmt.Appendf(csv, "%d,%s,%s,%s,%s,0\n", 1_700_000_000_000+250*tick, open, max(open, price), min(open, price), price)
 	}
 	put(t, dir, "minute.csv", string(csv))
 	ran := filepath.Join(dir, "ledger")
-	if code, _, stderr := command(t, "backtest", "--config", dir+"/agent.yaml", "--data", dir+"/minute.csv", "--ledger", ran); code != 0 {
+	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "minute.csv"),
+		"--set", "risk.stopCheckInterval=0s", "--ledger", ran)
+	if code != 0 {
 		t.Fatal(stderr)
 	}
 	_, records, _ := command(t, "ledger", "show", ran, "--json")
 
-	why := taud(t)
-	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", why.Path, "--ledger", ran)
-	narrator.Env, narrator.Stdin = why.Env, strings.NewReader(records)
-	story, err := narrator.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, story)
+	// The test's program is taud if a variable has the arguments.
+	self := taud(t)
+	asTaud := taudArgs + `=$(printf '%s\n' "$@") exec "$0"`
+	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", "sh", "-c", asTaud, self.Path, "why", "--ledger", ran)
+	narrator.Env, narrator.Stdin = self.Env, strings.NewReader(records)
+	out, err := narrator.CombinedOutput()
+	story := string(out)
+	if err != nil || !strings.Contains(story, "A loss limit has stopped the strategy") {
+		t.Fatalf("expected a limit to stop the strategy, found %v:\n%s", err, story)
 	}
-	want := regexp.MustCompile(`^  tick .* buy .*
-  tick .* sell .*stop-loss.*
- +That trade made -3.*
-  tick .* buy .*
-  tick .* sell .*daily loss.*
- +That trade made -.* has 9,5.* of its 10,000.00.
-  tick .*wanted long.*daily loss.*
-
-A loss limit has stopped the strategy.*
-.*make try again.
-$`)
-	if !want.Match(story) {
-		t.Errorf("expected\n%s\nfound\n%s", want, story)
+	if !strings.Contains(readText(t, "../../../docs/quick-start.md"), "```text\n"+story+"```") {
+		t.Errorf("expected docs/quick-start.md to quote the story:\n%s", story)
 	}
 }
 
