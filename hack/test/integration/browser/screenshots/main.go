@@ -1,5 +1,6 @@
 // Command screenshots takes pictures of the daemon's page in each state: at the start, trading, in
-// quarantine, halted, and after 100,000 ticks. It also takes one of a backtest's report.
+// quarantine, halted, and after 100,000 ticks. It also takes one of a backtest's report, and
+// the README's, of make try.
 //
 //	make screenshots
 //
@@ -67,6 +68,9 @@ func take(ctx context.Context, taud, out string) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
 	if err := os.MkdirAll(out, 0o750); err != nil {
 		return err
+	}
+	if err := takeTry(ctx, b, taud, work, out); err != nil {
+		return fmt.Errorf("try: %w", err)
 	}
 	if err := takeReport(ctx, b, taud, work, out); err != nil {
 		return fmt.Errorf("report: %w", err)

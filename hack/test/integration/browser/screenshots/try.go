@@ -1,0 +1,65 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"time"
+
+	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
+)
+
+// refusedAt is a tick at which the daily loss limit refuses the first agent's strategy.
+const refusedAt = "126"
+
+var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
+
+// takeTry takes the picture of the README. It runs the agent of make try for half a minute.
+func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (err error) {
+	dir := filepath.Join(work, "try")
+	if printed, err := exec.CommandContext(ctx, taud, "init", dir).CombinedOutput(); err != nil {
+		return fmt.Errorf("taud init: %w: %s", err, printed)
+	}
+	log, err := os.Create(filepath.Join(dir, "log"))
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, log.Close()) }()
+	config := "--config=" + filepath.Join(dir, "agent.yaml")
+	agent := exec.CommandContext(ctx, taud, "run", config)
+	agent.Stdout, agent.Stderr = log, log
+	if err := agent.Start(); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, agent.Process.Signal(os.Interrupt), agent.Wait()) }()
+	for exec.CommandContext(ctx, taud, "why", config, "--tick", refusedAt).Run() != nil {
+		if ctx.Err() != nil {
+			return fmt.Errorf("wait for tick %s: %w", refusedAt, ctx.Err())
+		}
+		time.Sleep(interval * time.Millisecond)
+	}
+	logged, err := os.ReadFile(log.Name())
+	if err != nil {
+		return err
+	}
+	if err := b.Open(string(dashboardAddress.Find(logged)), 1100, 600, false); err != nil {
+		return err
+	}
+	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
+		return err
+	}
+	if err := b.Eval(cutBelowCharts); err != nil {
+		return err
+	}
+	if err := b.Screenshot(filepath.Join(out, "try."+*format)); err != nil {
+		return err
+	}
+	return b.Open("about:blank", 1100, 600, false) // the daemon ends, and the page would miss it
+}
+
+// cutBelowCharts hides what follows the charts. The page still updates those elements.
+const cutBelowCharts = `for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.style.display = "none"`
