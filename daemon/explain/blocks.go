@@ -45,7 +45,7 @@ var remedies = map[reason.Code]struct {
 	reason.OutsideTradingHours: {Limit, "wait, or change the trading hours"},
 	reason.LeaseAtRisk:         {Limit, "check the daemon's access to the API server"},
 	reason.Reconciling:         {Limit, "it ends when the venue responds"},
-	reason.RiskLimit:           {Limit, "a daily limit ends with the UTC day; review any other"},
+	reason.RiskLimit:           {Limit, "review the limit and what breached it"},
 	reason.ReduceOnly:          {Limit, "it ends with the next pod, or when the fault is corrected"},
 	reason.SpecsNotProven:      {Limit, "wait for the proof, or correct the specs"},
 	reason.EngineUnavailable:   {Limit, "see the log if it lasts"},
@@ -93,6 +93,9 @@ func Blocks(d *core.Decision, s *core.State, o *core.Observation) []Block {
 		}
 		if code == reason.Quarantined && s.Quarantine.Manual {
 			b.Remedy = "review incident " + s.Quarantine.Incident + ", then run resume"
+		}
+		if code == reason.RiskLimit && d.Facts.Risk.Reason == reason.MaxDailyLoss {
+			b.Remedy = "it ends with the UTC day"
 		}
 		all = append(all, b)
 	}

@@ -206,7 +206,7 @@ func blocked(t *core.Tick) string {
 	if t.Obs.Closed != "" {
 		return t.Obs.Closed
 	}
-	wanted := f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
+	wanted := wantsBuy(f)
 	if byPolicy(t.Blocked) || t.Blocked == reason.OwnerRule {
 		return InTick(t.Blocked, t)
 	}
@@ -217,6 +217,23 @@ func blocked(t *core.Tick) string {
 		return ""
 	}
 	return cmp.Or(InTick(cmp.Or(t.Blocked, t.Denied), t), "the kernel did not buy")
+}
+
+func wantsBuy(f *core.Facts) bool {
+	return f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
+}
+
+// Refusal returns the limit, rule or pause that kept a tick from the buy that its signal wanted. It
+// returns "" if there was none, or only a block that is part of every trade.
+func Refusal(t *core.Tick) string {
+	code := cmp.Or(t.Blocked, t.Denied)
+	if t.Act != nil || t.Position > 0 || !wantsBuy(t.Facts) || remedies[code].kind == Trade {
+		return ""
+	}
+	if code == reason.Quarantined && t.Quarantine.Active {
+		return "quarantined, because " + Meaning(t.Quarantine.Reason)
+	}
+	return InTick(code, t)
 }
 
 // byPolicy reports whether a code comes from the RiskPolicy, and not from a price.

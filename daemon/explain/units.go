@@ -58,9 +58,17 @@ func (u Units) money(v fixed.Value) string {
 	return strings.TrimSpace(text + " " + u.Quote)
 }
 
-// Share returns a clause to append, such as " (5.8 % of the capital)". It is empty if part is 0, or
-// if either decimal is unknown.
+// Share returns OfCapital in parentheses, as a clause to append.
 func Share(part, capital string) string {
+	if text := OfCapital(part, capital); text != "" {
+		return " (" + text + ")"
+	}
+	return ""
+}
+
+// OfCapital returns the size of a gain or a loss, such as "5.8 % of the capital". It is empty if that
+// rounds to 0, or if either decimal is unknown.
+func OfCapital(part, capital string) string {
 	p, _ := fixed.Parse(part) // 0 if it is unknown
 	c, _ := fixed.Parse(capital)
 	if c <= 0 {
@@ -70,7 +78,7 @@ func Share(part, capital string) string {
 	if err != nil || halves == 0 {
 		return ""
 	}
-	return " (" + percent(int64(halves-halves/2)) + " of the capital)"
+	return percent(int64(halves-halves/2)) + " of the capital"
 }
 
 // Burned returns a clause to append about the burned amount. It is empty for 0, because most venues

@@ -3,7 +3,7 @@
 // market leaves no hole. All plots share one zoom and one cursor.
 function charts(box) {
   const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
-  const guards = [["fresh", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["echo", "warn"], ["quarantine", "warn"], ["holding", "held"]];
+  const guards = [["prices", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["anomaly", "warn"], ["quarantine", "warn"], ["holding", "held"]];
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
   const color = name => theme.getPropertyValue("--" + name);
   let run, plots, frame = 0, width = 0, log = false;

@@ -32,6 +32,8 @@ const (
 	waitingRecords = 256
 	// maxActivities is how many proposals, denials and fills are kept.
 	maxActivities = 24
+	// maxRefusals is how many different reasons for refusing a buy are kept.
+	maxRefusals = 3
 )
 
 // Options configure New.
@@ -64,6 +66,7 @@ type Page struct {
 	trades     trades.Reader
 	detailed   uint64     // records before this one count only for the trades
 	activities []activity // the newest first
+	refusals   []refusal  // the newest first
 
 	made [2]struct { // the contents of latest and whole, as JSON
 		sync.Mutex
@@ -211,11 +214,12 @@ func (p *Page) take(r record) {
 func (p *Page) tick(t *core.Tick) {
 	p.plots.tick(t)
 	p.last = t
+	p.addRefusal(t)
 	kind := "idle"
 	switch {
 	case t.Act != nil:
 		kind = string(t.Act.Side)
-	case t.Denied != "" || t.Exit != "":
+	case t.Denied != "" || t.Exit != "" || explain.Refusal(t) != "":
 		kind = "denied"
 	}
 	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: p.why(t)})

@@ -21,7 +21,7 @@
   });
   const state = (level, text) => change("state", [level, text], e => { e.className = level; e.textContent = text; });
   const fact = f => {
-    const value = make("dd", f.value);
+    const value = make("dd", f.value, { "+": "up", "-": "down" }[f.value[0]]);
     if (f.small) value.append(make("small", f.small));
     return group("div", make("dt", f.name), value);
   };
@@ -43,8 +43,9 @@
     at("money").hidden = !now.realMoney;
     state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
+    list("refusals", now.refusals, r => group("li", make("span", r.text), make("small", r.count > 1 ? `${r.count} times, last on ${r.last}` : `once, on ${r.last}`)));
     list("cards", now.cards, fact);
-    list("ledger", now.ledger, fact);
+    list("details", now.details, fact);
     change("trades", now.trades, trades);
     list("guards", now.guards, check);
     list("sources", now.sources, check);

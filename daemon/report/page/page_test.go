@@ -151,7 +151,7 @@ func (a *agent) trade() {
 // contents is what a browser gets.
 type contents struct {
 	Document, Name, Level, State, Why string
-	Cards, Ledger                     []struct{ Name, Value, Small string }
+	Cards, Details                    []struct{ Name, Value, Small string }
 	Guards, Sources                   []struct {
 		Name string
 		OK   bool
@@ -256,8 +256,8 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		if !reflect.DeepEqual(said, want) {
 			t.Errorf("expected\n%s\nfound\n%s", strings.Join(want, "\n"), strings.Join(said, "\n"))
 		}
-		if head := a.ledger.Head(); len(c.Ledger) != 4 || c.Ledger[0].Value != "10" || c.Ledger[1].Value != head.Leaf.String() {
-			t.Errorf("expected 10 records and the head %s, found %+v", head.Leaf, c.Ledger)
+		if head := a.ledger.Head(); len(c.Details) != 4 || c.Details[0].Value != "10" || c.Details[1].Value != head.Leaf.String() {
+			t.Errorf("expected 10 records and the head %s, found %+v", head.Leaf, c.Details)
 		}
 	}
 	a.stop()
@@ -341,7 +341,7 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.SetFence(&leased{})
 	a.ticks(100, nil)
-	witness := a.until("/events", at(1)).Ledger[2].Value
+	witness := a.until("/events", at(1)).Details[2].Value
 	if !strings.Contains(witness, "if it is running") || !strings.Contains(witness, "kubectl tau status") {
 		t.Errorf("expected no promise that an operator runs, and the command that knows; found %q", witness)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -27,13 +28,14 @@ type contents struct {
 	Level      string       `json:"level"`
 	State      string       `json:"state"`
 	Why        string       `json:"why"`
+	Refusals   []refusal    `json:"refusals"`
 	Cards      []fact       `json:"cards"`
 	Guards     []check      `json:"guards"`
 	Sources    []check      `json:"sources"`
 	Preflight  []check      `json:"preflight"`
 	Activities []activity   `json:"activities"`
 	Trades     *tradeTable  `json:"trades"`
-	Ledger     []fact       `json:"ledger"`
+	Details    []fact       `json:"details"`
 	Chart      *chart.Chart `json:"chart"`
 }
 
@@ -70,6 +72,32 @@ func (p *Page) addActivity(s activity) {
 		p.activities = p.activities[:maxActivities-1]
 	}
 	p.activities = append([]activity{s}, p.activities...)
+}
+
+// refusal is a reason for which buys were refused. It stays on the page after its cause has ended.
+type refusal struct {
+	Text string `json:"text"`
+	// Count is the number of ticks at which it refused a buy, and Last the time of the last one.
+	Count int    `json:"count"`
+	Last  string `json:"last"`
+}
+
+// addRefusal notes a tick's refusal, if any. Those that differ only in their numbers are one.
+func (p *Page) addRefusal(t *core.Tick) {
+	r := refusal{Text: plain(explain.Refusal(t)), Count: 1}
+	if r.Text == "" {
+		return
+	}
+	r.Last = tickTime(t)
+	if i := slices.IndexFunc(p.refusals, func(old refusal) bool { return wording(old.Text) == wording(r.Text) }); i >= 0 {
+		r.Count += p.refusals[i].Count
+		p.refusals = slices.Delete(p.refusals, i, i+1)
+	}
+	p.refusals = slices.Insert(p.refusals[:min(len(p.refusals), maxRefusals-1)], 0, r)
+}
+
+func tickTime(t *core.Tick) string {
+	return time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")
 }
 
 // why returns a tick's signal and its outcome, without the tick's number.
@@ -131,9 +159,14 @@ func (p *Page) text(whole bool) ([]byte, error) {
 }
 
 func (p *Page) contents(s *report.Status) *contents {
-	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Ledger: ledgerFacts(s)}
-	c.Level, c.State = state(s)
+	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Details: ledgerFacts(s)}
+	c.Level, c.State = state(p.units, s)
+	c.Refusals = p.refusals
 	c.RealMoney, c.Trades = p.RealMoney, p.tradeTable()
+	if r := s.Report; r != nil && r.MaxLossPerDay != "" {
+		c.Details = append(c.Details, fact{Name: "Capital", Value: p.units.Money(r.Capital)},
+			fact{Name: "Max loss per day", Value: "holds " + explain.Proviso + "; " + p.units.Gap(r.Position.Value)})
+	}
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {
@@ -150,7 +183,7 @@ func (p *Page) contents(s *report.Status) *contents {
 }
 
 // state returns in one sentence what the agent does.
-func state(s *report.Status) (level, text string) {
+func state(u explain.Units, s *report.Status) (level, text string) {
 	r := s.Report
 	switch {
 	case r == nil:
@@ -181,7 +214,7 @@ func state(s *report.Status) (level, text string) {
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.Quantity != "0":
-		return "good", "Trading: long " + r.Position.Quantity
+		return "good", "Trading: long " + u.Quantity(r.Position.Quantity)
 	}
 	return "good", "Trading: flat"
 }
@@ -201,7 +234,7 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	}
 	position.Value = u.Quantity(position.Value)
 	equity := fact{Name: "Equity", Value: u.Money(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
-	price := fact{Name: "Price", Value: u.Price(f.Price.String()), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
+	price := fact{Name: "Price", Value: u.Price(f.Price.String()), Small: fmt.Sprintf("tick %d, %s", t.Tick, tickTime(t))}
 	if !f.Fresh.OK {
 		price.Value = v1alpha1.QuantityUnknown
 	}
@@ -223,10 +256,11 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 			Small: "after all costs" + u.Burned(r.Position.Burned)})
 	}
 	if r != nil && r.MaxLossPerDay != "" {
-		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday), Small: "capital: " + u.Money(r.Capital)},
-			fact{Name: "Max loss per day", Value: u.Money(r.MaxLossPerDay), Small: u.Gap(r.Position.Value)})
+		today := explain.OfCapital(r.Position.PnLToday, r.Capital)
+		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday), Small: today},
+			fact{Name: "Max loss per day", Value: u.Money(r.MaxLossPerDay), Small: explain.OfCapital(r.MaxLossPerDay, r.Capital) + "; a gap can cost more"})
 	}
-	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
+	return all
 }
 
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
@@ -243,7 +277,7 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})
 	}
 	if all == nil && r.Ticked() {
-		all = append(all, check{Name: "Entry checks", OK: true, Text: "nothing blocks a buy"})
+		all = append(all, check{Name: "Limits and rules", OK: true, Text: "nothing blocks a buy"})
 	}
 	if m := &t.Facts.Market; m.BelowBand && m.TrendUp && m.VolumeHigh {
 		return append(all, check{Name: "Strategy", OK: true, Text: "wants to buy"})
@@ -281,6 +315,6 @@ func ledgerFacts(s *report.Status) []fact {
 	if s.LeaseMarginMillis != nil {
 		witness = "the operator, if it is running and accepts the head. kubectl tau status shows the last witnessed head"
 	}
-	return []fact{{Name: "Records", Value: fmt.Sprint(l.Size)}, {Name: "Head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
-		{Name: "Ledger", Value: l.Origin}}
+	return []fact{{Name: "Ledger records", Value: fmt.Sprint(l.Size)}, {Name: "Ledger head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
+		{Name: "Ledger origin", Value: l.Origin}}
 }

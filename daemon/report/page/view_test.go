@@ -6,6 +6,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
@@ -24,7 +27,7 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 		},
 	} {
 		r.Phase = v1alpha1.PhaseRunning
-		if level, text := state(&report.Status{Report: &r}); level+" "+text != want {
+		if level, text := state(explain.Units{}, &report.Status{Report: &r}); level+" "+text != want {
 			t.Errorf("expected %q, found %s %q", want, level, text)
 		}
 	}
@@ -44,8 +47,8 @@ func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 		options Options
 		cards   []string
 	}{
-		{Options{Market: "ETH/USD", RealMoney: true}, []string{"unknown", "0 ETH", "0 USD", "0"}},
-		{Options{}, []string{"unknown", "0", "0", "0"}},
+		{Options{Market: "ETH/USD", RealMoney: true}, []string{"unknown", "0 ETH", "0 USD"}},
+		{Options{}, []string{"unknown", "0", "0"}},
 	} {
 		p := New(test.options)
 		p.last = &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}
@@ -57,6 +60,26 @@ func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 		if !slices.Equal(cards, test.cards) || c.RealMoney != test.options.RealMoney {
 			t.Errorf("expected %q and real money %t, found %q and %t", test.cards, test.options.RealMoney, cards, c.RealMoney)
 		}
+	}
+}
+
+func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
+	p := New(Options{})
+	tick := func(blocked reason.Code, f core.Facts) {
+		p.tick(&core.Tick{Facts: &f, Obs: &core.Observation{}, Blocked: blocked})
+	}
+	daily := core.Facts{Want: core.Long, Risk: guard.RiskResult{Reason: reason.MaxDailyLoss}}
+	tick(reason.RiskLimit, daily)
+	tick(reason.OwnerRule, core.Facts{Want: core.Long, Rules: []rules.Verdict{{Name: "two-losses"}}})
+	tick(reason.RiskLimit, daily)
+	tick(reason.Cooldown, core.Facts{Want: core.Long})
+	tick(reason.Paused, core.Facts{Want: core.Keep})
+	tick("", core.Facts{Want: core.Long})
+	want := []refusal{
+		{"risk limit: daily loss", 2, "1 Jan 00:00:00 UTC"}, {"rule two-losses fired at 1970-01-01 00:00", 1, "1 Jan 00:00:00 UTC"},
+	}
+	if got := p.contents(&report.Status{}).Refusals; !slices.Equal(got, want) {
+		t.Errorf("expected %v, found %v", want, got)
 	}
 }
 

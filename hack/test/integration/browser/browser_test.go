@@ -118,7 +118,7 @@ func TestInABrowser(t *testing.T) {
 	}
 	until(`document.querySelectorAll("#charts canvas").length === 4 && document.getElementById("why").textContent.includes("<img src=x")`)
 	until(`document.querySelector("#sources .no:last-child")?.textContent.startsWith("coinbase<img src=x")`)
-	until(`/capital: 1,000Max loss per day50/.test(document.getElementById("cards").textContent)`)
+	until(`/Max loss per day505 % of the capital/.test(document.getElementById("cards").textContent)`)
 	until(`document.images.length === 0 && document.scripts.length === 1`)
 	until(`document.documentElement.scrollWidth <= 390`)
 
