@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -35,7 +36,7 @@ func commandsPage(folder string) (string, error) {
 // command returns the section of a command, followed by those of its subcommands. name is what a
 // user types, and args are the words of it that follow the program.
 func command(program, name string, args ...string) (string, error) {
-	cmd := exec.Command(program, append(args, "--help")...)
+	cmd := exec.CommandContext(context.Background(), program, append(args, "--help")...)
 	cmd.Env = []string{} // a variable must not show as a flag's default
 	out, err := cmd.Output()
 	if err != nil {

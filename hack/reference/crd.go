@@ -200,4 +200,3 @@ func bounds[T int64 | float64](low, high *T, unit string) []string {
 	}
 	return nil
 }
-

@@ -42,7 +42,7 @@ func metricsPage() (string, error) {
 	return head("Metrics", "the programs' Prometheus registries") + daemonIntro + daemon + operatorIntro + operator, err
 }
 
-// described matches the text of a prometheus.Desc, which has no accessors.
+// A prometheus.Desc has no accessors, so its text is parsed.
 var (
 	described = regexp.MustCompile(`^Desc\{fqName: "(\w+)", help: ("(?:[^"\\]|\\.)*"),.* constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
 	labelName = regexp.MustCompile(`(\w+)(?:="[^"]*")?`)

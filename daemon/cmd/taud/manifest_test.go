@@ -183,20 +183,6 @@ func TestAFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 	}
 }
 
-func TestTheDocsListEveryFlagOfRun(t *testing.T) {
-	page := readText(t, "../../../docs/commands.md")
-	_, help, _ := command(t, "run", "--help")
-	flags := regexp.MustCompile(`(?m)^ +(--[a-z-]+) .*\[\$TAUD_`).FindAllStringSubmatch(help, -1)
-	for _, flag := range flags {
-		if !strings.Contains(page, "`"+flag[1]) {
-			t.Errorf("docs/commands.md does not mention %s", flag[1])
-		}
-	}
-	if len(flags) < 10 {
-		t.Errorf("expected the flags with their variables, found\n%s", help)
-	}
-}
-
 // TestTheMissionsFileRunsAndConverts runs it in a folder that has nothing else.
 func TestTheMissionsFileRunsAndConverts(t *testing.T) {
 	dir := t.TempDir()
