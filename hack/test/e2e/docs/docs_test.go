@@ -30,6 +30,7 @@ done`
 
 // given makes what a page takes for granted.
 var given = map[string]string{
+	"docs/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/backtest.md":        crossover,
 	"docs/data.md":            crossover,
 	"docs/search.md":          crossover,
@@ -41,7 +42,7 @@ var given = map[string]string{
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	tier.Long(t)
-	for _, program := range []string{"python3", "curl"} {
+	for _, program := range []string{"python3", "curl", "openssl"} {
 		tier.Program(t, program)
 	}
 	pages, repository := docs.Pages(t, root), docs.Repository(t, root)

@@ -45,6 +45,9 @@ var notRun = map[string]string{
 	"--config eth-usd":        "it needs exchanges; TestGoingLiveWithAPreflightAtEachStep takes the same steps against our fakes",
 	"taud download":           "it needs an exchange; the tests of daemon/market/candle/exchange download from a fake",
 	"bitstamp-ETH-USD-1d.csv": "it is the file of that download",
+	"--config pool.yaml":      "it needs a chain; hack/test/integration/evm has one",
+	"sudo ":                   "it needs root and a running systemd",
+	"spec prove my-specs":     "it takes 20 s of CPU; the tests of daemon/prove refute such edits",
 	"ft-agent":                "it needs freqtrade, which no test may contain; TestAFreqtradeClassGivesItsSignals uses a stand-in",
 	"monitoring.enabled=true": "it needs the Prometheus operator; hack/test/integration/monitoring runs what the chart makes",
 }
