@@ -23,7 +23,9 @@ var given = map[string]string{
 	"docs/recovery.md":        firstAgent,
 	"docs/gitops.md":          "kubectl create configmap argocd-cm\n",
 	"docs/restricted.md":      "touch ca.crt\n",
-	"docs/venues.md":          "touch keystore.json password\n",
+	"docs/binance.md":         "mkdir -p secrets/binance-testnet\n",
+	"docs/kraken.md":          "mkdir -p secrets/kraken\n",
+	"docs/uniswap.md":         "mkdir -p secrets/wallet\n",
 	"docs/stop-everything.md": firstAgent,
 }
 
