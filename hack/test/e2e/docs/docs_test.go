@@ -30,6 +30,9 @@ done`
 
 // given makes what a page takes for granted.
 var given = map[string]string{
+	"docs/binance.md":         "touch my_strategy.py",
+	"docs/kraken.md":          "touch my_strategy.py",
+	"docs/uniswap.md":         "touch my_strategy.py",
 	"docs/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/backtest.md":        crossover,
 	"docs/data.md":            crossover,
