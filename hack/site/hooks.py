@@ -4,8 +4,8 @@ The navigation is docs/README.md: a part for each "##" heading, and a page for e
 begins with a link.
 
 A link may leave docs/. The repository has no public address, so the site gets a copy of the target
-below repository/: Markdown as a page, source code as a listing, and a folder as a list of its files.
-Every Markdown file is included, so MkDocs checks the anchors of all of them.
+below repository/: Markdown as a page, source code as a listing, and a folder as its README or a
+list of its files. Every Markdown file is included, so MkDocs checks the anchors of all of them.
 """
 
 import logging
@@ -31,9 +31,8 @@ log = logging.getLogger("mkdocs.hooks")
 
 def site_path(path):
     """Returns where a file or folder of the repository is among the site's sources."""
-    if path == "docs" or path.startswith("docs/"):
-        inside = posixpath.relpath(path, "docs")
-        return posixpath.normpath(inside + "/README.md") if (ROOT / path).is_dir() else inside
+    if path.startswith("docs/"):
+        return path.removeprefix("docs/")
     # Web servers hide names that begin with a dot.
     copy = "repository/" + re.sub(r"(^|/)\.", r"\1_", path)
     return copy if path.endswith((".md", *IMAGES)) else copy + ".md"
@@ -81,6 +80,8 @@ def relink(page, known):
         if not match["path"]:
             return match[0]
         target = posixpath.normpath(posixpath.join(posixpath.dirname(page), match["path"]))
+        if target + "/README.md" in known:
+            target += "/README.md"
         if target not in known:
             log.warning("%s: the link %s leads nowhere", page, match["path"])
             return match[0]
