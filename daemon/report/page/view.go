@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
@@ -80,16 +81,21 @@ type refusal struct {
 	// Count is the number of ticks at which it refused a buy, and Last the time of the last one.
 	Count int    `json:"count"`
 	Last  string `json:"last"`
+	// cause is equal for refusals that differ only in their amounts and times.
+	cause string
 }
 
-// addRefusal notes a tick's refusal, if any. Those that differ only in their numbers are one.
+// addRefusal notes a tick's refusal, if any.
 func (p *Page) addRefusal(t *core.Tick) {
 	r := refusal{Text: plain(explain.Refusal(t)), Count: 1}
 	if r.Text == "" {
 		return
 	}
-	r.Last = tickTime(t)
-	if i := slices.IndexFunc(p.refusals, func(old refusal) bool { return wording(old.Text) == wording(r.Text) }); i >= 0 {
+	r.Last, r.cause = tickTime(t), wording(r.Text)
+	if t.Blocked == reason.OwnerRule && len(t.Facts.Rules) > 0 {
+		r.cause = t.Facts.Rules[0].Name
+	}
+	if i := slices.IndexFunc(p.refusals, func(old refusal) bool { return old.cause == r.cause }); i >= 0 {
 		r.Count += p.refusals[i].Count
 		p.refusals = slices.Delete(p.refusals, i, i+1)
 	}
@@ -199,6 +205,8 @@ func state(u explain.Units, s *report.Status) (level, text string) {
 		return "bad", "Position unknown: a " + plain(r.UnresolvedOrder.Describe(time.Now()))
 	case r.Position.ExitPending: // before the block that may have caused it
 		return "warn", "Exit pending: retrying the sell"
+	case r.Blocked().Code == string(reason.Quarantined) && r.Quarantine.Active:
+		return "warn", "Paused: quarantined, because " + explain.Meaning(core.Code(r.Quarantine.Reason))
 	case r.Blocked().Kind == v1alpha1.BlockPause:
 		return "warn", "Paused: " + plain(r.Blocked().Message)
 	case r.Blocked().Code != "":
@@ -271,7 +279,7 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 		return nil
 	}
 	for _, b := range r.Blocks {
-		all = append(all, check{Name: b.Code, Text: plain(b.Message + "; " + b.Remedy)})
+		all = append(all, check{Name: b.Code, Text: plain(strings.TrimSuffix(b.Message+"; "+b.Remedy, "; "))})
 	}
 	if r.BuyRequest != nil && !r.BuyRequest.Approved {
 		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})

@@ -21,6 +21,10 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 		"warn Waiting for you: buy 3f9c of 2 at about 100 (at most 101) waits for approval until 0001-01-01 00:00:00 UTC; run approve with that ID": {
 			Healthy: true, BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101"},
 		},
+		"warn Paused: quarantined, because the drawdown limit is reached": {
+			Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "RiskHalted"},
+			Blocks:     []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}},
+		},
 		"warn Exit pending: retrying the sell": {
 			Healthy: true, Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true},
 			Blocks: []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}},
@@ -76,7 +80,8 @@ func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
 	tick(reason.Paused, core.Facts{Want: core.Keep})
 	tick("", core.Facts{Want: core.Long})
 	want := []refusal{
-		{"risk limit: daily loss", 2, "1 Jan 00:00:00 UTC"}, {"rule two-losses fired at 1970-01-01 00:00", 1, "1 Jan 00:00:00 UTC"},
+		{"risk limit: daily loss", 2, "1 Jan 00:00:00 UTC", "risk limit: daily loss"},
+		{"rule two-losses fired at 1970-01-01 00:00", 1, "1 Jan 00:00:00 UTC", "two-losses"},
 	}
 	if got := p.contents(&report.Status{}).Refusals; !slices.Equal(got, want) {
 		t.Errorf("expected %v, found %v", want, got)

@@ -1,6 +1,6 @@
-// Command screenshots takes pictures of the daemon's page in each state: at the start, trading, in
-// quarantine, halted, and after 100,000 ticks. It also takes one of a backtest's report, and
-// the README's, of make try.
+// Command screenshots takes pictures of the daemon's page in each state: at the start, trading,
+// blocked by a limit, in quarantine, halted, and after 100,000 ticks. It also takes one of a
+// backtest's report, and the README's, of make try.
 //
 //	make screenshots
 //
@@ -36,8 +36,8 @@ import (
 // silentAt is the tick at which the prices stop for a while, which leads to a quarantine.
 const (
 	ticks, silentAt = 100_000, 900
-	interval        = 250                // milliseconds
-	capital         = 10_000 * fixed.One // as in the manifest of taud init
+	blockedAt       = 170 // the daily loss limit of taud init has refused buys by then
+	interval        = 250 // milliseconds
 )
 
 var format = flag.String("format", "webp", "the pictures' format: webp or png")
@@ -75,18 +75,24 @@ func take(ctx context.Context, taud, out string) (err error) {
 	if err := takeReport(ctx, b, taud, work, out); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	ran, err := backtest(ctx, taud, work)
+	limited, err := backtest(ctx, taud, filepath.Join(work, "limited"), blockedAt+10)
+	if err != nil {
+		return err
+	}
+	ran, err := backtest(ctx, taud, filepath.Join(work, "ran"), ticks,
+		"--set", "risk.maxDailyLossBps=9000", "--set", "risk.maxDrawdownBps=9000", "--set", "economics.slippageBpsLimit=300")
 	if err != nil {
 		return err
 	}
 	for _, s := range []scene{
 		{name: "start", waiting: "replaying the ledger"},
 		{name: "trading", until: func(t *core.Tick) bool { return t.Tick == 560 }},
+		{name: "blocked", ran: limited, until: func(t *core.Tick) bool { return t.Tick == blockedAt }},
 		{name: "quarantined", until: func(t *core.Tick) bool { return t.Quarantine.Active && t.Quarantine.Since+8 < t.Tick }},
 		{name: "halted", until: func(t *core.Tick) bool { return t.Tick == 1300 }, halted: "halted manually to change the strategy"},
 		{name: "long", until: func(t *core.Tick) bool { return t.Tick == ticks }, whole: true},
 	} {
-		if err := s.take(ctx, b, ran, filepath.Join(work, s.name), out); err != nil {
+		if err := s.take(ctx, b, cmp.Or(s.ran, ran), filepath.Join(work, s.name), out); err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
 	}
@@ -94,14 +100,14 @@ func take(ctx context.Context, taud, out string) (err error) {
 }
 
 // backtest returns the ledger of a run over the S&P 500, forth and back.
-func backtest(ctx context.Context, taud, work string) (dir string, err error) {
+func backtest(ctx context.Context, taud, work string, rows int, flags ...string) (dir string, err error) {
 	recorded, err := series.Get(series.Sp500Daily)
 	if err != nil {
 		return "", err
 	}
 	// These are trades, because a gap in candles is a closed market and no outage.
 	csv := bytes.NewBufferString("ts_ms,price,quantity,taker_side\n")
-	for i := range ticks {
+	for i := range rows {
 		if silentAt <= i && i < silentAt+60 {
 			continue
 		}
@@ -113,12 +119,15 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 		fmt.Fprintf(csv, "%d,%s,1,buy\n", 1_700_000_000_000+i*interval, recorded.Rows[at].Price)
 	}
 	data, agent, dir := filepath.Join(work, "data.csv"), filepath.Join(work, "agent"), filepath.Join(work, "ledger")
+	if err := os.MkdirAll(work, 0o750); err != nil {
+		return "", err
+	}
 	if err := os.WriteFile(data, csv.Bytes(), 0o600); err != nil {
 		return "", err
 	}
 	for _, args := range [][]string{
 		{"init", agent},
-		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir, "--set", "oracle.maxAge=2s"},
+		append([]string{"backtest", "-f", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir, "--set", "oracle.maxAge=2s"}, flags...),
 	} {
 		if text, err := exec.CommandContext(ctx, taud, args...).CombinedOutput(); err != nil {
 			return "", fmt.Errorf("taud %s: %w: %s", strings.Join(args, " "), err, text)
@@ -130,6 +139,8 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 // scene is a state of the daemon.
 type scene struct {
 	name string
+	ran  string    // the ledger, if it is not that of the long run
+	boot core.Boot // read from that ledger
 	// until ends the run. Without it there is no tick.
 	until           func(*core.Tick) bool
 	waiting, halted string
@@ -160,7 +171,7 @@ func (s *scene) take(ctx context.Context, b *browser.Browser, ran, dir, out stri
 
 	last := uint64(0)
 	if s.until != nil {
-		t, err := play(ran, p.Wrap(led), s.until)
+		t, err := s.play(ran, p.Wrap(led), s.until)
 		if err != nil {
 			return err
 		}
@@ -171,13 +182,18 @@ func (s *scene) take(ctx context.Context, b *browser.Browser, ran, dir, out stri
 }
 
 // play commits the records of the run in dir to a ledger until a tick.
-func play(dir string, to *page.Ledger, until func(*core.Tick) bool) (last *core.Tick, err error) {
+func (s *scene) play(dir string, to *page.Ledger, until func(*core.Tick) bool) (last *core.Tick, err error) {
 	for r, err := range ledger.Scan(dir, 0) {
 		if err != nil {
 			return nil, err
 		}
 		if _, err := to.Commit(r.Kind, r.UnixMilli, r.Epoch, r.Body()); err != nil {
 			return nil, err
+		}
+		if r.Kind == ledger.KindBoot {
+			if err := json.Unmarshal(r.Body(), &s.boot); err != nil {
+				return nil, err
+			}
 		}
 		if r.Kind != ledger.KindTick {
 			continue
@@ -192,14 +208,19 @@ func play(dir string, to *page.Ledger, until func(*core.Tick) bool) (last *core.
 
 // report returns what the loop would report after the tick.
 func (s *scene) report(t *core.Tick, led *ledger.Ledger) v1alpha1.Report {
-	head := led.Head()
+	head, capital := led.Head(), s.boot.Params.Capital
 	value, _ := t.Position.Mul(t.Facts.Price, fixed.Floor) // it is a part of the equity
 	r := v1alpha1.Report{
-		Phase: v1alpha1.PhaseRunning, Tick: int64(t.Tick), Healthy: t.Healthy, Capital: capital.String(), MaxLossPerDay: (capital / 20).String(),
-		Position: v1alpha1.PositionReport{Quantity: t.Position.String(), Value: value.String(), PnLToday: (t.Facts.Equity - capital).String()},
-		Ledger:   &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(head.Size), Head: head.Leaf.String()},
+		Phase: v1alpha1.PhaseRunning, Tick: int64(t.Tick), Healthy: t.Healthy, Capital: capital.String(),
+		MaxLossPerDay: s.boot.Params.LossTerms().PerDay(capital).String(),
+		Position:      v1alpha1.PositionReport{Quantity: t.Position.String(), Value: value.String(), PnLToday: (t.Facts.Equity - capital).String()},
+		Ledger:        &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(head.Size), Head: head.Leaf.String()},
+	}
+	if t.Position == 0 && t.Blocked != "" && !explain.Routine(t.Blocked) {
+		r.Blocks = []v1alpha1.Block{{Code: string(t.Blocked), Kind: v1alpha1.BlockLimit, Message: explain.InTick(t.Blocked, t)}}
 	}
 	if q := t.Quarantine; q.Active {
+		r.Blocks = []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause, Message: "quarantined"}}
 		r.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: q.Incident, Reason: string(q.Reason), SinceTick: int64(q.Since),
 			Release: v1alpha1.ReleaseAuto, CleanTicks: int64(q.Clean)}
 	}
@@ -222,7 +243,7 @@ func sources(t *core.Tick) []report.Source {
 func (s *scene) pictures(b *browser.Browser, address string, tick uint64, out string) error {
 	ready := `document.getElementById("state").textContent !== "Connecting to the daemon"`
 	if tick > 0 {
-		ready = fmt.Sprintf(`document.getElementById("cards").textContent.endsWith("Tick%d") && document.querySelector("#charts canvas")`, tick)
+		ready = fmt.Sprintf(`document.getElementById("cards").textContent.includes("tick %d,") && document.querySelector("#charts canvas")`, tick)
 	}
 	for _, width := range []int64{1280, 390} {
 		for _, dark := range []bool{false, true} {
