@@ -47,9 +47,9 @@
 // # User-supplied specs
 //
 // The operator copies the specs of spec.engine.specs into the agent's own ConfigMap. An edit
-// therefore produces a new template, and a pod never sees its specs
-// change. The operator does not watch the user's ConfigMap. It polls it when the resource changes
-// and every minute, or every ten seconds while the ConfigMap is missing or invalid.
+// therefore produces a new template, and a pod never sees its specs change. The operator does not
+// watch the user's ConfigMap. It polls it when the resource changes and every minute, or every ten
+// seconds while the ConfigMap is missing or invalid.
 //
 // # Limitations
 //

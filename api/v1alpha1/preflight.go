@@ -13,6 +13,3 @@ const (
 	// PreflightPassed: no check failed or warned. Some may be unknown.
 	PreflightPassed PreflightState = "Passed"
 )
-
-// Passed reports whether the preflight allows buys.
-func (s PreflightState) Passed() bool { return s == PreflightPassed || s == PreflightWarning }

@@ -2,7 +2,7 @@
 // cluster into an [Observed], [Decide] turns that into a [Plan], and package controllers applies
 // the Plan.
 //
-// Each concern has a file: update.go (when a pod is replaced), stop.go (when an agent stops),
+// Each concern has a file, such as update.go (when a pod is replaced), stop.go (when an agent stops),
 // report.go (whether the daemon's report is current), head.go (the ledger head and its anchor) and
 // requeue.go (when to reconcile again).
 //

@@ -123,7 +123,7 @@ func (u *UserSpecs) Expires() time.Time {
 	return u.Read.Add(SpecsRefresh)
 }
 
-// ImageVolumeRetry is how long a failed imageVolumeCheck is cached. No watch event reports that a
+// ImageVolumeRetry is how long a failed ImageVolumeCheck is cached. No watch event reports that a
 // feature gate was enabled.
 const ImageVolumeRetry = 30 * time.Second
 

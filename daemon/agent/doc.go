@@ -1,15 +1,19 @@
 // Package agent is the lifecycle of the daemon's process. [Run] loads the configuration, recovers
-// the ledger, takes the Lease, runs the loop, and then stops or stays halted.
+// the ledger, takes the Lease, runs the loop, and then stops or stays halted. Its main files:
 //
 //	start.go       wiring, in the order of startup
 //	host.go        the parts of the machine that a simulation replaces
+//	home.go        the state folder on a host
 //	disk.go        the time limits on the ledger's disk
 //	setup.go       reading the specs and the sources
 //	specs.go       keeping the specs that opened a position
+//	proof.go       the proof of edited specs
+//	venues.go      the venue of mode Live
 //	guard.go       starting despite a fault, to guard a position
 //	serve.go       the HTTP server and the dashboard
 //	strategy.go    the user's strategy, and what its sandbox hides
 //	leadership.go  taking the Lease
+//	apikey.go      one agent for each API key
 //	recover.go     what the Lease knows of earlier daemons, and opening the ledger against it
 //	stop.go        closing, releasing the Lease, and deciding whether to start over
 //	halted.go      serving and reporting while the agent must not tick

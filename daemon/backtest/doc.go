@@ -5,7 +5,8 @@
 //
 // # The data
 //
-// Package candle reads the files, and [NewData] makes a recording of them.
+// Package candle reads the files, and [NewData] makes a recording of them. Doubts about the
+// data become warnings, which stand next to the return and mark the trades that they touch.
 //
 // # A run on candles
 //
@@ -22,6 +23,7 @@
 // arrives after the configured latency, and is filled at the first trade after that.
 //
 // A quarantine that needs manual release ends the run, or is released after a configured time.
+// The first invalid or missing response of a strategy is an error.
 //
 // # Search
 //
@@ -41,6 +43,6 @@
 // # Limitations
 //
 // The paper venue fills every order in full, with the configured slippage. The data does not show
-// the market's depth, the queue, or our own market impact. A result is a bound on what the rules
-// do, not a forecast of live returns.
+// the market's depth, the queue, or our own market impact. A result is not a forecast of live
+// returns.
 package backtest

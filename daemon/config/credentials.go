@@ -13,8 +13,6 @@ type Credential struct {
 	Key string
 	// File that holds the credential.
 	File credential.File
-	// IsURL reports whether the file holds a URL, which may carry a key.
-	IsURL bool
 	// Inbound reports whether the credential is compared with what others send. It goes nowhere.
 	Inbound bool
 	// Webhook reports whether the file holds a URL that is only ever requested. It has no limits.
@@ -78,7 +76,7 @@ func inserted(key string, dir credential.Dir, url string, headers map[string]str
 	for _, text := range append([]string{url}, slices.Sorted(maps.Values(headers))...) {
 		keys, _ := credential.Inserted(text) // New has rejected an unusable one
 		for _, name := range keys {
-			all = append(all, Credential{Key: key, File: dir.File(name), IsURL: text == url && credential.IsKey(url), Check: check})
+			all = append(all, Credential{Key: key, File: dir.File(name), Check: check})
 		}
 	}
 	return all

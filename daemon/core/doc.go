@@ -17,11 +17,18 @@
 // # One rule, one file
 //
 //	buy.go         what can block a buy
+//	approval.go    when a buy waits for the owner
+//	owner.go       what an owner's rule can do
+//	policy.go      what a RiskPolicy forbids
+//	verb.go        pause, flatten, halt and resume
+//	market.go      where the bid counts, and where the ask
 //	mark.go        the prices of a position: mark, stop price and floor
 //	sell.go        when an exit becomes pending, and what can block it
 //	execute.go     what may happen between ticks
 //	stop.go        when the exchange stop is placed and cancelled
 //	quarantine.go  when a quarantine begins and ends
+//	account.go     an account that is unknown, or differs from the ledger
+//	writeoff.go    a position that is missing from the account
 //	fallback.go    the exit that is pre-authorized in case the ledger fails
 //	capital.go     what a change of capital does, and the most that a day can cost
 //	size.go        how much is bought

@@ -50,11 +50,6 @@ const (
 	AwayFromZero
 )
 
-// FromInt returns n as a Value, or ErrOverflow.
-func FromInt(n int64) (Value, error) {
-	return MulDiv(Value(n), One, 1, Floor)
-}
-
 // Add returns v + w, or ErrOverflow.
 func (v Value) Add(w Value) (Value, error) {
 	sum := v + w
@@ -80,14 +75,6 @@ func (v Value) Neg() (Value, error) {
 		return 0, ErrOverflow
 	}
 	return -v, nil
-}
-
-// Abs returns the magnitude of v, or ErrOverflow for Min.
-func (v Value) Abs() (Value, error) {
-	if v < 0 {
-		return v.Neg()
-	}
-	return v, nil
 }
 
 // Cmp returns -1, 0 or 1 as v is below, equal to or above w.

@@ -129,7 +129,6 @@ func TestOverflowIsAnErrorNeverAWrap(t *testing.T) {
 		{"a quotient by a tiny divisor", func() (Value, error) { return Max.Div(1, Floor) }, ErrOverflow},
 		{"a quotient by zero", func() (Value, error) { return One.Div(0, Floor) }, ErrDivideByZero},
 		{"a share in bps beyond the range", func() (Value, error) { return Max.MulBps(BpsScale+1, Floor) }, ErrOverflow},
-		{"a whole number beyond the range", func() (Value, error) { return FromInt(9_223_372_037) }, ErrOverflow},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if v, err := c.do(); !errors.Is(err, c.want) || v != 0 {
@@ -151,9 +150,6 @@ func TestArithmeticOfATrade(t *testing.T) {
 	}
 	if back, err := notional.Div(quantity, Floor); err != nil || back != price {
 		t.Errorf("price again: expected %v, found %v, %v", price, back, err)
-	}
-	if v, err := FromInt(-7); err != nil || v != MustParse("-7") {
-		t.Errorf("FromInt(-7): found %v, %v", v, err)
 	}
 }
 
@@ -182,8 +178,6 @@ func TestSumsAgreeWithArbitraryPrecision(t *testing.T) {
 		check("difference", difference, err, new(big.Int).Sub(x, y))
 		negative, err := a.Neg()
 		check("negative", negative, err, new(big.Int).Neg(x))
-		magnitude, err := a.Abs()
-		check("magnitude", magnitude, err, new(big.Int).Abs(x))
 		if a.Cmp(b) != x.Cmp(y) || a.Sign() != x.Sign() {
 			t.Fatalf("order of %d and %d", a, b)
 		}

@@ -86,8 +86,9 @@
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
 // Both are therefore also explored in isolation, with every input row.
 //
-// The graph has no daily loss limit, trade limit, RiskPolicy or approval. Core enforces those whatever
-// the specs say, so the discipline Controls checks them on single ticks: see package controls.
+// The graph has no daily loss limit, trade limit, RiskPolicy, approval or owner's rule. Core enforces
+// those whatever the specs say, so the discipline Controls checks them on single ticks: see package
+// controls.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as

@@ -7,6 +7,8 @@
 //	{"tick": 4711, "want": "long", "why": "ema 12 crossed ema 48"}
 //
 // A program that declares a window can be asked for all signals of a backtest at once: see [Batch].
+// A strategy that cannot be asked, such as a TradingView alert, pushes its proposals to an [Inbox].
+// docs/protocol.md specifies the protocol.
 //
 // # Guarantees
 //

@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/taudaemon/taudaemon/daemon/tau"
@@ -148,24 +147,6 @@ var texts = func() (all [Supporting][]string) {
 	}
 	return all
 }()
-
-// ParseBits parses the format of Text.
-func (id ID) ParseBits(s string) (Bits, error) {
-	if len(s) != id.Width() {
-		return 0, fmt.Errorf("spec %s: expected %d output bits, found %q", id, id.Width(), s)
-	}
-	var b Bits
-	for i := range s {
-		switch s[i] {
-		case '0':
-		case '1':
-			b |= 1 << i
-		default:
-			return 0, fmt.Errorf("spec %s: expected 0 or 1 at place %d, found %q", id, i+1, s)
-		}
-	}
-	return b, nil
-}
 
 // Binding maps a supporting spec's streams to this contract. It is not safe for concurrent use.
 type Binding struct {

@@ -43,11 +43,7 @@ func runner(t *testing.T, id contract.ID) func(in []uint64) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := id.Text(bits)
-		if back, err := id.ParseBits(text); err != nil || back != bits {
-			t.Fatalf("%s: expected %b back from %s, found %b, %v", id, bits, text, back, err)
-		}
-		return text
+		return id.Text(bits)
 	}
 }
 
@@ -137,15 +133,5 @@ func TestANumberThatDoesNotFitIsTheLongestThereIs(t *testing.T) {
 	}
 	if got := (contract.EchoInputs{HoldTicks: 5}).Append(nil); !slices.Equal(got[2:], []uint64{1, 0, 1, 0, 0, 0}) {
 		t.Fatal(got)
-	}
-}
-
-func TestParseBitsRejectsWhatIsNoOutput(t *testing.T) {
-	for _, s := range []string{"", "11", "2", " ", "1111111x"} {
-		for _, id := range []contract.ID{contract.EchoCrossCheck, contract.InvariantMonitor} {
-			if _, err := id.ParseBits(s); err == nil {
-				t.Errorf("spec %s: %q was read", id, s)
-			}
-		}
 	}
 }

@@ -9,11 +9,9 @@
 package replay
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,20 +22,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// DivergedError reports a record that does not follow from the records before it.
-type DivergedError struct {
-	// Seq is the record's sequence number.
-	Seq uint64
-	// What differs.
-	What            string
-	Expected, Found string
-}
-
-// Error names the record and the difference, with both versions.
-func (e *DivergedError) Error() string {
-	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
-}
-
 // Replayer applies records in order, and compares each with the recomputed record byte for byte.
 // The zero value starts at an empty ledger.
 type Replayer struct {
@@ -47,8 +31,6 @@ type Replayer struct {
 	// another rules version, it has only what stableBoot reads.
 	Boot    *core.Boot
 	BootSeq uint64
-	// Last is the last tick record, nil before the first.
-	Last *core.Tick
 	// Stopped is true if the last record is a shutdown with no startup reconciliation outstanding.
 	Stopped bool
 	// ShutDown is true if the last record is any shutdown.
@@ -267,7 +249,7 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 	if err := compare(rec, core.NewTick(t.Obs, &verdicts, &next, &decision), core.ChangedBooks(&r.State, &next)); err != nil {
 		return err
 	}
-	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), t
+	r.State = next.Named(rec.Seq, core.OrderID(rec.Leaf))
 	return nil
 }
 
@@ -342,153 +324,9 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 	return nil
 }
 
-// compare compares a record's body with what it should be. books is nil if it should state none.
-func compare(rec *ledger.Record, body any, books *core.Books) error {
-	want, err := core.Encode(body)
-	if err == nil {
-		want, err = core.AppendBooks(want, books)
-	}
-	if err != nil {
-		return err
-	}
-	return compareBytes(rec.Seq, "body", want, rec.Body())
-}
-
-// compareBooks is compare for a record whose other members are inputs.
-func compareBooks(rec *ledger.Record, books *core.Books) (err error) {
-	var want []byte
-	if books != nil {
-		if want, err = core.Encode(books); err != nil {
-			return err
-		}
-	}
-	return compareBytes(rec.Seq, "books", want, core.StatedBooks(rec.Body()))
-}
-
-func compareBytes(seq uint64, what string, b, got []byte) error {
-	if bytes.Equal(b, got) {
-		return nil
-	}
-	i := 0
-	for i < len(b) && i < len(got) && b[i] == got[i] {
-		i++
-	}
-	return &DivergedError{seq, fmt.Sprintf("%s, byte %d", what, i+1), excerpt(b, i), excerpt(got, i)}
-}
-
-// excerpt quotes the 40 bytes on each side of offset at.
-func excerpt(b []byte, at int) string {
-	return fmt.Sprintf("%q", b[max(0, at-40):min(len(b), at+40)])
-}
-
 func decode(rec *ledger.Record, into any) error {
 	if err := json.Unmarshal(rec.Body(), into); err != nil {
 		return fmt.Errorf("record %d: %s: %w", rec.Seq, rec.Kind, err)
 	}
 	return nil
-}
-
-// Recover returns a Replayer at the ledger's head. It begins with the newest snapshot, and replays
-// all later records. It returns a [*RulesError] for a ledger that this taud cannot continue.
-func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
-	r := &Replayer{}
-	if found.Last == nil {
-		return r, nil
-	}
-	from := uint64(0)
-	if found.Snapshot != nil {
-		if err := r.restore(dir, found.Snapshot); err != nil {
-			return nil, err
-		}
-		from = found.Snapshot.Seq + 1
-	}
-	for rec, err := range ledger.Scan(dir, from) {
-		if err != nil {
-			return nil, err
-		}
-		if err := r.Apply(rec); err != nil {
-			return nil, err
-		}
-	}
-	if err := checkRules(r.Boot.Rules, r.BootSeq, found); err != nil {
-		return nil, err
-	}
-	if r.Stopped && !r.Incomplete && found.TornTail == nil {
-		return r, nil
-	}
-	r.noteEarlierOrders(dir, found.Last.Seq)
-	return r, nil
-}
-
-// earlierRecords is how far back noteEarlierOrders reads: an hour of the shortest ticks.
-const earlierRecords = 15_000
-
-// noteEarlierOrders adds the orders of the records up to last to OrderIDs, for a ledger that may be
-// compared with the venue's list. If a clock was wrong, that list begins before SettledMS, and so
-// possibly before the snapshot. Damage there is for the scrubber to report, and must not keep the
-// daemon from its position.
-func (r *Replayer) noteEarlierOrders(dir string, last uint64) {
-	for from := last - min(last, earlierRecords); ; {
-		gap, pruned := errors.AsType[*ledger.PrunedError](r.noteOrdersFrom(dir, from))
-		if !pruned {
-			return
-		}
-		from = gap.To
-	}
-}
-
-func (r *Replayer) noteOrdersFrom(dir string, from uint64) error {
-	for rec, err := range ledger.Scan(dir, from) {
-		if err != nil {
-			return err
-		}
-		if rec.Kind != ledger.KindOutcome {
-			continue
-		}
-		var out struct{ ID string }
-		if err := decode(rec, &out); err != nil {
-			return err
-		}
-		if !slices.Contains(r.OrderIDs, out.ID) {
-			r.OrderIDs = append(r.OrderIDs, out.ID)
-		}
-	}
-	return nil
-}
-
-// restore takes the state from a snapshot, under the boot record that the snapshot names.
-func (r *Replayer) restore(dir string, at *ledger.Record) error {
-	var snap struct {
-		Boot uint64 `json:"boot"`
-	}
-	if err := decode(at, &snap); err != nil {
-		return err
-	}
-	for rec, err := range ledger.Scan(dir, snap.Boot) {
-		if err != nil {
-			return err
-		}
-		if rec.Kind != ledger.KindBoot || rec.Seq >= at.Seq {
-			return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", fmt.Sprintf("%d (%s)", rec.Seq, rec.Kind)}
-		}
-		if err := r.useBoot(rec); err != nil {
-			return err
-		}
-		return r.restoreState(at)
-	}
-	return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", strconv.FormatUint(snap.Boot, 10)}
-}
-
-func (r *Replayer) restoreState(snapshot *ledger.Record) error {
-	r.SettledMS = snapshot.UnixMilli
-	defer r.noteOrders()
-	if r.Follows() {
-		return r.follow(snapshot)
-	}
-	var whole core.Snapshot
-	if err := decode(snapshot, &whole); err != nil {
-		return err
-	}
-	r.State = whole.State
-	return r.specs.Restore(r.State.Words)
 }

@@ -3,6 +3,6 @@
 // source.
 //
 // Recordings are for tests, demos and paper trading only. They are played one row a tick, or by
-// their own times. Prices and volumes are exact up to nine digits after the point. Further digits
-// are truncated.
+// their own times. A recording has the closes of the candles as package candle repairs them: with
+// splits adjusted, without closed hours, and rounded to nine decimals.
 package series

@@ -176,7 +176,7 @@ func TestABuyASellAndABurnThroughTheRealRouter(t *testing.T) {
 	}
 }
 
-// TestOtherTokensAndKinds trades the wrapped native coin as base, whose price books the gas. The
+// This test trades the wrapped native coin as base, whose price books the gas. The
 // quote token has 18 decimals and a burn function.
 func TestTheWrappedCoinForATokenThatBurnsItself(t *testing.T) {
 	c := startNode(t)

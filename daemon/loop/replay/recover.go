@@ -1,0 +1,116 @@
+package replay
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// Recover returns a Replayer at the ledger's head. It begins with the newest snapshot, and replays
+// all later records. It returns a [*RulesError] for a ledger that this taud cannot continue.
+func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
+	r := &Replayer{}
+	if found.Last == nil {
+		return r, nil
+	}
+	from := uint64(0)
+	if found.Snapshot != nil {
+		if err := r.restore(dir, found.Snapshot); err != nil {
+			return nil, err
+		}
+		from = found.Snapshot.Seq + 1
+	}
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return nil, err
+		}
+		if err := r.Apply(rec); err != nil {
+			return nil, err
+		}
+	}
+	if err := checkRules(r.Boot.Rules, r.BootSeq, found); err != nil {
+		return nil, err
+	}
+	if r.Stopped && !r.Incomplete && found.TornTail == nil {
+		return r, nil
+	}
+	r.noteEarlierOrders(dir, found.Last.Seq)
+	return r, nil
+}
+
+// earlierRecords is how far back noteEarlierOrders reads: an hour of the shortest ticks.
+const earlierRecords = 15_000
+
+// noteEarlierOrders adds the orders of the records up to last to OrderIDs, for a ledger that may be
+// compared with the venue's list. If a clock was wrong, that list begins before SettledMS, and so
+// possibly before the snapshot. Damage there is for the scrubber to report, and must not keep the
+// daemon from its position.
+func (r *Replayer) noteEarlierOrders(dir string, last uint64) {
+	for from := last - min(last, earlierRecords); ; {
+		gap, pruned := errors.AsType[*ledger.PrunedError](r.noteOrdersFrom(dir, from))
+		if !pruned {
+			return
+		}
+		from = gap.To
+	}
+}
+
+func (r *Replayer) noteOrdersFrom(dir string, from uint64) error {
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return err
+		}
+		if rec.Kind != ledger.KindOutcome {
+			continue
+		}
+		var out struct{ ID string }
+		if err := decode(rec, &out); err != nil {
+			return err
+		}
+		if !slices.Contains(r.OrderIDs, out.ID) {
+			r.OrderIDs = append(r.OrderIDs, out.ID)
+		}
+	}
+	return nil
+}
+
+// restore takes the state from a snapshot, under the boot record that the snapshot names.
+func (r *Replayer) restore(dir string, at *ledger.Record) error {
+	var snap struct {
+		Boot uint64 `json:"boot"`
+	}
+	if err := decode(at, &snap); err != nil {
+		return err
+	}
+	for rec, err := range ledger.Scan(dir, snap.Boot) {
+		if err != nil {
+			return err
+		}
+		if rec.Kind != ledger.KindBoot || rec.Seq >= at.Seq {
+			return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", fmt.Sprintf("%d (%s)", rec.Seq, rec.Kind)}
+		}
+		if err := r.useBoot(rec); err != nil {
+			return err
+		}
+		return r.restoreState(at)
+	}
+	return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", strconv.FormatUint(snap.Boot, 10)}
+}
+
+func (r *Replayer) restoreState(snapshot *ledger.Record) error {
+	r.SettledMS = snapshot.UnixMilli
+	defer r.noteOrders()
+	if r.Follows() {
+		return r.follow(snapshot)
+	}
+	var whole core.Snapshot
+	if err := decode(snapshot, &whole); err != nil {
+		return err
+	}
+	r.State = whole.State
+	return r.specs.Restore(r.State.Words)
+}
