@@ -309,6 +309,10 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 		}
 	}
 
+	if warnings := strings.Join(c.Warnings, "\n"); !strings.Contains(warnings, "paths.kernel_outputs have no effect") {
+		t.Errorf("expected a warning about the unused paths, found %q", warnings)
+	}
+
 	text, err := manifest.FromTOML(missionFile)
 	if err != nil {
 		t.Fatal(err)

@@ -39,6 +39,8 @@ type File struct {
 	policies []*yamlv3.Node
 	// accepted holds the groups of settings that have passed the CRD's validation: see groups.
 	accepted map[string]bool
+	// warnings are about the file itself. They join those of the configuration.
+	warnings []string
 }
 
 // Load reads the file at path, and returns its configuration on machine m.
@@ -242,7 +244,12 @@ func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	for _, group := range all {
 		f.accepted[group] = true
 	}
-	return config.New(td, edited.Machine, edited.origin)
+	c, err := config.New(td, edited.Machine, edited.origin)
+	if err != nil {
+		return nil, err
+	}
+	c.Warnings = append(c.Warnings, f.warnings...)
+	return c, nil
 }
 
 // Unvalidated returns the resource with its defaults, but skips the CRD's rules, which are

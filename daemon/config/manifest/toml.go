@@ -36,7 +36,7 @@ type mission struct {
 	Paths struct {
 		TauBin     string `toml:"tau_bin"`
 		KernelSpec string `toml:"kernel_spec"`
-		// The streams of the Tau binary are in a folder that taud manages, so these two are ignored.
+		// The streams of the Tau binary are in a folder that taud manages, so these two only cause a warning.
 		KernelInputs  string `toml:"kernel_inputs"`
 		KernelOutputs string `toml:"kernel_outputs"`
 		SpecsRoot     string `toml:"specs_root"`
@@ -90,6 +90,9 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	}
 	f.object = map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": kind, "metadata": map[string]any{"name": "taud"}, "spec": spec,
+	}
+	if t.Paths.KernelInputs != "" || t.Paths.KernelOutputs != "" {
+		f.warnings = append(f.warnings, "paths.kernel_inputs and paths.kernel_outputs have no effect: taud keeps the kernel's streams itself")
 	}
 	t.preferBundledSpecs(dir)
 	m := &f.Machine
