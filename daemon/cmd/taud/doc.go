@@ -1,4 +1,5 @@
 // Command taud is the tick daemon and the tools around its ledger.
+//
 // help.go lists its commands in groups, and docs/commands.md is generated from their help.
 //
 // Commands that need an agent read its TauDaemon manifest from --config FILE, agent.yaml by
