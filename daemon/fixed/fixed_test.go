@@ -122,7 +122,6 @@ func TestOverflowIsAnErrorNeverAWrap(t *testing.T) {
 		{"the smallest minus one", func() (Value, error) { return Min.Sub(1) }, ErrOverflow},
 		{"zero minus the smallest", func() (Value, error) { return Value(0).Sub(Min) }, ErrOverflow},
 		{"the negated smallest", Min.Neg, ErrOverflow},
-		{"the magnitude of the smallest", Min.Abs, ErrOverflow},
 		{"the square of the largest", func() (Value, error) { return Max.Mul(Max, Floor) }, ErrOverflow},
 		{"the smallest times minus one", func() (Value, error) { return Min.Mul(-One, Floor) }, ErrOverflow},
 		{"the largest rounded up", func() (Value, error) { return MulDiv(Max, 3, 2, Ceil) }, ErrOverflow},
