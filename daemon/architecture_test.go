@@ -98,7 +98,7 @@ var mayImport = map[string][]string{
 	"daemon/loop/command": {"daemon/sys/bounded", "daemon/core"},
 	"daemon/report/notify": {
 		"api/v1alpha1", "daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/loop", "daemon/venue", "daemon/sys/bounded",
-		"daemon/core/reason", "daemon/sys/httpx", "daemon/sys/logging",
+		"daemon/core/reason", "daemon/core/rules", "daemon/sys/httpx", "daemon/sys/logging",
 	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
