@@ -1,5 +1,5 @@
-# Two images: docker build --target operator, and docker build --target taud. The target pricefeed
-# is only for `make demo`.
+# Two images: docker build --target operator, and docker build --target taud. The target
+# demo-exchange is only for `make demo`.
 FROM golang:1.26 AS build
 WORKDIR /src
 ENV GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0
@@ -8,13 +8,13 @@ RUN go mod download
 COPY . .
 RUN mkdir /out && go build -ldflags "-s -w" -o /out/ ./daemon/cmd/taud ./controllers/cmd/manager
 
-FROM build AS build-pricefeed
-RUN go build -ldflags "-s -w" -o /out/pricefeed ./hack/test/e2e/feed
+FROM build AS build-demo-exchange
+RUN go build -ldflags "-s -w" -o /out/exchange ./hack/demo/exchange
 
-FROM scratch AS pricefeed
-COPY --from=build-pricefeed /out/pricefeed /
+FROM scratch AS demo-exchange
+COPY --from=build-demo-exchange /out/exchange /
 USER 65532:65532
-ENTRYPOINT ["/pricefeed"]
+ENTRYPOINT ["/exchange"]
 
 FROM scratch AS taud
 COPY --from=build /out/taud /

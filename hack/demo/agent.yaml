@@ -1,22 +1,25 @@
-# A patch for the manifest of taud init. The agent reads price feeds that the demo can break, and has
-# short averages, so that it soon reaches its limit of trades.
+# The paper agent of `make demo`. Its times are seconds, so that nobody has to wait.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: sp500}
 spec:
-  tick: {interval: 500ms, deadline: 1s}
-  quarantine: {clearTicks: 6}
+  market: SPX/USD
+  strategy:
+    program: {command: [python3, stubborn.py], image: "python:3.13-slim", configMapRef: {name: stubborn}}
+  economics: {capital: "100000", tradeQuantity: "10", feeBpsBuy: 5, feeBpsSell: 5}
+  risk:
+    stopLossBps: 500
+    rules:
+    - {name: pause-after-stop, when: stopped, for: 24h, prove: ["after stopped: blocked"]}
+    cooldownTicks: 2
+  tick: {interval: 500ms, deadline: 2s}
+  quarantine: {release: Manual}
   oracle:
     maxAge: 3s
-    maxAgeHeld: 5s
-    toleranceBps: 500
+    maxAgeHeld: 6s
     sources:
-    - {name: a, http: {url: "http://feed-a.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
-    - {name: b, http: {url: "http://feed-b.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
-    - {name: c, http: {url: "http://feed-c.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
-  economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 20, capital: "100000", tradeShareBps: null, tradeQuantity: "2"}
-  strategy:
-    program: {env: [{name: FAST, value: "2"}, {name: SLOW, value: "4"}]}
-  risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTradesPerDay: 3}
+    - {name: a, http: {url: "http://exchange/price/a", price: $.price, time: $.time}}
+    - {name: b, http: {url: "http://exchange/price/b", price: $.price, time: $.time}}
+    - {name: c, http: {url: "http://exchange/price/c", price: $.price, time: $.time}}
+  lease: {duration: 10s} # the status is updated three times in this time
   ledger: {volume: {size: 64Mi}}
-  lease: {duration: 10s}

@@ -2,7 +2,7 @@
 # hack/test/e2e/run source this file in the top folder.
 
 # Only a cluster that is there already takes other images.
-[ "${CLUSTER:-}" = current ] || unset IMAGE TAUD_IMAGE FEED_IMAGE STRATEGY_IMAGE
+[ "${CLUSTER:-}" = current ] || unset IMAGE TAUD_IMAGE EXCHANGE_IMAGE STRATEGY_IMAGE
 
 # build_images [FILE=/path/in/image...] makes bin/taudaemon.tar, the operator's image, and
 # bin/taud.tar, the daemon's, with the given files added.
@@ -40,25 +40,9 @@ install_operator() {
   kubectl -n taudaemon-system rollout status deployment/taudaemon-manager --timeout=120s >/dev/null
 }
 
-# install_feeds installs the price feeds. FEED_IMAGE may name another image.
+# install_feeds installs the price feeds.
 install_feeds() {
-  sed "s|localhost/pricefeed:dev|${FEED_IMAGE:-&}|" hack/test/e2e/feeds.yaml | kubectl apply --server-side -f - >/dev/null
+  kubectl apply --server-side -f hack/test/e2e/feeds.yaml >/dev/null
   local f
   for f in a b c; do kubectl -n feeds rollout status "deployment/feed-$f" --timeout=120s >/dev/null; done
-}
-
-# kill_taud POD_UID: kills the daemon with SIGKILL. On a cluster of this machine, its process is one
-# of this machine's. Elsewhere the pod is deleted without grace, which is the same for the daemon.
-kill_taud() {
-  local env killed=
-  if [ -z "${CLUSTER:-}" ]; then
-    # -s: a process may end while grep reads
-    for env in $(grep -slzx "POD_UID=$1" /proc/[0-9]*/environ); do
-      env=${env#/proc/}
-      kill -KILL "${env%/environ}" && killed=1
-    done
-    [ -n "$killed" ]
-  else
-    kubectl -n demo delete pod sp500-taud-0 --grace-period=0 --force
-  fi
 }

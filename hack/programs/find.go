@@ -49,7 +49,8 @@ type source struct {
 
 // Find returns the set's programs, and fetches them first if this machine has none. It reports its
 // progress on standard error. Processes may call it concurrently. It fails if the set's variable
-// names a folder that lacks a program, or if no source has the set.
+// names a folder that lacks a program, or if no source has the set. Only then does it report why
+// each source failed.
 func (s *Set) Find(ctx context.Context) (Found, error) {
 	sources, err := s.sources()
 	if err != nil {
@@ -128,7 +129,6 @@ func (s *Set) cachedOrFetched(ctx context.Context, sources []source) (Found, err
 		if err == nil {
 			return Found{filepath.Join(dir, "bin"), from.name}, nil
 		}
-		s.log("not from %s: %v", from.name, err)
 		failures = append(failures, fmt.Errorf("%s: %w", from.name, errors.Join(err, os.RemoveAll(dir))))
 	}
 	return Found{}, errors.Join(failures...)

@@ -12,13 +12,13 @@ gather_parts() {
   step "compiling hack/programs and the Kubernetes client" "${go[@]}" go build -C "$root" -ldflags=-w -o "$1/find" ./hack/programs/find
   for set in "kubernetes kubectl kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy" "envtest etcd" \
     "containerd containerd containerd-shim-runc-v2 ctr" "runc runc" "coredns coredns"; do
-    folder=$("${go[@]}" env -C "$root" "$1/find" "${set%% *}") || {
-      [ "${set%% *}" = runc ] || exit 1
+    # This try is quiet. If the next one fails too, it reports every cause.
+    if [ "${set%% *}" = runc ] && ! "${go[@]}" env -C "$root" "$1/find" runc >/dev/null 2>&1; then
       say "building runc needs a C compiler and libseccomp"
       check_packages "${build_packages[@]}"
       install_packages
-      folder=$("${go[@]}" env -C "$root" "$1/find" runc)
-    }
+    fi
+    folder=$("${go[@]}" env -C "$root" "$1/find" "${set%% *}") || exit 1
     for program in ${set#* }; do ln -s "$folder/$program" "$1/bin/"; done
   done
   step_log=$1/build.log

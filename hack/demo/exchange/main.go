@@ -1,47 +1,91 @@
-// Command exchange is the simulated exchange of `make demo`. It speaks Kraken's protocol, and has one
-// account with play money. ETH always costs 100 USD. It also serves that price at /price/SOURCE, and
-// at /strategy a strategy that always wants a position.
+// Command exchange is the outside world of `make demo`, in one pod.
 //
-//	exchange ADDRESS CERTIFICATE KEY
+// Port 8443 is a simulated exchange for the Live agent. It speaks Kraken's protocol, with the
+// certificate in /tls, and has one account with play money. ETH always costs 100 USD, as
+// /price/SOURCE reports.
+//
+// Port 8080 plays recorded closes of the S&P 500 for the paper agent. It stays on one day until the
+// demo moves it, so no step of the demo races with the recording.
+//
+//	GET  /price/SOURCE  the day's close with the present time; the sources are a, b and c
+//	POST /day/DATE      moves to a day, such as 2008-09-19, and responds with the date and the close
+//	POST /next          does the same for the next trading day
+//	POST /fail          makes the sources a and b fail
+//	POST /recover       ends that
+//	GET  /balance       the ETH in the simulated account
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"log"
 	"net/http"
-	"os"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
-const price = 100
+const ethPrice = 100 * fixed.One
 
 func main() {
-	if len(os.Args) != 4 {
-		log.Fatal("usage: exchange ADDRESS CERTIFICATE KEY")
+	recording, err := series.Get(series.Sp500Daily)
+	if err != nil {
+		log.Fatal(err)
 	}
 	exchange := krakentest.New(krakentest.Options{
 		Key: "simulated", Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,
 		Balances: map[string]fixed.Value{"ZUSD": 50_000 * fixed.One},
 	})
-	level := []krakentest.Level{{Price: price * fixed.One, Qty: 1_000_000 * fixed.One}}
+	level := []krakentest.Level{{Price: ethPrice, Qty: 1_000_000 * fixed.One}}
 	exchange.SetBook(level, level)
-	routes := http.NewServeMux()
-	routes.Handle("/0/", exchange)
-	routes.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintf(w, `{"simulated":true,"price":%d,"time":%d}`, price, time.Now().UnixMilli())
-	})
-	routes.HandleFunc("POST /strategy", func(w http.ResponseWriter, r *http.Request) {
-		var request struct{ Tick uint64 }
-		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
+
+	secure := http.NewServeMux()
+	secure.Handle("/0/", exchange)
+	secure.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, _ *http.Request) { quote(w, ethPrice) })
+	go func() {
+		server := &http.Server{Addr: ":8443", Handler: secure, ReadHeaderTimeout: 10 * time.Second}
+		log.Fatal(server.ListenAndServeTLS("/tls/tls.crt", "/tls/tls.key"))
+	}()
+
+	plain := player(recording.Rows)
+	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, exchange.Balance("XETH")) })
+	server := &http.Server{Addr: ":8080", Handler: plain, ReadHeaderTimeout: 10 * time.Second}
+	log.Fatal(server.ListenAndServe())
+}
+
+func quote(w http.ResponseWriter, price fixed.Value) {
+	fmt.Fprintf(w, `{"simulated":true,"price":%s,"time":%d}`, price, time.Now().UnixMilli())
+}
+
+// player returns the routes that serve and move the recording.
+func player(days []series.Row) *http.ServeMux {
+	var today atomic.Int64 // an index of days
+	var failing atomic.Bool
+	move := func(w http.ResponseWriter, day int) {
+		if day < 0 || day >= len(days) {
+			http.Error(w, "the recording has no such day", http.StatusNotFound)
 			return
 		}
-		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, request.Tick)
+		today.Store(int64(day))
+		fmt.Fprintln(w, days[day].Date(), days[day].Price)
+	}
+
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, r *http.Request) {
+		if failing.Load() && r.PathValue("source") != "c" {
+			http.Error(w, "a simulated outage", http.StatusServiceUnavailable)
+			return
+		}
+		quote(w, days[today.Load()].Price)
 	})
-	server := &http.Server{Addr: os.Args[1], Handler: routes, ReadHeaderTimeout: 10 * time.Second}
-	log.Fatal(server.ListenAndServeTLS(os.Args[2], os.Args[3]))
+	routes.HandleFunc("POST /day/{date}", func(w http.ResponseWriter, r *http.Request) {
+		move(w, slices.IndexFunc(days, func(day series.Row) bool { return day.Date() == r.PathValue("date") }))
+	})
+	routes.HandleFunc("POST /next", func(w http.ResponseWriter, _ *http.Request) { move(w, int(today.Load())+1) })
+	routes.HandleFunc("POST /fail", func(http.ResponseWriter, *http.Request) { failing.Store(true) })
+	routes.HandleFunc("POST /recover", func(http.ResponseWriter, *http.Request) { failing.Store(false) })
+	return routes
 }

@@ -1,4 +1,4 @@
-// Command feed plays a recorded price series over HTTP, for demos and tests. Every answer says that
+// Command feed plays a recorded price series over HTTP, for tests. Every answer says that
 // it is a recording.
 //
 // The row depends only on the time: it is (unix_ms / step_ms) modulo the series' length. So several

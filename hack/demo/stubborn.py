@@ -1,0 +1,4 @@
+"""A bad strategy: it wants a position at any price, and never sells."""
+import taud
+
+taud.run(lambda candles: ["long"] * len(candles["close"]), window=1)
