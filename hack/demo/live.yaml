@@ -23,7 +23,7 @@ spec:
     program: {command: [python3, stubborn.py], image: "python:3.13-slim", configMapRef: {name: stubborn}}
   economics: {capital: "3000", tradeQuantity: "2", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
   risk: {maxDailyLossBps: 200, stopLossBps: 300}
-  tick: {interval: 1s}
+  tick: {interval: 1s, deadline: 5s}
   oracle:
     maxAge: 10s
     sources:
@@ -31,5 +31,5 @@ spec:
     - {name: b, http: {url: "https://exchange/price/b", price: $.price, time: $.time}}
     - {name: c, http: {url: "https://exchange/price/c", price: $.price, time: $.time}}
   venue: {kraken: {url: "https://exchange", secretRef: {name: simulated}}}
-  lease: {duration: 10s}
+  lease: {duration: 20s} # the shortest for Kraken; the first start waits a little longer than this
   ledger: {volume: {size: 64Mi}}
