@@ -145,6 +145,34 @@ func TestTheFirstSourceThatWorksIsTaken(t *testing.T) {
 	}
 }
 
+func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
+	m := newMachine(t)
+	m.set.variable, m.set.versionFlag, m.set.build = "", "", build{}
+	clear(m.files)
+	log, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	must(t, err)
+	stderr := os.Stderr
+	os.Stderr = log
+	t.Cleanup(func() { os.Stderr = stderr })
+
+	m.expect("conda")
+	must(t, log.Close())
+	logged, err := os.ReadFile(log.Name())
+	must(t, err)
+	if strings.Contains(string(logged), "404") {
+		t.Errorf("expected no word of the failed download, got %q", logged)
+	}
+
+	m.set.conda = []string{"tool=1.11.0"}
+	m.write(m.path, "micromamba", script("echo no such package; exit 1"))
+	_, err = m.set.Find(t.Context())
+	for _, cause := range []string{"404 Not Found", "no such package"} {
+		if err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("expected an error with %q, got %v", cause, err)
+		}
+	}
+}
+
 func TestTheCacheIsUsedUntilThePinChanges(t *testing.T) {
 	m := newMachine(t)
 	m.set.variable, m.set.versionFlag = "", ""
