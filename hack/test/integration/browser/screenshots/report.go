@@ -39,7 +39,7 @@ func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string)
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
 		return err
 	}
-	if err := b.Eval(cutBelowCharts); err != nil {
+	if err := b.Eval(`for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.remove()`); err != nil {
 		return err
 	}
 	// The picture takes its height from the last layout, so wait for one without the tables.

@@ -46,20 +46,24 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	if err != nil {
 		return err
 	}
-	if err := b.Open(string(dashboardAddress.Find(logged)), 1100, 600, false); err != nil {
+	if err := b.Open(string(dashboardAddress.Find(logged)), 1280, 600, false); err != nil {
 		return err
 	}
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
 		return err
 	}
-	if err := b.Eval(cutBelowCharts); err != nil {
+	if err := b.Eval(cutBelowPrices); err != nil {
 		return err
 	}
 	if err := b.Screenshot(filepath.Join(out, "try."+*format)); err != nil {
 		return err
 	}
-	return b.Open("about:blank", 1100, 600, false) // the daemon ends, and the page would miss it
+	return b.Open("about:blank", 1280, 600, false) // the daemon ends, and the page would miss it
 }
 
-// cutBelowCharts hides what follows the charts. The page still updates those elements.
-const cutBelowCharts = `for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.style.display = "none"`
+// cutBelowPrices ends the page with its first chart.
+const cutBelowPrices = `{
+	const height = document.querySelector("#charts canvas").getBoundingClientRect().bottom
+	document.querySelector("main").style.cssText = "box-sizing: border-box; contain: strict; height: " + height + "px"
+	document.body.offsetHeight // lays the page out, or the picture would have the old height
+}`
