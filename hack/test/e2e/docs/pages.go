@@ -39,7 +39,6 @@ var notRun = map[string]string{
 	"make release":            "it builds for four platforms; go test -C hack/release checks what it makes",
 	"cosign ":                 "it needs cosign and a release; hack/release verifies the same signatures",
 	"oras ":                   "it needs oras and a registry",
-	"oci://":                  "it needs a release; hack/release renders a chart from a registry",
 	"docker ":                 "it needs a container engine and a registry",
 	"TAUD_TAU_BINARY=":        "it needs the Tau binary, which this project may not ship",
 	"--config eth-usd":        "it needs exchanges; TestGoingLiveWithAPreflightAtEachStep takes the same steps against our fakes",
