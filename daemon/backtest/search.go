@@ -166,7 +166,7 @@ func (s *Search) parts() ([]*Data, error) {
 // windows of the built-in signal. The whole past would multiply a search's time by its folds.
 func (d *Data) withWarmUp(c *config.Config) *Data {
 	signal := &c.Params.Signal
-	ticks := max((c.Strategy.History+1)*max(int64(c.Strategy.Every), 1), int64(max(signal.BandWindow, signal.TrendWindow, signal.VolumeWindow)))
+	ticks := max((c.Strategy.History+1)*max(c.Strategy.Every, 1), int64(max(signal.BandWindow, signal.TrendWindow, signal.VolumeWindow)))
 	first := d.LeadIn - int(ticks)
 	if d.Kind == Trades {
 		first = d.rowAt(d.Rows[d.LeadIn].MS - ticks*c.Tick.Interval.Milliseconds())

@@ -69,7 +69,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(scratch)
+	defer func() { _ = os.RemoveAll(scratch) }()
 	if err := f.locate(c.Context(), scratch); err != nil {
 		return err
 	}
