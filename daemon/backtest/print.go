@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -222,7 +222,7 @@ func (s *Summary) benchmark() figure {
 	st, h := s.Statistics, &s.Hold
 	detail := "no buy is possible at the first price"
 	if h.Qty > 0 {
-		detail = fmt.Sprintf("%s at equal size; market %s", sign(h.Net)+decimal(h.Net, s.typical()), change(st.MarketChange))
+		detail = fmt.Sprintf("%s at equal size; market %s", sign(h.Net)+trades.Decimal(h.Net, s.typical()), change(st.MarketChange))
 	}
 	return figure{"buy and hold", change(st.HoldReturn), detail, tone(st.HoldReturn)}
 }
@@ -305,27 +305,14 @@ func amount(v fixed.Value) string { return explain.Amount(v.String()) }
 
 // money formats a quote amount, and price a price. Each has the same decimals throughout a result.
 func (s *Summary) money(v fixed.Value) string {
-	return decimal(float(v), s.typical())
+	return trades.Decimal(float(v), s.typical())
 }
 
 // typical returns the worth of one buy.
 func (s *Summary) typical() float64 { return float(s.Hold.Entry) * float(s.Hold.Qty) }
 
 func (s *Summary) price(v fixed.Value) string {
-	return decimal(float(v), float(min(s.Hold.Entry, s.Hold.Exit))/10)
-}
-
-// decimal formats v with at least two decimals, and enough for five digits of a typical value.
-func decimal(v, typical float64) string {
-	decimals := 2
-	for ; typical > 0 && typical < 100 && decimals < 9; typical *= 10 {
-		decimals++
-	}
-	whole, fraction, _ := strings.Cut(strconv.FormatFloat(v, 'f', decimals, 64), ".")
-	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
-		whole = whole[:i] + "," + whole[i:]
-	}
-	return whole + "." + fraction
+	return trades.Decimal(float(v), float(min(s.Hold.Entry, s.Hold.Exit))/10)
 }
 
 // gain is money with a sign.

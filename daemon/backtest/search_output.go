@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // printed is how many candidates Print shows. WriteCSV and JSON have all.
@@ -35,7 +36,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 		for _, k := range others {
 			row = append(row, k.text(out))
 		}
-		cells(append(row, sign(out.Hold)+decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades), strconv.Itoa(out.Won),
+		cells(append(row, sign(out.Hold)+trades.Decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades), strconv.Itoa(out.Won),
 			f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
 		if codes := joinCodes(c.InSample.Warning, out.Warning); codes != "" {
 			fmt.Fprint(t, "  warning: ", codes)
@@ -118,4 +119,8 @@ func describe(keys, values []string) string {
 	return strings.Join(all, " ")
 }
 
-func signed(v fixed.Value) string { return sign(float(v)) + amount(v) }
+// signed formats a net result in cents, or with three digits if it is below 1.
+func signed(v fixed.Value) string {
+	net := float(v)
+	return sign(net) + trades.Decimal(net, 100*math.Abs(net))
+}

@@ -271,9 +271,9 @@ func (n *Next) predict(want core.Want, leaves bool) string {
 	case leaves:
 		return fmt.Sprintf("tick %d buys nothing: a flat arrived since the last tick, and overrides a long", n.Tick)
 	case n.Blocked != "":
-		return fmt.Sprintf("tick %d buys only if the specs allow it; currently they do not: %s", n.Tick, n.Blocked)
+		return fmt.Sprintf("tick %d buys only if this has ended by then: %s", n.Tick, n.Blocked)
 	}
-	return fmt.Sprintf("tick %d buys if the specs still allow it", n.Tick)
+	return fmt.Sprintf("tick %d buys, unless something blocks it by then", n.Tick)
 }
 
 // example is what errors show to a sender.

@@ -76,7 +76,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 	i, _ := inbox(t, strategy.Next{Tick: 7, Blocked: "cooldown has 3 ticks left", Seen: []string{core.ProposalDigest("old")}})
 	for _, c := range []struct{ name, method, path, authorization, body, want string }{
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
-			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; currently they do not: cooldown has 3 ticks left"}`},
+			`202 {"tick":7,"id":"a","message":"tick 7 buys only if this has ended by then: cooldown has 3 ticks left"}`},
 		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`, `202 {"tick":7,"id":"a","message":"ignored`},
 		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `duplicate id","duplicate":true}`},
 		{"the token in the path", "POST", "/" + token, "", `{"want":"keep","id":"b"}`, `"message":"tick 7 changes nothing`},

@@ -132,6 +132,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"round trip", roundTrip(c)},
 		{"position limit", largest},
 		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
+		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
@@ -238,15 +239,32 @@ const noHoldingLimit = 1_000_000
 
 // holdingPeriod describes the longest time that a position is held.
 func holdingPeriod(ticks uint64, interval time.Duration) string {
-	days := float64(ticks) * interval.Hours() / 24 // a Duration could overflow
-	if ticks == noHoldingLimit && days > 365 {     // with fast ticks, a position can reach it
+	if ticks == noHoldingLimit && inDays(ticks, interval) > 365 { // with fast ticks, a position can reach it
 		return "no limit"
 	}
-	text := "at most " + explain.Ticks(ticks) + ", or "
-	if days >= 2 {
+	return "at most " + ticksAndTime(ticks, interval)
+}
+
+// cooldown describes the pause after a sell.
+func cooldown(ticks uint64, interval time.Duration) string {
+	if ticks == 0 {
+		return "none"
+	}
+	return "no buy after a sell for " + ticksAndTime(ticks, interval)
+}
+
+// ticksAndTime returns a number of ticks with the time that they take.
+func ticksAndTime(ticks uint64, interval time.Duration) string {
+	text := explain.Ticks(ticks) + ", or "
+	if days := inDays(ticks, interval); days >= 2 {
 		return text + fmt.Sprintf("about %.0f days", days)
 	}
 	return text + (time.Duration(ticks) * interval).String()
+}
+
+// inDays returns the time that ticks take. A Duration could overflow.
+func inDays(ticks uint64, interval time.Duration) float64 {
+	return float64(ticks) * interval.Hours() / 24
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.

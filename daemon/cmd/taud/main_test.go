@@ -118,7 +118,10 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"a holding period beyond the range of a Duration": {
 			"tick: {interval: 24h}\nstrategy: {http: {url: 'http://a.test'}}\nrisk: {maxPositionTicks: 999999}", nil,
 			[]string{"holding period  at most 999999 ticks, or about 999999 days\n"}, nil},
-		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
+		"the default cooldown on daily candles": {"tick: {interval: 24h}\nstrategy: {http: {url: 'http://a.test'}}", nil,
+			[]string{"cooldown        no buy after a sell for 8 ticks, or about 8 days\n"}, nil},
+		"no cooldown": {"risk: {cooldownTicks: 0}", nil, []string{"cooldown        none\n"}, nil},
+		"a burn":      {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
 		"a program": {"risk: {stopLossBps: 250}" + configtest.Program("sh", "x"), []string{"--unconfined-strategy"},
 			[]string{"strategy        the program sh x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
 			[]string{"the strategy's program can read keys"}},

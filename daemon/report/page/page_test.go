@@ -451,7 +451,7 @@ func TestThePageListsTradesAfterARestart(t *testing.T) {
 	}
 	a.stop()
 	got := start(t, dir, true).until("/events", func(c *contents) bool { return c.Trades != nil && c.Trades.Rows[1][0] == "closed" })
-	if rows := got.Trades.Rows; len(rows) != 2 || rows[1][7] != "-1" {
+	if rows := got.Trades.Rows; len(rows) != 2 || rows[1][7] != "-1.00" {
 		t.Errorf("want one trade with a PnL of -1, got %q", rows)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -78,14 +79,34 @@ func (l *List) heading() string {
 	return text
 }
 
+// Decimal formats v with at least two decimals, and enough for five digits of a typical value.
+func Decimal(v, typical float64) string {
+	decimals := 2
+	for ; typical > 0 && typical < 100 && decimals < 9; typical *= 10 {
+		decimals++
+	}
+	whole, fraction, _ := strings.Cut(strconv.FormatFloat(v, 'f', decimals, 64), ".")
+	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
+		whole = whole[:i] + "," + whole[i:]
+	}
+	return whole + "." + fraction
+}
+
+// money returns the format of the list's sums of money. All get the same decimals: cents, or more if
+// even the largest trade is below 10, as in a market that is quoted in BTC.
+func (l *List) money() func(fixed.Value) string {
+	float := func(v fixed.Value) float64 { return float64(v) / float64(fixed.One) }
+	var largest fixed.Value
+	for i := range l.Rows {
+		t := &l.Rows[i]
+		largest = max(largest, t.Cost, t.Net, -t.Net)
+	}
+	return func(v fixed.Value) string { return Decimal(float(v), 10*float(largest)) }
+}
+
 // Table returns the rows for people, with rounded amounts. The first one names the columns.
 func (l *List) Table() [][]string {
-	amount := func(v fixed.Value) string {
-		if v == 0 {
-			return "-"
-		}
-		return explain.Amount(v.String())
-	}
+	amount, money := orDash(rounded), orDash(l.money())
 	clock := func(ms int64) string {
 		if ms == 0 {
 			return "-"
@@ -100,11 +121,23 @@ func (l *List) Table() [][]string {
 			why = strings.TrimSpace(why + " (" + t.Note + ")")
 		}
 		table = append(table, []string{
-			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit), amount(t.Fees),
-			amount(t.Net), cmp.Or(line(why), "-"),
+			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit), money(t.Fees),
+			money(t.Net), cmp.Or(line(why), "-"),
 		})
 	}
 	return table
+}
+
+func rounded(v fixed.Value) string { return explain.Amount(v.String()) }
+
+// orDash returns a format that shows 0 as a dash.
+func orDash(format func(fixed.Value) string) func(fixed.Value) string {
+	return func(v fixed.Value) string {
+		if v == 0 {
+			return "-"
+		}
+		return format(v)
+	}
 }
 
 // Print writes the list for a terminal.
@@ -118,18 +151,17 @@ func (l *List) Print(out io.Writer) error {
 	for _, row := range l.Table() {
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
-	in := func(v fixed.Value, currency string) string {
-		return strings.TrimSpace(explain.Amount(v.String()) + " " + line(currency))
-	}
-	fmt.Fprintf(w, "\nrealized PnL %s, after fees of %s", in(l.RealizedPnL, l.Quote), in(l.Fees, l.Quote))
+	money := l.money()
+	in := func(amount, currency string) string { return strings.TrimSpace(amount + " " + line(currency)) }
+	fmt.Fprintf(w, "\nrealized PnL %s, after fees of %s", in(money(l.RealizedPnL), l.Quote), in(money(l.Fees), l.Quote))
 	if l.Gas != 0 {
-		fmt.Fprintf(w, " and gas of %s", in(l.Gas, l.Quote))
+		fmt.Fprintf(w, " and gas of %s", in(money(l.Gas), l.Quote))
 	}
 	if l.Burned != 0 {
-		fmt.Fprintf(w, "; %s burned", in(l.Burned, l.Quote))
+		fmt.Fprintf(w, "; %s burned", in(money(l.Burned), l.Quote))
 	}
 	if l.Held != 0 {
-		fmt.Fprintf(w, "; %s still held", in(l.Held, l.Base))
+		fmt.Fprintf(w, "; %s still held", in(rounded(l.Held), l.Base))
 	}
 	fmt.Fprintln(w)
 	return w.Flush()

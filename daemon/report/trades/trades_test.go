@@ -301,6 +301,26 @@ func TestTheCurrenciesComeFromTheBootRecord(t *testing.T) {
 	}
 }
 
+func TestMoneyIsInCentsUnlessTradesAreSmall(t *testing.T) {
+	for _, c := range []struct{ cost, fees, net, row, total string }{
+		{"4768.97", "0.949923", "-39.6817", "0.95 -39.68", "realized PnL -39.68, after fees of 0.95"},
+		{"40", "0.6", "1200", "0.60 1,200.00", "realized PnL 1,200.00, after fees of 0.60"},
+		{"0.02", "0.00004", "-0.00031", "0.00004 -0.00031", "realized PnL -0.00031, after fees of 0.00004"},
+	} {
+		var row trades.Trade
+		row.Cost, row.Fees, row.Net = val(c.cost), val(c.fees), val(c.net)
+		list := trades.List{Rows: []trades.Trade{row}}
+		list.RealizedPnL, list.Fees = val(c.net), val(c.fees)
+		if got := strings.Join(list.Table()[1][6:8], " "); got != c.row {
+			t.Errorf("want the fees and PnL %s, got %s", c.row, got)
+		}
+		var out strings.Builder
+		if err := list.Print(&out); err != nil || !strings.HasSuffix(out.String(), c.total+"\n") {
+			t.Errorf("want %s, got %s, %v", c.total, &out, err)
+		}
+	}
+}
+
 func FuzzNoCellIsAFormula(f *testing.F) {
 	for _, text := range []string{"=1+1", " @SUM(A1)", "-2", "+2", "\t=1", "a\r\n=1", `a;=1`, `",=1`} {
 		f.Add(text)
