@@ -14,11 +14,12 @@ kind: Pod
 metadata: {name: restore}
 spec:
   restartPolicy: OnFailure
-  securityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532}
+  securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
   - name: taud
-    image: localhost/taud:dev
+    image: localhost/taud:dev # replace it with your agentImage
     command: [/taud, ledger, restore, /backup/eth-usd, /var/lib/taud/ledger/paper-ETH-USD]
+    securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
     volumeMounts: [{name: data, mountPath: /var/lib/taud}, {name: backup, mountPath: /backup, readOnly: true}]
   volumes:
   - {name: data, persistentVolumeClaim: {claimName: eth-usd-taud}}
