@@ -34,6 +34,12 @@ func NewSetup(c *config.Config) (*Setup, error) {
 	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
+	return NewUncheckedSetup(c)
+}
+
+// NewUncheckedSetup is NewSetup for an agent that runs elsewhere: this machine need not have its
+// credentials, its program or a sandbox.
+func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 	s, err := readSetup(c)
 	if err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ import (
 
 func checkCommand() *cobra.Command {
 	var a agentFlags
-	var atVenue bool
+	var atVenue, manifestOnly bool
 	c := &cobra.Command{
 		Use: "check", Short: "Validate and summarize the manifest without starting anything", Args: noProgram(cobra.NoArgs),
 		Long: "Validate and summarize the manifest without starting anything.\n" +
@@ -51,7 +51,11 @@ func checkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			s, err := agent.NewSetup(cfg)
+			newSetup := agent.NewSetup
+			if manifestOnly {
+				newSetup = agent.NewUncheckedSetup
+			}
+			s, err := newSetup(cfg)
 			if err == nil {
 				err = engine.Check(s.Config)
 			}
@@ -67,7 +71,11 @@ func checkCommand() *cobra.Command {
 			}
 			p := &printer{w: c.OutOrStdout()}
 			p.line("%s is valid", a.file)
-			for _, line := range meaning(c.Context(), s) {
+			lines := meaning(c.Context(), s)
+			if !manifestOnly {
+				lines = append(lines, credentialLines(s.Config)...)
+			}
+			for _, line := range lines {
 				p.line("%-15s %s", line[0], line[1])
 			}
 			p.line("%-15s %s", "state folder", cfg.Paths.StateDir)
@@ -85,6 +93,8 @@ func checkCommand() *cobra.Command {
 	}
 	a.addTo(c, inputFlags, daemonFlags)
 	c.Flags().BoolVar(&atVenue, "venue", false, "also check the price sources, the key, the fee and the balance at the venue")
+	c.Flags().BoolVar(&manifestOnly, "manifest-only", false, "don't require the secrets and the strategy's program, as in CI")
+	c.MarkFlagsMutuallyExclusive("venue", "manifest-only")
 	return c
 }
 
@@ -165,6 +175,11 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	if h := c.Notify.Heartbeat; h != nil {
 		lines = append(lines, [2]string{"notifications", h.Field})
 	}
+	return lines
+}
+
+// credentialLines describes what the owner of each credential allows.
+func credentialLines(c *config.Config) (lines [][2]string) {
 	for _, each := range c.Credentials() {
 		if !each.Inbound && !each.Webhook {
 			lines = append(lines, [2]string{"credential", fmt.Sprintf("%s: %s %s", each.Key, filepath.Base(string(each.File)),

@@ -32,3 +32,30 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
+	const samples = "../../../config/samples/"
+	policy := readText(t, samples+"17-risk-policy/3-policy.yaml")
+	for _, c := range []struct {
+		agent, policy, flags string
+		code                 int
+		want                 string
+	}{
+		{"03-live-kraken/agent.yaml", "", "", 2, "secretRef: expected a readable file"},
+		{"03-live-kraken/agent.yaml", "", "--manifest-only", 0, "max daily loss"},
+		{"04-live-uniswap/agent.yaml", "", "--manifest-only", 0, "max daily loss"},
+		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "expected at most 200 by RiskPolicy"},
+		{"03-live-kraken/agent.yaml", "", "--manifest-only --venue", 2, "use only one of"},
+	} {
+		work := t.TempDir()
+		put(t, work, "both.yaml", readText(t, samples+c.agent)+"---\n"+c.policy)
+		args := append([]string{"check", "--config", filepath.Join(work, "both.yaml")}, strings.Fields(c.flags)...)
+		code, out, stderr := command(t, args...)
+		if code != c.code || !strings.Contains(out+stderr, c.want) {
+			t.Errorf("%s %s: expected exit %d and %q, found exit %d: %s%s", c.agent, c.flags, c.code, c.want, code, out, stderr)
+		}
+		if strings.Contains(out, "\ncredential ") {
+			t.Errorf("%s %s: expected no claim about a credential that is absent, found %s", c.agent, c.flags, out)
+		}
+	}
+}

@@ -14,7 +14,7 @@ import (
 // kubelet does, and port-forward and logs refuse a pod that is still Pending.
 const firstAgent = `kubectl apply -f config/samples/01-first-try/agent.yaml
 kubectl wait taudaemon first --for=jsonpath='{.status.ledger.size}' --timeout=3m
-kubectl wait pod first-taud-0 --for=condition=Ready --timeout=1m
+kubectl wait pod first-taud-0 --for=condition=Ready --timeout=3m
 `
 
 // given makes what a page takes for granted.

@@ -36,12 +36,14 @@ make() {
   if [ "$1" = try ]; then background 'grep "Ready after" "$OUT/background"' make "$@"; else command make "$@"; fi
 }
 
-# The tests share one operator. A command that would change it is only checked by the API server.
+# The tests share one operator and the nodes. A command that would change them, or other namespaces,
+# is only checked by the API server.
 # hack/test/e2e/install does the same in earnest.
 kubectl() {
   case "$*" in
     port-forward* | "tau open"*) background 'grep 127.0.0.1 "$OUT/background"' kubectl "$@" ;;
-    *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces*)
+    get\ *) command kubectl "$@" ;;
+    *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces* | *" -A"* | drain\ * | *" node "*)
       [[ $* != *--server-side* ]] || set -- "$@" --force-conflicts
       command kubectl "$@" --dry-run=server ;;
     *) command kubectl "$@" ;;
