@@ -20,9 +20,21 @@ func New(w io.Writer, level slog.Leveler) logr.Logger {
 		if len(groups) == 0 && a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
 			a.Value = slog.StringValue(a.Value.Time().UTC().Format("2006-01-02T15:04:05.000Z"))
 		}
+		if l, isLevel := a.Value.Any().(slog.Level); isLevel {
+			a.Value = slog.StringValue(levelName(l))
+		}
 		return readableDuration(a)
 	}
 	return logr.FromSlogHandler(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: replace}))
+}
+
+// levelName names all of logr's verbose levels DEBUG. slog would print V(1) as DEBUG+3, which no log
+// collector knows.
+func levelName(l slog.Level) string {
+	if l < slog.LevelInfo {
+		l = slog.LevelDebug
+	}
+	return l.String()
 }
 
 // readableDuration rounds a duration and gives it a unit. slog's JSON would print nanoseconds.

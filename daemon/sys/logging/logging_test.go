@@ -81,6 +81,15 @@ func TestTheLevelCanChangeWhileItRuns(t *testing.T) {
 	}
 }
 
+func TestAVerboseLineHasTheLevelDebug(t *testing.T) {
+	var b bytes.Buffer
+	New(&b, slog.LevelDebug).V(1).Info("x")
+	NewText(&b, slog.LevelDebug).V(1).Info("x")
+	if got := b.String(); !strings.Contains(got, `"level":"DEBUG"`) || !strings.Contains(got, " DEBUG x") {
+		t.Errorf("expected the level DEBUG in JSON and in text, found\n%s", got)
+	}
+}
+
 func TestLibrariesLogTheSameWay(t *testing.T) {
 	var b bytes.Buffer
 	SetDefault(New(&b, slog.LevelInfo))

@@ -47,7 +47,7 @@ type textOutput struct {
 }
 
 func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
-	head := fmt.Sprintf("%s %-5s %s", r.Time.UTC().Format("2006-01-02 15:04:05Z"), r.Level, r.Message)
+	head := fmt.Sprintf("%s %-5s %s", r.Time.UTC().Format("2006-01-02 15:04:05Z"), levelName(r.Level), r.Message)
 	attrs := slog.Record{Level: r.Level}
 	r.Attrs(func(a slog.Attr) bool {
 		attrs.AddAttrs(a)
