@@ -394,3 +394,17 @@ func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
 		}
 	}
 }
+
+func TestResumeNamesTheKillSwitchThatItCannotLift(t *testing.T) {
+	for position, want := range map[v1alpha1.KillSwitch]string{
+		"":                         "nothing to resume",
+		v1alpha1.KillSwitchPause:   "kubectl tau kill-switch Off",
+		v1alpha1.KillSwitchFlatten: "kubectl tau kill-switch Off",
+	} {
+		td := &v1alpha1.TauDaemon{}
+		td.Status.Policy = &v1alpha1.PolicyReport{KillSwitch: position}
+		if err := nothingToResume(td); !strings.Contains(err.Error(), want) {
+			t.Errorf("kill switch %q: expected %q, found %q", position, want, err)
+		}
+	}
+}

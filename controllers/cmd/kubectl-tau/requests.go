@@ -114,6 +114,8 @@ func nothingToResume(td *v1alpha1.TauDaemon) error {
 		return skipError("the agent is stopped by spec.suspend: set that to false in its manifest")
 	case halted(td):
 		return fmt.Errorf("resume does not end this halt: see kubectl tau status %s", td.Name)
+	case td.Status.Policy != nil && td.Status.Policy.KillSwitch != "":
+		return skipError("resume does not lift the kill switch: a risk officer does, with kubectl tau kill-switch Off")
 	}
 	return skipError("nothing to resume: there is no pause, flatten, halt or quarantine")
 }
