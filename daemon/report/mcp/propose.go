@@ -63,6 +63,7 @@ func find(h *history.Response, id string) *proposal {
 				if i := slices.IndexFunc(h.Ticks, func(t history.Tick) bool { return t.Tick == p.OrderTick }); i >= 0 {
 					bought := &h.Ticks[i]
 					out.Tick, out.Time, out.Message, out.Order = bought.Tick, &bought.Time, bought.Why, bought.Order
+					out.Untrusted = bought.Untrusted // each tick numbers its own references
 				}
 			case history.AwaitingApproval:
 				out.Message += "; only the owner can approve it, and a flat withdraws it; do not propose it again, but call get_proposal later"
