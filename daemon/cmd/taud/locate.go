@@ -20,7 +20,8 @@ import (
 //
 //  1. --agent names a state folder, and needs no manifest.
 //  2. A manifest names the agent of its name, mode and market. If it has been edited since it
-//     started another agent that still runs, the user must choose.
+//     started another agent that still runs, the user must choose. The same goes if the default
+//     manifest's agent has never run, and another one runs.
 //  3. A manifest that is invalid or gone names the agent that it started, so that a bad edit cannot
 //     disable the kill switch.
 //  4. Without any manifest, the command is for the only agent that runs, or the only one there is.
@@ -43,6 +44,11 @@ func (a *agentFlags) locate() (*state.Agent, error) {
 	started := filter(all, func(each *state.Agent) bool { return each.Daemon.Manifest == state.Canonical(a.file) })
 	if invalid == nil {
 		named, running := state.Find(&m, id), filter(started, (*state.Agent).Running)
+		hasRun := slices.ContainsFunc(all, func(each *state.Agent) bool { return each.Dir == named.Dir })
+		anotherRuns := len(running) == 0 && slices.ContainsFunc(all, (*state.Agent).Running)
+		if !a.fileGiven && !hasRun && anotherRuns && unreadable == nil {
+			return theOnly(nil, all, fmt.Errorf("%s names %s, which has never run here", a.file, id))
+		}
 		if len(running) == 0 || slices.ContainsFunc(running, func(each *state.Agent) bool { return each.Dir == named.Dir }) {
 			return named, nil
 		}

@@ -106,6 +106,20 @@ func TestWhichAgentACommandNames(t *testing.T) {
 	}
 }
 
+// taud init leaves an agent.yaml in the folder in which the user then runs another manifest.
+func TestAnUnusedDefaultManifestDoesNotHideTheAgentThatRuns(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	put(t, dir, "agent.yaml", manifestOf("sample/paper"))
+	_, stop := standIn(t, "live.yaml", "eth/live-ETH-USD")
+	defer stop()
+	const want = "--agent eth/live-ETH-USD  (running)"
+	code, _, stderr := command(t, "flatten", "--wait", "0s")
+	if code == 0 || len(asked(dir)) > 0 || !strings.Contains(stderr, want) {
+		t.Errorf("expected no request and %q, found requests for %q, exit %d, %s", want, asked(dir), code, stderr)
+	}
+}
+
 // A daemon writes a command to its ledger only if it is queued in its state folder, so the daemons
 // here are stand-ins. TestThreeAgentsInOneFolder has real ones.
 func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {

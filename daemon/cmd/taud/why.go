@@ -93,8 +93,10 @@ func findTick(dir string, tick uint64) (*ledger.Record, error) {
 		return nil, err
 	case tick == 0 && found == nil:
 		return nil, fmt.Errorf("%s: expected a ledger with a tick, found none", dir)
-	case tick != 0 && (found == nil || tickNumber(found) != tick):
+	case found == nil:
 		return nil, fmt.Errorf("--tick: expected a tick that the ledger %s has, found %d", dir, tick)
+	case tick != 0 && tickNumber(found) != tick:
+		return nil, fmt.Errorf("--tick: expected a tick that the ledger %s has, such as %d, found %d", dir, tickNumber(found), tick)
 	}
 	return found, nil
 }

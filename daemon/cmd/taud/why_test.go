@@ -12,7 +12,7 @@ func TestFindTickFindsExactlyTheTickAskedFor(t *testing.T) {
 			t.Errorf("tick %d: expected record %d, found %+v, %v", tick, seq, rec, err)
 		}
 	}
-	if rec, err := findTick(dir, 300); err == nil || !strings.Contains(err.Error(), "expected a tick that the ledger") {
+	if rec, err := findTick(dir, 300); err == nil || !strings.Contains(err.Error(), "has, such as 299, found 300") {
 		t.Errorf("expected no tick 300, found %+v, %v", rec, err)
 	}
 }
