@@ -86,13 +86,14 @@ func (l *Loop) refuseReleases() error {
 	return nil
 }
 
-// whatToCompare returns the reason of the opening's halt.
+// whatToCompare returns the reason of the opening's halt. What to do comes first, because the status
+// shortens a long text.
 func whatToCompare(o *core.Opening) string {
 	order := "no open order"
 	if o.Open != nil {
 		order = fmt.Sprintf("the open order %.32s", o.Open.ID)
 	}
-	return fmt.Sprintf("the ledger opened with the books reported at %s: a position of %s that cost %s, %s, cash of %s out of a capital of %s, "+
-		"and a realized PnL of %s. Compare them with the balances, open orders and trades at the exchange. After resume, the position is sold",
+	return fmt.Sprintf("compare these books with the exchange; resume sells the position. As reported at %s: "+
+		"a position of %s that cost %s, %s, cash of %s out of a capital of %s, and a realized PnL of %s",
 		time.UnixMilli(o.MS).UTC().Format(time.RFC3339), o.Position.Qty, o.Position.Cost, order, o.Cash, o.Capital, o.RealizedPnL)
 }
