@@ -29,7 +29,7 @@ func settle(o venue.Order, x *order) venue.OrderStatus {
 	}
 	sent, err := x.Volume.exact()
 	// A fallback exit, whose deadline is not known, sold at most what the account held.
-	exit := o.Expires == 0 && sent < o.Qty
+	exit := o.Side == core.Sell && o.Expires == 0 && sent < o.Qty
 	if err != nil || sent == 0 || !truncates(sent, o.Qty) && !exit {
 		return unclear("expected a quantity of %s, found %s", o.Qty, x.Volume.words())
 	}
