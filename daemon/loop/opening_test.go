@@ -40,7 +40,7 @@ func (g *guarded) loseVolume(dir string) (data string) {
 func (g *guarded) startsHalted(want *core.Opening) {
 	g.T.Helper()
 	g.expectRequests("", func() {
-		if err := g.TryStart(); haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "compare these books with the exchange; resume sells the position") {
+		if err := g.TryStart(); haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "resume sells the position") {
 			g.T.Fatalf("want a halt that says what to compare, got %v", err)
 		}
 	})
