@@ -225,7 +225,7 @@ func TestInitNamesAllThatItCannotHonour(t *testing.T) {
 func TestInitLoadsAFreqtradeClassInTheSandbox(t *testing.T) {
 	tier.Long(t)
 	if err := sandbox.Check(); errors.Is(err, sandbox.ErrUnsupported) {
-		t.Skip(err)
+		tier.Missing(t, "a sandbox: %v", err)
 	}
 	t.Parallel()
 	source := freqtradeSource(t, `open("config.json")`)
