@@ -16,8 +16,8 @@ type Clock struct {
 	Asked, Received int64
 }
 
-// cutOff is the maximum truncation error of a whole-second timestamp, in milliseconds.
-const cutOff = 999
+// maxTruncationMS is the maximum truncation error of a whole-second timestamp, in milliseconds.
+const maxTruncationMS = 999
 
 // AheadMS returns the smallest offset of the server's clock from ours that is consistent with the
 // timestamps: positive if the server is ahead, negative if it is behind. It is zero if the clocks
@@ -26,23 +26,23 @@ func (c Clock) AheadMS() int64 {
 	if c.Server == 0 {
 		return 0
 	}
-	if least := minus(c.Server, c.Received); least > 0 {
+	if least := saturatingSub(c.Server, c.Received); least > 0 {
 		return least
 	}
-	if most := minus(min(c.Server, math.MaxInt64-cutOff)+cutOff, c.Asked); most < 0 {
+	if most := saturatingSub(min(c.Server, math.MaxInt64-maxTruncationMS)+maxTruncationMS, c.Asked); most < 0 {
 		return most
 	}
 	return 0
 }
 
-// beyond reports whether the clocks certainly differ by more than maxMS.
-func (c Clock) beyond(maxMS int64) bool {
+// skewExceeds reports whether the clocks certainly differ by more than maxMS.
+func (c Clock) skewExceeds(maxMS int64) bool {
 	ahead := c.AheadMS()
 	return ahead > maxMS || ahead < -maxMS
 }
 
-// minus returns a - b, saturating on overflow.
-func minus(a, b int64) int64 {
+// saturatingSub returns a - b, saturating on overflow.
+func saturatingSub(a, b int64) int64 {
 	d := a - b
 	switch {
 	case a >= 0 && b < 0 && d < 0:
@@ -75,25 +75,25 @@ type SkewResult struct {
 // no time are ignored, and OK is true if none reports one.
 func Skew(maxMS int64, quotes []Quote, venue Clock) SkewResult {
 	var r SkewResult
-	look := func(c Clock) (beyond bool) {
+	compare := func(c Clock) (beyond bool) {
 		if c.Server == 0 {
 			return false
 		}
 		r.Known++
 		ahead := c.AheadMS()
-		if size(ahead) > size(r.WorstMS) {
+		if abs(ahead) > abs(r.WorstMS) {
 			r.WorstMS = ahead
 		}
-		if beyond = c.beyond(maxMS); beyond {
+		if beyond = c.skewExceeds(maxMS); beyond {
 			r.Beyond++
 		}
 		return beyond
 	}
 	for i := range quotes {
-		look(quotes[i].Clock())
+		compare(quotes[i].Clock())
 	}
 	mostSources := 2*r.Beyond > r.Known
-	switch venueBeyond := look(venue); {
+	switch venueBeyond := compare(venue); {
 	case venueBeyond:
 		r.Reason = reason.VenueClockSkew
 	case mostSources:
@@ -104,7 +104,7 @@ func Skew(maxMS int64, quotes []Quote, venue Clock) SkewResult {
 	return r
 }
 
-func size(n int64) uint64 {
+func abs(n int64) uint64 {
 	if n < 0 {
 		return -uint64(n)
 	}

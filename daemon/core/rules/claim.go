@@ -11,9 +11,9 @@ import (
 // the claim names happens only where it is named. All sales are one sort. The buy that a named sale
 // needs may be left out, and so may the sale before a named buy.
 type claim struct {
-	words []word
-	then  string // blocked or allowed; empty for never
-	sorts Kind
+	words      []word
+	then       string // blocked or allowed; empty for never
+	namedKinds Kind
 }
 
 // word is an event, a fact of the rule, or a wait.
@@ -29,7 +29,7 @@ type word struct {
 const maxWords = 15
 
 func (r *Rule) parseClaim(text string) (*claim, error) {
-	s, c := newScanner(text), &claim{sorts: newDay}
+	s, c := newScanner(text), &claim{namedKinds: newDay}
 	never := s.take("never")
 	if !never && !s.take("after") {
 		s.expected(`"after A, B: blocked", "after A, B: allowed" or "never A, B"`, "")
@@ -55,13 +55,13 @@ func (r *Rule) parseClaim(text string) (*claim, error) {
 	var implied Kind
 	for i := range slices.Backward(c.words) {
 		w := &c.words[i]
-		c.sorts |= w.kind
+		c.namedKinds |= w.kind
 		switch {
 		case w.kind == Bought:
 			implied = sold
 		case w.kind&(sold|Stopped) != 0:
 			implied = Bought
-			c.sorts |= sold
+			c.namedKinds |= sold
 		}
 		w.implied = implied
 	}
@@ -95,7 +95,7 @@ func (r *Rule) parseWord(s *scanner) word {
 
 // follow returns node.matched after a move whose step had the facts in.
 func (c *claim) follow(matched uint16, m *move, in uint8) uint16 {
-	takesTime := m.action != steps || m.kind == newDay
+	takesTime := m.action != actionStep || m.kind == newDay
 	next := uint16(1)
 	for i := range len(c.words) + 1 {
 		if !has(matched, i) {
@@ -105,14 +105,14 @@ func (c *claim) follow(matched uint16, m *move, in uint8) uint16 {
 		if i < len(c.words) {
 			w = c.words[i]
 		}
-		if m.kind&w.kind != 0 || in&w.fact != 0 || w.wait && m.action == waits {
+		if m.kind&w.kind != 0 || in&w.fact != 0 || w.wait && m.action == actionWait {
 			next |= 2 << i
 		}
-		goesOn := m.kind&c.sorts == 0 || m.kind&w.implied != 0
+		keepsMatch := m.kind&c.namedKinds == 0 || m.kind&w.implied != 0
 		if takesTime {
-			goesOn = i > 0 && c.words[i-1].wait // a wait may end at any time of any day
+			keepsMatch = i > 0 && c.words[i-1].wait // a wait may end at any time of any day
 		}
-		if goesOn {
+		if keepsMatch {
 			next |= 1 << i
 		}
 	}

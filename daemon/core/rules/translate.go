@@ -13,14 +13,14 @@ import (
 //	     | "once(" when ", since(" when "))" | "count(" when ", since(" when ")) >=" N
 //
 // The formula is on one line, because the Tau binary takes ten times as long to parse several.
-func translate(when, lasting string) (string, error) {
+func translate(when, pause string) (string, error) {
 	t := &translator{scanner: newScanner(when)}
 	term := t.when()
 	if t.token != "" {
 		t.expected(`"and", "or" or the end`, "")
 	}
-	if lasting != "" {
-		term = t.define("owhen", term) + " | " + t.input("within(owhen, "+lasting+")")
+	if pause != "" {
+		term = t.define("owhen", term) + " | " + t.input("within(owhen, "+pause+")")
 	}
 	t.define("ofire", term)
 	formula := strings.Join(slices.Concat(t.equations, t.initial), " && ")

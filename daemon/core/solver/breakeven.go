@@ -21,7 +21,7 @@ func BreakEven(c guard.Costs, quantity, cost, minProfit fixed.Value) (fixed.Valu
 	// Proceeds are monotonic in the price, so binary search applies. If they overflow (unknown),
 	// they also overflow at every higher price.
 	at := func(median fixed.Value) verdict { return holds(c, quantity, cost, median, minProfit) }
-	least := first(1, fixed.Max, func(median fixed.Value) bool { return at(median) != fails })
+	least := lowestWhere(1, fixed.Max, func(median fixed.Value) bool { return at(median) != fails })
 	if least == 0 || at(least) != passes {
 		return 0, ErrNone
 	}
@@ -48,9 +48,9 @@ func holds(c guard.Costs, quantity, cost, median, minProfit fixed.Value) verdict
 	return passes
 }
 
-// first returns the lowest value in [low, high] for which is returns true, or 0 if there is none.
+// lowestWhere returns the lowest value in [low, high] for which is returns true, or 0 if there is none.
 // is must be monotonic.
-func first(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
+func lowestWhere(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
 	if !is(high) {
 		return 0
 	}

@@ -31,8 +31,8 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 	if err != nil {
 		return 0, err
 	}
-	size := t.most(limit)
-	for range flatSteps {
+	size := t.upperBound(limit)
+	for range maxSearchSteps {
 		if size < 1 || t.hopeless(size) {
 			return 0, nil
 		}
@@ -46,10 +46,10 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 	return 0, ErrFlat
 }
 
-// flatSteps bounds the number of sizes searched. If costs are at least one basis point of the
+// maxSearchSteps bounds the number of sizes searched. If costs are at least one basis point of the
 // notional, a step changes the profit by 1e-4 units, so fewer than 50,000 steps outweigh all
 // rounding.
-const flatSteps = 1 << 16
+const maxSearchSteps = 1 << 16
 
 // trade models a round trip of any size. Without rounding, a quantity of q units yields this
 // profit:
@@ -89,13 +89,13 @@ func (t *trade) holds(size fixed.Value) bool {
 	return err == nil && holds(t.costs, size, cost, t.exit, t.minProfit) == passes
 }
 
-// most returns a size above which the guard cannot hold. That is the limit, or less if the
+// upperBound returns a size above which the guard cannot hold. That is the limit, or less if the
 // arithmetic overflows, or if every unit loses and even the ideal profit is too low.
-func (t *trade) most(limit fixed.Value) fixed.Value {
+func (t *trade) upperBound(limit fixed.Value) fixed.Value {
 	if limit == 0 {
 		return 0
 	}
-	beyond := first(1, limit, func(size fixed.Value) bool {
+	beyond := lowestWhere(1, limit, func(size fixed.Value) bool {
 		_, buy := guard.BuyCost(t.costs, size, t.entry)
 		_, sell := guard.SellProceeds(t.costs, size, t.exit)
 		return buy != nil || sell != nil
@@ -131,7 +131,7 @@ func (t *trade) hopeless(size fixed.Value) bool {
 func (t *trade) next(size fixed.Value) (fixed.Value, error) {
 	notional, err := size.Mul(t.worstBuy, fixed.Ceil)
 	if err != nil {
-		return 0, fmt.Errorf("the notional of %s: %w", size, err) // unreachable: most bounds the size
+		return 0, fmt.Errorf("the notional of %s: %w", size, err) // unreachable: upperBound excludes an overflow
 	}
 	return fixed.MulDiv(notional-1, fixed.One, t.worstBuy, fixed.Floor)
 }

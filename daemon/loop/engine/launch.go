@@ -171,7 +171,7 @@ func (l *launch) attempt(ctx context.Context) error {
 
 	started, err := l.binary.startAll(ctx, words)
 	if err == nil {
-		err = l.follow(ctx, &started)
+		err = l.catchUp(ctx, &started)
 	}
 
 	l.mu.Lock()
@@ -184,10 +184,10 @@ func (l *launch) attempt(ctx context.Context) error {
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// follow runs each tick of the backlog in the binary, until that fails or ctx is done. A tick leaves
+// catchUp runs each tick of the backlog in the binary, until that fails or ctx is done. A tick leaves
 // the backlog only after it has succeeded, so an empty backlog means that the engines are idle and
 // have the current state.
-func (l *launch) follow(ctx context.Context, started *running) error {
+func (l *launch) catchUp(ctx context.Context, started *running) error {
 	l.mu.Lock()
 	l.started = started
 	l.mu.Unlock()

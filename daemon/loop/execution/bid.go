@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// bidTime is the longest that an exit waits for a bid that its reading lacks.
-const bidTime = time.Second
+// bidTimeout is the longest that an exit waits for a bid that its reading lacks.
+const bidTimeout = time.Second
 
 // Bid returns the venue's own bid, or 0 if it is unknown. A pool has a bid only for a quantity, and
 // so only for a position.

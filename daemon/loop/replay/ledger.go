@@ -53,7 +53,7 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 		}
 	}
 	for from := uint64(0); ; {
-		err := a.stretch(from, read)
+		err := a.replayFrom(from, read)
 		if err == nil && len(a.result.Followed) > 0 {
 			// A damaged record can look like one of another version: only a signature covers the last.
 			_, err = ledger.Verify(dir, ledger.VerifyOptions{})
@@ -86,9 +86,9 @@ type audit struct {
 	done, reported int64
 }
 
-// stretch replays records starting at sequence number from, until the end of the ledger or a pruned
+// replayFrom replays records starting at sequence number from, until the end of the ledger or a pruned
 // record.
-func (a *audit) stretch(from uint64, read func(int)) error {
+func (a *audit) replayFrom(from uint64, read func(int)) error {
 	for rec, err := range ledger.Scan(a.dir, from) {
 		if err != nil {
 			return err
@@ -108,7 +108,7 @@ func (a *audit) stretch(from uint64, read func(int)) error {
 }
 
 func (a *audit) apply(rec *ledger.Record) error {
-	closing := carriedBy(&a.replayer.State)
+	closing := bootInvariantsOf(&a.replayer.State)
 	if err := a.replayer.Apply(rec); err != nil {
 		return err
 	}
