@@ -25,7 +25,7 @@ type Candles struct {
 	Candle
 	// Missed are the ones before it that no tick has seen, oldest first.
 	Missed []Candle `json:"missed,omitempty"`
-	// WarmUp stands for all older ones.
+	// WarmUp summarizes the candles that are older than Missed.
 	WarmUp WarmUp `json:"warm_up,omitzero"`
 	// Stale is true if the newest candle closed too long ago for an entry.
 	Stale bool `json:"stale,omitempty"`
@@ -37,6 +37,7 @@ type WarmUp struct {
 	// From is the open time of the oldest, in Unix milliseconds.
 	From int64 `json:"from"`
 	// Digest is "sha256:" and the hex digest of one line for each candle, oldest first:
-	// "time,open,high,low,close,volume\n", with the numbers as a request has them.
+	// "time,open,high,low,close,volume\n", with the numbers formatted as in a request to the
+	// strategy.
 	Digest string `json:"digest"`
 }

@@ -5,16 +5,16 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Opening is the part of the Books that a daemon reports, so that it outlives the volume. A new or
-// restored ledger opens with it: see loop/opening.go. Other versions read it, so its keys are as
-// stable as those of the Books.
+// Opening holds opening balances: the part of the Books that a daemon publishes in its report, so
+// that it survives the loss of the ledger's volume. A new or restored ledger starts from it: see
+// loop/opening.go. Other versions read it, so its keys are as stable as those of the Books.
 //
-// A report has no room for the state of the specs. So the kernel is flat afterwards, and a position
-// is sold.
+// The specs' state does not fit in a report. So the kernel restarts flat, and an open position is
+// sold.
 type Opening struct {
-	// MS is the Unix time in milliseconds up to which these books have every order.
+	// MS is the Unix time in milliseconds up to which these books include every order.
 	MS int64 `json:"ms"`
-	// Market and Secret are those of the boot record.
+	// Market and Secret identify the market and the account. They are copied from the boot record.
 	Market string `json:"market"`
 	Secret string `json:"secret,omitempty"`
 
@@ -30,11 +30,12 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 	o := &Opening{
 		MS: ms, Market: b.Market, Secret: b.Secret, Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Tick: s.Tick, LastPrice: s.LastPrice,
 	}
-	o.Halted = "" // the opening's own halt replaces it
+	o.Halted = "" // applying an Opening sets its own reason for the halt
 	return o
 }
 
-// apply returns the state that has these books and is halted. Only the settings of before remain.
+// apply returns a state that starts from these books and is halted for the reason halt. It keeps
+// only the policy and the digests of the configuration and specs from before.
 func (o *Opening) apply(before *State, halt string) State {
 	books := Books{Accounts: o.Accounts, Open: o.Open, Fallback: o.Fallback, Policy: before.Policy, Tick: o.Tick, LastPrice: o.LastPrice}
 	s := books.State()

@@ -8,19 +8,22 @@ import (
 )
 
 // This file holds the terms of a manual resolution: the user states the outcome of an order whose
-// status the venue does not report. loop/execution/unresolved.go decides which order may be resolved.
+// status the venue does not report. loop/execution/unresolved.go decides which order may be
+// resolved.
 //
-// The venue's record outranks the statement:
+// The venue's report takes precedence over the user's statement:
 //
-//  1. The statement must fit the order, and the coins that the account holds. So it neither hides
-//     coins that were bought, nor sells coins that are not the agent's.
-//  2. It is recorded as the order's final outcome, with the user's name. Its price is booked at best as
-//     the order's reference price, and nothing is burned for that trade.
-//  3. The state remembers it, and the venue is queried until it reports a final status. Its figures
-//     then replace the statement's in cash, and so in the day's loss.
-//  4. If they differ by more than a user's rounding, ResolutionContradicted starts a manual quarantine.
+//  1. The statement must be consistent with the order and with the account's balance. So it neither
+//     hides coins that were bought, nor sells coins that are not the agent's.
+//  2. It is recorded as the order's final outcome, with the user's name. Its price is booked as no
+//     better than the order's reference price, and nothing is burned for that trade.
+//  3. The state remembers it, and the venue is queried until it reports a final status. The venue's
+//     figures then correct the cash, and with it the day's loss.
+//  4. If the quantities differ, or the values by more than 1 %, ResolutionContradicted starts a
+//     manual quarantine.
 
-// UnresolvedOrder is an order that has no final status, other than a stop that is known to rest.
+// UnresolvedOrder is an order that has no final status, other than an exchange stop that is known
+// to rest at the venue.
 type UnresolvedOrder struct {
 	ID   string `json:"id"`
 	Side Side   `json:"side"`
@@ -45,9 +48,9 @@ type Resolution struct {
 // ResolvedOrder is an order that the user has resolved.
 type ResolvedOrder struct {
 	Resolution
-	// Action has the order's whole quantity.
+	// Action is the order with its original quantity, not the unfilled remainder.
 	Action Action `json:"action"`
-	// Booked is what the books hold for the order.
+	// Booked holds the totals of the fills that the ledger has booked for the order.
 	Booked Booked `json:"booked,omitzero"`
 	// Verified is true once the venue has reported a final status, whether or not it agrees.
 	Verified bool `json:"verified,omitempty"`
@@ -108,9 +111,9 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 	return result, []Fill{rest}, nil
 }
 
-// CheckBalance returns an error unless the position that the stated fills of an order leave is the one
-// that the account shows. If coins were moved meanwhile, that is the nearest position that the order
-// can have left. So one statement always fits.
+// CheckBalance returns an error unless the fills that the user states lead to the position that the
+// account's balance shows. If coins were deposited or withdrawn meanwhile, the balance is first
+// clamped to the positions that the order could have left. So some statement always passes.
 func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) error {
 	if order.Side == Burn || !s.Foreign.Known {
 		return nil
@@ -125,7 +128,7 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 		least, most, left = max(held-order.Qty, 0), held, max(held-stated.Qty-stated.BaseFee, 0)
 	}
 	shown := min(max(account.Base-s.Foreign.Qty, least), most)
-	// An unknown fee in coins may take a hundredth of the order.
+	// Allow 1 % of the order for a fee in coins that the venue has not reported.
 	if left > shown+account.BaseUnit || left < shown-order.Qty/100 {
 		return fmt.Errorf("the account holds %s, of which %s were not the agent's before the order; expected a statement that leaves "+
 			"a position of %s, found one that leaves %s", account.Base, s.Foreign.Qty, shown, left)
@@ -133,8 +136,9 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 	return nil
 }
 
-// priceRange returns the lowest and the highest price at which a fill of the order is plausible. A
-// stop of an earlier version has no limit. None sells for twice its trigger.
+// priceRange returns the lowest and the highest price at which a fill of the order is plausible.
+// For an exchange stop, any price up to twice the trigger is plausible, because stops of earlier
+// versions had no limit price.
 func (a *Action) priceRange() (low, high fixed.Value) {
 	switch {
 	case a.Side == Buy:
@@ -174,8 +178,9 @@ func (s *State) rememberResolution(order *Intent, out *Outcome) {
 	s.BurnArmed = s.BurnArmed && len(out.Fills) == 0
 }
 
-// Reported returns the totals that replace the statement, given the venue's final report of the whole
-// order. They are nil if the report has none: a venue also does not find an order that it has archived.
+// Reported returns the totals that replace the statement, given the venue's final report of the
+// whole order. It returns nil if the report has no usable totals. That includes NotFound, which a
+// venue also returns for an order that it has archived.
 func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *Booked {
 	if result == NotFound || r.Action.Side == Burn || slices.ContainsFunc(fills, Fill.invalid) {
 		return nil
@@ -194,8 +199,8 @@ func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *
 }
 
 // markVerified notes that the venue has reported the final status of a manually resolved order, and
-// books the difference in cash. A gain is booked only if the quantity was right: otherwise the books
-// have counted coins that were moved by hand.
+// books the difference in cash. A difference in the agent's favour is booked only if the stated
+// quantity was right. Otherwise the books may already include coins that the user moved by hand.
 func (s *State) markVerified(id string, reported *Booked) error {
 	i := slices.IndexFunc(s.Resolved, func(r ResolvedOrder) bool { return r.ID == id && !r.Verified })
 	if i < 0 {

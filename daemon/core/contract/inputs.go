@@ -5,7 +5,7 @@ import "math/bits"
 // The inputs of the supporting specs. Each type has a method Append, which appends the values to
 // dst in the order of the spec's contract.
 
-// ProfitInputs are the inputs of 01, in units of 1e-9.
+// ProfitInputs are the inputs of spec 01, the profit cross-check, in units of 1e-9.
 type ProfitInputs struct{ Profit, Minimum int64 }
 
 // Append appends the values to dst.
@@ -13,7 +13,8 @@ func (i ProfitInputs) Append(dst []uint64) []uint64 {
 	return append(dst, uint64(i.Profit), uint64(i.Minimum))
 }
 
-// FreshnessInputs are the inputs of 02: source counts, and ages in milliseconds.
+// FreshnessInputs are the inputs of spec 02, the freshness cross-check: source counts, and ages in
+// milliseconds.
 type FreshnessInputs struct{ Quorum, MinQuorum, AgeMS, MaxAgeMS uint64 }
 
 // Append appends the values to dst.
@@ -21,7 +22,7 @@ func (i FreshnessInputs) Append(dst []uint64) []uint64 {
 	return append(dst, i.Quorum, i.MinQuorum, i.AgeMS, i.MaxAgeMS)
 }
 
-// EchoInputs are the inputs of 03.
+// EchoInputs are the inputs of spec 03, the cross-check of the failure echo.
 type EchoInputs struct {
 	// AnomalyNow: an anomaly was detected before the kernel runs.
 	AnomalyNow bool
@@ -36,7 +37,8 @@ func (i EchoInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.AnomalyNow, i.AnomalyLate), i.HoldTicks, holdBits)
 }
 
-// InvariantInputs are the inputs of 04: the kernel's raw outputs and some of its inputs.
+// InvariantInputs are the inputs of spec 04, the invariant monitor: the kernel's raw outputs and
+// some of its inputs.
 type InvariantInputs struct {
 	Buy, Sell, State, Nonce, Profit, Burn bool
 	Fresh, ProfitGuard, FailureEcho       bool
@@ -48,7 +50,7 @@ func (i InvariantInputs) Append(dst []uint64) []uint64 {
 	return appendBits(dst, i.Buy, i.Sell, i.State, i.Nonce, i.Profit, i.Burn, i.Fresh, i.ProfitGuard, i.FailureEcho, i.LongHold, i.HoldExpired)
 }
 
-// LivenessInputs are the inputs of 05.
+// LivenessInputs are the inputs of spec 05, the liveness monitor.
 type LivenessInputs struct {
 	// Held: a position is held.
 	Held bool
@@ -65,7 +67,7 @@ func (i LivenessInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.Held, i.Progress, i.ExitPending), i.LimitTicks, limitBits)
 }
 
-// CooldownInputs are the inputs of 06.
+// CooldownInputs are the inputs of spec 06, the cooldown cross-check.
 type CooldownInputs struct {
 	// Sold: the kernel sold in the previous tick.
 	Sold bool
@@ -78,7 +80,7 @@ func (i CooldownInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.Sold), i.Ticks, limitBits)
 }
 
-// EntryInputs are the inputs of 07, which derives the entry half of the kernel's inputs.
+// EntryInputs are the inputs of spec 07, which derives the entry half of the kernel's inputs.
 type EntryInputs struct {
 	Fresh, VolumeHigh, Holding, TrendUp, BelowBand bool
 	CooldownOK, RiskOK, Quarantined, OpenIntent    bool
@@ -89,7 +91,7 @@ func (i EntryInputs) Append(dst []uint64) []uint64 {
 	return appendBits(dst, i.Fresh, i.VolumeHigh, i.Holding, i.TrendUp, i.BelowBand, i.CooldownOK, i.RiskOK, i.Quarantined, i.OpenIntent)
 }
 
-// ExitInputs are the inputs of 08, which derives the exit half of the kernel's inputs.
+// ExitInputs are the inputs of spec 08, which derives the exit half of the kernel's inputs.
 type ExitInputs struct {
 	Holding, AboveTarget, RiskBreached, EntryPrice, ProfitOK bool
 	Fresh, Position, FailureEcho, Quarantined                bool

@@ -8,8 +8,8 @@ import (
 
 // KernelInputs are the bits that the kernel reads at a tick.
 type KernelInputs struct {
-	// PriceHigh means "not below the band" while flat. With an open position it means "above the
-	// target, or the risk guard requires an exit".
+	// PriceHigh means "the price is not low enough to buy" while flat. With an open position it
+	// means "above the target, or the risk guard requires an exit".
 	PriceHigh bool
 	// VolumeFresh: prices are fresh, and volume is high or a position is open. The kernel exits
 	// when it is false.

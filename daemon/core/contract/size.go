@@ -14,8 +14,8 @@ const (
 	MaxStateValues = 128
 )
 
-// CheckSize returns an error if specs and rules with these texts, and this many state values in all, are too
-// large for the ledger.
+// CheckSize returns an error if the specs and rules are too large for a ledger record. texts are
+// their sources, and stateValues is the total number of values in their state.
 func CheckSize(texts []string, stateValues int) error {
 	size := 0
 	for _, text := range texts {

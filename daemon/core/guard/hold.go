@@ -1,6 +1,7 @@
 package guard
 
-// Echo is the failure echo: after an anomaly, the kernel sees a failure for some more ticks.
+// Echo is the failure echo: a countdown that keeps the kernel's failure input set for some ticks
+// after an anomaly.
 type Echo struct {
 	Left uint64 `json:"left"`
 }

@@ -51,8 +51,8 @@ func Target(l StopLimits, entry fixed.Value) (fixed.Value, error) {
 	return entry.MulBps(fixed.BpsScale+l.ProfitBps, fixed.Ceil)
 }
 
-// HighestStop returns the price at which the first of the stop-loss and the trailing stop is hit, or
-// 0 if neither is set. entry and high are as for Stop.
+// HighestStop returns the price at which the first of the stop-loss and the trailing stop is hit,
+// or 0 if neither is set. entry and high are as for Stop.
 func HighestStop(l StopLimits, entry, high fixed.Value) (price fixed.Value) {
 	if l.LossBps > 0 {
 		price, _ = LimitBelow(entry, l.LossBps) // a fraction of a price cannot overflow

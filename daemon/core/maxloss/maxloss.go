@@ -3,8 +3,9 @@
 // that number too, and links no trading code.
 //
 // The number assumes a running daemon, true fees, and an exit within the emergency slippage of the
-// price at the limit. A price gap can add up to the value of the position. The spread adds
-// nothing: equity is valued at the bid, and core denies a buy whose spread would breach the limit.
+// price at which the loss limit is reached. A price gap can add up to the value of the position.
+// The spread adds nothing: equity is valued at the bid, and core denies a buy whose spread would
+// breach the limit.
 package maxloss
 
 import (
@@ -15,8 +16,8 @@ import (
 
 // Terms are the settings that bound a day's loss. All but Gas are in basis points.
 type Terms struct {
-	// DailyLossBps is 0 without a daily limit. DrawdownBps then stands in, until the user releases
-	// the quarantine that its breach starts.
+	// DailyLossBps is 0 without a daily limit. DrawdownBps then bounds the day's loss, unless the
+	// user releases the quarantine that its breach starts.
 	DailyLossBps, DrawdownBps         int64
 	SlippageBps, EmergencySlippageBps int64
 	FeeBpsBuy, FeeBpsSell             int64

@@ -5,27 +5,29 @@ import (
 	"strings"
 )
 
-// claim is "after A, B: blocked", "after A, B: allowed" or "never A, B".
+// claim is a property that the owner wants proved of a rule. Its form is "after A, B: blocked",
+// "after A, B: allowed" or "never A, B".
 //
-// Any history may come before A. From A on, time passes only at a wait, and an event of a sort that
-// the claim names happens only where it is named. All sales are one sort. The buy that a named sale
-// needs may be left out, and so may the sale before a named buy.
+// Any history may come before A. From A on, time passes only at a "wait", and an event of a kind
+// that the claim names occurs only where it is named. All sales count as one kind. A claim may omit
+// the buy before a named sale, and the sale before a named buy.
 type claim struct {
 	words      []word
 	then       string // blocked or allowed; empty for never
 	namedKinds Kind
 }
 
-// word is an event, a fact of the rule, or a wait.
+// word is one item in a claim's sequence: an event, a fact of the rule, or a wait.
 type word struct {
 	kind Kind
-	fact uint8 // as a set
+	fact uint8 // a bit mask over the rule's facts
 	wait bool
-	// implied is the trade that may come before this word without being named.
+	// implied is the buy or sell that a claim may omit before this word.
 	implied Kind
 }
 
-// maxWords leaves a bit of node.matched for the empty beginning.
+// maxWords is the most words in a claim. node.matched has 16 bits, and one stands for "no word
+// matched yet".
 const maxWords = 15
 
 func (r *Rule) parseClaim(text string) (*claim, error) {
@@ -93,7 +95,8 @@ func (r *Rule) parseWord(s *scanner) word {
 	return word{}
 }
 
-// follow returns node.matched after a move whose step had the facts in.
+// follow advances the matching of the claim by the move m, and returns the new node.matched. in is
+// the bit mask of the facts that were true at that move.
 func (c *claim) follow(matched uint16, m *move, in uint8) uint16 {
 	takesTime := m.action != actionStep || m.kind == newDay
 	next := uint16(1)

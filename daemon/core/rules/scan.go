@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// scanner splits a condition, a fact or a claim into tokens. It keeps the first error, and returns no
-// more tokens after it.
+// scanner splits a condition, a fact or a claim into tokens. It keeps the first error, and returns
+// no more tokens after it.
 type scanner struct {
 	text  string
 	token string // the current one; empty at the end
@@ -70,7 +70,8 @@ func (s *scanner) fail(format string, args ...any) {
 	s.token = ""
 }
 
-// expected reports that the current token is not what. remedy is empty, or begins with punctuation.
+// expected fails with "expected <what>, found <token>". remedy is appended to that message, so it
+// is empty or begins with punctuation.
 func (s *scanner) expected(what, remedy string) {
 	if s.token == "" {
 		s.fail("expected %s, found the end%s", what, remedy)

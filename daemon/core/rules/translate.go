@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// translate returns the Tau spec of a rule that fires while when is true, and for lasting after that.
+// translate returns the Tau spec of a rule that fires while the condition when is true, and for the
+// duration pause after that.
 //
 //	when = not { "and" not } | not { "or" not }
 //	not  = "not" not | "(" when ")" | fact
@@ -52,7 +53,8 @@ func (t *translator) define(name, term string) string {
 	return name + "[t]"
 }
 
-// when gives neither operator precedence, because readers disagree on what "a or b and c" means.
+// when parses a condition. Mixing "and" with "or" needs parentheses, because readers disagree on
+// what "a or b and c" means.
 func (t *translator) when() string {
 	term := t.not()
 	operator := t.token
@@ -89,7 +91,7 @@ func (t *translator) not() string {
 	return t.input(t.fact().text)
 }
 
-// countsSince reports whether the second argument of the count at the current token is a since.
+// countsSince reports whether the second argument of the count at the current token is since(…).
 func (t *translator) countsSince() bool {
 	ahead := *t.scanner
 	for depth := 0; ahead.token != ""; {
@@ -120,8 +122,9 @@ func (t *translator) since() (what, reset string) {
 	return what, reset
 }
 
-// counter defines n bits, and returns the last. Bit j is set once what has been true at j steps. A step
-// at which reset is true clears the earlier ones, and then counts.
+// counter defines a unary counter of n state bits, and returns the term of the last bit. Bit j is
+// set once the term what has been true at j steps. A step at which reset is true clears the counter
+// first, and can then count itself.
 func (t *translator) counter(what, reset string, n int) (last string) {
 	if len(t.initial)+n > maxBits {
 		t.fail("the counts with since, and each once, must add up to at most %d: count over a duration, or split the rule", maxBits)

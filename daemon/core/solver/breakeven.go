@@ -28,7 +28,7 @@ func BreakEven(c guard.Costs, quantity, cost, minProfit fixed.Value) (fixed.Valu
 	return least, nil
 }
 
-// verdict of the guard.
+// verdict is the profit guard's result at one price.
 type verdict int
 
 const (
@@ -48,8 +48,8 @@ func holds(c guard.Costs, quantity, cost, median, minProfit fixed.Value) verdict
 	return passes
 }
 
-// lowestWhere returns the lowest value in [low, high] for which is returns true, or 0 if there is none.
-// is must be monotonic.
+// lowestWhere returns the lowest value in [low, high] that satisfies the predicate, or 0 if there
+// is none. The predicate must be monotonic.
 func lowestWhere(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
 	if !is(high) {
 		return 0

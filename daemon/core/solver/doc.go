@@ -6,6 +6,6 @@
 // below. [Size] returns the largest quantity at which it holds. [RoundTrip] returns the configured
 // costs as a share of the notional, excluding gas, for users to compare with their profit target.
 //
-// The results are informational and never decide a trade. The package uses no clock, I/O or
-// floating point.
+// [Affordable] sizes a buy. The other results are informational and never decide a trade. The
+// package uses no clock, I/O or floating point.
 package solver

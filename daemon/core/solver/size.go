@@ -83,7 +83,7 @@ func newTrade(c guard.Costs, entry, exit, minProfit fixed.Value) (*trade, error)
 	return t, nil
 }
 
-// holds reports whether the guard holds for the size.
+// holds reports whether a round trip of this size passes the profit guard.
 func (t *trade) holds(size fixed.Value) bool {
 	cost, err := guard.BuyCost(t.costs, size, t.entry)
 	return err == nil && holds(t.costs, size, cost, t.exit, t.minProfit) == passes
@@ -105,9 +105,10 @@ func (t *trade) upperBound(limit fixed.Value) fixed.Value {
 		most = beyond - 1
 	}
 	if t.slope.Sign() >= 0 || t.needed.Sign() >= 0 {
-		return most // rising, or hopeless from the first unit on
+		return most // the profit grows with the size, or no size can pass
 	}
-	// Both are below zero: q < needed / slope, so at most one less than the quotient rounded up.
+	// slope and needed are both negative, so the guard needs q < needed / slope. The largest such q
+	// is the quotient rounded up, minus one.
 	q, rest := new(big.Int).QuoRem(t.needed, t.slope, new(big.Int))
 	if rest.Sign() == 0 {
 		q.Sub(q, big.NewInt(1))
@@ -118,8 +119,8 @@ func (t *trade) upperBound(limit fixed.Value) fixed.Value {
 	return most
 }
 
-// hopeless reports whether the guard can hold neither for the size nor for a smaller one. Then the
-// ideal profit of the size is too low, and that of smaller ones is lower still.
+// hopeless reports whether the profit guard must fail for this size and all smaller ones, because
+// even their profit without rounding is too low.
 func (t *trade) hopeless(size fixed.Value) bool {
 	ideal := new(big.Int).Mul(big.NewInt(int64(size)), t.slope)
 	return ideal.Cmp(t.needed) <= 0 && (t.slope.Sign() >= 0 || t.needed.Sign() >= 0)

@@ -14,23 +14,26 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
-// This file holds the rule for a Tau binary that is away: starting, dead, hung or wrong. The embedded
-// engine then runs the specs, and buys are blocked. Nothing waits for the binary.
+// This file holds the rule for a Tau binary that is unavailable, or "away": it is starting, has
+// died, hangs, or returned wrong outputs. The embedded engine then runs the specs, and buys are
+// blocked. Nothing waits for the binary.
 //
 // Each attempt to start it begins at the specs' current state. The binary then catches up on the
 // ticks that have passed meanwhile, and takes over between two ticks. A failed attempt's state and
 // inputs are dropped, because they may be what made it fail.
 
-// maxBacklog is how many ticks the binary may be behind. The longest start deadline is 600 of the
-// shortest ticks.
+// maxBacklog is how many ticks the binary may be behind. It leaves ample room for a slow start: at
+// the shortest tick interval, 600 ticks pass within the longest start deadline.
 const maxBacklog = 2000
 
 var errBehind = fmt.Errorf("it is more than %d ticks behind", maxBacklog)
 
-// Away reports whether the embedded engine stands in for the Tau binary.
+// Away reports whether the Tau binary is unavailable, so that the embedded engine runs the specs in
+// its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns why the Tau binary is away. It is nil if it is not, or if nothing has failed yet.
+// Failure returns why the Tau binary is away. It returns nil if the binary is running, or is still
+// on its first start.
 func (s *Set) Failure() error {
 	if !s.Away() {
 		return nil
@@ -43,9 +46,9 @@ func (s *Set) Failure() error {
 	return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure)
 }
 
-// Absence returns what a tick must record while the binary is away: the cause, and its anomalies.
-// A disagreement is returned once. Any other failure is an anomaly only with type Tau, whose user
-// wants no verdict but the binary's.
+// Absence returns what a tick must record while the binary is away: the cause, and its anomalies. A
+// disagreement is returned once. Any other failure is an anomaly only with engine type Tau, where
+// the user trusts only the binary's verdicts.
 func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
@@ -73,8 +76,8 @@ func (s *Set) Adopt() bool {
 	return ok
 }
 
-// consultBinary is Consult while the binary runs. It leaves a quarter of the remaining time for the
-// rest of a tick in which the binary hangs, unless the binary needs it.
+// consultBinary is Consult while the binary runs. The binary gets three quarters of the time until
+// the deadline, so that the tick can still finish if it hangs. It always gets at least specsTime.
 func (s *Set) consultBinary(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
@@ -117,8 +120,8 @@ type launch struct {
 	abort        context.CancelCauseFunc // ends the current attempt; nil between attempts
 	started      *running                // the current attempt's engines; nil until they have started
 	taken        bool                    // the Set owns those engines
-	failure      error                   // the last one
-	disagreement error                   // that no tick has recorded yet
+	failure      error                   // the most recent failure
+	disagreement error                   // a disagreement that no tick has recorded yet
 }
 
 func newLaunch(b *binary, words core.Words) *launch {
@@ -184,9 +187,9 @@ func (l *launch) attempt(ctx context.Context) error {
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// catchUp runs each tick of the backlog in the binary, until that fails or ctx is done. A tick leaves
-// the backlog only after it has succeeded, so an empty backlog means that the engines are idle and
-// have the current state.
+// catchUp runs each tick of the backlog in the binary, until that fails or ctx is done. A tick
+// leaves the backlog only after it has succeeded, so an empty backlog means that the engines are
+// idle and have the current state.
 func (l *launch) catchUp(ctx context.Context, started *running) error {
 	l.mu.Lock()
 	l.started = started

@@ -8,11 +8,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// bidTimeout is the longest that an exit waits for a bid that its reading lacks.
+// bidTimeout is how long an exit waits for the venue's bid, if its price reading has none.
 const bidTimeout = time.Second
 
-// Bid returns the venue's own bid, or 0 if it is unknown. A pool has a bid only for a quantity, and
-// so only for a position.
+// Bid returns the venue's own bid, or 0 if it is unknown. A liquidity pool's bid depends on the
+// quantity sold, so it has none without a position.
 func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	v, ok := e.Venue.(venue.Bidder)
 	if !ok || e.Params.Pool && e.State.Position.Qty == 0 {

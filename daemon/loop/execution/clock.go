@@ -26,5 +26,5 @@ func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Conte
 	return c.Within(ctx, d)
 }
 
-// Machine returns the clock as a venue takes it.
+// Machine converts the clock to a venue.Clock.
 func (c *Clock) Machine() venue.Clock { return venue.Clock{Wall: c.Wall, Boot: c.Boot} }

@@ -12,7 +12,7 @@ import (
 type DivergedError struct {
 	// Seq is the record's sequence number.
 	Seq uint64
-	// What differs.
+	// What names the part of the record that differs. Expected and Found are its two values.
 	What            string
 	Expected, Found string
 }
@@ -22,7 +22,8 @@ func (e *DivergedError) Error() string {
 	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
 }
 
-// compare compares a record's body with what it should be. books is nil if it should state none.
+// compare compares a record's body with what it should be. books is nil if the record should have
+// no books.
 func compare(rec *ledger.Record, body any, books *core.Books) error {
 	want, err := core.Encode(body)
 	if err == nil {
@@ -34,7 +35,8 @@ func compare(rec *ledger.Record, body any, books *core.Books) error {
 	return compareBytes(rec.Seq, "body", want, rec.Body())
 }
 
-// compareBooks is compare for a record whose other members are inputs.
+// compareBooks compares only the books of a record. It is for records whose other fields are
+// inputs, which cannot be recomputed.
 func compareBooks(rec *ledger.Record, books *core.Books) (err error) {
 	var want []byte
 	if books != nil {

@@ -22,8 +22,9 @@ type Result struct {
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
 	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
-	// Followed lists the records of other rules versions. Only a taud of that version replays them,
-	// so the replay is incomplete: a forger could name another version.
+	// Followed lists the records of other rules versions. They were trusted, because only a taud of
+	// that version can replay them. The audit is then incomplete: a forger could claim another
+	// version to skip the replay.
 	Followed []Range `json:"followed,omitempty"`
 }
 
@@ -55,7 +56,8 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	for from := uint64(0); ; {
 		err := a.replayFrom(from, read)
 		if err == nil && len(a.result.Followed) > 0 {
-			// A damaged record can look like one of another version: only a signature covers the last.
+			// Verify the signatures too. A damaged record can look like one of another version, and
+			// only a signature protects the last record.
 			_, err = ledger.Verify(dir, ledger.VerifyOptions{})
 		}
 		var gap *ledger.PrunedError
@@ -74,7 +76,7 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	}
 }
 
-// progressBytes are read between two calls of a progress function.
+// progressBytes is the number of bytes read between two calls of a progress function.
 const progressBytes = 1 << 20
 
 type audit struct {
@@ -86,8 +88,8 @@ type audit struct {
 	done, reported int64
 }
 
-// replayFrom replays records starting at sequence number from, until the end of the ledger or a pruned
-// record.
+// replayFrom replays records starting at sequence number from, until the end of the ledger or a
+// pruned record.
 func (a *audit) replayFrom(from uint64, read func(int)) error {
 	for rec, err := range ledger.Scan(a.dir, from) {
 		if err != nil {
@@ -135,7 +137,7 @@ func (a *audit) count(rec *ledger.Record) {
 	}
 }
 
-// start begins at the record if it is a snapshot whose boot record still exists.
+// start resumes the replay after a pruned gap, if rec is a snapshot whose boot record still exists.
 func (a *audit) start(rec *ledger.Record) error {
 	if rec.Kind != ledger.KindSnapshot {
 		a.result.Passed++
