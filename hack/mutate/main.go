@@ -36,7 +36,7 @@ func main() {
 			return nil
 		})
 	}
-	flag.StringVar(&o.since, "since", "", "mutate the lines changed since this `commit` (default HEAD, if nothing is named)")
+	flag.StringVar(&o.since, "since", "", "mutate the lines changed since this `commit` (HEAD if nothing is named)")
 	words("at", "mutate these `lines`, each as file:line", &o.at)
 	words("packages", "mutate these `packages` (default all outside hack)", &o.packages)
 	words("tests", "use the tests of these `packages` (default all that need no API server)", &o.tests)
