@@ -26,7 +26,6 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/evm"
@@ -129,10 +128,10 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), logQueue: logging.NewQueue(io.Discard), bootID: "boot", podUID: "pod", api: api}
-	d.level.Set(slog.LevelDebug)
-	d.log = logging.New(out, d.level)
-	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
+	d := &daemon{Setup: s, load: loader(dir), logQueue: logging.NewQueue(io.Discard), bootID: "boot", podUID: "pod", api: api}
+	d.level.own.Set(slog.LevelDebug)
+	d.log = logging.New(out, &d.level)
+	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
 	look := func() {

@@ -16,6 +16,7 @@
 //	apikey.go      one agent for each API key
 //	recover.go     what the Lease knows of earlier daemons, and opening the ledger against it
 //	stop.go        closing, releasing the Lease, and deciding whether to start over
+//	close.go       what a run must close, in the order of shutdown
 //	halted.go      serving and reporting while the agent must not tick
 //
 // # Guarantees

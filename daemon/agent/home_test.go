@@ -13,10 +13,10 @@ func TestAProcessThatStartsOverRemainsTheSameAgent(t *testing.T) {
 	m := config.Machine{DataDir: t.TempDir()}
 	first := configtest.New(t, m, configtest.Simulated, "market: ETH/USD")
 	d := &daemon{Setup: &Setup{Config: first}, log: logr.Discard()}
-	if err := d.moveIn("agent.yaml"); err != nil {
+	if err := d.lockStateDir("agent.yaml"); err != nil {
 		t.Fatal(err)
 	}
-	defer d.home.leave()
+	defer d.home.unlock()
 	if edited := configtest.New(t, m, configtest.Simulated, "market: ETH/USD\nlogLevel: debug"); d.sameAgent(edited) != edited {
 		t.Error("expected an edit of the same agent to apply")
 	}

@@ -11,7 +11,7 @@ import (
 // logLevel is the log's level: the one that the operator sets on the Lease, or else the daemon's
 // own. So the user can raise verbosity without a restart.
 type logLevel struct {
-	own        *slog.LevelVar
+	own        slog.LevelVar
 	leadership atomic.Pointer[lease.Held]
 }
 

@@ -7,18 +7,16 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	d := &daemon{load: loader(t.TempDir()), bootID: "boot", podUID: "pod"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
+	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
-	defer d.stopServer()
+	defer d.stopBackground()
 	const why = "tick.interval: expected a duration"
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"maps"
 	"net/http"
 	"os"
@@ -111,6 +110,13 @@ func (l *oneLease) report(t *testing.T) (r v1alpha1.Report) {
 	return r
 }
 
+// listenOnAnyPort starts the HTTP server of d.
+func listenOnAnyPort(t *testing.T, d *daemon) (err error) {
+	t.Helper()
+	d.web, err = d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second})
+	return err
+}
+
 // podDaemon is a daemon in a pod, on the folder of a configuration.
 func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 	t.Helper()
@@ -118,8 +124,8 @@ func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
-	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
+	d := &daemon{Setup: s, load: loader(dir), bootID: "boot", podUID: "pod", api: api}
+	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
 	return d
@@ -140,8 +146,8 @@ func tickUntil(t *testing.T, dir string, records int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "before"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
+	d := &daemon{Setup: s, load: loader(dir), bootID: "before"}
+	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
 	l, err := d.start(t.Context())
@@ -267,7 +273,8 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 			if err := d.loadHistory(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			_, err := d.openLedger()
+			opened, err := d.openLedger()
+			d.openedLedger = opened
 			if d.ledger != nil {
 				defer d.ledger.Close()
 			}
@@ -353,7 +360,7 @@ func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
 	d := podDaemon(t, dir, api)
-	defer func() { d.stopServer() }()
+	defer d.stopBackground()
 	var l *loop.Loop
 	started := make(chan error, 1)
 	go func() {
@@ -393,10 +400,10 @@ func TestAStartSignsACheckpoint(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &daemon{Setup: s, load: loader(dir), log: logr.Discard(), bootID: "boot"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
+	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
-	defer d.stopServer()
+	defer d.stopBackground()
 	l, err := d.start(t.Context())
 	if err != nil {
 		t.Fatal(err)

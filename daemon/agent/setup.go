@@ -24,6 +24,8 @@ type Setup struct {
 	Texts   [contract.Count]core.Spec
 	Specs   *engine.Set
 	Sources []oracle.Source
+	// fault is a configuration problem that blocks buys but not sells, or nil: see guard.go.
+	fault error
 }
 
 // NewSetup checks the files that a configuration names, and reads its specs.
