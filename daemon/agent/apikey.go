@@ -31,17 +31,17 @@ func (d *daemon) keyDigest() string {
 	return ""
 }
 
-// needsClearance reports whether the operator has assigned a venue account to the Lease, and has not
-// cleared it yet.
+// needsClearance reports whether the Lease has a venue account, and the operator has yet to confirm
+// that no other agent uses its API key.
 func needsClearance(l *coordinationv1.Lease) bool {
 	var c v1alpha1.Commands
 	_ = json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationCommands]), &c) // no commands, no clearance
 	return l.Labels[v1alpha1.LabelAccount] != "" && c.ClearedLease != string(l.UID)
 }
 
-// awaitClearance publishes the key's digest, and waits until the operator has cleared the Lease. A
-// restored copy would otherwise sell its original's position. A Lease stays cleared, so a restart
-// needs no operator.
+// awaitClearance publishes the API key's digest, and waits until the operator confirms that no
+// other agent uses the key. Otherwise an agent restored from a backup could sell the position of
+// the original. The confirmation stays on the Lease, so later restarts do not need the operator.
 func (d *daemon) awaitClearance(ctx context.Context) error {
 	if _, exchange := d.Config.Venue.Live.(*config.ExchangeVenue); !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared {
 		return nil
@@ -61,7 +61,8 @@ func (d *daemon) awaitClearance(ctx context.Context) error {
 	}
 }
 
-// requestClearance reports whether the Lease is cleared. If it is not, it puts the key's digest there.
+// requestClearance reports whether the operator has confirmed that the API key is unique. If not,
+// it writes the key's digest to the Lease for the operator to check.
 func (d *daemon) requestClearance(ctx context.Context) (cleared bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()

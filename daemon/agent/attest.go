@@ -9,10 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// Attest signs the ledger head in a report, and adds a consistency proof from ledger size from. It
-// adds no proof if from is 0, exceeds the ledger's size or lies in a pruned range, as the size of
-// another ledger may. It never signs the head of a different ledger. It is used as
-// lease.Options.Attest.
+// Attest signs the ledger head in a report, and adds a consistency proof from the ledger size from.
+// It adds no proof if from is 0, exceeds the ledger's size or lies in a pruned range. That can
+// happen if from is the size of a previous ledger. Attest never signs the head of a different
+// ledger. It implements lease.Options.Attest.
 func Attest(l *ledger.Ledger, r *v1alpha1.Report, from int64) error {
 	if from < 0 || from > r.Ledger.Size {
 		from = 0
@@ -38,8 +38,8 @@ func Attest(l *ledger.Ledger, r *v1alpha1.Report, from int64) error {
 	return nil
 }
 
-// attest signs a report. Without an open ledger, the report repeats an earlier one and has its
-// signature.
+// attest signs a report. If no ledger is open, it does nothing: the report then repeats an earlier
+// daemon's head, which is already signed.
 func (d *daemon) attest(r *v1alpha1.Report, from int64) error {
 	if d.ledger == nil {
 		return nil

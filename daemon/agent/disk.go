@@ -8,13 +8,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
-// boundedLedger is a ledger whose disk may hang. A commit that does not return counts as a failed
-// one, after which the loop submits the fallback exit and halts. As after any failed commit, the
-// record may still reach the disk.
+// boundedLedger adds timeouts to a ledger, because its disk may hang. A commit that times out
+// counts as failed, after which the loop submits the fallback exit and halts. As after any failed
+// commit, the record may still reach the disk.
 type boundedLedger struct {
 	loop.Ledger
 	dir string
-	// commitTime is half of the lease duration, which leaves the other half for that exit.
+	// commitTime is the timeout of a commit. It is half the lease duration, which leaves the other
+	// half for the fallback exit.
 	commitTime time.Duration
 }
 

@@ -3,8 +3,8 @@
 //
 //	start.go       wiring, in the order of startup
 //	host.go        the parts of the machine that a simulation replaces
-//	home.go        the state folder on a host
-//	disk.go        the time limits on the ledger's disk
+//	home.go        locking the state folder outside Kubernetes
+//	disk.go        timeouts for the ledger's disk
 //	setup.go       reading the specs and the sources
 //	specs.go       keeping the specs that opened a position
 //	proof.go       the proof of edited specs
@@ -14,7 +14,7 @@
 //	strategy.go    the user's strategy, and what its sandbox hides
 //	leadership.go  taking the Lease
 //	apikey.go      one agent for each API key
-//	recover.go     what the Lease knows of earlier daemons, and opening the ledger against it
+//	recover.go     reading the Lease, and opening and replaying the ledger
 //	stop.go        closing, releasing the Lease, and deciding whether to start over
 //	close.go       what a run must close, in the order of shutdown
 //	halted.go      serving and reporting while the agent must not tick

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// halted is a daemon that must not tick.
+// halted holds what a halted daemon reports, and the conditions that end the halt.
 type halted struct {
 	// Report is the last known state. Its Reason is one word, such as LedgerDamaged. Its Message
 	// states what was expected and found, where, and what to do. stayHalted sets phase, health and
@@ -28,7 +28,7 @@ type halted struct {
 	Delivers func(v1alpha1.Commands) bool
 	// Server keeps serving during the halt. Required.
 	Server *report.Server
-	// Leadership that is held already; nil if there is none.
+	// Leadership is set if the daemon already holds the Lease.
 	Leadership lease.Leadership
 	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
 	// reported to the operator. Acquire is nil outside Kubernetes.
@@ -37,16 +37,17 @@ type halted struct {
 }
 
 const (
-	// haltHeartbeat is how often a halted daemon renews its report. The Leadership decides how
-	// often it is sent.
+	// haltHeartbeat is how often a halted daemon refreshes its report. The Leadership limits how
+	// often that is written to the Lease.
 	haltHeartbeat = time.Second
 	// releaseTime bounds the release of the Lease.
 	releaseTime = 5 * time.Second
 )
 
-// stayHalted keeps serving and reporting until ctx is done, and does nothing else. No restart hides
-// the reason, and the user can exec into the pod. stayHalted holds the Lease, so that no other
-// daemon takes over the account during the investigation, and releases it on return.
+// stayHalted keeps serving and reporting until ctx is done, and does nothing else. Because the
+// process does not exit, the reason stays visible and the user can exec into the pod. stayHalted
+// holds the Lease, so that no other daemon takes over the account during the investigation, and
+// releases it on return.
 //
 // An ordered halt ends when the command is withdrawn, and any other when Released returns true.
 // stayHalted then returns true, and the daemon must start over.
@@ -102,7 +103,7 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 	return again
 }
 
-// show gives the server the report as of now, and returns it.
+// show timestamps the report, passes it to the HTTP server, and returns it.
 func (h *halted) show() v1alpha1.Report {
 	h.Report.UnixMilli = time.Now().UnixMilli()
 	h.Server.Set(report.Snapshot{Report: h.Report})

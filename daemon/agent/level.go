@@ -15,7 +15,7 @@ type logLevel struct {
 	leadership atomic.Pointer[lease.Held]
 }
 
-// Level returns the level now.
+// Level implements slog.Leveler.
 func (l *logLevel) Level() slog.Level {
 	if t := l.leadership.Load(); t != nil {
 		if text := t.Commands().LogLevel; text != "" {

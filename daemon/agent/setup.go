@@ -17,7 +17,8 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// Setup is what is read before anything is started or written.
+// Setup holds the configuration, the specs and the price sources, which are loaded before anything
+// is started or written.
 type Setup struct {
 	Config *config.Config
 	// Texts are the nine specs, and Specs their engines.
@@ -49,15 +50,15 @@ func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 	return s, s.Config.BadRules
 }
 
-// readSetup is NewSetup without the checks of the files and the sandbox. Rules that do not fit the
-// ledger become Config.BadRules.
+// readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules are
+// too large for a ledger record, it drops them and sets Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
 	set, err := ReadSpecs(c)
 	if err != nil {
 		return nil, err
 	}
-	// A spec that the embedded engine rejects is rejected with every engine, before a process is
-	// started.
+	// Compile with the embedded engine whichever engine is configured. An invalid spec then fails
+	// the same way for all, before a Tau process is started.
 	nine, err := engine.Embedded(set)
 	if err != nil {
 		return nil, err

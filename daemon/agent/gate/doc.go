@@ -1,6 +1,6 @@
-// Package gate holds the gates that ship: the reasons not to buy that lie outside a tick. See
-// [loop.Gate] for what a gate may do. The daemon and the test harness both call [Add], so a gate
-// that is listed there is in force in every test of an agent.
+// Package gate holds the built-in gates: checks that block buys for a reason outside the tick, such
+// as a failed preflight. See [loop.Gate] for what a gate may do. The daemon and the test harness
+// both call [Add], so a gate that is listed there is in force in every test of an agent.
 //
 // A gate never sells, and never delays a sell. It sees neither the price nor the signal.
 package gate

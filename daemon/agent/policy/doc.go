@@ -4,10 +4,10 @@
 // Each daemon asks the API server itself, never a cache and never the operator. So a policy and its
 // kill switch hold while the operator is down, or no longer serves the agent.
 //
-// A copy is valid for [Validity] from the moment its request was sent, on a monotonic clock that
-// includes suspends. A kill switch that the copy lacks was stored after that moment, so a daemon
-// that can't read it stops buying within Validity. "Not found" is a valid copy, also if the CRD is
-// not installed. No other error is.
+// A fetched copy of the policy is valid for [Validity] from the moment its request was sent, on a
+// monotonic clock that includes suspends. So a daemon that can no longer read the policy stops
+// buying within Validity of a kill switch being set. "Not found" counts as a valid copy, also if
+// the CRD is not installed. No other error does.
 //
 // Package loop decides when a copy takes effect, and package core what it forbids.
 package policy

@@ -13,8 +13,8 @@ const (
 	loopback                 = "127.0.0.1:"
 )
 
-// Addresses returns the addresses that the agent's dashboard and inbox should try, best first: the
-// one of its last run, and then those that no other agent in the data folder root has used. So
+// Addresses returns the addresses that the agent's dashboard and inbox should try, in order. First
+// comes the address of its last run, and then those that no other agent under root has used. So
 // bookmarks and webhooks keep working, in whatever order the agents start. All are on loopback.
 func (a *Agent) Addresses(root string) (dashboard, inbox []string) {
 	all, _ := List(root) // an agent that can't be read reserves nothing
