@@ -17,35 +17,35 @@ const (
 	kernelAt  = int(contract.Supporting)
 )
 
-// specStates holds the state of each of the nine specs, as the number in its automaton.
+// specStates holds the state of each of the nine specs, as an ID in that spec's automaton.
 type specStates [SpecCount]uint16
 
-// automata runs the nine specs from tables. It implements core.Specs for a tick that begins in the
-// states at.
+// automata implements core.Specs with cached transition tables. The field at holds the specs'
+// states before the tick, and next their states after it.
 type automata struct {
 	specs    [SpecCount]*automaton
 	monitors [contract.Supporting]*contract.Binding
 	kernel   *contract.KernelBinding
 	at, next specStates
 	buffer   core.InputBuffer
-	// The error of the last step, for a tick without a verdict.
+	// fail, if set, is returned for the tick's last spec, to simulate a tick without a verdict.
 	fail error
-	// The input rows that the supporting specs received in this tick.
-	asked [contract.Supporting]uint32
-	// The index of has_burned in the kernel's snapshot if states may omit it, or else -1. See
-	// burnedIsWriteOnly.
+	// inputRows are the inputs that the supporting specs received in this tick.
+	inputRows [contract.Supporting]uint32
+	// burned is the index of has_burned in the kernel's snapshot if states may omit it, or else -1.
+	// See burnedIsWriteOnly.
 	burned int
-	// Whether the last step of the kernel treated has_burned correctly: it stayed set, and a burn
-	// event set it.
+	// keepsBurned is set if the kernel's last step updated has_burned correctly: a burn set it, and
+	// it was not cleared.
 	keepsBurned bool
 }
 
-// lastAsked is the spec that core runs last. If its verdict is missing, all others have already
+// lastSpec is the spec that core runs last. If its verdict is missing, all others have already
 // stepped. That is the hardest case, because all their new states must be discarded.
-const lastAsked = contract.LivenessMonitor
+const lastSpec = contract.LivenessMonitor
 
-// newAutomata compiles and binds the specs. With whole, states always include has_burned.
-func newAutomata(set [SpecCount]core.Spec, whole bool) (*automata, error) {
+// newAutomata compiles and binds the specs. If fullState is set, states always include has_burned.
+func newAutomata(set [SpecCount]core.Spec, fullState bool) (*automata, error) {
 	b := &automata{burned: -1}
 	var errs []error
 	for i, spec := range set {
@@ -66,7 +66,7 @@ func newAutomata(set [SpecCount]core.Spec, whole bool) (*automata, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
-	if whole {
+	if fullState {
 		return b, nil
 	}
 	slot, err := b.burnedIsWriteOnly()
@@ -78,11 +78,11 @@ func newAutomata(set [SpecCount]core.Spec, whole bool) (*automata, error) {
 func (b *automata) Monitor(id contract.ID, in []uint64) (contract.Bits, error) {
 	a := b.specs[id]
 	if a.bits <= maxNarrow {
-		b.asked[id] = rowOf(in)
+		b.inputRows[id] = rowOf(in)
 	}
 	s, err := a.step(b.at[id], in, func() (specStep, error) { return b.ask(id, in, b.at[id]) })
 	b.next[id] = s.next
-	if id == lastAsked && b.fail != nil {
+	if id == lastSpec && b.fail != nil {
 		err = b.fail
 	}
 	return contract.Bits(s.out), err
@@ -138,8 +138,8 @@ func kernelRow(in contract.KernelInputs) (row [6]uint64) {
 	return row
 }
 
-// askKernel steps the kernel. If states leave out has_burned, the outputs are those for a clear
-// has_burned. A second step shows whether has_burned stays set.
+// askKernel runs the kernel in the engine. If states omit has_burned, it returns the outputs for
+// has_burned = 0, and runs again with has_burned = 1 to check that the bit stays set.
 func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep, error) {
 	a := b.specs[kernelAt]
 	b.kernel.Encode(in, a.in)
@@ -165,7 +165,7 @@ func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep
 		}
 		s.keepsBurned = s.keepsBurned && with.HasBurned
 	}
-	s.out = a.keep(out)
+	s.out = a.internOutputs(out)
 	s.next, err = a.intern(after)
 	return s, err
 }
@@ -186,7 +186,7 @@ func (b *automata) words(at specStates) (w core.Words) {
 	return w
 }
 
-// find returns the states with these snapshots. An empty snapshot is the initial state.
+// find returns the state IDs of the specs' snapshots. An empty snapshot is the initial state.
 func (b *automata) find(w *core.Words) (at specStates, err error) {
 	for i, a := range b.specs {
 		if len(w[i]) == 0 {

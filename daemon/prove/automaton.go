@@ -20,11 +20,12 @@ const maxSpecStates = 1 << 16
 type automaton struct {
 	engine  *tau.Embedded
 	in, out []uint64 // buffers for the engine
-	// The engine's snapshot of each state. State 0 is the initial state.
+	// words holds the engine's snapshot of each state. State 0 is the initial state.
 	words [][]uint64
 	index map[string]uint16
-	// The number of inputs, or more than maxNarrow if some are numbers or there are too many. Specs
-	// with few bits use narrow, which has a slot for each row of each state. All others use wide.
+	// bits is the number of input bits, or more than maxNarrow if an input is a number. Up to
+	// maxNarrow bits, transitions are cached in the array narrow, by state and input row. Above
+	// that, they are cached in the map wide.
 	bits   int
 	narrow [][]uint32
 	wide   map[wideRow]uint32
@@ -42,17 +43,19 @@ type automaton struct {
 type specStep struct {
 	out  uint32
 	next uint16
-	// see automata.keepsBurned; only for the kernel
+	// keepsBurned is set if the kernel's step updated has_burned correctly.
 	keepsBurned bool
 }
 
-// wideRow is a row of numbers in a state. No spec reads more than four.
+// wideRow is the cache key for a spec with numeric inputs: a state and the inputs. No spec reads
+// more than four numbers.
 type wideRow struct {
 	state uint16
 	in    [4]uint64
 }
 
-// maxNarrow is the largest number of input bits for a table. It is the number that 05 has.
+// maxNarrow is the most input bits for which transitions are cached in an array. It is the input
+// width of spec 05.
 const maxNarrow = 13
 
 func newAutomaton(e *tau.Embedded) (*automaton, error) {
@@ -71,7 +74,7 @@ func newAutomaton(e *tau.Embedded) (*automaton, error) {
 	return a, err
 }
 
-// intern returns the number of a state.
+// intern returns the ID of the state with this snapshot, and assigns one if the state is new.
 func (a *automaton) intern(words []uint64) (uint16, error) {
 	k := fmt.Sprint(words)
 	if id, ok := a.index[k]; ok {
@@ -138,8 +141,9 @@ func (a *automaton) run(words []uint64) ([]uint64, error) {
 	return a.engine.Snapshot(), nil
 }
 
-// keep interns the kernel's outputs and returns their index in a.outputs.
-func (a *automaton) keep(out contract.KernelOutputs) uint32 {
+// internOutputs returns the index of the kernel's outputs in a.outputs, and adds them if they are
+// new.
+func (a *automaton) internOutputs(out contract.KernelOutputs) uint32 {
 	at, ok := a.known[out]
 	if !ok {
 		at = uint32(len(a.outputs))

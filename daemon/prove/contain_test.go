@@ -28,7 +28,7 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			x.draws = 0
+			x.auditRate = 0
 			if !c.exact {
 				if err := x.shorten(); err != nil || !x.cuts.on {
 					t.Fatalf("expected the limits to be cut, found %+v: %v", x.explored.limits, err)
@@ -39,13 +39,13 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 			rng := rand.New(rand.NewPCG(1, 2))
 			seen := map[uint32]bool{}
-			runs, most := 400, 2000
+			runs, minStates := 400, 2000
 			if testing.Short() {
-				runs, most = 20, 100
+				runs, minStates = 20, 100
 			}
 			for range runs {
 				w := walk{x: x, runner: runner{x: x, automata: x.automata, state: x.coordinator.ApplyBoot(core.State{}, &x.boot)}}
-				planned := x.wayTo(uint32(rng.IntN(len(x.keys))))
+				planned := x.pathTo(uint32(rng.IntN(len(x.keys))))
 				for step := range len(planned) + 20 {
 					var m move
 					if step < len(planned) && w.fits(planned[step]) {
@@ -58,8 +58,8 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 				}
 			}
 			t.Logf("%d of %d states met", len(seen), len(x.keys))
-			if len(seen) < most {
-				t.Errorf("expected the runs to meet at least %d different states, found %d", most, len(seen))
+			if len(seen) < minStates {
+				t.Errorf("expected the runs to meet at least %d different states, found %d", minStates, len(seen))
 			}
 		})
 	}
@@ -79,12 +79,12 @@ func (w *walk) fits(m move) bool {
 	k := &w.x.books.all[b]
 	switch m.kind() {
 	case moveResponse:
-		return w.x.asksVenue(b) && responses[m>>kindBits].fits(k)
+		return w.x.awaitsVenue(b) && responses[m>>kindBits].fits(k)
 	case moveFallback:
-		return responses[m>>kindBits].ofFallback(k)
+		return responses[m>>kindBits].fitsFallback(k)
 	case moveTick:
 		_, market := m.tick()
-		return !w.x.asksVenue(b) && k.phase != atStep && (!k.stopped || market.signal != noStrategy)
+		return !w.x.awaitsVenue(b) && k.phase != atStep && (!k.stopped || market.signal != noStrategy)
 	case moveStep:
 		return stepChoices[m>>kindBits].fits(k)
 	}
@@ -107,7 +107,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 			return m
 		}
 	}
-	for w.x.asksVenue(b) {
+	for w.x.awaitsVenue(b) {
 		i := rng.IntN(len(responses))
 		if m := moveResponse | move(i)<<kindBits; w.fits(m) && (responses[i].calm(&k) || rng.IntN(3) == 0) {
 			return m
@@ -124,7 +124,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 	o.hindrance = pick(hindranceKinds)
 	freshness := []uint8{fresh, belowQuorum, noSource, carried}[pick(4)]
 	o.flatten, o.released, o.noFunds = rng.IntN(30) == 0, rng.IntN(6) == 0, rng.IntN(30) == 0
-	o.reconciling, o.lapsed = rng.IntN(30) == 0, rng.IntN(3) == 0
+	o.reconciling, o.sellExpired = rng.IntN(30) == 0, rng.IntN(3) == 0
 	if k.qty == 0 && o.risk >= excess {
 		o.risk = riskFine
 	}
@@ -149,7 +149,7 @@ func (w *walk) take(t *testing.T, m move) {
 		phase = phaseAfterTick(tick.Act, tick.Cancel, tick.Denied)
 	}
 	var next node
-	if err := x.toNode(&x.meant, &next, &r.state, phase, r.mem); err != nil {
+	if err := x.toNode(&x.actual, &next, &r.state, phase, r.hist); err != nil {
 		t.Fatal(err)
 	}
 	switch m.kind() {

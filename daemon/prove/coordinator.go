@@ -2,8 +2,8 @@ package prove
 
 import "github.com/taudaemon/taudaemon/daemon/core"
 
-// Coordinator is the code that is proven. Where a function is nil, the one of core is used, as in
-// the daemon. Tests replace functions to add faults.
+// Coordinator is the decision code under test. A nil function defaults to that of package core,
+// which the daemon runs. Tests replace functions to inject bugs.
 type Coordinator struct {
 	Assess       func(p *core.Params, s *core.State, o *core.Observation) core.Facts
 	Consult      func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts

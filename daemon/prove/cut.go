@@ -9,27 +9,29 @@ import (
 
 // Long limits are abstracted to shorter ones, so that the time of a proof does not depend on them.
 //
-// Some counters only run down to zero, and no decision depends on their distance from it. While
-// such a counter is far from zero, one abstract state represents all its values. A tick then either
-// stays in that far state or moves to the first near one. This over-approximates the runs with the
-// real limits, so a property that holds in all abstract runs also holds with the real limits. A
-// violation may be spurious, so it is searched for again with the real limits.
+// Some counters only run toward an end, and no decision depends on how far away that is. One
+// abstract value, the "far" value, represents all values that are far from the end. A tick then
+// either keeps the far value, or moves on to the first "near" value, from which counting is exact.
+// This over-approximates the runs with the real limits, so a property that holds in all abstract
+// runs also holds with the real limits. A violation may be spurious, so it is searched for again
+// with the real limits.
 //
 // Two counters belong to core: the clean ticks of a quarantine and the age of a position. Core only
-// increments and compares them, so the argument above suffices. 05, and 06 with the cooldown guard,
-// keep their own counters. For them the prover computes a simulation relation between the two
-// limits, for the given specs. If there is none, the real limits are explored. The audit uses
-// states with the real limits.
+// increments and compares them, so the argument above suffices. Spec 05 (liveness monitor), and
+// spec 06 with the cooldown guard, keep their own counters. For them the prover computes a
+// simulation relation between the two limits, for the given specs. If there is none, the real
+// limits are explored. The audit uses states with the real limits.
 
-// The limits that longer ones are replaced by. They leave room for a far, a near and a last value.
+// Longer limits are shortened to these. Each leaves room for three counter values: far from the
+// limit, near it, and at it.
 const (
 	cutClear    = 2
 	cutCooldown = 2
 	cutPosition = 2
 )
 
-// cut returns the shorter limits.
-func (l Limits) cut() Limits {
+// shortened returns the limits to explore in place of l.
+func (l Limits) shortened() Limits {
 	l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks = min(l.ClearTicks, cutClear), min(l.CooldownTicks, cutCooldown),
 		min(l.MaxPositionTicks, cutPosition)
 	return l
@@ -39,34 +41,38 @@ func (l Limits) cut() Limits {
 // is for limits that were not shortened.
 type cuts struct {
 	on bool
-	// How many ticks of a quarantine and of a position are left out.
+	// clean and age are the ticks by which clearTicks and maxPositionTicks were shortened.
 	clean, age uint32
-	cooldown   *relation[cooling]
+	cooldown   *relation[cooldownState]
 	stall      *relation[uint16]
-	// The state of 05 at the first tick that it counts, and the state after that.
+	// farStall is the state of spec 05 after the first tick without progress, and nearStall its
+	// state after the second.
 	farStall, nearStall uint16
 }
 
-// cooling is the state of the cooldown guard and of 06. 06 sees the kernel's sell one tick later.
-type cooling struct {
+// cooldownState is the joint state of the cooldown guard and spec 06, its cross-check. sold delays
+// the kernel's sell, which the spec receives one tick later.
+type cooldownState struct {
 	left, spec uint16
 	sold       bool
 }
 
-func (n *node) cooling() cooling { return cooling{n.cooldown, n.cooldownSpec, n.sold} }
+func (n *node) cooldownState() cooldownState {
+	return cooldownState{n.cooldown, n.cooldownSpec, n.sold}
+}
 
-// coolingStays and stallStays report whether a tick between these states may also stay in the first
-// one.
+// coolingStays and stallStays report whether a transition leaves a counter's far value. That value
+// represents many real ones, so the same tick may also leave the counter unchanged.
 
-func (k *cuts) coolingStays(from, to cooling) bool {
+func (k *cuts) coolingStays(from, to cooldownState) bool {
 	return from.left == cutCooldown-1 && to.left == from.left-1
 }
 
 func (k *cuts) stallStays(from, to uint16) bool { return from == k.farStall && to == k.nearStall }
 
-// stays returns the other counts that the same tick may lead to. In each, some far count stays
-// where it is.
-func (k *cuts) stays(c, to *counts) []counts {
+// farSuccessors returns the additional successors of a tick that leads from c to to. In each, at
+// least one shortened counter keeps its far value instead of advancing.
+func (k *cuts) farSuccessors(c, to *counts) []counts {
 	if !k.on {
 		return nil
 	}
@@ -82,17 +88,18 @@ func (k *cuts) stays(c, to *counts) []counts {
 	}
 	also(k.clean > 0 && c.quarantined && to.quarantined && !to.manual && c.clean == 0 && to.clean == 1, func(v *counts) { v.clean = 0 })
 	also(k.age > 0 && c.age == 0 && to.age == 1, func(v *counts) { v.age = 0 })
-	also(k.cooldown != nil && k.coolingStays(cooling{left: c.cooldown}, cooling{left: to.cooldown}),
+	also(k.cooldown != nil && k.coolingStays(cooldownState{left: c.cooldown}, cooldownState{left: to.cooldown}),
 		func(v *counts) { v.cooldown, v.cooldownSpec = c.cooldown, c.cooldownSpec })
 	also(k.stall != nil && k.stallStays(c.stallSpec, to.stallSpec), func(v *counts) { v.stallSpec = c.stallSpec })
 	return list[1:]
 }
 
-// represents reports whether the explored node stands for the real one.
-func (k *cuts) represents(explored, meant *node) bool {
-	v := *meant
+// represents reports whether a node with shortened limits is an abstraction of a node with the real
+// limits.
+func (k *cuts) represents(explored, actual *node) bool {
+	v := *actual
 	v.clean, v.age = v.clean-min(v.clean, k.clean), v.age-min(v.age, k.age)
-	if k.cooldown != nil && k.cooldown.has(v.cooling(), explored.cooling()) {
+	if k.cooldown != nil && k.cooldown.has(v.cooldownState(), explored.cooldownState()) {
 		v.cooldown, v.cooldownSpec = explored.cooldown, explored.cooldownSpec
 	}
 	if k.stall != nil && k.stall.has(v.stallSpec, explored.stallSpec) {
@@ -101,7 +108,7 @@ func (k *cuts) represents(explored, meant *node) bool {
 	return v == *explored
 }
 
-// draw returns a random real node that the explored one stands for.
+// draw returns a random node with the real limits, of which the explored node is an abstraction.
 func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 	v := *explored
 	longer := func(n, cut uint32) uint32 {
@@ -117,7 +124,7 @@ func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 		v.age = longer(v.age, k.age)
 	}
 	if k.cooldown != nil {
-		c := k.cooldown.draw(v.cooling(), rng)
+		c := k.cooldown.draw(v.cooldownState(), rng)
 		v.cooldown, v.cooldownSpec = c.left, c.spec
 	}
 	if k.stall != nil {
@@ -126,20 +133,20 @@ func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 	return v
 }
 
-// relate connects the real limits with the explored ones. It returns false if a count cannot be
-// shortened.
+// relate computes the mapping between the real limits and the shortened ones. It returns false if
+// some counter cannot be shortened soundly.
 func (x *explorer) relate() (bool, error) {
-	meant, explored := x.meant.limits, x.explored.limits
-	k := cuts{on: true, clean: uint32(meant.ClearTicks - explored.ClearTicks),
-		age: uint32(meant.MaxPositionTicks - explored.MaxPositionTicks)}
+	actual, explored := x.actual.limits, x.explored.limits
+	k := cuts{on: true, clean: uint32(actual.ClearTicks - explored.ClearTicks),
+		age: uint32(actual.MaxPositionTicks - explored.MaxPositionTicks)}
 	var err error
-	if meant.CooldownTicks > explored.CooldownTicks {
-		k.cooldown, err = simulate(2, cooling{}, k.coolingStays, x.coolingStep(&x.meant), x.coolingStep(&x.explored))
+	if actual.CooldownTicks > explored.CooldownTicks {
+		k.cooldown, err = simulate(2, cooldownState{}, k.coolingStays, x.coolingStep(&x.actual), x.coolingStep(&x.explored))
 		if err != nil || k.cooldown == nil {
 			return false, err
 		}
 	}
-	if x.meant.asks[contract.LivenessMonitor] != x.explored.asks[contract.LivenessMonitor] {
+	if x.actual.limitBits[contract.LivenessMonitor] != x.explored.limitBits[contract.LivenessMonitor] {
 		const counting = 1 // a position is held and makes no progress
 		step := x.stallStep(&x.explored)
 		if k.farStall, _, err = step(0, counting); err != nil {
@@ -148,7 +155,7 @@ func (x *explorer) relate() (bool, error) {
 		if k.nearStall, _, err = step(k.farStall, counting); err != nil {
 			return false, err
 		}
-		k.stall, err = simulate(8, uint16(0), k.stallStays, x.stallStep(&x.meant), step)
+		k.stall, err = simulate(8, uint16(0), k.stallStays, x.stallStep(&x.actual), step)
 		if err != nil || k.stall == nil {
 			return false, err
 		}
@@ -157,31 +164,32 @@ func (x *explorer) relate() (bool, error) {
 	return true, nil
 }
 
-// coolingStep steps the cooldown guard and 06 together. The input is whether the kernel sells. The
-// result shows whether each of them allows a buy, and the input that 06 received.
-func (x *explorer) coolingStep(s *setting) stepOf[cooling] {
-	return func(c cooling, input int) (to cooling, sees uint32, err error) {
-		row := s.asks[contract.CooldownCrossCheck]
+// coolingStep returns the step function of the cooldown guard and spec 06 together. Its input is
+// whether the kernel sells. Its visible bits are whether the spec allows a buy, whether the guard
+// blocks one, and the input that the spec received.
+func (x *explorer) coolingStep(s *setting) stepFunc[cooldownState] {
+	return func(c cooldownState, input int) (to cooldownState, visible uint32, err error) {
+		row := s.limitBits[contract.CooldownCrossCheck]
 		if c.sold {
 			row |= 1
 		}
 		verdict, err := x.automata.peek(contract.CooldownCrossCheck, c.spec, row)
-		if sees = verdict.out & 1; c.left > 0 {
-			sees |= 2
+		if visible = verdict.out & 1; c.left > 0 {
+			visible |= 2
 		}
 		if c.sold {
-			sees |= 4
+			visible |= 4
 		}
 		sells := input == 1
 		left := guard.Cooldown{Left: uint64(c.left)}.Next(sells, s.limits.CooldownTicks).Left
-		return cooling{uint16(left), verdict.next, sells}, sees, err
+		return cooldownState{uint16(left), verdict.next, sells}, visible, err
 	}
 }
 
-// stallStep steps 05.
-func (x *explorer) stallStep(s *setting) stepOf[uint16] {
-	return func(state uint16, input int) (to uint16, sees uint32, err error) {
-		verdict, err := x.automata.peek(contract.LivenessMonitor, state, uint32(input)|s.asks[contract.LivenessMonitor])
+// stallStep returns the step function of spec 05, the liveness monitor.
+func (x *explorer) stallStep(s *setting) stepFunc[uint16] {
+	return func(state uint16, input int) (to uint16, visible uint32, err error) {
+		verdict, err := x.automata.peek(contract.LivenessMonitor, state, uint32(input)|s.limitBits[contract.LivenessMonitor])
 		return verdict.next, verdict.out & 1, err
 	}
 }

@@ -24,7 +24,8 @@ const (
 
 var statements = [disciplines]struct {
 	name, text string
-	// The event without which the discipline holds trivially.
+	// about is the event that the discipline constrains. If it never happens, the discipline holds
+	// vacuously.
 	about Event
 }{
 	Freshness: {
@@ -83,7 +84,7 @@ var statements = [disciplines]struct {
 	},
 }
 
-// always means that a discipline never holds trivially.
+// always is the event of a discipline that can never hold vacuously.
 const always Event = -1
 
 // String returns the name of the discipline.

@@ -4,6 +4,17 @@
 //
 //	report, err := prove.Prove(ctx, specs, limits, prove.Options{Audit: prove.DefaultAudit})
 //
+// # Terms
+//
+//   - A discipline is a property to prove: see discipline.go.
+//   - Specs are named by their numbers: 01, 02, 03 and 06 cross-check the guards, 04 monitors
+//     invariants, 05 monitors liveness, and 07 and 08 adapt the entry and the exit for the kernel.
+//   - A row is the input of a spec for one step.
+//   - A node is an abstract state. It consists of a book (position, orders and kernel) and counts
+//     (everything that counts ticks).
+//   - A move is a transition: a tick, an execution step, a venue response or a restart. A choice is
+//     what the environment does in a move. A calm choice has no fault.
+//
 // # What is explored
 //
 // The code under test is the code that trades, and there is no separate model. It consists of the
@@ -38,11 +49,10 @@
 //     be in progress at any tick.
 //
 // Some events are covered by these choices without being named. A guard error is an external
-// anomaly with the bits of such a tick. One warning stands for all that block a buy. A pushed flat
-// stays in effect until the position is closed, which is the same as a strategy proposing flat at
-// every tick.
-// Fees and rounding change only amounts.
-// StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
+// anomaly with the same spec inputs. One warning represents all warnings that block a buy. A pushed
+// flat stays in effect until the position is closed, which is the same as a strategy proposing flat
+// at every tick. Fees and rounding change only amounts. StopRejected is modeled as a stop that
+// would have triggered at once, with an external anomaly at the next tick.
 //
 // # Abstractions, and why they are sound
 //
@@ -54,15 +64,17 @@
 // strategy's levels, and whether its last response was keep, are set in the same way. Each tick is
 // checked to keep them true.
 //
-// Names, times and totals that no decision reads, such as order IDs and the tick number. The
-// kernel's has_burned is omitted too, if it influences nothing but itself. So is core's memory of a
-// stop, which can only block a strategy's buy. Each step is checked to preserve both. If one does
-// not, the exploration is repeated with them included, so that the trace is a real one.
+// Omitted state. Names, times and totals that no decision reads are omitted, such as order IDs and
+// the tick number. So is the kernel's has_burned, if it influences nothing but itself. So is
+// Strategy.Stopped, core's record that a stop was hit, which can only block a strategy's buy. Each
+// move is checked to preserve these two flags. If one does not, the exploration is repeated with
+// them included, so that the trace is a real one.
 //
 // Equivalent choices. The function reduce maps each choice to a representative. A state has two
-// halves, the book and the counts, that interact only through a few bits, so a tick runs once for
-// each book and value of those bits. The rules that rely on what the bundled specs do are off if
-// any spec differs from them in its parsed form: see explorer.edited. The others rely only on core.
+// halves, the book and the counts, that interact only through a few bits. So a tick runs once for
+// each book and value of those bits. The reduction rules that rely on what the bundled specs do are
+// off if any spec differs from them in its parsed form: see explorer.edited. The others rely only
+// on core.
 //
 // The package does not rely on these arguments alone. At a sample of the states, an audit draws a
 // choice from the full set and runs it on the complete state. If the result is not among the
@@ -83,8 +95,8 @@
 // clean ticks then end it. Steps take no time, so a cycle counts only if it has a tick. No bound
 // relies on a stop check or a retry: only on the steps that directly follow an order or a cancel.
 //
-// A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
-// Both are therefore also explored in isolation, with every input row.
+// A correct kernel violates nothing, so it cannot show that the monitors (specs 04 and 05) would
+// detect a violation. Both are therefore also explored in isolation, with every input row.
 //
 // The graph has no daily loss limit, trade limit, RiskPolicy, approval or owner's rule. Core enforces
 // those whatever the specs say, so the discipline Controls checks them on single ticks: see package

@@ -52,7 +52,7 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.draws, x.only = 0, Watch // run then stops at the first state
+	x.auditRate, x.only = 0, Watch // run then stops at the first state
 	err = x.run(t.Context())
 	for id := uint32(0); err == nil && len(x.keys) < 20_000; id++ {
 		err = x.expand(id)
@@ -71,7 +71,7 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return inputs{x.automata.asked, run.verdicts.In}
+		return inputs{x.automata.inputRows, run.verdicts.In}
 	}
 	rng := rand.New(rand.NewPCG(39, 2))
 	for range 200_000 {
@@ -82,9 +82,9 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 		o = conditions{
 			event: o.event * coin(rng), risk: o.risk * coin(rng), balance: o.balance * coin(rng), lease: o.lease * coin(rng),
 			hindrance: o.hindrance * coin(rng), flatten: o.flatten, released: o.released, noFunds: o.noFunds,
-			reconciling: o.reconciling, lapsed: o.lapsed,
+			reconciling: o.reconciling, sellExpired: o.sellExpired,
 		}
-		if b, _ := x.split(id); x.asksVenue(b) || n.phase == atStep || n.qty == 0 && o.risk >= excess {
+		if b, _ := x.split(id); x.awaitsVenue(b) || n.phase == atStep || n.qty == 0 && o.risk >= excess {
 			continue
 		}
 		ro, rm := reduce(n.situation(false, true), o, m)

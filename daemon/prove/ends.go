@@ -5,57 +5,58 @@ import (
 	"slices"
 )
 
-// region is a part of the state graph that every path must leave. A cycle without a tick takes no
-// time, and is no path that stays: the next tick interrupts it.
+// region is a subgraph that every path must eventually leave, for a liveness discipline to hold. A
+// cycle without a tick is no violation: it takes no time, and the next tick interrupts it.
 type region struct {
 	within func(*node) bool
 	along  func(*edge) bool
-	// Only ticks up to the last edge with until count, and a loop needs such an edge. Nil means
-	// every edge.
+	// until, if set, selects the edges that matter. A path's length is counted up to its last such
+	// edge, and a cycle is a violation only if it has one.
 	until func(*edge) bool
-	// Leave out edges on which the age of a position stays far from its limit. No path uses them
-	// forever.
+	// aging omits the edges on which a position's shortened age does not advance. A real position
+	// ages at every tick, so no real path takes them forever.
 	aging bool
 }
 
-// exits is the region in which a position is held, while the venue fills orders and the Lease
-// holds.
-var exits = region{
+// holdingRegion is the region in which a position is held, while the venue fills orders and the
+// Lease is held.
+var holdingRegion = region{
 	within: func(n *node) bool { return n.qty > 0 },
 	along:  func(e *edge) bool { return e.canExit },
 }
 
-// ordered is the region in which an exit is pending, while the venue fills orders and the Lease
-// holds.
-var ordered = region{
+// exitPendingRegion is the region in which an exit is pending, while the venue fills orders and the
+// Lease is held.
+var exitPendingRegion = region{
 	within: func(n *node) bool { return n.qty > 0 && n.exitPending },
 	along:  func(e *edge) bool { return e.canExit },
 }
 
-// mostExitTicks is how many ticks a pending exit may take.
-const mostExitTicks = 3
+// maxExitTicks is the most ticks that a pending exit may take.
+const maxExitTicks = 3
 
-// releases is the region of an Auto quarantine without new anomalies. The judge checks that clean
-// ticks are counted. So only the ticks up to the last anomaly matter here.
-var releases = region{
+// quarantineRegion is the region of an Auto quarantine without new faults. Only the ticks up to the
+// last anomaly are counted here, because judgement.count checks the clean ticks after it.
+var quarantineRegion = region{
 	within: func(n *node) bool { return n.quarantined && !n.manual },
 	along:  func(e *edge) bool { return e.calm },
 	until:  func(e *edge) bool { return e.anomalous },
 }
 
-// paths is what traverse found out about a region.
+// paths holds a region's longest paths and cycles, as computed by traverse.
 type paths struct {
-	// For each node the ticks of the longest path, plus 1. It is 0 outside the region.
+	// longest is, for each node, the number of ticks on the longest path from it, plus 1. It is 0
+	// outside the region.
 	longest []uint32
-	// For each node the number of its strongly connected component.
+	// components is, for each node, the ID of its strongly connected component.
 	components []uint32
-	// The first node on a path that never leaves the region, if loops is set.
+	// If loops is set, the region has a cycle, and loop is the lowest-numbered node on one.
 	loop  uint32
 	loops bool
 }
 
-// most returns the ticks of the longest path.
-func (w *paths) most() (ticks uint32) {
+// maxTicks returns the number of ticks on the region's longest path.
+func (w *paths) maxTicks() (ticks uint32) {
 	for _, n := range w.longest {
 		ticks = max(ticks, n)
 	}
@@ -66,10 +67,10 @@ func (w *paths) most() (ticks uint32) {
 // exploration has already computed all of them.
 func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	b, c := x.split(id)
-	if x.asksVenue(b) {
+	if x.awaitsVenue(b) {
 		edges = x.memo.responses[b]
 	} else if x.books.all[b].phase != atStep {
-		edges, _ = x.ticksOf(b, c) // it cannot fail, because the edges are there
+		edges, _ = x.ticksOf(b, c) // the edges are cached, so this cannot fail
 	}
 	return edges, x.memo.steps[b]
 }
@@ -118,7 +119,7 @@ type frame struct {
 	id    uint32
 	edge  int
 	edges []edge
-	steps []edge   // they follow the edges
+	steps []edge   // execution steps, which are visited after edges
 	to    []uint32 // the targets of the current edge that are left
 }
 
@@ -196,7 +197,8 @@ func (t *traversal) step() {
 	}
 }
 
-// leave ends a frame. If it is the first node of a component, the component is complete.
+// leave pops a frame. If its node is the root of a strongly connected component, leave records that
+// component.
 func (t *traversal) leave(f *frame) {
 	id := f.id
 	t.frames = t.frames[:len(t.frames)-1]
@@ -205,7 +207,7 @@ func (t *traversal) leave(f *frame) {
 		t.low[above] = min(t.low[above], t.low[id])
 	}
 	if t.low[id] != t.order[id] {
-		return // the component's first node comes later
+		return // the component's root is further down the stack
 	}
 	t.count++
 	from := len(t.stack)
@@ -218,7 +220,7 @@ func (t *traversal) leave(f *frame) {
 	for _, m := range members {
 		cyclic, longest = cyclic || t.ticks[m], max(longest, t.paths.longest[m])
 	}
-	for _, m := range members { // each reaches the others
+	for _, m := range members { // they reach each other, so they share the longest path
 		t.paths.components[m], t.paths.longest[m] = t.count, longest
 		t.paths.noteLoop(m, cyclic && (t.p.until == nil || longest > 1))
 	}

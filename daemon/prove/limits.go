@@ -10,7 +10,7 @@ import (
 // Limits are the settings that a proof is made for.
 type Limits proof.Limits
 
-// The ranges of the limits. Those of daemon/config are no wider.
+// The supported ranges of the limits. They include every value that daemon/config accepts.
 const (
 	minFailHold, maxFailHold = 2, 63
 	maxCooldown              = 1023

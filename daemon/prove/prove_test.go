@@ -92,7 +92,7 @@ func TestTheBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
 	t.Parallel()
 	r := prove(t, bundled(t, specs.KernelV35), defaults, Options{Audit: DefaultAudit})
 	requireProven(t, r)
-	if want := defaults.cut(); r.Explored != want || want == defaults {
+	if want := defaults.shortened(); r.Explored != want || want == defaults {
 		t.Errorf("expected the limits to be cut to %+v, found %+v", want, r.Explored)
 	}
 	for _, v := range r.Verdicts {

@@ -2,8 +2,8 @@ package prove
 
 import "github.com/taudaemon/taudaemon/daemon/core"
 
-// Event is something that a proof should be able to reach. If it is never reached, the disciplines
-// about it hold trivially.
+// Event is something that should happen in at least one reachable state, such as a buy. If it never
+// does, the disciplines about it hold vacuously.
 type Event int
 
 // The events.
@@ -51,9 +51,10 @@ func (s *events) add(e Event, happened bool) {
 	}
 }
 
-// ordersOf returns the events that a tick's order shows. A sale counts for a cause only if no other
-// cause was there at the same tick. So a kernel that ignores the target never has a sale at it.
-func ordersOf(past trade, e *evidence) (s events) {
+// orderEvents returns the events of the order that a tick submits. A sell is attributed to a cause
+// only if no other cause applies at that tick. So a kernel that ignores the price target never
+// produces a TargetSale.
+func orderEvents(past trade, e *evidence) (s events) {
 	action := e.decision.Action
 	if action == nil {
 		return 0
@@ -74,8 +75,8 @@ func ordersOf(past trade, e *evidence) (s events) {
 	return s
 }
 
-// quarantinesOf returns the kind of the quarantine that is on, if one is.
-func quarantinesOf(c *counts) (s events) {
+// quarantineEvents returns the event for the kind of the active quarantine, if there is one.
+func quarantineEvents(c *counts) (s events) {
 	s.add(AutoQuarantine, c.quarantined && !c.manual)
 	s.add(ManualQuarantine, c.quarantined && c.manual && !c.riskHalted)
 	s.add(DrawdownQuarantine, c.quarantined && c.riskHalted)

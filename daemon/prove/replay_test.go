@@ -375,7 +375,7 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 	case !sees(d, l, r.ticks) && v.Bound == 0:
 		t.Errorf("expected the last tick to break the discipline, found %+v", r.ticks[len(r.ticks)-1].record)
 	case v.Bound > 0 && d == Stops:
-		for _, k := range r.ticks[len(r.ticks)-mostExitTicks-1:] {
+		for _, k := range r.ticks[len(r.ticks)-maxExitTicks-1:] {
 			if k.before.Position.Qty == 0 || k.before.Exit == "" {
 				t.Errorf("tick %d: expected a position whose exit is ordered, found %+v", k.after.Tick, k.before)
 			}

@@ -5,61 +5,62 @@ import (
 	"math/rand/v2"
 )
 
-// stepOf steps a component. It returns the next state, and what others can see of the component at
-// this step.
-type stepOf[S comparable] func(from S, input int) (to S, sees uint32, err error)
+// stepFunc is the transition function of a component, such as a spec with a counter. It returns the
+// next state, and the output bits that the rest of the system can observe.
+type stepFunc[S comparable] func(from S, input int) (to S, visible uint32, err error)
 
-// relation maps the explored states of a component to the real ones that they represent.
+// relation is a simulation relation. It maps a component's states under shortened limits to the
+// states under the real limits that they represent.
 type relation[S comparable] struct {
-	meant, explored machine[S]
-	related         [][]bool // by the index of the real state and of the explored one
+	actual, explored machine[S]
+	related          [][]bool // by the index of the real state and of the explored one
 }
 
-// machine holds all states and steps of a component.
+// machine is the complete transition table of a component.
 type machine[S comparable] struct {
-	states table[S]
-	next   [][]uint32 // for each state and input: the next states
-	sees   []uint32   // for each state and input: what others can see
+	states  table[S]
+	next    [][]uint32 // for each state and input: the next states
+	visible []uint32   // for each state and input: the observable output
 }
 
 // maxComponent bounds the states of a component.
 const maxComponent = 1 << 13
 
-func (m *machine[S]) explore(inputs int, first S, step stepOf[S], stays func(from, to S) bool) error {
+func (m *machine[S]) explore(inputs int, first S, step stepFunc[S], stays func(from, to S) bool) error {
 	m.states = newTable[S]()
-	m.states.place(first)
+	m.states.intern(first)
 	for at := 0; at < len(m.states.all); at++ {
 		if at > maxComponent {
 			return fmt.Errorf("%w: a counter has more than %d states", ErrTooLarge, maxComponent)
 		}
 		for input := range inputs {
 			from := m.states.all[at]
-			to, sees, err := step(from, input)
+			to, visible, err := step(from, input)
 			if err != nil {
 				return err
 			}
-			next := []uint32{m.states.place(to)}
+			next := []uint32{m.states.intern(to)}
 			if stays != nil && stays(from, to) {
 				next = append(next, uint32(at))
 			}
-			m.next, m.sees = append(m.next, next), append(m.sees, sees)
+			m.next, m.visible = append(m.next, next), append(m.visible, visible)
 		}
 	}
 	return nil
 }
 
-// simulate computes the largest relation with this property: for every input, two related states
-// show the same and lead to related states again. A far state of the explored component may also
-// stay where it is. The result is nil if the first states are not related.
-func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, meant, explored stepOf[S]) (*relation[S], error) {
+// simulate computes the largest simulation relation: for every input, two related states have the
+// same observable output, and related successors. Where stays returns true, the shortened component
+// may also remain in its state. The result is nil if the initial states are not related.
+func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, actual, explored stepFunc[S]) (*relation[S], error) {
 	r := &relation[S]{}
-	if err := r.meant.explore(inputs, first, meant, nil); err != nil {
+	if err := r.actual.explore(inputs, first, actual, nil); err != nil {
 		return nil, err
 	}
 	if err := r.explored.explore(inputs, first, explored, stays); err != nil {
 		return nil, err
 	}
-	for range r.meant.states.all {
+	for range r.actual.states.all {
 		row := make([]bool, len(r.explored.states.all))
 		for i := range row {
 			row[i] = true
@@ -85,12 +86,12 @@ func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, me
 func (r *relation[S]) follows(inputs, a, b int) bool {
 	for input := range inputs {
 		i, j := a*inputs+input, b*inputs+input
-		if r.meant.sees[i] != r.explored.sees[j] {
+		if r.actual.visible[i] != r.explored.visible[j] {
 			return false
 		}
 		found := false
 		for _, to := range r.explored.next[j] {
-			found = found || r.related[r.meant.next[i][0]][to]
+			found = found || r.related[r.actual.next[i][0]][to]
 		}
 		if !found {
 			return false
@@ -99,14 +100,14 @@ func (r *relation[S]) follows(inputs, a, b int) bool {
 	return true
 }
 
-// has reports whether the explored state stands for the real one.
-func (r *relation[S]) has(meant, explored S) bool {
-	a, ok := r.meant.states.ids[meant]
+// has reports whether the explored state represents the real one.
+func (r *relation[S]) has(actual, explored S) bool {
+	a, ok := r.actual.states.ids[actual]
 	b, known := r.explored.states.ids[explored]
 	return ok && known && r.related[a][b]
 }
 
-// draw returns a random real state that the explored one stands for.
+// draw returns a random real state that the explored one represents.
 func (r *relation[S]) draw(explored S, rng *rand.Rand) S {
 	b, ok := r.explored.states.ids[explored]
 	if !ok {
@@ -115,7 +116,7 @@ func (r *relation[S]) draw(explored S, rng *rand.Rand) S {
 	first := rng.IntN(len(r.related))
 	for i := range r.related {
 		if from := (first + i) % len(r.related); r.related[from][b] {
-			return r.meant.states.all[from]
+			return r.actual.states.all[from]
 		}
 	}
 	return explored

@@ -7,18 +7,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
-// watched is a state of a monitor that gets any row at every tick.
-type watched struct {
+// monitorState is a state of a monitor spec that is explored in isolation, with the history that is
+// needed to check its outputs.
+type monitorState struct {
 	spec  uint16
-	mem   trade
+	hist  trade
 	nonce bool
 	// Consecutive ticks without progress or with a pending exit, up to the limit.
 	counted uint32
 }
 
-// watch feeds every input row to 04 and 05, in every state. 04 must report every violation. 05 must
-// report a stall at its limit, and not before.
-func (x *explorer) watch(v *Verdict) error {
+// checkMonitors feeds every input row to the two monitors, in every state. Spec 04 must report
+// every violation. Spec 05 must report a stall at its limit, and not before.
+func (x *explorer) checkMonitors(v *Verdict) error {
 	longHold := uint32(0)
 	if x.automata.LongHold() {
 		longHold = 1 << 9
@@ -30,15 +31,15 @@ func (x *explorer) watch(v *Verdict) error {
 			rows = append(rows, row|longHold|1<<10)
 		}
 	}
-	if err := x.feed(v, contract.InvariantMonitor, rows, breaches); err != nil || !v.Proven {
+	if err := x.exploreMonitor(v, contract.InvariantMonitor, rows, breaches); err != nil || !v.Proven {
 		return err
 	}
-	limit := x.meant.asks[contract.LivenessMonitor] >> 3
+	limit := x.actual.limitBits[contract.LivenessMonitor] >> 3
 	rows = nil
 	for row := range uint32(8) {
-		rows = append(rows, row|x.meant.asks[contract.LivenessMonitor])
+		rows = append(rows, row|x.actual.limitBits[contract.LivenessMonitor])
 	}
-	return x.feed(v, contract.LivenessMonitor, rows, func(w watched, row uint32, verdict contract.Bits) (watched, string) {
+	return x.exploreMonitor(v, contract.LivenessMonitor, rows, func(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
 		held, progress, exitPending := row&1 > 0, row&2 > 0, row&4 > 0
 		if w.counted = min(w.counted+1, limit); !held || progress && !exitPending {
 			w.counted = 0
@@ -50,22 +51,23 @@ func (x *explorer) watch(v *Verdict) error {
 	})
 }
 
-// breaches compares the outputs of 04 with their specified meaning.
-func breaches(w watched, row uint32, verdict contract.Bits) (watched, string) {
+// breaches checks one step of spec 04, the invariant monitor. It returns the next state, and a
+// message if the spec missed a violation.
+func breaches(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
 	on := func(i int) bool { return row>>i&1 == 1 }
 	buy, sell, state, nonce, profit, burn, fresh, guard, echo, longHold, timeUp := on(0), on(1), on(2), on(3), on(4), on(5), on(6), on(7),
 		on(8), on(9), on(10)
 	exited := sell && !state
-	expired := longHold && timeUp || !longHold && w.mem.held == kernelHold
+	expired := longHold && timeUp || !longHold && w.hist.held == kernelHold
 	why := ""
 	for i, broken := range [...]bool{
-		buy && sell || sell && !w.mem.bought,
+		buy && sell || sell && !w.hist.bought,
 		(state || buy) && !fresh,
 		burn && !(sell && profit && guard && fresh && !echo),
-		buy && (!nonce || w.nonce || w.mem.bought),
-		expired && (state || w.mem.bought && !sell),
-		w.mem.bought && !fresh && !exited,
-		echo && (buy || w.mem.bought && !exited),
+		buy && (!nonce || w.nonce || w.hist.bought),
+		expired && (state || w.hist.bought && !sell),
+		w.hist.bought && !fresh && !exited,
+		echo && (buy || w.hist.bought && !exited),
 	} {
 		if broken && (verdict.Has(i) || verdict.Has(7)) && why == "" {
 			why = fmt.Sprintf("%s of 04 is broken, and 04 reports %s", contract.InvariantMonitor.Output(i),
@@ -74,26 +76,27 @@ func breaches(w watched, row uint32, verdict contract.Bits) (watched, string) {
 	}
 	switch {
 	case buy:
-		w.mem = trade{bought: true, held: 1}
+		w.hist = trade{bought: true, held: 1}
 	case sell:
-		w.mem = trade{}
-	case w.mem.bought:
-		w.mem.held = min(w.mem.held+1, kernelHold)
+		w.hist = trade{}
+	case w.hist.bought:
+		w.hist.held = min(w.hist.held+1, kernelHold)
 	}
 	w.nonce = nonce
 	return w, why
 }
 
-// feed explores one monitor alone.
-func (x *explorer) feed(v *Verdict, id contract.ID, rows []uint32, judge func(watched, uint32, contract.Bits) (watched, string)) error {
-	type came struct {
+// exploreMonitor explores one monitor in isolation, and records in v the first step that judge
+// rejects.
+func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, judge func(monitorState, uint32, contract.Bits) (monitorState, string)) error {
+	type origin struct {
 		from int
 		row  uint32
 	}
-	var paths []came
-	states := newTable[watched]()
-	states.place(watched{})
-	paths = append(paths, came{})
+	var paths []origin
+	states := newTable[monitorState]()
+	states.intern(monitorState{})
+	paths = append(paths, origin{})
 	for at := 0; at < len(states.all); at++ {
 		for _, row := range rows {
 			w := states.all[at]
@@ -109,20 +112,20 @@ func (x *explorer) feed(v *Verdict, id contract.ID, rows []uint32, judge func(wa
 					list = append(list, paths[at].row)
 				}
 				slices.Reverse(list)
-				v.Trace, err = x.fed(id, list)
+				v.Trace, err = x.monitorTrace(id, list)
 				return err
 			}
 			next.spec = s.next
-			if int(states.place(next)) == len(paths) {
-				paths = append(paths, came{at, row})
+			if int(states.intern(next)) == len(paths) {
+				paths = append(paths, origin{at, row})
 			}
 		}
 	}
 	return nil
 }
 
-// fed returns the trace of a monitor that got these rows.
-func (x *explorer) fed(id contract.ID, rows []uint32) (*Trace, error) {
+// monitorTrace returns the trace of a monitor that receives these input rows.
+func (x *explorer) monitorTrace(id contract.ID, rows []uint32) (*Trace, error) {
 	var t Trace
 	state := uint16(0)
 	for i, row := range rows {
