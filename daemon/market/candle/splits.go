@@ -15,8 +15,8 @@ const (
 	// smallestSplit is the least step of adjusted close / close that is taken for a split. It lies
 	// between ordinary dividends and a split of 11 for 10.
 	smallestSplit = 1.09
-	// plainSplit is the least split that prices show whatever the market did overnight.
-	plainSplit = 1.4
+	// minObviousSplit is the smallest split ratio that an overnight move cannot hide.
+	minObviousSplit = 1.4
 )
 
 var (
@@ -121,7 +121,7 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 			} else if claimed != 1 {
 				r.notes.count("stated splits that the prices already include", when(c.MS), 0)
 			}
-			if factor == 1 && apart(step, 1) < plainSplit {
+			if factor == 1 && apart(step, 1) < minObviousSplit {
 				dividends *= step
 			}
 		}
@@ -142,11 +142,11 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 // falls within the second candle.
 func (r *reader) splitFactor(before, c *Candle, claimed, step float64) (factor float64, ok bool) {
 	gap := ratio(before.Close, c.Open)
-	within := apart(step, 1) >= plainSplit && nearest(gap, 1, step) == 1 && nearest(ratio(c.Open, c.Close), 1, step) != 1
+	within := apart(step, 1) >= minObviousSplit && nearest(gap, 1, step) == 1 && nearest(ratio(c.Open, c.Close), 1, step) != 1
 	switch {
 	case within:
 		return 0, false
-	case apart(claimed, 1) >= plainSplit: // some vendors state old shares per new share
+	case apart(claimed, 1) >= minObviousSplit: // some vendors state old shares per new share
 		return nearest(gap, 1, claimed, 1/claimed), true
 	case claimed != 1 && r.evidence.adjustedClose:
 		return nearest(step, 1, claimed, 1/claimed), true

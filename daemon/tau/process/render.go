@@ -29,14 +29,14 @@ type output struct {
 func render(spec *lang.Spec, info tau.Info, state []uint64) (*rendering, error) {
 	// An initial value may not be allowed: its group of outputs may look back less far than the
 	// spec, and would start too early. The checker finds that. Then only values other than 0 are
-	// written, and hold makes their groups look back as far as the spec.
+	// written, and padLookback makes their groups look back as far as the spec.
 	r := newRendering(spec, info)
 	text := r.with(initialValues(info, state, false))
 	if _, err := lang.Validate("", []byte(text)); err == nil {
 		return r, nil
 	}
 	r = newRendering(spec, info)
-	r.hold(info, state)
+	r.padLookback(info, state)
 	text = r.with(initialValues(info, state, true))
 	if _, err := lang.Validate("rendered.tau", []byte(text)); err != nil {
 		return nil, fmt.Errorf("the state cannot be passed to the binary: %w", err)
@@ -109,18 +109,18 @@ func (r *rendering) taken(name string) bool {
 	return false
 }
 
-// hold makes every group of outputs that has values to keep look back as far as the spec. For each
-// such output it adds another one that looks back at it. The whole group then starts with the
-// others.
-func (r *rendering) hold(info tau.Info, state []uint64) {
+// padLookback adds dummy outputs, so that all stateful groups of outputs have the spec's lookback
+// and start at the same step. Each dummy reads the past of an output whose state is not zero.
+func (r *rendering) padLookback(info tau.Info, state []uint64) {
 	depth, keeps := map[string]int{}, map[string]bool{}
 	for i, slot := range info.State {
 		depth[slot.Output] = max(depth[slot.Output], slot.Back)
 		keeps[slot.Output] = keeps[slot.Output] || state[i] != 0
 	}
 	for _, s := range info.Outputs {
-		if s.Bits == 0 && keeps[s.Name] &&
-			depth[s.Name] < r.k { // no valid spec has a bit vector in such a group, because it could have no initial value
+		// Bit vectors are skipped: one in such a group could have no initial value, so no valid spec
+		// has one.
+		if s.Bits == 0 && keeps[s.Name] && depth[s.Name] < r.k {
 			r.add("oh_"+s.Name, s.Bits, -1, fmt.Sprintf("%s[t-%d]", s.Name, r.k))
 		}
 	}
