@@ -25,11 +25,11 @@
 // The environment is nondeterministic, at every step and in every combination:
 //
 //   - Prices are fresh, one source short of a quorum, or absent, and the last quorum is valid or
-//     not. The price is low or not, and above the target or not. The same goes for trend, volume and
-//     profit.
+//     not. The price is low or not, and above the target or not. The same goes for trend, volume
+//     and profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may
-//     have either, so one proof covers both. Any tick may be the unlock tick, which asks no strategy.
-//     The nonce discipline shows that it never buys after a sale.
+//     have either, so one proof covers both. Any tick may be the unlock tick, which asks no
+//     strategy. The nonce discipline shows that it never buys after a sale.
 //   - The loop finds no anomaly, one that starts an Auto quarantine, or one that starts a Manual
 //     one. There may also be a drawdown, a position above its limit, or a stop that is hit.
 //     That may be the strategy's own stop or target, and its last response may have been keep.
@@ -59,8 +59,8 @@
 // Amounts. A position has 0, 1 or 2 units, and the price never changes. Decisions depend only on
 // comparisons, so the other numbers are set before every step to make each comparison come out as
 // chosen. This over-approximates a real market. A buy is 2 units, whatever its real size. With
-// Limits.Share, core derives them from equity, a proposal's size and the venue's step, and a lack of
-// funds leaves a buy below the venue's minimum. Cash matters only through that size. A
+// Limits.Share, core derives them from equity, a proposal's size and the venue's step, and a lack
+// of funds leaves a buy below the venue's minimum. Cash matters only through that size. A
 // strategy's levels, and whether its last response was keep, are set in the same way. Each tick is
 // checked to keep them true.
 //
@@ -98,9 +98,9 @@
 // A correct kernel violates nothing, so it cannot show that the monitors (specs 04 and 05) would
 // detect a violation. Both are therefore also explored in isolation, with every input row.
 //
-// The graph has no daily loss limit, trade limit, RiskPolicy, approval or owner's rule. Core enforces
-// those whatever the specs say, so the discipline Controls checks them on single ticks: see package
-// controls.
+// The graph has no daily loss limit, trade limit, RiskPolicy, approval or owner's rule. Core
+// enforces those whatever the specs say, so the discipline Controls checks them on single ticks:
+// see package controls.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
@@ -116,8 +116,8 @@
 //     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
-//   - Lost and late requests about an exchange stop, and which limit a step found breached. The tests
-//     of loop and the venue conformance suite cover them.
+//   - Lost and late requests about an exchange stop, and which limit a step found breached. The
+//     tests of loop and the venue conformance suite cover them.
 //   - That a restart or a venue's response keeps a strategy's levels.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.

@@ -63,8 +63,8 @@ func (w *paths) maxTicks() (ticks uint32) {
 	return max(ticks, 1) - 1
 }
 
-// edgesOf returns a node's outgoing edges, except crashes: its ticks or responses, and its steps. The
-// exploration has already computed all of them.
+// edgesOf returns a node's outgoing edges, except crashes: its ticks or responses, and its steps.
+// The exploration has already computed all of them.
 func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	b, c := x.split(id)
 	if x.awaitsVenue(b) {

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// The first agent of a host gets these ports, the second one those that are portStep higher, and so on.
+// The first agent of a host gets these ports, the second one those that are portStep higher, and so
+// on.
 const (
 	dashboardPort, inboxPort = 8080, 8081
 	portStep, portCount      = 10, 100

@@ -12,5 +12,6 @@
 // # Limitations
 //
 // Agents in different data folders do not see each other. A pod's volume belongs to one resource,
-// so it is the state folder of all its modes and markets, and the Lease takes the place of the lock.
+// so it is the state folder of all its modes and markets, and the Lease takes the place of the
+// lock.
 package state
