@@ -1,6 +1,7 @@
 package strategy_test
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -248,9 +249,59 @@ func TestAProgramReachesEveryPortButTheDaemons(t *testing.T) {
 		ports[i] = netip.MustParseAddrPort(l.Addr().String()).Port()
 		command = append(command, strconv.Itoa(int(ports[i])))
 	}
-	found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Port: ports[0]})
+	found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Network: true, Port: ports[0]})
 	if want := "worked: listen other."; !strings.HasSuffix(found, want) {
 		t.Errorf("expected %q, found %q", want, found)
+	}
+}
+
+// opener exits with the kinds of socket that it could create.
+const opener = `
+import socket, sys
+sys.stdin.readline()
+worked = []
+for name, create in dict(
+    tcp=socket.socket,
+    udp=lambda: socket.socket(type=socket.SOCK_DGRAM),
+    netlink=lambda: socket.socket(socket.AF_NETLINK, socket.SOCK_RAW),
+    unix=lambda: socket.socket(socket.AF_UNIX),
+    datagrams=lambda: socket.socketpair(type=socket.SOCK_DGRAM),
+    pair=socket.socketpair,
+).items():
+    try: create()
+    except OSError: continue
+    worked.append(name)
+sys.exit("worked: " + " ".join(worked) + ".")
+`
+
+func TestAProgramHasNoSocketWithoutNetwork(t *testing.T) {
+	needSandbox(t)
+	command := []string{tier.Program(t, "python3"), "-c", opener}
+	for network, want := range map[bool]string{false: "worked: pair.", true: "worked: tcp udp netlink pair."} {
+		found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Network: network})
+		if !strings.HasSuffix(found, want) {
+			t.Errorf("network %v: expected %q, found %q", network, want, found)
+		}
+	}
+}
+
+func TestWhatTheSandboxCannotEnforceIsAWarning(t *testing.T) {
+	for _, c := range []struct {
+		program strategy.Program
+		lacks   error
+		want    string
+	}{
+		{strategy.Program{}, nil, ""},
+		{strategy.Program{}, errors.New("no signals"), "is not fully confined: no signals"},
+		{strategy.Program{}, sandbox.ErrUnsupported, "is not confined, so it can use the network, read keys"},
+		{strategy.Program{Network: true}, sandbox.ErrUnsupported, "is not confined, so it can read keys"},
+		{strategy.Program{Unconfined: true}, nil, "can use the network, read keys"},
+	} {
+		c.program.Command = []string{"sh"}
+		found := strings.Join(c.program.Warnings(c.lacks), "\n")
+		if !strings.Contains(found, c.want) || (found == "") != (c.want == "") {
+			t.Errorf("%+v, %v: expected %q, found %q", c.program, c.lacks, c.want, found)
+		}
 	}
 }
 

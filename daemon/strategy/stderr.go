@@ -38,13 +38,17 @@ func (b *logBudget) take() bool {
 const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR; to let it read a file or a folder, " +
 	"name that in spec.strategy.program.env, as in {name: MODEL, value: model.csv}"
 
+// networkHint follows what may be a denied socket.
+const networkHint = "the strategy has no network in this command; if you trust it, pass --allow-network"
+
 // logged copies a program's standard error to the log, line by line.
 type logged struct {
 	log      logr.Logger
 	budget   *logBudget
 	plain    io.Writer // replaces log if it is set
 	confined bool      // the program runs in a sandbox
-	hinted   bool      // sandboxHint was logged
+	offline  bool      // that sandbox has no network
+	hinted   string    // the last hint that was logged
 	dropping atomic.Bool
 	line     []byte
 	last     string // complete line, such as the exception that ended a Python program
@@ -57,9 +61,9 @@ func (l *logged) Write(b []byte) (int, error) {
 		case c == '\n':
 			l.last, l.line = string(l.line), l.line[:0]
 			l.print(l.last)
-			if !l.hinted && l.denied(l.last) {
-				l.hinted = true
-				l.print("taud: " + sandboxHint)
+			if hint := l.hint(l.last); hint != "" && hint != l.hinted {
+				l.hinted = hint
+				l.print("taud: " + hint)
 			}
 		case len(l.line) < maxLogLine:
 			l.line = append(l.line, c)
@@ -68,9 +72,19 @@ func (l *logged) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// denied reports whether a line may be about something that the sandbox denied.
-func (l *logged) denied(line string) bool {
-	return l.confined && strings.Contains(strings.ToLower(line), "permission denied")
+// hint returns advice if a line may be about something that the sandbox denied, or else "".
+func (l *logged) hint(line string) string {
+	line = strings.ToLower(line)
+	noSocket := strings.Contains(line, "operation not permitted") || strings.Contains(line, "name resolution")
+	switch {
+	case !l.confined:
+		return ""
+	case strings.Contains(line, "permission denied"):
+		return sandboxHint
+	case l.offline && noSocket:
+		return networkHint
+	}
+	return ""
 }
 
 // print logs a line within the budget. It is safe for concurrent use.

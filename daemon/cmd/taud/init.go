@@ -116,6 +116,10 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))
 		}
 	}
+	ignore := filepath.Join(dir, ".gitignore")
+	if info, err := os.Lstat(ignore); err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("%s: expected a regular file, found a link or a folder; nothing was written", ignore)
+	}
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 	}
@@ -124,7 +128,7 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 			return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 		}
 	}
-	return ignoreKeys(filepath.Join(dir, ".gitignore"))
+	return ignoreKeys(ignore)
 }
 
 // ignoreKeys appends gitignore to a file, which it creates if needed.

@@ -42,7 +42,8 @@ var strategyFile = regexp.MustCompile(`^\w[\w.-]*\.(py|json)$`)
 // freqtradeFlags are the flags of taud init --freqtrade.
 type freqtradeFlags struct {
 	freqtrade.Options
-	path, class string
+	path, class  string
+	allowNetwork bool
 }
 
 func (f *freqtradeFlags) register(c *cobra.Command) {
@@ -51,11 +52,13 @@ func (f *freqtradeFlags) register(c *cobra.Command) {
 	c.Flags().StringVar(&f.Python, "python", "python3", "with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
 	c.Flags().StringVar(&f.Market, "market", "BTC/USDT", "with --freqtrade: the pair to trade")
 	c.Flags().IntVar(&f.FeeBps, "fee-bps", 10, "with --freqtrade: the fee of a buy and of a sell, in basis points")
+	c.Flags().BoolVar(&f.allowNetwork, "allow-network", false,
+		"with --freqtrade: let the strategy use the network while it is loaded")
 }
 
 // checkUnused returns an error if a flag is set that needs --freqtrade.
 func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
-	for _, name := range []string{"freqtrade", "class", "python", "market", "fee-bps"} {
+	for _, name := range []string{"freqtrade", "class", "python", "market", "fee-bps", "allow-network"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s: expected --freqtrade with the strategy's file, found none", name)
 		}
@@ -111,17 +114,25 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 
 // locate finds the strategy, Python and freqtrade. It runs none of the strategy's code.
 func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
-	path, err := filepath.EvalSymlinks(f.path)
+	info, err := os.Lstat(f.path)
 	if err != nil {
 		return fmt.Errorf("--freqtrade: %w", err)
 	}
-	if filepath.Ext(path) != ".py" {
+	if filepath.Ext(f.path) != ".py" {
 		return fmt.Errorf("--freqtrade: expected a strategy's .py file, found %s", f.path)
 	}
-	f.File = filepath.Base(path)
-	if f.path, err = filepath.Abs(path); err != nil {
+	if !info.Mode().IsRegular() {
+		return fmt.Errorf("--freqtrade: expected a regular file, found a link or a folder at %s; name the file itself",
+			f.path)
+	}
+	// The strategy's folder is the one that the file is really in.
+	if f.path, err = filepath.EvalSymlinks(f.path); err != nil {
+		return fmt.Errorf("--freqtrade: %w", err)
+	}
+	if f.path, err = filepath.Abs(f.path); err != nil {
 		return err
 	}
+	f.File = filepath.Base(f.path)
 	if strings.Contains(f.Python, "/") { // links stay, because a venv's Python is one
 		if f.Python, err = filepath.Abs(f.Python); err != nil {
 			return err
@@ -136,17 +147,19 @@ func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
 		return fmt.Errorf("--python: expected a Python that has freqtrade, found %s: %w", f.Python, err)
 	}
 	if len(origin) > 0 && !strings.Contains(string(origin), "-packages/") {
-		f.Package = filepath.Dir(string(origin))
+		f.Package, err = filepath.EvalSymlinks(filepath.Dir(string(origin))) // the sandbox follows no link
 	}
-	return nil
+	return err
 }
 
-// describe loads the class in the sandbox that it will have as an agent.
+// describe loads the class in the sandbox that it will have in a backtest.
 func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io.Writer) (*freqtrade.Class, error) {
-	if err := sandbox.Check(); err != nil {
-		fmt.Fprintln(stderr, "warning: the strategy is not fully confined:", err)
+	scratch, err := filepath.EvalSymlinks(scratch) // the sandbox follows no link
+	if err != nil {
+		return nil, err
 	}
-	adapter, folder := filepath.Join(scratch, freqtrade.Adapter), filepath.Dir(f.path)
+	adapter := filepath.Join(scratch, freqtrade.Adapter)
+	folder := filepath.Dir(f.path)
 	if err := os.WriteFile(adapter, strategies.Freqtrade, 0o600); err != nil {
 		return nil, err
 	}
@@ -154,13 +167,17 @@ func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io
 	if f.Package != "" {
 		env = append(env, "FREQTRADE="+f.Package)
 	}
-	line, err := strategy.FirstLine(ctx, strategy.Program{
+	program := strategy.Program{
 		Command: []string{f.Python, adapter, "--describe", f.path, f.class}, Dir: folder, Env: env,
-		Timeout: describeTimeout, Log: logr.Discard(), Stderr: stderr,
+		Timeout: describeTimeout, Log: logr.Discard(), Stderr: stderr, Network: f.allowNetwork,
 		// With anything private in the folder, only its modules are readable. freqtrade's config.json,
 		// which has the keys of the exchange, may be there too.
 		Private: []string{filepath.Join(folder, "secrets")},
-	})
+	}
+	for _, warning := range program.Warnings(sandbox.Check()) {
+		fmt.Fprintln(stderr, "warning:", warning)
+	}
+	line, err := strategy.FirstLine(ctx, program)
 	if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ var deniedCalls = []uint32{
 }
 
 // filterCalls installs the seccomp filter on the calling thread.
-func filterCalls(landlock int) error {
+func filterCalls(landlock int, network bool) error {
 	load := func(offset uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 	}
@@ -47,6 +47,10 @@ func filterCalls(landlock int) error {
 	denied := slices.Concat(deniedCalls, legacyCalls)
 	if landlock < 3 {
 		denied = append(denied, unix.SYS_TRUNCATE)
+	}
+	if !network {
+		// Landlock covers only TCP, and only since Linux 6.7.
+		denied = append(denied, unix.SYS_SOCKET)
 	}
 	for _, call := range denied {
 		program = append(program, equal(call, 0, 1), deny)
@@ -69,6 +73,9 @@ func filterCalls(landlock int) error {
 		set := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: rule.bit, Jf: 1}
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), set, deny)
 	}
+	// A pair of another family, such as TIPC, can reach other machines.
+	program = append(program,
+		load(callOffset), equal(unix.SYS_SOCKETPAIR, 0, 3), load(argsOffset), equal(unix.AF_UNIX, 1, 0), deny)
 	// A process may change only its own limits and CPUs, which it names as process 0.
 	for _, call := range []uint32{unix.SYS_PRLIMIT64, unix.SYS_SCHED_SETAFFINITY} {
 		program = append(program, load(callOffset), equal(call, 0, 3), load(argsOffset), equal(0, 1, 0), deny)
