@@ -50,7 +50,8 @@ func main() {
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	var err error
-	if o.root, err = os.Getwd(); err == nil {
+	o.root, err = os.Getwd()
+	if err == nil {
 		err = mutate(ctx, o, os.Stdout, os.Stderr)
 	}
 	stop()

@@ -64,7 +64,8 @@ func findMutants(ctx context.Context, o options) ([]*mutant, error) {
 		}
 		for _, name := range p.GoFiles {
 			file := &source{pkg: p, path: filepath.Join(dir, name)}
-			if file.text, err = os.ReadFile(filepath.Join(p.Dir, name)); err != nil {
+			file.text, err = os.ReadFile(filepath.Join(p.Dir, name))
+			if err != nil {
 				return nil, err
 			}
 			found, err := mutantsOf(file)

@@ -84,7 +84,8 @@ func (r *runner) tryAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.overlay, err = writeOverlay(r.scratch, r.mutants); err != nil {
+	r.overlay, err = writeOverlay(r.scratch, r.mutants)
+	if err != nil {
 		return err
 	}
 	for round := range never {
