@@ -136,15 +136,18 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 	return nil
 }
 
-// priceRange returns the lowest and the highest price at which a fill of the order is plausible.
-// For an exchange stop, any price up to twice the trigger is plausible, because stops of earlier
-// versions had no limit price.
+// tickRoundingBps is how far a venue is assumed to round a stop's limit down.
+const tickRoundingBps = 100
+
+// priceRange returns the lowest and the highest price at which a fill of the order is plausible. A
+// stop may fill just below its limit, which the venue rounds down to its tick size. None sells for
+// twice its trigger.
 func (a *Action) priceRange() (low, high fixed.Value) {
 	switch {
 	case a.Side == Buy:
 		return max(a.Best, 1), a.Limit
 	case a.Trigger > 0:
-		return 1, 2 * min(a.Trigger, fixed.Max/2)
+		return max(below(a.Limit, tickRoundingBps), 1), 2 * min(a.Trigger, fixed.Max/2)
 	case a.Best > 0:
 		return max(a.Limit, 1), a.Best
 	}

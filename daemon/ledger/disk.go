@@ -139,9 +139,6 @@ func Locked(dir string) bool {
 	return errors.Is(unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB), unix.EWOULDBLOCK)
 }
 
-// HasSigningKey reports whether dir holds a ledger that a daemon could continue. A backup does not.
-func HasSigningKey(dir string) bool { return exists(filepath.Join(dir, keyName)) }
-
 // lockFolder takes the writer's lock. The lock lasts until the file is closed or the process
 // ends.
 func lockFolder(dir string) (*os.File, error) {

@@ -93,11 +93,6 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Check != nil {
-		if err := o.Check(found); err != nil {
-			return nil, err
-		}
-	}
 
 	// Everything is checked. Only from here on does Open change the folder.
 	if len(f.spare) > 0 {

@@ -7,7 +7,7 @@
 // # Guarantees
 //
 // One daemon holds a state folder at a time, by a lock that ends with its process. No new ledger is
-// begun while the data folder has a ledger of the old layout, or real money that no daemon guards.
+// begun while the data folder has real money that no daemon guards.
 //
 // # Limitations
 //

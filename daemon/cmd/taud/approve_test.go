@@ -9,10 +9,9 @@ import (
 func TestApproveExplainsEachMistake(t *testing.T) {
 	config := filepath.Join(folder(t, "risk: {approval: {}}"), "agent.yaml")
 	for args, want := range map[string]string{
-		"approve":           "expected the ID that taud status shows",
-		"approve 3f9c":      "nothing was approved: no daemon is running",
-		"approve --base 10": "now set by taud allowance",
-		"check":             "each buy waits up to 10m0s for taud approve, and the ask may move 0.5 %",
+		"approve":      "expected the ID that taud status shows",
+		"approve 3f9c": "nothing was approved: no daemon is running",
+		"check":        "each buy waits up to 10m0s for taud approve, and the ask may move 0.5 %",
 	} {
 		if _, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("taud %s: expected %q, found %s%s", args, want, stdout, stderr)

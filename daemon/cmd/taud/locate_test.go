@@ -161,23 +161,6 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 	})
 }
 
-func TestALedgerOfTheOldLayoutIsNeverLeftBehind(t *testing.T) {
-	dir := folder(t)
-	if err := os.CopyFS(filepath.Join(dir, "data", "ledger"), os.DirFS(olderLedger)); err != nil {
-		t.Fatal(err)
-	}
-	t.Chdir(dir)
-	for _, verb := range []string{"run", "status", "flatten"} {
-		if code, _, stderr := command(t, verb); code == 0 || !strings.Contains(stderr, "data/ledger is a ledger outside any state folder") {
-			t.Errorf("%s: expected it to fail and name the ledger, found exit %d, %s", verb, code, stderr)
-		}
-	}
-	t.Setenv(agentspec.EnvLedgerDir, "elsewhere")
-	if code, _, stderr := command(t, "run"); code == 0 || !strings.Contains(stderr, "move elsewhere to ") {
-		t.Errorf("expected the variable to be refused, found exit %d, %s", code, stderr)
-	}
-}
-
 // host is a folder with several agents, whose daemons are real processes.
 type host struct {
 	*testing.T
@@ -301,15 +284,7 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("status --all", 1, "test, live, ETH/USD: no daemon is running", "test, paper, ETH/USD: Paused", unguarded)
 	stopETH()
 
-	// The command that the error suggests moves a ledger of the old layout to where it is found.
 	put(t, h.dir, "live.yaml", live)
-	if err := errors.Join(os.Rename(agents[0].LedgerDir, filepath.Join(h.dir, "data", "live")), os.RemoveAll(agents[0].Dir)); err != nil {
-		t.Fatal(err)
-	}
-	_, remedy, _ := strings.Cut(h.expect("run --config live.yaml", 2, "outside any state folder"), "to continue it, run: ")
-	if out, err := exec.Command("sh", "-c", remedy).CombinedOutput(); err != nil || remedy == "" {
-		t.Fatalf("%q: %v, %s", remedy, err, out)
-	}
 	h.expect("why --config live.yaml", 0, "test, live, ETH/USD: tick ")
 	h.expect("replay --config live.yaml", 0, "every verdict, decision and byte is the same")
 }
