@@ -52,7 +52,7 @@ type state struct {
 func (p *part) check() error {
 	p.tree = frontier{from: p.first, size: p.first}
 	p.byKind = map[Kind]uint64{}
-	if p.entry != nil && p.entry.collapsed() {
+	if p.entry != nil && p.entry.Pruned {
 		return p.checkCollapsed()
 	}
 	stored, err := p.openTree()
@@ -61,9 +61,6 @@ func (p *part) check() error {
 	}
 	if stored != nil {
 		defer stored.close()
-	}
-	if p.entry != nil && p.entry.Pruned {
-		return p.checkPruned(stored)
 	}
 	sum := sha256.New()
 	var file io.ReadCloser
@@ -166,30 +163,6 @@ func (p *part) checkCollapsed() error {
 
 func errUncheckable(size uint64, gone *PrunedError) error {
 	return fmt.Errorf("the head at size %d cannot be checked: %w; use a head of at least %d records, or an older backup", size, gone, gone.To)
-}
-
-// checkPruned reads the leaf hashes of a pruned segment that still has its tree file. They still
-// lead to the root.
-func (p *part) checkPruned(stored *treeFile) error {
-	p.facts = *p.entry
-	for seq := p.first; seq < min(p.entry.next(), p.limit); seq++ {
-		leaf, err := stored.peek()
-		if err != nil {
-			return err
-		}
-		if err := p.push(Hash(leaf), stored); err != nil {
-			return err
-		}
-		p.facts.Records, p.facts.Leaf = seq+1-p.first, Hash(leaf)
-		if p.entry.Founder != nil && *p.entry.Founder == seq {
-			p.founder = Hash(leaf)
-		}
-		if seq+1 == p.entry.next() && Hash(leaf) != p.entry.Leaf {
-			return &CorruptionError{Segment: treeName(p.first), Seq: seq, Problem: "leaf hash of a pruned segment's last record",
-				Expected: p.entry.Leaf.String() + " (manifest)", Found: Hash(leaf).String()}
-		}
-	}
-	return nil
 }
 
 func (p *part) openTree() (*treeFile, error) {
@@ -307,7 +280,7 @@ func (j *joiner) join(p *part) error {
 		stored.sealed = []entry{*p.entry}
 	}
 	j.tally.tree.join(&p.tree, func(n node, start uint64) {
-		if p.entry == nil || p.entry.collapsed() || bad != nil {
+		if p.entry == nil || p.entry.Pruned || bad != nil {
 			return
 		}
 		// These subtrees begin before this part. Each is stored with the record that completes it.

@@ -70,8 +70,7 @@
 //	founder_leaf        leaf hash of the founder, if there is one
 //
 // Each subtree is the largest one of 256^k records that begins at a multiple of its size and does
-// not end after the range. A pruned line without tree is from an earlier version. It is one
-// segment, whose N.tree is kept until the next Prune collapses it.
+// not end after the range.
 //
 // checkpoint is a signed note with the body of C2SP tlog-checkpoint: the origin, the size in
 // decimal, the root in base64. It covers only durable records. It is written after each snapshot

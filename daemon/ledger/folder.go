@@ -80,7 +80,7 @@ func readFolder[T any](dir string, read func(*folder) (T, error)) (none T, err e
 
 func collapsedRecords(entries []entry) (n uint64) {
 	for i := range entries {
-		if entries[i].collapsed() {
+		if entries[i].Pruned {
 			n += entries[i].Records
 		}
 	}
@@ -245,19 +245,17 @@ func (f *folder) lists(s segment) (listed, pruned bool) {
 		return false, false
 	}
 	e := &f.entries[i]
-	deleted := e.collapsed() || e.Pruned && s.packed
-	return e.First == s.first && !deleted, e.Pruned
+	return e.First == s.first && !e.Pruned, e.Pruned
 }
 
 // checkFiles checks that an entry's files are there, with the right lengths. It notes a missing
 // tree file that can be rebuilt.
 func (f *folder) checkFiles(e *entry, found files) error {
-	if e.collapsed() {
+	if e.Pruned {
 		return nil
 	}
 	at, there := findSegment(found.packed, e.First)
 	switch {
-	case e.Pruned:
 	case !there:
 		return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "sealed segment missing",
 			Expected: fmt.Sprintf("a file of %d bytes, as in the manifest", e.Packed), Found: "none"}
@@ -268,9 +266,6 @@ func (f *folder) checkFiles(e *entry, found files) error {
 	at, there = findSegment(found.trees, e.First)
 	want := treeFileSize(e.First, e.next())
 	switch {
-	case !there && e.Pruned:
-		return &CorruptionError{Segment: treeName(e.First), Seq: e.First, Problem: "tree file of a pruned segment missing",
-			Expected: fmt.Sprintf("a file of %d bytes", want), Found: "none"}
 	case !there:
 		f.missing = append(f.missing, *e)
 	case found.trees[at].size != want:

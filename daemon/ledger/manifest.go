@@ -21,7 +21,7 @@ const manifestHeader = "ledger manifest v1"
 
 // entry is the manifest's description of one sealed segment. All of it follows from the segment's
 // records, and Verify checks that. Open relies on it for segments that it does not read. A
-// collapsed entry describes a run of pruned segments.
+// pruned entry describes a run of segments that were collapsed into it, and have no files.
 type entry struct {
 	First    uint64  `json:"first"`              // sequence number of the first record
 	Records  uint64  `json:"records"`            // number of records, at least 1
@@ -36,8 +36,7 @@ type entry struct {
 	Packed   int64   `json:"packed,omitzero"`    // length of the compressed file
 	SHA256   Hash    `json:"sha256,omitzero"`    // of the compressed file
 	Pruned   bool    `json:"pruned,omitempty"`   // retention deleted the records
-	// Tree is set in a collapsed entry. A pruned entry without it was written by an earlier version:
-	// it is one segment, and still has its tree file.
+	// Tree is set exactly if Pruned is.
 	Tree *prunedTree `json:"tree,omitempty"`
 }
 
@@ -45,22 +44,16 @@ func (e *entry) next() uint64 { return e.First + e.Records }
 
 // fileNames returns the names of the entry's files.
 func (e *entry) fileNames() []string {
-	switch {
-	case e.collapsed():
+	if e.Pruned {
 		return nil
-	case e.Pruned:
-		return []string{treeName(e.First)}
 	}
 	return []string{packedName(e.First), treeName(e.First)}
 }
 
 // fileBytes returns the total length of the entry's files.
 func (e *entry) fileBytes() int64 {
-	switch {
-	case e.collapsed():
+	if e.Pruned {
 		return 0
-	case e.Pruned:
-		return treeFileSize(e.First, e.next())
 	}
 	return e.Packed + treeFileSize(e.First, e.next())
 }
@@ -276,8 +269,8 @@ func parseManifestText(text []byte, origin string) ([]entry, error) {
 		if !follows || e.Bytes < 0 || e.Packed < 0 {
 			return nil, bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
 		}
-		if e.collapsed() && !e.treeFits() {
-			return nil, bad("a pruned entry with the hashes that its range needs", line)
+		if !e.treeFits() {
+			return nil, bad("a tree with the hashes of its range in a pruned entry, and in no other", line)
 		}
 		next = e.next()
 		entries = append(entries, e)

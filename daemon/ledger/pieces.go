@@ -52,7 +52,7 @@ func (h *hashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 		}
 		at := sort.Search(len(h.sealed), func(k int) bool { return storedIndex(h.sealed[k].next()) > index })
 		e := &h.sealed[at]
-		if e.collapsed() {
+		if e.Pruned {
 			hash, err := h.collapsedHash(e, index)
 			if err != nil {
 				return nil, err

@@ -97,7 +97,7 @@ func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 		e := &entries[i]
 		needed := i == boot || i == underSnapshot
 		expired := e.next() <= before && e.ToMS < beforeMS
-		if expired && !needed && !e.collapsed() {
+		if expired && !needed && !e.Pruned {
 			gone = append(gone, i)
 		}
 	}
@@ -128,10 +128,8 @@ func (l *Ledger) prune(places []int, anchor Checkpoint) (done Pruned, err error)
 	for _, i := range places {
 		e := &h.sealed[i]
 		done.Bytes += e.fileBytes()
-		if !e.Pruned {
-			done.Segments++
-			done.Records += e.Records
-		}
+		done.Segments++
+		done.Records += e.Records
 		for _, name := range e.fileNames() {
 			err = errors.Join(err, removeIfThere(l.disk, filepath.Join(l.dir, name)))
 		}
@@ -144,7 +142,7 @@ func (l *Ledger) prune(places []int, anchor Checkpoint) (done Pruned, err error)
 func (h *hashes) without(places []int, anchor Checkpoint) ([]entry, error) {
 	gone := func(i int) bool {
 		_, now := slices.BinarySearch(places, i)
-		before := h.sealed[i].collapsed() && h.sealed[i].next() <= anchor.Size
+		before := h.sealed[i].Pruned && h.sealed[i].next() <= anchor.Size
 		return now || before
 	}
 	var entries []entry

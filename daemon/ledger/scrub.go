@@ -35,7 +35,7 @@ func (l *Ledger) scrubRange(ctx context.Context, seq, end uint64, slow func(int)
 		i := entryOf(f.entries, seq)
 		if err := f.checkSealed(i, slow); err != nil {
 			now := l.sealed().entries
-			prunedMeanwhile := now[entryOf(now, seq)].collapsed()
+			prunedMeanwhile := now[entryOf(now, seq)].Pruned
 			if !prunedMeanwhile {
 				return err
 			}
