@@ -115,7 +115,7 @@ func closer(objects uint64, depth int) byte {
 
 // nameSet holds the top-level names of a text.
 type nameSet struct {
-	names [maxMembers]struct{ from, to uint16 } // a record has at most 65,535 bytes
+	names [maxMembers]struct{ from, to uint32 } // offsets in the text
 	count int
 	seen  uint64 // bits of the names, see nameBit
 }
@@ -145,7 +145,8 @@ func (s *nameSet) add(text []byte, from, to int) (expected string) {
 		}
 	}
 	s.seen |= bit
-	s.names[s.count].from, s.names[s.count].to = uint16(from), uint16(to)
+	s.names[s.count].from = uint32(from)
+	s.names[s.count].to = uint32(to)
 	s.count++
 	return ""
 }

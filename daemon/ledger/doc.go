@@ -10,8 +10,8 @@
 // record, in 20 decimal digits, and ".log". The first segment is 00000000000000000000.log.
 //
 // A segment is UTF-8 text with one record a line. Each line ends with a single LF and is a JSON
-// object without insignificant whitespace. Without its LF, a record has at most 65,535 bytes. The
-// line begins with these members, in this order and this exact spelling:
+// object without insignificant whitespace. Without its LF, a record has at most 256,000 bytes
+// (250 KiB). The line begins with these members, in this order and this exact spelling:
 //
 //	{"v":1,"seq":7,"prev":"<64 hex digits>","kind":"tick","ms":1767225600000,"epoch":3
 //
@@ -91,7 +91,7 @@
 // removes them. Other names that look like segments are rejected; all remaining files are ignored.
 //
 // A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data. An export
-// ([Export]) is C2SP tlog-tiles.
+// ([Export]) is C2SP tlog-tiles, which can hold only records of up to 65,535 bytes.
 //
 // # Guarantees
 //

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 
@@ -17,6 +18,9 @@ const (
 	tileWidth  = 1 << tileHeight
 )
 
+// maxBundleEntry is the largest record that a bundle can hold: its length has 16 bits.
+const maxBundleEntry = math.MaxUint16
+
 // Exported is the result of Export.
 type Exported struct {
 	Checkpoint Checkpoint `json:"checkpoint"`
@@ -28,7 +32,8 @@ type Exported struct {
 // Export writes the ledger in dir, up to its checkpoint, as C2SP tlog-tiles into the new directory
 // out. Any client of such logs can read it. Export checks that the tiles lead to the checkpoint's
 // root. It omits the tiles that lie wholly in a pruned range. It needs no lock and may run
-// concurrently with the writer.
+// concurrently with the writer. It fails at a record of more than 65,535 bytes, which the format
+// cannot hold. After a failure, out has no checkpoint.
 func Export(dir, out string, progress Progress) (Exported, error) {
 	created := false
 	return readFolder(dir, func(f *folder) (Exported, error) {
@@ -145,6 +150,10 @@ func (x *exporter) entries(f *folder, h *hashes) error {
 	err := f.scan(x.result.From, func(r *Record) error {
 		if r.Seq >= x.size {
 			return errStop
+		}
+		if len(r.Line) > maxBundleEntry {
+			return fmt.Errorf("record %d (%s) cannot be exported: tlog-tiles allows at most %d bytes, found %d; "+
+				"hand out a backup or proofs of single records instead", r.Seq, r.Kind, maxBundleEntry, len(r.Line))
 		}
 		leaves, indexes = append(leaves, r.Leaf), append(indexes, tlog.StoredHashIndex(0, int64(r.Seq)))
 		bundle = binary.BigEndian.AppendUint16(bundle, uint16(len(r.Line)))

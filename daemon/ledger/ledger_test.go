@@ -232,7 +232,7 @@ func TestCommitRefusesWhatItMust(t *testing.T) {
 		{"a number with leading zeros", KindTick, 1, 5, `{"a":01}`, "body"},
 		{"nesting without bound", KindTick, 1, 5, `{"a":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`, "body"},
 		{"more members than the bound", KindTick, 1, 5, manyMembers(maxMembers + 1), "body"},
-		{"a record over 65,535 bytes", KindTick, 1, 5, big, "line"},
+		{"a record over the limit", KindTick, 1, 5, big, "line"},
 	}
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{})

@@ -50,7 +50,7 @@ func fallingEpoch(least, got uint64) *RecordError {
 }
 
 // readBuffer is the size of the buffer that lines are read into: more than the longest record.
-const readBuffer = 256 << 10
+const readBuffer = MaxRecord + 6<<10
 
 // errStop is returned by a visit function to stop reading without an error.
 var errStop = errors.New("stop")
@@ -68,7 +68,8 @@ func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) er
 		case err == io.EOF && len(line) <= MaxRecord:
 			return whole, int64(len(line)), nil
 		case err == bufio.ErrBufferFull, err == io.EOF: //nolint:errorlint // the reader's own: a wrapped one is damage
-			return whole, 0, damagedLine(name, whole, c.next, &RecordError{"line", "an LF within 65536 bytes", "none"})
+			expected := fmt.Sprintf("an LF within %d bytes", MaxRecord+1)
+			return whole, 0, damagedLine(name, whole, c.next, &RecordError{"line", expected, "none"})
 		case errors.As(err, new(*unpackError)):
 			return whole, 0, &CorruptionError{Segment: name, Offset: whole, Seq: c.next, Problem: "compressed data",
 				Expected: "a zstd frame", Found: err.Error()}
