@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // action runs a command for one agent, and returns its result as a sentence. It calls warn with
@@ -71,7 +73,8 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 	}
 	var printing sync.Mutex
 	var running sync.WaitGroup
-	out, failures := printer{out: c.OutOrStdout()}, make([]bool, len(agents))
+	out := terminal.NewPrinter(c.OutOrStdout())
+	failures := make([]bool, len(agents))
 	for i := range agents {
 		name := agents[i].Name
 		running.Go(func() {
@@ -87,7 +90,7 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 			}
 			printing.Lock()
 			defer printing.Unlock()
-			out.printf("%s: %s.\n", name, strings.ReplaceAll(result, "\n", "; "))
+			out.Linef("%s: %s.", name, strings.ReplaceAll(result, "\n", "; "))
 		})
 	}
 	running.Wait()
@@ -100,5 +103,5 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 	if len(failed) > 0 {
 		return fmt.Errorf("%s failed for %d of %d agents: %s", c.Name(), len(failed), len(agents), strings.Join(failed, ", "))
 	}
-	return out.err
+	return out.Err()
 }

@@ -45,14 +45,14 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 					return err
 				}
 			}
-			out := &printer{out: c.OutOrStdout()}
-			out.printf("The kill switch of namespace %s is %s.\n", p.namespace, switchName(policy))
+			out := terminal.NewPrinter(c.OutOrStdout())
+			out.Linef("The kill switch of namespace %s is %s.", p.namespace, switchName(policy))
 			if len(args) == 0 {
 				_, err = p.awaitConfirmations(c.Context(), out, policy, 0)
-				return errors.Join(err, out.err)
+				return errors.Join(err, out.Err())
 			}
 			if patience == 0 {
-				return out.err
+				return out.Err()
 			}
 			missing, err := p.awaitConfirmations(c.Context(), out, policy, patience)
 			if err == nil && len(missing) > 0 {
@@ -61,7 +61,7 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("the change is stored, but: %w", err)
 			}
-			return out.err
+			return out.Err()
 		},
 	}
 	c.Flags().DurationVar(&patience, "wait", time.Minute, "how long to wait for the agents to confirm; 0 does not wait")
@@ -117,7 +117,7 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 
 // awaitConfirmations prints a line for each Live agent as it confirms the policy's kill switch. When
 // patience runs out, it prints why the others have not, and returns their names.
-func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v1alpha1.RiskPolicy, patience time.Duration) ([]string, error) {
+func (p *plugin) awaitConfirmations(ctx context.Context, out *terminal.Printer, policy *v1alpha1.RiskPolicy, patience time.Duration) ([]string, error) {
 	confirmed, deadline := map[string]bool{}, time.Now().Add(patience)
 	for {
 		agents, err := p.agents(ctx, false)
@@ -134,19 +134,19 @@ func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v
 			text, err := p.confirmation(ctx, td, policy)
 			if err == nil {
 				confirmed[td.Name] = true
-				out.printf("%s: %s.\n", td.Name, terminal.Line(text))
+				out.Linef("%s: %s.", td.Name, terminal.Line(text))
 			} else if missing = append(missing, td.Name); last {
-				out.printf("%s: NOT CONFIRMED: %s.\n", td.Name, terminal.Line(err.Error()))
+				out.Linef("%s: NOT CONFIRMED: %s.", td.Name, terminal.Line(err.Error()))
 			}
 		}
 		for _, a := range abandoned(policy, agents) {
 			if missing = append(missing, a.Name); last {
-				out.printf("%s: NOT CONFIRMED: no daemon can sell its position in %s, whose last exposure is %s.\n",
+				out.Linef("%s: NOT CONFIRMED: no daemon can sell its position in %s, whose last exposure is %s.",
 					a.Name, terminal.Line(a.Market), terminal.Line(a.Exposure))
 			}
 		}
 		if len(confirmed)+len(missing) == 0 {
-			out.printf("It has no Live agent. The kill switch does not cover mode Paper.\n")
+			out.Linef("It has no Live agent. The kill switch does not cover mode Paper.")
 		}
 		if len(missing) == 0 || last {
 			return missing, nil

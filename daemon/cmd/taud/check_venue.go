@@ -20,8 +20,8 @@ import (
 )
 
 // checkVenue prints the preflight, and returns a wrongError if it failed.
-func checkVenue(ctx context.Context, p *printer, s *agent.Setup) error {
-	p.line("")
+func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error {
+	p.Linef("")
 	result, err := preflightOf(ctx, p, s)
 	if err != nil {
 		return err
@@ -30,18 +30,18 @@ func checkVenue(ctx context.Context, p *printer, s *agent.Setup) error {
 		result = append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail, Text: strings.ReplaceAll(err.Error(), "\n", "; ")})
 	}
 	for _, c := range result {
-		p.line("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
+		p.Linef("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
 	}
 	if !result.Passed() {
 		return wrongError{errors.New("the preflight failed: the agent would not buy")}
 	}
-	p.line("the preflight passed; it traded nothing")
-	return p.err
+	p.Linef("the preflight passed; it traded nothing")
+	return p.Err()
 }
 
 // preflightOf runs the preflight, unless a Live daemon is running. A request with that daemon's key
 // could overtake its nonce and get an exit rejected, so the daemon's own result is returned.
-func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Result, error) {
+func preflightOf(ctx context.Context, p *terminal.Printer, s *agent.Setup) (preflight.Result, error) {
 	c := s.Config
 	head, err := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // it is whole or nothing
 	if err != nil {
@@ -63,7 +63,7 @@ func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Res
 			return nil, errors.New("a daemon is using this key, and runs its preflight once no position is held and no order is open; " +
 				"check again then")
 		}
-		p.line("a daemon is using this key, so this is the result of its last preflight")
+		p.Linef("a daemon is using this key, so this is the result of its last preflight")
 		return status.Preflight, nil
 	}
 	if head.Boot == nil || head.Boot.Market == c.Venue.Market() {

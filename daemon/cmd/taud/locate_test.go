@@ -251,7 +251,7 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("flatten --config eth.yaml", 0, "test, paper, ETH/USD: ")
 	h.expect("resume --config btc.yaml", 1, "test, paper, BTC/USD: nothing to resume")
 	put(t, h.dir, "live.yaml", "{")
-	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH\n", "the manifest is invalid")
+	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH since tick ", "the manifest is invalid")
 	h.expect("pause --json --config live.yaml", 0, `{"name":"test","mode":"live","market":"ETH/USD","done":true`)
 	h.expect("pause --config eth.yaml --agent test/live-ETH-USD", 0, "test, live, ETH/USD: ")
 	if got := h.commands("live.yaml", "eth.yaml"); !slices.Equal(got, []int{2, 1}) {

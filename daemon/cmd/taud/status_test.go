@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -61,6 +64,32 @@ func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}
 	end()
+}
+
+func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
+	id, err := agentspec.ParseIdentity("eth/live-ETH-USD")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &v1alpha1.Report{
+		Phase: v1alpha1.PhaseRunning, Capital: "1000", OpenIntent: true,
+		Position:   v1alpha1.PositionReport{Quantity: "2", PnL: "-5", ExitPending: true},
+		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q7", Reason: "PositionGone", Release: "Manual"},
+	}
+	var out strings.Builder
+	if err := printStatus(&out, nil, &state.Agent{Identity: id}, &report.Status{Report: r}); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"  position       unknown: it was 2 ETH when last confirmed\n",
+		"  exit pending   ",
+		"  equity         995 USD\n",
+		"taud resume --incident q7 --agent eth/live-ETH-USD ends it",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("expected %q, found\n%s", want, &out)
+		}
+	}
 }
 
 func TestTheHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {

@@ -1,0 +1,168 @@
+// Package status returns the rows that taud status and kubectl tau status have in common.
+//
+// It is a package of its own because it needs the API types, which the pure package explain must
+// not import.
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// Agent is what both commands know of an agent. Amounts are decimals, and "" if they are unknown.
+type Agent struct {
+	// Market is BASE/QUOTE, or "".
+	Market string
+	// Blocks has a sentence for each thing that blocks buys.
+	Blocks []string
+	// Decision summarizes the last tick.
+	Decision   string
+	BuyRequest *v1alpha1.BuyRequest
+	// Position has the quantity v1alpha1.QuantityUnknown if no daemon can confirm it.
+	Position               v1alpha1.PositionReport
+	ExchangeStop           *v1alpha1.ExchangeStopReport
+	UnresolvedOrder        *v1alpha1.UnresolvedOrder
+	Capital, MaxLossPerDay string
+	// Quarantine is nil if there is none.
+	Quarantine *v1alpha1.QuarantineStatus
+	// ClearTicks is how many clean ticks end an Auto quarantine, or 0 if that is unknown.
+	ClearTicks int64
+	// Incident is what a resume would end, or "".
+	Incident string
+	// Command returns the command line that runs a subcommand, such as resume, on this agent.
+	Command func(name string, args ...string) string
+}
+
+// Row is one line of a status. A row without a topic continues the one before it.
+type Row struct{ Topic, Text string }
+
+// String returns the indented line. Newlines in the text are escaped, so it cannot forge a row.
+func (r Row) String() string { return fmt.Sprintf("  %-14s %s", r.Topic, terminal.Line(r.Text)) }
+
+// table collects rows.
+type table []Row
+
+// add adds a row for each line, with the topic on the first. It adds nothing if that line is empty.
+func (t *table) add(topic string, lines ...string) {
+	if lines[0] == "" {
+		return
+	}
+	for _, line := range lines {
+		*t = append(*t, Row{topic, line})
+		topic = ""
+	}
+}
+
+// Rows returns the agent's decision, position, orders, money and quarantine, as of now.
+func Rows(a *Agent, now time.Time) []Row {
+	var t table
+	a.addDecision(&t, now)
+	a.addPosition(&t, now)
+	a.addMoney(&t)
+	if q := a.Quarantine; q != nil {
+		cause := fmt.Sprintf("since tick %d, because %s (%s)", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
+		t.add("quarantine", cause, a.QuarantineEnd())
+	}
+	if a.Incident != "" {
+		t.add("incident", a.Incident+"; "+a.Command("resume")+" ends it")
+	}
+	return t
+}
+
+func (a *Agent) addDecision(t *table, now time.Time) {
+	for _, block := range a.Blocks {
+		t.add("buys blocked", block)
+	}
+	t.add("last decision", a.Decision)
+	if r := a.BuyRequest.At(now); r != nil {
+		t.add("request", r.String())
+		if !r.Approved {
+			t.add("", a.Command("approve", r.ID))
+		}
+	}
+}
+
+func (a *Agent) addPosition(t *table, now time.Time) {
+	p := &a.Position
+	u := explain.UnitsOf(a.Market)
+	switch p.Quantity {
+	case "":
+		t.add("position", "unknown: no daemon has reported it yet")
+	case v1alpha1.QuantityUnknown:
+		t.add("position", "unknown: it was "+u.Quantity(p.LastKnownQuantity)+" when last confirmed")
+	case "0":
+		t.add("position", "flat")
+	default:
+		cost := cmp.Or(u.Money(p.Cost), "-")
+		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
+	}
+	if p.Mark != "" {
+		t.add("mark", u.Mark(p.Mark, now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid))
+	}
+	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
+	if stop := a.ExchangeStop; stop.Open() {
+		t.add("exchange stop", fmt.Sprintf("%s: sells %s at %s, order %s",
+			stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID))
+	} else if stop != nil && holds {
+		t.add("exchange stop", "none: nothing guards the position while taud is down")
+	}
+	if o := a.UnresolvedOrder; o != nil {
+		t.add("unresolved", o.Describe(now),
+			"if that lasts, look it up at the exchange, then run "+a.Command("resolve", o.ID))
+	}
+	if p.ExitPending {
+		t.add("exit pending", "the sell is retried until the position is flat")
+	}
+}
+
+func (a *Agent) addMoney(t *table) {
+	p := &a.Position
+	u := explain.UnitsOf(a.Market)
+	if p.RealizedPnL != "" {
+		t.add("realized PnL", u.PnL(p.RealizedPnL)+", after all costs"+u.Burned(p.Burned))
+	}
+	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
+	t.add("equity", u.Money(a.equity()))
+	t.add("capital", u.Money(a.Capital))
+	if a.MaxLossPerDay != "" {
+		t.add("max loss", u.Money(a.MaxLossPerDay)+" a day"+explain.Share(a.MaxLossPerDay, a.Capital)+",",
+			explain.Proviso+";", u.Gap(p.Value))
+	}
+}
+
+// equity returns the capital plus the PnL, less what was burned, or "" if that is unknown. It is the
+// inverse of core.State.PnL.
+func (a *Agent) equity() string {
+	capital, errCapital := fixed.Parse(a.Capital)
+	pnl, errPnL := fixed.Parse(a.Position.PnL)
+	burned, errBurned := fixed.Parse(cmp.Or(a.Position.Burned, "0"))
+	beforeBurns, errSum := capital.Add(pnl)
+	equity, errRest := beforeBurns.Sub(burned)
+	if cmp.Or(errCapital, errPnL, errBurned, errSum, errRest) != nil {
+		return ""
+	}
+	return equity.String()
+}
+
+// QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.
+func (a *Agent) QuarantineEnd() string {
+	switch q := a.Quarantine; {
+	case q.Reason == string(core.PositionGone):
+		return a.Command("resume", "--incident", q.Incident) + " ends it, and writes off any coins still missing"
+	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
+		return "it cannot end until the order has a final status"
+	case q.Release == v1alpha1.ReleaseManual:
+		return a.Command("resume") + " ends it"
+	case a.ClearTicks > 0:
+		return fmt.Sprintf("it ends automatically after %d clean ticks, %d so far", a.ClearTicks, q.CleanTicks)
+	default:
+		return fmt.Sprintf("it ends automatically after enough clean ticks, %d so far", q.CleanTicks)
+	}
+}

@@ -1,0 +1,79 @@
+package status_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+)
+
+func TestRows(t *testing.T) {
+	type position = v1alpha1.PositionReport
+	now := time.Date(2026, 12, 17, 13, 0, 0, 0, time.UTC)
+	noStop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
+	order := &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", Since: metav1.NewTime(now)}
+	quarantine := func(reason string, release v1alpha1.ReleasePolicy) *v1alpha1.QuarantineStatus {
+		return &v1alpha1.QuarantineStatus{Incident: "q7", Reason: reason, Release: release, SinceTick: 7, CleanTicks: 2}
+	}
+	request := func(expires time.Time, approved bool) *v1alpha1.BuyRequest {
+		return &v1alpha1.BuyRequest{ID: "a1", Expires: metav1.NewTime(expires), Approved: approved}
+	}
+	const unguarded = "exchange stop  none: nothing guards the position while taud is down"
+	for _, c := range []struct {
+		name  string
+		agent status.Agent
+		line  string
+		shown bool
+	}{
+		{"a pending exit", status.Agent{Position: position{ExitPending: true}},
+			"exit pending   the sell is retried until the position is flat", true},
+		{"no pending exit", status.Agent{}, "exit pending", false},
+		{"equity", status.Agent{Capital: "1000", Position: position{PnL: "-4.2"}}, "equity         995.80 USD", true},
+		{"equity after a burn", status.Agent{Capital: "1000", Position: position{PnL: "12", Burned: "5"}},
+			"equity         1,007 USD", true},
+		{"equity without a PnL", status.Agent{Capital: "1000"}, "equity", false},
+		{"equity without a capital", status.Agent{Position: position{PnL: "1"}}, "equity", false},
+		{"a position without its stop", status.Agent{ExchangeStop: noStop, Position: position{Quantity: "1"}},
+			unguarded, true},
+		{"flat without a stop", status.Agent{ExchangeStop: noStop, Position: position{Quantity: "0"}},
+			unguarded, false},
+		{"last known as flat",
+			status.Agent{ExchangeStop: noStop, Position: position{Quantity: "unknown", LastKnownQuantity: "0"}},
+			unguarded, false},
+		{"no stop is configured", status.Agent{Position: position{Quantity: "1"}}, unguarded, false},
+		{"an unresolved order", status.Agent{UnresolvedOrder: order}, "then run tool resolve 3f9c", true},
+		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},
+		{"an approved request", status.Agent{BuyRequest: request(now.Add(time.Second), true)}, "tool approve", false},
+		{"an expired request", status.Agent{BuyRequest: request(now, false)}, "request", false},
+		{"a quarantine in words", status.Agent{Quarantine: quarantine("RiskHalted", "Manual")},
+			"quarantine     since tick 7, because the drawdown limit is reached (RiskHalted)", true},
+		{"a manual release", status.Agent{Quarantine: quarantine("RiskHalted", "Manual")}, "tool resume ends it", true},
+		{"missing coins", status.Agent{Quarantine: quarantine("PositionGone", "Manual")},
+			"tool resume --incident q7 ends it, and writes off any coins still missing", true},
+		{"an ambiguous order", status.Agent{Quarantine: quarantine("OrderAmbiguous", "Manual"), UnresolvedOrder: order},
+			"it cannot end until the order has a final status", true},
+		{"an order that was ambiguous", status.Agent{Quarantine: quarantine("OrderAmbiguous", "Manual")},
+			"tool resume ends it", true},
+		{"an automatic release", status.Agent{Quarantine: quarantine("OracleStale", "Auto"), ClearTicks: 10},
+			"it ends automatically after 10 clean ticks, 2 so far", true},
+		{"without a manifest", status.Agent{Quarantine: quarantine("OracleStale", "Auto")},
+			"it ends automatically after enough clean ticks, 2 so far", true},
+		{"an incident", status.Agent{Incident: "m3"}, "incident       m3; tool resume ends it", true},
+		{"a forged row", status.Agent{Decision: "x\n  position"}, `last decision  x\n  position`, true},
+	} {
+		c.agent.Market = "ETH/USD"
+		c.agent.Command = func(name string, args ...string) string {
+			return strings.Join(append([]string{"tool", name}, args...), " ")
+		}
+		rows := status.Rows(&c.agent, now)
+		shown := slices.ContainsFunc(rows, func(r status.Row) bool { return strings.Contains(r.String(), c.line) })
+		if shown != c.shown {
+			t.Errorf("%s: expected %q to be shown: %t, found %q", c.name, c.line, c.shown, rows)
+		}
+	}
+}
