@@ -67,9 +67,9 @@ func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 }
 
 func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
-	id, err := agentspec.ParseIdentity("eth/live-ETH-USD")
-	if err != nil {
-		t.Fatal(err)
+	id, ok := agentspec.ParseIdentity("eth/live-ETH-USD")
+	if !ok {
+		t.Fatal("expected a valid identity")
 	}
 	r := &v1alpha1.Report{
 		Phase: v1alpha1.PhaseRunning, Capital: "1000", OpenIntent: true,
