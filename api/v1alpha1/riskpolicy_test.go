@@ -139,7 +139,7 @@ func FuzzParseVerb(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		v, err := v1alpha1.ParseVerb(value)
 		if err != nil || value == "" {
-			if v != (v1alpha1.Verb{}) {
+			if v != (v1alpha1.VerbRequest{}) {
 				t.Errorf("%q: want no verb, got %+v", value, v)
 			}
 			return

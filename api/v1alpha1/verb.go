@@ -2,50 +2,43 @@ package v1alpha1
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/taudaemon/taudaemon/api/verb"
 )
 
-// AnnotationVerb on a TauDaemon delivers a Verb, such as "1798300800 flatten". The daemon takes it
+// AnnotationVerb on a TauDaemon delivers a VerbRequest, such as "1798300800 flatten". The daemon takes it
 // only if its serial is higher than any before. So removing the annotation, or applying an old one,
 // changes nothing. Write it with --field-manager=taudaemon-cli.
 const AnnotationVerb = "taudaemon.io/verb"
 
-// The four verbs.
-const (
-	VerbPause   = "pause"
-	VerbFlatten = "flatten"
-	VerbHalt    = "halt"
-	VerbResume  = "resume"
-)
-
-// Verb is a value of AnnotationVerb.
+// VerbRequest is a value of AnnotationVerb.
 // +kubebuilder:object:generate=false
-type Verb struct {
+type VerbRequest struct {
 	Serial int64
-	Name   string
+	Verb   verb.Verb
 	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends.
 	Argument string
 }
 
-func (v Verb) String() string {
-	return strings.TrimSpace(fmt.Sprintf("%d %s %s", v.Serial, v.Name, v.Argument))
+func (v VerbRequest) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%d %s %s", v.Serial, v.Verb, v.Argument))
 }
 
-// ParseVerb reads a value of AnnotationVerb. An empty one is the zero Verb.
-func ParseVerb(value string) (Verb, error) {
+// ParseVerb reads a value of AnnotationVerb. An empty one is the zero VerbRequest.
+func ParseVerb(value string) (VerbRequest, error) {
 	if value == "" {
-		return Verb{}, nil
+		return VerbRequest{}, nil
 	}
 	number, rest, _ := strings.Cut(value, " ")
 	name, argument, _ := strings.Cut(rest, " ")
 	serial, err := strconv.ParseInt(number, 10, 53)
-	v := Verb{Serial: serial, Name: name, Argument: strings.TrimSpace(argument)}
-	known := slices.Contains([]string{VerbPause, VerbFlatten, VerbHalt}, name) || name == VerbResume && v.Argument != ""
+	v := VerbRequest{Serial: serial, Verb: verb.Verb(name), Argument: strings.TrimSpace(argument)}
+	known := v.Verb.Valid() && (v.Verb != verb.Resume || v.Argument != "")
 	if err != nil || !known || v.Serial < 1 {
-		return Verb{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
+		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
 	}
 	return v, nil
 }

@@ -359,7 +359,7 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 		key, silent string
 		expect      string
 	}{
-		"balances, and every order refused": {accountPK, "", `"ticket":"`},
+		"balances, and every order refused": {accountPK, "", `"resend_token":"`},
 		"no answer in time":                 {accountPK, "eth_getBlockByNumber", `"quote":"0","err":"`},
 		"a bad key":                         {strings.Replace(accountPK, "46", "56", 1), "", "expected the key of account"},
 		"no key at all":                     {accountPK + "zz", "", "expected a private key of 64 hex digits"},

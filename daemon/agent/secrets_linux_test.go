@@ -169,7 +169,7 @@ oracle:
   uniswapV2: {secretRef: {name: secret}, rpcURL: $(node), chainID: 1, nativePrice: "0.000002",
     router: "0x%040x", base: "0x%040x", quote: "0x%040x", account: %q}
 `, 0x10, 0x20, 0x30, crypto.PubkeyToAddress(key.PublicKey).Hex())
-		}, `"ticket":"`},
+		}, `"resend_token":"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "agent")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -145,7 +146,7 @@ func TestAManualHaltInAPod(t *testing.T) {
 		}
 		return g
 	}
-	halt := order(command.Request{Halt: "maintenance"})
+	halt := order(command.Request{Verb: verb.Halt, Argument: "maintenance"})
 	d := podDaemon(t, dir, api)
 	l, err := d.start(t.Context())
 	var ordered *loop.HaltError
@@ -165,7 +166,7 @@ func TestAManualHaltInAPod(t *testing.T) {
 		r.Ledger.Head != head.Head || r.Tick == 0 {
 		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
 	}
-	release := order(command.Request{Release: true})
+	release := order(command.Request{Verb: verb.Resume})
 	if err := <-ended; !errors.Is(err, errRestart) {
 		t.Fatalf("expected to start over, found %v", err)
 	}

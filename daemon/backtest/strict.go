@@ -5,19 +5,19 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 // strict keeps a strategy's first missing or invalid response, which ends the run. A live agent
 // would go on, but a result with holes is not that of the strategy.
 type strict struct {
-	loop.Strategy
+	proposal.Strategy
 	restart bool // the exit of a program is no fault
 	err     error
 }
 
-// Ask implements loop.Strategy.
+// Ask implements proposal.Strategy.
 func (s *strict) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 	if s.err != nil {
 		return core.Proposal{Missing: "an earlier response has ended the run"}

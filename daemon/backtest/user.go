@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
@@ -46,6 +47,6 @@ func (p *simulatedUser) look(s *core.State, ms int64) {
 	case ms-p.since >= p.pause.Milliseconds() && p.released != q.Incident:
 		p.released = q.Incident
 		p.releases++
-		p.verb = v1alpha1.Verb{Serial: int64(p.releases), Name: v1alpha1.VerbResume, Argument: q.Incident}.String()
+		p.verb = v1alpha1.VerbRequest{Serial: int64(p.releases), Verb: verb.Resume, Argument: q.Incident}.String()
 	}
 }

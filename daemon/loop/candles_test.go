@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	candles "github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
@@ -58,7 +59,7 @@ func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
 	t.Cleanup(server.Close)
 	a.Strategy = a
 	a.Edit = func(c *config.Config) { c.Tick.Phase, c.Strategy.Candles.Offset = 0, 0 }
-	a.NewCandles = func(c *config.Config, s *core.State) loop.Candles {
+	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		c.Strategy.Candles.URL = server.URL
 		a.feed, a.warm = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS, logr.Discard()), false
 		return a.feed
@@ -211,7 +212,7 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 		a, midnight := agenttest.New(t, candleSpec), time.Now()
 		feed := arrivals{make(chan candle.Candle, 1), make(chan struct{}, 1)}
 		a.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(midnight) }}
-		a.Strategy, a.NewCandles = &keeper{}, func(*config.Config, *core.State) loop.Candles { return feed }
+		a.Strategy, a.NewCandles = &keeper{}, func(*config.Config, *core.State) proposal.Candles { return feed }
 		a.Edit = func(c *config.Config) { c.Tick.Phase = 1 << 15 } // 7.5 s
 		a.Start()
 		ctx, stop := context.WithTimeout(t.Context(), 250*time.Second)

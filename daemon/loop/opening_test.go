@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -56,7 +57,7 @@ func (g *guarded) startsHalted(want *core.Opening) {
 
 func (g *guarded) release(data string) {
 	g.T.Helper()
-	request(g.Agent, data, command.Request{Release: true})
+	request(g.Agent, data, command.Request{Verb: verb.Resume})
 	g.Start()
 }
 
@@ -78,7 +79,7 @@ func TestANewOrRestoredLedgerOpensWithTheReportedBooksAndSellsAfterARelease(t *t
 			}
 			want := g.reportBooks()
 			data := g.loseVolume(dir)
-			early := request(g.Agent, data, command.Request{Release: true})
+			early := request(g.Agent, data, command.Request{Verb: verb.Resume})
 			g.startsHalted(want)
 			g.expect(!answered(g.Agent, early).Done, "no release before the user has seen the books")
 			records := len(g.Records())

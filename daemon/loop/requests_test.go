@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -76,7 +77,7 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 		t.Fatal("no position to begin with")
 	}
 	before := len(r.Records())
-	g := request(r, data, command.Request{Halt: "the exchange is down for maintenance"})
+	g := request(r, data, command.Request{Verb: verb.Halt, Argument: "the exchange is down for maintenance"})
 	if !r.Loop.CommandsWait() {
 		t.Error("the halt waits for the beat")
 	}
@@ -94,7 +95,7 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	if want := (core.Shutdown{Reason: "halted: the exchange is down for maintenance", Position: held}); end != want {
 		t.Errorf("expected %+v, found %+v", want, end)
 	}
-	if want := []core.Command{{Halt: "the exchange is down for maintenance", Local: true}}; !slices.Equal(r.Commands(), want) {
+	if want := []core.Command{{Halt: "the exchange is down for maintenance", Verb: verb.Halt}}; !slices.Equal(r.Commands(), want) {
 		t.Errorf("expected %+v, found %+v", want, r.Commands())
 	}
 	if rep := r.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Ledger.Size != int64(before+3) {
@@ -120,14 +121,14 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 
 	// A second halt is a record too, and changes nothing.
 	r.UseVenue(m)
-	again := request(r, data, command.Request{Halt: "still down"})
+	again := request(r, data, command.Request{Verb: verb.Halt, Argument: "still down"})
 	haltOrderedBy(t, r.TryStart(), "still down")
 	if a := answered(r, again); !a.Done {
 		t.Errorf("%+v", a)
 	}
 	r.Crash()
 
-	released := request(r, data, command.Request{Release: true})
+	released := request(r, data, command.Request{Verb: verb.Resume})
 	r.Start()
 	unanswered(r, released) // its record is durable, and its tick not yet
 	r.Tick(1)
@@ -162,7 +163,7 @@ func TestAHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
 			r, data := ordering(t)
 			r.Start()
 			r.Tick(2) // flat: nothing leaves when the ledger fails
-			g := request(r, data, command.Request{Halt: "stop"})
+			g := request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 			r.Disk = agenttest.Disk{FailAt: at, Kept: kept}
 			if err := r.TryTick(1); !ledgerFailed(err) {
 				t.Fatalf("commit %d: expected the ledger to fail, found %v", at, err)
@@ -194,7 +195,7 @@ func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 		if held == 0 {
 			t.Fatal("expected a position to begin with, found none")
 		}
-		request(r, data, command.Request{Halt: "stop"})
+		request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 		r.Disk = agenttest.Disk{FailAt: at}
 		if err := r.TryTick(1); !ledgerFailed(err) || !strings.Contains(err.Error(), "a halt was ordered") {
 			t.Errorf("record %d: expected a failed ledger and a kept position, found %v", at, err)
@@ -212,12 +213,12 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 		text     string
 		released bool
 	}{
-		"the one at hand": {command.Request{Release: true}, true, "incident q4 (BalanceLow) is released at tick 7", true},
-		"the named one": {command.Request{Release: true, Incident: "q4"}, true, "incident q4 (BalanceLow) is released at tick 7",
+		"the one at hand": {command.Request{Verb: verb.Resume}, true, "incident q4 (BalanceLow) is released at tick 7", true},
+		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true, "incident q4 (BalanceLow) is released at tick 7",
 			true},
-		"one that it is not": {command.Request{Release: true, Incident: "q3"}, false,
+		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
 			"no incident released: expected q4 (BalanceLow), found q3", false},
-		"one, as if it were a halt": {command.Request{Release: true, Incident: "halt"}, false,
+		"one, as if it were a halt": {command.Request{Verb: verb.Resume, Argument: "halt"}, false,
 			"no incident released: expected q4 (BalanceLow), found halt", false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -242,9 +243,9 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 			if active := r.State().Quarantine.Active; active == c.released {
 				t.Errorf("expected it released: %t, found %+v", c.released, r.State().Quarantine)
 			}
-			want := core.Command{Incident: c.order.Incident, Local: true}
-			if want.Incident == "" {
-				want.Incident = "q4"
+			want := core.Command{Verb: verb.Resume, Incidents: c.order.Argument}
+			if want.Incidents == "" {
+				want.Incidents = "q4"
 			}
 			if !slices.Equal(r.Commands(), []core.Command{want}) {
 				t.Errorf("expected %+v once, found %+v", want, r.Commands())
@@ -262,7 +263,7 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 		"":   "nothing to resume: there is no pause, flatten, halt or quarantine",
 		"q1": "no incident released: the agent is not quarantined, so there is no incident q1",
 	} {
-		g := request(r, data, command.Request{Release: true, Incident: incident})
+		g := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
 		r.Tick(1)
 		if a := answered(r, g); a.Done || a.Text != want {
 			t.Errorf("expected %q, found %+v", want, a)
@@ -280,8 +281,8 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r.Loop.Damage() <- errors.New("a flipped bit")
 	r.Tick(2)
 	incident := r.State().Quarantine.Incident
-	release := request(r, data, command.Request{Release: true})
-	halt := request(r, data, command.Request{Halt: "stop"})
+	release := request(r, data, command.Request{Verb: verb.Resume})
+	halt := request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 	haltOrderedBy(t, r.TryTick(1), "stop")
 	if a := answered(r, release); a.Done || !strings.Contains(a.Text, "a halt was ordered before the next tick") {
 		t.Errorf("%+v", a)
@@ -290,7 +291,7 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	r.Crash()
-	both := request(r, data, command.Request{Release: true})
+	both := request(r, data, command.Request{Verb: verb.Resume})
 	r.Start()
 	r.Tick(1)
 	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt is ended: stop; incident "+incident) ||
@@ -309,14 +310,14 @@ func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	if r.State().Open == nil {
 		t.Fatalf("expected an open order, found %+v", r.LastTick())
 	}
-	request(r, data, command.Request{Halt: "stop"})
+	request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 	haltOrderedBy(t, r.TryTick(1), "stop")
 	if r.State().Open == nil || len(m.Sent) != 1 {
 		t.Fatalf("open %+v, sent %+v", r.State().Open, m.Sent)
 	}
 	r.Crash()
 	r.Clock.Advance(10 * time.Second)
-	request(r, data, command.Request{Release: true})
+	request(r, data, command.Request{Verb: verb.Resume})
 	r.Start()
 	r.Tick(1)
 	r.Market.CheckBooks()
@@ -337,7 +338,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	r.Until("a position", 21, r.Holding)
-	g := request(r, data, command.Request{Flatten: true})
+	g := request(r, data, command.Request{Verb: verb.Flatten})
 	r.Tick(1)
 	if a := answered(r, g); !a.Done || !strings.Contains(a.Text, "nothing is bought until resume") {
 		t.Fatalf("expected the request to be carried out, found %+v", a)
@@ -353,7 +354,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after the request")
 	r.Restart()
 	idle("after a restart")
-	released := request(r, data, command.Request{Release: true})
+	released := request(r, data, command.Request{Verb: verb.Resume})
 	r.Tick(1)
 	if a := answered(r, released); !a.Done || a.Text != "incident m1 is ended" {
 		t.Fatalf("expected a release, found %+v", a)
@@ -365,7 +366,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
-	g := request(r, data, command.Request{Pause: true, Serial: 1<<63 - 1})
+	g := request(r, data, command.Request{Verb: verb.Pause, Serial: 1<<63 - 1})
 	r.Tick(1)
 	if a := answered(r, g); a.Done || r.State().Latch.Serial != 0 {
 		t.Errorf("expected a denial, found %+v and the serial %d", a, r.State().Latch.Serial)
@@ -373,12 +374,12 @@ func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 }
 
 func TestAFlattenThatWillNotSellReportsWhy(t *testing.T) {
-	for want, next := range map[string]command.Request{"a later verb has replaced": {Pause: true}, "a halted daemon sells nothing": {Halt: "audit"}} {
+	for want, next := range map[string]command.Request{"a later verb has replaced": {Verb: verb.Pause}, "a halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"}} {
 		r, data := ordering(t)
 		r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 		r.Start()
 		r.Until("a position", 10, r.Holding)
-		flatten := request(r, data, command.Request{Flatten: true})
+		flatten := request(r, data, command.Request{Verb: verb.Flatten})
 		request(r, data, next)
 		err := r.TryTick(1)
 		if a := answered(r, flatten); a.Done || !strings.Contains(a.Text, want) {

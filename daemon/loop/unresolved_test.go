@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -117,10 +118,10 @@ func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
 	if !strings.Contains(r.Decision, id) || !strings.Contains(r.Decision, "Permission denied") {
 		t.Errorf("want the order and the error in the decision, got %q", r.Decision)
 	}
-	a.request(command.Request{Flatten: true}, false, "the position is unknown")
+	a.request(command.Request{Verb: verb.Flatten}, false, "the position is unknown")
 	a.venue.denies = false
 	a.Until("the exit", 5, a.Flat)
-	a.request(command.Request{Flatten: true}, true, "nothing is held")
+	a.request(command.Request{Verb: verb.Flatten}, true, "nothing is held")
 	a.CheckReplay()
 }
 
@@ -262,7 +263,7 @@ func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 		if r := a.Report(v1alpha1.PhaseRunning); r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
 			t.Fatalf("want the stop unresolved, without a quarantine, got %+v", r)
 		}
-		a.request(command.Request{Flatten: true}, false, "the position is unknown")
+		a.request(command.Request{Verb: verb.Flatten}, false, "the position is unknown")
 		return a, id
 	}
 	t.Run("filled", func(t *testing.T) {

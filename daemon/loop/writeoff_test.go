@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -23,6 +24,19 @@ func soldByHand(t *testing.T, qty string) *lab {
 	}
 	l.Price = agenttest.At("102")
 	return l
+}
+
+// soldByHandWithInbox is soldByHand for the whole position, with a daemon that takes manual requests
+// from the returned folder.
+func soldByHandWithInbox(t *testing.T) (*lab, string) {
+	l := soldByHand(t, "1")
+	data := t.TempDir()
+	var err error
+	l.Local, err = command.Open(data)
+	l.Must(err)
+	l.Crash()
+	l.Start()
+	return l, data
 }
 
 func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
@@ -73,18 +87,15 @@ func TestNothingIsWrittenOffUnlessTheUserSawItMissingAndItStillIs(t *testing.T) 
 
 // TestAReleaseWithoutTheIncidentsNameWritesNothingOff: the user may only want to end a halt.
 func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
-	l, data := soldByHand(t, "1"), t.TempDir()
-	inbox, err := command.Open(data)
-	l.Must(err)
-	l.Loop.Local = inbox
+	l, data := soldByHandWithInbox(t)
 	l.Tick(70)
 	incident := l.State().Quarantine.Incident
-	given := request(l.Agent, data, command.Request{Release: true})
+	given := request(l.Agent, data, command.Request{Verb: verb.Resume})
 	l.step()
 	if a := answered(l.Agent, given); a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
 		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.State().Position.Qty, a)
 	}
-	request(l.Agent, data, command.Request{Release: true, Incident: incident})
+	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: incident})
 	if tick := l.step(); tick.Position != 0 {
 		t.Errorf("with the name: expected no position, found %s", tick.Position)
 	}
@@ -116,13 +127,10 @@ func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
 }
 
 func TestAHaltOvertakesAWriteOff(t *testing.T) {
-	l, data := soldByHand(t, "1"), t.TempDir()
-	inbox, err := command.Open(data)
-	l.Must(err)
-	l.Loop.Local = inbox
+	l, data := soldByHandWithInbox(t)
 	l.Tick(70)
-	request(l.Agent, data, command.Request{Release: true, Incident: l.State().Quarantine.Incident})
-	request(l.Agent, data, command.Request{Halt: "stop"})
+	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: l.State().Quarantine.Incident})
+	request(l.Agent, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 	haltOrderedBy(t, l.TryTick(1), "stop")
 	if held := l.State().Position.Qty; held != fixed.One {
 		t.Errorf("expected the position to stay, found %s", held)

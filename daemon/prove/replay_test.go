@@ -167,8 +167,8 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Step, compare bool) {
 	t.Helper()
 	p, obs := w.settings(s.Given.Tight, s.Tick.Facts.Want != ""), *s.Tick.Obs
-	if obs.Release != "" {
-		obs.Release = r.state.Quarantine.Incident
+	if obs.Resume != "" {
+		obs.Resume = r.state.Quarantine.Incident
 	}
 	if obs.Account.Base > r.state.Position.Qty {
 		obs.Account.Base = r.state.Position.Qty
@@ -186,7 +186,7 @@ func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Ste
 		t.Fatalf("tick %d: expected what the trace shows\n%s\nfound\n%s", after.Tick, want, got)
 	}
 	q := &before.Quarantine
-	r.ticks = append(r.ticks, replayedTick{before, r.state, &record, v.Out, q.Active && obs.Release != q.Incident, n.LongHold()})
+	r.ticks = append(r.ticks, replayedTick{before, r.state, &record, v.Out, q.Active && obs.Resume != q.Incident, n.LongHold()})
 }
 
 // encoded returns a record as JSON. It hides the ID of a cancelled order, because IDs differ here.

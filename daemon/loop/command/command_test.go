@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -59,9 +60,9 @@ func left(t *testing.T, dataDir string) (names []string) {
 func TestAnOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
-	g := give(t, dir, Request{Halt: "maintenance"})
+	g := give(t, dir, Request{Verb: verb.Halt, Argument: "maintenance"})
 	requests := pending(t, i)
-	if len(requests) != 1 || requests[0].Halt != "maintenance" || requests[0].Release || i.Released() {
+	if len(requests) != 1 || requests[0].Argument != "maintenance" || requests[0].Verb != verb.Halt || i.Released() {
 		t.Fatalf("expected the halt, found %+v", requests)
 	}
 	if again := pending(t, i); len(again) != 1 || again[0] != requests[0] {
@@ -81,7 +82,7 @@ func TestAnOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 
 func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	dir := t.TempDir()
-	g := give(t, dir, Request{Release: true, Incident: "q4"})
+	g := give(t, dir, Request{Verb: verb.Resume, Argument: "q4"})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*poll)
 	defer cancel()
 	if _, err := g.Wait(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -92,7 +93,7 @@ func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	}
 	i := open(t, dir)
 	requests := pending(t, i)
-	if len(requests) != 1 || requests[0].Incident != "q4" || !i.Released() {
+	if len(requests) != 1 || requests[0].Argument != "q4" || !i.Released() {
 		t.Fatalf("expected the release, found %+v", requests)
 	}
 	// The daemon answers and starts again before the answer is read.
@@ -108,7 +109,7 @@ func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
-	give(t, dir, Request{Halt: "answered, and nobody read it"})
+	give(t, dir, Request{Verb: verb.Halt, Argument: "answered, and nobody read it"})
 	if err := i.Done(pending(t, i)[0], Response{Done: true}); err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +117,7 @@ func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, folder, "0-crashed"+tempEnd), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	waits := give(t, dir, Request{Halt: "a request is never too old"})
+	waits := give(t, dir, Request{Verb: verb.Halt, Argument: "a request is never too old"})
 	for _, name := range left(t, dir) {
 		if err := os.Chtimes(filepath.Join(dir, folder, name), old, old); err != nil {
 			t.Fatal(err)
@@ -132,16 +133,17 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 	dir := t.TempDir()
 	for name, o := range map[string]Request{
 		"neither halt nor release":    {},
-		"both":                        {Halt: "x", Release: true},
-		"a halt and a flatten":        {Halt: "x", Flatten: true},
-		"an incident with a halt":     {Halt: "x", Incident: "q1"},
-		"an incident and nothing":     {Incident: "q1"},
-		"a line feed":                 {Halt: "a\nb"},
-		"an escape for the terminal":  {Halt: "a\x1b[2Jb"},
-		"a control character above 7": {Halt: "a\u009bb"},
-		"a line separator":            {Release: true, Incident: "q1\u2028"},
-		"bytes that are no text":      {Halt: "\xff"},
-		"too long":                    {Halt: strings.Repeat("x", maxText+1)},
+		"both":                        {Verb: verb.Halt, Argument: "x", Approve: "1"},
+		"an unknown verb":             {Verb: "flaten"},
+		"an argument with a pause":    {Verb: verb.Pause, Argument: "q1"},
+		"a halt without a reason":     {Verb: verb.Halt},
+		"an incident and nothing":     {Argument: "q1"},
+		"a line feed":                 {Verb: verb.Halt, Argument: "a\nb"},
+		"an escape for the terminal":  {Verb: verb.Halt, Argument: "a\x1b[2Jb"},
+		"a control character above 7": {Verb: verb.Halt, Argument: "a\u009bb"},
+		"a line separator":            {Verb: verb.Resume, Argument: "q1\u2028"},
+		"bytes that are no text":      {Verb: verb.Halt, Argument: "\xff"},
+		"too long":                    {Verb: verb.Halt, Argument: strings.Repeat("x", maxText+1)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := Submit(dir, o); err == nil || !strings.Contains(err.Error(), "expected") {
@@ -153,7 +155,7 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 		t.Fatal("something was written")
 	}
 	gone := filepath.Join(dir, "gone")
-	if _, err := Submit(gone, Request{Halt: "x"}); err == nil || !strings.Contains(err.Error(), gone) {
+	if _, err := Submit(gone, Request{Verb: verb.Halt, Argument: "x"}); err == nil || !strings.Contains(err.Error(), gone) {
 		t.Fatalf("expected the folder that is not there to be named, found %v", err)
 	}
 }
@@ -162,13 +164,13 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 	for name, c := range map[string]struct{ content, want string }{
 		"no JSON":             {"halt", "expected a request as JSON"},
 		"nothing":             {"", "expected a request as JSON"},
-		"half of a request":   {`{"halt":"x`, "expected a request as JSON"},
-		"an unknown key":      {`{"halt":"x","sell":true}`, `unknown field "sell"`},
-		"a wrong type":        {`{"halt":true}`, "cannot unmarshal"},
-		"two requests":        {`{"halt":"x"}{"release":true}`, "unexpected data after the request"},
+		"half of a request":   {`{"verb":"halt","argument":"x`, "expected a request as JSON"},
+		"an unknown key":      {`{"verb":"halt","argument":"x","sell":true}`, `unknown field "sell"`},
+		"a wrong type":        {`{"verb":true}`, "cannot unmarshal"},
+		"two requests":        {`{"verb":"halt","argument":"x"}{"verb":"resume"}`, "unexpected data after the request"},
 		"neither":             {`null`, "expected one of pause, flatten, halt, resume, approve and resolve"},
-		"both":                {`{"halt":"x","release":true}`, "expected one of pause, flatten, halt, resume, approve and resolve"},
-		"more than one reads": {`{"halt":"` + strings.Repeat("x", maxRequest) + `"}`, fmt.Sprintf("at most %d bytes", maxRequest)},
+		"both":                {`{"verb":"pause","approve":"1"}`, "expected one of pause, flatten, halt, resume, approve and resolve"},
+		"more than one reads": {`{"verb":"halt","argument":"` + strings.Repeat("x", maxRequest) + `"}`, fmt.Sprintf("at most %d bytes", maxRequest)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -177,9 +179,9 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 			if err := os.WriteFile(path+requestEnd, []byte(c.content), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			good := give(t, dir, Request{Halt: "good"})
+			good := give(t, dir, Request{Verb: verb.Halt, Argument: "good"})
 			requests := pending(t, i)
-			if len(requests) != 1 || requests[0].Halt != "good" {
+			if len(requests) != 1 || requests[0].Argument != "good" {
 				t.Fatalf("expected the good request alone, found %+v", requests)
 			}
 			a, err := (&Submitted{path}).Wait(t.Context())
@@ -202,7 +204,7 @@ func TestWhatIsNoFileKeepsNobodyWaiting(t *testing.T) {
 		unix.Mkfifo(filepath.Join(in, "1-pipe"+requestEnd), 0o600),
 		os.Mkdir(filepath.Join(in, "2-folder"+requestEnd), 0o700),
 		os.Symlink("1-pipe"+requestEnd, filepath.Join(in, "3-link"+requestEnd)),
-		os.WriteFile(filepath.Join(in, "4-request.json~"), []byte(`{"release":true}`), 0o600),
+		os.WriteFile(filepath.Join(in, "4-request.json~"), []byte(`{"verb":"resume"}`), 0o600),
 	} {
 		if err != nil {
 			t.Fatal(err)
@@ -248,7 +250,7 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 	if err := errors.Join(os.RemoveAll(in), os.Chown(dir, 65532, 65532)); err != nil {
 		t.Fatal(err)
 	}
-	g := give(t, dir, Request{Halt: "x"})
+	g := give(t, dir, Request{Verb: verb.Halt, Argument: "x"})
 	for _, path := range []string{in, g.Path()} {
 		var s unix.Stat_t
 		if err := unix.Stat(path, &s); err != nil || s.Uid != 65532 || s.Gid != 65532 {
@@ -273,8 +275,8 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 					return err
 				}
 				for _, o := range requests {
-					taken = append(taken, o.Halt)
-					if err := i.Done(o, Response{Done: true, Text: o.Halt}); err != nil {
+					taken = append(taken, o.Argument)
+					if err := i.Done(o, Response{Done: true, Text: o.Argument}); err != nil {
 						return err
 					}
 				}
@@ -286,14 +288,14 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 	for p := range people {
 		all.Go(func() {
 			for n := range each {
-				o := Request{Halt: fmt.Sprint(p, " ", n)}
+				o := Request{Verb: verb.Halt, Argument: fmt.Sprint(p, " ", n)}
 				g, err := Submit(dir, o)
 				if err != nil {
 					t.Error(err)
 					return
 				}
-				if a, err := g.Wait(ctx); err != nil || a.Text != o.Halt {
-					t.Errorf("%s: answered %+v, %v", o.Halt, a, err)
+				if a, err := g.Wait(ctx); err != nil || a.Text != o.Argument {
+					t.Errorf("%s: answered %+v, %v", o.Argument, a, err)
 				}
 			}
 		})
@@ -319,8 +321,8 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 // FuzzOrder: what is accepted is one thing that the user may request, in one line, and reads the
 // same when it is written again.
 func FuzzOrder(f *testing.F) {
-	for _, s := range []string{`{"halt":"x"}`, `{"release":true}`, `{"release":true,"incident":"q41"}`, `{"halt":"x"} {"release":true}`,
-		"null", "", `{"halt":"\u0000"}`, `{"Halt":"é"}`} {
+	for _, s := range []string{`{"verb":"halt","argument":"x"}`, `{"verb":"resume"}`, `{"verb":"resume","argument":"q41"}`, `{"verb":"halt","argument":"x"} {"verb":"resume"}`,
+		"null", "", `{"verb":"halt","argument":"\u0000"}`, `{"Verb":"halt","Argument":"é"}`} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -331,7 +333,7 @@ func FuzzOrder(f *testing.F) {
 			}
 			return
 		}
-		if o.check() != nil || o.Halt != "" && o.Incident != "" || strings.ContainsAny(o.Halt+o.Incident, "\n\r\x00\x1b") {
+		if o.check() != nil || o.Argument != "" && o.Verb == "" || strings.ContainsAny(o.Argument, "\n\r\x00\x1b") {
 			t.Fatalf("%q was taken for %+v", b, o)
 		}
 		dir := t.TempDir()

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
@@ -105,7 +106,7 @@ func read(path string) (Request, error) {
 // Released reports whether a verb that ends a halt is queued. A halted daemon then starts over and applies it.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
-	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Release || o.Pause || o.Flatten })
+	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Verb != "" && o.Verb != verb.Halt })
 }
 
 // Done replaces the request with its response. Call it once the request's record is durable.

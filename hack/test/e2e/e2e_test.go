@@ -354,7 +354,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 	// The acknowledgement reached the daemon without a new pod: the ledger has a record of it.
 	acknowledged := false
 	for _, rec := range records(t, "rolled") {
-		acknowledged = acknowledged || rec.Kind == ledger.KindCommand && body[core.Command](t, rec).Incident == "q1"
+		acknowledged = acknowledged || rec.Kind == ledger.KindCommand && body[core.Command](t, rec).Incidents == "q1"
 	}
 	if !acknowledged {
 		t.Fatal("no command record of the acknowledgement")

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -51,9 +52,9 @@ func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 			continue
 		}
 		switch c := body[core.Command](t, rec); {
-		case c.Halt == why && c.Local:
+		case c.Halt == why && c.Verb == verb.Halt:
 			halts++
-		case c.Release && c.Local:
+		case c.Verb == verb.Resume:
 			releases++
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -95,10 +96,10 @@ var kinds = []kind{
 	{name: "rule", args: "first renamed edited removed", rules: true, apply: (*world).editRule},
 
 	// The user at the daemon's machine.
-	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Halt: "maintenance"}) }},
-	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Pause: true}) }},
-	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Flatten: true}) }},
-	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Release: true}) }},
+	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Halt, Argument: "maintenance"}) }},
+	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Pause}) }},
+	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Flatten}) }},
+	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Resume}) }},
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
 
 	// The owner, who otherwise approves every request within a second.

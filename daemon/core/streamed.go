@@ -1,0 +1,60 @@
+package core
+
+import (
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+)
+
+// This file holds what a streamed reading needs, besides a breach, to begin an exit. Such a reading
+// has no quote from the sources that do not stream.
+//
+//   - Enough sources must stream to show the market: a quorum, and more than half. Otherwise the
+//     venue's bid would stand in for sources that were merely not asked.
+//   - The breach must remain one with the other sources at the last tick's price. Otherwise a
+//     minority of the sources could sell.
+//   - A second reading confirms the breach only with a new message. Otherwise the last message of a
+//     stream that went silent would confirm itself.
+
+// StreamsNeeded returns how many sources must stream for a streamed reading to count.
+func StreamsNeeded(l *guard.FreshnessLimits) int { return max(l.MinQuorum, len(l.MaxAgeMS)/2+1) }
+
+// streamsShowMarket reports whether enough sources stream for the breach in r to count.
+func (s *State) streamsShowMarket(p *Params, r Reading) bool {
+	fresh := 0
+	for i := range r.Quotes {
+		if p.Freshness.WhyStale(i, &r.Quotes[i], r.MS) == "" {
+			fresh++
+		}
+	}
+	if fresh < StreamsNeeded(&p.Freshness) {
+		return false
+	}
+	r.Streamed = false
+	r.Quotes = slices.Clone(r.Quotes)
+	for i := range r.Quotes {
+		if r.Quotes[i].Err != "" {
+			r.Quotes[i] = guard.Quote{Price: s.LastPrice, Published: r.MS, Received: r.MS}
+		}
+	}
+	return Check(p, s, r).Breach
+}
+
+// QuoteBreaches reports whether the price of q, a quote of r, would be a breach if all sources had it.
+func (s *State) QuoteBreaches(p *Params, q guard.Quote, r Reading) bool {
+	return q.Err == "" && s.Breaches(p, q.Price, r.MS, r.Overnight)
+}
+
+// streamedAgain reports whether a breaching source has sent a new price or time since the first reading.
+func (s *State) streamedAgain(p *Params, first, latest Reading) bool {
+	if len(first.Quotes) != len(latest.Quotes) {
+		return false
+	}
+	for i, q := range latest.Quotes {
+		old := &first.Quotes[i]
+		if s.QuoteBreaches(p, q, latest) && (q.Price != old.Price || q.Server != old.Server) {
+			return true
+		}
+	}
+	return false
+}

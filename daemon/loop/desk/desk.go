@@ -1,0 +1,222 @@
+// Package desk handles the user's requests: the four verbs, approvals and resolutions. They arrive as
+// files on the daemon's machine, or in an annotation that the operator copies to the Lease.
+//
+// Each request is recorded before it takes effect, and gets one response once that effect is durable.
+// After a crash before that, it is applied again. The desk changes the state only through records.
+//
+// A new kind of request needs a case in [Desk.Take], and its rule in core.
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+)
+
+// Deps is what a Desk needs.
+type Deps struct {
+	// State and Params are only read.
+	State  *core.State
+	Params *core.Params
+	// Local delivers the requests from this machine. It may be nil.
+	Local *command.Inbox
+	// Commands returns what the operator has written on the Lease.
+	Commands func() v1alpha1.Commands
+	Clock    *execution.Clock
+	// Commit records a command at the Unix time ms, and applies it to State.
+	Commit func(ms int64, c *core.Command) error
+	Log    logr.Logger
+}
+
+// Desk holds the requests between their arrival and their response. Create one with New.
+type Desk struct {
+	Deps
+	// Orders must be set before Take is called.
+	Orders *execution.Executor
+
+	halt        string // why the tick in progress must halt
+	resumed     string // the quarantine's incident that the next tick ends
+	unconfirmed bool   // see AwaitConfirmation
+
+	responses    []response        // sent once the next tick's record is durable
+	approvals    []command.Request // answered after that tick's order
+	answered     response          // to the last request with a serial
+	lastApproval v1alpha1.ApprovalReport
+}
+
+// New returns a Desk without requests.
+func New(d Deps) *Desk { return &Desk{Deps: d} }
+
+// Tick is what a committed tick observed and decided.
+type Tick struct {
+	Obs      *core.Observation
+	Verdicts *core.Verdicts
+	Next     *core.State
+	Decision *core.Decision
+}
+
+// Halt returns why the tick in progress must halt, or "".
+func (k *Desk) Halt() string { return k.halt }
+
+// Resumed returns the quarantine's incident that a resume has named since the last tick, or "".
+func (k *Desk) Resumed() string { return k.resumed }
+
+// AwaitConfirmation marks the books as taken from a report. The resume that ends their halt confirms them.
+func (k *Desk) AwaitConfirmation() { k.unconfirmed = true }
+
+// Unconfirmed reports whether the books are from a report, and the user has not confirmed them.
+func (k *Desk) Unconfirmed() bool { return k.unconfirmed }
+
+// AfterOrder sends the responses that depend on the outcome of the tick's order.
+func (k *Desk) AfterOrder(t Tick) {
+	k.confirmFlatten()
+	k.confirmApprovals(&t)
+}
+
+// AfterHalt sends all remaining responses. No tick follows, so no quarantine ends.
+func (k *Desk) AfterHalt() {
+	for i := range k.responses {
+		if r := &k.responses[i]; r.releases {
+			r.Response = command.Response{
+				Text: "no incident released: a halt was ordered before the next tick; resume again after that",
+			}
+		}
+	}
+	k.AfterCommit()
+	k.confirmFlatten()
+	k.confirmApprovals(nil)
+}
+
+// HaltIfUnrecorded records a halt if the venue has an order that the ledger lacks.
+func (k *Desk) HaltIfUnrecorded(ms int64) error {
+	id := k.Orders.Unrecorded()
+	if id == "" {
+		return nil
+	}
+	k.halt = fmt.Sprintf("the venue has an order whose ID begins with %s, which the ledger lacks after a restore, "+
+		"a torn tail or a takeover. Cancel the agent's open orders at the exchange, and make sure that the account "+
+		"holds the ledger's position of %s for it", id, k.State.Position.Qty)
+	err := k.Commit(ms, &core.Command{Halt: k.halt, Unrecorded: true})
+	if err == nil {
+		k.Orders.ForgetUnrecorded()
+	}
+	return err
+}
+
+// response is a queued response to a request. releases is true if it confirms the release of an
+// incident, which the next tick performs.
+type response struct {
+	command.Response
+	request  command.Request
+	releases bool
+}
+
+// pending returns the manual requests, oldest first, and then what is new in the annotations. An
+// unreadable request folder is an error that does not hide the annotations.
+func (k *Desk) pending() (all []command.Request, err error) {
+	if k.Local != nil {
+		all, err = k.Local.Pending()
+	}
+	commands := k.Commands()
+	if v := k.NewVerb(commands); v.Serial != 0 {
+		r := command.Request{Verb: v.Verb, Serial: v.Serial}
+		switch v.Verb {
+		case verb.Halt:
+			r.Argument = cmp.Or(v.Argument, "ordered by the user")
+		case verb.Resume:
+			r.Argument = v.Argument
+		}
+		all = append(all, r)
+	}
+	if r, ok := k.annotatedApproval(&commands); ok {
+		all = append(all, r)
+	}
+	return all, err
+}
+
+// Take records and applies pending manual requests. An unreadable request folder is logged and
+// does not halt the daemon.
+func (k *Desk) Take(ms int64) error {
+	pending, err := k.pending()
+	if err != nil {
+		k.Log.Error(err, "manual requests could not be read")
+	}
+	for _, request := range pending {
+		var err error
+		switch ahead := k.checkSerial(request.Serial); {
+		case slices.ContainsFunc(k.responses, func(r response) bool { return r.request == request }):
+			// It is recorded already. The response is sent after the tick's record.
+		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
+			k.reply(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
+		case ahead != nil:
+			k.reply(request, command.Response{Text: ahead.Error()})
+		case request.Approve != "":
+			err = k.takeApproval(ms, request)
+		case request.Resolve.ID != "":
+			err = k.resolve(request)
+		default:
+			err = k.takeVerb(ms, request)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resolve records the outcome that a request states for an order, and queues the response.
+func (k *Desk) resolve(request command.Request) (err error) {
+	r := response{request: request}
+	if r.Text, r.Done, err = k.Orders.Resolve(request.Resolve); err != nil {
+		return err
+	}
+	k.Log.Info("manual resolution", "id", request.Resolve.ID, "by", request.Resolve.By, "result", r.Text)
+	k.responses = append(k.responses, r)
+	return nil
+}
+
+// AfterCommit sends the queued responses, except to a flatten. Call it once the tick's record is durable.
+func (k *Desk) AfterCommit() {
+	var flattens []response
+	for _, r := range k.responses {
+		if r.request.Verb == verb.Flatten {
+			flattens = append(flattens, r)
+		} else {
+			k.respond(r)
+		}
+	}
+	k.halt = ""
+	k.resumed = ""
+	k.responses = flattens
+}
+
+func (k *Desk) respond(r response) {
+	if r.request.Serial != 0 && r.request.Serial == k.State.Latch.Serial {
+		k.answered = r
+	}
+	k.reply(r.request, r.Response)
+}
+
+// reply writes the response to a request that came as a file.
+func (k *Desk) reply(request command.Request, r command.Response) {
+	if !request.Queued() {
+		return
+	}
+	if err := k.Local.Done(request, r); err != nil {
+		k.Log.Error(err, "the response to a manual request was not written")
+	}
+}
+
+// Waiting reports whether manual requests are pending.
+func (k *Desk) Waiting() bool {
+	pending, _ := k.pending() // Take logs the error
+	return len(pending) > 0
+}

@@ -1,0 +1,119 @@
+// Package riskpolicy compares the latest copy of the RiskPolicy with the one in force. It holds the
+// rule for when a policy takes effect:
+//
+//  1. A changed policy is recorded at once, and at the latest before the next tick's record. If it
+//     requires an exit, an execution step follows without waiting for a tick.
+//  2. A tick buys only if the copy is valid for at least 5 s more.
+//  3. A buy expires no later than that copy. It is dropped before submission if the copy has
+//     expired, or if the policy has changed since it was recorded.
+//
+// Nothing here waits for the API server, so no exit does.
+package riskpolicy
+
+import (
+	"math"
+	"reflect"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// minValidity leaves a buy enough time to live that a venue accepts it.
+const minValidity = 5 * time.Second
+
+// Copy is the result of the latest successful read of the RiskPolicy.
+type Copy struct {
+	// Policy is clipped, and nil until a read has succeeded.
+	Policy *core.Policy
+	// Violation is as in core.Command.
+	Violation string
+	// Expires is the time on the boot clock from which the copy permits no buy.
+	Expires time.Duration
+	// Err is why the latest read failed, or nil.
+	Err error
+}
+
+// Source delivers the RiskPolicy. Its methods must not block.
+type Source interface {
+	Latest() Copy
+	// Changed signals a single reader when Latest has another Policy. Signals may be coalesced.
+	Changed() <-chan struct{}
+}
+
+// Status is what a Live daemon in a cluster knows of the RiskPolicy, besides State.Policy.
+type Status struct {
+	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
+	Unreadable bool
+	Err        error
+	// Violation is that of the latest copy.
+	Violation string
+}
+
+// absent is the copy of an agent to which no policy can apply.
+var absent = Copy{Policy: &core.Policy{Verdict: core.PolicyAbsent}, Expires: math.MaxInt64}
+
+// Tracker follows a Source for one agent.
+type Tracker struct {
+	// Source is nil if no policy can apply to the agent.
+	Source Source
+	// State has the policy in force. It is only read.
+	State *core.State
+	// Now reads the boot clock.
+	Now func() time.Duration
+}
+
+// Latest returns the latest copy.
+func (t *Tracker) Latest() Copy {
+	if t.Source == nil {
+		return absent
+	}
+	return t.Source.Latest()
+}
+
+// Changed returns Source.Changed, or nil without a Source.
+func (t *Tracker) Changed() <-chan struct{} {
+	if t.Source == nil {
+		return nil
+	}
+	return t.Source.Changed()
+}
+
+// Unrecorded reports whether c has a policy other than the one in force.
+func (t *Tracker) Unrecorded(c Copy) bool {
+	switch {
+	case c.Policy == nil:
+		return false
+	case t.State.Policy == nil:
+		return c.Policy.Verdict != core.PolicyAbsent
+	}
+	return !reflect.DeepEqual(c.Policy, t.State.Policy)
+}
+
+// Pending reports whether the Source has a policy that is not in force yet.
+func (t *Tracker) Pending() bool { return t.Source != nil && t.Unrecorded(t.Source.Latest()) }
+
+// Unreadable reports whether c is too old for a buy.
+func (t *Tracker) Unreadable(c Copy) bool {
+	return t.Source != nil && (c.Policy == nil || c.Expires-t.Now() < minValidity)
+}
+
+// BuyTime returns for how long the policy in force still permits a buy to execute.
+func (t *Tracker) BuyTime() time.Duration {
+	if t.Source == nil {
+		return math.MaxInt64
+	}
+	c := t.Source.Latest()
+	if c.Policy == nil || t.Unrecorded(c) {
+		return 0
+	}
+	return max(c.Expires-t.Now(), 0)
+}
+
+// Status describes the latest copy. It returns nil without a Source.
+func (t *Tracker) Status() *Status {
+	if t.Source == nil {
+		return nil
+	}
+	c := t.Source.Latest()
+	return &Status{Unreadable: t.Unreadable(c), Err: c.Err, Violation: c.Violation}
+}

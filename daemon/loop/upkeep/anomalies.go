@@ -1,0 +1,48 @@
+package upkeep
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// AppendAnomalies appends the anomalies of the ledger and its disk for a tick. It also logs a new
+// failure to compress a segment.
+func (u *Upkeep) AppendAnomalies(all []core.Anomaly) []core.Anomaly {
+	if detail := u.checkSpace(); detail != "" {
+		all = append(all, core.Anomaly{Code: core.DiskLow, Detail: detail})
+	}
+	select {
+	case err := <-u.Damage:
+		all = append(all, core.Anomaly{Code: core.LedgerDamaged, Detail: err.Error()})
+	default:
+	}
+	if err := u.Ledger.SealError(); err != nil && !errors.Is(err, u.sealError) {
+		u.sealError = err
+		u.Log.Error(err, "full segments stay uncompressed; their records are safe")
+	}
+	return all
+}
+
+// DiskLow reports whether free space was unknown or below the warning threshold at the last tick.
+func (u *Upkeep) DiskLow() bool { return u.diskLow }
+
+// checkSpace describes a lack of disk space: once at the warning threshold, and on every tick below
+// the stop threshold. That prevents an entry when there may be no room to record its exit.
+func (u *Upkeep) checkSpace() (detail string) {
+	if !u.WatchDisk {
+		return ""
+	}
+	s, err := u.Ledger.Space()
+	switch {
+	case err != nil:
+		detail = "free space of the ledger's disk: " + err.Error()
+	case s.Stop:
+		detail = fmt.Sprintf("%d MiB free for the ledger, below the stop threshold", s.Free>>20)
+	case s.Warn && !u.diskLow:
+		detail = fmt.Sprintf("%d MiB free for the ledger, below the warning threshold", s.Free>>20)
+	}
+	u.diskLow = err != nil || s.Warn
+	return detail
+}
