@@ -24,10 +24,13 @@ type keyClaims struct {
 
 // observeAPIKey sets o.APIKey. It searches the other resources only until the Lease is cleared.
 func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error {
-	td, id, claims := o.TauDaemon, o.APIKeyID(), &r.keyClaims
+	td := o.TauDaemon
+	id := o.APIKeyID()
+	claims := &r.keyClaims
 	claims.mu.Lock()
 	defer claims.mu.Unlock()
-	if o.APIKey.ID = id; id == "" || id == td.Status.APIKeyID && desired.Cleared(o.Lease) {
+	o.APIKey.ID = id
+	if id == "" || id == td.Status.APIKeyID && desired.Cleared(o.Lease) {
 		delete(claims.of, td.UID)
 		return nil
 	}

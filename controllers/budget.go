@@ -18,8 +18,10 @@ import (
 
 // budget creates or deletes the PodDisruptionBudget.
 func (a *applier) budget(ctx context.Context) error {
-	td, wanted := a.o.TauDaemon, a.p.Budget
-	name, live := desired.ChildName(td.Name), &policyv1.PodDisruptionBudget{}
+	td := a.o.TauDaemon
+	wanted := a.p.Budget
+	name := desired.ChildName(td.Name)
+	live := &policyv1.PodDisruptionBudget{}
 	// The cache is enough while nothing changes. find would query the API server at every report.
 	err := a.Client.Get(ctx, client.ObjectKey{Namespace: td.Namespace, Name: name}, live)
 	if !wanted && apierrors.IsNotFound(err) || wanted && err == nil && ownership(td, live) == ours {

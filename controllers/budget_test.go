@@ -84,7 +84,8 @@ func TestADrainSellsNothing(t *testing.T) {
 	w.report(r)
 	w.settle()
 	w.expectEvictable("while the stop is replaced", false)
-	r.Position.Quantity, r.ExchangeStop = "0", nil
+	r.Position.Quantity = "0"
+	r.ExchangeStop = nil
 	w.report(r)
 	w.settle()
 	w.expectEvictable("flat", true)

@@ -25,7 +25,8 @@ func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
 	w := newWorld(t)
 	w.create(nil)
 	w.settle()
-	td, set := w.resource(), w.set()
+	td := w.resource()
+	set := w.set()
 	name := desired.ChildName(agentName)
 	for _, obj := range []client.Object{
 		&corev1.ServiceAccount{}, &rbacv1.Role{}, &rbacv1.RoleBinding{}, &corev1.Service{}, w.lease(), set,
@@ -125,7 +126,8 @@ func TestChildThatIsNotOursIsNeverWrittenTo(t *testing.T) {
 				t.Errorf("expected a status write only, found %v", wrote)
 			}
 			w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonNameTaken)
-			if m := w.condition(v1alpha1.ConditionStalled).Message; !strings.Contains(m, name+" "+desired.ChildName(agentName)) {
+			m := w.condition(v1alpha1.ConditionStalled).Message
+			if !strings.Contains(m, name+" "+desired.ChildName(agentName)) {
 				t.Errorf("expected a message that names the %s, found %q", name, m)
 			}
 			w.must(w.c.Delete(w.ctx, obj))
@@ -149,7 +151,8 @@ func TestRetainedClaimOfAnEarlierResourceIsAdopted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	claim := foreignClaim()
-	claim.Name, claim.Namespace = desired.ChildName(agentName), w.ns
+	claim.Name = desired.ChildName(agentName)
+	claim.Namespace = w.ns
 	claim.Labels = map[string]string{desired.LabelName: agentName}
 	claim.Spec.Resources.Requests["storage"] = resource.MustParse("64Gi")
 	w.must(w.c.Create(w.ctx, claim))
@@ -197,7 +200,8 @@ func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
 			class.GenerateName = "class-"
 			w.must(w.c.Create(w.ctx, class))
 			pod := w.running(func(s *v1alpha1.TauDaemonSpec) {
-				s.Ledger.Volume.StorageClassName, s.Ledger.Volume.OnDelete = &class.Name, v1alpha1.VolumeDelete
+				s.Ledger.Volume.StorageClassName = &class.Name
+				s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete
 			})
 			claim := w.claim()
 			claim.Spec.VolumeName = "volume-1"

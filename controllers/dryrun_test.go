@@ -38,7 +38,8 @@ func (w *world) quota(name corev1.ResourceName, used, hard string) *corev1.Resou
 	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "team"}}
 	q.Spec.Hard = corev1.ResourceList{name: resource.MustParse(hard)}
 	w.must(w.c.Create(w.ctx, q))
-	q.Status.Hard, q.Status.Used = q.Spec.Hard, corev1.ResourceList{name: resource.MustParse(used)}
+	q.Status.Hard = q.Spec.Hard
+	q.Status.Used = corev1.ResourceList{name: resource.MustParse(used)}
 	w.must(w.c.Status().Update(w.ctx, q))
 	return q
 }
@@ -106,7 +107,8 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			w.holding(nil)
-			spec, generation := w.resource().Spec, w.set().Generation
+			spec := w.resource().Spec
+			generation := w.set().Generation
 			reject(w)
 			w.expectReplaced("the next pod is rejected", false)
 			w.expectStalled(v1alpha1.ReasonPodRejected, words)
@@ -278,7 +280,8 @@ func TestTheNetworkPolicyFollowsTheOperatorsSettings(t *testing.T) {
 	w.must(w.r.Network.Extra.AddIngress("[{ports: [{port: 15008}]}]"))
 	w.must(w.r.Network.Extra.AddEgress("[{to: [{namespaceSelector: {}}, {ipBlock: {cidr: 169.254.20.10/32}}], ports: [{port: 15012}]}]"))
 	w.expectReplaced("extra rules", false)
-	policy, key := &networkingv1.NetworkPolicy{}, w.key(desired.ChildName(agentName))
+	policy := &networkingv1.NetworkPolicy{}
+	key := w.key(desired.ChildName(agentName))
 	w.must(w.c.Get(w.ctx, key, policy))
 	if text := policy.Spec.String(); !strings.Contains(text, "15008") || !strings.Contains(text, "169.254.20.10/32") {
 		t.Errorf("expected the extra rules, found %s", text)

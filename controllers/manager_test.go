@@ -224,7 +224,8 @@ func (f *fleet) renew() {
 func (f *fleet) leases(change func(*coordinationv1.Lease, *corev1.Pod)) {
 	f.t.Helper()
 	for i := range f.n {
-		lease, pod := &coordinationv1.Lease{}, &corev1.Pod{}
+		lease := &coordinationv1.Lease{}
+		pod := &corev1.Pod{}
 		f.must(f.c.Get(f.ctx, client.ObjectKey{Namespace: f.ns, Name: desired.PodName(f.name(i))}, pod))
 		f.must(f.c.Get(f.ctx, client.ObjectKey{Namespace: f.ns, Name: desired.ChildName(f.name(i))}, lease))
 		change(lease, pod)
@@ -332,7 +333,8 @@ func TestManagerSeesAForeignChildThatItsCacheDoesNotHold(t *testing.T) {
 		c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionStalled)
 		return c != nil && c.Status == metav1.ConditionTrue && c.Reason == v1alpha1.ReasonNameTaken, err
 	})
-	if err := f.c.Get(f.ctx, client.ObjectKeyFromObject(foreign), &corev1.ServiceAccount{}); !apierrors.IsNotFound(err) {
+	err := f.c.Get(f.ctx, client.ObjectKeyFromObject(foreign), &corev1.ServiceAccount{})
+	if !apierrors.IsNotFound(err) {
 		t.Errorf("expected no ServiceAccount, found %v", err)
 	}
 }

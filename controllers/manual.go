@@ -21,7 +21,8 @@ const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 // StatefulSet. Both report success, and neither does what the user wants. It must run before the
 // StatefulSet is applied, which reverts the scale.
 func (a *applier) manualChanges(ctx context.Context) error {
-	cached, name := a.o.StatefulSet, a.o.TauDaemon.Name
+	cached := a.o.StatefulSet
+	name := a.o.TauDaemon.Name
 	if cached == nil || a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return nil
 	}

@@ -46,7 +46,8 @@ func TestKubectlScaleAndRolloutRestartGetOneEventWithTheRightCommand(t *testing.
 	expect(0, 0)
 	w.endPod()
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
-		s.Suspend, s.Pod.Annotations = false, map[string]string{annotationRestartedAt: "today"}
+		s.Suspend = false
+		s.Pod.Annotations = map[string]string{annotationRestartedAt: "today"}
 	})
 	expect(0, 0)
 }

@@ -27,7 +27,8 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 	for td, state := range map[*v1alpha1.TauDaemon]v1alpha1.ExchangeStopState{
 		halted: v1alpha1.ExchangeStopWorking, running: v1alpha1.ExchangeStopPendingNew,
 	} {
-		td.Status.Position, td.Status.ExchangeStop = &v1alpha1.PositionReport{Quantity: "2"}, &v1alpha1.ExchangeStopReport{State: state}
+		td.Status.Position = &v1alpha1.PositionReport{Quantity: "2"}
+		td.Status.ExchangeStop = &v1alpha1.ExchangeStopReport{State: state}
 	}
 	unseen := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "c", Name: "eth"}}
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
@@ -75,7 +76,10 @@ func TestAPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
 		{"the pod is gone", w.endPod, true},
 		{"stopped with Keep", func() { w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true }) }, false},
 		{"stopped with Flatten, and not sold", func() {
-			w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend, s.OnStop = true, v1alpha1.StopFlatten })
+			w.edit(func(s *v1alpha1.TauDaemonSpec) {
+				s.Suspend = true
+				s.OnStop = v1alpha1.StopFlatten
+			})
 		}, true},
 	} {
 		step.do()

@@ -20,7 +20,8 @@ func (a *applier) spareIf(spare bool, apply func() error) {
 		a.do(err)
 		return
 	}
-	a.done.Wrote, a.done.SpareRejected = wrote, strings.TrimPrefix(a.done.SpareRejected+"; "+err.Error(), "; ")
+	a.done.Wrote = wrote
+	a.done.SpareRejected = strings.TrimPrefix(a.done.SpareRejected+"; "+err.Error(), "; ")
 }
 
 func (a *applier) service(ctx context.Context) error {

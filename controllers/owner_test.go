@@ -153,7 +153,8 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"},
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/configmaps": resource.MustParse("1")}}}
 	w.must(w.c.Create(w.ctx, quota))
-	quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
+	quota.Status.Hard = quota.Spec.Hard
+	quota.Status.Used = corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
 	w.must(w.c.Status().Update(w.ctx, quota))
 	// Admission reads quotas from a cache, which lags on a busy machine.
 	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
@@ -183,7 +184,9 @@ func TestAForgedConfigMapIsReplaced(t *testing.T) {
 	w.must(w.c.Get(w.ctx, w.key(w.resource().Status.Daemon.ConfigMap), cm))
 	want := cm.Data["agent.yaml"]
 	w.must(w.c.Delete(w.ctx, cm))
-	cm.UID, cm.ResourceVersion, cm.ManagedFields = "", "", nil
+	cm.UID = ""
+	cm.ResourceVersion = ""
+	cm.ManagedFields = nil
 	cm.Data["agent.yaml"] = strings.ReplaceAll(want, "Paper", "Evil")
 	w.must(w.c.Create(w.ctx, cm))
 	w.settle()
@@ -200,7 +203,8 @@ func TestOnlyAllowedImagesRun(t *testing.T) {
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "evil.test/thief:1" })
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonNotAllowed)
-	if got := w.set().Spec.Template.Spec.Containers[0].Image; got != testImage || w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
+	got := w.set().Spec.Template.Spec.Containers[0].Image
+	if got != testImage || w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the pod and its image to stay, found %s", got)
 	}
 	w.r.Allowed.Images = []string{"mirror.test/taud:1", "evil.test/thief:1"}
@@ -336,7 +340,8 @@ func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 	full := corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"}, Spec: corev1.ResourceQuotaSpec{Hard: full}}
 	w.must(w.c.Create(w.ctx, quota))
-	quota.Status.Hard, quota.Status.Used = full, full
+	quota.Status.Hard = full
+	quota.Status.Used = full
 	w.must(w.c.Status().Update(w.ctx, quota))
 	return quota
 }

@@ -40,7 +40,8 @@ func policyFor(ns string) *v1alpha1.RiskPolicy {
 func (w *world) reportPolicy(seen v1alpha1.PolicyReport) {
 	w.t.Helper()
 	r := w.goodReport(w.pod())
-	r.Position.Quantity, r.Policy = "10", &seen
+	r.Position.Quantity = "10"
+	r.Policy = &seen
 	if seen.KillSwitch != "" {
 		r.Blocks = []v1alpha1.Block{{Code: "KillSwitch", Kind: v1alpha1.BlockPause}}
 	}
@@ -139,7 +140,8 @@ func TestAnOperatorWithoutThePolicysCRDServesAgents(t *testing.T) {
 			return c.List(ctx, list, opts...)
 		},
 	})
-	if err := CheckPolicies(w.ctx, w.r.Live); !errors.Is(err, errNoPolicies) || !strings.Contains(err.Error(), "install the CRD") {
+	err := CheckPolicies(w.ctx, w.r.Live)
+	if !errors.Is(err, errNoPolicies) || !strings.Contains(err.Error(), "install the CRD") {
 		t.Errorf("expected an error with the fix, found %v", err)
 	}
 	w.must(w.c.Create(w.ctx, policyFor(w.ns)))
@@ -155,7 +157,8 @@ func TestAnOperatorWithoutThePolicysCRDServesAgents(t *testing.T) {
 func TestTheManagerFollowsAPolicy(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	f, policy := newFleet(t, 0), &v1alpha1.RiskPolicy{}
+	f := newFleet(t, 0)
+	policy := &v1alpha1.RiskPolicy{}
 	startManager(t, f)
 	w := &world{t: t, ctx: f.ctx, c: f.c, ns: f.ns}
 	shows := func(what string, is func() bool) {
@@ -193,7 +196,8 @@ func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
 	apply := func() {
 		t.Helper()
 		manifest := policyFor(w.ns)
-		manifest.APIVersion, manifest.Kind = v1alpha1.GroupVersion.String(), "RiskPolicy"
+		manifest.APIVersion = v1alpha1.GroupVersion.String()
+		manifest.Kind = "RiskPolicy"
 		encoded, err := json.Marshal(manifest)
 		w.must(err)
 		w.must(w.c.Patch(w.ctx, manifest, client.RawPatch(types.ApplyPatchType, encoded), client.FieldOwner("gitops"), client.ForceOwnership))
@@ -223,7 +227,8 @@ func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
 func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	td, policy := w.manifest(), policyFor(w.ns)
+	td := w.manifest()
+	policy := policyFor(w.ns)
 	liveOnKraken(&td.Spec)
 	w.must(errors.Join(w.c.Create(w.ctx, td), w.c.Create(w.ctx, policy)))
 	for _, want := range []int{1, 0} {

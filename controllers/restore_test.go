@@ -25,7 +25,8 @@ func (w *world) restoreIn(other *world) {
 		obj.SetOwnerReferences(nil)
 		obj.SetManagedFields(nil)
 		if s, is := obj.(*corev1.Service); is && s.Spec.ClusterIP != corev1.ClusterIPNone {
-			s.Spec.ClusterIP, s.Spec.ClusterIPs = "", nil
+			s.Spec.ClusterIP = ""
+			s.Spec.ClusterIPs = nil
 		}
 		w.must(w.c.Create(w.ctx, obj, client.FieldOwner("backup-tool")))
 	}
@@ -59,13 +60,15 @@ func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	t.Parallel()
 	original := newWorld(t)
 	original.create(func(s *v1alpha1.TauDaemonSpec) {
-		s.OnStop, s.Pod.Env = v1alpha1.StopFlatten, []v1alpha1.EnvVar{{Name: "OLD", Value: "1"}}
+		s.OnStop = v1alpha1.StopFlatten
+		s.Pod.Env = []v1alpha1.EnvVar{{Name: "OLD", Value: "1"}}
 	})
 	original.settle()
 	restored := original.neighbour()
 	original.restoreIn(restored)
 	restored.edit(func(s *v1alpha1.TauDaemonSpec) {
-		s.OnStop, s.Pod.Env = v1alpha1.StopKeep, nil
+		s.OnStop = v1alpha1.StopKeep
+		s.Pod.Env = nil
 	})
 	restored.settle()
 	restored.expectNo(v1alpha1.ConditionStalled)
@@ -78,7 +81,8 @@ func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 		if !metav1.IsControlledBy(child, restored.resource()) {
 			t.Errorf("%s: want the restored resource as owner, got %v", kindOf(child), child.GetOwnerReferences())
 		}
-		if b, is := child.(*rbacv1.RoleBinding); is && (len(b.Subjects) != 1 || b.Subjects[0].Namespace != restored.ns) {
+		b, is := child.(*rbacv1.RoleBinding)
+		if is && (len(b.Subjects) != 1 || b.Subjects[0].Namespace != restored.ns) {
 			t.Errorf("want the restored daemon as the only subject, got %v", b.Subjects)
 		}
 	}

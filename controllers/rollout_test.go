@@ -19,7 +19,8 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 	w := newWorld(t)
 	pod := w.running(nil)
 	td := w.resource()
-	td.Status.Daemon.Engine, td.Status.Tick = "wishful", 1_000_000
+	td.Status.Daemon.Engine = "wishful"
+	td.Status.Tick = 1_000_000
 	w.must(w.c.Status().Update(w.ctx, td))
 	if wrote := w.pass(); !slices.Equal(wrote, []string{"patch status TauDaemon"}) {
 		t.Errorf("expected one status write, found %v", wrote)

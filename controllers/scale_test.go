@@ -26,7 +26,10 @@ import (
 // TestAnAgentTakesLittleOfTheOperatorsMemory measures all that the operator keeps of each agent:
 // the objects in its cache, and what it remembers.
 func TestAnAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
-	const agents, most = 500, 30 << 10
+	const (
+		agents = 500
+		most   = 30 << 10
+	)
 	encoded := cachedObjects(t)
 	kept := make([]any, 0, agents*len(encoded))
 	r := &Reconciler{}
@@ -87,7 +90,8 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	pod.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(&appsv1.StatefulSet{}, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 	lease := o.Lease.DeepCopy()
-	lease.Name, lease.OwnerReferences = desired.ChildName(agentName), []metav1.OwnerReference{
+	lease.Name = desired.ChildName(agentName)
+	lease.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
 	claim := desired.BuildVolumeClaim(s.TD, nil).WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
 	for _, object := range []struct {

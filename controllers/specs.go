@@ -30,7 +30,8 @@ func (r *Reconciler) readSpecs(ctx context.Context, td *v1alpha1.TauDaemon, know
 		Set: known.Set, Err: known.Err}
 	switch {
 	case apierrors.IsNotFound(err):
-		u.Set, u.Err = nil, fmt.Errorf("spec.engine.specs.configMapRef: expected ConfigMap %s in namespace %s, found none", name, td.Namespace)
+		u.Set = nil
+		u.Err = fmt.Errorf("spec.engine.specs.configMapRef: expected ConfigMap %s in namespace %s, found none", name, td.Namespace)
 	case err != nil:
 		return plan.UserSpecs{}, fmt.Errorf("read ConfigMap %s of spec.engine.specs: %w", name, err)
 	case cm.UID != known.UID || cm.ResourceVersion != known.ResourceVersion:

@@ -167,7 +167,8 @@ func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
 }
 
 func withTauImage(s *v1alpha1.TauDaemonSpec) {
-	s.Engine.Type, s.Engine.Tau = v1alpha1.EngineBoth, &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1"}
+	s.Engine.Type = v1alpha1.EngineBoth
+	s.Engine.Tau = &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1"}
 }
 
 func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {
@@ -205,8 +206,10 @@ func (w *world) disableImageVolumes() (enable func()) {
 			set := &applyapps.StatefulSetApplyConfiguration{}
 			w.must(json.NewDecoder(req.Body).Decode(set))
 			pod := set.Spec.Template.Spec
-			if i := slices.IndexFunc(pod.Volumes, func(v applycore.VolumeApplyConfiguration) bool { return v.Image != nil }); i >= 0 {
-				name, daemon := *pod.Volumes[i].Name, &pod.Containers[0]
+			i := slices.IndexFunc(pod.Volumes, func(v applycore.VolumeApplyConfiguration) bool { return v.Image != nil })
+			if i >= 0 {
+				name := *pod.Volumes[i].Name
+				daemon := &pod.Containers[0]
 				pod.Volumes = slices.Delete(pod.Volumes, i, i+1)
 				daemon.VolumeMounts = slices.DeleteFunc(daemon.VolumeMounts,
 					func(m applycore.VolumeMountApplyConfiguration) bool { return *m.Name == name })
@@ -214,7 +217,9 @@ func (w *world) disableImageVolumes() (enable func()) {
 			body, err := json.Marshal(set)
 			w.must(err)
 			req = req.Clone(req.Context())
-			req.Body, req.ContentLength, req.GetBody = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil
+			req.Body = io.NopCloser(bytes.NewReader(body))
+			req.ContentLength = int64(len(body))
+			req.GetBody = nil
 			return next.RoundTrip(req)
 		})
 	})
@@ -252,7 +257,8 @@ func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) 
 	w.later(plan.ImageVolumeRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
-	if volumes := w.set().Spec.Template.Spec.Volumes; !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Image != nil }) {
+	volumes := w.set().Spec.Template.Spec.Volumes
+	if !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Image != nil }) {
 		t.Errorf("expected an image volume, found %+v", volumes)
 	}
 }

@@ -127,7 +127,8 @@ func TestSuspendWithFlattenGoesOnAfterItsTime(t *testing.T) {
 	w.settle()
 	w.clock.SetTime(w.clock.Now().Add(plan.FlattenLimit(w.resource())))
 	holding := w.goodReport(pod)
-	holding.Position.Quantity, holding.Draining = "10", true
+	holding.Position.Quantity = "10"
+	holding.Draining = true
 	w.report(holding)
 	w.settle()
 	if got := *w.set().Spec.Replicas; got != 0 {
@@ -248,7 +249,10 @@ func TestAFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
 	w.report(holding)
 	w.settle()
 	w.endPod()
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend, s.OnStop = true, v1alpha1.StopFlatten })
+	w.edit(func(s *v1alpha1.TauDaemonSpec) {
+		s.Suspend = true
+		s.OnStop = v1alpha1.StopFlatten
+	})
 	w.settle()
 	if c, _ := w.commands(); !c.Flatten || *w.set().Spec.Replicas != 1 {
 		t.Errorf("expected one more pod, with the order to sell, found %d replicas and %+v", *w.set().Spec.Replicas, c)
@@ -271,7 +275,8 @@ func TestEventNamesTheExchangeStopThatADeletionLeaves(t *testing.T) {
 	w.must(w.c.Delete(w.ctx, w.resource()))
 	w.pass()
 	w.pass()
-	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "Warning PositionLeft") || !strings.Contains(got[0], "3f9c") {
+	got := w.events()
+	if len(got) != 1 || !strings.Contains(got[0], "Warning PositionLeft") || !strings.Contains(got[0], "3f9c") {
 		t.Errorf("expected one Event that names the order, found %q", got)
 	}
 }

@@ -94,7 +94,8 @@ func TestARejectedStrategyKeepsBothPods(t *testing.T) {
 		}
 	}
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
-	if image := w.strategySet().Spec.Template.Spec.Containers[0].Image; image != "model:1" || w.pod().DeletionTimestamp != nil {
+	image := w.strategySet().Spec.Template.Spec.Containers[0].Image
+	if image != "model:1" || w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the daemon's pod to stay with model:1, found %s", image)
 	}
 }

@@ -95,7 +95,11 @@ var kernelLongHold = model[kernelState]{
 // as progress.
 func kernelStep(s kernelState, in []uint64, expired bool, count func(state bool) (int, bool)) (kernelState, []uint64) {
 	f := flags(in)
-	price, volume, trend, guard, echo := f[0], f[1], f[2], f[3], f[4]
+	price := f[0]
+	volume := f[1]
+	trend := f[2]
+	guard := f[3]
+	echo := f[4]
 	var o kernelState
 	switch {
 	case echo || !volume || expired:
@@ -162,7 +166,8 @@ var freshnessWitness = model[none]{
 		return list
 	},
 	step: func(_ none, in []uint64) (none, []uint64) {
-		enough, young := in[0] >= in[1], in[2] <= in[3]
+		enough := in[0] >= in[1]
+		young := in[2] <= in[3]
 		return none{}, []uint64{one(enough && young)}
 	},
 }
@@ -177,7 +182,9 @@ var failureEcho = model[echoState]{
 	inputs:  "ianomaly_now ianomaly_late ihold_b0 ihold_b1 ihold_b2 ihold_b3 ihold_b4 ihold_b5",
 	outputs: "oecho oleft_b0 oleft_b1 oleft_b2 oleft_b3 oleft_b4 oleft_b5 om_now",
 	step: func(s echoState, in []uint64) (echoState, []uint64) {
-		now, late, hold := in[0] == 1, in[1] == 1, number(in[2:])
+		now := in[0] == 1
+		late := in[1] == 1
+		hold := number(in[2:])
 		next := echoState{now: now}
 		switch {
 		case late || s.now: // the tick after the anomaly
@@ -201,8 +208,17 @@ var invariantPack = model[packState]{
 	outputs: "oexclusive ofresh_exec oburn_profit ononce_ok otimeout_exit ofresh_exit oecho_exit oall oheld oage_b0 oage_b1 om_nonce",
 	step: func(s packState, in []uint64) (packState, []uint64) {
 		f := flags(in)
-		buy, sell, state, nonce, profit, burn, fresh, guard, echo, long, expired := f[0], f[1], f[2], f[3], f[4], f[5], f[6], f[7], f[8],
-			f[9], f[10]
+		buy := f[0]
+		sell := f[1]
+		state := f[2]
+		nonce := f[3]
+		profit := f[4]
+		burn := f[5]
+		fresh := f[6]
+		guard := f[7]
+		echo := f[8]
+		long := f[9]
+		expired := f[10]
 		left := sell && !state // the exit is ordered
 		up := s.age == 3
 		if long {
@@ -261,7 +277,10 @@ var livenessMonitor = model[livenessState]{
 		return list
 	},
 	step: func(s livenessState, in []uint64) (livenessState, []uint64) {
-		held, progress, exitPending, limit := in[0] == 1, in[1] == 1, in[2] == 1, number(in[3:])
+		held := in[0] == 1
+		progress := in[1] == 1
+		exitPending := in[2] == 1
+		limit := number(in[3:])
 		var next livenessState
 		if held && (!progress || exitPending) {
 			next.counting = true
@@ -288,7 +307,8 @@ var cooldownLimiter = model[uint64]{
 		return append(list, append([]uint64{0}, bitsOf(0, 10)...), append([]uint64{0}, bitsOf(1023, 10)...))
 	},
 	step: func(left uint64, in []uint64) (uint64, []uint64) {
-		sold, ticks := in[0] == 1, number(in[1:])
+		sold := in[0] == 1
+		ticks := number(in[1:])
 		switch {
 		case sold:
 			left = ticks
@@ -305,7 +325,15 @@ var entryAdapter = model[none]{
 	outputs: "ovolume otrend oentry_price",
 	step: func(_ none, in []uint64) (none, []uint64) {
 		f := flags(in)
-		fresh, volumeHigh, holding, up, below, cooldown, risk, quarantined, open := f[0], f[1], f[2], f[3], f[4], f[5], f[6], f[7], f[8]
+		fresh := f[0]
+		volumeHigh := f[1]
+		holding := f[2]
+		up := f[3]
+		below := f[4]
+		cooldown := f[5]
+		risk := f[6]
+		quarantined := f[7]
+		open := f[8]
 		blocked := !cooldown || !risk || quarantined || open
 		return none{}, []uint64{one(fresh && (volumeHigh || holding)), one(up && !blocked), one(!holding && !below)}
 	},
@@ -317,7 +345,15 @@ var exitAdapter = model[none]{
 	outputs: "oprice oprofit_guard ofailure_echo",
 	step: func(_ none, in []uint64) (none, []uint64) {
 		f := flags(in)
-		holding, above, breached, entry, profit, fresh, position, echo, quarantined := f[0], f[1], f[2], f[3], f[4], f[5], f[6], f[7], f[8]
+		holding := f[0]
+		above := f[1]
+		breached := f[2]
+		entry := f[3]
+		profit := f[4]
+		fresh := f[5]
+		position := f[6]
+		echo := f[7]
+		quarantined := f[8]
 		price := entry
 		if holding {
 			price = above || breached

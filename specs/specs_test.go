@@ -73,7 +73,8 @@ func explore[S comparable](t *testing.T, p *lang.Program, m model[S]) int {
 		snap  []uint64
 	}
 	queue := []entry{{zero, snap}}
-	inputs, out := m.under(), make([]uint64, len(p.Info().Outputs))
+	inputs := m.under()
+	out := make([]uint64, len(p.Info().Outputs))
 	for len(queue) > 0 {
 		at := queue[0]
 		queue = queue[1:]
@@ -125,7 +126,8 @@ func vectors[S comparable](t *testing.T, p *lang.Program, m model[S]) {
 		in := choices[rng.IntN(len(choices))]
 		next, out := m.step(s, in)
 		s = next
-		inputs, outputs = append(inputs, in), append(outputs, out)
+		inputs = append(inputs, in)
+		outputs = append(outputs, out)
 		got := make([]uint64, len(out))
 		if err := machine.Step(in, got); err != nil {
 			t.Fatal(err)

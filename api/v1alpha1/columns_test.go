@@ -17,9 +17,13 @@ import (
 // resource.
 func TestKubectlGetShowsTheColumns(t *testing.T) {
 	c := envtest.Client(t)
-	td := create(t, func(td *v1alpha1.TauDaemon) { td.GenerateName, td.Name = "", "eth-usd" })
+	td := create(t, func(td *v1alpha1.TauDaemon) {
+		td.GenerateName = ""
+		td.Name = "eth-usd"
+	})
 	quiet := minimal(td.Namespace)
-	quiet.GenerateName, quiet.Name = "", "quiet"
+	quiet.GenerateName = ""
+	quiet.Name = "quiet"
 	if err := c.Create(context.Background(), quiet); err != nil {
 		t.Fatal(err)
 	}
@@ -71,10 +75,12 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
 		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "MAXLOSS", "EXPOSURE", "EPOCH", "NODE", "REPORTED")
-		if found, expect := rows[0], wide; !slices.Equal(found, expect) {
-			t.Errorf("expected %q, found %q", expect, found)
+		if found := rows[0]; !slices.Equal(found, wide) {
+			t.Errorf("expected %q, found %q", wide, found)
 		}
-		if found, expect := rows[1][len(headings):], []string{"True", "3.1", "1000", "-12.4", "50", "752.1", "3", "node-1", "30d"}; !slices.Equal(found, expect) {
+		found := rows[1][len(headings):]
+		expect := []string{"True", "3.1", "1000", "-12.4", "50", "752.1", "3", "node-1", "30d"}
+		if !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}
 	})

@@ -21,12 +21,18 @@ var overBudget = regexp.MustCompile(`for entire OpenAPIv3 schema exceeds budget 
 // and tells by what factor. So the test asks for a resource that holds so many TauDaemons that it
 // is refused.
 func TestTheRulesCostLittleOfTheBudget(t *testing.T) {
-	const copies, most = 90, 10.0 // in percent
+	// In percent.
+	const (
+		copies = 90
+		most   = 10.0
+	)
 	crd := readCRD(t)
 	one := *crd.Spec.Versions[0].Schema.OpenAPIV3Schema
 	one.XEmbeddedResource = true
-	crd.Name, crd.Spec.Group = "taudaemons.cost.test", "cost.test"
-	crd.Spec.Versions[0].SelectableFields, crd.Spec.Versions[0].AdditionalPrinterColumns = nil, nil
+	crd.Name = "taudaemons.cost.test"
+	crd.Spec.Group = "cost.test"
+	crd.Spec.Versions[0].SelectableFields = nil
+	crd.Spec.Versions[0].AdditionalPrinterColumns = nil
 	crd.Spec.Versions[0].Schema.OpenAPIV3Schema = &apiextensionsv1.JSONSchemaProps{
 		Type: "object",
 		Properties: map[string]apiextensionsv1.JSONSchemaProps{"copies": {

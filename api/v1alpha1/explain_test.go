@@ -42,7 +42,8 @@ func TestEachDescriptionNamesItsDefault(t *testing.T) {
 	var check func(path string, field apiextensionsv1.JSONSchemaProps)
 	check = func(path string, field apiextensionsv1.JSONSchemaProps) {
 		if field.Default != nil && field.Type != "object" && field.Type != "array" {
-			if expected := "Default: " + strings.Trim(string(field.Default.Raw), `"`) + "."; !strings.HasSuffix(field.Description, expected) {
+			expected := "Default: " + strings.Trim(string(field.Default.Raw), `"`) + "."
+			if !strings.HasSuffix(field.Description, expected) {
 				t.Errorf("%s: expected a description that ends with %q, found %q", path, expected, field.Description)
 			}
 		}

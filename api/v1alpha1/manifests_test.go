@@ -32,7 +32,8 @@ const leastRefused = 60
 // what the API server says with the lines below it. A spec without economics gets some.
 func TestRefusalsSayWhatToDo(t *testing.T) {
 	const file = "testdata/refused.txt"
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	expected, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +119,8 @@ func withoutValue(message string) string {
 // TestAcceptedManifestsGetTheirDefaults creates every manifest of testdata/good. It compares the
 // spec that the API server keeps with the golden file of the same name in testdata/accepted.
 func TestAcceptedManifestsGetTheirDefaults(t *testing.T) {
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	paths, err := filepath.Glob("testdata/good/*.yaml")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("expected manifests in testdata/good, found none, %v", err)

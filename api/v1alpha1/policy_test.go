@@ -22,7 +22,8 @@ import (
 // TestOnlyWhoMayGoLiveGoesLive applies config/policy. Two people may edit TauDaemons, and one of
 // them may also set mode: Live, and change or release a Live agent.
 func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	const policy = "config/policy/who-may-go-live.yaml"
 	if _, stderr, err := envtest.Kubectl(t, "apply", "-f", policy); err != nil {
 		t.Fatalf("%v: %s", err, stderr)
@@ -56,11 +57,14 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		}
 		return as
 	}
-	editor, trader := person("editor", "taudaemons"), person("trader", "taudaemons", "taudaemons/live")
+	editor := person("editor", "taudaemons")
+	trader := person("trader", "taudaemons", "taudaemons/live")
 	live := func() *v1alpha1.TauDaemon {
 		td := minimal(ns)
-		td.Spec.Mode, td.Spec.Market = v1alpha1.ModeLive, "ETH/USD"
-		td.Spec.Economics.Capital, td.Spec.Risk.MaxDailyLossBps = "1000", new(int32(200))
+		td.Spec.Mode = v1alpha1.ModeLive
+		td.Spec.Market = "ETH/USD"
+		td.Spec.Economics.Capital = "1000"
+		td.Spec.Risk.MaxDailyLossBps = new(int32(200))
 		td.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeKraken}
 		td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 		td.Spec.Venue.Kraken = &v1alpha1.KrakenVenue{SecretRef: &v1alpha1.SecretReference{Name: "kraken"}}
@@ -129,7 +133,10 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 			}
 		}
 	}
-	const lift, stop = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`, `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
+	const (
+		lift = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`
+		stop = `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
+	)
 	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,
 		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`,

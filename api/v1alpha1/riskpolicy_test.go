@@ -22,7 +22,8 @@ import (
 // compares the API server's messages with the lines below it.
 func TestAWrongPolicyIsRefusedWithWhatToDo(t *testing.T) {
 	const file = "testdata/refused-policies.txt"
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	expected, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +66,8 @@ func policyWith(ns string, budget v1alpha1.Decimal, capitals ...v1alpha1.Decimal
 }
 
 func TestTheBudgetIsExact(t *testing.T) {
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	const largest = "999999999.999999999"
 	hundred := func(capital v1alpha1.Decimal) []v1alpha1.Decimal {
 		return slices.Repeat([]v1alpha1.Decimal{capital}, 100)
@@ -86,7 +88,8 @@ func TestTheBudgetIsExact(t *testing.T) {
 }
 
 func TestKubectlGetShowsAPolicy(t *testing.T) {
-	c, p := envtest.Client(t), policyWith(envtest.Namespace(t), "5000", "4000")
+	c := envtest.Client(t)
+	p := policyWith(envtest.Namespace(t), "5000", "4000")
 	if err := c.Create(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +103,8 @@ func TestKubectlGetShowsAPolicy(t *testing.T) {
 	}
 	stdout, stderr, err := envtest.Kubectl(t, "get", "riskpolicy", "-n", p.Namespace, "-o", "wide")
 	const expected = "NAME SWITCH ENFORCED BUDGET ALLOCATED EXPOSURE TODAY PNL AGE MAXLOSS default Flatten True 5000 4000 752.1 -12.4 41.7 "
-	if found := strings.Join(strings.Fields(stdout), " "); err != nil || !strings.HasPrefix(found, expected) || !strings.HasSuffix(found, " 232") {
+	found := strings.Join(strings.Fields(stdout), " ")
+	if err != nil || !strings.HasPrefix(found, expected) || !strings.HasSuffix(found, " 232") {
 		t.Errorf("expected %q, an age and 232, found %q, %v: %s", expected, found, err, stderr)
 	}
 }
@@ -127,7 +131,9 @@ func TestOnlyARiskOfficerWritesAPolicy(t *testing.T) {
 			}
 		}
 	}
-	if found, expected := fmt.Sprint(readers, writers), "[taudaemon-viewer taudaemon-editor] [taudaemon-risk-officer]"; found != expected {
+	found := fmt.Sprint(readers, writers)
+	expected := "[taudaemon-viewer taudaemon-editor] [taudaemon-risk-officer]"
+	if found != expected {
 		t.Errorf("readers and writers: expected %s, found %s", expected, found)
 	}
 }
@@ -151,7 +157,8 @@ func FuzzParseVerb(f *testing.F) {
 }
 
 func TestAPolicyMayHaveWholeNumbers(t *testing.T) {
-	c, ns := envtest.Client(t), envtest.Namespace(t)
+	c := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	obj := &unstructured.Unstructured{}
 	const text = "spec: {budget: 5000, allocations: [{name: a, market: A/USD, secretRef: {name: a}, capital: 5000}]}"
 	if err := yaml.UnmarshalStrict([]byte(text), &obj.Object); err != nil {

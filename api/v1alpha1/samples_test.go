@@ -150,7 +150,8 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
   oracle: {exchanges: [Binance]}, venue: {binance: {%s}}, market: ETH/USDT, risk: {approval: {%s}}}}`
 	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}", "secretRef: {name: key}", "bandBps: 1")
 	emptied := fmt.Sprintf(choices, "", "", "", "", "")
-	ns, text := envtest.Namespace(t), strings.Join(all, "---\n")+"---\n"
+	ns := envtest.Namespace(t)
+	text := strings.Join(all, "---\n") + "---\n"
 	apply(t, ns, text+filled)
 	apply(t, ns, text+filled, "--server-side")
 	apply(t, ns, text+emptied, "--server-side")

@@ -32,7 +32,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		{"a ledger cannot be dropped", nil, "status.ledger: Invalid value: must not be removed"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			c, td := envtest.Client(t), create(t, nil)
+			c := envtest.Client(t)
+			td := create(t, nil)
 			td.Status.Ledger = head("taud/a", 10, "aa")
 			if err := c.Status().Update(context.Background(), td); err != nil {
 				t.Fatal(err)
@@ -50,7 +51,9 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 	}
 	signed := func(change func(*v1alpha1.LedgerReport)) *v1alpha1.LedgerReport {
 		h := head("taud/a", 10, "aa")
-		h.Root, h.Key, h.Signature = "r10", "key-1", "s10"
+		h.Root = "r10"
+		h.Key = "key-1"
+		h.Signature = "s10"
 		change(h)
 		return h
 	}
@@ -59,23 +62,41 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		next   *v1alpha1.LedgerReport
 		expect string
 	}{
-		{"a ledger grows under its key", signed(func(h *v1alpha1.LedgerReport) { h.Size, h.Head, h.Root, h.Signature = 11, "bb", "r11", "s11" }),
+		{"a ledger grows under its key", signed(func(h *v1alpha1.LedgerReport) {
+			h.Size = 11
+			h.Head = "bb"
+			h.Root = "r11"
+			h.Signature = "s11"
+		}),
 			""},
 		{"the same head, signed again", signed(func(h *v1alpha1.LedgerReport) { h.Signature = "again" }), ""},
-		{"a key changes by a rotation", signed(func(h *v1alpha1.LedgerReport) { h.Key, h.Rotation = "key-2", "by key-1" }), ""},
+		{"a key changes by a rotation", signed(func(h *v1alpha1.LedgerReport) {
+			h.Key = "key-2"
+			h.Rotation = "by key-1"
+		}), ""},
 		{"another origin has another key",
-			signed(func(h *v1alpha1.LedgerReport) { h.Origin, h.Size, h.Key, h.Root = "taud/b", 1, "key-2", "r1" }), ""},
+			signed(func(h *v1alpha1.LedgerReport) {
+				h.Origin = "taud/b"
+				h.Size = 1
+				h.Key = "key-2"
+				h.Root = "r1"
+			}), ""},
 		{"a key cannot change by itself", signed(func(h *v1alpha1.LedgerReport) { h.Key = "key-2" }),
 			"status.ledger.key: Invalid value: is pinned: it must not be removed for the same origin"},
 		{"a key cannot be dropped", signed(func(h *v1alpha1.LedgerReport) { h.Key = "" }),
 			"status.ledger.key: Invalid value: is pinned: it must not be removed for the same origin"},
 		{"a root cannot change at the same size", signed(func(h *v1alpha1.LedgerReport) { h.Root = "other" }),
 			"status.ledger.root: Invalid value: must not be removed for the same origin"},
-		{"a root cannot be dropped", signed(func(h *v1alpha1.LedgerReport) { h.Size, h.Head, h.Root = 11, "bb", "" }),
+		{"a root cannot be dropped", signed(func(h *v1alpha1.LedgerReport) {
+			h.Size = 11
+			h.Head = "bb"
+			h.Root = ""
+		}),
 			"status.ledger.root: Invalid value: must not be removed for the same origin"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			c, td := envtest.Client(t), create(t, nil)
+			c := envtest.Client(t)
+			td := create(t, nil)
 			td.Status.Ledger = signed(func(*v1alpha1.LedgerReport) {})
 			if err := c.Status().Update(context.Background(), td); err != nil {
 				t.Fatal(err)
@@ -92,7 +113,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		})
 	}
 	t.Run("a refused head is free to be another, and to go", func(t *testing.T) {
-		c, td := envtest.Client(t), create(t, nil)
+		c := envtest.Client(t)
+		td := create(t, nil)
 		for _, next := range []*v1alpha1.RejectedHead{{Origin: "taud/a", Size: 10, Reason: "LedgerForked"},
 			{Origin: "taud/a", Size: 3, Reason: "LedgerRollback"}, nil} {
 			td.Status.RejectedHead = next
@@ -102,7 +124,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		}
 	})
 	t.Run("a whole status cannot be dropped by an apply that forgets it", func(t *testing.T) {
-		c, td := envtest.Client(t), create(t, nil)
+		c := envtest.Client(t)
+		td := create(t, nil)
 		owner := client.FieldOwner("taudaemon-operator")
 		status := func(fields map[string]any) runtime.ApplyConfiguration {
 			object := map[string]any{
@@ -121,7 +144,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		refused(t, c.Status().Apply(context.Background(), status(nil), owner), "status.ledger: Invalid value: must not be removed")
 	})
 	t.Run("an edit of the spec leaves status alone", func(t *testing.T) {
-		c, td := envtest.Client(t), create(t, nil)
+		c := envtest.Client(t)
+		td := create(t, nil)
 		td.Status.Ledger = head("taud/a", 10, "aa")
 		if err := c.Status().Update(context.Background(), td); err != nil {
 			t.Fatal(err)

@@ -183,9 +183,12 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 			c := envtest.Client(t)
 			agent := func(mode v1alpha1.Mode) *v1alpha1.TauDaemon {
 				return create(t, func(td *v1alpha1.TauDaemon) {
-					td.Spec.Mode, td.Spec.Market, td.Spec.Venue = mode, "ETH/USD", tc.venue
+					td.Spec.Mode = mode
+					td.Spec.Market = "ETH/USD"
+					td.Spec.Venue = tc.venue
 					td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
-					td.Spec.Economics.Capital, td.Spec.Risk.MaxDailyLossBps = "1000", new(int32(200))
+					td.Spec.Economics.Capital = "1000"
+					td.Spec.Risk.MaxDailyLossBps = new(int32(200))
 					td.Spec.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", HTTP: &v1alpha1.HTTPSource{URL: "https://prices.test", Price: "$.p"}}}
 				})
 			}

@@ -21,7 +21,9 @@ func fitsWithout(rejection string, old, next *corev1.Pod) bool {
 	if match == nil || next.Spec.PriorityClassName != "" && next.Spec.PriorityClassName != old.Spec.PriorityClassName {
 		return false
 	}
-	requested, used, limited := quantities(match[1]), quantities(match[2]), quantities(match[3])
+	requested := quantities(match[1])
+	used := quantities(match[2])
+	limited := quantities(match[3])
 	for name, need := range requested {
 		need.Add(used[name])
 		need.Sub(usage(old, name))

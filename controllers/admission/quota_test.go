@@ -33,7 +33,8 @@ func TestAQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
 		"an unreadable message": {exceeded + "pods=1, used: pods=many, limited: pods=4", func(_, _ *corev1.Pod) {}, false},
 		"another rejection":     {"failed quota: team: must specify limits.cpu", func(_, _ *corev1.Pod) {}, false},
 	} {
-		old, next := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{limited("1")}}}, &corev1.Pod{}
+		old := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{limited("1")}}}
+		next := &corev1.Pod{}
 		c.given(old, next)
 		if got := fitsWithout(c.rejection, old, next); got != c.want {
 			t.Errorf("%s: want %t, got %t", name, c.want, got)

@@ -42,7 +42,8 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
 			}
 		}
 	}
-	s, p := &td.Spec, &td.Spec.Pod
+	s := &td.Spec
+	p := &td.Spec.Pod
 	if p.Image != defaultImage {
 		check("pod.image", p.Image, "allowed-images", a.Images)
 	}

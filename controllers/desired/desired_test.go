@@ -95,10 +95,13 @@ func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 		"onStop":                       func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
 		"volume size":                  func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.Size = resource.MustParse("20Gi") },
 		"a derived value, written out": func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" },
-		"another spelling":             func(s *v1alpha1.TauDaemonSpec) { s.Oracle.MaxAge, s.Risk.MaxPositionQuantity = "1500ms", "25.0" },
-		"the name of the specs":        func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = &v1alpha1.SpecsSource{} },
-		"retention":                    func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Retention = "24h" },
-		"onDelete":                     func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
+		"another spelling": func(s *v1alpha1.TauDaemonSpec) {
+			s.Oracle.MaxAge = "1500ms"
+			s.Risk.MaxPositionQuantity = "25.0"
+		},
+		"the name of the specs": func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = &v1alpha1.SpecsSource{} },
+		"retention":             func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Retention = "24h" },
+		"onDelete":              func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
 	} {
 		t.Run(name, func(t *testing.T) {
 			td := sample()
@@ -116,16 +119,23 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	mounted := func(td *v1alpha1.TauDaemon) string { return render(t, td).ConfigMap.Data["agent.yaml"] }
 	dryRun := func() *v1alpha1.TauDaemon {
 		td := fromSample(t, onKraken)
-		td.Spec.Mode, td.Spec.Strategy = v1alpha1.ModePaper, &v1alpha1.StrategySpec{Every: 1, Program: &v1alpha1.ProgramStrategy{Image: "a"}}
+		td.Spec.Mode = v1alpha1.ModePaper
+		td.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Program: &v1alpha1.ProgramStrategy{Image: "a"}}
 		return td
 	}
 	td := dryRun()
-	td.Generation, td.ResourceVersion, td.UID, td.Status.Tick = 7, "7", "another", 7
-	td.Labels, td.Annotations = map[string]string{"a": "b"}, map[string]string{"a": "b"}
+	td.Generation = 7
+	td.ResourceVersion = "7"
+	td.UID = "another"
+	td.Status.Tick = 7
+	td.Labels = map[string]string{"a": "b"}
+	td.Annotations = map[string]string{"a": "b"}
 	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}
 	td.Spec.Venue.Kraken.URL = "https://kraken.test"
 	td.Spec.Strategy.Program.Env = []v1alpha1.EnvVar{{Name: "MODEL_KEY", Value: "pasted"}}
-	if want, got := mounted(dryRun()), mounted(td); got != want || strings.Contains(got, "secretRef") {
+	want := mounted(dryRun())
+	got := mounted(td)
+	if got != want || strings.Contains(got, "secretRef") {
 		t.Errorf("expected the same file, without the venue's Secret:\n%s\nfound\n%s", want, got)
 	}
 }
@@ -156,7 +166,8 @@ func TestWhatTheDaemonOrThePodDependsOnChangesTheTemplate(t *testing.T) {
 func TestAnAnnotationOfTheUsersCannotPoseAsTheTemplateDigest(t *testing.T) {
 	td := sample()
 	td.Spec.Pod.Annotations = map[string]string{desired.AnnotationTemplateDigest: "forged"}
-	if got := render(t, td).Template.Apply.Annotations[desired.AnnotationTemplateDigest]; got == "forged" || len(got) != 64 {
+	got := render(t, td).Template.Apply.Annotations[desired.AnnotationTemplateDigest]
+	if got == "forged" || len(got) != 64 {
 		t.Errorf("expected a digest of 64 digits, found %q", got)
 	}
 }
@@ -174,17 +185,22 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 		"Live without a venue":     {func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive }, "spec.mode: Live needs"},
 		"a key that signs in a URL": {func(s *v1alpha1.TauDaemonSpec) { s.Oracle.Sources[0].HTTP.URL = "https://feed.test/$(private-key)" },
 			"spec.oracle.sources[0].http.url"},
-		"a lease for less than four ticks": {func(s *v1alpha1.TauDaemonSpec) { s.Tick.Interval, s.Lease.Duration = "5s", "15s" },
+		"a lease for less than four ticks": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Tick.Interval = "5s"
+			s.Lease.Duration = "15s"
+		},
 			"spec.lease.duration: must be at least four times tick.deadline (5s), got 15s"},
 		"a URL without a host, with exchanges": {func(s *v1alpha1.TauDaemonSpec) {
-			s.Market, s.Oracle.Exchanges = "ETH/USD", []v1alpha1.Exchange{v1alpha1.ExchangeBitstamp}
+			s.Market = "ETH/USD"
+			s.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeBitstamp}
 			s.Oracle.Sources[0].HTTP.URL = "http:///price"
 		}, "spec.oracle.sources[0].http.url: must be"},
 		"a proxy with a Secret": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Env = []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}
 		}, "spec.pod.env: expected none in a pod with a Secret"},
 		"a flag of taud": {func(s *v1alpha1.TauDaemonSpec) {
-			s.Oracle, s.Pod.Env = v1alpha1.OracleSpec{}, []v1alpha1.EnvVar{{Name: "TAUD_LEDGER_DIR", Value: "/tmp"}}
+			s.Oracle = v1alpha1.OracleSpec{}
+			s.Pod.Env = []v1alpha1.EnvVar{{Name: "TAUD_LEDGER_DIR", Value: "/tmp"}}
 		}, "spec.pod.env: must not set TAUD_LEDGER_DIR"},
 		"certificates with a Secret": {func(s *v1alpha1.TauDaemonSpec) { s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"} },
 			"spec.pod.caBundleRef: expected none"},
@@ -236,7 +252,8 @@ func TestClaimNeverShrinksAndIsOwnedOnlyWithOnDeleteDelete(t *testing.T) {
 	td.Spec.Ledger.Volume.Size = resource.MustParse("80Gi")
 	for phase, want := range map[corev1.PersistentVolumeClaimPhase]string{corev1.ClaimPending: "40Gi", corev1.ClaimBound: "80Gi"} {
 		live.Status.Phase = phase
-		if got := (*desired.BuildVolumeClaim(td, live).Spec.Resources.Requests)[corev1.ResourceStorage]; got.String() != want {
+		got := (*desired.BuildVolumeClaim(td, live).Spec.Resources.Requests)[corev1.ResourceStorage]
+		if got.String() != want {
 			t.Errorf("%s claim: expected %s, found %s", phase, want, got.String())
 		}
 	}
@@ -257,7 +274,9 @@ func TestRecreatedLeaseGoesOnFromTheEpochInStatus(t *testing.T) {
 		if got := *lease.Spec.LeaseTransitions; got != transitions {
 			t.Errorf("epoch %d: expected %d transitions, found %d", epoch, transitions, got)
 		}
-		if got, want := lease.Annotations[v1alpha1.AnnotationEpoch], strconv.FormatInt(epoch, 10); got != want {
+		got := lease.Annotations[v1alpha1.AnnotationEpoch]
+		want := strconv.FormatInt(epoch, 10)
+		if got != want {
 			t.Errorf("expected epoch %s, found %s", want, got)
 		}
 		if _, found := lease.Annotations[v1alpha1.AnnotationReleased]; found || *lease.Spec.LeaseDurationSeconds != 2 {
@@ -277,7 +296,8 @@ func TestAClaimThatHeldALiveLedgerNeverGetsAnOwner(t *testing.T) {
 	// A resource on paper takes the volume over.
 	td.Spec.Mode = v1alpha1.ModePaper
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Annotations: live.Annotations}}
-	if got := desired.BuildVolumeClaim(td, claim); len(got.OwnerReferences) != 0 || got.Annotations[desired.AnnotationHeldLive] == "" {
+	got := desired.BuildVolumeClaim(td, claim)
+	if len(got.OwnerReferences) != 0 || got.Annotations[desired.AnnotationHeldLive] == "" {
 		t.Errorf("Paper after Live: expected no owner and the mark, found %+v", got)
 	}
 }

@@ -53,7 +53,8 @@ func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 
 func TestBinaryOfAClaimIsMountedReadOnly(t *testing.T) {
 	td := withBinary()
-	td.Spec.Engine.Tau.Image, td.Spec.Engine.Tau.ClaimName = "", "tau"
+	td.Spec.Engine.Tau.Image = ""
+	td.Spec.Engine.Tau.ClaimName = "tau"
 	pod := render(t, td).Template.Apply.Spec
 	found := false
 	for _, v := range pod.Volumes {
@@ -85,7 +86,8 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 			td := withBinary()
 			test.change(&td.Spec)
 			r := render(t, td).Template.Apply.Spec.Containers[0].Resources
-			request, atMost := memory(r.Requests), memory(r.Limits)
+			request := memory(r.Requests)
+			atMost := memory(r.Limits)
 			if request != test.request || atMost != test.atMost {
 				t.Errorf("expected a request of %s and a limit of %s, found %s and %s", test.request, test.atMost, request, atMost)
 			}
@@ -115,9 +117,12 @@ func memory(list *corev1.ResourceList) string {
 func TestWhatTheEngineDependsOnChangesTheTemplate(t *testing.T) {
 	before := render(t, withBinary())
 	for name, change := range map[string]func(*v1alpha1.EngineSpec){
-		"type":     func(e *v1alpha1.EngineSpec) { e.Type = v1alpha1.EngineTau },
-		"image":    func(e *v1alpha1.EngineSpec) { e.Tau.Image = "registry.test/tau:2" },
-		"claim":    func(e *v1alpha1.EngineSpec) { e.Tau.Image, e.Tau.ClaimName = "", "tau" },
+		"type":  func(e *v1alpha1.EngineSpec) { e.Type = v1alpha1.EngineTau },
+		"image": func(e *v1alpha1.EngineSpec) { e.Tau.Image = "registry.test/tau:2" },
+		"claim": func(e *v1alpha1.EngineSpec) {
+			e.Tau.Image = ""
+			e.Tau.ClaimName = "tau"
+		},
 		"path":     func(e *v1alpha1.EngineSpec) { e.Tau.Path = "/tau" },
 		"protocol": func(e *v1alpha1.EngineSpec) { e.Tau.Protocol = v1alpha1.ProtocolFile },
 		"runs":     func(e *v1alpha1.EngineSpec) { e.Tau.Runs = v1alpha1.RunsKernel },

@@ -49,7 +49,8 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 	for _, port := range append(slices.Clone(dnsPorts), n.APIPorts...) {
 		ports[port] = true
 	}
-	inbox, strategy := hasInbox(td), HasStrategyPod(td)
+	inbox := hasInbox(td)
+	strategy := HasStrategyPod(td)
 	if before != nil {
 		ingress, egress := ownRules(before)
 		for _, rule := range ingress {
@@ -117,9 +118,12 @@ var urlForm = regexp.MustCompile(`\b(?:http|ws)(s?)://(?:[^/"@\s]*@)?(\[[^\]"]*\
 // destinations returns the ports of all URLs in the configuration, and the namespaces of those that
 // name a Service in this cluster. A Service may forward to any port of its pods.
 func destinations(own, configuration string) (ports map[int32]bool, namespaces map[string]bool) {
-	ports, namespaces = map[int32]bool{443: true}, map[string]bool{}
+	ports = map[int32]bool{443: true}
+	namespaces = map[string]bool{}
 	for _, match := range urlForm.FindAllStringSubmatch(configuration, -1) {
-		secure, host, port := match[1] != "", match[2], match[3]
+		secure := match[1] != ""
+		host := match[2]
+		port := match[3]
 		switch number, err := strconv.ParseUint(port, 10, 16); {
 		case err == nil && number > 0:
 			ports[int32(number)] = true

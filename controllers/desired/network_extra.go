@@ -95,7 +95,8 @@ func checkPeer(p networkingv1.NetworkPolicyPeer) error {
 		if invalid := validation.IsValidCIDR(field.NewPath("ipBlock", "except"), text); len(invalid) > 0 {
 			return invalid.ToAggregate()
 		}
-		if _, part, _ := netutils.ParseCIDRSloppy(text); !block.Contains(part.IP) || slices.Compare(part.Mask, block.Mask) <= 0 {
+		_, part, _ := netutils.ParseCIDRSloppy(text)
+		if !block.Contains(part.IP) || slices.Compare(part.Mask, block.Mask) <= 0 {
 			return fmt.Errorf("ipBlock.except: expected a network within %s, found %q", block, text)
 		}
 	}
@@ -109,14 +110,16 @@ func (e *ExtraRules) addTo(policy *applynetworking.NetworkPolicyApplyConfigurati
 	}
 	spec := policy.Spec
 	policy.WithAnnotations(map[string]string{annotationExtraRules: fmt.Sprint(len(spec.Ingress), len(spec.Egress))})
-	spec.Ingress, spec.Egress = append(spec.Ingress, e.ingress...), append(spec.Egress, e.egress...)
+	spec.Ingress = append(spec.Ingress, e.ingress...)
+	spec.Egress = append(spec.Egress, e.egress...)
 	return policy
 }
 
 // ownRules returns the rules of an existing policy without the extra ones. A port that an extra
 // rule opens to one peer must not be carried over as open to every address.
 func ownRules(policy *networkingv1.NetworkPolicy) ([]networkingv1.NetworkPolicyIngressRule, []networkingv1.NetworkPolicyEgressRule) {
-	ingress, egress := policy.Spec.Ingress, policy.Spec.Egress
+	ingress := policy.Spec.Ingress
+	egress := policy.Spec.Egress
 	var in, out uint
 	if _, err := fmt.Sscan(policy.Annotations[annotationExtraRules], &in, &out); err != nil {
 		return ingress, egress

@@ -176,7 +176,8 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 
 func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 	td := liveModel(t)
-	agent, strategy := td.Name, strategyLabel(t, td)
+	agent := td.Name
+	strategy := strategyLabel(t, td)
 	configuration := `url = "https://node.test:8545/v1"` + "\n" + `url = "http://prices.feeds.svc/last"` + "\n"
 	built := desired.BuildNetworkPolicy(td, configuration, desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil)
 	enforce(t, built, agent, []string{"monitoring", "feeds", "internet", strategy}, []link{
@@ -197,7 +198,8 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 
 func TestOnlyTheDaemonCallsItsStrategyWhichCallsNobody(t *testing.T) {
 	td := liveModel(t)
-	agent, strategy := td.Name, strategyLabel(t, td)
+	agent := td.Name
+	strategy := strategyLabel(t, td)
 	enforce(t, desired.BuildStrategyNetworkPolicy(td), strategy, []string{agent, "another-agent", "internet"}, []link{
 		{agent, strategy, 8082, true},
 		{agent, strategy, 9000, false},

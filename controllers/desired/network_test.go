@@ -60,7 +60,8 @@ func TestThePolicyOpensThePortOfEachURL(t *testing.T) {
 func TestAnOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
 	before, _, _ := openTo(t, `"http://feed.feeds.svc:8545"`, nil)
 	during, ports, namespaces := openTo(t, `"http://feed.test:9000"`, before)
-	if want := []int{53, 443, 5353, 8545, 9000}; !slices.Equal(ports, want) || !slices.Equal(namespaces, []string{"feeds"}) {
+	want := []int{53, 443, 5353, 8545, 9000}
+	if !slices.Equal(ports, want) || !slices.Equal(namespaces, []string{"feeds"}) {
 		t.Errorf("expected the ports of both configurations, %v, and feeds; found %v and %v", want, ports, namespaces)
 	}
 	if _, again, _ := openTo(t, `"http://feed.test:9000"`, during); !slices.Equal(again, ports) {

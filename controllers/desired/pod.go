@@ -55,7 +55,8 @@ const tokenSeconds = 3600
 // its volume, and the Tau binary only to a small in-memory folder.
 func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap, kernel string,
 	strategy *applycore.PodSpecApplyConfiguration) (*Template, error) {
-	p, image := &td.Spec.Pod, cmp.Or(td.Spec.Pod.Image, settings.Image)
+	p := &td.Spec.Pod
+	image := cmp.Or(td.Spec.Pod.Image, settings.Image)
 	spec := applycore.PodSpec().
 		WithServiceAccountName(ChildName(td.Name)).
 		WithAutomountServiceAccountToken(false).
@@ -68,7 +69,8 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 		return nil, err
 	}
 
-	labels, annotations := map[string]string{}, map[string]string{}
+	labels := map[string]string{}
+	annotations := map[string]string{}
 	maps.Copy(labels, p.Labels)
 	maps.Copy(labels, Labels(td.Name))
 	maps.Copy(annotations, p.Annotations)

@@ -77,7 +77,8 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 			if got := variable(agent, "TAUD_KERNEL"); got != test.kernel {
 				t.Errorf("kernel: expected %s, found %s", test.kernel, got)
 			}
-			if bundled, _ := desired.Render(sample(), settings, specs.Bundled()); bundled.Template.Digest == agent.Template.Digest {
+			bundled, _ := desired.Render(sample(), settings, specs.Bundled())
+			if bundled.Template.Digest == agent.Template.Digest {
 				t.Error("expected another template than with the bundled specs, found the same")
 			}
 		})

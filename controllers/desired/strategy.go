@@ -68,7 +68,8 @@ func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
 // takes only what selects a node and pulls an image: labels, annotations and a priority could give
 // it the daemon's privileges.
 func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
-	c, p := td.Spec.Strategy.Program, &td.Spec.Pod
+	c := td.Spec.Strategy.Program
+	p := &td.Spec.Pod
 	if c.Image == "" {
 		return nil, errors.New("spec.strategy.program.image: is required in a cluster, such as python:3.13-slim; " +
 			"configMapRef supplies the program's files")

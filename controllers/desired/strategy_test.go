@@ -32,7 +32,9 @@ func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
 	if c := agent.Template.Apply.Spec.Containers; len(c) != 1 || c[0].LivenessProbe == nil || c[0].StartupProbe == nil {
 		t.Errorf("expected the daemon alone in its pod, with its probes, found %d containers", len(c))
 	}
-	if got, want := configOf(t, agent).Strategy.HTTP, "http://"+td.Name+"-strategy.trading.svc:8082"; got != want {
+	got := configOf(t, agent).Strategy.HTTP
+	want := "http://" + td.Name + "-strategy.trading.svc:8082"
+	if got != want {
 		t.Errorf("expected the daemon to call %s, found %s", want, got)
 	}
 	encoded, err := yaml.Marshal([]any{desired.BuildStrategyStatefulSet(td, agent, 1), desired.BuildStrategyService(td, agent),
@@ -97,7 +99,8 @@ func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
 	}
 	volumes := agent.Template.Apply.Spec.Volumes
 	items := volumes[len(volumes)-1].Projected.Sources[0].Secret.Items
-	if got := *items[len(items)-2].Path + " " + *items[len(items)-1].Path; got != "other/heartbeat-url other/notify-url" {
+	got := *items[len(items)-2].Path + " " + *items[len(items)-1].Path
+	if got != "other/heartbeat-url other/notify-url" {
 		t.Errorf("expected the files of both URLs, found %s", got)
 	}
 }
@@ -123,7 +126,8 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 		`pod: {annotations: {sidecar.istio.io/proxyImage: mine}}`:                    "--allowed-pod-annotations=sidecar.istio.io/proxyImage",
 	} {
 		td := configtest.Resource(`{metadata: {name: a, namespace: trading}, spec: {economics: {tradeQuantity: "1"}, ` + spec + `}}`)
-		if err := lists.Check(td, settings.Image); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+		err := lists.Check(td, settings.Image)
+		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: expected the error %q, found %v", spec, want, err)
 		}
 	}
@@ -137,7 +141,8 @@ func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	} {
 		td := liveModel(t)
 		td.Spec.Strategy = &s
-		if _, err := desired.Render(td, desired.Settings{Image: "taud"}, map[string]string{}); err == nil || !strings.Contains(err.Error(), want) {
+		_, err := desired.Render(td, desired.Settings{Image: "taud"}, map[string]string{})
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("expected %q, found %v", want, err)
 		}
 	}

@@ -28,7 +28,8 @@ func fromSample(t *testing.T, file string) *v1alpha1.TauDaemon {
 	}
 	first, _, _ := strings.Cut(string(text), "\n---\n")
 	td := configtest.Resource(first)
-	td.Namespace, td.UID = "trading", "uid-1"
+	td.Namespace = "trading"
+	td.UID = "uid-1"
 	return td
 }
 
@@ -112,7 +113,8 @@ func secretFiles(t *testing.T, agent *desired.Agent) string {
 			text := "/secrets/" + *source.Secret.Name + ":"
 			for _, item := range source.Secret.Items {
 				text += " " + *item.Key
-				if want := *source.Secret.Name + "/" + *item.Key; *item.Path != want || *v.Projected.DefaultMode != 0o440 {
+				want := *source.Secret.Name + "/" + *item.Key
+				if *item.Path != want || *v.Projected.DefaultMode != 0o440 {
 					t.Errorf("expected the file %s for the daemon's group, found %s, %o", want, *item.Path, *v.Projected.DefaultMode)
 				}
 			}
@@ -145,15 +147,20 @@ func TestTestnetHasItsOwnLedgerAndAccount(t *testing.T) {
 	var accounts, markets []string
 	for testnet, want := range map[bool]string{true: "live-testnet-ETH-USDT Live Testnet", false: "live-ETH-USDT Live Live"} {
 		td := fromSample(t, "16-binance-testnet/agent.yaml")
-		td.Spec.Venue.Binance.Testnet, td.Spec.Venue.Binance.URL = testnet, "https://proxy.test"
-		folder, agent := desired.LedgerFolder(td), render(t, td)
+		td.Spec.Venue.Binance.Testnet = testnet
+		td.Spec.Venue.Binance.URL = "https://proxy.test"
+		folder := desired.LedgerFolder(td)
+		agent := render(t, td)
 		if got := fmt.Sprint(folder, " ", desired.ModeOf(folder), " ", desired.EnvironmentOf(folder)); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
-		if got, keys := secretFiles(t, agent), "/secrets/binance-testnet: allowed-hosts api-key private-key"; got != keys {
+		got := secretFiles(t, agent)
+		keys := "/secrets/binance-testnet: allowed-hosts api-key private-key"
+		if got != keys {
 			t.Errorf("want %q, got %q", keys, got)
 		}
-		accounts, markets = append(accounts, desired.AccountDigest(td)), append(markets, configOf(t, agent).Venue.Market())
+		accounts = append(accounts, desired.AccountDigest(td))
+		markets = append(markets, configOf(t, agent).Venue.Market())
 	}
 	if accounts[0] == accounts[1] || markets[0] == markets[1] {
 		t.Errorf("want two accounts and two markets, got %q and %q", accounts, markets)
@@ -168,7 +175,8 @@ func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 		}
 		return desired.Account(td)
 	}
-	kraken, uniswap := account(onKraken), account(onUniswap)
+	kraken := account(onKraken)
+	uniswap := account(onUniswap)
 	if kraken != "kraken, Secret trading/kraken" ||
 		uniswap != "uniswapV2 chain 1, account 0x00000000000000000000000000000000000000aa" {
 		t.Errorf("found %q and %q", kraken, uniswap)
@@ -228,7 +236,8 @@ func TestThePlatformMayChooseTheUser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := agent.Template.Apply.Spec.SecurityContext; c.RunAsUser != nil || c.RunAsGroup != nil || c.FSGroup != nil || !*c.RunAsNonRoot {
+	c := agent.Template.Apply.Spec.SecurityContext
+	if c.RunAsUser != nil || c.RunAsGroup != nil || c.FSGroup != nil || !*c.RunAsNonRoot {
 		t.Errorf("expected no user and no groups, but not root; found %+v", c)
 	}
 }

@@ -20,7 +20,8 @@ func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim
 	if live != nil {
 		heldLive = heldLive || live.Annotations[AnnotationHeldLive] != ""
 		// The API server rejects any change to a claim that is not bound yet.
-		if has := live.Spec.Resources.Requests[corev1.ResourceStorage]; has.Cmp(size) > 0 || live.Status.Phase != corev1.ClaimBound {
+		has := live.Spec.Resources.Requests[corev1.ResourceStorage]
+		if has.Cmp(size) > 0 || live.Status.Phase != corev1.ClaimBound {
 			size = has
 		}
 	}

@@ -66,24 +66,29 @@ func (o *Observed) leaseTakenAfter(epoch int64) bool {
 // Without a current report, a quantity above 0 stays as last reported. A 0 becomes unknown, unless
 // the last daemon proved it. If the quantity is unknown, so are its value and today's PnL.
 func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionReport {
-	p, last := before.DeepCopy(), o.ReportState.Last
+	p := before.DeepCopy()
+	last := o.ReportState.Last
 	var shown string
 	switch r := o.ReportState.Current(); {
 	case r != nil && r.Position.Quantity != "":
-		p, shown = r.Position.DeepCopy(), r.KnownQuantity()
+		p = r.Position.DeepCopy()
+		shown = r.KnownQuantity()
 	case p == nil:
 		return nil
 	case last != nil && last.Epoch >= desired.Epoch(o.TauDaemon) && o.provesFlat(last):
-		p, shown = last.Position.DeepCopy(), "0"
+		p = last.Position.DeepCopy()
+		shown = "0"
 	case p.Quantity == "0":
 		shown = v1alpha1.QuantityUnknown
 	default:
 		return p
 	}
-	if p.LastKnownQuantity = ""; shown != p.Quantity {
+	p.LastKnownQuantity = ""
+	if shown != p.Quantity {
 		p.Quantity, p.LastKnownQuantity = shown, p.Quantity
 		if p.Value != "" {
-			p.Value, p.PnLToday = shown, shown
+			p.Value = shown
+			p.PnLToday = shown
 		}
 	}
 	return p

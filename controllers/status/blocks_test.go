@@ -30,7 +30,9 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"stale":      {nil, time.Minute, "Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
 	} {
 		s := plantest.New(t)
-		s.Report.Blocks, s.Report.Preflight, s.Now = test.blocks, v1alpha1.PreflightFailed, s.Now.Add(test.age)
+		s.Report.Blocks = test.blocks
+		s.Report.Preflight = v1alpha1.PreflightFailed
+		s.Now = s.Now.Add(test.age)
 		o := s.Observed()
 		after := Compute(o, plan.Decide(o), Result{})
 		c := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionCanBuy)
@@ -42,7 +44,8 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 
 func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
 	s := plantest.New(t)
-	s.Report.Preflight, s.Report.PreflightFindings = v1alpha1.PreflightWarning, "fee: high"
+	s.Report.Preflight = v1alpha1.PreflightWarning
+	s.Report.PreflightFindings = "fee: high"
 	o := s.Observed()
 	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionCanBuy)
 	const want = "True PassedWithWarnings: the preflight passed with warnings: fee: high"
@@ -58,7 +61,10 @@ func TestEachSaleIsOneEvent(t *testing.T) {
 	report := &v1alpha1.Report{Ledger: at("o", 20).Ledger, Sales: []v1alpha1.Sale{
 		{Record: 9, Cause: "StopLoss", Quantity: "1", Price: "95"}, {Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
 	}}
-	const first, second = "sold 1 at 95: StopLoss (ledger record 9)", "sold 2 at 110: TakeProfit (ledger record 19)"
+	const (
+		first  = "sold 1 at 95: StopLoss (ledger record 9)"
+		second = "sold 2 at 110: TakeProfit (ledger record 19)"
+	)
 	for name, test := range map[string]struct {
 		before, after *v1alpha1.TauDaemonStatus
 		want          []string

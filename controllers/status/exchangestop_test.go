@@ -50,12 +50,15 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 		"a stale report": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, "Unknown StaleReport", false},
 		"halted":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, "Unknown Halted", true},
 		"halted before it read its ledger": {func(s *scene) {
-			s.Report.Phase, s.Report.Position.Quantity, s.Report.ExchangeStop = v1alpha1.PhaseHalted, "", nil
+			s.Report.Phase = v1alpha1.PhaseHalted
+			s.Report.Position.Quantity = ""
+			s.Report.ExchangeStop = nil
 		}, "Unknown Halted", true},
 		"suspended":         {func(s *scene) { s.TD.Spec.Suspend = true }, "Unknown Suspended", true},
 		"deleted with Keep": {func(s *scene) { s.TD.DeletionTimestamp = &metav1.Time{Time: s.Now} }, "Unknown Suspended", true},
 		"selling before it is suspended": {func(s *scene) {
-			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
+			s.TD.Spec.Suspend = true
+			s.TD.Spec.OnStop = v1alpha1.StopFlatten
 		}, "True Working", false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -54,7 +54,8 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		o := s.Observed()
 		status := Compute(o, plan.Decide(o), c.done)
 		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
-		if got := string(status.State) + " " + ready.Reason + ": " + ready.Message; !strings.HasPrefix(got, want) || ready.Status != "False" {
+		got := string(status.State) + " " + ready.Reason + ": " + ready.Message
+		if !strings.HasPrefix(got, want) || ready.Status != "False" {
 			t.Errorf("want Ready False with %q, got %s with %q", want, ready.Status, got)
 		}
 	}
@@ -62,7 +63,8 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 
 func TestReadyNamesARecreatedServiceAccount(t *testing.T) {
 	s := plantest.New(t)
-	s.AccountAfterPod, s.Now = time.Second, s.Now.Add(40*time.Second)
+	s.AccountAfterPod = time.Second
+	s.Now = s.Now.Add(40 * time.Second)
 	o := s.Observed()
 	ready := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionReady)
 	if ready.Status != "Unknown" || !strings.Contains(ready.Message, "its ServiceAccount was recreated") {

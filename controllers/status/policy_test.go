@@ -22,7 +22,8 @@ type desk struct {
 
 func newDesk() *desk {
 	d := &desk{now: time.Date(2026, 1, 2, 23, 0, 0, 0, time.UTC)}
-	d.policy.UID, d.policy.Generation = "uid-1", 3
+	d.policy.UID = "uid-1"
+	d.policy.Generation = 3
 	d.policy.Spec.Allocations = []v1alpha1.Allocation{{Name: "eth", Market: "ETH/USD", Capital: "3000"}, {Name: "btc", Market: "BTC/USD", Capital: "1000.5"}}
 	d.own = []v1alpha1.TauDaemon{d.agent("eth", "ETH/USD", "0.25", "750"), d.agent("btc", "BTC/USD", "0", "")}
 	d.refresh()
@@ -32,7 +33,9 @@ func newDesk() *desk {
 func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.now) }
 
 func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string) (td v1alpha1.TauDaemon) {
-	td.Name, td.Spec.Mode, td.Spec.Market = name, v1alpha1.ModeLive, market
+	td.Name = name
+	td.Spec.Mode = v1alpha1.ModeLive
+	td.Spec.Market = market
 	td.Status = v1alpha1.TauDaemonStatus{
 		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive,
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
@@ -54,11 +57,15 @@ func (d *desk) confirm(value v1alpha1.KillSwitch) {
 
 // silence gives an agent a state without a current report.
 func silence(td *v1alpha1.TauDaemon, state v1alpha1.State) {
-	td.Status.State, td.Status.Conditions[0].Status = state, metav1.ConditionUnknown
+	td.Status.State = state
+	td.Status.Conditions[0].Status = metav1.ConditionUnknown
 }
 
 func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
-	const eth, btc = 0, 1
+	const (
+		eth = 0
+		btc = 1
+	)
 	for name, c := range map[string]struct {
 		then func(*desk)
 		// want has the reason of Enforced, exposure, pnl, pnlToday and maxLossPerDay.
@@ -105,17 +112,22 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 		}, "Unguarded unknown 40 -12 116"},
 		"recreated on paper": {func(d *desk) {
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
-			d.own[eth].Spec.Mode, d.own[eth].Status.Mode = v1alpha1.ModePaper, v1alpha1.ModePaper
+			d.own[eth].Spec.Mode = v1alpha1.ModePaper
+			d.own[eth].Status.Mode = v1alpha1.ModePaper
 		}, "Unguarded 750 40 -12 116"},
 		"recreated in another market": {func(d *desk) { d.own[eth] = d.agent("eth", "SOL/USD", "0", "") }, "Unguarded 750 40 -12 116"},
 		"recreated on a testnet": {func(d *desk) {
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
 			d.own[eth].Status.Environment = desired.Testnet
 		}, "Unguarded 750 40 -12 116"},
-		"only ever on a testnet": {func(d *desk) { d.policy.Status.Agents, d.own[eth].Status.Environment = nil, desired.Testnet },
+		"only ever on a testnet": {func(d *desk) {
+			d.policy.Status.Agents = nil
+			d.own[eth].Status.Environment = desired.Testnet
+		},
 			"Enforced unknown unknown unknown unknown"},
 		"sold after its allocation moved": {func(d *desk) {
-			d.policy.Spec.Allocations[eth].Market, d.own[eth] = "SOL/USD", d.agent("eth", "ETH/USD", "0", "")
+			d.policy.Spec.Allocations[eth].Market = "SOL/USD"
+			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
 		}, "Enforced 0 40 -12 116"},
 		"without an allocation": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/USD", "1", "100")) }, "Enforced 850 60 -18 174"},
 		"in another currency": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/EUR", "1", "100")) },
@@ -137,7 +149,8 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 				d.refresh()
 				s := d.policy.Status
 				enforced := s.Conditions[0]
-				if got := fmt.Sprintf("%s %s %s %s %s", enforced.Reason, s.Exposure, s.PnL, s.PnLToday, s.MaxLossPerDay); got != c.want {
+				got := fmt.Sprintf("%s %s %s %s %s", enforced.Reason, s.Exposure, s.PnL, s.PnLToday, s.MaxLossPerDay)
+				if got != c.want {
 					t.Errorf("expected %q, found %q: %s", c.want, got, enforced.Message)
 				}
 				if s.Allocated != "4000.5" || (enforced.Status == metav1.ConditionTrue) != (enforced.Reason == v1alpha1.ReasonEnforced) {
@@ -168,14 +181,16 @@ func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 		}
 		for i := range d.own {
 			r := d.own[i].Status.Policy
-			r.KillSwitch, r.Incident = "", step.latched
+			r.KillSwitch = ""
+			r.Incident = step.latched
 			if step.latched != 0 {
 				r.KillSwitch = v1alpha1.KillSwitchPause
 			}
 		}
 		before := d.policy.Status
 		d.refresh()
-		event, c := cmp.Or(SwitchEvent(&before, &d.policy.Status), &Event{}), d.policy.Status.Conditions[0]
+		event := cmp.Or(SwitchEvent(&before, &d.policy.Status), &Event{})
+		c := d.policy.Status.Conditions[0]
 		if got := fmt.Sprintf("%s %s %s", event.Reason, c.Status, c.Message); !strings.HasPrefix(got, step.want+":") {
 			t.Errorf("%q with incident %d latched: want %q, got %q", step.annotation, step.latched, step.want, got)
 		}
@@ -187,10 +202,12 @@ func TestAnOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
 	d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "Pause 6"}
 	for i := range d.own {
 		r := d.own[i].Status.Policy
-		r.KillSwitch, r.Incident = v1alpha1.KillSwitchFlatten, 7
+		r.KillSwitch = v1alpha1.KillSwitchFlatten
+		r.Incident = 7
 	}
 	d.refresh()
-	if s := d.policy.Status; s.KillSwitch != v1alpha1.KillSwitchFlatten || s.Conditions[0].Reason != v1alpha1.ReasonUnsold {
+	s := d.policy.Status
+	if s.KillSwitch != v1alpha1.KillSwitchFlatten || s.Conditions[0].Reason != v1alpha1.ReasonUnsold {
 		t.Errorf("expected Flatten and Unsold, found %s and %+v", s.KillSwitch, s.Conditions[0])
 	}
 }

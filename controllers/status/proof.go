@@ -10,16 +10,21 @@ import (
 
 // specsProven returns the condition about the specs that spec.engine.specs currently names.
 func specsProven(o *plan.Observed) metav1.Condition {
-	c, s := metav1.Condition{Type: v1alpha1.ConditionSpecsProven, Status: metav1.ConditionUnknown}, o.Proof.Status
+	c := metav1.Condition{Type: v1alpha1.ConditionSpecsProven, Status: metav1.ConditionUnknown}
+	s := o.Proof.Status
 	switch {
 	case o.Proof.Request == nil:
-		c.Reason, c.Message = v1alpha1.ReasonInvalidConfig, "no proof runs while the configuration is invalid"
+		c.Reason = v1alpha1.ReasonInvalidConfig
+		c.Message = "no proof runs while the configuration is invalid"
 		return c
 	case s == nil:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, plan.ReasonBundled, "the specs equal the bundled ones"
+		c.Status = metav1.ConditionTrue
+		c.Reason = plan.ReasonBundled
+		c.Message = "the specs equal the bundled ones"
 		return c
 	}
-	c.Reason, c.Message = orElse(s.Outcome, v1alpha1.ReasonProving), s.Detail
+	c.Reason = orElse(s.Outcome, v1alpha1.ReasonProving)
+	c.Message = s.Detail
 	switch outcome := proof.Outcome(s.Outcome); {
 	case outcome == proof.Proven:
 		c.Status = metav1.ConditionTrue

@@ -27,7 +27,10 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 			s.Report.Blocks = inQuarantine
 			unhealthy(s)
 		}, Result{}},
-		"suspended":    {func(s *scene) { s.TD.Spec.Suspend, s.NoPod = true, true }, Result{}},
+		"suspended": {func(s *scene) {
+			s.TD.Spec.Suspend = true
+			s.NoPod = true
+		}, Result{}},
 		"update-held":  {func(s *scene) { s.Live(); s.Upgrade(); s.Report.Position.Quantity = "1" }, Result{}},
 		"apply-failed": {func(*scene) {}, Result{Err: errors.New("the API server did not answer")}},
 		"live-to-paper": {func(s *scene) {
@@ -35,8 +38,11 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 			s.TD.Spec.Mode = v1alpha1.ModePaper
 			s.Report.Position.Quantity = "1"
 		}, Result{}},
-		"stalled":        {func(s *scene) { s.Taken = []string{"Service x"} }, Result{}},
-		"halted":         {func(s *scene) { s.Report.Phase, s.Report.Reason = v1alpha1.PhaseHalted, "LedgerDamaged" }, Result{}},
+		"stalled": {func(s *scene) { s.Taken = []string{"Service x"} }, Result{}},
+		"halted": {func(s *scene) {
+			s.Report.Phase = v1alpha1.PhaseHalted
+			s.Report.Reason = "LedgerDamaged"
+		}, Result{}},
 		"report-too-old": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, Result{}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,41 +17,69 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 		want   Outcome
 		reason string
 	}{
-		"the next head, proven":                      {func(*Case) {}, Accepted, ""},
-		"the same head again, without a proof":       {func(c *Case) { c.Head, c.Proof = c.Before, nil }, Accepted, ""},
-		"the first head of all, without a proof":     {func(c *Case) { c.Before, c.Proof = nil, nil }, Accepted, ""},
-		"the first head where no key was pinned yet": {func(c *Case) { c.Before.Key, c.Before.Signature = "", "" }, Accepted, ""},
+		"the next head, proven": {func(*Case) {}, Accepted, ""},
+		"the same head again, without a proof": {func(c *Case) {
+			c.Head = c.Before
+			c.Proof = nil
+		}, Accepted, ""},
+		"the first head of all, without a proof": {func(c *Case) {
+			c.Before = nil
+			c.Proof = nil
+		}, Accepted, ""},
+		"the first head where no key was pinned yet": {func(c *Case) {
+			c.Before.Key = ""
+			c.Before.Signature = ""
+		}, Accepted, ""},
 
 		"a proof from another size": {func(c *Case) { c.Proof = ours().Prove(8, 20) }, Unproven, ReasonProofPending},
 		"no proof":                  {func(c *Case) { c.Proof = nil }, Unproven, ReasonProofPending},
 		"no signature":              {func(c *Case) { c.Head.Signature = "" }, Unproven, ReasonProofPending},
 		"no key":                    {func(c *Case) { c.Head.Key = "" }, Unproven, ReasonProofPending},
-		"no proof in the third report that was asked for one": {func(c *Case) { c.Proof, c.Waited = nil, 2 }, Unproven, ReasonProofPending},
-		"no proof in the fourth":                              {func(c *Case) { c.Proof, c.Waited = nil, 3 }, Rejected, ReasonProofMissing},
-		"no signature in the fourth": {func(c *Case) { c.Head.Signature, c.Waited = "", 3 }, Rejected,
+		"no proof in the third report that was asked for one": {func(c *Case) {
+			c.Proof = nil
+			c.Waited = 2
+		}, Unproven, ReasonProofPending},
+		"no proof in the fourth": {func(c *Case) {
+			c.Proof = nil
+			c.Waited = 3
+		}, Rejected, ReasonProofMissing},
+		"no signature in the fourth": {func(c *Case) {
+			c.Head.Signature = ""
+			c.Waited = 3
+		}, Rejected,
 			ReasonProofMissing},
-		"a first head without a signature, again and again": {func(c *Case) { c.Before, c.Head.Signature, c.Waited = nil, "", 3 }, Rejected,
+		"a first head without a signature, again and again": {func(c *Case) {
+			c.Before = nil
+			c.Head.Signature = ""
+			c.Waited = 3
+		}, Rejected,
 			ReasonProofMissing},
 		"a proof that comes late": {func(c *Case) { c.Waited = 9 }, Accepted, ""},
-		"a shorter ledger": {func(c *Case) { c.Head, c.Proof = ours().Head(9), ours().Prove(9, 9) },
+		"a shorter ledger": {func(c *Case) {
+			c.Head = ours().Head(9)
+			c.Proof = ours().Prove(9, 9)
+		},
 			Rejected, ReasonRollback},
-		"a shorter ledger without a proof": {func(c *Case) { c.Head, c.Proof = ours().Head(9), nil }, Rejected,
+		"a shorter ledger without a proof": {func(c *Case) {
+			c.Head = ours().Head(9)
+			c.Proof = nil
+		}, Rejected,
 			ReasonRollback},
 		"an older head, unsigned": {func(c *Case) {
-			c.Head, c.Proof = ours().Head(9),
-				nil
+			c.Head = ours().Head(9)
+			c.Proof = nil
 			c.Head.Signature = ""
 		}, Unproven, ReasonProofPending},
 		"another head at the same size": {func(c *Case) { c.Head = fork(7, 10).Head(10) }, Rejected, ReasonForked},
 		"a fork before what was witnessed, with its own proof": {func(c *Case) {
 			f := fork(7, 20)
-			c.Head, c.Proof = f.Head(20),
-				f.Prove(10, 20)
+			c.Head = f.Head(20)
+			c.Proof = f.Prove(10, 20)
 		}, Rejected, ReasonProofInvalid},
 		"a fork after it": {func(c *Case) {
 			f := fork(12, 20)
-			c.Head, c.Proof = f.Head(20),
-				f.Prove(10, 20)
+			c.Head = f.Head(20)
+			c.Proof = f.Prove(10, 20)
 		}, Accepted, ""},
 		"a fork with the proof of the true ledger": {func(c *Case) { c.Head = fork(7, 20).Head(20) }, Rejected, ReasonProofInvalid},
 		"a hash of the proof changed": {func(c *Case) { c.Proof.Hashes[1] = ours().Prove(1, 2).Hashes[0] }, Rejected,
@@ -104,14 +132,18 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 		"the same key, with a rotation of old": {func(c *Case) { c.Head.Rotation = "AAAA" }, Accepted, ""},
 
 		"another ledger": {func(c *Case) { c.Head = other().Head(20) }, Rejected, ReasonNewOrigin},
-		"another ledger, accepted": {func(c *Case) { c.Head = other().Head(3); c.Proof, c.AcceptOrigin = nil, c.Head.Origin },
+		"another ledger, accepted": {func(c *Case) {
+			c.Head = other().Head(3)
+			c.Proof = nil
+			c.AcceptOrigin = c.Head.Origin
+		},
 			Accepted, ""},
 		"another ledger than the accepted": {func(c *Case) { c.Head = other().Head(20); c.AcceptOrigin = witnesstest.New("third").Origin },
 			Rejected, ReasonNewOrigin},
 		"an accepted one, unsigned": {func(c *Case) {
 			c.Head = other().Head(20)
-			c.AcceptOrigin, c.Head.Signature = c.Head.Origin,
-				"AAAAAAAA"
+			c.AcceptOrigin = c.Head.Origin
+			c.Head.Signature = "AAAAAAAA"
 		}, Rejected, ReasonSignatureInvalid},
 		"what was accepted, now rolled back": {func(c *Case) { c.Head = ours().Head(9); c.AcceptOrigin = c.Head.Origin }, Rejected,
 			ReasonRollback},
@@ -165,7 +197,9 @@ func TestTheRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
 func TestTwoCopiesNeverBothPassAsTheOriginal(t *testing.T) {
 	// The original was witnessed. Two copies were restored from one backup of it, and one was
 	// accepted.
-	first, second, original := restored(15), restored(15), ours()
+	first := restored(15)
+	second := restored(15)
+	original := ours()
 	second.Origin = witnesstest.New("second copy").Origin
 	second.SetKey("second copy")
 	c := Case{Before: ours().Head(10), AcceptOrigin: first.Origin, Head: first.Head(16), Proof: first.Prove(10, 16)}
@@ -175,7 +209,8 @@ func TestTwoCopiesNeverBothPassAsTheOriginal(t *testing.T) {
 	// From here on neither the other copy nor the original comes back.
 	c.Before = c.Head
 	for name, b := range map[string]*witnesstest.Book{"the other copy": second.Grow(20), "the original": original} {
-		c.Head, c.Proof = b.Head(20), b.Prove(16, 20)
+		c.Head = b.Head(20)
+		c.Proof = b.Prove(16, 20)
 		if v := Judge(c); v.Outcome != Rejected || v.Reason != ReasonNewOrigin {
 			t.Errorf("%s: expected %s, found %s", name, ReasonNewOrigin, v.Reason)
 		}
@@ -220,7 +255,8 @@ func TestOnlyTrueExtensionsAreAccepted(t *testing.T) {
 		known := rapid.Int64Range(1, most).Draw(rt, "known")
 		size := rapid.Int64Range(1, most).Draw(rt, "size")
 		from := rapid.Int64Range(1, most).Draw(rt, "from")
-		shown, proves := a, a
+		shown := a
+		proves := a
 		if rapid.Bool().Draw(rt, "the other's head") {
 			shown = b
 		}
@@ -286,14 +322,16 @@ func TestNothingThatWasWitnessedCanBeUnsaid(t *testing.T) {
 				if known != nil && (size < known.Size || b.Head(known.Size).Root != known.Root) {
 					rt.Fatalf("%d records of another past were accepted after %d", size, known.Size)
 				}
-				known, line = b.Head(size), b
+				known = b.Head(size)
+				line = b
 			},
 			"": func(rt *rapid.T) {
 				if known == nil {
 					return
 				}
 				// The true ledger must be accepted at any time.
-				if v := Judge(Case{Before: known, Head: line.Head(line.Size()), Proof: line.Prove(known.Size, line.Size())}); v.Outcome != Accepted {
+				v := Judge(Case{Before: known, Head: line.Head(line.Size()), Proof: line.Prove(known.Size, line.Size())})
+				if v.Outcome != Accepted {
 					rt.Fatalf("the true ledger was not accepted: %s", v.Message())
 				}
 			},
@@ -302,7 +340,8 @@ func TestNothingThatWasWitnessedCanBeUnsaid(t *testing.T) {
 }
 
 func FuzzJudge(f *testing.F) {
-	h, p := ours().Head(20), ours().Prove(10, 20)
+	h := ours().Head(20)
+	p := ours().Prove(10, 20)
 	f.Add(h.Origin, h.Size, h.Head, h.Root, h.Key, h.Signature, "", p.From, strings.Join(p.Hashes, " "))
 	f.Add("a", int64(3), "", "", "a+00000000+AA==", "\n", "x", int64(0), "")
 	f.Fuzz(func(t *testing.T, origin string, size int64, head, root, key, signature, rotation string, from int64, hashes string) {
@@ -322,7 +361,8 @@ func signedAs(r *v1alpha1.LedgerReport) v1alpha1.LedgerReport {
 		return v1alpha1.LedgerReport{}
 	}
 	h := *ours().Head(r.Size)
-	h.ShortHead, h.Rotation = "", r.Rotation
+	h.ShortHead = ""
+	h.Rotation = r.Rotation
 	return h
 }
 

@@ -43,7 +43,8 @@ func needsClearance(l *coordinationv1.Lease) bool {
 // other agent uses the key. Otherwise an agent restored from a backup could sell the position of
 // the original. The confirmation stays on the Lease, so later restarts do not need the operator.
 func (d *daemon) awaitClearance(ctx context.Context) error {
-	if _, exchange := d.Config.Venue.Live.(*config.ExchangeVenue); !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared {
+	_, exchange := d.Config.Venue.Live.(*config.ExchangeVenue)
+	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared {
 		return nil
 	}
 	for {

@@ -25,7 +25,8 @@ func TestADaemonStartsOnlyOnALeaseThatIsCleared(t *testing.T) {
 		put(t, secretOf(dir), name, text)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationCommands: `{"clearedLease":"original"}`})
-	api.lease.UID, api.lease.Labels = "copy", map[string]string{v1alpha1.LabelAccount: "account"}
+	api.lease.UID = "copy"
+	api.lease.Labels = map[string]string{v1alpha1.LabelAccount: "account"}
 	d := podDaemon(t, dir, api)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -39,7 +40,8 @@ func TestADaemonStartsOnlyOnALeaseThatIsCleared(t *testing.T) {
 	anotherDigest := func() bool {
 		l, _ := api.Get(ctx)
 		before := digest
-		digest, held = l.Annotations[v1alpha1.AnnotationKeyDigest], l.Spec.HolderIdentity != nil
+		digest = l.Annotations[v1alpha1.AnnotationKeyDigest]
+		held = l.Spec.HolderIdentity != nil
 		return digest != before || held
 	}
 	waitFor(t, "the digest of the key", anotherDigest)

@@ -88,12 +88,14 @@ func TestAWrongTokenShowsInTheMetrics(t *testing.T) {
 	d, _ := runWithInbox(t, "127.0.0.1:0")
 	// A guess with another method must count too.
 	for _, method := range []string{http.MethodPost, http.MethodGet} {
-		if status, _ := call(t, method, "http://"+d.pushes.Listener().Addr().String()+"/guess", ""); status != http.StatusUnauthorized {
+		status, _ := call(t, method, "http://"+d.pushes.Listener().Addr().String()+"/guess", "")
+		if status != http.StatusUnauthorized {
 			t.Errorf("%s: want status 401, got %d", method, status)
 		}
 	}
 	const want = "\ntaud_inbox_unauthorized_total 2\n"
-	if _, metrics := call(t, http.MethodGet, "http://"+d.server.Addr().String()+"/metrics", ""); !strings.Contains(metrics, want) {
+	_, metrics := call(t, http.MethodGet, "http://"+d.server.Addr().String()+"/metrics", "")
+	if !strings.Contains(metrics, want) {
 		t.Errorf("want %q in the metrics, got %s", want, metrics)
 	}
 }

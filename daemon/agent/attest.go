@@ -28,8 +28,11 @@ func Attest(l *ledger.Ledger, r *v1alpha1.Report, from int64) error {
 		return fmt.Errorf("the reported head at %d records: expected %s, root %s, of %s, found %s, root %s, of %s",
 			a.Size, a.Leaf, a.Root, a.Origin, r.Ledger.Head, r.Ledger.Root, r.Ledger.Origin)
 	}
-	r.Ledger.Key, r.Ledger.Signature, r.Ledger.Rotation = a.Key, a.Signature, a.Rotation
-	if r.Proof = nil; from > 0 {
+	r.Ledger.Key = a.Key
+	r.Ledger.Signature = a.Signature
+	r.Ledger.Rotation = a.Rotation
+	r.Proof = nil
+	if from > 0 {
 		r.Proof = &v1alpha1.ConsistencyProof{From: from}
 		for _, h := range a.Proof {
 			r.Proof.Hashes = append(r.Proof.Hashes, base64.StdEncoding.EncodeToString(h[:]))

@@ -421,7 +421,9 @@ oracle: {sources: [{name: feed, http: {url: "%s/$(token)", price: $.p, secretRef
 		put(t, secretOf(dir), credential.Token, key)
 		put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
 		text := showAll(t, dir, 3).text.String()
-		if all, whole := strings.Count(text, "guess "), strings.Count(text, guess); all == 0 || whole != all {
+		all := strings.Count(text, "guess ")
+		whole := strings.Count(text, guess)
+		if all == 0 || whole != all {
 			t.Errorf("key %s: want the reason shown unchanged in all %d places, got it in %d", key, all, whole)
 		}
 	}

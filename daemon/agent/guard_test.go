@@ -111,7 +111,8 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 	tier.Long(t)
 	dir := folder(t, configtest.Eager)
 	first := podDaemon(t, dir, nil)
-	first.podUID, first.api = "", nil
+	first.podUID = ""
+	first.api = nil
 	l, err := first.start(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -132,7 +133,8 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 			known: leaseHistory{report: before.retried},
 		}
 	}
-	path, away := filepath.Join(dir, "data", "ledger"), filepath.Join(dir, "data", "stray")
+	path := filepath.Join(dir, "data", "ledger")
+	away := filepath.Join(dir, "data", "stray")
 	if err := errors.Join(os.Rename(path, away), os.WriteFile(path, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}

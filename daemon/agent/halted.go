@@ -53,7 +53,8 @@ const (
 // An ordered halt ends when the command is withdrawn, and any other when Released returns true.
 // stayHalted then returns true, and the daemon must start over.
 func stayHalted(ctx context.Context, h halted) (again bool) {
-	h.Report.Phase, h.Report.Healthy = v1alpha1.PhaseHalted, false
+	h.Report.Phase = v1alpha1.PhaseHalted
+	h.Report.Healthy = false
 	h.show()
 	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call", "reason", h.Report.Reason)
 
@@ -80,7 +81,8 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 				h.Acquire = nil
 				break
 			}
-			h.Leadership, h.Report.Epoch = t, t.Epoch()
+			h.Leadership = t
+			h.Report.Epoch = t.Epoch()
 			h.Server.SetFence(t)
 		case <-beat.C:
 		case <-ctx.Done():

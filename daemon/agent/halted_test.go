@@ -48,7 +48,8 @@ func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, f := start(t), newFence()
+			s := start(t)
+			f := newFence()
 			h := halted{Report: damaged(), Server: s}
 			c.give(&h, f)
 			stop := halt(h)
@@ -61,7 +62,8 @@ func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 			if code, body := get(t, s, "/livez"); code != 200 {
 				t.Errorf("livez: %d %s", code, body)
 			}
-			if code, body := get(t, s, "/readyz"); code != 503 || body != "halted: LedgerDamaged: segment 0, offset 9\n" {
+			code, body := get(t, s, "/readyz")
+			if code != 503 || body != "halted: LedgerDamaged: segment 0, offset 9\n" {
 				t.Errorf("readyz: %d %q", code, body)
 			}
 			if _, body := get(t, s, "/statusz"); !strings.Contains(body, `"reason": "LedgerDamaged"`) {
@@ -118,7 +120,8 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 		ends    bool
 	}{"ordered": {true, true}, "for a reason of its own": {false, false}} {
 		t.Run(name, func(t *testing.T) {
-			s, f := start(t), &ordered{fence: newFence()}
+			s := start(t)
+			f := &ordered{fence: newFence()}
 			f.commands.Store(&v1alpha1.Commands{Halt: "LedgerRollback"})
 			again := make(chan bool)
 			ctx, cancel := context.WithCancel(context.Background())
@@ -157,7 +160,9 @@ func TestAVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
 
 // TestAHaltGetsItsLeaseBack: the API was away for longer than the Lease lasts.
 func TestAHaltGetsItsLeaseBack(t *testing.T) {
-	s, lost, next := start(t), newFence(), newFence()
+	s := start(t)
+	lost := newFence()
+	next := newFence()
 	lost.err = lease.ErrLost
 	stop := halt(halted{Report: damaged(), Server: s, Leadership: lost,
 		Acquire: func(context.Context) (lease.Leadership, error) { return next, nil }})
@@ -180,7 +185,8 @@ func TestAHaltCanBeReleasedWhileItWaitsForItsLease(t *testing.T) {
 }
 
 func TestAManualHaltEndsWhenItIsReleased(t *testing.T) {
-	s, f := start(t), newFence()
+	s := start(t)
+	f := newFence()
 	var released atomic.Bool
 	again := make(chan bool)
 	go func() {

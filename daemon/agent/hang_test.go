@@ -25,7 +25,8 @@ func (h *holder) background(host Host) {
 	load := func() (*config.Config, error) {
 		c, err := loader(h.dir)()
 		if err == nil {
-			c.Report.Listen, c.Report.LeaseDuration = "127.0.0.1:0", 2*time.Second
+			c.Report.Listen = "127.0.0.1:0"
+			c.Report.LeaseDuration = 2 * time.Second
 			h.change(c)
 		}
 		return c, err

@@ -17,7 +17,8 @@ func TestAProcessThatStartsOverRemainsTheSameAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.home.unlock()
-	if edited := configtest.New(t, m, configtest.Simulated, "market: ETH/USD\nlogLevel: debug"); d.sameAgent(edited) != edited {
+	edited := configtest.New(t, m, configtest.Simulated, "market: ETH/USD\nlogLevel: debug")
+	if d.sameAgent(edited) != edited {
 		t.Error("expected an edit of the same agent to apply")
 	}
 	if other := configtest.New(t, m, configtest.Simulated, "market: BTC/USD"); d.sameAgent(other) != first {

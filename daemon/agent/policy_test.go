@@ -16,7 +16,8 @@ func TestOnlyALiveDaemonInAClusterPollsThePolicy(t *testing.T) {
 	if (&daemon{Setup: s, api: newLease(nil)}).pollPolicy(t.Context()) != nil {
 		t.Error("on paper: expected no policy, found one")
 	}
-	if s.Config.Mode = config.ModeLive; (&daemon{Setup: s}).pollPolicy(t.Context()) != nil {
+	s.Config.Mode = config.ModeLive
+	if (&daemon{Setup: s}).pollPolicy(t.Context()) != nil {
 		t.Error("outside a cluster: expected no policy, found one")
 	}
 	for required, want := range map[string]core.PolicyVerdict{"": core.PolicyAbsent, "true": core.PolicyRequired} {

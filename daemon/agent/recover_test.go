@@ -306,12 +306,14 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	before, head := headOf(t, ledgerDir)
 	known := *head
-	known.Size, known.Head = head.Size-4, ""
+	known.Size = head.Size - 4
+	known.Head = ""
 	at, err := ledger.Verify(ledgerDir, ledger.VerifyOptions{Size: uint64(known.Size)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	known.Head, known.Root = at.Head.Leaf.String(), at.Head.Root.String()
+	known.Head = at.Head.Leaf.String()
+	known.Root = at.Head.Root.String()
 	api := newLease(map[string]string{
 		v1alpha1.AnnotationReport:    `{"version":1,"ledger":{"origin":"of another ledger","size":99,"head":"","root":""}}`,
 		v1alpha1.AnnotationWitnessed: witnessedJSON(t, &known, ""),

@@ -19,10 +19,14 @@ func TestAPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
 	}
 	before, _ := loader(h.dir)()
 	put(t, h.dir, "agent.yaml", strings.Replace(string(text), "90%", "80%", 1))
-	if after, _ := loader(h.dir)(); after.Digest != before.Digest || after.Params.OwnerRules[0].Spec == before.Params.OwnerRules[0].Spec {
+	after, _ := loader(h.dir)()
+	if after.Digest != before.Digest || after.Params.OwnerRules[0].Spec == before.Params.OwnerRules[0].Spec {
 		t.Error("expected another rule and the same digest")
 	}
-	h.change = func(c *config.Config) { c.Params.OwnerRules, c.BadRules = nil, &agentspec.Error{Message: "a typo"} }
+	h.change = func(c *config.Config) {
+		c.Params.OwnerRules = nil
+		c.BadRules = &agentspec.Error{Message: "a typo"}
+	}
 	if held, decision, err := h.run(2, func() {}); !held || err != nil {
 		t.Fatalf("expected the position to be kept, found %q and %v", decision, err)
 	}

@@ -191,7 +191,8 @@ oracle:
 			// The page is updated asynchronously, so timing can make two runs differ. A dependence on
 			// a key makes them differ every time.
 			for range 5 {
-				first, second := run(guessed), run(unguessed)
+				first := run(guessed)
+				second := run(unguessed)
 				first.holdsNone(t, guessed.all())
 				second.holdsNone(t, unguessed.all())
 				for _, want := range []string{c.want, `"why":"` + guesses(), "tau: process started"} {

@@ -79,7 +79,8 @@ func readSetup(c *config.Config) (*Setup, error) {
 	}
 	if err := agentspec.CheckRulesFit(c.Params.OwnerRules, texts); err != nil {
 		without := *c
-		without.Params.OwnerRules, without.BadRules = nil, err
+		without.Params.OwnerRules = nil
+		without.BadRules = err
 		c = &without
 	}
 	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil

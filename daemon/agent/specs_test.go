@@ -33,11 +33,16 @@ func TestAPositionEndsUnderItsSpecsAndThenTheNewOnesRun(t *testing.T) {
 	if held, decision, err := h.run(1, func() {}); !held || err != nil {
 		t.Fatalf("want the position to be kept, got %q and %v", decision, err)
 	}
-	h.change = func(c *config.Config) { c.Paths.KernelSpec, c.Tick.Interval = file, 50*time.Millisecond }
+	h.change = func(c *config.Config) {
+		c.Paths.KernelSpec = file
+		c.Tick.Interval = 50 * time.Millisecond
+	}
 	buys := countRecords(h.dir, `"side":"buy","result"`)
 	h.background(Host{Log: io.Discard})
 	waitFor(t, "a boot with the new specs", func() bool { return countRecords(h.dir, "a new comment") > 0 })
-	if more, anomalies := countRecords(h.dir, `"side":"buy","result"`)-buys, countRecords(h.dir, `"anomalies"`); more > 0 || anomalies > 0 {
+	more := countRecords(h.dir, `"side":"buy","result"`) - buys
+	anomalies := countRecords(h.dir, `"anomalies"`)
+	if more > 0 || anomalies > 0 {
 		t.Errorf("want no buy and no anomaly, got %d and %d", more, anomalies)
 	}
 }

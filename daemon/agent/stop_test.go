@@ -162,7 +162,8 @@ func TestAManualHaltInAPod(t *testing.T) {
 	for api.report(t).Phase != v1alpha1.PhaseHalted {
 		time.Sleep(10 * time.Millisecond)
 	}
-	if r := api.report(t); r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
+	r := api.report(t)
+	if r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
 		r.Ledger.Head != head.Head || r.Tick == 0 {
 		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
 	}

@@ -128,7 +128,8 @@ func TestEachRowOfAFileIsOneTick(t *testing.T) {
 			if got := story(s); got != c.want {
 				t.Errorf("expected %q, found %q", c.want, got)
 			}
-			if n := len(d.Candles); len(asked) != n || len(s.Curve) != n || s.Ticks != uint64(n) || s.FreshTicks != s.Ticks {
+			n := len(d.Candles)
+			if len(asked) != n || len(s.Curve) != n || s.Ticks != uint64(n) || s.FreshTicks != s.Ticks {
 				t.Fatalf("%d candles gave %d requests, %d points, %d ticks, %d fresh", n, len(asked), len(s.Curve), s.Ticks, s.FreshTicks)
 			}
 			for i := range asked {
@@ -172,7 +173,9 @@ func TestExitsWithinACandle(t *testing.T) {
 			if got := story(s); got != c.want {
 				t.Errorf("expected %q, found %q", c.want, got)
 			}
-			if got, want := strings.Contains(strings.Join(s.Notes, ""), "unseen"), strings.Contains(c.risk, "0s"); got != want {
+			got := strings.Contains(strings.Join(s.Notes, ""), "unseen")
+			want := strings.Contains(c.risk, "0s")
+			if got != want {
 				t.Errorf("a note on unseen lows: expected %t, found %q", want, s.Notes)
 			}
 		})
@@ -185,21 +188,26 @@ func TestTheStrategyDoesNotSeeTheNextOpen(t *testing.T) {
 	if q := asked[1]; q.Price != strategy.Number(val("101")) || q.Position.Profit != strategy.Number(val("1")) {
 		t.Errorf("expected the price 101 and a profit of 1, found %+v with %+v", q, q.Position)
 	}
-	if p := s.Curve[1]; p.Equity != val("1001") || !p.Held || p.Stop != val("95") || p.Target != val("109") || s.Curve[0].Held {
+	p := s.Curve[1]
+	if p.Equity != val("1001") || !p.Held || p.Stop != val("95") || p.Target != val("109") || s.Curve[0].Held {
 		t.Errorf("expected an equity of 1001 between the levels 95 and 109, found %+v", s.Curve)
 	}
 }
 
 func TestTheBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
 	d := hourly(t, "100,100,100,100", "110,110,100,100", "101,105,101,105", "104,104,104,104", "104,104,104,104")
-	if got, want := story(run(t, buyer(t), d, t.TempDir())), "2@101 to 3@104 target"; got != want {
+	got := story(run(t, buyer(t), d, t.TempDir()))
+	want := "2@101 to 3@104 target"
+	if got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }
 
 func TestAnUnfilledBuyIsAMissedEntry(t *testing.T) {
 	s, _ := scripted(t, readFile(t, "testdata/reentry.csv"), "L", "economics: {slippageBpsLimit: 5}", "venue: {paper: {slippageBps: 10}}")
-	if got, want := story(s), "1 BuyNotFilled"; got != want {
+	got := story(s)
+	want := "1 BuyNotFilled"
+	if got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }
@@ -210,7 +218,8 @@ func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
 		csv := "ts_ms,open,high,low,close,volume\n"
 		row := "%d,%[2]d,%[2]d,%[2]d,%[2]d,1\n"
 		if every == "trades" {
-			csv, row = "ts_ms,price,quantity,taker_side\n", "%d,%d,1,buy\n"
+			csv = "ts_ms,price,quantity,taker_side\n"
+			row = "%d,%d,1,buy\n"
 		}
 		for i := range 10 {
 			csv += fmt.Sprintf(row, 1_700_000_000_000+1000*i, 100+i)
@@ -240,7 +249,9 @@ func TestTheUnlockTick(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, asked := scripted(t, readFile(t, "testdata/reentry.csv"), "L.FL", c.spec)
-			if why, last := asked[3].May.Why, asked[7].Tick; why != c.why || last != c.ticks || (s.Buys == 2) != (c.why == "") {
+			why := asked[3].May.Why
+			last := asked[7].Tick
+			if why != c.why || last != c.ticks || (s.Buys == 2) != (c.why == "") {
 				t.Errorf("expected %d ticks and may.why %q, found %d and %q, with %d buys", c.ticks, c.why, last, why, s.Buys)
 			}
 		})

@@ -16,11 +16,13 @@ import (
 func zigzag(n int, interval time.Duration) string {
 	var csv strings.Builder
 	csv.WriteString("date,open,high,low,close,volume\n")
-	open, at := 100.0, time.Date(2024, 1, 28, 5, 0, 0, 0, time.UTC)
+	open := 100.0
+	at := time.Date(2024, 1, 28, 5, 0, 0, 0, time.UTC)
 	for i := range n {
 		last := 100 + float64(i*i%17)/4 + float64(i%101)/100
 		fmt.Fprintf(&csv, "%s,%.2f,%.2f,%.2f,%.2f,12.5\n", at.Format(time.DateTime), open, max(open, last), min(open, last), last)
-		open, at = last, at.Add(interval)
+		open = last
+		at = at.Add(interval)
 	}
 	return csv.String()
 }

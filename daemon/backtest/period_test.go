@@ -49,7 +49,8 @@ func TestTheStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
 func TestAPeriodOutsideTheDataIsRefused(t *testing.T) {
 	d := hourly(t, "1,1,1,1", "1,1,1,1", "1,1,1,1")
 	for _, c := range [][2]int{{3, -1}, {-1, 0}, {2, 1}} {
-		if _, err := d.Between(hour(c[0]), hour(c[1])); err == nil || !strings.Contains(err.Error(), "from 2024-01-01 00:00:00Z to") {
+		_, err := d.Between(hour(c[0]), hour(c[1]))
+		if err == nil || !strings.Contains(err.Error(), "from 2024-01-01 00:00:00Z to") {
 			t.Errorf("hours %v: want an error with the data's range, got %v", c, err)
 		}
 	}

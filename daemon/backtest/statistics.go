@@ -82,43 +82,58 @@ func (s *Summary) Measure() {
 		return
 	}
 	st.CAGR, st.Calmar = daily.annualGrowth(*st.Return, max(t.drawdown, s.dailyCurveDrawdown))
-	st.PeriodsPerYear, st.Sharpe, st.Sortino = defined(daily.perYear()), daily.sharpe(), daily.sortino()
+	st.PeriodsPerYear = defined(daily.perYear())
+	st.Sharpe = daily.sharpe()
+	st.Sortino = daily.sortino()
 }
 
 func (st *Statistics) measureTrades(closed []trades.Trade) {
 	var won, profit, loss, sum float64
-	best, worst := math.Inf(-1), math.Inf(1)
+	best := math.Inf(-1)
+	worst := math.Inf(1)
 	for i := range closed {
 		t := &closed[i]
 		net := float(t.Net)
 		r := net / (float(t.Qty) * float(t.Entry))
 		t.Return = defined(r)
-		sum, best, worst = sum+r, max(best, r), min(worst, r)
-		profit, loss = profit+max(net, 0), loss-min(net, 0)
+		sum = sum + r
+		best = max(best, r)
+		worst = min(worst, r)
+		profit = profit + max(net, 0)
+		loss = loss - min(net, 0)
 		if net > 0 {
 			won++
 		}
 	}
 	n := float64(len(closed))
-	st.WinRate, st.ProfitFactor, st.Expectancy = ratio(won, n), ratio(profit, loss), ratio(profit-loss, n)
-	st.MeanTrade, st.BestTrade, st.WorstTrade = ratio(sum, n), defined(best), defined(worst)
+	st.WinRate = ratio(won, n)
+	st.ProfitFactor = ratio(profit, loss)
+	st.Expectancy = ratio(profit-loss, n)
+	st.MeanTrade = ratio(sum, n)
+	st.BestTrade = defined(best)
+	st.WorstTrade = defined(worst)
 }
 
-const monthLayout, yearLayout = "2006-01", "2006"
+const (
+	monthLayout = "2006-01"
+	yearLayout  = "2006"
+)
 
 // periods splits the curve wherever a candle's UTC open time reads differently in layout, which
 // must not be finer than a day.
 func (s *Summary) periods(layout string) []PeriodReturn {
 	all := []PeriodReturn{}
 	var name string
-	start, equity := s.EquityStart, s.EquityStart
+	start := s.EquityStart
+	equity := s.EquityStart
 	for i := range s.Curve {
 		p := &s.Curve[i]
 		if i == 0 || day(p.MS) != day(s.Curve[i-1].MS) {
 			name = time.UnixMilli(p.MS).UTC().Format(layout)
 		}
 		if len(all) == 0 || all[len(all)-1].Name != name {
-			all, start = append(all, PeriodReturn{Name: name}), equity
+			all = append(all, PeriodReturn{Name: name})
+			start = equity
 		}
 		if equity = p.Equity; i+1 == len(s.Curve) || day(p.MS) != day(s.Curve[i+1].MS) {
 			all[len(all)-1] = PeriodReturn{name, equity - start, ratio(float(equity-start), float(start))}

@@ -16,7 +16,8 @@ import (
 // measured returns a run of 12-hour candles from Thursday, 25 January 2024, with a capital of 1000.
 // An equity of 0 stands for a closed market. Each trade buys 2 at 100.
 func measured(equity []fixed.Value, nets ...fixed.Value) *backtest.Summary {
-	step, begin := (12 * time.Hour).Milliseconds(), time.Date(2024, 1, 25, 0, 0, 0, 0, time.UTC).UnixMilli()
+	step := (12 * time.Hour).Milliseconds()
+	begin := time.Date(2024, 1, 25, 0, 0, 0, 0, time.UTC).UnixMilli()
 	s := &backtest.Summary{EquityStart: val("1000"), Data: backtest.DataSummary{SpacingMS: step},
 		Hold: backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: 19}}
 	for i, e := range equity {

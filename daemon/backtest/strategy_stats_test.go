@@ -27,7 +27,8 @@ func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 }
 
 func TestTheFirstMissingResponseEndsTheRun(t *testing.T) {
-	c, own := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"), &forgetful{}
+	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	own := &forgetful{}
 	_, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: walk(t, 100), Specs: bundled(t), Strategy: own})
 	const want = "at tick 2: it slept\nthe request was {\"tick\":2,"
 	if err == nil || !strings.Contains(err.Error(), want) || own.asked != 2 {
@@ -43,10 +44,13 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := (backtest.StrategyStats{Requests: 100, Missing: 50, Why: "it slept"}); s.Strategy == nil || *s.Strategy != want {
+	want := backtest.StrategyStats{Requests: 100, Missing: 50, Why: "it slept"}
+	if s.Strategy == nil || *s.Strategy != want {
 		t.Errorf("expected %+v, found %+v", want, s.Strategy)
 	}
-	s.Statistics, s.Hold.Sharpe = nil, new(0.0) // an undefined one is null
+	// An undefined one is null.
+	s.Statistics = nil
+	s.Hold.Sharpe = new(0.0)
 	text, err := json.Marshal(s)
 	if err != nil || len(s.Trades) > 0 || strings.Contains(string(text), "null") {
 		t.Errorf("expected no trades and no null, found %s, %v", text, err)

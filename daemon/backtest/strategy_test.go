@@ -46,7 +46,8 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	c := configtest.New(t, config.Machine{}, strategySpec, configtest.Program(python, file))
 	var csv strings.Builder
 	csv.WriteString("ts_ms,price,quantity,taker_side\n")
-	random, price := rand.New(rand.NewPCG(1, 2)), 100_000
+	random := rand.New(rand.NewPCG(1, 2))
+	price := 100_000
 	for i := range ticks {
 		price = max(price+random.IntN(401)-200, 10_000)
 		if random.IntN(1000) > 2 { // now and then no price comes for some seconds

@@ -23,17 +23,23 @@ func newTrack(capital fixed.Value) track {
 // add takes the equity at the close of the candle that opens at ms.
 func (t *track) add(ms int64, equity float64) {
 	if !t.begun {
-		t.begun, t.firstMS = true, ms
+		t.begun = true
+		t.firstMS = ms
 	} else if day(ms) != day(t.lastMS) {
 		t.closed = t.closed.with(t.opened, t.equity)
 		t.opened = t.equity
 	}
-	t.lastMS, t.equity, t.peak = ms, equity, max(t.peak, equity)
+	t.lastMS = ms
+	t.equity = equity
+	t.peak = max(t.peak, equity)
 	t.drawdown = max(t.drawdown, 1-equity/t.peak)
 }
 
 // restart forgets the days before the last candle. They were the warm-up.
-func (t *track) restart() { t.firstMS, t.closed = t.lastMS, returns{} }
+func (t *track) restart() {
+	t.firstMS = t.lastMS
+	t.closed = returns{}
+}
 
 // returns includes the last day. spacingMS is the length of a candle.
 func (t *track) returns(spacingMS int64) returns {

@@ -37,7 +37,8 @@ func (p *simulatedUser) look(s *core.State, ms int64) {
 		return
 	}
 	if q.Incident != p.incident {
-		p.incident, p.since = q.Incident, ms
+		p.incident = q.Incident
+		p.since = ms
 	}
 	switch {
 	case p.pause == 0:

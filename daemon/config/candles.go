@@ -53,7 +53,8 @@ func NewCandleSource(exchange string, market v1alpha1.Market, interval time.Dura
 		if !strings.EqualFold(s.Exchange, exchange) {
 			continue
 		}
-		s.Market, s.Interval = string(market), interval
+		s.Market = string(market)
+		s.Interval = interval
 		return &s, agentspec.CheckCandleInterval(v1alpha1.Exchange(s.Exchange), s.Interval)
 	}
 	return nil, fmt.Errorf("exchange: expected Binance, Bitstamp, Coinbase or Kraken, got %q", exchange)
@@ -61,7 +62,8 @@ func NewCandleSource(exchange string, market v1alpha1.Market, interval time.Dura
 
 // setCandles sets the source of the strategy's bars.
 func (c *Config) setCandles(s *v1alpha1.TauDaemonSpec, source v1alpha1.CandleSource) (err error) {
-	c.market, c.candleExchange = s.Market, agentspec.CandleExchange(s)
+	c.market = s.Market
+	c.candleExchange = agentspec.CandleExchange(s)
 	for _, exchange := range append([]v1alpha1.Exchange{c.candleExchange}, s.Oracle.Exchanges...) {
 		if exchange != "" && !slices.Contains(c.Exchanges, string(exchange)) {
 			c.Exchanges = append(c.Exchanges, string(exchange))

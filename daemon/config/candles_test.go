@@ -25,14 +25,16 @@ func TestSourceOfCandles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		effective, symbol := agentspec.Effective(&td.Spec).Strategy.Candles, ""
+		effective := agentspec.Effective(&td.Spec).Strategy.Candles
+		symbol := ""
 		if s := cfg.Strategy.Candles; s != nil {
 			symbol = s.Symbol
 		}
 		if string(effective) != c.effective || symbol != c.symbol {
 			t.Errorf("%+v: got %q and %q", c, effective, symbol)
 		}
-		if td.Spec.Strategy.Candles = effective; config.Digest(td) != cfg.Digest {
+		td.Spec.Strategy.Candles = effective
+		if config.Digest(td) != cfg.Digest {
 			t.Errorf("%+v: want the same digest with the effective value in the spec", c)
 		}
 	}

@@ -47,7 +47,8 @@ func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 	at := func(day, minutes int) time.Time {
 		return time.Date(now.Year(), now.Month(), now.Day()+day, 0, minutes, 0, 0, h.Zone)
 	}
-	begin, end = at(day, h.From), at(day, h.To)
+	begin = at(day, h.From)
+	end = at(day, h.To)
 	if h.To <= h.From {
 		end = at(day+1, h.To)
 	}

@@ -74,7 +74,8 @@ func TestTradingHoursEndOnceADay(t *testing.T) {
 		h.To = (h.From + rapid.IntRange(120, 1320).Draw(t, "minutes")) % 1440 // a change of the clock is shorter than what is open or closed
 		const days = 14
 		at := time.Date(2026, time.Month(rapid.IntRange(1, 12).Draw(t, "month")), rapid.IntRange(1, 31).Draw(t, "day"), 0, 0, 0, 0, time.UTC)
-		ends, open := 0, h.Closed(at) == ""
+		ends := 0
+		open := h.Closed(at) == ""
 		for range days * 24 * 60 / 5 {
 			at = at.Add(5 * time.Minute)
 			now := h.Closed(at) == ""

@@ -15,7 +15,8 @@ const slack = "notifications: {receivers: [{format: Slack, secretRef: {name: hoo
 // TestNotificationsAreNoChangeOfSettings protects a position: under a tightened RiskPolicy, another
 // digest sells it.
 func TestNotificationsAreNoChangeOfSettings(t *testing.T) {
-	without, with := configtest.New(t, config.Machine{}, quantity), configtest.New(t, config.Machine{}, quantity, slack)
+	without := configtest.New(t, config.Machine{}, quantity)
+	with := configtest.New(t, config.Machine{}, quantity, slack)
 	if without.Digest != with.Digest || len(with.Resource.Spec.Notifications.Receivers) != 1 {
 		t.Errorf("expected the same digest, and a receiver for the pod, found %s, %s and %+v", without.Digest, with.Digest, with.Resource.Spec)
 	}
@@ -28,7 +29,8 @@ func TestAnEditorGetsNoCredentialThroughNotifications(t *testing.T) {
 		"notifications: {receivers: [{format: JSON, secretRef: {name: ../other}}]}": "spec.notifications.receivers[0].secretRef.name: must be",
 		"notifications: {heartbeat: {url: 'https:///s3cr3t'}}":                      "spec.notifications.heartbeat.url: must be",
 	} {
-		if found := rejection(config.Machine{}, quantity, spec); !strings.Contains(found, want) || strings.Contains(found, "s3cr3t") {
+		found := rejection(config.Machine{}, quantity, spec)
+		if !strings.Contains(found, want) || strings.Contains(found, "s3cr3t") {
 			t.Errorf("%s: expected %q and no token, found %s", spec, want, found)
 		}
 	}
@@ -44,7 +46,8 @@ func TestASecretHoldsAWholePrivateURL(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "hook", "notify-url"), []byte(url), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.CheckNotifications(); (err == nil) != valid || err != nil && strings.Contains(err.Error(), "s3cr3t") {
+		err := c.CheckNotifications()
+		if (err == nil) != valid || err != nil && strings.Contains(err.Error(), "s3cr3t") {
 			t.Errorf("%q: expected valid to be %t, and no token in an error, found %v", url, valid, err)
 		}
 	}

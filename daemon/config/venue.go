@@ -78,12 +78,15 @@ func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	case s.Mode != v1alpha1.ModeLive:
 	case s.Venue.Exchange() != nil:
 		e := s.Venue.Exchange()
-		v.Kind, v.Testnet, v.Live = e.Field, e.Testnet, newExchange(e, s.Market, m)
+		v.Kind = e.Field
+		v.Testnet = e.Testnet
+		v.Live = newExchange(e, s.Market, m)
 		if e.SecretRef != nil {
 			v.Secret = e.SecretRef.Name
 		}
 	case s.Venue.UniswapV2 != nil:
-		v.Kind, v.Live = "uniswapV2", newUniswapV2(s.Venue.UniswapV2, m)
+		v.Kind = "uniswapV2"
+		v.Live = newUniswapV2(s.Venue.UniswapV2, m)
 	}
 	return v
 }

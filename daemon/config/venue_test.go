@@ -44,8 +44,12 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		BuysFile: "/agent/data/test/live/buys.json",
 	}
 	tuned := pair
-	tuned.Router, tuned.BurnAddress, tuned.NativePrice = "0x11", "0xdEaD", fixed.MustParse("2500")
-	tuned.Confirmations, tuned.GasMarginBps, tuned.MaxGasPriceGwei = 2, 0, 7
+	tuned.Router = "0x11"
+	tuned.BurnAddress = "0xdEaD"
+	tuned.NativePrice = fixed.MustParse("2500")
+	tuned.Confirmations = 2
+	tuned.GasMarginBps = 0
+	tuned.MaxGasPriceGwei = 7
 	for spec, want := range map[string]config.LiveVenue{
 		onKraken: &config.ExchangeVenue{
 			Name: "kraken", Host: "api.kraken.com",
@@ -62,7 +66,8 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		expect(t, spec, c.Venue.Live, want)
 		expect(t, "mode", c.Mode, config.ModeLive)
 		expect(t, "the paper venue of a backtest", c.Venue.Paper, config.PaperVenue{})
-		if dry := configtest.New(t, config.Machine{}, spec, "mode: Paper"); dry.Venue.Live != nil || len(dry.Credentials()) > 0 {
+		dry := configtest.New(t, config.Machine{}, spec, "mode: Paper")
+		if dry.Venue.Live != nil || len(dry.Credentials()) > 0 {
 			t.Errorf("mode Paper: expected no live venue and no credential, found %+v", dry.Venue)
 		}
 	}

@@ -28,7 +28,8 @@ func TestFeesInCoinsAndInAnotherAssetAreBooked(t *testing.T) {
 
 func TestAnImpossibleFeeIsRefused(t *testing.T) {
 	for _, f := range []core.Fill{{Qty: 5, BaseFee: 5}, {Qty: 5, BaseFee: -1}, {Qty: 5, OtherFee: -1}} {
-		if _, err := core.ApplyOutcome(open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Partial, "0", f)); err == nil {
+		_, err := core.ApplyOutcome(open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Partial, "0", f))
+		if err == nil {
 			t.Errorf("expected an error for %+v", f)
 		}
 	}

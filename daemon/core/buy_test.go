@@ -58,7 +58,9 @@ func TestEachCheckAloneDeniesABuy(t *testing.T) {
 func TestTheFailureEchoIsReportedButLeftToTheSpecs(t *testing.T) {
 	c := allowed()
 	c.Echo = true
-	if hint, denied := c.blocked(), preTradeCheck(c); hint != reason.FailureEcho || denied != "" {
+	hint := c.blocked()
+	denied := preTradeCheck(c)
+	if hint != reason.FailureEcho || denied != "" {
 		t.Fatalf("expected the hint %s and no denial, found %q and %q", reason.FailureEcho, hint, denied)
 	}
 }
@@ -114,7 +116,9 @@ func TestOnlyTheLeaseOrAnOrderOfOursBlocksASell(t *testing.T) {
 		if why := sellBlocked(&s, &o); why != want {
 			t.Fatalf("%+v: expected %q, found %q", o, want, why)
 		}
-		if a, got := &o.Account, o.Account.Sellable(s.Position.Qty, fixed.One); got <= 0 || got > s.Position.Qty || a.Err == "" && a.Base > 0 && got > a.Base {
+		a := &o.Account
+		got := o.Account.Sellable(s.Position.Qty, fixed.One)
+		if got <= 0 || got > s.Position.Qty || a.Err == "" && a.Base > 0 && got > a.Base {
 			t.Fatalf("%+v: offered %s of %s", a, got, s.Position.Qty)
 		}
 	})

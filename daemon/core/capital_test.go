@@ -18,7 +18,11 @@ import (
 func funded(t testing.TB, edits ...func(*core.Params)) *world {
 	t.Helper()
 	p := ownStrategy()
-	p.Capital, p.TradeQty, p.Risk.MaxPositionQty, p.Risk.MaxDailyLossBps, p.CooldownTicks = 1000*one, 5*one, fixed.Max, 200, 0
+	p.Capital = 1000 * one
+	p.TradeQty = 5 * one
+	p.Risk.MaxPositionQty = fixed.Max
+	p.Risk.MaxDailyLossBps = 200
+	p.CooldownTicks = 0
 	for _, edit := range edits {
 		edit(&p)
 	}
@@ -28,7 +32,10 @@ func funded(t testing.TB, edits ...func(*core.Params)) *world {
 }
 
 func share(bps int64) func(*core.Params) {
-	return func(p *core.Params) { p.TradeQty, p.TradeShareBps = 0, bps }
+	return func(p *core.Params) {
+		p.TradeQty = 0
+		p.TradeShareBps = bps
+	}
 }
 
 // trade runs a tick that must submit an order, and fills it.
@@ -80,7 +87,8 @@ func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
 	}{{1000, true}, {500, true}, {1000, true}, {2000, false}, {1000, true}} {
 		w.setCapital(c.capital * one)
 		risk := w.tick(w.observe("96")).Facts.Risk
-		if pnl := w.pnl(); pnl.Today != -20*one || pnl.Total != -20*one || w.state.Peak != c.capital*one || risk.OK == c.breached {
+		pnl := w.pnl()
+		if pnl.Today != -20*one || pnl.Total != -20*one || w.state.Peak != c.capital*one || risk.OK == c.breached {
 			t.Fatalf("capital %d: expected a loss of 20 and breached = %t, found %+v, peak %s, %+v", c.capital, c.breached, pnl, w.state.Peak, risk)
 		}
 	}
@@ -98,7 +106,9 @@ func TestAReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.
 	if tick := w.trade("100", core.Sell); tick.Exit != reason.CapitalExceeded {
 		t.Fatalf("expected %s, found %s", reason.CapitalExceeded, explain.Tick(&tick))
 	}
-	if got, want := w.pnl().MaxLoss, fixed.MustParse("10.5"); got != want {
+	got := w.pnl().MaxLoss
+	want := fixed.MustParse("10.5")
+	if got != want {
 		t.Errorf("expected a maximum loss of %s, which is 2.1 %% of the old position, found %s", want, got)
 	}
 }
@@ -142,7 +152,8 @@ func TestMaxLossPerDay(t *testing.T) {
 }
 
 func TestTheSizeOfABuy(t *testing.T) {
-	fixedQty, cent := func(*core.Params) {}, one/100
+	fixedQty := func(*core.Params) {}
+	cent := one / 100
 	for name, c := range map[string]struct {
 		edit    func(*core.Params)
 		size    fixed.Value
@@ -176,14 +187,18 @@ func TestTheSizeOfABuy(t *testing.T) {
 		for _, pushed := range []bool{false, true} {
 			w := funded(t, c.edit)
 			o := w.observe("100")
-			if o.Account = c.account; o.Account.Quote == 0 {
+			o.Account = c.account
+			if o.Account.Quote == 0 {
 				o.Account.Quote = w.quote
 			}
-			if o.Proposal = (&core.Proposal{Want: core.Long, Size: c.size}); pushed {
-				o.Proposal, o.Pushed = nil, []core.Proposal{{Want: core.Long, ID: "a", Size: cent}, {Want: core.Long, ID: "b", Size: c.size}}
+			o.Proposal = (&core.Proposal{Want: core.Long, Size: c.size})
+			if pushed {
+				o.Proposal = nil
+				o.Pushed = []core.Proposal{{Want: core.Long, ID: "a", Size: cent}, {Want: core.Long, ID: "b", Size: c.size}}
 			}
 			d := w.tick(o)
-			if got := explain.Tick(new(core.NewTick(&o, &w.verdicts, &w.state, &d))); !strings.Contains(got, c.want) || !d.Healthy {
+			got := explain.Tick(new(core.NewTick(&o, &w.verdicts, &w.state, &d)))
+			if !strings.Contains(got, c.want) || !d.Healthy {
 				t.Errorf("%s: expected a healthy tick with %q, found %q, anomalies %+v", name, c.want, got, d.Anomalies)
 			}
 		}
@@ -191,7 +206,11 @@ func TestTheSizeOfABuy(t *testing.T) {
 }
 
 func TestAShareCompoundsAndNeverAddsToAPosition(t *testing.T) {
-	w := funded(t, share(10_000), func(p *core.Params) { p.Costs, p.Risk.Stops.ProfitBps, p.BurnShareBps = guard.Costs{}, 5000, 0 })
+	w := funded(t, share(10_000), func(p *core.Params) {
+		p.Costs = guard.Costs{}
+		p.Risk.Stops.ProfitBps = 5000
+		p.BurnShareBps = 0
+	})
 	w.trade("100", core.Buy)
 	if tick := w.long("120"); tick.Act != nil {
 		t.Fatalf("expected no order while a position is held, found %s", explain.Tick(&tick))
@@ -211,10 +230,14 @@ func TestTheWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
 			return fixed.Value(rapid.Int64Range(int64(least), int64(most)).Draw(t, name))
 		}
 		p := ownStrategy()
-		p.TradeQty, p.TradeShareBps, p.Risk.MaxPositionQty, p.Capital = 0, 10_000, fixed.Max, draw("capital", 100*one, 1_000_000*one)
+		p.TradeQty = 0
+		p.TradeShareBps = 10_000
+		p.Risk.MaxPositionQty = fixed.Max
+		p.Capital = draw("capital", 100*one, 1_000_000*one)
 		p.Costs = guard.Costs{FeeBpsBuy: int64(draw("fee", 0, 5000)), SlippageBps: int64(draw("slippage", 0, 5000)), Gas: draw("gas", 0, 50*one)}
 		price := draw("price", one/100, 100_000*one)
-		s, o := core.ApplyBoot(core.State{}, &core.Boot{Params: p}), (&world{quote: p.Capital}).observe(price.String())
+		s := core.ApplyBoot(core.State{}, &core.Boot{Params: p})
+		o := (&world{quote: p.Capital}).observe(price.String())
 		f := core.Assess(&p, &s, &o)
 		cost, _ := guard.BuyCost(p.Costs, f.BuyQty, price)
 		more, _ := guard.BuyCost(p.Costs, f.BuyQty+1, price)

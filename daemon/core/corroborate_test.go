@@ -35,9 +35,13 @@ func TestOneReadingBeginsAnExitOnlyWithTwoWitnesses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := ownStrategy()
-			p.Risk.Stops.LossBps, p.Risk.Stops.ProfitBps, p.Pool = 300, 500, c.pool
+			p.Risk.Stops.LossBps = 300
+			p.Risk.Stops.ProfitBps = 500
+			p.Pool = c.pool
 			w := holder(t, p)
-			p.Freshness.MinQuorum, p.Freshness.MaxAgeMS, p.HeldMaxAgeMS = len(c.sources)/2+1, slices.Repeat([]int64{5000}, len(c.sources)), nil
+			p.Freshness.MinQuorum = len(c.sources)/2 + 1
+			p.Freshness.MaxAgeMS = slices.Repeat([]int64{5000}, len(c.sources))
+			p.HeldMaxAgeMS = nil
 			r := core.Reading{MS: w.observe("100").MS, Bid: fixed.MustParse(c.bid)}
 			for _, price := range c.sources {
 				r.Quotes = append(r.Quotes, guard.Quote{Price: fixed.MustParse(price), Published: r.MS, Received: r.MS})

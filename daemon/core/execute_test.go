@@ -18,17 +18,22 @@ func TestBreachesAgreesWithCheck(t *testing.T) {
 		near := func(v fixed.Value, name string) fixed.Value {
 			return v / 100 * fixed.Value(rapid.Int64Range(80, 120).Draw(t, name))
 		}
-		p, s := w.params, w.state
+		p := w.params
+		s := w.state
 		p.Risk.Stops = guard.StopLimits{LossBps: bps("loss"), TrailingBps: bps("trailing"), ProfitBps: bps("profit")}
-		p.Risk.MaxDailyLossBps, p.Risk.MaxDrawdownBps = bps("daily"), 500+bps("drawdown")
-		s.Position.High, s.Peak = near(s.Position.Entry, "high"), near(s.Peak, "peak")
-		s.DayStart.Equity, s.DayStart.Last = near(s.DayStart.Last, "day"), near(s.DayStart.Last, "last")
+		p.Risk.MaxDailyLossBps = bps("daily")
+		p.Risk.MaxDrawdownBps = 500 + bps("drawdown")
+		s.Position.High = near(s.Position.Entry, "high")
+		s.Peak = near(s.Peak, "peak")
+		s.DayStart.Equity = near(s.DayStart.Last, "day")
+		s.DayStart.Last = near(s.DayStart.Last, "last")
 		s.DayStart.Day -= rapid.Int64Range(0, 1).Draw(t, "days")
 		price := near(s.Position.Entry, "price")
 		o := w.observe(price.String())
 		r := core.Reading{MS: o.MS, Quotes: o.Quotes, Overnight: rapid.Bool().Draw(t, "overnight")}
 		found := core.Check(&p, &s, r)
-		fresh, want := found.Fresh, found.Breach
+		fresh := found.Fresh
+		want := found.Breach
 		if got := s.Breaches(&p, price, r.MS, r.Overnight); got != want || !fresh.OK {
 			t.Fatalf("at %s: expected %t, found %t; fresh: %t", price, want, got, fresh.OK)
 		}

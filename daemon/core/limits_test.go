@@ -114,7 +114,8 @@ func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
 			w.long("100")
 			w.settle(core.Filled, one)
 			gap(w)
-			if tick := w.long("89"); tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
+			tick := w.long("89")
+			if tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
 				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, explain.Tick(&tick))
 			}
 		})

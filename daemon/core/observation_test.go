@@ -9,7 +9,8 @@ import (
 func TestACloneOfAnObservationOutlivesTheNextTick(t *testing.T) {
 	o := core.Observation{Proposal: &core.Proposal{Want: core.Long}, Candles: &core.Candles{Stale: true}}
 	clone := o.Clone()
-	*o.Proposal, *o.Candles = core.Proposal{}, core.Candles{}
+	*o.Proposal = core.Proposal{}
+	*o.Candles = core.Candles{}
 	if clone.Proposal.Want != core.Long || !clone.Candles.Stale {
 		t.Errorf("want a long on a stale candle, got %+v on %+v", clone.Proposal, clone.Candles)
 	}

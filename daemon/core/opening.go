@@ -39,7 +39,9 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 func (o *Opening) apply(before *State, halt string) State {
 	books := Books{Accounts: o.Accounts, Open: o.Open, Fallback: o.Fallback, Policy: before.Policy, Tick: o.Tick, LastPrice: o.LastPrice}
 	s := books.State()
-	s.Config, s.Specs, s.Admitted = before.Config, before.Specs, before.Admitted
+	s.Config = before.Config
+	s.Specs = before.Specs
+	s.Admitted = before.Admitted
 	s.Journal = rules.Incomplete(o.MS)
 	s.haltItself(halt)
 	return s

@@ -44,7 +44,8 @@ func TestTheMoveLimit(t *testing.T) {
 
 func TestAMoveBeyondTheLimitNeitherSellsNorHidesAStop(t *testing.T) {
 	p := ownStrategy()
-	p.MaxMoveBps, p.Risk.Stops.LossBps = 500, 1000
+	p.MaxMoveBps = 500
+	p.Risk.Stops.LossBps = 1000
 	w := holder(t, p)
 	if tick := w.long("93"); tick.Act != nil || !tick.Healthy {
 		t.Fatalf("expected the position to be kept: %s", explain.Tick(&tick))
@@ -87,11 +88,14 @@ func TestTheClockSkewGate(t *testing.T) {
 					ahead = c.source0
 				}
 				if ahead != none {
-					o.Quotes[i].Server, o.Quotes[i].Asked = o.MS+ahead, o.MS
+					o.Quotes[i].Server = o.MS + ahead
+					o.Quotes[i].Asked = o.MS
 				}
 			}
 			if c.venue != none {
-				o.Account.Server, o.Account.Asked, o.Account.Received = o.MS+c.venue, o.MS, o.MS
+				o.Account.Server = o.MS + c.venue
+				o.Account.Asked = o.MS
+				o.Account.Received = o.MS
 			}
 			d := w.tick(o)
 			if codes(d.Facts.Warnings) != c.want || d.Facts.Fresh.OK != c.wantFresh {

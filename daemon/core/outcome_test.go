@@ -116,7 +116,8 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 
 func TestANewPositionBeginsANewTrade(t *testing.T) {
 	s := open(core.Buy, "1", "100")
-	s.TradePnL, s.RealizedPnL = val("9"), val("9")
+	s.TradePnL = val("9")
+	s.RealizedPnL = val("9")
 	got, err := core.ApplyOutcome(s, outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")))
 	if err != nil || got.TradePnL != 0 || got.RealizedPnL != val("9") {
 		t.Fatalf("%+v %v", got, err)
@@ -189,7 +190,8 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 
 func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T) {
 	tooRich := open(core.Buy, "1", "100")
-	tooRich.Position, tooRich.Cash = core.Position{Qty: 1, Cost: fixed.Max, Entry: 1}, 0
+	tooRich.Position = core.Position{Qty: 1, Cost: fixed.Max, Entry: 1}
+	tooRich.Cash = 0
 	poor := open(core.Burn, "1", "0")
 	poor.Cash = fixed.Min
 	other := func(change func(*core.Outcome)) *core.Outcome {
@@ -309,13 +311,15 @@ func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
-	sell, cash := *w.state.Open, w.state.Cash
+	sell := *w.state.Open
+	cash := w.state.Cash
 	next, err := core.ApplyOutcome(w.state,
 		&core.Outcome{Intent: sell.Seq, ID: sell.ID, Side: core.Sell, Result: core.Filled, Fills: []core.Fill{{Qty: one, Price: val("999100")}}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.state, w.base = next, 0
+	w.state = next
+	w.base = 0
 	if got := next.Cash - cash; got != val("121") { // a tenth above 110
 		t.Errorf("expected proceeds of at most 121, found %s", got)
 	}
@@ -345,7 +349,8 @@ func TestAFillIsBookedAtNoBetterThanTheBestPrice(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := holding(c.side, "1", "100")
-			s.Open.Best, s.Cash = val(c.best), val("1000")
+			s.Open.Best = val(c.best)
+			s.Cash = val("1000")
 			if c.side == core.Buy {
 				s = open(c.side, "1", "100")
 				s.Open.Best = val(c.best)

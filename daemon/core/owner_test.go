@@ -57,7 +57,8 @@ func TestNoRuleDelaysAnExit(t *testing.T) {
 		ruled.params.OwnerRules = rapid.SliceOfN(rapid.SampledFrom(someRules), 1, 3).Draw(r, "rules")
 		for plain.state.Exit == "" && ruled.state.Exit == "" {
 			o := plain.observe(rapid.SampledFrom([]string{"100", "99.5", "99", "97", "102", ""}).Draw(r, "price"))
-			want, got := plain.tick(o).Action, ruled.tick(o).Action
+			want := plain.tick(o).Action
+			got := ruled.tick(o).Action
 			if want != nil && (got == nil || got.Qty != want.Qty || got.Limit > want.Limit) {
 				r.Fatalf("want %+v, got %+v", want, got)
 			}

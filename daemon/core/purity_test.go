@@ -224,7 +224,8 @@ func (c *checker) inexact(e ast.Expr) {
 func (c *checker) call(n *ast.CallExpr) {
 	switch f := n.Fun.(type) {
 	case *ast.Ident:
-		if _, builtin := c.info.Uses[f].(*types.Builtin); builtin && slices.Contains([]string{"clear", "delete", "copy"}, f.Name) {
+		_, builtin := c.info.Uses[f].(*types.Builtin)
+		if builtin && slices.Contains([]string{"clear", "delete", "copy"}, f.Name) {
 			c.written(n.Args[0])
 		}
 	case *ast.SelectorExpr:

@@ -62,7 +62,9 @@ const maxResolved = 8
 // Outcome returns the result and the new fills that r states for the order. The error names the
 // first value that the order cannot have produced.
 func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
-	total, booked, whole := r.Total, order.Booked, order.Qty+order.Booked.Qty
+	total := r.Total
+	booked := order.Booked
+	whole := order.Qty + order.Booked.Qty
 	switch {
 	case total == Fill{} && booked.Qty == 0:
 		return Cancelled, nil, nil
@@ -98,7 +100,8 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 		return result, nil, nil
 	}
 	if booked.Qty > 0 {
-		if rest.Price, err = fixed.MulDiv(stated.Notional-booked.Notional, fixed.One, rest.Qty, fixed.Floor); err != nil || rest.Price <= 0 {
+		rest.Price, err = fixed.MulDiv(stated.Notional-booked.Notional, fixed.One, rest.Qty, fixed.Floor)
+		if err != nil || rest.Price <= 0 {
 			return "", nil, fmt.Errorf("price must be the average of all fills, of which %s for %s are booked, got %s",
 				booked.Qty, booked.Notional, total.Price)
 		}
@@ -123,9 +126,13 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 	}
 	stated, _ := Booked{}.with(order.Side, fills) // Outcome has checked it for overflow
 	held := s.Position.Qty
-	least, most, left := held, held+order.Qty, held+stated.Qty-stated.BaseFee
+	least := held
+	most := held + order.Qty
+	left := held + stated.Qty - stated.BaseFee
 	if order.Side == Sell {
-		least, most, left = max(held-order.Qty, 0), held, max(held-stated.Qty-stated.BaseFee, 0)
+		least = max(held-order.Qty, 0)
+		most = held
+		left = max(held-stated.Qty-stated.BaseFee, 0)
 	}
 	shown := min(max(account.Base-s.Foreign.Qty, least), most)
 	// Allow 1 % of the order for a fee in coins that the venue has not reported.
@@ -162,7 +169,8 @@ func (r *ResolvedOrder) Contradiction(result Result, fills []Fill) string {
 		found.Qty = r.Action.Qty
 	}
 	stated, _ := Booked{}.with(r.Action.Side, []Fill{r.Total}) // Outcome has checked it for overflow
-	if diff := found.Notional - stated.Notional; err == nil && found.Qty == stated.Qty && max(diff, -diff) <= stated.Notional/100 {
+	diff := found.Notional - stated.Notional
+	if err == nil && found.Qty == stated.Qty && max(diff, -diff) <= stated.Notional/100 {
 		return ""
 	}
 	return fmt.Sprintf("the venue reports that %s %s executed %s for %s, but %s stated %s for %s", r.Action.Side, r.ID, found.Qty,
@@ -220,9 +228,11 @@ func (s *State) markVerified(id string, reported *Booked) error {
 	if reported.Qty != r.Booked.Qty {
 		gain = min(gain, 0)
 	}
-	cash, realized := m.add(s.Cash, gain), m.add(s.RealizedPnL, gain)
+	cash := m.add(s.Cash, gain)
+	realized := m.add(s.RealizedPnL, gain)
 	if m.err == nil {
-		s.Cash, s.RealizedPnL = cash, realized
+		s.Cash = cash
+		s.RealizedPnL = realized
 	}
 	return m.err
 }

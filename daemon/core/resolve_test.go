@@ -16,7 +16,8 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 	stop := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Reference: n("97"), Trigger: n("97")}}
 	burn := core.Intent{Action: core.Action{Side: core.Burn, Qty: n("2")}}
 	half := buy
-	half.Qty, half.Booked = n("1"), core.Booked{Qty: n("1"), Notional: n("99"), Fee: n("0.1")}
+	half.Qty = n("1")
+	half.Booked = core.Booked{Qty: n("1"), Notional: n("99"), Fee: n("0.1")}
 	for _, c := range []struct {
 		order                 core.Intent
 		qty, price, fee, want string
@@ -80,7 +81,8 @@ func TestAResolutionMustFitTheBalance(t *testing.T) {
 		if c.side == core.Sell {
 			s.Position.Qty = n("2")
 		}
-		order, fills := &core.Intent{Action: core.Action{Side: c.side, Qty: n("2")}}, []core.Fill{{Qty: n(c.qty), BaseFee: n(c.baseFee)}}
+		order := &core.Intent{Action: core.Action{Side: c.side, Qty: n("2")}}
+		fills := []core.Fill{{Qty: n(c.qty), BaseFee: n(c.baseFee)}}
 		if err := s.CheckBalance(order, fills, &core.Account{Base: n(c.balance)}); (err == nil) != c.fits {
 			t.Errorf("%+v: got %v", c, err)
 		}
@@ -98,7 +100,8 @@ func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
 			Resolution: core.Resolution{ID: "id"}, Action: core.Action{Side: core.Sell}, Booked: core.Booked{Qty: one, Notional: 100 * one},
 		}}
 		o := w.observe("100")
-		o.Verified, o.Reported = "id", &core.Booked{Qty: c.qty * one, Notional: c.notional * one}
+		o.Verified = "id"
+		o.Reported = &core.Booked{Qty: c.qty * one, Notional: c.notional * one}
 		if w.tick(o); w.state.RealizedPnL != c.gain*one || w.state.Cash != w.state.Capital+c.gain*one {
 			t.Errorf("%+v: got a PnL of %s and cash of %s", c, w.state.RealizedPnL, w.state.Cash)
 		}

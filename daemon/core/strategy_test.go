@@ -55,7 +55,8 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := ownStrategy()
-			p.Strategy.SilentTicks, p.Risk.Stops.LossBps = c.silent, 1000
+			p.Strategy.SilentTicks = c.silent
+			p.Risk.Stops.LossBps = 1000
 			var s core.State
 			if c.held {
 				s.Position = core.Position{Qty: one, Entry: fixed.MustParse("100"), Cost: fixed.MustParse("100")}
@@ -63,8 +64,10 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 			w := newWorld(t, p)
 			for i, step := range c.steps {
 				o := w.observe(step.price)
-				if o.Proposal = step.proposal; o.Proposal != nil && o.Proposal.ID != "" {
-					o.Pushed, o.Proposal = []core.Proposal{*o.Proposal}, nil
+				o.Proposal = step.proposal
+				if o.Proposal != nil && o.Proposal.ID != "" {
+					o.Pushed = []core.Proposal{*o.Proposal}
+					o.Proposal = nil
 				}
 				f := core.Assess(&p, &s, &o)
 				if f.Want != step.want {
@@ -90,7 +93,8 @@ func TestALongBuysAndAFlatSells(t *testing.T) {
 		t.Fatalf("expected a buy, found %+v, denied %q", d.Action, d.Denied)
 	}
 	w.settle(core.Filled, one)
-	if d := propose(wants(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != reason.StrategyFlat {
+	d := propose(wants(core.Flat))
+	if d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != reason.StrategyFlat {
 		t.Fatalf("expected a sell by the strategy, found %+v, denied %q", d.Action, d.Denied)
 	}
 }
@@ -135,7 +139,8 @@ func TestTradesOfADayAreLimited(t *testing.T) {
 	buys := func() (n int) {
 		for i := range 30 {
 			o := w.observe("100")
-			if o.Proposal = wants(core.Long); i%2 == 1 {
+			o.Proposal = wants(core.Long)
+			if i%2 == 1 {
 				o.Proposal = wants(core.Flat)
 			}
 			if d := w.tick(o); d.Action != nil {
@@ -176,7 +181,8 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 		for range ticks {
 			o := w.observe(price)
 			o.Proposal = wants(core.Long)
-			o.Events, events = events, nil
+			o.Events = events
+			events = nil
 			if d := w.tick(o); d.Action != nil {
 				did = append(did, string(d.Action.Side)+": "+string(d.Action.Reason))
 				w.settle(core.Filled, one)

@@ -75,11 +75,15 @@ func Meaning(c core.Code) string { return cmp.Or(anomalies[c].meaning, string(c)
 
 // Source returns why price source i is excluded at nowMS, or "" if its price is fresh.
 func Source(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {
-	c, age := l.WhyStale(i, q, nowMS), q.AgeMS(nowMS)
+	c := l.WhyStale(i, q, nowMS)
+	age := q.AgeMS(nowMS)
 	var v values
-	v.Detail, v.Args.Measured, v.Args.Threshold = q.Err, max(age, -age), l.MaxAgeMS[i]
+	v.Detail = q.Err
+	v.Args.Measured = max(age, -age)
+	v.Args.Threshold = l.MaxAgeMS[i]
 	if c == reason.SourceClockSkew {
-		v.Args.Measured, v.Args.Threshold = q.Clock().AheadMS(), l.MaxSkewMS
+		v.Args.Measured = q.Clock().AheadMS()
+		v.Args.Threshold = l.MaxSkewMS
 	}
 	return v.reason(c)
 }
@@ -244,9 +248,11 @@ func minimum(l *core.Lot, qty fixed.Value) string {
 // cents: 9,598.22, 100.803 or 0.000123457.
 func amount(v fixed.Value) string {
 	v = v.Rounded()
-	sign, n := "", uint64(v)
+	sign := ""
+	n := uint64(v)
 	if v < 0 {
-		sign, n = "-", -n
+		sign = "-"
+		n = -n
 	}
 	const scale = uint64(fixed.Scale)
 	whole := strconv.FormatUint(n/scale, 10)

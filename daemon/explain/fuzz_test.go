@@ -23,7 +23,8 @@ func FuzzRecordBody(f *testing.F) {
 			first[rec.Kind] = string(rec.Body())
 		}
 	}
-	boot, tick := first[ledger.KindBoot], first[ledger.KindTick]
+	boot := first[ledger.KindBoot]
+	tick := first[ledger.KindTick]
 	for _, body := range []string{tick, `{}`, `{"obs":{}}`, `{"facts":{}}`, `{"obs":{},"facts":{},"act":{},"fallback":{}}`} {
 		f.Add(boot, body)
 	}

@@ -53,12 +53,19 @@ func describeRules(all []rules.Verdict) string {
 // minute formats a Unix time in milliseconds, such as "2000-02-24 00:00". A pure package cannot import
 // time, so this is Howard Hinnant's civil_from_days, whose years begin in March.
 func minute(ms int64) string {
-	const epochDays, daysPerEra, dayMinutes = 719_468, 146_097, 24 * 60
+	const (
+		epochDays  = 719_468
+		daysPerEra = 146_097
+		dayMinutes = 24 * 60
+	)
 	minutes := (ms + epochDays*dayMinutes*60_000) / 60_000
-	era, dayOfEra := minutes/dayMinutes/daysPerEra, minutes/dayMinutes%daysPerEra
+	era := minutes / dayMinutes / daysPerEra
+	dayOfEra := minutes / dayMinutes % daysPerEra
 	yearOfEra := (dayOfEra - dayOfEra/1460 + dayOfEra/36_524 - dayOfEra/146_096) / 365
 	dayOfYear := dayOfEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
 	sinceMarch := (5*dayOfYear + 2) / 153
-	year, month, day := era*400+yearOfEra+sinceMarch/10, (sinceMarch+2)%12+1, dayOfYear-(153*sinceMarch+2)/5+1
+	year := era*400 + yearOfEra + sinceMarch/10
+	month := (sinceMarch+2)%12 + 1
+	day := dayOfYear - (153*sinceMarch+2)/5 + 1
 	return fmt.Sprintf("%04d-%02d-%02d %02d:%02d", year, month, day, minutes/60%24, minutes%60)
 }

@@ -20,7 +20,9 @@ func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
 
 func TestMinuteAgreesWithPackageTime(t *testing.T) {
 	for ms := int64(0); ms < 5e12; ms += 80_000_001 {
-		if got, want := minute(ms), time.UnixMilli(ms).UTC().Format("2006-01-02 15:04"); got != want {
+		got := minute(ms)
+		want := time.UnixMilli(ms).UTC().Format("2006-01-02 15:04")
+		if got != want {
 			t.Fatalf("%d: expected %s, found %s", ms, want, got)
 		}
 	}

@@ -13,10 +13,13 @@ import (
 
 func TestABreachedLimitIsReportedWithoutABuySignal(t *testing.T) {
 	facts := core.Facts{Want: core.Keep, Affordable: true, Cooldown: true}
-	facts.Fresh.OK, facts.Risk.Reason = true, reason.MaxDailyLoss
+	facts.Fresh.OK = true
+	facts.Risk.Reason = reason.MaxDailyLoss
 	obs := core.Observation{Lease: core.LeaseHeld, Proposal: &core.Proposal{Want: core.Keep}}
 	tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: facts.EntryBlocked(&core.State{}, &obs)}
-	if why, want := explain.Tick(&tick), "nothing was bought: risk limit: daily loss"; !strings.HasSuffix(why, want) {
+	why := explain.Tick(&tick)
+	want := "nothing was bought: risk limit: daily loss"
+	if !strings.HasSuffix(why, want) {
 		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
 	}
 }
@@ -58,7 +61,9 @@ func TestAmountsAreRoundedForDisplay(t *testing.T) {
 }
 
 func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
-	if r, m := explain.Reason("New"), explain.Meaning("New"); r != "New" || m != "New" {
+	r := explain.Reason("New")
+	m := explain.Meaning("New")
+	if r != "New" || m != "New" {
 		t.Errorf("expected the code itself, found %q and %q", r, m)
 	}
 }
@@ -66,7 +71,9 @@ func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
 func TestATickNamesItsWarnings(t *testing.T) {
 	facts := core.Facts{Want: core.Keep, Warnings: []core.Anomaly{{Code: core.DiskLow, Detail: "3 MiB free"}}}
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Position: fixed.One}
-	if why, want := explain.Tick(&tick), "the position of 1 is held; warning DiskLow: 3 MiB free"; !strings.HasSuffix(why, want) {
+	why := explain.Tick(&tick)
+	want := "the position of 1 is held; warning DiskLow: 3 MiB free"
+	if !strings.HasSuffix(why, want) {
 		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
 	}
 }

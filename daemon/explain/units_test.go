@@ -9,7 +9,8 @@ import (
 )
 
 func TestAmountsHaveTheirCurrencyIfItIsKnown(t *testing.T) {
-	eth, none := explain.UnitsOf("ETH/USD"), explain.UnitsOf("")
+	eth := explain.UnitsOf("ETH/USD")
+	none := explain.UnitsOf("")
 	stop := core.Step{Tick: 1, Act: &core.Action{Qty: fixed.One, Trigger: 1920 * fixed.One}}
 	for _, c := range [][2]string{
 		{eth.Money("9598.21544"), "9,598.22 USD"}, {eth.Money("-61.4"), "-61.40 USD"}, {eth.Money("-999.995"), "-1,000 USD"},

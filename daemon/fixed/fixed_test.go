@@ -49,7 +49,10 @@ func compareWithReference(t testing.TB, cases int) {
 	random := rand.New(rand.NewPCG(1, 2))
 	overflows := 0
 	for range cases {
-		a, b, c, r := edgy(random), edgy(random), edgy(random), roundings[random.IntN(len(roundings))]
+		a := edgy(random)
+		b := edgy(random)
+		c := edgy(random)
+		r := roundings[random.IntN(len(roundings))]
 		got, gotErr := MulDiv(a, b, c, r)
 		want, wantErr := reference(a, b, c, r)
 		if got != want || !errors.Is(gotErr, wantErr) {
@@ -81,7 +84,8 @@ func BenchmarkTenMillion(b *testing.B) {
 }
 
 func BenchmarkMulDiv(b *testing.B) {
-	price, quantity := MustParse("1455.22"), MustParse("10.5")
+	price := MustParse("1455.22")
+	quantity := MustParse("10.5")
 	for b.Loop() {
 		if _, err := price.Mul(quantity, Floor); err != nil {
 			b.Fatal(err)
@@ -138,7 +142,8 @@ func TestOverflowIsAnErrorNeverAWrap(t *testing.T) {
 }
 
 func TestArithmeticOfATrade(t *testing.T) {
-	price, quantity := MustParse("1455.22"), MustParse("10")
+	price := MustParse("1455.22")
+	quantity := MustParse("10")
 	notional, err := price.Mul(quantity, Floor)
 	if err != nil || notional != MustParse("14552.2") {
 		t.Fatalf("notional: expected 14552.2, found %v, %v", notional, err)
@@ -158,7 +163,8 @@ func anyValue() *rapid.Generator[Value] {
 
 func TestSumsAgreeWithArbitraryPrecision(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := anyValue().Draw(t, "a"), anyValue().Draw(t, "b")
+		a := anyValue().Draw(t, "a")
+		b := anyValue().Draw(t, "b")
 		check := func(name string, got Value, err error, want *big.Int) {
 			if !want.IsInt64() {
 				if !errors.Is(err, ErrOverflow) {
@@ -170,7 +176,8 @@ func TestSumsAgreeWithArbitraryPrecision(t *testing.T) {
 				t.Fatalf("%s: expected %v, found %d, %v", name, want, got, err)
 			}
 		}
-		x, y := big.NewInt(int64(a)), big.NewInt(int64(b))
+		x := big.NewInt(int64(a))
+		y := big.NewInt(int64(b))
 		sum, err := a.Add(b)
 		check("sum", sum, err, new(big.Int).Add(x, y))
 		difference, err := a.Sub(b)

@@ -88,11 +88,13 @@ const farExponent = 1 << 40
 func split(text string) (n number, ok bool) {
 	rest, negative := strings.CutPrefix(text, "-")
 	n.negative = negative
-	if n.whole, rest = digits(rest); n.whole == "" {
+	n.whole, rest = digits(rest)
+	if n.whole == "" {
 		return n, false
 	}
 	if after, point := strings.CutPrefix(rest, "."); point {
-		if n.fraction, rest = digits(after); n.fraction == "" {
+		n.fraction, rest = digits(after)
+		if n.fraction == "" {
 			return n, false
 		}
 	}
@@ -103,9 +105,11 @@ func split(text string) (n number, ok bool) {
 		return n, false
 	}
 	n.hasExponent = true
-	sign, rest := 1, rest[1:]
+	sign := 1
+	rest = rest[1:]
 	if after, minus := strings.CutPrefix(rest, "-"); minus {
-		sign, rest = -1, after
+		sign = -1
+		rest = after
 	} else {
 		rest = strings.TrimPrefix(rest, "+")
 	}
@@ -140,7 +144,8 @@ func (n number) value(truncate bool) (Value, error) {
 		if !truncate && strings.Trim(mantissa[kept:], "0") != "" {
 			return 0, ErrPrecision
 		}
-		mantissa, shift = mantissa[:kept], 0
+		mantissa = mantissa[:kept]
+		shift = 0
 	}
 	if mantissa == "" {
 		return 0, nil
@@ -194,12 +199,14 @@ func (v Value) append(b []byte) []byte {
 	}
 	units := magnitude(v)
 	b = strconv.AppendUint(b, units/Scale, 10)
-	fraction, scale := units%Scale, uint64(Scale)
+	fraction := units % Scale
+	scale := uint64(Scale)
 	if fraction == 0 {
 		return b
 	}
 	for fraction%10 == 0 {
-		fraction, scale = fraction/10, scale/10
+		fraction = fraction / 10
+		scale = scale / 10
 	}
 	// Adding scale keeps the leading zeros, behind a 1 that the point then replaces.
 	point := len(b)

@@ -37,7 +37,8 @@ func provenFrom(l *coordinationv1.Lease) int64 {
 		return w.Size
 	}
 	var before v1alpha1.Report
-	if err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &before); err != nil || before.Ledger == nil {
+	err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &before)
+	if err != nil || before.Ledger == nil {
 		return 0
 	}
 	return before.Ledger.Size

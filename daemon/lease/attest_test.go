@@ -290,8 +290,10 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		{41, v1alpha1.MaxBooksBytes, false, long},
 	} {
 		r := longest()
-		r.Proof.Hashes, r.Books = r.Proof.Hashes[:c.hashes], strings.Repeat("b", c.books)
-		r.Decision, r.FreshSources = long, long
+		r.Proof.Hashes = r.Proof.Hashes[:c.hashes]
+		r.Books = strings.Repeat("b", c.books)
+		r.Decision = long
+		r.FreshSources = long
 		s, err := encode(r)
 		var got v1alpha1.Report
 		if err == nil {

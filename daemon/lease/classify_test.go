@@ -26,7 +26,10 @@ func TestClassify(t *testing.T) {
 		return me
 	}
 	holding := process(func(me *self) { me.epoch = 7 })
-	reporting := process(func(me *self) { me.epoch, me.onlyReports = 7, true })
+	reporting := process(func(me *self) {
+		me.epoch = 7
+		me.onlyReports = true
+	})
 	lease := func(holder string, epoch, seconds int32, annotations ...string) *coordinationv1.Lease {
 		l := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseTransitions: &epoch,
 			LeaseDurationSeconds: &seconds}}
@@ -37,7 +40,10 @@ func TestClassify(t *testing.T) {
 		}
 		return l
 	}
-	const mark, epoch = v1alpha1.AnnotationReleased, v1alpha1.AnnotationEpoch
+	const (
+		mark  = v1alpha1.AnnotationReleased
+		epoch = v1alpha1.AnnotationEpoch
+	)
 	orphan := lease("", 6, 30, mark, "6")
 	orphan.OwnerReferences = nil
 	heldOrphan := lease("pod/boot2", 7, 30)
@@ -95,7 +101,8 @@ func TestClassify(t *testing.T) {
 			if got.outcome != c.want || got.after != c.after {
 				t.Errorf("expected outcome %d after %v, found %d after %v (%s)", c.want, c.after, got.outcome, got.after, got.why)
 			}
-			if says := got.why != ""; says != (c.want == leaseContested || c.want == leaseOrphaned || c.want == leasePreempted) {
+			says := got.why != ""
+			if says != (c.want == leaseContested || c.want == leaseOrphaned || c.want == leasePreempted) {
 				t.Errorf("expected a reason only for who must wait or give way, found %q", got.why)
 			}
 		})

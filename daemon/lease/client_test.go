@@ -33,7 +33,8 @@ func serve(t *testing.T, c *cluster, token func() string) *rest.Config {
 		w.Header().Set("Content-Type", "application/json")
 		if err != nil {
 			s := err.(apierrors.APIStatus).Status()
-			s.Kind, s.APIVersion = "Status", "v1"
+			s.Kind = "Status"
+			s.APIVersion = "v1"
 			w.WriteHeader(int(s.Code))
 			_ = json.NewEncoder(w).Encode(s)
 			return

@@ -55,7 +55,8 @@ func TestEncodedReportFitsAndKeepsAllButItsMessage(t *testing.T) {
 		case !cut && out.Message != "", !strings.HasPrefix(in.Message, kept):
 			t.Fatalf("expected a beginning of the message and …, found %q", out.Message)
 		}
-		out.Message, in.Message = "", ""
+		out.Message = ""
+		in.Message = ""
 		if !reflect.DeepEqual(out, in) {
 			t.Fatalf("got %+v, want %+v", out, in)
 		}
@@ -103,8 +104,11 @@ func TestUrgent(t *testing.T) {
 		})
 	}
 	t.Run("a drained position that is flat is", func(t *testing.T) {
-		a, b := base, base
-		a.Draining, b.Draining, b.Position.Quantity = true, true, "0"
+		a := base
+		b := base
+		a.Draining = true
+		b.Draining = true
+		b.Position.Quantity = "0"
 		if !urgent(&a, b) {
 			t.Error("got false")
 		}
@@ -112,8 +116,10 @@ func TestUrgent(t *testing.T) {
 	t.Run("a new position is, in mode Live only", func(t *testing.T) {
 		flat := base
 		flat.Position.Quantity = "0"
-		onPaper, holding := urgent(&flat, base), base
-		flat.Preflight, holding.Preflight = v1alpha1.PreflightPassed, v1alpha1.PreflightPassed
+		onPaper := urgent(&flat, base)
+		holding := base
+		flat.Preflight = v1alpha1.PreflightPassed
+		holding.Preflight = v1alpha1.PreflightPassed
 		if live := urgent(&flat, holding); onPaper || !live {
 			t.Errorf("got %v on paper and %v in mode Live", onPaper, live)
 		}

@@ -66,7 +66,9 @@ func newCluster() *cluster {
 // create makes the Lease as the operator does: owned, with the last epoch, and held by nobody.
 func (c *cluster) create(epoch int32) {
 	c.edit(func(l *coordinationv1.Lease) {
-		l.Name, l.Namespace, l.Spec.LeaseTransitions = "eth-usd-taud", "trading", &epoch
+		l.Name = "eth-usd-taud"
+		l.Namespace = "trading"
+		l.Spec.LeaseTransitions = &epoch
 		l.OwnerReferences = []metav1.OwnerReference{{Kind: "TauDaemon", Name: "eth-usd", UID: "owner"}}
 	})
 }

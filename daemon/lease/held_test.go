@@ -278,7 +278,9 @@ func TestDeadlineCountsFromTheSendTime(t *testing.T) {
 		time.Sleep(10*time.Second - time.Millisecond)
 		h.Progress() // sent at 10 s, answered at 14 s
 		time.Sleep(5 * time.Second)
-		if got, want := h.Margin(), 25*time.Second+time.Millisecond; got != want {
+		got := h.Margin()
+		want := 25*time.Second + time.Millisecond
+		if got != want {
 			t.Errorf("margin %v, want %v", got, want)
 		}
 	})
@@ -574,7 +576,8 @@ func TestReportOnceChangesNothingButTheReport(t *testing.T) {
 			t.Fatal(err)
 		}
 		after := cl.current()
-		if r := reportOf(t, after); r == nil || r.Reason != "LedgerLocked" || r.PodUID != "pod" || r.Epoch != 6 || r.Version != 1 {
+		r := reportOf(t, after)
+		if r == nil || r.Reason != "LedgerLocked" || r.PodUID != "pod" || r.Epoch != 6 || r.Version != 1 {
 			t.Errorf("found %+v", r)
 		}
 		delete(after.Annotations, v1alpha1.AnnotationReport)
@@ -842,7 +845,8 @@ func TestRelease(t *testing.T) {
 				}
 				return nil, false
 			})
-			if err := h.Release(ctx, v1alpha1.Report{}); err != nil || *cl.current().Spec.HolderIdentity != "" || n != 3 {
+			err := h.Release(ctx, v1alpha1.Report{})
+			if err != nil || *cl.current().Spec.HolderIdentity != "" || n != 3 {
 				t.Errorf("err %v after %d tries, lease %+v", err, n, cl.current().Spec)
 			}
 		})
@@ -854,7 +858,8 @@ func TestRelease(t *testing.T) {
 			h.o.API.(*link).set(func(context.Context, string) (error, bool) { return errAway, false })
 			ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 			defer cancel()
-			if err := h.Release(ctx, v1alpha1.Report{}); !errors.Is(err, errAway) || !strings.Contains(err.Error(), "next daemon waits for 35s") {
+			err := h.Release(ctx, v1alpha1.Report{})
+			if !errors.Is(err, errAway) || !strings.Contains(err.Error(), "next daemon waits for 35s") {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -22,7 +22,8 @@ func ReportOnce(ctx context.Context, api API, r v1alpha1.Report) error {
 	if len(l.OwnerReferences) == 0 {
 		return nil // no operator reads it
 	}
-	r.Version, r.Epoch = 1, epochOf(l)
+	r.Version = 1
+	r.Epoch = epochOf(l)
 	text, err := encode(r)
 	if err != nil {
 		return err

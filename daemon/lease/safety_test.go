@@ -113,10 +113,12 @@ func (w *world) process(ctx context.Context, r *rand.Rand, p int) {
 		}
 		o.Duration = time.Duration(5+r.IntN(26)) * time.Second
 	}
-	rate, from := 0.96+0.08*r.Float64(), time.Now()
+	rate := 0.96 + 0.08*r.Float64()
+	from := time.Now()
 	o.Clock = func() time.Duration { return time.Duration(rate * float64(time.Since(from))) }
 	w.mu.Lock()
-	o.LedgerEpoch, o.OtherDuration = w.epoch, w.lasts
+	o.LedgerEpoch = w.epoch
+	o.OtherDuration = w.lasts
 	w.mu.Unlock()
 	h, err := Acquire(ctx, o)
 	if err != nil {
@@ -127,7 +129,8 @@ func (w *world) process(ctx context.Context, r *rand.Rand, p int) {
 	if w.common && h.Epoch() <= w.epoch {
 		w.t.Errorf("pod %d took epoch %d after %d", p, h.Epoch(), w.epoch)
 	}
-	w.epoch, w.lasts = max(w.epoch, h.Epoch()), o.Duration
+	w.epoch = max(w.epoch, h.Epoch())
+	w.lasts = o.Duration
 	w.tenures++
 	w.holding[p] = h
 	w.mu.Unlock()
@@ -195,7 +198,9 @@ func network(r *rand.Rand) func(context.Context, string) (error, bool) {
 	var cut time.Time
 	return func(ctx context.Context, _ string) (error, bool) {
 		mu.Lock()
-		what, short, long := r.IntN(40), time.Duration(r.IntN(50))*time.Millisecond, time.Duration(r.IntN(90_000))*time.Millisecond
+		what := r.IntN(40)
+		short := time.Duration(r.IntN(50)) * time.Millisecond
+		long := time.Duration(r.IntN(90_000)) * time.Millisecond
 		if time.Now().Before(cut) {
 			what = 3
 		} else if what == 0 {

@@ -46,13 +46,16 @@ func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 		return nil, err
 	}
 	a := &Attestation{Checkpoint: Checkpoint{Origin: origin, Size: size}, Rotation: l.rotation}
-	if a.Leaf, err = h.leaf(size - 1); err != nil {
+	a.Leaf, err = h.leaf(size - 1)
+	if err != nil {
 		return nil, err
 	}
-	if a.Root, err = h.root(size); err != nil {
+	a.Root, err = h.root(size)
+	if err != nil {
 		return nil, err
 	}
-	if a.Key, err = l.key.verifierKey(origin); err != nil {
+	a.Key, err = l.key.verifierKey(origin)
+	if err != nil {
 		return nil, err
 	}
 	if from > 0 && from < size {

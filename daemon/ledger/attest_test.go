@@ -126,7 +126,8 @@ func TestARotationThatIsCutShortIsEndedByTheNext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	steps, halfway := 0, 0
+	steps := 0
+	halfway := 0
 	for failAt := 1; ; failAt++ {
 		dir := place(t, contents(t, whole))
 		d := newModelDisk(t, dir)

@@ -13,7 +13,8 @@ func TestABackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T)
 	l, _ := open(t, dir, Options{SegmentBytes: 10_000})
 	fill(t, l, 40)
 	// Commits go on while copies are taken.
-	stop, ended := make(chan struct{}), make(chan struct{})
+	stop := make(chan struct{})
+	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		for n := 41; ; n++ {
@@ -88,7 +89,8 @@ func TestABackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T)
 }
 
 func TestARestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
-	from, volume := t.TempDir(), filepath.Join(t.TempDir(), "fresh")
+	from := t.TempDir()
+	volume := filepath.Join(t.TempDir(), "fresh")
 	dir := filepath.Join(volume, "ledger")
 	l, _ := open(t, from, Options{})
 	fill(t, l, 10)
@@ -132,7 +134,8 @@ func TestARestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
 }
 
 func TestRepairFixesWhatItCanProveAndNothingElse(t *testing.T) {
-	dir, copied := t.TempDir(), filepath.Join(t.TempDir(), "copy")
+	dir := t.TempDir()
+	copied := filepath.Join(t.TempDir(), "copy")
 	head := buildSealed(t, dir, 95, 2000)
 	if _, err := Backup(dir, copied, nil); err != nil {
 		t.Fatal(err)

@@ -30,7 +30,9 @@ func checkMembers(text []byte) *RecordError {
 // recurse, so a hostile line cannot exhaust the stack.
 func readMembers(text []byte) (at int, expected string) {
 	var names nameSet
-	depth, objects := 1, uint64(1<<1) // bit d of objects is set if the container at depth d is an object
+	// Bit d of objects is set if the container at depth d is an object.
+	depth := 1
+	objects := uint64(1 << 1)
 next:
 	for {
 		if objects>>depth&1 == 1 {
@@ -185,10 +187,14 @@ func readString(text []byte, at int) (end int, expected string) {
 // skipPlain returns the offset of the first quote, backslash or control character from at on. It
 // looks at eight bytes at a time, because most of a record is strings.
 func skipPlain(text []byte, at int) int {
-	const every, top = 0x0101010101010101, 0x8080808080808080
+	const (
+		every = 0x0101010101010101
+		top   = 0x8080808080808080
+	)
 	for ; at+8 <= len(text); at += 8 {
 		w := binary.LittleEndian.Uint64(text[at:])
-		quote, escape := w^'"'*every, w^'\\'*every
+		quote := w ^ '"'*every
+		escape := w ^ '\\'*every
 		// The lowest top bit that is set here marks the first of these bytes.
 		if found := ((quote-every)&^quote | (escape-every)&^escape | (w-' '*every)&^w) & top; found != 0 {
 			return at + bits.TrailingZeros64(found)/8

@@ -83,7 +83,8 @@ func (p *part) check() error {
 			return errStop
 		}
 		if r.Seq == p.first {
-			p.prev, p.firstEpoch = r.Prev, r.Epoch
+			p.prev = r.Prev
+			p.firstEpoch = r.Epoch
 		}
 		p.facts.note(r)
 		p.byKind[r.Kind]++
@@ -108,8 +109,11 @@ func (p *part) check() error {
 	if p.entry == nil {
 		return nil
 	}
-	p.facts.Packed, p.facts.SHA256 = p.entry.Packed, Hash(sum.Sum(nil))
-	if got, want := p.facts.line(), p.entry.line(); !bytes.Equal(got, want) {
+	p.facts.Packed = p.entry.Packed
+	p.facts.SHA256 = Hash(sum.Sum(nil))
+	got := p.facts.line()
+	want := p.entry.line()
+	if !bytes.Equal(got, want) {
 		return &CorruptionError{Segment: p.name, Seq: p.first, Problem: "segment does not match the manifest", Expected: string(want),
 			Found: string(got)}
 	}
@@ -155,7 +159,8 @@ func (p *part) checkCollapsed() error {
 			return errUncheckable(size, &PrunedError{From: e.First, To: e.next()})
 		}
 	}
-	p.facts, p.founder = *e, e.Tree.FounderLeaf
+	p.facts = *e
+	p.founder = e.Tree.FounderLeaf
 	p.tree, _ = e.frontier(e.First, e.next())
 	p.states = []state{{e.next(), e.Leaf, p.tree.clone()}}
 	return nil
@@ -295,7 +300,8 @@ func (j *joiner) join(p *part) error {
 	if bad != nil {
 		return bad
 	}
-	j.tally.leaf, j.tally.epoch = p.facts.Leaf, p.facts.Epoch
+	j.tally.leaf = p.facts.Leaf
+	j.tally.epoch = p.facts.Epoch
 	if !p.founder.IsZero() {
 		j.tally.founder = p.founder
 	}

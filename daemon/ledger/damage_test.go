@@ -99,7 +99,8 @@ func TestDamageIsFoundAndNamed(t *testing.T) {
 			f[name] = strings.Replace(f[name], from, to, 1)
 		}
 	}
-	second, last := names[1], names[len(names)-1]
+	second := names[1]
+	last := names[len(names)-1]
 	cases := []struct {
 		name    string
 		damage  func(map[string]string)
@@ -199,7 +200,8 @@ func TestAKnownRootAloneIsCompared(t *testing.T) {
 		t.Error(err)
 	}
 	head.Root[5] ^= 1
-	if damage := refused(t, contents(t, dir), head); damage.Problem != "the ledger was rewritten: root at size 9" || damage.Seq != 8 {
+	damage := refused(t, contents(t, dir), head)
+	if damage.Problem != "the ledger was rewritten: root at size 9" || damage.Seq != 8 {
 		t.Errorf("another root: %v", damage)
 	}
 }
@@ -284,7 +286,8 @@ func TestAnyEditOfLinesIsFound(t *testing.T) {
 		}
 		lines := bytes.SplitAfter(good[:len(good)-1], []byte("\n"))
 		lines[n-1] = append(bytes.Clone(lines[n-1]), '\n')
-		i, j := rapid.IntRange(0, n-1).Draw(rt, "i"), rapid.IntRange(0, n-1).Draw(rt, "j")
+		i := rapid.IntRange(0, n-1).Draw(rt, "i")
+		j := rapid.IntRange(0, n-1).Draw(rt, "j")
 		switch rapid.SampledFrom([]string{"delete", "double", "swap", "byte"}).Draw(rt, "edit") {
 		case "delete":
 			lines = slices.Delete(lines, i, i+1)

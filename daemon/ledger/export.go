@@ -144,7 +144,10 @@ func (x *exporter) entries(f *folder, h *hashes) error {
 		}
 		err = x.write(tilePath("entries", n, width), bundle)
 		x.meter.add(int64(len(bundle)) - int64(width)) // the bundle has two bytes of length in place of a line's LF
-		n, bundle, leaves, indexes = n+1, bundle[:0], leaves[:0], indexes[:0]
+		n = n + 1
+		bundle = bundle[:0]
+		leaves = leaves[:0]
+		indexes = indexes[:0]
 		return err
 	}
 	err := f.scan(x.result.From, func(r *Record) error {
@@ -155,7 +158,8 @@ func (x *exporter) entries(f *folder, h *hashes) error {
 			return fmt.Errorf("record %d (%s) cannot be exported: tlog-tiles allows at most %d bytes, found %d; "+
 				"hand out a backup or proofs of single records instead", r.Seq, r.Kind, maxBundleEntry, len(r.Line))
 		}
-		leaves, indexes = append(leaves, r.Leaf), append(indexes, tlog.StoredHashIndex(0, int64(r.Seq)))
+		leaves = append(leaves, r.Leaf)
+		indexes = append(indexes, tlog.StoredHashIndex(0, int64(r.Seq)))
 		bundle = binary.BigEndian.AppendUint16(bundle, uint16(len(r.Line)))
 		bundle = append(bundle, r.Line...)
 		if (r.Seq+1)%tileWidth == 0 {

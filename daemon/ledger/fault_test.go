@@ -80,12 +80,14 @@ func (r *run) live(t testing.TB, d *modelDisk, dir string, durability Durability
 		receipt, err := l.Commit(kind, testMs, 1, fmt.Appendf(nil, `{"tick":%d}`, i))
 		if err != nil {
 			before := d.steps
-			if _, again := l.Commit(KindTick, testMs, 1, nil); !errors.Is(err, ErrPoisoned) || !errors.Is(again, ErrPoisoned) || d.steps != before {
+			_, again := l.Commit(KindTick, testMs, 1, nil)
+			if !errors.Is(err, ErrPoisoned) || !errors.Is(again, ErrPoisoned) || d.steps != before {
 				t.Fatalf("expected the ledger to be poisoned, found %v, then %v after %d more steps", err, again, d.steps-before)
 			}
 			// After a snapshot's record its checkpoint can fail. The record is then there, but not
 			// acknowledged.
-			if got := l.Head().Size; got != uint64(len(r.acked)) && (kind != KindSnapshot || got != uint64(len(r.acked))+1) {
+			got := l.Head().Size
+			if got != uint64(len(r.acked)) && (kind != KindSnapshot || got != uint64(len(r.acked))+1) {
 				t.Fatalf("the head counts a record that was not acknowledged: %d of %d", got, len(r.acked))
 			}
 			return err

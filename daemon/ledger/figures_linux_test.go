@@ -39,7 +39,8 @@ func BenchmarkCommitAgainstRaw(b *testing.B) {
 		if _, err := l.Commit(KindTick, testMs, 1, benchBody); err != nil {
 			b.Fatal(err)
 		}
-		theirs, ours = append(theirs, middle.Sub(begun)), append(ours, time.Since(middle))
+		theirs = append(theirs, middle.Sub(begun))
+		ours = append(ours, time.Since(middle))
 	}
 	slices.Sort(ours)
 	slices.Sort(theirs)

@@ -99,10 +99,12 @@ func tryFolder(dir string, from uint64) (*folder, error) {
 	if manifest != nil {
 		defer manifest.Close()
 	}
-	if f.signed, err = readOptional(dir, checkpointName); err != nil {
+	f.signed, err = readOptional(dir, checkpointName)
+	if err != nil {
 		return nil, err
 	}
-	if f.public, err = FolderKey(dir); err != nil {
+	f.public, err = FolderKey(dir)
+	if err != nil {
 		return nil, err
 	}
 	if err := f.checkSignatures(manifest); err != nil {
@@ -167,7 +169,8 @@ func (f *folder) list(from uint64) (files, error) {
 			found.plain = slices.Insert(found.plain, at, s)
 		}
 		sealed := func(s segment) bool { return s.first == e.First }
-		found.packed, found.trees = slices.DeleteFunc(found.packed, sealed), slices.DeleteFunc(found.trees, sealed)
+		found.packed = slices.DeleteFunc(found.packed, sealed)
+		found.trees = slices.DeleteFunc(found.trees, sealed)
 	}
 	return found, nil
 }
@@ -190,7 +193,8 @@ func (f *folder) checkSignatures(manifest *os.File) error {
 		if err != nil {
 			return damagedFile(manifestName, err)
 		}
-		f.manifest, f.entries = m, m.entries
+		f.manifest = m
+		f.entries = m.entries
 	}
 	c, err := ParseCheckpoint(f.signed, f.public)
 	if err != nil {

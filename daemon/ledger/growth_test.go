@@ -57,7 +57,8 @@ func TestEveryWrongStoredHashIsNamed(t *testing.T) {
 				t.Fatal(err)
 			}
 			var damage *CorruptionError
-			if _, err := Verify(dir, VerifyOptions{}); !errors.As(err, &damage) || damage.Segment != s.name || damage.Offset != int64(at) {
+			_, err := Verify(dir, VerifyOptions{})
+			if !errors.As(err, &damage) || damage.Segment != s.name || damage.Offset != int64(at) {
 				t.Fatalf("%s, a bit flipped at %d: %v", s.name, at, err)
 			}
 			good[at+5] ^= 1

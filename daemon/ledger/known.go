@@ -17,7 +17,8 @@ type tally struct {
 // push adds the next record.
 func (t *tally) push(r *Record, joined func(n node, start uint64)) {
 	t.tree.add(node{0, tlog.Hash(r.Leaf)}, joined)
-	t.leaf, t.epoch = r.Leaf, r.Epoch
+	t.leaf = r.Leaf
+	t.epoch = r.Epoch
 	if r.founds() {
 		t.founder = r.Leaf
 	}

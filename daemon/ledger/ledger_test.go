@@ -175,7 +175,8 @@ func TestSegmentsRotateAndJoin(t *testing.T) {
 	all := records(t, dir, 0)
 	for from := range uint64(52) {
 		got := records(t, dir, from)
-		if want := max(50-int(from), 0); len(got) != want || (want > 0 && string(got[0].Line) != string(all[from].Line)) {
+		want := max(50-int(from), 0)
+		if len(got) != want || (want > 0 && string(got[0].Line) != string(all[from].Line)) {
 			t.Fatalf("scan from %d gave %d records, expected %d", from, len(got), want)
 		}
 	}
@@ -273,7 +274,8 @@ func TestASecondOpenerIsRefusedUntilTheFirstCloses(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{})
 	var locked *LockedError
-	if _, _, err := Open(dir, Options{}); !errors.As(err, &locked) || !strings.Contains(err.Error(), filepath.Join(dir, "LOCK")) {
+	_, _, err := Open(dir, Options{})
+	if !errors.As(err, &locked) || !strings.Contains(err.Error(), filepath.Join(dir, "LOCK")) {
 		t.Fatalf("expected a LockedError that names the lock file, found %v", err)
 	}
 	if err := l.Close(); err != nil {

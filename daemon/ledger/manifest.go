@@ -66,11 +66,15 @@ func entryOf(entries []entry, seq uint64) int {
 // note adds the next record of the segment.
 func (e *entry) note(r *Record) {
 	if e.Records == 0 {
-		e.First, e.FromMS, e.ToMS = r.Seq, r.UnixMilli, r.UnixMilli
+		e.First = r.Seq
+		e.FromMS = r.UnixMilli
+		e.ToMS = r.UnixMilli
 	}
 	e.Records++
-	e.Leaf, e.Epoch = r.Leaf, r.Epoch
-	e.FromMS, e.ToMS = min(e.FromMS, r.UnixMilli), max(e.ToMS, r.UnixMilli)
+	e.Leaf = r.Leaf
+	e.Epoch = r.Epoch
+	e.FromMS = min(e.FromMS, r.UnixMilli)
+	e.ToMS = max(e.ToMS, r.UnixMilli)
 	e.Bytes += int64(len(r.Line)) + 1
 	if r.Kind == KindTick {
 		return
@@ -228,7 +232,8 @@ func parseManifest(signed []byte, key string) (*manifest, error) {
 	if end == 0 {
 		return nil, &SignatureError{manifestName, "a signed note", "malformed note"}
 	}
-	text, signatures := signed[:end], bytes.Clone(signed[end:])
+	text := signed[:end]
+	signatures := bytes.Clone(signed[end:])
 	if _, err := openNote(manifestName, append([]byte("\n"), signatures...), detached{verifier, text}); err != nil {
 		return nil, err
 	}

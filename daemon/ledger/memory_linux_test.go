@@ -31,7 +31,8 @@ func sealAtOnce(t *testing.T, l *Ledger) {
 			t.Fatal(err)
 		}
 		packed, err := pack(lines)
-		e.Packed, e.SHA256 = int64(len(packed)), sha256.Sum256(packed)
+		e.Packed = int64(len(packed))
+		e.SHA256 = sha256.Sum256(packed)
 		err = errors.Join(err, os.Remove(path),
 			os.WriteFile(filepath.Join(l.dir, packedName(s.first)), packed, sealedPerm),
 			os.WriteFile(filepath.Join(l.dir, treeName(s.first)), l.treeBytes(&e), sealedPerm))

@@ -132,7 +132,8 @@ func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, 
 	if err := f.startAt(len(f.entries), &j); err != nil {
 		return nil, err
 	}
-	l.tally, l.entries = j.tally, f.entries
+	l.tally = j.tally
+	l.entries = f.entries
 	c := chain{next: f.sealedEnd(), leaf: j.tally.leaf, epoch: j.tally.epoch}
 	torn, err := readAll(l.dir, f.tail, &c, func(r *Record) error {
 		found.note(r)
@@ -265,12 +266,14 @@ func (l *Ledger) continueTail(f *folder, torn *TornTail, found *Recovery) (err e
 	whole := last.size
 	if torn != nil {
 		whole = torn.Offset
-		if torn.Kept, err = l.keepTail(torn); err != nil {
+		torn.Kept, err = l.keepTail(torn)
+		if err != nil {
 			return err
 		}
 		found.TornTail = torn
 	}
-	l.first, l.size = last.first, whole
+	l.first = last.first
+	l.size = whole
 	l.out, err = l.rewrite(last.name, whole)
 	return err
 }

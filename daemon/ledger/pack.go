@@ -19,7 +19,8 @@ const packLevel = zstd.SpeedBetterCompression
 const (
 	// packWindowBits bounds the window, and so the memory that packing takes. A segment of the
 	// default size fits into the window. Shorter segments get a shorter one.
-	packWindowBits, packWindowBitsMin = 22, 16
+	packWindowBits    = 22
+	packWindowBitsMin = 16
 	// unpackWindow bounds the memory that unpacking takes. Every zstd program accepts a window of 8
 	// MiB.
 	unpackWindow = 8 << 20

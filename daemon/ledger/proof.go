@@ -118,11 +118,13 @@ func ParseProof(text []byte) (*Proof, error) {
 	p := &Proof{Checkpoint: checkpoint}
 	extra, ok := strings.CutPrefix(lines[1], "extra ")
 	var err error
-	if p.Line, err = decodeBase64(extra); !ok || err != nil || len(p.Line) > MaxRecord {
+	p.Line, err = decodeBase64(extra)
+	if !ok || err != nil || len(p.Line) > MaxRecord {
 		return bad(2, `"extra " and a record in base64`, lines[1])
 	}
 	index, ok := strings.CutPrefix(lines[2], "index ")
-	if p.Seq, err = strconv.ParseUint(index, 10, 64); !ok || err != nil || strconv.FormatUint(p.Seq, 10) != index || p.Seq > maxNumber {
+	p.Seq, err = strconv.ParseUint(index, 10, 64)
+	if !ok || err != nil || strconv.FormatUint(p.Seq, 10) != index || p.Seq > maxNumber {
 		return bad(3, `"index " and a sequence number`, lines[2])
 	}
 	if len(lines)-3 > 64 {

@@ -82,12 +82,15 @@ func (l *Ledger) anchored(anchor Checkpoint) error {
 // prunable returns the indexes in entries of the segments that may be deleted. They end before
 // record `before`, are older than beforeMS, and startup does not need them.
 func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
-	snapshot, boot, underSnapshot := 0, -1, -1
+	snapshot := 0
+	boot := -1
+	underSnapshot := -1
 	for i := range entries {
 		if entries[i].Snapshot != nil {
 			// The snapshot names the boot record that it was written under: the newest one before it. If
 			// this segment holds a later boot record, that one may lie in an earlier segment.
-			snapshot, underSnapshot = i, boot
+			snapshot = i
+			underSnapshot = boot
 		}
 		if entries[i].Boot != nil {
 			boot = i
@@ -169,7 +172,8 @@ func (h *hashes) without(places []int, anchor Checkpoint) ([]entry, error) {
 // blocks to limit the rate to bytesPerSecond; 0 means no limit. It returns ctx's error when ctx is
 // done.
 func slowly(ctx context.Context, bytesPerSecond int64) func(int) error {
-	begun, read := time.Now(), int64(0)
+	begun := time.Now()
+	read := int64(0)
 	return func(n int) error {
 		read += int64(n)
 		if bytesPerSecond <= 0 {

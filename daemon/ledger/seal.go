@@ -148,7 +148,8 @@ func (l *Ledger) seal(s segment) error {
 	if err := unpacksTo(packed, lines); err != nil {
 		return err
 	}
-	e.Packed, e.SHA256 = int64(len(packed)), sha256.Sum256(packed)
+	e.Packed = int64(len(packed))
+	e.SHA256 = sha256.Sum256(packed)
 	if err := l.writeCheckpoint(e.next()); err != nil {
 		return err
 	}

@@ -25,7 +25,8 @@ func buildSealed(t testing.TB, dir string, n int, segmentBytes int64) Head {
 func fill(t testing.TB, l *Ledger, n int) {
 	t.Helper()
 	for i := int(l.Head().Size); i < n; i++ {
-		kind, body := KindTick, fmt.Sprintf(`{"tick":%d,"price":"4242.%03d","why":"the profit guard: -12 is below 0"}`, i, i%1000)
+		kind := KindTick
+		body := fmt.Sprintf(`{"tick":%d,"price":"4242.%03d","why":"the profit guard: -12 is below 0"}`, i, i%1000)
 		switch {
 		case i == 0:
 			kind = KindBoot

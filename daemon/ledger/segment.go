@@ -37,7 +37,10 @@ func (c *chain) accept(line []byte) (Record, *RecordError) {
 		return Record{}, &RecordError{"kind", "boot, as the first record", string(r.Kind)}
 	}
 	r.Leaf = leafHash(line)
-	c.next, c.leaf, c.epoch, c.free = r.Seq+1, r.Leaf, r.Epoch, false
+	c.next = r.Seq + 1
+	c.leaf = r.Leaf
+	c.epoch = r.Epoch
+	c.free = false
 	return r, nil
 }
 

@@ -96,7 +96,8 @@ func (l *Ledger) loadKey(f *folder) error {
 		}
 		return nil // makeKey generates it after all checks
 	}
-	if l.key, err = parseSigningKey(text); err != nil {
+	l.key, err = parseSigningKey(text)
+	if err != nil {
 		return &CorruptionError{Segment: keyName, Problem: "not a signing key", Expected: strings.TrimPrefix(err.Error(), "expected "),
 			Found: "something else"}
 	}

@@ -65,10 +65,12 @@ func (s *space) hold(l *Ledger) error {
 	}
 	switch {
 	case err == nil:
-		s.reserve, s.used = l.segmentBytes+smallFiles, false
+		s.reserve = l.segmentBytes + smallFiles
+		s.used = false
 		return nil
 	case errors.Is(err, unix.ENOSPC):
-		s.reserve, s.used = 0, true
+		s.reserve = 0
+		s.used = true
 		return removeIfThere(l.disk, path)
 	}
 	return err
@@ -111,7 +113,8 @@ func (l *Ledger) makeRoom(step func() error) error {
 	s := &l.space
 	s.mu.Lock()
 	had := s.reserve > 0
-	s.reserve, s.used = 0, true
+	s.reserve = 0
+	s.used = true
 	s.mu.Unlock()
 	if !had {
 		return err

@@ -41,7 +41,8 @@ const (
 // life begins with a torn tail. It acknowledges records on descriptor 3, by a system call that
 // the ledger does not make.
 func syscallChild(dir string) {
-	acks, at := os.NewFile(3, "acks"), int64(0)
+	acks := os.NewFile(3, "acks")
+	at := int64(0)
 	end := func(err error) {
 		fmt.Fprintln(os.Stderr, "error", err)
 		os.Exit(3)
@@ -264,8 +265,10 @@ var tracedCall = regexp.MustCompile(`^(\d+) +([a-z0-9_]+)\(`)
 // callsOf lists the places of a trace's calls by kind, counted among all calls of the same name.
 // It takes the calls of the first thread, from the first one that names dir on.
 func callsOf(trace, dir string) map[string][]int {
-	calls, counts := map[string][]int{}, map[string]int{}
-	thread, begun := "", false
+	calls := map[string][]int{}
+	counts := map[string]int{}
+	thread := ""
+	begun := false
 	for line := range strings.Lines(trace) {
 		m := tracedCall.FindStringSubmatch(line)
 		if m == nil {
@@ -343,7 +346,9 @@ func TestAFaultAtAnySystemCallLosesNothing(t *testing.T) {
 		}
 	}
 	var mu sync.Mutex
-	hit, ended, records := map[string]int{}, 0, 0
+	hit := map[string]int{}
+	ended := 0
+	records := 0
 	try := func(i int, p point) error {
 		dir := filepath.Join(folder, fmt.Sprint(i))
 		defer os.RemoveAll(dir)

@@ -128,7 +128,8 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 			}
 			kind := line[m[8]:m[9]]
 			for f := 1; f < len(fieldNames); f++ {
-				from, to := m[2*f], m[2*f+1]
+				from := m[2*f]
+				to := m[2*f+1]
 				what := fmt.Sprintf("%s: field %s of a %s record", at.where, fieldNames[f], kind)
 				if last {
 					what = fmt.Sprintf("last record, after the checkpoint: field %s", fieldNames[f])

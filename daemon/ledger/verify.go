@@ -119,7 +119,8 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	}
 	if c := f.checkpoint; c != nil && o.Size != 0 && c.Size > o.Size {
 		// A checkpoint proves nothing about a prefix until the records lead up to its root.
-		o.Size, o.Known = c.Size, result.Head
+		o.Size = c.Size
+		o.Known = result.Head
 		if _, err := f.verify(o); err != nil {
 			return VerifyResult{}, err
 		}
@@ -183,11 +184,14 @@ func (f *folder) startAt(n int, j *joiner) error {
 	last := &f.entries[n-1]
 	h := f.hashes()
 	var err error
-	if j.tally.tree, err = frontierAt(last.next(), h); err != nil {
+	j.tally.tree, err = frontierAt(last.next(), h)
+	if err != nil {
 		return err
 	}
-	j.tally.leaf, j.tally.epoch = last.Leaf, last.Epoch
-	if j.tally.founder, err = f.founderBefore(n, h); err != nil {
+	j.tally.leaf = last.Leaf
+	j.tally.epoch = last.Epoch
+	j.tally.founder, err = f.founderBefore(n, h)
+	if err != nil {
 		return err
 	}
 	for i := range j.marks {

@@ -50,7 +50,8 @@ func (l *lab) calm(ticks int) (last core.Tick) {
 func noBalances(a *core.Account) { *a = core.Account{Err: "status 502"} }
 
 func TestAFailedReadIsRepeatedWithinTheTick(t *testing.T) {
-	l, reads := holding(t), 0
+	l := holding(t)
+	reads := 0
 	l.account = func(a *core.Account) {
 		if reads++; reads <= 2 {
 			noBalances(a)
@@ -81,7 +82,8 @@ func TestAFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
 
 func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 	l := holding(t)
-	l.account, l.quotes = noBalances, func(quotes []guard.Quote) {
+	l.account = noBalances
+	l.quotes = func(quotes []guard.Quote) {
 		for i := range quotes {
 			quotes[i].Err = "down"
 		}
@@ -116,7 +118,10 @@ func TestTheAccountBlocksBuysWithoutAnAnomaly(t *testing.T) {
 func TestAShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 	unit := fixed.MustParse("0.0001")
 	lacks := func(qty fixed.Value) func(*core.Account) {
-		return func(a *core.Account) { a.Base, a.BaseUnit = max(a.Base-qty, 0), unit }
+		return func(a *core.Account) {
+			a.Base = max(a.Base-qty, 0)
+			a.BaseUnit = unit
+		}
 	}
 	l := holding(t)
 	cost := l.State().Position.Cost
@@ -146,9 +151,12 @@ func TestALowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
 // The venue takes 0.00123 of the coins as its fee, keeps 4 decimals, and trades in steps of 0.01.
 func TestAFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
 	l := newLab(t, "risk: {stopLossBps: 500, exchangeStop: true}")
-	step, credited := fixed.MustParse("0.01"), fixed.MustParse("0.9987")
+	step := fixed.MustParse("0.01")
+	credited := fixed.MustParse("0.9987")
 	l.account = func(a *core.Account) {
-		a.Base, a.BaseUnit, a.Lot.Step = min(a.Base, credited), fixed.MustParse("0.0001"), step
+		a.Base = min(a.Base, credited)
+		a.BaseUnit = fixed.MustParse("0.0001")
+		a.Lot.Step = step
 	}
 	l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 		if o.Trigger == 0 {

@@ -66,7 +66,8 @@ func (o *operator) refuses(r *agenttest.Agent, what, reason string) {
 
 func durableAgent(t testing.TB) *agenttest.Agent {
 	r := agenttest.New(t)
-	r.LedgerOptions.Durability, r.Price = ledger.Always, agenttest.Wave
+	r.LedgerOptions.Durability = ledger.Always
+	r.Price = agenttest.Wave
 	return r
 }
 
@@ -94,7 +95,8 @@ func startOn(r *agenttest.Agent, dir string) *agenttest.Agent {
 }
 
 func TestTheOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
-	r, o := durableAgent(t), &operator{}
+	r := durableAgent(t)
+	o := &operator{}
 	for boot := range 4 {
 		r.Start()
 		o.accepts(r, "a boot")
@@ -124,7 +126,8 @@ func TestTheOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
 }
 
 func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
-	r, o := durableAgent(t), &operator{}
+	r := durableAgent(t)
+	o := &operator{}
 	r.Start()
 	r.Tick(5)
 	o.accepts(r, "the ledger")
@@ -171,7 +174,8 @@ func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
 	}
 	restored.Crash()
 	r.Crash()
-	whole, kept := filepath.Join(t.TempDir(), "whole"), filepath.Join(t.TempDir(), "kept")
+	whole := filepath.Join(t.TempDir(), "whole")
+	kept := filepath.Join(t.TempDir(), "kept")
 	if _, err := ledger.Backup(r.Dir, whole, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +250,8 @@ func TestADaemonThatIsToBeKilled(t *testing.T) {
 // TestAKilledDaemonIsAcceptedAgain kills a process several times while it commits. The next process
 // must prove that its ledger begins with every head that was shown before.
 func TestAKilledDaemonIsAcceptedAgain(t *testing.T) {
-	dir, o := t.TempDir(), &operator{}
+	dir := t.TempDir()
+	o := &operator{}
 	total := 0
 	for kill := range 4 {
 		c := exec.Command(os.Args[0], "-test.run", "^TestADaemonThatIsToBeKilled$", "-test.v")
@@ -263,7 +268,8 @@ func TestAKilledDaemonIsAcceptedAgain(t *testing.T) {
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		lines, seen := bufio.NewScanner(out), 0
+		lines := bufio.NewScanner(out)
+		seen := 0
 		for seen < 3+kill && lines.Scan() {
 			text, ok := strings.CutPrefix(lines.Text(), "report ")
 			if !ok {

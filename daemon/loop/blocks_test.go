@@ -23,7 +23,8 @@ func TestTradingIsNoTrouble(t *testing.T) {
 	a.Start()
 	for range 60 {
 		a.Tick(1)
-		r, tick := a.Report(v1alpha1.PhaseRunning), a.LastTick()
+		r := a.Report(v1alpha1.PhaseRunning)
+		tick := a.LastTick()
 		free := tick.Position == 0 && tick.Act == nil && tick.Blocked == ""
 		blocked := a.Holding() || tick.Blocked != "" && tick.Blocked != reason.NonceSet // that tick clears the nonce
 		if r.Blocked().Code != "" || free && len(r.Blocks) > 0 || blocked && len(r.Blocks) == 0 {
@@ -62,7 +63,8 @@ func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
 		g.showsBid = showsBid
 		g.Idle(11 * time.Second)
 		p := g.Report(v1alpha1.PhaseRunning).Position
-		if got := new(explain.Units).Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid); strings.Contains(got, "the venue's bid is unknown") == showsBid {
+		got := new(explain.Units).Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid)
+		if strings.Contains(got, "the venue's bid is unknown") == showsBid {
 			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
 		}
 	}
@@ -72,7 +74,8 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder
 	a := agenttest.New(t)
-	a.Price, a.Log = agenttest.At(""), funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{})
+	a.Price = agenttest.At("")
+	a.Log = funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{})
 	a.Start()
 	a.Tick(1)
 	const want = "failed sources: s0 (scripted), s1 (scripted), s2 (scripted)"

@@ -45,7 +45,9 @@ func startOnBooks(t *testing.T, spec string, books ...string) *agenttest.Agent {
 func TestPaperBuysAtTheAskAndIsStoppedOutAtTheBid(t *testing.T) {
 	a := startOnBooks(t, "risk: {stopLossBps: 300}", "99.7/100")
 	a.Tick(1)
-	if entry, equity := a.State().Position.Entry, a.LastTick().Facts.Equity; entry != 100*fixed.One || equity != fixed.MustParse("999.7") {
+	entry := a.State().Position.Entry
+	equity := a.LastTick().Facts.Equity
+	if entry != 100*fixed.One || equity != fixed.MustParse("999.7") {
 		t.Fatalf("want an entry at 100 and equity of 999.7, got %s and %s", entry, equity)
 	}
 	showBooks(a, "96.9/100") // the ask and the middle stay above the stop
@@ -192,7 +194,8 @@ func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 		g.tick()
 		g.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 			quotes := threeQuotes("100", ms)
-			quotes[0].Price, quotes[0].Published = 96*fixed.One, ms-age
+			quotes[0].Price = 96 * fixed.One
+			quotes[0].Published = ms - age
 			return quotes
 		}
 		g.Idle(time.Minute)
@@ -226,7 +229,8 @@ func TestAStepOfTheClockDoesNotMoveTheExpiryOfTheLastQuorum(t *testing.T) {
 		g.Stop()
 		g.Start()
 		g.Tick(1)
-		g.Price, offset = agenttest.At(""), step
+		g.Price = agenttest.At("")
+		offset = step
 		g.Idle(44 * time.Second)
 		g.expect(g.Holding(), "the position")
 		g.Idle(2 * time.Second)

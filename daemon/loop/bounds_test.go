@@ -54,7 +54,8 @@ func (v *verbose) Account(ctx context.Context) core.Account {
 
 func (v *verbose) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	s := v.Venue.Do(ctx, o)
-	s.Reason, s.Fills = oversized, slices.Repeat([]core.Fill{{Qty: o.Qty / 2000, Price: o.Reference}}, 2000)
+	s.Reason = oversized
+	s.Fills = slices.Repeat([]core.Fill{{Qty: o.Qty / 2000, Price: o.Reference}}, 2000)
 	return s
 }
 
@@ -67,7 +68,8 @@ func (*verbose) Ask(context.Context, *strategy.Request) core.Proposal {
 func TestOversizedInputsHaltNothing(t *testing.T) {
 	a := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}", "oracle: {minQuorum: 2}",
 		"tick: {interval: 1m}", "risk: {stopLossBps: 100}")
-	v, price := &verbose{Venue: a.UseMarket(paper.Config{})}, 100*fixed.One
+	v := &verbose{Venue: a.UseMarket(paper.Config{})}
+	price := 100 * fixed.One
 	a.UseVenue(v)
 	a.Strategy = v
 	a.Lease.Resume(oversized)
@@ -77,7 +79,8 @@ func TestOversizedInputsHaltNothing(t *testing.T) {
 	}
 	a.Start()
 	a.Until("a position", 10, a.Holding)
-	v.down, price = true, 90*fixed.One
+	v.down = true
+	price = 90 * fixed.One
 	if a.Idle(15 * time.Second); !a.Flat() {
 		t.Fatalf("expected an exit between ticks, found the steps %+v", a.Steps())
 	}

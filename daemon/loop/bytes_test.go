@@ -27,7 +27,8 @@ type trade struct {
 // walked returns a random walk: a trade every 200 to 600 ms, each up to 20 cents from the last,
 // around 1600. Its prices can't be compressed well.
 func walked() (trades []trade) {
-	draw, price := rand.New(rand.NewPCG(1, 2)), int64(160_000)
+	draw := rand.New(rand.NewPCG(1, 2))
+	price := int64(160_000)
 	for ms := int64(0); ms < 24*time.Hour.Milliseconds(); ms += 200 + draw.Int64N(400) {
 		price = max(price+draw.Int64N(41)-20, 100_000)
 		trades = append(trades, trade{ms, fixed.Value(price) * fixed.Scale / 100})
@@ -56,7 +57,8 @@ func recorded(b *testing.B) (trades []trade) {
 		}
 		once = append(once, trade{ms, fixed.MustParse(row[1])})
 	}
-	begun, long := once[0].ms, once[len(once)-1].ms-once[0].ms+1
+	begun := once[0].ms
+	long := once[len(once)-1].ms - once[0].ms + 1
 	for at := int64(0); at < 24*time.Hour.Milliseconds(); at += long {
 		for _, t := range once {
 			trades = append(trades, trade{at + t.ms - begun, t.price})
@@ -98,7 +100,8 @@ func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *agent
 	r.LedgerOptions.Plain = plain
 	r.Spec += "strategy: {signal: {bandWindow: 20, bandBps: 5}}\n"
 	r.Edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
-	lags, next := []int64{40, 310, 720}, make([]int, 3)
+	lags := []int64{40, 310, 720}
+	next := make([]int, 3)
 	begun := r.Time.Wall().UnixMilli() - 2000
 	r.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		quotes := make([]guard.Quote, len(lags))
@@ -139,7 +142,8 @@ func measured(r *agenttest.Agent) (s sealedSizes) {
 		}
 		return bytes
 	}
-	s.packed, s.tree = sum("*.zst"), sum("*.tree")
+	s.packed = sum("*.zst")
+	s.tree = sum("*.tree")
 	left := sum("*.log") // the last segment, which is not sealed
 	s.lines = float64(v.Bytes) - left
 	s.ticks = float64(v.ByKind[ledger.KindTick])

@@ -31,7 +31,8 @@ func (s *crossover) WantsHistory() bool { return s.bars == nil }
 
 func (s *crossover) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	s.bars = append(append(s.bars, q.History...), q.Bar)
-	want, n := core.Keep, len(s.bars)-1
+	want := core.Keep
+	n := len(s.bars) - 1
 	if above := func(i int) bool { return s.bars[i].Close > s.bars[i-4].Close }; n >= 5 && above(n) != above(n-1) {
 		want = map[bool]core.Want{true: core.Long, false: core.Flat}[above(n)]
 	}
@@ -41,7 +42,8 @@ func (s *crossover) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 
 func TestDownloadedCandlesGiveTheLiveSignalsInABacktest(t *testing.T) {
 	const count = 72
-	a, live := newCandleAgent(t, core.Keep), &crossover{}
+	a := newCandleAgent(t, core.Keep)
+	live := &crossover{}
 	a.want = func(q *strategy.Request) core.Want { return live.Ask(t.Context(), q).Want }
 	a.Price = func(uint64) string {
 		forming, _ := candletest.Wave(a.Clock.Now().UnixMilli())

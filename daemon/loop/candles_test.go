@@ -58,10 +58,14 @@ func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
 	}))
 	t.Cleanup(server.Close)
 	a.Strategy = a
-	a.Edit = func(c *config.Config) { c.Tick.Phase, c.Strategy.Candles.Offset = 0, 0 }
+	a.Edit = func(c *config.Config) {
+		c.Tick.Phase = 0
+		c.Strategy.Candles.Offset = 0
+	}
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		c.Strategy.Candles.URL = server.URL
-		a.feed, a.warm = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS, logr.Discard()), false
+		a.feed = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS, logr.Discard())
+		a.warm = false
 		return a.feed
 	}
 	a.Wait = func() { // until 2 s after the next close, with the feed's poll before that
@@ -85,7 +89,8 @@ func (a *candleAgent) tickNow() {
 func (a *candleAgent) WantsHistory() bool { return !a.warm }
 
 func (a *candleAgent) Ask(_ context.Context, q *strategy.Request) core.Proposal {
-	a.asked, a.warm = append(a.asked, *q), true
+	a.asked = append(a.asked, *q)
+	a.warm = true
 	return core.Proposal{Want: a.want(q)}
 }
 
@@ -131,7 +136,8 @@ func TestNoCandleIsLostOrRepeatedAfterFailedFetchesAndRestarts(t *testing.T) {
 	if fmt.Sprint(sent) != fmt.Sprint(want) || fmt.Sprint(recorded) != fmt.Sprint(want) {
 		t.Errorf("want each candle once\n%v\nsent\n%v\nrecorded\n%v", want, sent, recorded)
 	}
-	if codes := a.Anomalies(0); len(codes) > 0 || a.State().Quarantine.Active || !a.Holding() || len(a.Outcomes()) != 1 {
+	codes := a.Anomalies(0)
+	if len(codes) > 0 || a.State().Quarantine.Active || !a.Holding() || len(a.Outcomes()) != 1 {
 		t.Errorf("want the first position kept without an anomaly, got %v and the outcomes %+v", codes, a.Outcomes())
 	}
 	a.down.Store(true)
@@ -141,7 +147,8 @@ func TestNoCandleIsLostOrRepeatedAfterFailedFetchesAndRestarts(t *testing.T) {
 func TestFirstRequestHasTheWarmUpAndItsLongIsVoidIfStale(t *testing.T) {
 	a := newCandleAgent(t, core.Long)
 	a.tickNow()
-	tick, q := a.LastTick(), a.asked[0]
+	tick := a.LastTick()
+	q := a.asked[0]
 	if a.Holding() || tick.Facts.WantWhy != reason.StaleCandle || q.May.Enter {
 		t.Errorf("want no entry 20 s after the close, got %q and %+v", tick.Facts.WantWhy, q.May)
 	}
@@ -149,7 +156,8 @@ func TestFirstRequestHasTheWarmUpAndItsLongIsVoidIfStale(t *testing.T) {
 	for i := range q.History {
 		lines = q.History[i].AppendCSV(lines)
 	}
-	if want := (core.WarmUp{Count: 5, From: q.Bar.MS - 5*60_000, Digest: fmt.Sprintf("sha256:%x", sha256.Sum256(lines))}); tick.Obs.Candles.WarmUp != want {
+	want := core.WarmUp{Count: 5, From: q.Bar.MS - 5*60_000, Digest: fmt.Sprintf("sha256:%x", sha256.Sum256(lines))}
+	if tick.Obs.Candles.WarmUp != want {
 		t.Errorf("want the warm-up %+v, got %+v", want, tick.Obs.Candles.WarmUp)
 	}
 	if a.Tick(1); !a.Holding() {
@@ -209,10 +217,12 @@ func (a arrivals) Closed(int64) (closed []candle.Candle, stale bool, err error) 
 
 func TestRunTicksOnceForEachCandle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, midnight := agenttest.New(t, candleSpec), time.Now()
+		a := agenttest.New(t, candleSpec)
+		midnight := time.Now()
 		feed := arrivals{make(chan candle.Candle, 1), make(chan struct{}, 1)}
 		a.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(midnight) }}
-		a.Strategy, a.NewCandles = &keeper{}, func(*config.Config, *core.State) proposal.Candles { return feed }
+		a.Strategy = &keeper{}
+		a.NewCandles = func(*config.Config, *core.State) proposal.Candles { return feed }
 		a.Edit = func(c *config.Config) { c.Tick.Phase = 1 << 15 } // 7.5 s
 		a.Start()
 		ctx, stop := context.WithTimeout(t.Context(), 250*time.Second)
@@ -233,7 +243,9 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 				seconds = append(seconds, r.UnixMilli/1000-midnight.Unix())
 			}
 		}
-		if got, want := fmt.Sprint(seconds), "[0 69 136 219 249]"; got != want {
+		got := fmt.Sprint(seconds)
+		want := "[0 69 136 219 249]"
+		if got != want {
 			t.Errorf("want ticks at the seconds %s, got %s", want, got)
 		}
 	})
@@ -257,7 +269,8 @@ func TestLateCandlesDoNotShortenTheCooldown(t *testing.T) {
 func TestStopChecksResumeAfterSourcesFailedInALongInterval(t *testing.T) {
 	g := startGuarded(t, "tick: {interval: 24h}")
 	defer g.Stop()
-	check, failed := g.Loop.Check, false
+	check := g.Loop.Check
+	failed := false
 	g.Loop.Check = func(ctx context.Context, ms int64) []guard.Quote {
 		quotes := check(ctx, ms)
 		if !failed {
@@ -282,7 +295,8 @@ func TestCandlesBeyondTheRecordedOnesCountAsWarmUp(t *testing.T) {
 	a.Restart()
 	a.Tick(1)
 	c := a.LastTick().Obs.Candles
-	if ends := c.WarmUp.From + int64(c.WarmUp.Count)*60_000; len(c.Missed) != core.MaxMissedCandles || ends != c.Missed[0].MS {
+	ends := c.WarmUp.From + int64(c.WarmUp.Count)*60_000
+	if len(c.Missed) != core.MaxMissedCandles || ends != c.Missed[0].MS {
 		t.Fatalf("want a warm-up that ends where 32 recorded candles begin, got %+v and %+v", c.WarmUp, c.Missed)
 	}
 }

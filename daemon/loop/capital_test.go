@@ -15,8 +15,9 @@ func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
 	expect := func(capital, maxLoss, exposure, today string) {
 		t.Helper()
 		r := a.Report(v1alpha1.PhaseRunning)
-		if got, want := [4]string{r.Capital, r.MaxLossPerDay, r.Position.Value, r.Position.PnLToday},
-			[4]string{capital, maxLoss, exposure, today}; got != want {
+		got := [4]string{r.Capital, r.MaxLossPerDay, r.Position.Value, r.Position.PnLToday}
+		want := [4]string{capital, maxLoss, exposure, today}
+		if got != want {
 			t.Fatalf("expected capital, maximum loss, exposure and today's PnL of %q, found %q", want, got)
 		}
 	}

@@ -171,7 +171,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled", prices: []string{"100", "100", "100", "102"},
 			inject: func(l *lab, tick int) {
-				if l.do = nil; tick == 4 {
+				l.do = nil
+				if tick == 4 {
 					l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 						a := m.Do(context.Background(), o)
 						a.Fills[0].Price = fixed.MustParse("99")
@@ -197,7 +198,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "3 failure echo of a refused order: no entry while it is held", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.do = nil; tick == 3 {
+				l.do = nil
+				if tick == 3 {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"})
 				}
 			},
@@ -232,7 +234,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "4 a buy that is replayed: the venue knows the id", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.do = nil; tick == 3 {
+				l.do = nil
+				if tick == 3 {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true})
 				}
 			},
@@ -242,7 +245,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "4 a kernel that buys a second time", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.engines[contract.Kernel].change = nil; tick == 4 {
+				l.engines[contract.Kernel].change = nil
+				if tick == 4 {
 					l.says("buy_signal.out", 1)
 				}
 			},
@@ -257,7 +261,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "5 a kernel that does not see that a position's time is up", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.engines[contract.Kernel].change = nil; tick == 6 {
+				l.engines[contract.Kernel].change = nil
+				if tick == 6 {
 					l.says("sell_signal.out", 0)
 					l.says("holding.out", 1)
 				}
@@ -269,7 +274,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "5 timeout of an order: it is asked for, never sent again, and blocks the next", prices: []string{"100"},
 			edit: []string{"oracle: {maxAge: 500ms}"},
 			inject: func(l *lab, tick int) {
-				if l.do = nil; tick == 3 {
+				l.do = nil
+				if tick == 3 {
 					l.answers(venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"})
 					l.silent = true
 				}

@@ -100,7 +100,8 @@ func newLab(t *testing.T, edit ...string) *lab {
 
 func (l *lab) useOwnMarket() {
 	m := l.UseMarket(paper.Config{})
-	m.Foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.Time.Wall() }}, 0, fixed.MustParse("1000"))
+	m.Foreign = 0
+	m.Venue = paper.New(paper.Config{Now: func() time.Time { return l.Time.Wall() }}, 0, fixed.MustParse("1000"))
 }
 
 func (l *lab) start() {
@@ -117,7 +118,8 @@ func (l *lab) start() {
 	}
 	l.Start()
 	l.Loop.Executor.Venue = &faulty{l.Market, l}
-	wall, gather := l.Loop.Clock.Wall, l.Loop.Gather
+	wall := l.Loop.Clock.Wall
+	gather := l.Loop.Gather
 	l.Loop.Clock.Wall = func() time.Time { return wall().Add(l.skew) }
 	l.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 		l.Clock.Advance(l.slow)
@@ -131,11 +133,17 @@ func (l *lab) start() {
 
 // heal ends all faults. A wall clock that was set stays set.
 func (l *lab) heal() {
-	l.do, l.account, l.quotes, l.silent, l.slow = nil, nil, nil, false, 0
-	l.Lease.TimeLeft, l.Disk.Full = time.Hour, false
+	l.do = nil
+	l.account = nil
+	l.quotes = nil
+	l.silent = false
+	l.slow = 0
+	l.Lease.TimeLeft = time.Hour
+	l.Disk.Full = false
 	l.Price = agenttest.At("100")
 	for _, e := range l.engines {
-		e.fails, e.change = nil, nil
+		e.fails = nil
+		e.change = nil
 	}
 }
 
@@ -177,7 +185,10 @@ var impatient = []string{"oracle: {maxAge: 500ms}"}
 var faults = []fault{
 	{name: "no price", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) { l.Price = agenttest.At("") }},
 	{name: "two of three sources away from each other", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) {
-		l.quotes = func(q []guard.Quote) { q[0].Price, q[1].Price = fixed.MustParse("90"), fixed.MustParse("110") }
+		l.quotes = func(q []guard.Quote) {
+			q[0].Price = fixed.MustParse("90")
+			q[1].Price = fixed.MustParse("110")
+		}
 	}},
 	{name: "an amount beyond what a Value holds", code: core.GuardError, inject: func(l *lab) { l.Price = agenttest.At("9223372036.5") }},
 	{name: "an engine that is gone", code: core.NoVerdict, inject: func(l *lab) { l.engines[contract.Kernel].fails = errors.New("gone") }},
@@ -202,7 +213,8 @@ var warnings = []fault{
 	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
 		l.account = func(a *core.Account) {
 			a.Asked = l.Time.Wall().UnixMilli()
-			a.Received, a.Server = a.Asked, a.Asked+60_000
+			a.Received = a.Asked
+			a.Server = a.Asked + 60_000
 		}
 	}},
 	{name: "no balances", code: core.VenueUnreachable,
@@ -262,7 +274,8 @@ func (l *lab) answers(a venue.OrderStatus) {
 
 func TestEveryCodeHasItsFault(t *testing.T) {
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true} // in tests of their own
-	known[core.OrderUnrecorded], known[core.ResolutionContradicted] = true, true
+	known[core.OrderUnrecorded] = true
+	known[core.ResolutionContradicted] = true
 	known[core.BidBelowFloor] = true    // TestAWickOnTheVenueIsReportedAndNotSold
 	known[core.PositionMismatch] = true // TestAMissedSellIsAnAnomaly
 	for _, f := range slices.Concat(faults, warnings, orderFaults) {
@@ -388,7 +401,8 @@ func TestAnOrderThatFails(t *testing.T) {
 func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l := newLab(t)
 	l.Tick(3)
-	held, realized := l.State().Position, l.State().RealizedPnL
+	held := l.State().Position
+	realized := l.State().RealizedPnL
 	l.answers(venue.OrderStatus{Result: core.Dust, Reason: "too small"})
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
@@ -398,7 +412,8 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	}
 	l.account = nil
 	l.step()
-	if s := *l.State(); s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRejected) {
+	s := *l.State()
+	if s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRejected) {
 		t.Fatalf("all of it was left: expected a loss of %s and no anomaly, found %+v", held.Cost, s)
 	}
 	l.heal()

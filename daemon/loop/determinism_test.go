@@ -42,7 +42,9 @@ func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 		r, data := ordering(t)
 		// Real deadlines apply here, so that calls run at the same time. They are long enough for a
 		// slow machine.
-		r.Time.Within, r.Price, r.LedgerOptions.SegmentBytes = nil, agenttest.Wave, 64<<10
+		r.Time.Within = nil
+		r.Price = agenttest.Wave
+		r.LedgerOptions.SegmentBytes = 64 << 10
 		r.Spec += "tick: {deadline: 1m}\nlease: {duration: 5m}\n"
 		r.Must(os.WriteFile(filepath.Join(r.Dir, "ledger.key"), []byte(key), 0o600))
 		r.UseMarket(paper.Config{

@@ -76,8 +76,11 @@ func (zeros) Read(b []byte) (int, error) { clear(b); return len(b), nil }
 
 // filling returns an agent on a small disk that trades at every other tick.
 func filling(t *testing.T) (*agenttest.Agent, *smallDisk) {
-	d, r := newSmallDisk(t, "8m"), agenttest.New(t)
-	r.Dir, r.LedgerOptions.Durability, r.LedgerOptions.SegmentBytes = filepath.Join(d.path, "ledger"), ledger.Always, 64<<10
+	d := newSmallDisk(t, "8m")
+	r := agenttest.New(t)
+	r.Dir = filepath.Join(d.path, "ledger")
+	r.LedgerOptions.Durability = ledger.Always
+	r.LedgerOptions.SegmentBytes = 64 << 10
 	r.LedgerOptions.Space = ledger.SpaceOptions{Warn: 1 << 20, Stop: 256 << 10}
 	r.Price = func(tick uint64) string { return []string{"100", "101", "103", "99.5", "98", "100.25"}[tick%6] }
 	r.Start()

@@ -28,7 +28,9 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 	if info.BinaryDigest == l.boot.Binary {
 		return nil
 	}
-	l.boot.Baseline, l.boot.Torn, l.boot.Kept = obs.Account, 0, ""
+	l.boot.Baseline = obs.Account
+	l.boot.Torn = 0
+	l.boot.Kept = ""
 	return l.commitBoot(obs.MS)
 }
 

@@ -82,9 +82,12 @@ func withStartingDouble(r *agenttest.Agent, e config.Engine, deadline time.Durat
 	for i := 0; i < len(orders); i += 2 {
 		r.T.Setenv(orders[i], orders[i+1])
 	}
-	e.StartDeadline, r.Time.Within = cmp.Or(e.StartDeadline, 20*time.Second), nil
+	e.StartDeadline = cmp.Or(e.StartDeadline, 20*time.Second)
+	r.Time.Within = nil
 	r.Engines = func(c *config.Config, set [contract.Count]core.Spec, recovered *core.State) (*engine.Set, error) {
-		c.Engine, c.Paths.TauBin, c.Tick.Deadline = e, path, deadline
+		c.Engine = e
+		c.Paths.TauBin = path
+		c.Tick.Deadline = deadline
 		return engine.Start(c, set, recovered, r.T.TempDir(), slog.New(slog.DiscardHandler))
 	}
 }
@@ -292,7 +295,8 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 			t.Setenv("TAU_DOUBLE_FAULT", "")
 			tickUntil(r, "the binary's return", func() bool { return absence(r) == "" })
 			r.Tick(2)
-			if got := r.Anomalies(0); len(got) > 0 || len(r.Outcomes()) != 1 || !r.Report(v1alpha1.PhaseRunning).Healthy {
+			got := r.Anomalies(0)
+			if len(got) > 0 || len(r.Outcomes()) != 1 || !r.Report(v1alpha1.PhaseRunning).Healthy {
 				t.Errorf("want one buy and no anomaly, got %d outcomes and %v", len(r.Outcomes()), got)
 			}
 			r.Crash()

@@ -32,13 +32,15 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 	whole.Tick(16)
 	whole.Crash()
 
-	exits, flat := 0, 0
+	exits := 0
+	flat := 0
 	for at := booted + 1; at <= whole.Disk.Commits; at += stride() {
 		for _, way := range []string{"lost", "kept", "torn"} {
 			for _, later := range []time.Duration{0, 10 * time.Second} {
 				when := fmt.Sprintf("commit %d %s, restarted %v later", at, way, later)
 				r := agenttest.New(t)
-				r.Price, r.Disk = agenttest.Wave, agenttest.Disk{FailAt: at, Kept: way == "kept"}
+				r.Price = agenttest.Wave
+				r.Disk = agenttest.Disk{FailAt: at, Kept: way == "kept"}
 				m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 				r.Start()
 				before := untilItFails(r, when)
@@ -188,7 +190,9 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 		"an earlier process may have sold what its open buy got": {func(r *agenttest.Agent) {
 			buy := core.Action{Side: core.Buy, Qty: r.State().Position.Qty, Limit: 1 << 50, Expires: 1 << 60}
 			open := core.Intent{Action: buy, Seq: 1, ID: "open"}
-			r.State().Open, r.State().Fallback, r.State().Position = &open, nil, core.Position{}
+			r.State().Open = &open
+			r.State().Fallback = nil
+			r.State().Position = core.Position{}
 			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
 			r.Loop.Executor.Venue = filledWhenCancelled{r.Market}
 		}, "startup reconciliation is still waiting"},
@@ -210,7 +214,8 @@ func TestTheAuthorisedExitSellsAtMostWhatTheVenueHolds(t *testing.T) {
 	// With an empty balance the whole position is offered, and the venue decides.
 	for balance, offered := range map[string]string{"0.25": "0.25", "0": "1"} {
 		r := holdingAgent(t)
-		r.Market.Foreign, r.Market.Venue = 0, paper.New(paper.Config{}, fixed.MustParse(balance), 0)
+		r.Market.Foreign = 0
+		r.Market.Venue = paper.New(paper.Config{}, fixed.MustParse(balance), 0)
 		if err := r.TryTick(1); err == nil {
 			t.Fatal("the ledger did not fail")
 		}
@@ -239,7 +244,8 @@ func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 
 func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	r := holdingAgent(t)
-	r.Loop.Executor.Venue, r.Loop.Clock.Within = slowBalance{r.Loop.Executor.Venue}, nil
+	r.Loop.Executor.Venue = slowBalance{r.Loop.Executor.Venue}
+	r.Loop.Clock.Within = nil
 	synctest.Test(t, func(t *testing.T) {
 		err := r.Loop.ExitIfLedgerFailed(&loop.HaltError{Reason: loop.HaltCommitFailed, Err: errors.New("the disk failed")})
 		if held := r.Market.Held(); held != 0 {
@@ -371,7 +377,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 				}
 				// A stop does not resolve the question. An answer does.
 				r.Stop()
-				c.venue.err, c.venue.since = nil, 0
+				c.venue.err = nil
+				c.venue.since = 0
 				r.Start()
 				r.Tick(1)
 				if c.venue.since == 0 || strings.Contains(r.Loop.Executor.Reconciling(), "orders since") {
@@ -396,7 +403,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 // TestOneExitIDForEachOrder: the fallback exit's ID is known before the outcome, and no other order
 // has it.
 func TestOneExitIDForEachOrder(t *testing.T) {
-	a, b := core.FallbackID(strings.Repeat("a", 32)), core.FallbackID(strings.Repeat("b", 32))
+	a := core.FallbackID(strings.Repeat("a", 32))
+	b := core.FallbackID(strings.Repeat("b", 32))
 	if a == b || len(a) != len(core.OrderID(ledger.Hash{})) || a != core.FallbackID(strings.Repeat("a", 32)) {
 		t.Fatalf("%q %q", a, b)
 	}

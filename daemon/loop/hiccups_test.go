@@ -24,22 +24,28 @@ func (l *life) hiccups() map[string]trouble {
 	}
 	noBid := func(float64) (float64, error) { return 0, errors.New("down") }
 	return map[string]trouble{
-		"one source fails":        l.times(0, 1, 1),
-		"two sources fail":        l.times(0, 0, 1),
-		"all sources fail":        l.times(0, 0, 0),
-		"the sources differ":      l.times(0.994, 1, 1.006),
-		"one source lies":         l.times(0.01, 1, 1),
-		"the last source lies":    l.times(0, 0, 0.01),
-		"the price spikes":        l.times(1.08, 1.08, 1.08),
-		"the quotes are old":      each(func(q *guard.Quote) { q.Published -= 24 * 60 * 60 * 1000 }),
-		"the clocks differ":       each(func(q *guard.Quote) { q.Asked, q.Server = q.Received, q.Received+60_000 }),
+		"one source fails":     l.times(0, 1, 1),
+		"two sources fail":     l.times(0, 0, 1),
+		"all sources fail":     l.times(0, 0, 0),
+		"the sources differ":   l.times(0.994, 1, 1.006),
+		"one source lies":      l.times(0.01, 1, 1),
+		"the last source lies": l.times(0, 0, 0.01),
+		"the price spikes":     l.times(1.08, 1.08, 1.08),
+		"the quotes are old":   each(func(q *guard.Quote) { q.Published -= 24 * 60 * 60 * 1000 }),
+		"the clocks differ": each(func(q *guard.Quote) {
+			q.Asked = q.Received
+			q.Server = q.Received + 60_000
+		}),
 		"the venue has no bid":    {bid: noBid},
 		"the venue has a wick":    {bid: func(price float64) (float64, error) { return price * 0.13, nil }},
 		"the balances are absent": {account: noBalances},
-		"the market is paused":    {account: func(a *core.Account) { a.MarketStatus, a.SellsRejected = "cancel_only", true }},
-		"the network is down":     {quotes: l.times(0, 0, 0).quotes, bid: noBid, account: noBalances},
-		"the clock is set":        {account: func(*core.Account) { l.clockStep = 5*time.Second - l.clockStep }},
-		"a reply is slow":         {account: func(*core.Account) { l.now += time.Minute }},
+		"the market is paused": {account: func(a *core.Account) {
+			a.MarketStatus = "cancel_only"
+			a.SellsRejected = true
+		}},
+		"the network is down": {quotes: l.times(0, 0, 0).quotes, bid: noBid, account: noBalances},
+		"the clock is set":    {account: func(*core.Account) { l.clockStep = 5*time.Second - l.clockStep }},
+		"a reply is slow":     {account: func(*core.Account) { l.now += time.Minute }},
 	}
 }
 
@@ -50,7 +56,8 @@ func TestNoHiccupSellsAPosition(t *testing.T) {
 	if testing.Short() {
 		lives = 3
 	}
-	born, seen := newLives(t), map[string]int{}
+	born := newLives(t)
+	seen := map[string]int{}
 	for seed := range lives {
 		born(seed).holdThroughHiccups(seen)
 	}
@@ -59,17 +66,28 @@ func TestNoHiccupSellsAPosition(t *testing.T) {
 
 func (l *life) holdThroughHiccups(seen map[string]int) {
 	const maxAgeHeld = 5 // slots
-	every, p := []int{6, 1, 24}[l.seed%3], &l.config.Params
-	l.config.Tick.Interval, l.config.Tick.StopCheck = time.Duration(every)*slot, slot
-	l.price, l.temper, l.base, l.quote = 100, 4, foreignCoins, 1000*fixed.One
+	every := []int{6, 1, 24}[l.seed%3]
+	p := &l.config.Params
+	l.config.Tick.Interval = time.Duration(every) * slot
+	l.config.Tick.StopCheck = slot
+	l.price = 100
+	l.temper = 4
+	l.base = foreignCoins
+	l.quote = 1000 * fixed.One
 	p.HeldMaxAgeMS = slices.Repeat([]int64{(maxAgeHeld * slot).Milliseconds()}, 3)
-	p.MaxMoveBps, p.Freshness.MaxSkewMS, p.Risk.Stops.LossBps, p.Risk.MaxDailyLossBps = 500, 2000, 300, 500
+	p.MaxMoveBps = 500
+	p.Freshness.MaxSkewMS = 2000
+	p.Risk.Stops.LossBps = 300
+	p.Risk.MaxDailyLossBps = 500
 	l.boot()
 
 	hiccups := l.hiccups()
-	names, name, ends := slices.Sorted(maps.Keys(hiccups)), "", 0
+	names := slices.Sorted(maps.Keys(hiccups))
+	name := ""
+	ends := 0
 	for at := range daysPerLife * slotsPerDay {
-		l.now, l.price = time.Duration(at)*slot, 100+math.Sin(float64(at)/50)
+		l.now = time.Duration(at) * slot
+		l.price = 100 + math.Sin(float64(at)/50)
 		switch {
 		case at == ends:
 			l.trouble = trouble{}
@@ -78,7 +96,8 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 			l.boot()
 			seen[name]++
 		case at > ends && l.one(3):
-			name, ends = pick(l, names...), at+1+l.rng.IntN(maxAgeHeld-1)
+			name = pick(l, names...)
+			ends = at + 1 + l.rng.IntN(maxAgeHeld-1)
 			l.trouble = hiccups[name]
 			seen[name]++
 		}

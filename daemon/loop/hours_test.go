@@ -30,7 +30,8 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 			r.Start()
 			r.Tick(60)
 			const closed = "outside trading hours, which begin at 21:00"
-			open, ended := 0, 0
+			open := 0
+			ended := 0
 			for _, record := range r.Records() {
 				if record.Kind != ledger.KindTick {
 					continue

@@ -30,7 +30,8 @@ func holdingLab(t *testing.T) *lab {
 	for l.State().Position.Qty == 0 {
 		l.Tick(1)
 	}
-	l.Loop.Config.Tick.Interval, l.Loop.Config.Tick.Deadline = time.Second, time.Second
+	l.Loop.Config.Tick.Interval = time.Second
+	l.Loop.Config.Tick.Deadline = time.Second
 	return l
 }
 
@@ -70,7 +71,9 @@ func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
 	if err := l.TryTick(1); !ledgerFailed(err) {
 		t.Fatalf("want a failed ledger, got %v", err)
 	}
-	if side, got := l.Market.Sent[len(l.Market.Sent)-1].Side, l.lifeLeft(); side != core.Sell || got != 5*time.Second {
+	side := l.Market.Sent[len(l.Market.Sent)-1].Side
+	got := l.lifeLeft()
+	if side != core.Sell || got != 5*time.Second {
 		t.Errorf("want a sell with 5s to live, got a %s with %v", side, got)
 	}
 }
@@ -86,12 +89,14 @@ func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
 		{config.Engine{Type: config.EngineTau, FileProtocol: true}, 30 * time.Second, 16 * time.Second},
 	} {
 		l := holdingLab(t)
-		l.Loop.Config.Engine, l.Loop.Config.Tick.Deadline = c.engine, c.deadline
+		l.Loop.Config.Engine = c.engine
+		l.Loop.Config.Tick.Deadline = c.deadline
 		type timeout struct{}
 		l.Loop.Clock.Within = func(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 			return context.WithValue(ctx, timeout{}, d), func() {}
 		}
-		gather, left := l.Loop.Gather, time.Duration(0)
+		gather := l.Loop.Gather
+		left := time.Duration(0)
 		l.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 			left = c.deadline - ctx.Value(timeout{}).(time.Duration)
 			return gather(ctx, tick, ms)

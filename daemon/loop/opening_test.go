@@ -33,7 +33,8 @@ func (g *guarded) loseVolume(dir string) (data string) {
 	data = g.T.TempDir()
 	inbox, err := command.Open(data)
 	g.Must(err)
-	g.Dir, g.Local = dir, inbox
+	g.Dir = dir
+	g.Local = inbox
 	return data
 }
 
@@ -41,7 +42,8 @@ func (g *guarded) loseVolume(dir string) (data string) {
 func (g *guarded) startsHalted(want *core.Opening) {
 	g.T.Helper()
 	g.expectRequests("", func() {
-		if err := g.TryStart(); haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "resume sells the position") {
+		err := g.TryStart()
+		if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "resume sells the position") {
 			g.T.Fatalf("want a halt that says what to compare, got %v", err)
 		}
 	})
@@ -64,7 +66,8 @@ func (g *guarded) release(data string) {
 func TestANewOrRestoredLedgerOpensWithTheReportedBooksAndSellsAfterARelease(t *testing.T) {
 	for _, kind := range []string{"new", "restored"} {
 		t.Run(kind, func(t *testing.T) {
-			g, dir := newGuarded(t, withStop), t.TempDir()
+			g := newGuarded(t, withStop)
+			dir := t.TempDir()
 			g.LedgerOptions = ledger.Options{}
 			g.Start()
 			g.tick()

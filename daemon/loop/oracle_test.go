@@ -54,13 +54,15 @@ func (f *feed) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 func (f *feed) set(s feedState, nowMS int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.feedState, f.nowMS = s, nowMS
+	f.feedState = s
+	f.nowMS = nowMS
 }
 
 // oracleAgent is an agent over three real http sources, each with a server of its own. Before every
 // tick the test tells the servers the time and, by state, what to answer.
 func oracleAgent(t *testing.T, limits string) (r *agenttest.Agent, state *[3]feedState) {
-	r, state = agenttest.New(t), &[3]feedState{}
+	r = agenttest.New(t)
+	state = &[3]feedState{}
 	var feeds [3]*feed
 	var sources strings.Builder
 	for i := range feeds {
@@ -148,7 +150,10 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				"published 1501 ms ago, at most 1500 expected"},
 		},
 		{
-			name: "the quorum is lost", oracle: "minQuorum: 2", fault: func(s *[3]feedState, _ int64) { s[0].status, s[2].status = 500, 404 },
+			name: "the quorum is lost", oracle: "minQuorum: 2", fault: func(s *[3]feedState, _ int64) {
+				s[0].status = 500
+				s[2].status = 404
+			},
 			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
 			why:    [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
@@ -158,7 +163,10 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
-			fault:  func(s *[3]feedState, nowMS int64) { s[0].frozenMS, s[1].frozenMS = nowMS, nowMS },
+			fault: func(s *[3]feedState, nowMS int64) {
+				s[0].frozenMS = nowMS
+				s[1].frozenMS = nowMS
+			},
 			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
 			why:    [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
 		},
@@ -247,7 +255,9 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 	r, state := oracleAgent(t, "minQuorum: 2")
 	defer r.Crash()
-	state[0].oldMS, state[0].aheadMS, state[2].status = 700, 9000, 404
+	state[0].oldMS = 700
+	state[0].aheadMS = 9000
+	state[2].status = 404
 	type solution struct {
 		RoundTripBps, BreakEven, Target, Size, Why string
 		TargetPasses                               bool
@@ -277,7 +287,8 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 		t.Errorf("flat: expected %+v, found %+v", want, s.Solver)
 	}
 	now := r.Time.Wall().UnixMilli()
-	if a := s.Sources[0]; !a.OK || a.Price != "100" || a.PublishedMs != now-700 || *a.AgeMs != 700 || a.ReceivedMs < now ||
+	a := s.Sources[0]
+	if !a.OK || a.Price != "100" || a.PublishedMs != now-700 || *a.AgeMs != 700 || a.ReceivedMs < now ||
 		*a.ClockAheadMs < 1 || *a.ClockAheadMs > 9000 {
 		t.Errorf("source s0: found %+v", a)
 	}
@@ -286,7 +297,8 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 	}
 	enter(r)
 	// The paper venue sold it at 100, and it cost 100.1.
-	if got, want := status().Solver, (solution{RoundTripBps: "40.09", BreakEven: "100.300500703", Target: "101",
+	got := status().Solver
+	if want := (solution{RoundTripBps: "40.09", BreakEven: "100.300500703", Target: "101",
 		TargetPasses: true}); got != want {
 		t.Errorf("holding: expected %+v, found %+v", want, got)
 	}

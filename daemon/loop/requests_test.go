@@ -95,7 +95,8 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	if want := (core.Shutdown{Reason: "halted: the exchange is down for maintenance", Position: held}); end != want {
 		t.Errorf("expected %+v, found %+v", want, end)
 	}
-	if want := []core.Command{{Halt: "the exchange is down for maintenance", Verb: verb.Halt}}; !slices.Equal(r.Commands(), want) {
+	want := []core.Command{{Halt: "the exchange is down for maintenance", Verb: verb.Halt}}
+	if !slices.Equal(r.Commands(), want) {
 		t.Errorf("expected %+v, found %+v", want, r.Commands())
 	}
 	if rep := r.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Ledger.Size != int64(before+3) {
@@ -191,7 +192,8 @@ func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 		m := r.UseMarket(paper.Config{})
 		r.Start()
 		r.Tick(3)
-		held, sent := m.Held(), len(m.Sent)
+		held := m.Held()
+		sent := len(m.Sent)
 		if held == 0 {
 			t.Fatal("expected a position to begin with, found none")
 		}
@@ -227,10 +229,14 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 			m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 			r.Start()
 			r.Tick(3)
-			whole, foreign := m.Venue, m.Foreign
-			m.Foreign, m.Venue = 0, paper.New(paper.Config{}, 0, 0) // a venue that holds nothing of ours
+			whole := m.Venue
+			foreign := m.Foreign
+			// A venue that holds nothing of ours.
+			m.Foreign = 0
+			m.Venue = paper.New(paper.Config{}, 0, 0)
 			r.Tick(1)
-			m.Foreign, m.Venue = foreign, whole
+			m.Foreign = foreign
+			m.Venue = whole
 			r.Tick(2)
 			if q := r.State().Quarantine; q.Incident != "q4" || !q.Manual {
 				t.Fatalf("%+v", q)

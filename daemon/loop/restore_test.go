@@ -60,7 +60,8 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 	held := map[bool]bool{}
 	for after := 25; after < 29 || len(held) < 2 && after < 60; after++ {
 		t.Run(fmt.Sprint(after, " ticks"), func(t *testing.T) {
-			r, o := durableAgent(t), &operator{}
+			r := durableAgent(t)
+			o := &operator{}
 			r.LedgerOptions.SegmentBytes = 20_000
 			r.Start()
 			r.Tick(after)
@@ -83,7 +84,8 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 				t.Fatal("the copy passes for the original by its name")
 			}
 			restored.Tick(40)
-			if replayed, err := replay.Ledger(dir, nil); err != nil || replayed.Records != restored.Ledger.Head().Size ||
+			replayed, err := replay.Ledger(dir, nil)
+			if err != nil || replayed.Records != restored.Ledger.Head().Size ||
 				replayed.Records <= found.Head.Size {
 				t.Fatalf("replay of the copy: %+v, %v", replayed, err)
 			}

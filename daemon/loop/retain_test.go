@@ -41,9 +41,13 @@ func anchored(r *agenttest.Agent, keep time.Duration) v1alpha1.RetentionCommand 
 // aged returns an agent whose ledger has many sealed segments. They are three hours old, and
 // nothing happened for a day since.
 func aged(t *testing.T) (*agenttest.Agent, *commanded) {
-	r, c := agenttest.New(t), &commanded{Unfenced: lease.NewUnfenced(1)}
+	r := agenttest.New(t)
+	c := &commanded{Unfenced: lease.NewUnfenced(1)}
 	c.order(v1alpha1.RetentionCommand{})
-	r.Leadership, r.Price, r.LedgerOptions.SegmentBytes, r.LedgerOptions.Durability = c, agenttest.Wave, 20_000, ledger.Always
+	r.Leadership = c
+	r.Price = agenttest.Wave
+	r.LedgerOptions.SegmentBytes = 20_000
+	r.LedgerOptions.Durability = ledger.Always
 	if dir, err := os.MkdirTemp("/dev/shm", "taud"); err == nil {
 		t.Cleanup(func() { _ = os.RemoveAll(dir) })
 		r.Dir = dir
@@ -188,7 +192,8 @@ func TestOutsideAPodTheAnchorIsAFileThatIsKeptElsewhere(t *testing.T) {
 	r, _ := aged(t)
 	r.Crash()
 	anchor := filepath.Join(t.TempDir(), "checkpoint")
-	r.Spec, r.Machine.LedgerAnchor = agenttest.DefaultSpec+"ledger: {retention: 1h}\n", anchor
+	r.Spec = agenttest.DefaultSpec + "ledger: {retention: 1h}\n"
+	r.Machine.LedgerAnchor = anchor
 	r.Start()
 	now := func() int64 { return r.Time.Wall().UnixMilli() }
 	if done, err := r.Loop.Prune(t.Context(), now()); !errors.Is(err, os.ErrNotExist) || done != (ledger.Pruned{}) {

@@ -74,7 +74,8 @@ func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 // The loop reuses a tick's memory, while a request for /statusz may still be encoding it.
 func TestAPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
 	r := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
-	r.Strategy, r.Price = numbered{}, agenttest.Wave
+	r.Strategy = numbered{}
+	r.Price = agenttest.Wave
 	r.Start()
 	defer r.Stop()
 	r.Tick(3)
@@ -82,7 +83,8 @@ func TestAPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
 	before, err := json.Marshal(published)
 	r.Must(err)
 	r.Tick(2)
-	if after, _ := json.Marshal(published); string(after) != string(before) || !strings.Contains(string(before), "response 3") {
+	after, _ := json.Marshal(published)
+	if string(after) != string(before) || !strings.Contains(string(before), "response 3") {
 		t.Errorf("expected tick 3 twice, found\n%s\n%s", before, after)
 	}
 }
@@ -205,7 +207,8 @@ type sender struct {
 func (s *sender) flood(ctx context.Context, name, address string) {
 	for n := 0; ctx.Err() == nil; n++ {
 		id := fmt.Sprint(name, n)
-		if s.ids = append(s.ids, id); len(s.ids) > 10 {
+		s.ids = append(s.ids, id)
+		if len(s.ids) > 10 {
 			s.ids = s.ids[1:]
 		}
 		want := []string{"long", "long", "long", "flat", "keep", "short", "everything"}[s.random.IntN(7)]

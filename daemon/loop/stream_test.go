@@ -53,7 +53,8 @@ func (f *feeds) quotes(ms int64, withPolled bool) (quotes []guard.Quote) {
 }
 
 func (f *feeds) poll(ctx context.Context, _ uint64, ms int64) []guard.Quote {
-	all, streamed := f.quotes(ms, true), f.quotes(ms, false)
+	all := f.quotes(ms, true)
+	streamed := f.quotes(ms, false)
 	f.mu.Lock()
 	f.polls++
 	slowness := f.slowness
@@ -99,13 +100,17 @@ func (c *streamCase) run(t *testing.T) (g *guarded, f *feeds, sold string) {
 	f = &feeds{changed: make(chan struct{}, 1), prices: [3]string{"100", "100", "100"}, polled: c.polled, silent: c.silent}
 	g = newGuarded(t, "tick: {interval: 1h, deadline: 5s}", "risk: {stopCheckInterval: 1h}", c.spec)
 	g.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
-	g.Sources, g.Streams, g.showsBid = f.poll, f, true
+	g.Sources = f.poll
+	g.Streams = f
+	g.showsBid = true
 	if !c.noVenueSource {
 		g.Edit = func(c *config.Config) { c.Oracle.VenueSource = "s0" }
 	}
 	g.Start()
 	g.Until("a position", 1, g.Holding)
-	f.polls, f.slowness, g.requests = 0, c.slowness, nil
+	f.polls = 0
+	f.slowness = c.slowness
+	g.requests = nil
 	stop := runInBackground(g.Agent)
 	time.Sleep(500 * time.Millisecond)
 	begun := time.Now()
@@ -224,7 +229,8 @@ func TestTheConnectionIsKeptWarmOnlyForAPosition(t *testing.T) {
 			g := newGuarded(t)
 			v := &warmed{exchange: g.exchange}
 			g.UseVenue(v)
-			g.Time, g.Price = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}, agenttest.At(price)
+			g.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
+			g.Price = agenttest.At(price)
 			g.Start()
 			stop := runInBackground(g.Agent)
 			time.Sleep(time.Minute + time.Second)
@@ -240,9 +246,11 @@ func TestTheConnectionIsKeptWarmOnlyForAPosition(t *testing.T) {
 func TestAgentsThatStartTogetherTickApart(t *testing.T) {
 	for phase, want := range map[config.Phase]string{0: "[0 60 120]", 1 << 14: "[0 45 105]", 1 << 15: "[0 30 90]"} {
 		synctest.Test(t, func(t *testing.T) {
-			a, begun := agenttest.New(t, "tick: {interval: 1m}"), time.Now()
+			a := agenttest.New(t, "tick: {interval: 1m}")
+			begun := time.Now()
 			a.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(begun) }}
-			a.Edit, a.Price = func(c *config.Config) { c.Tick.Phase = phase }, agenttest.At("")
+			a.Edit = func(c *config.Config) { c.Tick.Phase = phase }
+			a.Price = agenttest.At("")
 			a.Start()
 			stop := runInBackground(a)
 			time.Sleep(121 * time.Second)

@@ -39,7 +39,9 @@ func (v *denyingVenue) Do(ctx context.Context, o venue.Order) venue.OrderStatus 
 	if o.Side != v.loses {
 		return v.Market.Do(ctx, o)
 	}
-	if v.loses, v.denies = "", true; v.executes {
+	v.loses = ""
+	v.denies = true
+	if v.executes {
 		v.Market.Do(ctx, o)
 	}
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: "status 520"}
@@ -75,7 +77,8 @@ func newDenyingAgent(t *testing.T, spec ...string) *denyingAgent {
 // loseOrder returns an agent that has waited for the status of an order for many ticks.
 func loseOrder(t *testing.T, side core.Side, executes bool) (a *denyingAgent, id string) {
 	a = newDenyingAgent(t)
-	a.venue.loses, a.venue.executes = side, executes
+	a.venue.loses = side
+	a.venue.executes = executes
 	a.Start()
 	a.Until("a lost response", 10, func() bool { return a.venue.denies })
 	a.Tick(20)
@@ -260,7 +263,8 @@ func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 		a.request(stated(id, "0", "0"), false, "no order has an unknown status")
 		a.venue.denies = true
 		a.Tick(10)
-		if r := a.Report(v1alpha1.PhaseRunning); r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
+		r := a.Report(v1alpha1.PhaseRunning)
+		if r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
 			t.Fatalf("want the stop unresolved, without a quarantine, got %+v", r)
 		}
 		a.request(command.Request{Verb: verb.Flatten}, false, "the position is unknown")
@@ -294,7 +298,8 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 		"a flatten":    func(a *agenttest.Agent) { a.Lease.Command.Flatten = true },
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, s := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}"), &alwaysLong{}
+			a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
+			s := &alwaysLong{}
 			a.Strategy = s
 			a.Start()
 			a.Until("a position", 10, a.Holding)
@@ -309,7 +314,8 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 }
 
 func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
-	a, s := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}"), &keeper{}
+	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
+	s := &keeper{}
 	a.Strategy = &longOnce{keeper: s}
 	a.Start()
 	a.Until("a position", 10, a.Holding)
@@ -333,7 +339,8 @@ type longOnce struct {
 
 func (s *longOnce) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 	p := s.keeper.Ask(ctx, q)
-	if s.held = s.held || q.Position != nil; !s.held {
+	s.held = s.held || q.Position != nil
+	if !s.held {
 		p.Want = core.Long
 	}
 	return p
@@ -343,10 +350,12 @@ func (s *longOnce) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 func TestAResolvedStopIsCancelledAgainDuringAnExit(t *testing.T) {
 	a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: true}")
 	a.Strategy = &alwaysLong{}
-	a.Market.Foreign, a.Market.Venue = 0, paper.New(paper.Config{Now: a.Clock.Now}, 0, 1000*fixed.One)
+	a.Market.Foreign = 0
+	a.Market.Venue = paper.New(paper.Config{Now: a.Clock.Now}, 0, 1000*fixed.One)
 	a.Start()
 	a.Until("a working stop", 10, a.State().Protected)
-	a.venue.denies, a.Lease.Command.Flatten = true, true
+	a.venue.denies = true
+	a.Lease.Command.Flatten = true
 	a.Tick(10)
 	a.request(stated(a.State().Open.ID, "0", "0"), true, "not executed")
 	a.venue.denies = false

@@ -92,7 +92,8 @@ func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	incident := l.State().Quarantine.Incident
 	given := request(l.Agent, data, command.Request{Verb: verb.Resume})
 	l.step()
-	if a := answered(l.Agent, given); a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
+	a := answered(l.Agent, given)
+	if a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
 		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.State().Position.Qty, a)
 	}
 	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: incident})

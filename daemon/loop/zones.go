@@ -11,7 +11,8 @@ import (
 type zones []*time.Location
 
 func loadZones(all []rules.Rule) (zones, error) {
-	z, named := make(zones, len(all)), false
+	z := make(zones, len(all))
+	named := false
 	for i := range all {
 		var err error
 		z[i], err = time.LoadLocation(all[i].Zone()) // UTC for ""

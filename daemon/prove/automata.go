@@ -118,13 +118,15 @@ func (b *automata) peek(id contract.ID, state uint16, row uint32) (specStep, err
 
 // Kernel implements core.Specs.
 func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, error) {
-	a, state := b.specs[kernelAt], b.at[kernelAt]
+	a := b.specs[kernelAt]
+	state := b.at[kernelAt]
 	row := kernelRow(in)
 	s, err := a.step(state, row[:min(len(row), a.bits)], func() (specStep, error) { return b.askKernel(in, a.words[state]) })
 	if err != nil {
 		return contract.KernelOutputs{}, err
 	}
-	b.next[kernelAt], b.keepsBurned = s.next, s.keepsBurned
+	b.next[kernelAt] = s.next
+	b.keepsBurned = s.keepsBurned
 	return a.outputs[s.out], nil
 }
 
@@ -153,7 +155,8 @@ func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep
 	}
 	s := specStep{keepsBurned: !out.Burn || out.HasBurned}
 	if b.burned >= 0 {
-		after[b.burned], out.HasBurned = 0, false
+		after[b.burned] = 0
+		out.HasBurned = false
 		set := slices.Clone(words)
 		set[b.burned] = 1
 		if _, err := a.run(set); err != nil {
@@ -226,7 +229,8 @@ func (b *automata) burnedIsWriteOnly() (int, error) {
 	if slot < 0 || a.words[0][slot] != 0 {
 		return -1, nil
 	}
-	seen, queue := map[string]bool{}, [][]uint64{a.words[0]}
+	seen := map[string]bool{}
+	queue := [][]uint64{a.words[0]}
 	for len(queue) > 0 {
 		words := queue[0]
 		queue = queue[1:]
@@ -237,8 +241,10 @@ func (b *automata) burnedIsWriteOnly() (int, error) {
 			for i := range a.in {
 				a.in[i] = row >> i & 1
 			}
-			clear, set := slices.Clone(words), slices.Clone(words)
-			clear[slot], set[slot] = 0, 1
+			clear := slices.Clone(words)
+			set := slices.Clone(words)
+			clear[slot] = 0
+			set[slot] = 1
 			after, out, err := b.withoutBurned(clear, slot)
 			if err != nil {
 				return -1, err
@@ -268,6 +274,7 @@ func (b *automata) withoutBurned(words []uint64, slot int) ([]uint64, contract.K
 		return nil, contract.KernelOutputs{}, err
 	}
 	out, err := b.kernel.Decode(a.out)
-	after[slot], out.HasBurned = 0, false
+	after[slot] = 0
+	out.HasBurned = false
 	return after, out, err
 }

@@ -123,7 +123,8 @@ func (a *automaton) cached(place *uint32, ask func() (specStep, error)) (specSte
 	at, ok := a.seen[s]
 	if !ok {
 		at = uint32(len(a.steps))
-		a.steps, a.seen[s] = append(a.steps, s), at
+		a.steps = append(a.steps, s)
+		a.seen[s] = at
 	}
 	*place = at
 	return s, nil
@@ -147,7 +148,8 @@ func (a *automaton) internOutputs(out contract.KernelOutputs) uint32 {
 	at, ok := a.known[out]
 	if !ok {
 		at = uint32(len(a.outputs))
-		a.outputs, a.known[out] = append(a.outputs, out), at
+		a.outputs = append(a.outputs, out)
+		a.known[out] = at
 	}
 	return at
 }

@@ -39,9 +39,11 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 			rng := rand.New(rand.NewPCG(1, 2))
 			seen := map[uint32]bool{}
-			runs, minStates := 400, 2000
+			runs := 400
+			minStates := 2000
 			if testing.Short() {
-				runs, minStates = 20, 100
+				runs = 20
+				minStates = 100
 			}
 			for range runs {
 				w := walk{x: x, runner: runner{x: x, automata: x.automata, state: x.coordinator.ApplyBoot(core.State{}, &x.boot)}}
@@ -120,11 +122,18 @@ func (w *walk) draw(rng *rand.Rand) move {
 		}
 		return uint8(rng.IntN(n))
 	}
-	o.event, o.risk, o.balance, o.lease, o.verdict = pick(3), pick(riskKinds), pick(4), pick(3), pick(3)
+	o.event = pick(3)
+	o.risk = pick(riskKinds)
+	o.balance = pick(4)
+	o.lease = pick(3)
+	o.verdict = pick(3)
 	o.hindrance = pick(hindranceKinds)
 	freshness := []uint8{fresh, belowQuorum, noSource, carried}[pick(4)]
-	o.flatten, o.released, o.noFunds = rng.IntN(30) == 0, rng.IntN(6) == 0, rng.IntN(30) == 0
-	o.reconciling, o.sellExpired = rng.IntN(30) == 0, rng.IntN(3) == 0
+	o.flatten = rng.IntN(30) == 0
+	o.released = rng.IntN(6) == 0
+	o.noFunds = rng.IntN(30) == 0
+	o.reconciling = rng.IntN(30) == 0
+	o.sellExpired = rng.IntN(3) == 0
 	if k.qty == 0 && o.risk >= excess {
 		o.risk = riskFine
 	}
@@ -140,11 +149,14 @@ func (w *walk) draw(rng *rand.Rand) move {
 // take takes a move. The test fails if no explored successor stands for the new state.
 func (w *walk) take(t *testing.T, m move) {
 	t.Helper()
-	x, r := w.x, &w.runner
+	x := w.x
+	r := &w.runner
 	if err := r.take(m); err != nil {
 		t.Fatal(err)
 	}
-	before, phase, last := x.node(w.at), uint8(atStart), &r.steps[len(r.steps)-1]
+	before := x.node(w.at)
+	phase := uint8(atStart)
+	last := &r.steps[len(r.steps)-1]
 	if tick := last.Tick; tick != nil {
 		phase = phaseAfterTick(tick.Act, tick.Cancel, tick.Denied)
 	}
@@ -164,7 +176,8 @@ func (w *walk) take(t *testing.T, m move) {
 	err := x.successors(w.at, func(b, c uint32, _ *edge, _ mask) {
 		to := node{x.books.all[b], x.counts.all[c]}
 		if !found && x.cuts.represents(&to, &next) {
-			found, w.at = true, *x.nodes.at(b, c)-1
+			found = true
+			w.at = *x.nodes.at(b, c) - 1
 		}
 	})
 	if err != nil {

@@ -32,8 +32,9 @@ const (
 
 // shortened returns the limits to explore in place of l.
 func (l Limits) shortened() Limits {
-	l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks = min(l.ClearTicks, cutClear), min(l.CooldownTicks, cutCooldown),
-		min(l.MaxPositionTicks, cutPosition)
+	l.ClearTicks = min(l.ClearTicks, cutClear)
+	l.CooldownTicks = min(l.CooldownTicks, cutCooldown)
+	l.MaxPositionTicks = min(l.MaxPositionTicks, cutPosition)
 	return l
 }
 
@@ -89,7 +90,10 @@ func (k *cuts) farSuccessors(c, to *counts) []counts {
 	also(k.clean > 0 && c.quarantined && to.quarantined && !to.manual && c.clean == 0 && to.clean == 1, func(v *counts) { v.clean = 0 })
 	also(k.age > 0 && c.age == 0 && to.age == 1, func(v *counts) { v.age = 0 })
 	also(k.cooldown != nil && k.coolingStays(cooldownState{left: c.cooldown}, cooldownState{left: to.cooldown}),
-		func(v *counts) { v.cooldown, v.cooldownSpec = c.cooldown, c.cooldownSpec })
+		func(v *counts) {
+			v.cooldown = c.cooldown
+			v.cooldownSpec = c.cooldownSpec
+		})
 	also(k.stall != nil && k.stallStays(c.stallSpec, to.stallSpec), func(v *counts) { v.stallSpec = c.stallSpec })
 	return list[1:]
 }
@@ -98,9 +102,11 @@ func (k *cuts) farSuccessors(c, to *counts) []counts {
 // limits.
 func (k *cuts) represents(explored, actual *node) bool {
 	v := *actual
-	v.clean, v.age = v.clean-min(v.clean, k.clean), v.age-min(v.age, k.age)
+	v.clean = v.clean - min(v.clean, k.clean)
+	v.age = v.age - min(v.age, k.age)
 	if k.cooldown != nil && k.cooldown.has(v.cooldownState(), explored.cooldownState()) {
-		v.cooldown, v.cooldownSpec = explored.cooldown, explored.cooldownSpec
+		v.cooldown = explored.cooldown
+		v.cooldownSpec = explored.cooldownSpec
 	}
 	if k.stall != nil && k.stall.has(v.stallSpec, explored.stallSpec) {
 		v.stallSpec = explored.stallSpec
@@ -125,7 +131,8 @@ func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 	}
 	if k.cooldown != nil {
 		c := k.cooldown.draw(v.cooldownState(), rng)
-		v.cooldown, v.cooldownSpec = c.left, c.spec
+		v.cooldown = c.left
+		v.cooldownSpec = c.spec
 	}
 	if k.stall != nil {
 		v.stallSpec = k.stall.draw(v.stallSpec, rng)
@@ -136,7 +143,8 @@ func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 // relate computes the mapping between the real limits and the shortened ones. It returns false if
 // some counter cannot be shortened soundly.
 func (x *explorer) relate() (bool, error) {
-	actual, explored := x.actual.limits, x.explored.limits
+	actual := x.actual.limits
+	explored := x.explored.limits
 	k := cuts{on: true, clean: uint32(actual.ClearTicks - explored.ClearTicks),
 		age: uint32(actual.MaxPositionTicks - explored.MaxPositionTicks)}
 	var err error
@@ -149,10 +157,12 @@ func (x *explorer) relate() (bool, error) {
 	if x.actual.limitBits[contract.LivenessMonitor] != x.explored.limitBits[contract.LivenessMonitor] {
 		const counting = 1 // a position is held and makes no progress
 		step := x.stallStep(&x.explored)
-		if k.farStall, _, err = step(0, counting); err != nil {
+		k.farStall, _, err = step(0, counting)
+		if err != nil {
 			return false, err
 		}
-		if k.nearStall, _, err = step(k.farStall, counting); err != nil {
+		k.nearStall, _, err = step(k.farStall, counting)
+		if err != nil {
 			return false, err
 		}
 		k.stall, err = simulate(8, uint16(0), k.stallStays, x.stallStep(&x.actual), step)

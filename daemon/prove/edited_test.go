@@ -52,7 +52,9 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.auditRate, x.only = 0, Watch // run then stops at the first state
+	// Run then stops at the first state.
+	x.auditRate = 0
+	x.only = Watch
 	err = x.run(t.Context())
 	for id := uint32(0); err == nil && len(x.keys) < 20_000; id++ {
 		err = x.expand(id)
@@ -76,8 +78,10 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 	rng := rand.New(rand.NewPCG(39, 2))
 	for range 200_000 {
 		id := uint32(rng.IntN(len(x.keys)))
-		n, markets := x.node(id), marketsOf(uint8(rng.IntN(len(allMarkets))), true)
-		o, m := x.memo.conditions[rng.IntN(len(x.memo.conditions))], markets[rng.IntN(len(markets))]
+		n := x.node(id)
+		markets := marketsOf(uint8(rng.IntN(len(allMarkets))), true)
+		o := x.memo.conditions[rng.IntN(len(x.memo.conditions))]
+		m := markets[rng.IntN(len(markets))]
 		// Most draws have so much trouble that one hides another. Without a verdict, no spec steps.
 		o = conditions{
 			event: o.event * coin(rng), risk: o.risk * coin(rng), balance: o.balance * coin(rng), lease: o.lease * coin(rng),
@@ -88,7 +92,9 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 			continue
 		}
 		ro, rm := reduce(n.situation(false, true), o, m)
-		if want, found := inputsOf(id, o, m), inputsOf(id, ro, rm); found != want {
+		want := inputsOf(id, o, m)
+		found := inputsOf(id, ro, rm)
+		if found != want {
 			t.Fatalf("in %+v\n%+v %+v gives\n%+v, but\n%+v %+v gives\n%+v", n, o, m, want, ro, rm, found)
 		}
 	}
@@ -110,7 +116,8 @@ func TestAnEntryAdapterWithMemoryIsProven(t *testing.T) {
 // The bundled specs let a strategy's flat out of profit stand for one in profit.
 func TestAnExitAdapterThatIgnoresFlatOnlyInProfitIsRefuted(t *testing.T) {
 	t.Parallel()
-	set, d := withEdit(t, contract.ExitAdapter, "(iabove_target[t] |", "(iabove_target[t] & iprofit_ok[t]' |"), Agreement
+	set := withEdit(t, contract.ExitAdapter, "(iabove_target[t] |", "(iabove_target[t] & iprofit_ok[t]' |")
+	d := Agreement
 	if r := prove(t, set, small, Options{Only: &d}); r.Verdicts[0].Proven {
 		t.Errorf("expected %s to be refuted, found it proven over %d states", d, r.States)
 	}

@@ -155,7 +155,9 @@ func (t *traversal) inside(id uint32) bool {
 
 func (t *traversal) enter(id uint32) {
 	t.clock++
-	t.order[id], t.low[id], t.paths.longest[id] = t.clock, t.clock, 1
+	t.order[id] = t.clock
+	t.low[id] = t.clock
+	t.paths.longest[id] = 1
 	t.stack = append(t.stack, id)
 	edges, steps := t.x.edgesOf(id)
 	t.frames = append(t.frames, frame{id: id, edge: -1, edges: edges, steps: steps})
@@ -166,7 +168,9 @@ func (t *traversal) step() {
 	f := &t.frames[len(t.frames)-1]
 	for len(f.to) == 0 {
 		if f.edge++; f.edge == len(f.edges) {
-			f.edge, f.edges, f.steps = 0, f.steps, nil
+			f.edge = 0
+			f.edges = f.steps
+			f.steps = nil
 		}
 		if len(f.edges) == 0 {
 			t.leave(f)
@@ -176,7 +180,9 @@ func (t *traversal) step() {
 			f.to = t.x.to(f.to[:0], f.id, e, t.p)
 		}
 	}
-	to, e, rest := f.to[0], &f.edges[f.edge], uint32(1)
+	to := f.to[0]
+	e := &f.edges[f.edge]
+	rest := uint32(1)
 	if t.inside(to) {
 		if t.order[to] == 0 {
 			t.enter(to) // this edge is revisited afterwards
@@ -216,12 +222,15 @@ func (t *traversal) leave(f *frame) {
 		done = t.stack[from] == id
 	}
 	members := t.stack[from:]
-	cyclic, longest := false, uint32(0)
+	cyclic := false
+	longest := uint32(0)
 	for _, m := range members {
-		cyclic, longest = cyclic || t.ticks[m], max(longest, t.paths.longest[m])
+		cyclic = cyclic || t.ticks[m]
+		longest = max(longest, t.paths.longest[m])
 	}
 	for _, m := range members { // they reach each other, so they share the longest path
-		t.paths.components[m], t.paths.longest[m] = t.count, longest
+		t.paths.components[m] = t.count
+		t.paths.longest[m] = longest
 		t.paths.noteLoop(m, cyclic && (t.p.until == nil || longest > 1))
 	}
 	t.stack = t.stack[:from]
@@ -229,7 +238,8 @@ func (t *traversal) leave(f *frame) {
 
 func (w *paths) noteLoop(id uint32, counts bool) {
 	if counts && (!w.loops || id < w.loop) {
-		w.loop, w.loops = id, true
+		w.loop = id
+		w.loops = true
 	}
 }
 
@@ -263,7 +273,8 @@ func (x *explorer) shortestLoop(p *region, w *paths) []move {
 func (x *explorer) longestPath(p *region, w *paths, id uint32) (moves []move) {
 	for w.longest[id] > 1 {
 		way, to := x.throughNextTick(p, w, id)
-		moves, id = append(moves, way...), to
+		moves = append(moves, way...)
+		id = to
 	}
 	return moves
 }
@@ -276,12 +287,14 @@ func (x *explorer) throughNextTick(p *region, w *paths, id uint32) ([]move, uint
 		at := queue[0]
 		for _, e := range x.along(at, p) {
 			for _, to := range x.to(nil, at, &e, p) {
-				rest, way := max(w.longest[to], 1), append(slices.Clip(ways[at]), e.move)
+				rest := max(w.longest[to], 1)
+				way := append(slices.Clip(ways[at]), e.move)
 				if e.tick && rest+1 == w.longest[id] && (rest > 1 || p.until == nil || p.until(&e)) {
 					return way, to
 				}
 				if _, ok := ways[to]; !ok && !e.tick && rest == w.longest[id] {
-					ways[to], queue = way, append(queue, to)
+					ways[to] = way
+					queue = append(queue, to)
 				}
 			}
 		}

@@ -12,8 +12,9 @@ type Limits proof.Limits
 
 // The supported ranges of the limits. They include every value that daemon/config accepts.
 const (
-	minFailHold, maxFailHold = 2, 63
-	maxCooldown              = 1023
+	minFailHold = 2
+	maxFailHold = 63
+	maxCooldown = 1023
 )
 
 func (l Limits) check() error {

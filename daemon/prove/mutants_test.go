@@ -137,7 +137,8 @@ func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 // V35 learns of an age limit below its own three ticks only through 08.
 func TestAnExitAdapterThatDropsTheAgeLimitIsRefuted(t *testing.T) {
 	t.Parallel()
-	set, d := bundled(t, specs.KernelV35), Timeout
+	set := bundled(t, specs.KernelV35)
+	d := Timeout
 	s := &set[contract.ExitAdapter]
 	*s = spec(s.Name, strings.Replace(s.Text, " | irisk_breached[t])", " | irisk_breached[t] & iposition[t]')", 1))
 	if r := prove(t, set, tiny, Options{Only: &d}); r.Verdicts[0].Proven {
@@ -165,7 +166,8 @@ func refuteAll(t *testing.T, kernel string, list []mutant) {
 			}
 			head := s.Text[:len(s.Text)-len(formula(s.Text))]
 			*s = spec(s.Name, head+strings.Replace(formula(s.Text), m.from, m.to, 1))
-			d, l := m.breaks, limitsFor(m.breaks)
+			d := m.breaks
+			l := limitsFor(m.breaks)
 			r, err := newProver(set, l, Options{Only: &d, Audit: 0.05}).prove(t.Context()) // Prove refuses an edited 01 or 02
 			if err != nil {
 				t.Fatal(err)

@@ -65,7 +65,8 @@ func orderEvents(past trade, e *evidence) (s events) {
 	if action.Side != core.Sell || !e.verdicts.Out.Sell || e.obs.Flatten || facts.Risk.Excess > 0 || past.stoppedOut {
 		return s
 	}
-	target, failure := facts.Market.AboveTarget, e.verdicts.In.FailureEcho || !facts.Fresh.OK
+	target := facts.Market.AboveTarget
+	failure := e.verdicts.In.FailureEcho || !facts.Fresh.OK
 	timeout := facts.TicksHeld >= e.params.Risk.MaxPositionTicks || !e.longHold && past.held == kernelHold
 	stopped := e.stopHit()
 	s.add(TargetSale, target && !timeout && !failure && !stopped)

@@ -30,7 +30,8 @@ func newEngines(t testing.TB, set [SpecCount]core.Spec) *engines {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.engine[i], n.initial[i] = e, e.Snapshot()
+		n.engine[i] = e
+		n.initial[i] = e.Snapshot()
 		if i == kernelAt {
 			n.kernel, err = contract.BindKernel(e.Info())
 		} else {
@@ -60,7 +61,8 @@ func (n *engines) restore(words core.Words) {
 func (n *engines) step(i int, encode func(dst []uint64)) []uint64 {
 	n.t.Helper()
 	info := n.engine[i].Info()
-	in, out := make([]uint64, len(info.Inputs)), make([]uint64, len(info.Outputs))
+	in := make([]uint64, len(info.Inputs))
+	out := make([]uint64, len(info.Outputs))
 	encode(in)
 	if err := n.engine[i].Step(context.Background(), in, out); err != nil {
 		n.t.Fatal(err)
@@ -112,7 +114,8 @@ type replayedTick struct {
 func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, steps []Step, from *replayed) *replayed {
 	t.Helper()
 	c = c.withCore()
-	n, w := newEngines(t, set), newWorld(l)
+	n := newEngines(t, set)
+	w := newWorld(l)
 	boot := core.Boot{Config: bootDigest, Specs: set, Params: w.params}
 	r := &replayed{}
 	if from != nil {
@@ -140,21 +143,25 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 		case "response":
 			out := *s.Outcome
 			if open := r.state.Open; open != nil && s.Outcome.ID[:2] == "id" {
-				out.Intent, out.ID = open.Seq, open.ID
+				out.Intent = open.Seq
+				out.ID = open.ID
 			} else {
-				out.Intent, out.ID = r.state.Fallback.Seq, r.state.Fallback.ID
+				out.Intent = r.state.Fallback.Seq
+				out.ID = r.state.Fallback.ID
 			}
 			after, err := c.ApplyOutcome(r.state, &out)
 			if err != nil {
 				t.Fatalf("step %d: expected core to accept the outcome, found %v", i+1, err)
 			}
-			r.last, r.state = r.state, after.Authorized(uint64(i))
+			r.last = r.state
+			r.state = after.Authorized(uint64(i))
 		case "step":
 			after, step := c.Execute(&w.params, r.state, s.Step.Obs)
 			if from == nil && (step.Began != s.Step.Began || !reflect.DeepEqual(step.Act, s.Step.Act) || step.Idle() != s.Step.Idle()) {
 				t.Fatalf("step %d: expected what the trace shows, %+v, found %+v", i+1, s.Step, step)
 			}
-			r.last, r.state = r.state, after.Named(uint64(i), fmt.Sprint("id", i))
+			r.last = r.state
+			r.state = after.Named(uint64(i), fmt.Sprint("id", i))
 		case "tick":
 			r.tick(t, n, w, c, s, from == nil)
 		default:
@@ -166,7 +173,8 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 
 func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Step, compare bool) {
 	t.Helper()
-	p, obs := w.settings(s.Given.Tight, s.Tick.Facts.Want != ""), *s.Tick.Obs
+	p := w.settings(s.Given.Tight, s.Tick.Facts.Want != "")
+	obs := *s.Tick.Obs
 	if obs.Resume != "" {
 		obs.Resume = r.state.Quarantine.Incident
 	}
@@ -182,7 +190,9 @@ func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Ste
 	after, d := c.Decide(p, before, &obs, f, &v)
 	r.state = after.Named(after.Tick, fmt.Sprint("id", after.Tick))
 	record := core.NewTick(&obs, &v, &r.state, &d)
-	if want, got := encoded(t, s.Tick), encoded(t, &record); compare && want != got {
+	want := encoded(t, s.Tick)
+	got := encoded(t, &record)
+	if compare && want != got {
 		t.Fatalf("tick %d: expected what the trace shows\n%s\nfound\n%s", after.Tick, want, got)
 	}
 	q := &before.Quarantine
@@ -207,8 +217,11 @@ func encoded(t testing.TB, tick *core.Tick) string {
 // the prover's judge.
 func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	last := &ticks[len(ticks)-1]
-	hasVerdict, r := last.record.NoVerdict == "", last.record
-	fresh, held, exitPending := r.Facts.Fresh.OK, last.before.Position.Qty > 0, r.Exit != ""
+	hasVerdict := last.record.NoVerdict == ""
+	r := last.record
+	fresh := r.Facts.Fresh.OK
+	held := last.before.Position.Qty > 0
+	exitPending := r.Exit != ""
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	out := &last.out
 	// How many verdicts ago the kernel bought. It is 0 if the kernel has sold since.
@@ -281,7 +294,8 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 		}
 		stillLong := false
 		for i := range ticks {
-			proposal, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
+			proposal := ticks[i].record.Obs.Proposal
+			pushed := ticks[i].record.Obs.Pushed
 			own := ticks[i].record.Facts.Want != ""
 			other := !own || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
@@ -293,7 +307,8 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	case Agreement:
 		return has(core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied)
 	case Release:
-		q, clean := &last.after.Quarantine, last.before.Quarantine.Clean+1
+		q := &last.after.Quarantine
+		clean := last.before.Quarantine.Clean + 1
 		return has(core.Stalled) && !held || last.before.BuyUnfilled && (has(core.PositionMismatch) || hasVerdict && !out.Sell) ||
 			last.quarantined && !last.before.Quarantine.Manual && len(r.Anomalies) == 0 &&
 				(q.Active != (clean < l.ClearTicks) || q.Active && q.Clean != clean)
@@ -308,7 +323,10 @@ func breached(s *core.State) bool {
 
 // seesIgnoredInput is sees for a tick that ignores the last quorum, a hindrance, a level or a keep.
 func seesIgnoredInput(d Discipline, k *replayedTick) bool {
-	r, obs, before, after := k.record, k.record.Obs, &k.before.Strategy, &k.after.Strategy
+	r := k.record
+	obs := k.record.Obs
+	before := &k.before.Strategy
+	after := &k.after.Strategy
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	switch d {
 	case Freshness:

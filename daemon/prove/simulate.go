@@ -43,7 +43,8 @@ func (m *machine[S]) explore(inputs int, first S, step stepFunc[S], stays func(f
 			if stays != nil && stays(from, to) {
 				next = append(next, uint32(at))
 			}
-			m.next, m.visible = append(m.next, next), append(m.visible, visible)
+			m.next = append(m.next, next)
+			m.visible = append(m.visible, visible)
 		}
 	}
 	return nil
@@ -72,7 +73,8 @@ func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, ac
 		for a, row := range r.related {
 			for b, on := range row {
 				if on && !r.follows(inputs, a, b) {
-					row[b], changed = false, true
+					row[b] = false
+					changed = true
 				}
 			}
 		}
@@ -85,7 +87,8 @@ func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, ac
 
 func (r *relation[S]) follows(inputs, a, b int) bool {
 	for input := range inputs {
-		i, j := a*inputs+input, b*inputs+input
+		i := a*inputs + input
+		j := b*inputs + input
 		if r.actual.visible[i] != r.explored.visible[j] {
 			return false
 		}

@@ -40,8 +40,11 @@ func (x *explorer) checkMonitors(v *Verdict) error {
 		rows = append(rows, row|x.actual.limitBits[contract.LivenessMonitor])
 	}
 	return x.exploreMonitor(v, contract.LivenessMonitor, rows, func(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
-		held, progress, exitPending := row&1 > 0, row&2 > 0, row&4 > 0
-		if w.counted = min(w.counted+1, limit); !held || progress && !exitPending {
+		held := row&1 > 0
+		progress := row&2 > 0
+		exitPending := row&4 > 0
+		w.counted = min(w.counted+1, limit)
+		if !held || progress && !exitPending {
 			w.counted = 0
 		}
 		if stalled := w.counted == limit && limit > 0; verdict.Has(0) != stalled {
@@ -55,8 +58,17 @@ func (x *explorer) checkMonitors(v *Verdict) error {
 // message if the spec missed a violation.
 func breaches(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
 	on := func(i int) bool { return row>>i&1 == 1 }
-	buy, sell, state, nonce, profit, burn, fresh, guard, echo, longHold, timeUp := on(0), on(1), on(2), on(3), on(4), on(5), on(6), on(7),
-		on(8), on(9), on(10)
+	buy := on(0)
+	sell := on(1)
+	state := on(2)
+	nonce := on(3)
+	profit := on(4)
+	burn := on(5)
+	fresh := on(6)
+	guard := on(7)
+	echo := on(8)
+	longHold := on(9)
+	timeUp := on(10)
 	exited := sell && !state
 	expired := longHold && timeUp || !longHold && w.hist.held == kernelHold
 	why := ""
@@ -106,7 +118,8 @@ func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, jud
 			}
 			next, why := judge(w, row, contract.Bits(s.out))
 			if why != "" {
-				v.Proven, v.Why = false, why
+				v.Proven = false
+				v.Why = why
 				list := []uint32{row}
 				for at := at; at != 0; at = paths[at].from {
 					list = append(list, paths[at].row)

@@ -27,8 +27,13 @@ func TestMain(m *testing.M) { os.Exit(envtest.Run(m)) }
 // watch of this one Lease. What a fake would let through (the watch's selector, validation,
 // resource versions) is the server's to judge here.
 func TestLeaseOnARealAPIServer(t *testing.T) {
-	cfg, admin, ns := envtest.Config(t), envtest.Client(t), envtest.Namespace(t)
-	const name, user = "eth-usd-taud", "taud"
+	cfg := envtest.Config(t)
+	admin := envtest.Client(t)
+	ns := envtest.Namespace(t)
+	const (
+		name = "eth-usd-taud"
+		user = "taud"
+	)
 	owned := metav1.ObjectMeta{Namespace: ns, Name: name, OwnerReferences: []metav1.OwnerReference{
 		{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon", Name: "eth-usd", UID: "owner"},
 	}}
@@ -103,7 +108,8 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 	}
 	edit(func(l *coordinationv1.Lease) {
 		var r v1alpha1.Report
-		if err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &r); err != nil || r.Phase != v1alpha1.PhaseStopped ||
+		err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &r)
+		if err != nil || r.Phase != v1alpha1.PhaseStopped ||
 			r.Epoch != 7 || l.Annotations[v1alpha1.AnnotationCommands] == "" {
 			t.Errorf("report %+v, annotations %q", r, l.Annotations)
 		}
@@ -134,7 +140,8 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 		}
 	}
 	edit(func(l *coordinationv1.Lease) {
-		l.Spec.HolderIdentity, l.Spec.LeaseTransitions = new("pod3/boot"), new(int32(math.MaxInt32))
+		l.Spec.HolderIdentity = new("pod3/boot")
+		l.Spec.LeaseTransitions = new(int32(math.MaxInt32))
 	})
 	held("after an edit")
 	if err := admin.Delete(t.Context(), &coordinationv1.Lease{ObjectMeta: meta}); err != nil {

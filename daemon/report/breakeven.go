@@ -66,9 +66,12 @@ func (s *breakEvenView) solve() (out solution, err error) {
 		return out, errors.New("no price yet")
 	}
 	held := s.position.Qty > 0
-	qty, cost, entry := s.position.Qty, s.position.Cost, s.position.Entry
+	qty := s.position.Qty
+	cost := s.position.Cost
+	entry := s.position.Entry
 	if !held {
-		qty, entry = s.buyQty, s.ask
+		qty = s.buyQty
+		entry = s.ask
 		if cost, err = guard.BuyCost(p.Costs, qty, entry); err != nil {
 			return out, fmt.Errorf("the cost of a trade: %w", err)
 		}
@@ -81,7 +84,9 @@ func (s *breakEvenView) solve() (out solution, err error) {
 	if err != nil {
 		return out, fmt.Errorf("the target: %w", err)
 	}
-	out.BreakEven, out.Target, out.TargetPasses = even.String(), target.String(), target >= even
+	out.BreakEven = even.String()
+	out.Target = target.String()
+	out.TargetPasses = target >= even
 	if held {
 		return out, nil
 	}

@@ -58,7 +58,10 @@ func TestReadinessAndLiveness(t *testing.T) {
 	}{
 		{"ticking and fenced is ready", at(time.Second, nil), held, "", "", ""},
 		{"ticking without Kubernetes is ready", at(time.Second, nil), lease.NewUnfenced(1), "", "", ""},
-		{"quarantine is ready", at(time.Second, func(r *v1alpha1.Report) { r.Healthy, r.Quarantine.Active = false, true }), held, "", "", ""},
+		{"quarantine is ready", at(time.Second, func(r *v1alpha1.Report) {
+			r.Healthy = false
+			r.Quarantine.Active = true
+		}), held, "", "", ""},
 		{"a start is alive and says what it waits for", nil, nil, "held by other/b", "starting: held by other/b", ""},
 		{"a start that has said nothing is alive", nil, nil, "", "starting", ""},
 		{"what a start waited for is forgotten with the first tick", at(0, nil), held, "recovering", "", ""},
@@ -66,7 +69,9 @@ func TestReadinessAndLiveness(t *testing.T) {
 		{"a lost lease is not ready", at(0, nil), &fence{err: fmt.Errorf("%w: held by other/b", lease.ErrLost)}, "",
 			"lease lost: held by other/b", ""},
 		{"halted is alive, and says why it is not ready", at(time.Hour, func(r *v1alpha1.Report) {
-			r.Phase, r.Reason, r.Message = v1alpha1.PhaseHalted, "LedgerDamaged", "segment 0, offset 9"
+			r.Phase = v1alpha1.PhaseHalted
+			r.Reason = "LedgerDamaged"
+			r.Message = "segment 0, offset 9"
 		}), held, "", "halted: LedgerDamaged: segment 0, offset 9", ""},
 		{"stopped is alive and not ready", at(time.Hour, func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseStopped }), held, "", "phase Stopped",
 			""},
@@ -142,7 +147,8 @@ func TestHTTP(t *testing.T) {
 	n := running(5)
 	n.Equity = "10000.5"
 	n.Sources = []Source{{Name: "a", OK: true, Price: "100"}, {Name: "b", Why: "stale"}}
-	n.Detail, n.Solver = map[string]int{"profit": 1}, map[string]string{"breakEven": "100.8"}
+	n.Detail = map[string]int{"profit": 1}
+	n.Solver = map[string]string{"breakEven": "100.8"}
 	s.Set(n)
 	if code, body := get(t, s, "/readyz"); code != 200 || body != "ok\n" {
 		t.Errorf("ready: got %d %q", code, body)
@@ -190,7 +196,8 @@ func TestAnUnknownPositionIsNotExportedAsZero(t *testing.T) {
 	s := start(t)
 	for _, unresolved := range []bool{false, true} {
 		n := running(5)
-		n.Report.Position, n.Report.OpenIntent = v1alpha1.PositionReport{Quantity: "0", Value: "0"}, unresolved
+		n.Report.Position = v1alpha1.PositionReport{Quantity: "0", Value: "0"}
+		n.Report.OpenIntent = unresolved
 		s.Set(n)
 		_, body := get(t, s, "/metrics")
 		for _, sample := range []string{"\ntaud_position_base 0\n", "\ntaud_position_quote 0\n"} {
@@ -206,10 +213,15 @@ func TestMetricsGolden(t *testing.T) {
 	s.SetFence(&fence{margin: 20 * time.Second})
 	n := running(5)
 	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25", Value: "1005", PnLToday: "-12.4"}
-	n.Report.Capital, n.Report.MaxLossPerDay, n.DailyLossLimit = "10000", "500", "200"
-	n.Report.Ledger, n.Report.Preflight = &v1alpha1.LedgerReport{Size: 12}, v1alpha1.PreflightFailed
+	n.Report.Capital = "10000"
+	n.Report.MaxLossPerDay = "500"
+	n.DailyLossLimit = "200"
+	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
+	n.Report.Preflight = v1alpha1.PreflightFailed
 	n.Report.Policy = &v1alpha1.PolicyReport{KillSwitch: v1alpha1.KillSwitchFlatten, Verdict: v1alpha1.PolicyCompliant}
-	n.Equity, n.DiskLow, n.Anomalies = "10000.5", true, []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
+	n.Equity = "10000.5"
+	n.DiskLow = true
+	n.Anomalies = []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
 		{Name: "a", OK: true, Price: "100.5", Confidence: "0.25", AgeMillis: new(int64(1250)), ClockAheadMillis: new(int64(-2000))},
 		{Name: "b", Why: "connect: connection refused"},
@@ -234,7 +246,8 @@ func TestMetricsGolden(t *testing.T) {
 	}
 	var got strings.Builder
 	for line := range strings.Lines(body) {
-		if series, age, _ := strings.Cut(line, "} 36"); strings.HasPrefix(series, "taud_unresolved_order_age_seconds{") && age != "" {
+		series, age, _ := strings.Cut(line, "} 36")
+		if strings.HasPrefix(series, "taud_unresolved_order_age_seconds{") && age != "" {
 			line = series + "} 3600\n" // without the duration of this test
 		}
 		if strings.Contains(line, "taud_") && !strings.Contains(line, "taud_build_info") &&
@@ -283,7 +296,8 @@ func TestMetricsLeaveOutWhatIsNotKnown(t *testing.T) {
 func TestSetDoesNotRaceWithReaders(t *testing.T) {
 	s := start(t)
 	s.SetFence(&fence{margin: time.Second})
-	stop, done := make(chan struct{}), make(chan struct{})
+	stop := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for tick := int64(0); ; tick++ {

@@ -19,16 +19,22 @@ type sample struct {
 
 func (s *sample) add(ms int64, price, volume fixed.Value) {
 	if s.Open == 0 {
-		s.MS, s.Open, s.High, s.Low = ms, price, price, price
+		s.MS = ms
+		s.Open = price
+		s.High = price
+		s.Low = price
 	}
-	s.High, s.Low, s.Close = max(s.High, price), min(s.Low, price), price
+	s.High = max(s.High, price)
+	s.Low = min(s.Low, price)
+	s.Close = price
 	s.volume += volume
 }
 
 // take returns the bar, and begins a new one.
 func (s *sample) take() Bar {
 	bar := s.Bar
-	bar.Volume, *s = candle.Volume(s.volume.String()), sample{}
+	bar.Volume = candle.Volume(s.volume.String())
+	*s = sample{}
 	return bar
 }
 
@@ -86,15 +92,21 @@ func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.sin
 
 // Skip leaves out a request that is due. Its bar is a missed one in the next request, and does not
 // merge into that request's bar.
-func (b *Bars) Skip() { b.since, b.unsent = sample{}, max(b.unsent, 1) }
+func (b *Bars) Skip() {
+	b.since = sample{}
+	b.unsent = max(b.unsent, 1)
+}
 
 // Next returns the bar for a request, and its history. That has the missed candles, and the recent
 // bars if the strategy wants them. missed is the number of the former, which come last.
 // history is valid until the next bar is added.
 func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
-	n, unsent := len(b.last), b.unsent
+	n := len(b.last)
+	unsent := b.unsent
 	since := b.since
-	b.since, b.unsent, missed = sample{}, 0, max(unsent-1, 0)
+	b.since = sample{}
+	b.unsent = 0
+	missed = max(unsent-1, 0)
 	switch {
 	case wantsHistory && n > 0:
 		return b.last[n-1], b.last[:n-1], missed

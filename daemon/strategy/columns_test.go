@@ -66,7 +66,9 @@ taud.run(lambda c: [{"want": "keep", "why": repr([c[name][-1] for name in taud.C
 	}
 	q := &strategy.Request{Tick: 1, Bar: b.Candles[1]}
 	const want = "[7200000, 1.0, 1.0, 1.0, 1.0, 2.0]"
-	if tested, got := signals.Ask(t.Context(), q).Why, live.Ask(t.Context(), q).Why; tested != want || got != want {
+	tested := signals.Ask(t.Context(), q).Why
+	got := live.Ask(t.Context(), q).Why
+	if tested != want || got != want {
 		t.Errorf("expected %s, found %s in a backtest and %s live", want, tested, got)
 	}
 }

@@ -116,7 +116,9 @@ func TestAProgramOpensNothingOfTheDaemonsThreads(t *testing.T) {
 	if found := spyOnThreads(t, true); !strings.Contains(found, "/fd/") {
 		t.Errorf("expected an unconfined program to reach descriptors, found %q", found)
 	}
-	if found, want := spyOnThreads(t, false), "reached: []"; !strings.HasSuffix(found, want) {
+	found := spyOnThreads(t, false)
+	want := "reached: []"
+	if !strings.HasSuffix(found, want) {
 		t.Errorf("expected %q, found %q", want, found)
 	}
 }
@@ -139,7 +141,8 @@ func TestAnOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
 	}
 	const name = "TestAProgramOpensNothingOfTheDaemonsThreads"
 	cmd := exec.CommandContext(t.Context(), dir+"/test", "-test.v", "-test.run="+name)
-	cmd.Dir, cmd.Env = dir, []string{"TMPDIR=/tmp"}
+	cmd.Dir = dir
+	cmd.Env = []string{"TMPDIR=/tmp"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: "+name) {
 		t.Errorf("expected the test to pass, found %v: %s", err, out)
@@ -149,7 +152,9 @@ func TestAnOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
 func BenchmarkStartOfAProgram(b *testing.B) {
 	for name, p := range map[string]strategy.Program{"unconfined": {Unconfined: true}, "confined": {}, "with a port": {Port: 8080}} {
 		b.Run(name, func(b *testing.B) {
-			p.Command, p.Dir, p.Timeout = []string{"true"}, b.TempDir(), time.Minute
+			p.Command = []string{"true"}
+			p.Dir = b.TempDir()
+			p.Timeout = time.Minute
 			s := strategy.NewExec(p)
 			defer s.Close()
 			for b.Loop() {

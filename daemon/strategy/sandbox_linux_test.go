@@ -333,7 +333,9 @@ func TestAProgramsResourcesAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	command := []string{tier.Program(t, "python3"), "-c", glutton, strconv.FormatUint(own.Cur, 10)}
-	if found, want := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir()}), "worked: some."; !strings.HasSuffix(found, want) {
+	found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir()})
+	want := "worked: some."
+	if !strings.HasSuffix(found, want) {
 		t.Errorf("expected %q, found %q", want, found)
 	}
 }

@@ -59,7 +59,8 @@ func (l *logged) Write(b []byte) (int, error) {
 	for _, c := range b {
 		switch {
 		case c == '\n':
-			l.last, l.line = string(l.line), l.line[:0]
+			l.last = string(l.line)
+			l.line = l.line[:0]
 			l.print(l.last)
 			if hint := l.hint(l.last); hint != "" && hint != l.hinted {
 				l.hinted = hint

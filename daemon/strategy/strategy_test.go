@@ -35,7 +35,8 @@ func question(tick uint64) *strategy.Request {
 
 func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
 	q := question(4711)
-	q.Bar.Low, q.Bar.Close = fixed.MustParse("1666.5"), fixed.MustParse("1666.5")
+	q.Bar.Low = fixed.MustParse("1666.5")
+	q.Bar.Close = fixed.MustParse("1666.5")
 	q.Position = &strategy.Position{Quantity: strategy.Number(fixed.MustParse("0.5")), Entry: strategy.Number(fixed.MustParse("1650.1")),
 		Ticks: 12}
 	q.May.Why = "a position is held"
@@ -45,7 +46,9 @@ func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
 	if got := string(q.Append(nil)); got != want {
 		t.Fatalf("expected %s\nfound    %s", want, got)
 	}
-	q.Position, q.May.Why, q.History = nil, "", []strategy.Bar{q.Bar, q.Bar}
+	q.Position = nil
+	q.May.Why = ""
+	q.History = []strategy.Bar{q.Bar, q.Bar}
 	bar := `{"time":1699999940000,"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5}`
 	want = `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,"bar":` + bar + `,"position":null,"may":{"enter":false},` +
 		`"history":[` + bar + "," + bar + `]}`
@@ -94,7 +97,8 @@ func TestAReasonSendsNoCommandsToATerminal(t *testing.T) {
 func FuzzParseProposal(f *testing.F) {
 	f.Add([]byte(`{"tick": 7, "want": "long", "why": "because"}`), uint64(7))
 	f.Fuzz(func(t *testing.T, answer []byte, tick uint64) {
-		if p, err := strategy.ParseProposal(answer, tick); err == nil && p.Want != core.Long && p.Want != core.Flat && p.Want != core.Keep {
+		p, err := strategy.ParseProposal(answer, tick)
+		if err == nil && p.Want != core.Long && p.Want != core.Flat && p.Want != core.Keep {
 			t.Fatalf("%q was read as %+v", answer, p)
 		}
 	})
@@ -124,11 +128,13 @@ func TestAServiceIsAsked(t *testing.T) {
 		{200, "no", "2 bytes of something else"},
 		{200, `{"tick": 7, "want": "flat"}`, ""},
 	} {
-		status, answer = c.status, c.answer
+		status = c.status
+		answer = c.answer
 		if !s.WantsHistory() {
 			t.Error("it was never answered, and wants no history")
 		}
-		if p := s.Ask(t.Context(), question(7)); !strings.Contains(p.Missing, c.want) || (c.want == "") != (p.Want == core.Flat) {
+		p := s.Ask(t.Context(), question(7))
+		if !strings.Contains(p.Missing, c.want) || (c.want == "") != (p.Want == core.Flat) {
 			t.Errorf("status %d, answer %q: expected %q, found %+v", c.status, c.answer, c.want, p)
 		}
 	}
@@ -163,7 +169,8 @@ func TestAServiceGetsTheTokenAsItsOwnerAllows(t *testing.T) {
 	s := strategy.NewHTTP(server.URL, credential.File(filepath.Join(dir, "token")), long)
 	defer s.Close()
 	put("token", "first")
-	if p := s.Ask(t.Context(), question(7)); !strings.Contains(p.Missing, "expected 127.0.0.1 in allowed-hosts") || got != "" {
+	p := s.Ask(t.Context(), question(7))
+	if !strings.Contains(p.Missing, "expected 127.0.0.1 in allowed-hosts") || got != "" {
 		t.Errorf("expected no question without the owner's word, found %+v, %q", p, got)
 	}
 	put("allowed-hosts", "127.0.0.1")
@@ -206,7 +213,8 @@ for n, line in enumerate(sys.stdin):
 		if first := s.WantsHistory(); first != (tick == 1) {
 			t.Errorf("tick %d: wants history: %t", tick, first)
 		}
-		if p := s.Ask(t.Context(), question(tick)); p.Want != core.Long || p.Why != fmt.Sprintf("%d, sees None", tick-1) {
+		p := s.Ask(t.Context(), question(tick))
+		if p.Want != core.Long || p.Why != fmt.Sprintf("%d, sees None", tick-1) {
 			t.Fatalf("tick %d: found %+v", tick, p)
 		}
 	}

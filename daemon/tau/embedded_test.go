@@ -42,14 +42,18 @@ func TestInfoIdentifiesEngineAndSpec(t *testing.T) {
 
 func TestDigestIsSHA256OfTheExactBytes(t *testing.T) {
 	// FIPS 180-4 gives the digest of "abc" as an example.
-	if got, want := tau.Digest([]byte("abc")), "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"; got != want {
+	got := tau.Digest([]byte("abc"))
+	want := "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
+	if got != want {
 		t.Errorf("expected %s, found %s", want, got)
 	}
 }
 
 func TestAnEngineGoesOnFromASnapshotAsIfItNeverStopped(t *testing.T) {
 	ctx := context.Background()
-	whole, out, want := kernel(t), make([]uint64, 18), make([]uint64, 18)
+	whole := kernel(t)
+	out := make([]uint64, 18)
+	want := make([]uint64, 18)
 	stopped := kernel(t)
 	for n := range uint64(200) {
 		in := []uint64{n >> 1 & 1, 1, n & 1, 1, n / 63 & 1}
@@ -100,7 +104,9 @@ func TestASpecThatIsRefusedNamesFileAndPlace(t *testing.T) {
 }
 
 func TestAStepAllocatesNothing(t *testing.T) {
-	e, in, out := kernel(t), make([]uint64, 5), make([]uint64, 18)
+	e := kernel(t)
+	in := make([]uint64, 5)
+	out := make([]uint64, 18)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if n := testing.AllocsPerRun(1000, func() {

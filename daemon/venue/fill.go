@@ -21,11 +21,16 @@ func NextFill(o Order, total core.Booked, unit fixed.Value) (f core.Fill, err er
 		return v
 	}
 	// The price is rounded so that the remainder makes the fee larger, never smaller.
-	sign, against, with := fixed.Value(1), fixed.Ceil, fixed.Floor
+	sign := fixed.Value(1)
+	against := fixed.Ceil
+	with := fixed.Floor
 	if o.Side != core.Buy {
-		sign, against, with = -1, fixed.Floor, fixed.Ceil
+		sign = -1
+		against = fixed.Floor
+		with = fixed.Ceil
 	}
-	f.Qty, f.BaseFee = keep(total.Qty.Sub(o.Booked.Qty)), keep(total.BaseFee.Sub(o.Booked.BaseFee))
+	f.Qty = keep(total.Qty.Sub(o.Booked.Qty))
+	f.BaseFee = keep(total.BaseFee.Sub(o.Booked.BaseFee))
 	f.OtherFee = max(keep(total.OtherFee.Sub(o.Booked.OtherFee)), 0) // its asset's price may have fallen
 	notional := keep(total.Notional.Sub(o.Booked.Notional))
 	// cash is what a buy paid or a sell received with this fill, fees included.

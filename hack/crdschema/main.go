@@ -47,7 +47,8 @@ func main() {
 	version := crd.Spec.Versions[0]
 	root := version.Schema.OpenAPIV3Schema
 	convert(root)
-	root["$schema"], root["title"] = "http://json-schema.org/draft-07/schema#", crd.Spec.Names.Kind
+	root["$schema"] = "http://json-schema.org/draft-07/schema#"
+	root["title"] = crd.Spec.Names.Kind
 	root["required"] = []string{"apiVersion", "kind", "metadata", "spec"}
 	maps.Copy(root["properties"].(object), object{
 		"apiVersion": object{"const": crd.Spec.Group + "/" + version.Name},

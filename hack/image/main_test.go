@@ -45,7 +45,8 @@ func TestParseFiles(t *testing.T) {
 // not with the code that wrote it.
 func TestImageHoldsTheFilesAndRunsAsNonRoot(t *testing.T) {
 	dir := t.TempDir()
-	from, out := filepath.Join(dir, "binary"), filepath.Join(dir, "image.tar")
+	from := filepath.Join(dir, "binary")
+	out := filepath.Join(dir, "image.tar")
 	if err := os.WriteFile(from, []byte("content"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +78,8 @@ func TestImageHoldsTheFilesAndRunsAsNonRoot(t *testing.T) {
 			t.Fatal(err)
 		}
 		b, err := io.ReadAll(r)
-		if want := []string{"taud", "manager"}[i]; err != nil || header.Name != want || header.Mode != 0o555 || string(b) != "content" {
+		want := []string{"taud", "manager"}[i]
+		if err != nil || header.Name != want || header.Mode != 0o555 || string(b) != "content" {
 			t.Errorf("entry %d: %s mode %o content %q error %v; expected %s", i, header.Name, header.Mode, b, err, want)
 		}
 	}
@@ -87,7 +89,8 @@ func TestEqualFilesGiveAnEqualImage(t *testing.T) {
 	dir := t.TempDir()
 	var images [2][]byte
 	for i := range images {
-		from, out := filepath.Join(dir, "binary"), filepath.Join(dir, "image.tar")
+		from := filepath.Join(dir, "binary")
+		out := filepath.Join(dir, "image.tar")
 		_ = os.Remove(from)
 		// Other times and other modes must not change the image.
 		if err := os.WriteFile(from, []byte("content"), []os.FileMode{0o600, 0o755}[i]); err != nil {

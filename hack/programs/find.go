@@ -143,7 +143,8 @@ func (s *Set) fill(ctx context.Context, dir string, from source) error {
 	if err := os.RemoveAll(dir); err != nil { // left by an interrupted attempt
 		return err
 	}
-	result, begun := make(chan error), time.Now()
+	result := make(chan error)
+	begun := time.Now()
 	go func() { result <- from.fetch(ctx, dir) }()
 	for {
 		select {

@@ -90,7 +90,8 @@ func newMachine(t *testing.T) *machine {
 		conda:     []string{"tool=1.10.0"},
 		build:     build{module: ".", packages: []string{"./cmd"}},
 	}
-	project, folder := t.TempDir(), t.TempDir()
+	project := t.TempDir()
+	folder := t.TempDir()
 	m.write(project, "PROJECT", "")
 	m.write(project, "go.mod", "module tool\n")
 	m.write(project, "cmd/main.go", "package main\nfunc main() { println(`build`) }\n")
@@ -147,7 +148,9 @@ func TestTheFirstSourceThatWorksIsTaken(t *testing.T) {
 
 func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
 	m := newMachine(t)
-	m.set.variable, m.set.versionFlag, m.set.build = "", "", build{}
+	m.set.variable = ""
+	m.set.versionFlag = ""
+	m.set.build = build{}
 	clear(m.files)
 	log, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	must(t, err)
@@ -175,13 +178,15 @@ func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
 
 func TestTheCacheIsUsedUntilThePinChanges(t *testing.T) {
 	m := newMachine(t)
-	m.set.variable, m.set.versionFlag = "", ""
+	m.set.variable = ""
+	m.set.versionFlag = ""
 	m.expect("download")
 	clear(m.files)
 	m.expect("download")
 
 	bare := script("echo the next version")
-	m.files["/tool.amd64"], m.files["/sums"] = bare, fmt.Sprintf("%x", sha256.Sum256([]byte(bare)))
+	m.files["/tool.amd64"] = bare
+	m.files["/sums"] = fmt.Sprintf("%x", sha256.Sum256([]byte(bare)))
 	base := strings.TrimSuffix(m.set.downloads[0].url, "tool.tar.gz")
 	m.set.downloads = []download{{url: base + "tool.amd64", checksums: base + "sums"}}
 	m.expect("the next version")
@@ -199,7 +204,10 @@ func TestFindFailsWithWhatToDo(t *testing.T) {
 		`KUBERNETES must be empty or "source", got "1.37"`: func(m *machine) { m.t.Setenv("KUBERNETES", "1.37") },
 		"no source has [tool]": func(m *machine) {
 			clear(m.files)
-			m.set.variable, m.set.versionFlag, m.set.conda, m.set.build = "", "", nil, build{}
+			m.set.variable = ""
+			m.set.versionFlag = ""
+			m.set.conda = nil
+			m.set.build = build{}
 		},
 	} {
 		t.Run(want, func(t *testing.T) {

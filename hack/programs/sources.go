@@ -169,7 +169,8 @@ func (s *Set) fromModule(ctx context.Context, module, dir string) error {
 	for i, pkg := range s.build.packages {
 		cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w"},
 			quickFlags(), s.build.flags, []string{"-o", filepath.Join(dir, "bin", s.programs[i]), pkg})...)
-		cmd.Dir, cmd.Env = module, append(os.Environ(), "GOWORK=off", cgo)
+		cmd.Dir = module
+		cmd.Env = append(os.Environ(), "GOWORK=off", cgo)
 		if err := run(cmd); err != nil {
 			return err
 		}

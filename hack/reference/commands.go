@@ -54,7 +54,8 @@ func command(program, name string, args ...string) (string, error) {
 	fmt.Fprintf(&page, "\n%s %s\n%s", level, name, paragraphs(about))
 	bodies := sectionTitle.Split(rest, -1)[1:]
 	for i, match := range sectionTitle.FindAllStringSubmatch(rest, -1) {
-		title, lines := match[1], strings.Split(strings.TrimRight(bodies[i], "\n"), "\n")
+		title := match[1]
+		lines := strings.Split(strings.TrimRight(bodies[i], "\n"), "\n")
 		switch title {
 		case "Global Flags": // listed with the command that declares them
 		case "Usage":

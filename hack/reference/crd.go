@@ -84,7 +84,8 @@ func fields(path string, object schema) string {
 	var links []string
 	var plain, sections strings.Builder
 	for _, name := range names {
-		field, inner := object.Properties[name], path+"."+name
+		field := object.Properties[name]
+		inner := path + "." + name
 		text := entry(name, field, slices.Contains(object.Required, name))
 		if !hasSection(name, element(field)) {
 			fmt.Fprintf(&plain, "\n#### %s\n%s", inner, text)
@@ -169,7 +170,8 @@ func describe(name string, field schema) (kind string, valid []string) {
 		valid = append(valid, strings.TrimPrefix(rule.Message, "must be "))
 		for prefix, format := range formats {
 			if strings.HasPrefix(rule.Message, prefix) {
-				kind, valid = format, valid[:len(valid)-1]
+				kind = format
+				valid = valid[:len(valid)-1]
 			}
 		}
 	}

@@ -19,7 +19,8 @@ func main() {
 	if len(os.Args) != 3 {
 		log.Fatal("usage: reference PROGRAMS TREE")
 	}
-	programs, tree := os.Args[1], os.Args[2]
+	programs := os.Args[1]
+	tree := os.Args[2]
 	crds := filepath.Join(tree, "config/crd/bases/taudaemon.io_")
 	for name, render := range map[string]func() (string, error){
 		"configuration.md":         func() (string, error) { return crdPage("Manifest", manifestIntro, crds+"taudaemons.yaml") },

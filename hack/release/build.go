@@ -53,7 +53,9 @@ func (r *release) build() error {
 			args = append(args, packages[name])
 		}
 		cmd := exec.Command("go", args...)
-		cmd.Dir, cmd.Stdout, cmd.Stderr = r.root, os.Stderr, os.Stderr
+		cmd.Dir = r.root
+		cmd.Stdout = os.Stderr
+		cmd.Stderr = os.Stderr
 		// All settings that change the result have a fixed value.
 		cmd.Env = append(os.Environ(), "GOOS="+p.os, "GOARCH="+p.arch, "GOAMD64=v1", "GOARM64=v8.0", "GOFIPS140=off", "CGO_ENABLED=0",
 			"GO_EXTLINK_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off", "GOTOOLCHAIN=local")

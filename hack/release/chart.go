@@ -90,7 +90,8 @@ func (r *release) chartFiles(version string, operator, agent v1.Hash) ([]entry, 
 	}
 	for _, e := range edits {
 		i := slices.IndexFunc(files, func(f entry) bool { return f.name == "taudaemon/"+e.file })
-		if files[i].content, err = e.apply(files[i].content); err != nil {
+		files[i].content, err = e.apply(files[i].content)
+		if err != nil {
 			return nil, err
 		}
 	}

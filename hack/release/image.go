@@ -53,7 +53,8 @@ func (r *release) image(name, program string) (v1.Hash, error) {
 			return v1.Hash{}, err
 		}
 		config = config.DeepCopy()
-		config.Created, config.Config.Labels = v1.Time{Time: r.created}, labels
+		config.Created = v1.Time{Time: r.created}
+		config.Config.Labels = labels
 		if img, err = mutate.ConfigFile(img, config); err != nil {
 			return v1.Hash{}, err
 		}
@@ -80,7 +81,8 @@ func (r *release) image(name, program string) (v1.Hash, error) {
 // addArtifact adds a manifest with one layer to a layout, and returns its descriptor. The caller
 // sets the media type of config and layer.
 func addArtifact(to layout.Path, m v1.Manifest, config, layer []byte, annotations map[string]string) (v1.Descriptor, error) {
-	m.SchemaVersion, m.MediaType = 2, types.OCIManifestSchema1
+	m.SchemaVersion = 2
+	m.MediaType = types.OCIManifestSchema1
 	if err := addBlob(to, &m.Config, config); err != nil {
 		return v1.Descriptor{}, err
 	}
@@ -100,7 +102,8 @@ func addArtifact(to layout.Path, m v1.Manifest, config, layer []byte, annotation
 
 // addBlob stores content in a layout, and completes its descriptor.
 func addBlob(to layout.Path, about *v1.Descriptor, content []byte) (err error) {
-	if about.Digest, about.Size, err = v1.SHA256(bytes.NewReader(content)); err != nil {
+	about.Digest, about.Size, err = v1.SHA256(bytes.NewReader(content))
+	if err != nil {
 		return err
 	}
 	return to.WriteBlob(about.Digest, io.NopCloser(bytes.NewReader(content)))

@@ -41,7 +41,8 @@ func run() (err error) {
 	if err != nil {
 		return err
 	}
-	if r.programs, err = os.MkdirTemp("", "taudaemon-release"); err != nil {
+	r.programs, err = os.MkdirTemp("", "taudaemon-release")
+	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(r.programs)
@@ -91,7 +92,8 @@ func fromEnvironment() (*release, error) {
 	if changes != "" {
 		return nil, fmt.Errorf("expected a work tree without changes, because a release names its commit; found\n%s", changes)
 	}
-	if r.revision, err = output("git", "rev-parse", "HEAD"); err != nil {
+	r.revision, err = output("git", "rev-parse", "HEAD")
+	if err != nil {
 		return nil, err
 	}
 	at, err := output("git", "log", "-1", "--format=%ct", r.revision)
@@ -107,7 +109,8 @@ func fromEnvironment() (*release, error) {
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(tree, file)
 		}
-		if r.key, err = readKey(file, os.Getenv("COSIGN_PASSWORD")); err != nil {
+		r.key, err = readKey(file, os.Getenv("COSIGN_PASSWORD"))
+		if err != nil {
 			return nil, fmt.Errorf("KEY: %w", err)
 		}
 	}

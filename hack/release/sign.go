@@ -45,7 +45,8 @@ func readKey(file, password string) (*ecdsa.PrivateKey, error) {
 		return nil, fmt.Errorf("%s: expected a private key in PEM", file)
 	}
 	if block.Type == "ENCRYPTED SIGSTORE PRIVATE KEY" {
-		if block.Bytes, err = encrypted.Decrypt(block.Bytes, []byte(password)); err != nil {
+		block.Bytes, err = encrypted.Decrypt(block.Bytes, []byte(password))
+		if err != nil {
 			return nil, fmt.Errorf("%s: COSIGN_PASSWORD does not open it: %w", file, err)
 		}
 	}

@@ -26,7 +26,10 @@ func asking(left time.Duration) *v1alpha1.TauDaemon {
 
 func TestApprovePrintsTheDaemonsResponse(t *testing.T) {
 	responds := func(r v1alpha1.ApprovalReport) func(*v1alpha1.TauDaemonStatus) {
-		return func(s *v1alpha1.TauDaemonStatus) { s.BuyRequest, s.Approval = nil, r }
+		return func(s *v1alpha1.TauDaemonStatus) {
+			s.BuyRequest = nil
+			s.Approval = r
+		}
 	}
 	for name, c := range map[string]struct {
 		id     string
@@ -73,7 +76,8 @@ func TestStatusShowsARequestUntilItExpires(t *testing.T) {
 	expires := td.Status.BuyRequest.Expires.Time
 	for now, shown := range map[time.Time]bool{expires.Add(-time.Second): true, expires: false} {
 		var out strings.Builder
-		if err := describe(&out, td, now); err != nil || strings.Contains(out.String(), "kubectl tau approve eth 3f9c") != shown {
+		err := describe(&out, td, now)
+		if err != nil || strings.Contains(out.String(), "kubectl tau approve eth 3f9c") != shown {
 			t.Errorf("expected the request to be shown: %t, found %v:\n%s", shown, err, out.String())
 		}
 	}

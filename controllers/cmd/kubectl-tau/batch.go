@@ -86,7 +86,8 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 			if _, skipped := errors.AsType[skipError](err); skipped {
 				result = "skipped: " + err.Error()
 			} else if err != nil {
-				result, failures[i] = "FAILED: "+err.Error(), true
+				result = "FAILED: " + err.Error()
+				failures[i] = true
 			}
 			printing.Lock()
 			defer printing.Unlock()

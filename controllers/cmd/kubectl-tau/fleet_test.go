@@ -29,7 +29,9 @@ func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name,
 // live returns a running Live agent whose status has a report of that age.
 func live(name string, age time.Duration) *v1alpha1.TauDaemon {
 	td := &v1alpha1.TauDaemon{ObjectMeta: named(name)}
-	td.Spec.Mode, td.Spec.Tick.Deadline = v1alpha1.ModeLive, "150s" // a slow machine must not expire a report
+	// A slow machine must not expire a report.
+	td.Spec.Mode = v1alpha1.ModeLive
+	td.Spec.Tick.Deadline = "150s"
 	td.Status = v1alpha1.TauDaemonStatus{
 		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive, Decision: "tick 7: holding", Position: &v1alpha1.PositionReport{Quantity: "2"},
 		Daemon:     &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Now().Add(-age)}},
@@ -49,7 +51,8 @@ func leaseOf(t *testing.T, name string, change func(*v1alpha1.Report)) *coordina
 		t.Fatal(err)
 	}
 	lease := &coordinationv1.Lease{ObjectMeta: named(desired.ChildName(name))}
-	lease.Annotations, lease.Spec.HolderIdentity = map[string]string{v1alpha1.AnnotationReport: string(encoded)}, new(r.PodUID+"/boot")
+	lease.Annotations = map[string]string{v1alpha1.AnnotationReport: string(encoded)}
+	lease.Spec.HolderIdentity = new(r.PodUID + "/boot")
 	return lease
 }
 
@@ -103,8 +106,15 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 		"flat":          {func(*report) {}, "confirmed, flat", "confirmed, flat"},
 		"holding":       {func(r *report) { r.Position.Quantity = "2" }, "confirmed, position 2", no + "it buys nothing and is selling"},
 		"an open order": {func(r *report) { r.OpenIntent = true }, "confirmed, position unknown", no + "it buys nothing and is selling"},
-		"stopped":       {func(r *report) { r.Phase, r.Policy, r.UnixMilli = v1alpha1.PhaseStopped, nil, 0 }, "is stopped, flat", "is stopped, flat"},
-		"halted": {func(r *report) { r.Phase, r.Position.Quantity = v1alpha1.PhaseHalted, "2" },
+		"stopped": {func(r *report) {
+			r.Phase = v1alpha1.PhaseStopped
+			r.Policy = nil
+			r.UnixMilli = 0
+		}, "is stopped, flat", "is stopped, flat"},
+		"halted": {func(r *report) {
+			r.Phase = v1alpha1.PhaseHalted
+			r.Position.Quantity = "2"
+		},
 			"is halted, position 2", no + "it is halted, so it can't sell"},
 		"not seen":       {func(r *report) { r.Policy.KillSwitch = "" }, no + "its daemon has not reported the change", no},
 		"another policy": {func(r *report) { r.Policy.UID = "deleted" }, no + "its daemon has not reported the change", no},
@@ -119,11 +129,13 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 				p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", time.Hour), live("btc", time.Hour),
 					&v1alpha1.TauDaemon{ObjectMeta: named("paper")},
 					leaseOf(t, "eth", func(r *report) { r.Policy = saw(s); c.change(r) }), leaseOf(t, "btc", func(r *report) { r.Policy = saw(s) }))
-				texts, confirmed := []string{"is " + string(s), "eth: " + want, "btc: confirmed"}, !strings.HasPrefix(want, no)
+				texts := []string{"is " + string(s), "eth: " + want, "btc: confirmed"}
+				confirmed := !strings.HasPrefix(want, no)
 				if !confirmed {
 					texts = append(texts, "stored, but: not confirmed within 1ms by eth")
 				}
-				if all := expect(t, p, "kill-switch --wait=1ms "+string(s), confirmed, texts...); strings.Contains(all, "paper") {
+				all := expect(t, p, "kill-switch --wait=1ms "+string(s), confirmed, texts...)
+				if strings.Contains(all, "paper") {
 					t.Errorf("expected no line about a paper agent, found:\n%s", all)
 				}
 			})
@@ -145,7 +157,8 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("Pause") }))
 	expect(t, p, "kill-switch", true, "Pause is still latched as incident 549755813888")
 	expect(t, p, "kill-switch Off --wait=0", true)
-	if policy, err := p.policy(t.Context()); err != nil || policy.Annotations[v1alpha1.AnnotationKillSwitch] != "Off 549755813888" {
+	policy, err := p.policy(t.Context())
+	if err != nil || policy.Annotations[v1alpha1.AnnotationKillSwitch] != "Off 549755813888" {
 		t.Errorf("expected an Off that names the incident, found %+v, %v", policy, err)
 	}
 
@@ -156,8 +169,11 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 }
 
 func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
-	policy, eth, sol := riskPolicy(), live("eth", 0), live("sol", 0)
-	eth.Spec.Market, sol.Spec.Market = "ETH/USD", "DOGE/USD"
+	policy := riskPolicy()
+	eth := live("eth", 0)
+	sol := live("sol", 0)
+	eth.Spec.Market = "ETH/USD"
+	sol.Spec.Market = "DOGE/USD"
 	policy.Status.Agents = []v1alpha1.PolicyAgent{{Name: "unused"}}
 	for name, market := range map[string]string{"eth": "ETH/USD", "btc": "BTC/USD", "sol": "SOL/USD"} {
 		policy.Status.Agents = append(policy.Status.Agents,
@@ -182,8 +198,10 @@ func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
 }
 
 func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
-	current, old := live("eth", 0), live("btc", time.Hour)
-	current.Status.Policy, old.Status.Policy = saw(v1alpha1.KillSwitchPause), saw(v1alpha1.KillSwitchPause)
+	current := live("eth", 0)
+	old := live("btc", time.Hour)
+	current.Status.Policy = saw(v1alpha1.KillSwitchPause)
+	old.Status.Policy = saw(v1alpha1.KillSwitchPause)
 	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 		if _, lease := o.(*coordinationv1.Lease); lease {
 			return apierrors.NewForbidden(coordinationv1.Resource("leases"), key.Name, errors.New("no role"))
@@ -226,12 +244,14 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 
 func TestAStaleStatusIsMarked(t *testing.T) {
 	unknown := live("ada", time.Hour) // the operator runs, and the daemon does not
-	unknown.Status.State, unknown.Status.Conditions[0].Status = v1alpha1.StateUnknown, metav1.ConditionUnknown
+	unknown.Status.State = v1alpha1.StateUnknown
+	unknown.Status.Conditions[0].Status = metav1.ConditionUnknown
 	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour), live("btc", 0), unknown)
 	for _, command := range []string{"status eth", "why eth"} {
 		expect(t, p, command, true, "eth: Running (stale)", "no operator has updated", "kubectl exec -n agents eth-taud-0 -- /taud flatten")
 	}
-	if all := expect(t, p, "status", true, "Running (stale)", "no operator has updated"); strings.Count(all, "stale") != 1 {
+	all := expect(t, p, "status", true, "Running (stale)", "no operator has updated")
+	if strings.Count(all, "stale") != 1 {
 		t.Errorf("expected only eth to be stale, found:\n%s", all)
 	}
 }
@@ -282,7 +302,10 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 			if deleted++; c.next == "" {
 				return k.Delete(ctx, o)
 			}
-			lease := leaseOf(t, name, func(r *v1alpha1.Report) { r.PodUID, r.Phase = "next", c.next })
+			lease := leaseOf(t, name, func(r *v1alpha1.Report) {
+				r.PodUID = "next"
+				r.Phase = c.next
+			})
 			return errors.Join(k.Delete(ctx, o), k.Delete(ctx, lease), k.Create(ctx, pod(name, "next")), k.Create(ctx, lease))
 		}}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"), setOf("btc"), setOf("eth"),
 			leaseOf(t, "btc", func(*v1alpha1.Report) {}), leaseOf(t, "eth", func(*v1alpha1.Report) {}))
@@ -301,7 +324,8 @@ func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
 		return apierrors.NewBadRequest("exceeded quota")
 	}}
 	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, "NotNoticed": quota} {
-		td, pod := live("eth", 0), &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
+		td := live("eth", 0)
+		pod := &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
 		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"}}
 		p := clusterOf(t, funcs, td, pod, setOf("eth"))
 		expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")

@@ -118,7 +118,8 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 // awaitConfirmations prints a line for each Live agent as it confirms the policy's kill switch. When
 // patience runs out, it prints why the others have not, and returns their names.
 func (p *plugin) awaitConfirmations(ctx context.Context, out *terminal.Printer, policy *v1alpha1.RiskPolicy, patience time.Duration) ([]string, error) {
-	confirmed, deadline := map[string]bool{}, time.Now().Add(patience)
+	confirmed := map[string]bool{}
+	deadline := time.Now().Add(patience)
 	for {
 		agents, err := p.agents(ctx, false)
 		if err != nil {
@@ -197,7 +198,8 @@ func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, polic
 	} else if err != nil {
 		return "", err
 	}
-	text, quantity := "confirmed", v1alpha1.QuantityUnknown
+	text := "confirmed"
+	quantity := v1alpha1.QuantityUnknown
 	switch {
 	case r == nil && td.Status.Position != nil:
 		return "", errors.New("its Lease has no report")

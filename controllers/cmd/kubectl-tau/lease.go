@@ -35,7 +35,8 @@ func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
 // have replaced the report, or set Healthy to Unknown. So this detects an absent operator without
 // access to the operator's namespace.
 func stale(td *v1alpha1.TauDaemon, now time.Time) bool {
-	healthy, d := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy), td.Status.Daemon
+	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
+	d := td.Status.Daemon
 	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil && expired(td, d.ReportTime.Time, now)
 }
 
@@ -55,7 +56,8 @@ func inPod(td *v1alpha1.TauDaemon, command string) string {
 // that has not reported, because the last report then describes its predecessor.
 func (p *plugin) leaseReport(ctx context.Context, name string) (*v1alpha1.Report, error) {
 	lease := &coordinationv1.Lease{}
-	if err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, lease); client.IgnoreNotFound(err) != nil {
+	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, lease)
+	if client.IgnoreNotFound(err) != nil {
 		return nil, err
 	}
 	var r *v1alpha1.Report
@@ -64,7 +66,8 @@ func (p *plugin) leaseReport(ctx context.Context, name string) (*v1alpha1.Report
 			return nil, fmt.Errorf("the report on Lease %s: %w", lease.Name, err)
 		}
 	}
-	if holder := ptr.Deref(lease.Spec.HolderIdentity, ""); holder != "" && (r == nil || holder != r.PodUID+"/"+r.BootID) {
+	holder := ptr.Deref(lease.Spec.HolderIdentity, "")
+	if holder != "" && (r == nil || holder != r.PodUID+"/"+r.BootID) {
 		return nil, fmt.Errorf("the holder of Lease %s has not reported yet", lease.Name)
 	}
 	return r, nil

@@ -125,7 +125,8 @@ func redactor(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 	var texts []string
 	env := td.Spec.Pod.Env
 	if s := td.Spec.Strategy; s != nil && s.Program != nil {
-		env, texts = slices.Concat(env, s.Program.Env), s.Program.Command
+		env = slices.Concat(env, s.Program.Env)
+		texts = s.Program.Command
 	}
 	for _, v := range env {
 		texts = append(texts, v.Value)

@@ -105,7 +105,8 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 		"an argument":       {[]string{"run"}, "run"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if err := execute(t.Context(), test.args, io.Discard); err == nil || !strings.Contains(err.Error(), test.want) {
+			err := execute(t.Context(), test.args, io.Discard)
+			if err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("expected an error about %s, found %v", test.want, err)
 			}
 		})

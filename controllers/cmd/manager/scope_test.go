@@ -84,7 +84,8 @@ func eventually(t *testing.T, what string, is func() bool) {
 
 // TestAnOperatorServesItsNamespaceAlone runs an operator with the rights of config/team.
 func TestAnOperatorServesItsNamespaceAlone(t *testing.T) {
-	team, other := envtest.Namespace(t), envtest.Namespace(t)
+	team := envtest.Namespace(t)
+	other := envtest.Namespace(t)
 	config := teamsOperator(t, team)
 	o := options{
 		leaderNamespace: team, image: "registry.test/taud:1", metricsAddress: "0", probeAddress: "0",

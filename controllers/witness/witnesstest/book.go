@@ -48,7 +48,8 @@ func (b *Book) SetKey(name string) {
 	if err != nil {
 		panic(err)
 	}
-	b.signer, b.key = signer, key
+	b.signer = signer
+	b.key = key
 }
 
 // Rotate makes the Book sign with the key derived from name. It returns the old key's signature of
@@ -65,7 +66,8 @@ func (b *Book) Size() int64 { return int64(len(b.leaves)) }
 // Clone returns an independent copy.
 func (b *Book) Clone() *Book {
 	c := *b
-	c.stored, c.leaves = c.stored[:len(c.stored):len(c.stored)], c.leaves[:len(c.leaves):len(c.leaves)]
+	c.stored = c.stored[:len(c.stored):len(c.stored)]
+	c.leaves = c.leaves[:len(c.leaves):len(c.leaves)]
 	return &c
 }
 
@@ -85,7 +87,8 @@ func (b *Book) Append(records ...string) {
 		if err != nil {
 			panic(err)
 		}
-		b.stored, b.leaves = append(b.stored, more...), append(b.leaves, tlog.RecordHash([]byte(r)))
+		b.stored = append(b.stored, more...)
+		b.leaves = append(b.leaves, tlog.RecordHash([]byte(r)))
 	}
 }
 

@@ -9,9 +9,11 @@ import (
 // The first agent of a host gets these ports, the second one those that are portStep higher, and so
 // on.
 const (
-	dashboardPort, inboxPort = 8080, 8081
-	portStep, portCount      = 10, 100
-	loopback                 = "127.0.0.1:"
+	dashboardPort = 8080
+	inboxPort     = 8081
+	portStep      = 10
+	portCount     = 100
+	loopback      = "127.0.0.1:"
 )
 
 // Addresses returns the addresses that the agent's dashboard and inbox should try, in order. First

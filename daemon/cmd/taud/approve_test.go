@@ -13,7 +13,8 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 		"approve 3f9c": "nothing was approved: no daemon is running",
 		"check":        "each buy waits up to 10m0s for taud approve, and the ask may move 0.5 %",
 	} {
-		if _, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...); !strings.Contains(stdout+stderr, want) {
+		_, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...)
+		if !strings.Contains(stdout+stderr, want) {
 			t.Errorf("taud %s: expected %q, found %s%s", args, want, stdout, stderr)
 		}
 	}

@@ -38,7 +38,8 @@ func TestAKeyThatGitWouldCommitIsAWarning(t *testing.T) {
 				t.Fatalf("%v: %s", err, out)
 			}
 			var cfg config.Config
-			cfg.Paths.LedgerDir, cfg.Strategy.HTTPToken = "data", "secrets/token"
+			cfg.Paths.LedgerDir = "data"
+			cfg.Strategy.HTTPToken = "secrets/token"
 			var found string
 			for _, w := range warnings(t.Context(), &agent.Setup{Config: &cfg}) {
 				if before, _, _ := strings.Cut(w, ":"); strings.Contains(before, "git") {

@@ -8,7 +8,8 @@ import (
 
 func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 	const dir = "../../../config/samples/17-risk-policy/"
-	policy, secrets := readText(t, dir+"3-policy.yaml"), t.TempDir()
+	policy := readText(t, dir+"3-policy.yaml")
+	secrets := t.TempDir()
 	put(t, secrets+"/kraken-eth", "api-key", "key")
 	put(t, secrets+"/kraken-eth", "private-key", "c2VjcmV0")
 	for _, c := range []struct {

@@ -70,7 +70,8 @@ func (n *newcomer) run() (stop func()) {
 	n.t.Helper()
 	var output bytes.Buffer
 	daemon := taud(n.t, append([]string{"run"}, n.flags()...)...)
-	daemon.Stdout, daemon.Stderr = &output, &output
+	daemon.Stdout = &output
+	daemon.Stderr = &output
 	if err := daemon.Start(); err != nil {
 		n.t.Fatal(err)
 	}

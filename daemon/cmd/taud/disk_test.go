@@ -87,11 +87,13 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 			put(t, secretOf(dir), credential.APIKey, apiKey)
 			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
-			config, ledgerDir := filepath.Join(dir, "agent.yaml"), ledgerOf(t, dir)
+			config := filepath.Join(dir, "agent.yaml")
+			ledgerDir := ledgerOf(t, dir)
 
 			daemon := taud(t, "run", "--admitted", "--config", config)
 			var said bytes.Buffer
-			daemon.Stdout, daemon.Stderr = &said, &said
+			daemon.Stdout = &said
+			daemon.Stderr = &said
 			if err := daemon.Start(); err != nil {
 				t.Fatal(err)
 			}
@@ -132,7 +134,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 
 			daemon = taud(t, "run", "--admitted", "--config", config)
 			said.Reset()
-			daemon.Stdout, daemon.Stderr = &said, &said
+			daemon.Stdout = &said
+			daemon.Stderr = &said
 			if err := daemon.Start(); err != nil {
 				t.Fatal(err)
 			}
@@ -168,7 +171,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if ours := exchange.Balance("XETH") - value("3"); replayer.State.Position.Qty != ours || replayer.State.Open != nil {
+			ours := exchange.Balance("XETH") - value("3")
+			if replayer.State.Position.Qty != ours || replayer.State.Open != nil {
 				t.Errorf("the exchange holds %s of ours, the ledger says %s, open %+v", ours, replayer.State.Position.Qty, replayer.State.Open)
 			}
 		})

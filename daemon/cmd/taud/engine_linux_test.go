@@ -91,7 +91,8 @@ func (a *binaryAgent) run(what string, done func([]core.Tick) bool, env ...strin
 	c := taud(a.t, append([]string{"run"}, a.flags...)...)
 	c.Env = append(c.Env, env...)
 	var log strings.Builder
-	c.Stdout, c.Stderr = &log, &log
+	c.Stdout = &log
+	c.Stderr = &log
 	a.must(c.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
@@ -287,14 +288,17 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 		}
 		return holding(ticks)
 	})
-	if b := ticks[1].Obs.Blocks; len(b) != 1 || strings.Count(b[0].Detail, a.path("tau")) != 1 || ticks[1].Quarantine.Active {
+	b := ticks[1].Obs.Blocks
+	if len(b) != 1 || strings.Count(b[0].Detail, a.path("tau")) != 1 || ticks[1].Quarantine.Active {
 		t.Errorf("want no quarantine, and a block that names the binary once, got %+v", b)
 	}
 	boots := recordsOf[core.Boot](a, ledger.KindBoot)
 	if len(boots) != 2 {
 		t.Fatalf("want a second boot record when the binary runs, got %d", len(boots))
 	}
-	if before, after := boots[0], boots[1]; !strings.HasPrefix(before.Engine, "embedded") || before.Binary != "" ||
+	before := boots[0]
+	after := boots[1]
+	if !strings.HasPrefix(before.Engine, "embedded") || before.Binary != "" ||
 		!strings.Contains(after.Engine, double.Version) || after.Binary == "" {
 		t.Errorf("want the embedded engine and then the binary, got %q %q and %q %q", before.Engine, before.Binary, after.Engine, after.Binary)
 	}

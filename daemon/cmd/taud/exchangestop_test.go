@@ -69,7 +69,8 @@ risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBp
 	var output bytes.Buffer
 	start := func() *exec.Cmd {
 		daemon := taud(t, "run", "--admitted", "--config", filepath.Join(dir, "agent.yaml"))
-		daemon.Stdout, daemon.Stderr = &output, &output
+		daemon.Stdout = &output
+		daemon.Stderr = &output
 		if err := daemon.Start(); err != nil {
 			t.Fatal(err)
 		}

@@ -45,7 +45,9 @@ func useTestAPI(file string) {
 // stopped for longer than its Lease lasts, while another pod waits for the same volume. Then one of
 // both goes on with a new epoch, and no process has ended.
 func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
-	cfg, admin, ns := envtest.Config(t), envtest.Client(t), envtest.Namespace(t)
+	cfg := envtest.Config(t)
+	admin := envtest.Client(t)
+	ns := envtest.Namespace(t)
 	tls, err := json.Marshal(cfg.TLSClientConfig)
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +70,8 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 		c.Env = append(c.Env, lease.EnvPodUID+"="+pod, lease.EnvNamespace+"="+ns, lease.EnvLease+"=eth-usd-taud", testAPI+"="+access,
 			testAPI+"_HOST="+cfg.Host)
 		var out bytes.Buffer
-		c.Stdout, c.Stderr = &out, &out
+		c.Stdout = &out
+		c.Stderr = &out
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -87,7 +90,8 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 			}
 			switch rec.Kind {
 			case ledger.KindBoot:
-				epochs, n = append(epochs, rec.Epoch), 0
+				epochs = append(epochs, rec.Epoch)
+				n = 0
 				var b core.Boot
 				if err := json.Unmarshal(rec.Body(), &b); err != nil || b.LeaseMS != 5000 {
 					t.Fatalf("expected a boot record with a lease of 5000 ms, found %d, %v", b.LeaseMS, err)

@@ -126,15 +126,18 @@ func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
 			f.path)
 	}
 	// The strategy's folder is the one that the file is really in.
-	if f.path, err = filepath.EvalSymlinks(f.path); err != nil {
+	f.path, err = filepath.EvalSymlinks(f.path)
+	if err != nil {
 		return fmt.Errorf("--freqtrade: %w", err)
 	}
-	if f.path, err = filepath.Abs(f.path); err != nil {
+	f.path, err = filepath.Abs(f.path)
+	if err != nil {
 		return err
 	}
 	f.File = filepath.Base(f.path)
 	if strings.Contains(f.Python, "/") { // links stay, because a venv's Python is one
-		if f.Python, err = filepath.Abs(f.Python); err != nil {
+		f.Python, err = filepath.Abs(f.Python)
+		if err != nil {
 			return err
 		}
 	}

@@ -98,7 +98,8 @@ func firstSignals(t *testing.T, dir string, flags ...string) string {
 	t.Helper()
 	ledger := filepath.Join(t.TempDir(), "ledger")
 	// A cooldown leaves out the unlock tick, so that each tick is a candle.
-	if code, _, stderr := backtestIn(t, dir, append(flags, "--ledger", ledger, "--set", "risk.cooldownTicks=1")...); code != 0 {
+	code, _, stderr := backtestIn(t, dir, append(flags, "--ledger", ledger, "--set", "risk.cooldownTicks=1")...)
+	if code != 0 {
 		t.Fatalf("backtest %q: exit %d, %s", flags, code, stderr)
 	}
 	return strings.Join(signalsIn(t, ledger)[:10], " ")
@@ -156,7 +157,9 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &result); err != nil {
 		t.Fatalf("%v: %s%s", err, out, stderr)
 	}
-	if got, want := fmt.Sprintf("%.0f", result.Trades), "[{100 50} {40 45} {46 47}]"; got != want {
+	got := fmt.Sprintf("%.0f", result.Trades)
+	want := "[{100 50} {40 45} {46 47}]"
+	if got != want {
 		t.Errorf("expected the entries and exits %s, found %s", want, got)
 	}
 }
@@ -274,7 +277,8 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 	}
 
 	put(t, dir, "mine.py", byVolume)
-	if _, _, stderr := backtestIn(t, dir, "--set", "strategy.program.env[WINDOW].value=2"); !strings.Contains(stderr, "WINDOW must be above") {
+	_, _, stderr := backtestIn(t, dir, "--set", "strategy.program.env[WINDOW].value=2")
+	if !strings.Contains(stderr, "WINDOW must be above") {
 		t.Errorf("expected that a window within the warm-up is refused, found %s", stderr)
 	}
 	csv := "ts_ms,open,high,low,close,volume"

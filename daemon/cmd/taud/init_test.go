@@ -36,7 +36,8 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	}
 	file := filepath.Join(dir, "agent.yaml")
 	tier.Program(t, "python3")
-	if code, out, stderr := command(t, "check", "--config", file); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
+	code, out, stderr := command(t, "check", "--config", file)
+	if code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}
 	before, err := os.ReadFile(file)
@@ -87,7 +88,8 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 	csv := []byte("ts_ms,open,high,low,close,volume\n")
 	for tick := 1; tick <= 240; tick++ {
 		// A backtest fills at the next open. With the last close there, it fills as taud run does.
-		open, price := recorded.Rows[tick-1].Price, recorded.Rows[tick].Price
+		open := recorded.Rows[tick-1].Price
+		price := recorded.Rows[tick].Price
 		csv = fmt.Appendf(csv, "%d,%s,%s,%s,%s,0\n", 1_700_000_000_000+250*tick, open, max(open, price), min(open, price), price)
 	}
 	put(t, dir, "minute.csv", string(csv))
@@ -103,7 +105,8 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 	self := taud(t)
 	asTaud := taudArgs + `=$(printf '%s\n' "$@") exec "$0"`
 	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", "sh", "-c", asTaud, self.Path, "why", "--ledger", ran)
-	narrator.Env, narrator.Stdin = self.Env, strings.NewReader(records)
+	narrator.Env = self.Env
+	narrator.Stdin = strings.NewReader(records)
 	out, err := narrator.CombinedOutput()
 	story := string(out)
 	if err != nil || !strings.Contains(story, "A loss limit has stopped the strategy") {
@@ -132,7 +135,8 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 	if code, _, stderr := command(t, "check", "--config", file); code != 0 || strings.Contains(stderr, warning) {
 		t.Errorf("after init: expected no such warning, found exit %d, %s", code, stderr)
 	}
-	if text := readText(t, dir+"/.gitignore"); !strings.HasPrefix(text, "mine\n") || !strings.Contains(text, "\n*.key\ndata/\n") {
+	text := readText(t, dir+"/.gitignore")
+	if !strings.HasPrefix(text, "mine\n") || !strings.Contains(text, "\n*.key\ndata/\n") {
 		t.Errorf("expected the earlier line, and data/, found %q", text)
 	}
 }
@@ -156,7 +160,8 @@ func TestTheFilesOfInitGiveTheSameSignalsEverywhere(t *testing.T) {
 	edit("kustomization.yaml", "taud.py]", "taud.py, words.py]")
 	put(t, dir, "words.py", `LONG = "long"`)
 	td, files := kustomized(t, dir)
-	if name := td.Spec.Strategy.Program.ConfigMapRef.Name; name != files.Name || name == unedited.Spec.Strategy.Program.ConfigMapRef.Name {
+	name := td.Spec.Strategy.Program.ConfigMapRef.Name
+	if name != files.Name || name == unedited.Spec.Strategy.Program.ConfigMapRef.Name {
 		t.Fatalf("expected a reference to the ConfigMap %s, which an edit renames, found %s", files.Name, name)
 	}
 
@@ -223,13 +228,15 @@ func serveAsInAPod(t *testing.T, td *v1alpha1.TauDaemon, files *corev1.ConfigMap
 	if err != nil {
 		t.Fatal(err)
 	}
-	container, volume := rendered.Strategy.Containers[0], rendered.Strategy.Volumes[0]
+	container := rendered.Strategy.Containers[0]
+	volume := rendered.Strategy.Volumes[0]
 	mount := container.VolumeMounts[len(container.VolumeMounts)-1]
 	if *volume.ConfigMap.Name != files.Name || *mount.Name != *volume.Name || *mount.MountPath != *container.WorkingDir {
 		t.Fatalf("expected the ConfigMap %s as the working folder, found %s at %s", files.Name, *volume.ConfigMap.Name, *mount.MountPath)
 	}
 	c := exec.CommandContext(t.Context(), container.Command[0], container.Command[1:]...)
-	c.Dir, c.Env = t.TempDir(), os.Environ()
+	c.Dir = t.TempDir()
+	c.Env = os.Environ()
 	for name, text := range files.Data {
 		put(t, c.Dir, name, text)
 	}

@@ -64,7 +64,10 @@ func asked(dir string) (paths []string) {
 }
 
 func TestWhichAgentACommandNames(t *testing.T) {
-	const paper, live = "eth/paper", "eth/live-ETH-USD"
+	const (
+		paper = "eth/paper"
+		live  = "eth/live-ETH-USD"
+	)
 	for name, c := range map[string]struct {
 		liveFile   string // the text of live.yaml after its start, or "" if it is deleted
 		stopPaper  bool
@@ -151,7 +154,8 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 		case "deleted":
 			_ = os.Remove(file)
 		case "folder":
-			file, args = filepath.Join(dir, "1.yaml"), append(args, "--agent", agents[0])
+			file = filepath.Join(dir, "1.yaml")
+			args = append(args, "--agent", agents[0])
 		}
 		_, stdout, stderr := command(t, append(args, "--config", file)...)
 		id, _ := agentspec.ParseIdentity(agents[0])
@@ -169,7 +173,8 @@ type host struct {
 
 func (h host) taud(args ...string) *exec.Cmd {
 	c := taud(h.T, args...)
-	c.Dir, c.Env = h.dir, append(c.Env, "TAUD_LISTEN=", "TAUD_ADMITTED=true")
+	c.Dir = h.dir
+	c.Env = append(c.Env, "TAUD_LISTEN=", "TAUD_ADMITTED=true")
 	return c
 }
 
@@ -244,7 +249,9 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	put(t, h.dir, "live.yaml", live)
 	put(t, h.dir, "eth.yaml", configtest.Admitted(spec, "market: ETH/USD"))
 	put(t, h.dir, "btc.yaml", configtest.Admitted(spec, "market: BTC/USD"))
-	stopLive, stopETH, stopBTC := h.run("live.yaml"), h.run("eth.yaml"), h.run("btc.yaml")
+	stopLive := h.run("live.yaml")
+	stopETH := h.run("eth.yaml")
+	stopBTC := h.run("btc.yaml")
 
 	h.expect("run --config live.yaml", 2, "test, live, ETH/USD is already running: process ", "live.yaml")
 	h.expect("status --all", 0, "test, live, ETH/USD: ", "test, paper, ETH/USD: ", "test, paper, BTC/USD: ")
@@ -261,7 +268,8 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	// Another agent's address is no way to its status.
 	stopBTC()
 	agents, _ := state.List(filepath.Join(h.dir, "data"))
-	btc, eth := agents[1], agents[2]
+	btc := agents[1]
+	eth := agents[2]
 	busy := h.taud("run", "--config", "btc.yaml", "--listen", eth.Daemon.Listen)
 	if err := busy.Start(); err != nil {
 		t.Fatal(err)
@@ -297,7 +305,8 @@ func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {
 			t.Errorf("%s: expected exit 2 and no ledger yet, found exit %d, %s", line, code, stderr)
 		}
 	}
-	if code, _, stderr := command(t, "ledger", "restore", "nowhere"); code == 0 || !strings.HasPrefix(stderr, "test, paper:\n") {
+	code, _, stderr := command(t, "ledger", "restore", "nowhere")
+	if code == 0 || !strings.HasPrefix(stderr, "test, paper:\n") {
 		t.Errorf("expected a restore to need only its backup, found exit %d, %s", code, stderr)
 	}
 	if err := os.MkdirAll(ledgerOf(t, "."), 0o700); err != nil {

@@ -51,7 +51,8 @@ func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
 	if len(cases) < 60 {
 		t.Fatalf("expected at least 60 cases, found %d", len(cases))
 	}
-	dir, specPath := t.TempDir(), regexp.MustCompile(`spec(\.\w+|\[\d+\])+`)
+	dir := t.TempDir()
+	specPath := regexp.MustCompile(`spec(\.\w+|\[\d+\])+`)
 	for _, c := range cases {
 		lines := strings.Split(c, "\n")
 		spec := lines[0]
@@ -63,7 +64,8 @@ func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
 		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 		for _, cause := range lines[1:] {
 			path := specPath.FindString(cause)
-			if want := fmt.Sprintf("agent.yaml:%d: %s: ", lineOf(text, path), path); code != 2 || !strings.Contains(stderr, want) {
+			want := fmt.Sprintf("agent.yaml:%d: %s: ", lineOf(text, path), path)
+			if code != 2 || !strings.Contains(stderr, want) {
 				t.Errorf("%s: expected exit 2 and %q, found exit %d, %s", lines[0], want, code, stderr)
 			}
 		}
@@ -74,9 +76,11 @@ func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
 // line.
 func lineOf(text, path string) int {
 	lines := strings.Split(text, "\n")
-	at, indent := -1, 0
+	at := -1
+	indent := 0
 	for step := range strings.SplitSeq(strings.ReplaceAll(path, "[", ".["), ".") {
-		pattern, skip := fmt.Sprintf(`^[ -]{%d}%s:`, indent, step), 0
+		pattern := fmt.Sprintf(`^[ -]{%d}%s:`, indent, step)
+		skip := 0
 		if step[0] == '[' { // the dashes of a list are not indented
 			pattern = fmt.Sprintf(`^ {%d}- `, indent-2)
 			skip, _ = strconv.Atoi(strings.Trim(step, "[]"))
@@ -87,7 +91,8 @@ func lineOf(text, path string) int {
 		for i := max(at, 0); i < len(lines) && !found; i++ {
 			if regexp.MustCompile(pattern).MatchString(lines[i]) {
 				if skip--; skip < 0 {
-					at, found = i, true
+					at = i
+					found = true
 				}
 			}
 		}
@@ -121,7 +126,8 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 					t.Setenv(*v.Name, *v.Value)
 				}
 			}
-			dir, name := t.TempDir(), filepath.Base(os.Getenv("TAUD_CONFIG"))
+			dir := t.TempDir()
+			name := filepath.Base(os.Getenv("TAUD_CONFIG"))
 			put(t, dir, name, rendered.ConfigMap.Data[name])
 			pod := configFor(t, "--config", filepath.Join(dir, name))
 			parts := func(c *config.Config) []any {
@@ -178,7 +184,8 @@ func TestAFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 		t.Errorf("expected the flag's level, found %s", level)
 	}
 	t.Setenv("TAUD_TAU_START_DEADLINE", "soon")
-	if code, _, stderr := command(t, "check"); code != 2 || !strings.Contains(stderr, "TAUD_TAU_START_DEADLINE: expected") {
+	code, _, stderr := command(t, "check")
+	if code != 2 || !strings.Contains(stderr, "TAUD_TAU_START_DEADLINE: expected") {
 		t.Errorf("expected an error that names the variable, found exit %d, %s", code, stderr)
 	}
 }

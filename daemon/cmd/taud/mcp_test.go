@@ -24,14 +24,17 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	const token = "a-token-of-enough-characters"
 	addresses := [2]string{port.Free(t), port.Free(t)}
 	// Slow ticks may cause an anomaly, which would deny the long. The test accepts either decision.
-	dir, empty := folder(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}"), t.TempDir()
+	dir := folder(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}")
+	empty := t.TempDir()
 	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)
 	put(t, empty, "token", token)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"), "--listen", addresses[0], "--inbox-listen", addresses[1])
 
 	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1], "--token-file", "token")
-	server.Dir, server.Env = empty, server.Env[len(server.Env)-2:] // only what makes the test binary run as taud
+	// Only what makes the test binary run as taud.
+	server.Dir = empty
+	server.Env = server.Env[len(server.Env)-2:]
 	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), &sdk.CommandTransport{Command: server}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +110,9 @@ func TestMCPMayStartBeforeTheAgent(t *testing.T) {
 	a, stop := standIn(t, flags.file, "test/paper")
 	defer stop()
 	address := daemon.Listener.Addr().String()
-	a.Daemon.Listen, a.Daemon.InboxListen, a.Daemon.TokenFile = address, address, "token"
+	a.Daemon.Listen = address
+	a.Daemon.InboxListen = address
+	a.Daemon.TokenFile = "token"
 	if err := a.Record(); err != nil {
 		t.Fatal(err)
 	}

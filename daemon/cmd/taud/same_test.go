@@ -24,7 +24,9 @@ const faultyVenue = "venue: {paper: {slippageBps: 3, seed: 2, latency: 60ms, par
 func walk(trades int) string {
 	var csv strings.Builder
 	csv.WriteString("ts_ms,price,quantity,taker_side\n")
-	ms, price, seed := int64(1_700_000_000_000), int64(160_000), uint64(1)
+	ms := int64(1_700_000_000_000)
+	price := int64(160_000)
+	seed := uint64(1)
 	for range trades {
 		seed ^= seed << 13
 		seed ^= seed >> 7
@@ -52,9 +54,11 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 		{"on eight", "8", func(args ...string) *exec.Cmd { return taud(t, args...) }},
 	}
 	if race.Enabled { // else there are no two binaries to compare, and nothing to build
-		runs[0].name, runs[1].name = "with the race detector on one processor", "with the race detector on eight"
+		runs[0].name = "with the race detector on one processor"
+		runs[1].name = "with the race detector on eight"
 		runs = append(runs, runs[1])
-		runs[2].name, runs[2].program = "without the race detector", func(args ...string) *exec.Cmd { return plain(t, args...) }
+		runs[2].name = "without the race detector"
+		runs[2].program = func(args ...string) *exec.Cmd { return plain(t, args...) }
 	}
 	var first map[string]string
 	var summary string
@@ -69,7 +73,8 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 		stdout = regexp.MustCompile(`"took_ns":[0-9]+`).ReplaceAllString(stdout, `"took_ns":0`)
 		files := withoutKey(t, out)
 		if first == nil {
-			first, summary = files, stdout
+			first = files
+			summary = stdout
 			continue
 		}
 		if stdout != summary {
@@ -171,7 +176,8 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, tradesAtOnce, faultyVenue, "venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
 		"quarantine: {clearTicks: 2}", "oracle: {sources: [{name: a, simulated: {seed: 3, stepBps: 5}}]}")
-	config, ledgerDir := filepath.Join(dir, "agent.yaml"), ledgerOf(t, dir)
+	config := filepath.Join(dir, "agent.yaml")
+	ledgerDir := ledgerOf(t, dir)
 	deadline := time.Now().Add(2 * time.Minute)
 	missing := func() (left []string) {
 		all := strings.Join(lines(t, ledgerDir), "\n")
@@ -189,7 +195,8 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 		}
 		c := taud(t, "run", "--config", config)
 		var out bytes.Buffer
-		c.Stdout, c.Stderr = &out, &out
+		c.Stdout = &out
+		c.Stderr = &out
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}

@@ -43,7 +43,8 @@ func trading(t *testing.T, strategy string) *strategist {
 	}
 	defer out.Close()
 	s.daemon = taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--inbox-listen", "127.0.0.1:0")
-	s.daemon.Stdout, s.daemon.Stderr = out, out
+	s.daemon.Stdout = out
+	s.daemon.Stderr = out
 	if err := s.daemon.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,8 @@ func TestTheSchemaAcceptsTheSamplesAndFindsMistakes(t *testing.T) {
 		"risk: {stopLoss: 3}": "stopLoss", "mode: live": "mode", "risk: {stopLossBps: fast}": "stopLossBps",
 		"notifications: {receivers: [{format: Slack, token: a}]}": "token",
 	} {
-		if err := validate(configtest.Manifest(fastSpec, mistake)); err == nil || !strings.Contains(err.Error(), field) {
+		err := validate(configtest.Manifest(fastSpec, mistake))
+		if err == nil || !strings.Contains(err.Error(), field) {
 			t.Errorf("%s: expected an error about %s, found %v", mistake, field, err)
 		}
 	}

@@ -109,7 +109,8 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 13 {
 		t.Errorf("expected exit 1, a time, thousands of states and 12 verdicts, found exit %d, %+v", code, p)
 	}
-	if v := p.Verdicts[0]; v.Discipline != "freshness" || v.Proven || len(v.Trace.Steps) < 3 || v.Trace.Steps[1].Move != "tick" {
+	v := p.Verdicts[0]
+	if v.Discipline != "freshness" || v.Proven || len(v.Trace.Steps) < 3 || v.Trace.Steps[1].Move != "tick" {
 		t.Errorf("expected freshness to be refuted with a trace, found %+v", v)
 	}
 }

@@ -68,7 +68,8 @@ func TestSpecRunSaysWhichLineOfTheInputsIsWrong(t *testing.T) {
 }
 
 func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
-	good, bad := write(t, "good.tau", counter), write(t, "bad.tau",
+	good := write(t, "good.tau", counter)
+	bad := write(t, "bad.tau",
 		"i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n")
 	code, stdout, stderr := command(t, "spec", "check", good, bad)
 	for _, want := range []string{

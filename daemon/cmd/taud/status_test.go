@@ -37,7 +37,8 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	if _, log := end(); !strings.Contains(log, `"level":"WARN","msg":"the account can't pay for a buy"`) {
 		t.Errorf("expected a warning in the log, found %s", log)
 	}
-	if code, _, stderr := exited(t, taud(t, "status", "--config", config)); code != 1 || !strings.Contains(stderr, "taud run --config") {
+	code, _, stderr := exited(t, taud(t, "status", "--config", config))
+	if code != 1 || !strings.Contains(stderr, "taud run --config") {
 		t.Errorf("without a daemon: expected exit 1 and what to do, found exit %d, %s", code, stderr)
 	}
 }

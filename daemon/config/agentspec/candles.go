@@ -46,7 +46,8 @@ func candles(s *v1alpha1.TauDaemonSpec) v1alpha1.CandleSource {
 	if !OwnStrategy(s) || s.Strategy.Inbox != nil {
 		return ""
 	}
-	if exchange := CandleExchange(s); exchange != "" && s.Strategy.Every == 1 && s.Strategy.Candles != v1alpha1.CandlesSampled {
+	exchange := CandleExchange(s)
+	if exchange != "" && s.Strategy.Every == 1 && s.Strategy.Candles != v1alpha1.CandlesSampled {
 		return v1alpha1.CandleSource(exchange)
 	}
 	return v1alpha1.CandlesSampled

@@ -70,7 +70,8 @@ func showURL(url string) string {
 	}
 	scheme, rest, found := strings.Cut(url, "://")
 	if !found {
-		scheme, rest = "", url
+		scheme = ""
+		rest = url
 	} else {
 		scheme += "://"
 	}

@@ -37,12 +37,19 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		// want has each violation without " by RiskPolicy default".
 		want []string
 	}{
-		"no edit":       {edit: func(*agent) {}},
-		"paper trading": {edit: func(a *agent) { a.Name, a.Spec.Mode = "other", v1alpha1.ModePaper }, ownSpecs: true},
-		"both engines":  {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineBoth }},
-		"only trailing": {edit: func(a *agent) { a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = nil, new(int32(500)) }},
+		"no edit": {edit: func(*agent) {}},
+		"paper trading": {edit: func(a *agent) {
+			a.Name = "other"
+			a.Spec.Mode = v1alpha1.ModePaper
+		}, ownSpecs: true},
+		"both engines": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineBoth }},
+		"only trailing": {edit: func(a *agent) {
+			a.Spec.Risk.StopLossBps = nil
+			a.Spec.Risk.TrailingStopBps = new(int32(500))
+		}},
 		"tight trailing": {edit: func(a *agent) {
-			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = new(int32(900)), new(int32(500))
+			a.Spec.Risk.StopLossBps = new(int32(900))
+			a.Spec.Risk.TrailingStopBps = new(int32(500))
 		}},
 		"wide trailing":  {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
 		"another name":   {edit: func(a *agent) { a.Name = "eth-2" }, want: []string{"metadata.name: expected a name with an allocation, found eth-2"}},
@@ -67,28 +74,36 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found none"}},
 		"no stop": {edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil }, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
 		"two wide stops": {edit: func(a *agent) {
-			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = new(int32(900)), new(int32(501))
+			a.Spec.Risk.StopLossBps = new(int32(900))
+			a.Spec.Risk.TrailingStopBps = new(int32(501))
 		},
 			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
 		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = new(false) },
 			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
 		"a trailing stop that may never start": {edit: func(a *agent) {
-			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps, a.Spec.Risk.TrailingStartBps = nil, new(int32(100)), new(int32(100_000))
+			a.Spec.Risk.StopLossBps = nil
+			a.Spec.Risk.TrailingStopBps = new(int32(100))
+			a.Spec.Risk.TrailingStartBps = new(int32(100_000))
 		}, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
 		"more slippage": {edit: func(a *agent) {
-			a.Spec.Economics.SlippageBpsLimit, a.Spec.Risk.EmergencySlippageBps = new(int32(21)), new(int32(201))
+			a.Spec.Economics.SlippageBpsLimit = new(int32(21))
+			a.Spec.Risk.EmergencySlippageBps = new(int32(201))
 		},
 			want: []string{"spec.economics.slippageBpsLimit: expected at most 20, found 21", "spec.risk.emergencySlippageBps: expected at most 200, found 201"}},
 		"rare stop checks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "301s" },
 			want: []string{"spec.risk.stopCheckInterval: expected at most 5m, found 5m1s"}},
 		"stops only at rare ticks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "0s" },
 			want: []string{"spec.tick.interval: expected at most 5m, found 1h"}},
-		"old prices": {edit: func(a *agent) { a.Spec.Oracle.MaxAge, a.Spec.Oracle.MaxAgeHeld = "1h", "1s" },
+		"old prices": {edit: func(a *agent) {
+			a.Spec.Oracle.MaxAge = "1h"
+			a.Spec.Oracle.MaxAgeHeld = "1s"
+		},
 			want: []string{"spec.oracle.maxAge: expected at most 5m, found 1h"}},
 		"old prices by a derived default": {edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
 			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 25m"}},
 		"the trader's feed under an exchange's name": {edit: func(a *agent) {
-			a.Spec.Oracle.Exchanges, a.Spec.Oracle.Sources = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}, []v1alpha1.OracleSource{own}
+			a.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}
+			a.Spec.Oracle.Sources = []v1alpha1.OracleSource{own}
 		}, want: []string{"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]", "spec.oracle.sources: expected none, found kraken",
 			"spec.oracle.sources[0].maxAge: expected at most 5m, found 1h"}},
 		"own specs": {edit: func(*agent) {}, ownSpecs: true, want: []string{"spec.engine.specs: expected the bundled specs, found others"}},
@@ -133,7 +148,9 @@ func TestAPolicysStopLossBoundsTheDistanceOfTheExchangeStop(t *testing.T) {
 		}
 		policy.Limits = v1alpha1.PolicyLimits{StopLossBps: &c.stopLossBps}
 		td := configtest.Resource("metadata: {name: eth}\nspec: " + atEveryLimit)
-		td.Spec.Risk.StopLossBps, td.Spec.Risk.EmergencySlippageBps, td.Spec.Risk.ExchangeStop = &c.stopLossBps, &c.emergencySlippageBps, &c.exchangeStop
+		td.Spec.Risk.StopLossBps = &c.stopLossBps
+		td.Spec.Risk.EmergencySlippageBps = &c.emergencySlippageBps
+		td.Spec.Risk.ExchangeStop = &c.exchangeStop
 		if got := agentspec.Violations(td, false, &policy); len(got) != c.violations {
 			t.Errorf("%+v: found %v", c, got)
 		}

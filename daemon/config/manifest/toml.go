@@ -105,7 +105,8 @@ func (f *File) parseTOML(text []byte, dir string) error {
 		}
 		*flag = cmp.Or(*flag, path)
 	}
-	m.Admitted, m.TauIfPresent = false, m.TauBin != ""
+	m.Admitted = false
+	m.TauIfPresent = m.TauBin != ""
 	return nil
 }
 

@@ -37,7 +37,8 @@ func TestOnlyAResultForTheRequestCounts(t *testing.T) {
 
 func TestALongTraceFitsATerminationMessage(t *testing.T) {
 	encoded := proof.Result{Digest: "a", Outcome: proof.Refuted, Detail: strings.Repeat("<é\n", 9000)}.JSON()
-	if r := proof.ParseResult(encoded, "a"); len(encoded) > 4096 || r.Outcome != proof.Refuted || !strings.Contains(r.Detail, "truncated") {
+	r := proof.ParseResult(encoded, "a")
+	if len(encoded) > 4096 || r.Outcome != proof.Refuted || !strings.Contains(r.Detail, "truncated") {
 		t.Errorf("expected a truncated refutation of at most 4096 bytes, found %d bytes: %+v", len(encoded), r)
 	}
 }

@@ -43,7 +43,8 @@ func explore(t *testing.T, src string) (states int, broken map[string]string) {
 	}
 	type pair struct{ kernel, monitor []uint64 }
 	broken = map[string]string{}
-	kernels, seen := map[string]bool{}, map[string]bool{}
+	kernels := map[string]bool{}
+	seen := map[string]bool{}
 	for queue := []pair{{k.Snapshot(), m.Snapshot()}}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
 		kernels[fmt.Sprint(at.kernel)] = true

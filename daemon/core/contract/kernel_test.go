@@ -78,7 +78,10 @@ func TestBindRejectsMismatchedStreams(t *testing.T) {
 		{"a kernel input read from the console", func(i *tau.Info) {
 			i.Inputs = append(without(i.Inputs, "price.in"), tau.Stream{Name: "iprice"})
 		}, []string{`input iprice reads "", expected one of price.in, volume.in`, "no input stream reads price.in"}},
-		{"another spec altogether, with everything that is wrong", func(i *tau.Info) { i.Inputs, i.Outputs = nil, nil },
+		{"another spec altogether, with everything that is wrong", func(i *tau.Info) {
+			i.Inputs = nil
+			i.Outputs = nil
+		},
 			[]string{"no input stream reads price.in", "no input stream reads failure_echo.in", "no output stream writes state.out",
 				"no output stream writes obs_nonce_effect.out"}},
 	} {
@@ -116,7 +119,8 @@ func TestStreamsAreBoundByFileInWhateverOrderAndPlace(t *testing.T) {
 	slices.Reverse(info.Inputs)
 	slices.Reverse(info.Outputs)
 	for i := range info.Inputs {
-		info.Inputs[i].Name, info.Inputs[i].Path = "x", "some/where/"+info.Inputs[i].Path
+		info.Inputs[i].Name = "x"
+		info.Inputs[i].Path = "some/where/" + info.Inputs[i].Path
 	}
 	b := bind(t, info)
 	in := make([]uint64, 5)
@@ -137,7 +141,9 @@ func TestMirrorsAreReadAndIgnored(t *testing.T) {
 	info.Outputs = append([]tau.Stream{{Name: "mprice", Path: "price.mirror"}, {Name: "mwide", Bits: 64, Path: ""}}, info.Outputs...)
 	b := bind(t, info)
 	values := make([]uint64, len(info.Outputs))
-	values[0], values[1], values[3] = 1, 1<<63, 1
+	values[0] = 1
+	values[1] = 1 << 63
+	values[3] = 1
 	o, err := b.Decode(values)
 	if err != nil || o != (contract.KernelOutputs{Buy: true}) {
 		t.Fatalf("expected buy alone, found %+v, %v", o, err)

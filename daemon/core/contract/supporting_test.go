@@ -34,7 +34,8 @@ func runner(t *testing.T, id contract.ID) func(in []uint64) string {
 	}
 	return func(in []uint64) string {
 		t.Helper()
-		i, out := make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs))
+		i := make([]uint64, len(e.Info().Inputs))
+		out := make([]uint64, len(e.Info().Outputs))
 		b.Encode(in, i)
 		if err := e.Step(context.Background(), i, out); err != nil {
 			t.Fatal(err)
@@ -120,7 +121,8 @@ func TestASpecThatLacksAStreamIsRejected(t *testing.T) {
 		for i := range info.Inputs {
 			cut := info
 			cut.Inputs = slices.Delete(slices.Clone(info.Inputs), i, i+1)
-			if _, err := id.Bind(cut); err == nil || !strings.Contains(err.Error(), "no input stream reads "+info.Inputs[i].Path) {
+			_, err := id.Bind(cut)
+			if err == nil || !strings.Contains(err.Error(), "no input stream reads "+info.Inputs[i].Path) {
 				t.Errorf("spec %s without %s: %v", id, info.Inputs[i].Path, err)
 			}
 		}
@@ -128,7 +130,8 @@ func TestASpecThatLacksAStreamIsRejected(t *testing.T) {
 }
 
 func TestANumberThatDoesNotFitIsTheLongestThereIs(t *testing.T) {
-	if got := (contract.CooldownInputs{Ticks: 5000}).Append(nil); !slices.Equal(got[1:], []uint64{1, 1, 1, 1, 1, 1, 1, 1, 1, 1}) {
+	got := (contract.CooldownInputs{Ticks: 5000}).Append(nil)
+	if !slices.Equal(got[1:], []uint64{1, 1, 1, 1, 1, 1, 1, 1, 1, 1}) {
 		t.Fatal(got)
 	}
 	if got := (contract.EchoInputs{HoldTicks: 5}).Append(nil); !slices.Equal(got[2:], []uint64{1, 0, 1, 0, 0, 0}) {

@@ -32,11 +32,15 @@ func TestEcho(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var e guard.Echo
-			before, after, on := bits(c.before), bits(c.after), bits(c.on)
+			before := bits(c.before)
+			after := bits(c.after)
+			on := bits(c.on)
 			for i := range on {
-				known, all := 0, 0
+				known := 0
+				all := 0
 				if before[i] {
-					known, all = 1, 1
+					known = 1
+					all = 1
 				}
 				if after[i] {
 					all++
@@ -63,7 +67,8 @@ func TestCooldown(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var g guard.Cooldown
-			sold, ok := bits(c.sold), bits(c.ok)
+			sold := bits(c.sold)
+			ok := bits(c.ok)
 			for i := range ok {
 				if got := g.Judge().OK; got != ok[i] {
 					t.Fatalf("tick %d: expected %t, found %t", i, ok[i], got)

@@ -84,7 +84,8 @@ func TestProfitWithTheMissionsNumbers(t *testing.T) {
 		{"no price is known", missionQty, "0", guard.ProfitResult{Reason: reason.NoPrice}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got, err := guard.Profit(missionCosts, val(c.qty), val(missionCost), val(c.median), 0); err != nil || got != c.want {
+			got, err := guard.Profit(missionCosts, val(c.qty), val(missionCost), val(c.median), 0)
+			if err != nil || got != c.want {
 				t.Fatalf("expected %+v\nfound    %+v, %v", c.want, got, err)
 			}
 		})
@@ -119,7 +120,9 @@ func TestTheCooldownWithTheMissionsNumbers(t *testing.T) {
 	}
 	g = g.Next(true, missionCooldown)
 	for left := uint64(missionCooldown); left > 0; left-- {
-		if got, want := g.Judge(), (guard.CooldownResult{Left: left}); got != want {
+		got := g.Judge()
+		want := (guard.CooldownResult{Left: left})
+		if got != want {
 			t.Fatalf("%d ticks left: expected %+v, found %+v", left, want, got)
 		}
 		g = g.Next(false, missionCooldown)

@@ -37,7 +37,8 @@ func TestMove(t *testing.T) {
 
 func TestMoveIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		last, median := anyAmount.Draw(t, "last"), anyAmount.Draw(t, "median")
+		last := anyAmount.Draw(t, "last")
+		median := anyAmount.Draw(t, "median")
 		limit := rapid.Int64Range(0, 100_000).Draw(t, "limit")
 		way := new(big.Int).Sub(bigOf(median), bigOf(last))
 		way.Abs(way).Mul(way, big.NewInt(fixed.BpsScale))

@@ -153,8 +153,11 @@ func bigOf(v fixed.Value) *big.Int { return big.NewInt(int64(v)) }
 
 func TestProfitIsExactOrAnOverflow(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c, qty, median := anyCosts.Draw(t, "costs"), anyAmount.Draw(t, "quantity"), anyAmount.Draw(t, "median")
-		cost, least := fixed.Value(rapid.Int64().Draw(t, "cost")), fixed.Value(rapid.Int64().Draw(t, "min profit"))
+		c := anyCosts.Draw(t, "costs")
+		qty := anyAmount.Draw(t, "quantity")
+		median := anyAmount.Draw(t, "median")
+		cost := fixed.Value(rapid.Int64().Draw(t, "cost"))
+		least := fixed.Value(rapid.Int64().Draw(t, "min profit"))
 		got, err := guard.Profit(c, qty, cost, median, least)
 
 		var e exact
@@ -176,7 +179,9 @@ func TestProfitIsExactOrAnOverflow(t *testing.T) {
 
 func TestARoundTripAtOnePriceNeverProfits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c, qty, median := anyCosts.Draw(t, "costs"), anyAmount.Draw(t, "quantity"), anyAmount.Draw(t, "median")
+		c := anyCosts.Draw(t, "costs")
+		qty := anyAmount.Draw(t, "quantity")
+		median := anyAmount.Draw(t, "median")
 		cost, err := guard.BuyCost(c, qty, median)
 		if err != nil {
 			t.Skip("beyond what a Value holds")

@@ -61,7 +61,10 @@ func TestSkew(t *testing.T) {
 		}
 		return guard.Clock{Server: server, Asked: now, Received: now}
 	}
-	const venue, most = reason.VenueClockSkew, reason.MajorityClockSkew
+	const (
+		venue = reason.VenueClockSkew
+		most  = reason.MajorityClockSkew
+	)
 	for _, c := range []struct {
 		name    string
 		sources []int64 // how far each source is ahead of us, in milliseconds; 0 states no time

@@ -31,7 +31,8 @@ type word struct {
 const maxWords = 15
 
 func (r *Rule) parseClaim(text string) (*claim, error) {
-	s, c := newScanner(text), &claim{namedKinds: newDay}
+	s := newScanner(text)
+	c := &claim{namedKinds: newDay}
 	never := s.take("never")
 	if !never && !s.take("after") {
 		s.expected(`"after A, B: blocked", "after A, B: allowed" or "never A, B"`, "")

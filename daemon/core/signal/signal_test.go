@@ -143,7 +143,8 @@ func TestNextNeverChangesTheStateItWasGiven(t *testing.T) {
 		}
 		s := signal.State{Prices: make([]fixed.Value, 1, 4), Volumes: make([]fixed.Value, 1, 4)}
 		for range rapid.IntRange(1, 20).Draw(t, "ticks") {
-			states, prints = append(states, s), append(prints, room(s))
+			states = append(states, s)
+			prints = append(prints, room(s))
 			from := rapid.SampledFrom(states).Draw(t, "from") // an earlier state may be used again
 			_, next, err := signal.Next(p, from, price(t), price(t), price(t))
 			if err != nil {

@@ -71,7 +71,8 @@ func lowestWhere(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
 //
 //	(10000 + slippage)(10000 + feeBuy) * 10^6 <= (10000 - slippage)(10000 - feeSell) * (10^6 + h)
 func RoundTrip(c guard.Costs) (int64, error) {
-	paid, got := (fixed.BpsScale+c.SlippageBps)*(fixed.BpsScale+c.FeeBpsBuy), (fixed.BpsScale-c.SlippageBps)*(fixed.BpsScale-c.FeeBpsSell)
+	paid := (fixed.BpsScale + c.SlippageBps) * (fixed.BpsScale + c.FeeBpsBuy)
+	got := (fixed.BpsScale - c.SlippageBps) * (fixed.BpsScale - c.FeeBpsSell)
 	for _, bps := range []int64{c.SlippageBps, c.FeeBpsBuy, c.FeeBpsSell} {
 		if bps < 0 || bps >= fixed.BpsScale {
 			return 0, fmt.Errorf("expected costs from 0 to 9999 bps, found %d", bps)

@@ -74,7 +74,9 @@ var (
 // is none, no drawn price may pass.
 func TestTheBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c, qty, least := someCosts.Draw(t, "costs"), someAmount.Draw(t, "quantity"), someLeast.Draw(t, "least")
+		c := someCosts.Draw(t, "costs")
+		qty := someAmount.Draw(t, "quantity")
+		least := someLeast.Draw(t, "least")
 		cost := fixed.Value(rapid.OneOf(rapid.Just(int64(0)), rapid.Map(someAmount, func(v fixed.Value) int64 { return int64(v) })).Draw(t,
 			"cost"))
 		ok := func(median fixed.Value) bool {
@@ -136,7 +138,8 @@ func TestARiseOfARoundTripEarnsItBackAndLessDoesNot(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		entry, qty := 100*fixed.One, 10_000*fixed.One
+		entry := 100 * fixed.One
+		qty := 10_000 * fixed.One
 		cost, err := guard.BuyCost(c, qty, entry)
 		if err != nil {
 			t.Fatal(err)
@@ -242,7 +245,9 @@ func TestSizeIsTheLargestOfAll(t *testing.T) {
 // too.
 func TestTheSizePassesAndAUnitMoreFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c, entry, least := someCosts.Draw(t, "costs"), someAmount.Draw(t, "entry"), someLeast.Draw(t, "least")
+		c := someCosts.Draw(t, "costs")
+		entry := someAmount.Draw(t, "entry")
+		least := someLeast.Draw(t, "least")
 		exit := someAmount.Draw(t, "exit")
 		if near := entry / 50; near > 0 && entry < fixed.Max-near && rapid.Bool().Draw(t, "near") {
 			exit = entry - near + fixed.Value(rapid.Int64Range(0, 2*int64(near)).Draw(t, "by"))
@@ -274,7 +279,8 @@ func TestTheSizePassesAndAUnitMoreFails(t *testing.T) {
 func TestAnAllowedLossBoundsTheSize(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
-		c.FeeBpsBuy, c.Gas = max(1, c.FeeBpsBuy), c.Gas%fixed.One
+		c.FeeBpsBuy = max(1, c.FeeBpsBuy)
+		c.Gas = c.Gas % fixed.One
 		price := fixed.Value(rapid.Int64Range(1_000_000, 1_000_000*fixed.Scale).Draw(t, "price"))
 		allowed := fixed.Value(rapid.Int64Range(1_000, 10*fixed.Scale).Draw(t, "allowed"))
 		size, err := solver.Size(c, price, price, -2*c.Gas-allowed, fixed.Max)
@@ -338,7 +344,8 @@ func TestAffordable(t *testing.T) {
 		{"no limit", "100", "100", "0", "0", mission},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got, err := solver.Affordable(c.costs, val(c.entry), val(c.budget), val(c.limit)); err != nil || got != val(c.want) {
+			got, err := solver.Affordable(c.costs, val(c.entry), val(c.budget), val(c.limit))
+			if err != nil || got != val(c.want) {
 				t.Fatalf("expected %s, found %s, %v", c.want, got, err)
 			}
 		})
@@ -347,7 +354,9 @@ func TestAffordable(t *testing.T) {
 		t.Error("expected an error without a price")
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		c, entry, limit := someCosts.Draw(t, "costs"), someAmount.Draw(t, "entry"), someAmount.Draw(t, "limit")
+		c := someCosts.Draw(t, "costs")
+		entry := someAmount.Draw(t, "entry")
+		limit := someAmount.Draw(t, "limit")
 		budget := fixed.Value(rapid.Int64().Draw(t, "budget"))
 		size, err := solver.Affordable(c, entry, budget, limit)
 		if err != nil {

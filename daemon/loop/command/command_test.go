@@ -155,7 +155,8 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 		t.Fatal("something was written")
 	}
 	gone := filepath.Join(dir, "gone")
-	if _, err := Submit(gone, Request{Verb: verb.Halt, Argument: "x"}); err == nil || !strings.Contains(err.Error(), gone) {
+	_, err := Submit(gone, Request{Verb: verb.Halt, Argument: "x"})
+	if err == nil || !strings.Contains(err.Error(), gone) {
 		t.Fatalf("expected the folder that is not there to be named, found %v", err)
 	}
 }
@@ -261,7 +262,10 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 
 // TestRacingWritersAreEachAnsweredOnce: many people request while the daemon looks without a pause.
 func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
-	const people, each = 8, 25
+	const (
+		people = 8
+		each   = 25
+	)
 	dir := t.TempDir()
 	i := open(t, dir)
 	ctx, stop := context.WithCancel(t.Context())
@@ -305,13 +309,15 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 	if err := <-daemon; err != nil {
 		t.Fatal(err)
 	}
-	seen, last := map[string]bool{}, map[int]int{}
+	seen := map[string]bool{}
+	last := map[int]int{}
 	for _, text := range taken {
 		var p, n int
 		if _, err := fmt.Sscan(text, &p, &n); err != nil || seen[text] || n < last[p] {
 			t.Fatalf("%q was taken up twice, torn or out of its request: %v", text, err)
 		}
-		seen[text], last[p] = true, n
+		seen[text] = true
+		last[p] = n
 	}
 	if len(taken) != people*each || len(left(t, dir)) != 0 {
 		t.Fatalf("expected %d requests taken up and nothing left, found %d and %v", people*each, len(taken), left(t, dir))

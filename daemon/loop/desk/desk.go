@@ -175,7 +175,8 @@ func (k *Desk) Take(ms int64) error {
 // resolve records the outcome that a request states for an order, and queues the response.
 func (k *Desk) resolve(request command.Request) (err error) {
 	r := response{request: request}
-	if r.Text, r.Done, err = k.Orders.Resolve(request.Resolve); err != nil {
+	r.Text, r.Done, err = k.Orders.Resolve(request.Resolve)
+	if err != nil {
 		return err
 	}
 	k.Log.Info("manual resolution", "id", request.Resolve.ID, "by", request.Resolve.By, "result", r.Text)

@@ -71,7 +71,8 @@ func (s *Set) Adopt() bool {
 	}
 	started, ok := s.launch.take()
 	if ok {
-		s.engines, s.launch = started, nil
+		s.engines = started
+		s.launch = nil
 	}
 	return ok
 }
@@ -179,7 +180,9 @@ func (l *launch) attempt(ctx context.Context) error {
 
 	l.mu.Lock()
 	taken := l.taken
-	l.abort, l.started, l.backlog = nil, nil, nil
+	l.abort = nil
+	l.started = nil
+	l.backlog = nil
 	l.mu.Unlock()
 	if !taken {
 		l.stop(started.deciding)

@@ -33,7 +33,8 @@ func TestASetThatRemembersAnswersAsOneThatIsAskedEveryTime(t *testing.T) {
 		rapid.Check(t, func(r *rapid.T) {
 			flag := rapid.Bool()
 			var p core.Params
-			p.FailHoldTicks, p.CooldownTicks = rapid.Uint64Range(2, 63).Draw(r, "hold"), rapid.Uint64Range(0, 1023).Draw(r, "cooldown")
+			p.FailHoldTicks = rapid.Uint64Range(2, 63).Draw(r, "hold")
+			p.CooldownTicks = rapid.Uint64Range(0, 1023).Draw(r, "cooldown")
 			p.Risk.MaxPositionTicks = 3
 			p.Freshness.MinQuorum = 1
 			s := core.State{}
@@ -53,9 +54,15 @@ func TestASetThatRemembersAnswersAsOneThatIsAskedEveryTime(t *testing.T) {
 					}
 				}
 				var f core.Facts
-				f.Fresh.OK, f.Profit.OK, f.Risk.OK = flag.Draw(r, "fresh"), flag.Draw(r, "profit"), flag.Draw(r, "risk")
-				f.Market.BelowBand, f.Market.TrendUp, f.Market.VolumeHigh = flag.Draw(r, "low"), flag.Draw(r, "up"), flag.Draw(r, "volume")
-				f.Market.AboveTarget, f.Cooldown, f.Affordable = flag.Draw(r, "target"), flag.Draw(r, "cool"), true
+				f.Fresh.OK = flag.Draw(r, "fresh")
+				f.Profit.OK = flag.Draw(r, "profit")
+				f.Risk.OK = flag.Draw(r, "risk")
+				f.Market.BelowBand = flag.Draw(r, "low")
+				f.Market.TrendUp = flag.Draw(r, "up")
+				f.Market.VolumeHigh = flag.Draw(r, "volume")
+				f.Market.AboveTarget = flag.Draw(r, "target")
+				f.Cooldown = flag.Draw(r, "cool")
+				f.Affordable = true
 				o := core.Observation{Lease: core.LeaseHeld, Flatten: flag.Draw(r, "flatten")}
 				a := asked.Consult(context.Background(), &p, &s, &o, &f)
 				b := remembers.Consult(context.Background(), &p, &s, &o, &f)
@@ -65,7 +72,9 @@ func TestASetThatRemembersAnswersAsOneThatIsAskedEveryTime(t *testing.T) {
 				if a.Err != "" || len(a.Words[contract.Kernel]) == 0 {
 					r.Fatalf("expected verdicts and the kernel's state, found %+v", a)
 				}
-				earlier, s.Words, s.Kernel = s.Words, a.Words, a.Out
+				earlier = s.Words
+				s.Words = a.Words
+				s.Kernel = a.Out
 			}
 		})
 	}

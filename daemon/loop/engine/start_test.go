@@ -40,7 +40,9 @@ func TestAnAttemptThatFallsTooFarBehindIsAborted(t *testing.T) {
 
 func TestALaterAttemptDoesNotHideADisagreement(t *testing.T) {
 	l := newLaunch(&binary{}, core.Words{})
-	l.cancel, l.started, l.disagreement = func() {}, &running{}, errors.New("engines disagree")
+	l.cancel = func() {}
+	l.started = &running{}
+	l.disagreement = errors.New("engines disagree")
 	if _, ok := l.take(); ok {
 		t.Error("the binary took over before a tick recorded the disagreement")
 	}

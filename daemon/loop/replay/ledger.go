@@ -48,7 +48,8 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	}
 	a := audit{dir: dir, started: true}
 	read := func(n int) {
-		if a.done += int64(n); progress != nil && a.done-a.reported >= progressBytes {
+		a.done += int64(n)
+		if progress != nil && a.done-a.reported >= progressBytes {
 			a.reported = a.done
 			progress(a.done, max(total, a.done))
 		}
@@ -72,7 +73,9 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 			return a.result, err
 		}
 		a.result.Pruned += gap.To - gap.From
-		a.replayer, a.started, from = Replayer{}, false, gap.To
+		a.replayer = Replayer{}
+		a.started = false
+		from = gap.To
 	}
 }
 

@@ -20,9 +20,10 @@ func daily(more, rows string) string {
 // Each case has the candles that it must yield, and its doubts as kind@day.
 func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 	const (
-		before, after = "150,153,147,150,4", "100,102,98,100,5"
-		wick          = "100,150,98,100,5 "
-		adjusted      = "100,102,98,100,6 " + after
+		before   = "150,153,147,150,4"
+		after    = "100,102,98,100,5"
+		wick     = "100,150,98,100,5 "
+		adjusted = "100,102,98,100,6 " + after
 	)
 	calm := strings.Repeat("100,100,99,100,5 ", 20) + after
 	for _, c := range []struct{ name, more, rows, want, doubts, note string }{

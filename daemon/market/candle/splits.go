@@ -98,7 +98,8 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 			}
 		}
 		if i > 0 {
-			step, claimed := 1.0, now.split
+			step := 1.0
+			claimed := now.split
 			if before.ratio > 0 {
 				step = now.ratio / before.ratio
 			}
@@ -163,7 +164,8 @@ func rescale(name string, candles []Candle, splits []split) error {
 	factor := 1.0
 	for i := len(candles) - 1; i >= 0; i-- {
 		if last := len(splits) - 1; last >= 0 && splits[last].candle > i {
-			factor, splits = factor*splits[last].factor, splits[:last]
+			factor = factor * splits[last].factor
+			splits = splits[:last]
 		}
 		if factor == 1 {
 			continue

@@ -31,7 +31,8 @@ func events(r io.Reader, each func(data []byte) *remote.Failure) *remote.Failure
 					return failure
 				}
 			}
-			data, some = data[:0], false
+			data = data[:0]
+			some = false
 			continue
 		}
 		name, value, _ := bytes.Cut(line, []byte{':'})
@@ -41,7 +42,8 @@ func events(r io.Reader, each func(data []byte) *remote.Failure) *remote.Failure
 		if some {
 			data = append(data, '\n')
 		}
-		data, some = append(data, bytes.TrimPrefix(value, []byte{' '})...), true
+		data = append(data, bytes.TrimPrefix(value, []byte{' '})...)
+		some = true
 		if len(data) > remote.MaxDocumentBytes {
 			return tooLong()
 		}

@@ -89,7 +89,8 @@ func (s *httpSource) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	if err != nil {
 		return q, remote.Failed(remote.Price, err)
 	}
-	published, volume := q.Received, fixed.Value(0)
+	published := q.Received
+	volume := fixed.Value(0)
 	if s.time != nil {
 		if published, err = timeIn(document, *s.time); err != nil {
 			return q, remote.Failed(remote.Time, err)
@@ -103,7 +104,10 @@ func (s *httpSource) read(q Quote, body []byte) (Quote, *remote.Failure) {
 			return q, remote.Failed(remote.Volume, err)
 		}
 	}
-	q.Price, q.Ask, q.Published, q.Volume = price, ask, published, volume
+	q.Price = price
+	q.Ask = ask
+	q.Published = published
+	q.Volume = volume
 	return q, nil
 }
 

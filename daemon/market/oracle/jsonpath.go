@@ -53,7 +53,8 @@ func parseStep(text string) (s step, rest string, ok bool) {
 		var digits string
 		digits, rest, ok = strings.Cut(inner, "]")
 		index, err := strconv.ParseUint(digits, 10, 31)
-		s.index, s.isIndex = int(index), true
+		s.index = int(index)
+		s.isIndex = true
 		return s, rest, ok && err == nil && len(digits) <= maxIndexDigits
 	}
 	if rest, only := strings.CutPrefix(text, ".*"); only {

@@ -68,9 +68,11 @@ func callFailure(err error) *remote.Failure {
 	case e.Code == http.StatusTooManyRequests && e.Kind == evm.HTTPError:
 		return &remote.Failure{Code: remote.RateLimit, Detail: e.Text, After: remote.DefaultWait}
 	case e.Kind == evm.HTTPError:
-		f.Code, f.Passing = remote.Status, false
+		f.Code = remote.Status
+		f.Passing = false
 	case e.Kind == evm.RPCError:
-		f.Code, f.Passing = remote.Node, false
+		f.Code = remote.Node
+		f.Passing = false
 	}
 	return f
 }

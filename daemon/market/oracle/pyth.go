@@ -165,7 +165,9 @@ func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	if !ok {
 		return q, remote.Failed(remote.Time, errors.New("publish_time must be in Unix seconds"))
 	}
-	q.Price, q.Confidence, q.Published = price, confidence, published
+	q.Price = price
+	q.Confidence = confidence
+	q.Published = published
 	return q, nil
 }
 

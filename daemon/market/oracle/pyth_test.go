@@ -227,7 +227,8 @@ func TestNobodyIsSentATokenWhomItsOwnerDoesNotAllow(t *testing.T) {
 		for _, stream := range []bool{false, true} {
 			s := pythSource(t, config.PythSource{URL: evil.URL, Feed: ethUSD, MaxConfidenceBps: 50, TokenFile: credential.File(filepath.Join(dir,
 				file)), Stream: stream})
-			if q := s.Poll(t.Context(), 1, 5000); !strings.Contains(q.Err, "expected 127.0.0.1 in allowed-hosts next to it") {
+			q := s.Poll(t.Context(), 1, 5000)
+			if !strings.Contains(q.Err, "expected 127.0.0.1 in allowed-hosts next to it") {
 				t.Errorf("%s, stream %t: expected it to be refused, found %+v", file, stream, q)
 			}
 		}
@@ -257,7 +258,8 @@ func TestHermesLimitsTheRate(t *testing.T) {
 		text, _ := strings.CutPrefix(q.Err, "ratelimit: backing off for another ")
 		text, _, _ = strings.Cut(text, ",")
 		left, err := time.ParseDuration(text)
-		if passed := time.Since(began) + time.Millisecond; err != nil || left > wait || left < wait-passed || h.Asked() != 1 {
+		passed := time.Since(began) + time.Millisecond
+		if err != nil || left > wait || left < wait-passed || h.Asked() != 1 {
 			t.Fatalf("expected a wait of %v less the %v that passed, after one question; found %+v after %d", wait, passed, q, h.Asked())
 		}
 	}

@@ -12,7 +12,8 @@ import (
 
 func recordedSource(t *testing.T, text string, c config.ReplaySource) (Source, error) {
 	t.Helper()
-	c.File, c.Recorded = filepath.Join(t.TempDir(), "recording"), true
+	c.File = filepath.Join(t.TempDir(), "recording")
+	c.Recorded = true
 	if err := os.WriteFile(c.File, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,8 @@ import (
 // TestADocumentThatCostsIsAskedForWithTheKeyOfNow: the key is in the URL and in a header, and is
 // replaced between two polls. A server that the Secret does not allow is never asked.
 func TestADocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
-	valid, asked := "first", 0
+	valid := "first"
+	asked := 0
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked++
 		if r.URL.Query().Get("key") != valid || r.Header.Get("X-Key") != "id "+valid {

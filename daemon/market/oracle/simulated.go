@@ -65,7 +65,8 @@ func (s *simulated) Poll(_ context.Context, tick uint64, nowMS int64) Quote {
 
 // walk returns the price at a tick, without the source's noise.
 func (s *simulated) walk(tick uint64) (fixed.Value, error) {
-	block, steps := tick/(2*halfBlock), tick%(2*halfBlock)
+	block := tick / (2 * halfBlock)
+	steps := tick % (2 * halfBlock)
 	if steps > halfBlock {
 		steps = 2*halfBlock - steps
 	}

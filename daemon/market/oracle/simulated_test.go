@@ -63,8 +63,10 @@ func TestTheSimulatedWalkIsAFunctionOfSeedAndTickWithinItsBounds(t *testing.T) {
 func TestThreeSimulatedSourcesAgreeAndMove(t *testing.T) {
 	c := config.SimulatedSource{Seed: 7, Start: fixed.MustParse("100"), StepBps: 20}
 	sources := []*simulated{simulate(t, "a", c), simulate(t, "b", c), simulate(t, "c", c)}
-	seen, differ := map[fixed.Value]bool{}, false
-	low, high := fixed.Max, fixed.Min
+	seen := map[fixed.Value]bool{}
+	differ := false
+	low := fixed.Max
+	high := fixed.Min
 	for tick := range uint64(3 * 2 * halfBlock) {
 		var prices []fixed.Value
 		for _, s := range sources {
@@ -79,14 +81,17 @@ func TestThreeSimulatedSourcesAgreeAndMove(t *testing.T) {
 		}
 		differ = differ || prices[0] != prices[1]
 		seen[prices[0]] = true
-		low, high = min(low, prices[0]), max(high, prices[0])
+		low = min(low, prices[0])
+		high = max(high, prices[0])
 	}
 	if !differ || len(seen) < halfBlock || distanceBps(t, high, low) < 100 {
 		t.Errorf("expected a walk with noise, found %d prices from %s to %s", len(seen), low, high)
 	}
 	other := c
 	other.Seed = 8
-	if a, b := sources[0].Poll(context.Background(), 9, 0), simulate(t, "a", other).Poll(context.Background(), 9, 0); a.Price == b.Price {
+	a := sources[0].Poll(context.Background(), 9, 0)
+	b := simulate(t, "a", other).Poll(context.Background(), 9, 0)
+	if a.Price == b.Price {
 		t.Error("expected another walk for another seed")
 	}
 }

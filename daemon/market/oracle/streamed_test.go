@@ -53,7 +53,8 @@ func withFeed(t *testing.T, exchange, maxAge string, test func(f *feed)) {
 	c.Stream.URL = strings.Replace(c.Stream.URL, "wss:", "ws:", 1)
 	synctest.Test(t, func(t *testing.T) {
 		f := &feed{t: t, Server: streamtest.New(c.Name, "ETH/USD", 2000*fixed.One, 2001*fixed.One)}
-		listener, server := make(pipes), &http.Server{Handler: f.Server}
+		listener := make(pipes)
+		server := &http.Server{Handler: f.Server}
 		var serving sync.WaitGroup
 		serving.Go(func() { _ = server.Serve(listener) })
 		dial := httpx.Dial
@@ -141,7 +142,8 @@ func (f *feed) expectPolled(bid fixed.Value, why string) {
 	if q := f.poll(); live || q.Streamed || q.Price != bid*fixed.One {
 		f.t.Fatalf("expected a polled bid of %d, found %+v; live: %v", bid, q, live)
 	}
-	if found := f.switches[len(f.switches)-1]; found == "" || !strings.HasPrefix(found, why) || strings.Contains(found, "SECRET") {
+	found := f.switches[len(f.switches)-1]
+	if found == "" || !strings.HasPrefix(found, why) || strings.Contains(found, "SECRET") {
 		f.t.Fatalf("expected the reason %q, found %q", why, found)
 	}
 }

@@ -41,10 +41,12 @@ func newUniswapV2(name string, c config.UniswapV2Source) (Source, error) {
 		return nil, fmt.Errorf("uniswapV2.%w", err)
 	}
 	s := &uniswapV2{name: name, node: n, minReserve: c.MinReserve}
-	if s.pair, err = evm.ParseAddress(c.Pair); err != nil {
+	s.pair, err = evm.ParseAddress(c.Pair)
+	if err != nil {
 		return nil, fmt.Errorf("uniswapV2.pair: %w", err)
 	}
-	if s.base, err = evm.ParseAddress(c.Base); err != nil {
+	s.base, err = evm.ParseAddress(c.Base)
+	if err != nil {
 		return nil, fmt.Errorf("uniswapV2.base: %w", err)
 	}
 	return remote.New(s), nil
@@ -70,11 +72,13 @@ func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 	if err != nil {
 		return q, callFailure(err)
 	}
-	base, quote := values[0].(*big.Int), values[1].(*big.Int)
+	base := values[0].(*big.Int)
+	quote := values[1].(*big.Int)
 	if !t.baseFirst {
 		base, quote = quote, base
 	}
-	if q.Price, failure = t.price(base, quote, s.minReserve); failure != nil {
+	q.Price, failure = t.price(base, quote, s.minReserve)
+	if failure != nil {
 		return q, failure
 	}
 	// The reserves are current as of the newest block, however old the last trade is: a swap would
@@ -111,7 +115,8 @@ func (s *uniswapV2) loadTokens(ctx context.Context) (*tokens, *remote.Failure) {
 	if t := s.tokens.Load(); t != nil {
 		return t, nil
 	}
-	token0, token1 := evm.ContractCall(s.pair, evm.Token0), evm.ContractCall(s.pair, evm.Token1)
+	token0 := evm.ContractCall(s.pair, evm.Token0)
+	token1 := evm.ContractCall(s.pair, evm.Token1)
 	if _, failure := s.node.read(ctx, token0, token1); failure != nil {
 		return nil, failure
 	}
@@ -131,11 +136,13 @@ func (s *uniswapV2) loadTokens(ctx context.Context) (*tokens, *remote.Failure) {
 		return nil, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a pair of %s, found one of %s and %s", s.base.Hex(),
 			second.Hex(), first.Hex())}
 	}
-	base, quote := evm.ContractCall(first, evm.Decimals), evm.ContractCall(second, evm.Decimals)
+	base := evm.ContractCall(first, evm.Decimals)
+	quote := evm.ContractCall(second, evm.Decimals)
 	if _, failure := s.node.read(ctx, base, quote); failure != nil {
 		return nil, failure
 	}
-	if t.base, err = base.Uint8(); err == nil {
+	t.base, err = base.Uint8()
+	if err == nil {
 		t.quote, err = quote.Uint8()
 	}
 	if err != nil {

@@ -50,9 +50,14 @@ func (w *waiting) settle(ticks []Tick, orderTick uint64) {
 		switch p := &proposals[i]; {
 		case p.Outcome != AwaitingApproval:
 		case orderTick > 0:
-			p.Outcome, p.Reason, p.Message, p.OrderTick = Ordered, "", "", orderTick
+			p.Outcome = Ordered
+			p.Reason = ""
+			p.Message = ""
+			p.OrderTick = orderTick
 		default:
-			p.Outcome, p.Reason, p.Message = Denied, reason.AwaitingApproval, "its request for approval has lapsed"
+			p.Outcome = Denied
+			p.Reason = reason.AwaitingApproval
+			p.Message = "its request for approval has lapsed"
 		}
 	}
 	ticks[at].Proposals = proposals

@@ -40,10 +40,13 @@ func (q *Quotes) Add(from, text string) string {
 // quoted returns a copy of t that has references in place of all untrusted text that explain shows.
 func (q *Quotes) quoted(t *core.Tick) *core.Tick {
 	c := *t
-	c.Obs, c.Facts = t.Obs.Clone(), new(*t.Facts)
+	c.Obs = t.Obs.Clone()
+	c.Facts = new(*t.Facts)
 	o := c.Obs
 	proposal := func(p *core.Proposal) {
-		p.Why, p.Missing, p.Ignored = q.Add(FromStrategy, p.Why), q.Add(FromStrategy, p.Missing), q.Add(FromStrategy, p.Ignored)
+		p.Why = q.Add(FromStrategy, p.Why)
+		p.Missing = q.Add(FromStrategy, p.Missing)
+		p.Ignored = q.Add(FromStrategy, p.Ignored)
 	}
 	if o.Proposal != nil {
 		proposal(o.Proposal)
@@ -62,7 +65,8 @@ func (q *Quotes) quoted(t *core.Tick) *core.Tick {
 	for i := range o.Quotes {
 		o.Quotes[i].Err = q.Add(FromOutside, o.Quotes[i].Err)
 	}
-	c.Anomalies, c.Facts.Warnings = q.anomalies(t.Anomalies), q.anomalies(t.Facts.Warnings)
+	c.Anomalies = q.anomalies(t.Anomalies)
+	c.Facts.Warnings = q.anomalies(t.Facts.Warnings)
 	return &c
 }
 

@@ -21,7 +21,8 @@ import (
 
 const (
 	// requestTimeout bounds one request to the agent, and maxResponse its response in bytes.
-	requestTimeout, maxResponse = 8 * time.Second, 32 << 20
+	requestTimeout = 8 * time.Second
+	maxResponse    = 32 << 20
 	// An agent is stale once its last tick is older than two intervals plus staleMargin.
 	staleMargin = 30 * time.Second
 )
@@ -135,7 +136,10 @@ func (a *agent) get(ctx context.Context, path string, into any) error {
 }
 
 // The queries of /ticks for all ticks, and for the last one.
-const allTicks, lastTick = "", "?last=1"
+const (
+	allTicks = ""
+	lastTick = "?last=1"
+)
 
 // history returns the ticks that query selects.
 func (a *agent) history(ctx context.Context, query string) (*history.Response, error) {
@@ -158,7 +162,9 @@ func (a *agent) current(ctx context.Context, query string) (*report.Status, *his
 	if err != nil {
 		return nil, nil, err
 	}
-	switch age, interval := millis(s.TickAgeMillis), millis(h.Agent.IntervalMillis); {
+	age := millis(s.TickAgeMillis)
+	interval := millis(h.Agent.IntervalMillis)
+	switch {
 	case age > 2*interval+staleMargin:
 		return nil, nil, fmt.Errorf("the agent is stale: it ticks every %v, but its last tick was %v ago, so its position is unknown; "+
 			"ask the user to check its log", interval, age.Round(time.Second))

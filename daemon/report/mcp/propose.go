@@ -62,7 +62,10 @@ func find(h *history.Response, id string) *proposal {
 				out.Order = t.Order
 				if i := slices.IndexFunc(h.Ticks, func(t history.Tick) bool { return t.Tick == p.OrderTick }); i >= 0 {
 					bought := &h.Ticks[i]
-					out.Tick, out.Time, out.Message, out.Order = bought.Tick, &bought.Time, bought.Why, bought.Order
+					out.Tick = bought.Tick
+					out.Time = &bought.Time
+					out.Message = bought.Why
+					out.Order = bought.Order
 					out.Untrusted = bought.Untrusted // each tick numbers its own references
 				}
 			case history.AwaitingApproval:
@@ -158,7 +161,8 @@ func (a *agent) await(ctx context.Context, in *proposeInput, r receipt, from uin
 		if err != nil {
 			return nil, undecided(r, err)
 		}
-		p, late := find(h, in.ID), !time.Now().Before(deadline)
+		p := find(h, in.ID)
+		late := !time.Now().Before(deadline)
 		switch {
 		case p != nil && (r.Duplicate || p.Want != in.Want):
 			return repeated(p, in)

@@ -157,7 +157,8 @@ func (a *agent) getCandles(ctx context.Context, _ *sdk.CallToolRequest, in candl
 	if len(all) == 0 {
 		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price; call explain_tick for the cause", len(h.Ticks))
 	}
-	out.Note, out.Candles = out.Note+note, all[max(0, len(all)-in.Count):]
+	out.Note = out.Note + note
+	out.Candles = all[max(0, len(all)-in.Count):]
 	return nil, out, nil
 }
 
@@ -180,10 +181,14 @@ func recordedBars(h *history.Response) (bars []core.Candle, note string) {
 // aggregate merges bars into candles of length milliseconds. A complete one has perCandle bars.
 func aggregate(bars []core.Candle, length, perCandle int64) (all []candle) {
 	for len(bars) > 0 {
-		sum, volume, n := bars[0], new(big.Rat), 0
+		sum := bars[0]
+		volume := new(big.Rat)
+		n := 0
 		for ; n < len(bars) && bars[n].MS/length == sum.MS/length; n++ {
 			b := &bars[n]
-			sum.High, sum.Low, sum.Close = max(sum.High, b.High), min(sum.Low, b.Low), b.Close
+			sum.High = max(sum.High, b.High)
+			sum.Low = min(sum.Low, b.Low)
+			sum.Close = b.Close
 			if v, ok := new(big.Rat).SetString(b.Volume); ok {
 				volume.Add(volume, v)
 			}
@@ -195,7 +200,8 @@ func aggregate(bars []core.Candle, length, perCandle int64) (all []candle) {
 		if volume.Sign() > 0 {
 			c.Volume = strings.TrimSuffix(strings.TrimRight(volume.FloatString(9), "0"), ".")
 		}
-		all, bars = append(all, c), bars[n:]
+		all = append(all, c)
+		bars = bars[n:]
 	}
 	return all
 }

@@ -149,7 +149,8 @@ func (p *Page) catchUp(ctx context.Context, end uint64) {
 	p.mu.Lock()
 	from := p.next
 	if from == 0 {
-		from, p.detailed = end-min(end, pastTradeRecords), end-min(end, pastRecords)
+		from = end - min(end, pastTradeRecords)
+		p.detailed = end - min(end, pastRecords)
 	}
 	p.mu.Unlock()
 	for from < end && ctx.Err() == nil {

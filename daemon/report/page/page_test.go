@@ -104,7 +104,9 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	a.t.Helper()
 	a.tick++
 	f := &core.Facts{Price: fixed.Value(price) * fixed.One, Equity: 1000 * fixed.One, Want: core.Keep, Cooldown: true, Affordable: true}
-	f.Fresh.OK, f.Fresh.Quorum, f.Risk.OK = true, 1, true
+	f.Fresh.OK = true
+	f.Fresh.Quorum = 1
+	f.Risk.OK = true
 	t := core.Tick{Tick: a.tick, Healthy: true, Facts: f, Obs: &core.Observation{
 		Quotes: []guard.Quote{{Source: "sp500", Price: f.Price}}, Lease: core.LeaseHeld, Proposal: &core.Proposal{Want: core.Keep}}}
 	if edit != nil {
@@ -130,10 +132,13 @@ func (a *agent) trade() {
 		a.ticks(100+tick, func(t *core.Tick) {
 			switch tick + 1 {
 			case 3:
-				t.Facts.Want, t.Obs.Proposal = core.Long, &core.Proposal{Want: core.Long, Why: "it rises"}
+				t.Facts.Want = core.Long
+				t.Obs.Proposal = &core.Proposal{Want: core.Long, Why: "it rises"}
 				t.Act = &core.Action{Side: core.Buy, Qty: fixed.One, Limit: 103 * fixed.One, Reason: "the kernel buys"}
 			case 6, 7:
-				t.Position, t.Exit, t.Denied = fixed.One, reason.FailureEcho, reason.LeaseLost
+				t.Position = fixed.One
+				t.Exit = reason.FailureEcho
+				t.Denied = reason.LeaseLost
 				t.Quarantine = core.Quarantine{Active: true, Incident: "q6", Reason: core.OracleStale, Since: 6, Manual: true}
 			default:
 				if tick >= 3 {
@@ -256,7 +261,8 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		if !reflect.DeepEqual(said, want) {
 			t.Errorf("expected\n%s\nfound\n%s", strings.Join(want, "\n"), strings.Join(said, "\n"))
 		}
-		if head := a.ledger.Head(); len(c.Details) != 4 || c.Details[0].Value != "10" || c.Details[1].Value != head.Leaf.String() {
+		head := a.ledger.Head()
+		if len(c.Details) != 4 || c.Details[0].Value != "10" || c.Details[1].Value != head.Leaf.String() {
 			t.Errorf("expected 10 records and the head %s, found %+v", head.Leaf, c.Details)
 		}
 	}
@@ -350,7 +356,8 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 func TestAStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")
-	if c := a.until("/events", func(*contents) bool { return true }); c.Level != "wait" || c.State != "Starting: opening the ledger" {
+	c := a.until("/events", func(*contents) bool { return true })
+	if c.Level != "wait" || c.State != "Starting: opening the ledger" {
 		t.Errorf("found %q", c.State)
 	}
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Message: "record 7 is damaged"}})
@@ -413,14 +420,16 @@ func TestThePolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, policy := string(b), answer.Header.Get("Content-Security-Policy")
+	text := string(b)
+	policy := answer.Header.Get("Content-Security-Policy")
 	for _, tag := range []string{"style", "script"} {
 		blocks := regexp.MustCompile(`(?s)<`+tag+`>(.*?)</`+tag+`>`).FindAllStringSubmatch(text, -1)
 		if len(blocks) != 1 {
 			t.Fatalf("expected one <%s>, found %d", tag, len(blocks))
 		}
 		sum := sha256.Sum256([]byte(blocks[0][1]))
-		if want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"; !strings.Contains(policy, want+";") {
+		want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+		if !strings.Contains(policy, want+";") {
 			t.Errorf("expected %s in %s", want, policy)
 		}
 	}

@@ -12,7 +12,10 @@ import (
 )
 
 // latestTicks are shown one by one. All other ticks share the columns of the whole run.
-const latestTicks, wholeColumns = 400, 600
+const (
+	latestTicks  = 400
+	wholeColumns = 600
+)
 
 // plots turns records into the page's two charts.
 type plots struct {
@@ -51,7 +54,9 @@ func (p *plots) tick(t *core.Tick) {
 		point.Quarantine = t.Quarantine.Reason
 	}
 	if t.Position == 0 {
-		p.qty, p.cost, p.high = 0, 0, 0
+		p.qty = 0
+		p.cost = 0
+		p.high = 0
 	} else if entry, err := p.cost.Div(p.qty, fixed.Ceil); err == nil {
 		p.high = max(p.high, f.Price)
 		stops := p.limits.StopsAt(f.TicksHeld, entry, p.high)
@@ -63,7 +68,11 @@ func (p *plots) tick(t *core.Tick) {
 		candles = append(slices.Clone(c.Missed), c.Candle)
 	}
 	for _, c := range candles {
-		point.MS, point.Open, point.High, point.Low, point.Close = c.MS, c.Open, c.High, c.Low, c.Close
+		point.MS = c.MS
+		point.Open = c.Open
+		point.High = c.High
+		point.Low = c.Low
+		point.Close = c.Close
 		p.latest.Add(&point)
 		p.whole.Add(&point)
 	}
@@ -82,11 +91,13 @@ func (p *plots) outcome(o *core.Outcome) {
 	if o.Stop {
 		order.Reason = "exchange stop"
 	} else if p.action.Side == o.Side {
-		order.Qty, order.Reason = p.action.Qty, explain.Exit(&p.action, &p.quarantine)
+		order.Qty = p.action.Qty
+		order.Reason = explain.Exit(&p.action, &p.quarantine)
 	}
 	switch {
 	case len(o.Fills) > 0:
-		order.Price, order.Qty = o.Fills[0].Price, o.Fills[0].Qty
+		order.Price = o.Fills[0].Price
+		order.Qty = o.Fills[0].Qty
 	case o.Side != core.Burn || o.Result != core.Filled:
 		return
 	}
@@ -94,7 +105,9 @@ func (p *plots) outcome(o *core.Outcome) {
 	p.whole.Mark(math.MaxInt64, order)
 	for _, f := range o.Fills {
 		if cost, err := f.Qty.Mul(f.Price, fixed.Ceil); err == nil && o.Side == core.Buy {
-			p.qty, p.cost = p.qty+f.Qty, p.cost+cost // the core has booked both without overflow
+			// The core has booked both without overflow.
+			p.qty = p.qty + f.Qty
+			p.cost = p.cost + cost
 		}
 	}
 }

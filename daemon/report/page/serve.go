@@ -73,7 +73,8 @@ func (p *Page) Events() http.Handler {
 				return
 			}
 			if !bytes.Equal(text, sent) || time.Since(at) > alive {
-				sent, at = text, time.Now()
+				sent = text
+				at = time.Now()
 				_ = stream.SetWriteDeadline(at.Add(slowest))
 				_, err := w.Write(append(append([]byte("data: "), text...), "\n\n"...))
 				if err != nil || stream.Flush() != nil {

@@ -66,7 +66,8 @@ type activity struct {
 func (p *Page) addActivity(s activity) {
 	s.Text = plain(s.Text)
 	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && wording(p.activities[0].Text) == wording(s.Text) {
-		p.activities[0].To, p.activities[0].Text = s.To, s.Text
+		p.activities[0].To = s.To
+		p.activities[0].Text = s.Text
 		return
 	}
 	if len(p.activities) == maxActivities {
@@ -91,7 +92,8 @@ func (p *Page) addRefusal(t *core.Tick) {
 	if r.Text == "" {
 		return
 	}
-	r.Last, r.cause = tickTime(t), wording(r.Text)
+	r.Last = tickTime(t)
+	r.cause = wording(r.Text)
 	if t.Blocked == reason.OwnerRule && len(t.Facts.Rules) > 0 {
 		r.cause = t.Facts.Rules[0].Name
 	}
@@ -156,11 +158,13 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := p.contents(&status)
-	if c.Chart = p.plots.latest; whole {
+	c.Chart = p.plots.latest
+	if whole {
 		c.Chart = p.plots.whole
 	}
 	text, err := json.Marshal(c)
-	m.at, m.text = time.Now(), text
+	m.at = time.Now()
+	m.text = text
 	return text, err
 }
 
@@ -168,7 +172,8 @@ func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Details: ledgerFacts(s)}
 	c.Level, c.State = state(p.units, s)
 	c.Refusals = p.refusals
-	c.RealMoney, c.Trades = p.RealMoney, p.tradeTable()
+	c.RealMoney = p.RealMoney
+	c.Trades = p.tradeTable()
 	if r := s.Report; r != nil && r.MaxLossPerDay != "" {
 		c.Details = append(c.Details, fact{Name: "Capital", Value: p.units.Money(r.Capital)},
 			fact{Name: "Max loss per day", Value: "holds " + explain.Proviso + "; " + p.units.Gap(r.Position.Value)})
@@ -236,9 +241,11 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	switch {
 	case r == nil || r.Position.Quantity == "":
 	case r.KnownQuantity() == v1alpha1.QuantityUnknown:
-		position.Value, position.Small = v1alpha1.QuantityUnknown, r.Position.Quantity+" without the unresolved order"
+		position.Value = v1alpha1.QuantityUnknown
+		position.Small = r.Position.Quantity + " without the unresolved order"
 	case r.Position.Quantity != position.Value: // a tick's record precedes its fills, and a stop between ticks
-		position.Value, position.Small = r.Position.Quantity, "changed since the last tick"
+		position.Value = r.Position.Quantity
+		position.Small = "changed since the last tick"
 	}
 	position.Value = u.Quantity(position.Value)
 	equity := fact{Name: "Equity", Value: u.Money(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
@@ -255,7 +262,8 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	if r != nil && r.ExchangeStop != nil {
 		stop := fact{Name: "Exchange stop", Value: "none"}
 		if s := r.ExchangeStop; s.Open() {
-			stop.Value, stop.Small = u.Price(s.Trigger), fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity))
+			stop.Value = u.Price(s.Trigger)
+			stop.Small = fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity))
 		}
 		all = append(all, stop)
 	}

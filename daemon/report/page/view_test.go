@@ -89,7 +89,8 @@ func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
 }
 
 func TestAPriceWithoutAQuorumIsUnknown(t *testing.T) {
-	if price := cards(explain.Units{}, &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, nil)[0]; price.Value != "unknown" {
+	price := cards(explain.Units{}, &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, nil)[0]
+	if price.Value != "unknown" {
 		t.Errorf("expected an unknown price, found %+v", price)
 	}
 }

@@ -106,7 +106,8 @@ func (l *List) money() func(fixed.Value) string {
 
 // Table returns the rows for people, with rounded amounts. The first one names the columns.
 func (l *List) Table() [][]string {
-	amount, money := orDash(rounded), orDash(l.money())
+	amount := orDash(rounded)
+	money := orDash(l.money())
 	clock := func(ms int64) string {
 		if ms == 0 {
 			return "-"

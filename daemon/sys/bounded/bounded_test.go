@@ -11,7 +11,8 @@ import (
 
 func TestAHungResourceCostsOneWaitAndRecovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		disk, begun := make(chan struct{}), time.Now()
+		disk := make(chan struct{})
+		begun := time.Now()
 		read := func() (string, error) { <-disk; return "text", nil }
 		for range 3 {
 			if _, err := bounded.Do("a", time.Second, read); !errors.As(err, new(*bounded.TimeoutError)) {

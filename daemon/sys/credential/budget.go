@@ -207,7 +207,8 @@ func (s *Spender) Spend(b Budget, now time.Time, id string, qty, limit fixed.Val
 	}
 	day := Day(now)
 	if s.day.IsZero() && b.Daily() {
-		if s.listed, err = list(day.UnixMilli()); err != nil {
+		s.listed, err = list(day.UnixMilli())
+		if err != nil {
 			return fmt.Errorf("%s: listing the day's buys: %w", MaxDailyBuys, err)
 		}
 		s.day = day

@@ -115,8 +115,11 @@ func TestAURLInAFileIsACredentialToo(t *testing.T) {
 }
 
 func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
-	const router, dead, evil = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D", "0x000000000000000000000000000000000000dEaD",
-		"0x6666666666666666666666666666666666666666"
+	const (
+		router = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D"
+		dead   = "0x000000000000000000000000000000000000dEaD"
+		evil   = "0x6666666666666666666666666666666666666666"
+	)
 	owners := map[string]string{
 		credential.AllowedChain: "1", credential.AllowedRouter: strings.ToLower(router), credential.AllowedBurnAddress: dead,
 	}
@@ -152,7 +155,8 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 			if c.change != nil {
 				c.change(&c.ask)
 			}
-			if err := secretWith(t, limits).Sign(c.ask); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			err := secretWith(t, limits).Sign(c.ask)
+			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 				t.Errorf("expected %q, found %v", c.want, err)
 			}
 		})

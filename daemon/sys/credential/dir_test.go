@@ -38,7 +38,8 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	}
 	_, hidden, err := d.Request("https://api.example/x",
 		map[string]string{"X-Key": "$(project)", "Authorization": "Bearer $(token)", "X-A": "b"})
-	if header := hidden.Reveal(); err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" || header.Get("X-A") != "b" {
+	header := hidden.Reveal()
+	if err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" || header.Get("X-A") != "b" {
 		t.Errorf("found %v, %v", header, err)
 	}
 	write(t, string(d), "project", "4567")

@@ -19,7 +19,8 @@ func TestAWeakInboxTokenIsRefused(t *testing.T) {
 		strings.Repeat("0123456789abcdef", 2):  false,
 		"zyxwvutsrqponmlkjihgfedcba9876543210": false,
 	} {
-		if _, err := mounted(t, map[string]string{credential.Token: token}).File(credential.Token).Expected(); (err == nil) != good {
+		_, err := mounted(t, map[string]string{credential.Token: token}).File(credential.Token).Expected()
+		if (err == nil) != good {
 			t.Errorf("%s: want accepted %t, got %v", token, good, err)
 		}
 	}

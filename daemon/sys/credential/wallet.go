@@ -39,9 +39,11 @@ type Transaction struct {
 // Sign returns an error if the owner of an account's key does not allow the transaction. Its
 // market and its amount are for a [Budget] to check.
 func (f File) Sign(t Transaction) error {
-	target, limit := t.Router, AllowedRouter
+	target := t.Router
+	limit := AllowedRouter
 	if t.BurnTo != "" {
-		target, limit = t.BurnTo, AllowedBurnAddress
+		target = t.BurnTo
+		limit = AllowedBurnAddress
 	}
 	if err := f.holds(AllowedChain, strconv.FormatInt(t.ChainID, 10)); err != nil {
 		return err

@@ -115,7 +115,8 @@ type Client struct {
 // connects at the first call. $(KEY) in the URL stands for a key of the Secret, which is read at
 // each request.
 func Dial(address string, secret credential.Dir) (*Client, error) {
-	if u, err := url.Parse(address); !credential.IsKey(address) && (err != nil || u.Hostname() == "" || !credential.Private(address)) {
+	u, err := url.Parse(address)
+	if !credential.IsKey(address) && (err != nil || u.Hostname() == "" || !credential.Private(address)) {
 		return nil, errors.New("expected the https URL of a node (http on this machine only), found another text") // it may be a key
 	}
 	return &Client{url: address, secret: secret, http: &http.Client{

@@ -108,7 +108,8 @@ func TestAnErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 			if err == nil || evm.KindOf(err) != c.kind || !strings.Contains(err.Error(), c.text) {
 				t.Fatalf("expected %s: %s, found %v", c.kind, c.text, err)
 			}
-			if text := err.Error(); strings.Contains(text, secret) || strings.Contains(text, "127.0.0.1") || len(text) > 300 {
+			text := err.Error()
+			if strings.Contains(text, secret) || strings.Contains(text, "127.0.0.1") || len(text) > 300 {
 				t.Fatalf("expected a short error without the URL, found %s", text)
 			}
 		})
@@ -134,7 +135,8 @@ func TestABatchHasAnErrorForEachCall(t *testing.T) {
 	var chain hexutil.Uint64
 	var head *evm.Head
 	read := evm.ContractCall(common.Address{1}, evm.Decimals)
-	chainCall, headCall := evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head)
+	chainCall := evm.ChainIDCall(&chain)
+	headCall := evm.HeadCall(evm.Latest, &head)
 	err := c.Do(context.Background(), chainCall, headCall, &read.Call)
 	if chainCall.Err != nil || chain != 1337 || headCall.Err != nil || head != nil {
 		t.Fatalf("found %v %d, %v %v", chainCall.Err, chain, headCall.Err, head)
@@ -180,8 +182,9 @@ func TestTheReasonOfARevertIsRead(t *testing.T) {
 			t.Errorf("expected %q, found %q of %v", want, reason, err)
 		}
 	}
-	if reason := evm.RevertReason(getChainID(t, node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"x","data":"0x1234"}}]`),
-		time.Minute)); reason != "" {
+	reason := evm.RevertReason(getChainID(t, node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"x","data":"0x1234"}}]`),
+		time.Minute))
+	if reason != "" {
 		t.Fatalf("found %q", reason)
 	}
 }

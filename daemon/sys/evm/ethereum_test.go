@@ -184,15 +184,19 @@ func TestReturnValuesMustFitTheirTypes(t *testing.T) {
 
 // sealed returns a keystore with the secret, as Web3 Secret Storage specifies it.
 func sealed(t *rapid.T, secret []byte, password, kdf string) map[string]any {
-	salt, iv := drawBytes(t, "salt", 1, 32), drawBytes(t, "iv", 16, 16)
+	salt := drawBytes(t, "salt", 1, 32)
+	iv := drawBytes(t, "iv", 16, 16)
 	parameters := map[string]any{"dklen": 32, "salt": hex.EncodeToString(salt)}
 	var derived []byte
 	var err error
 	if kdf == "scrypt" {
-		parameters["n"], parameters["r"], parameters["p"] = 4, 8, 1
+		parameters["n"] = 4
+		parameters["r"] = 8
+		parameters["p"] = 1
 		derived, err = scrypt.Key([]byte(password), salt, 4, 8, 1, 32)
 	} else {
-		parameters["c"], parameters["prf"] = 3, "hmac-sha256"
+		parameters["c"] = 3
+		parameters["prf"] = "hmac-sha256"
 		derived, err = pbkdf2.Key(sha256.New, password, salt, 3, 32)
 	}
 	if err != nil {

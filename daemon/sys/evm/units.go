@@ -51,7 +51,8 @@ func ToValue(n *big.Int) (fixed.Value, error) {
 // MulDiv returns the product of over divided by the product of under. All factors are at least 0,
 // and those of under above 0.
 func MulDiv(r fixed.Rounding, over, under []*big.Int) *big.Int {
-	n, d := product(over), product(under)
+	n := product(over)
+	d := product(under)
 	q, rest := new(big.Int).QuoRem(n, d, new(big.Int))
 	if rest.Sign() > 0 && (r == fixed.Ceil || r == fixed.AwayFromZero) {
 		q.Add(q, big.NewInt(1))

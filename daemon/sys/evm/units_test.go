@@ -67,7 +67,8 @@ func TestWhatIsNoAmountIsAnError(t *testing.T) {
 	if _, err := evm.FromUnits(units("-1"), 18, fixed.Floor); err == nil {
 		t.Error("below 0: expected an error")
 	}
-	if _, err := evm.FromUnits(units("9223372036854775807000000001"), 18, fixed.Ceil); !errors.Is(err, evm.ErrTooLarge) {
+	_, err := evm.FromUnits(units("9223372036854775807000000001"), 18, fixed.Ceil)
+	if !errors.Is(err, evm.ErrTooLarge) {
 		t.Errorf("more than a Value: found %v", err)
 	}
 }
@@ -84,7 +85,8 @@ func TestNoConversionIsOffByMoreThanAUnit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if d := new(big.Int).Sub(up, down); d.Sign() < 0 || d.Cmp(big.NewInt(1)) > 0 || decimals >= fixed.Digits && d.Sign() != 0 {
+		d := new(big.Int).Sub(up, down)
+		if d.Sign() < 0 || d.Cmp(big.NewInt(1)) > 0 || decimals >= fixed.Digits && d.Sign() != 0 {
 			t.Fatalf("down %s, up %s", down, up)
 		}
 		back, err := evm.FromUnits(down, decimals, fixed.Floor)
@@ -108,7 +110,8 @@ func TestAddresses(t *testing.T) {
 		{"0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAeg", false},
 		{"", false},
 	} {
-		if a, err := evm.ParseAddress(c.text); (err == nil) != c.good || c.good && a.Hex() != "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed" {
+		a, err := evm.ParseAddress(c.text)
+		if (err == nil) != c.good || c.good && a.Hex() != "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed" {
 			t.Errorf("%q: found %s %v", c.text, a, err)
 		}
 	}

@@ -72,7 +72,8 @@ func (l *Listener) bind() net.Listener {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.bound == nil && !errors.Is(l.err, net.ErrClosed) {
-		if l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", l.address); l.err == nil {
+		l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", l.address)
+		if l.err == nil {
 			l.log.Info("listening", "address", l.bound.Addr().String())
 		}
 	}

@@ -22,7 +22,8 @@ func TestAListenerBindsABusyAddressOnceItIsFree(t *testing.T) {
 	}
 	first := listen(port.Free(t))
 	address := first.Addr().String()
-	second, closed := listen(address), listen(address)
+	second := listen(address)
+	closed := listen(address)
 	if first.Err() != nil || second.Err() == nil {
 		t.Fatalf("want an error for the second listener only, got %v and %v", first.Err(), second.Err())
 	}

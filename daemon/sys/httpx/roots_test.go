@@ -35,7 +35,8 @@ func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
 		t.Errorf("expected the certificate trusted, found %v", err)
 	}
 	put("broken", []byte("no certificate"))
-	if err := addCertificates(roots, dir); err == nil || !strings.Contains(err.Error(), "broken: expected certificates in PEM") {
+	err := addCertificates(roots, dir)
+	if err == nil || !strings.Contains(err.Error(), "broken: expected certificates in PEM") {
 		t.Errorf("a file of another kind: expected an error with its name, found %v", err)
 	}
 }

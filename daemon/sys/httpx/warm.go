@@ -61,7 +61,8 @@ func (s *standby) put(conn *http.ClientConn) {
 	if s.conn != nil {
 		s.expiry.Reset(0)
 	}
-	s.conn, s.expiry = conn, time.AfterFunc(orderIdleTimeout, func() { _ = conn.Close() })
+	s.conn = conn
+	s.expiry = time.AfterFunc(orderIdleTimeout, func() { _ = conn.Close() })
 }
 
 // take returns the connection if it is still open, or nil. The caller must put it back or close it.

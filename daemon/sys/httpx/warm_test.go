@@ -30,7 +30,11 @@ func (s *farServer) locked(f func()) {
 func (s *farServer) dial(context.Context, string, string) (net.Conn, error) {
 	time.Sleep(100 * time.Millisecond)
 	client, server := net.Pipe()
-	s.locked(func() { s.conns, s.dials, s.open = append(s.conns, server), s.dials+1, s.open+1 })
+	s.locked(func() {
+		s.conns = append(s.conns, server)
+		s.dials = s.dials + 1
+		s.open = s.open + 1
+	})
 	go func() {
 		defer s.locked(func() { s.open-- })
 		for in := bufio.NewReader(server); ; {
@@ -46,8 +50,10 @@ func (s *farServer) dial(context.Context, string, string) (net.Conn, error) {
 
 func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, o := new(farServer), NewOnce(100)
-		o.transport.DialContext, o.transport.Proxy = s.dial, nil
+		s := new(farServer)
+		o := NewOnce(100)
+		o.transport.DialContext = s.dial
+		o.transport.Proxy = nil
 		expect := func(when string, took time.Duration, dials, open, requests int) {
 			t.Helper()
 			begun := time.Now()
@@ -83,8 +89,10 @@ func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 
 func TestAWarmConnectionIsNotReusedAfterItsLastResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, o := &farServer{header: "Connection: close\r\n"}, NewOnce(100)
-		o.transport.DialContext, o.transport.Proxy = s.dial, nil
+		s := &farServer{header: "Connection: close\r\n"}
+		o := NewOnce(100)
+		o.transport.DialContext = s.dial
+		o.transport.Proxy = nil
 		o.Warm("http://exchange.example")
 		time.Sleep(time.Second)
 		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://exchange.example/order", nil)

@@ -22,7 +22,8 @@ func TestParseLevel(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"loud", "5", "trace"} {
-		if _, err := ParseLevel(name); err == nil || err.Error() != `expected debug, info, warn or error, found "`+name+`"` {
+		_, err := ParseLevel(name)
+		if err == nil || err.Error() != `expected debug, info, warn or error, found "`+name+`"` {
 			t.Errorf("%q: got %v, want an error that lists the levels", name, err)
 		}
 	}
@@ -51,7 +52,8 @@ func TestLinesSayWhatHappened(t *testing.T) {
 	if len(got) != 2 {
 		t.Fatalf("%d lines: %s", len(got), b.String())
 	}
-	if m := got[0]; m["msg"] != "tick\nend" || m["level"] != "INFO" || m["tick"] != 5.0 || m["took"] != "1.5s" || m["logger"] != "loop" {
+	m := got[0]
+	if m["msg"] != "tick\nend" || m["level"] != "INFO" || m["tick"] != 5.0 || m["took"] != "1.5s" || m["logger"] != "loop" {
 		t.Errorf("got %v", m)
 	}
 	if m := got[1]; m["level"] != "ERROR" || m["err"] != "no quorum" {

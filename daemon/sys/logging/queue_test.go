@@ -26,7 +26,8 @@ func TestAQueueWithoutAReaderDropsAndCountsLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reader, pipe := io.Pipe()
 		defer reader.Close()
-		q, begun := logging.NewQueue(pipe), time.Now()
+		q := logging.NewQueue(pipe)
+		begun := time.Now()
 		for range 1030 {
 			_, _ = q.Write(make([]byte, 1024))
 		}

@@ -21,7 +21,8 @@ const (
 	// launcherName is the whole command line of a launcher.
 	launcherName = "taud-sandbox"
 	// The launcher reads its launch from one pipe, and reports on another, which a successful exec closes.
-	launchFD, reportFD = 3, 4
+	launchFD = 3
+	reportFD = 4
 	// executing is the report of a launcher that is confined and calls exec. Any other text is an error.
 	executing = "\x00"
 )
@@ -64,11 +65,15 @@ func Start(cmd *exec.Cmd, r Rules) error {
 		return errors.Join(err, launchIn.Close())
 	}
 	defer reportIn.Close()
-	cmd.Path, cmd.Dir, cmd.Args = launcherPath, "", []string{launcherName}
+	cmd.Path = launcherPath
+	cmd.Dir = ""
+	cmd.Args = []string{launcherName}
 	cmd.Env = []string{"GOMAXPROCS=1", "GOGC=off"} // it needs no more, and starts sooner
 	cmd.ExtraFiles = []*os.File{launchIn, reportOut}
 	err = cmd.Start()
-	_, _ = launchIn.Close(), reportOut.Close() // the child has its own copies
+	// The child has its own copies.
+	_ = launchIn.Close()
+	_ = reportOut.Close()
 	if err != nil {
 		return fmt.Errorf("starting the sandbox: %w", err)
 	}

@@ -17,7 +17,8 @@ func Closest(word string, names []string) string {
 	if word == "" || len(word) > maxLength {
 		return ""
 	}
-	best, least := "", 0
+	best := ""
+	least := 0
 	for _, name := range names {
 		folded := fold(name)
 		edits := distance(word, folded)
@@ -25,7 +26,8 @@ func Closest(word string, names []string) string {
 		isTypo := edits <= (shorter+1)/4
 		isPrefix := shorter >= 3 && word[:shorter] == folded[:shorter]
 		if (isTypo || isPrefix) && (best == "" || edits < least) {
-			best, least = name, edits
+			best = name
+			least = edits
 		}
 	}
 	return best
@@ -52,7 +54,8 @@ func distance(a, b string) int {
 	}
 	var above, twoAbove []int
 	for i := 1; i <= len(a); i++ {
-		twoAbove, above = above, slices.Clone(row)
+		twoAbove = above
+		above = slices.Clone(row)
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
 			substitution := above[j-1]

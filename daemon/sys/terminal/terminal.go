@@ -50,7 +50,8 @@ func NewWriter(out io.Writer) *Writer { return &Writer{out: Unwrap(out)} }
 func (w *Writer) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	text, end := append(w.partial, p...), 0
+	text := append(w.partial, p...)
+	end := 0
 	for utf8.FullRune(text[end:]) {
 		_, size := utf8.DecodeRune(text[end:])
 		end += size

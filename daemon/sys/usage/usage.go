@@ -71,7 +71,8 @@ func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, er
 	if !cobraCount.MatchString(err.Error()) {
 		return err
 	}
-	problem, extra := "an argument is missing", ""
+	problem := "an argument is missing"
+	extra := ""
 	for n := range args {
 		if accepts(c, args[:n]) == nil {
 			extra = args[n]
@@ -125,7 +126,8 @@ func unknownCommand(parent *cobra.Command, word string) error {
 	add := func(c *cobra.Command) {
 		for _, name := range append([]string{c.Name()}, c.SuggestFor...) {
 			if c.HasParent() && !c.Hidden && paths[name] == "" {
-				names, paths[name] = append(names, name), c.CommandPath()
+				names = append(names, name)
+				paths[name] = c.CommandPath()
 			}
 		}
 	}

@@ -8,9 +8,12 @@ import (
 // TestAcceptedSpecsAtTheEdgeGiveTheExpectedRows uses rows that were worked out by hand from the
 // recorded rules of the binary. The input lines are 0, 1, 1, 0 for bits and 1, 0, 1 for words.
 func TestAcceptedSpecsAtTheEdgeGiveTheExpectedRows(t *testing.T) {
-	bits, words := []uint64{0, 1, 1, 0}, []uint64{1, 0, 1}
-	const one, two = "i1 : sbf := in console.\no1 : sbf := out console.\n",
-		"i1 : sbf := in console.\no1 : sbf := out console.\no2 : sbf := out console.\n"
+	bits := []uint64{0, 1, 1, 0}
+	words := []uint64{1, 0, 1}
+	const (
+		one = "i1 : sbf := in console.\no1 : sbf := out console.\n"
+		two = "i1 : sbf := in console.\no1 : sbf := out console.\no2 : sbf := out console.\n"
+	)
 	for _, c := range []struct {
 		name, spec string
 		in         []uint64
@@ -43,7 +46,8 @@ func TestAcceptedSpecsAtTheEdgeGiveTheExpectedRows(t *testing.T) {
 			for _, row := range p.InitialRows() {
 				got = append(got, row[0])
 			}
-			m, out := p.NewMachine(), make([]uint64, len(p.Info().Outputs))
+			m := p.NewMachine()
+			out := make([]uint64, len(p.Info().Outputs))
 			for _, v := range c.in {
 				if err := m.Step([]uint64{v}, out); err != nil {
 					t.Fatal(err)

@@ -19,7 +19,10 @@ import (
 var models = map[string]func() (initial [][]uint64, step func(in []uint64) []uint64){
 	"precedence": func() ([][]uint64, func([]uint64) []uint64) {
 		return nil, func(in []uint64) []uint64 {
-			a, b, c, d := in[0] == 1, in[1] == 1, in[2] == 1, in[3] == 1
+			a := in[0] == 1
+			b := in[1] == 1
+			c := in[2] == 1
+			d := in[3] == 1
 			return []uint64{one(a || (b != (c && !d))), one((a && b) != !c)}
 		}
 	},
@@ -44,10 +47,13 @@ var models = map[string]func() (initial [][]uint64, step func(in []uint64) []uin
 	},
 	"words": func() ([][]uint64, func([]uint64) []uint64) {
 		return nil, func(in []uint64) []uint64 {
-			a, b, w := int(in[0]), int(in[1]), in[2]
+			a := int(in[0])
+			b := int(in[1])
+			w := in[2]
 			bits := 0
 			for i := range 5 {
-				x, y := a>>i&1 == 1, b>>i&1 == 1
+				x := a>>i&1 == 1
+				y := b>>i&1 == 1
 				if !x && y || (i == 0 || i == 4) != y {
 					bits += 1 << i
 				}

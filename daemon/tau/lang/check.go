@@ -79,9 +79,11 @@ func (c *checker) declarations() {
 	paths := map[string]string{}
 	for i := range c.spec.Decls {
 		d := c.spec.Decls[i]
-		want, other := "i", "an input"
+		want := "i"
+		other := "an input"
 		if d.Dir == Out {
-			want, other = "o", "an output"
+			want = "o"
+			other = "an output"
 		}
 		switch _, twice := c.streams[d.Name]; {
 		case twice:
@@ -184,7 +186,9 @@ func (c *checker) equation(n *Node, defs definitions, top bool) {
 }
 
 func (c *checker) initial(n *Node, output int) {
-	name, bits, r := n.A.Name, c.outputs[output].Bits, row{output, n.A.At}
+	name := n.A.Name
+	bits := c.outputs[output].Bits
+	r := row{output, n.A.At}
 	if n.B.Op != OpConst {
 		c.errorf(n.B.Pos, "expected a constant as the initial value of %s, found a term", name)
 		return
@@ -209,7 +213,9 @@ func (c *checker) conditional(n *Node, defs definitions) {
 			return
 		}
 	}
-	cond, then, els := c.condition(n.A), definitions{}, definitions{}
+	cond := c.condition(n.A)
+	then := definitions{}
+	els := definitions{}
 	c.body(n.B, then, false)
 	c.body(n.C, els, false)
 	for i, d := range c.outputs {
@@ -219,9 +225,11 @@ func (c *checker) conditional(n *Node, defs definitions) {
 		switch {
 		case !inThen && !inElse:
 		case inThen != inElse:
-			where, pos := "else", a.pos
+			where := "else"
+			pos := a.pos
 			if inElse {
-				where, pos = "then", b.pos
+				where = "then"
+				pos = b.pos
 			}
 			c.errorf(pos,
 				"expected %s[t] in both parts of the conditional, found none in the %s part: the solver would choose the value there",

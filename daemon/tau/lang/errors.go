@@ -40,9 +40,13 @@ func (e *Error) Error() string {
 // window returns the part of a long line around column col, and the column within that part. So a
 // message stays readable even if a formula has thousands of characters on one line.
 func window(line []rune, col int) ([]rune, int) {
-	const before, after = 60, 60
+	const (
+		before = 60
+		after  = 60
+	)
 	if start := col - 1 - before; start > 0 && len(line) > before+after {
-		line, col = line[start:], before+1
+		line = line[start:]
+		col = before + 1
 	}
 	if len(line) > before+after {
 		line = line[:before+after]
@@ -112,7 +116,8 @@ func (l specErrors) sorted() error {
 		return nil
 	}
 	sort.SliceStable(l, func(i, j int) bool {
-		a, b := l[i].Pos, l[j].Pos
+		a := l[i].Pos
+		b := l[j].Pos
 		return a.Line < b.Line || a.Line == b.Line && a.Col < b.Col
 	})
 	return l

@@ -55,7 +55,9 @@ func FuzzParse(f *testing.F) {
 		if twice := again.String(); twice != printed {
 			t.Fatalf("expected the print to be stable\nfirst\n%s\nsecond\n%s", printed, twice)
 		}
-		if a, b := checked == nil, again.Check() == nil; a && !b {
+		a := checked == nil
+		b := again.Check() == nil
+		if a && !b {
 			t.Fatalf("expected the print to check as the text does: %v\n%s", again.Check(), printed)
 		}
 	})

@@ -58,10 +58,12 @@ func (l *lexer) next() (token, *Error) {
 	}
 	switch c := l.text[0]; {
 	case isLetter(c):
-		t.kind, t.text = tName, l.take(func(c byte) bool { return isLetter(c) || isDigit(c) })
+		t.kind = tName
+		t.text = l.take(func(c byte) bool { return isLetter(c) || isDigit(c) })
 		return t, nil
 	case isDigit(c):
-		t.kind, t.text = tInt, l.take(isDigit)
+		t.kind = tInt
+		t.text = l.take(isDigit)
 		return t, nil
 	case c == '"':
 		return l.quoted(tText, '"')
@@ -71,7 +73,8 @@ func (l *lexer) next() (token, *Error) {
 	for _, p := range punctuation {
 		if strings.HasPrefix(l.text, p) {
 			l.advance(len(p))
-			t.kind, t.text = kind(p), p
+			t.kind = kind(p)
+			t.text = p
 			return t, nil
 		}
 	}

@@ -44,7 +44,8 @@ func (e *ShapeError) Error() string {
 // out. Both are in the order of Info. It allocates nothing. After a *ShapeError or a *ValueError,
 // the state and out are unchanged.
 func (m *Machine) Step(in, out []uint64) error {
-	p, r := m.p, m.regs
+	p := m.p
+	r := m.regs
 	if len(in) != len(p.max) || len(out) != len(p.outs) {
 		return m.shape(in, out)
 	}

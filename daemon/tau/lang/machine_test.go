@@ -34,7 +34,8 @@ func TestInfoNamesStreamsTimeAndState(t *testing.T) {
 	if i.Lookback != 2 {
 		t.Errorf("look-back: expected 2, found %d", i.Lookback)
 	}
-	if want := []lang.Stream{{Name: "ion", Path: "on.in"}, {Name: "iby", Bits: 4, Path: "by.in"}}; !slices.Equal(i.Inputs, want) {
+	want := []lang.Stream{{Name: "ion", Path: "on.in"}, {Name: "iby", Bits: 4, Path: "by.in"}}
+	if !slices.Equal(i.Inputs, want) {
 		t.Errorf("inputs: expected %v, found %v", want, i.Inputs)
 	}
 	if want := []lang.Slot{{Output: "osum", Back: 1}, {Output: "om", Back: 2}, {Output: "om", Back: 1}}; !slices.Equal(i.State, want) {
@@ -45,7 +46,9 @@ func TestInfoNamesStreamsTimeAndState(t *testing.T) {
 func TestSnapshotHoldsTheLookedBackValuesOldestFirst(t *testing.T) {
 	p := mustLoad(t, twoDepths)
 	m := p.NewMachine()
-	if got, want := m.Snapshot(nil), []uint64{3, 0, 1}; !slices.Equal(got, want) {
+	got := m.Snapshot(nil)
+	want := []uint64{3, 0, 1}
+	if !slices.Equal(got, want) {
 		t.Errorf("at the start: expected %v, found %v", want, got)
 	}
 	out := make([]uint64, 3)
@@ -119,7 +122,9 @@ func TestRestoreRefusesWhatIsNotASnapshot(t *testing.T) {
 
 func TestAStepAllocatesNothing(t *testing.T) {
 	m := mustLoad(t, twoDepths).NewMachine()
-	in, out, snap := []uint64{1, 5}, make([]uint64, 3), make([]uint64, 0, 3)
+	in := []uint64{1, 5}
+	out := make([]uint64, 3)
+	snap := make([]uint64, 0, 3)
 	if n := testing.AllocsPerRun(1000, func() {
 		if m.Step(in, out) != nil || m.Restore(m.Snapshot(snap)) != nil {
 			t.Error("expected a verdict, found an error")
@@ -134,7 +139,8 @@ func TestMachinesOfOneProgramRunConcurrently(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 4 {
 		wg.Go(func() {
-			m, out := p.NewMachine(), make([]uint64, 3)
+			m := p.NewMachine()
+			out := make([]uint64, 3)
 			for i := range uint64(1000) {
 				if err := m.Step([]uint64{1, i % 16}, out); err != nil {
 					t.Error(err)

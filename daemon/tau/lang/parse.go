@@ -54,7 +54,8 @@ func (p *parser) spec() (spec *Spec, err error) {
 				e = &Error{File: e.File, Pos: e.Pos,
 					Msg: `not a Tau spec: expected a declaration such as i1 : sbf := in file("i1.in"). or "always"`}
 			}
-			spec, err = nil, e
+			spec = nil
+			err = e
 		default:
 			panic(e)
 		}
@@ -259,7 +260,8 @@ func (p *parser) ref() *Node {
 	at := p.tok
 	switch {
 	case at.kind == tInt:
-		n.Row, n.At = true, p.number("a row")
+		n.Row = true
+		n.At = p.number("a row")
 	case at.kind == tName && at.text == "t":
 		p.advanceToken()
 		if p.tok.kind == "+" {
@@ -267,7 +269,8 @@ func (p *parser) ref() *Node {
 		}
 		if p.tok.kind == "-" {
 			p.advanceToken()
-			if n.At = p.number("how many ticks to look back"); n.At == 0 {
+			n.At = p.number("how many ticks to look back")
+			if n.At == 0 {
 				panic(p.src.errorf(at.pos, "expected a look-back of at least 1, found t-0: write [t]"))
 			}
 		}
@@ -295,11 +298,14 @@ func (p *parser) constant() *Node {
 		panic(p.src.errorf(typ.pos, "expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ))
 	}
 	n := &Node{Op: OpConst, Pos: t.pos, Bits: p.width()}
-	digits, base := t.text, 10
+	digits := t.text
+	base := 10
 	if d, ok := strings.CutPrefix(digits, "#x"); ok {
-		digits, base = d, 16
+		digits = d
+		base = 16
 	} else if d, ok := strings.CutPrefix(digits, "#b"); ok {
-		digits, base = d, 2
+		digits = d
+		base = 2
 	}
 	v, err := strconv.ParseUint(digits, base, 64)
 	if digits == "" || strings.ContainsAny(digits, "+-_") || errors.Is(err, strconv.ErrSyntax) {

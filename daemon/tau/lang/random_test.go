@@ -75,7 +75,8 @@ func requireRows(t *rapid.T, what, text string, want, got [][]uint64) {
 }
 
 func TestCompiledSpecsEqualTheReferenceEvaluator(t *testing.T) {
-	accepted, all := 0, 0
+	accepted := 0
+	all := 0
 	rapid.Check(t, func(t *rapid.T) {
 		all++
 		if equalToReference(t) {

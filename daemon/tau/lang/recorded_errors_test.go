@@ -42,7 +42,8 @@ func TestAcceptedSpecsGiveTheRowsOfTheBinary(t *testing.T) {
 	for i, name := range rows[0] {
 		column[name] = i
 	}
-	accepted, refused := 0, 0
+	accepted := 0
+	refused := 0
 	for _, row := range rows[1:] {
 		get := func(name string) string { return row[column[name]] }
 		name := get("category") + "/" + get("name")

@@ -141,7 +141,8 @@ func (r *reference) width(n *lang.Node) int {
 }
 
 func (r *reference) eval(n *lang.Node, t, bits int) value {
-	v, size := new(big.Int), new(big.Int).Lsh(big.NewInt(1), uint(bits))
+	v := new(big.Int)
+	size := new(big.Int).Lsh(big.NewInt(1), uint(bits))
 	switch n.Op {
 	case lang.OpRef:
 		return r.at(n.Name, t-n.At)

@@ -27,7 +27,11 @@ func (c *checker) time() {
 
 // ordering finds an order in which to compute the outputs, or reports a cycle.
 func (c *checker) ordering() {
-	const unseen, open, done = 0, 1, 2
+	const (
+		unseen = 0
+		open   = 1
+		done   = 2
+	)
 	state := make([]int, len(c.outputs))
 	var path []int
 	var visit func(o int) bool

@@ -77,7 +77,8 @@ func (f *finder) comparison(e *expr) int32 {
 	if e.bits > 0 {
 		return f.variable(e, key(e))
 	}
-	a, b := f.bit(e.a, 0), f.bit(e.b, 0)
+	a := f.bit(e.a, 0)
+	b := f.bit(e.b, 0)
 	switch e.op {
 	case OpEq:
 		return f.bdd.ite(f.bdd.xor(a, b), bddFalse, bddTrue)
@@ -177,8 +178,9 @@ type bdd struct {
 type bddNode struct{ v, lo, hi int32 }
 
 const (
-	bddFalse, bddTrue = int32(0), int32(1)
-	bddLimit          = 50_000 // in nodes; a hand-written equation needs fewer than a hundred
+	bddFalse = int32(0)
+	bddTrue  = int32(1)
+	bddLimit = 50_000 // in nodes; a hand-written equation needs fewer than a hundred
 )
 
 func newBDD() *bdd {

@@ -115,7 +115,8 @@ func evaluate(e *expr, values map[ref]uint64) uint64 {
 }
 
 func evaluateBoth(e *expr, values map[ref]uint64) uint64 {
-	a, b := evaluate(e.a, values), evaluate(e.b, values)
+	a := evaluate(e.a, values)
+	b := evaluate(e.b, values)
 	switch e.op {
 	case OpAnd:
 		return a & b
@@ -169,7 +170,8 @@ func TestInATooLargeDiagramEveryReferenceMatters(t *testing.T) {
 	if len(u.live) != 2*n || len(u.dead) != 0 {
 		t.Errorf("expected %d live and 0 dead, found %d and %d", 2*n, len(u.live), len(u.dead))
 	}
-	if f := (&finder{bdd: newBDD(), index: map[string]int32{}, live: map[ref]bool{}}); f.bit(&expr{op: OpXor, a: e, b: same}, 0) >= 0 &&
+	f := &finder{bdd: newBDD(), index: map[string]int32{}, live: map[ref]bool{}}
+	if f.bit(&expr{op: OpXor, a: e, b: same}, 0) >= 0 &&
 		!f.bdd.full {
 		t.Error("expected the diagram to reach its limit, it did not: the test shows nothing")
 	}

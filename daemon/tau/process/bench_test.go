@@ -24,7 +24,8 @@ func BenchmarkSessionOverhead(b *testing.B) {
 	o := useDouble(b, ProtocolSession, "TAU_DOUBLE_TIMES=../times")
 	file := filepath.Join(o.RunDir, "times")
 	e := start(b, specs.KernelV35, spec(b, specs.KernelV35), o)
-	rng, out := rand.New(rand.NewPCG(1, 2)), make([]uint64, len(e.Info().Outputs))
+	rng := rand.New(rand.NewPCG(1, 2))
+	out := make([]uint64, len(e.Info().Outputs))
 	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 	defer cancel()
 	whole := make([]time.Duration, 0, b.N)
@@ -67,7 +68,8 @@ func microseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1
 // two medians is what the session adds.
 func BenchmarkRealSessionOverhead(b *testing.B) {
 	e := start(b, specs.KernelV35, spec(b, specs.KernelV35), useReal(b, ProtocolSession)).(*Session)
-	rng, out := rand.New(rand.NewPCG(1, 2)), make([]uint64, len(e.Info().Outputs))
+	rng := rand.New(rand.NewPCG(1, 2))
+	out := make([]uint64, len(e.Info().Outputs))
 	var session, bare []time.Duration
 	for b.Loop() {
 		in := randomInputs(rng, e.Info())
@@ -87,11 +89,13 @@ func BenchmarkRealSessionOverhead(b *testing.B) {
 // bareTick writes the lines of a tick to the binary and reads one line from each output.
 func bareTick(b *testing.B, e *Session, in []uint64) time.Duration {
 	b.Helper()
-	lines, buf := make([][]byte, len(in)), make([]byte, pipeBuffer)
+	lines := make([][]byte, len(in))
+	buf := make([]byte, pipeBuffer)
 	for i, v := range in {
 		lines[i] = appendValue(nil, v)
 	}
-	waits, row := make([]unix.PollFd, 1), make([]uint64, len(e.link.outs))
+	waits := make([]unix.PollFd, 1)
+	row := make([]uint64, len(e.link.outs))
 	begin := time.Now()
 	for i, p := range e.link.ins {
 		if _, err := unix.Write(int(p.fd), lines[i]); err != nil {

@@ -66,8 +66,10 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		return nil, err
 	}
 	cmd := exec.Command(line[0], append(line[1:], args...)...) //nolint:noctx // it outlives every context of a caller; stop ends it
-	cmd.Dir, cmd.Env = dir, environment()
-	cmd.Stdout, cmd.Stderr = &c.out, &c.out
+	cmd.Dir = dir
+	cmd.Env = environment()
+	cmd.Stdout = &c.out
+	cmd.Stderr = &c.out
 	cmd.WaitDelay = time.Second // do not wait for a grandchild that keeps the output open
 	cmd.SysProcAttr = childAttributes()
 	if commands != "" {
@@ -76,7 +78,8 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 			return nil, err
 		}
 		defer r.Close()
-		cmd.Stdin, c.stdin = r, w
+		cmd.Stdin = r
+		c.stdin = w
 	}
 	started := make(chan error)
 	go func() {

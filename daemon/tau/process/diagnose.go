@@ -77,7 +77,8 @@ func (o *Options) missingLibrary(stderr string) string {
 		return ""
 	}
 	_, missing := root.libraries(program, root.libraryFolders(program))
-	if i := slices.IndexFunc(missing, func(name string) bool { return strings.Contains(stderr, " "+name+":") }); i >= 0 {
+	i := slices.IndexFunc(missing, func(name string) bool { return strings.Contains(stderr, " "+name+":") })
+	if i >= 0 {
 		return fmt.Sprintf(": %q", missing[i])
 	}
 	return ""

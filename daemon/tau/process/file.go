@@ -120,7 +120,8 @@ func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline 
 	select {
 	case <-c.failed:
 		if err = c.err(); errors.As(err, &death) {
-			remark, err = death.text, nil
+			remark = death.text
+			err = nil
 		}
 	case <-timer.C:
 		err = fmt.Errorf("the process did not exit by %s%s", deadline.Format("15:04:05.000"), c.out.tail())

@@ -26,7 +26,8 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 			if err := os.WriteFile(o.Binary, []byte(script), 0o700); err != nil {
 				t.Fatal(err)
 			}
-			src, result := spec(t, specs.KernelV35), make(chan error, 1)
+			src := spec(t, specs.KernelV35)
+			result := make(chan error, 1)
 			go func() {
 				_, err := New(t.Context(), specs.KernelV35, src, o)
 				result <- err
@@ -73,7 +74,8 @@ func TestNoErrorQuotesWhatTheBinaryPrints(t *testing.T) {
 // The binary cannot make links, but it can move those that the daemon made for its libraries.
 func TestAnOutputFileIsNotReadThroughALink(t *testing.T) {
 	for link, target := range map[string]string{"out/ostate": "ostate", "out": "."} {
-		secrets, dir := t.TempDir(), t.TempDir()
+		secrets := t.TempDir()
+		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(secrets, "ostate"), []byte("secret"), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -56,7 +56,9 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)
 			o := useDouble(t, ProtocolFile)
-			e, model, rng := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(3, 4))
+			e := start(t, specs.KernelV35, src, o)
+			model := embedded(t, specs.KernelV35, src)
+			rng := rand.New(rand.NewPCG(3, 4))
 			sameTicks(t, e, model, rng, 3)
 
 			t.Setenv("TAU_DOUBLE_FAULT", fmt.Sprintf("%s@0=1h", fault))
@@ -117,11 +119,13 @@ func TestTheContextEndsAStepOfFile(t *testing.T) {
 }
 
 func TestRelativePathsAreRelativeToTheDaemonsFolder(t *testing.T) {
-	o, src := useDouble(t, ProtocolFile), spec(t, specs.EntryAdapter)
+	o := useDouble(t, ProtocolFile)
+	src := spec(t, specs.EntryAdapter)
 	dir, name := filepath.Split(o.Binary)
 	t.Chdir(dir)
 	o.Binary = name
 	start(t, specs.EntryAdapter, src, o)
-	o.Root, o.Binary = ".", "/"+name
+	o.Root = "."
+	o.Binary = "/" + name
 	start(t, specs.EntryAdapter, src, o)
 }

@@ -130,7 +130,8 @@ func randomInputs(rng *rand.Rand, info tau.Info) []uint64 {
 func sameTicks(t testing.TB, got, want tau.Engine, rng *rand.Rand, n int) {
 	t.Helper()
 	info := want.Info()
-	a, b := make([]uint64, len(info.Outputs)), make([]uint64, len(info.Outputs))
+	a := make([]uint64, len(info.Outputs))
+	b := make([]uint64, len(info.Outputs))
 	for tick := range n {
 		in := randomInputs(rng, info)
 		if err := want.Step(context.Background(), in, b); err != nil {

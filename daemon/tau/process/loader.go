@@ -45,7 +45,8 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 	loader, err := root.object(program.loader)
 	loader.path = filepath.Join(o.Root, loader.path)
 	if errors.Is(err, os.ErrNotExist) && systemHas(program.loader) {
-		loader.path, err = program.loader, nil
+		loader.path = program.loader
+		err = nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s needs the loader %.200q: %w; install Tau there with its loader and shared libraries", o.RootField,
@@ -129,7 +130,8 @@ func (r *rootFS) systemPath(program object) []string {
 	var all []string
 	libc := "gnu"
 	if name, _, _ := strings.Cut(path.Base(program.loader), "."); strings.HasPrefix(name, "ld-musl-") {
-		libc, all = "musl", strings.Fields(strings.ReplaceAll(r.text("/etc/"+name+".path"), ":", " "))
+		libc = "musl"
+		all = strings.Fields(strings.ReplaceAll(r.text("/etc/"+name+".path"), ":", " "))
 	} else {
 		all = r.ldSoConf("/etc/ld.so.conf", map[string]bool{})
 	}
@@ -217,7 +219,8 @@ func (r *rootFS) libraries(program object, folders []string) (found map[string]s
 				if len(found) == maxLibraries {
 					return found, missing
 				}
-				found[name], queue = library.path, append(queue, library)
+				found[name] = library.path
+				queue = append(queue, library)
 				break
 			}
 			if found[name] == "" && len(missing) < maxLibraries {

@@ -57,7 +57,8 @@ func mirror(t *testing.T, root, file string) {
 // libraries, as in a pod: under Landlock, with nothing but /opt/tau, the launcher and a working directory.
 func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	tier.Root(t)
-	program, pod := tier.Program(t, "apt-get"), t.TempDir()
+	program := tier.Program(t, "apt-get")
+	pod := t.TempDir()
 	sh(t, pod, fmt.Sprintf("mkdir -p opt/tau run proc/self; cp /proc/%d/exe proc/self", os.Getpid()))
 	// The launcher is this test, which unlike a released taud may be linked with the C library.
 	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, "ldd proc/self/exe 2>/dev/null || true"), -1) {
@@ -83,8 +84,10 @@ func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 				return err
 			}
 			cmd := exec.CommandContext(t.Context(), line[0], append(line[1:], "--version")...)
-			cmd.Dir, cmd.Stdin = o.RunDir, strings.NewReader("")
-			cmd.Stdout, cmd.Stderr = &out, &out
+			cmd.Dir = o.RunDir
+			cmd.Stdin = strings.NewReader("")
+			cmd.Stdout = &out
+			cmd.Stderr = &out
 			if err := o.startConfined(cmd); err != nil {
 				return err
 			}
@@ -193,7 +196,8 @@ func TestCheckReportsAMissingLoaderAndAHugeBinary(t *testing.T) {
 // TestABinaryInARootRunsSpecsAndReadsNoCredential also has a library folder that links to the
 // credential's folder.
 func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
-	root, secrets := t.TempDir(), t.TempDir()
+	root := t.TempDir()
+	secrets := t.TempDir()
 	sh(t, secrets, "echo secret >key")
 	o := useDouble(t, ProtocolSession, "TAU_DOUBLE_READ="+secrets+"/key:"+root+"/lib64/key")
 	program, err := os.ReadFile(o.Binary)
@@ -204,7 +208,10 @@ func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
 	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, root, "ldd real || true"), -1) { // with cgo, it is dynamic
 		sh(t, root, "[ ! -L lib64 ] || rm lib64; cp -L --parents "+file+" .")
 	}
-	o.Root, o.Binary, o.Guard, o.Protocol = root, "/tau", true, ProtocolFile
+	o.Root = root
+	o.Binary = "/tau"
+	o.Guard = true
+	o.Protocol = ProtocolFile
 	e := start(t, specs.KernelV35, spec(t, specs.KernelV35), o)
 	if want := tau.Digest(program); e.Info().BinaryDigest != want {
 		t.Errorf("expected the digest %s, found %s", want, e.Info().BinaryDigest)

@@ -44,7 +44,8 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Binary == "" {
 		return o, errors.New("binary: expected the path of a Tau binary, found none")
 	}
-	o.BinaryField, o.RootField = cmp.Or(o.BinaryField, "binary"), cmp.Or(o.RootField, "root")
+	o.BinaryField = cmp.Or(o.BinaryField, "binary")
+	o.RootField = cmp.Or(o.RootField, "root")
 	if o.Protocol == "" {
 		o.Protocol = ProtocolSession
 	}

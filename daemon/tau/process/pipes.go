@@ -53,7 +53,8 @@ func (p *pipe) line() ([]byte, error) {
 		if line, ok := p.take(); ok {
 			return line, nil
 		}
-		p.r, p.w = 0, copy(p.buf, p.rest())
+		p.w = copy(p.buf, p.rest())
+		p.r = 0
 		if p.w == len(p.buf) {
 			return nil, fmt.Errorf("output %s: expected a line of at most 20 digits, found more than %d bytes", p.stream.Name, len(p.buf))
 		}
@@ -193,7 +194,8 @@ func (l *link) row(into []uint64) error {
 		line, err := p.line()
 		if errors.Is(err, os.ErrDeadlineExceeded) && errors.As(l.err(), &death) {
 			if last, ok := p.lastLine(); ok {
-				line, err = last, nil
+				line = last
+				err = nil
 			}
 		}
 		if err != nil {

@@ -60,11 +60,13 @@ func TestRealBinaryEqualsTheEmbeddedEngineOnTheShippedSpecs(t *testing.T) {
 	realBinary(t)
 	for _, name := range allSpecs(t) {
 		t.Run(name, func(t *testing.T) {
-			o, n := useReal(t, ProtocolSession), 50*rounds(t)
+			o := useReal(t, ProtocolSession)
+			n := 50 * rounds(t)
 			src := spec(t, name)
 			e := start(t, name, src, o).(*Session)
 			started := processorTime(t, e.link.pid)
-			model, rng := embedded(t, name, src), rand.New(rand.NewPCG(1, uint64(len(name))))
+			model := embedded(t, name, src)
+			rng := rand.New(rand.NewPCG(1, uint64(len(name))))
 			var ticks []time.Duration
 			for range n {
 				before := processorTime(t, e.link.pid)
@@ -161,8 +163,10 @@ func TestRealBinaryEqualsTheEmbeddedEngineOnRandomSpecs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := useReal(t, ProtocolSession)
-			o.StartDeadline, o.StepDeadline = 30*time.Second, 20*time.Second
-			equal, outcomes := 0, map[string]int{}
+			o.StartDeadline = 30 * time.Second
+			o.StepDeadline = 20 * time.Second
+			equal := 0
+			outcomes := map[string]int{}
 			for seed := range 25 * rounds(t) {
 				text := rapid.Custom(shape.Draw).Example(seed)
 				if _, err := lang.Validate("random.tau", []byte(text)); err != nil {
@@ -186,7 +190,8 @@ func TestRealBinaryEqualsTheEmbeddedEngineOnRandomSpecs(t *testing.T) {
 // compared, it returns the reason.
 func compareRandom(t *testing.T, text string, seed uint64, o Options) (outcome string) {
 	t.Helper()
-	model, rng := embedded(t, "random.tau", []byte(text)), rand.New(rand.NewPCG(seed, 1))
+	model := embedded(t, "random.tau", []byte(text))
+	rng := rand.New(rand.NewPCG(seed, 1))
 	e, err := New(context.Background(), "random.tau", []byte(text), o)
 	if err != nil {
 		return why(err)
@@ -197,7 +202,8 @@ func compareRandom(t *testing.T, text string, seed uint64, o Options) (outcome s
 		}
 	}()
 	info := model.Info()
-	got, want := make([]uint64, len(info.Outputs)), make([]uint64, len(info.Outputs))
+	got := make([]uint64, len(info.Outputs))
+	want := make([]uint64, len(info.Outputs))
 	for tick := range 30 {
 		if tick == 20 {
 			o.State = e.Snapshot()
@@ -238,8 +244,11 @@ func why(err error) string {
 }
 
 func TestRealBinaryThatIsKilledIsReplaced(t *testing.T) {
-	o, src := useReal(t, ProtocolSession), spec(t, specs.KernelV35)
-	e, model, rng := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(5, 6))
+	o := useReal(t, ProtocolSession)
+	src := spec(t, specs.KernelV35)
+	e := start(t, specs.KernelV35, src, o)
+	model := embedded(t, specs.KernelV35, src)
+	rng := rand.New(rand.NewPCG(5, 6))
 	sameTicks(t, e, model, rng, 20)
 	for range 3 {
 		l := linkOf(e)

@@ -67,7 +67,8 @@ func newRendering(spec *lang.Spec, info tau.Info) *rendering {
 	for _, s := range info.Outputs {
 		o := output{s, -1}
 		if i, ok := index[mirrored[s.Name]]; ok {
-			o.mirrors, has[i] = i, true
+			o.mirrors = i
+			has[i] = true
 		}
 		r.declare(s, lang.Out)
 		r.outputs = append(r.outputs, o)
@@ -112,7 +113,8 @@ func (r *rendering) taken(name string) bool {
 // padLookback adds dummy outputs, so that all stateful groups of outputs have the spec's lookback
 // and start at the same step. Each dummy reads the past of an output whose state is not zero.
 func (r *rendering) padLookback(info tau.Info, state []uint64) {
-	depth, keeps := map[string]int{}, map[string]bool{}
+	depth := map[string]int{}
+	keeps := map[string]bool{}
 	for i, slot := range info.State {
 		depth[slot.Output] = max(depth[slot.Output], slot.Back)
 		keeps[slot.Output] = keeps[slot.Output] || state[i] != 0
@@ -129,7 +131,8 @@ func (r *rendering) padLookback(info tau.Info, state []uint64) {
 // initialValues writes o[k-back] = value for each slot of the state. sparse leaves out bits that
 // are 0 if they are 0 anyway. A bit vector always needs its value.
 func initialValues(info tau.Info, state []uint64, sparse bool) (clauses []string) {
-	bits, keeps := map[string]int{}, map[string]bool{}
+	bits := map[string]int{}
+	keeps := map[string]bool{}
 	for _, s := range info.Outputs {
 		bits[s.Name] = s.Bits
 	}

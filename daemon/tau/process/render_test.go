@@ -46,7 +46,8 @@ func after(t rapid.TB, e *tau.Embedded, rng *rand.Rand, n int) []uint64 {
 // mirror. From the state on, it must give the rows of model, which has the same state.
 func requireRendered(t rapid.TB, r *rendering, model *tau.Embedded, rng *rand.Rand) {
 	t.Helper()
-	info, state := model.Info(), model.Snapshot()
+	info := model.Info()
+	state := model.Snapshot()
 	e, err := tau.NewEmbedded("rendered", []byte(r.file()))
 	if err != nil {
 		t.Fatalf("expected text that loads: %v\n%s", err, r.file())
@@ -68,7 +69,8 @@ func requireRendered(t rapid.TB, r *rendering, model *tau.Embedded, rng *rand.Ra
 	for _, o := range r.outputs {
 		mirrored[o.mirrors] = true
 	}
-	row, want := make([]uint64, len(r.outputs)), make([]uint64, len(info.Outputs))
+	row := make([]uint64, len(r.outputs))
+	want := make([]uint64, len(info.Outputs))
 	for range 12 {
 		in := randomInputs(rng, info)
 		if err := model.Step(context.Background(), in, want); err != nil {
@@ -202,7 +204,8 @@ func TestRenderedForms(t *testing.T) {
 // TestRandomSpecsKeepTheirMeaningWhenRendered renders random specs in a later state. They have
 // several groups, look-backs and types.
 func TestRandomSpecsKeepTheirMeaningWhenRendered(t *testing.T) {
-	all, held := 0, 0
+	all := 0
+	held := 0
 	rapid.Check(t, func(t *rapid.T) {
 		text := drawSpec(t)
 		s, err := lang.Parse("random.tau", []byte(text))

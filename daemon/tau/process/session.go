@@ -61,7 +61,8 @@ func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 
 // ask runs one tick in the running process.
 func (s *Session) ask(ctx context.Context, in []uint64) error {
-	l, deadline := s.link, time.Now().Add(s.StepDeadline)
+	l := s.link
+	deadline := time.Now().Add(s.StepDeadline)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
 		deadline = d
 	}

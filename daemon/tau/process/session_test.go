@@ -25,7 +25,8 @@ func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
 	o := useDouble(t, ProtocolSession)
 	for _, name := range allSpecs(t) {
 		t.Run(name, func(t *testing.T) {
-			src, n := spec(t, name), 1000
+			src := spec(t, name)
+			n := 1000
 			if name == specs.KernelV35 {
 				n = 5000
 			}
@@ -137,7 +138,9 @@ func TestSessionReportsEveryFaultOfATick(t *testing.T) {
 			once := filepath.Join(o.RunDir, "once") // where the binary may write
 			t.Setenv("TAU_DOUBLE_ONCE", once)
 			src := spec(t, specs.KernelV35)
-			e, model, rng := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(3, 4))
+			e := start(t, specs.KernelV35, src, o)
+			model := embedded(t, specs.KernelV35, src)
+			rng := rand.New(rand.NewPCG(3, 4))
 			sameTicks(t, e, model, rng, 3)
 
 			before := e.Snapshot()
@@ -204,8 +207,10 @@ func TestAProcessThatDiesBetweenTicksFailsTheNext(t *testing.T) {
 					"TAU_DOUBLE_ONCE=../once"}
 			}
 			o := useDouble(t, ProtocolSession, orders...)
-			src, rng := spec(t, specs.KernelV35), rand.New(rand.NewPCG(7, 8))
-			e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
+			src := spec(t, specs.KernelV35)
+			rng := rand.New(rand.NewPCG(7, 8))
+			e := start(t, specs.KernelV35, src, o)
+			model := embedded(t, specs.KernelV35, src)
 			sameTicks(t, e, model, rng, 20)
 			l := linkOf(e)
 			if how == "killed" {
@@ -226,8 +231,10 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession, "TAU_DOUBLE_FAULT="+string(double.ExtraLater)+"@0",
 		"TAU_DOUBLE_ONCE=../once")
-	src, rng := spec(t, specs.KernelV35), rand.New(rand.NewPCG(9, 10))
-	e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
+	src := spec(t, specs.KernelV35)
+	rng := rand.New(rand.NewPCG(9, 10))
+	e := start(t, specs.KernelV35, src, o)
+	model := embedded(t, specs.KernelV35, src)
 	sameTicks(t, e, model, rng, 1)
 	for l := linkOf(e); l.quiet() == nil; { // wait for the line
 		time.Sleep(time.Millisecond)
@@ -290,7 +297,8 @@ func TestASessionStartsFromAStateAndCannotChangeIt(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession)
 	for _, name := range []string{specs.KernelV35, specs.CooldownLimiter} {
-		src, rng := spec(t, name), rand.New(rand.NewPCG(19, 20))
+		src := spec(t, name)
+		rng := rand.New(rand.NewPCG(19, 20))
 		model := embedded(t, name, src)
 		out := make([]uint64, len(model.Info().Outputs))
 		for range 50 {
@@ -371,7 +379,8 @@ func TestABinaryThatWasReplacedIsRefused(t *testing.T) {
 	o := useDouble(t, ProtocolFile)
 	o.Binary = path
 	e := start(t, specs.EntryAdapter, spec(t, specs.EntryAdapter), o)
-	in, out := make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs))
+	in := make([]uint64, len(e.Info().Inputs))
+	out := make([]uint64, len(e.Info().Outputs))
 	script("one") // the same bytes, written again
 	if err := e.Step(context.Background(), in, out); err != nil {
 		t.Errorf("expected the same bytes to be good, found %v", err)

@@ -22,7 +22,8 @@ var _ tau.Engine = (*Engine)(nil)
 // New joins two engines that run the same spec. The second engine takes over the state of the first
 // one. New owns both engines, and closes them if it fails.
 func New(deciding, shadow tau.Engine) (*Engine, error) {
-	a, b := deciding.Info(), shadow.Info()
+	a := deciding.Info()
+	b := shadow.Info()
 	err := sameSpec(a, b)
 	if err == nil {
 		err = shadow.Restore(deciding.Snapshot())

@@ -73,7 +73,8 @@ func both(t *testing.T, name string, protocol process.Protocol) *shadow.Engine {
 
 func ticks(t *testing.T, e, model tau.Engine, rng *rand.Rand, n int) {
 	t.Helper()
-	out, want := make([]uint64, len(model.Info().Outputs)), make([]uint64, len(model.Info().Outputs))
+	out := make([]uint64, len(model.Info().Outputs))
+	want := make([]uint64, len(model.Info().Outputs))
 	for range n {
 		in := make([]uint64, len(model.Info().Inputs))
 		for i, s := range model.Info().Inputs {
@@ -104,7 +105,9 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 			if protocol == process.ProtocolSession {
 				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@4")
 			}
-			e, model, rng := both(t, specs.KernelV35, protocol), embedded(t, specs.KernelV35), rand.New(rand.NewPCG(3, 4))
+			e := both(t, specs.KernelV35, protocol)
+			model := embedded(t, specs.KernelV35)
+			rng := rand.New(rand.NewPCG(3, 4))
 			ticks(t, e, model, rng, 4)
 			if protocol == process.ProtocolFile {
 				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@0")
@@ -137,7 +140,9 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 func TestAFailureOfTheFirstEngineKeepsTheState(t *testing.T) {
 	t.Setenv("TAU_DOUBLE_ONCE", "../once")
 	t.Setenv("TAU_DOUBLE_FAULT", string(double.Exit)+"@4")
-	e, model, rng := both(t, specs.KernelV35, process.ProtocolSession), embedded(t, specs.KernelV35), rand.New(rand.NewPCG(5, 6))
+	e := both(t, specs.KernelV35, process.ProtocolSession)
+	model := embedded(t, specs.KernelV35)
+	rng := rand.New(rand.NewPCG(5, 6))
 	ticks(t, e, model, rng, 4)
 	err := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18))
 	var disagree *shadow.DisagreementError
@@ -204,7 +209,8 @@ func TestNewRefusesEnginesOfDifferentSpecs(t *testing.T) {
 }
 
 func TestRestoreReachesBothEngines(t *testing.T) {
-	real, other := embedded(t, specs.KernelV35), embedded(t, specs.KernelV35)
+	real := embedded(t, specs.KernelV35)
+	other := embedded(t, specs.KernelV35)
 	e, err := shadow.New(real, other)
 	if err != nil {
 		t.Fatal(err)

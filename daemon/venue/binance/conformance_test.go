@@ -29,7 +29,8 @@ venue: {binance: {testnet: true, secretRef: {name: binance}}}
 
 func (m *market) books() (b venuetest.Books) {
 	m.With(func(s *state) {
-		b.Base, b.Quote = s.Balances["ETH"]-val("1"), s.Balances["USDT"]
+		b.Base = s.Balances["ETH"] - val("1")
+		b.Quote = s.Balances["USDT"]
 		for _, o := range s.Orders {
 			b.Orders = append(b.Orders, venuetest.Order{ID: o.PlacedAs, Side: core.Side(strings.ToLower(o.Side)), Executed: o.Executed})
 			if o.Open() {
@@ -42,22 +43,33 @@ func (m *market) books() (b venuetest.Books) {
 
 // agent returns an agent that trades on the market, and has not started.
 func (m *market) agent() *venuetest.Venue {
-	t, a, price := m.t, agenttest.New(m.t), val("2000")
+	t := m.t
+	a := agenttest.New(m.t)
+	price := val("2000")
 	m.With(func(s *state) { s.FeeInQuote = true }) // until the fault FeeInCoins
-	a.Spec, a.Clock, a.Time.Within = liveSpec, m.clock, context.WithTimeout
+	a.Spec = liveSpec
+	a.Clock = m.clock
+	a.Time.Within = context.WithTimeout
 	a.Wait = func() { a.Clock.Advance(5 * time.Second) }
 	a.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		account := *c.Venue.Live.(*config.ExchangeVenue)
-		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
+		account.URL = m.config.URL
+		account.KeyFile = m.config.KeyFile
+		account.SecretFile = m.config.SecretFile
 		return binance.New(account, a.Clock.Machine())
 	}
-	quote := func(s *state) { s.Bid, s.Ask, s.Depth = price-val("0.5"), price+val("0.5"), val("5") }
+	quote := func(s *state) {
+		s.Bid = price - val("0.5")
+		s.Ask = price + val("0.5")
+		s.Depth = val("5")
+	}
 	a.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		m.With(quote)
 		return []guard.Quote{{Source: "feed", Price: price, Published: ms, Received: ms}}
 	}
 	t.Cleanup(func() {
-		if text, _ := json.Marshal(a.Outcomes()); strings.Contains(string(text), testKey) || strings.Contains(string(text), "signature=") {
+		text, _ := json.Marshal(a.Outcomes())
+		if strings.Contains(string(text), testKey) || strings.Contains(string(text), "signature=") {
 			t.Errorf("want no credential in the ledger, got %s", text)
 		}
 	})
@@ -67,7 +79,12 @@ func (m *market) agent() *venuetest.Venue {
 	return &venuetest.Venue{
 		Agent: a, Books: m.books,
 		Heal: func() {
-			m.With(func(s *state) { s.Faults, s.Status, s.MinQty, s.Listed = nil, "TRADING", s.Step, lasting })
+			m.With(func(s *state) {
+				s.Faults = nil
+				s.Status = "TRADING"
+				s.MinQty = s.Step
+				s.Listed = lasting
+			})
 		},
 		Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); m.With(quote) },
 		Inject: map[venuetest.Fault]func(core.Action){
@@ -105,8 +122,14 @@ func (m *market) agent() *venuetest.Venue {
 // in BNB leaves more quote than the ledger has cash.
 func TestDefaultFeesCauseNoAnomaly(t *testing.T) {
 	for name, fees := range map[string]func(*state){
-		"coins": func(s *state) { s.FeeInQuote, s.Balances["ETH"] = false, 0 },
-		"BNB":   func(s *state) { s.BNBPrice, s.Balances["BNB"] = val("500"), val("1") },
+		"coins": func(s *state) {
+			s.FeeInQuote = false
+			s.Balances["ETH"] = 0
+		},
+		"BNB": func(s *state) {
+			s.BNBPrice = val("500")
+			s.Balances["BNB"] = val("1")
+		},
 	} {
 		for exit, stop := range map[string]bool{"sell": false, "exchange stop": true} {
 			t.Run(name+"/"+exit, func(t *testing.T) {

@@ -39,7 +39,10 @@ func TestEd25519KeySignsEveryKindOfRequest(t *testing.T) {
 
 func TestKeyThatMayStopWorkingIsReported(t *testing.T) {
 	m := newMarket(t)
-	m.With(func(s *state) { s.AnyAddress, s.Expires = true, 1_900_000_000_000 })
+	m.With(func(s *state) {
+		s.AnyAddress = true
+		s.Expires = 1_900_000_000_000
+	})
 	if f := m.Inspect(t.Context(), m.buy()); !f.NeedsAllowlist || f.KeyExpires.Unix() != 1_900_000_000 {
 		t.Errorf("HMAC: want an allowlist to be needed, and an expiry, got %+v", f)
 	}
@@ -52,11 +55,18 @@ func TestKeyThatMayStopWorkingIsReported(t *testing.T) {
 func TestExitGoesThroughAnOrderOfTheSameAccount(t *testing.T) {
 	for _, modes := range [][]string{{"EXPIRE_TAKER", "EXPIRE_MAKER"}, {"EXPIRE_BOTH", "NONE"}} {
 		m := newMarket(t)
-		m.With(func(s *state) { s.OwnOrder, s.SelfTradeModes, s.Balances["ETH"] = true, modes, val("2") })
+		m.With(func(s *state) {
+			s.OwnOrder = true
+			s.SelfTradeModes = modes
+			s.Balances["ETH"] = val("2")
+		})
 		m.do(m.sell(), core.Filled)
 		stop := m.stop()
 		m.do(stop, core.Pending)
-		m.With(func(s *state) { s.OwnOrder, s.Bid = true, val("1890") })
+		m.With(func(s *state) {
+			s.OwnOrder = true
+			s.Bid = val("1890")
+		})
 		m.query(stop, core.Filled)
 	}
 }
@@ -67,7 +77,10 @@ func TestBuyCancelsNoOrderOfTheSameAccount(t *testing.T) {
 		core.Rejected:  {"EXPIRE_MAKER", "EXPIRE_BOTH"},
 	} {
 		m := newMarket(t)
-		m.With(func(s *state) { s.OwnOrder, s.SelfTradeModes = true, modes })
+		m.With(func(s *state) {
+			s.OwnOrder = true
+			s.SelfTradeModes = modes
+		})
 		m.do(m.buy(), want)
 		m.With(func(s *state) {
 			if !s.OwnOrder {
@@ -114,7 +127,10 @@ func TestSymbolThatTheAccountMayNotTradeFailsTheTestOrder(t *testing.T) {
 
 func TestRejectedSellNamesSimpleEarn(t *testing.T) {
 	m := newMarket(t)
-	m.With(func(s *state) { s.Balances["ETH"], s.Balances["LDETH"] = 0, val("0.1") })
+	m.With(func(s *state) {
+		s.Balances["ETH"] = 0
+		s.Balances["LDETH"] = val("0.1")
+	})
 	m.Account(t.Context())
 	m.mentions(m.do(m.sell(), core.Rejected).Reason, "Simple Earn holds 0.1 as LDETH")
 }

@@ -12,7 +12,10 @@ import (
 func TestPublicBugReports(t *testing.T) {
 	for name, run := range map[string]func(*market){
 		"sell below the percent filter": func(m *market) {
-			m.With(func(s *state) { s.SellFloor, s.Average = val("0.9"), val("2150") })
+			m.With(func(s *state) {
+				s.SellFloor = val("0.9")
+				s.Average = val("2150")
+			})
 			m.do(m.order(core.Sell, "0.1", "1900"), core.Filled)
 		},
 		"filled order does not exist yet": func(m *market) {
@@ -30,7 +33,10 @@ func TestPublicBugReports(t *testing.T) {
 			o := m.stop()
 			m.do(o, core.Pending)
 			m.clock.Advance(time.Minute)
-			m.With(func(s *state) { s.Lag, s.Bid = 3*time.Second, val("1890") })
+			m.With(func(s *state) {
+				s.Lag = 3 * time.Second
+				s.Bid = val("1890")
+			})
 			m.query(o, core.Ambiguous)
 			m.clock.Advance(3 * time.Second)
 			m.query(o, core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
@@ -42,18 +48,32 @@ func TestPublicBugReports(t *testing.T) {
 			m.do(m.order(core.Sell, "0.00008", "1990"), core.Dust)
 		},
 		"BNB is the traded coin": func(m *market) {
-			m.With(func(s *state) { s.Base, s.BNBPrice, s.Balances["BNB"] = "BNB", val("2000.5"), val("1") })
-			m.config.Pair, m.config.Market = "BNBUSDT", "BNB/USDT"
+			m.With(func(s *state) {
+				s.Base = "BNB"
+				s.BNBPrice = val("2000.5")
+				s.Balances["BNB"] = val("1")
+			})
+			m.config.Pair = "BNBUSDT"
+			m.config.Market = "BNB/USDT"
 			m.restart()
 			m.do(m.buy(), core.Filled, bought)
 		},
 		"BNB runs out within an order": func(m *market) {
-			m.With(func(s *state) { s.BNBPrice, s.Balances["BNB"], s.Slice = val("500"), val("0.0003"), val("0.05") })
+			m.With(func(s *state) {
+				s.BNBPrice = val("500")
+				s.Balances["BNB"] = val("0.0003")
+				s.Slice = val("0.05")
+			})
 			m.do(m.buy(), core.Filled, core.Fill{Qty: val("0.1"), Price: val("2000.5"), BaseFee: val("0.00005"), OtherFee: val("0.100025")})
 		},
 		"tiny price in scientific notation": func(m *market) {
 			m.With(func(s *state) {
-				s.Tick, s.Step, s.MinNotional, s.Bid, s.Ask, s.Depth = val("0.00000001"), val("1"), 0, val("0.00000061"), val("0.00000062"), val("9000")
+				s.Tick = val("0.00000001")
+				s.Step = val("1")
+				s.MinNotional = 0
+				s.Bid = val("0.00000061")
+				s.Ask = val("0.00000062")
+				s.Depth = val("9000")
 			})
 			m.do(m.order(core.Buy, "4000", "0.000000639"), core.Filled, core.Fill{Qty: val("4000"), Price: val("0.00000062"), BaseFee: val("4")})
 		},

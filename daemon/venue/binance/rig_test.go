@@ -72,7 +72,8 @@ func (m *market) put(key, value string) {
 // restart forgets all that the process knew.
 func (m *market) restart() {
 	var err error
-	if m.Venue, err = binance.New(m.config, m.clock.Machine()); err != nil {
+	m.Venue, err = binance.New(m.config, m.clock.Machine())
+	if err != nil {
 		m.t.Fatal(err)
 	}
 }

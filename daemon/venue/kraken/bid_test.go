@@ -14,7 +14,9 @@ import (
 func TestTheBookFallsAndNobodyTrades(t *testing.T) {
 	for name, failure := range map[string]string{"the sources show it": "", "only the exchange shows it": "deadline"} {
 		t.Run(name, func(t *testing.T) {
-			d, bid, sourceErr := newTrader(t, nil), val("2000"), ""
+			d := newTrader(t, nil)
+			bid := val("2000")
+			sourceErr := ""
 			d.Spec += "risk: {stopLossBps: 500, stopCheckInterval: 1s}\n"
 			d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 				d.quote(bid+val("0.5"), val("5"), ms)
@@ -22,7 +24,8 @@ func TestTheBookFallsAndNobodyTrades(t *testing.T) {
 			}
 			d.Start()
 			d.Until("a position", 10, d.Holding)
-			bid, sourceErr = val("1800"), failure
+			bid = val("1800")
+			sourceErr = failure
 			d.server.Fail(krakentest.Fault{
 				Method: "Ticker", Times: -1, Body: fmt.Sprintf(`{"error":[],"result":{"XETHZUSD":{"b":["%s","5","5.000"],"c":["2000","1"]}}}`, bid),
 			})

@@ -16,7 +16,8 @@ func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 	put(t, filepath.Join(secret, credential.MaxOrder), "300 USD")
 	put(t, filepath.Join(secret, credential.MaxDailyBuys), "500 USD")
 	newVolume := func() {
-		m.config.Market, m.config.BuysFile = "ETH/USD", filepath.Join(t.TempDir(), "buys.json")
+		m.config.Market = "ETH/USD"
+		m.config.BuysFile = filepath.Join(t.TempDir(), "buys.json")
 		m.restart()
 	}
 	denied := func(qty, limit string) {

@@ -22,7 +22,12 @@ func TestConformance(t *testing.T) {
 			Agent: d.Agent, Books: d.books, Inject: d.faults(),
 			Heal: func() {
 				d.server.Heal()
-				d.server.Change(func(r *rules) { r.Status, r.Delisted, r.Empty, r.OrderMinimum = online, false, false, val("0.002") })
+				d.server.Change(func(r *rules) {
+					r.Status = online
+					r.Delisted = false
+					r.Empty = false
+					r.OrderMinimum = val("0.002")
+				})
 			},
 			Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); d.quote(price, val("5"), 0) },
 		}

@@ -26,7 +26,9 @@ func TestAnExitGoesThroughAnOrderOfTheSameAccount(t *testing.T) {
 			m.server.Place(krakentest.Order{Side: c.resting, Volume: val("0.1"), Limit: val("2000")})
 			o := m.order(c.side, "0.1", c.limit)
 			o.Trigger = val(c.trigger)
-			if got, resting := m.do(o), m.server.Orders()[0]; got.Result != c.result || resting.Status != c.statusOfResting {
+			got := m.do(o)
+			resting := m.server.Orders()[0]
+			if got.Result != c.result || resting.Status != c.statusOfResting {
 				t.Errorf("expected %s, and the other order %s, found %+v and %s", c.result, c.statusOfResting, got, resting.Status)
 			}
 		})

@@ -14,7 +14,10 @@ import (
 // startProtected starts an agent with an exchange stop at a constant price, on an account with
 // foreign coins. It returns once the first stop is working.
 func startProtected(t *testing.T) *trader {
-	d := newTrader(t, func(o *krakentest.Options) { o.Foreign, o.Balances["XETH"] = val("1"), 0 })
+	d := newTrader(t, func(o *krakentest.Options) {
+		o.Foreign = val("1")
+		o.Balances["XETH"] = 0
+	})
 	d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
 	d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
 	d.PodUID = "first"
@@ -26,7 +29,9 @@ func startProtected(t *testing.T) *trader {
 // checkFlat checks that the exchange holds only the foreign coins, and no stop order.
 func (d *trader) checkFlat() {
 	d.T.Helper()
-	if base, stops := d.server.Balance("XETH"), d.server.Stops(); base != val("1") || len(stops) > 0 || d.server.Oversold() != 0 {
+	base := d.server.Balance("XETH")
+	stops := d.server.Stops()
+	if base != val("1") || len(stops) > 0 || d.server.Oversold() != 0 {
 		d.T.Fatalf("expected the foreign coin and no stop order, found %s, %+v and %s oversold", base, stops, d.server.Oversold())
 	}
 }
@@ -40,7 +45,9 @@ func TestEveryPositionGetsAStopAndEveryExitCancelsIt(t *testing.T) {
 	}
 	d.Until("a flat position", 10, d.Flat)
 	d.checkFlat()
-	if orders, found := len(d.server.Orders()), d.Anomalies(0); orders < 9 || len(found) > 0 {
+	orders := len(d.server.Orders())
+	found := d.Anomalies(0)
+	if orders < 9 || len(found) > 0 {
 		t.Errorf("expected three trades and no anomaly, found %d orders and %v", orders, found)
 	}
 }
@@ -65,7 +72,8 @@ func TestSuccessorOnAStaleCopyOfTheLedgerHalts(t *testing.T) {
 	d.Until("a flat position", 10, d.Flat)
 	d.Crash()
 
-	d.Dir, d.PodUID = stale, "second"
+	d.Dir = stale
+	d.PodUID = "second"
 	err := d.TryStart()
 	if err == nil {
 		err = d.TryTick(10)
@@ -98,7 +106,9 @@ func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheSell(t *testing.T) {
 	}
 	d.Lease.Command.Flatten = true
 	d.Until("the exit", 1, d.Flat)
-	if got, want := strings.Join(requests, " "), "CancelOrder QueryOrders AddOrder"; !strings.Contains(got, want) {
+	got := strings.Join(requests, " ")
+	want := "CancelOrder QueryOrders AddOrder"
+	if !strings.Contains(got, want) {
 		t.Errorf("expected %s in a row, found %s", want, got)
 	}
 }

@@ -52,12 +52,16 @@ type trader struct {
 func newTrader(t *testing.T, change func(*krakentest.Options)) *trader {
 	m := newMarket(t, change)
 	d := &trader{Agent: agenttest.New(t), server: m.server}
-	d.Spec, d.Clock, d.Time.Within = liveSpec, m.clock, context.WithTimeout
+	d.Spec = liveSpec
+	d.Clock = m.clock
+	d.Time.Within = context.WithTimeout
 	d.Wait = func() { d.Clock.Advance(5 * time.Second) }
 	d.Log = funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9})
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		account := *c.Venue.Live.(*config.ExchangeVenue)
-		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
+		account.URL = m.config.URL
+		account.KeyFile = m.config.KeyFile
+		account.SecretFile = m.config.SecretFile
 		d.Clock.Advance(time.Second) // a start takes time, and nonces come from the clock
 		return New(account, d.Clock.Machine())
 	}
@@ -300,7 +304,9 @@ func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 			d := newTrader(t, nil)
 			d.Start()
 			d.Until("a position", 10, d.Holding)
-			fault.Method, fault.Times, fault.Unexecuted = "BalanceEx", -1, true
+			fault.Method = "BalanceEx"
+			fault.Times = -1
+			fault.Unexecuted = true
 			d.server.Fail(fault)
 			d.Until("the exit", 6, d.Flat)
 			before := len(d.server.Orders())
@@ -318,7 +324,10 @@ func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 // TestTheExchangesOwnLimitOfCallsIsKept: the lowest tier's counter, through trading and through an
 // order that must be asked for.
 func TestTheExchangesOwnLimitOfCallsIsKept(t *testing.T) {
-	d := newTrader(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
+	d := newTrader(t, func(o *krakentest.Options) {
+		o.Calls = 15
+		o.CallsPerSecond = 0.33
+	})
 	d.Start()
 	limited := func() (n int) {
 		for _, line := range d.server.Log() {
@@ -354,10 +363,12 @@ func TestARestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	d.Until("a sale of all but the rest", 10, func() bool { return d.State().Position.Qty == d.dust })
 	d.Until("a flat position", 3, d.Flat)
 	// The kernel assumed that everything was sold.
-	if found := d.Anomalies(0); slices.ContainsFunc(found, func(c core.Code) bool { return c != core.PositionMismatch }) {
+	found := d.Anomalies(0)
+	if slices.ContainsFunc(found, func(c core.Code) bool { return c != core.PositionMismatch }) {
 		t.Errorf("expected no other anomaly, found %v", found)
 	}
-	if want := "0.0005 is left as dust: below the exchange's minimum order size of 0.002"; !strings.Contains(d.log.String(), want) {
+	want := "0.0005 is left as dust: below the exchange's minimum order size of 0.002"
+	if !strings.Contains(d.log.String(), want) {
 		t.Errorf("expected the log to say %s, found\n%s", want, d.log.String())
 	}
 	before := len(d.server.Orders())
@@ -413,7 +424,8 @@ func TestALedgerOfAnotherMarketIsNotTraded(t *testing.T) {
 	records := found.Head.Size
 	for _, market := range []string{"", "kraken https://api.kraken.com XXBTZUSD XXBT/ZUSD"} {
 		parts := d.Loop.Parts
-		parts.Ledger, parts.Boot.Market = led, market
+		parts.Ledger = led
+		parts.Boot.Market = market
 		_, err := loop.New(context.Background(), parts, recovered)
 		var halt *loop.HaltError
 		if !errors.As(err, &halt) || halt.Reason != "AnotherMarket" || led.Head().Size != records {

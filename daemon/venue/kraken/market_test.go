@@ -28,7 +28,8 @@ func TestBalancesAsTheExchangeListsThem(t *testing.T) {
 		m := newMarket(t, nil)
 		m.server.Fail(krakentest.Fault{Method: "Assets", Times: -1, Status: 502})
 		m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[]` + test.result + `}`})
-		if got := m.venue.Account(m.ctx()); got.Err != "" || got.Base != test.base || got.Held != test.held || got.Quote != test.quote {
+		got := m.venue.Account(m.ctx())
+		if got.Err != "" || got.Base != test.base || got.Held != test.held || got.Quote != test.quote {
 			t.Errorf("%s: want %+v, got %+v", name, test, got)
 		}
 	}
@@ -45,10 +46,15 @@ func TestAnUnreadableClockIsUnknown(t *testing.T) {
 func TestTheDescriptionIsReadAgainAsItAges(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
-	m.server.Change(func(r *krakentest.Rules) { r.Status, r.OrderMinimum, r.BaseDecimals = "post_only", val("0.5"), 4 })
+	m.server.Change(func(r *krakentest.Rules) {
+		r.Status = "post_only"
+		r.OrderMinimum = val("0.5")
+		r.BaseDecimals = 4
+	})
 	m.clock.Advance(assetsAge)
 	want := core.Lot{Step: val("0.0001"), MinQty: val("0.5")}
-	if got := m.venue.Account(m.ctx()); got.MarketStatus != "post_only" || got.Lot != want || got.BaseUnit != want.Step {
+	got := m.venue.Account(m.ctx())
+	if got.MarketStatus != "post_only" || got.Lot != want || got.BaseUnit != want.Step {
 		t.Errorf("want post_only and %+v, got %+v", want, got)
 	}
 	m.server.Fail(krakentest.Fault{Method: "AssetPairs", Status: 502})
@@ -66,7 +72,8 @@ func TestTheClockIsReadAtTheAgentsPhaseAndCarriedOnBetween(t *testing.T) {
 	m.server.Change(func(r *krakentest.Rules) { r.Skew = time.Hour })
 	for minute, want := range []time.Duration{0, 0, time.Hour} {
 		m.clock.Advance(time.Minute)
-		if got := m.venue.Account(m.ctx()); got.Server-got.Received != want.Milliseconds() || got.Received != m.clock.Now().UnixMilli() {
+		got := m.venue.Account(m.ctx())
+		if got.Server-got.Received != want.Milliseconds() || got.Received != m.clock.Now().UnixMilli() {
 			t.Errorf("after %d minutes: want a skew of %v, got %+v", minute+1, want, got)
 		}
 	}
@@ -80,7 +87,8 @@ func TestDustIsDecidedByTheDescriptionNotByTheWords(t *testing.T) {
 		for qty, want := range map[string]core.Result{"0.001": core.Dust, "0.1": large} {
 			m := newMarket(t, nil)
 			m.server.Fail(krakentest.Fault{Method: "AddOrder", Unexecuted: true, Errors: []string{words}})
-			if got := m.do(m.order(core.Sell, qty, "1990")); got.Result != want || want != core.Dust && got.Reason != words {
+			got := m.do(m.order(core.Sell, qty, "1990"))
+			if got.Result != want || want != core.Dust && got.Reason != words {
 				t.Errorf("%s, a sell of %s: want %s, got %+v", words, qty, want, got)
 			}
 		}
@@ -154,7 +162,8 @@ func TestAnOrderWithAStaleNonceIsNotRepeatedAndTheNextIsAccepted(t *testing.T) {
 	for _, nonce := range []int64{1_700_000_060_000, 1_700_000_060_000_000, 1_700_000_060_000_000_000, 5e18} {
 		m := newMarket(t, nil)
 		m.server.UseNonce(nonce)
-		if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Rejected || !got.Replay || len(m.server.Orders()) > 0 {
+		got := m.do(m.order(core.Sell, "0.1", "1990"))
+		if got.Result != core.Rejected || !got.Replay || len(m.server.Orders()) > 0 {
 			t.Errorf("%d: want a rejection as a replay, got %+v", nonce, got)
 		}
 		if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Filled {
@@ -179,7 +188,9 @@ func TestOneOvertakenRequestKeepsTheNoncesInMilliseconds(t *testing.T) {
 	if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Rejected {
 		t.Errorf("want the overtaken order rejected, got %+v", got)
 	}
-	if got, most := m.venue.client.nonces.last, m.clock.Now().Add(time.Second).UnixMilli(); got > most {
+	got := m.venue.client.nonces.last
+	most := m.clock.Now().Add(time.Second).UnixMilli()
+	if got > most {
 		t.Errorf("want a nonce of at most %d, got %d", most, got)
 	}
 }

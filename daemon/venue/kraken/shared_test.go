@@ -18,12 +18,18 @@ import (
 // other keeps trading, and has a stop order resting at the first one's boots.
 func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 	eth := newTrader(t, func(o *krakentest.Options) {
-		o.Balances["XETH"], o.Balances["XXBT"], o.Balances["ZUSD"] = 0, 0, val("2000")
+		o.Balances["XETH"] = 0
+		o.Balances["XXBT"] = 0
+		o.Balances["ZUSD"] = val("2000")
 	})
 	btc := newTrader(t, func(o *krakentest.Options) {
-		o.SameAccount, o.Now, o.Pair, o.Base = eth.server, eth.Clock.Now, "XXBTZUSD", "XXBT"
+		o.SameAccount = eth.server
+		o.Now = eth.Clock.Now
+		o.Pair = "XXBTZUSD"
+		o.Base = "XXBT"
 	})
-	btc.Clock, btc.Spec = eth.Clock, btc.Spec+"market: BTC/USD\n"
+	btc.Clock = eth.Clock
+	btc.Spec = btc.Spec + "market: BTC/USD\n"
 	for _, d := range []*trader{eth, btc} {
 		d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
 		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
@@ -39,7 +45,8 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 	eth.Start()
 	eth.Wait = func() { btc.Tick(1) }
 	eth.Until("the lost buy, with a working stop", 20, eth.Protected)
-	eth.Lease.Command.Flatten, btc.Lease.Command.Flatten = true, true
+	eth.Lease.Command.Flatten = true
+	btc.Lease.Command.Flatten = true
 	eth.Until("two flat positions", 5, func() bool { return eth.Flat() && btc.Flat() })
 	for _, d := range []*trader{eth, btc} {
 		if found := d.Anomalies(0); len(found) > 0 {
@@ -48,7 +55,8 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 		d.Stop()
 		d.CheckReplay()
 	}
-	s, cash := eth.server, eth.State().Cash+btc.State().Cash
+	s := eth.server
+	cash := eth.State().Cash + btc.State().Cash
 	if s.Balance("XETH") != 0 || s.Balance("XXBT") != 0 || len(s.Stops()) > 0 || s.Balance("ZUSD") != cash {
 		t.Errorf("expected only both ledgers' cash of %s, found %s USD, %s ETH, %s BTC and %+v",
 			cash, s.Balance("ZUSD"), s.Balance("XETH"), s.Balance("XXBT"), s.Stops())
@@ -67,10 +75,12 @@ func TestAnotherSecretHaltsUnlessTheAgentIsFlat(t *testing.T) {
 			records := len(d.Records())
 			d.Spec = liveSpec + another
 			err := d.TryStart()
-			if halt, ok := errors.AsType[*loop.HaltError](err); !ok || halt.Reason != loop.HaltAnotherSecret || len(d.Records()) != records {
+			halt, ok := errors.AsType[*loop.HaltError](err)
+			if !ok || halt.Reason != loop.HaltAnotherSecret || len(d.Records()) != records {
 				t.Fatalf("expected a halt and no record, found %v and %d records", err, len(d.Records())-records)
 			}
-			d.Spec, d.Lease.Command.Flatten = liveSpec, true
+			d.Spec = liveSpec
+			d.Lease.Command.Flatten = true
 			d.Restart()
 			d.Until("a flat position", 12, d.Flat)
 			d.Spec = liveSpec + another
@@ -81,7 +91,10 @@ func TestAnotherSecretHaltsUnlessTheAgentIsFlat(t *testing.T) {
 }
 
 func TestOrdersSinceEndsAlthoughANeighbourKeepsTrading(t *testing.T) {
-	m := newMarket(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
+	m := newMarket(t, func(o *krakentest.Options) {
+		o.Calls = 15
+		o.CallsPerSecond = 0.33
+	})
 	since := m.clock.Now().UnixMilli()
 	m.do(m.order(core.Buy, "0.01", "2005"))
 	for range 10 {

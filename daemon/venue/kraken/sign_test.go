@@ -29,7 +29,8 @@ func TestARequestIsSignedAsTheExchangesOwnExample(t *testing.T) {
 	}
 	const nonce = "1616492376594"
 	found := c.sign("/0/private/AddOrder", nonce, "nonce="+nonce+"&ordertype=limit&pair=XBTUSD&price=37500&type=buy&volume=1.25")
-	if want := "4/dpxb3iT4tp/ZCVEwSnEsLxx0bqyhLpdfOpc6fn7OR8+UClSV5n9E6aSS8MPtnRfp32bAb0nmbRn6H8ndwLUQ=="; found != want {
+	want := "4/dpxb3iT4tp/ZCVEwSnEsLxx0bqyhLpdfOpc6fn7OR8+UClSV5n9E6aSS8MPtnRfp32bAb0nmbRn6H8ndwLUQ=="
+	if found != want {
 		t.Errorf("expected %s, found %s", want, found)
 	}
 }
@@ -41,7 +42,8 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 		return credential.File(filepath.Join(dir, name))
 	}
 	none := credential.File(dir + "/none")
-	key, secret := good("key", "KEY"), good("secret", "c2VjcmV0")
+	key := good("key", "KEY")
+	secret := good("secret", "c2VjcmV0")
 	for name, test := range map[string]struct {
 		key, secret credential.File
 		want        string
@@ -113,7 +115,8 @@ func TestAKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
 	if err := os.Remove(limits); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.venue.Account(m.ctx()); !strings.Contains(got.Err, "expected 127.0.0.1 in allowed-hosts next to it, found no such file") {
+	got := m.venue.Account(m.ctx())
+	if !strings.Contains(got.Err, "expected 127.0.0.1 in allowed-hosts next to it, found no such file") {
 		t.Errorf("expected no balances, found %+v", got)
 	}
 	if _, err := New(m.config, m.clock.Machine()); !errors.As(err, new(*credential.DeniedError)) {

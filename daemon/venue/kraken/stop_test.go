@@ -86,7 +86,8 @@ func TestCoinsThatOurStopLocksAreOursButCannotBeSold(t *testing.T) {
 	m.server.Place(krakentest.Order{Side: "sell", Volume: val("0.5"), Limit: val("3000")})
 	o := m.rest()
 	m.expectBase("with the stop", "1", "0.5")
-	if got := m.do(m.order(core.Sell, "1", "1990")); got.Result != core.Rejected || got.Reason != "EOrder:Insufficient funds" || got.Transient {
+	got := m.do(m.order(core.Sell, "1", "1990"))
+	if got.Result != core.Rejected || got.Reason != "EOrder:Insufficient funds" || got.Transient {
 		t.Fatalf("selling locked coins: expected a lasting rejection, found %+v", got)
 	}
 
@@ -217,7 +218,8 @@ func TestTriggeredStopRestsAtItsLimit(t *testing.T) {
 	m := newMarket(t, nil)
 	m.server.SetStatus("limit_only")
 	o := m.rest()
-	if got := m.server.Stops()[0]; got.Type != "stop-loss-limit" || got.Trigger != val("1920") || got.Limit != val("1880.01") {
+	got := m.server.Stops()[0]
+	if got.Type != "stop-loss-limit" || got.Trigger != val("1920") || got.Limit != val("1880.01") {
 		t.Fatalf("expected a stop at 1920 with a limit of 1880.01, found %+v", got)
 	}
 	query := func() venue.OrderStatus {
@@ -255,7 +257,10 @@ func TestStopBelowTheMinimumSizeIsDust(t *testing.T) {
 }
 
 func TestRestingStopStaysWithinTheLowestTiersRateLimit(t *testing.T) {
-	m := newMarket(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
+	m := newMarket(t, func(o *krakentest.Options) {
+		o.Calls = 15
+		o.CallsPerSecond = 0.33
+	})
 	o := m.rest()
 	for second := range 300 {
 		m.expect(fmt.Sprintf("after %d s", second), m.venue.Query(m.ctx(), o), core.Pending)
@@ -284,7 +289,10 @@ func TestOpenOrdersAreThoseOfOurPair(t *testing.T) {
 }
 
 func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
-	m := newMarket(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
+	m := newMarket(t, func(o *krakentest.Options) {
+		o.Calls = 15
+		o.CallsPerSecond = 0.33
+	})
 	since := m.clock.Now().UnixMilli()
 	ours := m.order(core.Buy, "0.01", "2005")
 	m.do(ours)

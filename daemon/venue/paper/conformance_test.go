@@ -25,7 +25,10 @@ func TestConformance(t *testing.T) {
 		r := &remote{Market: a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})}
 		a.UseVenue(r)
 		return &venuetest.Venue{
-			Agent: a, Books: r.books, Heal: func() { r.down, r.loseReply = false, false },
+			Agent: a, Books: r.books, Heal: func() {
+				r.down = false
+				r.loseReply = false
+			},
 			Move: func(bps int64) {
 				price := fixed.Value(bps) * fixed.One / 100
 				a.Price = agenttest.At(price.String())
@@ -38,7 +41,10 @@ func TestConformance(t *testing.T) {
 				venuetest.Outage:      func(core.Action) { r.down = true },
 
 				venuetest.FailedBalanceRead: func(core.Action) { r.failRead = true },
-				venuetest.HigherFee:         func(core.Action) { r.Config().FeeBpsBuy, r.Config().FeeBpsSell = 20, 20 },
+				venuetest.HigherFee: func(core.Action) {
+					r.Config().FeeBpsBuy = 20
+					r.Config().FeeBpsSell = 20
+				},
 			},
 		}
 	}, map[venuetest.Fault]string{
@@ -71,7 +77,8 @@ func (r *remote) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 		return noReply
 	}
 	status := r.Market.Do(ctx, o)
-	r.Config().PartialBps, r.Config().RejectBps = 0, 0
+	r.Config().PartialBps = 0
+	r.Config().RejectBps = 0
 	if r.loseReply {
 		return noReply
 	}
@@ -95,7 +102,8 @@ func (r *remote) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 func (r *remote) books() venuetest.Books {
 	b := venuetest.Books{Base: r.Held(), Quote: r.Market.Account(context.Background()).Quote}
 	for _, sent := range r.Sent {
-		o, status := venuetest.Order{ID: sent.ID, Side: sent.Side}, r.Market.Query(context.Background(), sent)
+		o := venuetest.Order{ID: sent.ID, Side: sent.Side}
+		status := r.Market.Query(context.Background(), sent)
 		if sent.Trigger > 0 && status.Result == core.Pending {
 			b.Stops++
 		}
@@ -130,7 +138,8 @@ func TestConformanceRejectsBooksThatDiffer(t *testing.T) {
 		"a stop order left": func(b *venuetest.Books) { b.Stops++ },
 		"other cash":        func(b *venuetest.Books) { b.Quote++ },
 	} {
-		books, failed := r.books(), &failures{TB: t}
+		books := r.books()
+		failed := &failures{TB: t}
 		change(&books)
 		a.T = failed
 		if books.Check(a); failed.count == 0 {

@@ -61,15 +61,18 @@ func TestALateOrderIsPendingUntilItsTimeOnTheVenuesClock(t *testing.T) {
 		t.Fatalf("a millisecond too early: %+v", a)
 	}
 	b.now++
-	if a := b.query(o); a.Result != core.Filled || len(a.Fills) != 1 || b.Account(context.Background()).Base != fixed.MustParse("999") {
+	a := b.query(o)
+	if a.Result != core.Filled || len(a.Fills) != 1 || b.Account(context.Background()).Base != fixed.MustParse("999") {
 		t.Fatalf("%+v", a)
 	}
 }
 
 func TestAnOrderThatComesAfterItHasExpiredIsDropped(t *testing.T) {
 	b := newBench(Config{Latency: 250 * time.Millisecond})
-	early, late := b.sell("early"), b.sell("late")
-	early.Expires, late.Expires = b.now+250, b.now+249
+	early := b.sell("early")
+	late := b.sell("late")
+	early.Expires = b.now + 250
+	late.Expires = b.now + 249
 	b.do(early)
 	b.do(late)
 	b.now += 10_000
@@ -104,7 +107,8 @@ func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 			t.Errorf("found %q", rest.Reason)
 		}
 		told.Booked.Qty = part / 2
-		if a := b.query(told); a.Result != core.Ambiguous || !strings.Contains(a.Reason, "fills are only reported whole") {
+		a := b.query(told)
+		if a.Result != core.Ambiguous || !strings.Contains(a.Reason, "fills are only reported whole") {
 			t.Errorf("who says that half of a fill was told: expected no answer, found %+v", a)
 		}
 	}
@@ -115,7 +119,8 @@ func TestAnOrderOfOneUnitHasNoParts(t *testing.T) {
 	b := newBench(c)
 	o := b.sell("id")
 	o.Qty = 1
-	o.Reference, o.Limit = fixed.One, 0
+	o.Reference = fixed.One
+	o.Limit = 0
 	if a := b.do(o); a.Result != core.Filled || a.Fills[0].Qty != 1 {
 		t.Fatalf("%+v", a)
 	}
@@ -249,7 +254,8 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 			Seed: rapid.Int64Range(0, 1<<50).Draw(t, "seed"), Latency: time.Duration(rapid.Int64Range(0, 900).Draw(t, "latency")) * time.Millisecond,
 			PartialBps: share.Draw(t, "partial"), RejectBps: share.Draw(t, "reject"), AmbiguousBps: share.Draw(t, "ambiguous"), FeeBpsSell: 10,
 		}
-		a, b := newBench(c), newBench(c)
+		a := newBench(c)
+		b := newBench(c)
 		var orders []venue.Order
 		for range rapid.IntRange(1, 30).Draw(t, "steps") {
 			step := rapid.Int64Range(0, 1500).Draw(t, "ms")
@@ -258,7 +264,9 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 			if len(orders) == 0 || rapid.Bool().Draw(t, "new") {
 				o := a.sell(fmt.Sprint("order ", len(orders)))
 				orders = append(orders, o)
-				if x, y := a.do(o), b.do(o); !reflect.DeepEqual(x, y) {
+				x := a.do(o)
+				y := b.do(o)
+				if !reflect.DeepEqual(x, y) {
 					t.Fatalf("%s: %+v, then %+v", o.ID, x, y)
 				}
 				continue
@@ -266,11 +274,15 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 			o := rapid.SampledFrom(orders).Draw(t, "of")
 			b.query(rapid.SampledFrom(orders).Draw(t, "in between")) // a question changes nothing
 			b.Account(context.Background())
-			if x, y := a.query(o), b.query(o); !reflect.DeepEqual(x, y) {
+			x := a.query(o)
+			y := b.query(o)
+			if !reflect.DeepEqual(x, y) {
 				t.Fatalf("%s: %+v, then %+v", o.ID, x, y)
 			}
 		}
-		if x, y := a.Account(context.Background()), b.Account(context.Background()); x != y {
+		x := a.Account(context.Background())
+		y := b.Account(context.Background())
+		if x != y {
 			t.Fatalf("%+v, then %+v", x, y)
 		}
 	})
@@ -301,7 +313,8 @@ func TestNothingIsMadeOrLost(t *testing.T) {
 			o := b.sell(fmt.Sprint("order ", n))
 			o.Limit = 0
 			if rapid.Bool().Draw(t, "buy") {
-				o.Side, o.Limit = core.Buy, 2*fixed.One
+				o.Side = core.Buy
+				o.Limit = 2 * fixed.One
 			}
 			o.Qty = fixed.Value(rapid.Int64Range(1, 1<<32).Draw(t, "qty"))
 			orders = append(orders, o)
@@ -324,10 +337,13 @@ func TestNothingIsMadeOrLost(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if want.Quote -= f.Fee; o.Side == core.Buy {
-					want.Base, want.Quote = want.Base+f.Qty, want.Quote-worth
+				want.Quote -= f.Fee
+				if o.Side == core.Buy {
+					want.Base = want.Base + f.Qty
+					want.Quote = want.Quote - worth
 				} else {
-					want.Base, want.Quote = want.Base-f.Qty, want.Quote+worth
+					want.Base = want.Base - f.Qty
+					want.Quote = want.Quote + worth
 				}
 			}
 		}

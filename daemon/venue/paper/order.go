@@ -34,7 +34,10 @@ type order struct {
 const never = math.MaxInt64
 
 // rest lets a stop order wait for a price.
-func (o *order) rest() { o.due, o.known = never, never }
+func (o *order) rest() {
+	o.due = never
+	o.known = never
+}
 
 // resting reports whether o is a stop order that waits for its trigger or, after that, for its limit.
 func (o *order) resting() bool { return o.due == never }

@@ -55,7 +55,8 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			v := paper.New(c.config, val(c.base), val(c.quote))
 			got := v.Do(context.Background(), venue.Order{ID: "id", Action: c.action})
-			if want := (venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{c.fill}, Gas: c.config.Gas}); !reflect.DeepEqual(got, want) {
+			want := venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{c.fill}, Gas: c.config.Gas}
+			if !reflect.DeepEqual(got, want) {
 				t.Fatalf("expected %+v\nfound    %+v", want, got)
 			}
 			if left := v.Account(context.Background()); left != c.left {
@@ -67,8 +68,10 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 
 func TestABurnTakesTheAmountAndGas(t *testing.T) {
 	v := paper.New(costs, 0, val("10"))
-	if got, want := v.Do(context.Background(), venue.Order{ID: "id", Action: burn("9.5")}), (venue.OrderStatus{Result: core.Filled,
-		Gas: val("0.5")}); !reflect.DeepEqual(got, want) {
+	got := v.Do(context.Background(), venue.Order{ID: "id", Action: burn("9.5")})
+	want := (venue.OrderStatus{Result: core.Filled,
+		Gas: val("0.5")})
+	if !reflect.DeepEqual(got, want) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
 	if left := v.Account(context.Background()); left != (core.Account{}) {
@@ -102,10 +105,13 @@ func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
 			if got.Result != core.Rejected || !strings.Contains(got.Reason, c.reason) || got.Fills != nil || got.Gas != 0 {
 				t.Fatalf("expected a refusal for %q, found %+v", c.reason, got)
 			}
-			if left, want := v.Account(context.Background()), (core.Account{Base: val("5"), Quote: val("1000")}); left != want {
+			left := v.Account(context.Background())
+			want := (core.Account{Base: val("5"), Quote: val("1000")})
+			if left != want {
 				t.Fatalf("expected %+v, found %+v", want, left)
 			}
-			if again := v.Query(context.Background(), venue.Order{ID: "id"}); again.Result != core.Rejected || again.Reason != got.Reason {
+			again := v.Query(context.Background(), venue.Order{ID: "id"})
+			if again.Result != core.Rejected || again.Reason != got.Reason {
 				t.Fatalf("expected the query to say the same, found %+v", again)
 			}
 		})
@@ -130,7 +136,8 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 			t.Errorf("%s: expected what was said first, %+v, found %+v", name, first, got)
 		}
 	}
-	if got := v.Query(ctx, venue.Order{ID: "id", Booked: told}); !reflect.DeepEqual(got, venue.OrderStatus{Result: core.Filled}) {
+	got := v.Query(ctx, venue.Order{ID: "id", Booked: told})
+	if !reflect.DeepEqual(got, venue.OrderStatus{Result: core.Filled}) {
 		t.Errorf("expected nothing beyond what was told, found %+v", got)
 	}
 	for _, a := range []core.Action{sell("1", "100", "100"), buy("2", "100", "100"), burn("1")} {

@@ -41,8 +41,12 @@ func (c *Config) scenario(id string) scenario {
 	hit := func(bps int64) bool { return int64(draw(fixed.BpsScale)) < bps }
 
 	f := scenario{part: fixed.BpsScale, rejected: hit(c.RejectBps)}
-	if partial, part, follows := hit(c.PartialBps), 1+int64(draw(fixed.BpsScale-1)), draw(2) == 0; partial {
-		f.part, f.follows = part, follows
+	partial := hit(c.PartialBps)
+	part := 1 + int64(draw(fixed.BpsScale-1))
+	follows := draw(2) == 0
+	if partial {
+		f.part = part
+		f.follows = follows
 	}
 	f.ambiguous = hit(c.AmbiguousBps)
 	delay := time.Duration(draw(uint64(max(4*c.Latency, minAmbiguity).Milliseconds()))) * time.Millisecond
@@ -51,7 +55,8 @@ func (c *Config) scenario(id string) scenario {
 	case kind == 0:
 		f.silent = delay
 	case kind == 1:
-		f.lost, f.silent = true, delay
+		f.lost = true
+		f.silent = delay
 	default:
 		f.late = delay
 	}

@@ -41,15 +41,19 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 		return
 	}
 	now := v.advance()
-	v.bid, v.ask = bid, ask
+	v.bid = bid
+	v.ask = ask
 	for _, o := range v.live {
 		switch {
 		case !o.resting():
 		case !o.triggered && bid <= o.Trigger:
-			o.triggered, o.Reference = true, bid
+			o.triggered = true
+			o.Reference = bid
 			v.schedule(o, now, now)
 		case o.triggered && bid >= o.Limit:
-			o.Reference, o.due, o.known = o.Limit, now, now
+			o.Reference = o.Limit
+			o.due = now
+			o.known = now
 		}
 	}
 	v.advance()
@@ -60,9 +64,12 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 func (v *Venue) Restore(o venue.Order) {
 	known := &order{Order: o, scenario: scenario{part: fixed.BpsScale}, result: core.Pending, due: never, known: never}
 	if o.Booked.Qty > 0 {
-		known.fills, known.filled = []core.Fill{{Qty: o.Booked.Qty}}, o.Booked.Qty // never reported again
+		// Never reported again.
+		known.fills = []core.Fill{{Qty: o.Booked.Qty}}
+		known.filled = o.Booked.Qty
 	}
-	v.orders[o.ID], v.live = known, append(v.live, known)
+	v.orders[o.ID] = known
+	v.live = append(v.live, known)
 	v.forget(o.ID)
 }
 

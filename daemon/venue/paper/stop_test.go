@@ -30,7 +30,8 @@ func TestStopRestsAndThenFillsAtItsLimitOrBetter(t *testing.T) {
 		"94": {Qty: val("10"), Price: val("94"), Fee: val("1.88")},
 		"80": {Qty: val("10"), Price: val("94"), Fee: val("1.88")},
 	} {
-		now, c := time.UnixMilli(0), costs
+		now := time.UnixMilli(0)
+		c := costs
 		c.Now = func() time.Time { return now }
 		v := paper.New(c, val("10"), val("1"))
 		expectStatus(t, "placing", v.Do(t.Context(), stop), core.Pending)
@@ -88,7 +89,9 @@ func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
 	o := stop
 	o.Booked.Qty = val("4")
 	v.Restore(o)
-	if got, want := v.Query(t.Context(), o), (venue.OrderStatus{Result: core.Pending}); !reflect.DeepEqual(got, want) {
+	got := v.Query(t.Context(), o)
+	want := (venue.OrderStatus{Result: core.Pending})
+	if !reflect.DeepEqual(got, want) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
 	v.SetPrice(val("94.5"), val("94.5"))

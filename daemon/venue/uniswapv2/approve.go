@@ -122,7 +122,8 @@ func (v *Venue) await(ctx context.Context, hash common.Hash) error {
 	for {
 		var head *evm.Head
 		var r *receipt
-		if err := v.client.Do(ctx, receiptCall(hash, &r), evm.HeadCall(evm.Latest, &head)); err == nil && r != nil && head != nil {
+		err := v.client.Do(ctx, receiptCall(hash, &r), evm.HeadCall(evm.Latest, &head))
+		if err == nil && r != nil && head != nil {
 			if final, ok := v.final(head); ok && uint64(r.BlockNumber) <= final {
 				if r.Status != 1 {
 					return errors.New("reverted")

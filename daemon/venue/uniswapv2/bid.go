@@ -30,7 +30,8 @@ func (v *Venue) Bid(ctx context.Context, qty fixed.Value) (fixed.Value, error) {
 // bid returns the average price of selling qty into a pool. Like an order's limit, it is the price
 // before the fee: the quote reserve, divided by the base reserve plus the input net of the fee.
 func (m *market) bid(reserve0, reserve1 *big.Int, qty fixed.Value, feeBps int64) (fixed.Value, error) {
-	base, quote := reserve0, reserve1
+	base := reserve0
+	quote := reserve1
 	if m.base.Cmp(m.quote) > 0 { // a pair sorts its tokens by address
 		base, quote = quote, base
 	}

@@ -11,7 +11,8 @@ import (
 )
 
 func TestTheBidIsTheAveragePriceOfTheSwap(t *testing.T) {
-	base, quote := new(big.Int).Mul(big.NewInt(901), evm.Pow10(18)), big.NewInt(2_000_000e6)
+	base := new(big.Int).Mul(big.NewInt(901), evm.Pow10(18))
+	quote := big.NewInt(2_000_000e6)
 	first := market{base: common.Address{1}, quote: common.Address{2}, baseDecimals: 18, quoteDecimals: 6}
 	second := first
 	second.base = common.Address{3}

@@ -67,7 +67,8 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *orderTx) error
 		account           = v.market.account
 	)
 	balance := evm.ContractCall(m.spends, evm.BalanceOf, account)
-	baseAllowed, quoteAllowed := v.allowanceCall(v.market.base), v.allowanceCall(v.market.quote)
+	baseAllowed := v.allowanceCall(v.market.base)
+	quoteAllowed := v.allowanceCall(v.market.quote)
 	estimate := v.estimateCall(*m.tx.To(), m.tx.Data(), &gas)
 	others := []*evm.Call{
 		evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce), transactionCall(m, &held),
@@ -124,11 +125,13 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 		return err
 	}
 	// A correction must not outlast the error that it corrects, or the order could outlive the Lease.
-	if ahead := time.Duration(m.ahead) * time.Second; m.deadline != 0 && ahead > 0 && v.age(head)+ahead > 2*v.blockTime {
+	ahead := time.Duration(m.ahead) * time.Second
+	if m.deadline != 0 && ahead > 0 && v.age(head)+ahead > 2*v.blockTime {
 		return fmt.Errorf("expected the chain %v ahead of our clock, as in the ticket, found %v: the clock was set, or blocks are late",
 			ahead, -v.age(head).Round(time.Second))
 	}
-	if next := uint64(head.Time) + uint64((v.blockTime+time.Second-1)/time.Second); m.deadline != 0 && m.deadline < next {
+	next := uint64(head.Time) + uint64((v.blockTime+time.Second-1)/time.Second)
+	if m.deadline != 0 && m.deadline < next {
 		return fmt.Errorf("expected a deadline no earlier than the next block's time, %d, found %d", next, m.deadline)
 	}
 	if m.price.Cmp(head.BaseFee.ToInt()) < 0 {
@@ -142,7 +145,8 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 // router too small an allowance. A buy also needs the gas of its exit, at maxGasPrice: gas may cost
 // that much when the exit is submitted.
 func enough(o *venue.Order, m *orderTx, maxGasPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read) error {
-	gas, what := new(big.Int).Mul(new(big.Int).SetUint64(m.gas), m.price), ""
+	gas := new(big.Int).Mul(new(big.Int).SetUint64(m.gas), m.price)
+	what := ""
 	if o.Side == core.Buy {
 		gas.Add(gas, new(big.Int).Mul(new(big.Int).SetUint64(m.gas+fallbackGas), maxGasPrice))
 		what = ", its exit's included"
@@ -205,7 +209,8 @@ func (v *Venue) allowed(o *venue.Order, m *orderTx) error {
 	}
 	t := v.transaction()
 	if o.Side == core.Burn {
-		t.Router, t.BurnTo = "", v.market.quote.Hex()
+		t.Router = ""
+		t.BurnTo = v.market.quote.Hex()
 		if v.market.burnTo != nil {
 			t.BurnTo = v.market.burnTo.Hex()
 		}
@@ -260,7 +265,8 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *orderTx) venue.Orde
 		v.remember(m)
 		return venue.OrderStatus{Result: core.Pending, Reason: "sent as " + m.tx.Hash().Hex()}
 	}
-	result, reason := core.Ambiguous, err.Error()
+	result := core.Ambiguous
+	reason := err.Error()
 	switch evm.KindOf(err) {
 	case evm.NotSent, evm.HTTPError:
 		result = core.Rejected

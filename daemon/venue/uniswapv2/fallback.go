@@ -32,10 +32,13 @@ func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	// Reuse the nonce of a transaction that is not known to be mined, so that at most one of the
 	// two executes.
 	next.nonce = max(next.nonce, v.next)
-	next.tip, next.price = raised(t.tip), v.maxGasPrice()
+	next.tip = raised(t.tip)
+	next.price = v.maxGasPrice()
 	next.tip = smaller(next.tip, next.price)
 	next.gas = v.need + fallbackGas
-	next.feeBuy, next.feeSell, next.venue = v.config.FeeBpsBuy, v.config.FeeBpsSell, v.market.fingerprint()
+	next.feeBuy = v.config.FeeBpsBuy
+	next.feeSell = v.config.FeeBpsSell
+	next.venue = v.market.fingerprint()
 	return next.String()
 }
 

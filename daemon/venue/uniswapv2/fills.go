@@ -79,11 +79,16 @@ func (r *receipt) gained(token, account common.Address) *big.Int {
 // rounded in our favor, so that it is beyond the limit only if the swap was. The fee is the
 // remainder.
 func (m *market) fill(o *venue.Order, tx *orderTx, r *receipt) (core.Fill, error) {
-	base, quote := r.gained(m.base, m.account), r.gained(m.quote, m.account)
-	fee, paid, got := tx.feeBuy, new(big.Int).Neg(quote), base
+	base := r.gained(m.base, m.account)
+	quote := r.gained(m.quote, m.account)
+	fee := tx.feeBuy
+	paid := new(big.Int).Neg(quote)
+	got := base
 	rounding := fixed.Floor // of the price
 	if o.Side == core.Sell {
-		fee, paid, got = tx.feeSell, new(big.Int).Neg(base), quote
+		fee = tx.feeSell
+		paid = new(big.Int).Neg(base)
+		got = quote
 		rounding = fixed.Ceil
 	}
 	if paid.Sign() <= 0 || got.Sign() <= 0 {
@@ -93,18 +98,22 @@ func (m *market) fill(o *venue.Order, tx *orderTx, r *receipt) (core.Fill, error
 	var f core.Fill
 	var err error
 	if o.Side == core.Buy {
-		if f.Price, err = m.price(paid, got, bpsScale-fee, bpsScale, rounding); err != nil {
+		f.Price, err = m.price(paid, got, bpsScale-fee, bpsScale, rounding)
+		if err != nil {
 			return f, err
 		}
-		if f.Qty, err = evm.FromUnits(got, m.baseDecimals, fixed.Floor); err != nil {
+		f.Qty, err = evm.FromUnits(got, m.baseDecimals, fixed.Floor)
+		if err != nil {
 			return f, err
 		}
 		return m.charge(f, paid, fixed.Ceil)
 	}
-	if f.Price, err = m.price(got, paid, bpsScale, bpsScale-fee, rounding); err != nil {
+	f.Price, err = m.price(got, paid, bpsScale, bpsScale-fee, rounding)
+	if err != nil {
 		return f, err
 	}
-	if f.Qty, err = evm.FromUnits(paid, m.baseDecimals, fixed.Ceil); err != nil {
+	f.Qty, err = evm.FromUnits(paid, m.baseDecimals, fixed.Ceil)
+	if err != nil {
 		return f, err
 	}
 	return m.charge(f, got, fixed.Floor)

@@ -42,7 +42,8 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store, password := write("store", string(encrypted)+"\n"), write("password", "correct horse\n")
+	store := write("store", string(encrypted)+"\n")
+	password := write("password", "correct horse\n")
 	for _, c := range []struct {
 		name           string
 		file, password credential.File

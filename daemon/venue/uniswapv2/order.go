@@ -114,7 +114,8 @@ func (m *market) burn(o *venue.Order, out *orderTx) (to common.Address, data []b
 	if err != nil {
 		return to, nil, err
 	}
-	out.spends, out.maxIn = m.quote, amount
+	out.spends = m.quote
+	out.maxIn = amount
 	if m.burnTo == nil {
 		return m.quote, burnMethod.Pack(amount), nil
 	}
@@ -124,7 +125,8 @@ func (m *market) burn(o *venue.Order, out *orderTx) (to common.Address, data []b
 const bpsScale = 10_000
 
 func (m *market) swap(o *venue.Order, out *orderTx) (to common.Address, data []byte, err error) {
-	if out.deadline = uint64(max(o.Expires, 0)) / 1000; out.deadline == 0 {
+	out.deadline = uint64(max(o.Expires, 0)) / 1000
+	if out.deadline == 0 {
 		return to, nil, errors.New("expected an order with a deadline, found none")
 	}
 	out.deadline += out.ahead
@@ -143,14 +145,18 @@ func (m *market) swap(o *venue.Order, out *orderTx) (to common.Address, data []b
 	switch o.Side {
 	case core.Sell:
 		least := larger(m.worth(qty, o.Limit, bpsScale-out.feeSell, bpsScale, fixed.Ceil), big.NewInt(1))
-		out.spends, out.maxIn, out.minOut = m.base, qty, least
+		out.spends = m.base
+		out.maxIn = qty
+		out.minOut = least
 		data = sellMethod.Pack(qty, least, []common.Address{m.base, m.quote}, m.account, deadline)
 	case core.Buy:
 		most := m.worth(qty, o.Limit, bpsScale, bpsScale-out.feeBuy, fixed.Floor)
 		if most.Sign() == 0 {
 			return to, nil, fmt.Errorf("expected a limit above 0, found %s", o.Limit)
 		}
-		out.spends, out.maxIn, out.minOut = m.quote, most, qty
+		out.spends = m.quote
+		out.maxIn = most
+		out.minOut = qty
 		data = buyMethod.Pack(qty, most, []common.Address{m.quote, m.base}, m.account, deadline)
 	case core.Burn:
 		fallthrough

@@ -55,7 +55,8 @@ func order(m *market, side core.Side, qty, limit string) *venue.Order {
 func TestATicketIsReadAsItWasWrittenAndNothingElseIs(t *testing.T) {
 	m := testMarket(18, 6)
 	text := testTicket(m).String()
-	if got, err := parseTicket(text); err != nil || got.String() != text || got.nonce != 7 || got.price.Int64() != 30_000_000_000 ||
+	got, err := parseTicket(text)
+	if err != nil || got.String() != text || got.nonce != 7 || got.price.Int64() != 30_000_000_000 ||
 		got.feeSell != 30 {
 		t.Fatalf("found %+v %v", got, err)
 	}
@@ -144,15 +145,18 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 				t.Fatal(err)
 			}
 			args := arguments(t, made.tx.Data(), "uint256", "uint256", "address[]", "address", "uint256")
-			path, selector := []common.Address{m.base, m.quote}, "38ed1739"
+			path := []common.Address{m.base, m.quote}
+			selector := "38ed1739"
 			if c.side == core.Buy {
-				path, selector = []common.Address{m.quote, m.base}, "8803dbee"
+				path = []common.Address{m.quote, m.base}
+				selector = "8803dbee"
 			}
 			if args[0].(*big.Int).Cmp(whole(c.first)) != 0 || args[1].(*big.Int).Cmp(whole(c.second)) != 0 || args[3] != m.account ||
 				args[4].(*big.Int).Int64() != 1_700_000_000 || hex.EncodeToString(made.tx.Data()[:4]) != selector {
 				t.Fatalf("found %x %v", made.tx.Data()[:4], args)
 			}
-			if got := args[2].([]common.Address); len(got) != 2 || got[0] != path[0] || got[1] != path[1] || made.spends != path[0] {
+			got := args[2].([]common.Address)
+			if len(got) != 2 || got[0] != path[0] || got[1] != path[1] || made.spends != path[0] {
 				t.Fatalf("found path %v, spends %s", got, made.spends)
 			}
 			if made.maxIn.Cmp(whole(c.wantSpends)) != 0 || made.minOut.Cmp(whole(c.wantGets)) != 0 || made.deadline != 1_700_000_000 {
@@ -230,15 +234,24 @@ func TestWhatCannotBeATransactionWasNeverOne(t *testing.T) {
 		change func(*venue.Order)
 		want   error
 	}{
-		"no ticket":                      {func(o *venue.Order) { o.ResendToken = "" }, errImpossible},
-		"no deadline":                    {func(o *venue.Order) { o.Expires = 0 }, errImpossible},
-		"a buy of what there is none of": {func(o *venue.Order) { o.Side, o.Qty = core.Buy, val("1.0000001") }, errImpossible},
-		"a sell of less than a unit":     {func(o *venue.Order) { o.Qty = val("0.0000009") }, errImpossible},
-		"a buy for nothing":              {func(o *venue.Order) { o.Side, o.Limit = core.Buy, 0 }, errImpossible},
-		"a burn of less than a unit":     {func(o *venue.Order) { o.Side, o.Qty = core.Burn, val("0.0000009") }, errImpossible},
-		"less than nothing":              {func(o *venue.Order) { o.Qty = -1 }, errImpossible},
-		"a side that is none":            {func(o *venue.Order) { o.Side = "short" }, errImpossible},
-		"another venue's ticket":         {func(o *venue.Order) { o.ResendToken = "lot=3" }, errOtherSettings},
+		"no ticket":   {func(o *venue.Order) { o.ResendToken = "" }, errImpossible},
+		"no deadline": {func(o *venue.Order) { o.Expires = 0 }, errImpossible},
+		"a buy of what there is none of": {func(o *venue.Order) {
+			o.Side = core.Buy
+			o.Qty = val("1.0000001")
+		}, errImpossible},
+		"a sell of less than a unit": {func(o *venue.Order) { o.Qty = val("0.0000009") }, errImpossible},
+		"a buy for nothing": {func(o *venue.Order) {
+			o.Side = core.Buy
+			o.Limit = 0
+		}, errImpossible},
+		"a burn of less than a unit": {func(o *venue.Order) {
+			o.Side = core.Burn
+			o.Qty = val("0.0000009")
+		}, errImpossible},
+		"less than nothing":      {func(o *venue.Order) { o.Qty = -1 }, errImpossible},
+		"a side that is none":    {func(o *venue.Order) { o.Side = "short" }, errImpossible},
+		"another venue's ticket": {func(o *venue.Order) { o.ResendToken = "lot=3" }, errOtherSettings},
 		"other settings": {func(o *venue.Order) {
 			o.ResendToken = testTicket(testMarket(6, 18)).String()
 		}, errOtherSettings},
@@ -333,10 +346,12 @@ func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 		}
 		share := rapid.Int64Range(0, 1_000_000).Draw(t, "share")
 		quote := new(big.Int).Quo(new(big.Int).Mul(bound, big.NewInt(share)), big.NewInt(1_000_000))
-		base, rounding := made.minOut, fixed.Ceil
+		base := made.minOut
+		rounding := fixed.Ceil
 		if o.Side == core.Sell {
 			quote.Add(quote, bound)
-			base, rounding = made.maxIn, fixed.Floor
+			base = made.maxIn
+			rounding = fixed.Floor
 		} else {
 			quote = larger(quote, big.NewInt(1))
 		}

@@ -117,7 +117,8 @@ func (v *Venue) mined(ctx context.Context, o *venue.Order, m *orderTx, r *receip
 	}
 	a := venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{f}, Gas: gas}
 	if f.Qty < o.Qty {
-		a.Result, a.Reason = core.Partial, "the remainder is below the token's precision, or the token charges a transfer fee"
+		a.Result = core.Partial
+		a.Reason = "the remainder is below the token's precision, or the token charges a transfer fee"
 	}
 	return a
 }
@@ -160,7 +161,8 @@ func (v *Venue) gas(ctx context.Context, o *venue.Order, r *receipt) (fixed.Valu
 
 // spot is the pool's price, rounded up.
 func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
-	token0, reserves := evm.ContractCall(*v.pair, evm.Token0), evm.ContractCall(*v.pair, evm.GetReserves)
+	token0 := evm.ContractCall(*v.pair, evm.Token0)
+	reserves := evm.ContractCall(*v.pair, evm.GetReserves)
 	if err := v.client.Do(ctx, &token0.Call, &reserves.Call); err != nil {
 		return 0, err
 	}
@@ -172,7 +174,8 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 	if err != nil {
 		return 0, err
 	}
-	base, quote := values[0].(*big.Int), values[1].(*big.Int)
+	base := values[0].(*big.Int)
+	quote := values[1].(*big.Int)
 	if first != v.market.base {
 		base, quote = quote, base
 	}
@@ -236,7 +239,8 @@ func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *orderTx, final ui
 		v.next = max(v.next, m.nonce+1)
 		a.Reason = fmt.Sprintf("another transaction used its nonce %d", m.nonce)
 		var ours bool
-		if a.Gas, ours, err = v.gasOfOthers(ctx, o, m); err != nil {
+		a.Gas, ours, err = v.gasOfOthers(ctx, o, m)
+		if err != nil {
 			return pending("%v", err)
 		}
 		a.Replay = !ours

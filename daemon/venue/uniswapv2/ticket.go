@@ -70,7 +70,8 @@ func fees(baseFee, suggestedTip, maxGasPrice *big.Int, replaced *ticket) (tip, p
 	price = new(big.Int).Mul(baseFee, big.NewInt(baseFeeFactor))
 	price.Add(price, tip)
 	if replaced != nil {
-		tip, price = larger(tip, raised(replaced.tip)), larger(price, raised(replaced.price))
+		tip = larger(tip, raised(replaced.tip))
+		price = larger(price, raised(replaced.price))
 	}
 	price = smaller(price, maxGasPrice)
 	return smaller(tip, price), price

@@ -44,7 +44,8 @@ func Image(architecture string, files ...File) (v1.Image, error) {
 		return nil, err
 	}
 	config := base.DeepCopy()
-	config.OS, config.Architecture = "linux", architecture
+	config.OS = "linux"
+	config.Architecture = architecture
 	config.Config.Entrypoint = []string{files[0].To}
 	config.Config.User = user
 	return mutate.ConfigFile(img, config)

@@ -20,9 +20,11 @@ func main() {
 	log.SetFlags(0)
 	log.SetPrefix("programs: ")
 	ctrllog.SetLogger(logr.Discard())
-	sets, names := map[string]*programs.Set{}, []string{}
+	sets := map[string]*programs.Set{}
+	names := []string{}
 	for _, set := range programs.All {
-		sets[set.Name()], names = set, append(names, set.Name())
+		sets[set.Name()] = set
+		names = append(names, set.Name())
 	}
 	for _, name := range os.Args[1:] {
 		if sets[name] == nil {

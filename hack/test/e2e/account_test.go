@@ -33,11 +33,14 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 	}
 	account := func(when string, ether, bitcoin fixed.Value, stops int) {
 		t.Helper()
-		if e, b := eth.Balance("XETH")-coins, eth.Balance("XXBT")-coins; e != ether*fixed.One || b != bitcoin*fixed.One || len(eth.Stops()) != stops {
+		e := eth.Balance("XETH") - coins
+		b := eth.Balance("XXBT") - coins
+		if e != ether*fixed.One || b != bitcoin*fixed.One || len(eth.Stops()) != stops {
 			t.Fatalf("%s: expected %d ETH, %d BTC and %d stops, found %s, %s and %+v", when, ether, bitcoin, stops, e, b, eth.Stops())
 		}
 	}
-	ethEpoch, btcEpoch := protected("eth", 0), protected("btc", 0)
+	ethEpoch := protected("eth", 0)
+	btcEpoch := protected("btc", 0)
 	account("at the start", 2, 2, 2)
 
 	d.awaitBudget("eth", false)
@@ -63,7 +66,9 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 	btc.sell.Store(true)
 	d.await("btc", "the last sale", holds("0"))
 	account("at the end", 0, 0, 0)
-	if e, b := d.buys("eth"), d.buys("btc"); len(e) != 1 || len(b) != 2 {
+	e := d.buys("eth")
+	b := d.buys("btc")
+	if len(e) != 1 || len(b) != 2 {
 		t.Errorf("expected one buy of ETH and two of BTC, found %+v and %+v", e, b)
 	}
 	for _, call := range append(eth.Log(), btc.Log()...) {

@@ -59,7 +59,8 @@ func (d *desk) open(name, pair string, edits ...func(*krakentest.Options)) *mark
 	for _, edit := range edits {
 		edit(&options)
 	}
-	d.markets[name], d.pairs[name] = serveMarket(d.T, options), pair
+	d.markets[name] = serveMarket(d.T, options)
+	d.pairs[name] = pair
 	kubectl(d.T, "-n", d.namespace, "create", "secret", "generic", name, "--from-literal=api-key="+options.Key,
 		"--from-literal=private-key=c2VjcmV0", "--from-literal=allowed-hosts="+hostIP)
 	return d.markets[name]

@@ -32,7 +32,8 @@ var given = map[string]string{
 // TestTheCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.
 func TestTheCommandsOfThePagesWorkOnACluster(t *testing.T) {
 	t.Parallel()
-	pages, repository := docs.Pages(t, root), docs.Repository(t, root)
+	pages := docs.Pages(t, root)
+	repository := docs.Repository(t, root)
 	for _, p := range pages {
 		if !p.HasCommands(true) {
 			continue

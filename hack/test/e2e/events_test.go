@@ -106,7 +106,8 @@ func (d *desk) evict(name string) error {
 func TestADrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
 	d := openDesk(t, "drained")
 	all := d.hold("stop", "sole")
-	stop, sole := all[0], all[1]
+	stop := all[0]
+	sole := all[1]
 	d.awaitBudget(stop.name, false)
 	d.awaitBudget(sole.name, true)
 	uncordon := func() { kubectl(t, "uncordon", stop.before.Status.Daemon.Node, sole.before.Status.Daemon.Node) }
@@ -139,7 +140,9 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "routine")
 	all := d.hold("token-stop", "token-sole", "edit-stop", "edit-sole", "gone-stop", "gone-sole")
-	losesToken, edited, deleted := all[0:2], all[2:4], all[4:6]
+	losesToken := all[0:2]
+	edited := all[2:4]
+	deleted := all[4:6]
 	do := func(args ...string) { kubectl(t, append([]string{"-n", d.namespace}, args...)...) }
 	setImage := func(image string) {
 		for _, h := range edited {

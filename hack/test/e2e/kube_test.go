@@ -45,7 +45,8 @@ func tryKubectl(stdin string, args ...string) (string, error) {
 	c := exec.Command("kubectl", args...)
 	c.Stdin = strings.NewReader(stdin)
 	var stdout, stderr bytes.Buffer
-	c.Stdout, c.Stderr = &stdout, &stderr
+	c.Stdout = &stdout
+	c.Stderr = &stderr
 	if err := c.Run(); err != nil {
 		return stdout.String(), fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, stderr.String())
 	}

@@ -114,7 +114,10 @@ func (m *market) edits(who string) []string {
 // its owner.
 func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 	t.Parallel()
-	const name, coins = "word", 5 * fixed.One
+	const (
+		name  = "word"
+		coins = 5 * fixed.One
+	)
 	m := openMarket(t, coins)
 	apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: %s, namespace: %s},
 		stringData: {api-key: key, private-key: c2VjcmV0, allowed-hosts: %s}}`, name, namespace, hostIP))
@@ -144,7 +147,8 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 		c := condition(td, v1alpha1.ConditionReconciling)
 		return c.Status == metav1.ConditionTrue && strings.Contains(c.Message, "the live position is sold")
 	})
-	if now := pod(t, name); now == nil || now.UID != live.UID || now.DeletionTimestamp != nil || m.Balance("XETH") != coins+2*fixed.One {
+	now := pod(t, name)
+	if now == nil || now.UID != live.UID || now.DeletionTimestamp != nil || m.Balance("XETH") != coins+2*fixed.One {
 		t.Fatalf("expected the live pod to guard its position, found %+v", now)
 	}
 	m.sell.Store(true)

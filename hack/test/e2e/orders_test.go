@@ -19,7 +19,10 @@ import (
 // a read-only root and no privileges.
 func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 	t.Parallel()
-	const name, why = "ordered", "the desk is closed"
+	const (
+		name = "ordered"
+		why  = "the desk is closed"
+	)
 	create(t, name)
 	td, _ := eventually(t, name, 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 5 })
 	order := func(args ...string) string {

@@ -19,7 +19,10 @@ import (
 // and then a correct kernel of the user's own.
 func TestAWrongKernelNeverTradesLive(t *testing.T) {
 	t.Parallel()
-	const name, stay = "proof", "ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'"
+	const (
+		name = "proof"
+		stay = "ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'"
+	)
 	good := specs.Bundled()["v35_long_hold.tau"]
 	if !strings.Contains(good, stay) {
 		t.Fatalf("expected %q in the kernel, found none", stay)

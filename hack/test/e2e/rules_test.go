@@ -21,7 +21,10 @@ import (
 // bundled spec: see hack/test/e2e/run.
 func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	t.Parallel()
-	const ns, name = "rules", "eth"
+	const (
+		ns   = "rules"
+		name = "eth"
+	)
 	d := openDesk(t, ns)
 	release := func(command string, args ...string) {
 		t.Helper()
@@ -30,7 +33,8 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	release("upgrade", "charts/taudaemon", "--install", "--set", "watchNamespaces={"+ns+"},crds.install=false")
 	t.Cleanup(func() { release("uninstall") })
 	all := d.hold(name, "sole")
-	m, sole := all[0].market, all[1]
+	m := all[0].market
+	sole := all[1]
 
 	// A peak above the capital, and then a loss that is within every limit.
 	protectedAt := func(value string, after int64) v1alpha1.TauDaemon {
@@ -44,7 +48,8 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	protectedAt("202", 0)
 	m.setPrice(99)
 	before := protectedAt("198", 0)
-	folder, orders := d.ledger(name), m.Orders()
+	folder := d.ledger(name)
+	orders := m.Orders()
 	_, want := bootsAndBooks(t, folder)
 	if len(orders) != 2 || len(m.Stops()) != 1 || want.Peak <= want.Capital || !strings.HasPrefix(before.Status.Position.PnL, "-") {
 		t.Fatalf("expected a buy, its stop, a peak above the capital and a loss, found %+v and %+v", orders, want)

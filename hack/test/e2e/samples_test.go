@@ -359,7 +359,9 @@ func openInternet(t *testing.T) *internet {
 // Secret of the story.
 func (i *internet) account(s story, secret, asset string) *krakentest.Server {
 	s.Helper()
-	key, base, quote := s.namespace+"-"+secret, "X"+asset, "ZUSD"
+	key := s.namespace + "-" + secret
+	base := "X" + asset
+	quote := "ZUSD"
 	account := krakentest.New(krakentest.Options{Key: key, Secret: "c2VjcmV0", Pair: base + quote, Base: base, Quote: quote,
 		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{quote: 100_000 * fixed.One}})
 	i.accounts.Store(key, account)
@@ -371,7 +373,8 @@ func (i *internet) account(s story, secret, asset string) *krakentest.Server {
 
 // ServeHTTP answers as Bitstamp, Coinbase or Kraken.
 func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	now, pair := time.Now(), r.URL.Query().Get("pair")
+	now := time.Now()
+	pair := r.URL.Query().Get("pair")
 	switch {
 	case r.Host == "www.bitstamp.net":
 		_, _ = fmt.Fprintf(w, `{"bid":"%d","ask":"%[1]d","timestamp":"%d"}`, price, now.Unix())

@@ -59,7 +59,8 @@ func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 		return strings.Contains(out, "No space left on device")
 	}, nil)
 	after, _ := eventually(t, name, time.Minute, "more ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > down.Status.Tick+4 })
-	if p := pod(t, name); p.UID != daemon.UID || p.Status.ContainerStatuses[0].RestartCount != 0 || epoch(after) != epoch(down) {
+	p := pod(t, name)
+	if p.UID != daemon.UID || p.Status.ContainerStatuses[0].RestartCount != 0 || epoch(after) != epoch(down) {
 		t.Errorf("expected the same daemon, never restarted, found pod %s: %+v", p.UID, p.Status.ContainerStatuses)
 	}
 	var last, longest int64

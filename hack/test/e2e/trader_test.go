@@ -75,7 +75,8 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 				if rec.Kind != ledger.KindTick || rec.UnixMilli < since {
 					continue
 				}
-				if tick := body[core.Tick](t, rec); tick.Position == 0 && tick.Facts.Risk.Reason == reason.MaxDailyLoss {
+				tick := body[core.Tick](t, rec)
+				if tick.Position == 0 && tick.Facts.Risk.Reason == reason.MaxDailyLoss {
 					ticks++
 				}
 			}
@@ -143,7 +144,9 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 		t.Helper()
 		from := d.await("eth", after, reached).Status.Tick
 		d.await("eth", "more ticks after "+after, func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > from+3 })
-		if held, buys := m.Balance("XETH"), d.buys("eth"); held != coins || len(buys) != 1 {
+		held := m.Balance("XETH")
+		buys := d.buys("eth")
+		if held != coins || len(buys) != 1 {
 			t.Fatalf("after %s: expected %s coins and one buy, found %s and %+v", after, coins, held, buys)
 		}
 	}

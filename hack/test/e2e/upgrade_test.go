@@ -82,7 +82,10 @@ func TestUpgrades(t *testing.T) {
 // buy.
 func aFleetIsUpgradedWithoutASale(t *testing.T) {
 	t.Parallel()
-	const ns, atOnce = "upgrade", 3
+	const (
+		ns     = "upgrade"
+		atOnce = 3
+	)
 	m := openMarket(t, 0)
 	upgrade := func(values string, flags ...string) {
 		t.Helper()
@@ -102,7 +105,8 @@ func aFleetIsUpgradedWithoutASale(t *testing.T) {
 		return strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml"))
 	}
 	for i := range 3 {
-		holders, idle = append(holders, fmt.Sprintf("holds-%d", i)), append(idle, fmt.Sprintf("idle-%d", i))
+		holders = append(holders, fmt.Sprintf("holds-%d", i))
+		idle = append(idle, fmt.Sprintf("idle-%d", i))
 		apply(t, manifest(holders[i], "holds")+"---\n"+manifest(idle[i], "idle"))
 	}
 	everyone := append(append([]string{}, holders...), idle...)

@@ -41,7 +41,8 @@ func (s *script) addApproval(r *rand.Rand) {
 func (o *approver) see(r *core.BuyRequest) {
 	o.waiting = r
 	if r != nil && (o.asked == nil || o.asked.ID != r.ID) {
-		o.asked, o.askedAt = r, time.Now()
+		o.asked = r
+		o.askedAt = time.Now()
 	}
 }
 
@@ -51,7 +52,8 @@ func (w *world) approveIfAsked() {
 	if o.waiting == nil || slices.Contains(o.approvals, o.waiting.ID) || w.during(ownerAway) {
 		return
 	}
-	o.approvals, o.unspent = append(o.approvals, o.waiting.ID), o.waiting.ID
+	o.approvals = append(o.approvals, o.waiting.ID)
+	o.unspent = o.waiting.ID
 	w.deliverApproval(o.unspent, w.has("cluster") && len(o.approvals)%2 == 1)
 }
 
@@ -79,7 +81,8 @@ func wasApproved(w *world, s *submission) error {
 		return nil
 	}
 	o := &w.approver
-	covered, age := o.asked != nil && o.unspent == o.asked.ID, time.Since(o.askedAt)
+	covered := o.asked != nil && o.unspent == o.asked.ID
+	age := time.Since(o.askedAt)
 	o.unspent = ""
 	return cmp.Or(
 		expect(covered, "expected no buy without an unused approval of the last request, found %s", s.id),

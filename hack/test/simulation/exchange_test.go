@@ -87,7 +87,8 @@ func newExchange(w *world) exchange {
 			Balances: map[string]fixed.Value{"ZUSD": deposit, "XETH": foreign}, Calls: 20, CallsPerSecond: 0.5,
 		}
 		if w.has("lowtier") {
-			o.Calls, o.CallsPerSecond = 15, 0.33
+			o.Calls = 15
+			o.CallsPerSecond = 0.33
 		}
 		return kraken{krakentest.New(o), foreign}
 	case "binance":
@@ -147,7 +148,9 @@ type binance struct {
 
 func (x binance) quote(bid, depth fixed.Value, status string) {
 	x.With(func(s *binancetest.State) {
-		s.Bid, s.Ask, s.Depth = bid, bid+spread, depth
+		s.Bid = bid
+		s.Ask = bid + spread
+		s.Depth = depth
 		s.Status = "TRADING"
 		if status == "cancel_only" {
 			s.Status = "HALT"
@@ -161,7 +164,8 @@ func (x binance) cancelStops() {
 	x.With(func(s *binancetest.State) {
 		for i, o := range s.Orders {
 			if o.Open() {
-				o.Status, o.ClientID = "CANCELED", fmt.Sprint("web_", i)
+				o.Status = "CANCELED"
+				o.ClientID = fmt.Sprint("web_", i)
 			}
 		}
 	})
@@ -214,11 +218,14 @@ func (p *paper) book(out *core.Outcome) {
 	b.cash -= out.Gas
 	for _, f := range out.Fills {
 		cost := must(f.Qty.Mul(f.Price, fixed.Floor))
-		o.total.Qty, o.cost = o.total.Qty+f.Qty, o.cost+cost
+		o.total.Qty = o.total.Qty + f.Qty
+		o.cost = o.cost + cost
 		if out.Side == core.Buy {
-			b.coins, b.cash = b.coins+f.Qty, b.cash-cost-f.Fee
+			b.coins = b.coins + f.Qty
+			b.cash = b.cash - cost - f.Fee
 		} else {
-			b.coins, b.cash = b.coins-f.Qty, b.cash+cost-f.Fee
+			b.coins = b.coins - f.Qty
+			b.cash = b.cash + cost - f.Fee
 		}
 	}
 }

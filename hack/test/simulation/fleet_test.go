@@ -42,9 +42,11 @@ risk: {stopLossBps: 300}
 type limit func() bool
 
 func bucket(perSecond, burst float64) limit {
-	tokens, last := burst, time.Now()
+	tokens := burst
+	last := time.Now()
 	return func() bool {
-		tokens, last = min(burst, tokens+time.Since(last).Seconds()*perSecond), time.Now()
+		tokens = min(burst, tokens+time.Since(last).Seconds()*perSecond)
+		last = time.Now()
 		if tokens < 1 {
 			return false
 		}
@@ -177,7 +179,8 @@ func TestAHundredAgentsShareAnAddress(t *testing.T) {
 	runtime.GC() // see runWith
 	runtime.GC()
 	synctest.Test(t, func(t *testing.T) {
-		f, listener := newFleet(), newListener()
+		f := newFleet()
+		listener := newListener()
 		server := &http.Server{Handler: f}
 		var running sync.WaitGroup
 		running.Go(func() { _ = server.Serve(listener) }) // it ends with Close
@@ -201,7 +204,8 @@ func TestAHundredAgentsShareAnAddress(t *testing.T) {
 			exchange.Drop()
 		}
 		f.pass(time.Minute)
-		buys, sells := f.buys.Load(), f.sells.Load()
+		buys := f.buys.Load()
+		sells := f.sells.Load()
 		stop()
 		time.Sleep(gracePeriod)
 		check(server.Close())

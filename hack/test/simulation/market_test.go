@@ -16,7 +16,8 @@ const (
 	cent      = fixed.One / 100
 	fullDepth = 5 * fixed.One
 	// Within these prices, the capital pays for a buy.
-	lowestPrice, highestPrice = 1400 * fixed.One, 2600 * fixed.One
+	lowestPrice  = 1400 * fixed.One
+	highestPrice = 2600 * fixed.One
 )
 
 // scale returns a price changed by bps, in whole cents.
@@ -53,7 +54,8 @@ func (w *world) wick(bps int64) {
 
 // source returns the price of source n, and its state as the event "source" names it.
 func (w *world) source(n int64) (price fixed.Value, state string) {
-	price, state = scale(w.price, (3+w.apart)*(n-1)), "ok"
+	price = scale(w.price, (3+w.apart)*(n-1))
+	state = "ok"
 	if n == 0 {
 		state = cmp.Or(w.firstSource, "ok")
 	} else if w.during(noQuorum) {

@@ -48,7 +48,8 @@ func TestMarks(t *testing.T) {
 			w.slide(w.move)
 		}},
 		{name: "it slides and no source responds", trouble: func(w *world) {
-			w.firstSource, w.until[noQuorum] = "down", time.Now().Add(time.Hour)
+			w.firstSource = "down"
+			w.until[noQuorum] = time.Now().Add(time.Hour)
 			w.slide(w.move)
 		}},
 		// At the full speed, the bid can pass from above the stop to below the floor between two readings.
@@ -59,7 +60,8 @@ func TestMarks(t *testing.T) {
 			w.slide(func(bps int64) { w.moveVenue(bps / 4) })
 		}},
 		{name: "the market slides, and everything responds more slowly than a reading waits", trouble: func(w *world) {
-			w.slowness, w.sourceSlowness = time.Second, 2*time.Second
+			w.slowness = time.Second
+			w.sourceSlowness = 2 * time.Second
 			w.slide(func(bps int64) { w.move(bps / 4) })
 		}},
 		{name: "the clock is an hour ahead for 15 s", kept: true, trouble: func(w *world) {
@@ -89,11 +91,13 @@ func TestMarks(t *testing.T) {
 				var loss, bound fixed.Value
 				var kept bool
 				r := runWith(t, must(parse(venue+" 1h allin "+c.traits+": hold")), nil, func(w *world) {
-					w.disturbed, bound = true, w.process.config.Params.LossTerms().PerDay(capital)
+					w.disturbed = true
+					bound = w.process.config.Params.LossTerms().PerDay(capital)
 					w.pass(time.Second)
 					c.trouble(w)
 					b := w.exchange.books()
-					loss, kept = -b.cash-must(b.coins.Mul(scale(w.price, w.basis), fixed.Floor)), w.holding()
+					loss = -b.cash - must(b.coins.Mul(scale(w.price, w.basis), fixed.Floor))
+					kept = w.holding()
 				})
 				t.Logf("of 1,000: lost %d, with a bound of %d", loss*1000/capital, bound*1000/capital)
 				if r.failure != nil || loss > bound || kept != c.kept {

@@ -74,7 +74,8 @@ func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []by
 		return response
 	}
 
-	fault, delay := w.takeFault(class), latency+w.slowness
+	fault := w.takeFault(class)
+	delay := latency + w.slowness
 	switch fault.name {
 	case "lostrequest":
 		w.wait(r.Context().Done())

@@ -65,7 +65,8 @@ func TestRules(t *testing.T) {
 		scripts = append(scripts, must(parse(text)))
 	}
 	for seed := range uint64(3) {
-		s, r := draw(seed), rand.New(rand.NewPCG(seed, 1))
+		s := draw(seed)
+		r := rand.New(rand.NewPCG(seed, 1))
 		s.traits = append(s.traits, "rules")
 		for _, version := range []string{"renamed", "edited", "removed", "first"} {
 			s.events = slices.Insert(s.events, 1+r.IntN(len(s.events)), event{"rule", version})

@@ -22,7 +22,10 @@ var (
 )
 
 // The fixed seeds are those below these numbers.
-const shortSeeds, longSeeds = 20, 400
+const (
+	shortSeeds = 20
+	longSeeds  = 400
+)
 
 // takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket
 // stops virtual time.
@@ -43,7 +46,8 @@ func TestMain(m *testing.M) {
 }
 
 func TestSimulation(t *testing.T) {
-	from, to := uint64(0), uint64(shortSeeds)
+	from := uint64(0)
+	to := uint64(shortSeeds)
 	if *seedsFlag != "" {
 		if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
 			t.Fatalf("-seeds: expected FROM-TO, found %q", *seedsFlag)
@@ -62,7 +66,8 @@ func TestSimulationWithMoreSeeds(t *testing.T) {
 
 // runSeeds reports every seed that fails, and shrinks the first for each invariant and venue.
 func runSeeds(t *testing.T, from, to uint64) {
-	shrunk, orders := map[string]bool{}, 0
+	shrunk := map[string]bool{}
+	orders := 0
 	for seed := from; seed < to; seed++ {
 		s := draw(seed)
 		r := run(t, s, nil)

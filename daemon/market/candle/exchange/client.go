@@ -91,7 +91,8 @@ func (c *Client) read(ctx context.Context, from, until int64, each func(closed [
 		if from = to + 1; int64(len(page)) >= c.api.page && !c.api.onlyLatest {
 			from = page[len(page)-1].MS + 1 // after an outage, Binance's candles can be closer than the interval
 		}
-		closed, next := append(newest, page...), from
+		closed := append(newest, page...)
+		next := from
 		if n := len(closed); n > 0 {
 			closed, newest, next = closed[:n-1], []candle.Candle{closed[n-1]}, closed[n-1].MS
 		}

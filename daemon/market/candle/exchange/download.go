@@ -69,7 +69,8 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 			err = errors.Join(err, os.Remove(file.Path))
 		}
 	}()
-	from, resumed := d.From.UnixMilli(), file.Count > 0
+	from := d.From.UnixMilli()
+	resumed := file.Count > 0
 	if resumed {
 		if file.First >= from+c.step && !c.api.onlyLatest {
 			file.Notes = append(file.Notes, "the file begins at "+timestamp(file.First)+", and a download only appends; for earlier candles, move it away")
@@ -95,7 +96,8 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 // copy appends the candles from a time on to out, and repeats requests that may succeed later. It
 // returns the open time of the first candle that it wrote, or 0.
 func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Writer, file *File) (first int64, _ error) {
-	begin, to := from, d.To.UnixMilli()
+	begin := from
+	to := d.To.UnixMilli()
 	for attempt := 1; ; attempt++ {
 		err := c.read(ctx, from, to, func(closed []candle.Candle, next int64) error {
 			var lines []byte
@@ -112,7 +114,8 @@ func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Write
 				file.count(one.MS)
 			}
 			if next > from {
-				from, attempt = next, 1
+				from = next
+				attempt = 1
 			}
 			d.Progress(float64(from-begin) / float64(to+1-begin))
 			return nil

@@ -40,7 +40,8 @@ type market struct {
 
 func newMarket(t *testing.T, name string) *market {
 	m := &market{now: midnight + 1000}
-	m.Now, m.At = func() time.Time { return time.UnixMilli(m.now) }, candletest.Wave
+	m.Now = func() time.Time { return time.UnixMilli(m.now) }
+	m.At = candletest.Wave
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if m.requests++; m.fail == nil || !m.fail(w) {
 			m.ServeHTTP(w, r)
@@ -142,7 +143,8 @@ func TestFeedPacesItsRequests(t *testing.T) {
 			return status != 0
 		}
 		pause := feed.Poll(t.Context(), m.now)
-		got, m.now = append(got, pause), m.now+pause.Milliseconds()
+		got = append(got, pause)
+		m.now = m.now + pause.Milliseconds()
 	}
 	want := []time.Duration{time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond}
 	if !slices.Equal(got, want) {
@@ -206,7 +208,8 @@ func read(t *testing.T, path string) []candle.Candle {
 func TestDownloadPagesWaitsAndResumes(t *testing.T) {
 	for _, name := range []string{"Binance", "Bitstamp", "Coinbase"} {
 		t.Run(name, func(t *testing.T) {
-			m, dir := newMarket(t, name), t.TempDir()
+			m := newMarket(t, name)
+			dir := t.TempDir()
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			m.fail = func(w http.ResponseWriter) bool {

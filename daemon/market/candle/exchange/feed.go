@@ -72,11 +72,13 @@ func (f *Feed) Run(ctx context.Context) {
 func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 	closed, err := f.fetch(ctx, ms)
 	f.mu.Lock()
-	if f.failure = err; f.started == 0 {
+	f.failure = err
+	if f.started == 0 {
 		f.started = ms
 	}
 	if n := len(closed); n > 0 {
-		f.pending, f.newest = append(f.pending, closed...), closed[n-1].MS
+		f.pending = append(f.pending, closed...)
+		f.newest = closed[n-1].MS
 		select {
 		case f.arrived <- struct{}{}:
 		default:
@@ -111,7 +113,8 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 		from = min(from, max(f.seen+1, oldest))
 	}
 	closed, err := f.client.since(ctx, from, ms)
-	if wider := ms - sparseFactor*(f.history+2)*step; err == nil && int64(len(closed)) <= f.history && wider < from && !f.client.api.onlyLatest {
+	wider := ms - sparseFactor*(f.history+2)*step
+	if err == nil && int64(len(closed)) <= f.history && wider < from && !f.client.api.onlyLatest {
 		closed, err = f.client.since(ctx, wider, ms)
 	}
 	if n := int64(len(closed)); n > 0 && n <= f.history {
@@ -149,8 +152,10 @@ func (f *Feed) Closed(ms int64) (closed []candle.Candle, stale bool, err error) 
 	defer f.mu.Unlock()
 	step := f.client.step
 	if f.ready() {
-		closed, f.pending = f.pending, nil
-		closedAt, limit := f.newest+step, step
+		closed = f.pending
+		f.pending = nil
+		closedAt := f.newest + step
+		limit := step
 		if closedAt < f.started {
 			limit /= 10
 		}

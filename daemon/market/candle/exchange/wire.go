@@ -148,9 +148,11 @@ func (r *row) candle(unitMS int64) (c candle.Candle, _ error) {
 			return c, fmt.Errorf("the candle of %s: expected a price above 0, found %.32q", timestamp(c.MS), r[i+1])
 		}
 	}
-	if c.Volume = candle.Volume(decimal(r[5], 12)); c.Volume == "" {
+	c.Volume = candle.Volume(decimal(r[5], 12))
+	if c.Volume == "" {
 		return c, fmt.Errorf("the candle of %s: expected a volume of at least 0, found %.32q", timestamp(c.MS), r[5])
 	}
-	c.High, c.Low = max(c.High, c.Open, c.Close), min(c.Low, c.Open, c.Close)
+	c.High = max(c.High, c.Open, c.Close)
+	c.Low = min(c.Low, c.Open, c.Close)
 	return c, nil
 }

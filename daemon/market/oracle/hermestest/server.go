@@ -34,7 +34,8 @@ func (s *Server) Asked() int64 { return s.asked.Load() }
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	latest, stream := strings.HasSuffix(r.URL.Path, latestPath), strings.HasSuffix(r.URL.Path, streamPath)
+	latest := strings.HasSuffix(r.URL.Path, latestPath)
+	stream := strings.HasSuffix(r.URL.Path, streamPath)
 	q := r.URL.Query()
 	switch ids := q["ids[]"]; {
 	case r.Method != http.MethodGet || !latest && !stream:

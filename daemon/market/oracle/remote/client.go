@@ -116,7 +116,9 @@ func statusFailure(r *http.Response) *Failure {
 	f := &Failure{Code: Status, Detail: fmt.Sprintf("expected 200, found %d", r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
 	if wait, asked := retryAfter(r.Header); asked {
-		f.Code, f.Passing, f.After = RateLimit, false, min(max(wait, 0), LongestWait)
+		f.Code = RateLimit
+		f.Passing = false
+		f.After = min(max(wait, 0), LongestWait)
 	}
 	return f
 }

@@ -91,7 +91,8 @@ func TestHowLongToWait(t *testing.T) {
 			}))
 			defer server.Close()
 			_, clock, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
-			if c.want.Detail = fmt.Sprintf("expected 200, found %d", c.status); f == nil || *f != c.want || clock == 0 {
+			c.want.Detail = fmt.Sprintf("expected 200, found %d", c.status)
+			if f == nil || *f != c.want || clock == 0 {
 				t.Fatalf("expected %+v and a clock, found %+v, %d", c.want, f, clock)
 			}
 		})

@@ -31,7 +31,8 @@ func (s *script) Fetch(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
 	s.asked = append(s.asked, time.Since(s.began))
 	l := line{failure: &Failure{Code: Internal, Detail: "asked more often than the script has lines"}}
 	if len(s.lines) > 0 {
-		l, s.lines = s.lines[0], s.lines[1:]
+		l = s.lines[0]
+		s.lines = s.lines[1:]
 	}
 	select {
 	case <-time.After(l.takes):
@@ -114,7 +115,8 @@ func TestTheTimesOfATryAreItsOwn(t *testing.T) {
 
 func TestWhatAFailedAnswerSaidOfTheServersClockIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		if q, _ := poll(exact(&script{lines: []line{{failure: down}}}), time.Second); q.Server != 77 || q.Source != "kraken" ||
+		q, _ := poll(exact(&script{lines: []line{{failure: down}}}), time.Second)
+		if q.Server != 77 || q.Source != "kraken" ||
 			q.Err != down.Error() {
 			t.Fatalf("%+v", q)
 		}
@@ -129,7 +131,8 @@ func TestNoRequestIsSentBeforeTheServersRetryTime(t *testing.T) {
 			t.Fatalf("%+v after %v", q, took)
 		}
 		time.Sleep(2 * time.Second)
-		if q, took := poll(s, time.Second); q.Err != "ratelimit: backing off for another 5s, as the source requested ("+later.Error()+")" ||
+		q, took := poll(s, time.Second)
+		if q.Err != "ratelimit: backing off for another 5s, as the source requested ("+later.Error()+")" ||
 			took != 0 {
 			t.Fatalf("%+v after %v", q, took)
 		}

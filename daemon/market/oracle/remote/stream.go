@@ -79,7 +79,8 @@ func (s *Stream) Last(nowMS int64) guard.Quote {
 		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: Deadline, Detail: "no price has arrived yet"}).Error()}
 	}
 	q := s.quote
-	q.Source, q.Received = s.Name(), nowMS-time.Since(s.arrived).Milliseconds()
+	q.Source = s.Name()
+	q.Received = nowMS - time.Since(s.arrived).Milliseconds()
 	if s.failure != nil {
 		q = guard.Quote{Source: q.Source, Received: q.Received, Err: s.failure.Error()}
 	}
@@ -145,7 +146,10 @@ func (s *Stream) once(ctx context.Context, onQuote func(guard.Quote, *Failure)) 
 func (s *Stream) setQuote(q guard.Quote, f *Failure, received bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.quote, s.failure, s.arrived, s.received = q, f, time.Now(), received
+	s.quote = q
+	s.failure = f
+	s.arrived = time.Now()
+	s.received = received
 	select {
 	case <-s.responded:
 	default:

@@ -156,7 +156,9 @@ func (t *top) apply(m message) bool {
 	if !m.hasPrice {
 		return false
 	}
-	t.bid, t.ask, t.failure = m.bid, m.ask, t.check(m)
+	t.bid = m.bid
+	t.ask = m.ask
+	t.failure = t.check(m)
 	t.sequence = max(t.sequence, m.sequence)
 	return t.failure == nil
 }

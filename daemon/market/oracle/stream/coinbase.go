@@ -63,7 +63,9 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 	case m.Type == "heartbeat":
 		return message{timeMS: int64(m.Time)}, nil
 	case m.Type == "snapshot": // it is current, however long ago it changed
-		b.bids, b.asks, b.hasSnapshot = newSide(m.Bids, 1), newSide(m.Asks, -1), true
+		b.bids = newSide(m.Bids, 1)
+		b.asks = newSide(m.Asks, -1)
+		b.hasSnapshot = true
 		return b.top(0)
 	case !b.hasSnapshot:
 		return message{}, nil

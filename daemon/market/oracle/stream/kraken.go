@@ -61,7 +61,8 @@ func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 		p.responses = 0
 		out := message{hasPrice: true, bid: fixed.Value(t.Bid), ask: fixed.Value(t.Ask)}
 		if m.Type != "snapshot" { // a snapshot is current, however long ago it changed
-			out.timeMS, out.sequence = int64(t.Timestamp), int64(t.Timestamp)
+			out.timeMS = int64(t.Timestamp)
+			out.sequence = int64(t.Timestamp)
 		}
 		return out, nil
 	}

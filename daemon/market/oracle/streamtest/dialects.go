@@ -50,7 +50,8 @@ func (k kraken) respond(s *Server, c *client, request []byte) {
 	case r.Method == "ping":
 		reply("pong", "")
 	case r.Method == "subscribe" && known && !c.channels["ticker"]:
-		c.channels["ticker"], c.channels["bbo"] = true, r.Params.Trigger == "bbo"
+		c.channels["ticker"] = true
+		c.channels["bbo"] = r.Params.Trigger == "bbo"
 		reply(r.Method, accepted)
 		if s.sendsPrices() {
 			k.send(s, c, "snapshot")
@@ -158,7 +159,8 @@ func (coinbase) update(s *Server, c *client) {
 	bid, ask := s.streamed()
 	s.send(c, fmt.Sprintf(`{"type":"l2update","product_id":"%s-%s","changes":[["buy","%s","0.0"],["sell","%s","0.0"],`+
 		`["buy","%s","1.5"],["sell","%s","2.5"]],"time":%q}`, s.base, s.quote, c.bid, c.ask, bid, ask, now()))
-	c.bid, c.ask = bid, ask
+	c.bid = bid
+	c.ask = ask
 }
 
 func (coinbase) heartbeat(s *Server, c *client) {

@@ -78,7 +78,8 @@ func New(exchange, market string, bid, ask fixed.Value) *Server {
 func (s *Server) Set(bid, ask fixed.Value) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.bid, s.ask = bid, ask
+	s.bid = bid
+	s.ask = ask
 	s.sequence++
 	for c := range s.clients {
 		if s.sendsPrices() {

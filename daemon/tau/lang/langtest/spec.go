@@ -22,7 +22,8 @@ type Shape struct {
 func (shape Shape) Draw(t *rapid.T) string {
 	g := &generator{t: t, looked: map[string]bool{}, back: rapid.SampledFrom([]int{0, 1, 1, 1, 2, 3}).Draw(t, "back")}
 	width := rapid.SampledFrom([]int{1, 2, 7, 8, 16, 63, 64}).Draw(t, "width")
-	types, nesting := []int{0, 0, width}, 2
+	types := []int{0, 0, width}
+	nesting := 2
 	if shape.BitsOnly {
 		types = []int{0}
 	}

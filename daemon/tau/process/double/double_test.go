@@ -82,9 +82,11 @@ func runBinary(t *testing.T, path, mode, spec string, inputs map[string]string, 
 		stdin = strings.Replace(spec, "always ", "run always ", 1)
 	}
 	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Dir, cmd.Stdin = dir, strings.NewReader(stdin)
+	cmd.Dir = dir
+	cmd.Stdin = strings.NewReader(stdin)
 	var text bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &text, &text
+	cmd.Stdout = &text
+	cmd.Stderr = &text
 	cmd.Env = append(os.Environ(), "TAU_DOUBLE=1")
 	_ = cmd.Run() // the exit code is part of the result
 	code := cmd.ProcessState.ExitCode()
@@ -300,9 +302,11 @@ func (r *recordedRun) require(t *testing.T, got result) {
 // package lang refuses and symbols as values. It also leaves out initial rows for which the binary
 // could choose the value.
 func TestRecordedErrors(t *testing.T) {
-	compared, all := 0, recordedErrors(t)
+	compared := 0
+	all := recordedErrors(t)
 	for _, r := range all {
-		if _, err := lang.Validate("spec", []byte(r.spec)); err != nil && r.category != "lazy_reading" || hasSymbols(r.in, r.out) ||
+		_, err := lang.Validate("spec", []byte(r.spec))
+		if err != nil && r.category != "lazy_reading" || hasSymbols(r.in, r.out) ||
 			strings.Contains(r.code, "stopped") ||
 			strings.Contains(r.spec, "console") || r.category == "initial_conditions" && strings.Contains(r.spec, "bv[") {
 			continue

@@ -67,20 +67,24 @@ type plan struct {
 
 func readPlan() (p plan, err error) {
 	p = plan{once: os.Getenv("TAU_DOUBLE_ONCE"), replay: os.Getenv("TAU_DOUBLE_REPLAY"), times: os.Getenv("TAU_DOUBLE_TIMES")}
-	if p.start, err = duration("TAU_DOUBLE_START", os.Getenv("TAU_DOUBLE_START")); err != nil {
+	p.start, err = duration("TAU_DOUBLE_START", os.Getenv("TAU_DOUBLE_START"))
+	if err != nil {
 		return p, err
 	}
-	if p.step, err = duration("TAU_DOUBLE_STEP", os.Getenv("TAU_DOUBLE_STEP")); err != nil {
+	p.step, err = duration("TAU_DOUBLE_STEP", os.Getenv("TAU_DOUBLE_STEP"))
+	if err != nil {
 		return p, err
 	}
 	order, arg, _ := strings.Cut(os.Getenv("TAU_DOUBLE_FAULT"), "=")
-	if p.arg, err = duration("TAU_DOUBLE_FAULT", arg); err != nil {
+	p.arg, err = duration("TAU_DOUBLE_FAULT", arg)
+	if err != nil {
 		return p, err
 	}
 	kind, tick, ok := strings.Cut(order, "@")
 	p.fault = Fault(kind)
 	if ok {
-		if p.tick, err = strconv.Atoi(tick); err != nil {
+		p.tick, err = strconv.Atoi(tick)
+		if err != nil {
 			return p, fmt.Errorf("TAU_DOUBLE_FAULT: expected a tick's number after @, found %q", tick)
 		}
 	}

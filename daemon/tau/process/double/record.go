@@ -34,7 +34,8 @@ func readRecord(dir string, info lang.Info) (*record, error) {
 	if len(out) != len(in)+r.k {
 		return nil, fmt.Errorf("faketau: %s: expected %d output rows, found %d", dir, len(in)+r.k, len(out))
 	}
-	r.in, r.out = in, out
+	r.in = in
+	r.out = out
 	for _, s := range info.Inputs {
 		at := slices.Index(inHead, s.Name)
 		if at < 0 {

@@ -80,7 +80,8 @@ func newRunner(p *plan, text string) (*runner, error) {
 		}
 	}
 	if p.replay != "" {
-		if r.record, err = readRecord(p.replay, r.info); err != nil {
+		r.record, err = readRecord(p.replay, r.info)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -103,7 +104,8 @@ func given(spec *lang.Spec) map[string]bool {
 // arbitrary returns initial values for bit vectors that need one and have none. The binary would
 // choose them.
 func arbitrary(spec *lang.Spec) (clauses []string) {
-	deepest, has := map[string]int{}, given(spec)
+	deepest := map[string]int{}
+	has := given(spec)
 	k := 0
 	var walk func(n *lang.Node)
 	walk = func(n *lang.Node) {
@@ -138,7 +140,9 @@ func withInitial(text string, clauses []string) string {
 }
 
 func mirrors(spec *lang.Spec, info lang.Info) map[int]int {
-	ins, outs, m := map[string]int{}, map[string]int{}, map[int]int{}
+	ins := map[string]int{}
+	outs := map[string]int{}
+	m := map[int]int{}
 	for i, s := range info.Inputs {
 		ins[s.Name] = i
 	}
@@ -267,7 +271,8 @@ func (r *runner) matters(i int) bool {
 	state := r.machine.Snapshot(nil)
 	defer r.machine.Restore(state) //nolint:errcheck // it is this machine's own
 	in := make([]uint64, len(r.ins))
-	a, b := make([]uint64, len(r.outs)), make([]uint64, len(r.outs))
+	a := make([]uint64, len(r.outs))
+	b := make([]uint64, len(r.outs))
 	for n := range 1 << min(len(in), 12) {
 		for j, s := range r.info.Inputs {
 			in[j] = [...]uint64{0, s.Max()}[n>>(j%12)&1]
@@ -318,11 +323,14 @@ func parse(s lang.Stream, text string) (uint64, error) {
 		}
 		return 0, fmt.Errorf("[sbf] Syntax Error: Unexpected '%.1s' at 1:1 (1): %s", text, text)
 	}
-	digits, base := text, 10
+	digits := text
+	base := 10
 	if t, ok := strings.CutPrefix(text, "#x"); ok {
-		digits, base = t, 16
+		digits = t
+		base = 16
 	} else if t, ok := strings.CutPrefix(text, "#b"); ok {
-		digits, base = t, 2
+		digits = t
+		base = 2
 	}
 	v, err := strconv.ParseUint(digits, base, 64)
 	switch {
@@ -368,7 +376,8 @@ func (r *reader) line() (string, error) {
 // leaveOrphan starts a process that outlives the double, unless its group is killed.
 func leaveOrphan() {
 	cmd := exec.Command("sleep", "600") //nolint:noctx // it is meant to stay
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {
 		fmt.Fprintln(os.Stderr, "(Error) faketau:", err)
 	}

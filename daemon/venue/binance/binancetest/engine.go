@@ -115,7 +115,8 @@ func (s *State) place(p url.Values) any {
 	case o.Side == "BUY" && times(o.Qty, o.Price) > s.Balances[s.Quote] || o.Side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base):
 		return apiError{-2010, "Account has insufficient balance for requested action."}
 	}
-	if s.Orders = append(s.Orders, o); o.Trigger == 0 {
+	s.Orders = append(s.Orders, o)
+	if o.Trigger == 0 {
 		s.match(o)
 	}
 	fills := []object{}
@@ -136,7 +137,8 @@ func (s *State) trigger() {
 }
 
 func (s *State) match(o *Order) {
-	price, left := s.Bid, min(o.Qty-o.Executed, s.Depth-s.Depth%s.Step)
+	price := s.Bid
+	left := min(o.Qty-o.Executed, s.Depth-s.Depth%s.Step)
 	if o.Side == "BUY" {
 		price = s.Ask
 	}
@@ -173,21 +175,27 @@ func (s *State) match(o *Order) {
 }
 
 func (s *State) trade(o *Order, qty, price fixed.Value) {
-	cost, rate, sign := times(qty, price), fixed.Value(s.FeeBps)*fixed.One/10_000, fixed.Value(1)
+	cost := times(qty, price)
+	rate := fixed.Value(s.FeeBps) * fixed.One / 10_000
+	sign := fixed.Value(1)
 	if o.Side == "SELL" {
 		sign = -1
 	}
 	s.trades++
 	t := Trade{ID: s.trades, Time: s.ms(), Qty: qty, Price: price, Fee: times(cost, rate), FeeAsset: s.Quote}
 	if inBNB, err := t.Fee.Div(s.BNBPrice, fixed.Floor); err == nil && inBNB <= s.Balances["BNB"] {
-		t.Fee, t.FeeAsset = inBNB-inBNB%10, "BNB"
+		t.Fee = inBNB - inBNB%10
+		t.FeeAsset = "BNB"
 	} else if o.Side == "BUY" && !s.FeeInQuote {
-		t.Fee, t.FeeAsset = times(qty, rate), s.Base
+		t.Fee = times(qty, rate)
+		t.FeeAsset = s.Base
 	}
 	s.Balances[s.Base] += sign * qty
 	s.Balances[s.Quote] -= sign * cost
 	s.Balances[t.FeeAsset] -= t.Fee
-	o.Executed, o.Cost, o.Trades = o.Executed+qty, o.Cost+cost, append(o.Trades, t)
+	o.Executed = o.Executed + qty
+	o.Cost = o.Cost + cost
+	o.Trades = append(o.Trades, t)
 }
 
 func (s *State) number(o *Order) int64 { return int64(slices.Index(s.Orders, o) + 1) }
@@ -234,8 +242,10 @@ func (s *State) query(p url.Values) any {
 func (s *State) cancel(p url.Values) any {
 	for _, o := range s.Orders {
 		if id := o.ClientID; o.Open() && id == p.Get("origClientOrderId") {
-			o.Status, o.ClientID = "CANCELED", cmp.Or(p.Get("newClientOrderId"), "generated")
-			s.Faults, s.AfterCancel = append(s.Faults, s.AfterCancel...), nil
+			o.Status = "CANCELED"
+			o.ClientID = cmp.Or(p.Get("newClientOrderId"), "generated")
+			s.Faults = append(s.Faults, s.AfterCancel...)
+			s.AfterCancel = nil
 			return s.describe(o, object{"origClientOrderId": id, "transactTime": s.ms()})
 		}
 	}

@@ -166,7 +166,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body) // a truncated body fails its signature
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x, name := &s.state, r.Method+" "+r.URL.Path
+	x := &s.state
+	name := r.Method + " " + r.URL.Path
 	x.Log = append(x.Log, name)
 	i := slices.IndexFunc(x.Faults, func(f Fault) bool { return f.Request == "" || f.Request == name })
 	var fault Fault
@@ -205,7 +206,8 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 		return http.StatusNotFound, nil
 	}
 	if minute := s.ms() / 60_000; minute != s.minute {
-		s.minute, s.Weight = minute, 0
+		s.minute = minute
+		s.Weight = 0
 	}
 	s.Weight += e.weight
 	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.Weight, 10))
@@ -215,7 +217,8 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 	}
 	p, _ := url.ParseQuery(payload)
 	signed, _, _ := strings.Cut(payload, "&signature=")
-	age, window := s.ms()-integer(p, "timestamp", 0), integer(p, "recvWindow", 5000)
+	age := s.ms() - integer(p, "timestamp", 0)
+	window := integer(p, "recvWindow", 5000)
 	switch symbol := p.Get("symbol"); {
 	case e.signed && (r.Header.Get("X-Mbx-Apikey") != s.Key || r.Method != http.MethodGet && !s.MayTrade):
 		return http.StatusUnauthorized, apiError{-2015, "Invalid API-key, IP, or permissions for action."}
@@ -299,9 +302,11 @@ func (s *State) referencePrice(url.Values) any {
 }
 
 func (s *State) bookTicker(p url.Values) any {
-	bid, ask := s.Bid, s.Ask
+	bid := s.Bid
+	ask := s.Ask
 	if p.Get("symbol") != s.Base+s.Quote {
-		bid, ask = s.BNBPrice, s.BNBPrice
+		bid = s.BNBPrice
+		ask = s.BNBPrice
 	}
 	return object{"symbol": p.Get("symbol"), "bidPrice": text(bid), "bidQty": text(s.Depth), "askPrice": text(ask), "askQty": text(s.Depth)}
 }
@@ -312,7 +317,8 @@ func rates(bps int64) object {
 }
 
 func (s *State) account(url.Values) any {
-	free, balances := map[string]string{}, []object{}
+	free := map[string]string{}
+	balances := []object{}
 	for asset, total := range s.Balances {
 		if total > 0 {
 			free[asset] = text(total - s.locked(asset))

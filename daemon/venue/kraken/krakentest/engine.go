@@ -49,7 +49,9 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	default:
 		return invalid("ordertype: this server takes IOC limit orders and GTC stop-limit orders")
 	}
-	id, side, now := form.Get("cl_ord_id"), form.Get("type"), s.now()
+	id := form.Get("cl_ord_id")
+	side := form.Get("type")
+	now := s.now()
 	switch {
 	case !s.lists(form.Get("pair")):
 		return nil, []string{"EQuery:Unknown asset pair"}
@@ -106,14 +108,19 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 
 // accept adds an order to the account. It is open and in the server's pair by default.
 func (s *Server) accept(o *Order) {
-	o.TxID, o.Opened = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1), s.now()
-	o.Status, o.Pair, o.Type = cmp.Or(o.Status, "open"), cmp.Or(o.Pair, s.options.Pair), cmp.Or(o.Type, "limit")
+	o.TxID = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1)
+	o.Opened = s.now()
+	o.Status = cmp.Or(o.Status, "open")
+	o.Pair = cmp.Or(o.Pair, s.options.Pair)
+	o.Type = cmp.Or(o.Type, "limit")
 	s.orders = append(s.orders, o)
 }
 
 // end closes an order.
 func (s *Server) end(o *Order, status, reason string) {
-	o.Status, o.Reason, o.Closed = status, reason, s.now()
+	o.Status = status
+	o.Reason = reason
+	o.Closed = s.now()
 }
 
 // match triggers the stop orders that the market has reached, and executes the orders that are due.
@@ -147,9 +154,11 @@ func (s *Server) need(o *Order) (fixed.Value, string) {
 // execute fills the order against the book as far as its limit allows. The rest of a stop-limit
 // order stays in the book, where it fills at its limit. That of any other is cancelled.
 func (s *Server) execute(o *Order) {
-	levels, crosses := &s.asks, func(p fixed.Value) bool { return p <= o.Limit }
+	levels := &s.asks
+	crosses := func(p fixed.Value) bool { return p <= o.Limit }
 	if o.Side == "sell" {
-		levels, crosses = &s.bids, func(p fixed.Value) bool { return p >= o.Limit }
+		levels = &s.bids
+		crosses = func(p fixed.Value) bool { return p >= o.Limit }
 	}
 	for i := range *levels {
 		l := &(*levels)[i]
@@ -166,11 +175,14 @@ func (s *Server) execute(o *Order) {
 			paid = cost(qty, o.Limit)
 		}
 		fee := s.fee(paid)
-		o.Executed, o.Cost, o.Fee = o.Executed+qty, o.Cost+paid, o.Fee+fee
+		o.Executed = o.Executed + qty
+		o.Cost = o.Cost + paid
+		o.Fee = o.Fee + fee
 		if o.Side == "buy" {
 			if s.rules.FeeInCoins {
 				coins, _ := qty.MulBps(s.rules.FeeBps, fixed.Floor) // a test's numbers are in range
-				qty, fee = qty-coins, 0
+				qty = qty - coins
+				fee = 0
 			}
 			s.balances[s.options.Base] += qty - qty%step(min(s.rules.BaseDecimals, fixed.Digits))
 			s.balances[s.options.Quote] -= paid + fee
@@ -285,12 +297,16 @@ func (s *Server) describe(o *Order) map[string]any {
 	if o.Executed > 0 {
 		average, _ = fixed.MulDiv(o.Cost, fixed.One, o.Executed, fixed.Floor) // a test's numbers are in range
 	}
-	pair, price, price2, misc := o.Pair, o.Limit, fixed.Value(0), ""
+	pair := o.Pair
+	price := o.Limit
+	price2 := fixed.Value(0)
+	misc := ""
 	if pair == s.options.Pair {
 		pair = s.alternateName()
 	}
 	if o.Trigger > 0 {
-		price, price2 = o.Trigger, o.Limit
+		price = o.Trigger
+		price2 = o.Limit
 	}
 	if o.Triggered {
 		misc = "stopped"
@@ -310,7 +326,8 @@ func (s *Server) describe(o *Order) map[string]any {
 		body["cl_ord_id"] = id
 	}
 	if o.Status != "open" {
-		body["reason"], body["closetm"] = nil, jsonSeconds(cmp.Or(o.Closed, o.Opened))
+		body["reason"] = nil
+		body["closetm"] = jsonSeconds(cmp.Or(o.Closed, o.Opened))
 	}
 	if o.Reason != "" {
 		body["reason"] = o.Reason

@@ -62,7 +62,8 @@ func (s *Server) tradeVolume(form url.Values) map[string]any {
 		tier := func(bps int64) map[string]any {
 			return map[string]any{s.options.Pair: map[string]any{"fee": decimal(fixed.Value(bps)*fixed.One/100, 4)}}
 		}
-		result["fees"], result["fees_maker"] = tier(s.rules.FeeBps), tier(s.rules.FeeBps/2)
+		result["fees"] = tier(s.rules.FeeBps)
+		result["fees_maker"] = tier(s.rules.FeeBps / 2)
 	}
 	return result
 }

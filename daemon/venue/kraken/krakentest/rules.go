@@ -96,9 +96,11 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 func (s *Server) assets(names []string) (any, []string) {
 	all := map[string]any{}
 	for _, name := range names {
-		asset, decimals := s.options.Base, s.rules.BaseDecimals
+		asset := s.options.Base
+		decimals := s.rules.BaseDecimals
 		if shortName(name) != shortName(asset) {
-			asset, decimals = s.options.Quote, costDecimals
+			asset = s.options.Quote
+			decimals = costDecimals
 		}
 		if shortName(name) != shortName(asset) {
 			return nil, []string{"EQuery:Unknown asset"}

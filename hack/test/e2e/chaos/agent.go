@@ -119,7 +119,8 @@ func (a *agent) trades(ctx context.Context) error {
 		return err
 	}
 	pod, err := a.pod(ctx)
-	a.podUID, a.podIP = string(pod.UID), pod.Status.PodIP
+	a.podUID = string(pod.UID)
+	a.podIP = pod.Status.PodIP
 	return err
 }
 
@@ -181,7 +182,8 @@ func (a *agent) gather(e *evidence) error {
 		}
 	}
 	for node := 1; node <= 2; node++ {
-		if err := e.read(filepath.Join(a.folder(node), "ledger", "live-ETH-USD")); err != nil && !errors.Is(err, os.ErrNotExist) {
+		err := e.read(filepath.Join(a.folder(node), "ledger", "live-ETH-USD"))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("ledger of %s on node %d: %w", a.name, node, err)
 		}
 	}
@@ -197,7 +199,8 @@ func (e *evidence) read(dir string) error {
 		if err != nil {
 			return err
 		}
-		at, id := time.UnixMilli(record.UnixMilli), core.OrderID(record.Leaf)
+		at := time.UnixMilli(record.UnixMilli)
+		id := core.OrderID(record.Leaf)
 		switch record.Kind {
 		case ledger.KindBoot:
 			var b struct {
@@ -217,7 +220,9 @@ func (e *evidence) read(dir string) error {
 			}
 			e.outcomes[id] = out
 		}
-		e.sender[id], e.sender[core.FallbackID(id)] = current, current // ticks and steps hold intents
+		// Ticks and steps hold intents.
+		e.sender[id] = current
+		e.sender[core.FallbackID(id)] = current
 	}
 	return nil
 }

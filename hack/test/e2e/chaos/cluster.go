@@ -51,7 +51,9 @@ func connect(kubeconfig string) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.QPS, config.Burst, config.Timeout = 200, 400, 20*time.Second
+	config.QPS = 200
+	config.Burst = 400
+	config.Timeout = 20 * time.Second
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, err

@@ -71,7 +71,8 @@ func openAccount(ctx context.Context, certFile, keyFile string) (*account, error
 		return nil, errors.Join(err, listener.Close())
 	}
 	a := newAccount()
-	a.url, a.service = "https://"+listener.Addr().String(), "http://"+plain.Addr().String()
+	a.url = "https://" + listener.Addr().String()
+	a.service = "http://" + plain.Addr().String()
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET /price/{source}", a.servePrice)
 	routes.HandleFunc("POST /strategy", a.serveStrategy)
@@ -111,7 +112,9 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	o := order{at: arrived}
 	form, _ := url.ParseQuery(string(body)) // the exchange refuses a form that cannot be read
 	if strings.HasSuffix(r.URL.Path, "/AddOrder") && form.Get("validate") != "true" {
-		o.id, o.side, o.accepted = cmp.Or(form.Get("cl_ord_id"), "none"), form.Get("type"), strings.Contains(answer.Body.String(), `"txid"`)
+		o.id = cmp.Or(form.Get("cl_ord_id"), "none")
+		o.side = form.Get("type")
+		o.accepted = strings.Contains(answer.Body.String(), `"txid"`)
 	}
 	a.note(o)
 	maps.Copy(w.Header(), answer.Header())
@@ -129,7 +132,8 @@ func (a *account) moveBook(now time.Time) {
 // note records o with the account's state, if it is an order or that state has changed. It needs
 // mu.
 func (a *account) note(o order) {
-	o.held, o.stops = a.held(), len(a.exchange.Stops())
+	o.held = a.held()
+	o.stops = len(a.exchange.Stops())
 	var last order
 	if len(a.orders) > 0 {
 		last = a.orders[len(a.orders)-1]

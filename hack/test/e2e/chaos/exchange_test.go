@@ -20,7 +20,8 @@ import (
 
 // A client buys, places a stop that the price falls through, and then sells the position again.
 func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
-	a, dir := newAccount(), t.TempDir()
+	a := newAccount()
+	dir := t.TempDir()
 	server := httptest.NewServer(a)
 	t.Cleanup(server.Close)
 	for name, text := range map[string]string{credential.APIKey: "key", credential.PrivateKey: exchangeSecret, credential.AllowedHosts: "127.0.0.1"} {
@@ -35,7 +36,9 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	buy, stop, sell := strings.Repeat("a", 32), strings.Repeat("b", 32), strings.Repeat("c", 32)
+	buy := strings.Repeat("a", 32)
+	stop := strings.Repeat("b", 32)
+	sell := strings.Repeat("c", 32)
 	send := func(id string, side core.Side, limit, trigger fixed.Value) {
 		client.Do(t.Context(), venue.Order{ID: id, Action: core.Action{Side: side, Qty: positionLimit, Limit: limit, Trigger: trigger}})
 	}

@@ -87,7 +87,8 @@ func (v verdict) bad() bool {
 // judge counts what went wrong.
 func judge(e evidence, t times, end ending) (v verdict) {
 	slices.SortFunc(e.boots, func(a, b boot) int { return a.at.Compare(b.at) })
-	seen, left := map[string]bool{}, false
+	seen := map[string]bool{}
+	left := false
 	for _, o := range e.orders {
 		was := left
 		if left = o.held <= 0 && o.stops > 0; left && !was {
@@ -116,7 +117,8 @@ func judge(e evidence, t times, end ending) (v verdict) {
 	}
 	// A position that is held through a long fault needs an order too, and a deletion ends in a sale.
 	v.due = v.due || stateAt(e.orders, t.fault).held > 0 && (end == sold || t.well.Sub(t.fault) > 4*tickInterval)
-	v.oversold, v.unbooked = e.oversold, unbooked(e)
+	v.oversold = e.oversold
+	v.unbooked = unbooked(e)
 	if end == sold {
 		v.alone = unsold(e.orders, t)
 	} else {

@@ -30,7 +30,9 @@ func recorded() evidence {
 func stoppedOut(booked int) evidence {
 	e := recorded()
 	e.orders = append(e.orders[:1], order{at: at(6), id: "stop", side: "sell", accepted: true, held: 2 * fixed.One, stops: 1}, order{at: at(20)})
-	e.sender["stop"], e.stopFills, e.outcomes = "first", []stopFill{{"stop", 2 * fixed.One}}, map[string]core.Outcome{}
+	e.sender["stop"] = "first"
+	e.stopFills = []stopFill{{"stop", 2 * fixed.One}}
+	e.outcomes = map[string]core.Outcome{}
 	for i := range booked {
 		e.outcomes[strconv.Itoa(i)] = core.Outcome{ID: "stop", Fills: []core.Fill{{Qty: 2 * fixed.One}}}
 	}
@@ -45,7 +47,9 @@ func TestStopThatSoldDuringTheFaultIsClean(t *testing.T) {
 
 func TestHaltedSuccessorMayLeaveThePositionToItsStop(t *testing.T) {
 	e := stoppedOut(0)
-	e.orders, e.ticks, e.stopFills = e.orders[:2], e.ticks[:3], nil
+	e.orders = e.orders[:2]
+	e.ticks = e.ticks[:3]
+	e.stopFills = nil
 	if v := judge(e, times{fault: at(10), well: at(55), end: at(200)}, halts); v != (verdict{due: true}) {
 		t.Errorf("expected nothing wrong and an order due, found %+v", v)
 	}
@@ -101,22 +105,29 @@ func TestEveryViolationIsCounted(t *testing.T) {
 			found:  func(v verdict) bool { return v.unbooked == 1 },
 		},
 		"a position without a stop order that a halted successor leaves": {
-			change: func(e *evidence) { e.orders, e.ticks = e.orders[:1], e.ticks[:3] },
-			ends:   halts, end: 200,
+			change: func(e *evidence) {
+				e.orders = e.orders[:1]
+				e.ticks = e.ticks[:3]
+			},
+			ends: halts, end: 200,
 			found: func(v verdict) bool { return v.alone == 145*time.Second },
 		},
 		"a position that only its stop order guards": {
 			change: func(e *evidence) {
-				e.orders, e.ticks = stoppedOut(1).orders[:2], e.ticks[:3]
+				e.orders = stoppedOut(1).orders[:2]
+				e.ticks = e.ticks[:3]
 				e.sender["stop"] = "first"
 			},
 			end:   200,
 			found: func(v verdict) bool { return v.alone == 145*time.Second },
 		},
 		"a position that nobody guards": {
-			change: func(e *evidence) { e.orders, e.ticks = e.orders[:1], e.ticks[:3] },
-			end:    200,
-			found:  func(v verdict) bool { return v.alone == 145*time.Second },
+			change: func(e *evidence) {
+				e.orders = e.orders[:1]
+				e.ticks = e.ticks[:3]
+			},
+			end:   200,
+			found: func(v verdict) bool { return v.alone == 145*time.Second },
 		},
 		"a position that is not sold on deletion": {
 			change: func(e *evidence) { e.orders = e.orders[:1] },
@@ -149,7 +160,8 @@ func TestARoundWithoutAnOrderDueDoesNotCount(t *testing.T) {
 }
 
 func TestAnOrderAfterTheFaultIsNeedlessIfThePositionMustBeKept(t *testing.T) {
-	e, when := recorded(), times{fault: at(10), well: at(55), end: at(62)}
+	e := recorded()
+	when := times{fault: at(10), well: at(55), end: at(62)}
 	if v := judge(e, when, keeps); v.needless != 1 || !v.bad() {
 		t.Errorf("with a sale: expected one needless order, found %+v", v)
 	}

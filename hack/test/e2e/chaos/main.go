@@ -63,7 +63,8 @@ func run(ctx context.Context, args []string) (code int, err error) {
 				return 0, err
 			}
 			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account}
-			a.patient, a.soleGuard = r.patient, r.noStop
+			a.patient = r.patient
+			a.soleGuard = r.noStop
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
 		}
 		if len(chosen) == 0 {

@@ -43,7 +43,8 @@ func helm(t *testing.T, args ...string) (stdout, stderr string, err error) {
 	}
 	cmd := exec.CommandContext(t.Context(), filepath.Join(found.Dir, "helm"), args...)
 	var out, said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &said
+	cmd.Stdout = &out
+	cmd.Stderr = &said
 	err = cmd.Run()
 	return out.String(), said.String(), err
 }
@@ -123,7 +124,8 @@ func TestTheChartMakesWhatKustomizeMakes(t *testing.T) {
 			}
 			// Kustomize has the operator read its namespace from its pod. Helm knows the namespace.
 			text = strings.ReplaceAll(text, "$(NAMESPACE)", test.namespace)
-			want, got := objects(t, text), rendered(t, test.namespace, test.values...)
+			want := objects(t, text)
+			got := rendered(t, test.namespace, test.values...)
 			delete(want, "Namespace /taudaemon-system") // Helm makes it with --create-namespace
 			if len(want) < test.atLeast {
 				t.Fatalf("expected at least %d objects in %s, found %d", test.atLeast, folders, len(want))
@@ -206,7 +208,8 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	if deployment == nil {
 		t.Fatal("expected the operator's Deployment")
 	}
-	pod, manager := podSpec(t, deployment), container(t, deployment)
+	pod := podSpec(t, deployment)
+	manager := container(t, deployment)
 	template := deployment.Object["spec"].(map[string]any)["template"].(map[string]any)["metadata"].(map[string]any)
 	ingress := got["NetworkPolicy taudaemon-system/taudaemon-manager"].Object["spec"].(map[string]any)["ingress"]
 	monitor := got["PodMonitor taudaemon-system/taudaemon-manager"]
@@ -251,14 +254,16 @@ func TestValuesReachTheirPlace(t *testing.T) {
 }
 
 func TestTheNetworkPolicyCanBeLeftOut(t *testing.T) {
-	if text := template(t, "taudaemon-system", "networkPolicy.enabled=false"); strings.Contains(text, "\nkind: NetworkPolicy") {
+	text := template(t, "taudaemon-system", "networkPolicy.enabled=false")
+	if strings.Contains(text, "\nkind: NetworkPolicy") {
 		t.Error("expected no NetworkPolicy, found one")
 	}
 }
 
 func TestAnOldKubernetesIsRefused(t *testing.T) {
 	must(t, "template", "taudaemon", chart, "--kube-version", "1.34.1-eks-0a1b2c")
-	if _, said, err := helm(t, "template", "taudaemon", chart, "--kube-version", "1.33.9"); err == nil || !strings.Contains(said, "1.34") {
+	_, said, err := helm(t, "template", "taudaemon", chart, "--kube-version", "1.33.9")
+	if err == nil || !strings.Contains(said, "1.34") {
 		t.Errorf("expected a refusal that names 1.34, found %v: %s", err, said)
 	}
 }
@@ -296,7 +301,8 @@ func TestAVersionWithARevisionGivesAValidLabel(t *testing.T) {
 	dir := t.TempDir()
 	must(t, "package", chart, "--version", "1.2.3+0a1b2c", "--destination", dir)
 	const expected = "helm.sh/chart: taudaemon-1.2.3_0a1b2c"
-	if text, said, err := helm(t, "template", dir+"/taudaemon-1.2.3+0a1b2c.tgz"); err != nil || !strings.Contains(text, expected) {
+	text, said, err := helm(t, "template", dir+"/taudaemon-1.2.3+0a1b2c.tgz")
+	if err != nil || !strings.Contains(text, expected) {
 		t.Errorf("expected the label %q, found none: %v: %s", expected, err, said)
 	}
 }
@@ -347,7 +353,8 @@ func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 // TestATeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
 // of one namespace. A cluster administrator created the operator's rights there.
 func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
-	team, access := envtest.Namespace(t), envtest.KubeConfig(t)
+	team := envtest.Namespace(t)
+	access := envtest.KubeConfig(t)
 	// Without a controller-manager the role admin stays empty. These are the roles that it sums up.
 	for _, role := range []string{"admin", "edit", "view"} {
 		_, said, err := envtest.Kubectl(t, "create", "rolebinding", role, "-n", team, "--clusterrole=system:aggregate-to-"+role, "--user=alice")
@@ -375,9 +382,11 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 // TestTheCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
 // kustomize above shows that config/ has the same mark for Flux.
 func TestTheCRDOutlivesTheOperator(t *testing.T) {
-	keeping, notKeeping := rendered(t, "taudaemon-system"), rendered(t, "taudaemon-system", "crds.keep=false")
+	keeping := rendered(t, "taudaemon-system")
+	notKeeping := rendered(t, "taudaemon-system", "crds.keep=false")
 	for _, crd := range []string{"CustomResourceDefinition /taudaemons.taudaemon.io", "CustomResourceDefinition /riskpolicies.taudaemon.io"} {
-		kept, notKept := keeping[crd].GetAnnotations(), notKeeping[crd].GetAnnotations()
+		kept := keeping[crd].GetAnnotations()
+		notKept := notKeeping[crd].GetAnnotations()
 		for key, value := range map[string]string{"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled"} {
 			if kept[key] != value {
 				t.Errorf("%s: expected the annotation %s=%s, found %q", crd, key, value, kept[key])

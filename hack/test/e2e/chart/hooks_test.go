@@ -43,7 +43,8 @@ func TestTheLastJobLetsTauDaemonsGo(t *testing.T) {
 				t.Fatal("expected the Job taudaemon-uninstall")
 			}
 			run(t, job, namespace)
-			if left := kubectl(t, "get", "taudaemon", "stuck", "-n", namespace, "-o", "jsonpath={.metadata.finalizers}"); left != "" {
+			left := kubectl(t, "get", "taudaemon", "stuck", "-n", namespace, "-o", "jsonpath={.metadata.finalizers}")
+			if left != "" {
 				t.Errorf("expected no finalizer, found %s", left)
 			}
 		})

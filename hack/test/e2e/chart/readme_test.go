@@ -21,7 +21,8 @@ type value struct{ name, fallback, about string }
 func values(t *testing.T, prefix string, mapping *yaml.Node) (all []value) {
 	t.Helper()
 	for pair := range slices.Chunk(mapping.Content, 2) {
-		name, about := prefix+pair[0].Value, strings.ReplaceAll(pair[0].HeadComment, "\n# ", " ")
+		name := prefix + pair[0].Value
+		about := strings.ReplaceAll(pair[0].HeadComment, "\n# ", " ")
 		if pair[1].Kind == yaml.MappingNode && len(pair[1].Content) > 0 && pair[1].Content[0].HeadComment != "" {
 			all = append(all, values(t, name+".", pair[1])...)
 			continue

@@ -48,7 +48,8 @@ func TestTheCommandsOfThePagesWork(t *testing.T) {
 	for _, program := range []string{"python3", "curl", "openssl"} {
 		tier.Program(t, program)
 	}
-	pages, repository := docs.Pages(t, root), docs.Repository(t, root)
+	pages := docs.Pages(t, root)
+	repository := docs.Repository(t, root)
 	t.Run("in sentences and tables", func(t *testing.T) {
 		t.Parallel()
 		commandsInTextExist(t, pages, repository)
@@ -87,7 +88,8 @@ func commandsInTextExist(t *testing.T, pages []docs.Page, repository string) {
 			}
 			program := words[0]
 			if program == "kubectl" {
-				program, words = "kubectl-tau", words[1:]
+				program = "kubectl-tau"
+				words = words[1:]
 			}
 			command := words[1:]
 			if end := slices.IndexFunc(command, func(w string) bool { return !name.MatchString(w) }); end >= 0 {

@@ -130,7 +130,9 @@ func joined(e ast.Expr) string {
 			return s
 		}
 	case *ast.BinaryExpr:
-		if x, y := joined(e.X), joined(e.Y); e.Op == token.ADD && x+y != "%s%s" {
+		x := joined(e.X)
+		y := joined(e.Y)
+		if e.Op == token.ADD && x+y != "%s%s" {
 			return x + y
 		}
 	}
@@ -144,7 +146,8 @@ func TestTroubleshootingBeginsWithWhatTheProgramsPrint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	texts, quotes := printed(t), 0
+	texts := printed(t)
+	quotes := 0
 	for _, row := range regexp.MustCompile("(?m)^\\| (`[^|]+) \\|").FindAllStringSubmatch(string(page), -1) {
 		for _, quote := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(row[1], -1) {
 			quotes++

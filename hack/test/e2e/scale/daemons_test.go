@@ -33,7 +33,8 @@ var reports atomic.Int64
 // runDaemons gives each StatefulSet a running pod and a simulated daemon, until the test ends.
 func runDaemons(t *testing.T, own client.Reader) {
 	t.Helper()
-	c, sets := envtest.Client(t), &appsv1.StatefulSetList{}
+	c := envtest.Client(t)
+	sets := &appsv1.StatefulSetList{}
 	must(t, own.List(t.Context(), sets))
 	var daemons []*daemon
 	for i := range sets.Items {
@@ -60,7 +61,9 @@ func runDaemons(t *testing.T, own client.Reader) {
 func runPod(t *testing.T, c client.Client, set *appsv1.StatefulSet) string {
 	t.Helper()
 	pod := &corev1.Pod{ObjectMeta: set.Spec.Template.ObjectMeta, Spec: set.Spec.Template.Spec}
-	pod.Namespace, pod.Name, pod.Spec.NodeName = set.Namespace, set.Name+"-0", "node"
+	pod.Namespace = set.Namespace
+	pod.Name = set.Name + "-0"
+	pod.Spec.NodeName = "node"
 	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 	must(t, c.Create(t.Context(), pod))
 	pod.Status.Phase = corev1.PodRunning
@@ -111,8 +114,10 @@ func (d *daemon) report(ctx context.Context) error {
 	}
 	l := d.lease
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.AnnotationReport, string(encoded))
-	l.Annotations[v1alpha1.AnnotationEpoch], l.Annotations[v1alpha1.AnnotationKeyDigest] = "1", d.pod
-	l.Spec.HolderIdentity, l.Spec.RenewTime = new(d.pod+"/boot"), new(metav1.NowMicro())
+	l.Annotations[v1alpha1.AnnotationEpoch] = "1"
+	l.Annotations[v1alpha1.AnnotationKeyDigest] = d.pod
+	l.Spec.HolderIdentity = new(d.pod + "/boot")
+	l.Spec.RenewTime = new(metav1.NowMicro())
 	switch err := d.client.Update(ctx, l); {
 	case apierrors.IsConflict(err): // the operator has written its commands
 		d.lease = nil
@@ -128,7 +133,8 @@ func (d *daemon) report(ctx context.Context) error {
 // expectWitnessed checks that the operator kept up, without which its figures would mean nothing.
 func expectWitnessed(t *testing.T, own client.Reader) {
 	t.Helper()
-	all, begun := &v1alpha1.TauDaemonList{}, time.Now()
+	all := &v1alpha1.TauDaemonList{}
+	begun := time.Now()
 	must(t, own.List(t.Context(), all))
 	var behind []*v1alpha1.TauDaemonStatus
 	for i := range all.Items {

@@ -170,7 +170,8 @@ func count(t *testing.T, operator *exec.Cmd, metrics string) (c counters) {
 	defer response.Body.Close()
 	own, err := io.ReadAll(response.Body)
 	must(t, err)
-	c.at, c.reports = time.Now(), float64(reports.Load())
+	c.at = time.Now()
+	c.reports = float64(reports.Load())
 	c.cpu, c.memory = used(t, operator.Process.Pid)
 	c.requests = sum(t, string(own), `rest_client_requests_total\{`)
 	c.statusWrites = sum(t, server, `apiserver_request_total\{.*group="taudaemon.io".*subresource="status"`)
@@ -194,7 +195,8 @@ func start(t *testing.T, program string, args []string) (*exec.Cmd, string) {
 	cmd := exec.Command(program, args...)
 	log, err := os.Create(filepath.Join(t.TempDir(), filepath.Base(program)+".log"))
 	must(t, err)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	cmd.Stderr = log
 	cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1", "GOGC=100")
 	must(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
@@ -261,7 +263,12 @@ func used(t *testing.T, pid int) (cpu time.Duration, memory int64) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	must(t, err)
 	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	const utime, stime, rss, ticks = 11, 12, 21, 100
+	const (
+		utime = 11
+		stime = 12
+		rss   = 21
+		ticks = 100
+	)
 	number := func(i int) int64 {
 		n, err := strconv.ParseInt(fields[i], 10, 64)
 		must(t, err)
@@ -281,7 +288,8 @@ func controllerManager(t *testing.T) string {
 // desk returns n Live agents, and a RiskPolicy that allows them.
 func desk(ns string, n int) (all []client.Object) {
 	policy := &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName}}
-	policy.Spec.Budget, policy.Spec.Limits.MaxDailyLossBps = "100000", new(int32(200))
+	policy.Spec.Budget = "100000"
+	policy.Spec.Limits.MaxDailyLossBps = new(int32(200))
 	for i := range n {
 		name := fmt.Sprint("agent-", i)
 		a := v1alpha1.Allocation{Name: name, Market: "ETH/USD", SecretRef: v1alpha1.SecretReference{Name: name}, Capital: "1000"}

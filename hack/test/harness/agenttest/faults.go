@@ -64,7 +64,8 @@ type faultyLedger struct {
 }
 
 func (l faultyLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
-	a, d := l.agent, &l.agent.Disk
+	a := l.agent
+	d := &l.agent.Disk
 	if d.BeforeCommit != nil {
 		d.BeforeCommit()
 	}

@@ -63,7 +63,9 @@ func (m *Market) Held() fixed.Value {
 // CheckBooks fails the test unless no order is open, and position and cash equal the balances.
 func (m *Market) CheckBooks() {
 	m.agent.T.Helper()
-	s, held, cash := m.agent.State(), m.Held(), m.Account(context.Background()).Quote
+	s := m.agent.State()
+	held := m.Held()
+	cash := m.Account(context.Background()).Quote
 	if s.Open != nil || s.Position.Qty != held || s.Cash != cash {
 		m.agent.T.Fatalf("want the venue's position %s and cash %s and no open order, got %s, %s and %+v", held, cash, s.Position.Qty, s.Cash, s.Open)
 	}

@@ -30,7 +30,8 @@ func Wave(ms int64) (candle.Candle, bool) {
 		return 100*fixed.One + fixed.Value(min(phase, 24-phase))*fixed.One/10
 	}
 	minute := ms / 60_000
-	first, last := price(minute), price(minute+1)
+	first := price(minute)
+	last := price(minute + 1)
 	return candle.Candle{
 		MS: ms, Open: first, High: max(first, last) + fixed.One/100, Low: min(first, last) - fixed.One/100, Close: last,
 		Volume: candle.Volume(fmt.Sprint(15_000_000_000+minute%24, ".5")),
@@ -39,7 +40,8 @@ func Wave(ms int64) (candle.Candle, bool) {
 
 // ServeHTTP selects the exchange by the request's path.
 func (e *Exchange) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	query, now := r.URL.Query(), e.Now().UnixMilli()
+	query := r.URL.Query()
+	now := e.Now().UnixMilli()
 	number := func(name string) int64 {
 		n, _ := strconv.ParseInt(query.Get(name), 10, 64)
 		return n
@@ -59,7 +61,8 @@ func (e *Exchange) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		all := rows(`[%d,"%s","%s","%s","%s","%s",0,"7",7,"7","7","0"]`, 1, step.Milliseconds(), number("startTime"), number("endTime"))
 		fmt.Fprintf(w, "[%s]", strings.Join(all[:min(len(all), int(number("limit")))], ","))
 	case strings.HasPrefix(path, "/api/v2/ohlc/") && number("limit") <= 1000:
-		step, end := 1000*number("step"), 1000*number("end")
+		step := 1000 * number("step")
+		end := 1000 * number("end")
 		all := rows(`{"timestamp":"%d","open":"%s","high":"%s","low":"%s","close":"%s","volume":"%s"}`, 1000, step, end-number("limit")*step+1, end)
 		fmt.Fprintf(w, `{"data":{"ohlc":[%s],"pair":"ETH/USD"}}`, strings.Join(all, ","))
 	case strings.HasSuffix(path, "/candles"):

@@ -45,7 +45,8 @@ func difference(expected, found string) (line int, want, got string) {
 	if expected == found {
 		return 0, "", ""
 	}
-	e, f := strings.SplitAfter(expected, "\n"), strings.SplitAfter(found, "\n")
+	e := strings.SplitAfter(expected, "\n")
+	f := strings.SplitAfter(found, "\n")
 	for i := 0; ; i++ {
 		if i >= len(e) {
 			return i + 1, "", f[i]

@@ -72,13 +72,16 @@ func (b Books) Check(a *agenttest.Agent) {
 			t.Errorf("order %+v oversold by %s", o, -held)
 		}
 	}
-	if want, got := executions(b.Orders), executions(booked); !slices.Equal(got, want) {
+	want := executions(b.Orders)
+	got := executions(booked)
+	if !slices.Equal(got, want) {
 		t.Errorf("want the venue's executions %+v in the ledger, got %+v", want, got)
 	}
 	if b.Stops > 0 {
 		t.Errorf("want no stop order at the venue, got %d", b.Stops)
 	}
-	s, cash := a.State(), b.Quote
+	s := a.State()
+	cash := b.Quote
 	if b.NativeGas {
 		cash -= gas
 	}
@@ -93,7 +96,8 @@ func (b Books) Check(a *agenttest.Agent) {
 // total. It checks each intent's outcomes.
 func bookedOrders(a *agenttest.Agent) (orders []Order, gas fixed.Value) {
 	a.T.Helper()
-	filled, final := map[string]fixed.Value{}, map[string]int{}
+	filled := map[string]fixed.Value{}
+	final := map[string]int{}
 	for _, o := range a.Outcomes() {
 		gas += o.Gas
 		for _, f := range o.Fills {

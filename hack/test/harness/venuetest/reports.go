@@ -72,7 +72,8 @@ func runReports(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault
 				if v.Inject[fault] == nil {
 					t.Fatalf("the venue must inject %q, or state why it is impossible", fault)
 				}
-				v.Spec, v.Strategy = v.Spec+holdSpec, alwaysLong{}
+				v.Spec = v.Spec + holdSpec
+				v.Strategy = alwaysLong{}
 				if r.stop {
 					v.Spec += stopSpec
 				}
@@ -89,7 +90,8 @@ func (v *Venue) checkBooks(fault Fault) {
 	v.T.Helper()
 	b := v.Books()
 	if slices.Contains([]Fault{FeeInCoins, RoundedBalance, RaisedMinimum, Delisted}, fault) {
-		left, bought := b.Base, executions(b.Orders)[0].Executed
+		left := b.Base
+		bought := executions(b.Orders)[0].Executed
 		if left < 0 || left > bought/100 && fault != RaisedMinimum && fault != Delisted {
 			v.T.Errorf("want at most 1 %% of %s left at the venue, got %s", bought, left)
 		}
@@ -197,7 +199,10 @@ func (v *Venue) blocksBuys(fault Fault) {
 	v.Inject[fault](core.Action{})
 	v.Start()
 	v.Tick(5)
-	if outcomes, found, account := v.Outcomes(), v.Anomalies(0), v.LastTick().Obs.Account; len(outcomes)+len(found) > 0 || account.Err != "" {
+	outcomes := v.Outcomes()
+	found := v.Anomalies(0)
+	account := v.LastTick().Obs.Account
+	if len(outcomes)+len(found) > 0 || account.Err != "" {
 		v.T.Fatalf("want known balances, no order and no anomaly, got %+v, %+v and %v", account, outcomes, found)
 	}
 	v.Heal()
@@ -245,7 +250,8 @@ func (v *Venue) unknownError(fault Fault) {
 	v.Lease.Command.Flatten = true
 	v.Tick(1)
 	v.Heal()
-	if outcomes := v.Outcomes(); !slices.ContainsFunc(outcomes, func(o core.Outcome) bool { return strings.Contains(o.Reason, UnknownWords) }) {
+	outcomes := v.Outcomes()
+	if !slices.ContainsFunc(outcomes, func(o core.Outcome) bool { return strings.Contains(o.Reason, UnknownWords) }) {
 		v.T.Fatalf("want an outcome that quotes %q, got %+v", UnknownWords, outcomes)
 	}
 	v.Until("the exit", patience, func() bool { return v.Resolved() && v.Flat() })

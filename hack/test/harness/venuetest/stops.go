@@ -41,7 +41,8 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 		if v.Move == nil {
 			t.Fatalf("the venue must set Move, or state why %q is impossible", StopTrigger)
 		}
-		v.Spec, v.Strategy = v.Spec+stopSpec, buysOnce{}
+		v.Spec = v.Spec + stopSpec
+		v.Strategy = buysOnce{}
 		v.Start()
 		return v
 	}
@@ -149,7 +150,8 @@ func (v *Venue) interrupted(end func(*Venue)) (ended bool) {
 // recover starts the next process, if one ended. With gap, the price first falls through every
 // trigger. A position must then be protected or sold, and a flatten must leave nothing behind.
 func (v *Venue) recover(ended, gap bool) {
-	if v.Disk = (agenttest.Disk{}); gap {
+	v.Disk = (agenttest.Disk{})
+	if gap {
 		v.Move(9000)
 	}
 	if ended {
@@ -174,7 +176,9 @@ func (v *Venue) fillWhileDown() {
 	v.checkExecuted(0, 2)
 	v.Start()
 	v.Tick(1)
-	if s, found := v.State(), v.Anomalies(0); !v.Flat() || len(found) > 0 || s.Quarantine.Active || s.Cooldown.Left != 5 {
+	s := v.State()
+	found := v.Anomalies(0)
+	if !v.Flat() || len(found) > 0 || s.Quarantine.Active || s.Cooldown.Left != 5 {
 		v.T.Fatalf("want a flat position, no anomaly and a cooldown of 5 ticks, got %v and %+v", found, s)
 	}
 	v.Books().Check(v.Agent)
@@ -240,7 +244,8 @@ func (v *Venue) exitThrottled(end func(*Venue)) {
 		v.Tick(1) // a flatten waits for it
 	}
 	outcomes := v.Outcomes()
-	if last := outcomes[len(outcomes)-2:]; !v.Flat() || last[0].Result != core.Cancelled || last[1].Result != core.Filled {
+	last := outcomes[len(outcomes)-2:]
+	if !v.Flat() || last[0].Result != core.Cancelled || last[1].Result != core.Filled {
 		v.T.Fatalf("want the stop cancelled and the position sold, got %+v", outcomes)
 	}
 	v.Heal()
@@ -254,7 +259,9 @@ func (v *Venue) loseStopReply() {
 	v.Heal()
 	v.Idle(15 * time.Second)
 	v.Tick(1)
-	if b, found := v.Books(), v.Anomalies(0); !v.Protected() || len(b.Orders) != 2 || b.Stops != 1 || len(found) > 0 {
+	b := v.Books()
+	found := v.Anomalies(0)
+	if !v.Protected() || len(b.Orders) != 2 || b.Stops != 1 || len(found) > 0 {
 		v.T.Fatalf("want the buy, one working stop and no anomaly, got %+v, %+v and %v", b, v.State().Open, found)
 	}
 	v.recover(false, false)

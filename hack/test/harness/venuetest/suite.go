@@ -177,7 +177,8 @@ func (v *Venue) reject(side core.Side) {
 // outage: a flat agent buys nothing, and one with a position keeps its exit pending.
 func (v *Venue) outage(side core.Side, restart bool) {
 	v.Tick(1)
-	before, held := v.executed(), v.State().Position.Qty
+	before := v.executed()
+	held := v.State().Position.Qty
 	v.Inject[Outage](core.Action{})
 	v.Tick(1)
 	if v.LastTick().Obs.Account.Err == "" || slices.Contains(v.Anomalies(0), core.VenueUnreachable) {

@@ -107,7 +107,9 @@ func (b *Browser) Drag(selector string, from, to float64) error {
 	if err != nil {
 		return err
 	}
-	x0, x1, y := box.X+from*box.Width, box.X+to*box.Width, box.Y+box.Height/2
+	x0 := box.X + from*box.Width
+	x1 := box.X + to*box.Width
+	y := box.Y + box.Height/2
 	return chromedp.Do(b.tab,
 		chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x0, y),
 		chromedp.MouseEvent(input.DispatchMouseEventTypeMousePressed, x0, y, chromedp.ButtonLeft),

@@ -180,7 +180,8 @@ func (o *promised) check(image Image) error {
 		return err
 	}
 	defer l.Close()
-	size, least := recovery.Head.Size, uint64(len(o.leaves))
+	size := recovery.Head.Size
+	least := uint64(len(o.leaves))
 	if size < least {
 		return fmt.Errorf("%d records acknowledged, %d found", least, size)
 	}
@@ -234,7 +235,8 @@ func (o *promised) read(l *ledger.Ledger, dir string, head ledger.Head) error {
 			if first, twice := said[what]; twice {
 				return fmt.Errorf("records %d and %d both say %s", first, r.Seq, what)
 			}
-			said[what], from = r.Seq, r.Seq+1
+			said[what] = r.Seq
+			from = r.Seq + 1
 		}
 	}
 	return nil
@@ -310,7 +312,8 @@ func (c *checks) wait() {
 func mounted(t *testing.T) (*Disk, string) {
 	t.Helper()
 	tier.Root(t)
-	d, dir := NewDisk(), t.TempDir()
+	d := NewDisk()
+	dir := t.TempDir()
 	server, err := MountAt(d, dir)
 	if err != nil {
 		tier.Missing(t, "FUSE: %v", err)

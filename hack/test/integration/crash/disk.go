@@ -84,15 +84,18 @@ func (d *Disk) Mount(v *Volume, files map[string][]byte) {
 	d.root.names[v.Name] = v.folder
 	for name, content := range files {
 		n := d.add(syscall.S_IFREG|0o644, v)
-		n.content, n.durable = bytes.Clone(content), bytes.Clone(content)
-		v.folder.names[name], v.folder.kept[name] = n, n
+		n.content = bytes.Clone(content)
+		n.durable = bytes.Clone(content)
+		v.folder.names[name] = n
+		v.folder.kept[name] = n
 	}
 }
 
 func (d *Disk) add(mode uint32, v *Volume) *node {
 	n := &node{id: uint64(len(d.nodes) + 1), mode: mode, volume: v} // in FUSE the root has number 1
 	if mode&syscall.S_IFDIR != 0 {
-		n.names, n.kept = map[string]*node{}, map[string]*node{}
+		n.names = map[string]*node{}
+		n.kept = map[string]*node{}
 	}
 	d.nodes[n.id] = n
 	return n
@@ -164,7 +167,8 @@ func (d *Disk) write(n *node, at int, b []byte) syscall.Errno {
 	}
 	put := func(b []byte) {
 		w := write{at, bytes.Clone(b)}
-		n.content, n.unsynced = w.apply(n.content), append(n.unsynced, w)
+		n.content = w.apply(n.content)
+		n.unsynced = append(n.unsynced, w)
 	}
 	return d.step(n, "write", func() { put(b) }, func() { put(b[:len(b)/2]) })
 }
@@ -172,14 +176,16 @@ func (d *Disk) write(n *node, at int, b []byte) syscall.Errno {
 func (d *Disk) truncate(n *node, size int) syscall.Errno {
 	return d.step(n, "truncate", func() {
 		w := write{at: size}
-		n.content, n.unsynced = w.apply(n.content), append(n.unsynced, w)
+		n.content = w.apply(n.content)
+		n.unsynced = append(n.unsynced, w)
 	}, nil)
 }
 
 func (d *Disk) sync(n *node) syscall.Errno {
 	return d.step(n, "fsync", func() {
 		if !n.lost {
-			n.durable, n.unsynced = bytes.Clone(n.content), nil
+			n.durable = bytes.Clone(n.content)
+			n.unsynced = nil
 		}
 	}, func() { n.lost = true })
 }
@@ -188,7 +194,10 @@ func (d *Disk) syncFolder(n *node) syscall.Errno {
 	if n == d.root {
 		return 0
 	}
-	return d.step(n, "fsync of the folder", func() { n.kept, n.renamed = maps.Clone(n.names), nil }, nil)
+	return d.step(n, "fsync of the folder", func() {
+		n.kept = maps.Clone(n.names)
+		n.renamed = nil
+	}, nil)
 }
 
 // allocate changes nothing that can be read.
@@ -283,7 +292,8 @@ func (n *node) after(l loss) []byte {
 	for _, w := range n.unsynced {
 		total += len(w.bytes)
 	}
-	content, left := bytes.Clone(n.durable), int(l.share*float64(total))
+	content := bytes.Clone(n.durable)
+	left := int(l.share * float64(total))
 	for _, w := range n.unsynced {
 		torn := write{w.at, w.bytes[:min(left, len(w.bytes)):min(left, len(w.bytes))]}
 		left -= len(torn.bytes)

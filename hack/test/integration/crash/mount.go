@@ -38,7 +38,11 @@ func (fs *fileSystem) in(id uint64) (*node, func(), fuse.Status) {
 }
 
 func (n *node) attributes(a *fuse.Attr) {
-	a.Ino, a.Mode, a.Nlink, a.Size, a.Blksize = n.id, n.mode, 1, uint64(len(n.content)), 4096
+	a.Ino = n.id
+	a.Mode = n.mode
+	a.Nlink = 1
+	a.Size = uint64(len(n.content))
+	a.Blksize = 4096
 }
 
 func (n *node) entry(out *fuse.EntryOut) {
@@ -213,6 +217,11 @@ func (fs *fileSystem) ReadDir(_ <-chan struct{}, in *fuse.ReadIn, out *fuse.DirE
 }
 
 func (fs *fileSystem) StatFs(_ <-chan struct{}, _ *fuse.InHeader, out *fuse.StatfsOut) fuse.Status {
-	out.Bsize, out.Frsize, out.Blocks, out.Bfree, out.Bavail, out.NameLen = 4096, 4096, 1<<20, 1<<20, 1<<20, 255
+	out.Bsize = 4096
+	out.Frsize = 4096
+	out.Blocks = 1 << 20
+	out.Bfree = 1 << 20
+	out.Bavail = 1 << 20
+	out.NameLen = 255
 	return fuse.OK
 }

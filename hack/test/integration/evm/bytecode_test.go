@@ -183,9 +183,11 @@ func run(dir, name string, args ...string) ([]byte, error) {
 		return nil, fmt.Errorf("expected the program %s, found none: %w", name, err)
 	}
 	cmd := exec.Command(path, args...)
-	cmd.Dir, cmd.WaitDelay = dir, time.Second
+	cmd.Dir = dir
+	cmd.WaitDelay = time.Second
 	var out, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &stderr
+	cmd.Stdout = &out
+	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

@@ -66,7 +66,11 @@ func seeded(n byte) *ecdsa.PrivateKey {
 	return key
 }
 
-var ether, pow6, one = evm.Pow10(18), evm.Pow10(6), big.NewInt(1)
+var (
+	ether = evm.Pow10(18)
+	pow6  = evm.Pow10(6)
+	one   = big.NewInt(1)
+)
 
 func times(n int64, unit *big.Int) *big.Int { return new(big.Int).Mul(big.NewInt(n), unit) }
 
@@ -82,7 +86,9 @@ func startNode(t *testing.T) *chain {
 	address := listener.Addr().(*net.TCPAddr)
 	c.must(listener.Close()) // the node opens it itself, and nobody else uses this address
 	c.Backend = simulated.NewBackend(alloc, func(n *node.Config, _ *ethconfig.Config) {
-		n.HTTPHost, n.HTTPPort, n.HTTPModules = address.IP.String(), address.Port, []string{"eth"}
+		n.HTTPHost = address.IP.String()
+		n.HTTPPort = address.Port
+		n.HTTPModules = []string{"eth"}
 		n.HTTPTimeouts.ReadTimeout = time.Minute
 	})
 	c.url = "http://" + address.String()
@@ -98,7 +104,8 @@ func startUniswap(t *testing.T) *chain {
 	c.weth = c.deploy("WETH")
 	c.factory = c.deploy("Factory", word(addressOf(c.owner)))
 	c.router = c.deploy("Router", word(c.factory), word(c.weth))
-	c.baseDecimals, c.quoteDecimals = 18, 6
+	c.baseDecimals = 18
+	c.quoteDecimals = 6
 	c.base = c.deploy("Token", word(c.baseDecimals), word(times(1_000_000, evm.Pow10(c.baseDecimals))))
 	c.quote = c.deploy("SilentToken", word(times(100_000_000, evm.Pow10(c.quoteDecimals))))
 	c.pool(times(1_000, evm.Pow10(c.baseDecimals)), times(100_000, evm.Pow10(c.quoteDecimals)))

@@ -89,7 +89,8 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	if side == core.Sell {
 		a.until("a position", 2, a.Holding)
 	}
-	told, sent := len(a.Outcomes()), p.count("eth_sendRawTransaction")
+	told := len(a.Outcomes())
+	sent := p.count("eth_sendRawTransaction")
 	switch {
 	case tr.accepted != nil:
 		p.after("eth_sendRawTransaction", func() { tr.accepted(l) })

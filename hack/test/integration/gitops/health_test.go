@@ -23,7 +23,8 @@ var argoCD = map[status.Status]string{
 
 // TestEveryToolJudgesAStateAlike has each tool judge a TauDaemon in each of its states.
 func TestEveryToolJudgesAStateAlike(t *testing.T) {
-	flux, script := fluxsEvaluator(t, "TauDaemon"), argoCDsScript(t, "TauDaemon")
+	flux := fluxsEvaluator(t, "TauDaemon")
+	script := argoCDsScript(t, "TauDaemon")
 	for state, want := range map[string]status.Status{
 		"no-operator":    status.InProgressStatus,
 		"unseen-edit":    status.InProgressStatus,
@@ -55,7 +56,8 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 }
 
 func TestAPolicyIsHealthyOnceItIsEnforced(t *testing.T) {
-	flux, script := fluxsEvaluator(t, "RiskPolicy"), argoCDsScript(t, "RiskPolicy")
+	flux := fluxsEvaluator(t, "RiskPolicy")
+	script := argoCDsScript(t, "RiskPolicy")
 	for seen, want := range map[string]status.Status{
 		`{observedGeneration: -1}`: status.InProgressStatus,
 		`{observedGeneration: 1, conditions: [{type: Enforced, status: "True", message: m}]}`:  status.InProgressStatus,

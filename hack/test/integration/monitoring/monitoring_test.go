@@ -240,7 +240,8 @@ func TestEveryQueryAsksForMetricsThatExist(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
-			known[found[1]], known[found[1]+"_bucket"] = true, true
+			known[found[1]] = true
+			known[found[1]+"_bucket"] = true
 		}
 	}
 	queries := map[string]string{}

@@ -144,7 +144,8 @@ type trader struct {
 func startTrader(t *testing.T) *trader {
 	t.Helper()
 	t.Parallel()
-	key, secret := "KEYkeyKEYkeyKEYkeyKEYkey", base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecret"))
+	key := "KEYkeyKEYkeyKEYkeyKEYkey"
+	secret := base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecret"))
 	d := &trader{Agent: agenttest.New(t), market: &market{}, exchange: krakentest.New(krakentest.Options{
 		Key: key, Secret: secret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
 		Balances: map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000")},
@@ -163,7 +164,9 @@ func startTrader(t *testing.T) *trader {
 		d.Must(os.WriteFile(filepath.Join(folder, name), []byte(text+"\n"), 0o600))
 	}
 	d.Spec = fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL, d.sources["stream"].URL, d.kraken.URL)
-	d.Machine.SecretsDir, d.Time, d.Wait = filepath.Dir(folder), loop.SystemClock(), d.moveMarket
+	d.Machine.SecretsDir = filepath.Dir(folder)
+	d.Time = loop.SystemClock()
+	d.Wait = d.moveMarket
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		return kraken.New(*c.Venue.Live.(*config.ExchangeVenue), venue.Clock{Wall: time.Now, Boot: lease.Boottime})
 	}

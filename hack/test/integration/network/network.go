@@ -106,8 +106,10 @@ type nameServer struct {
 
 // start makes this process ask the name server.
 func (s *nameServer) start() (err error) {
-	s.addresses, s.forgotten = map[string]netip.Addr{}, map[string]bool{}
-	if s.conn, err = net.ListenPacket("udp", "127.0.0.1:0"); err != nil {
+	s.addresses = map[string]netip.Addr{}
+	s.forgotten = map[string]bool{}
+	s.conn, err = net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
 		return err
 	}
 	go s.serve()
@@ -131,7 +133,8 @@ func Address() netip.Addr {
 func (s *nameServer) add(what string) (host string, at netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	host, at = fmt.Sprintf("%s-%d.%s", what, len(s.addresses)+1, domain), Address()
+	host = fmt.Sprintf("%s-%d.%s", what, len(s.addresses)+1, domain)
+	at = Address()
 	s.addresses[host+"."] = at
 	return host, at
 }

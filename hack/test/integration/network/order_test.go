@@ -76,7 +76,9 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	if side == core.Sell {
 		d.Until("a position", patience, func() bool { return d.held() && d.well() })
 	}
-	since, told, atExchange := d.State().Tick, len(d.Outcomes()), len(d.exchange.Orders())
+	since := d.State().Tick
+	told := len(d.Outcomes())
+	atExchange := len(d.exchange.Orders())
 	if tr.accepted != nil {
 		d.exchange.Fail(krakentest.Fault{Method: "AddOrder", After: func() { tr.accepted(d.kraken) }})
 	} else {

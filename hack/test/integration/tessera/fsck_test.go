@@ -34,7 +34,8 @@ func leafHashes(bundle []byte) ([][]byte, error) {
 // exported writes a ledger of n records and its export.
 func exported(t *testing.T, n int) string {
 	t.Helper()
-	dir, out := filepath.Join(t.TempDir(), "ledger"), filepath.Join(t.TempDir(), "tiles")
+	dir := filepath.Join(t.TempDir(), "ledger")
+	out := filepath.Join(t.TempDir(), "tiles")
 	l, _, err := ledger.Open(dir, ledger.Options{SegmentBytes: 20_000, Durability: ledger.AtSeal})
 	if err != nil {
 		t.Fatal(err)

@@ -120,7 +120,8 @@ func (m *model) reconcile(s *state, r int, all *moves) {
 		return
 	}
 	if r == 0 && s.lease[0].epoch == highestEpoch && !s.statusEpoch && s.position {
-		n.statusEpoch, n.hadEpoch = true, m.firstReleased
+		n.statusEpoch = true
+		n.hadEpoch = m.firstReleased
 		all.addPromptly(n, "the operator notes the epoch of resource %d", r)
 	}
 	if n = *s; !s.replicas[r] {
@@ -161,7 +162,8 @@ func (m *model) finishLateLease(s *state, r int, all *moves) {
 		return
 	}
 	n := *s
-	n.lateLease, n.lateOrphan = 0, false
+	n.lateLease = 0
+	n.lateOrphan = false
 	if !s.lease[r].exists {
 		n.lease[r] = leaseObject{exists: true, owned: true, epoch: highestEpoch, oldOwner: s.lateOrphan}
 		n.leaseChanged(m, uint8(r))

@@ -25,13 +25,15 @@ func (s *state) end(i int) {
 func (s *state) restart(i int) {
 	link := s.process[i].link
 	s.end(i)
-	s.process[i].phase, s.process[i].link = starting, link
+	s.process[i].phase = starting
+	s.process[i].link = link
 }
 
 // endContainer ends process i: the kubelet starts its container after the back-off.
 func (s *state) endContainer(i int) {
 	s.end(i)
-	s.process[i].phase, s.process[i].wait = ended, backOff
+	s.process[i].phase = ended
+	s.process[i].wait = backOff
 }
 
 // daemons adds what each process can do in s.
@@ -81,7 +83,8 @@ func (m *model) startUp(s *state, i int, all *moves) {
 		n.process[i].phase = waiting
 		all.add(n, "pod %d cannot read its configuration", i)
 	case !m.sharedLock || s.lock == 0:
-		if n.process[i].phase = waiting; m.sharedLock {
+		n.process[i].phase = waiting
+		if m.sharedLock {
 			n.lock = uint8(i) + 1
 		}
 		all.add(n, "pod %d locks the ledger", i)
@@ -92,7 +95,8 @@ func (m *model) startUp(s *state, i int, all *moves) {
 }
 
 func (m *model) waitForLease(s *state, i int, all *moves) {
-	p, l := &s.process[i], &s.lease[m.pods[i]]
+	p := &s.process[i]
+	l := &s.lease[m.pods[i]]
 	n := *s
 	if !m.reaches(s, i) {
 		if m.yieldLock && m.sharedLock && !p.unreadable {
@@ -111,7 +115,8 @@ func (m *model) waitForLease(s *state, i int, all *moves) {
 	case atOnce || p.seen && p.wait == 0:
 		m.take(s, i, all)
 	case !p.seen:
-		n.process[i].seen, n.process[i].wait = true, m.patience(s, i)
+		n.process[i].seen = true
+		n.process[i].wait = m.patience(s, i)
 		all.add(n, "pod %d sees the Lease and waits", i)
 	}
 }
@@ -119,7 +124,8 @@ func (m *model) waitForLease(s *state, i int, all *moves) {
 // patience returns how long process i leaves the Lease alone that it sees now.
 func (m *model) patience(s *state, i int) uint8 {
 	p := &s.process[i]
-	own, named := p.duration(), s.lease[m.pods[i]].duration
+	own := p.duration()
+	named := s.lease[m.pods[i]].duration
 	if m.durationCap {
 		named = min(named, long)
 	}
@@ -142,9 +148,14 @@ func (m *model) take(s *state, i int, all *moves) {
 	switch {
 	case s.process[i].unreadable:
 		n.leaseChanged(m, r)
-		n.process[i].phase, n.process[i].wait, n.process[i].seen = reporting, 0, false
+		n.process[i].phase = reporting
+		n.process[i].wait = 0
+		n.process[i].seen = false
 		l := &n.lease[r]
-		l.holder, l.released, l.epoch, l.duration = uint8(i)+1, false, highestEpoch, short
+		l.holder = uint8(i) + 1
+		l.released = false
+		l.epoch = highestEpoch
+		l.duration = short
 		all.add(n, "pod %d takes the Lease and only reports", i)
 	case s.lease[r].epoch == lastEpoch && !m.anyEpoch:
 		n.endContainer(i)
@@ -212,12 +223,15 @@ func (m *model) requestOnItsWay(s *state, i int, all *moves) {
 // arrive writes the Lease as process i asked for. Nobody else wrote the Lease since the process saw
 // it.
 func (m *model) arrive(s *state, i int, answered bool) {
-	p, r := &s.process[i], m.pods[i]
+	p := &s.process[i]
+	r := m.pods[i]
 	l := &s.lease[r]
-	mayAct, taking := p.sent-1, p.phase == waiting
+	mayAct := p.sent - 1
+	taking := p.phase == waiting
 	p.sent = 0
 	s.leaseChanged(m, r)
-	l.holder, l.released = uint8(i)+1, false
+	l.holder = uint8(i) + 1
+	l.released = false
 	if taking || m.rewrite {
 		l.duration = p.duration()
 	}
@@ -232,10 +246,16 @@ func (m *model) arrive(s *state, i int, answered bool) {
 	}
 	if taking && r == 0 {
 		s.epochStays = s.epochStays || l.epoch == lowerEpoch && !s.ledgerEpoch
-		s.ledgerEpoch, s.statusEpoch, s.ledgerDuration, s.position = true, false, p.duration(), true
+		s.ledgerEpoch = true
+		s.statusEpoch = false
+		s.ledgerDuration = p.duration()
+		s.position = true
 	}
 	if taking || m.rewrite {
 		l.epoch = highestEpoch
 	}
-	p.seen, p.phase, p.wait, p.acts = true, holding, 0, max(p.acts, mayAct)
+	p.seen = true
+	p.phase = holding
+	p.wait = 0
+	p.acts = max(p.acts, mayAct)
 }

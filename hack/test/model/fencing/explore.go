@@ -46,7 +46,8 @@ type result struct {
 // wrong state, so the trace to that state is a shortest one.
 func explore[S comparable](m machine[S], first S) result {
 	index := map[S]uint32{first: 0}
-	states, from := []S{first}, []uint32{0}
+	states := []S{first}
+	from := []uint32{0}
 	r := result{complete: true}
 	nextLevel := 1
 	for i := 0; i < len(states); i++ {
@@ -54,7 +55,8 @@ func explore[S comparable](m machine[S], first S) result {
 			r.depth++
 			nextLevel = len(states)
 		}
-		if r.wrong = m.wrong(states[i]); r.wrong != "" {
+		r.wrong = m.wrong(states[i])
+		if r.wrong != "" {
 			r.trace = trace(m, states, from, uint32(i))
 			break
 		}
@@ -65,7 +67,8 @@ func explore[S comparable](m machine[S], first S) result {
 		m.next(states[i], func(s S, _ step) {
 			if _, known := index[s]; !known {
 				index[s] = uint32(len(states))
-				states, from = append(states, s), append(from, uint32(i))
+				states = append(states, s)
+				from = append(from, uint32(i))
 			}
 		})
 	}
@@ -84,12 +87,14 @@ func trace[S comparable](m machine[S], states []S, from []uint32, i uint32) (lin
 				taken = &by
 			}
 		})
-		steps, reached = append(steps, *taken), append(reached, states[i])
+		steps = append(steps, *taken)
+		reached = append(reached, states[i])
 	}
 	slices.Reverse(steps)
 	slices.Reverse(reached)
 	for k := 0; k < len(steps); k++ {
-		name, begun := steps[k].String(), k
+		name := steps[k].String()
+		begun := k
 		for steps[k] == timePasses && k+1 < len(steps) && steps[k+1] == timePasses {
 			k++
 		}

@@ -73,7 +73,8 @@ func (m flattenModel) cluster(s flattening, to func(flattening, step)) (busy boo
 		do(n, "the operator orders the sale")
 	}
 	if n = s; s.operator && !s.lease && s.cause == leaseDeleted {
-		n.lease, n.owned = true, true
+		n.lease = true
+		n.owned = true
 		do(n, "the operator makes the Lease of resource 0")
 	}
 	// In the background, the finalizer holds the garbage collector back until the position is sold.
@@ -85,7 +86,8 @@ func (m flattenModel) cluster(s flattening, to func(flattening, step)) (busy boo
 		do(n, "the garbage collector deletes the Lease of resource 0")
 	}
 	if n = s; !s.collected {
-		n.collected, n.told = true, true
+		n.collected = true
+		n.told = true
 		do(n, "the garbage collector deletes pod 0")
 	}
 	return busy

@@ -11,13 +11,17 @@ func (m *model) trouble(s *state, to func(state, step)) {
 	m.interfere(s, to)
 	if m.newVolume && !m.hasPod(s, 0) && (s.ledgerEpoch || s.ledgerDuration > 0) {
 		n := *s
-		n.ledgerEpoch, n.ledgerDuration, n.hadVolume = false, 0, false
+		n.ledgerEpoch = false
+		n.ledgerDuration = 0
+		n.hadVolume = false
 		to(n, step{"the user deletes the volume", 0})
 	}
 	if m.operatorAway {
 		n := *s
 		n.operator = !n.operator
-		n.claim, n.maxDuration = 0, 0 // the operator learns again what the cluster shows
+		// The operator learns again what the cluster shows.
+		n.claim = 0
+		n.maxDuration = 0
 		for i := range n.process {
 			if n.process[i].pod {
 				m.learnDuration(&n, n.process[i].duration())
@@ -37,7 +41,8 @@ func (m *model) trouble(s *state, to func(state, step)) {
 
 // calmDown returns s as it is when nothing fails any more.
 func (m *model) calmDown(s state) state {
-	s.calm, s.operator = true, true
+	s.calm = true
+	s.operator = true
 	freeSlot := false
 	for i, p := range s.process {
 		freeSlot = freeSlot || m.pods[i] == 0 && (p.pod || p.phase == off)
@@ -45,7 +50,8 @@ func (m *model) calmDown(s state) state {
 	for i := range s.process {
 		p := &s.process[i]
 		// A node whose pod was deleted by force may stay away for ever, if another pod can be made.
-		if p.link = min(p.link, cut); p.pod || !freeSlot {
+		p.link = min(p.link, cut)
+		if p.pod || !freeSlot {
 			p.link = connected
 		}
 		if p.unreadable {
@@ -57,7 +63,8 @@ func (m *model) calmDown(s state) state {
 }
 
 func (m *model) breakProcess(s *state, i int, to func(state, step)) {
-	p, r := &s.process[i], m.pods[i]
+	p := &s.process[i]
+	r := m.pods[i]
 	n := *s
 	if p.link != connected {
 		n.process[i].link = connected
@@ -83,7 +90,8 @@ func (m *model) breakProcess(s *state, i int, to func(state, step)) {
 		n = *s
 		n.end(i)
 		n.process[i].pod = false
-		n.lease[r].holder, n.lease[r].released = 0, true
+		n.lease[r].holder = 0
+		n.lease[r].released = true
 		n.leaseChanged(m, r)
 		to(n, step{"pod %d ends in order and releases the Lease", i})
 	}
@@ -126,17 +134,33 @@ func (m *model) interfere(s *state, to func(state, step)) {
 			edit("the user deletes the Lease of resource %d", func(l *leaseObject) { *l = leaseObject{} })
 		}
 		if m.edited {
-			edit("the user empties the holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = 0, false })
-			edit("the user names another holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = other, false })
+			edit("the user empties the holder in the Lease of resource %d", func(l *leaseObject) {
+				l.holder = 0
+				l.released = false
+			})
+			edit("the user names another holder in the Lease of resource %d", func(l *leaseObject) {
+				l.holder = other
+				l.released = false
+			})
 			edit("the user writes a short duration into the Lease of resource %d", func(l *leaseObject) { l.duration = 1 })
 			edit("the user writes a day as duration into the Lease of resource %d", func(l *leaseObject) { l.duration = day })
-			edit("the user writes epoch 0 into the Lease of resource %d", func(l *leaseObject) { l.epoch, l.released = lowerEpoch, false })
+			edit("the user writes epoch 0 into the Lease of resource %d", func(l *leaseObject) {
+				l.epoch = lowerEpoch
+				l.released = false
+			})
 			edit("the user writes epoch 2147483647 into the Lease of resource %d",
-				func(l *leaseObject) { l.epoch, l.released = lastEpoch, false })
+				func(l *leaseObject) {
+					l.epoch = lastEpoch
+					l.released = false
+				})
 		}
 		if m.restored {
 			edit("the user writes an old, released copy over the Lease of resource %d",
-				func(l *leaseObject) { l.holder, l.released, l.epoch = 0, true, lowerEpoch })
+				func(l *leaseObject) {
+					l.holder = 0
+					l.released = true
+					l.epoch = lowerEpoch
+				})
 		}
 	}
 }

@@ -8,9 +8,10 @@ import (
 // Durations, in steps of time. A daemon's lease lasts short or long steps: an edit of the resource
 // changes which.
 const (
-	short, long = 2, 3
-	day         = 12 // a duration that the user wrote into a Lease
-	backOff     = 12 // the kubelet's pause before it starts a container that ended often
+	short   = 2
+	long    = 3
+	day     = 12 // a duration that the user wrote into a Lease
+	backOff = 12 // the kubelet's pause before it starts a container that ended often
 )
 
 const (
@@ -163,7 +164,8 @@ func (m *model) later(s state) state {
 	for i := range s.process {
 		p := &s.process[i]
 		acting = acting || m.pods[i] == 0 && p.phase == holding && p.acts > 0
-		p.acts, p.wait = less(p.acts), less(p.wait)
+		p.acts = less(p.acts)
+		p.wait = less(p.wait)
 		if p.sent > 1 {
 			p.sent--
 		}
@@ -189,7 +191,9 @@ func (m *model) wrong(s state) string {
 	}
 	for i := range s.process {
 		for j := range i {
-			if a, b := &s.process[i], &s.process[j]; a.phase == holding && b.phase == holding && a.acts > 0 && b.acts > 0 {
+			a := &s.process[i]
+			b := &s.process[j]
+			if a.phase == holding && b.phase == holding && a.acts > 0 && b.acts > 0 {
 				return fmt.Sprintf("pods %d and %d act at once", j, i)
 			}
 		}

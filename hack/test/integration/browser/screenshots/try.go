@@ -31,7 +31,8 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	defer func() { err = errors.Join(err, log.Close()) }()
 	config := "--config=" + filepath.Join(dir, "agent.yaml")
 	agent := exec.CommandContext(ctx, taud, "run", config)
-	agent.Stdout, agent.Stderr = log, log
+	agent.Stdout = log
+	agent.Stderr = log
 	if err := agent.Start(); err != nil {
 		return err
 	}
