@@ -31,7 +31,8 @@ func TestTheBooksOutliveTheLeaseTheResourceAndTheVolume(t *testing.T) {
 			found = books.Text
 		}
 		if c, _ := w.commands(); found != kept || c.Books != sent {
-			t.Errorf("%s: expected %q in status and %q for the daemon, found %q and %q", when, kept, sent, found, c.Books)
+			t.Errorf("%s: expected %q in status and %q for the daemon, found %q and %q",
+				when, kept, sent, found, c.Books)
 		}
 	}
 	refreshPolicy := func() {

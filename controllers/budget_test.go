@@ -56,11 +56,18 @@ func (w *world) expectEvictable(when string, want bool) {
 	if err := w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), budget); !apierrors.IsNotFound(err) {
 		w.must(err)
 		least := budget.Spec.MinAvailable.IntVal
-		budget.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, ExpectedPods: 1, CurrentHealthy: 1,
-			DesiredHealthy: least, DisruptionsAllowed: 1 - least}
+		budget.Status = policyv1.PodDisruptionBudgetStatus{
+			ObservedGeneration: budget.Generation,
+			ExpectedPods:       1,
+			CurrentHealthy:     1,
+			DesiredHealthy:     least,
+			DisruptionsAllowed: 1 - least,
+		}
 		w.must(w.c.Status().Update(w.ctx, budget))
 	}
-	err := w.c.SubResource("eviction").Create(w.ctx, w.pod(), &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}})
+	err := w.c.SubResource("eviction").Create(w.ctx, w.pod(), &policyv1.Eviction{
+		DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
+	})
 	if want && err != nil || !want && !apierrors.IsTooManyRequests(err) {
 		w.t.Fatalf("%s: want an eviction to pass %t, got error %v", when, want, err)
 	}

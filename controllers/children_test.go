@@ -48,13 +48,15 @@ func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
 	if !ptr.Deref(config.Immutable, false) || !strings.Contains(config.Data["agent.yaml"], `tradeQuantity: "10"`) {
 		t.Errorf("ConfigMap: expected it immutable and with the spec's economics, found %v", config)
 	}
-	if *set.Spec.Replicas != 1 || set.Spec.UpdateStrategy.Type != "OnDelete" || len(set.Spec.VolumeClaimTemplates) != 0 {
+	if *set.Spec.Replicas != 1 || set.Spec.UpdateStrategy.Type != "OnDelete" ||
+		len(set.Spec.VolumeClaimTemplates) != 0 {
 		t.Errorf("StatefulSet: expected 1 replica, OnDelete, no claim templates; found %+v", set.Spec)
 	}
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonWaitingForPod)
 	w.expectCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonWaitingForPod)
 	if td.Status.State != v1alpha1.StatePending || len(td.Finalizers) != 0 || td.Status.Mode != v1alpha1.ModePaper {
-		t.Errorf("expected state Pending, mode Paper and no finalizer, found %s, %s and %v", td.Status.State, td.Status.Mode, td.Finalizers)
+		t.Errorf("expected state Pending, mode Paper and no finalizer, found %s, %s and %v",
+			td.Status.State, td.Status.Mode, td.Finalizers)
 	}
 }
 
@@ -96,7 +98,11 @@ func TestDriftOfAChildIsUndone(t *testing.T) {
 	role := &rbacv1.Role{}
 	w.must(w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), role))
 	wanted := slices.Clone(role.Rules)
-	role.Rules = append(role.Rules, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, Verbs: []string{"get"}})
+	role.Rules = append(role.Rules, rbacv1.PolicyRule{
+		APIGroups: []string{""},
+		Resources: []string{"configmaps"},
+		Verbs:     []string{"get"},
+	})
 	w.must(w.c.Update(w.ctx, role))
 	if wrote := w.pass(); !slices.Equal(wrote, []string{"apply Role"}) {
 		t.Errorf("expected the Role to be applied, found %v", wrote)
@@ -143,7 +149,9 @@ func TestChildThatIsNotOursIsNeverWrittenTo(t *testing.T) {
 func foreignClaim() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod},
-		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{"storage": resource.MustParse("1Gi")}},
+		Resources: corev1.VolumeResourceRequirements{
+			Requests: corev1.ResourceList{"storage": resource.MustParse("1Gi")},
+		},
 	}}
 }
 
@@ -244,9 +252,10 @@ func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
 				s.Ledger.Volume.Size = resource.MustParse("30Gi")
 			})
 			w.settle()
-			if claim = w.claim(); len(claim.OwnerReferences) != 0 || claim.Annotations[desired.AnnotationHeldLive] == "" {
-				t.Errorf("Live and 30Gi: expected a claim that outlives the resource, found the owners %v and %v", claim.OwnerReferences,
-					claim.Annotations)
+			if claim = w.claim(); len(claim.OwnerReferences) != 0 ||
+				claim.Annotations[desired.AnnotationHeldLive] == "" {
+				t.Errorf("Live and 30Gi: expected a claim that outlives the resource, found the owners %v and %v",
+					claim.OwnerReferences, claim.Annotations)
 			}
 		})
 	}

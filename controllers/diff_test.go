@@ -16,10 +16,12 @@ func TestLiveObjectCoversWhatIsWantedOfIt(t *testing.T) {
 		"missing map":                 {m{}, m{"a": m{"b": 1}}, false},
 		"a foreign container next to ours": {m{"containers": l{m{"name": "x"}, m{"name": "taud"}}},
 			m{"containers": l{m{"name": "taud"}}}, true},
-		"our container gone":                     {m{"containers": l{m{"name": "x"}}}, m{"containers": l{m{"name": "taud"}}}, false},
+		"our container gone": {m{"containers": l{m{"name": "x"}}},
+			m{"containers": l{m{"name": "taud"}}}, false},
 		"a rule too many in a list that is ours": {m{"rules": l{1, 2}}, m{"rules": l{1}}, false},
-		"a port too many in a network policy":    {m{"ports": l{m{"port": 443}, m{"port": 22}}}, m{"ports": l{m{"port": 443}}}, false},
-		"a rule changed":                         {m{"rules": l{1}}, m{"rules": l{2}}, false},
+		"a port too many in a network policy": {m{"ports": l{m{"port": 443}, m{"port": 22}}},
+			m{"ports": l{m{"port": 443}}}, false},
+		"a rule changed": {m{"rules": l{1}}, m{"rules": l{2}}, false},
 	} {
 		got, err := covers(test.live, test.want)
 		if err != nil || got != test.covers {

@@ -49,15 +49,28 @@ func (w *world) awaitAdmission(obj client.Object, rejects bool) {
 	w.t.Helper()
 	obj.SetNamespace(w.ns)
 	obj.SetName("probe")
-	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
-		return apierrors.IsForbidden(w.c.Create(ctx, obj.DeepCopyObject().(client.Object), client.DryRunAll)) == rejects, nil
-	}))
+	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true,
+		func(ctx context.Context) (bool, error) {
+			return apierrors.IsForbidden(w.c.Create(ctx, obj.DeepCopyObject().(client.Object),
+				client.DryRunAll)) == rejects, nil
+		}))
 }
 
 // probePod returns a pod that Pod Security's restricted level rejects.
 func probePod() *corev1.Pod {
-	return &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: testImage,
-		Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}}}}}}
+	return &corev1.Pod{
+		Spec: corev1.PodSpec{
+			Containers: []corev1.Container{
+				{
+					Name:  "c",
+					Image: testImage,
+					Resources: corev1.ResourceRequirements{
+						Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")},
+					},
+				},
+			},
+		},
+	}
 }
 
 func (w *world) expectStalled(reason, words string) {
@@ -114,7 +127,8 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
 			w.expectStalled(v1alpha1.ReasonPodRejected, words)
 			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPodRejected)
 			if commands, _ := w.commands(); commands.ReduceOnly || w.set().Generation != generation {
-				t.Errorf("expected the daemon and its template as they were, found %+v and generation %d", commands, w.set().Generation)
+				t.Errorf("expected the daemon and its template as they were, found %+v and generation %d",
+					commands, w.set().Generation)
 			}
 			w.edit(func(s *v1alpha1.TauDaemonSpec) { *s = spec })
 			w.expectReplaced("the edit is reverted", false)
@@ -190,7 +204,9 @@ func TestAnAgentWithoutItsNetworkPolicyOnlyGuards(t *testing.T) {
 	w.holding(nil)
 	quota := w.quota("count/networkpolicies.networking.k8s.io", "0", "0")
 	w.awaitAdmission(&networkingv1.NetworkPolicy{}, true)
-	w.must(w.c.Delete(w.ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: desired.ChildName(agentName)}}))
+	w.must(w.c.Delete(w.ctx, &networkingv1.NetworkPolicy{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: desired.ChildName(agentName)},
+	}))
 	_, _ = w.tryPass() // it never settles, because each pass tries the policy again
 	w.expectStalled(plan.ReasonApplyRejected, "apply NetworkPolicy")
 	if c, _ := w.commands(); !c.ReduceOnly || c.Flatten || *w.set().Spec.Replicas != 1 {
@@ -210,7 +226,9 @@ func TestARejectedServiceHoldsUpNoEdit(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.holding(nil)
-	w.must(w.c.Delete(w.ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: desired.ChildName(agentName)}}))
+	w.must(w.c.Delete(w.ctx, &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: desired.ChildName(agentName)},
+	}))
 	w.quota(corev1.ResourceServices, "0", "0")
 	w.awaitAdmission(&corev1.Service{Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone}}, true)
 	_, _ = w.tryPass()
@@ -229,7 +247,10 @@ func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
 	t.Parallel()
 	newPort := func(s *v1alpha1.TauDaemonSpec) {
 		s.Oracle.Sources = append(s.Oracle.Sources,
-			v1alpha1.OracleSource{Name: "other", HTTP: &v1alpha1.HTTPSource{URL: "https://feed.test:8443", Price: "$.price"}})
+			v1alpha1.OracleSource{
+				Name: "other",
+				HTTP: &v1alpha1.HTTPSource{URL: "https://feed.test:8443", Price: "$.price"},
+			})
 	}
 	for _, c := range []struct {
 		kind     string
@@ -251,7 +272,9 @@ func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
 			c.child.GetAnnotations()[desired.AnnotationApplied] = "by an earlier operator"
 			w.must(w.c.Update(w.ctx, c.child))
 			w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
-				Apply: func(ctx context.Context, k client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+				Apply: func(
+					ctx context.Context, k client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption,
+				) error {
 					if *obj.(interface{ GetKind() *string }).GetKind() == c.kind {
 						return apierrors.NewBadRequest("denied by a webhook")
 					}
@@ -265,7 +288,8 @@ func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
 				_, _ = w.tryPass()
 			}
 			if replaced := w.pod().DeletionTimestamp != nil; replaced != c.replaced {
-				t.Errorf("expected a replaced pod: %t, found %t, %+v", c.replaced, replaced, w.condition(v1alpha1.ConditionStalled))
+				t.Errorf("expected a replaced pod: %t, found %t, %+v",
+					c.replaced, replaced, w.condition(v1alpha1.ConditionStalled))
 			}
 		})
 	}
@@ -278,7 +302,8 @@ func TestTheNetworkPolicyFollowsTheOperatorsSettings(t *testing.T) {
 	w.running(nil)
 	w.restartOperator()
 	w.must(w.r.Network.Extra.AddIngress("[{ports: [{port: 15008}]}]"))
-	w.must(w.r.Network.Extra.AddEgress("[{to: [{namespaceSelector: {}}, {ipBlock: {cidr: 169.254.20.10/32}}], ports: [{port: 15012}]}]"))
+	w.must(w.r.Network.Extra.AddEgress("[{to: [{namespaceSelector: {}}, {ipBlock: {cidr: 169.254.20.10/32}}], ports: " +
+		"[{port: 15012}]}]"))
 	w.expectReplaced("extra rules", false)
 	policy := &networkingv1.NetworkPolicy{}
 	key := w.key(desired.ChildName(agentName))

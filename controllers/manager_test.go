@@ -190,9 +190,18 @@ func (f *fleet) report(tick int64) {
 	f.t.Helper()
 	f.leases(func(lease *coordinationv1.Lease, pod *corev1.Pod) {
 		encoded, err := json.Marshal(&v1alpha1.Report{
-			Version: 1, PodUID: string(pod.UID), BootID: "b", Epoch: 1, UnixMilli: time.Now().UnixMilli(), Phase: v1alpha1.PhaseRunning,
-			Tick: tick, Healthy: true, OracleFresh: true, Position: v1alpha1.PositionReport{Quantity: "0"},
-			Ledger: f.book.Grow(tick).Head(tick), Proof: f.book.Prove(tick-1, tick),
+			Version:     1,
+			PodUID:      string(pod.UID),
+			BootID:      "b",
+			Epoch:       1,
+			UnixMilli:   time.Now().UnixMilli(),
+			Phase:       v1alpha1.PhaseRunning,
+			Tick:        tick,
+			Healthy:     true,
+			OracleFresh: true,
+			Position:    v1alpha1.PositionReport{Quantity: "0"},
+			Ledger:      f.book.Grow(tick).Head(tick),
+			Proof:       f.book.Prove(tick-1, tick),
 		})
 		f.must(err)
 		if lease.Annotations == nil {
@@ -264,13 +273,15 @@ func TestIdleCost(t *testing.T) {
 	quiet(t, sent)
 	reported := sent.take()
 	if want := reports * resources; len(reported) != want {
-		t.Errorf("%d reports of %d resources: expected %d writes, found %d: %v", reports, resources, want, len(reported), reported)
+		t.Errorf("%d reports of %d resources: expected %d writes, found %d: %v",
+			reports, resources, want, len(reported), reported)
 	}
 	t.Logf("idle cost of %d resources: %.1f writes a minute a resource without reports (over %s), "+
 		"%.2f writes and %s of CPU a report, the test's own part included; "+
 		"heap %.1f MiB without resources, %.1f MiB with them (%.0f KiB a resource); %d goroutines",
 		resources, float64(len(idle))/float64(resources)*float64(time.Minute)/float64(idleWindow), idleWindow,
-		float64(len(reported))/reports/float64(resources), (used / time.Duration(reports*resources)).Round(10*time.Microsecond),
+		float64(len(reported))/reports/float64(resources),
+		(used / time.Duration(reports*resources)).Round(10*time.Microsecond),
 		mib(empty), mib(full), (mib(full)-mib(empty))*1024/float64(resources), runtime.NumGoroutine())
 
 	next := startManager(t, f)
@@ -288,12 +299,13 @@ func TestIdleCost(t *testing.T) {
 func quiet(t *testing.T, sent *writes) {
 	t.Helper()
 	last := -1
-	err := wait.PollUntilContextTimeout(t.Context(), 2*time.Second, patience, true, func(context.Context) (bool, error) {
-		now := sent.count()
-		same := now == last
-		last = now
-		return same, nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 2*time.Second, patience, true,
+		func(context.Context) (bool, error) {
+			now := sent.count()
+			same := now == last
+			last = now
+			return same, nil
+		})
 	if err != nil {
 		t.Fatalf("waiting for the operator to be quiet: %v", err)
 	}
@@ -352,8 +364,15 @@ func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 	change(&td.Spec)
 	next, err := desired.Render(td, desired.Settings{Image: testImage}, specs.Bundled())
 	f.must(err)
-	forged := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: next.Template.ConfigMap,
-		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
+	forged := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: f.ns,
+			Name:      next.Template.ConfigMap,
+			OwnerReferences: []metav1.OwnerReference{
+				*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon")),
+			},
+		},
+	}
 	f.must(f.c.Create(f.ctx, forged))
 	f.edit(change)
 	f.eventually("the forged ConfigMap to be gone", func(ctx context.Context) (bool, error) {
@@ -367,7 +386,8 @@ func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 	f.must(f.c.Get(f.ctx, key, set))
 	before := set.Generation
 	neighbour := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: f.name(1)}}
-	f.must(f.c.Patch(f.ctx, neighbour, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"economics":{"feeBpsBuy":0}}}`))))
+	f.must(f.c.Patch(f.ctx, neighbour,
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":{"economics":{"feeBpsBuy":0}}}`))))
 	f.eventually("the edit of another agent", func(ctx context.Context) (bool, error) {
 		err := f.c.Get(ctx, key, set)
 		return set.Generation > before, err
@@ -422,7 +442,9 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 	f.eventually("an Event about the rollout", func(ctx context.Context) (bool, error) {
 		list := &eventsv1.EventList{}
 		err := f.c.List(ctx, list, client.InNamespace(f.ns))
-		return slices.ContainsFunc(list.Items, func(e eventsv1.Event) bool { return e.Reason == "Rolled" && e.Regarding.Name == td.Name }), err
+		return slices.ContainsFunc(list.Items, func(e eventsv1.Event) bool {
+			return e.Reason == "Rolled" && e.Regarding.Name == td.Name
+		}), err
 	})
 	f.must(f.c.Delete(f.ctx, pod, client.GracePeriodSeconds(0)))
 	set := &appsv1.StatefulSet{}

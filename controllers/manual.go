@@ -23,7 +23,8 @@ const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 func (a *applier) manualChanges(ctx context.Context) error {
 	cached := a.o.StatefulSet
 	name := a.o.TauDaemon.Name
-	if cached == nil || a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
+	if cached == nil ||
+		a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return nil
 	}
 	set := &appsv1.StatefulSet{}
@@ -31,8 +32,12 @@ func (a *applier) manualChanges(ctx context.Context) error {
 		return client.IgnoreNotFound(err)
 	}
 	warn := func(reason, action, format string) {
-		a.done.Events = append(a.done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: reason, Action: action,
-			Message: fmt.Sprintf(format, set.Name, name)})
+		a.done.Events = append(a.done.Events, status.Event{
+			Type:    corev1.EventTypeWarning,
+			Reason:  reason,
+			Action:  action,
+			Message: fmt.Sprintf(format, set.Name, name),
+		})
 	}
 	if scaledManually(set) && a.o.LiveReplicas() != a.p.Replicas {
 		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop trading, run "+
@@ -47,12 +52,13 @@ func (a *applier) manualChanges(ctx context.Context) error {
 	// Removing the annotation limits the Event to one for each restart.
 	a.done.Wrote = true
 	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}`, annotationRestartedAt)
-	err := a.Client.Patch(ctx, set.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.FieldOwner(FieldOwner),
-		client.DisableReadYourWritesConsistency)
+	err := a.Client.Patch(ctx, set.DeepCopy(), client.RawPatch(types.MergePatchType, patch),
+		client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("remove annotation %s from StatefulSet %s: %w", annotationRestartedAt, set.Name, err)
 	}
-	warn("RestartIgnored", "Restart", "kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
+	warn("RestartIgnored", "Restart",
+		"kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
 	return nil
 }
 

@@ -19,8 +19,10 @@ func TestKubectlScaleAndRolloutRestartGetOneEventWithTheRightCommand(t *testing.
 		t.Helper()
 		w.settle()
 		all := strings.Join(w.events(), "\n")
-		if strings.Count(all, "ScaleReverted") != scales || strings.Count(all, "kubectl tau pause "+agentName+",") != scales ||
-			strings.Count(all, "RestartIgnored") != restarts || strings.Count(all, "kubectl tau restart "+agentName) != restarts {
+		if strings.Count(all, "ScaleReverted") != scales ||
+			strings.Count(all, "kubectl tau pause "+agentName+",") != scales ||
+			strings.Count(all, "RestartIgnored") != restarts ||
+			strings.Count(all, "kubectl tau restart "+agentName) != restarts {
 			t.Errorf("expected %d Events about a scale and %d about a restart, found:\n%s", scales, restarts, all)
 		}
 	}

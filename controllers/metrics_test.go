@@ -33,6 +33,7 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 	unseen := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "c", Name: "eth"}}
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
 
+	//nolint:lll // a raw string can't be wrapped
 	const expected = `
 # HELP taudaemon_exchange_stop_missing 1 while a position is open and its configured exchange stop was not working at the last report.
 # TYPE taudaemon_exchange_stop_missing gauge

@@ -49,7 +49,8 @@ func (a *applier) networkPolicy(ctx context.Context, running bool) {
 		case o.Wanted == nil:
 			return nil
 		}
-		return applyChild(ctx, a, o.NetworkPolicy, desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before))
+		return applyChild(ctx, a, o.NetworkPolicy,
+			desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before))
 	})
 }
 

@@ -59,8 +59,14 @@ func TestChildrenThatLostTheirResourceAreTakenOver(t *testing.T) {
 	t.Parallel()
 	for name, owners := range map[string][]metav1.OwnerReference{
 		"deleted with --cascade=orphan": nil,
-		"restored with another UID": {{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon", Name: agentName, UID: "before",
-			Controller: ptr.To(true), BlockOwnerDeletion: ptr.To(true)}},
+		"restored with another UID": {{
+			APIVersion:         v1alpha1.GroupVersion.String(),
+			Kind:               "TauDaemon",
+			Name:               agentName,
+			UID:                "before",
+			Controller:         ptr.To(true),
+			BlockOwnerDeletion: ptr.To(true),
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -71,7 +77,8 @@ func TestChildrenThatLostTheirResourceAreTakenOver(t *testing.T) {
 			w.expectNo(v1alpha1.ConditionStalled)
 			for _, child := range w.children() {
 				if !metav1.IsControlledBy(child, w.resource()) || len(child.GetOwnerReferences()) != 1 {
-					t.Errorf("%s: expected the new resource as only owner, found %v", kindOf(child), child.GetOwnerReferences())
+					t.Errorf("%s: expected the new resource as only owner, found %v",
+						kindOf(child), child.GetOwnerReferences())
 				}
 			}
 			if w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
@@ -110,11 +117,14 @@ func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
 	}
 	w.settle()
 	lease := w.lease()
-	if !metav1.IsControlledBy(lease, w.resource()) || lease.Labels[desired.LabelAccount] != desired.AccountDigest(w.resource()) {
-		t.Errorf("expected the Lease to belong to the new resource and its account, found %v and %v", lease.OwnerReferences, lease.Labels)
+	if !metav1.IsControlledBy(lease, w.resource()) ||
+		lease.Labels[desired.LabelAccount] != desired.AccountDigest(w.resource()) {
+		t.Errorf("expected the Lease to belong to the new resource and its account, found %v and %v",
+			lease.OwnerReferences, lease.Labels)
 	}
 	if _, released := lease.Annotations[v1alpha1.AnnotationReleased]; released || *w.set().Spec.Replicas != 1 {
-		t.Errorf("expected a live daemon that waits, found %d replicas and %v", *w.set().Spec.Replicas, lease.Annotations)
+		t.Errorf("expected a live daemon that waits, found %d replicas and %v",
+			*w.set().Spec.Replicas, lease.Annotations)
 	}
 }
 
@@ -157,10 +167,11 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 	quota.Status.Used = corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
 	w.must(w.c.Status().Update(w.ctx, quota))
 	// Admission reads quotas from a cache, which lags on a busy machine.
-	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
-		probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "probe"}}
-		return apierrors.IsForbidden(w.c.Create(ctx, probe, client.DryRunAll)), nil
-	}))
+	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true,
+		func(ctx context.Context) (bool, error) {
+			probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "probe"}}
+			return apierrors.IsForbidden(w.c.Create(ctx, probe, client.DryRunAll)), nil
+		}))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)); s.Suspend = true })
 	for range 2 {
 		if _, err := w.tryPass(); err == nil || !strings.Contains(err.Error(), "exceeded quota") {
@@ -235,8 +246,13 @@ func TestAClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
 
 func TestTheCacheHoldsLittleOfWhatStrangersLabel(t *testing.T) {
 	large := strings.Repeat("x", 1_000_000)
-	meta := metav1.ObjectMeta{Name: "x", Namespace: "n", UID: "u", Labels: map[string]string{desired.LabelName: "x", large: ""},
-		Annotations: map[string]string{"a": large}}
+	meta := metav1.ObjectMeta{
+		Name:        "x",
+		Namespace:   "n",
+		UID:         "u",
+		Labels:      map[string]string{desired.LabelName: "x", large: ""},
+		Annotations: map[string]string{"a": large},
+	}
 	for _, obj := range []client.Object{
 		&corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"x": large}},
 		&corev1.ServiceAccount{ObjectMeta: meta},
@@ -275,7 +291,8 @@ func TestTwoOperatorsAreNoErrors(t *testing.T) {
 	w.report(report)
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
 	if err != nil || result.RequeueAfter != conflictRetry {
-		t.Errorf("expected another pass after %s and no error, found %s and %v", conflictRetry, result.RequeueAfter, err)
+		t.Errorf("expected another pass after %s and no error, found %s and %v",
+			conflictRetry, result.RequeueAfter, err)
 	}
 }
 
@@ -287,7 +304,9 @@ func TestAPassThatHangsFailsTheHealthCheck(t *testing.T) {
 	r := &Reconciler{Client: stuck, Clock: clock}
 	ended := make(chan error, 1)
 	go func() {
-		_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: "team", Name: agentName}})
+		_, err := r.Reconcile(t.Context(), ctrl.Request{
+			NamespacedName: client.ObjectKey{Namespace: "team", Name: agentName},
+		})
 		ended <- err
 	}()
 	<-stuck.entered
@@ -338,7 +357,10 @@ func (c staleReader) Get(ctx context.Context, key client.ObjectKey, obj client.O
 func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 	w.t.Helper()
 	full := corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"}, Spec: corev1.ResourceQuotaSpec{Hard: full}}
+	quota := &corev1.ResourceQuota{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"},
+		Spec:       corev1.ResourceQuotaSpec{Hard: full},
+	}
 	w.must(w.c.Create(w.ctx, quota))
 	quota.Status.Hard = full
 	quota.Status.Used = full
@@ -373,7 +395,8 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 		step()
 	}
 	if w.pod().DeletionTimestamp == nil || !said.ReduceOnly {
-		t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
+		t.Errorf("without the quota: expected the pod to rest and go, found %+v",
+			w.condition(v1alpha1.ConditionUpToDate))
 	}
 }
 

@@ -29,11 +29,16 @@ func overTheLimit(s *v1alpha1.TauDaemonSpec) {
 func policyFor(ns string) *v1alpha1.RiskPolicy {
 	var s v1alpha1.TauDaemonSpec
 	liveOnKraken(&s)
-	return &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName}, Spec: v1alpha1.RiskPolicySpec{
-		Budget:      s.Economics.Capital,
-		Allocations: []v1alpha1.Allocation{{Name: agentName, Market: s.Market, SecretRef: *s.Venue.Kraken.SecretRef, Capital: s.Economics.Capital}},
-		Limits:      v1alpha1.PolicyLimits{MaxDailyLossBps: s.Risk.MaxDailyLossBps},
-	}}
+	return &v1alpha1.RiskPolicy{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName},
+		Spec: v1alpha1.RiskPolicySpec{
+			Budget: s.Economics.Capital,
+			Allocations: []v1alpha1.Allocation{
+				{Name: agentName, Market: s.Market, SecretRef: *s.Venue.Kraken.SecretRef, Capital: s.Economics.Capital},
+			},
+			Limits: v1alpha1.PolicyLimits{MaxDailyLossBps: s.Risk.MaxDailyLossBps},
+		},
+	}
 }
 
 // reportPolicy reports a position, and what the daemon made of the policy.
@@ -73,7 +78,8 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 		t.Errorf("expected PolicyViolated: %s, found %s: %s", expected, c.Reason, c.Message)
 	}
 	if commands, _ := w.commands(); w.set().Generation != generation || commands.ReduceOnly {
-		t.Errorf("expected the same template and no command, found generation %d after %d, and %+v", w.set().Generation, generation, commands)
+		t.Errorf("expected the same template and no command, found generation %d after %d, and %+v",
+			w.set().Generation, generation, commands)
 	}
 
 	// A daemon that a new policy has put outside keeps its position, which the edit would sell.
@@ -111,12 +117,19 @@ func TestALiveDaemonMayOnlyGetTheDefaultPolicy(t *testing.T) {
 		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			User: "system:serviceaccount:" + w.ns + ":" + desired.ChildName(agentName),
 			ResourceAttributes: &authorizationv1.ResourceAttributes{
-				Namespace: w.ns, Group: v1alpha1.GroupVersion.Group, Resource: v1alpha1.RiskPolicyResource, Verb: verb, Name: name},
+				Namespace: w.ns,
+				Group:     v1alpha1.GroupVersion.Group,
+				Resource:  v1alpha1.RiskPolicyResource,
+				Verb:      verb,
+				Name:      name,
+			},
 		}}
 		err := w.c.Create(ctx, review)
 		return review.Status.Allowed, err
 	}
-	(&fleet{t: t, ctx: w.ctx}).eventually("the right to get default", func(ctx context.Context) (bool, error) { return may(ctx, "get", "default") })
+	(&fleet{t: t, ctx: w.ctx}).eventually("the right to get default", func(ctx context.Context) (bool, error) {
+		return may(ctx, "get", "default")
+	})
 	for verb, name := range map[string]string{"get": "other", "list": "", "patch": "default", "delete": "default"} {
 		if allowed, err := may(w.ctx, verb, name); allowed || err != nil {
 			t.Errorf("%s %q: expected a denial, found %t, %v", verb, name, allowed, err)
@@ -200,7 +213,8 @@ func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
 		manifest.Kind = "RiskPolicy"
 		encoded, err := json.Marshal(manifest)
 		w.must(err)
-		w.must(w.c.Patch(w.ctx, manifest, client.RawPatch(types.ApplyPatchType, encoded), client.FieldOwner("gitops"), client.ForceOwnership))
+		w.must(w.c.Patch(w.ctx, manifest, client.RawPatch(types.ApplyPatchType, encoded), client.FieldOwner("gitops"),
+			client.ForceOwnership))
 	}
 	expectSwitch := func(after string) {
 		t.Helper()
@@ -213,12 +227,17 @@ func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
 	}
 	apply()
 	set := []byte(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationKillSwitch + `":"Pause 7"}}}`)
-	w.must(w.c.Patch(w.ctx, policyFor(w.ns), client.RawPatch(types.MergePatchType, set), client.FieldOwner("taudaemon-cli")))
+	w.must(w.c.Patch(w.ctx, policyFor(w.ns), client.RawPatch(types.MergePatchType, set),
+		client.FieldOwner("taudaemon-cli")))
 	apply()
 	expectSwitch("an apply")
 
 	w.must(w.c.Delete(w.ctx, policyFor(w.ns)))
-	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyAbsent, KillSwitch: v1alpha1.KillSwitchPause, Incident: 7})
+	w.reportPolicy(v1alpha1.PolicyReport{
+		Verdict:    v1alpha1.PolicyAbsent,
+		KillSwitch: v1alpha1.KillSwitchPause,
+		Incident:   7,
+	})
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
 	apply()
 	expectSwitch("a prune and a new policy")

@@ -32,7 +32,8 @@ func (a *applier) reclaimFields(ctx context.Context, live client.Object) error {
 	}
 	if _, is := live.(*coordinationv1.Lease); is {
 		patchType = types.MergePatchType
-		patch = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null,%q:null}}}`, v1alpha1.AnnotationCommands, v1alpha1.AnnotationWitnessed)
+		patch = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null,%q:null}}}`, v1alpha1.AnnotationCommands,
+			v1alpha1.AnnotationWitnessed)
 	}
 	if patch == nil {
 		return nil

@@ -55,7 +55,8 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 	w.endPod()
 	w.settle()
 	pod := w.startPod()
-	if pod.UID == old.UID || pod.Annotations[desired.AnnotationTemplateDigest] == old.Annotations[desired.AnnotationTemplateDigest] {
+	if pod.UID == old.UID ||
+		pod.Annotations[desired.AnnotationTemplateDigest] == old.Annotations[desired.AnnotationTemplateDigest] {
 		t.Error("expected a new pod of a new template, found the old")
 	}
 	report := w.goodReport(pod)

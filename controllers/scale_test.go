@@ -81,7 +81,9 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set.WithAnnotations(map[string]string{desired.AnnotationInputs: plan.InputsOf(s.TD, plan.Hash("own specs")).String()})
+	set.WithAnnotations(map[string]string{
+		desired.AnnotationInputs: plan.InputsOf(s.TD, plan.Hash("own specs")).String(),
+	})
 	anchors, err := desired.EncodeAnchors(desired.Anchors{"live-ETH-USD": {LedgerReport: *s.TD.Status.Ledger}})
 	if err != nil {
 		t.Fatal(err)
@@ -122,8 +124,14 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 
 func TestTheCacheKeepsTheAgeOfAServiceAccount(t *testing.T) {
 	td := plantest.New(t).TD
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Unix(1, 0),
-		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
+	account := &corev1.ServiceAccount{
+		ObjectMeta: metav1.ObjectMeta{
+			CreationTimestamp: metav1.Unix(1, 0),
+			OwnerReferences: []metav1.OwnerReference{
+				*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon")),
+			},
+		},
+	}
 	cached, err := slim(account)
 	if err != nil || cached.(client.Object).GetCreationTimestamp() != account.CreationTimestamp {
 		t.Errorf("expected the creation time, by which a lost token is found; found %+v, %v", cached, err)

@@ -135,7 +135,9 @@ type countedReads struct {
 	n int
 }
 
-func (c *countedReads) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+func (c *countedReads) Get(
+	ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption,
+) error {
 	if key.Name == "my-specs" {
 		c.n++
 	}
@@ -206,7 +208,9 @@ func (w *world) disableImageVolumes() (enable func()) {
 			set := &applyapps.StatefulSetApplyConfiguration{}
 			w.must(json.NewDecoder(req.Body).Decode(set))
 			pod := set.Spec.Template.Spec
-			i := slices.IndexFunc(pod.Volumes, func(v applycore.VolumeApplyConfiguration) bool { return v.Image != nil })
+			i := slices.IndexFunc(pod.Volumes, func(v applycore.VolumeApplyConfiguration) bool {
+				return v.Image != nil
+			})
 			if i >= 0 {
 				name := *pod.Volumes[i].Name
 				daemon := &pod.Containers[0]
@@ -251,7 +255,8 @@ func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) 
 	}
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
 	if err != nil || result.RequeueAfter != plan.ImageVolumeRetry {
-		t.Errorf("expected a requeue after %s and no error, found %s and %v", plan.ImageVolumeRetry, result.RequeueAfter, err)
+		t.Errorf("expected a requeue after %s and no error, found %s and %v",
+			plan.ImageVolumeRetry, result.RequeueAfter, err)
 	}
 	enable()
 	w.later(plan.ImageVolumeRetry)
@@ -273,7 +278,8 @@ func TestWithoutImageVolumesARunningPodStaysUntilAClaimIsNamed(t *testing.T) {
 	w.expectReplaced("with an image", false)
 	w.expectNoImageVolumes()
 	if orders, _ := w.commands(); orders.ReduceOnly || w.set().Generation != before {
-		t.Errorf("expected the agent to keep trading with generation %d of its StatefulSet, found %+v and %d", before, orders, w.set().Generation)
+		t.Errorf("expected the agent to keep trading with generation %d of its StatefulSet, found %+v and %d",
+			before, orders, w.set().Generation)
 	}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau = &v1alpha1.TauBinarySpec{ClaimName: "tau"} })
 	w.expectReplaced("with a claim", true)

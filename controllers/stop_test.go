@@ -52,7 +52,9 @@ func TestInvalidConfigurationKeepsTheApprovedPodAndStillObeysSuspend(t *testing.
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
 	// The schema accepts a URL without a host, and package config does not.
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
-		s.Oracle.Sources = []v1alpha1.OracleSource{{Name: "feed", HTTP: &v1alpha1.HTTPSource{URL: "http:///price", Price: "$.price"}}}
+		s.Oracle.Sources = []v1alpha1.OracleSource{
+			{Name: "feed", HTTP: &v1alpha1.HTTPSource{URL: "http:///price", Price: "$.price"}},
+		}
 	})
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
@@ -232,7 +234,8 @@ func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.must(w.c.Delete(w.ctx, w.resource()))
-	w.must(w.c.Patch(w.ctx, w.resource(), client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
+	w.must(w.c.Patch(w.ctx, w.resource(),
+		client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 	if err := w.c.Get(w.ctx, w.key(agentName), &v1alpha1.TauDaemon{}); !apierrors.IsNotFound(err) {
 		t.Errorf("expected the resource to be gone, found %v", err)
 	}
@@ -264,7 +267,12 @@ func TestEventNamesTheExchangeStopThatADeletionLeaves(t *testing.T) {
 	w := newWorld(t)
 	holding := w.goodReport(w.running(plantest.OnKraken("left-stop")))
 	holding.Position.Quantity = "2"
-	holding.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, Trigger: "95", Quantity: "2", OrderID: "3f9c"}
+	holding.ExchangeStop = &v1alpha1.ExchangeStopReport{
+		State:    v1alpha1.ExchangeStopWorking,
+		Trigger:  "95",
+		Quantity: "2",
+		OrderID:  "3f9c",
+	}
 	w.report(holding)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionProtected, metav1.ConditionTrue, string(v1alpha1.ExchangeStopWorking))

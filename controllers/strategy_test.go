@@ -37,7 +37,8 @@ func (w *world) expectStrategy(when, image string, replicas int32) {
 	w.t.Helper()
 	w.settle()
 	if s := w.strategySet().Spec; s.Template.Spec.Containers[0].Image != image || *s.Replicas != replicas {
-		w.t.Errorf("%s: expected %d of %s, found %d of %s", when, replicas, image, *s.Replicas, s.Template.Spec.Containers[0].Image)
+		w.t.Errorf("%s: expected %d of %s, found %d of %s",
+			when, replicas, image, *s.Replicas, s.Template.Spec.Containers[0].Image)
 	}
 	w.settle()
 }
@@ -111,7 +112,9 @@ func TestAForeignServiceIsNeitherCalledAsAStrategyNorDeleted(t *testing.T) {
 	w.edit(withModel("model:1"))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonNameTaken)
-	if !strings.Contains(w.condition(v1alpha1.ConditionStalled).Message, strategyName) || w.pod().DeletionTimestamp != nil {
-		t.Errorf("expected the pod to stay because of %s, found %+v", strategyName, w.condition(v1alpha1.ConditionStalled))
+	if !strings.Contains(w.condition(v1alpha1.ConditionStalled).Message, strategyName) ||
+		w.pod().DeletionTimestamp != nil {
+		t.Errorf("expected the pod to stay because of %s, found %+v",
+			strategyName, w.condition(v1alpha1.ConditionStalled))
 	}
 }

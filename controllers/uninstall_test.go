@@ -26,7 +26,9 @@ func TestUninstallEndsWellIfTheCRDIsGone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := interceptor.NewClient(nil, interceptor.Funcs{
-				List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error { return answer },
+				List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+					return answer
+				},
 			})
 			if err := Uninstall(t.Context(), c, Scope{}); err != nil {
 				t.Errorf("expected nothing left to do, found %v", err)
@@ -38,7 +40,9 @@ func TestUninstallEndsWellIfTheCRDIsGone(t *testing.T) {
 func TestUninstallPassesOverATauDaemonThatIsGoneMeanwhile(t *testing.T) {
 	c := interceptor.NewClient(nil, interceptor.Funcs{
 		List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
-			list.(*v1alpha1.TauDaemonList).Items = []v1alpha1.TauDaemon{{ObjectMeta: metav1.ObjectMeta{Finalizers: []string{Finalizer}}}}
+			list.(*v1alpha1.TauDaemonList).Items = []v1alpha1.TauDaemon{
+				{ObjectMeta: metav1.ObjectMeta{Finalizers: []string{Finalizer}}},
+			}
 			return nil
 		},
 		Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {

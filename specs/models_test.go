@@ -61,8 +61,9 @@ type kernelState struct {
 
 const (
 	kernelInputs  = "iprice ivolume itrend iprofit_guard ifailure_echo"
-	kernelOutputs = "ostate obuy_signal osell_signal oholding olock ooracle_fresh otimer_b0 otimer_b1 ononce oentry_price " +
-		"oprofit oburn_event ohas_burned oprogress_flag oobs_action_excl oobs_fresh_exec oobs_burn_profit oobs_nonce_effect"
+	kernelOutputs = "ostate obuy_signal osell_signal oholding olock ooracle_fresh otimer_b0 otimer_b1 ononce " +
+		"oentry_price oprofit oburn_event ohas_burned oprogress_flag oobs_action_excl oobs_fresh_exec " +
+		"oobs_burn_profit oobs_nonce_effect"
 )
 
 var kernelV35 = model[kernelState]{
@@ -127,8 +128,8 @@ func kernelStep(s kernelState, in []uint64, expired bool, count func(state bool)
 	progress := buy || o.sell || atEnd || o.state && !s.state
 	seen := func(ok bool) uint64 { return one(!progress || ok) }
 	return o, []uint64{
-		one(o.state), one(buy), one(o.sell), one(o.holding), one(o.lock), one(volume), uint64(timer & 1), uint64(timer >> 1),
-		one(o.nonce), one(o.entry), one(burn), one(burn), one(o.burned), one(progress),
+		one(o.state), one(buy), one(o.sell), one(o.holding), one(o.lock), one(volume), uint64(timer & 1),
+		uint64(timer >> 1), one(o.nonce), one(o.entry), one(burn), one(burn), one(o.burned), one(progress),
 		seen(!buy || !o.sell), seen(!o.state || volume), seen(true), seen(!buy || !s.nonce),
 	}
 }
@@ -204,8 +205,9 @@ type packState struct {
 
 var invariantPack = model[packState]{
 	spec: specs.InvariantPack, under: allBits(11),
-	inputs:  "ibuy isell istate inonce iprofit iburn ifresh iguard iecho ilong_hold ihold_expired",
-	outputs: "oexclusive ofresh_exec oburn_profit ononce_ok otimeout_exit ofresh_exit oecho_exit oall oheld oage_b0 oage_b1 om_nonce",
+	inputs: "ibuy isell istate inonce iprofit iburn ifresh iguard iecho ilong_hold ihold_expired",
+	outputs: "oexclusive ofresh_exec oburn_profit ononce_ok otimeout_exit ofresh_exit oecho_exit oall oheld oage_b0 " +
+		"oage_b1 om_nonce",
 	step: func(s packState, in []uint64) (packState, []uint64) {
 		f := flags(in)
 		buy := f[0]
@@ -301,7 +303,8 @@ var cooldownLimiter = model[uint64]{
 	inputs:  "isold " + ten("iticks"),
 	outputs: "oallow " + ten("oleft"),
 	under: func() (list [][]uint64) {
-		for _, ticks := range []uint64{0, 1, 2, 3, 7, 8, 100, 341, 511, 512, 682, 1022, 1023} { // 1023 leads through every state
+		// 1023 leads through every state.
+		for _, ticks := range []uint64{0, 1, 2, 3, 7, 8, 100, 341, 511, 512, 682, 1022, 1023} {
 			list = append(list, append([]uint64{1}, bitsOf(ticks, 10)...))
 		}
 		return append(list, append([]uint64{0}, bitsOf(0, 10)...), append([]uint64{0}, bitsOf(1023, 10)...))

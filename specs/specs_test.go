@@ -87,7 +87,8 @@ func explore[S comparable](t *testing.T, p *lang.Program, m model[S]) int {
 			}
 			next, want := m.step(at.model, in)
 			if !slices.Equal(out, want) {
-				t.Fatalf("in state %+v under %s = %v\noutputs  %s\nexpected %v\nfound    %v", at.model, m.inputs, in, m.outputs, want, out)
+				t.Fatalf("in state %+v under %s = %v\noutputs  %s\nexpected %v\nfound    %v",
+					at.model, m.inputs, in, m.outputs, want, out)
 			}
 			now := machine.Snapshot(nil)
 			if k := (pair{next, key(now)}); !seen[k] {

@@ -33,15 +33,42 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		Mode:               v1alpha1.ModePaper,
 		Environment:        "Paper",
 		Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonPaused, LastTransitionTime: metav1.Now()},
-			{Type: v1alpha1.ConditionCanBuy, Status: metav1.ConditionFalse, Reason: "Quarantined", LastTransitionTime: metav1.Now()},
-			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionFalse, Reason: "OracleStale", LastTransitionTime: metav1.Now()},
+			{
+				Type:               v1alpha1.ConditionReady,
+				Status:             metav1.ConditionTrue,
+				Reason:             v1alpha1.ReasonPaused,
+				LastTransitionTime: metav1.Now(),
+			},
+			{
+				Type:               v1alpha1.ConditionCanBuy,
+				Status:             metav1.ConditionFalse,
+				Reason:             "Quarantined",
+				LastTransitionTime: metav1.Now(),
+			},
+			{
+				Type:               v1alpha1.ConditionHealthy,
+				Status:             metav1.ConditionFalse,
+				Reason:             "OracleStale",
+				LastTransitionTime: metav1.Now(),
+			},
 		},
-		Tick:      42,
-		Position:  &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
-		Effective: &v1alpha1.EffectiveStatus{Economics: v1alpha1.EffectiveEconomics{Capital: "1000"}, MaxLossPerDay: "50"},
-		Ledger:    &v1alpha1.LedgerReport{Origin: "taud/eth-usd", Size: 57, Head: "0123456789abcdef", ShortHead: "0123456789ab"},
-		Daemon:    &v1alpha1.DaemonStatus{Epoch: 3, Node: "node-1", ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)}},
+		Tick:     42,
+		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
+		Effective: &v1alpha1.EffectiveStatus{
+			Economics:     v1alpha1.EffectiveEconomics{Capital: "1000"},
+			MaxLossPerDay: "50",
+		},
+		Ledger: &v1alpha1.LedgerReport{
+			Origin:    "taud/eth-usd",
+			Size:      57,
+			Head:      "0123456789abcdef",
+			ShortHead: "0123456789ab",
+		},
+		Daemon: &v1alpha1.DaemonStatus{
+			Epoch:      3,
+			Node:       "node-1",
+			ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)},
+		},
 	}
 	if err := c.Status().Update(context.Background(), td); err != nil {
 		t.Fatal(err)
@@ -74,7 +101,8 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	}
 	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "MAXLOSS", "EXPOSURE", "EPOCH", "NODE", "REPORTED")
+		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "MAXLOSS", "EXPOSURE", "EPOCH",
+			"NODE", "REPORTED")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}

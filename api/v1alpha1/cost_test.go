@@ -36,7 +36,9 @@ func TestTheRulesCostLittleOfTheBudget(t *testing.T) {
 	crd.Spec.Versions[0].Schema.OpenAPIV3Schema = &apiextensionsv1.JSONSchemaProps{
 		Type: "object",
 		Properties: map[string]apiextensionsv1.JSONSchemaProps{"copies": {
-			Type: "object", MaxProperties: ptr.To(int64(copies)), AdditionalProperties: &apiextensionsv1.JSONSchemaPropsOrBool{Schema: &one},
+			Type:                 "object",
+			MaxProperties:        ptr.To(int64(copies)),
+			AdditionalProperties: &apiextensionsv1.JSONSchemaPropsOrBool{Schema: &one},
 		}},
 	}
 	err := dryRun(t, crd)

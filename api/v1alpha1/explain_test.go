@@ -31,7 +31,8 @@ func TestEachVenueHasARuleThatKeepsALivePositionThere(t *testing.T) {
 			return strings.Contains(r.Rule, "oldSelf.spec.venue."+venue)
 		}
 		if venue != "paper" && !slices.ContainsFunc(resource.XValidations, keeps) {
-			t.Errorf("venue.%s: expected a marker on TauDaemon that forbids another account while the agent is Live, found none", venue)
+			t.Errorf("venue.%s: expected a marker on TauDaemon that forbids another account while the agent is "+
+				"Live, found none", venue)
 		}
 	}
 }

@@ -40,10 +40,19 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	})
 	person := func(name string, resources ...string) client.Client {
 		meta := metav1.ObjectMeta{Namespace: ns, Name: name}
-		role := &rbacv1.Role{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{{APIGroups: []string{"taudaemon.io"}, Resources: resources,
-			Verbs: []string{"create", "update", "patch"}}, {APIGroups: []string{""}, Resources: []string{"pods/exec"}, Verbs: []string{"create"}}}}
-		binding := &rbacv1.RoleBinding{ObjectMeta: meta, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name},
-			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: name}}}
+		role := &rbacv1.Role{
+			ObjectMeta: meta,
+			Rules: []rbacv1.PolicyRule{
+				{APIGroups: []string{"taudaemon.io"}, Resources: resources,
+					Verbs: []string{"create", "update", "patch"}},
+				{APIGroups: []string{""}, Resources: []string{"pods/exec"}, Verbs: []string{"create"}},
+			},
+		}
+		binding := &rbacv1.RoleBinding{
+			ObjectMeta: meta,
+			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name},
+			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: name}},
+		}
 		for _, object := range []client.Object{role, binding} {
 			if err := c.Create(context.Background(), object); err != nil {
 				t.Fatal(err)
@@ -75,7 +84,8 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	exec := func(user, command string) error {
 		config := envtest.Config(t)
 		config.Impersonate = rest.ImpersonationConfig{UserName: user}
-		request := typedcore.NewForConfigOrDie(config).RESTClient().Post().Namespace(ns).Resource("pods").Name("a-taud-0").SubResource("exec")
+		request := typedcore.NewForConfigOrDie(config).RESTClient().Post().Namespace(ns).Resource("pods").
+			Name("a-taud-0").SubResource("exec")
 		for word := range strings.FieldsSeq(command) {
 			request.Param("command", word)
 		}
@@ -102,10 +112,23 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		t.Errorf("expected the editor allowed on paper, found %v", err)
 	}
 	for command, gated := range map[string]bool{
-		"/taud resolve 1 --not-executed": true, "/taud ledger restore a b": true, "/taud ledger backup a b": true, "/taud check -- /taud resume": true,
-		"/taud --data-dir=why release": true, "/taud ledger prove a 1 --out=b": true, "/proc/1/exe halt": true, "/taud": true,
-		"/taud halt": false, "/taud flatten": false, "/taud why --tick 1": false, "/taud ledger backup a -": false, "/taud check": false,
-		"/taud pause": false, "/taud trades a --json": false, "/taud report a --html=b": true, "/taud approve 3f9c": true,
+		"/taud resolve 1 --not-executed": true,
+		"/taud ledger restore a b":       true,
+		"/taud ledger backup a b":        true,
+		"/taud check -- /taud resume":    true,
+		"/taud --data-dir=why release":   true,
+		"/taud ledger prove a 1 --out=b": true,
+		"/proc/1/exe halt":               true,
+		"/taud":                          true,
+		"/taud halt":                     false,
+		"/taud flatten":                  false,
+		"/taud why --tick 1":             false,
+		"/taud ledger backup a -":        false,
+		"/taud check":                    false,
+		"/taud pause":                    false,
+		"/taud trades a --json":          false,
+		"/taud report a --html=b":        true,
+		"/taud approve 3f9c":             true,
 	} {
 		if err := exec("editor", command); denied(err) != gated || !gated && err != nil {
 			t.Errorf("%s: expected the editor denied: %t, found %v", command, gated, err)
@@ -120,7 +143,8 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		t.Fatal(err)
 	}
 	patch := func(as client.Client, text string, options ...client.PatchOption) error {
-		return as.Patch(context.Background(), td.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(text)), options...)
+		return as.Patch(context.Background(), td.DeepCopy(),
+			client.RawPatch(types.MergePatchType, []byte(text)), options...)
 	}
 	expect := func(gated bool, patches ...string) {
 		t.Helper()
@@ -138,17 +162,21 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		stop = `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
 	)
 	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,
-		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
-		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`,
+		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`,
+		`{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/approve":"3f9c ada"}}}`)
-	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`, `{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
+	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`,
+		`{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
 	if err := patch(editor, stop); err != nil {
 		t.Fatal(err)
 	}
 	expect(true, `{"spec":{"suspend":false}}`, `{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`)
 	// The daemon stays Live until it has sold its position.
 	if err := errors.Join(patch(editor, `{"spec":{"mode":"Paper"}}`),
-		c.Status().Patch(context.Background(), td, client.RawPatch(types.MergePatchType, []byte(`{"status":{"mode":"Live"}}`)))); err != nil {
+		c.Status().Patch(context.Background(), td,
+			client.RawPatch(types.MergePatchType, []byte(`{"status":{"mode":"Live"}}`)))); err != nil {
 		t.Fatal(err)
 	}
 	expect(true, lift)

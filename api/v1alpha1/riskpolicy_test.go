@@ -60,7 +60,12 @@ func policyWith(ns string, budget v1alpha1.Decimal, capitals ...v1alpha1.Decimal
 	for i, capital := range capitals {
 		name := fmt.Sprint("agent-", i)
 		p.Spec.Allocations = append(p.Spec.Allocations,
-			v1alpha1.Allocation{Name: name, Market: "ETH/USD", SecretRef: v1alpha1.SecretReference{Name: name}, Capital: capital})
+			v1alpha1.Allocation{
+				Name:      name,
+				Market:    "ETH/USD",
+				SecretRef: v1alpha1.SecretReference{Name: name},
+				Capital:   capital,
+			})
 	}
 	return p
 }
@@ -81,7 +86,8 @@ func TestTheBudgetIsExact(t *testing.T) {
 		}
 	}
 	for _, p := range []*v1alpha1.RiskPolicy{
-		policyWith(ns, largest, largest, "0.000000001"), policyWith(ns, "5000", hundred("50.000000001")...), policyWith(ns, largest, hundred(largest)...),
+		policyWith(ns, largest, largest, "0.000000001"), policyWith(ns, "5000", hundred("50.000000001")...),
+		policyWith(ns, largest, hundred(largest)...),
 	} {
 		refused(t, c.Create(t.Context(), p, client.DryRunAll), "must not sum to more than the budget")
 	}
@@ -94,15 +100,24 @@ func TestKubectlGetShowsAPolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.Status = v1alpha1.RiskPolicyStatus{
-		KillSwitch: v1alpha1.KillSwitchFlatten,
-		Allocated:  "4000", PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
-		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionEnforced, Status: "True", Reason: v1alpha1.ReasonEnforced, LastTransitionTime: metav1.Now()}},
+		KillSwitch:    v1alpha1.KillSwitchFlatten,
+		Allocated:     "4000",
+		PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
+		Conditions: []metav1.Condition{
+			{
+				Type:               v1alpha1.ConditionEnforced,
+				Status:             "True",
+				Reason:             v1alpha1.ReasonEnforced,
+				LastTransitionTime: metav1.Now(),
+			},
+		},
 	}
 	if err := c.Status().Update(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
 	stdout, stderr, err := envtest.Kubectl(t, "get", "riskpolicy", "-n", p.Namespace, "-o", "wide")
-	const expected = "NAME SWITCH ENFORCED BUDGET ALLOCATED EXPOSURE TODAY PNL AGE MAXLOSS default Flatten True 5000 4000 752.1 -12.4 41.7 "
+	const expected = "NAME SWITCH ENFORCED BUDGET ALLOCATED EXPOSURE TODAY PNL AGE MAXLOSS default Flatten True 5000 " +
+		"4000 752.1 -12.4 41.7 "
 	found := strings.Join(strings.Fields(stdout), " ")
 	if err != nil || !strings.HasPrefix(found, expected) || !strings.HasSuffix(found, " 232") {
 		t.Errorf("expected %q, an age and 232, found %q, %v: %s", expected, found, err, stderr)
@@ -139,7 +154,9 @@ func TestOnlyARiskOfficerWritesAPolicy(t *testing.T) {
 }
 
 func FuzzParseVerb(f *testing.F) {
-	for _, seed := range []string{"", "7 pause", "8 halt an audit", "9 resume m1,q4", "resume", "9 resume", "99999999999999999999 pause"} {
+	for _, seed := range []string{
+		"", "7 pause", "8 halt an audit", "9 resume m1,q4", "resume", "9 resume", "99999999999999999999 pause",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, value string) {

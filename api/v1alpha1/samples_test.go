@@ -80,8 +80,8 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 		return func(t *testing.T, ns, text string) {
 			for _, object := range ourResources(t, text) {
 				object.SetNamespace(ns)
-				err := c.Apply(context.Background(), client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(manager),
-					client.ForceOwnership)
+				err := c.Apply(context.Background(), client.ApplyConfigurationFromUnstructured(object),
+					client.FieldOwner(manager), client.ForceOwnership)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -143,12 +143,14 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
 		}
 	}
 	// Each of these objects selects something by being there, and may be empty.
+	//nolint:lll // a raw string can't be wrapped
 	const choices = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: kraken}, spec: {economics: {tradeQuantity: "1"},
   oracle: {sources: [{name: walk, simulated: {%s}}]}, strategy: {signal: {%s}}, venue: {kraken: {%s}}, market: ETH/USD}}
 ---
 {apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: binance}, spec: {economics: {tradeQuantity: "1"},
   oracle: {exchanges: [Binance]}, venue: {binance: {%s}}, market: ETH/USDT, risk: {approval: {%s}}}}`
-	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}", "secretRef: {name: key}", "bandBps: 1")
+	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}",
+		"secretRef: {name: key}", "bandBps: 1")
 	emptied := fmt.Sprintf(choices, "", "", "", "", "")
 	ns := envtest.Namespace(t)
 	text := strings.Join(all, "---\n") + "---\n"
@@ -161,7 +163,8 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
 		apply(t, ns, text, "--server-side")
 	}
 	var td v1alpha1.TauDaemon
-	if err := envtest.Client(t).Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "binance"}, &td); err != nil || td.Spec.Risk.Approval == nil {
+	if err := envtest.Client(t).Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "binance"}, &td); err != nil ||
+		td.Spec.Risk.Approval == nil {
 		t.Errorf("expected approval: {} to stay, found %+v, %v", td.Spec.Risk, err)
 	}
 }

@@ -26,7 +26,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		{"a ledger grows", head("taud/a", 11, "bb"), ""},
 		{"the same head again", head("taud/a", 10, "aa"), ""},
 		{"another origin starts again", head("taud/b", 1, "cc"), ""},
-		{"a size cannot fall", head("taud/a", 9, "aa"), "status.ledger.size: Invalid value: must not decrease for the same origin"},
+		{"a size cannot fall", head("taud/a", 9, "aa"),
+			"status.ledger.size: Invalid value: must not decrease for the same origin"},
 		{"a head cannot change at the same size", head("taud/a", 10, "bb"),
 			"status.ledger.head: Invalid value: must not change for the same origin and size: expected aa, found bb"},
 		{"a ledger cannot be dropped", nil, "status.ledger: Invalid value: must not be removed"},
@@ -141,7 +142,8 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		if err := c.Status().Apply(context.Background(), status(full), owner); err != nil {
 			t.Fatal(err)
 		}
-		refused(t, c.Status().Apply(context.Background(), status(nil), owner), "status.ledger: Invalid value: must not be removed")
+		refused(t, c.Status().Apply(context.Background(), status(nil), owner),
+			"status.ledger: Invalid value: must not be removed")
 	})
 	t.Run("an edit of the spec leaves status alone", func(t *testing.T) {
 		c := envtest.Client(t)

@@ -55,8 +55,9 @@ func TestTypedClientsGetTheDefaultsOfTheSchema(t *testing.T) {
 		td := create(t, nil)
 		spec := td.Spec
 		found := []any{
-			*spec.Economics.FeeBpsBuy, *spec.Economics.FeeBpsSell, *spec.Economics.SlippageBpsLimit, *spec.Economics.BurnShareBps,
-			*spec.Risk.CooldownTicks, *spec.Risk.EmergencySlippageBps, spec.Tick.Interval, spec.Oracle.MaxAge, spec.Ledger.Volume.Size.String(),
+			*spec.Economics.FeeBpsBuy, *spec.Economics.FeeBpsSell, *spec.Economics.SlippageBpsLimit,
+			*spec.Economics.BurnShareBps, *spec.Risk.CooldownTicks, *spec.Risk.EmergencySlippageBps, spec.Tick.Interval,
+			spec.Oracle.MaxAge, spec.Ledger.Volume.Size.String(),
 		}
 		expect := []any{
 			int32(30), int32(30), int32(10), int32(0),
@@ -72,7 +73,9 @@ func TestTypedClientsGetTheDefaultsOfTheSchema(t *testing.T) {
 		spec := create(t, func(td *v1alpha1.TauDaemon) {
 			td.Spec.Economics.FeeBpsBuy = ptr.To[int32](0)
 			td.Spec.Risk.CooldownTicks = ptr.To[int32](0)
-			td.Spec.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", Simulated: &v1alpha1.SimulatedSource{StepBps: ptr.To[int32](0)}}}
+			td.Spec.Oracle.Sources = []v1alpha1.OracleSource{
+				{Name: "a", Simulated: &v1alpha1.SimulatedSource{StepBps: ptr.To[int32](0)}},
+			}
 		}).Spec
 		for name, found := range map[string]*int32{
 			"economics.feeBpsBuy": spec.Economics.FeeBpsBuy, "risk.cooldownTicks": spec.Risk.CooldownTicks,
@@ -131,7 +134,8 @@ func TestVolumeCannotBecomeAnother(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			td := create(t, tc.start)
-			patch := client.RawPatch("application/merge-patch+json", []byte(`{"spec": {"ledger": {"volume": `+tc.patch+`}}}`))
+			patch := client.RawPatch("application/merge-patch+json",
+				[]byte(`{"spec": {"ledger": {"volume": `+tc.patch+`}}}`))
 			err := envtest.Client(t).Patch(context.Background(), td, patch)
 			if tc.expect == "" {
 				if err != nil {
@@ -152,7 +156,12 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 	kraken := v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: secret}}
 	binance := v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{Testnet: true, SecretRef: secret}}
 	uniswap := v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{
-		RPCURL: "https://node.test", ChainID: 1, Router: address("1"), Base: address("2"), Quote: address("3"), Account: address("4"),
+		RPCURL:    "https://node.test",
+		ChainID:   1,
+		Router:    address("1"),
+		Base:      address("2"),
+		Quote:     address("3"),
+		Account:   address("4"),
 		SecretRef: secret,
 	}}
 	for _, tc := range []struct {
@@ -172,11 +181,16 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 		{binance, `{"venue": {"binance": {"secretRef": {"name": "other"}}}}`, "spec.venue.binance"},
 		{uniswap, `{"market": null}`, "spec.market"},
 		{uniswap, `{"venue": {"uniswapV2": {"chainID": 10}}}`, "spec.venue.uniswapV2"},
-		{uniswap, `{"venue": {"uniswapV2": {"router": "0x9999999999999999999999999999999999999999"}}}`, "spec.venue.uniswapV2"},
-		{uniswap, `{"venue": {"uniswapV2": {"base": "0x9999999999999999999999999999999999999999"}}}`, "spec.venue.uniswapV2"},
-		{uniswap, `{"venue": {"uniswapV2": {"quote": "0x9999999999999999999999999999999999999999"}}}`, "spec.venue.uniswapV2"},
-		{uniswap, `{"venue": {"uniswapV2": {"account": "0x9999999999999999999999999999999999999999"}}}`, "spec.venue.uniswapV2"},
-		{uniswap, `{"venue": {"uniswapV2": {"burnAddress": "0x9999999999999999999999999999999999999999"}}}`, "spec.venue.uniswapV2"},
+		{uniswap, `{"venue": {"uniswapV2": {"router": "0x9999999999999999999999999999999999999999"}}}`,
+			"spec.venue.uniswapV2"},
+		{uniswap, `{"venue": {"uniswapV2": {"base": "0x9999999999999999999999999999999999999999"}}}`,
+			"spec.venue.uniswapV2"},
+		{uniswap, `{"venue": {"uniswapV2": {"quote": "0x9999999999999999999999999999999999999999"}}}`,
+			"spec.venue.uniswapV2"},
+		{uniswap, `{"venue": {"uniswapV2": {"account": "0x9999999999999999999999999999999999999999"}}}`,
+			"spec.venue.uniswapV2"},
+		{uniswap, `{"venue": {"uniswapV2": {"burnAddress": "0x9999999999999999999999999999999999999999"}}}`,
+			"spec.venue.uniswapV2"},
 		{uniswap, `{"venue": {"uniswapV2": {"rpcURL": "https://other.test"}}}`, ""},
 	} {
 		t.Run(tc.patch, func(t *testing.T) {
@@ -189,7 +203,9 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 					td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 					td.Spec.Economics.Capital = "1000"
 					td.Spec.Risk.MaxDailyLossBps = new(int32(200))
-					td.Spec.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", HTTP: &v1alpha1.HTTPSource{URL: "https://prices.test", Price: "$.p"}}}
+					td.Spec.Oracle.Sources = []v1alpha1.OracleSource{
+						{Name: "a", HTTP: &v1alpha1.HTTPSource{URL: "https://prices.test", Price: "$.p"}},
+					}
 				})
 			}
 			patch := client.RawPatch("application/merge-patch+json", []byte(`{"spec": `+tc.patch+`}`))
@@ -223,13 +239,41 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 // TestReportSurvivesTheWire: the operator must read the same as the daemon wrote.
 func TestReportSurvivesTheWire(t *testing.T) {
 	sent := v1alpha1.Report{
-		Version: 1, PodUID: "u", BootID: "b", Epoch: 3, UnixMilli: 1_700_000_000_123, Phase: v1alpha1.PhaseRunning, Tick: 9, Healthy: true,
+		Version:     1,
+		PodUID:      "u",
+		BootID:      "b",
+		Epoch:       3,
+		UnixMilli:   1_700_000_000_123,
+		Phase:       v1alpha1.PhaseRunning,
+		Tick:        9,
+		Healthy:     true,
 		OracleFresh: true,
-		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "i", Reason: "OracleStale", SinceTick: 4, Release: v1alpha1.ReleaseAuto,
-			CleanTicks: 2},
-		Position: v1alpha1.PositionReport{Quantity: "10", Cost: "1000.5", EntryTick: 3, RealizedPnL: "-2", Burned: "0", ExitPending: true},
-		Ledger: &v1alpha1.LedgerReport{Origin: "o", Size: 12, Head: "ab", ShortHead: "ab", Root: "cd", Key: "k", Signature: "s",
-			Rotation: "r"},
+		Quarantine: v1alpha1.QuarantineReport{
+			Active:     true,
+			Incident:   "i",
+			Reason:     "OracleStale",
+			SinceTick:  4,
+			Release:    v1alpha1.ReleaseAuto,
+			CleanTicks: 2,
+		},
+		Position: v1alpha1.PositionReport{
+			Quantity:    "10",
+			Cost:        "1000.5",
+			EntryTick:   3,
+			RealizedPnL: "-2",
+			Burned:      "0",
+			ExitPending: true,
+		},
+		Ledger: &v1alpha1.LedgerReport{
+			Origin:    "o",
+			Size:      12,
+			Head:      "ab",
+			ShortHead: "ab",
+			Root:      "cd",
+			Key:       "k",
+			Signature: "s",
+			Rotation:  "r",
+		},
 		Proof: &v1alpha1.ConsistencyProof{From: 7, Hashes: []string{"h1", "h2"}},
 	}
 	data, err := json.Marshal(sent)

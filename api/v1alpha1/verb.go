@@ -38,7 +38,8 @@ func ParseVerb(value string) (VerbRequest, error) {
 	v := VerbRequest{Serial: serial, Verb: verb.Verb(name), Argument: strings.TrimSpace(argument)}
 	known := v.Verb.Valid() && (v.Verb != verb.Resume || v.Argument != "")
 	if err != nil || !known || v.Serial < 1 {
-		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
+		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
+			"halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
 	}
 	return v, nil
 }
@@ -47,7 +48,8 @@ func ParseVerb(value string) (VerbRequest, error) {
 // last, the highest one so far. So no verb can use up the serials, and keep out a later flatten.
 func CheckSerial(serial, last int64, now time.Time) error {
 	if serial > max(now.Add(24*time.Hour).Unix(), last+1) {
-		return fmt.Errorf("the verb's serial: expected the Unix time in seconds, found %d, which is more than a day ahead", serial)
+		return fmt.Errorf("the verb's serial: expected the Unix time in seconds, found %d, "+
+			"which is more than a day ahead", serial)
 	}
 	return nil
 }

@@ -16,13 +16,18 @@ import (
 //
 // The pod has its real name, which policies may match. The API server finds that name taken only
 // after admission has passed.
-func DryRunPod(ctx context.Context, c client.Writer, live client.Reader, set *appsv1.StatefulSet, template *corev1.PodTemplateSpec) error {
+func DryRunPod(
+	ctx context.Context, c client.Writer, live client.Reader, set *appsv1.StatefulSet, template *corev1.PodTemplateSpec,
+) error {
 	template = template.DeepCopy()
 	next := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	next.Namespace = set.Namespace
 	next.Name = set.Name + "-0"
-	next.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: set.Name, UID: set.UID, Controller: new(true)}}
-	rejection := client.IgnoreAlreadyExists(c.Create(ctx, next, client.DryRunAll, client.DisableReadYourWritesConsistency))
+	next.OwnerReferences = []metav1.OwnerReference{
+		{APIVersion: "apps/v1", Kind: "StatefulSet", Name: set.Name, UID: set.UID, Controller: new(true)},
+	}
+	rejection := client.IgnoreAlreadyExists(c.Create(ctx, next, client.DryRunAll,
+		client.DisableReadYourWritesConsistency))
 	if !apierrors.IsForbidden(rejection) {
 		return rejection
 	}

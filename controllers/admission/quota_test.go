@@ -9,7 +9,11 @@ import (
 
 func TestAQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
 	limited := func(cpu string) corev1.Container {
-		return corev1.Container{Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}}}
+		return corev1.Container{
+			Resources: corev1.ResourceRequirements{
+				Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)},
+			},
+		}
 	}
 	const (
 		exceeded = `pods "a" is forbidden: exceeded quota: team, requested: `
@@ -22,16 +26,22 @@ func TestAQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
 		given     func(old, next *corev1.Pod)
 		want      bool
 	}{
-		"it frees too little":   {twoCPUs, func(_, _ *corev1.Pod) {}, false},
-		"with its sidecar":      {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{sidecar} }, true},
-		"a small init step":     {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("1")} }, false},
-		"a large init step":     {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("2")} }, true},
-		"its own place":         {exceeded + "pods=1, used: pods=4, limited: pods=4", func(_, _ *corev1.Pod) {}, true},
-		"a lowered quota":       {exceeded + "pods=1, used: pods=4, limited: pods=3", func(_, _ *corev1.Pod) {}, false},
-		"it has ended":          {exceeded + "pods=1, used: pods=4, limited: pods=4", func(old, _ *corev1.Pod) { old.Status.Phase = "Failed" }, false},
-		"another class":         {exceeded + "pods=1, used: pods=4, limited: pods=4", func(_, next *corev1.Pod) { next.Spec.PriorityClassName = "x" }, false},
-		"an unreadable message": {exceeded + "pods=1, used: pods=many, limited: pods=4", func(_, _ *corev1.Pod) {}, false},
-		"another rejection":     {"failed quota: team: must specify limits.cpu", func(_, _ *corev1.Pod) {}, false},
+		"it frees too little": {twoCPUs, func(_, _ *corev1.Pod) {}, false},
+		"with its sidecar": {twoCPUs,
+			func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{sidecar} }, true},
+		"a small init step": {twoCPUs,
+			func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("1")} }, false},
+		"a large init step": {twoCPUs,
+			func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("2")} }, true},
+		"its own place":   {exceeded + "pods=1, used: pods=4, limited: pods=4", func(_, _ *corev1.Pod) {}, true},
+		"a lowered quota": {exceeded + "pods=1, used: pods=4, limited: pods=3", func(_, _ *corev1.Pod) {}, false},
+		"it has ended": {exceeded + "pods=1, used: pods=4, limited: pods=4",
+			func(old, _ *corev1.Pod) { old.Status.Phase = "Failed" }, false},
+		"another class": {exceeded + "pods=1, used: pods=4, limited: pods=4",
+			func(_, next *corev1.Pod) { next.Spec.PriorityClassName = "x" }, false},
+		"an unreadable message": {exceeded + "pods=1, used: pods=many, limited: pods=4",
+			func(_, _ *corev1.Pod) {}, false},
+		"another rejection": {"failed quota: team: must specify limits.cpu", func(_, _ *corev1.Pod) {}, false},
 	} {
 		old := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{limited("1")}}}
 		next := &corev1.Pod{}

@@ -31,8 +31,8 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
 	var errs []error
 	check := func(field, entry, flag string, list []string) {
 		if entry != "" && !slices.Contains(list, entry) {
-			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
-				field, entry, flag, entry))
+			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, "+
+				"or start the operator with --%s=%s", field, entry, flag, entry))
 		}
 	}
 	checkKeys := func(field string, pairs map[string]string, flag string, list []string) {
@@ -57,7 +57,8 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
 	check("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses)
 	for _, t := range p.Tolerations {
 		if t.Key == "" {
-			errs = append(errs, errors.New("spec.pod.tolerations without a key is not allowed by the operator, because it matches every taint"))
+			errs = append(errs, errors.New("spec.pod.tolerations without a key is not allowed by the operator, "+
+				"because it matches every taint"))
 		}
 		check("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
 	}

@@ -50,7 +50,9 @@ func DecodeAnchors(annotations map[string]string) (Anchors, error) {
 // BuildClaimAnchors returns the apply configuration that sets the anchors and our labels on the
 // claim with that UID. The operator applies it with a separate field manager, so claim and anchors
 // change independently. The UID prevents the request from creating a claim if the old one is gone.
-func BuildClaimAnchors(td *v1alpha1.TauDaemon, claim types.UID, encoded string) *applycore.PersistentVolumeClaimApplyConfiguration {
+func BuildClaimAnchors(
+	td *v1alpha1.TauDaemon, claim types.UID, encoded string,
+) *applycore.PersistentVolumeClaimApplyConfiguration {
 	return applycore.PersistentVolumeClaim(ChildName(td.Name), td.Namespace).WithUID(claim).WithLabels(Labels(td.Name)).
 		WithAnnotations(map[string]string{AnnotationAnchors: encoded})
 }

@@ -32,7 +32,8 @@ type Agent struct {
 // then reach a pod.
 func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) (*Agent, error) {
 	if settings.Image == "" && td.Spec.Pod.Image == "" {
-		return nil, errors.New("spec.pod.image: expected an image, since the operator was started without a default one")
+		return nil, errors.New("spec.pod.image: expected an image, " +
+			"since the operator was started without a default one")
 	}
 	if err := agentspec.Validate(&td.Spec).Err(agentspec.Origin{}); err != nil {
 		return nil, err

@@ -27,6 +27,7 @@ var tauSpecs = map[string]string{"v35_integrated.tau": "# kernel\n", "01_profit_
 
 // sample returns a resource that uses much of the API.
 func sample() *v1alpha1.TauDaemon {
+	//nolint:lll // a raw string can't be wrapped
 	return configtest.Resource(`
 metadata: {name: eth-usd, namespace: trading, uid: uid-1, generation: 1}
 spec:
@@ -40,7 +41,8 @@ spec:
     - name: kraken
       http: {url: "https://feed.test/price", headers: {X-Key: $(token)}, secretRef: {name: feed}, price: $.price, time: $.time}
     - name: pyth
-      pyth: {url: "https://hermes.test", feed: ` + strings.Repeat("a1", 32) + `, updates: Stream, secretRef: {name: pyth}}
+      pyth: {url: "https://hermes.test", feed: ` + strings.Repeat("a1", 32) +
+		`, updates: Stream, secretRef: {name: pyth}}
     - {name: recorded, replay: {series: sp500-daily, offset: 7}}
     - {name: walk, maxAge: 3s, simulated: {seed: 4, stepBps: 0}}
   economics: {tradeQuantity: "0.000000001", feeBpsBuy: 0, feeBpsSell: 26, burnShareBps: 1000, minProfit: "-1.5"}
@@ -60,7 +62,9 @@ func render(t *testing.T, td *v1alpha1.TauDaemon) *desired.Agent {
 
 func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 	td := sample()
-	td.Spec.Pod.Tolerations = []corev1.Toleration{{Key: "spot", Operator: corev1.TolerationOpExists, TolerationSeconds: ptr.To(int64(5))}}
+	td.Spec.Pod.Tolerations = []corev1.Toleration{
+		{Key: "spot", Operator: corev1.TolerationOpExists, TolerationSeconds: ptr.To(int64(5))},
+	}
 	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}
 	agent := render(t, td)
 	set, err := desired.BuildStatefulSet(td, agent.Template, 1)
@@ -90,10 +94,12 @@ func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 	before := render(t, sample())
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
-		"suspend":                      func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
-		"log level":                    func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
-		"onStop":                       func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
-		"volume size":                  func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.Size = resource.MustParse("20Gi") },
+		"suspend":   func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
+		"log level": func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
+		"onStop":    func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
+		"volume size": func(s *v1alpha1.TauDaemonSpec) {
+			s.Ledger.Volume.Size = resource.MustParse("20Gi")
+		},
 		"a derived value, written out": func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" },
 		"another spelling": func(s *v1alpha1.TauDaemonSpec) {
 			s.Oracle.MaxAge = "1500ms"
@@ -181,9 +187,13 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 			"spec.oracle.minQuorum: must be at most"},
 		"no trade quantity": {func(s *v1alpha1.TauDaemonSpec) { s.Economics.TradeQuantity = "0" },
 			"spec.economics.tradeQuantity: must be above 0"},
-		"decimal with an exponent": {func(s *v1alpha1.TauDaemonSpec) { s.Economics.MinProfit = "1e3" }, "spec.economics.minProfit"},
-		"Live without a venue":     {func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive }, "spec.mode: Live needs"},
-		"a key that signs in a URL": {func(s *v1alpha1.TauDaemonSpec) { s.Oracle.Sources[0].HTTP.URL = "https://feed.test/$(private-key)" },
+		"decimal with an exponent": {func(s *v1alpha1.TauDaemonSpec) { s.Economics.MinProfit = "1e3" },
+			"spec.economics.minProfit"},
+		"Live without a venue": {func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive },
+			"spec.mode: Live needs"},
+		"a key that signs in a URL": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Oracle.Sources[0].HTTP.URL = "https://feed.test/$(private-key)"
+		},
 			"spec.oracle.sources[0].http.url"},
 		"a lease for less than four ticks": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Tick.Interval = "5s"
@@ -202,7 +212,9 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 			s.Oracle = v1alpha1.OracleSpec{}
 			s.Pod.Env = []v1alpha1.EnvVar{{Name: "TAUD_LEDGER_DIR", Value: "/tmp"}}
 		}, "spec.pod.env: must not set TAUD_LEDGER_DIR"},
-		"certificates with a Secret": {func(s *v1alpha1.TauDaemonSpec) { s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"} },
+		"certificates with a Secret": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"}
+		},
 			"spec.pod.caBundleRef: expected none"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -231,7 +243,8 @@ func TestApprovedTemplateIsTheOneThatWasBuilt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.Digest != want.Digest || got.ConfigMap != want.ConfigMap || got.Image != want.Image || got.Ledger != want.Ledger {
+	if got.Digest != want.Digest || got.ConfigMap != want.ConfigMap || got.Image != want.Image ||
+		got.Ledger != want.Ledger {
 		t.Errorf("expected %+v, found %+v", want, got)
 	}
 	wantJSON, _ := json.Marshal(want.Apply)
@@ -243,14 +256,19 @@ func TestApprovedTemplateIsTheOneThatWasBuilt(t *testing.T) {
 
 func TestClaimNeverShrinksAndIsOwnedOnlyWithOnDeleteDelete(t *testing.T) {
 	td := sample()
-	live := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{
-		Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("40Gi")}}}}
+	live := &corev1.PersistentVolumeClaim{
+		Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{
+			Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("40Gi")}}},
+	}
 	claim := desired.BuildVolumeClaim(td, live)
 	if got := (*claim.Spec.Resources.Requests)[corev1.ResourceStorage]; got.String() != "40Gi" {
 		t.Errorf("expected 40Gi, found %s", got.String())
 	}
 	td.Spec.Ledger.Volume.Size = resource.MustParse("80Gi")
-	for phase, want := range map[corev1.PersistentVolumeClaimPhase]string{corev1.ClaimPending: "40Gi", corev1.ClaimBound: "80Gi"} {
+	for phase, want := range map[corev1.PersistentVolumeClaimPhase]string{
+		corev1.ClaimPending: "40Gi",
+		corev1.ClaimBound:   "80Gi",
+	} {
 		live.Status.Phase = phase
 		got := (*desired.BuildVolumeClaim(td, live).Spec.Resources.Requests)[corev1.ResourceStorage]
 		if got.String() != want {

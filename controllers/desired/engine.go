@@ -53,7 +53,8 @@ func binaryVolumes(t *v1alpha1.TauBinarySpec) []*applycore.VolumeApplyConfigurat
 	if t.Image != "" {
 		binary.WithImage(applycore.ImageVolumeSource().WithReference(t.Image).WithPullPolicy(corev1.PullIfNotPresent))
 	} else {
-		binary.WithPersistentVolumeClaim(applycore.PersistentVolumeClaimVolumeSource().WithClaimName(t.ClaimName).WithReadOnly(true))
+		binary.WithPersistentVolumeClaim(applycore.PersistentVolumeClaimVolumeSource().WithClaimName(t.ClaimName).
+			WithReadOnly(true))
 	}
 	return []*applycore.VolumeApplyConfiguration{
 		binary,

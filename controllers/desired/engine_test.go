@@ -34,16 +34,17 @@ func TestPodOfTheBinaryIsThatOfTheGoldenFile(t *testing.T) {
 func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 	td := withBinary()
 	c := configOf(t, render(t, td))
-	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly || c.Paths.TauBin != "/usr/bin/tau" ||
-		c.Paths.TauRoot != "/opt/tau" || c.Engine.BinaryField != "spec.engine.tau.path" || c.Engine.RootField != "spec.engine.tau.image" {
+	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly ||
+		c.Paths.TauBin != "/usr/bin/tau" || c.Paths.TauRoot != "/opt/tau" ||
+		c.Engine.BinaryField != "spec.engine.tau.path" || c.Engine.RootField != "spec.engine.tau.image" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 	td.Spec.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineTau, Tau: &v1alpha1.TauBinarySpec{
 		ClaimName: "tau", Path: "/tau", Protocol: v1alpha1.ProtocolFile, Runs: v1alpha1.RunsKernel,
 	}}
 	c = configOf(t, render(t, td))
-	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly || c.Paths.TauBin != "/tau" ||
-		c.Engine.RootField != "spec.engine.tau.claimName" {
+	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly ||
+		c.Paths.TauBin != "/tau" || c.Engine.RootField != "spec.engine.tau.claimName" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 	if c := configOf(t, render(t, sample())); c.Engine.Type != config.EngineEmbedded || c.Paths.TauBin != "" {
@@ -75,9 +76,11 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 		change          func(*v1alpha1.TauDaemonSpec)
 		request, atMost string
 	}{
-		"embedded":        {func(s *v1alpha1.TauDaemonSpec) { s.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineEmbedded} }, "64Mi", "128Mi"},
-		"the kernel only": {func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau.Runs = v1alpha1.RunsKernel }, "176Mi", "320Mi"},
-		"all nine":        {func(*v1alpha1.TauDaemonSpec) {}, "1072Mi", "1568Mi"},
+		"embedded": {func(s *v1alpha1.TauDaemonSpec) { s.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineEmbedded} },
+			"64Mi", "128Mi"},
+		"the kernel only": {func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau.Runs = v1alpha1.RunsKernel },
+			"176Mi", "320Mi"},
+		"all nine": {func(*v1alpha1.TauDaemonSpec) {}, "1072Mi", "1568Mi"},
 		"named": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
 		}, "1Gi", "0"},
@@ -89,7 +92,8 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 			request := memory(r.Requests)
 			atMost := memory(r.Limits)
 			if request != test.request || atMost != test.atMost {
-				t.Errorf("expected a request of %s and a limit of %s, found %s and %s", test.request, test.atMost, request, atMost)
+				t.Errorf("expected a request of %s and a limit of %s, found %s and %s",
+					test.request, test.atMost, request, atMost)
 			}
 		})
 	}

@@ -11,17 +11,20 @@ import (
 
 func TestGoMemoryLimitFollowsTheContainersLimit(t *testing.T) {
 	limit := func(memory string) corev1.ResourceRequirements {
-		return corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)}}
+		return corev1.ResourceRequirements{
+			Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)},
+		}
 	}
 	for name, c := range map[string]struct {
 		td        *v1alpha1.TauDaemon
 		resources corev1.ResourceRequirements
 		want      string
 	}{
-		"the default":                        {td: sample(), want: "64MiB"},
-		"a higher limit":                     {sample(), limit("1Gi"), "512MiB"},
-		"a lower limit":                      {sample(), limit("96Mi"), "48MiB"},
-		"no limit":                           {sample(), corev1.ResourceRequirements{Requests: limit("1Gi").Limits}, ""},
+		"the default":    {td: sample(), want: "64MiB"},
+		"a higher limit": {sample(), limit("1Gi"), "512MiB"},
+		"a lower limit":  {sample(), limit("96Mi"), "48MiB"},
+		"no limit": {sample(), corev1.ResourceRequirements{Requests: limit("1Gi").Limits},
+			""},
 		"the default with the binary":        {td: withBinary(), want: "64MiB"},
 		"a higher limit with the binary":     {withBinary(), limit("2Gi"), "304MiB"},
 		"less than the binary's usual share": {withBinary(), limit("1Gi"), "64MiB"},

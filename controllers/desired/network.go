@@ -81,7 +81,8 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 		WithPolicyTypes(networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress).
 		WithEgress(
 			applynetworking.NetworkPolicyEgressRule().WithPorts(policyPorts(corev1.ProtocolUDP, dnsPorts)...),
-			applynetworking.NetworkPolicyEgressRule().WithPorts(policyPorts(corev1.ProtocolTCP, slices.Sorted(maps.Keys(ports)))...))
+			applynetworking.NetworkPolicyEgressRule().WithPorts(policyPorts(corev1.ProtocolTCP,
+				slices.Sorted(maps.Keys(ports)))...))
 	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
 		spec.WithEgress(applynetworking.NetworkPolicyEgressRule().WithTo(podsOf(namespace)))
 	}
@@ -97,7 +98,8 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 	}
 	if inbox {
 		// Proposals may come from anywhere, usually through an Ingress. Each needs the token.
-		spec.WithIngress(applynetworking.NetworkPolicyIngressRule().WithPorts(policyPorts(corev1.ProtocolTCP, []int32{inboxPort})...))
+		spec.WithIngress(applynetworking.NetworkPolicyIngressRule().WithPorts(policyPorts(corev1.ProtocolTCP,
+			[]int32{inboxPort})...))
 	}
 	return n.Extra.addTo(applynetworking.NetworkPolicy(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
@@ -109,7 +111,8 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 // addresses is as for BuildNetworkPolicy.
 func Admits(policy *networkingv1.NetworkPolicy, td *v1alpha1.TauDaemon, addresses string) bool {
 	bare := &v1alpha1.TauDaemon{ObjectMeta: td.ObjectMeta}
-	return reflect.DeepEqual(BuildNetworkPolicy(td, addresses, Network{}, policy), BuildNetworkPolicy(bare, "", Network{}, policy))
+	return reflect.DeepEqual(BuildNetworkPolicy(td, addresses, Network{}, policy),
+		BuildNetworkPolicy(bare, "", Network{}, policy))
 }
 
 // urlForm matches a URL and captures the s of https or wss, the host, and the port.
@@ -156,7 +159,9 @@ func (a *Agent) Addresses() string {
 
 func podsOf(namespace string) *applynetworking.NetworkPolicyPeerApplyConfiguration {
 	return applynetworking.NetworkPolicyPeer().
-		WithNamespaceSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{corev1.LabelMetadataName: namespace}))
+		WithNamespaceSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{
+			corev1.LabelMetadataName: namespace,
+		}))
 }
 
 // podsWith selects pods of the policy's own namespace.

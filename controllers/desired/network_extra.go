@@ -29,12 +29,16 @@ type ExtraRules struct {
 // AddIngress adds a list of ingress rules in YAML or JSON. It fails for an unknown field, which
 // could open more than was meant, and for an invalid port or peer.
 func (e *ExtraRules) AddIngress(text string) error {
-	return addRules(&e.ingress, text, func(r networkingv1.NetworkPolicyIngressRule) error { return checkRule(r.Ports, r.From) })
+	return addRules(&e.ingress, text, func(r networkingv1.NetworkPolicyIngressRule) error {
+		return checkRule(r.Ports, r.From)
+	})
 }
 
 // AddEgress is like AddIngress, for egress rules.
 func (e *ExtraRules) AddEgress(text string) error {
-	return addRules(&e.egress, text, func(r networkingv1.NetworkPolicyEgressRule) error { return checkRule(r.Ports, r.To) })
+	return addRules(&e.egress, text, func(r networkingv1.NetworkPolicyEgressRule) error {
+		return checkRule(r.Ports, r.To)
+	})
 }
 
 func addRules[Rule, Apply any](to *[]Apply, text string, check func(Rule) error) error {
@@ -67,12 +71,14 @@ func checkRule(ports []networkingv1.NetworkPolicyPort, peers []networkingv1.Netw
 func checkPort(p networkingv1.NetworkPolicyPort) error {
 	numeric := p.Port != nil && p.Port.Type == intstr.Int
 	switch {
-	case p.Protocol != nil && !slices.Contains([]corev1.Protocol{corev1.ProtocolTCP, corev1.ProtocolUDP, corev1.ProtocolSCTP}, *p.Protocol):
+	case p.Protocol != nil &&
+		!slices.Contains([]corev1.Protocol{corev1.ProtocolTCP, corev1.ProtocolUDP, corev1.ProtocolSCTP}, *p.Protocol):
 		return fmt.Errorf("protocol: expected TCP, UDP or SCTP, found %q", *p.Protocol)
 	case numeric && len(validation.IsValidPortNum(p.Port.IntValue())) > 0,
 		p.Port != nil && !numeric && len(validation.IsValidPortName(p.Port.StrVal)) > 0:
 		return fmt.Errorf("port: expected a number from 1 to 65535 or a port's name, found %q", p.Port)
-	case p.EndPort != nil && (!numeric || *p.EndPort < p.Port.IntVal || len(validation.IsValidPortNum(int(*p.EndPort))) > 0):
+	case p.EndPort != nil &&
+		(!numeric || *p.EndPort < p.Port.IntVal || len(validation.IsValidPortNum(int(*p.EndPort))) > 0):
 		return fmt.Errorf("endPort: expected a number from a numeric port to 65535, found %d", *p.EndPort)
 	}
 	return nil
@@ -104,7 +110,9 @@ func checkPeer(p networkingv1.NetworkPolicyPeer) error {
 }
 
 // addTo appends the rules to the policy, and returns it.
-func (e *ExtraRules) addTo(policy *applynetworking.NetworkPolicyApplyConfiguration) *applynetworking.NetworkPolicyApplyConfiguration {
+func (e *ExtraRules) addTo(
+	policy *applynetworking.NetworkPolicyApplyConfiguration,
+) *applynetworking.NetworkPolicyApplyConfiguration {
 	if len(e.ingress)+len(e.egress) == 0 {
 		return policy
 	}
@@ -117,7 +125,9 @@ func (e *ExtraRules) addTo(policy *applynetworking.NetworkPolicyApplyConfigurati
 
 // ownRules returns the rules of an existing policy without the extra ones. A port that an extra
 // rule opens to one peer must not be carried over as open to every address.
-func ownRules(policy *networkingv1.NetworkPolicy) ([]networkingv1.NetworkPolicyIngressRule, []networkingv1.NetworkPolicyEgressRule) {
+func ownRules(policy *networkingv1.NetworkPolicy) (
+	[]networkingv1.NetworkPolicyIngressRule, []networkingv1.NetworkPolicyEgressRule,
+) {
 	ingress := policy.Spec.Ingress
 	egress := policy.Spec.Egress
 	var in, out uint

@@ -70,7 +70,9 @@ func nftables(p *networkingv1.NetworkPolicy, address func(networkingv1.NetworkPo
 		}
 	}
 	chain := func(hook string, rules func()) {
-		fmt.Fprintf(&b, "chain at_%s { type filter hook %s priority 0;\nct state established,related accept\niifname lo accept\n", hook, hook)
+		fmt.Fprintf(&b,
+			"chain at_%s { type filter hook %s priority 0;\nct state established,related accept\niifname lo accept\n",
+			hook, hook)
 		rules()
 		fmt.Fprintln(&b, "meta l4proto tcp reject with tcp reset\n}")
 	}
@@ -124,7 +126,8 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 	for i, peer := range peers {
 		make(peer)
 		device := fmt.Sprintf("to%d", i)
-		run("", "ip", "-n", network(pod), "link", "add", device, "type", "veth", "peer", "name", "eth0", "netns", network(peer))
+		run("", "ip", "-n", network(pod), "link", "add", device, "type", "veth", "peer", "name", "eth0", "netns",
+			network(peer))
 		run("", "ip", "-n", network(pod), "address", "add", fmt.Sprintf("10.77.%d.1/24", i), "dev", device)
 		run("", "ip", "-n", network(pod), "link", "set", device, "up")
 		address[peer] = fmt.Sprintf("10.77.%d.2", i)
@@ -179,7 +182,8 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 	agent := td.Name
 	strategy := strategyLabel(t, td)
 	configuration := `url = "https://node.test:8545/v1"` + "\n" + `url = "http://prices.feeds.svc/last"` + "\n"
-	built := desired.BuildNetworkPolicy(td, configuration, desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil)
+	built := desired.BuildNetworkPolicy(td, configuration,
+		desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil)
 	enforce(t, built, agent, []string{"monitoring", "feeds", "internet", strategy}, []link{
 		{"monitoring", agent, 8080, true},
 		{"monitoring", agent, 9000, false},

@@ -12,7 +12,9 @@ import (
 )
 
 // openTo returns the TCP ports and the namespaces that the policy lets the pod connect to.
-func openTo(t *testing.T, configuration string, before *networkingv1.NetworkPolicy) (policy *networkingv1.NetworkPolicy, ports []int,
+func openTo(
+	t *testing.T, configuration string, before *networkingv1.NetworkPolicy,
+) (policy *networkingv1.NetworkPolicy, ports []int,
 	namespaces []string) {
 	t.Helper()
 	encoded, err := json.Marshal(desired.BuildNetworkPolicy(sample(), configuration, desired.Network{}, before))
@@ -49,7 +51,8 @@ func TestThePolicyOpensThePortOfEachURL(t *testing.T) {
 	} {
 		policy, ports, namespaces := openTo(t, `url = "`+url+`"`, nil)
 		if !slices.Equal(ports, test.ports) || !slices.Equal(namespaces, test.namespaces) {
-			t.Errorf("%s: expected ports %v and namespaces %v, found %v and %v", url, test.ports, test.namespaces, ports, namespaces)
+			t.Errorf("%s: expected ports %v and namespaces %v, found %v and %v",
+				url, test.ports, test.namespaces, ports, namespaces)
 		}
 		if len(policy.Spec.Ingress) != 0 {
 			t.Errorf("no scraper: expected no way in, found %v", policy.Spec.Ingress)
@@ -71,7 +74,8 @@ func TestAnOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
 
 func TestAnExtraRuleIsNotWidenedWhileAPodIsReplaced(t *testing.T) {
 	n := desired.Network{}
-	if err := n.Extra.AddEgress("[{to: [{namespaceSelector: {matchLabels: {mesh: control}}}], ports: [{port: 15012}]}]"); err != nil {
+	if err := n.Extra.AddEgress("[{to: [{namespaceSelector: {matchLabels: {mesh: control}}}], ports: " +
+		"[{port: 15012}]}]"); err != nil {
 		t.Fatal(err)
 	}
 	first, err := json.Marshal(desired.BuildNetworkPolicy(sample(), "", n, nil))

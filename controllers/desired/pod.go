@@ -142,7 +142,9 @@ func convert[T any](from any, to *T) error {
 	return json.Unmarshal(encoded, to)
 }
 
-func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, image string) *applycore.ContainerApplyConfiguration {
+func container(
+	td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, image string,
+) *applycore.ContainerApplyConfiguration {
 	ac := applycore.Container().
 		WithName(ContainerName).
 		WithImage(image).
@@ -175,7 +177,8 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 		mountBinary(ac)
 	}
 	if len(secrets) > 0 {
-		ac.WithVolumeMounts(applycore.VolumeMount().WithName(SecretsVolume).WithMountPath(secretsDir).WithReadOnly(true))
+		ac.WithVolumeMounts(applycore.VolumeMount().WithName(SecretsVolume).WithMountPath(secretsDir).
+			WithReadOnly(true))
 	}
 	mountSettings(ac, td, settings)
 	return ac
@@ -214,7 +217,9 @@ func containerPort(name string, port int32) *applycore.ContainerPortApplyConfigu
 	return applycore.ContainerPort().WithName(name).WithContainerPort(port).WithProtocol(corev1.ProtocolTCP)
 }
 
-func volumes(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap string) []*applycore.VolumeApplyConfiguration {
+func volumes(
+	td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap string,
+) []*applycore.VolumeApplyConfiguration {
 	token := applycore.ProjectedVolumeSource().WithDefaultMode(0o440).WithSources(
 		applycore.VolumeProjection().WithServiceAccountToken(applycore.ServiceAccountTokenProjection().
 			WithPath("token").WithExpirationSeconds(tokenSeconds)),
@@ -223,9 +228,11 @@ func volumes(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, con
 			WithItems(applycore.KeyToPath().WithKey("ca.crt").WithPath("ca.crt"))),
 		applycore.VolumeProjection().WithDownwardAPI(applycore.DownwardAPIProjection().
 			WithItems(applycore.DownwardAPIVolumeFile().WithPath("namespace").
-				WithFieldRef(applycore.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath("metadata.namespace")))))
+				WithFieldRef(applycore.ObjectFieldSelector().
+					WithAPIVersion("v1").WithFieldPath("metadata.namespace")))))
 	all := []*applycore.VolumeApplyConfiguration{
-		applycore.Volume().WithName("config").WithConfigMap(applycore.ConfigMapVolumeSource().WithName(configMap).WithDefaultMode(0o444)),
+		applycore.Volume().WithName("config").WithConfigMap(applycore.ConfigMapVolumeSource().WithName(configMap).
+			WithDefaultMode(0o444)),
 		applycore.Volume().WithName("data").WithPersistentVolumeClaim(
 			applycore.PersistentVolumeClaimVolumeSource().WithClaimName(ChildName(td.Name))),
 		applycore.Volume().WithName("token").WithProjected(token),
@@ -246,8 +253,8 @@ func fieldEnv(name, path string) *applycore.EnvVarApplyConfiguration {
 
 func probe(path string, period, failures int32) *applycore.ProbeApplyConfiguration {
 	return applycore.Probe().
-		WithHTTPGet(applycore.HTTPGetAction().WithPath(path).WithPort(intstr.FromString(portName)).WithScheme(corev1.URISchemeHTTP)).
-		WithPeriodSeconds(period).
+		WithHTTPGet(applycore.HTTPGetAction().WithPath(path).WithPort(intstr.FromString(portName)).
+			WithScheme(corev1.URISchemeHTTP)).WithPeriodSeconds(period).
 		WithTimeoutSeconds(2).
 		WithFailureThreshold(failures)
 }
@@ -274,7 +281,9 @@ func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
 			corev1.ResourceCPU:    resource.MustParse(cpu),
 			corev1.ResourceMemory: *resource.NewQuantity(ownMemory+request, resource.BinarySI),
 		}
-		r.Limits = corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(ownMemoryAtMost+limit, resource.BinarySI)}
+		r.Limits = corev1.ResourceList{
+			corev1.ResourceMemory: *resource.NewQuantity(ownMemoryAtMost+limit, resource.BinarySI),
+		}
 	}
 	return r
 }

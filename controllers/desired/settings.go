@@ -41,8 +41,8 @@ const (
 
 // errOpenPod: with their own proxy or CA, an editor of a TauDaemon could intercept requests that
 // carry the pod's credentials.
-var errOpenPod = errors.New("expected none in a pod with a Secret, since an editor could read with it what the Secret is sent for: " +
-	"set proxy and certificates at the operator")
+var errOpenPod = errors.New("expected none in a pod with a Secret, " +
+	"since an editor could read with it what the Secret is sent for: set proxy and certificates at the operator")
 
 // checkPod returns an error if the spec sets the environment or the CA bundle of a pod with
 // Secrets, or sets one of taud's flags through the environment.
@@ -56,7 +56,8 @@ func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 	}
 	for _, v := range td.Spec.Pod.Env {
 		if strings.HasPrefix(v.Name, "TAUD_") {
-			errs = append(errs, fieldError("pod.env", fmt.Errorf("must not set %s: the operator sets taud's flags", v.Name)))
+			errs = append(errs, fieldError("pod.env", fmt.Errorf("must not set %s: the operator sets taud's flags",
+				v.Name)))
 		}
 	}
 	return errors.Join(errs...)
@@ -74,7 +75,8 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 	}
 	if settings.CABundle != "" || td.Spec.Pod.CABundleRef != nil {
 		variables[EnvCertificates] = certificatesDir
-		c.WithVolumeMounts(applycore.VolumeMount().WithName(certificatesVolume).WithMountPath(certificatesDir).WithReadOnly(true))
+		c.WithVolumeMounts(applycore.VolumeMount().WithName(certificatesVolume).WithMountPath(certificatesDir).
+			WithReadOnly(true))
 	}
 	if settings.RequirePolicy && td.Spec.Mode == v1alpha1.ModeLive {
 		variables[agentspec.EnvRequirePolicy] = "true"
@@ -86,14 +88,17 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 
 // certificatesVolumes returns the volume with the operator's certificates, which are in the agent's
 // ConfigMap, and with those that the spec names.
-func certificatesVolumes(td *v1alpha1.TauDaemon, settings *Settings, configMap string) []*applycore.VolumeApplyConfiguration {
+func certificatesVolumes(
+	td *v1alpha1.TauDaemon, settings *Settings, configMap string,
+) []*applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o444)
 	if settings.CABundle != "" {
-		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().WithName(configMap).
-			WithItems(applycore.KeyToPath().WithKey(operatorsFile).WithPath(operatorsFile))))
+		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().
+			WithName(configMap).WithItems(applycore.KeyToPath().WithKey(operatorsFile).WithPath(operatorsFile))))
 	}
 	if ref := td.Spec.Pod.CABundleRef; ref != nil {
-		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().WithName(ref.Name)))
+		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().
+			WithName(ref.Name)))
 	}
 	if len(files.Sources) == 0 {
 		return nil

@@ -112,7 +112,8 @@ func checkSize(set map[string]string) error {
 			continue
 		}
 		texts = append(texts, text)
-		if err := checkSpec(file, text, func(info tau.Info) error { stateValues += len(info.State); return nil }); err != nil {
+		if err := checkSpec(file, text,
+			func(info tau.Info) error { stateValues += len(info.State); return nil }); err != nil {
 			return err
 		}
 	}

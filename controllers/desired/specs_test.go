@@ -47,8 +47,9 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 	}{
 		"the kernel alone":     {map[string]string{"kernel.tau": longHold(t)}, "/etc/taud/kernel.tau"},
 		"the eight supporting": {supporting(), "/etc/taud/v35_integrated.tau"},
-		"one supporting":       {map[string]string{specs.EntryAdapter: all[specs.EntryAdapter]}, "/etc/taud/v35_integrated.tau"},
-		"all nine":             {all, "/etc/taud/kernel.tau"},
+		"one supporting": {map[string]string{specs.EntryAdapter: all[specs.EntryAdapter]},
+			"/etc/taud/v35_integrated.tau"},
+		"all nine": {all, "/etc/taud/kernel.tau"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			want := specs.Bundled()
@@ -101,18 +102,23 @@ func TestUsersSpecsThatTheDaemonCouldNotRunAreRefusedWithTheirPlace(t *testing.T
 	}{
 		"no key": {own(nil), []string{"ConfigMap my-specs", "found no key"}},
 		"a key that is no spec": {own(map[string]string{"agent.yaml": "x"}),
-			[]string{"key agent.yaml: expected kernel.tau, or a file name from 01_profit_witness.tau to 08_exit_adapter.tau"}},
-		"the bundled one's name": {own(map[string]string{"v35_integrated.tau": "x"}), []string{"key v35_integrated.tau: expected kernel.tau"}},
+			[]string{
+				"key agent.yaml: expected kernel.tau, or a file name from 01_profit_witness.tau to 08_exit_adapter.tau",
+			}},
+		"the bundled one's name": {own(map[string]string{"v35_integrated.tau": "x"}),
+			[]string{"key v35_integrated.tau: expected kernel.tau"}},
 		"bytes": {&corev1.ConfigMap{BinaryData: map[string][]byte{"kernel.tau": {1}}},
 			[]string{"key kernel.tau: expected text under data"}},
-		"no Tau":        {own(map[string]string{"kernel.tau": "# mine\n\nhello 1 .\n"}), []string{"my-specs/kernel.tau:3:"}},
+		"no Tau": {own(map[string]string{"kernel.tau": "# mine\n\nhello 1 .\n"}),
+			[]string{"my-specs/kernel.tau:3:"}},
 		"an empty file": {own(map[string]string{"kernel.tau": ""}), []string{"my-specs/kernel.tau:1:"}},
 		"an output without an equation": {own(kernel(`obuy_signal       : sbf := out file("buy_signal.out").`,
 			`obuy_signal       : sbf := out file("buy_signal.out").`+"\n"+`oextra : sbf := out file("x.out").`)),
 			[]string{"my-specs/kernel.tau:", "oextra"}},
 		"a stream of another name": {own(kernel(`file("buy_signal.out")`, `file("buy.out")`)),
 			[]string{"my-specs/kernel.tau does not have the streams", "no output stream writes buy_signal.out"}},
-		"an input too many": {own(kernel(`iprice        : sbf := in file("price.in").`, `iprice        : sbf := in file("cost.in").`)),
+		"an input too many": {own(kernel(`iprice        : sbf := in file("price.in").`,
+			`iprice        : sbf := in file("cost.in").`)),
 			[]string{`reads "cost.in"`, "no input stream reads price.in"}},
 		"a spec under another's name": {own(swapped), []string{
 			"my-specs/07_entry_adapter.tau does not have the streams", "no output stream writes trend.out"}},

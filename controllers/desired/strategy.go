@@ -100,8 +100,10 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 	spec := applycore.PodSpec()
 	if c.ConfigMapRef != nil {
 		container.WithWorkingDir(strategyDir)
-		container.WithVolumeMounts(applycore.VolumeMount().WithName("program").WithMountPath(strategyDir).WithReadOnly(true))
-		files := applycore.ConfigMapVolumeSource().WithName(c.ConfigMapRef.Name).WithDefaultMode(0o555) // one may be the command
+		container.WithVolumeMounts(applycore.VolumeMount().WithName("program").WithMountPath(strategyDir).
+			WithReadOnly(true))
+		// One may be the command.
+		files := applycore.ConfigMapVolumeSource().WithName(c.ConfigMapRef.Name).WithDefaultMode(0o555)
 		spec.WithVolumes(applycore.Volume().WithName("program").WithConfigMap(files))
 	}
 	spec.
@@ -141,7 +143,9 @@ func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequire
 		if r.Requests.Memory().IsZero() {
 			r.Requests[corev1.ResourceMemory] = resource.MustParse(strategyMemory)
 		}
-		r.Limits[corev1.ResourceMemory] = slices.MaxFunc([]resource.Quantity{resource.MustParse(strategyMemoryAtMost), *r.Requests.Memory()},
+		r.Limits[corev1.ResourceMemory] = slices.MaxFunc([]resource.Quantity{
+			resource.MustParse(strategyMemoryAtMost), *r.Requests.Memory(),
+		},
 			func(a, b resource.Quantity) int { return a.Cmp(b) })
 	}
 	return requirements(r)
@@ -157,7 +161,9 @@ func (a *Agent) revision() map[string]string {
 
 // BuildStrategyStatefulSet returns the StatefulSet that runs a.Strategy in replicas pods, 0 or 1.
 // The pod has the digest of the daemon's template, so the two pods are replaced together.
-func BuildStrategyStatefulSet(td *v1alpha1.TauDaemon, a *Agent, replicas int32) *applyapps.StatefulSetApplyConfiguration {
+func BuildStrategyStatefulSet(
+	td *v1alpha1.TauDaemon, a *Agent, replicas int32,
+) *applyapps.StatefulSetApplyConfiguration {
 	name := StrategyName(td.Name)
 	return applyapps.StatefulSet(name, td.Namespace).
 		WithLabels(Labels(td.Name)).

@@ -26,8 +26,12 @@ func liveModel(t *testing.T) *v1alpha1.TauDaemon {
 
 func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
 	td := liveModel(t)
-	td.Spec.Pod = v1alpha1.PodSpec{Labels: map[string]string{"trusted": "yes"}, Annotations: map[string]string{"inject": "secrets"},
-		PriorityClassName: "high", NodeSelector: map[string]string{"gpu": "yes"}}
+	td.Spec.Pod = v1alpha1.PodSpec{
+		Labels:            map[string]string{"trusted": "yes"},
+		Annotations:       map[string]string{"inject": "secrets"},
+		PriorityClassName: "high",
+		NodeSelector:      map[string]string{"gpu": "yes"},
+	}
 	agent := render(t, td)
 	if c := agent.Template.Apply.Spec.Containers; len(c) != 1 || c[0].LivenessProbe == nil || c[0].StartupProbe == nil {
 		t.Errorf("expected the daemon alone in its pod, with its probes, found %d containers", len(c))
@@ -37,15 +41,18 @@ func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
 	if got != want {
 		t.Errorf("expected the daemon to call %s, found %s", want, got)
 	}
-	encoded, err := yaml.Marshal([]any{desired.BuildStrategyStatefulSet(td, agent, 1), desired.BuildStrategyService(td, agent),
-		desired.BuildStrategyNetworkPolicy(td)})
+	encoded, err := yaml.Marshal([]any{
+		desired.BuildStrategyStatefulSet(td, agent, 1),
+		desired.BuildStrategyService(td, agent),
+		desired.BuildStrategyNetworkPolicy(td),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	// Without the digest, an edit of the daemon's pod does not change the golden file.
 	digest := agent.Template.Digest
-	golden.Compare(t, "testdata/strategy.yaml", strings.NewReplacer(digest, "DIGEST", `"`+digest[:10]+`"`, "REVISION", digest[:10], "REVISION").
-		Replace(string(encoded)))
+	golden.Compare(t, "testdata/strategy.yaml", strings.NewReplacer(digest, "DIGEST", `"`+digest[:10]+`"`, "REVISION",
+		digest[:10], "REVISION").Replace(string(encoded)))
 
 	td.Spec.Strategy.Program.Command = []string{"--other"}
 	if render(t, td).Template.Digest == digest {
@@ -61,8 +68,10 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 		given corev1.ResourceRequirements
 		want  string
 	}{
-		"nothing":         {corev1.ResourceRequirements{}, "512Mi"},
-		"only a GPU":      {corev1.ResourceRequirements{Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")}}, "512Mi"},
+		"nothing": {corev1.ResourceRequirements{}, "512Mi"},
+		"only a GPU": {corev1.ResourceRequirements{
+			Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")},
+		}, "512Mi"},
 		"a limit of zero": {corev1.ResourceRequirements{Limits: memory("0")}, "512Mi"},
 		"a large request": {corev1.ResourceRequirements{Requests: memory("2Gi")}, "2Gi"},
 		"a limit":         {corev1.ResourceRequirements{Limits: memory("100Mi")}, "100Mi"},
@@ -78,12 +87,14 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 	source := func(text string) string { return `oracle: {sources: [{name: a, ` + text + `}]}` }
 	for spec, want := range map[string]string{
-		`strategy: {inbox: {secretRef: {name: other}}}`:                                                           "allowed-inbox token",
-		`strategy: {http: {url: "https://a.test", secretRef: {name: other}}}`:                                     "allowed-hosts token",
-		source(`http: {url: "https://a.test/$(dsn)", price: $.p, secretRef: {name: other}}`):                      "allowed-hosts dsn",
-		source(`pyth: {url: "https://a.test", secretRef: {name: other}, feed: ` + strings.Repeat("a1", 32) + `}`): "allowed-hosts token",
+		`strategy: {inbox: {secretRef: {name: other}}}`:                                      "allowed-inbox token",
+		`strategy: {http: {url: "https://a.test", secretRef: {name: other}}}`:                "allowed-hosts token",
+		source(`http: {url: "https://a.test/$(dsn)", price: $.p, secretRef: {name: other}}`): "allowed-hosts dsn",
+		source(`pyth: {url: "https://a.test", secretRef: {name: other}, feed: ` +
+			strings.Repeat("a1", 32) + `}`): "allowed-hosts token",
 	} {
-		td := configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, ` + spec + `}}`)
+		td := configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, ` +
+			spec + `}}`)
 		if got := secretFiles(t, render(t, td)); got != "/secrets/other: "+want {
 			t.Errorf("%s: expected the required keys %s, found %q", spec, want, got)
 		}
@@ -91,7 +102,8 @@ func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 }
 
 func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
-	td := configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, notifications: {
+	td := configtest.Resource(
+		`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, notifications: {
   receivers: [{format: Slack, secretRef: {name: other}}], heartbeat: {secretRef: {name: other}}}}}`)
 	agent := render(t, td)
 	if required := secretFiles(t, agent); required != "" {
@@ -106,8 +118,15 @@ func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
 }
 
 func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
-	lists := desired.Allowed{Images: []string{"taud:2"}, TauImages: []string{"tau:1"}, TauClaims: []string{"trading/tau", "other/mine"},
-		PriorityClasses: []string{"high"}, Tolerations: []string{"gpu"}, PodLabels: []string{"team", "mesh=off"}, PodAnnotations: []string{"note"}}
+	lists := desired.Allowed{
+		Images:          []string{"taud:2"},
+		TauImages:       []string{"tau:1"},
+		TauClaims:       []string{"trading/tau", "other/mine"},
+		PriorityClasses: []string{"high"},
+		Tolerations:     []string{"gpu"},
+		PodLabels:       []string{"team", "mesh=off"},
+		PodAnnotations:  []string{"note"},
+	}
 	const secret = `strategy: {inbox: {secretRef: {name: a}}}, `
 	for spec, want := range map[string]string{
 		`pod: {image: "taud:2", priorityClassName: high, tolerations: [{key: gpu}]}`: "",
@@ -117,15 +136,18 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 		secret + `engine: {type: Tau, tau: {claimName: tau}}`:                        "",
 		secret + `engine: {type: Tau, tau: {image: mine}}`:                           "--allowed-tau-images=mine",
 		secret + `engine: {type: Tau, tau: {image: "taud:2"}}`:                       "--allowed-tau-images=taud:2",
-		secret + `engine: {type: Tau, tau: {claimName: mine}}`:                       "--allowed-tau-claims=trading/mine",
-		`pod: {image: "tau:1"}`:                                                      "--allowed-images=tau:1",
-		`pod: {priorityClassName: system-node-critical}`:                             "--allowed-priority-classes=system-node-critical",
-		`pod: {tolerations: [{key: gpu}, {key: control-plane}]}`:                     "--allowed-tolerations=control-plane",
-		`pod: {tolerations: [{operator: Exists}]}`:                                   "matches every taint",
-		`pod: {labels: {mesh: "on"}}`:                                                "--allowed-pod-labels=mesh",
-		`pod: {annotations: {sidecar.istio.io/proxyImage: mine}}`:                    "--allowed-pod-annotations=sidecar.istio.io/proxyImage",
+		secret +
+			`engine: {type: Tau, tau: {claimName: mine}}`: "--allowed-tau-claims=trading/mine",
+		`pod: {image: "tau:1"}`:                                  "--allowed-images=tau:1",
+		`pod: {priorityClassName: system-node-critical}`:         "--allowed-priority-classes=system-node-critical",
+		`pod: {tolerations: [{key: gpu}, {key: control-plane}]}`: "--allowed-tolerations=control-plane",
+		`pod: {tolerations: [{operator: Exists}]}`:               "matches every taint",
+		`pod: {labels: {mesh: "on"}}`:                            "--allowed-pod-labels=mesh",
+		//nolint:lll // a raw string can't be wrapped
+		`pod: {annotations: {sidecar.istio.io/proxyImage: mine}}`: "--allowed-pod-annotations=sidecar.istio.io/proxyImage",
 	} {
-		td := configtest.Resource(`{metadata: {name: a, namespace: trading}, spec: {economics: {tradeQuantity: "1"}, ` + spec + `}}`)
+		td := configtest.Resource(`{metadata: {name: a, namespace: trading}, spec: {economics: {tradeQuantity: "1"}, ` +
+			spec + `}}`)
 		err := lists.Check(td, settings.Image)
 		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: expected the error %q, found %v", spec, want, err)
@@ -135,9 +157,13 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 
 func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	for want, s := range map[string]v1alpha1.StrategySpec{
-		"spec.strategy.container: was replaced: write program:":  {Container: &runtime.RawExtension{Raw: []byte(`{"image":"a"}`)}},
-		"spec.strategy: must set exactly one of":                 {},
-		"spec.strategy.program.image: is required in a cluster,": {Program: &v1alpha1.ProgramStrategy{Command: []string{"a"}}},
+		"spec.strategy.container: was replaced: write program:": {
+			Container: &runtime.RawExtension{Raw: []byte(`{"image":"a"}`)},
+		},
+		"spec.strategy: must set exactly one of": {},
+		"spec.strategy.program.image: is required in a cluster,": {
+			Program: &v1alpha1.ProgramStrategy{Command: []string{"a"}},
+		},
 	} {
 		td := liveModel(t)
 		td.Spec.Strategy = &s

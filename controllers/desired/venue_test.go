@@ -45,8 +45,13 @@ func TestEverySampleBecomesAPod(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	withGolden := map[string]bool{onKraken: true, onUniswap: true, "06-own-model/agent.yaml": true, "07-tradingview/agent.yaml": true,
-		"10-private-registry-and-proxy/agent.yaml": true}
+	withGolden := map[string]bool{
+		onKraken:                    true,
+		onUniswap:                   true,
+		"06-own-model/agent.yaml":   true,
+		"07-tradingview/agent.yaml": true,
+		"10-private-registry-and-proxy/agent.yaml": true,
+	}
 	rendered := 0
 	for _, path := range files {
 		text, err := os.ReadFile(path)
@@ -115,7 +120,8 @@ func secretFiles(t *testing.T, agent *desired.Agent) string {
 				text += " " + *item.Key
 				want := *source.Secret.Name + "/" + *item.Key
 				if *item.Path != want || *v.Projected.DefaultMode != 0o440 {
-					t.Errorf("expected the file %s for the daemon's group, found %s, %o", want, *item.Path, *v.Projected.DefaultMode)
+					t.Errorf("expected the file %s for the daemon's group, found %s, %o",
+						want, *item.Path, *v.Projected.DefaultMode)
 				}
 			}
 			all = append(all, text)
@@ -145,7 +151,10 @@ func TestTheOwnersLimitsComeWithEachSecret(t *testing.T) {
 
 func TestTestnetHasItsOwnLedgerAndAccount(t *testing.T) {
 	var accounts, markets []string
-	for testnet, want := range map[bool]string{true: "live-testnet-ETH-USDT Live Testnet", false: "live-ETH-USDT Live Live"} {
+	for testnet, want := range map[bool]string{
+		true:  "live-testnet-ETH-USDT Live Testnet",
+		false: "live-ETH-USDT Live Live",
+	} {
 		td := fromSample(t, "16-binance-testnet/agent.yaml")
 		td.Spec.Venue.Binance.Testnet = testnet
 		td.Spec.Venue.Binance.URL = "https://proxy.test"
@@ -186,16 +195,23 @@ func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 		got  string
 		same bool
 	}{
-		"another market of one account": {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Spec.Market = "BTC/USD" }), true},
-		"another resource's name":       {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Name = "other" }), true},
+		"another market of one account": {account(onKraken, func(td *v1alpha1.TauDaemon) {
+			td.Spec.Market = "BTC/USD"
+		}), true},
+		"another resource's name": {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Name = "other" }), true},
 		"another spelling of the exchange's URL": {account(onKraken, func(td *v1alpha1.TauDaemon) {
 			td.Spec.Venue.Kraken.URL = "https://API.kraken.com:443"
 		}), true},
-		"another namespace's Secret": {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Namespace = "other" }), false},
-		"another Secret": {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Spec.Venue.Kraken.SecretRef.Name = "other" }),
+		"another namespace's Secret": {account(onKraken, func(td *v1alpha1.TauDaemon) { td.Namespace = "other" }),
+			false},
+		"another Secret": {account(onKraken, func(td *v1alpha1.TauDaemon) {
+			td.Spec.Venue.Kraken.SecretRef.Name = "other"
+		}),
 			false},
 		"paper": {account(onKraken, toPaper), false},
-		"paper, while the live agent sells": {account(onKraken, toPaper, func(td *v1alpha1.TauDaemon) { td.Status.Mode = v1alpha1.ModeLive }),
+		"paper, while the live agent sells": {account(onKraken, toPaper, func(td *v1alpha1.TauDaemon) {
+			td.Status.Mode = v1alpha1.ModeLive
+		}),
 			true},
 	} {
 		if (test.got == kraken) != test.same {
@@ -212,19 +228,23 @@ func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 func TestWhatIsLeftOutIsDerived(t *testing.T) {
 	for name, test := range map[string]struct{ spec, want string }{
 		"nothing but the quantity": {"", "deadline 5s, lease 30s, quorum 1, age 60s, position 2 for 12, drawdown 200"},
-		"a quick tick":             {"tick: {interval: 500ms}", "deadline 1s, lease 30s, quorum 1, age 60s, position 2 for 12, drawdown 200"},
-		"kraken": {"market: ETH/USD, tick: {interval: 1s}, venue: {kraken: {}}, oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}",
-			"deadline 5s, lease 30s, quorum 2, age 60s, position 2 for 12, drawdown 200"},
+		"a quick tick": {"tick: {interval: 500ms}",
+			"deadline 1s, lease 30s, quorum 1, age 60s, position 2 for 12, drawdown 200"},
+		"kraken": {"market: ETH/USD, tick: {interval: 1s}, venue: {kraken: {}}, oracle: {exchanges: [Kraken, " +
+			"Coinbase, Bitstamp]}", "deadline 5s, lease 30s, quorum 2, age 60s, position 2 for 12, drawdown 200"},
 		"an EVM chain": {`venue: {uniswapV2: {rpcURL: "https://n.test", chainID: 1, base: "0x1", quote: "0x2"}}`,
 			"deadline 30s, lease 2m, quorum 1, age 60s, position 2 for 12, drawdown 200"},
 		"a strategy of one's own": {"strategy: {program: {image: a}}, oracle: {maxAge: 90s}",
 			"deadline 5s, lease 30s, quorum 1, age 7m30s, position 2 for 1000000, drawdown 1000"},
 		"all said": {`tick: {deadline: 3s}, lease: {duration: 12s}, oracle: {minQuorum: 3, maxAgeHeld: 7s}, risk: {maxPositionQuantity: "9", ` +
-			`maxPositionTicks: 5, maxDrawdownBps: 50}`, "deadline 3s, lease 12s, quorum 3, age 7s, position 9 for 5, drawdown 50"},
+			`maxPositionTicks: 5, maxDrawdownBps: 50}`,
+			"deadline 3s, lease 12s, quorum 3, age 7s, position 9 for 5, drawdown 50"},
 	} {
-		e := agentspec.Effective(&configtest.Resource(`{spec: {economics: {tradeQuantity: "2"}, ` + test.spec + `}}`).Spec)
-		found := fmt.Sprintf("deadline %s, lease %s, quorum %d, age %s, position %s for %d, drawdown %d", e.Tick.Deadline, e.Lease.Duration,
-			e.Oracle.MinQuorum, e.Oracle.MaxAgeHeld, e.Risk.MaxPositionQuantity, e.Risk.MaxPositionTicks, e.Risk.MaxDrawdownBps)
+		e := agentspec.Effective(&configtest.Resource(`{spec: {economics: {tradeQuantity: "2"}, ` +
+			test.spec + `}}`).Spec)
+		found := fmt.Sprintf("deadline %s, lease %s, quorum %d, age %s, position %s for %d, drawdown %d",
+			e.Tick.Deadline, e.Lease.Duration, e.Oracle.MinQuorum, e.Oracle.MaxAgeHeld, e.Risk.MaxPositionQuantity,
+			e.Risk.MaxPositionTicks, e.Risk.MaxDrawdownBps)
 		if found != test.want {
 			t.Errorf("%s: expected %s, found %s", name, test.want, found)
 		}
@@ -272,8 +292,8 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	configured := func(market, exchanges string) []config.Source {
-		return configOf(t, render(t, configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {market: `+market+`, oracle: {exchanges: [`+exchanges+
-			`]}, economics: {tradeQuantity: "1"}}}`))).Oracle.Sources
+		return configOf(t, render(t, configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {market: `+market+
+			`, oracle: {exchanges: [`+exchanges+`]}, economics: {tradeQuantity: "1"}}}`))).Oracle.Sources
 	}
 	for market, exchanges := range map[string]string{"ETH/USD": "Bitstamp, Coinbase, Kraken", "ETH/USDT": "Binance"} {
 		for _, s := range configured(market, exchanges) {

@@ -13,7 +13,9 @@ import (
 // The claim outlives the resource, so a new resource of the same name finds its ledger again. It
 // gets an owner, and is deleted with the resource, only with onDelete: Delete and only if it never
 // held a live ledger.
-func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim) *applycore.PersistentVolumeClaimApplyConfiguration {
+func BuildVolumeClaim(
+	td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim,
+) *applycore.PersistentVolumeClaimApplyConfiguration {
 	v := td.Spec.Ledger.Volume
 	size := v.Size
 	heldLive := td.Spec.Mode == v1alpha1.ModeLive || td.Status.Mode == v1alpha1.ModeLive

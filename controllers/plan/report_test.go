@@ -16,9 +16,12 @@ func TestReportThatTheSchemaOfStatusWouldRefuseIsUndecodable(t *testing.T) {
 		"unknown phase":   `{"version":1,"phase":"Dreaming"}`,
 		"unknown release": `{"version":1,"phase":"Running","quarantine":{"release":"Maybe"}}`,
 		"negative size":   `{"version":1,"phase":"Running","ledger":{"origin":"o","size":-1,"head":""}}`,
-		"endless key":     `{"version":1,"phase":"Running","ledger":{"origin":"o","size":1,"head":"","key":"` + strings.Repeat("a", 513) + `"}}`,
-		"endless head":    `{"version":1,"phase":"Running","ledger":{"origin":"o","size":1,"head":"` + strings.Repeat("a", 129) + `"}}`,
-		"too long":        `{"version":1,"phase":"Running","message":"` + strings.Repeat("a", v1alpha1.MaxReportBytes) + `"}`,
+		"endless key": `{"version":1,"phase":"Running","ledger":{"origin":"o","size":1,"head":"","key":"` +
+			strings.Repeat("a", 513) + `"}}`,
+		"endless head": `{"version":1,"phase":"Running","ledger":{"origin":"o","size":1,"head":"` +
+			strings.Repeat("a", 129) + `"}}`,
+		"too long": `{"version":1,"phase":"Running","message":"` +
+			strings.Repeat("a", v1alpha1.MaxReportBytes) + `"}`,
 	} {
 		if r, err := decodeReport(encoded); err == nil {
 			t.Errorf("%s: expected an error, found %+v", name, r)
@@ -34,11 +37,13 @@ func TestAgeOfAReportIsMeasuredOnTheOperatorsClock(t *testing.T) {
 		reported time.Time
 		want     time.Time
 	}{
-		"after a restart the daemon's word counts":    {Memory{}, "a", now.Add(-time.Minute), now.Add(-time.Minute)},
-		"but not from the future":                     {Memory{}, "a", now.Add(time.Hour), now},
-		"none after a restart":                        {Memory{}, "", time.Time{}, now},
-		"a changed report is new, whatever its clock": {seenBefore("a", now.Add(-time.Hour)), "b", now.Add(-24 * time.Hour), now},
-		"an unchanged report grows old":               {seenBefore("a", now.Add(-time.Hour)), "a", now, now.Add(-time.Hour)},
+		"after a restart the daemon's word counts": {Memory{}, "a", now.Add(-time.Minute), now.Add(-time.Minute)},
+		"but not from the future":                  {Memory{}, "a", now.Add(time.Hour), now},
+		"none after a restart":                     {Memory{}, "", time.Time{}, now},
+		"a changed report is new, whatever its clock": {seenBefore("a", now.Add(-time.Hour)), "b",
+			now.Add(-24 * time.Hour), now},
+		"an unchanged report grows old": {seenBefore("a", now.Add(-time.Hour)), "a", now,
+			now.Add(-time.Hour)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := test.start
@@ -66,8 +71,9 @@ func leaseReportAt(encoded string, at time.Time) leaseReport {
 func TestTheWaitOfALiveDaemonForItsLeaseShows(t *testing.T) {
 	td := &v1alpha1.TauDaemon{}
 	for released, expected := range map[bool]string{
-		true:  "no report on the Lease yet",
-		false: "no report on the Lease yet: the daemon first waits just over 120 s, in case a previous leader is still active",
+		true: "no report on the Lease yet",
+		false: "no report on the Lease yet: the daemon first waits just over 120 s, " +
+			"in case a previous leader is still active",
 	} {
 		lease := desired.BuildLease(td, 2*time.Minute, released)
 		if found := judgeReport(td, lease, nil, leaseReport{}, time.Time{}, time.Time{}).Detail; found != expected {

@@ -11,8 +11,15 @@ import (
 )
 
 func TestALedgerOfAnEarlierResourceMayHoldAPosition(t *testing.T) {
-	o := &Observed{TauDaemon: &v1alpha1.TauDaemon{}, Lease: &coordinationv1.Lease{}, Pod: &corev1.Pod{},
-		ReportState: ReportState{Verdict: ReportCurrent, Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "InvalidConfig"}}}
+	o := &Observed{
+		TauDaemon: &v1alpha1.TauDaemon{},
+		Lease:     &coordinationv1.Lease{},
+		Pod:       &corev1.Pod{},
+		ReportState: ReportState{
+			Verdict: ReportCurrent,
+			Report:  &v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "InvalidConfig"},
+		},
+	}
 	o.HeadState.Before = &v1alpha1.LedgerReport{Size: 9} // from the claim's anchor
 	if why := o.MayHold(); !strings.Contains(why, "the position is unknown") {
 		t.Errorf("expected mode Paper to wait until the position is known, found %q", why)

@@ -15,7 +15,12 @@ import (
 
 func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 	position := v1alpha1.Block{Code: "PositionOpen", Kind: v1alpha1.BlockTrade}
-	preflight := v1alpha1.Block{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: "fee: too low", Remedy: "correct it"}
+	preflight := v1alpha1.Block{
+		Code:    "PreflightNotPassed",
+		Kind:    v1alpha1.BlockLimit,
+		Message: "fee: too low",
+		Remedy:  "correct it",
+	}
 	killSwitch := v1alpha1.Block{Code: "KillSwitch", Kind: v1alpha1.BlockPause}
 	const allowed = "Running True Allowed: nothing blocks buys, except during a trade and its cooldown"
 	for name, test := range map[string]struct {
@@ -25,9 +30,12 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 	}{
 		"none":       {nil, 0, allowed},
 		"a position": {[]v1alpha1.Block{position}, 0, allowed},
-		"a limit":    {[]v1alpha1.Block{preflight, position}, 0, "Running False PreflightFailed: PreflightNotPassed: fee: too low; correct it"},
-		"a pause":    {[]v1alpha1.Block{killSwitch, preflight}, 0, "Paused False KillSwitch: KillSwitch\nPreflightNotPassed: fee: too low; correct it"},
-		"stale":      {nil, time.Minute, "Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
+		"a limit": {[]v1alpha1.Block{preflight, position}, 0,
+			"Running False PreflightFailed: PreflightNotPassed: fee: too low; correct it"},
+		"a pause": {[]v1alpha1.Block{killSwitch, preflight}, 0,
+			"Paused False KillSwitch: KillSwitch\nPreflightNotPassed: fee: too low; correct it"},
+		"stale": {nil, time.Minute,
+			"Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
 	} {
 		s := plantest.New(t)
 		s.Report.Blocks = test.blocks
@@ -59,7 +67,8 @@ func TestEachSaleIsOneEvent(t *testing.T) {
 		return &v1alpha1.TauDaemonStatus{Ledger: &v1alpha1.LedgerReport{Origin: origin, Size: size}}
 	}
 	report := &v1alpha1.Report{Ledger: at("o", 20).Ledger, Sales: []v1alpha1.Sale{
-		{Record: 9, Cause: "StopLoss", Quantity: "1", Price: "95"}, {Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
+		{Record: 9, Cause: "StopLoss", Quantity: "1", Price: "95"},
+		{Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
 	}}
 	const (
 		first  = "sold 1 at 95: StopLoss (ledger record 9)"

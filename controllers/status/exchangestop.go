@@ -25,7 +25,8 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 		case r.Position.Quantity == "0":
 			return false, v1alpha1.ReasonFlat, "there is no position to protect"
 		}
-		return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the position of %s has no stop order at the exchange", r.Position.Quantity)
+		return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the position of %s has no stop order at the exchange",
+			r.Position.Quantity)
 	})
 	if c.Status == metav1.ConditionUnknown && stop.Open() {
 		c.Message += "; at the last report, " + stop.String()
@@ -47,8 +48,9 @@ func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 	if is == "" || is == cause(before) || after.Mode != v1alpha1.ModeLive {
 		return Event{}, false
 	}
-	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop", fmt.Sprintf("the agent is %s, and %s. The order stays at the exchange. "+
-		"Until a daemon runs again, nothing moves or replaces it. Cancel it before you sell manually", is, after.ExchangeStop)}, true
+	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop",
+		fmt.Sprintf("the agent is %s, and %s. The order stays at the exchange. Until a daemon runs again, "+
+			"nothing moves or replaces it. Cancel it before you sell manually", is, after.ExchangeStop)}, true
 }
 
 // LeavesPosition reports whether deleting a resource with the status s may leave a live position or
@@ -66,6 +68,9 @@ func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
 	if s.ExchangeStop.Open() {
 		stop = s.ExchangeStop.String() + ". Cancel that order before you sell manually"
 	}
-	return []Event{{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the resource is deleted. At its last report, the "+
-		"position was %s, and %s, or create the agent again under this name: its volume claim is kept", s.Position.Quantity, stop)}}
+	return []Event{
+		{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the resource is deleted. At its last "+
+			"report, the position was %s, and %s, or create the agent again under this name: its volume claim is kept",
+			s.Position.Quantity, stop)},
+	}
 }

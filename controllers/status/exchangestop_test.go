@@ -26,7 +26,12 @@ func afterAWorkingStop(t *testing.T, change func(*scene)) (working, first, secon
 	}
 	s.Live()
 	s.Report.Position.Quantity = "0.25"
-	s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, Trigger: "1920.6", Quantity: "0.25", OrderID: "3f9c"}
+	s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{
+		State:    v1alpha1.ExchangeStopWorking,
+		Trigger:  "1920.6",
+		Quantity: "0.25",
+		OrderID:  "3f9c",
+	}
 	working = reconcile()
 	change(s)
 	return working, reconcile(), reconcile()
@@ -45,7 +50,8 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 		"being placed":   {state(v1alpha1.ExchangeStopPendingNew), "False PendingNew", false},
 		"being replaced": {state(v1alpha1.ExchangeStopPendingCancel), "False PendingCancel", false},
 		"missing":        {state(v1alpha1.ExchangeStopNone), "False NoExchangeStop", false},
-		"flat":           {func(s *scene) { state(v1alpha1.ExchangeStopNone)(s); s.Report.Position.Quantity = "0" }, "False Flat", false},
+		"flat": {func(s *scene) { state(v1alpha1.ExchangeStopNone)(s); s.Report.Position.Quantity = "0" },
+			"False Flat", false},
 		"not configured": {func(s *scene) { s.Report.ExchangeStop = nil }, "", false},
 		"a stale report": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, "Unknown StaleReport", false},
 		"halted":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, "Unknown Halted", true},
@@ -54,8 +60,9 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 			s.Report.Position.Quantity = ""
 			s.Report.ExchangeStop = nil
 		}, "Unknown Halted", true},
-		"suspended":         {func(s *scene) { s.TD.Spec.Suspend = true }, "Unknown Suspended", true},
-		"deleted with Keep": {func(s *scene) { s.TD.DeletionTimestamp = &metav1.Time{Time: s.Now} }, "Unknown Suspended", true},
+		"suspended": {func(s *scene) { s.TD.Spec.Suspend = true }, "Unknown Suspended", true},
+		"deleted with Keep": {func(s *scene) { s.TD.DeletionTimestamp = &metav1.Time{Time: s.Now} },
+			"Unknown Suspended", true},
 		"selling before it is suspended": {func(s *scene) {
 			s.TD.Spec.Suspend = true
 			s.TD.Spec.OnStop = v1alpha1.StopFlatten
@@ -103,7 +110,11 @@ func TestADeletionNamesThePositionAndItsStop(t *testing.T) {
 		{v1alpha1.QuantityUnknown, nil, "position was unknown"},
 		{"2", stop, "position was 2, and " + stop.String()},
 	} {
-		got := Deleted(&v1alpha1.TauDaemonStatus{Mode: v1alpha1.ModeLive, Position: &v1alpha1.PositionReport{Quantity: c.quantity}, ExchangeStop: c.stop})
+		got := Deleted(&v1alpha1.TauDaemonStatus{
+			Mode:         v1alpha1.ModeLive,
+			Position:     &v1alpha1.PositionReport{Quantity: c.quantity},
+			ExchangeStop: c.stop,
+		})
 		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got[0].Message, c.want) {
 			t.Errorf("a position of %s: expected an Event with %q, found %+v", c.quantity, c.want, got)
 		}

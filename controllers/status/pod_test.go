@@ -20,7 +20,9 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
 	}
 	exited := func(s *scene) {
-		s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2}}
+		s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{
+			Terminated: &corev1.ContainerStateTerminated{ExitCode: 2},
+		}
 	}
 	pending := func(s *scene) { s.Pod.Status = corev1.PodStatus{Phase: corev1.PodPending} }
 	after := func(d time.Duration, trouble func(*scene)) func(*scene) {
@@ -33,21 +35,29 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		given func(*scene)
 		done  Result
 	}{
-		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled, Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited":                           {after(119*time.Second, oomKilled), Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137":                 {after(2*time.Minute, oomKilled), Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2":                   {after(2*time.Minute, exited), Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending":                                       {after(9*time.Minute, pending), Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0 is Pending":                                           {after(10*time.Minute, pending), Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled,
+			Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited": {after(119*time.Second, oomKilled),
+			Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137": {after(2*time.Minute, oomKilled),
+			Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2": {after(2*time.Minute, exited),
+			Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending": {after(9*time.Minute, pending),
+			Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0 is Pending": {after(10*time.Minute, pending),
+			Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0: container": {func(s *scene) { // an old pod's first crash
 			oomKilled(s)
 			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
 		}, Result{}},
 		"Stalled PodRejected: no pod runs, and the API server rejects the next one: quota": {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
-		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics, Result{PodRejected: "quota"}},
-		"Stalled ApplyRejected: no Service":                    {func(*scene) {}, Result{SpareRejected: "no Service"}},
-		"Halted Halted":                                        {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, Result{SpareRejected: "no Service"}},
+		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics,
+			Result{PodRejected: "quota"}},
+		"Stalled ApplyRejected: no Service": {func(*scene) {}, Result{SpareRejected: "no Service"}},
+		"Halted Halted": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted },
+			Result{SpareRejected: "no Service"}},
 	} {
 		s := plantest.New(t)
 		c.given(s)

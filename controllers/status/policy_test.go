@@ -24,7 +24,10 @@ func newDesk() *desk {
 	d := &desk{now: time.Date(2026, 1, 2, 23, 0, 0, 0, time.UTC)}
 	d.policy.UID = "uid-1"
 	d.policy.Generation = 3
-	d.policy.Spec.Allocations = []v1alpha1.Allocation{{Name: "eth", Market: "ETH/USD", Capital: "3000"}, {Name: "btc", Market: "BTC/USD", Capital: "1000.5"}}
+	d.policy.Spec.Allocations = []v1alpha1.Allocation{
+		{Name: "eth", Market: "ETH/USD", Capital: "3000"},
+		{Name: "btc", Market: "BTC/USD", Capital: "1000.5"},
+	}
 	d.own = []v1alpha1.TauDaemon{d.agent("eth", "ETH/USD", "0.25", "750"), d.agent("btc", "BTC/USD", "0", "")}
 	d.refresh()
 	return d
@@ -71,14 +74,18 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 		// want has the reason of Enforced, exposure, pnl, pnlToday and maxLossPerDay.
 		want string
 	}{
-		"nothing happens":           {func(*desk) {}, "Enforced 750 40 -12 116"},
-		"an edit":                   {func(d *desk) { d.policy.Generation++ }, "NotSeen 750 40 -12 116"},
-		"a new policy":              {func(d *desk) { d.policy.UID = "uid-2" }, "NotSeen 750 40 -12 116"},
-		"a kill switch":             {func(d *desk) { d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: ""} }, "NotSeen 750 40 -12 116"},
-		"an old image":              {func(d *desk) { d.own[btc].Status.Policy = nil }, "NotSeen 750 40 -12 116"},
-		"an expired copy":           {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyUnreadable }, "NotSeen 750 40 -12 116"},
-		"stopped flat":              {func(d *desk) { silence(&d.own[btc], v1alpha1.StateSuspended) }, "Enforced 750 40 -12 116"},
-		"stopped holding":           {func(d *desk) { silence(&d.own[eth], v1alpha1.StateSuspended) }, "Unguarded 750 40 -12 116"},
+		"nothing happens": {func(*desk) {}, "Enforced 750 40 -12 116"},
+		"an edit":         {func(d *desk) { d.policy.Generation++ }, "NotSeen 750 40 -12 116"},
+		"a new policy":    {func(d *desk) { d.policy.UID = "uid-2" }, "NotSeen 750 40 -12 116"},
+		"a kill switch": {func(d *desk) { d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: ""} },
+			"NotSeen 750 40 -12 116"},
+		"an old image": {func(d *desk) { d.own[btc].Status.Policy = nil }, "NotSeen 750 40 -12 116"},
+		"an expired copy": {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyUnreadable },
+			"NotSeen 750 40 -12 116"},
+		"stopped flat": {func(d *desk) { silence(&d.own[btc], v1alpha1.StateSuspended) },
+			"Enforced 750 40 -12 116"},
+		"stopped holding": {func(d *desk) { silence(&d.own[eth], v1alpha1.StateSuspended) },
+			"Unguarded 750 40 -12 116"},
 		"deleted holding":           {func(d *desk) { d.own = d.own[btc:] }, "Unguarded 750 40 -12 116"},
 		"deleted while free to buy": {func(d *desk) { d.own = d.own[:btc] }, "Unguarded unknown 40 unknown 116"},
 		"deleted after a stop": {func(d *desk) {
@@ -102,10 +109,11 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
-		"told to sell":     {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
-		"told not to buy":  {func(d *desk) { d.confirm(v1alpha1.KillSwitchPause) }, "Enforced 750 40 -12 116"},
-		"the agent moved":  {func(d *desk) { d.own[eth].Status.Policy.Sells = true }, "Unsold 750 40 -12 116"},
-		"the policy moved": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
+		"told to sell":    {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
+		"told not to buy": {func(d *desk) { d.confirm(v1alpha1.KillSwitchPause) }, "Enforced 750 40 -12 116"},
+		"the agent moved": {func(d *desk) { d.own[eth].Status.Policy.Sells = true }, "Unsold 750 40 -12 116"},
+		"the policy moved": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated },
+			"Enforced 750 40 -12 116"},
 		"an unknown position": {func(d *desk) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
@@ -115,7 +123,8 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.own[eth].Spec.Mode = v1alpha1.ModePaper
 			d.own[eth].Status.Mode = v1alpha1.ModePaper
 		}, "Unguarded 750 40 -12 116"},
-		"recreated in another market": {func(d *desk) { d.own[eth] = d.agent("eth", "SOL/USD", "0", "") }, "Unguarded 750 40 -12 116"},
+		"recreated in another market": {func(d *desk) { d.own[eth] = d.agent("eth", "SOL/USD", "0", "") },
+			"Unguarded 750 40 -12 116"},
 		"recreated on a testnet": {func(d *desk) {
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
 			d.own[eth].Status.Environment = desired.Testnet
@@ -129,7 +138,8 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.policy.Spec.Allocations[eth].Market = "SOL/USD"
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
 		}, "Enforced 0 40 -12 116"},
-		"without an allocation": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/USD", "1", "100")) }, "Enforced 850 60 -18 174"},
+		"without an allocation": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/USD", "1", "100")) },
+			"Enforced 850 60 -18 174"},
 		"in another currency": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/EUR", "1", "100")) },
 			"Enforced unknown unknown unknown unknown"},
 		"before its first report": {func(d *desk) {
@@ -153,8 +163,10 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 				if got != c.want {
 					t.Errorf("expected %q, found %q: %s", c.want, got, enforced.Message)
 				}
-				if s.Allocated != "4000.5" || (enforced.Status == metav1.ConditionTrue) != (enforced.Reason == v1alpha1.ReasonEnforced) {
-					t.Errorf("expected 4000.5 allocated and a status that fits the reason, found %s and %+v", s.Allocated, enforced)
+				if s.Allocated != "4000.5" ||
+					(enforced.Status == metav1.ConditionTrue) != (enforced.Reason == v1alpha1.ReasonEnforced) {
+					t.Errorf("expected 4000.5 allocated and a status that fits the reason, found %s and %+v",
+						s.Allocated, enforced)
 				}
 			}
 		})

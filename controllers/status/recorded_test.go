@@ -23,7 +23,12 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 		"pending": {func(s *scene) { s.NoPod = true }, Result{}},
 		"running": {func(*scene) {}, Result{}},
 		"quarantined": {func(s *scene) {
-			s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 5}
+			s.Report.Quarantine = v1alpha1.QuarantineReport{
+				Active:    true,
+				Incident:  "i-1",
+				Reason:    "OracleStale",
+				SinceTick: 5,
+			}
 			s.Report.Blocks = inQuarantine
 			unhealthy(s)
 		}, Result{}},
@@ -54,7 +59,10 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 				"apiVersion": v1alpha1.GroupVersion.String(), "kind": "TauDaemon",
 				"metadata": map[string]any{"name": s.TD.Name, "generation": s.TD.Generation},
 				"status": map[string]any{
-					"observedGeneration": status.ObservedGeneration, "state": status.State, "conditions": status.Conditions},
+					"observedGeneration": status.ObservedGeneration,
+					"state":              status.State,
+					"conditions":         status.Conditions,
+				},
 			})
 			if err != nil {
 				t.Fatal(err)

@@ -57,8 +57,10 @@ func rotated(before string, head *v1alpha1.LedgerReport) *mismatch {
 	if head.Rotation == "" {
 		return &mismatch{"the pinned key " + before, head.Key + ", without a rotation"}
 	}
-	if err := verify(head.Origin, before, head.Origin+"\nledger key rotation v1\n"+head.Key+"\n", head.Rotation); err != nil {
-		return &mismatch{"a rotation signed by the pinned key " + before, head.Key + ", with a rotation that is not signed by it"}
+	if err := verify(head.Origin, before, head.Origin+"\nledger key rotation v1\n"+head.Key+"\n",
+		head.Rotation); err != nil {
+		return &mismatch{"a rotation signed by the pinned key " + before,
+			head.Key + ", with a rotation that is not signed by it"}
 	}
 	return nil
 }
@@ -74,7 +76,8 @@ func verify(origin, key, text, signature string) *mismatch {
 	}
 	expected := fmt.Sprintf("a signature by %s+%08x", origin, verifier.KeyHash())
 	// Require the canonical encoding. Otherwise a signature could inject lines into the note.
-	if b, err := base64.StdEncoding.Strict().DecodeString(signature); err != nil || base64.StdEncoding.EncodeToString(b) != signature {
+	if b, err := base64.StdEncoding.Strict().DecodeString(signature); err != nil ||
+		base64.StdEncoding.EncodeToString(b) != signature {
 		return &mismatch{expected + " in base64", clip(signature)}
 	}
 	opened, err := note.Open([]byte(text+"\n— "+origin+" "+signature+"\n"), note.VerifierList(verifier))

@@ -81,7 +81,8 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 			c.Head = f.Head(20)
 			c.Proof = f.Prove(10, 20)
 		}, Accepted, ""},
-		"a fork with the proof of the true ledger": {func(c *Case) { c.Head = fork(7, 20).Head(20) }, Rejected, ReasonProofInvalid},
+		"a fork with the proof of the true ledger": {func(c *Case) { c.Head = fork(7, 20).Head(20) }, Rejected,
+			ReasonProofInvalid},
 		"a hash of the proof changed": {func(c *Case) { c.Proof.Hashes[1] = ours().Prove(1, 2).Hashes[0] }, Rejected,
 			ReasonProofInvalid},
 		"a hash of the proof left out": {func(c *Case) { c.Proof.Hashes = c.Proof.Hashes[1:] }, Rejected,
@@ -92,26 +93,35 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 			ReasonProofInvalid},
 		"a proof that is no base64": {func(c *Case) { c.Proof.Hashes[0] = "!" }, Rejected, ReasonProofInvalid},
 
-		"a signature of another head":         {func(c *Case) { c.Head.Signature = ours().Head(19).Signature }, Rejected, ReasonSignatureInvalid},
-		"a head that the signature is not of": {func(c *Case) { c.Head.Head = ours().Head(19).Head }, Rejected, ReasonSignatureInvalid},
-		"a root that the signature is not of": {func(c *Case) { c.Head.Root = ours().Head(19).Root }, Rejected, ReasonSignatureInvalid},
+		"a signature of another head": {func(c *Case) { c.Head.Signature = ours().Head(19).Signature }, Rejected,
+			ReasonSignatureInvalid},
+		"a head that the signature is not of": {func(c *Case) { c.Head.Head = ours().Head(19).Head }, Rejected,
+			ReasonSignatureInvalid},
+		"a root that the signature is not of": {func(c *Case) { c.Head.Root = ours().Head(19).Root }, Rejected,
+			ReasonSignatureInvalid},
 		"a size that the signature is not of": {func(c *Case) { c.Head.Size = 21 }, Rejected, ReasonSignatureInvalid},
 		"another key's signature": {func(c *Case) { c.Head.Signature = keyed("thief").Head(20).Signature }, Rejected,
 			ReasonSignatureInvalid},
-		"two signatures in one": {func(c *Case) { c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature }, Rejected,
-			ReasonSignatureInvalid},
+		"two signatures in one": {func(c *Case) { c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature },
+			Rejected, ReasonSignatureInvalid},
 		"a signature that is none": {func(c *Case) { c.Head.Signature = "x" }, Rejected, ReasonSignatureInvalid},
 		"a key that is none":       {func(c *Case) { c.Head.Key = "x" }, Rejected, ReasonSignatureInvalid},
 		"a key of another origin": {func(c *Case) { c.Head.Key = witnesstest.New("b").Grow(1).Head(1).Key }, Rejected,
 			ReasonSignatureInvalid},
-		"another key, signed by itself": {func(c *Case) { c.Head = keyed("thief").Head(20) }, Rejected, ReasonKeyChanged},
+		"another key, signed by itself": {func(c *Case) { c.Head = keyed("thief").Head(20) }, Rejected,
+			ReasonKeyChanged},
 		"another key, signed for by itself": {func(c *Case) {
 			b := keyed("thief")
 			r := b.Rotate("thief")
 			c.Head = b.Head(20)
 			c.Head.Rotation = r
 		}, Rejected, ReasonKeyChanged},
-		"another key, signed for by the old": {func(c *Case) { b := ours(); r := b.Rotate("next"); c.Head = b.Head(20); c.Head.Rotation = r },
+		"another key, signed for by the old": {func(c *Case) {
+			b := ours()
+			r := b.Rotate("next")
+			c.Head = b.Head(20)
+			c.Head.Rotation = r
+		},
 			Accepted, ""},
 		"a rotation to yet another": {func(c *Case) {
 			b := ours()
@@ -120,7 +130,12 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 			c.Head = b.Head(20)
 			c.Head.Rotation = r
 		}, Rejected, ReasonKeyChanged},
-		"a rotation, but rolled back": {func(c *Case) { b := ours(); r := b.Rotate("next"); c.Head = b.Head(9); c.Head.Rotation = r }, Rejected,
+		"a rotation, but rolled back": {func(c *Case) {
+			b := ours()
+			r := b.Rotate("next")
+			c.Head = b.Head(9)
+			c.Head.Rotation = r
+		}, Rejected,
 			ReasonRollback},
 		"a rotation over two keys": {func(c *Case) {
 			b := ours()
@@ -138,30 +153,38 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 			c.AcceptOrigin = c.Head.Origin
 		},
 			Accepted, ""},
-		"another ledger than the accepted": {func(c *Case) { c.Head = other().Head(20); c.AcceptOrigin = witnesstest.New("third").Origin },
+		"another ledger than the accepted": {func(c *Case) {
+			c.Head = other().Head(20)
+			c.AcceptOrigin = witnesstest.New("third").Origin
+		},
 			Rejected, ReasonNewOrigin},
 		"an accepted one, unsigned": {func(c *Case) {
 			c.Head = other().Head(20)
 			c.AcceptOrigin = c.Head.Origin
 			c.Head.Signature = "AAAAAAAA"
 		}, Rejected, ReasonSignatureInvalid},
-		"what was accepted, now rolled back": {func(c *Case) { c.Head = ours().Head(9); c.AcceptOrigin = c.Head.Origin }, Rejected,
+		"what was accepted, now rolled back": {func(c *Case) {
+			c.Head = ours().Head(9)
+			c.AcceptOrigin = c.Head.Origin
+		}, Rejected,
 			ReasonRollback},
 		"a restored copy that has all": {func(c *Case) { c.Head = restored(15).Head(16) }, Rejected, ReasonNewOrigin},
 
 		"no record":                 {func(c *Case) { c.Head.Size = 0 }, Rejected, ReasonMalformed},
 		"a size below nothing":      {func(c *Case) { c.Head.Size = -1 }, Rejected, ReasonMalformed},
 		"a size beyond all ledgers": {func(c *Case) { c.Head.Size = 1 << 53 }, Rejected, ReasonMalformed},
-		"a root in capitals":        {func(c *Case) { c.Head.Root = strings.ToUpper(c.Head.Root) }, Rejected, ReasonMalformed},
-		"a head cut short":          {func(c *Case) { c.Head.Head = c.Head.Head[:62] }, Rejected, ReasonMalformed},
-		"an anchor that is none":    {func(c *Case) { c.Before.Root = "" }, Rejected, ReasonAnchorUnreadable},
+		"a root in capitals": {func(c *Case) { c.Head.Root = strings.ToUpper(c.Head.Root) }, Rejected,
+			ReasonMalformed},
+		"a head cut short":       {func(c *Case) { c.Head.Head = c.Head.Head[:62] }, Rejected, ReasonMalformed},
+		"an anchor that is none": {func(c *Case) { c.Before.Root = "" }, Rejected, ReasonAnchorUnreadable},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := Case{Before: ours().Head(10), Head: ours().Head(20), Proof: ours().Prove(10, 20)}
 			test.change(&c)
 			got := Judge(c)
 			if got.Outcome != test.want || got.Reason != test.reason {
-				t.Fatalf("expected outcome %d %s, found %d %s: %s", test.want, test.reason, got.Outcome, got.Reason, got.Message())
+				t.Fatalf("expected outcome %d %s, found %d %s: %s",
+					test.want, test.reason, got.Outcome, got.Reason, got.Message())
 			}
 			if got.Outcome != Accepted && (got.Expected == "" || got.Found == "" || len(got.Message()) > 1024) {
 				t.Errorf("expected what was expected and found, in at most 1,024 bytes, found %q", got.Message())
@@ -177,8 +200,10 @@ func TestTheRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
 		ask  int64
 		want string
 	}{
-		"restored from a backup after the witnessed head":  {restored(15), 16, 10, "which contains the witnessed records"},
-		"restored from a backup at the witnessed head":     {restored(10), 11, 10, "which contains the witnessed records"},
+		"restored from a backup after the witnessed head": {restored(15), 16, 10,
+			"which contains the witnessed records"},
+		"restored from a backup at the witnessed head": {restored(10), 11, 10,
+			"which contains the witnessed records"},
 		"restored from a backup before the witnessed head": {restored(8).Grow(30), 30, 10, "which does not contain"},
 		"restored from a backup that is shorter":           {restored(8), 9, 10, "too short"},
 		"without a proof":                                  {restored(15), 16, 0, "with no proof"},
@@ -186,9 +211,14 @@ func TestTheRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
 		"something else of the same size":                  {other(), 10, 10, "which does not contain"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			v := Judge(Case{Before: ours().Head(10), Head: test.book.Head(test.size), Proof: test.book.Prove(test.ask, test.size)})
+			v := Judge(Case{
+				Before: ours().Head(10),
+				Head:   test.book.Head(test.size),
+				Proof:  test.book.Prove(test.ask, test.size),
+			})
 			if v.Reason != ReasonNewOrigin || !strings.Contains(v.Found, test.want) {
-				t.Errorf("expected a refusal of the origin that says %q, found %s: %s", test.want, v.Reason, v.Message())
+				t.Errorf("expected a refusal of the origin that says %q, found %s: %s",
+					test.want, v.Reason, v.Message())
 			}
 		})
 	}
@@ -282,7 +312,8 @@ func TestOnlyTrueExtensionsAreAccepted(t *testing.T) {
 			rt.Fatalf("accepted: known %d, size %d, from %d, they part after %d", known, size, from, parts)
 		case size > known && !asked && c.Waited < MaxUnproven:
 			if got.Outcome != Unproven {
-				rt.Fatalf("without the proof that was asked for: expected Unproven, found %s: %s", got.Reason, got.Message())
+				rt.Fatalf("without the proof that was asked for: expected Unproven, found %s: %s",
+					got.Reason, got.Message())
 			}
 		case got.Outcome != Rejected:
 			rt.Fatalf("expected a refusal, found %d", got.Outcome)
@@ -330,7 +361,11 @@ func TestNothingThatWasWitnessedCanBeUnsaid(t *testing.T) {
 					return
 				}
 				// The true ledger must be accepted at any time.
-				v := Judge(Case{Before: known, Head: line.Head(line.Size()), Proof: line.Prove(known.Size, line.Size())})
+				v := Judge(Case{
+					Before: known,
+					Head:   line.Head(line.Size()),
+					Proof:  line.Prove(known.Size, line.Size()),
+				})
 				if v.Outcome != Accepted {
 					rt.Fatalf("the true ledger was not accepted: %s", v.Message())
 				}
@@ -344,10 +379,21 @@ func FuzzJudge(f *testing.F) {
 	p := ours().Prove(10, 20)
 	f.Add(h.Origin, h.Size, h.Head, h.Root, h.Key, h.Signature, "", p.From, strings.Join(p.Hashes, " "))
 	f.Add("a", int64(3), "", "", "a+00000000+AA==", "\n", "x", int64(0), "")
-	f.Fuzz(func(t *testing.T, origin string, size int64, head, root, key, signature, rotation string, from int64, hashes string) {
+	f.Fuzz(func(
+		t *testing.T, origin string, size int64, head, root, key, signature, rotation string, from int64, hashes string,
+	) {
 		c := Case{
-			Before: ours().Head(10), Proof: &v1alpha1.ConsistencyProof{From: from, Hashes: strings.Fields(hashes)},
-			Head: &v1alpha1.LedgerReport{Origin: origin, Size: size, Head: head, Root: root, Key: key, Signature: signature, Rotation: rotation},
+			Before: ours().Head(10),
+			Proof:  &v1alpha1.ConsistencyProof{From: from, Hashes: strings.Fields(hashes)},
+			Head: &v1alpha1.LedgerReport{
+				Origin:    origin,
+				Size:      size,
+				Head:      head,
+				Root:      root,
+				Key:       key,
+				Signature: signature,
+				Rotation:  rotation,
+			},
 		}
 		if v := Judge(c); v.Outcome == Accepted && (*c.Head != signedAs(c.Head)) {
 			t.Errorf("accepted: %+v", c.Head)

@@ -20,8 +20,13 @@ func TestADaemonStartsOnlyOnALeaseThatIsCleared(t *testing.T) {
 	tier.Long(t)
 	exchange := httptest.NewTLSServer(http.NotFoundHandler())
 	defer exchange.Close()
-	dir := folder(t, fmt.Sprintf("oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}\n"+krakenVenue, prices(t), exchange.URL))
-	for name, text := range map[string]string{credential.APIKey: "first-key", credential.PrivateKey: "c2VjcmV0", credential.AllowedHosts: "127.0.0.1"} {
+	dir := folder(t, fmt.Sprintf("oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}\n"+krakenVenue,
+		prices(t), exchange.URL))
+	for name, text := range map[string]string{
+		credential.APIKey:       "first-key",
+		credential.PrivateKey:   "c2VjcmV0",
+		credential.AllowedHosts: "127.0.0.1",
+	} {
 		put(t, secretOf(dir), name, text)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationCommands: `{"clearedLease":"original"}`})

@@ -142,7 +142,9 @@ func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	for unconfined, want := range map[bool]string{true: "release ledger key linked own", false: "own"} {
 		dir := t.TempDir()
 		in := func(path string) string { return filepath.Join(dir, path) }
-		for _, file := range []string{"main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key"} {
+		for _, file := range []string{
+			"main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key",
+		} {
 			put(t, filepath.Dir(in(file)), filepath.Base(file), intruder)
 		}
 		if err := os.Symlink(in("keys"), in("secrets/linked")); err != nil {

@@ -104,7 +104,8 @@ func (s *shown) holdsNone(t *testing.T, secrets []string) {
 	for _, secret := range secrets {
 		for what, form := range formsOf(secret) {
 			if i := bytes.Index(s.text.Bytes(), []byte(form)); i >= 0 {
-				t.Errorf("%s of a credential is shown: %q", what, s.text.Bytes()[max(0, i-200):min(s.text.Len(), i+len(form)+20)])
+				t.Errorf("%s of a credential is shown: %q",
+					what, s.text.Bytes()[max(0, i-200):min(s.text.Len(), i+len(form)+20)])
 			}
 		}
 	}
@@ -113,7 +114,8 @@ func (s *shown) holdsNone(t *testing.T, secrets []string) {
 // put writes a file, such as a credential, and creates its folder.
 func put(t *testing.T, dir, name, text string) {
 	t.Helper()
-	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700),
+		os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -128,7 +130,14 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{Setup: s, load: loader(dir), logQueue: logging.NewQueue(io.Discard), bootID: "boot", podUID: "pod", api: api}
+	d := &daemon{
+		Setup:    s,
+		load:     loader(dir),
+		logQueue: logging.NewQueue(io.Discard),
+		bootID:   "boot",
+		podUID:   "pod",
+		api:      api,
+	}
 	d.level.own.Set(slog.LevelDebug)
 	d.log = logging.New(out, &d.level)
 	if err := listenOnAnyPort(t, d); err != nil {
@@ -150,7 +159,8 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 	defer cancel()
 	l, err := d.start(ctx)
 	if err == nil {
-		for d.Specs.Away() && out.count("the Tau binary is ready") == 0 && ctx.Err() == nil { // the ticks must not depend on when a Tau binary starts
+		// The ticks must not depend on when a Tau binary starts.
+		for d.Specs.Away() && out.count("the Tau binary is ready") == 0 && ctx.Err() == nil {
 			time.Sleep(10 * time.Millisecond)
 		}
 		err = l.Drive(ctx, func() bool {
@@ -225,23 +235,41 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 			Errors: []string{"EOrder:Insufficient funds of " + apiKey}}, `"result":"rejected"`},
 		"no clear refusal": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
 			Errors: append([]string{"EOrder:Insufficient funds"}, gossip(secrets)...)}, `"result":"ambiguous"`},
-		"refused, longer": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true, Errors: []string{"EOrder:" + text}},
+		"refused, longer": {apiKey, 5, krakentest.Fault{
+			Method:     "AddOrder",
+			Times:      -1,
+			Unexecuted: true,
+			Errors:     []string{"EOrder:" + text},
+		},
 			`"side":"buy"`},
-		"a strange answer": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Body: string(inJSON)}, `"result":"`},
-		"no JSON":          {apiKey, 5, krakentest.Fault{Method: "BalanceEx", Times: -1, Body: text}, `"quote":"0","err":"`},
-		"a cut":            {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Cut: true}, `"result":"`},
-		"no answer in time": {apiKey, 4, krakentest.Fault{Method: "AddOrder", Times: -1, Before: func() { time.Sleep(4 * time.Second) }},
+		"a strange answer": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Body: string(inJSON)},
+			`"result":"`},
+		"no JSON": {apiKey, 5, krakentest.Fault{Method: "BalanceEx", Times: -1, Body: text},
+			`"quote":"0","err":"`},
+		"a cut": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Cut: true}, `"result":"`},
+		"no answer in time": {apiKey, 4, krakentest.Fault{
+			Method: "AddOrder",
+			Times:  -1,
+			Before: func() { time.Sleep(4 * time.Second) },
+		},
 			`"result":"ambiguous"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			price := fixed.MustParse
 			exchange := krakentest.New(krakentest.Options{
-				Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-				Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": price("100000")},
+				Key:          apiKey,
+				Secret:       apiSecret,
+				Pair:         "XETHZUSD",
+				Base:         "XETH",
+				Quote:        "ZUSD",
+				LotDecimals:  8,
+				PairDecimals: 2,
+				FeeBps:       26,
+				Balances:     map[string]fixed.Value{"XETH": 0, "ZUSD": price("100000")},
 			})
-			exchange.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}}, []krakentest.Level{{Price: price("2001"),
-				Qty: price("50")}})
+			exchange.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}},
+				[]krakentest.Level{{Price: price("2001"), Qty: price("50")}})
 			exchange.Fail(c.fault)
 			server := httptest.NewServer(exchange)
 			t.Cleanup(server.Close)
@@ -280,18 +308,24 @@ func chain(t *testing.T, gossip string, silent string) string {
 	wei := new(big.Int).Exp(big.NewInt(10), big.NewInt(18), nil)
 	reads := map[string]string{
 		selector("factory()", "address"): word(big.NewInt(0x40)), selector("WETH()", "address"): word(big.NewInt(0x20)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("getPair(address,address)"))[:4]):   word(big.NewInt(0x50)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):                 word(big.NewInt(18)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]):         word(new(big.Int).Mul(wei, big.NewInt(100_000))),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("allowance(address,address)"))[:4]): word(new(big.Int).Lsh(wei, 128)),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("getPair(address,address)"))[:4]): word(big.NewInt(0x50)),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):               word(big.NewInt(18)),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]): word(new(big.Int).
+			Mul(wei, big.NewInt(100_000))),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("allowance(address,address)"))[:4]): word(new(big.Int).
+			Lsh(wei, 128)),
 	}
 	answer := func(method string, params []any) any {
 		switch method {
 		case "eth_chainId":
 			return "0x1"
 		case "eth_getBlockByNumber":
-			return map[string]any{"number": "0x64", "hash": common.Hash{}, "timestamp": fmt.Sprintf("0x%x", time.Now().Unix()),
-				"baseFeePerGas": "0x1"}
+			return map[string]any{
+				"number":        "0x64",
+				"hash":          common.Hash{},
+				"timestamp":     fmt.Sprintf("0x%x", time.Now().Unix()),
+				"baseFeePerGas": "0x1",
+			}
 		case "eth_getTransactionCount":
 			return "0x7"
 		case "eth_getBalance":
@@ -332,7 +366,10 @@ func chain(t *testing.T, gossip string, silent string) string {
 			if result := answer(q.Method, q.Params); result != nil {
 				a["result"] = result
 			} else {
-				a["error"] = map[string]any{"code": -32000, "message": "insufficient funds of " + r.URL.Path + " " + gossip}
+				a["error"] = map[string]any{
+					"code":    -32000,
+					"message": "insufficient funds of " + r.URL.Path + " " + gossip,
+				}
 			}
 			answers = append(answers, a)
 		}
@@ -361,8 +398,9 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 	}{
 		"balances, and every order refused": {accountPK, "", `"resend_token":"`},
 		"no answer in time":                 {accountPK, "eth_getBlockByNumber", `"quote":"0","err":"`},
-		"a bad key":                         {strings.Replace(accountPK, "46", "56", 1), "", "expected the key of account"},
-		"no key at all":                     {accountPK + "zz", "", "expected a private key of 64 hex digits"},
+		"a bad key": {strings.Replace(accountPK, "46", "56", 1), "",
+			"expected the key of account"},
+		"no key at all": {accountPK + "zz", "", "expected a private key of 64 hex digits"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -393,7 +431,8 @@ venue:
 			put(t, secretOf(dir), credential.AllowedRouter, "0x0000000000000000000000000000000000000010")
 			put(t, secretOf(dir), credential.TokenDecimals, "18 0x0000000000000000000000000000000000000030")
 			put(t, secretOf(dir), credential.MaxOrder, "1000000 0x0000000000000000000000000000000000000030")
-			put(t, secretOf(dir), credential.AllowedMarkets, "0x0000000000000000000000000000000000000020/0x0000000000000000000000000000000000000030")
+			put(t, secretOf(dir), credential.AllowedMarkets,
+				"0x0000000000000000000000000000000000000020/0x0000000000000000000000000000000000000030")
 			out := showAll(t, dir, 5)
 			out.holdsNone(t, secrets)
 			if !strings.Contains(out.text.String(), c.expect) {

@@ -20,7 +20,9 @@ type boundedLedger struct {
 }
 
 func (b boundedLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
-	return bounded.Do("commit to "+b.dir, b.commitTime, func() (ledger.Receipt, error) { return b.Ledger.Commit(kind, ms, epoch, body) })
+	return bounded.Do("commit to "+b.dir, b.commitTime, func() (ledger.Receipt, error) {
+		return b.Ledger.Commit(kind, ms, epoch, body)
+	})
 }
 
 func (b boundedLedger) Space() (ledger.Space, error) {

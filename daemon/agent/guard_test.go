@@ -94,12 +94,17 @@ func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d := &daemon{podUID: "pod"}
-			d.known.report = v1alpha1.Report{Epoch: c.epoch, OpenIntent: c.open, Position: v1alpha1.PositionReport{Quantity: c.quantity}}
+			d.known.report = v1alpha1.Report{
+				Epoch:      c.epoch,
+				OpenIntent: c.open,
+				Position:   v1alpha1.PositionReport{Quantity: c.quantity},
+			}
 			h := d.halted(nil, &loop.HaltError{Reason: c.reason, Err: errors.New("input/output error")})
 			early := h.over()
 			time.Sleep(reopenDelay)
 			if early || h.over() != c.retried || h.Report.Retrying != c.retried {
-				t.Errorf("%+v: got a retry at once: %t, after the pause: %t, and the report %+v", c, early, h.over(), h.Report)
+				t.Errorf("%+v: got a retry at once: %t, after the pause: %t, and the report %+v",
+					c, early, h.over(), h.Report)
 			}
 		})
 	}

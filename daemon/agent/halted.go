@@ -56,7 +56,8 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 	h.Report.Phase = v1alpha1.PhaseHalted
 	h.Report.Healthy = false
 	h.show()
-	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call", "reason", h.Report.Reason)
+	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call",
+		"reason", h.Report.Reason)
 
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()

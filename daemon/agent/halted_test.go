@@ -34,7 +34,11 @@ func damaged() v1alpha1.Report {
 }
 
 func newFence() *fence {
-	return &fence{margin: time.Second, published: make(chan v1alpha1.Report, 100), released: make(chan v1alpha1.Report, 1)}
+	return &fence{
+		margin:    time.Second,
+		published: make(chan v1alpha1.Report, 100),
+		released:  make(chan v1alpha1.Report, 1),
+	}
 }
 
 func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
@@ -55,7 +59,8 @@ func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 			stop := halt(h)
 			for range 2 { // again and again, or the report would go stale
 				r := <-f.published
-				if r.Phase != v1alpha1.PhaseHalted || r.Reason != "LedgerDamaged" || r.Healthy || r.Tick != 41 || r.UnixMilli == 0 {
+				if r.Phase != v1alpha1.PhaseHalted || r.Reason != "LedgerDamaged" || r.Healthy || r.Tick != 41 ||
+					r.UnixMilli == 0 {
 					t.Errorf("published %+v", r)
 				}
 			}
@@ -79,9 +84,14 @@ func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 
 func TestAHaltServesWithoutALease(t *testing.T) {
 	for name, acquire := range map[string]func(context.Context) (lease.Leadership, error){
-		"outside Kubernetes":     nil,
-		"when there is none":     func(context.Context) (lease.Leadership, error) { return nil, errors.New("no Lease to be had") },
-		"while it waits for one": func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
+		"outside Kubernetes": nil,
+		"when there is none": func(context.Context) (lease.Leadership, error) {
+			return nil, errors.New("no Lease to be had")
+		},
+		"while it waits for one": func(ctx context.Context) (lease.Leadership, error) {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -95,7 +105,13 @@ func TestAHaltServesWithoutALease(t *testing.T) {
 					return acquire(ctx)
 				}
 			}
-			s.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "LedgerDamaged", Message: "segment 0, offset 9"}})
+			s.Set(report.Snapshot{
+				Report: v1alpha1.Report{
+					Phase:   v1alpha1.PhaseHalted,
+					Reason:  "LedgerDamaged",
+					Message: "segment 0, offset 9",
+				},
+			})
 			stop := halt(h)
 			<-waiting
 			if code, body := get(t, s, "/readyz"); code != 503 || !strings.HasPrefix(body, "halted: LedgerDamaged") {

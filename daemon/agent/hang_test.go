@@ -33,7 +33,12 @@ func (h *holder) background(host Host) {
 	}
 	go func() {
 		defer close(ended)
-		_ = Run(ctx, Options{Load: load, Lease: lease.FromEnv, Warnings: func(context.Context, *Setup) []string { return nil }, Host: host})
+		_ = Run(ctx, Options{
+			Load:     load,
+			Lease:    lease.FromEnv,
+			Warnings: func(context.Context, *Setup) []string { return nil },
+			Host:     host,
+		})
 	}()
 	h.t.Cleanup(func() { stop(); <-ended })
 }

@@ -65,7 +65,8 @@ func (l *oneLease) Get(context.Context) (*coordinationv1.Lease, error) {
 }
 
 func (l *oneLease) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
-	return nil, apierrors.NewNotFound(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource}, v1alpha1.RiskPolicyName)
+	return nil, apierrors.NewNotFound(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource},
+		v1alpha1.RiskPolicyName)
 }
 
 func (l *oneLease) NamespaceDeleted(context.Context) (bool, error) { return false, nil }
@@ -172,13 +173,24 @@ func headOf(t *testing.T, dir string) (ledger.VerifyResult, *v1alpha1.LedgerRepo
 	if err != nil {
 		t.Fatal(err)
 	}
-	return r, &v1alpha1.LedgerReport{Origin: r.Origin, Size: int64(r.Head.Size), Head: r.Head.Leaf.String(), Root: r.Head.Root.String(),
-		Key: r.Key}
+	return r, &v1alpha1.LedgerReport{
+		Origin: r.Origin,
+		Size:   int64(r.Head.Size),
+		Head:   r.Head.Leaf.String(),
+		Root:   r.Head.Root.String(),
+		Key:    r.Key,
+	}
 }
 
 func witnessedJSON(t *testing.T, h *v1alpha1.LedgerReport, accept string) string {
 	t.Helper()
-	b, err := json.Marshal(v1alpha1.Witnessed{Origin: h.Origin, Size: h.Size, Head: h.Head, Root: h.Root, AcceptOrigin: accept})
+	b, err := json.Marshal(v1alpha1.Witnessed{
+		Origin:       h.Origin,
+		Size:         h.Size,
+		Head:         h.Head,
+		Root:         h.Root,
+		AcceptOrigin: accept,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,20 +217,27 @@ func TestTheHighestHeadKnownOutsideTheLedger(t *testing.T) {
 		"what the previous daemon reported, if it is later": {report("o", 9), witnessed("o", 7), "", 9, "o", ""},
 		"what the operator witnessed, if it is later":       {report("o", 9), witnessed("o", 11), "", 11, "o", ""},
 		"what the operator witnessed, of another ledger":    {report("p", 90), witnessed("o", 7), "", 7, "o", ""},
-		"never a head that the operator rejected":           {report("o", 9), witnessed("o", 7), `{"halt":"LedgerForked"}`, 7, "o", ""},
-		"nothing of a rejected head":                        {report("o", 9), "", `{"halt":"LedgerForked"}`, 0, "", ""},
-		"a report without a ledger":                         {`{"phase":"Halted"}`, "", "", 0, "", ""},
-		"a report that is none":                             {"{", "", "", 0, "", "UndecodableReport: annotation taudaemon.io/report"},
-		"a witnessed head that is none":                     {"", "{", "", 0, "", "UndecodableWitness: annotation taudaemon.io/witnessed"},
-		"commands that are none":                            {"", "", "{", 0, "", "UndecodableCommands: annotation taudaemon.io/commands"},
+		"never a head that the operator rejected": {report("o", 9), witnessed("o", 7),
+			`{"halt":"LedgerForked"}`, 7, "o", ""},
+		"nothing of a rejected head": {report("o", 9), "", `{"halt":"LedgerForked"}`, 0, "", ""},
+		"a report without a ledger":  {`{"phase":"Halted"}`, "", "", 0, "", ""},
+		"a report that is none": {"{", "", "", 0, "",
+			"UndecodableReport: annotation taudaemon.io/report"},
+		"a witnessed head that is none": {"", "{", "", 0, "",
+			"UndecodableWitness: annotation taudaemon.io/witnessed"},
+		"commands that are none": {"", "", "{", 0, "",
+			"UndecodableCommands: annotation taudaemon.io/commands"},
 		"a head that is none": {`{"ledger":{"origin":"o","size":3,"head":"xy"}}`, "", "", 0, "",
 			"the ledger's head on the Lease"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := &coordinationv1.Lease{}
 			l.Annotations = map[string]string{}
-			for key, value := range map[string]string{v1alpha1.AnnotationReport: test.report, v1alpha1.AnnotationWitnessed: test.witnessed,
-				v1alpha1.AnnotationCommands: test.commands} {
+			for key, value := range map[string]string{
+				v1alpha1.AnnotationReport:    test.report,
+				v1alpha1.AnnotationWitnessed: test.witnessed,
+				v1alpha1.AnnotationCommands:  test.commands,
+			} {
 				if value != "" {
 					l.Annotations[key] = value
 				}
@@ -269,7 +288,9 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 		"it is accepted and known by now": {restored, restored.Origin, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := podDaemon(t, dir, newLease(map[string]string{v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, test.accept)}))
+			d := podDaemon(t, dir, newLease(map[string]string{
+				v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, test.accept),
+			}))
 			if err := d.loadHistory(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -282,7 +303,8 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 				t.Errorf("opens: expected %t, found %v", test.opens, err)
 			}
 			var halt *loop.HaltError
-			if err != nil && (!errors.As(err, &halt) || halt.Reason != "LedgerNewOrigin" || !strings.Contains(err.Error(), restored.Origin)) {
+			if err != nil && (!errors.As(err, &halt) || halt.Reason != "LedgerNewOrigin" ||
+				!strings.Contains(err.Error(), restored.Origin)) {
 				t.Errorf("expected LedgerNewOrigin and the origin to accept, found %v", err)
 			}
 			if err == nil {
@@ -292,7 +314,9 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 			if d.accepted() {
 				t.Error("expected the halt to last until the user accepts this ledger, it ended")
 			}
-			d.api = newLease(map[string]string{v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, restored.Origin)})
+			d.api = newLease(map[string]string{
+				v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, restored.Origin),
+			})
 			if !d.accepted() {
 				t.Error("expected the halt to end when the user accepts this ledger, it lasts")
 			}
@@ -411,7 +435,8 @@ func TestAStartSignsACheckpoint(t *testing.T) {
 		t.Fatal(err)
 	}
 	key, _ := d.ledger.Key()
-	if r, err := ledger.Verify(s.Config.Paths.LedgerDir, ledger.VerifyOptions{Key: key}); err != nil || r.Key == "" || r.Unsigned != 0 {
+	if r, err := ledger.Verify(s.Config.Paths.LedgerDir, ledger.VerifyOptions{Key: key}); err != nil || r.Key == "" ||
+		r.Unsigned != 0 {
 		t.Errorf("before the first tick: want every record signed, got %+v, %v", r, err)
 	}
 	if err := d.end(t.Context(), l, nil); err != nil {

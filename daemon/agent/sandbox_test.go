@@ -27,11 +27,16 @@ func TestLiveNeedsAFlagWhereAProgramCannotBeConfined(t *testing.T) {
 		lacks   error
 		refused bool
 	}{
-		"live":           {config.Config{Mode: config.ModeLive, Strategy: config.Strategy{Exec: program}}, sandbox.ErrUnsupported, true},
-		"with the flag":  {config.Config{Mode: config.ModeLive, Strategy: config.Strategy{Exec: program, Unconfined: true}}, sandbox.ErrUnsupported, false},
+		"live": {config.Config{Mode: config.ModeLive, Strategy: config.Strategy{Exec: program}},
+			sandbox.ErrUnsupported, true},
+		"with the flag": {config.Config{
+			Mode:     config.ModeLive,
+			Strategy: config.Strategy{Exec: program, Unconfined: true},
+		}, sandbox.ErrUnsupported, false},
 		"with a sandbox": {config.Config{Mode: config.ModeLive, Strategy: config.Strategy{Exec: program}}, nil, false},
 		"no program":     {config.Config{Mode: config.ModeLive}, sandbox.ErrUnsupported, false},
-		"on paper":       {config.Config{Mode: config.ModePaper, Strategy: config.Strategy{Exec: program}}, sandbox.ErrUnsupported, false},
+		"on paper": {config.Config{Mode: config.ModePaper, Strategy: config.Strategy{Exec: program}},
+			sandbox.ErrUnsupported, false},
 	} {
 		if err := checkSandbox(&c.config, c.lacks); (err != nil) != c.refused {
 			t.Errorf("%s: expected a refusal to be %v, found %v", name, c.refused, err)

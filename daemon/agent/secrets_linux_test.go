@@ -35,7 +35,8 @@ func (k keys) all() []string { return []string{k.token, k.apiKey, k.apiSecret, k
 // lengths, because errors report the length of a response that echoes a key.
 var (
 	guessed   = keys{nodeToken, apiKey, apiSecret, accountPK}
-	unguessed = keys{reversed(nodeToken), reversed(apiKey), reversed(apiSecret[:92]) + apiSecret[92:], reversed(accountPK)}
+	unguessed = keys{reversed(nodeToken), reversed(apiKey), reversed(apiSecret[:92]) + apiSecret[92:],
+		reversed(accountPK)}
 )
 
 func reversed(text string) string {
@@ -68,7 +69,9 @@ var varying = regexp.MustCompile(`(?m)` + strings.Join([]string{
 func difference(a, b string) (differ []string) {
 	count := map[string]int{}
 	for i, text := range []string{a, b} {
-		for fragment := range strings.FieldsFuncSeq(varying.ReplaceAllString(text, "#"), func(r rune) bool { return strings.ContainsRune("\n,<", r) }) {
+		for fragment := range strings.FieldsFuncSeq(varying.ReplaceAllString(text, "#"), func(r rune) bool {
+			return strings.ContainsRune("\n,<", r)
+		}) {
 			count[fragment] += 2*i - 1
 		}
 	}
@@ -96,7 +99,8 @@ func TestTheComparisonOfRunsSeesARedactedGuess(t *testing.T) {
 func TestNoOutputDependsOnASecret(t *testing.T) {
 	tier.Long(t)
 	binary := filepath.Join(t.TempDir(), "tau")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../hack/test/harness/faketau").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../hack/test/harness/faketau").
+		CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	var exchange atomic.Pointer[http.Handler]
@@ -130,8 +134,15 @@ oracle:
 		"kraken": {func(t *testing.T, k keys, secret string) string {
 			value := fixed.MustParse
 			s := krakentest.New(krakentest.Options{
-				Key: k.apiKey, Secret: k.apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-				Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
+				Key:          k.apiKey,
+				Secret:       k.apiSecret,
+				Pair:         "XETHZUSD",
+				Base:         "XETH",
+				Quote:        "ZUSD",
+				LotDecimals:  8,
+				PairDecimals: 2,
+				FeeBps:       26,
+				Balances:     map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
 			})
 			s.SetBook([]krakentest.Level{{Price: value("1999"), Qty: value("50")}}, nil)
 			s.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
@@ -145,13 +156,16 @@ oracle:
 			s := binancetest.New(k.apiKey, k.apiSecret, time.Now)
 			s.With(func(s *binancetest.State) {
 				s.Balances["USDT"] = fixed.MustParse("100000")
-				s.Faults = []binancetest.Fault{{Request: "POST /api/v3/order", Lasting: true, Status: http.StatusBadRequest,
-					Body: fmt.Sprintf(`{"code":-2010,"msg":%q}`, k.apiKey+guesses())}}
+				s.Faults = []binancetest.Fault{
+					{Request: "POST /api/v3/order", Lasting: true, Status: http.StatusBadRequest,
+						Body: fmt.Sprintf(`{"code":-2010,"msg":%q}`, k.apiKey+guesses())},
+				}
 			})
 			exchange.Store(new(http.Handler(s)))
 			put(t, secret, credential.APIKey, k.apiKey)
 			put(t, secret, credential.PrivateKey, k.apiSecret)
-			return strings.NewReplacer("kraken", "binance", "ETH/USD", "ETH/USDT").Replace(fmt.Sprintf(krakenVenue, server.URL))
+			return strings.NewReplacer("kraken", "binance", "ETH/USD", "ETH/USDT").Replace(fmt.Sprintf(krakenVenue,
+				server.URL))
 		}, `"result":"rejected"`},
 		"wallet": {func(t *testing.T, k keys, secret string) string {
 			key, err := crypto.HexToECDSA(k.wallet)

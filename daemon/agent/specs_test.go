@@ -76,7 +76,8 @@ func TestTheBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
 		}
 	}
 	h.setPrice("1970")
-	if held, decision, err := h.run(6, func() {}); held || err != nil || !strings.Contains(decision, "the strategy has changed") {
+	if held, decision, err := h.run(6, func() {}); held || err != nil ||
+		!strings.Contains(decision, "the strategy has changed") {
 		t.Fatalf("want a sell at the stop, and buys denied, got a position %t, %q and %v", held, decision, err)
 	}
 	if buys := countRecords(h.dir, `"side":"buy","result"`); buys != 1 {

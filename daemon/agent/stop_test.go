@@ -23,7 +23,8 @@ import (
 // TestAHaltForACredentialEndsWhenItsSecretChanges: a Secret is often made without the hosts at
 // first. Nobody should have to delete the pod after that is fixed.
 func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
-	dir := folder(t, `oracle: {sources: [{name: a, http: {url: "https://api.example/$(token)", price: $.p, secretRef: {name: secret}}}]}`)
+	dir := folder(t,
+		`oracle: {sources: [{name: a, http: {url: "https://api.example/$(token)", price: $.p, secretRef: {name: secret}}}]}`)
 	secret := secretOf(dir)
 	put(t, secret, credential.Token, "abc")
 	_, err := load(dir)
@@ -48,7 +49,8 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 }
 
 func TestAWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
-	dir := folder(t, "tick: {interval: 5s, deadline: 5s}", `oracle: {sources: [{name: a, http: {url: "https://api.example", price: $.p}}]}`,
+	dir := folder(t, "tick: {interval: 5s, deadline: 5s}",
+		`oracle: {sources: [{name: a, http: {url: "https://api.example", price: $.p}}]}`,
 		fmt.Sprintf(krakenVenue, "https://api.kraken.com"))
 	put(t, secretOf(dir), credential.APIKey, "key")
 	put(t, secretOf(dir), credential.PrivateKey, "no-base64")
@@ -62,7 +64,8 @@ func TestAWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
 		defer d.ledger.Close()
 	}
 	var halt *loop.HaltError
-	if !errors.As(err, &halt) || halt.Reason != loop.HaltVenueFailed || !strings.Contains(err.Error(), credential.PrivateKey) {
+	if !errors.As(err, &halt) || halt.Reason != loop.HaltVenueFailed ||
+		!strings.Contains(err.Error(), credential.PrivateKey) {
 		t.Errorf("expected a halt that names the private key, found %v", err)
 	}
 }
@@ -80,7 +83,8 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 		r := before.reporter.Report(l.Status(), v1alpha1.PhaseRunning)
 		return r.Position.Quantity == "0" && r.Tick < 1000
 	}
-	if err := before.end(t.Context(), l, l.Drive(t.Context(), holdsNothing, func() string { return "it has bought" })); err != nil {
+	if err := before.end(t.Context(), l,
+		l.Drive(t.Context(), holdsNothing, func() string { return "it has bought" })); err != nil {
 		t.Fatal(err)
 	}
 

@@ -55,7 +55,9 @@ func hourly(t *testing.T, candles ...string) *backtest.Data {
 }
 
 // scripted runs a script without costs or a cooldown, and replays the ledger.
-func scripted(t *testing.T, d *backtest.Data, signals string, changes ...string) (*backtest.Summary, []strategy.Request) {
+func scripted(
+	t *testing.T, d *backtest.Data, signals string, changes ...string,
+) (*backtest.Summary, []strategy.Request) {
 	t.Helper()
 	user := &script{signals: signals}
 	s, err := user.run(t, d, changes...)
@@ -72,9 +74,13 @@ func (s *script) run(t *testing.T, d *backtest.Data, changes ...string) (*backte
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := configtest.New(t, config.Machine{}, append([]string{configtest.Simulated, "strategy: {http: {url: 'http://127.0.0.1:1/'}}",
+	c := configtest.New(t, config.Machine{}, append([]string{
+		configtest.Simulated,
+		"strategy: {http: {url: 'http://127.0.0.1:1/'}}",
 		`economics: {tradeQuantity: "1", capital: "1000", feeBpsBuy: 0, feeBpsSell: 0, gasUnitCost: "0", burnShareBps: 0}`,
-		"venue: {paper: {slippageBps: 0}}", "risk: {cooldownTicks: 0}"}, changes...)...)
+		"venue: {paper: {slippageBps: 0}}",
+		"risk: {cooldownTicks: 0}",
+	}, changes...)...)
 	dir := t.TempDir()
 	summary, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: dir, Specs: set, Strategy: s})
 	if err != nil {
@@ -130,7 +136,8 @@ func TestEachRowOfAFileIsOneTick(t *testing.T) {
 			}
 			n := len(d.Candles)
 			if len(asked) != n || len(s.Curve) != n || s.Ticks != uint64(n) || s.FreshTicks != s.Ticks {
-				t.Fatalf("%d candles gave %d requests, %d points, %d ticks, %d fresh", n, len(asked), len(s.Curve), s.Ticks, s.FreshTicks)
+				t.Fatalf("%d candles gave %d requests, %d points, %d ticks, %d fresh",
+					n, len(asked), len(s.Curve), s.Ticks, s.FreshTicks)
 			}
 			for i := range asked {
 				if q := &asked[i]; q.Bar != d.Candles[i] || q.Price != strategy.Number(q.Bar.Close) {
@@ -147,29 +154,37 @@ func TestExitsWithinACandle(t *testing.T) {
 		both  = "stopLossBps: 200, takeProfitBps: 400"
 	)
 	for name, c := range map[string]struct{ risk, signals, candles, want string }{
-		"a low above the stop":     {both, "L", quiet + " 100,103.99,98.01,100", "open"},
-		"a low at the stop":        {both, "L", quiet + " 100,100,98,100", "1@100 to 2@98 stop-loss"},
-		"in the entry candle":      {both, "L", "100,100,90,100", "1@100 to 1@98 stop-loss"},
-		"a gap below the stop":     {both, "L", quiet + " 95,100,94,100", "1@100 to 2@95 stop-loss"},
-		"a high":                   {both, "L", quiet + " 100,110,100,100", "1@100 to 2@104 take-profit"},
-		"a gap above the target":   {both, "L", quiet + " 106,107,90,100", "1@100 to 2@106 take-profit"},
-		"the stop wins":            {both, "L", quiet + " 100,110,90,100", "1@100 to 2@98 stop-loss"},
-		"a high does not trail":    {"trailingStopBps: 500", "L", "100,120,100,100 100,100,96,100", "open"},
-		"a tick trails":            {"trailingStopBps: 500", "L", "100,120,100,110 110,110,96,100", "1@100 to 2@104.5 trailing stop"},
-		"the daily loss":           {"maxDailyLossBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 daily loss"},
-		"the drawdown":             {"maxDrawdownBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 drawdown limit; RiskHalted"},
-		"before the exchange stop": {both + ", exchangeStop: true", "L", quiet + " 100,100,90,100", "1@100 to 2@98 stop-loss"},
+		"a low above the stop":   {both, "L", quiet + " 100,103.99,98.01,100", "open"},
+		"a low at the stop":      {both, "L", quiet + " 100,100,98,100", "1@100 to 2@98 stop-loss"},
+		"in the entry candle":    {both, "L", "100,100,90,100", "1@100 to 1@98 stop-loss"},
+		"a gap below the stop":   {both, "L", quiet + " 95,100,94,100", "1@100 to 2@95 stop-loss"},
+		"a high":                 {both, "L", quiet + " 100,110,100,100", "1@100 to 2@104 take-profit"},
+		"a gap above the target": {both, "L", quiet + " 106,107,90,100", "1@100 to 2@106 take-profit"},
+		"the stop wins":          {both, "L", quiet + " 100,110,90,100", "1@100 to 2@98 stop-loss"},
+		"a high does not trail":  {"trailingStopBps: 500", "L", "100,120,100,100 100,100,96,100", "open"},
+		"a tick trails": {"trailingStopBps: 500", "L", "100,120,100,110 110,110,96,100",
+			"1@100 to 2@104.5 trailing stop"},
+		"the daily loss": {"maxDailyLossBps: 100", "L", quiet + " 100,100,80,100",
+			"1@100 to 2@90.099999999 daily loss"},
+		"the drawdown": {"maxDrawdownBps: 100", "L", quiet + " 100,100,80,100",
+			"1@100 to 2@90.099999999 drawdown limit; RiskHalted"},
+		"before the exchange stop": {both + ", exchangeStop: true", "L", quiet + " 100,100,90,100",
+			"1@100 to 2@98 stop-loss"},
 		"the exchange stop alone": {
-			both + ", exchangeStop: true, stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "1@100 to 2@97.02 exchange stop",
+			both + ", exchangeStop: true, stopCheckInterval: 0s", "L", quiet + " 100,100,90,100",
+			"1@100 to 2@97.02 exchange stop",
 		},
-		"no stop check":              {both + ", stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "open"},
-		"still long after a stop":    {both, "LLLL", "100,100,90,100 " + quiet, "1@100 to 1@98 stop-loss; 3 StoppedOut"},
-		"a new long after a stop":    {both, "L.L", "100,100,90,100 " + quiet, "1@100 to 1@98 stop-loss; open"},
-		"a long on the last candle":  {both, "..L", quiet, "1 DataEnded"},
-		"the limit of trades is hit": {"maxTradesPerDay: 1", "LFLL", quiet + " " + quiet, "1@100 to 2@100 strategy; 2 MaxTradesPerDay"},
+		"no stop check": {both + ", stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "open"},
+		"still long after a stop": {both, "LLLL", "100,100,90,100 " + quiet,
+			"1@100 to 1@98 stop-loss; 3 StoppedOut"},
+		"a new long after a stop":   {both, "L.L", "100,100,90,100 " + quiet, "1@100 to 1@98 stop-loss; open"},
+		"a long on the last candle": {both, "..L", quiet, "1 DataEnded"},
+		"the limit of trades is hit": {"maxTradesPerDay: 1", "LFLL", quiet + " " + quiet,
+			"1@100 to 2@100 strategy; 2 MaxTradesPerDay"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, _ := scripted(t, hourly(t, strings.Fields(quiet+" "+c.candles+" "+quiet)...), c.signals, "risk: {"+c.risk+"}")
+			s, _ := scripted(t, hourly(t, strings.Fields(quiet+" "+c.candles+" "+quiet)...), c.signals,
+				"risk: {"+c.risk+"}")
 			if got := story(s); got != c.want {
 				t.Errorf("expected %q, found %q", c.want, got)
 			}
@@ -183,8 +198,8 @@ func TestExitsWithinACandle(t *testing.T) {
 }
 
 func TestTheStrategyDoesNotSeeTheNextOpen(t *testing.T) {
-	s, asked := scripted(t, hourly(t, "100,100,100,100", "100,102,100,101", "105,105,104,104"), "L", "risk: {stopLossBps: 500, takeProfitBps: 900}",
-		"economics: {slippageBpsLimit: 0}")
+	s, asked := scripted(t, hourly(t, "100,100,100,100", "100,102,100,101", "105,105,104,104"), "L",
+		"risk: {stopLossBps: 500, takeProfitBps: 900}", "economics: {slippageBpsLimit: 0}")
 	if q := asked[1]; q.Price != strategy.Number(val("101")) || q.Position.Profit != strategy.Number(val("1")) {
 		t.Errorf("expected the price 101 and a profit of 1, found %+v with %+v", q, q.Position)
 	}
@@ -204,7 +219,8 @@ func TestTheBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
 }
 
 func TestAnUnfilledBuyIsAMissedEntry(t *testing.T) {
-	s, _ := scripted(t, readFile(t, "testdata/reentry.csv"), "L", "economics: {slippageBpsLimit: 5}", "venue: {paper: {slippageBps: 10}}")
+	s, _ := scripted(t, readFile(t, "testdata/reentry.csv"), "L", "economics: {slippageBpsLimit: 5}",
+		"venue: {paper: {slippageBps: 10}}")
 	got := story(s)
 	want := "1 BuyNotFilled"
 	if got != want {
@@ -224,13 +240,14 @@ func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
 		for i := range 10 {
 			csv += fmt.Sprintf(row, 1_700_000_000_000+1000*i, 100+i)
 		}
-		_, asked := scripted(t, read(t, csv), "L..F", "tick: {interval: 1s, deadline: 5s}", "venue: {paper: {latency: 1500ms}}",
-			"economics: {slippageBpsLimit: 500}")
+		_, asked := scripted(t, read(t, csv), "L..F", "tick: {interval: 1s, deadline: 5s}",
+			"venue: {paper: {latency: 1500ms}}", "economics: {slippageBpsLimit: 500}")
 		var bars []strategy.Bar
 		for i := range asked {
 			bars = append(append(bars, asked[i].History...), asked[i].Bar)
 		}
-		if len(asked) == 10 || len(bars) != 10 || slices.ContainsFunc(bars, func(b strategy.Bar) bool { return b.High != b.Low }) {
+		if len(asked) == 10 || len(bars) != 10 ||
+			slices.ContainsFunc(bars, func(b strategy.Bar) bool { return b.High != b.Low }) {
 			t.Errorf("%s: expected 10 bars of one price in fewer requests, found %+v in %d", every, bars, len(asked))
 		}
 	}
@@ -244,15 +261,17 @@ func TestTheUnlockTick(t *testing.T) {
 	}{
 		"follows the sale":      {"risk: {}", "", 9},
 		"waits for a late fill": {late + "oracle: {maxAge: 5s}", "", 9},
-		"needs fresh quotes":    {late + "oracle: {maxAge: 900ms}", "the kernel's nonce from the previous buy is still set", 8},
-		"shortens no cooldown":  {"risk: {cooldownTicks: 1}", "cooldown has 1 tick left", 8},
+		"needs fresh quotes": {late + "oracle: {maxAge: 900ms}",
+			"the kernel's nonce from the previous buy is still set", 8},
+		"shortens no cooldown": {"risk: {cooldownTicks: 1}", "cooldown has 1 tick left", 8},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, asked := scripted(t, readFile(t, "testdata/reentry.csv"), "L.FL", c.spec)
 			why := asked[3].May.Why
 			last := asked[7].Tick
 			if why != c.why || last != c.ticks || (s.Buys == 2) != (c.why == "") {
-				t.Errorf("expected %d ticks and may.why %q, found %d and %q, with %d buys", c.ticks, c.why, last, why, s.Buys)
+				t.Errorf("expected %d ticks and may.why %q, found %d and %q, with %d buys",
+					c.ticks, c.why, last, why, s.Buys)
 			}
 		})
 	}

@@ -20,7 +20,8 @@ func zigzag(n int, interval time.Duration) string {
 	at := time.Date(2024, 1, 28, 5, 0, 0, 0, time.UTC)
 	for i := range n {
 		last := 100 + float64(i*i%17)/4 + float64(i%101)/100
-		fmt.Fprintf(&csv, "%s,%.2f,%.2f,%.2f,%.2f,12.5\n", at.Format(time.DateTime), open, max(open, last), min(open, last), last)
+		fmt.Fprintf(&csv, "%s,%.2f,%.2f,%.2f,%.2f,12.5\n",
+			at.Format(time.DateTime), open, max(open, last), min(open, last), last)
 		open = last
 		at = at.Add(interval)
 	}
@@ -35,8 +36,13 @@ func TestADailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
 			t.Fatal(err)
 		}
 		result := func(daily bool) (*backtest.Summary, string) {
-			s, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t), Data: d, Specs: bundled(t), DailyCurve: daily,
-				Chart: daily})
+			s, err := backtest.Run(t.Context(), backtest.Options{
+				Config:     byHand(t),
+				Data:       d,
+				Specs:      bundled(t),
+				DailyCurve: daily,
+				Chart:      daily,
+			})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -41,17 +41,21 @@ func TestLevelsAndReentryWithinCandles(t *testing.T) {
 		"a stop never falls":            {"", "02", flatCandle + "100,100,92,100", "1@100 to 2@95 stop-loss"},
 		"the manifest's stop is nearer": {"stopLossBps: 300", "0", "100,100,90,100", "1@100 to 1@97 stop-loss"},
 		"an open beyond the stop":       {"", "0", "94,100,94,100", "1 LevelReached"},
-		"levels end with the position":  {"", "0FL", flatCandle + flatCandle + "100,115,92,100", "1@100 to 2@100 strategy; open"},
-		"a target by age":               {aged, "L", strings.Repeat("100,103,100,100 ", 4), "1@100 to 3@102 take-profit"},
-		"a trail before its start":      {trailing, "L", "100,104,100,104 104,104,99,100", "open"},
-		"a trail after its start":       {trailing, "L", "100,105,100,105 105,105,99,100", "1@100 to 2@102.9 trailing stop"},
-		"a slide to the exchange stop":  {resting, "L", flatCandle + "100,100,80,80", "1@100 to 2@96.03 exchange stop"},
-		"a gap through its limit":       {resting, "L", flatCandle + "90,90,80,80", "1@100 to 2@90 stop-loss"},
+		"levels end with the position": {"", "0FL", flatCandle + flatCandle + "100,115,92,100",
+			"1@100 to 2@100 strategy; open"},
+		"a target by age": {aged, "L", strings.Repeat("100,103,100,100 ", 4),
+			"1@100 to 3@102 take-profit"},
+		"a trail before its start": {trailing, "L", "100,104,100,104 104,104,99,100", "open"},
+		"a trail after its start": {trailing, "L", "100,105,100,105 105,105,99,100",
+			"1@100 to 2@102.9 trailing stop"},
+		"a slide to the exchange stop": {resting, "L", flatCandle + "100,100,80,80", "1@100 to 2@96.03 exchange stop"},
+		"a gap through its limit":      {resting, "L", flatCandle + "90,90,80,80", "1@100 to 2@90 stop-loss"},
 		"a long after a take-profit": {"takeProfitBps: 500", "LLL", flatCandle + "100,107,100,103 103,120,103,120",
 			"1@100 to 2@105 take-profit; 3@103 to 3@108.15 take-profit"},
 		"a new long after a stop": {"stopLossBps: 500", "L.LF", flatCandle + "100,100,94,96 96,99,96,99 99,99,99,99",
 			"1@100 to 2@95 stop-loss; 3@96 to 4@99 strategy"},
-		"the same long after a stop": {"stopLossBps: 500", "LLL", flatCandle + "100,100,94,96 96,99,96,99", "1@100 to 2@95 stop-loss; 1 StoppedOut"},
+		"the same long after a stop": {"stopLossBps: 500", "LLL", flatCandle + "100,100,94,96 96,99,96,99",
+			"1@100 to 2@95 stop-loss; 1 StoppedOut"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := runLevels(t, c.risk, c.signals, c.candles)
@@ -89,7 +93,8 @@ func TestTheResultShowsLevelsTheirSettingsAndAnIgnoredSize(t *testing.T) {
 	}
 	shown := fmt.Sprint(s.Settings, s.Notes)
 	for _, want := range []string{
-		"{risk.trailingStartBps 500}", "{risk.takeProfitAfter[0].ticks 2}", "{risk.takeProfitAfter[0].bps 200}", "size: ignored",
+		"{risk.trailingStartBps 500}", "{risk.takeProfitAfter[0].ticks 2}", "{risk.takeProfitAfter[0].bps 200}",
+		"size: ignored",
 	} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("expected %s in %s", want, shown)

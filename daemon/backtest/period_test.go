@@ -16,18 +16,21 @@ func hour(n int) time.Time {
 }
 
 func TestTheStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
-	all := hourly(t, "100,100,100,100", "100,101,100,101", "101,102,101,102", "102,103,102,103", "103,103,98,98", "98,98,97,97",
-		"97,97,96,96", "96,96,95,95")
+	all := hourly(t, "100,100,100,100", "100,101,100,101", "101,102,101,102", "102,103,102,103", "103,103,98,98",
+		"98,98,97,97", "97,97,96,96", "96,96,95,95")
 	for name, c := range map[string]struct {
 		from, to        int
 		signals, change string
 		want            string
 	}{
-		"everything":             {-1, -1, ".L", "risk: {}", "hours 0 to 8, 8 points, hold 100 to 95, entry 101"},
-		"until the first signal": {-1, -1, "..L", "strategy: {history: 5}", "hours 2 to 8, 6 points, hold 102 to 95, entry 102"},
-		"at most the history":    {-1, -1, "..L", "strategy: {history: 1}", "hours 1 to 8, 7 points, hold 101 to 95, entry 102"},
-		"from and to":            {2, 5, "LLLLL", "risk: {}", "hours 2 to 5, 3 points, hold 102 to 98, entry 102"},
-		"the drawdown limit":     {-1, -1, "L", "risk: {maxDrawdownBps: 30}", "hours 0 to 6, 6 points, hold 100 to 97, entry 100"},
+		"everything": {-1, -1, ".L", "risk: {}", "hours 0 to 8, 8 points, hold 100 to 95, entry 101"},
+		"until the first signal": {-1, -1, "..L", "strategy: {history: 5}",
+			"hours 2 to 8, 6 points, hold 102 to 95, entry 102"},
+		"at most the history": {-1, -1, "..L", "strategy: {history: 1}",
+			"hours 1 to 8, 7 points, hold 101 to 95, entry 102"},
+		"from and to": {2, 5, "LLLLL", "risk: {}", "hours 2 to 5, 3 points, hold 102 to 98, entry 102"},
+		"the drawdown limit": {-1, -1, "L", "risk: {maxDrawdownBps: 30}",
+			"hours 0 to 6, 6 points, hold 100 to 97, entry 100"},
 	} {
 		d, err := all.Between(hour(c.from), hour(c.to))
 		if err != nil {
@@ -38,8 +41,9 @@ func TestTheStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
 		if len(s.Trades) > 0 {
 			entry = s.Trades[0].Entry
 		}
-		got := fmt.Sprintf("hours %d to %d, %d points, hold %s to %s, entry %s", time.UnixMilli(s.Period.FromMS).UTC().Hour(),
-			time.UnixMilli(s.Period.ToMS).UTC().Hour(), len(s.Curve), s.Hold.Entry, s.Hold.Exit, entry)
+		got := fmt.Sprintf("hours %d to %d, %d points, hold %s to %s, entry %s",
+			time.UnixMilli(s.Period.FromMS).UTC().Hour(), time.UnixMilli(s.Period.ToMS).UTC().Hour(), len(s.Curve),
+			s.Hold.Entry, s.Hold.Exit, entry)
 		if got != c.want || len(s.MissedEntries) > 0 {
 			t.Errorf("%s: want %s and no missed entry, got %s and %v", name, c.want, got, s.MissedEntries)
 		}
@@ -62,7 +66,9 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 		"2024-01-03,110,110,99,99,1\n2024-01-04,99,121,99,121,1\n")
 	s, _ := scripted(t, d, "F")
 	text := printed(t, s)
-	for _, want := range []string{"buy and hold +2.10 %", "at most 0.00; buy and hold 1.09 %)", "do not vary; buy and hold 7.18)"} {
+	for _, want := range []string{
+		"buy and hold +2.10 %", "at most 0.00; buy and hold 1.09 %)", "do not vary; buy and hold 7.18)",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q, got %s", want, text)
 		}
@@ -70,7 +76,8 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 }
 
 func TestABenchmarkBeyondTheRangeOfMoneyDoesNotFailTheRun(t *testing.T) {
-	s, _ := scripted(t, hourly(t, "5,5,5,5", "5,50000,5,50000"), "F", `economics: {capital: "1000000", tradeQuantity: "200000"}`)
+	s, _ := scripted(t, hourly(t, "5,5,5,5", "5,50000,5,50000"), "F",
+		`economics: {capital: "1000000", tradeQuantity: "200000"}`)
 	if s.Hold.Net != 9_999_000_000 {
 		t.Errorf("want a net of 9,999,000,000, got %v", s.Hold.Net)
 	}

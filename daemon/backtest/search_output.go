@@ -36,8 +36,8 @@ func (f *SearchResult) Print(w io.Writer) error {
 		for _, k := range others {
 			row = append(row, k.text(out))
 		}
-		cells(append(row, sign(out.Hold)+trades.Decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades), strconv.Itoa(out.Won),
-			f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
+		cells(append(row, sign(out.Hold)+trades.Decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades),
+			strconv.Itoa(out.Won), f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
 		if codes := joinCodes(c.InSample.Warning, out.Warning); codes != "" {
 			fmt.Fprint(t, "  warning: ", codes)
 		}
@@ -54,11 +54,12 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
-		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n", c.Period, describe(f.Keys, c.Values), signed(c.Net))
+		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n",
+			c.Period, describe(f.Keys, c.Values), signed(c.Net))
 	}
 	all := &f.WalkForward
-	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n", signed(all.Net), change(&all.Return), plain(all.Sharpe),
-		percent(all.MaxDrawdownBps))
+	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n",
+		signed(all.Net), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps))
 	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
 	for _, warning := range f.Warnings {
 		fmt.Fprintln(&b, "WARNING", warning)
@@ -87,7 +88,9 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 	c := csv.NewWriter(w)
 	header := slices.Clone(f.Keys)
 	for _, part := range []string{"out_of_sample_", "in_sample_"} {
-		for _, name := range []string{"net", "hold", "trades", "won", "max_drawdown_bps", "ended", "return", "sharpe", "sortino", "calmar"} {
+		for _, name := range []string{
+			"net", "hold", "trades", "won", "max_drawdown_bps", "ended", "return", "sharpe", "sortino", "calmar",
+		} {
 			header = append(header, part+name)
 		}
 	}
@@ -96,7 +99,8 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
 			row = append(row, r.Net.String(), field(&r.Hold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
-				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe), field(r.Sortino), field(r.Calmar))
+				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe),
+				field(r.Sortino), field(r.Calmar))
 		}
 		_ = c.Write(append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning)))
 	}

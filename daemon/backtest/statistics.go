@@ -62,7 +62,10 @@ type PeriodReturn struct {
 
 // Measure sets s.Statistics, and each trade's Return, from the curve, the trades and the benchmark.
 func (s *Summary) Measure() {
-	st := &Statistics{Months: s.periods(monthLayout), MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry))}
+	st := &Statistics{
+		Months:       s.periods(monthLayout),
+		MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry)),
+	}
 	if s.Hold.Qty > 0 {
 		st.HoldReturn = ratio(s.Hold.Net, float(s.EquityStart))
 	}

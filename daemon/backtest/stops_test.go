@@ -42,15 +42,24 @@ func TestStopsActOnTheRowsBetweenTicks(t *testing.T) {
 		"stopCheckInterval: 2m, exchangeStop: true":  "exchange stop at 95.8",
 	} {
 		t.Run(risk, func(t *testing.T) {
-			c := configtest.New(t, config.Machine{}, configtest.Simulated, "tick: {interval: 5m}", "oracle: {maxAge: 5s}",
-				"strategy: {http: {url: 'http://127.0.0.1:1/'}}", "risk: {stopLossBps: 300, "+risk+"}")
+			c := configtest.New(t, config.Machine{}, configtest.Simulated, "tick: {interval: 5m}",
+				"oracle: {maxAge: 5s}", "strategy: {http: {url: 'http://127.0.0.1:1/'}}",
+				"risk: {stopLossBps: 300, "+risk+"}")
 			dir := t.TempDir()
-			s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: read(t, csv.String()), Dir: dir, Specs: set, Strategy: alwaysLong{}})
+			s, err := backtest.Run(t.Context(), backtest.Options{
+				Config:   c,
+				Data:     read(t, csv.String()),
+				Dir:      dir,
+				Specs:    set,
+				Strategy: alwaysLong{},
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(s.Trades) != 1 || fmt.Sprint(s.Trades[0].Reason, " at ", s.Trades[0].Exit) != want || s.RejectedOrders != 0 {
-				t.Errorf("expected one trade that ends by %s and no rejection, found %+v and %d", want, s.Trades, s.RejectedOrders)
+			if len(s.Trades) != 1 || fmt.Sprint(s.Trades[0].Reason, " at ", s.Trades[0].Exit) != want ||
+				s.RejectedOrders != 0 {
+				t.Errorf("expected one trade that ends by %s and no rejection, found %+v and %d",
+					want, s.Trades, s.RejectedOrders)
 			}
 			if _, err := replay.Ledger(dir, nil); err != nil {
 				t.Error(err)

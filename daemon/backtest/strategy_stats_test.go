@@ -29,7 +29,12 @@ func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 func TestTheFirstMissingResponseEndsTheRun(t *testing.T) {
 	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	own := &forgetful{}
-	_, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: walk(t, 100), Specs: bundled(t), Strategy: own})
+	_, err := backtest.Run(t.Context(), backtest.Options{
+		Config:   c,
+		Data:     walk(t, 100),
+		Specs:    bundled(t),
+		Strategy: own,
+	})
 	const want = "at tick 2: it slept\nthe request was {\"tick\":2,"
 	if err == nil || !strings.Contains(err.Error(), want) || own.asked != 2 {
 		t.Errorf("want %q after 2 requests, got %v after %d", want, err, own.asked)
@@ -39,8 +44,13 @@ func TestTheFirstMissingResponseEndsTheRun(t *testing.T) {
 // TestMissingAnswersAreCounted also checks that a result without trades has lists and no null.
 func TestMissingAnswersAreCounted(t *testing.T) {
 	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
-	s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: walk(t, 100), Specs: bundled(t), Strategy: &forgetful{},
-		RestartStrategy: true})
+	s, err := backtest.Run(t.Context(), backtest.Options{
+		Config:          c,
+		Data:            walk(t, 100),
+		Specs:           bundled(t),
+		Strategy:        &forgetful{},
+		RestartStrategy: true,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

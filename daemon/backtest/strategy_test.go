@@ -59,10 +59,23 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	if err != nil {
 		t.Fatal(err)
 	}
-	program := strategy.NewExec(strategy.Program{Command: []string{python, file}, Dir: t.TempDir(), Timeout: timeout, Log: logr.Discard()})
+	program := strategy.NewExec(strategy.Program{
+		Command: []string{python, file},
+		Dir:     t.TempDir(),
+		Timeout: timeout,
+		Log:     logr.Discard(),
+	})
 	dir := t.TempDir()
 	s, err := backtest.Run(t.Context(),
-		backtest.Options{Config: c, Data: data, Dir: dir, Version: "test", Specs: set, Strategy: excused{program}, RestartStrategy: true})
+		backtest.Options{
+			Config:          c,
+			Data:            data,
+			Dir:             dir,
+			Version:         "test",
+			Specs:           set,
+			Strategy:        excused{program},
+			RestartStrategy: true,
+		})
 	if err := program.Close(); err != nil {
 		t.Error(err)
 	}

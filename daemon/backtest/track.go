@@ -64,7 +64,8 @@ func (r returns) with(from, to float64) returns {
 }
 
 func (r returns) plus(o returns) returns {
-	return returns{r.n + o.n, r.sum + o.sum, r.squares + o.squares, r.downside + o.downside, r.spanMS + o.spanMS, r.calendarDays + o.calendarDays}
+	return returns{r.n + o.n, r.sum + o.sum, r.squares + o.squares, r.downside + o.downside, r.spanMS + o.spanMS,
+		r.calendarDays + o.calendarDays}
 }
 
 func (r returns) perYear() float64 { return daysPerYear * r.n / float64(r.calendarDays) }

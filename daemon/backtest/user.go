@@ -43,7 +43,8 @@ func (p *simulatedUser) look(s *core.State, ms int64) {
 	switch {
 	case p.pause == 0:
 		if s.Position.Qty == 0 && s.Open == nil && !s.BurnArmed {
-			p.ended = fmt.Sprintf("%s at %s, tick %d: this quarantine needs a manual release", q.Reason, moment(p.since), q.Since)
+			p.ended = fmt.Sprintf("%s at %s, tick %d: this quarantine needs a manual release",
+				q.Reason, moment(p.since), q.Since)
 		}
 	case ms-p.since >= p.pause.Milliseconds() && p.released != q.Incident:
 		p.released = q.Incident

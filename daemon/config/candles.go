@@ -30,7 +30,8 @@ func (c *Config) CandlesAt(exchange string) (*CandleSource, error) {
 	}
 	if exchange == "" {
 		if exchange = string(c.candleExchange); exchange == "" {
-			return nil, fmt.Errorf("spec.oracle.exchanges: none has candles of %v; change spec.tick.interval, or name an exchange with --exchange", c.Tick.Interval)
+			return nil, fmt.Errorf("spec.oracle.exchanges: none has candles of %v; change spec.tick.interval, "+
+				"or name an exchange with --exchange", c.Tick.Interval)
 		}
 	}
 	s, err := NewCandleSource(exchange, c.market, c.Tick.Interval)

@@ -19,7 +19,9 @@ func TestSourceOfCandles(t *testing.T) {
 		{"5m", "signal: {}", "", ""},
 		{"5m", "inbox: {secretRef: {name: a}}", "", ""},
 	} {
-		td := configtest.Resource(`{metadata: {name: a}, spec: {market: BTC/USD, economics: {tradeQuantity: "1"}, oracle: {exchanges: [Coinbase, Kraken]},
+		//nolint:lll // a raw string can't be wrapped
+		td := configtest.Resource(
+			`{metadata: {name: a}, spec: {market: BTC/USD, economics: {tradeQuantity: "1"}, oracle: {exchanges: [Coinbase, Kraken]},
   tick: {interval: ` + c.interval + `}, strategy: {` + c.strategy + `}}}`)
 		cfg, err := config.New(td, config.Machine{}.WithDefaults(t.TempDir()), agentspec.Origin{})
 		if err != nil {

@@ -72,7 +72,8 @@ func newHours(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) *Hours {
 	}
 	zone, err := time.LoadLocation(t.TimeZone)
 	if err != nil || zone == time.Local { // Local would differ between machines
-		p.Add("spec.risk.tradingHours.timeZone", "must be a time zone by its IANA name, such as Europe/Berlin, got %q", t.TimeZone)
+		p.Add("spec.risk.tradingHours.timeZone", "must be a time zone by its IANA name, such as Europe/Berlin, got %q",
+			t.TimeZone)
 	}
 	h := &Hours{From: minutes(t.From), To: minutes(t.To), Zone: zone, Flatten: s.OnStop == v1alpha1.StopFlatten}
 	for day := time.Sunday; day <= time.Saturday; day++ {

@@ -35,15 +35,20 @@ func TestTradingHoursAreThoseOfTheClockOnTheWall(t *testing.T) {
 		{"over midnight, after it", night, "2026-12-24T10:59:00Z", ""},
 		{"over midnight, by day", night, "2026-12-24T11:00:00Z", closedUntil + "at 22:00"},
 		{"until midnight", "from: '07:00', to: '00:00', ", "2026-12-24T23:59:59Z", ""},
-		{"from midnight on they are over", "from: '07:00', to: '00:00', ", "2026-12-25T00:00:00Z", closedUntil + "at 07:00"},
+		{"from midnight on they are over", "from: '07:00', to: '00:00', ", "2026-12-25T00:00:00Z",
+			closedUntil + "at 07:00"},
 		{"a whole day", "from: '00:00', to: '00:00', days: ['Thu']", "2026-12-24T23:59:59Z", ""},
-		{"and no minute more", "from: '00:00', to: '00:00', days: ['Thu']", "2026-12-25T00:00:00Z", closedUntil + "on Thursday at 00:00"},
+		{"and no minute more", "from: '00:00', to: '00:00', days: ['Thu']", "2026-12-25T00:00:00Z",
+			closedUntil + "on Thursday at 00:00"},
 		{"a day that is listed", day + "days: ['Mon', 'Fri']", "2026-12-25T12:00:00Z", ""},
 		{"a day that is not", day + "days: ['Mon', 'Fri']", "2026-12-26T12:00:00Z", closedUntil + "on Monday at 07:00"},
-		{"the evening before a day that is", day + "days: ['Mon', 'Fri']", "2026-12-24T21:30:00Z", closedUntil + "at 07:00"},
+		{"the evening before a day that is", day + "days: ['Mon', 'Fri']", "2026-12-24T21:30:00Z",
+			closedUntil + "at 07:00"},
 		{"Friday's night lasts until Saturday morning", night + "days: ['Fri']", "2026-12-26T10:00:00Z", ""},
-		{"Friday morning belongs to Thursday's night", night + "days: ['Fri']", "2026-12-25T10:00:00Z", closedUntil + "at 22:00"},
-		{"the only day of the week, just over", day + "days: ['Wed']", "2026-12-23T21:00:00Z", closedUntil + "on Wednesday at 07:00"},
+		{"Friday morning belongs to Thursday's night", night + "days: ['Fri']", "2026-12-25T10:00:00Z",
+			closedUntil + "at 22:00"},
+		{"the only day of the week, just over", day + "days: ['Wed']", "2026-12-23T21:00:00Z",
+			closedUntil + "on Wednesday at 07:00"},
 		{"the hour that is skipped in spring", morning, "2026-03-29T01:45:00Z", ""},
 		{"the hour that comes twice in autumn: before", morning, "2026-10-25T00:15:00Z", closedUntil + "at 02:30"},
 		{"the hour that comes twice in autumn: after", morning, "2026-10-25T01:45:00Z", ""},
@@ -64,16 +69,24 @@ func TestTradingHoursAreThoseOfTheClockOnTheWall(t *testing.T) {
 // TestTradingHoursEndOnceADay: a position may be sold at their end, so they must not end twice when
 // the clock is set back.
 func TestTradingHoursEndOnceADay(t *testing.T) {
-	zones := []string{"UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Asia/Kathmandu", "America/Havana"}
+	zones := []string{
+		"UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Asia/Kathmandu", "America/Havana",
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		zone, err := time.LoadLocation(rapid.SampledFrom(zones).Draw(t, "zone"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		h := config.Hours{From: rapid.IntRange(0, 1439).Draw(t, "from"), Zone: zone, Days: []time.Weekday{0, 1, 2, 3, 4, 5, 6}}
-		h.To = (h.From + rapid.IntRange(120, 1320).Draw(t, "minutes")) % 1440 // a change of the clock is shorter than what is open or closed
+		h := config.Hours{
+			From: rapid.IntRange(0, 1439).Draw(t, "from"),
+			Zone: zone,
+			Days: []time.Weekday{0, 1, 2, 3, 4, 5, 6},
+		}
+		// A change of the clock is shorter than what is open or closed.
+		h.To = (h.From + rapid.IntRange(120, 1320).Draw(t, "minutes")) % 1440
 		const days = 14
-		at := time.Date(2026, time.Month(rapid.IntRange(1, 12).Draw(t, "month")), rapid.IntRange(1, 31).Draw(t, "day"), 0, 0, 0, 0, time.UTC)
+		at := time.Date(2026, time.Month(rapid.IntRange(1, 12).Draw(t, "month")), rapid.IntRange(1, 31).Draw(t, "day"),
+			0, 0, 0, 0, time.UTC)
 		ends := 0
 		open := h.Closed(at) == ""
 		for range days * 24 * 60 / 5 {

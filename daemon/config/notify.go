@@ -42,7 +42,9 @@ func newNotify(s *v1alpha1.NotificationsSpec, m *Machine) (n Notify) {
 	}
 	if h := s.Heartbeat; h != nil {
 		n.Heartbeat = &Endpoint{
-			Field: "spec.notifications.heartbeat", File: m.secret(h.SecretRef).File(credential.HeartbeatURL), url: credential.Hide(h.URL),
+			Field: "spec.notifications.heartbeat",
+			File:  m.secret(h.SecretRef).File(credential.HeartbeatURL),
+			url:   credential.Hide(h.URL),
 		}
 	}
 	return n

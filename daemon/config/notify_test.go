@@ -18,16 +18,20 @@ func TestNotificationsAreNoChangeOfSettings(t *testing.T) {
 	without := configtest.New(t, config.Machine{}, quantity)
 	with := configtest.New(t, config.Machine{}, quantity, slack)
 	if without.Digest != with.Digest || len(with.Resource.Spec.Notifications.Receivers) != 1 {
-		t.Errorf("expected the same digest, and a receiver for the pod, found %s, %s and %+v", without.Digest, with.Digest, with.Resource.Spec)
+		t.Errorf("expected the same digest, and a receiver for the pod, found %s, %s and %+v",
+			without.Digest, with.Digest, with.Resource.Spec)
 	}
 }
 
 func TestAnEditorGetsNoCredentialThroughNotifications(t *testing.T) {
-	const source = "oracle: {sources: [{name: a, http: {price: $.p, secretRef: {name: hook}, url: 'https://ntfy.sh/mine/publish?m=$(Notify-URL)'}}]}"
+	const source = "oracle: {sources: [{name: a, http: {price: $.p, secretRef: {name: hook}, url: " +
+		"'https://ntfy.sh/mine/publish?m=$(Notify-URL)'}}]}"
 	for spec, want := range map[string]string{
 		source: "which only spec.notifications can use",
-		"notifications: {receivers: [{format: JSON, secretRef: {name: ../other}}]}": "spec.notifications.receivers[0].secretRef.name: must be",
-		"notifications: {heartbeat: {url: 'https:///s3cr3t'}}":                      "spec.notifications.heartbeat.url: must be",
+		"notifications: {receivers: [{format: JSON, secretRef: " +
+			"{name: ../other}}]}": "spec.notifications.receivers[0].secretRef.name: must be",
+		"notifications: {heartbeat: {url: 'https:///s3cr3t'}}": "spec.notifications.heartbeat.url: " +
+			"must be",
 	} {
 		found := rejection(config.Machine{}, quantity, spec)
 		if !strings.Contains(found, want) || strings.Contains(found, "s3cr3t") {
@@ -42,7 +46,11 @@ func TestASecretHoldsAWholePrivateURL(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "hook"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for url, valid := range map[string]bool{"https://a.example/s3cr3t\n": true, "http://a.example/s3cr3t": false, "s3cr3t": false} {
+	for url, valid := range map[string]bool{
+		"https://a.example/s3cr3t\n": true,
+		"http://a.example/s3cr3t":    false,
+		"s3cr3t":                     false,
+	} {
 		if err := os.WriteFile(filepath.Join(dir, "hook", "notify-url"), []byte(url), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,8 @@ import (
 
 // The specs of a live agent on each venue.
 const (
-	live      = quantity + configtest.Live + "oracle: {sources: [{name: a, http: {url: 'https://example/x', price: $.p}}]}\n"
+	live = quantity + configtest.Live + "oracle: {sources: [{name: a, http: {url: 'https://example/x', " +
+		"price: $.p}}]}\n"
 	onKraken  = live + "market: ETH/USD\nvenue: {kraken: {secretRef: {name: account}}}\n"
 	onUniswap = live + `venue:
   uniswapV2:
@@ -38,10 +39,17 @@ func uniswap(fields string) string { return onUniswap + "venue: {uniswapV2: {" +
 func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	const dir = "/agent/secrets/account"
 	pair := config.UniswapV2Venue{
-		RPCURL: "https://node.example", ChainID: 1, Router: "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D",
-		Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
-		Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: dir, Confirmations: 12, GasMarginBps: 15000, MaxGasPriceGwei: 100,
-		BuysFile: "/agent/data/test/live/buys.json",
+		RPCURL:          "https://node.example",
+		ChainID:         1,
+		Router:          "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D",
+		Base:            "0x2222222222222222222222222222222222222222",
+		Quote:           "0x3333333333333333333333333333333333333333",
+		Account:         "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa",
+		Secret:          dir,
+		Confirmations:   12,
+		GasMarginBps:    15000,
+		MaxGasPriceGwei: 100,
+		BuysFile:        "/agent/data/test/live/buys.json",
 	}
 	tuned := pair
 	tuned.Router = "0x11"
@@ -60,7 +68,8 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
 			Market: "ETH/USD", BuysFile: "/agent/data/test/live-ETH-USD/buys.json", Phase: 40838},
 		uniswap("router: null"): &pair,
-		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, maxGasPriceGwei: 7"): &tuned,
+		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, " +
+			"maxGasPriceGwei: 7"): &tuned,
 	} {
 		c := configtest.New(t, config.Machine{}, spec)
 		expect(t, spec, c.Venue.Live, want)
@@ -99,20 +108,29 @@ func TestAnUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
 		kraken("secretRef: null"):  needsVenue,
 		uniswap("secretRef: null"): needsVenue,
 		uniswap("account: null"):   needsVenue,
-		onKraken + "oracle: {sources: [{name: a, simulated: {}}]}":          needsMarket,
-		onUniswap + "oracle: {sources: [{name: a, replay: {}}]}":            needsMarket,
-		onKraken + "economics: {capital: null}":                             "spec.economics.capital: is required with mode Live",
-		onKraken + "economics: {capital: '0'}":                              "spec.economics.capital: must be above 0, got 0",
-		onKraken + "risk: {maxDailyLossBps: null}":                          "spec.risk.maxDailyLossBps: is required with mode Live",
-		onKraken + "economics: {tradeShareBps: 1}":                          "spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
-		onKraken + "economics: {tradeQuantity: null, tradeShareBps: 10001}": "spec.economics.tradeShareBps: must be 1 to 10000, got 10001",
-		onKraken + "oracle: null":                                           "spec.oracle: needs exchanges or sources with mode Live",
-		onKraken + "economics: {burnShareBps: 5}":                           "spec.economics.burnShareBps: must be 0 with venue.kraken",
-		kraken("url: 'http://api.kraken.com'"):                              needsOrigin + `"http://api.kraken.com"`,
-		kraken("url: 'https://api.kraken.com/0'"):                           needsOrigin + `"https://api.kraken.com/0"`,
-		kraken("url: 'https://me:secret@api.kraken.com'"):                   needsOrigin + `"https://...@api.kraken.com"`,
-		uniswap("rpcURL: 'http://node.example'"):                            "spec.venue.uniswapV2.rpcURL: must be https",
-		uniswap("rpcURL: 'https://node.example/$(key)'"):                    "expected a key that may be sent",
+		onKraken + "oracle: {sources: [{name: a, simulated: {}}]}": needsMarket,
+		onUniswap + "oracle: {sources: [{name: a, replay: {}}]}":   needsMarket,
+		onKraken + "economics: {capital: null}": "spec.economics.capital: " +
+			"is required with mode Live",
+		onKraken + "economics: {capital: '0'}": "spec.economics.capital: " +
+			"must be above 0, got 0",
+		onKraken + "risk: {maxDailyLossBps: null}": "spec.risk.maxDailyLossBps: " +
+			"is required with mode Live",
+		onKraken + "economics: {tradeShareBps: 1}": "spec.economics: " +
+			"must set exactly one of tradeQuantity and tradeShareBps",
+		onKraken + "economics: {tradeQuantity: null, " +
+			"tradeShareBps: 10001}": "spec.economics.tradeShareBps: must be 1 to 10000, got 10001",
+		onKraken + "oracle: null": "spec.oracle: " +
+			"needs exchanges or sources with mode Live",
+		onKraken + "economics: {burnShareBps: 5}": "spec.economics.burnShareBps: " +
+			"must be 0 with venue.kraken",
+		kraken("url: 'http://api.kraken.com'"):    needsOrigin + `"http://api.kraken.com"`,
+		kraken("url: 'https://api.kraken.com/0'"): needsOrigin + `"https://api.kraken.com/0"`,
+		kraken("url: 'https://me:secret@api.kraken.com'"): needsOrigin +
+			`"https://...@api.kraken.com"`,
+		uniswap("rpcURL: 'http://node.example'"): "spec.venue.uniswapV2.rpcURL: " +
+			"must be https",
+		uniswap("rpcURL: 'https://node.example/$(key)'"): "expected a key that may be sent",
 	} {
 		if found := rejection(config.Machine{}, spec); !strings.Contains(found, want) {
 			t.Errorf("%s\nexpected %q, found %s", spec, want, found)
@@ -137,7 +155,8 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 		uniswap("rpcURL: $(rpc)"): {"uniswapV2", "password", "key, found a folder"},
 	} {
 		expect(t, "error", fmt.Sprint(configtest.New(t, m, spec).CheckFiles()), fmt.Sprintf(
-			"spec.venue.%[2]s.secretRef: expected a file that others cannot read or write, found mode 0644 of %[1]s/%[3]s: run chmod o= on the file\n"+
+			"spec.venue.%[2]s.secretRef: expected a file that others cannot read or write, "+
+				"found mode 0644 of %[1]s/%[3]s: run chmod o= on the file\n"+
 				"spec.venue.%[2]s.secretRef: expected a readable file at %[1]s/%[4]s", dir, want[0], want[1], want[2]))
 	}
 }
@@ -145,7 +164,9 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 // TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart, by taud check and in a pod.
 func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *testing.T) {
 	wallet := map[string]string{
-		"allowed-hosts": "node.example", "allowed-chain": "1", "allowed-router": "0x1111111111111111111111111111111111111111",
+		"allowed-hosts":        "node.example",
+		"allowed-chain":        "1",
+		"allowed-router":       "0x1111111111111111111111111111111111111111",
 		"max-order":            "1000 0x3333333333333333333333333333333333333333",
 		"token-decimals":       "6 0x3333333333333333333333333333333333333333",
 		"allowed-markets":      "0x2222222222222222222222222222222222222222/0x3333333333333333333333333333333333333333",
@@ -172,25 +193,38 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 	}{
 		"kraken, and nothing said": {onKraken, nil, nil},
 		"kraken elsewhere, and nothing said": {kraken("url: 'https://kraken.evil.example'"), nil,
-			[]string{"api-key: expected kraken.evil.example in allowed-hosts", "private-key: expected kraken.evil.example"}},
+			[]string{
+				"api-key: expected kraken.evil.example in allowed-hosts",
+				"private-key: expected kraken.evil.example",
+			}},
 		"kraken elsewhere, as its owner wants": {kraken("url: 'https://kraken.example'"),
 			map[string]string{"allowed-hosts": "kraken.example"}, nil},
-		"binance with an Ed25519 key":        {onBinance, privateKey("PRIVATE KEY"), nil},
-		"binance with an RSA key":            {onBinance, privateKey("RSA PRIVATE KEY"), []string{"found an RSA key, which is not supported"}},
-		"kraken with limits":                 {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-order": "0 USD"}, nil},
-		"kraken with an amount in no market": {onKraken, map[string]string{"max-order": "100 USD"}, []string{"expected ETH/USD in allowed-markets"}},
-		"kraken with an amount of another asset": {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-daily-buys": "100 EUR"},
+		"binance with an Ed25519 key": {onBinance, privateKey("PRIVATE KEY"), nil},
+		"binance with an RSA key": {onBinance, privateKey("RSA PRIVATE KEY"),
+			[]string{"found an RSA key, which is not supported"}},
+		"kraken with limits": {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-order": "0 USD"},
+			nil},
+		"kraken with an amount in no market": {onKraken, map[string]string{"max-order": "100 USD"},
+			[]string{"expected ETH/USD in allowed-markets"}},
+		"kraken with an amount of another asset": {onKraken, map[string]string{
+			"allowed-markets": "ETH/USD",
+			"max-daily-buys":  "100 EUR",
+		},
 			[]string{"expected an amount of USD in max-daily-buys"}},
-		"kraken with a wallet's limit":      {onKraken, map[string]string{"allowed-chain": "1"}, []string{"this venue cannot enforce it"}},
-		"a wallet without markets":          {onUniswap, without("allowed-markets"), []string{"in allowed-markets next to it, found no such file"}},
+		"kraken with a wallet's limit": {onKraken, map[string]string{"allowed-chain": "1"},
+			[]string{"this venue cannot enforce it"}},
+		"a wallet without markets": {onUniswap, without("allowed-markets"),
+			[]string{"in allowed-markets next to it, found no such file"}},
 		"a wallet as its owner wants":       {onUniswap, wallet, nil},
 		"a wallet of which nothing is said": {onUniswap, nil, []string{"expected node.example in allowed-hosts"}},
 		"a wallet with another node": {strings.Replace(onUniswap, "node.example", "evil.example", 1), wallet,
 			[]string{"expected evil.example in allowed-hosts"}},
 		"a wallet on another chain": {uniswap("chainID: 5"), wallet,
 			[]string{"expected 5 in allowed-chain"}},
-		"a wallet without a most for an order": {onUniswap, without("max-order"), []string{"in max-order next to it, found no such file"}},
-		"a wallet without decimals":            {onUniswap, without("token-decimals"), []string{"token-decimals: expected the quote token's decimals"}},
+		"a wallet without a most for an order": {onUniswap, without("max-order"),
+			[]string{"in max-order next to it, found no such file"}},
+		"a wallet without decimals": {onUniswap, without("token-decimals"),
+			[]string{"token-decimals: expected the quote token's decimals"}},
 		"a wallet that burns elsewhere": {burn("0x6666666666666666666666666666666666666666"), wallet,
 			[]string{"expected 0x6666666666666666666666666666666666666666 in allowed-burn-address"}},
 		"a wallet that burns nothing, and may not": {onUniswap, without("allowed-burn-address"), nil},

@@ -16,10 +16,19 @@ const uniswapRouter = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D"
 
 func newUniswapV2(u *v1alpha1.UniswapV2Venue, m *Machine) *UniswapV2Venue {
 	return &UniswapV2Venue{
-		Secret: m.secret(u.SecretRef), RPCURL: string(u.RPCURL), ChainID: u.ChainID,
-		Router: string(cmp.Or(u.Router, uniswapRouter)), Base: string(u.Base), Quote: string(u.Quote), Account: string(u.Account),
-		Confirmations: int64(u.Confirmations), GasMarginBps: optional(u.GasMarginBps), MaxGasPriceGwei: int64(u.MaxGasPriceGwei),
-		NativePrice: amount(u.NativePrice), BurnAddress: string(u.BurnAddress), BuysFile: m.buysFile(),
+		Secret:          m.secret(u.SecretRef),
+		RPCURL:          string(u.RPCURL),
+		ChainID:         u.ChainID,
+		Router:          string(cmp.Or(u.Router, uniswapRouter)),
+		Base:            string(u.Base),
+		Quote:           string(u.Quote),
+		Account:         string(u.Account),
+		Confirmations:   int64(u.Confirmations),
+		GasMarginBps:    optional(u.GasMarginBps),
+		MaxGasPriceGwei: int64(u.MaxGasPriceGwei),
+		NativePrice:     amount(u.NativePrice),
+		BurnAddress:     string(u.BurnAddress),
+		BuysFile:        m.buysFile(),
 	}
 }
 
@@ -57,9 +66,15 @@ func (u *UniswapV2Venue) market() string {
 
 func (u *UniswapV2Venue) credentials(p *core.Params) []Credential {
 	const key = "spec.venue.uniswapV2.secretRef"
+	// It leaves no process.
 	return append(inserted(key, u.Secret, u.RPCURL, nil),
-		Credential{Key: key, File: u.KeyFile(), Check: func() error { return u.checkKey(p.BurnShareBps > 0) }, CheckExit: u.checkSwap},
-		Credential{Key: key, File: u.PasswordFile(), Optional: true, Check: func() error { return nil }}) // it leaves no process
+		Credential{
+			Key:       key,
+			File:      u.KeyFile(),
+			Check:     func() error { return u.checkKey(p.BurnShareBps > 0) },
+			CheckExit: u.checkSwap,
+		},
+		Credential{Key: key, File: u.PasswordFile(), Optional: true, Check: func() error { return nil }})
 }
 
 // KeyFile returns the file with the account's private key in hex, or with an encrypted keystore.

@@ -12,7 +12,15 @@ import (
 // allowed returns a buy that no check denies, exactly at the limit of an account that holds
 // nothing.
 func allowed() buyCheck {
-	return buyCheck{Fresh: true, CooldownOK: true, RiskOK: true, Affordable: true, LeaseSafe: true, Quantity: 10, MaxPosition: 10}
+	return buyCheck{
+		Fresh:       true,
+		CooldownOK:  true,
+		RiskOK:      true,
+		Affordable:  true,
+		LeaseSafe:   true,
+		Quantity:    10,
+		MaxPosition: 10,
+	}
 }
 
 func TestABuyThatPassesEveryCheckIsAllowed(t *testing.T) {
@@ -100,7 +108,8 @@ func TestOnlyTheLeaseOrAnOrderOfOursBlocksASell(t *testing.T) {
 			Lease:       rapid.SampledFrom([]LeaseState{LeaseHeld, LeaseMarginThin, LeaseLost}).Draw(t, "lease"),
 			Reconciling: rapid.SampledFrom([]string{"", "exit"}).Draw(t, "reconciling"),
 			Account: Account{
-				Base: fixed.Value(rapid.Int64Range(-5, 20).Draw(t, "balance")), Err: rapid.SampledFrom([]string{"", "timeout"}).Draw(t, "error"),
+				Base:         fixed.Value(rapid.Int64Range(-5, 20).Draw(t, "balance")),
+				Err:          rapid.SampledFrom([]string{"", "timeout"}).Draw(t, "error"),
 				MarketStatus: rapid.SampledFrom([]string{"", Delisted}).Draw(t, "status"),
 			},
 		}

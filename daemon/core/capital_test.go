@@ -89,7 +89,8 @@ func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
 		risk := w.tick(w.observe("96")).Facts.Risk
 		pnl := w.pnl()
 		if pnl.Today != -20*one || pnl.Total != -20*one || w.state.Peak != c.capital*one || risk.OK == c.breached {
-			t.Fatalf("capital %d: expected a loss of 20 and breached = %t, found %+v, peak %s, %+v", c.capital, c.breached, pnl, w.state.Peak, risk)
+			t.Fatalf("capital %d: expected a loss of 20 and breached = %t, found %+v, peak %s, %+v",
+				c.capital, c.breached, pnl, w.state.Peak, risk)
 		}
 	}
 }
@@ -160,28 +161,35 @@ func TestTheSizeOfABuy(t *testing.T) {
 		account core.Account
 		want    string
 	}{
-		"a quantity":          {edit: fixedQty, want: "a buy of 5 at"},
-		"scaled and rounded":  {fixedQty, one / 3, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 1.66 at"},
-		"a share":             {share(5000), 0, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 4.99 at"},
-		"a scaled share":      {share(5000), one / 2, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 2.49 at"},
-		"a share, less funds": {share(5000), 0, core.Account{Quote: 201 * one, Lot: core.Lot{Step: one}}, "a buy of 2 at"},
+		"a quantity":         {edit: fixedQty, want: "a buy of 5 at"},
+		"scaled and rounded": {fixedQty, one / 3, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 1.66 at"},
+		"a share":            {share(5000), 0, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 4.99 at"},
+		"a scaled share":     {share(5000), one / 2, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 2.49 at"},
+		"a share, less funds": {share(5000), 0, core.Account{Quote: 201 * one, Lot: core.Lot{Step: one}},
+			"a buy of 2 at"},
 		"a capped share": {
 			edit: func(p *core.Params) { share(5000)(p); p.Risk.MaxPositionQty = 3 * one }, want: "a buy of 3 at",
 		},
-		"at the minimums": {fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: one, MinNotional: 100 * one}}, "a buy of 1 at"},
+		"at the minimums": {fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: one, MinNotional: 100 * one}},
+			"a buy of 1 at"},
 		"below the step": {
-			fixedQty, cent, core.Account{Lot: core.Lot{Step: one}}, "a buy of 0 is below the venue's minimum order size of 1",
+			fixedQty, cent, core.Account{Lot: core.Lot{Step: one}},
+			"a buy of 0 is below the venue's minimum order size of 1",
 		},
 		"below the minimum size": {
-			fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: 2 * one}}, "a buy of 1 is below the venue's minimum order size of 2",
+			fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: 2 * one}},
+			"a buy of 1 is below the venue's minimum order size of 2",
 		},
 		"below the minimum value": {
-			share(1), 0, core.Account{Lot: core.Lot{MinNotional: 5 * one}}, "is below the venue's minimum order value of 5",
+			share(1), 0, core.Account{Lot: core.Lot{MinNotional: 5 * one}},
+			"is below the venue's minimum order value of 5",
 		},
-		"more than the account": {fixedQty, 0, core.Account{Quote: 500 * one}, "insufficient funds: the balance is 500"},
+		"more than the account": {fixedQty, 0, core.Account{Quote: 500 * one},
+			"insufficient funds: the balance is 500"},
 		"half fits the account": {fixedQty, one / 2, core.Account{Quote: 500 * one}, "a buy of 2.5 at"},
 		"more than the capital": {
-			edit: func(p *core.Params) { p.TradeQty = 10 * one }, want: "insufficient capital: the agent's equity is 1,000",
+			edit: func(p *core.Params) { p.TradeQty = 10 * one },
+			want: "insufficient capital: the agent's equity is 1,000",
 		},
 	} {
 		for _, pushed := range []bool{false, true} {
@@ -194,7 +202,10 @@ func TestTheSizeOfABuy(t *testing.T) {
 			o.Proposal = (&core.Proposal{Want: core.Long, Size: c.size})
 			if pushed {
 				o.Proposal = nil
-				o.Pushed = []core.Proposal{{Want: core.Long, ID: "a", Size: cent}, {Want: core.Long, ID: "b", Size: c.size}}
+				o.Pushed = []core.Proposal{
+					{Want: core.Long, ID: "a", Size: cent},
+					{Want: core.Long, ID: "b", Size: c.size},
+				}
 			}
 			d := w.tick(o)
 			got := explain.Tick(new(core.NewTick(&o, &w.verdicts, &w.state, &d)))
@@ -234,7 +245,11 @@ func TestTheWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
 		p.TradeShareBps = 10_000
 		p.Risk.MaxPositionQty = fixed.Max
 		p.Capital = draw("capital", 100*one, 1_000_000*one)
-		p.Costs = guard.Costs{FeeBpsBuy: int64(draw("fee", 0, 5000)), SlippageBps: int64(draw("slippage", 0, 5000)), Gas: draw("gas", 0, 50*one)}
+		p.Costs = guard.Costs{
+			FeeBpsBuy:   int64(draw("fee", 0, 5000)),
+			SlippageBps: int64(draw("slippage", 0, 5000)),
+			Gas:         draw("gas", 0, 50*one),
+		}
 		price := draw("price", one/100, 100_000*one)
 		s := core.ApplyBoot(core.State{}, &core.Boot{Params: p})
 		o := (&world{quote: p.Capital}).observe(price.String())
@@ -242,7 +257,8 @@ func TestTheWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
 		cost, _ := guard.BuyCost(p.Costs, f.BuyQty, price)
 		more, _ := guard.BuyCost(p.Costs, f.BuyQty+1, price)
 		if !f.Affordable || cost > p.Capital || more <= p.Capital {
-			t.Fatalf("expected the largest affordable buy, found %s for %s, affordable %t", f.BuyQty, cost, f.Affordable)
+			t.Fatalf("expected the largest affordable buy, found %s for %s, affordable %t",
+				f.BuyQty, cost, f.Affordable)
 		}
 	})
 }

@@ -19,10 +19,21 @@ func TestOneReadingBeginsAnExitOnlyWithTwoWitnesses(t *testing.T) {
 		atOnce, later bool
 	}{
 		{name: "all fall", sources: []string{"96", "96", "96"}, bid: "96", atOnce: true, later: true},
-		{name: "a majority and the venue fall", sources: []string{"94", "96", "100"}, bid: "94", atOnce: true, later: true},
+		{
+			name:    "a majority and the venue fall",
+			sources: []string{"94", "96", "100"},
+			bid:     "94",
+			atOnce:  true,
+			later:   true,
+		},
 		{name: "all reach the target", sources: []string{"106", "106", "106"}, bid: "106", atOnce: true, later: true},
 		{name: "only the venue falls", sources: []string{"96", "100", "100"}, bid: "96", later: true},
-		{name: "a minority and the venue fall", sources: []string{"96", "96", "100", "100", "100"}, bid: "96", later: true},
+		{
+			name:    "a minority and the venue fall",
+			sources: []string{"96", "96", "100", "100", "100"},
+			bid:     "96",
+			later:   true,
+		},
 		{name: "only the market falls", sources: []string{"96", "96", "96"}, bid: "100", later: true},
 		{name: "there is no bid", sources: []string{"96", "96", "96"}, bid: "0", later: true},
 		{name: "there is no market", sources: []string{"0", "0", "0"}, bid: "96", later: true},
@@ -30,7 +41,12 @@ func TestOneReadingBeginsAnExitOnlyWithTwoWitnesses(t *testing.T) {
 		{name: "the venue pulls down the median of two", sources: []string{"96.8", "97.1"}, bid: "96.8", later: true},
 		{name: "the bid is below the floor", sources: []string{"96", "96", "96"}, bid: "13", later: true},
 		{name: "the venue is a pool", sources: []string{"96", "96", "96"}, bid: "96", pool: true, later: true},
-		{name: "the market is at the target, the venue at the stop", sources: []string{"106", "106", "106"}, bid: "96", later: true},
+		{
+			name:    "the market is at the target, the venue at the stop",
+			sources: []string{"106", "106", "106"},
+			bid:     "96",
+			later:   true,
+		},
 		{name: "nothing falls", sources: []string{"100", "100", "100"}, bid: "100"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -51,7 +67,8 @@ func TestOneReadingBeginsAnExitOnlyWithTwoWitnesses(t *testing.T) {
 			o.Reading.MS += core.ConfirmMS
 			_, later := core.Execute(&p, w.state, &o)
 			if atOnce.Began != c.atOnce || later.Began != c.later {
-				t.Errorf("want an exit at once: %t, and after 1 s: %t; got %t and %t", c.atOnce, c.later, atOnce.Began, later.Began)
+				t.Errorf("want an exit at once: %t, and after 1 s: %t; got %t and %t",
+					c.atOnce, c.later, atOnce.Began, later.Began)
 			}
 		})
 	}

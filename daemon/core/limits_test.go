@@ -52,16 +52,24 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 		reason reason.Code
 		edit   func(*core.Params, *core.Observation)
 	}{
-		"stop loss":     {"96", reason.StopLoss, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.LossBps = 300 }},
-		"trailing stop": {"96", reason.TrailingStop, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
-		"take profit":   {"104", reason.TakeProfit, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
-		"daily loss":    {"80", reason.MaxDailyLoss, func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
-		"drawdown":      {"80", reason.FailureEcho, func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
-		"holding time":  {"100", reason.MaxHoldingTime, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
-		"position size": {"100", reason.MaxPositionSize, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
-		"stale prices":  {"", reason.StalePrices, func(*core.Params, *core.Observation) {}},
-		"an anomaly":    {"100", reason.FailureEcho, func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.ReplayAlert}} }},
-		"flatten":       {"100", reason.Flatten, func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
+		"stop loss": {"96", reason.StopLoss,
+			func(p *core.Params, _ *core.Observation) { p.Risk.Stops.LossBps = 300 }},
+		"trailing stop": {"96", reason.TrailingStop,
+			func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
+		"take profit": {"104", reason.TakeProfit,
+			func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
+		"daily loss": {"80", reason.MaxDailyLoss,
+			func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
+		"drawdown": {"80", reason.FailureEcho,
+			func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
+		"holding time": {"100", reason.MaxHoldingTime,
+			func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
+		"position size": {"100", reason.MaxPositionSize,
+			func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
+		"stale prices": {"", reason.StalePrices, func(*core.Params, *core.Observation) {}},
+		"an anomaly": {"100", reason.FailureEcho,
+			func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.ReplayAlert}} }},
+		"flatten": {"100", reason.Flatten, func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newEditedWorld(t, ownStrategy(), edits)
@@ -73,14 +81,20 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 			if w.verdicts.Err != "" || w.verdicts.Out.Sell {
 				t.Fatalf("expected the edited kernel to hold on, found %+v", w.verdicts)
 			}
-			orderly := slices.Contains([]reason.Code{reason.TakeProfit, reason.MaxHoldingTime, reason.Flatten}, c.reason)
+			orderly := slices.Contains([]reason.Code{reason.TakeProfit, reason.MaxHoldingTime, reason.Flatten},
+				c.reason)
 			wantAction(t, d, core.Sell, !orderly, c.reason)
 			if d.Action.Qty != one {
 				t.Errorf("expected the whole position to be sold, found %s", d.Action.Qty)
 			}
-			want := core.Anomaly{Code: core.InvariantBroken, Reason: reason.ExitIgnored, Args: core.Args{Exit: c.reason}}
+			want := core.Anomaly{
+				Code:   core.InvariantBroken,
+				Reason: reason.ExitIgnored,
+				Args:   core.Args{Exit: c.reason},
+			}
 			if !slices.Contains(d.Anomalies, want) || !w.state.Quarantine.Manual {
-				t.Errorf("expected %+v and a manual quarantine, found %+v and %+v", want, d.Anomalies, w.state.Quarantine)
+				t.Errorf("expected %+v and a manual quarantine, found %+v and %+v",
+					want, d.Anomalies, w.state.Quarantine)
 			}
 		})
 	}
@@ -116,7 +130,8 @@ func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
 			gap(w)
 			tick := w.long("89")
 			if tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
-				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, explain.Tick(&tick))
+				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s",
+					tick.Facts.Risk, explain.Tick(&tick))
 			}
 		})
 	}

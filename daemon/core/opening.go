@@ -28,7 +28,14 @@ type Opening struct {
 // Opening returns the books to report at the time ms, under the boot record b.
 func (s *State) Opening(b *Boot, ms int64) *Opening {
 	o := &Opening{
-		MS: ms, Market: b.Market, Secret: b.Secret, Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Tick: s.Tick, LastPrice: s.LastPrice,
+		MS:        ms,
+		Market:    b.Market,
+		Secret:    b.Secret,
+		Accounts:  s.accounts(),
+		Open:      s.Open,
+		Fallback:  s.Fallback,
+		Tick:      s.Tick,
+		LastPrice: s.LastPrice,
 	}
 	o.Halted = "" // applying an Opening sets its own reason for the halt
 	return o
@@ -37,7 +44,14 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 // apply returns a state that starts from these books and is halted for the reason halt. It keeps
 // only the policy and the digests of the configuration and specs from before.
 func (o *Opening) apply(before *State, halt string) State {
-	books := Books{Accounts: o.Accounts, Open: o.Open, Fallback: o.Fallback, Policy: before.Policy, Tick: o.Tick, LastPrice: o.LastPrice}
+	books := Books{
+		Accounts:  o.Accounts,
+		Open:      o.Open,
+		Fallback:  o.Fallback,
+		Policy:    before.Policy,
+		Tick:      o.Tick,
+		LastPrice: o.LastPrice,
+	}
 	s := books.State()
 	s.Config = before.Config
 	s.Specs = before.Specs

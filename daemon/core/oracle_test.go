@@ -35,7 +35,8 @@ func TestTheMoveLimit(t *testing.T) {
 				d := w.tick(w.observe(strings.TrimPrefix(price, "-")))
 				blocked := codes(d.Facts.Warnings) == "PriceMove " && d.Facts.Risk.NoEntry == reason.Warning
 				if blocked != (c.blocked[i] == '1') || !d.Healthy {
-					t.Fatalf("tick %d: expected blocked=%c and no anomaly, found %v and %v", i+1, c.blocked[i], d.Facts.Warnings, d.Anomalies)
+					t.Fatalf("tick %d: expected blocked=%c and no anomaly, found %v and %v",
+						i+1, c.blocked[i], d.Facts.Warnings, d.Anomalies)
 				}
 			}
 		})
@@ -71,7 +72,8 @@ func TestTheClockSkewGate(t *testing.T) {
 		{"nobody states a clock", 2000, none, none, none, "", true},
 		{"all agree", 2000, 500, -500, 1500, "", true},
 		{"one source of three does not: it is out of the quorum, which the rest still is", 2000, 9000, 0, 0, "", true},
-		{"no source does: our clock is wrong, and no price of theirs is fresh", 2000, 9000, none, 9000, "ClockSkew ", false},
+		{"no source does: our clock is wrong, and no price of theirs is fresh", 2000, 9000, none, 9000,
+			"ClockSkew ", false},
 		{"the venue's does not", 2000, 0, 9000, 0, "ClockSkew ", true},
 		{"the venue's is behind", 2000, 0, -9000, 0, "ClockSkew ", true},
 		{"without a limit nothing is asked", 0, 9000, 9000, 9000, "", true},
@@ -99,7 +101,8 @@ func TestTheClockSkewGate(t *testing.T) {
 			}
 			d := w.tick(o)
 			if codes(d.Facts.Warnings) != c.want || d.Facts.Fresh.OK != c.wantFresh {
-				t.Fatalf("expected %q and fresh=%t, found %v and %+v", c.want, c.wantFresh, d.Facts.Warnings, d.Facts.Fresh)
+				t.Fatalf("expected %q and fresh=%t, found %v and %+v",
+					c.want, c.wantFresh, d.Facts.Warnings, d.Facts.Fresh)
 			}
 			if q := w.state.Quarantine; q.Active {
 				t.Fatalf("expected no quarantine, found %+v", q)

@@ -69,8 +69,8 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 		{"two fills: the entry is their average by quantity", open(core.Buy, "4", "110"),
 			outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0.1"), fill("3", "104", "0.3")),
 			money{"4", "412.4", "103", 7, "587.6", "0", "0"}}, // (100 + 312) / 4
-		{"a partial buy is a smaller position", open(core.Buy, "4", "100"), outcomeOf(core.Buy, core.Partial, "0", fill("1", "100", "0.1")),
-			money{"1", "100.1", "100", 7, "899.9", "0", "0"}},
+		{"a partial buy is a smaller position", open(core.Buy, "4", "100"), outcomeOf(core.Buy, core.Partial, "0",
+			fill("1", "100", "0.1")), money{"1", "100.1", "100", 7, "899.9", "0", "0"}},
 		{"a buy adds to what is held, and the position stays as old as it was", holding(core.Buy, "1", "110"),
 			outcomeOf(core.Buy, core.Filled, "0", fill("1", "110", "1")),
 			money{"5", "513", "102", 2, "889", "0", "0"}}, // (400 + 110) / 5
@@ -88,16 +88,16 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 		{"two fills of a sell do the same, one after the other", holding(core.Sell, "4", "100"),
 			outcomeOf(core.Sell, core.Filled, "0", fill("1", "110", "0.25"), fill("3", "90", "0.75")),
 			money{"0", "0", "0", 0, "1379", "-23", "-23"}}, // 109.75 + 269.25 - 402
-		{"a sell at nothing loses the cost", holding(core.Sell, "4", "0"), outcomeOf(core.Sell, core.Filled, "0", fill("4", "0", "0")),
-			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
+		{"a sell at nothing loses the cost", holding(core.Sell, "4", "0"), outcomeOf(core.Sell, core.Filled, "0",
+			fill("4", "0", "0")), money{"0", "0", "0", 0, "1000", "-402", "-402"}},
 		{"a dust position loses its cost", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Dust, "0"),
 			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
-		{"a sell that is not executed keeps everything", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.NotFound, "0"),
-			money{"4", "402", "100", 2, "1000", "0", "0"}},
-		{"the gas of a sell is a loss of the trade", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Rejected, "0.5"),
-			money{"4", "402", "100", 2, "999.5", "-0.5", "-0.5"}},
-		{"the gas of a burn that was rejected is lost too", open(core.Burn, "1", "0"), outcomeOf(core.Burn, core.Rejected, "0.5"),
-			money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
+		{"a sell that is not executed keeps everything", holding(core.Sell, "4", "100"),
+			outcomeOf(core.Sell, core.NotFound, "0"), money{"4", "402", "100", 2, "1000", "0", "0"}},
+		{"the gas of a sell is a loss of the trade", holding(core.Sell, "4", "100"),
+			outcomeOf(core.Sell, core.Rejected, "0.5"), money{"4", "402", "100", 2, "999.5", "-0.5", "-0.5"}},
+		{"the gas of a burn that was rejected is lost too", open(core.Burn, "1", "0"),
+			outcomeOf(core.Burn, core.Rejected, "0.5"), money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := core.ApplyOutcome(c.state, c.outcome)
@@ -107,8 +107,10 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 			if m := moneyOf(got); m != c.want {
 				t.Fatalf("expected %+v\nfound    %+v", c.want, m)
 			}
-			if got.Open != nil || got.Position.Qty == 0 && got.Exit != "" || got.Position.Qty > 0 && got.Exit != c.state.Exit {
-				t.Fatalf("expected no open intent, and a pending exit to end with the position only, found %+v %q", got.Open, got.Exit)
+			if got.Open != nil || got.Position.Qty == 0 && got.Exit != "" ||
+				got.Position.Qty > 0 && got.Exit != c.state.Exit {
+				t.Fatalf("expected no open intent, and a pending exit to end with the position only, found %+v %q",
+					got.Open, got.Exit)
 			}
 		})
 	}
@@ -134,7 +136,8 @@ func TestABurnIsNoLossButItsGasIs(t *testing.T) {
 	if got.DayStart != (core.DayStart{Equity: val("997"), Last: val("1007")}) {
 		t.Errorf("expected the day's loss to count from 997, and the next day's from 1007, found %+v", got.DayStart)
 	}
-	if got.Cash != val("996.5") || got.Peak != val("997") || got.Burned != val("3") || got.RealizedPnL != val("-0.5") || got.Open != nil {
+	if got.Cash != val("996.5") || got.Peak != val("997") || got.Burned != val("3") || got.RealizedPnL != val("-0.5") ||
+		got.Open != nil {
 		t.Fatalf("%+v", got)
 	}
 }
@@ -167,15 +170,19 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 		want    string
 	}{
 		{"a rejection", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Rejected, "0"), "OrderRejected "},
-		{"an order that the venue never got", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.NotFound, "0"), "OrderRejected "},
-		{"an ambiguity, which a tick raises only if it lasts", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Ambiguous, "0"), ""},
-		{"a buy above its limit", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")),
-			"SlippageExceeded "},
-		{"a buy at its limit is none", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")), ""},
-		{"a sell below its limit", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "99.999999999", "0")),
-			"SlippageExceeded "},
+		{"an order that the venue never got", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.NotFound, "0"),
+			"OrderRejected "},
+		{"an ambiguity, which a tick raises only if it lasts", open(core.Buy, "1", "100"),
+			outcomeOf(core.Buy, core.Ambiguous, "0"), ""},
+		{"a buy above its limit", open(core.Buy, "1", "100"),
+			outcomeOf(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")), "SlippageExceeded "},
+		{"a buy at its limit is none", open(core.Buy, "1", "100"),
+			outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")), ""},
+		{"a sell below its limit", holding(core.Sell, "1", "100"),
+			outcomeOf(core.Sell, core.Filled, "0", fill("1", "99.999999999", "0")), "SlippageExceeded "},
 		{"more than was ordered", open(core.Buy, "1", "100"),
-			outcomeOf(core.Buy, core.Filled, "0", fill("0.6", "100", "0"), fill("0.6", "100", "0")), "SettlementMismatch "},
+			outcomeOf(core.Buy, core.Filled, "0", fill("0.6", "100", "0"), fill("0.6", "100", "0")),
+			"SettlementMismatch "},
 		{"a dust position", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Dust, "0"), ""},
 		{"a cancelled order", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Cancelled, "0"), ""},
 	} {
@@ -209,18 +216,23 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 		{"another client order id", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.ID = "other" }), false},
 		{"another record", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.Intent = 4 }), false},
 		{"another side", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.Side = core.Sell }), false},
-		{"a sell of more than the position", holding(core.Sell, "5", "1"), outcomeOf(core.Sell, core.Filled, "0", fill("4.000000001", "100", "0")),
-			false},
+		{"a sell of more than the position", holding(core.Sell, "5", "1"),
+			outcomeOf(core.Sell, core.Filled, "0", fill("4.000000001", "100", "0")), false},
 		{"the second fill sells more than is left", holding(core.Sell, "4", "1"),
 			outcomeOf(core.Sell, core.Filled, "0", fill("3", "100", "0"), fill("2", "100", "0")), false},
-		{"a fill of nothing", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("0", "100", "0")), false},
-		{"a fill of less than nothing", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("-1", "100", "0")), false},
-		{"a price below zero", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "-1", "0")), false},
-		{"a fee below zero", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "100", "-1")), false},
-		{"a notional that overflows", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: fixed.Max}),
-			true},
+		{"a fill of nothing", open(core.Buy, "1", "100"),
+			outcomeOf(core.Buy, core.Filled, "0", fill("0", "100", "0")), false},
+		{"a fill of less than nothing", holding(core.Sell, "1", "100"),
+			outcomeOf(core.Sell, core.Filled, "0", fill("-1", "100", "0")), false},
+		{"a price below zero", holding(core.Sell, "1", "100"),
+			outcomeOf(core.Sell, core.Filled, "0", fill("1", "-1", "0")), false},
+		{"a fee below zero", holding(core.Sell, "1", "100"),
+			outcomeOf(core.Sell, core.Filled, "0", fill("1", "100", "-1")), false},
+		{"a notional that overflows", open(core.Buy, "1", "100"),
+			outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: fixed.Max}), true},
 		{"fills whose sum overflows", open(core.Buy, "1", "100"),
-			outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: 1}, core.Fill{Qty: fixed.Max, Price: 1}), true},
+			outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: 1},
+				core.Fill{Qty: fixed.Max, Price: 1}), true},
 		{"a cost that overflows", tooRich, outcomeOf(core.Buy, core.Filled, "0", fill("1", "1", "0")), true},
 		{"a burn from cash that overflows", poor, outcomeOf(core.Burn, core.Filled, "0"), true},
 		{"gas that overflows after a fill that did not", open(core.Sell, "1", "1"), nil, true},
@@ -229,8 +241,14 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 			if c.outcome == nil {
 				c.state = holding(core.Sell, "4", "1")
 				c.state.RealizedPnL = fixed.Min + val("100")
-				c.outcome = &core.Outcome{Intent: 5, ID: "id", Side: core.Sell, Result: core.Filled, Fills: []core.Fill{fill("4", "100.5", "0")},
-					Gas: val("101")}
+				c.outcome = &core.Outcome{
+					Intent: 5,
+					ID:     "id",
+					Side:   core.Sell,
+					Result: core.Filled,
+					Fills:  []core.Fill{fill("4", "100.5", "0")},
+					Gas:    val("101"),
+				}
 			}
 			before, err := json.Marshal(c.state)
 			if err != nil {
@@ -261,7 +279,13 @@ func TestBooksBalance(t *testing.T) {
 		for range rapid.IntRange(1, 20).Draw(t, "orders") {
 			side := rapid.SampledFrom([]core.Side{core.Buy, core.Sell}).Draw(t, "side")
 			s.Open = &core.Intent{Action: core.Action{Side: side, Qty: 1 << 40, Limit: fixed.Max}, Seq: 5, ID: "id"}
-			out := core.Outcome{Intent: 5, ID: "id", Side: side, Result: core.Filled, Gas: fixed.Value(rapid.Int64Range(0, 1_000).Draw(t, "gas"))}
+			out := core.Outcome{
+				Intent: 5,
+				ID:     "id",
+				Side:   side,
+				Result: core.Filled,
+				Gas:    fixed.Value(rapid.Int64Range(0, 1_000).Draw(t, "gas")),
+			}
 			left := int64(s.Position.Qty)
 			for range rapid.IntRange(0, 3).Draw(t, "fills") {
 				most := int64(2 * fixed.Scale)
@@ -314,7 +338,13 @@ func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	sell := *w.state.Open
 	cash := w.state.Cash
 	next, err := core.ApplyOutcome(w.state,
-		&core.Outcome{Intent: sell.Seq, ID: sell.ID, Side: core.Sell, Result: core.Filled, Fills: []core.Fill{{Qty: one, Price: val("999100")}}})
+		&core.Outcome{
+			Intent: sell.Seq,
+			ID:     sell.ID,
+			Side:   core.Sell,
+			Result: core.Filled,
+			Fills:  []core.Fill{{Qty: one, Price: val("999100")}},
+		})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -328,7 +358,8 @@ func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 		t.Errorf("expected the lie to be an anomaly, found %+v", next.OutcomeAnomalies)
 	}
 	d := w.tick(w.observe("110"))
-	if d.Action == nil || d.Action.Side != core.Burn || d.Action.Qty > val("2.1") { // a tenth of 121 less the 100 that it cost
+	// A tenth of 121 less the 100 that it cost.
+	if d.Action == nil || d.Action.Side != core.Burn || d.Action.Qty > val("2.1") {
 		t.Errorf("expected a burn of at most a tenth of the bounded profit, found %+v", d.Action)
 	}
 }

@@ -20,7 +20,9 @@ import (
 
 // decides lists the packages through which a price becomes a decision and a record. The solver is
 // among them: it shows users what a decision needs.
-var decides = []string{"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver", "core/rules"}
+var decides = []string{
+	"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver", "core/rules",
+}
 
 // TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a
 // package's variable through a copy of a slice, map or pointer in it. The architecture test checks
@@ -143,7 +145,9 @@ func impurities(t *testing.T, imp types.Importer, path string, files []string, s
 		parsed = append(parsed, f)
 	}
 	c := &checker{info: &types.Info{
-		Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+		Types:      map[ast.Expr]types.TypeAndValue{},
+		Defs:       map[*ast.Ident]types.Object{},
+		Uses:       map[*ast.Ident]types.Object{},
 		Selections: map[*ast.SelectorExpr]*types.Selection{},
 	}}
 	conf := types.Config{Importer: imp}
@@ -285,7 +289,8 @@ func (c *checker) written(e ast.Expr) {
 // compiled imports packages from the go tool's compiled files.
 func compiled(t *testing.T, paths ...string) types.Importer {
 	t.Helper()
-	cmd := exec.Command("go", append([]string{"list", "-deps", "-export", "-f", "{{.ImportPath}} {{.Export}}"}, paths...)...)
+	cmd := exec.Command("go",
+		append([]string{"list", "-deps", "-export", "-f", "{{.ImportPath}} {{.Export}}"}, paths...)...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

@@ -69,8 +69,8 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 	case total == Fill{} && booked.Qty == 0:
 		return Cancelled, nil, nil
 	case total.Qty < max(booked.Qty, 1) || total.Qty > whole:
-		return "", nil, fmt.Errorf("quantity must be above 0, at least the %s already booked, and at most the order's %s, got %s",
-			booked.Qty, whole, total.Qty)
+		return "", nil, fmt.Errorf("quantity must be above 0, at least the %s already booked, "+
+			"and at most the order's %s, got %s", booked.Qty, whole, total.Qty)
 	case order.Side == Burn && total != Fill{Qty: whole}:
 		return "", nil, fmt.Errorf("a burn must have the quantity %s, and a price and fee of 0, got %s at %s, fee %s",
 			whole, total.Qty, total.Price, total.Fee)
@@ -78,19 +78,26 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 		return Filled, nil, nil
 	}
 	if low, high := order.priceRange(); total.Price < low || total.Price > high {
-		return "", nil, fmt.Errorf("price must be %s to %s, by the order's limit and price band, got %s", low, high, total.Price)
+		return "", nil, fmt.Errorf("price must be %s to %s, by the order's limit and price band, got %s",
+			low, high, total.Price)
 	}
 	stated, err := Booked{}.with(order.Side, []Fill{total})
 	if err != nil {
 		return "", nil, fmt.Errorf("quantity times price: %w", err)
 	}
 	if total.Fee < booked.Fee || total.Fee > stated.Notional {
-		return "", nil, fmt.Errorf("fee must be %s to %s in quote units, got %s", booked.Fee, stated.Notional, total.Fee)
+		return "", nil, fmt.Errorf("fee must be %s to %s in quote units, got %s",
+			booked.Fee, stated.Notional, total.Fee)
 	}
-	rest := Fill{Qty: total.Qty - booked.Qty, Price: total.Price, Fee: total.Fee - booked.Fee, BaseFee: total.BaseFee - booked.BaseFee}
+	rest := Fill{
+		Qty:     total.Qty - booked.Qty,
+		Price:   total.Price,
+		Fee:     total.Fee - booked.Fee,
+		BaseFee: total.BaseFee - booked.BaseFee,
+	}
 	if rest.BaseFee < 0 || rest.BaseFee >= max(rest.Qty, 1) {
-		return "", nil, fmt.Errorf("the fee in coins must be at least the %s already booked, and less than the quantity, got %s",
-			booked.BaseFee, total.BaseFee)
+		return "", nil, fmt.Errorf("the fee in coins must be at least the %s already booked, "+
+			"and less than the quantity, got %s", booked.BaseFee, total.BaseFee)
 	}
 	result := Partial
 	if total.Qty == whole {
@@ -137,8 +144,9 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 	shown := min(max(account.Base-s.Foreign.Qty, least), most)
 	// Allow 1 % of the order for a fee in coins that the venue has not reported.
 	if left > shown+account.BaseUnit || left < shown-order.Qty/100 {
-		return fmt.Errorf("the account holds %s, of which %s were not the agent's before the order; expected a statement that leaves "+
-			"a position of %s, found one that leaves %s", account.Base, s.Foreign.Qty, shown, left)
+		return fmt.Errorf("the account holds %s, of which %s were not the agent's before the order; "+
+			"expected a statement that leaves a position of %s, found one that leaves %s",
+			account.Base, s.Foreign.Qty, shown, left)
 	}
 	return nil
 }
@@ -173,8 +181,8 @@ func (r *ResolvedOrder) Contradiction(result Result, fills []Fill) string {
 	if err == nil && found.Qty == stated.Qty && max(diff, -diff) <= stated.Notional/100 {
 		return ""
 	}
-	return fmt.Sprintf("the venue reports that %s %s executed %s for %s, but %s stated %s for %s", r.Action.Side, r.ID, found.Qty,
-		found.Notional, r.By, stated.Qty, stated.Notional)
+	return fmt.Sprintf("the venue reports that %s %s executed %s for %s, but %s stated %s for %s",
+		r.Action.Side, r.ID, found.Qty, found.Notional, r.By, stated.Qty, stated.Notional)
 }
 
 // rememberResolution notes the manual resolution in an outcome of the order, if it has one.

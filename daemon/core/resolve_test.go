@@ -11,9 +11,15 @@ import (
 
 func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 	n := fixed.MustParse
-	buy := core.Intent{Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Reference: n("100"), Best: n("90")}}
-	sell := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("99"), Reference: n("100"), Best: n("110")}}
-	stop := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Reference: n("97"), Trigger: n("97")}}
+	buy := core.Intent{
+		Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Reference: n("100"), Best: n("90")},
+	}
+	sell := core.Intent{
+		Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("99"), Reference: n("100"), Best: n("110")},
+	}
+	stop := core.Intent{
+		Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Reference: n("97"), Trigger: n("97")},
+	}
 	burn := core.Intent{Action: core.Action{Side: core.Burn, Qty: n("2")}}
 	half := buy
 	half.Qty = n("1")
@@ -97,7 +103,9 @@ func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
 	for _, c := range []struct{ qty, notional, gain fixed.Value }{{1, 101, 1}, {1, 98, -2}, {2, 200, 0}, {0, 0, -100}} {
 		w := newWorld(t, ownStrategy())
 		w.state.Resolved = []core.ResolvedOrder{{
-			Resolution: core.Resolution{ID: "id"}, Action: core.Action{Side: core.Sell}, Booked: core.Booked{Qty: one, Notional: 100 * one},
+			Resolution: core.Resolution{ID: "id"},
+			Action:     core.Action{Side: core.Sell},
+			Booked:     core.Booked{Qty: one, Notional: 100 * one},
 		}}
 		o := w.observe("100")
 		o.Verified = "id"
@@ -110,7 +118,8 @@ func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
 
 func TestAWriteOffCancelsTheBurn(t *testing.T) {
 	s := core.State{Position: core.Position{Qty: one, Cost: one}, BurnArmed: true}
-	if s = core.ApplyCommand(s, &core.Command{WriteOff: core.Fill{Qty: one, Price: 2 * one}}); s.Position.Qty != 0 || s.BurnArmed {
+	if s = core.ApplyCommand(s, &core.Command{WriteOff: core.Fill{Qty: one, Price: 2 * one}}); s.Position.Qty != 0 ||
+		s.BurnArmed {
 		t.Errorf("want no position and no burn, got %+v", s)
 	}
 }

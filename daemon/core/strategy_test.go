@@ -37,11 +37,21 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 		held   bool
 		steps  []step
 	}{
-		"a response counts at its own tick only": {steps: []step{{wants(core.Long), "100", core.Long}, {nil, "100", core.Keep}}},
-		"silence is no signal":                   {held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Keep}}},
-		"long silence sells":                     {silent: 2, held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Flat}}},
+		"a response counts at its own tick only": {
+			steps: []step{{wants(core.Long), "100", core.Long}, {nil, "100", core.Keep}},
+		},
+		"silence is no signal": {
+			held:  true,
+			steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Keep}},
+		},
+		"long silence sells": {
+			silent: 2,
+			held:   true,
+			steps:  []step{{silence, "100", core.Keep}, {silence, "100", core.Flat}},
+		},
 		"a response ends silence": {silent: 2, held: true, steps: []step{
-			{silence, "100", core.Keep}, {wants(core.Keep), "100", core.Keep}, {silence, "100", core.Keep}, {silence, "100", core.Flat},
+			{silence, "100", core.Keep}, {wants(core.Keep), "100", core.Keep}, {silence, "100", core.Keep},
+			{silence, "100", core.Flat},
 		}},
 		"the same ID is the same proposal": {steps: []step{{pushed(core.Long, "a"), "100", core.Long},
 			{pushed(core.Long, "a"), "100", core.Keep}}},
@@ -71,7 +81,8 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 				}
 				f := core.Assess(&p, &s, &o)
 				if f.Want != step.want {
-					t.Fatalf("step %d: expected the proposal to count as %q, found %q (%s)", i+1, step.want, f.Want, f.WantWhy)
+					t.Fatalf("step %d: expected the proposal to count as %q, found %q (%s)",
+						i+1, step.want, f.Want, f.WantWhy)
 				}
 				s, _ = core.Decide(&p, s, &o, f, &core.Verdicts{Err: "not asked here"})
 			}
@@ -112,7 +123,9 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 		"a lost Lease":     func(_ *core.Params, o *core.Observation) { o.Lease = core.LeaseLost },
 		"flatten":          func(_ *core.Params, o *core.Observation) { o.Flatten = true },
 		"an unknown order": func(_ *core.Params, o *core.Observation) { o.Reconciling = "exit a" },
-		"an anomaly":       func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} },
+		"an anomaly": func(_ *core.Params, o *core.Observation) {
+			o.Events = []core.Anomaly{{Code: core.DiskLow}}
+		},
 		"a limit of 0 trades": func(p *core.Params, _ *core.Observation) {
 			p.Risk = guard.RiskLimits{MaxPositionTicks: 1, MaxDrawdownBps: 1}
 		},
@@ -243,13 +256,20 @@ func TestWhichOfSeveralPushedProposalsCounts(t *testing.T) {
 		want    core.Want
 		counted string
 	}{
-		"the newest":                 {[]core.Proposal{*pushed(core.Keep, "a"), *pushed(core.Long, "b")}, core.Long, "b"},
-		"a newer keep takes it back": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Keep, "b")}, core.Keep, "b"},
-		"a flat before a long":       {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Long, "b")}, core.Flat, "a"},
-		"a flat before a keep":       {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Keep, "b")}, core.Flat, "a"},
-		"a flat after a long":        {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Flat, "b")}, core.Flat, "b"},
-		"none that was taken up":     {[]core.Proposal{*pushed(core.Long, "old"), *pushed(core.Flat, "older")}, core.Keep, ""},
-		"a new one before an old":    {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Flat, "old")}, core.Long, "a"},
+		"the newest": {[]core.Proposal{*pushed(core.Keep, "a"), *pushed(core.Long, "b")},
+			core.Long, "b"},
+		"a newer keep takes it back": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Keep, "b")},
+			core.Keep, "b"},
+		"a flat before a long": {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Long, "b")},
+			core.Flat, "a"},
+		"a flat before a keep": {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Keep, "b")},
+			core.Flat, "a"},
+		"a flat after a long": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Flat, "b")},
+			core.Flat, "b"},
+		"none that was taken up": {[]core.Proposal{*pushed(core.Long, "old"), *pushed(core.Flat, "older")},
+			core.Keep, ""},
+		"a new one before an old": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Flat, "old")},
+			core.Long, "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, ownStrategy())
@@ -280,7 +300,8 @@ func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 	push()
 	w.settle(core.Filled, one)
 	if d := push(*pushed(core.Keep, "c")); d.Facts.Want != core.Flat || d.Action == nil || d.Action.Side != core.Sell {
-		t.Fatalf("expected the sell that the flat asked for, found the target %s, %+v, denied %q", d.Facts.Want, d.Action, d.Denied)
+		t.Fatalf("expected the sell that the flat asked for, found the target %s, %+v, denied %q",
+			d.Facts.Want, d.Action, d.Denied)
 	}
 	w.settle(core.Filled, one)
 	if push(); w.state.Strategy.Exiting {

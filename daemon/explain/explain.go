@@ -100,8 +100,8 @@ func Ticks(n uint64) string {
 func Amount(decimal string) string { return format(decimal, amount) }
 
 // Proviso is the condition under which a day costs at most its maximum loss.
-const Proviso = "provided that the price at your venue does not fall through your stop by more than emergencySlippageBps " +
-	"before the daemon or the exchange can sell"
+const Proviso = "provided that the price at your venue does not fall through your stop by more than " +
+	"emergencySlippageBps before the daemon or the exchange can sell"
 
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {
@@ -118,8 +118,16 @@ type values struct {
 
 func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
 	return values{
-		obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft,
-		equity: f.Equity, buyQty: f.BuyQty, widestStopBps: f.WidestStopBps, rules: f.Rules,
+		obs:           o,
+		quarantine:    q,
+		stale:         f.Fresh.Reason,
+		risk:          f.Risk.Reason,
+		echoLeft:      f.EchoLeft,
+		cooldownLeft:  f.CooldownLeft,
+		equity:        f.Equity,
+		buyQty:        f.BuyQty,
+		widestStopBps: f.WidestStopBps,
+		rules:         f.Rules,
 	}
 }
 

@@ -25,7 +25,9 @@ func FuzzRecordBody(f *testing.F) {
 	}
 	boot := first[ledger.KindBoot]
 	tick := first[ledger.KindTick]
-	for _, body := range []string{tick, `{}`, `{"obs":{}}`, `{"facts":{}}`, `{"obs":{},"facts":{},"act":{},"fallback":{}}`} {
+	for _, body := range []string{
+		tick, `{}`, `{"obs":{}}`, `{"facts":{}}`, `{"obs":{},"facts":{},"act":{},"fallback":{}}`,
+	} {
 		f.Add(boot, body)
 	}
 	numbers := regexp.MustCompile(`"(\w+)":\d+`)

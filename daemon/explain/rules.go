@@ -16,7 +16,8 @@ func Rule(v *rules.Verdict) string {
 		because = " (" + v.Because + ")"
 	}
 	if v.Blind {
-		return fmt.Sprintf("rule %s blocks buys and sells nothing, because it looks further back than the journal reaches%s", v.Name, because)
+		return fmt.Sprintf("rule %s blocks buys and sells nothing, "+
+			"because it looks further back than the journal reaches%s", v.Name, because)
 	}
 	text := fmt.Sprintf("rule %s fired at %s%s", v.Name, minute(v.Since), because)
 	if v.Until != 0 {

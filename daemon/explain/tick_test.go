@@ -49,8 +49,15 @@ func TestSourceExplainsWhyAPriceIsExcluded(t *testing.T) {
 
 func TestAmountsAreRoundedForDisplay(t *testing.T) {
 	for exact, want := range map[string]string{
-		"0": "0", "100": "100", "100.1": "100.1", "100.803210432": "100.803", "9598.21544": "9,598.22", "999.9999": "1,000",
-		"1234567.891": "1,234,567.89", "-0.000123456": "-0.000123456", "0.123456789": "0.123457",
+		"0":                     "0",
+		"100":                   "100",
+		"100.1":                 "100.1",
+		"100.803210432":         "100.803",
+		"9598.21544":            "9,598.22",
+		"999.9999":              "1,000",
+		"1234567.891":           "1,234,567.89",
+		"-0.000123456":          "-0.000123456",
+		"0.123456789":           "0.123457",
 		"-9223372036.854775807": "-9,223,372,036.85",
 	} {
 		a := core.Anomaly{Code: core.SlippageExceeded, Args: core.Args{Side: core.Buy, Price: fixed.MustParse(exact)}}

@@ -13,11 +13,13 @@ func TestAmountsHaveTheirCurrencyIfItIsKnown(t *testing.T) {
 	none := explain.UnitsOf("")
 	stop := core.Step{Tick: 1, Act: &core.Action{Qty: fixed.One, Trigger: 1920 * fixed.One}}
 	for _, c := range [][2]string{
-		{eth.Money("9598.21544"), "9,598.22 USD"}, {eth.Money("-61.4"), "-61.40 USD"}, {eth.Money("-999.995"), "-1,000 USD"},
+		{eth.Money("9598.21544"), "9,598.22 USD"},
+		{eth.Money("-61.4"), "-61.40 USD"}, {eth.Money("-999.995"), "-1,000 USD"},
 		{eth.Money("0.001234567"), "0.00123457 USD"}, {eth.Money("-9223372036.854775807"), "-9,223,372,036.85 USD"},
 		{eth.PnL("3.1"), "+3.10 USD"}, {eth.PnL("0"), "0 USD"}, {eth.Price("1.234567"), "1.23457 USD"},
 		{eth.Quantity("0.25"), "0.25 ETH"}, {eth.Quantity("unknown"), "unknown"}, {none.Money("5"), "5"},
-		{explain.Share("-11.599", "200"), " (5.8 % of the capital)"}, {explain.Share("0", "200"), ""}, {explain.Share("1", ""), ""},
+		{explain.Share("-11.599", "200"), " (5.8 % of the capital)"},
+		{explain.Share("0", "200"), ""}, {explain.Share("1", ""), ""},
 		{eth.Step(&stop), "after tick 1: ordered an exchange stop for 1 ETH at 1,920 USD"},
 	} {
 		if c[0] != c[1] {

@@ -50,7 +50,8 @@ func TestEveryCodeHasASentence(t *testing.T) {
 	v := values{obs: &core.Observation{Pushed: []core.Proposal{{}}}, quarantine: &core.Quarantine{}}
 	check := func(code string, w wording) {
 		if text := v.fill(w.message); w.message == "" || w.meaning == "" || strings.Contains(text, "{") {
-			t.Errorf("%s: expected a meaning, and a message with known arguments; found %q and %q", code, w.meaning, text)
+			t.Errorf("%s: expected a meaning, and a message with known arguments; found %q and %q",
+				code, w.meaning, text)
 		}
 	}
 	n := 0
@@ -64,7 +65,8 @@ func TestEveryCodeHasASentence(t *testing.T) {
 		check(string(c), anomalies[c])
 	}
 	if n != len(reasons) || len(core.Codes()) != len(anomalies) {
-		t.Errorf("expected the wording of %d reasons and %d anomalies, found %d and %d", n, len(core.Codes()), len(reasons), len(anomalies))
+		t.Errorf("expected the wording of %d reasons and %d anomalies, found %d and %d",
+			n, len(core.Codes()), len(reasons), len(anomalies))
 	}
 }
 

@@ -35,7 +35,9 @@ var roundings = []Rounding{Floor, Ceil, TowardZero, AwayFromZero}
 
 // edgy draws the numbers at which money code breaks more often than chance would.
 func edgy(random *rand.Rand) Value {
-	edges := [...]Value{0, 1, -1, 2, -2, 3, -3, One, -One, One - 1, One + 1, BpsScale, Max, Max - 1, Min, Min + 1, 1 << 32, 1<<32 - 1}
+	edges := [...]Value{
+		0, 1, -1, 2, -2, 3, -3, One, -One, One - 1, One + 1, BpsScale, Max, Max - 1, Min, Min + 1, 1 << 32, 1<<32 - 1,
+	}
 	switch random.IntN(4) {
 	case 0:
 		return edges[random.IntN(len(edges))]
@@ -107,7 +109,12 @@ func TestRoundingIsTheOneThatTheCallNames(t *testing.T) {
 		{"a third", 10, 1, 3, 3, 4, 3, 4},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for r, want := range map[Rounding]Value{Floor: c.floor, Ceil: c.ceil, TowardZero: c.towardZero, AwayFromZero: c.awayFromZero} {
+			for r, want := range map[Rounding]Value{
+				Floor:        c.floor,
+				Ceil:         c.ceil,
+				TowardZero:   c.towardZero,
+				AwayFromZero: c.awayFromZero,
+			} {
 				if got, err := MulDiv(c.a, c.b, c.c, r); err != nil || got != want {
 					t.Errorf("rounding %d: expected %d, found %d, %v", r, want, got, err)
 				}
@@ -131,7 +138,8 @@ func TestOverflowIsAnErrorNeverAWrap(t *testing.T) {
 		{"the largest rounded up", func() (Value, error) { return MulDiv(Max, 3, 2, Ceil) }, ErrOverflow},
 		{"a quotient by a tiny divisor", func() (Value, error) { return Max.Div(1, Floor) }, ErrOverflow},
 		{"a quotient by zero", func() (Value, error) { return One.Div(0, Floor) }, ErrDivideByZero},
-		{"a share in bps beyond the range", func() (Value, error) { return Max.MulBps(BpsScale+1, Floor) }, ErrOverflow},
+		{"a share in bps beyond the range", func() (Value, error) { return Max.MulBps(BpsScale+1, Floor) },
+			ErrOverflow},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if v, err := c.do(); !errors.Is(err, c.want) || v != 0 {

@@ -43,7 +43,8 @@ func TestTextIsReadExactlyOrRefused(t *testing.T) {
 		{"an absurd exponent", "1e99999999999999999999", bad(ErrSyntax), bad(ErrOverflow), bad(ErrOverflow)},
 		{"an absurd negative exponent", "1e-99999999999999999999", bad(ErrSyntax), bad(ErrPrecision), good(0)},
 		{"zero with an absurd exponent", "0.00e99999999999999999999", bad(ErrSyntax), good(0), good(0)},
-		{"zeros and an exponent that cancel", "1" + strings.Repeat("0", 40) + "e-40", bad(ErrSyntax), good(1_000_000_000), good(1_000_000_000)},
+		{"zeros and an exponent that cancel", "1" + strings.Repeat("0", 40) + "e-40", bad(ErrSyntax),
+			good(1_000_000_000), good(1_000_000_000)},
 		{"nothing", "", bad(ErrSyntax), bad(ErrSyntax), bad(ErrSyntax)},
 		{"a minus sign", "-", bad(ErrSyntax), bad(ErrSyntax), bad(ErrSyntax)},
 		{"two minus signs", "--1", bad(ErrSyntax), bad(ErrSyntax), bad(ErrSyntax)},
@@ -68,10 +69,15 @@ func TestTextIsReadExactlyOrRefused(t *testing.T) {
 				name  string
 				parse func(string) (Value, error)
 				want  result
-			}{{"Parse", Parse, c.parse}, {"ParseJSONNumber", ParseJSONNumber, c.jsonNumber}, {"ParseTruncate", ParseTruncate, c.truncate}} {
+			}{
+				{"Parse", Parse, c.parse},
+				{"ParseJSONNumber", ParseJSONNumber, c.jsonNumber},
+				{"ParseTruncate", ParseTruncate, c.truncate},
+			} {
 				got, err := f.parse(c.text)
 				if got != f.want.value || !errors.Is(err, f.want.err) {
-					t.Errorf("%s(%q): expected %d, %v, found %d, %v", f.name, c.text, f.want.value, f.want.err, got, err)
+					t.Errorf("%s(%q): expected %d, %v, found %d, %v",
+						f.name, c.text, f.want.value, f.want.err, got, err)
 				}
 			}
 		})
@@ -87,8 +93,15 @@ func TestAnErrorDoesNotShowTheText(t *testing.T) {
 }
 
 func TestPrintedTextIsTheShortestAndReadsBackAsTheSameValue(t *testing.T) {
-	for text, units := range map[string]Value{"0": 0, "1": One, "-0.5": -One / 2, "0.000000001": 1, "9223372036.854775807": Max,
-		"-9223372036.854775808": Min, "10.01": 10_010_000_000} {
+	for text, units := range map[string]Value{
+		"0":                     0,
+		"1":                     One,
+		"-0.5":                  -One / 2,
+		"0.000000001":           1,
+		"9223372036.854775807":  Max,
+		"-9223372036.854775808": Min,
+		"10.01":                 10_010_000_000,
+	} {
 		if units.String() != text {
 			t.Errorf("expected %s, found %s", text, units)
 		}

@@ -28,7 +28,11 @@ func marked(r *v1alpha1.Report, from int64) error {
 }
 
 func sized(size int64) v1alpha1.Report {
-	return v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: size, Ledger: &v1alpha1.LedgerReport{Origin: "o", Size: size}}
+	return v1alpha1.Report{
+		Phase:  v1alpha1.PhaseRunning,
+		Tick:   size,
+		Ledger: &v1alpha1.LedgerReport{Origin: "o", Size: size},
+	}
 }
 
 // ask is the operator, which says what it has witnessed; 0 takes that back.
@@ -45,7 +49,9 @@ func ask(size int64) func(*coordinationv1.Lease) {
 }
 
 // reporting is a daemon whose ledger grows by one record a second from size on.
-func reporting(t *testing.T, ctx context.Context, cl *cluster, pod string, size int64, attest func(*v1alpha1.Report, int64) error) *Held {
+func reporting(t *testing.T, ctx context.Context, cl *cluster, pod string, size int64, attest func(
+	*v1alpha1.Report, int64,
+) error) *Held {
 	t.Helper()
 	o := options(&link{cluster: cl}, pod)
 	o.Attest = attest
@@ -116,7 +122,8 @@ func TestAReportIsProvenFromWhatTheOperatorAsksFor(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		got := sentReports(t, cl)
 		if len(got) != before+1 || got[before][1] != 3 {
-			t.Fatalf("%v after the question: expected one more report, from 3, found %v", time.Since(asked), got[before:])
+			t.Fatalf("%v after the question: expected one more report, from 3, found %v",
+				time.Since(asked), got[before:])
 		}
 		time.Sleep(30 * time.Second) // it asks until it has seen the answer
 		for _, pair := range sentReports(t, cl)[before:] {
@@ -167,7 +174,8 @@ func TestAnAnswerNeverMissesItsQuestion(t *testing.T) {
 				continue
 			}
 			if answers++; r.Proof.From != w.Size &&
-				p.lease.Annotations[v1alpha1.AnnotationReport] != cl.puts[0].lease.Annotations[v1alpha1.AnnotationReport] {
+				p.lease.Annotations[v1alpha1.AnnotationReport] !=
+					cl.puts[0].lease.Annotations[v1alpha1.AnnotationReport] {
 				t.Errorf("asked for %d, answered from %d", w.Size, r.Proof.From)
 			}
 		}
@@ -235,18 +243,40 @@ func longest() v1alpha1.Report {
 	origin := "taudaemon.io/ledger/" + hash
 	amount := "-123456789.123456789"
 	r := v1alpha1.Report{
-		Version: 1, PodUID: "01234567-89ab-cdef-0123-456789abcdef", BootID: "0123456789abcdef", Epoch: 1<<31 - 1, UnixMilli: 1<<53 - 1,
-		Phase: v1alpha1.PhaseHalted, Reason: "LedgerUnreadable", ConfigDigest: "sha256:" + hash, SpecDigest: "sha256:" + hash,
-		Engine: "tau+embedded 0.7.0-alpha (Release build) 2b4f1c9",
-		Tick:   1 << 40, Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q1099511627776", Reason: "EngineDisagreement",
+		Version:      1,
+		PodUID:       "01234567-89ab-cdef-0123-456789abcdef",
+		BootID:       "0123456789abcdef",
+		Epoch:        1<<31 - 1,
+		UnixMilli:    1<<53 - 1,
+		Phase:        v1alpha1.PhaseHalted,
+		Reason:       "LedgerUnreadable",
+		ConfigDigest: "sha256:" + hash,
+		SpecDigest:   "sha256:" + hash,
+		Engine:       "tau+embedded 0.7.0-alpha (Release build) 2b4f1c9",
+		Tick:         1 << 40,
+		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q1099511627776", Reason: "EngineDisagreement",
 			SinceTick: 1 << 40,
 			Release:   v1alpha1.ReleaseManual, CleanTicks: 100000},
-		Position:   v1alpha1.PositionReport{Quantity: amount, Cost: amount, EntryTick: 1 << 40, RealizedPnL: amount, Burned: amount, ExitPending: true},
-		OpenIntent: true, Draining: true, Verb: v1alpha1.VerbReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
+		Position: v1alpha1.PositionReport{
+			Quantity:    amount,
+			Cost:        amount,
+			EntryTick:   1 << 40,
+			RealizedPnL: amount,
+			Burned:      amount,
+			ExitPending: true,
+		},
+		OpenIntent: true,
+		Draining:   true,
+		Verb:       v1alpha1.VerbReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
 		Ledger: &v1alpha1.LedgerReport{
-			Origin: origin, Size: 1 << 40, Head: hash, ShortHead: hash[:12], Root: hash,
+			Origin:    origin,
+			Size:      1 << 40,
+			Head:      hash,
+			ShortHead: hash[:12],
+			Root:      hash,
 			Key:       origin + "+01234567+" + base64.StdEncoding.EncodeToString(make([]byte, 33)),
-			Signature: base64.StdEncoding.EncodeToString(make([]byte, 68)), Rotation: base64.StdEncoding.EncodeToString(make([]byte, 68)),
+			Signature: base64.StdEncoding.EncodeToString(make([]byte, 68)),
+			Rotation:  base64.StdEncoding.EncodeToString(make([]byte, 68)),
 		},
 		Proof: &v1alpha1.ConsistencyProof{From: 1<<40 - 1},
 	}
@@ -262,8 +292,8 @@ func TestTheLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("a report of a ledger of 2^40 records with %d hashes of proof has %d of %d bytes", len(r.Proof.Hashes), len(bare),
-		v1alpha1.MaxReportBytes)
+	t.Logf("a report of a ledger of 2^40 records with %d hashes of proof has %d of %d bytes",
+		len(r.Proof.Hashes), len(bare), v1alpha1.MaxReportBytes)
 	r.Message = strings.Repeat("m", 10000)
 	s, err := encode(r)
 	if err != nil {
@@ -299,12 +329,17 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		if err == nil {
 			err = json.Unmarshal([]byte(s), &got)
 		}
-		if err != nil || len(s) > v1alpha1.MaxReportBytes || got.Proof == nil || (got.Books != "") != c.kept || got.Decision != c.decision {
-			t.Errorf("%d hashes and %d bytes of books: want the proof, books %t and a decision of %d bytes, got %v and %s",
-				c.hashes, c.books, c.kept, len(c.decision), err, s)
+		if err != nil || len(s) > v1alpha1.MaxReportBytes || got.Proof == nil || (got.Books != "") != c.kept ||
+			got.Decision != c.decision {
+			t.Errorf("%d hashes and %d bytes of books: want the proof, books %t and a decision of %d bytes, "+
+				"got %v and %s", c.hashes, c.books, c.kept, len(c.decision), err, s)
 		}
-		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
-		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
+		r.Blocks = slices.Repeat([]v1alpha1.Block{
+			{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long},
+		}, 6)
+		r.Sales = slices.Repeat([]v1alpha1.Sale{
+			{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"},
+		}, 5)
 		r.Books = r.Books[64:] // the room of one code
 		s, err = encode(r)
 		got = v1alpha1.Report{}
@@ -312,7 +347,8 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 			err = json.Unmarshal([]byte(s), &got)
 		}
 		if err != nil || got.Proof == nil || (got.Books != "") != c.kept || got.Blocked().Code == "" {
-			t.Errorf("%d hashes: want the same proof and books next to the first block, got %v and %s", c.hashes, err, s)
+			t.Errorf("%d hashes: want the same proof and books next to the first block, got %v and %s",
+				c.hashes, err, s)
 		}
 	}
 }
@@ -320,7 +356,8 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 func TestWhereAProofDoesNotFitItIsLeftOutWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := longest()
-		in.Proof.Hashes = slices.Repeat(in.Proof.Hashes, rapid.IntRange(1, 3).Draw(t, "proof"))[:rapid.IntRange(0, 41).Draw(t, "hashes")]
+		in.Proof.Hashes = slices.Repeat(in.Proof.Hashes,
+			rapid.IntRange(1, 3).Draw(t, "proof"))[:rapid.IntRange(0, 41).Draw(t, "hashes")]
 		in.Message = strings.Repeat(rapid.StringN(1, 20, -1).Draw(t, "part"), rapid.IntRange(0, 200).Draw(t, "times"))
 		in.Quarantine.Reason = strings.Repeat("r", rapid.IntRange(0, 1500).Draw(t, "reason"))
 		s, err := encode(in)

@@ -57,32 +57,41 @@ func TestClassify(t *testing.T) {
 		after time.Duration
 	}{
 		{"a released lease is taken at once", lease("", 6, 30, mark, "6"), process(nil), seen, leaseReleased, 0},
-		{"the first lease of a paper resource is taken at once", lease("", 0, 30, mark, "0"), process(nil), seen, leaseReleased, 0},
-		{"a released lease above 32 bits is taken at once", lease("", math.MaxInt32, 30, epoch, "5000000000", mark, "5000000000"), process(nil),
-			seen, leaseReleased, 0},
+		{"the first lease of a paper resource is taken at once", lease("", 0, 30, mark, "0"), process(nil), seen,
+			leaseReleased, 0},
+		{"a released lease above 32 bits is taken at once", lease("", math.MaxInt32, 30, epoch, "5000000000",
+			mark, "5000000000"), process(nil), seen, leaseReleased, 0},
 		{"a recreated lease is waited for", lease("", 6, 0), process(nil), seen, leaseContested, wait},
-		{"a manually emptied lease is waited for", lease("", 6, 30, epoch, "6"), process(nil), seen, leaseContested, wait},
+		{"a manually emptied lease is waited for", lease("", 6, 30, epoch, "6"), process(nil), seen,
+			leaseContested, wait},
 		{"a mark of an earlier epoch is none", lease("", 6, 30, mark, "5"), process(nil), seen, leaseContested, wait},
-		{"a mark is ignored if there is a holder", lease("other/b", 6, 30, mark, "6"), process(nil), seen, leaseContested, wait},
+		{"a mark is ignored if there is a holder", lease("other/b", 6, 30, mark, "6"), process(nil), seen,
+			leaseContested, wait},
 		{"a mark that is no number is none", lease("", 0, 30, mark, "yes"), process(nil), seen, leaseContested, wait},
 		{"an old released copy is waited for if the ledger knows a later epoch", lease("", 6, 30, mark, "6"),
 			process(func(me *self) { me.ledgerEpoch = 7 }), seen, leaseContested, wait},
 
-		{"an earlier boot of this pod is dead if this one has the ledger's lock", lease("pod/boot1", 6, 30), process(nil), seen, leaseInherited,
-			0},
+		{"an earlier boot of this pod is dead if this one has the ledger's lock", lease("pod/boot1", 6, 30),
+			process(nil), seen, leaseInherited, 0},
 		{"an earlier boot of this pod is waited for without the ledger's lock", lease("pod/boot1", 6, 30),
 			process(func(me *self) { me.ledgerLocked = false }), seen, leaseContested, wait},
-		{"a pod whose UID begins like ours is another pod", lease("pod2/boot1", 6, 30), process(nil), seen, leaseContested, wait},
+		{"a pod whose UID begins like ours is another pod", lease("pod2/boot1", 6, 30), process(nil), seen,
+			leaseContested, wait},
 		{"this process took it, and the answer was lost", lease("pod/boot2", 6, 30), process(nil), seen, leaseMine, 0},
 
-		{"the wait counts from the sighting on", lease("other/b", 6, 30), process(nil), seen + 10*time.Second, leaseContested,
-			wait - 10*time.Second},
-		{"a lease is not taken a moment too early", lease("other/b", 6, 30), process(nil), seen + wait - 1, leaseContested, 1},
+		{"the wait counts from the sighting on", lease("other/b", 6, 30), process(nil), seen + 10*time.Second,
+			leaseContested, wait - 10*time.Second},
+		{"a lease is not taken a moment too early", lease("other/b", 6, 30), process(nil), seen + wait - 1,
+			leaseContested, 1},
 		{"a lease is taken after the wait", lease("other/b", 6, 30), process(nil), seen + wait, leaseSilent, 0},
-		{"a longer duration on the lease counts", lease("other/b", 6, 60), process(nil), seen, leaseContested, 68 * time.Second},
-		{"a duration of a day counts as ten minutes", lease("other/b", 6, 86400), process(nil), seen, leaseContested, 662 * time.Second},
-		{"a duration of a second does not shorten the wait", lease("other/b", 6, 1), process(nil), seen, leaseContested, wait},
-		{"a negative duration does not shorten the wait", lease("other/b", 6, -5), process(nil), seen, leaseContested, wait},
+		{"a longer duration on the lease counts", lease("other/b", 6, 60), process(nil), seen, leaseContested,
+			68 * time.Second},
+		{"a duration of a day counts as ten minutes", lease("other/b", 6, 86400), process(nil), seen, leaseContested,
+			662 * time.Second},
+		{"a duration of a second does not shorten the wait", lease("other/b", 6, 1), process(nil), seen,
+			leaseContested, wait},
+		{"a negative duration does not shorten the wait", lease("other/b", 6, -5), process(nil), seen,
+			leaseContested, wait},
 		{"a longer duration in the ledger counts", lease("other/b", 6, 1),
 			process(func(me *self) { me.otherDuration = 100 * time.Second }), seen, leaseContested, 112 * time.Second},
 
@@ -92,14 +101,16 @@ func TestClassify(t *testing.T) {
 		{"the holder renews its lease", lease("pod/boot2", 7, 30), holding, seen, leaseHeld, 0},
 		{"the holder renews a lease that names another", lease("other/b", 7, 30), holding, seen, leaseHeld, 0},
 		{"the holder renews a manually emptied lease", lease("", 7, 30), holding, seen, leaseHeld, 0},
-		{"the holder renews a lease of another epoch", lease("pod/boot2", math.MaxInt32, 30), holding, seen, leaseHeld, 0},
+		{"the holder renews a lease of another epoch", lease("pod/boot2", math.MaxInt32, 30), holding,
+			seen, leaseHeld, 0},
 		{"a daemon that only reports renews its lease", lease("pod/boot2", 7, 30), reporting, seen, leaseHeld, 0},
 		{"a daemon that only reports gives way", lease("other/b", 7, 30), reporting, seen, leasePreempted, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := classify(c.lease, c.me, seen, c.now)
 			if got.outcome != c.want || got.after != c.after {
-				t.Errorf("expected outcome %d after %v, found %d after %v (%s)", c.want, c.after, got.outcome, got.after, got.why)
+				t.Errorf("expected outcome %d after %v, found %d after %v (%s)",
+					c.want, c.after, got.outcome, got.after, got.why)
 			}
 			says := got.why != ""
 			if says != (c.want == leaseContested || c.want == leaseOrphaned || c.want == leasePreempted) {
@@ -124,7 +135,8 @@ func TestNextEpoch(t *testing.T) {
 		{"above the transitions, if the annotation was edited", new(int32(41)), "3", 3, 42},
 		{"above what the transitions can hold", new(int32(math.MaxInt32)), "", 0, math.MaxInt32 + 1},
 		{"in 64 bits", new(int32(math.MaxInt32)), "5000000000", 0, 5_000_000_001},
-		{"an annotation that no daemon wrote does not count", new(int32(7)), strconv.FormatInt(math.MaxInt64, 10), 0, 8},
+		{"an annotation that no daemon wrote does not count", new(int32(7)),
+			strconv.FormatInt(math.MaxInt64, 10), 0, 8},
 		{"a negative annotation does not count", new(int32(7)), "-9", 0, 8},
 		{"an annotation that is no number does not count", new(int32(7)), "nine", 0, 8},
 	} {

@@ -66,7 +66,10 @@ func serve(t *testing.T, c *cluster, token func() string) *rest.Config {
 			case <-r.Context().Done():
 				return
 			case e := <-watcher.ResultChan():
-				_ = json.NewEncoder(w).Encode(map[string]any{"type": e.Type, "object": typed(e.Object.(*coordinationv1.Lease))})
+				_ = json.NewEncoder(w).Encode(map[string]any{
+					"type":   e.Type,
+					"object": typed(e.Object.(*coordinationv1.Lease)),
+				})
 				w.(http.Flusher).Flush()
 			}
 		}
@@ -187,8 +190,10 @@ func TestFromEnvFailsClosed(t *testing.T) {
 	}{
 		{"nothing set is no daemon's pod", nil, ""},
 		{"a namespace alone is no daemon's pod", map[string]string{EnvNamespace: "trading"}, ""},
-		{"a pod without its Lease's name", map[string]string{EnvNamespace: "trading", EnvPodUID: "u"}, "LEASE_NAME must be set"},
-		{"a Lease without the pod's UID", map[string]string{EnvNamespace: "trading", EnvLease: "l"}, "POD_UID must be set"},
+		{"a pod without its Lease's name", map[string]string{EnvNamespace: "trading", EnvPodUID: "u"},
+			"LEASE_NAME must be set"},
+		{"a Lease without the pod's UID", map[string]string{EnvNamespace: "trading", EnvLease: "l"},
+			"POD_UID must be set"},
 		{"a Lease without a namespace", map[string]string{EnvLease: "l", EnvPodUID: "u"}, "POD_NAMESPACE must be set"},
 		{"all set, but no way to the API", map[string]string{EnvLease: "l", EnvPodUID: "u", EnvNamespace: "trading"},
 			"lease trading/l: unable to load in-cluster configuration"},

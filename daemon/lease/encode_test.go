@@ -87,12 +87,18 @@ func TestUrgent(t *testing.T) {
 		{"phase is", func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseHalted }, true},
 		{"quarantine is", func(r *v1alpha1.Report) { r.Quarantine.Active = true }, true},
 		{"another incident is", func(r *v1alpha1.Report) { r.Quarantine.Incident = "i2" }, true},
-		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
+		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual },
+			true},
 		{"a verb that was taken is", func(r *v1alpha1.Report) { r.Verb.Serial = 1 }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
-		{"a pause is", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}} }, true},
-		{"a cooldown is not", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade}} }, false},
-		{"an exchange stop is", func(r *v1alpha1.Report) { r.ExchangeStop = &v1alpha1.ExchangeStopReport{OrderID: "3f9c"} }, true},
+		{"a pause is", func(r *v1alpha1.Report) {
+			r.Blocks = []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}}
+		}, true},
+		{"a cooldown is not", func(r *v1alpha1.Report) {
+			r.Blocks = []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade}}
+		}, false},
+		{"an exchange stop is",
+			func(r *v1alpha1.Report) { r.ExchangeStop = &v1alpha1.ExchangeStopReport{OrderID: "3f9c"} }, true},
 		{"resting is", func(r *v1alpha1.Report) { r.ReduceOnly = true }, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

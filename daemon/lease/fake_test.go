@@ -250,7 +250,12 @@ func crash(h *Held) {
 func heldBy(holder string, epoch int32, seconds int32) func(*coordinationv1.Lease) {
 	return func(l *coordinationv1.Lease) {
 		now := metav1.NewMicroTime(time.Now())
-		l.Spec = coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseTransitions: &epoch, LeaseDurationSeconds: &seconds, RenewTime: &now}
+		l.Spec = coordinationv1.LeaseSpec{
+			HolderIdentity:       &holder,
+			LeaseTransitions:     &epoch,
+			LeaseDurationSeconds: &seconds,
+			RenewTime:            &now,
+		}
 		delete(l.Annotations, v1alpha1.AnnotationReleased)
 	}
 }

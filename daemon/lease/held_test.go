@@ -51,8 +51,8 @@ func TestAcquire(t *testing.T) {
 	}{
 		{"the first lease of a paper resource at once", func(*coordinationv1.Lease) {}, nil, 1, 0},
 		{"a released lease at once, above its epoch", releasedAt(6), nil, 7, 0},
-		{"a released lease after the wait, if the ledger knows a later epoch", releasedAt(6), func(o *Options) { o.LedgerEpoch = 40 }, 41,
-			35 * time.Second},
+		{"a released lease after the wait, if the ledger knows a later epoch", releasedAt(6),
+			func(o *Options) { o.LedgerEpoch = 40 }, 41, 35 * time.Second},
 		{"a lease without holder and mark after the wait", heldBy("", 6, 30), nil, 7, 35 * time.Second},
 		{"a dead boot of the same pod at once", heldBy("pod/old", 6, 30), nil, 7, 0},
 		{"a boot of the same pod after the wait, without the ledger's lock", heldBy("pod/old", 6, 30),
@@ -78,9 +78,11 @@ func TestAcquire(t *testing.T) {
 					t.Errorf("took %v, want %v", took, c.after)
 				}
 				l := cl.current()
-				if h.Epoch() != c.epoch || epochOf(l) != c.epoch || int64(*l.Spec.LeaseTransitions) != min(c.epoch, math.MaxInt32) || released(l) ||
+				if h.Epoch() != c.epoch || epochOf(l) != c.epoch ||
+					int64(*l.Spec.LeaseTransitions) != min(c.epoch, math.MaxInt32) || released(l) ||
 					*l.Spec.HolderIdentity != "pod/"+o.BootID || *l.Spec.LeaseDurationSeconds != 30 {
-					t.Errorf("epoch %d, lease %+v; want epoch %d held by %q", h.Epoch(), l.Spec, c.epoch, "pod/"+o.BootID)
+					t.Errorf("epoch %d, lease %+v; want epoch %d held by %q",
+						h.Epoch(), l.Spec, c.epoch, "pod/"+o.BootID)
 				}
 				if h.Margin() != 30*time.Second || h.Err() != nil {
 					t.Errorf("margin %v, err %v", h.Margin(), h.Err())
@@ -157,7 +159,8 @@ func TestAcquireWaitsForTheLeaseAndSaysWhy(t *testing.T) {
 		o := options(api, "pod")
 		o.Waiting = func(s string) { why = append(why, s) }
 		defer crash(acquire(t, o))
-		if len(why) != 2 || !strings.Contains(why[0], "connection refused") || !strings.Contains(why[1], "does not exist") {
+		if len(why) != 2 || !strings.Contains(why[0], "connection refused") ||
+			!strings.Contains(why[1], "does not exist") {
 			t.Errorf("said %q", why)
 		}
 	})
@@ -186,7 +189,8 @@ func TestAcquireGivesUpWithoutALeaseInReach(t *testing.T) {
 		name string
 		cut  func(*link)
 	}{
-		{"the API does not answer", func(l *link) { l.set(func(context.Context, string) (error, bool) { return errAway, false }) }},
+		{"the API does not answer",
+			func(l *link) { l.set(func(context.Context, string) (error, bool) { return errAway, false }) }},
 		{"there is no Lease", func(l *link) { l.delete() }},
 		{"the Lease has no owner", func(l *link) { l.edit(func(l *coordinationv1.Lease) { l.OwnerReferences = nil }) }},
 	} {
@@ -303,7 +307,8 @@ func TestWithoutProgressTheLeaseIsLost(t *testing.T) {
 		h.Progress()
 		time.Sleep(time.Minute)
 		if h.Margin() != 0 || !errors.Is(h.Err(), ErrLost) || cl.putCount() != 1 {
-			t.Errorf("expected leadership lost for good, found a margin of %v, %v, %d writes", h.Margin(), h.Err(), cl.putCount())
+			t.Errorf("expected leadership lost for good, found a margin of %v, %v, %d writes",
+				h.Margin(), h.Err(), cl.putCount())
 		}
 	})
 }
@@ -392,12 +397,13 @@ func TestTheHolderKeepsItsLeaseWhateverIsDoneToIt(t *testing.T) {
 			t.Run(name+map[bool]string{true: "", false: ", without a watch"}[watching], func(t *testing.T) {
 				bubble(t, func(t *testing.T, ctx context.Context) {
 					cl := newCluster()
-					h := acquire(t, options(&link{cluster: cl, fault: func(_ context.Context, verb string) (error, bool) {
-						if verb == "watch" && !watching {
-							return errAway, false
-						}
-						return nil, false
-					}}, "pod"))
+					h := acquire(t,
+						options(&link{cluster: cl, fault: func(_ context.Context, verb string) (error, bool) {
+							if verb == "watch" && !watching {
+								return errAway, false
+							}
+							return nil, false
+						}}, "pod"))
 					defer crash(h)
 					go beat(ctx, h)
 					waiting, stop := context.WithCancel(ctx)
@@ -452,31 +458,32 @@ func TestARecreatedLeaseIsNotTakenWhileADaemonActs(t *testing.T) {
 // TestALeaseWithoutAnOwnerRunsOut: the resource is deleted, and its children are kept.
 func TestALeaseWithoutAnOwnerRunsOut(t *testing.T) {
 	for _, flatten := range []bool{true, false} {
-		t.Run(map[bool]string{true: "with time to sell the position", false: "with the position kept"}[flatten], func(t *testing.T) {
-			bubble(t, func(t *testing.T, ctx context.Context) {
-				cl := newCluster()
-				cl.edit(func(l *coordinationv1.Lease) {
-					l.Annotations[v1alpha1.AnnotationCommands] = fmt.Sprintf(`{"flattenIfDeleted":%t}`, flatten)
+		t.Run(map[bool]string{true: "with time to sell the position", false: "with the position kept"}[flatten],
+			func(t *testing.T) {
+				bubble(t, func(t *testing.T, ctx context.Context) {
+					cl := newCluster()
+					cl.edit(func(l *coordinationv1.Lease) {
+						l.Annotations[v1alpha1.AnnotationCommands] = fmt.Sprintf(`{"flattenIfDeleted":%t}`, flatten)
+					})
+					h := acquire(t, options(&link{cluster: cl}, "pod"))
+					defer crash(h)
+					go beat(ctx, h)
+					time.Sleep(time.Minute)
+					if h.Commands().Flatten {
+						t.Fatal("expected no order to sell while the resource is there")
+					}
+					cl.edit(func(l *coordinationv1.Lease) { l.OwnerReferences = nil })
+					synctest.Wait()
+					if h.Commands().Flatten != flatten {
+						t.Errorf("expected an order to sell: %t, found %+v", flatten, h.Commands())
+					}
+					n := cl.putCount()
+					time.Sleep(30 * time.Second)
+					if !errors.Is(h.Err(), ErrLost) || cl.putCount() != n {
+						t.Errorf("expected no renewal, found %d, and %v", cl.putCount()-n, h.Err())
+					}
 				})
-				h := acquire(t, options(&link{cluster: cl}, "pod"))
-				defer crash(h)
-				go beat(ctx, h)
-				time.Sleep(time.Minute)
-				if h.Commands().Flatten {
-					t.Fatal("expected no order to sell while the resource is there")
-				}
-				cl.edit(func(l *coordinationv1.Lease) { l.OwnerReferences = nil })
-				synctest.Wait()
-				if h.Commands().Flatten != flatten {
-					t.Errorf("expected an order to sell: %t, found %+v", flatten, h.Commands())
-				}
-				n := cl.putCount()
-				time.Sleep(30 * time.Second)
-				if !errors.Is(h.Err(), ErrLost) || cl.putCount() != n {
-					t.Errorf("expected no renewal, found %d, and %v", cl.putCount()-n, h.Err())
-				}
 			})
-		})
 	}
 }
 
@@ -493,7 +500,8 @@ func TestDeletedTellsWhetherTheResourceGoesToo(t *testing.T) {
 			cl.edit(func(l *coordinationv1.Lease) { l.DeletionTimestamp = new(metav1.Now()) })
 		}, true},
 		{"the namespace is being deleted", func(cl *cluster) { cl.leaves.Store(true) }, true},
-		{"the Lease has lost its owner", func(cl *cluster) { cl.edit(func(l *coordinationv1.Lease) { l.OwnerReferences = nil }) }, true},
+		{"the Lease has lost its owner",
+			func(cl *cluster) { cl.edit(func(l *coordinationv1.Lease) { l.OwnerReferences = nil }) }, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble(t, func(t *testing.T, ctx context.Context) {
@@ -561,7 +569,8 @@ func TestADaemonThatOnlyReportsGivesWay(t *testing.T) {
 		acts.o.API.(*link).set(nil)
 		time.Sleep(10 * time.Second)
 		if acts.Margin() < 15*time.Second || !errors.Is(reports.Err(), ErrLost) {
-			t.Errorf("expected the daemon that acts to hold the Lease, found a margin of %v, and %v", acts.Margin(), reports.Err())
+			t.Errorf("expected the daemon that acts to hold the Lease, found a margin of %v, and %v",
+				acts.Margin(), reports.Err())
 		}
 	})
 }
@@ -572,7 +581,12 @@ func TestReportOnceChangesNothingButTheReport(t *testing.T) {
 		cl.edit(heldBy("other/b", 6, 30))
 		before := cl.current()
 		if err := ReportOnce(ctx, &link{cluster: cl},
-			v1alpha1.Report{PodUID: "pod", BootID: "b", Phase: v1alpha1.PhaseHalted, Reason: "LedgerLocked"}); err != nil {
+			v1alpha1.Report{
+				PodUID: "pod",
+				BootID: "b",
+				Phase:  v1alpha1.PhaseHalted,
+				Reason: "LedgerLocked",
+			}); err != nil {
 			t.Fatal(err)
 		}
 		after := cl.current()
@@ -590,16 +604,20 @@ func TestReportOnceChangesNothingButTheReport(t *testing.T) {
 
 func TestCommands(t *testing.T) {
 	for _, watching := range []bool{true, false} {
-		t.Run(map[bool]string{true: "arrive at once by the watch", false: "arrive with the next renewal without it"}[watching],
+		t.Run(map[bool]string{
+			true:  "arrive at once by the watch",
+			false: "arrive with the next renewal without it",
+		}[watching],
 			func(t *testing.T) {
 				bubble(t, func(t *testing.T, ctx context.Context) {
 					cl := newCluster()
-					h := acquire(t, options(&link{cluster: cl, fault: func(_ context.Context, verb string) (error, bool) {
-						if verb == "watch" && !watching {
-							return errAway, false
-						}
-						return nil, false
-					}}, "pod"))
+					h := acquire(t,
+						options(&link{cluster: cl, fault: func(_ context.Context, verb string) (error, bool) {
+							if verb == "watch" && !watching {
+								return errAway, false
+							}
+							return nil, false
+						}}, "pod"))
 					defer crash(h)
 					go beat(ctx, h)
 					synctest.Wait()
@@ -624,7 +642,8 @@ func TestCommands(t *testing.T) {
 					h.Publish(v1alpha1.Report{Phase: v1alpha1.PhaseRunning})
 					time.Sleep(12 * time.Second)
 					l := cl.current()
-					if l.Annotations[v1alpha1.AnnotationCommands] != lastReason || l.Annotations[v1alpha1.AnnotationReport] == "" {
+					if l.Annotations[v1alpha1.AnnotationCommands] != lastReason ||
+						l.Annotations[v1alpha1.AnnotationReport] == "" {
 						t.Errorf("annotations %q", l.Annotations)
 					}
 
@@ -659,7 +678,12 @@ func TestCommandsGivenBeforeTheStart(t *testing.T) {
 
 func TestReports(t *testing.T) {
 	healthy := func(tick int64) v1alpha1.Report {
-		return v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: tick, Healthy: true, Position: v1alpha1.PositionReport{Quantity: "0"}}
+		return v1alpha1.Report{
+			Phase:    v1alpha1.PhaseRunning,
+			Tick:     tick,
+			Healthy:  true,
+			Position: v1alpha1.PositionReport{Quantity: "0"},
+		}
 	}
 	start := func(t *testing.T, ctx context.Context, interval time.Duration) (*cluster, *Held) {
 		cl := newCluster()
@@ -677,7 +701,8 @@ func TestReports(t *testing.T) {
 			time.Sleep(time.Second)
 			synctest.Wait()
 			r := cl.report(t)
-			if r == nil || r.Version != 1 || r.PodUID != "pod" || r.BootID != h.me.bootID || r.Epoch != 1 || r.Tick != 1 {
+			if r == nil || r.Version != 1 || r.PodUID != "pod" || r.BootID != h.me.bootID ||
+				r.Epoch != 1 || r.Tick != 1 {
 				t.Errorf("got %+v", r)
 			}
 		})
@@ -783,33 +808,34 @@ func TestReports(t *testing.T) {
 }
 
 func TestRelease(t *testing.T) {
-	t.Run("empties the holder, keeps the epoch, leaves a last report, and the successor starts at once", func(t *testing.T) {
-		bubble(t, func(t *testing.T, ctx context.Context) {
-			cl := newCluster()
-			h := acquire(t, options(&link{cluster: cl}, "pod"))
-			go beat(ctx, h)
-			time.Sleep(25 * time.Second)
-			if err := h.Release(ctx, v1alpha1.Report{Phase: v1alpha1.PhaseStopped, Tick: 9}); err != nil {
-				t.Fatal(err)
-			}
-			l := cl.current()
-			if *l.Spec.HolderIdentity != "" || *l.Spec.LeaseTransitions != 1 || !released(l) {
-				t.Errorf("lease %+v", l.Spec)
-			}
-			if r := cl.report(t); r.Phase != v1alpha1.PhaseStopped || r.Tick != 9 {
-				t.Errorf("report %+v", r)
-			}
-			if h.Margin() > 0 || !errors.Is(h.Err(), ErrReleased) {
-				t.Errorf("margin %v, err %v", h.Margin(), h.Err())
-			}
-			start := time.Now()
-			next := acquire(t, options(&link{cluster: cl}, "pod2"))
-			defer crash(next)
-			if time.Since(start) != 0 || next.Epoch() != 2 {
-				t.Errorf("successor after %v at epoch %d", time.Since(start), next.Epoch())
-			}
+	t.Run("empties the holder, keeps the epoch, leaves a last report, and the successor starts at once",
+		func(t *testing.T) {
+			bubble(t, func(t *testing.T, ctx context.Context) {
+				cl := newCluster()
+				h := acquire(t, options(&link{cluster: cl}, "pod"))
+				go beat(ctx, h)
+				time.Sleep(25 * time.Second)
+				if err := h.Release(ctx, v1alpha1.Report{Phase: v1alpha1.PhaseStopped, Tick: 9}); err != nil {
+					t.Fatal(err)
+				}
+				l := cl.current()
+				if *l.Spec.HolderIdentity != "" || *l.Spec.LeaseTransitions != 1 || !released(l) {
+					t.Errorf("lease %+v", l.Spec)
+				}
+				if r := cl.report(t); r.Phase != v1alpha1.PhaseStopped || r.Tick != 9 {
+					t.Errorf("report %+v", r)
+				}
+				if h.Margin() > 0 || !errors.Is(h.Err(), ErrReleased) {
+					t.Errorf("margin %v, err %v", h.Margin(), h.Err())
+				}
+				start := time.Now()
+				next := acquire(t, options(&link{cluster: cl}, "pod2"))
+				defer crash(next)
+				if time.Since(start) != 0 || next.Epoch() != 2 {
+					t.Errorf("successor after %v at epoch %d", time.Since(start), next.Epoch())
+				}
+			})
 		})
-	})
 	t.Run("nothing may leave from its start on", func(t *testing.T) {
 		bubble(t, func(t *testing.T, ctx context.Context) {
 			cl := newCluster()

@@ -31,7 +31,13 @@ func TestNeverTwoMayAct(t *testing.T) {
 	for seed := range uint64(rounds) {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := &world{t: t, cluster: newCluster(), common: seed%2 == 0, lock: make(chan struct{}, 1), duration: 30 * time.Second}
+				w := &world{
+					t:        t,
+					cluster:  newCluster(),
+					common:   seed%2 == 0,
+					lock:     make(chan struct{}, 1),
+					duration: 30 * time.Second,
+				}
 				w.run(rand.New(rand.NewPCG(seed, 1)))
 				tenures += w.tenures
 			})
@@ -102,7 +108,8 @@ func (w *world) run(r *rand.Rand) {
 
 // process is one life of the daemon in pod p: it opens the ledger, takes the Lease, and lives.
 func (w *world) process(ctx context.Context, r *rand.Rand, p int) {
-	o := options(&link{cluster: w.cluster, fault: network(rand.New(rand.NewPCG(r.Uint64(), uint64(p))))}, fmt.Sprint("pod", p))
+	o := options(&link{cluster: w.cluster, fault: network(rand.New(rand.NewPCG(r.Uint64(), uint64(p))))},
+		fmt.Sprint("pod", p))
 	o.Duration = w.duration
 	if w.common {
 		select {

@@ -150,7 +150,8 @@ func TestARotationThatIsCutShortIsEndedByTheNext(t *testing.T) {
 			}
 			l, _ = open(t, left, Options{})
 			a, err := l.Attest(20, 0)
-			if err != nil || a.Key != after || opened(t, a.Origin, before, rotationText(a.Origin, after), a.Rotation) == "" {
+			if err != nil || a.Key != after ||
+				opened(t, a.Origin, before, rotationText(a.Origin, after), a.Rotation) == "" {
 				t.Fatalf("step %d (%s): %+v, %v", failAt, d.failed, a, err)
 			}
 			// The old key's signature is there, unless the rotation had finished and only its last name

@@ -62,7 +62,9 @@ func TestABackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T)
 		if founded.Origin != original.Origin || head.Size != founded.Size+1 {
 			t.Fatalf("%+v, head %+v", founded, head)
 		}
-		result, err := Verify(back, VerifyOptions{Known: Head{Size: founded.Size, Root: founded.Root, Leaf: founded.Leaf}})
+		result, err := Verify(back, VerifyOptions{
+			Known: Head{Size: founded.Size, Root: founded.Root, Leaf: founded.Leaf},
+		})
 		if err != nil || result.Checkpoint == nil {
 			t.Fatalf("expected a whole restored ledger with a checkpoint, found %+v, %v", result, err)
 		}
@@ -125,7 +127,8 @@ func TestARestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
 			t.Errorf("%s: expected the head %+v, found %+v, %v", folder, head, result.Head, err)
 		}
 	}
-	if _, _, _, err := Replace(from, volume, testMs, nil); err == nil || !strings.Contains(err.Error(), "expected a ledger, an empty folder") {
+	if _, _, _, err := Replace(from, volume, testMs, nil); err == nil ||
+		!strings.Contains(err.Error(), "expected a ledger, an empty folder") {
 		t.Errorf("expected a folder with other files to be refused, found %v", err)
 	}
 	if left, err := os.ReadDir(volume); err != nil || len(left) != 2 {

@@ -34,7 +34,8 @@ func BenchmarkBig(b *testing.B) {
 			kind = KindSnapshot
 		}
 		if _, err := l.Commit(kind, testMs+int64(i)*250, 1,
-			fmt.Appendf(nil, `{"tick":%d,"median":"3141.%06d","profit":"-%d.%03d","why":"profit"}`, i, i*7919%1_000_000, i%97, i%1000)); err != nil {
+			fmt.Appendf(nil, `{"tick":%d,"median":"3141.%06d","profit":"-%d.%03d","why":"profit"}`, i,
+				i*7919%1_000_000, i%97, i%1000)); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -114,8 +114,13 @@ func (p *part) check() error {
 	got := p.facts.line()
 	want := p.entry.line()
 	if !bytes.Equal(got, want) {
-		return &CorruptionError{Segment: p.name, Seq: p.first, Problem: "segment does not match the manifest", Expected: string(want),
-			Found: string(got)}
+		return &CorruptionError{
+			Segment:  p.name,
+			Seq:      p.first,
+			Problem:  "segment does not match the manifest",
+			Expected: string(want),
+			Found:    string(got),
+		}
 	}
 	return nil
 }
@@ -167,7 +172,8 @@ func (p *part) checkCollapsed() error {
 }
 
 func errUncheckable(size uint64, gone *PrunedError) error {
-	return fmt.Errorf("the head at size %d cannot be checked: %w; use a head of at least %d records, or an older backup", size, gone, gone.To)
+	return fmt.Errorf("the head at size %d cannot be checked: %w; use a head of at least %d records, "+
+		"or an older backup", size, gone, gone.To)
 }
 
 func (p *part) openTree() (*treeFile, error) {
@@ -176,8 +182,13 @@ func (p *part) openTree() (*treeFile, error) {
 	}
 	f, err := os.Open(filepath.Join(p.dir, treeName(p.first)))
 	if os.IsNotExist(err) {
-		return nil, &CorruptionError{Segment: treeName(p.first), Seq: p.first, Problem: "file missing",
-			Expected: "the segment's stored hashes (the next start of taud, or taud ledger repair, rebuilds them)", Found: "none"}
+		return nil, &CorruptionError{
+			Segment:  treeName(p.first),
+			Seq:      p.first,
+			Problem:  "file missing",
+			Expected: "the segment's stored hashes (the next start of taud, or taud ledger repair, rebuilds them)",
+			Found:    "none",
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -294,7 +305,8 @@ func (j *joiner) join(p *part) error {
 		if err != nil {
 			bad = err
 		} else if got[0] != n.hash {
-			bad = wrongNode(treeName(p.first), (index-storedIndex(p.first))*tlog.HashSize, start+1<<n.level-1, n.level, n.hash, got[0])
+			bad = wrongNode(treeName(p.first), (index-storedIndex(p.first))*tlog.HashSize, start+1<<n.level-1, n.level,
+				n.hash, got[0])
 		}
 	})
 	if bad != nil {

@@ -47,7 +47,8 @@ func (e *SignatureError) Error() string {
 func ParseCheckpoint(signed []byte, verifierKey string) (Checkpoint, error) {
 	verifier, err := note.NewVerifier(strings.TrimSuffix(verifierKey, "\n"))
 	if err != nil {
-		return Checkpoint{}, &SignatureError{"verifier key", "a note verifier key (name+hash+base64)", quote([]byte(verifierKey))}
+		return Checkpoint{}, &SignatureError{"verifier key", "a note verifier key (name+hash+base64)",
+			quote([]byte(verifierKey))}
 	}
 	text, err := openNote("checkpoint", signed, verifier)
 	if err != nil {
@@ -58,7 +59,8 @@ func ParseCheckpoint(signed []byte, verifierKey string) (Checkpoint, error) {
 		return Checkpoint{}, err
 	}
 	if c.Origin != verifier.Name() {
-		return Checkpoint{}, &SignatureError{"checkpoint", "the origin " + verifier.Name() + " to match the key", c.Origin}
+		return Checkpoint{}, &SignatureError{"checkpoint",
+			"the origin " + verifier.Name() + " to match the key", c.Origin}
 	}
 	return c, nil
 }
@@ -95,10 +97,11 @@ func openNote(what string, signed []byte, verifier note.Verifier) (string, error
 		for _, s := range unverified.Note.UnverifiedSigs {
 			names = append(names, fmt.Sprintf("%s+%08x", s.Name, s.Hash))
 		}
-		return "", &SignatureError{what, fmt.Sprintf("a signature by %s+%08x", verifier.Name(), verifier.KeyHash()), strings.Join(names, ", ")}
+		return "", &SignatureError{what, fmt.Sprintf("a signature by %s+%08x", verifier.Name(), verifier.KeyHash()),
+			strings.Join(names, ", ")}
 	case errors.As(err, &invalid):
-		return "", &SignatureError{what, fmt.Sprintf("a valid signature by %s+%08x", verifier.Name(), verifier.KeyHash()),
-			"an invalid signature: the text or the signature was modified"}
+		return "", &SignatureError{what, fmt.Sprintf("a valid signature by %s+%08x",
+			verifier.Name(), verifier.KeyHash()), "an invalid signature: the text or the signature was modified"}
 	}
 	return "", &SignatureError{what, "a signed note", err.Error()}
 }

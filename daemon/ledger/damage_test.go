@@ -64,7 +64,8 @@ func refused(t testing.TB, files map[string]string, known Head) *CorruptionError
 		t.Fatalf("Verify said %v, Open said %v", damage, other)
 	}
 	if after := contents(t, dir); !maps.Equal(after, files) {
-		t.Fatalf("a refused ledger was changed: files %v became %v", slices.Sorted(maps.Keys(files)), slices.Sorted(maps.Keys(after)))
+		t.Fatalf("a refused ledger was changed: files %v became %v",
+			slices.Sorted(maps.Keys(files)), slices.Sorted(maps.Keys(after)))
 	}
 	if damage.Problem == "" || damage.Expected == "" || damage.Found == "" {
 		t.Fatalf("an error with an empty part: %+v", damage)
@@ -120,25 +121,32 @@ func TestDamageIsFoundAndNamed(t *testing.T) {
 		{"a body name changed", edit(second, `"price"`, `"prize"`), false, second, "field prev"},
 		{"the boot's kind changed", edit(names[0], `"boot"`, `"tick"`), false, names[0], "field kind"},
 		{"a line deleted", edit(second, lines(second)[1], ""), false, second, "field seq"},
-		{"a line doubled", edit(second, lines(second)[1], lines(second)[1]+lines(second)[1]), false, second, "field seq"},
+		{"a line doubled", edit(second, lines(second)[1], lines(second)[1]+lines(second)[1]), false,
+			second, "field seq"},
 		{"an empty line", edit(second, "\n", "\n\n"), false, second, "field v"},
 		{"a line end lost in the middle", edit(second, "\n", " "), false, second, "field body"},
-		{"two lines swapped", edit(second, lines(second)[0]+lines(second)[1], lines(second)[1]+lines(second)[0]), false, second, "field seq"},
+		{"two lines swapped", edit(second, lines(second)[0]+lines(second)[1], lines(second)[1]+lines(second)[0]), false,
+			second, "field seq"},
 		{"a DOS line end", edit(second, "\n", "\r\n"), false, second, "field body"},
-		{"a segment of zeros", func(f map[string]string) { f[second] = strings.Repeat("\x00", len(f[second])) }, false, second,
-			"unterminated line in a sealed segment"},
+		{"a segment of zeros", func(f map[string]string) { f[second] = strings.Repeat("\x00", len(f[second])) }, false,
+			second, "unterminated line in a sealed segment"},
 		{"a sealed segment cut at a line", func(f map[string]string) { f[second] = lines(second)[0] }, false, names[2],
 			"missing, duplicate or misnamed segment"},
-		{"a sealed segment cut in a line", func(f map[string]string) { f[second] = f[second][:len(f[second])-3] }, false, second,
-			"unterminated line in a sealed segment"},
-		{"a sealed segment emptied", func(f map[string]string) { f[second] = "" }, false, names[2], "missing, duplicate or misnamed segment"},
-		{"the first segment missing", func(f map[string]string) { delete(f, names[0]) }, false, second, "missing, duplicate or misnamed segment"},
-		{"a middle segment missing", func(f map[string]string) { delete(f, second) }, false, names[2], "missing, duplicate or misnamed segment"},
-		{"the last segment missing", func(f map[string]string) { delete(f, last) }, true, "", "the ledger was truncated or rolled back"},
+		{"a sealed segment cut in a line", func(f map[string]string) { f[second] = f[second][:len(f[second])-3] },
+			false, second, "unterminated line in a sealed segment"},
+		{"a sealed segment emptied", func(f map[string]string) { f[second] = "" }, false, names[2],
+			"missing, duplicate or misnamed segment"},
+		{"the first segment missing", func(f map[string]string) { delete(f, names[0]) }, false, second,
+			"missing, duplicate or misnamed segment"},
+		{"a middle segment missing", func(f map[string]string) { delete(f, second) }, false, names[2],
+			"missing, duplicate or misnamed segment"},
+		{"the last segment missing", func(f map[string]string) { delete(f, last) }, true, "",
+			"the ledger was truncated or rolled back"},
 		{"the last record missing", func(f map[string]string) {
 			f[last] = f[last][:strings.LastIndexByte(strings.TrimSuffix(f[last], "\n"), '\n')+1]
 		}, true, "", "the ledger was truncated or rolled back"},
-		{"all segments missing", func(f map[string]string) { clear(f) }, true, "", "the ledger was truncated or rolled back"},
+		{"all segments missing", func(f map[string]string) { clear(f) }, true, "",
+			"the ledger was truncated or rolled back"},
 		{"a torn tail below the known head", func(f map[string]string) { f[last] = f[last][:len(f[last])-1] }, true, "",
 			"the ledger was truncated or rolled back"},
 		{"the last record's body changed", func(f map[string]string) {
@@ -146,9 +154,10 @@ func TestDamageIsFoundAndNamed(t *testing.T) {
 		}, true, "", "the ledger was rewritten: leaf hash at size 16"},
 		{"a whole other ledger", func(f map[string]string) { clear(f); maps.Copy(f, spliced) }, true, "",
 			"the ledger was rewritten: leaf hash at size 16"},
-		{"a segment of another ledger", func(f map[string]string) { f[second] = spliced[second] }, false, second, "field prev"},
-		{"a segment under two names", func(f map[string]string) { f["00000000000000000099.log"] = f[last] }, false, "00000000000000000099.log",
-			"missing, duplicate or misnamed segment"},
+		{"a segment of another ledger", func(f map[string]string) { f[second] = spliced[second] }, false,
+			second, "field prev"},
+		{"a segment under two names", func(f map[string]string) { f["00000000000000000099.log"] = f[last] }, false,
+			"00000000000000000099.log", "missing, duplicate or misnamed segment"},
 		{"a segment's copy", func(f map[string]string) { f[second+".bak"] = f[second] }, false, second + ".bak",
 			"unknown file that looks like a segment"},
 		{"a segment with 19 digits", func(f map[string]string) { f[second[1:]] = f[second] }, false, second[1:],
@@ -156,7 +165,8 @@ func TestDamageIsFoundAndNamed(t *testing.T) {
 		{"a record longer than the bound", func(f map[string]string) {
 			f[last] += `{"v":1,` + strings.Repeat(" ", MaxRecord) + "}\n"
 		}, false, last, "field line"},
-		{"a line without any end", func(f map[string]string) { f[last] += strings.Repeat("x", 3*readBuffer) }, false, last, "field line"},
+		{"a line without any end", func(f map[string]string) { f[last] += strings.Repeat("x", 3*readBuffer) }, false,
+			last, "field line"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

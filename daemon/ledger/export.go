@@ -138,8 +138,13 @@ func (x *exporter) entries(f *folder, h *hashes) error {
 		for i, leaf := range leaves {
 			if Hash(stored[i]) != leaf {
 				seq := n*tileWidth + uint64(i)
-				return &CorruptionError{Segment: treeName(seq), Seq: seq, Problem: "stored hash of level 0", Expected: leaf.String(),
-					Found: Hash(stored[i]).String()}
+				return &CorruptionError{
+					Segment:  treeName(seq),
+					Seq:      seq,
+					Problem:  "stored hash of level 0",
+					Expected: leaf.String(),
+					Found:    Hash(stored[i]).String(),
+				}
 			}
 		}
 		err = x.write(tilePath("entries", n, width), bundle)

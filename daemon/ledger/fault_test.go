@@ -82,7 +82,8 @@ func (r *run) live(t testing.TB, d *modelDisk, dir string, durability Durability
 			before := d.steps
 			_, again := l.Commit(KindTick, testMs, 1, nil)
 			if !errors.Is(err, ErrPoisoned) || !errors.Is(again, ErrPoisoned) || d.steps != before {
-				t.Fatalf("expected the ledger to be poisoned, found %v, then %v after %d more steps", err, again, d.steps-before)
+				t.Fatalf("expected the ledger to be poisoned, found %v, then %v after %d more steps",
+					err, again, d.steps-before)
 			}
 			// After a snapshot's record its checkpoint can fail. The record is then there, but not
 			// acknowledged.
@@ -138,7 +139,8 @@ var starts = []struct {
 	make func(testing.TB, string) run
 }{
 	{"a new ledger", func(testing.TB, string) run { return run{} }},
-	{"a ledger with a torn tail", func(t testing.TB, dir string) run { return run{acked: tornLedger(t, dir), tail: tornTail} }},
+	{"a ledger with a torn tail",
+		func(t testing.TB, dir string) run { return run{acked: tornLedger(t, dir), tail: tornTail} }},
 }
 
 func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
@@ -176,7 +178,8 @@ func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
 				}
 				reported := run{acked: leavesOf(t, dir), tail: r.tail}
 				if uint64(len(reported.acked)) != recovery.Head.Size || len(reported.acked) < len(r.acked) {
-					t.Fatalf("%s: %d acknowledged, %d recovered, %d read", when, len(r.acked), recovery.Head.Size, len(reported.acked))
+					t.Fatalf("%s: %d acknowledged, %d recovered, %d read",
+						when, len(r.acked), recovery.Head.Size, len(reported.acked))
 				}
 				reported.check(t, place(t, d.powerLoss(0, false)), when+", an open and a power loss", Always)
 				l.Close()
@@ -196,7 +199,8 @@ func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 				dir := fastDir(t)
 				r := start.make(t, dir)
 				d := newModelDisk(t, dir)
-				tried := map[string]bool{} // losses that leave the same files and must keep the same records are tried once
+				// Losses that leave the same files and must keep the same records are tried once.
+				tried := map[string]bool{}
 				d.after = func() {
 					for _, tear := range []float64{0, 0.3, 0.999, 1} {
 						for _, newNames := range []bool{false, true} {
@@ -207,7 +211,8 @@ func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 							}
 							tried[state] = true
 							left := place(t, files)
-							r.check(t, left, fmt.Sprintf("power loss after step %d, tear %v, new names %v", d.steps, tear, newNames), durability)
+							r.check(t, left, fmt.Sprintf("power loss after step %d, tear %v, new names %v",
+								d.steps, tear, newNames), durability)
 							os.RemoveAll(left)
 						}
 					}

@@ -55,7 +55,8 @@ func openFolderFrom(dir string, from uint64) (*folder, error) {
 		}
 		time.Sleep(time.Duration(try/10) * time.Millisecond)
 	}
-	return nil, fmt.Errorf("%s: %w: the writer changed the folder in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
+	return nil, fmt.Errorf("%s: %w: the writer changed the folder in each of %d attempts; try again",
+		dir, errFolderChanged, listAttempts)
 }
 
 // readFolder calls read with the folder of a ledger whose writer may be running. If read fails and
@@ -75,7 +76,8 @@ func readFolder[T any](dir string, read func(*folder) (T, error)) (none T, err e
 			return none, err
 		}
 	}
-	return none, fmt.Errorf("%s: %w: the writer pruned segments in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
+	return none, fmt.Errorf("%s: %w: the writer pruned segments in each of %d attempts; try again",
+		dir, errFolderChanged, listAttempts)
 }
 
 func collapsedRecords(entries []entry) (n uint64) {
@@ -299,7 +301,8 @@ func readOptional(dir, name string) ([]byte, error) {
 func checkReadable(path string) error {
 	const most = 1 << 30 // a manifest of millions of segments
 	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > most) {
-		return fmt.Errorf("%s: expected a regular file of at most %d bytes, found %v with %d", path, most, info.Mode(), info.Size())
+		return fmt.Errorf("%s: expected a regular file of at most %d bytes, found %v with %d",
+			path, most, info.Mode(), info.Size())
 	}
 	return nil
 }
@@ -312,7 +315,12 @@ func missingFile(name, expected string) error {
 func damagedFile(name string, err error) error {
 	var bad *SignatureError
 	if errors.As(err, &bad) {
-		return &CorruptionError{Segment: name, Problem: "signature verification failed", Expected: bad.Expected, Found: bad.Found}
+		return &CorruptionError{
+			Segment:  name,
+			Problem:  "signature verification failed",
+			Expected: bad.Expected,
+			Found:    bad.Found,
+		}
 	}
 	return err
 }

@@ -53,8 +53,12 @@ func (m *mark) compare(leaf, root Hash) error {
 }
 
 func (m *mark) differs(what string, want, got Hash) error {
-	return &CorruptionError{Seq: m.size - 1, Problem: "the ledger was rewritten: " + what + " at size " + strconv.FormatUint(m.size, 10),
-		Expected: want.String() + " (" + m.by + ")", Found: got.String()}
+	return &CorruptionError{
+		Seq:      m.size - 1,
+		Problem:  "the ledger was rewritten: " + what + " at size " + strconv.FormatUint(m.size, 10),
+		Expected: want.String() + " (" + m.by + ")",
+		Found:    got.String(),
+	}
 }
 
 // compareSealed checks a mark at or before the end of tree with stored hashes alone. These hashes
@@ -79,9 +83,13 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 		return err
 	}
 	if tlog.CheckTree(proof, int64(tree.size), tlog.Hash(tree.root()), int64(m.size), tlog.Hash(m.root)) != nil {
-		return &CorruptionError{Seq: m.size - 1, Problem: "stored hashes do not lead from size " + strconv.FormatUint(m.size,
-			10) + " to " + strconv.FormatUint(tree.size, 10),
-			Expected: "a tree that begins with " + m.root.String() + " (" + m.by + ")", Found: tree.root().String()}
+		return &CorruptionError{
+			Seq: m.size - 1,
+			Problem: "stored hashes do not lead from size " + strconv.FormatUint(m.size,
+				10) + " to " + strconv.FormatUint(tree.size, 10),
+			Expected: "a tree that begins with " + m.root.String() + " (" + m.by + ")",
+			Found:    tree.root().String(),
+		}
 	}
 	return nil
 }
@@ -89,11 +97,19 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 // complete returns an error if the ledger ends before the mark, or has another origin.
 func (m *mark) complete(size uint64, founder Hash) error {
 	if size < m.size {
-		return &CorruptionError{Seq: size, Problem: "the ledger was truncated or rolled back",
-			Expected: "at least " + strconv.FormatUint(m.size, 10) + " records (" + m.by + ")", Found: strconv.FormatUint(size, 10)}
+		return &CorruptionError{
+			Seq:      size,
+			Problem:  "the ledger was truncated or rolled back",
+			Expected: "at least " + strconv.FormatUint(m.size, 10) + " records (" + m.by + ")",
+			Found:    strconv.FormatUint(size, 10),
+		}
 	}
 	if m.origin != "" && m.origin != Origin(founder) {
-		return &CorruptionError{Problem: "origin mismatch", Expected: m.origin + " (" + m.by + ")", Found: Origin(founder)}
+		return &CorruptionError{
+			Problem:  "origin mismatch",
+			Expected: m.origin + " (" + m.by + ")",
+			Found:    Origin(founder),
+		}
 	}
 	return nil
 }

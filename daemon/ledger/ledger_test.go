@@ -107,8 +107,8 @@ func TestCommittedRecordsAreReadBackAndContinued(t *testing.T) {
 	if recovery.Head != head || again.Head() != head {
 		t.Fatalf("head: expected %+v, found %+v and %+v", head, recovery.Head, again.Head())
 	}
-	if recovery.Boot.Leaf != boot.Leaf || recovery.Snapshot.Seq != snap.Seq || recovery.Last.Seq != 3 || recovery.HighestEpoch != 4 ||
-		recovery.TornTail != nil {
+	if recovery.Boot.Leaf != boot.Leaf || recovery.Snapshot.Seq != snap.Seq || recovery.Last.Seq != 3 ||
+		recovery.HighestEpoch != 4 || recovery.TornTail != nil {
 		t.Fatalf("recovery %+v", recovery)
 	}
 	if want := Origin(boot.Leaf); recovery.Origin != want || again.Origin() != want {
@@ -151,7 +151,9 @@ func TestTheFormatIsTheOneInTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `{"v":1,"seq":0,"prev":"` + strings.Repeat("0", 64) + `","kind":"boot","ms":1767225600000,"epoch":1,"origin":"x"}
+	//nolint:lll // a raw string can't be wrapped
+	want := `{"v":1,"seq":0,"prev":"` + strings.Repeat("0", 64) +
+		`","kind":"boot","ms":1767225600000,"epoch":1,"origin":"x"}
 {"v":1,"seq":1,"prev":"1aa6b232499a663aa6f148d38a43989727243d37986ad3389357ddcdad3b97ea","kind":"tick","ms":1767225600000,"epoch":1}
 `
 	if string(got) != want {
@@ -169,8 +171,10 @@ func TestSegmentsRotateAndJoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if result.Head != head || result.Segments != len(segmentNames(t, dir)) || result.ByKind[KindTick] != 49 || result.ByKind[KindBoot] != 1 {
-		t.Errorf("expected head %+v in %d segments with 49 ticks and 1 boot, found %+v", head, len(segmentNames(t, dir)), result)
+	if result.Head != head || result.Segments != len(segmentNames(t, dir)) || result.ByKind[KindTick] != 49 ||
+		result.ByKind[KindBoot] != 1 {
+		t.Errorf("expected head %+v in %d segments with 49 ticks and 1 boot, found %+v",
+			head, len(segmentNames(t, dir)), result)
 	}
 	all := records(t, dir, 0)
 	for from := range uint64(52) {
@@ -231,7 +235,8 @@ func TestCommitRefusesWhatItMust(t *testing.T) {
 		{"invalid UTF-8", KindTick, 1, 5, "{\"a\":\"\xff\"}", "body"},
 		{"a control character in a string", KindTick, 1, 5, "{\"a\":\"\x01\"}", "body"},
 		{"a number with leading zeros", KindTick, 1, 5, `{"a":01}`, "body"},
-		{"nesting without bound", KindTick, 1, 5, `{"a":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`, "body"},
+		{"nesting without bound", KindTick, 1, 5,
+			`{"a":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`, "body"},
 		{"more members than the bound", KindTick, 1, 5, manyMembers(maxMembers + 1), "body"},
 		{"a record over the limit", KindTick, 1, 5, big, "line"},
 	}

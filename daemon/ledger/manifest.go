@@ -299,5 +299,6 @@ func manifestEntry(dir string, first uint64) (*entry, error) {
 	if i := entryOf(m.entries, first); i < len(m.entries) && m.entries[i].First == first {
 		return &m.entries[i], nil
 	}
-	return nil, &SignatureError{manifestName, "an entry of the segment that begins with record " + segmentName(first)[:nameDigits], "none"}
+	return nil, &SignatureError{manifestName,
+		"an entry of the segment that begins with record " + segmentName(first)[:nameDigits], "none"}
 }

@@ -47,7 +47,13 @@ type TornTail struct {
 // for a ledger that does not agree with Options.Known; then nothing was changed on disk.
 // [*PrunedError] if Options.Known lies inside a pruned range. Anything else is a file system error.
 func Open(dir string, o Options) (*Ledger, *Recovery, error) {
-	l := &Ledger{dir: dir, disk: o.disk, segmentBytes: o.SegmentBytes, durability: o.Durability, gathers: o.Plain && o.Durability == AtSeal}
+	l := &Ledger{
+		dir:          dir,
+		disk:         o.disk,
+		segmentBytes: o.SegmentBytes,
+		durability:   o.Durability,
+		gathers:      o.Plain && o.Durability == AtSeal,
+	}
 	if l.disk == nil {
 		l.disk = osDisk{}
 	}
@@ -242,8 +248,13 @@ func (l *Ledger) rebuildTrees(f *folder) error {
 			return err
 		}
 		if c.leaf != e.Leaf || c.next != e.next() {
-			return &CorruptionError{Segment: packedName(e.First), Seq: c.next, Problem: "segment does not match the manifest",
-				Expected: e.Leaf.String(), Found: c.leaf.String()}
+			return &CorruptionError{
+				Segment:  packedName(e.First),
+				Seq:      c.next,
+				Problem:  "segment does not match the manifest",
+				Expected: e.Leaf.String(),
+				Found:    c.leaf.String(),
+			}
 		}
 		if err := replace(l.disk, l.dir, treeName(e.First), hashBytes(stored), sealedPerm); err != nil {
 			return err

@@ -39,8 +39,8 @@ func pack(lines []byte) ([]byte, error) {
 			return encoder.EncodeAll(lines, nil), nil
 		}
 	}
-	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(packLevel), zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(true),
-		zstd.WithWindowSize(1<<window),
+	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(packLevel), zstd.WithEncoderConcurrency(1),
+		zstd.WithEncoderCRC(true), zstd.WithWindowSize(1<<window),
 		zstd.WithLowerEncoderMem(true))
 	if err != nil {
 		return nil, err
@@ -79,7 +79,8 @@ func openPacked(path string, sum hash.Hash) (io.ReadCloser, error) {
 
 // unpackers pools decoders, because their windows are as large as a segment.
 var unpackers = sync.Pool{New: func() any {
-	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(unpackWindow))
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
+		zstd.WithDecoderMaxWindow(unpackWindow))
 	if err != nil {
 		panic(err) // only wrong options can fail here
 	}

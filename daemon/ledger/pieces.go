@@ -45,7 +45,8 @@ func (h *hashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	for i, index := range indexes {
 		if index >= sealedEnd {
 			if index-sealedEnd >= int64(len(h.tail)) {
-				return nil, fmt.Errorf("tree: expected an index below %d, found %d", sealedEnd+int64(len(h.tail)), index)
+				return nil, fmt.Errorf("tree: expected an index below %d, found %d",
+					sealedEnd+int64(len(h.tail)), index)
 			}
 			out[i] = h.tail[index-sealedEnd]
 			continue

@@ -35,8 +35,8 @@ func (f *folder) prove(seq uint64) (*Proof, error) {
 		return nil, errNoCheckpoint("prove")
 	}
 	if seq >= f.checkpoint.Size {
-		return nil, fmt.Errorf("prove: expected a sequence number below %d, the size of the folder's checkpoint, found %d", f.checkpoint.Size,
-			seq)
+		return nil, fmt.Errorf("prove: expected a sequence number below %d, "+
+			"the size of the folder's checkpoint, found %d", f.checkpoint.Size, seq)
 	}
 	r, err := f.record(seq)
 	if err != nil {
@@ -59,7 +59,8 @@ func (f *folder) prove(seq uint64) (*Proof, error) {
 }
 
 func errNoCheckpoint(task string) error {
-	return fmt.Errorf("%s: no checkpoint yet; the daemon writes one with each snapshot record and when it closes the ledger", task)
+	return fmt.Errorf("%s: no checkpoint yet; the daemon writes one with each snapshot record and when it "+
+		"closes the ledger", task)
 }
 
 // hashesTo returns a reader of the tree of the first size records. The unsealed records have no
@@ -162,7 +163,8 @@ func (p *Proof) Verify(key string) (*Record, Checkpoint, error) {
 		return nil, Checkpoint{}, bad
 	}
 	if r.Seq != p.Seq {
-		return nil, Checkpoint{}, &SignatureError{"proof", fmt.Sprintf("record %d", p.Seq), fmt.Sprintf("record %d", r.Seq)}
+		return nil, Checkpoint{}, &SignatureError{"proof", fmt.Sprintf("record %d", p.Seq), fmt.Sprintf("record %d",
+			r.Seq)}
 	}
 	r.Leaf = leafHash(p.Line)
 	if err := CheckInclusion(p.Path, c.Size, c.Root, p.Seq, r.Leaf); err != nil {

@@ -74,7 +74,8 @@ func (l *Ledger) anchored(anchor Checkpoint) error {
 		return err
 	}
 	if root != anchor.Root {
-		return &SignatureError{"anchor", "the root " + root.String() + " at size " + segmentName(anchor.Size)[:nameDigits], anchor.Root.String()}
+		return &SignatureError{"anchor",
+			"the root " + root.String() + " at size " + segmentName(anchor.Size)[:nameDigits], anchor.Root.String()}
 	}
 	return nil
 }
@@ -179,7 +180,8 @@ func slowly(ctx context.Context, bytesPerSecond int64) func(int) error {
 		if bytesPerSecond <= 0 {
 			return ctx.Err()
 		}
-		due := time.Duration(read/bytesPerSecond)*time.Second + time.Duration(read%bytesPerSecond)*time.Second/time.Duration(bytesPerSecond)
+		due := time.Duration(read/bytesPerSecond)*time.Second +
+			time.Duration(read%bytesPerSecond)*time.Second/time.Duration(bytesPerSecond)
 		wait := time.NewTimer(due - time.Since(begun))
 		defer wait.Stop()
 		select {

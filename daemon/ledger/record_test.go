@@ -100,7 +100,8 @@ func TestWhatIsEncodedDecodesToTheSame(t *testing.T) {
 		if bad != nil {
 			t.Fatalf("%s: %v", line, bad)
 		}
-		if r.Seq != seq || r.Prev != prev || r.Kind != kind || r.UnixMilli != ms || r.Epoch != epoch || string(r.Body()) != string(body) {
+		if r.Seq != seq || r.Prev != prev || r.Kind != kind || r.UnixMilli != ms || r.Epoch != epoch ||
+			string(r.Body()) != string(body) {
 			t.Fatalf("%s decoded to %+v", line, r)
 		}
 		if !json.Valid(line) {
@@ -134,8 +135,8 @@ func decodeAgrees(t *testing.T, line []byte) {
 	if err := errors.Join(json.Unmarshal(line, &names), json.Unmarshal(keepHeader(names), &header)); err != nil {
 		t.Fatalf("%q: accepted, but encoding/json says %v", line, err)
 	}
-	if header.V != 1 || header.Seq != r.Seq || header.Prev != r.Prev || header.Kind != r.Kind || header.Ms != r.UnixMilli ||
-		header.Epoch != r.Epoch {
+	if header.V != 1 || header.Seq != r.Seq || header.Prev != r.Prev || header.Kind != r.Kind ||
+		header.Ms != r.UnixMilli || header.Epoch != r.Epoch {
 		t.Fatalf("%q: decoded to %+v, encoding/json to %+v", line, r, header)
 	}
 	again, err := appendRecord(nil, r.Seq, r.Prev, r.Kind, r.UnixMilli, r.Epoch, r.Body())
@@ -175,8 +176,8 @@ func FuzzSegment(f *testing.F) {
 	f.Add([]byte("\n"))
 	f.Fuzz(func(t *testing.T, content []byte) {
 		read := 0
-		whole, rest, err := readSegment(bufio.NewReaderSize(bytes.NewReader(content), readBuffer), segmentName(0), &chain{},
-			func(r *Record) error {
+		whole, rest, err := readSegment(bufio.NewReaderSize(bytes.NewReader(content), readBuffer), segmentName(0),
+			&chain{}, func(r *Record) error {
 				decodeAgrees(t, r.Line)
 				read += len(r.Line) + 1
 				return nil
@@ -229,9 +230,10 @@ func TestABodyIsAcceptedExactlyInItsOneForm(t *testing.T) {
 	}
 	nested := strings.Repeat("[", 70) + strings.Repeat("]", 70)
 	for _, body := range []string{
-		``, `}`, `"a"}`, `"a":}`, `"a":1`, `"a":1}}`, `"a":1} `, `"a":01}`, `"a":-}`, `"a":1.}`, `"a":.5}`, `"a":1e}`, `"a":1,}`,
-		`"a":[1,]}`, `"a":[}}`, `"a":{]}`, `"a":[1}`, `"a":{"b":1]}`, `"a":tru}`, `"a":nul}`, `"a":falsy}`, `"a":"x}`, `"a":"1234567`,
-		`"a":1,"a":2}`, `"eight_88":1,"eight_88":2}`, `"":1,"":2}`, `"seq":1}`, `"v":1}`, `"epoch":1}`, `a:1}`, `"a" :1}`,
+		``, `}`, `"a"}`, `"a":}`, `"a":1`, `"a":1}}`, `"a":1} `, `"a":01}`, `"a":-}`, `"a":1.}`,
+		`"a":.5}`, `"a":1e}`, `"a":1,}`, `"a":[1,]}`, `"a":[}}`, `"a":{]}`, `"a":[1}`, `"a":{"b":1]}`,
+		`"a":tru}`, `"a":nul}`, `"a":falsy}`, `"a":"x}`, `"a":"1234567`, `"a":1,"a":2}`,
+		`"eight_88":1,"eight_88":2}`, `"":1,"":2}`, `"seq":1}`, `"v":1}`, `"epoch":1}`, `a:1}`, `"a" :1}`,
 		`"a":` + nested + `}`, "\"a\":\"12345678\x01\"}", "\"a\":\"\x1f\"}", `"a":"\x"}`, `"a":"\u12g4"}`,
 	} {
 		if checkMembers([]byte(body)) == nil {
@@ -242,7 +244,8 @@ func TestABodyIsAcceptedExactlyInItsOneForm(t *testing.T) {
 
 // TestAnyChangedByteIsJudgedAsByEncodingJSON changes, doubles and removes each byte of a good line.
 func TestAnyChangedByteIsJudgedAsByEncodingJSON(t *testing.T) {
-	good := []byte(strings.Replace(sampleLine, `"why"`, `"a":-10.5,"b":["x",{"y":"","z":null}],"k":{"a":1,"a":[0,-2]},"why"`, 1))
+	good := []byte(strings.Replace(sampleLine, `"why"`,
+		`"a":-10.5,"b":["x",{"y":"","z":null}],"k":{"a":1,"a":[0,-2]},"why"`, 1))
 	for at := range good {
 		for _, c := range []byte("\x00\x1f \"\\,:[]{}-+.0159aeEtnfu\x7f\x80\xff") {
 			decodeAgrees(t, slices.Concat(good[:at], []byte{c}, good[at+1:]))

@@ -58,7 +58,8 @@ func (f *folder) scan(from uint64, visit func(*Record) error) error {
 		if e.Pruned {
 			return f.gap(i, from)
 		}
-		if err := f.scanSegments([]segment{{packedName(e.First), e.First, e.Packed, true}}, &c, from, visit); err != nil {
+		if err := f.scanSegments([]segment{{packedName(e.First), e.First, e.Packed, true}},
+			&c, from, visit); err != nil {
 			return err
 		}
 	}

@@ -224,7 +224,8 @@ func hashBytes(hashes []tlog.Hash) []byte {
 // unpacksTo checks that a compressed segment gives the same lines, before the plain segment is
 // removed.
 func unpacksTo(packed, lines []byte) error {
-	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(unpackWindow), zstd.WithDecoderLowmem(true))
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(unpackWindow),
+		zstd.WithDecoderLowmem(true))
 	if err != nil {
 		return err
 	}

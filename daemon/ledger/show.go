@@ -65,7 +65,8 @@ type recordPrinter struct {
 
 func (s *recordPrinter) header() {
 	if !s.filter.JSON {
-		fmt.Fprintf(s.out, "%8s  %-24s  %-8s  %5s  %8s  %-16s  %s\n", "SEQ", "TIME", "KIND", "EPOCH", "TICK", "LEAF", "BODY")
+		fmt.Fprintf(s.out, "%8s  %-24s  %-8s  %5s  %8s  %-16s  %s\n",
+			"SEQ", "TIME", "KIND", "EPOCH", "TICK", "LEAF", "BODY")
 	}
 }
 
@@ -145,7 +146,8 @@ func writeRow(w io.Writer, r *Record, tick *uint64) error {
 		number = strconv.FormatUint(*tick, 10)
 	}
 	at := time.UnixMilli(r.UnixMilli).UTC().Format("2006-01-02T15:04:05.000Z")
-	_, err := fmt.Fprintf(w, "%8d  %-24s  %-8s  %5d  %8s  %-16.16s  %s\n", r.Seq, at, r.Kind, r.Epoch, number, r.Leaf, shorten(r.Body(), 100))
+	_, err := fmt.Fprintf(w, "%8d  %-24s  %-8s  %5d  %8s  %-16.16s  %s\n",
+		r.Seq, at, r.Kind, r.Epoch, number, r.Leaf, shorten(r.Body(), 100))
 	return err
 }
 

@@ -52,7 +52,8 @@ func (l *Ledger) writeCheckpoint(least uint64) error {
 	l.sign.Lock()
 	defer l.sign.Unlock()
 	head, origin := l.durable()
-	if head.Size == 0 || head.Size <= l.signed.Size && l.signed.Origin == origin || least > 0 && l.signed.Size >= least {
+	if head.Size == 0 || head.Size <= l.signed.Size && l.signed.Origin == origin ||
+		least > 0 && l.signed.Size >= least {
 		return nil
 	}
 	c := Checkpoint{Origin: origin, Size: head.Size, Root: head.Root}
@@ -98,16 +99,24 @@ func (l *Ledger) loadKey(f *folder) error {
 	}
 	l.key, err = parseSigningKey(text)
 	if err != nil {
-		return &CorruptionError{Segment: keyName, Problem: "not a signing key", Expected: strings.TrimPrefix(err.Error(), "expected "),
-			Found: "something else"}
+		return &CorruptionError{
+			Segment:  keyName,
+			Problem:  "not a signing key",
+			Expected: strings.TrimPrefix(err.Error(), "expected "),
+			Found:    "something else",
+		}
 	}
 	if f.checkpoint == nil {
 		return nil
 	}
 	public, err := l.key.verifierKey(f.checkpoint.Origin)
 	if err == nil && public != f.public {
-		err = &CorruptionError{Segment: keyName, Problem: "signing key mismatch", Expected: "the key of " + f.public + hintRotation(l.dir),
-			Found: public}
+		err = &CorruptionError{
+			Segment:  keyName,
+			Problem:  "signing key mismatch",
+			Expected: "the key of " + f.public + hintRotation(l.dir),
+			Found:    public,
+		}
 	}
 	if err != nil {
 		return err
@@ -190,10 +199,12 @@ func toHashes(in []tlog.Hash) []Hash {
 // with this size and root.
 func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash) error {
 	if size > maxNumber || seq >= size {
-		return &SignatureError{"inclusion proof", "a sequence number below the size", quote([]byte(segmentName(seq)[:nameDigits]))}
+		return &SignatureError{"inclusion proof", "a sequence number below the size",
+			quote([]byte(segmentName(seq)[:nameDigits]))}
 	}
 	if tlog.CheckRecord(fromHashes(proof), int64(size), tlog.Hash(root), int64(seq), tlog.Hash(leaf)) != nil {
-		return &SignatureError{"inclusion proof", "a path from the record to the root " + root.String(), "an invalid path"}
+		return &SignatureError{"inclusion proof", "a path from the record to the root " + root.String(),
+			"an invalid path"}
 	}
 	return nil
 }
@@ -201,8 +212,8 @@ func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash)
 // CheckConsistency checks that the tree of the newer size and root extends the older tree. Every
 // tree extends the empty tree and itself; both cases need an empty proof.
 func CheckConsistency(proof []Hash, older uint64, olderRoot Hash, newer uint64, newerRoot Hash) error {
-	bad := &SignatureError{"consistency proof", "a proof that the tree " + newerRoot.String() + " begins with " + olderRoot.String(),
-		"an invalid proof"}
+	bad := &SignatureError{"consistency proof",
+		"a proof that the tree " + newerRoot.String() + " begins with " + olderRoot.String(), "an invalid proof"}
 	switch {
 	case older > newer || newer > maxNumber:
 		return bad
@@ -212,7 +223,8 @@ func CheckConsistency(proof []Hash, older uint64, olderRoot Hash, newer uint64, 
 		}
 		return nil
 	}
-	if tlog.CheckTree(fromHashes(proof), int64(newer), tlog.Hash(newerRoot), int64(older), tlog.Hash(olderRoot)) != nil {
+	if tlog.CheckTree(fromHashes(proof), int64(newer), tlog.Hash(newerRoot), int64(older),
+		tlog.Hash(olderRoot)) != nil {
 		return bad
 	}
 	return nil

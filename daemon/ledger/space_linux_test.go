@@ -51,8 +51,8 @@ func TestAFullDiskIsMetWithTheReserve(t *testing.T) {
 	}
 	end := l.Head().Size
 	if warned == 0 || stopped <= warned || end < stopped+100 {
-		t.Errorf("warned at %d, stopped at %d, full at %d records: expected them in this order, and room for 100 records after the stop",
-			warned, stopped, end)
+		t.Errorf("warned at %d, stopped at %d, full at %d records: expected them in this order, "+
+			"and room for 100 records after the stop", warned, stopped, end)
 	}
 	if s, err := l.Space(); err != nil || s.Reserve != 0 || !s.Stop {
 		t.Errorf("at the end: %+v, %v", s, err)

@@ -323,7 +323,8 @@ func TestAFaultAtAnySystemCallLosesNothing(t *testing.T) {
 	delete(calls, "pwrite64")
 	for kind := range calls {
 		if faults[kind] == nil {
-			t.Fatalf("the ledger makes a system call that the test does not break: %s, %d times", kind, len(calls[kind]))
+			t.Fatalf("the ledger makes a system call that the test does not break: %s, %d times",
+				kind, len(calls[kind]))
 		}
 	}
 	type point struct{ kind, inject string }
@@ -391,8 +392,10 @@ func TestAFaultAtAnySystemCallLosesNothing(t *testing.T) {
 	}
 	close(jobs)
 	workers.Wait()
-	t.Logf("the run makes these calls, %d in all, and no other that changes a disk (no link, no ftruncate): %v", sum(made), made)
-	t.Logf("%d faults, a run each: %v; %d of them ended the run; %d records acknowledged, 0 lost, 0 doubled", sum(hit), hit, ended, records)
+	t.Logf("the run makes these calls, %d in all, and no other that changes a disk (no link, no ftruncate): %v",
+		sum(made), made)
+	t.Logf("%d faults, a run each: %v; %d of them ended the run; %d records acknowledged, 0 lost, 0 doubled",
+		sum(hit), hit, ended, records)
 }
 
 func sum(counts map[string]int) (n int) {

@@ -86,7 +86,8 @@ func put(t testing.TB, files map[string]string, name string, lines []string) {
 }
 
 // headerField finds the value of each member that the format has.
-var headerField = regexp.MustCompile(`^\{"v":(1),"seq":(\d+),"prev":"([0-9a-f]+)","kind":"([a-z]+)","ms":(\d+),"epoch":(\d+),(.*)\}`)
+var headerField = regexp.MustCompile(
+	`^\{"v":(1),"seq":(\d+),"prev":"([0-9a-f]+)","kind":"([a-z]+)","ms":(\d+),"epoch":(\d+),(.*)\}`)
 
 var fieldNames = []string{"", "v", "seq", "prev", "kind", "ms", "epoch", "body"}
 
@@ -118,7 +119,10 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 	found := mustList(t, place(t, good))
 	sealed := found.packed[1].name
 	tail := found.plain[len(found.plain)-1].name
-	for _, at := range []struct{ name, where string }{{sealed, "sealed segment, repacked"}, {tail, "unsealed segment"}} {
+	for _, at := range []struct{ name, where string }{
+		{sealed, "sealed segment, repacked"},
+		{tail, "unsealed segment"},
+	} {
 		lines := linesIn(t, at.name, good[at.name])
 		for i, line := range lines {
 			last := at.name == tail && i == len(lines)-1
@@ -150,14 +154,17 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 		}
 		alienLines := linesIn(t, alienName, alien[alienName])
 		for how, edit := range map[string]func([]string) []string{
-			"a line deleted":                         func(l []string) []string { return slices.Delete(l, 1, 2) },
-			"a line inserted":                        func(l []string) []string { return slices.Insert(l, 1, l[1]) },
-			"two lines swapped":                      func(l []string) []string { l[0], l[1] = l[1], l[0]; return l },
-			"lines of another ledger spliced in":     func(l []string) []string { return append(slices.Clone(alienLines[:2]), l[2:]...) },
+			"a line deleted":    func(l []string) []string { return slices.Delete(l, 1, 2) },
+			"a line inserted":   func(l []string) []string { return slices.Insert(l, 1, l[1]) },
+			"two lines swapped": func(l []string) []string { l[0], l[1] = l[1], l[0]; return l },
+			"lines of another ledger spliced in": func(l []string) []string {
+				return append(slices.Clone(alienLines[:2]), l[2:]...)
+			},
 			"cut to its first line":                  func(l []string) []string { return l[:1] },
 			"all lines replaced by another ledger's": func([]string) []string { return alienLines },
 		} {
-			all = append(all, tampering{at.where, how, func(files map[string]string) { put(t, files, at.name, edit(slices.Clone(lines))) }})
+			all = append(all, tampering{at.where, how,
+				func(files map[string]string) { put(t, files, at.name, edit(slices.Clone(lines))) }})
 		}
 	}
 	for name, content := range good {
@@ -171,10 +178,14 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 		flipped := []byte(content)
 		flipped[len(flipped)/2] ^= 1
 		all = append(all,
-			tampering{"file " + label, "a bit flipped", func(files map[string]string) { files[name] = string(flipped) }},
+			tampering{"file " + label, "a bit flipped",
+				func(files map[string]string) { files[name] = string(flipped) }},
 			tampering{"file " + label, "deleted", func(files map[string]string) { delete(files, name) }},
-			tampering{"file " + label, "cut short", func(files map[string]string) { files[name] = content[:len(content)/2] }},
-			tampering{"file " + label, "replaced by another ledger's", func(files map[string]string) { files[name] = alien[name] }},
+			tampering{"file " + label, "cut short", func(files map[string]string) {
+				files[name] = content[:len(content)/2]
+			}},
+			tampering{"file " + label, "replaced by another ledger's",
+				func(files map[string]string) { files[name] = alien[name] }},
 		)
 	}
 	without := func(files map[string]string, gone func(first uint64) bool) {
@@ -191,9 +202,15 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 			lines := linesIn(t, tail, files[tail])
 			put(t, files, tail, lines[:len(lines)-1])
 		}},
-		tampering{"the folder", "tail cut off below the checkpoint", func(files map[string]string) { delete(files, tail) }},
-		tampering{"the folder", "an older copy of the volume put back", func(files map[string]string) { clear(files); maps.Copy(files, older) }},
-		tampering{"the folder", "another ledger put in its place", func(files map[string]string) { clear(files); maps.Copy(files, alien) }},
+		tampering{"the folder", "tail cut off below the checkpoint", func(files map[string]string) {
+			delete(files, tail)
+		}},
+		tampering{"the folder", "an older copy of the volume put back", func(files map[string]string) {
+			clear(files)
+			maps.Copy(files, older)
+		}},
+		tampering{"the folder", "another ledger put in its place",
+			func(files map[string]string) { clear(files); maps.Copy(files, alien) }},
 		tampering{"the folder", "all signatures removed with their files", func(files map[string]string) {
 			for _, name := range []string{manifestName, checkpointName, publicName, keyName} {
 				delete(files, name)
@@ -263,7 +280,8 @@ func TestEveryTamperingIsFound(t *testing.T) {
 		default:
 			by["the start alone"]++
 		}
-		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s | %s | %s |", x.what, x.how, mark(alone), mark(outside), mark(start), cell(message)))
+		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s | %s | %s |",
+			x.what, x.how, mark(alone), mark(outside), mark(start), cell(message)))
 	}
 	slices.Sort(rows)
 	t.Logf("%d tamperings, each found: %v", len(rows), by)
@@ -272,7 +290,8 @@ func TestEveryTamperingIsFound(t *testing.T) {
 
 // cell returns an error for the table, with hashes and long texts shortened.
 func cell(err error) string {
-	text := regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllStringFunc(err.Error(), func(h string) string { return h[:8] + "…" })
+	text := regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllStringFunc(err.Error(),
+		func(h string) string { return h[:8] + "…" })
 	text = regexp.MustCompile(`[A-Za-z0-9+/]{43}=`).ReplaceAllString(text, "…")
 	if r := []rune(text); len(r) > 300 {
 		text = string(r[:300]) + "…"

@@ -37,18 +37,19 @@ type VerifyOptions struct {
 
 // VerifyResult describes a ledger that Verify found intact.
 type VerifyResult struct {
-	Head       Head            `json:"head"`
-	Origin     string          `json:"origin,omitempty"`     // "" when there is no record
-	Key        string          `json:"key,omitempty"`        // the verifier key that the signatures were checked with
-	Checkpoint *Checkpoint     `json:"checkpoint,omitempty"` // the folder's checkpoint, nil if it has none
-	Unsigned   uint64          `json:"unsigned"`             // number of records, at the end, that no verified signature covers
-	Segments   int             `json:"segments"`             // number of segments; a pruned range counts as one
-	Sealed     int             `json:"sealed"`               // number of compressed segments
-	Bytes      int64           `json:"bytes"`                // bytes of the records that were read, LFs included
-	ByKind     map[Kind]uint64 `json:"byKind"`               // number of records that were read, by kind
-	From       uint64          `json:"from"`                 // the first record that was read; not 0 with SinceMS
-	Pruned     uint64          `json:"pruned"`               // records deleted by retention; the root still covers them
-	TornTail   *TornTail       `json:"tornTail,omitempty"`
+	Head       Head        `json:"head"`
+	Origin     string      `json:"origin,omitempty"`     // "" when there is no record
+	Key        string      `json:"key,omitempty"`        // the verifier key that the signatures were checked with
+	Checkpoint *Checkpoint `json:"checkpoint,omitempty"` // the folder's checkpoint, nil if it has none
+	// Number of records, at the end, that no verified signature covers.
+	Unsigned uint64          `json:"unsigned"`
+	Segments int             `json:"segments"` // number of segments; a pruned range counts as one
+	Sealed   int             `json:"sealed"`   // number of compressed segments
+	Bytes    int64           `json:"bytes"`    // bytes of the records that were read, LFs included
+	ByKind   map[Kind]uint64 `json:"byKind"`   // number of records that were read, by kind
+	From     uint64          `json:"from"`     // the first record that was read; not 0 with SinceMS
+	Pruned   uint64          `json:"pruned"`   // records deleted by retention; the root still covers them
+	TornTail *TornTail       `json:"tornTail,omitempty"`
 }
 
 // Verify checks every byte of the ledger in dir, its signatures and its tree. It changes nothing,
@@ -60,7 +61,8 @@ type VerifyResult struct {
 // system error.
 func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 	if o.Size != 0 && o.Known.Size > o.Size {
-		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d", o.Known.Size, o.Size)
+		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d",
+			o.Known.Size, o.Size)
 	}
 	return readFolder(dir, func(f *folder) (VerifyResult, error) { return f.verify(o) })
 }
@@ -82,7 +84,8 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	}
 	if o.Checkpoint != nil {
 		if key == "" {
-			return VerifyResult{}, errors.New("verify: a verifier key is required, because there is no " + publicName + " in the folder")
+			return VerifyResult{}, errors.New("verify: a verifier key is required, because there is no " + publicName +
+				" in the folder")
 		}
 		c, err := ParseCheckpoint(o.Checkpoint, key)
 		if err != nil {
@@ -91,8 +94,10 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		j.marks = append(j.marks, c.mark("supplied signed checkpoint"))
 		signed = max(signed, c.Size)
 	}
-	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && o.Checkpoint == nil && f.checkpoint == nil {
-		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none", f.dir, segmentName(0))
+	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && o.Checkpoint == nil &&
+		f.checkpoint == nil {
+		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none",
+			f.dir, segmentName(0))
 	}
 	result := VerifyResult{Key: key, Checkpoint: f.checkpoint, ByKind: map[Kind]uint64{}}
 	parts, err := f.parts(&o, j, &result)
@@ -148,7 +153,8 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 			n++
 		}
 		if n > 0 && f.checkpoint == nil {
-			return nil, missingFile(checkpointName, "a signed checkpoint, which is needed to authenticate the skipped segments")
+			return nil, missingFile(checkpointName,
+				"a signed checkpoint, which is needed to authenticate the skipped segments")
 		}
 		if err := f.startAt(n, j); err != nil {
 			return nil, err
@@ -163,14 +169,29 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 		if e.First >= limit {
 			break
 		}
-		parts = append(parts, &part{dir: f.dir, name: packedName(e.First), first: e.First, entry: e, limit: limit, sizes: sizes})
+		parts = append(parts, &part{
+			dir:   f.dir,
+			name:  packedName(e.First),
+			first: e.First,
+			entry: e,
+			limit: limit,
+			sizes: sizes,
+		})
 	}
 	for i := range f.tail {
 		s := &f.tail[i]
 		if s.first >= limit {
 			break
 		}
-		parts = append(parts, &part{dir: f.dir, name: s.name, first: s.first, plain: s, last: i == len(f.tail)-1, limit: limit, sizes: sizes})
+		parts = append(parts, &part{
+			dir:   f.dir,
+			name:  s.name,
+			first: s.first,
+			plain: s,
+			last:  i == len(f.tail)-1,
+			limit: limit,
+			sizes: sizes,
+		})
 	}
 	return parts, nil
 }
@@ -221,7 +242,12 @@ func (f *folder) founderBefore(n int, h *hashes) (Hash, error) {
 			return h.leaf(*seq)
 		}
 	}
-	return Hash{}, &CorruptionError{Segment: manifestName, Problem: "founding record", Expected: "record 0 in the first entry", Found: "none"}
+	return Hash{}, &CorruptionError{
+		Segment:  manifestName,
+		Problem:  "founding record",
+		Expected: "record 0 in the first entry",
+		Found:    "none",
+	}
 }
 
 // runParts checks parts in parallel and joins them in order. It returns the first damage in the

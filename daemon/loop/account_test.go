@@ -176,7 +176,8 @@ func TestAFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
 	l.cancels = true
 	l.calm(3) // the kernel's time is up
 	if s := l.State(); s.Position.Qty != 0 || s.RealizedPnL != s.Cash-s.Capital || s.RealizedPnL > -fixed.One {
-		t.Fatalf("expected no position, and the loss of 0.01 coins in the PnL, found %+v, PnL %s, cash %s", s.Position, s.RealizedPnL, s.Cash)
+		t.Fatalf("expected no position, and the loss of 0.01 coins in the PnL, found %+v, PnL %s, cash %s",
+			s.Position, s.RealizedPnL, s.Cash)
 	}
 	l.CheckReplay()
 }
@@ -228,13 +229,15 @@ func TestAUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
 			l.Clock.Advance(wait - 10*time.Second)
 			l.Lease.Resume(l.State().Quarantine.Incident)
 			if l.Tick(2); l.State().Position.Qty == 0 || l.State().Quarantine.Manual {
-				t.Fatalf("too early: expected the position and an automatic quarantine, found %s", explain.Tick(l.LastTick()))
+				t.Fatalf("too early: expected the position and an automatic quarantine, found %s",
+					explain.Tick(l.LastTick()))
 			}
 			l.Tick(10)
 			l.CheckQuarantine(core.PositionGone)
 			l.Lease.Resume(l.State().Quarantine.Incident)
 			if l.Tick(1); l.State().Position.Qty != 0 || l.State().RealizedPnL > -100*fixed.One {
-				t.Fatalf("expected the position written off at zero, found %+v and a PnL of %s", l.State().Position, l.State().RealizedPnL)
+				t.Fatalf("expected the position written off at zero, found %+v and a PnL of %s",
+					l.State().Position, l.State().RealizedPnL)
 			}
 			l.CheckReplay()
 		})
@@ -258,5 +261,6 @@ func TestOnlyALedgerWithoutRecordsWaitsForTheOpenOrders(t *testing.T) {
 
 	g.Stop()
 	g.Dir = t.TempDir()
-	g.expect(haltReason(g.TryStart()) == loop.HaltVenueUnreachable && len(g.Records()) == 0, "a halt before the first record")
+	g.expect(haltReason(g.TryStart()) == loop.HaltVenueUnreachable && len(g.Records()) == 0,
+		"a halt before the first record")
 }

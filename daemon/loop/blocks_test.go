@@ -28,7 +28,8 @@ func TestTradingIsNoTrouble(t *testing.T) {
 		free := tick.Position == 0 && tick.Act == nil && tick.Blocked == ""
 		blocked := a.Holding() || tick.Blocked != "" && tick.Blocked != reason.NonceSet // that tick clears the nonce
 		if r.Blocked().Code != "" || free && len(r.Blocks) > 0 || blocked && len(r.Blocks) == 0 {
-			t.Fatalf("tick %d, blocked by %q: expected the same blocks, all of a trade, found %v", tick.Tick, tick.Blocked, r.Blocks)
+			t.Fatalf("tick %d, blocked by %q: expected the same blocks, all of a trade, found %v",
+				tick.Tick, tick.Blocked, r.Blocks)
 		}
 	}
 	if len(a.Report(v1alpha1.PhaseRunning).Sales) == 0 {

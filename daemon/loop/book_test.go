@@ -24,7 +24,11 @@ func showBooks(a *agenttest.Agent, books ...string) {
 		for i := range 3 {
 			bid, ask, _ := strings.Cut(books[min(i, len(books)-1)], "/")
 			quotes = append(quotes, guard.Quote{
-				Source: fmt.Sprint("s", i), Price: fixed.MustParse(bid), Ask: fixed.MustParse(ask), Published: ms, Received: ms,
+				Source:    fmt.Sprint("s", i),
+				Price:     fixed.MustParse(bid),
+				Ask:       fixed.MustParse(ask),
+				Published: ms,
+				Received:  ms,
 			})
 		}
 		return quotes
@@ -68,7 +72,9 @@ func TestOneBadBookChangesNothing(t *testing.T) {
 	}
 	// Of two sources, neither outvotes the other.
 	limits := guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 50, MaxAgeMS: []int64{1, 1}}
-	for _, c := range []struct{ bid, ask, spread fixed.Value }{{1200, 900, 2}, {10, 1002, 2}, {1000, 9000, 2}, {1000, 1040, 7}} {
+	for _, c := range []struct{ bid, ask, spread fixed.Value }{
+		{1200, 900, 2}, {10, 1002, 2}, {1000, 9000, 2}, {1000, 1040, 7},
+	} {
 		r, err := guard.Freshness(limits, []guard.Quote{{Price: 1000, Ask: 1002}, {Price: c.bid, Ask: c.ask}}, 0)
 		if err != nil || !r.OK || r.Median != 1000 || r.Spread != c.spread {
 			t.Errorf("%d/%d: want a bid of 1000 and a spread of %d units, got %+v, %v", c.bid, c.ask, c.spread, r, err)
@@ -92,7 +98,8 @@ func TestAnUnfitMarketIsNotBought(t *testing.T) {
 	} {
 		a := startOnBooks(t, c.spec, c.book)
 		if got := a.LastTick().Blocked; got != c.want || a.Holding() != (c.want == "") || len(a.Anomalies(0)) > 0 {
-			t.Errorf("%s at %s: want %q and no anomaly, got %q, position %s and %v", c.spec, c.book, c.want, got, a.State().Position.Qty, a.Anomalies(0))
+			t.Errorf("%s at %s: want %q and no anomaly, got %q, position %s and %v",
+				c.spec, c.book, c.want, got, a.State().Position.Qty, a.Anomalies(0))
 		}
 	}
 }
@@ -142,7 +149,8 @@ func TestAWickOnTheVenueIsReportedAndNotSold(t *testing.T) {
 	g.trade("100")
 	g.tick()
 	warnings := g.LastTick().Facts.Warnings
-	g.expect(len(g.Sent) == 1 && len(warnings) == 1 && warnings[0].Code == core.BidBelowFloor, "no sell, and a warning at the next tick")
+	g.expect(len(g.Sent) == 1 && len(warnings) == 1 && warnings[0].Code == core.BidBelowFloor,
+		"no sell, and a warning at the next tick")
 	g.CheckReplay()
 }
 
@@ -199,7 +207,8 @@ func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 			return quotes
 		}
 		g.Idle(time.Minute)
-		g.expect(g.Flat() == sold && !slices.Contains(g.requests, "bid"), fmt.Sprint("no request for the bid, and a sale: ", sold))
+		g.expect(g.Flat() == sold && !slices.Contains(g.requests, "bid"),
+			fmt.Sprint("no request for the bid, and a sale: ", sold))
 	}
 }
 
@@ -252,7 +261,10 @@ func TestEachFallOfFreeSpaceIsReportedOnce(t *testing.T) {
 func TestTheFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
 	g := startGuarded(t, "risk: {exchangeStop: true}")
 	g.exchange.Market.Cancel(t.Context(), g.Sent[1])
-	g.respondWith(venue.OrderStatus{Result: core.Partial, Fills: []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("96")}}}, "query")
+	g.respondWith(venue.OrderStatus{
+		Result: core.Partial,
+		Fills:  []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("96")}},
+	}, "query")
 	g.Disk = agenttest.Disk{FailAt: 1}
 	g.expect(ledgerFailed(g.TryTick(1)), "a failed ledger")
 	if last := g.Sent[len(g.Sent)-1]; last.Reason != reason.LedgerFailed || last.Qty != fixed.MustParse("0.6") {
@@ -262,7 +274,10 @@ func TestTheFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
 
 func TestAPartlyFilledOrderIsShownWithItsWholeQuantity(t *testing.T) {
 	g := newGuarded(t)
-	g.respondWith(venue.OrderStatus{Result: core.Pending, Fills: []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("100")}}}, "buy")
+	g.respondWith(venue.OrderStatus{
+		Result: core.Pending,
+		Fills:  []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("100")}},
+	}, "buy")
 	g.Start()
 	g.Until("a part of the position", 1, g.Holding)
 	g.respondWith(venue.OrderStatus{Result: core.Ambiguous, Reason: "down"}, "query", "cancel")

@@ -111,8 +111,12 @@ func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *agent
 			}
 			t := &trades[next[i]]
 			own := fixed.Value(t.ms/1000%7-3) * fixed.Value(i) * fixed.Scale / 100
-			quotes[i] = guard.Quote{Source: []string{"kraken", "hermes", "coinbase"}[i], Price: t.price + own, Published: begun + t.ms,
-				Received: ms + lag/10 + int64(next[i]%13)}
+			quotes[i] = guard.Quote{
+				Source:    []string{"kraken", "hermes", "coinbase"}[i],
+				Price:     t.price + own,
+				Published: begun + t.ms,
+				Received:  ms + lag/10 + int64(next[i]%13),
+			}
 		}
 		return quotes
 	}

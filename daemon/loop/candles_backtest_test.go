@@ -66,7 +66,12 @@ func TestDownloadedCandlesGiveTheLiveSignalsInABacktest(t *testing.T) {
 	texts, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelLongHold)
 	a.Must(err)
 	tested := &crossover{}
-	summary, err := backtest.Run(t.Context(), backtest.Options{Config: cfg, Data: backtest.NewData(series), Specs: texts, Strategy: tested})
+	summary, err := backtest.Run(t.Context(), backtest.Options{
+		Config:   cfg,
+		Data:     backtest.NewData(series),
+		Specs:    texts,
+		Strategy: tested,
+	})
 	a.Must(err)
 
 	first := slices.Index(tested.signals, live.signals[0])

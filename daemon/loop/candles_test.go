@@ -47,7 +47,10 @@ strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, history: 5, candles
 `
 
 func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
-	a := &candleAgent{Agent: agenttest.New(t, append([]string{candleSpec}, spec...)...), want: func(*strategy.Request) core.Want { return want }}
+	a := &candleAgent{
+		Agent: agenttest.New(t, append([]string{candleSpec}, spec...)...),
+		want:  func(*strategy.Request) core.Want { return want },
+	}
 	kraken := &candletest.Exchange{Now: a.Clock.Now, At: candletest.Wave}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if a.down.Load() {
@@ -64,7 +67,8 @@ func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
 	}
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		c.Strategy.Candles.URL = server.URL
-		a.feed = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS, logr.Discard())
+		a.feed = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS,
+			logr.Discard())
 		a.warm = false
 		return a.feed
 	}

@@ -10,7 +10,8 @@ import (
 
 // TestAPaperAgentFollowsAChangeOfCapital lowers it so far that the paper account is overdrawn.
 func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
-	a := agenttest.New(t, "economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}",
+	a := agenttest.New(t,
+		"economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}",
 		"risk: {maxDailyLossBps: 200}")
 	expect := func(capital, maxLoss, exposure, today string) {
 		t.Helper()

@@ -124,7 +124,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		stays  bool      // no acknowledgement ends it: 04 has seen a buy and never the sell
 	}{
 		{
-			name: "1 oracle stale, while a position is held: tick 4 carries a quorum that is 1 s old", prices: []string{"100"},
+			name:   "1 oracle stale, while a position is held: tick 4 carries a quorum that is 1 s old",
+			prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if tick == 4 {
 					l.quotes = func(q []guard.Quote) {
@@ -165,11 +166,14 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			story: bought + "; 06 sell KernelTimeout; outcome sell filled",
 		},
 		{
-			name: "2 profit guard true at the sell: a burn, after it is final", prices: []string{"100", "100", "100", "102"},
-			story: bought + "; 04 sell PriceTarget; outcome sell filled; 05 burn RealizedProfit; outcome burn filled; 06 buy Kernel; outcome buy filled",
+			name:   "2 profit guard true at the sell: a burn, after it is final",
+			prices: []string{"100", "100", "100", "102"},
+			story: bought + "; 04 sell PriceTarget; outcome sell filled; 05 burn RealizedProfit; " +
+				"outcome burn filled; 06 buy Kernel; outcome buy filled",
 		},
 		{
-			name: "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled", prices: []string{"100", "100", "100", "102"},
+			name:   "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled",
+			prices: []string{"100", "100", "100", "102"},
 			inject: func(l *lab, tick int) {
 				l.do = nil
 				if tick == 4 {
@@ -184,7 +188,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			reason: core.SlippageExceeded,
 		},
 		{
-			name: "2 a kernel that burns although the profit guard is false", prices: []string{"100", "100", "100", "100", "99.9"},
+			name:   "2 a kernel that burns although the profit guard is false",
+			prices: []string{"100", "100", "100", "100", "99.9"},
 			inject: func(l *lab, tick int) {
 				if tick == 6 {
 					l.says("burn_event.out", 1)
@@ -192,7 +197,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.engines[contract.Kernel].change = nil
 				}
 			},
-			story:  bought + "; 06 InvariantBroken; 06 sell KernelTimeout; outcome sell filled; 07 denied NothingToBurn",
+			story: bought + "; 06 InvariantBroken; 06 sell KernelTimeout; outcome sell filled; " +
+				"07 denied NothingToBurn",
 			reason: core.InvariantBroken,
 		},
 		{
@@ -250,13 +256,14 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: bought + "; 04 InvariantBroken; 04 PreTradeDenied; 04 sell KernelFault; 04 denied PositionOpen; outcome sell " +
-				"filled; 05 PositionMismatch",
+			story: bought + "; 04 InvariantBroken; 04 PreTradeDenied; 04 sell KernelFault; 04 denied PositionOpen; " +
+				"outcome sell filled; 05 PositionMismatch",
 			reason: core.InvariantBroken,
 		},
 		{
-			name: "5 timeout of a position: it is sold by the kernel's own count, and nothing is wrong", prices: []string{"100"},
-			story: bought + "; 06 sell KernelTimeout; outcome sell filled",
+			name:   "5 timeout of a position: it is sold by the kernel's own count, and nothing is wrong",
+			prices: []string{"100"},
+			story:  bought + "; 06 sell KernelTimeout; outcome sell filled",
 		},
 		{
 			name: "5 a kernel that does not see that a position's time is up", prices: []string{"100"},
@@ -267,12 +274,14 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("holding.out", 1)
 				}
 			},
-			story:  bought + "; 06 InvariantBroken; 06 sell KernelFault; outcome sell filled; 07 PositionMismatch; 07 InvariantBroken",
+			story: bought + "; 06 InvariantBroken; 06 sell KernelFault; outcome sell filled; 07 PositionMismatch; " +
+				"07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
 		{
-			name: "5 timeout of an order: it is asked for, never sent again, and blocks the next", prices: []string{"100"},
-			edit: []string{"oracle: {maxAge: 500ms}"},
+			name:   "5 timeout of an order: it is asked for, never sent again, and blocks the next",
+			prices: []string{"100"},
+			edit:   []string{"oracle: {maxAge: 500ms}"},
 			inject: func(l *lab, tick int) {
 				l.do = nil
 				if tick == 3 {

@@ -183,15 +183,35 @@ var impatient = []string{"oracle: {maxAge: 500ms}"}
 
 // faults happen at a tick.
 var faults = []fault{
-	{name: "no price", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) { l.Price = agenttest.At("") }},
-	{name: "two of three sources away from each other", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) {
-		l.quotes = func(q []guard.Quote) {
-			q[0].Price = fixed.MustParse("90")
-			q[1].Price = fixed.MustParse("110")
-		}
-	}},
-	{name: "an amount beyond what a Value holds", code: core.GuardError, inject: func(l *lab) { l.Price = agenttest.At("9223372036.5") }},
-	{name: "an engine that is gone", code: core.NoVerdict, inject: func(l *lab) { l.engines[contract.Kernel].fails = errors.New("gone") }},
+	{
+		name:   "no price",
+		code:   core.OracleStale,
+		held:   true,
+		edit:   impatient,
+		inject: func(l *lab) { l.Price = agenttest.At("") },
+	},
+	{
+		name: "two of three sources away from each other",
+		code: core.OracleStale,
+		held: true,
+		edit: impatient,
+		inject: func(l *lab) {
+			l.quotes = func(q []guard.Quote) {
+				q[0].Price = fixed.MustParse("90")
+				q[1].Price = fixed.MustParse("110")
+			}
+		},
+	},
+	{
+		name:   "an amount beyond what a Value holds",
+		code:   core.GuardError,
+		inject: func(l *lab) { l.Price = agenttest.At("9223372036.5") },
+	},
+	{
+		name:   "an engine that is gone",
+		code:   core.NoVerdict,
+		inject: func(l *lab) { l.engines[contract.Kernel].fails = errors.New("gone") },
+	},
 	{name: "a monitor that is gone", code: core.NoVerdict,
 		inject: func(l *lab) { l.engines[contract.LivenessMonitor].fails = errors.New("gone") }},
 	{name: "two engines", code: core.EngineDisagreement,
@@ -201,7 +221,11 @@ var faults = []fault{
 	{name: "a stall", code: core.Stalled, inject: func(l *lab) { l.flip(contract.LivenessMonitor) }},
 	{name: "half of the position is gone", code: core.BalanceLow, held: true,
 		inject: func(l *lab) { l.account = func(a *core.Account) { a.Base /= 2 } }},
-	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.Loop.Damage() <- errors.New("a bit is another") }},
+	{
+		name:   "a bit that turned",
+		code:   core.LedgerDamaged,
+		inject: func(l *lab) { l.Loop.Damage() <- errors.New("a bit is another") },
+	},
 	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.Price = agenttest.At("90") },
 		edit: []string{"risk: {maxDrawdownBps: 50}"}},
 }
@@ -226,15 +250,28 @@ var warnings = []fault{
 
 // orderFaults happen to the buy at the third tick.
 var orderFaults = []fault{
-	{name: "refused", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
-	{name: "too small for the venue", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
-	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, edit: impatient, inject: func(l *lab) {
-		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
-			m.Do(context.Background(), o)
-			return venue.OrderStatus{Result: core.NotFound}
-		}
-		l.silent = true
-	}},
+	{
+		name:   "refused",
+		code:   core.OrderRejected,
+		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) },
+	},
+	{
+		name:   "too small for the venue",
+		code:   core.OrderRejected,
+		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) },
+	},
+	{
+		name: "a venue that does not find what it was just given",
+		code: core.OrderAmbiguous,
+		edit: impatient,
+		inject: func(l *lab) {
+			l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
+				m.Do(context.Background(), o)
+				return venue.OrderStatus{Result: core.NotFound}
+			}
+			l.silent = true
+		},
+	},
 	{name: "no reply, and it was executed", code: core.OrderAmbiguous, edit: impatient, inject: func(l *lab) {
 		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
@@ -263,8 +300,11 @@ var orderFaults = []fault{
 			return a
 		}
 	}},
-	{name: "an id that was used", code: core.ReplayAlert,
-		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
+	{
+		name:   "an id that was used",
+		code:   core.ReplayAlert,
+		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true}) },
+	},
 }
 
 // answers lets the venue answer without doing anything.
@@ -273,7 +313,8 @@ func (l *lab) answers(a venue.OrderStatus) {
 }
 
 func TestEveryCodeHasItsFault(t *testing.T) {
-	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true} // in tests of their own
+	// In tests of their own.
+	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
 	known[core.OrderUnrecorded] = true
 	known[core.ResolutionContradicted] = true
 	known[core.BidBelowFloor] = true    // TestAWickOnTheVenueIsReportedAndNotSold
@@ -408,7 +449,8 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	for !sold(l.step()) {
 	}
 	if l.State().Position != held || !has(l.step(), core.OrderRejected) {
-		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.State().Position, l.LastTick().Anomalies)
+		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v",
+			held, l.State().Position, l.LastTick().Anomalies)
 	}
 	l.account = nil
 	l.step()
@@ -447,8 +489,8 @@ func (l *lab) check(c core.Code, n, n1, n2 core.Tick) {
 	q := l.State().Quarantine
 	if !has(n, c) || !n.Quarantine.Active || n.Quarantine.Reason != c || n.Quarantine.Manual != c.AlwaysManual() ||
 		!q.Active || q.Reason != c {
-		l.T.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v", c, c.AlwaysManual(), n.Quarantine, q,
-			n.Anomalies)
+		l.T.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v",
+			c, c.AlwaysManual(), n.Quarantine, q, n.Anomalies)
 	}
 	if bought(n) || bought(n1) || bought(n2) {
 		l.T.Fatalf("a buy: %+v %+v %+v", n.Act, n1.Act, n2.Act)

@@ -48,7 +48,13 @@ func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 		r.Spec += "tick: {deadline: 1m}\nlease: {duration: 5m}\n"
 		r.Must(os.WriteFile(filepath.Join(r.Dir, "ledger.key"), []byte(key), 0o600))
 		r.UseMarket(paper.Config{
-			FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 3, Seed: 11, Latency: 1500 * time.Millisecond, PartialBps: 3000, RejectBps: 1500,
+			FeeBpsBuy:    10,
+			FeeBpsSell:   10,
+			SlippageBps:  3,
+			Seed:         11,
+			Latency:      1500 * time.Millisecond,
+			PartialBps:   3000,
+			RejectBps:    1500,
 			AmbiguousBps: 500,
 		})
 		r.Start()

@@ -63,7 +63,8 @@ func (d *smallDisk) leave(free int64) {
 		d.t.Fatal(err)
 	}
 	defer f.Close()
-	for more := d.free() - free; more > 0; more = d.free() - free { // the ledger seals concurrently, which gives back some
+	// The ledger seals concurrently, which gives back some.
+	for more := d.free() - free; more > 0; more = d.free() - free {
 		if _, err := io.CopyN(f, zeros{}, more); err != nil && !errors.Is(err, unix.ENOSPC) {
 			d.t.Fatal(err)
 		}
@@ -145,8 +146,8 @@ func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFits(t *testing.T) {
 	r.Tick(20)
 	low, bought, sold := lowTicks(r, from)
 	if low != 20 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 || r.State().Quarantine.Active {
-		t.Errorf("below the stop threshold: expected a warning at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
-			sold, r.State().Position.Qty)
+		t.Errorf("below the stop threshold: expected a warning at each of 20 ticks, no buy and the exit, found %d, "+
+			"%d, %d, holding %s", low, bought, sold, r.State().Position.Qty)
 	}
 	d.leave(0)
 	r.Tick(5)
@@ -167,8 +168,8 @@ func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown(t *testing.T) {
 	d.leave(0)
 	r.Tick(10)
 	if low, bought, sold := lowTicks(r, from); low != 10 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 {
-		t.Errorf("expected a warning at each of 10 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought, sold,
-			r.State().Position.Qty)
+		t.Errorf("expected a warning at each of 10 ticks, no buy and the exit, found %d, %d, %d, holding %s",
+			low, bought, sold, r.State().Position.Qty)
 	}
 	r.Stop()
 	goesOn(r, d)
@@ -193,7 +194,8 @@ func TestADiskThatHasRoomAgainIsNotLow(t *testing.T) {
 	from := r.Ledger.Head().Size
 	r.Tick(20)
 	if low, _, _ := lowTicks(r, from); low > 0 || r.State().Quarantine.Active {
-		t.Errorf("with room again: expected no anomaly, found %d ticks with a low disk, quarantine %+v", low, r.State().Quarantine)
+		t.Errorf("with room again: expected no anomaly, found %d ticks with a low disk, quarantine %+v",
+			low, r.State().Quarantine)
 	}
 	r.Crash()
 }
@@ -218,7 +220,8 @@ func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing(t *testing.T) {
 	}
 	head := r.Ledger.Head()
 	if head.Size < from+30 || r.State().Position != (core.Position{}) {
-		t.Errorf("expected the exit and some ticks more, found %d records more, holding %s", head.Size-from, r.State().Position.Qty)
+		t.Errorf("expected the exit and some ticks more, found %d records more, holding %s",
+			head.Size-from, r.State().Position.Qty)
 	}
 	t.Logf("%d records fitted after the disk was full", head.Size-from)
 	if err := r.Ledger.Close(); err != nil && !errors.Is(err, ledger.ErrPoisoned) {
@@ -239,7 +242,8 @@ func goesOn(r *agenttest.Agent, d *smallDisk) {
 	r.Start()
 	r.Tick(40)
 	if low, bought, _ := lowTicks(r, from); low > 0 || bought == 0 || r.State().Quarantine.Active {
-		r.T.Errorf("with room again: %d ticks with a low disk, %d buys, quarantine %+v", low, bought, r.State().Quarantine)
+		r.T.Errorf("with room again: %d ticks with a low disk, %d buys, quarantine %+v",
+			low, bought, r.State().Quarantine)
 	}
 	if r.State().Position.Qty > fixed.MustParse("1") {
 		r.T.Errorf("holding %s", r.State().Position.Qty)

@@ -116,10 +116,11 @@ func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
 		engine config.Engine
 		ticks  int
 	}{
-		"all nine over pipes, shadowed":   {config.Engine{Type: config.EngineBoth}, 60},
-		"the kernel alone, over pipes":    {config.Engine{Type: config.EngineTau, KernelOnly: true}, 60},
-		"the kernel alone, a file a tick": {config.Engine{Type: config.EngineTau, KernelOnly: true, FileProtocol: true}, 15},
-		"the binary is there, so auto":    {config.Engine{Type: config.EngineAuto, KernelOnly: true}, 15},
+		"all nine over pipes, shadowed": {config.Engine{Type: config.EngineBoth}, 60},
+		"the kernel alone, over pipes":  {config.Engine{Type: config.EngineTau, KernelOnly: true}, 60},
+		"the kernel alone, a file a tick": {config.Engine{Type: config.EngineTau, KernelOnly: true, FileProtocol: true},
+			15},
+		"the binary is there, so auto": {config.Engine{Type: config.EngineAuto, KernelOnly: true}, 15},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := agenttest.New(t)
@@ -127,7 +128,8 @@ func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
 			withDouble(r, c.engine, time.Minute)
 			r.Start()
 			if r.Loop.Status().Boot.Binary == "" || r.Loop.Status().Boot.Engine == want.Loop.Status().Boot.Engine {
-				t.Fatalf("the boot record does not name the binary: %q %q", r.Loop.Status().Boot.Engine, r.Loop.Status().Boot.Binary)
+				t.Fatalf("the boot record does not name the binary: %q %q",
+					r.Loop.Status().Boot.Engine, r.Loop.Status().Boot.Binary)
 			}
 			r.Tick(c.ticks)
 			r.Crash()
@@ -169,7 +171,8 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 			}
 			r.Tick(1)
 			tick := lastTick(r)
-			if absence(r) == "" || len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != core.NoVerdict || !tick.Quarantine.Active {
+			if absence(r) == "" || len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != core.NoVerdict ||
+				!tick.Quarantine.Active {
 				t.Fatalf("expected a tick without verdict, found %+v", tick)
 			}
 			if tick.Act == nil || tick.Act.Side != core.Sell || !tick.Act.Forced || r.State().Position.Qty != 0 {
@@ -244,7 +247,8 @@ func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
 	tickUntil(r, "the binary's start", func() bool { return absence(r) == "" })
 	r.Tick(12) // beyond a snapshot
 	if got := r.Anomalies(0); len(got) > 0 || len(r.Outcomes()) != 1 || r.Loop.Status().Boot.Binary == "" {
-		t.Errorf("want one buy, no anomaly and the binary's boot record, got %d outcomes and %v", len(r.Outcomes()), got)
+		t.Errorf("want one buy, no anomaly and the binary's boot record, got %d outcomes and %v",
+			len(r.Outcomes()), got)
 	}
 	r.Crash()
 	r.CheckReplay()
@@ -275,7 +279,8 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 	for order, held := range map[string]bool{"die@0": false, "hang@0": false, "die@2": true, "hang@2": true} {
 		t.Run(order, func(t *testing.T) {
 			r := longAgent(t)
-			withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, 2*time.Second, "TAU_DOUBLE_FAULT", order)
+			withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, 2*time.Second,
+				"TAU_DOUBLE_FAULT", order)
 			r.Start()
 			t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
 			if held {
@@ -288,7 +293,8 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 				}
 			}
 			report := r.Report(v1alpha1.PhaseRunning)
-			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" || !strings.Contains(report.Decision, "is not running: kernel") {
+			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" ||
+				!strings.Contains(report.Decision, "is not running: kernel") {
 				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
 			}
 
@@ -310,14 +316,17 @@ func TestWithTauAFailedStartSellsAndIsTheFirstAnomaly(t *testing.T) {
 	r.Start()
 	r.Until("a position", 10, r.Holding)
 	r.Stop()
-	withStartingDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute, "TAU_DOUBLE_FAULT", string(double.Crash))
+	withStartingDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute, "TAU_DOUBLE_FAULT",
+		string(double.Crash))
 	r.Start()
 	await(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
 	for range 3 {
 		r.Tick(1)
 		got := r.Report(v1alpha1.PhaseRunning).Anomaly
-		if r.Holding() || got.Code != "NoVerdict" || !strings.Contains(got.Detail, "the binary died") || r.State().Kernel.Holding {
-			t.Fatalf("want a sale that the kernel knows of, and NoVerdict with its cause, got %s", explain.Tick(r.LastTick()))
+		if r.Holding() || got.Code != "NoVerdict" || !strings.Contains(got.Detail, "the binary died") ||
+			r.State().Kernel.Holding {
+			t.Fatalf("want a sale that the kernel knows of, and NoVerdict with its cause, got %s",
+				explain.Tick(r.LastTick()))
 		}
 	}
 	r.Crash()

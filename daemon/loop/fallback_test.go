@@ -60,7 +60,8 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 				r.Tick(1)
 				for n := 0; r.Loop.Executor.Reconciling() != "" || r.State().Open != nil; n++ {
 					if n > 5 {
-						t.Fatalf("%s: still reconciling %s, open %+v", when, r.Loop.Executor.Reconciling(), r.State().Open)
+						t.Fatalf("%s: still reconciling %s, open %+v",
+							when, r.Loop.Executor.Reconciling(), r.State().Open)
 					}
 					if len(m.Sent) != sent {
 						t.Fatalf("%s: %+v left before it was known what had left", when, m.Sent[sent:])
@@ -127,7 +128,8 @@ func holdingAgent(t *testing.T) *agenttest.Agent {
 	r.Start()
 	r.Tick(3)
 	if r.Market.Held() == 0 || r.State().Fallback == nil || r.State().Fallback.Seq == 0 {
-		t.Fatalf("expected a position and an exit that is authorised, found %s and %+v", r.Market.Held(), r.State().Fallback)
+		t.Fatalf("expected a position and an exit that is authorised, found %s and %+v",
+			r.Market.Held(), r.State().Fallback)
 	}
 	r.Disk = agenttest.Disk{FailAt: 1}
 	return r
@@ -184,7 +186,11 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 		}, "startup reconciliation is still waiting"},
 		"an order is open, and the venue does not say": {func(r *agenttest.Agent) {
 			r.Loop.Executor.Venue = &silent{Venue: r.Market}
-			open := core.Intent{Action: core.Action{Side: core.Sell, Qty: r.State().Position.Qty, Expires: 1 << 60}, Seq: 1, ID: "open"}
+			open := core.Intent{
+				Action: core.Action{Side: core.Sell, Qty: r.State().Position.Qty, Expires: 1 << 60},
+				Seq:    1,
+				ID:     "open",
+			}
 			r.State().Open = &open
 		}, "may be live"},
 		"an earlier process may have sold what its open buy got": {func(r *agenttest.Agent) {
@@ -247,7 +253,10 @@ func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	r.Loop.Executor.Venue = slowBalance{r.Loop.Executor.Venue}
 	r.Loop.Clock.Within = nil
 	synctest.Test(t, func(t *testing.T) {
-		err := r.Loop.ExitIfLedgerFailed(&loop.HaltError{Reason: loop.HaltCommitFailed, Err: errors.New("the disk failed")})
+		err := r.Loop.ExitIfLedgerFailed(&loop.HaltError{
+			Reason: loop.HaltCommitFailed,
+			Err:    errors.New("the disk failed"),
+		})
 		if held := r.Market.Held(); held != 0 {
 			t.Errorf("expected the position to be sold, found %s: %v", held, err)
 		}
@@ -347,7 +356,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 	}{
 		{"a clean end", &listed{more: []string{"unknown"}}, false, ""},
 		{"a torn tail, and all orders are known", &listed{}, true, ""},
-		{"a torn tail, and an order that the ledger has not", &listed{more: []string{"unknown"}}, true, core.OrderUnrecorded},
+		{"a torn tail, and an order that the ledger has not", &listed{more: []string{"unknown"}}, true,
+			core.OrderUnrecorded},
 		{"a torn tail, and a venue that does not answer", &listed{err: errors.New("busy")}, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -373,7 +383,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 				sent := len(m.Sent)
 				r.Tick(5)
 				if !strings.Contains(r.LastTick().Obs.Reconciling, "busy") || len(m.Sent) != sent {
-					t.Fatalf("expected reconciliation to continue, and nothing sent, found %q %+v", r.LastTick().Obs.Reconciling, m.Sent[sent:])
+					t.Fatalf("expected reconciliation to continue, and nothing sent, found %q %+v",
+						r.LastTick().Obs.Reconciling, m.Sent[sent:])
 				}
 				// A stop does not resolve the question. An answer does.
 				r.Stop()

@@ -106,8 +106,8 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 		}
 		l.idle()
 		if s := l.loop.Status().State; l.tally.Fills != 1 || s.Quarantine.Active || s.Exit != "" {
-			l.t.Fatalf("seed %d at %v, after %q: expected the first buy to be held, found %d fills, exit %q and %+v", l.seed, l.now, name,
-				l.tally.Fills, s.Exit, s.Quarantine)
+			l.t.Fatalf("seed %d at %v, after %q: expected the first buy to be held, found %d fills, exit %q and %+v",
+				l.seed, l.now, name, l.tally.Fills, s.Exit, s.Quarantine)
 		}
 	}
 }

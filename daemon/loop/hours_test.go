@@ -42,10 +42,12 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 				switch {
 				case !over && tick.Obs.Closed == "" && !tick.Obs.Flatten:
 					open++
-				case over && tick.Obs.Closed == closed && tick.Obs.Flatten == c.sells && (tick.Act == nil || tick.Act.Side == core.Sell):
+				case over && tick.Obs.Closed == closed && tick.Obs.Flatten == c.sells &&
+					(tick.Act == nil || tick.Act.Side == core.Sell):
 					ended++
 				default:
-					t.Errorf("tick %d at %v: found %+v, %+v", tick.Tick, time.UnixMilli(record.UnixMilli).UTC(), tick.Obs, tick.Act)
+					t.Errorf("tick %d at %v: found %+v, %+v",
+						tick.Tick, time.UnixMilli(record.UnixMilli).UTC(), tick.Obs, tick.Act)
 				}
 			}
 			if open != 39 || ended != 21 {

@@ -41,11 +41,15 @@ func (l *lab) lifeLeft() time.Duration {
 }
 
 func TestSlowSpecsDoNotShortenAnExitsLifeAndTheLeaseBoundsIt(t *testing.T) {
-	for margin, want := range map[time.Duration]time.Duration{time.Hour: time.Second, 1300 * time.Millisecond: 300 * time.Millisecond} {
+	for margin, want := range map[time.Duration]time.Duration{
+		time.Hour:               time.Second,
+		1300 * time.Millisecond: 300 * time.Millisecond,
+	} {
 		l := holdingLab(t)
 		l.Lease.TimeLeft = margin
 		kernel := l.engines[contract.Kernel]
-		kernel.Engine = slowEngine{kernel.Engine, func() { l.Clock.Advance(time.Second); l.Lease.TimeLeft -= time.Second }}
+		kernel.Engine = slowEngine{kernel.Engine,
+			func() { l.Clock.Advance(time.Second); l.Lease.TimeLeft -= time.Second }}
 		l.Tick(1)
 		if got := l.lifeLeft(); got != want || l.State().Position.Qty != 0 {
 			t.Errorf("margin %v: want a sell with %v to live, got %v and %+v", margin, want, got, l.State().Position)
@@ -85,7 +89,8 @@ func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
 	}{
 		{config.Engine{Type: config.EngineEmbedded}, time.Second, 250 * time.Millisecond},
 		{config.Engine{Type: config.EngineBoth}, time.Second, 500 * time.Millisecond},
-		{config.Engine{Type: config.EngineTau, FileProtocol: true, KernelOnly: true}, 5 * time.Second, 2200 * time.Millisecond},
+		{config.Engine{Type: config.EngineTau, FileProtocol: true, KernelOnly: true}, 5 * time.Second,
+			2200 * time.Millisecond},
 		{config.Engine{Type: config.EngineTau, FileProtocol: true}, 30 * time.Second, 16 * time.Second},
 	} {
 		l := holdingLab(t)

@@ -87,15 +87,16 @@ func TestANewOrRestoredLedgerOpensWithTheReportedBooksAndSellsAfterARelease(t *t
 			g.expect(!answered(g.Agent, early).Done, "no release before the user has seen the books")
 			records := len(g.Records())
 			g.startsHalted(want)
-			g.expect(len(g.Records()) == records && g.stopsAtExchange() == 1, "no second opening, and the stop at the exchange")
+			g.expect(len(g.Records()) == records && g.stopsAtExchange() == 1,
+				"no second opening, and the stop at the exchange")
 
 			g.release(data)
 			g.Idle(time.Minute)
 			g.Until("the sale", 3, g.Flat)
 			g.exchange.CheckBooks()
 			s := g.State()
-			if g.stopsAtExchange() != 0 || s.RealizedPnL.String() != "-1" || s.Peak != want.Peak || s.DayStart.Equity != want.DayStart.Equity ||
-				s.Quarantine.Manual {
+			if g.stopsAtExchange() != 0 || s.RealizedPnL.String() != "-1" || s.Peak != want.Peak ||
+				s.DayStart.Equity != want.DayStart.Equity || s.Quarantine.Manual {
 				t.Errorf("want no stop, a loss of 1, and the peak and baseline of %+v, got %+v", want, s)
 			}
 			g.Restart() // the reported books are stale now
@@ -131,7 +132,8 @@ func TestAnOrderAfterTheLastReportHaltsAgain(t *testing.T) {
 	if err == nil {
 		err = g.TryTick(1)
 	}
-	if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "which the ledger lacks") || len(g.Sent) != sent {
+	if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "which the ledger lacks") ||
+		len(g.Sent) != sent {
 		t.Errorf("want a halt for the unknown order and no new one, got %v and %+v", err, g.Sent[sent:])
 	}
 }
@@ -175,7 +177,9 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 
 func TestReportedBooksThatDoNotFitHaltBeforeTheFirstRecord(t *testing.T) {
 	for want, spoil := range map[loop.HaltReason]func(*guarded){
-		loop.HaltAnotherMarket:     func(g *guarded) { g.reportBooks(func(o *core.Opening) { o.Market = "elsewhere" }) },
+		loop.HaltAnotherMarket: func(g *guarded) {
+			g.reportBooks(func(o *core.Opening) { o.Market = "elsewhere" })
+		},
 		loop.HaltAnotherSecret:     func(g *guarded) { g.reportBooks(func(o *core.Opening) { o.Secret = "another" }) },
 		loop.HaltUndecodableReport: func(g *guarded) { g.ReportedBooks = "{" },
 	} {

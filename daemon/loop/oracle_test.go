@@ -146,8 +146,11 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		{
 			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }),
 			detail: "no fresh source: 0 of 3 sources agree, 2 needed",
-			why: [3]string{"published 1501 ms ago, at most 1500 expected", "published 1501 ms ago, at most 1500 expected",
-				"published 1501 ms ago, at most 1500 expected"},
+			why: [3]string{
+				"published 1501 ms ago, at most 1500 expected",
+				"published 1501 ms ago, at most 1500 expected",
+				"published 1501 ms ago, at most 1500 expected",
+			},
 		},
 		{
 			name: "the quorum is lost", oracle: "minQuorum: 2", fault: func(s *[3]feedState, _ int64) {
@@ -158,7 +161,9 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 			why:    [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
 		{
-			name: "an outlier breaks a quorum of all", oracle: "minQuorum: 3", fault: func(s *[3]feedState, _ int64) { s[1].price = "105" },
+			name:   "an outlier breaks a quorum of all",
+			oracle: "minQuorum: 3",
+			fault:  func(s *[3]feedState, _ int64) { s[1].price = "105" },
 			detail: "quorum too small: 2 of 3 sources agree, 3 needed",
 		},
 		{
@@ -168,7 +173,9 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[1].frozenMS = nowMS
 			},
 			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
-			why:    [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
+			why: [3]string{
+				"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", "",
+			},
 		},
 		{
 			name: "our clock is behind that of every source", oracle: "minQuorum: 2, maxSkew: 2s",
@@ -196,7 +203,8 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 					t.Fatalf("held %t: expected an Auto quarantine only with a position, found %+v", held, q)
 				}
 				if (tick.Act != nil) != held || held && (!tick.Act.Forced || tick.Exit != reason.StalePrices) {
-					t.Fatalf("held %t: expected a forced exit if anything is held, and no other order, found %+v, exit %q", held, tick.Act, tick.Exit)
+					t.Fatalf("held %t: expected a forced exit if anything is held, and no other order, "+
+						"found %+v, exit %q", held, tick.Act, tick.Exit)
 				}
 				for i, s := range sourceStatus(r) {
 					if s.OK != (c.why[i] == "") || !strings.HasPrefix(s.Why, c.why[i]) {
@@ -225,13 +233,17 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 		fault func(f *feedState, nowMS int64)
 		why   string // where the source does not count at all; an outlier is fresh, and outvoted
 	}{
-		"it is down":                     {func(f *feedState, _ int64) { f.status = 404 }, "status: expected 200, found 404"},
-		"it is stale":                    {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "published 60000 ms ago"},
-		"it lies in the future":          {func(f *feedState, _ int64) { f.oldMS = -60_000 }, "published 60000 ms ahead of our clock"},
-		"its price is an outlier":        {func(f *feedState, _ int64) { f.price = "150" }, ""},
-		"its price is none":              {func(f *feedState, _ int64) { f.price = "-1" }, "price: expected above 0, found -1"},
-		"its clock is another":           {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is -"},
-		"its publish time is frozen":     {func(f *feedState, nowMS int64) { f.frozenMS = nowMS - 60_000 }, "published "},
+		"it is down": {func(f *feedState, _ int64) { f.status = 404 },
+			"status: expected 200, found 404"},
+		"it is stale": {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "published 60000 ms ago"},
+		"it lies in the future": {func(f *feedState, _ int64) { f.oldMS = -60_000 },
+			"published 60000 ms ahead of our clock"},
+		"its price is an outlier": {func(f *feedState, _ int64) { f.price = "150" }, ""},
+		"its price is none": {func(f *feedState, _ int64) { f.price = "-1" },
+			"price: expected above 0, found -1"},
+		"its clock is another": {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is -"},
+		"its publish time is frozen": {func(f *feedState, nowMS int64) { f.frozenMS = nowMS - 60_000 },
+			"published "},
 		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 }, "ratelimit: "},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -240,7 +252,8 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 			c.fault(&state[1], r.Time.Wall().UnixMilli())
 			enter(r)
 			tick := lastTick(r)
-			if !tick.Healthy || tick.Quarantine.Active || tick.Facts.Fresh.Quorum != 2 || tick.Facts.Price != fixed.MustParse("100") {
+			if !tick.Healthy || tick.Quarantine.Active || tick.Facts.Fresh.Quorum != 2 ||
+				tick.Facts.Price != fixed.MustParse("100") {
 				t.Fatalf("expected a quorum of the other two, found %+v, facts %+v", tick, tick.Facts)
 			}
 			if s := sourceStatus(r)[1]; s.OK != (c.why == "") || !strings.HasPrefix(s.Why, c.why) {

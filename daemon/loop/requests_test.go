@@ -203,7 +203,8 @@ func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 			t.Errorf("record %d: expected a failed ledger and a kept position, found %v", at, err)
 		}
 		if m.Held() != held || len(m.Sent) != sent {
-			t.Errorf("record %d: expected the position of %s to be kept, found %s after %d more orders", at, held, m.Held(), len(m.Sent)-sent)
+			t.Errorf("record %d: expected the position of %s to be kept, found %s after %d more orders",
+				at, held, m.Held(), len(m.Sent)-sent)
 		}
 	}
 }
@@ -215,9 +216,10 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 		text     string
 		released bool
 	}{
-		"the one at hand": {command.Request{Verb: verb.Resume}, true, "incident q4 (BalanceLow) is released at tick 7", true},
-		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true, "incident q4 (BalanceLow) is released at tick 7",
-			true},
+		"the one at hand": {command.Request{Verb: verb.Resume}, true,
+			"incident q4 (BalanceLow) is released at tick 7", true},
+		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true,
+			"incident q4 (BalanceLow) is released at tick 7", true},
 		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
 			"no incident released: expected q4 (BalanceLow), found q3", false},
 		"one, as if it were a halt": {command.Request{Verb: verb.Resume, Argument: "halt"}, false,
@@ -353,7 +355,8 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 		t.Helper()
 		for range 10 {
 			if r.Tick(1); r.State().Position.Qty != 0 {
-				t.Fatalf("%s: expected nothing held, found %s: %s", when, r.State().Position.Qty, explain.Tick(r.LastTick()))
+				t.Fatalf("%s: expected nothing held, found %s: %s",
+					when, r.State().Position.Qty, explain.Tick(r.LastTick()))
 			}
 		}
 	}
@@ -380,7 +383,10 @@ func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 }
 
 func TestAFlattenThatWillNotSellReportsWhy(t *testing.T) {
-	for want, next := range map[string]command.Request{"a later verb has replaced": {Verb: verb.Pause}, "a halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"}} {
+	for want, next := range map[string]command.Request{
+		"a later verb has replaced":     {Verb: verb.Pause},
+		"a halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"},
+	} {
 		r, data := ordering(t)
 		r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 		r.Start()

@@ -47,7 +47,8 @@ func restore(r *agenttest.Agent, backup string) (dir string) {
 	recs := (&agenttest.Agent{T: r.T, Dir: dir}).Records()
 	last := recs[len(recs)-1]
 	var body struct{ Restore ledger.Restored }
-	if r.Must(json.Unmarshal(last.Body(), &body)); body.Restore != was || last.Kind != ledger.KindCommand || was.Size != last.Seq {
+	if r.Must(json.Unmarshal(last.Body(), &body)); body.Restore != was || last.Kind != ledger.KindCommand ||
+		was.Size != last.Seq {
 		r.T.Fatalf("expected a last record that names the backup's head %+v, found %s", was, last.Body())
 	}
 	return dir
@@ -78,7 +79,8 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 			restored := startOn(r, dir)
 			if s := restored.State(); s.Tick != before.State.Tick || s.Position != before.State.Position ||
 				s.RealizedPnL != before.State.RealizedPnL {
-				t.Fatalf("expected the state of tick %d, %+v, found that of tick %d, %+v", before.State.Tick, before.State.Position, s.Tick, s.Position)
+				t.Fatalf("expected the state of tick %d, %+v, found that of tick %d, %+v",
+					before.State.Tick, before.State.Position, s.Tick, s.Position)
 			}
 			if restored.Ledger.Origin() == r.Ledger.Origin() {
 				t.Fatal("the copy passes for the original by its name")

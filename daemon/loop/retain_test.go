@@ -114,7 +114,8 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 	found, err := replay.Ledger(r.Dir, nil)
 	r.Must(err)
 	head := r.Ledger.Head().Size
-	if found.Pruned != verified(r).Pruned || found.Records+found.Pruned+found.Passed != head || len(found.Trusted) == 0 || found.Ticks == 0 {
+	if found.Pruned != verified(r).Pruned || found.Records+found.Pruned+found.Passed != head ||
+		len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
 	}
 	if a := r.LastTick().Anomalies; len(a) > 0 {
@@ -137,8 +138,8 @@ func TestReplayGoesThroughAWholeLedgerAndStopsAtALie(t *testing.T) {
 	r.Tick(50)
 	r.Crash()
 	size := uint64(len(r.Records()))
-	if found, err := replay.Ledger(r.Dir, nil); err != nil || found.Records != size || found.Ticks != 50 || found.Pruned+found.Passed != 0 ||
-		found.Trusted != nil {
+	if found, err := replay.Ledger(r.Dir, nil); err != nil || found.Records != size || found.Ticks != 50 ||
+		found.Pruned+found.Passed != 0 || found.Trusted != nil {
 		t.Fatalf("%d records: %+v, %v", size, found, err)
 	}
 	r.Start()
@@ -159,11 +160,14 @@ func TestNothingIsPrunedOnAnOrderThatCannotBeRight(t *testing.T) {
 		change func(*v1alpha1.RetentionCommand)
 		want   string
 	}{
-		"less than an hour":     {func(o *v1alpha1.RetentionCommand) { o.KeepMillis = 3_599_999 }, "at least 3600000 ms, found one for 3599999"},
-		"less than nothing":     {func(o *v1alpha1.RetentionCommand) { o.KeepMillis = -1 }, "found one for -1"},
-		"no root":               {func(o *v1alpha1.RetentionCommand) { o.Root = "" }, "the root of the witnessed head"},
-		"another root":          {func(o *v1alpha1.RetentionCommand) { o.Root = strings.Repeat("0", 64) }, "anchor: expected the root"},
-		"another ledger":        {func(o *v1alpha1.RetentionCommand) { o.Origin = "taudaemon.io/ledger/x" }, "anchor: expected the origin"},
+		"less than an hour": {func(o *v1alpha1.RetentionCommand) { o.KeepMillis = 3_599_999 },
+			"at least 3600000 ms, found one for 3599999"},
+		"less than nothing": {func(o *v1alpha1.RetentionCommand) { o.KeepMillis = -1 }, "found one for -1"},
+		"no root":           {func(o *v1alpha1.RetentionCommand) { o.Root = "" }, "the root of the witnessed head"},
+		"another root": {func(o *v1alpha1.RetentionCommand) { o.Root = strings.Repeat("0", 64) },
+			"anchor: expected the root"},
+		"another ledger": {func(o *v1alpha1.RetentionCommand) { o.Origin = "taudaemon.io/ledger/x" },
+			"anchor: expected the origin"},
 		"more than the ledger":  {func(o *v1alpha1.RetentionCommand) { o.Size += 1000 }, "at most the ledger's"},
 		"a witness of nothing":  {func(o *v1alpha1.RetentionCommand) { o.Size = -1 }, "anchor: expected the root"},
 		"longer than there are": {func(o *v1alpha1.RetentionCommand) { o.KeepMillis = 1 << 62 }, ""},
@@ -173,7 +177,8 @@ func TestNothingIsPrunedOnAnOrderThatCannotBeRight(t *testing.T) {
 			x.change(&bad)
 			c.order(bad)
 			done, err := r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli())
-			if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) || done != (ledger.Pruned{}) {
+			if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) ||
+				done != (ledger.Pruned{}) {
 				t.Errorf("expected %q and nothing pruned, found %v, %+v", x.want, err, done)
 			}
 		})

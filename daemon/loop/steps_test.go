@@ -102,7 +102,8 @@ func TestAStepAsksForABidThatItsReadingLacks(t *testing.T) {
 	g.onAccount = func() { g.showsBid = true }
 	g.trade("90")
 	g.Idle(11 * time.Second)
-	g.expect(g.Flat() && g.Sent[1].Limit == fixed.MustParse("88.2"), "a sale at the first try, 2 % below the venue's bid")
+	g.expect(g.Flat() && g.Sent[1].Limit == fixed.MustParse("88.2"),
+		"a sale at the first try, 2 % below the venue's bid")
 }
 
 // Without the flatten, the floor would be 95.06.

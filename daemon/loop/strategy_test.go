@@ -108,13 +108,15 @@ func openInbox(r *agenttest.Agent) (push func(body string) string) {
 	r.T.Helper()
 	file := filepath.Join(r.T.TempDir(), "token")
 	r.Must(os.WriteFile(file, []byte(pushToken), 0o600))
-	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), filepath.Dir(r.Dir), time.Second, logr.Discard())
+	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), filepath.Dir(r.Dir), time.Second,
+		logr.Discard())
 	r.Must(err)
 	r.T.Cleanup(func() { _ = inbox.Close() })
 	r.Inbox = inbox
 	return func(body string) string {
 		r.T.Helper()
-		response, err := http.Post("http://"+inbox.Listener().Addr().String()+"/"+pushToken, "text/plain", strings.NewReader(body))
+		response, err := http.Post("http://"+inbox.Listener().Addr().String()+"/"+pushToken, "text/plain",
+			strings.NewReader(body))
 		r.Must(err)
 		defer response.Body.Close()
 		text, err := io.ReadAll(response.Body)
@@ -216,7 +218,8 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 		switch s.random.IntN(20) {
 		case 0: // a wrong token, without waiting for the delayed response
 			if c, err := new(net.Dialer).DialContext(ctx, "tcp", address); err == nil {
-				_, _ = fmt.Fprintf(c, "POST /wrong%s HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", pushToken, len(body), body)
+				_, _ = fmt.Fprintf(c, "POST /wrong%s HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s",
+					pushToken, len(body), body)
 				_ = c.Close()
 			}
 			continue
@@ -231,7 +234,8 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 			}
 			continue
 		}
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/"+pushToken, strings.NewReader(body))
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/"+pushToken,
+			strings.NewReader(body))
 		if err != nil {
 			return
 		}

@@ -97,7 +97,12 @@ type streamCase struct {
 }
 
 func (c *streamCase) run(t *testing.T) (g *guarded, f *feeds, sold string) {
-	f = &feeds{changed: make(chan struct{}, 1), prices: [3]string{"100", "100", "100"}, polled: c.polled, silent: c.silent}
+	f = &feeds{
+		changed: make(chan struct{}, 1),
+		prices:  [3]string{"100", "100", "100"},
+		polled:  c.polled,
+		silent:  c.silent,
+	}
 	g = newGuarded(t, "tick: {interval: 1h, deadline: 5s}", "risk: {stopCheckInterval: 1h}", c.spec)
 	g.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
 	g.Sources = f.poll
@@ -149,7 +154,11 @@ func TestAStreamedBreachIsSoldOnceItIsConfirmed(t *testing.T) {
 		{name: "the venue has wicks", play: func(f *feeds) { wick(f); wick(f) }, sold: "never"},
 		{name: "the venue's stream ends in a wick", silent: true, play: venueFalls, sold: "never"},
 		{name: "another exchange falls", play: func(f *feeds) { f.show("100", "50", "100", 0) }, sold: "never"},
-		{name: "the venue falls below the floor", play: func(f *feeds) { f.show("90", "100", "100", 0) }, sold: "never"},
+		{
+			name: "the venue falls below the floor",
+			play: func(f *feeds) { f.show("90", "100", "100", 0) },
+			sold: "never",
+		},
 		{name: "the same while only it streams", polled: [3]bool{false, true, true}, sold: "never",
 			play: func(f *feeds) { f.show("90", "100", "100", 0) }},
 		{name: "another exchange dips while a third is polled", polled: lastPolled, sold: "never",
@@ -157,16 +166,34 @@ func TestAStreamedBreachIsSoldOnceItIsConfirmed(t *testing.T) {
 		{name: "the venue falls while a third is polled", polled: lastPolled, play: venueFalls, sold: "1s"},
 		{name: "stop checks are off", spec: "risk: {stopCheckInterval: 0s}", play: fall, sold: "never"},
 		{name: "no source streams", spec: checks, polled: [3]bool{true, true, true}, play: fall, sold: "9.5s"},
-		{name: "a stop check waits for a slow source", spec: checks, polled: lastPolled, slowness: 3 * time.Second, sold: "10s",
-			play: func(f *feeds) { time.Sleep(10 * time.Second); fall(f) }},
-		{name: "a tick waits for a slow source", spec: "tick: {interval: 10s}", polled: lastPolled, slowness: 3 * time.Second, sold: "13s",
-			play: func(f *feeds) { time.Sleep(13 * time.Second); fall(f) }},
-		{name: "a wick while a tick waits", spec: "tick: {interval: 10s}", polled: lastPolled, slowness: 3 * time.Second, sold: "never",
+		{
+			name:     "a stop check waits for a slow source",
+			spec:     checks,
+			polled:   lastPolled,
+			slowness: 3 * time.Second,
+			sold:     "10s",
+			play:     func(f *feeds) { time.Sleep(10 * time.Second); fall(f) },
+		},
+		{
+			name:     "a tick waits for a slow source",
+			spec:     "tick: {interval: 10s}",
+			polled:   lastPolled,
+			slowness: 3 * time.Second,
+			sold:     "13s",
+			play:     func(f *feeds) { time.Sleep(13 * time.Second); fall(f) },
+		},
+		{
+			name:     "a wick while a tick waits",
+			spec:     "tick: {interval: 10s}",
+			polled:   lastPolled,
+			slowness: 3 * time.Second,
+			sold:     "never",
 			play: func(f *feeds) {
 				time.Sleep(13 * time.Second)
 				f.show("96", "97.1", "100", time.Millisecond)
 				f.show("100", "100", "100", 0)
-			}},
+			},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -183,7 +210,8 @@ func TestBusyStreamsCostNoRequestAndNoRecord(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := streamCase{spec: "risk: {stopCheckInterval: 7s}", polled: [3]bool{2: true}, play: play}
 			g, f, sold := c.run(t)
-			text = fmt.Sprintf("sold %s, %d polls, %d records, requests %q", sold, f.polls, len(g.Records()), g.requests)
+			text = fmt.Sprintf("sold %s, %d polls, %d records, requests %q",
+				sold, f.polls, len(g.Records()), g.requests)
 		})
 		return text
 	}

@@ -99,7 +99,13 @@ func (a *denyingAgent) request(r command.Request, done bool, text string) {
 }
 
 func stated(id, qty, price string) command.Request {
-	return command.Request{Resolve: core.Resolution{ID: id, By: "ada", Total: core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)}}}
+	return command.Request{
+		Resolve: core.Resolution{
+			ID:    id,
+			By:    "ada",
+			Total: core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)},
+		},
+	}
 }
 
 func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
@@ -109,7 +115,8 @@ func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
 	a.Tick(10)
 	r := a.Report(v1alpha1.PhaseRunning)
 	o := r.UnresolvedOrder
-	if o == nil || o.ID != id || o.Side != "buy" || !strings.HasPrefix(o.LastError, "Permission denied x") || len(o.LastError) > 160 {
+	if o == nil || o.ID != id || o.Side != "buy" || !strings.HasPrefix(o.LastError, "Permission denied x") ||
+		len(o.LastError) > 160 {
 		t.Fatalf("want the buy %s with the venue's last error in one short line, got %+v", id, o)
 	}
 	if age := a.Clock.Now().Sub(o.Since.Time).Seconds(); age != 30 {
@@ -231,7 +238,8 @@ func TestTheVenuesReportReplacesAStatementInTheBooks(t *testing.T) {
 		a.Until("the venue's report", 70, func() bool { return a.State().Resolved[0].Verified })
 		a.Tick(70)
 		if s := a.State(); s.Cash != 1000*fixed.One || s.RealizedPnL != 0 {
-			t.Errorf("stated at %s: want the venue's cash of 1000 and no PnL, got %s and %s", price, s.Cash, s.RealizedPnL)
+			t.Errorf("stated at %s: want the venue's cash of 1000 and no PnL, got %s and %s",
+				price, s.Cash, s.RealizedPnL)
 		}
 		a.CheckReplay()
 	}
@@ -306,7 +314,8 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 			cause(a)
 			a.Tick(1)
 			if a.Holding() || s.asked == a.State().Tick {
-				t.Errorf("want an exit without a request, got a position of %s and a request at tick %d", a.State().Position.Qty, s.asked)
+				t.Errorf("want an exit without a request, got a position of %s and a request at tick %d",
+					a.State().Position.Qty, s.asked)
 			}
 			a.CheckReplay()
 		})
@@ -322,7 +331,8 @@ func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
 	a.Price = agenttest.At("97")
 	a.Tick(3)
 	if a.Holding() || len(s.asked) != int(a.State().Tick) {
-		t.Fatalf("want an exit and %d requests, got a position of %s and %+v", a.State().Tick, a.State().Position.Qty, s.asked)
+		t.Fatalf("want an exit and %d requests, got a position of %s and %+v",
+			a.State().Tick, a.State().Position.Qty, s.asked)
 	}
 	for i, q := range s.asked {
 		if q.Tick != uint64(i+1) {

@@ -18,7 +18,10 @@ import (
 func soldByHand(t *testing.T, qty string) *lab {
 	l := newLab(t)
 	l.Tick(3)
-	sale := venue.Order{ID: "by hand", Action: core.Action{Side: core.Sell, Qty: fixed.MustParse(qty), Reference: fixed.MustParse("100")}}
+	sale := venue.Order{
+		ID:     "by hand",
+		Action: core.Action{Side: core.Sell, Qty: fixed.MustParse(qty), Reference: fixed.MustParse("100")},
+	}
 	if a := l.Market.Venue.Do(context.Background(), sale); a.Result != core.Filled {
 		t.Fatalf("expected the sale by hand to be filled, found %+v", a)
 	}
@@ -46,11 +49,13 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 			l.Tick(70)
 			s := *l.State()
 			if s.Quarantine.Reason != core.PositionGone || s.Position.Qty != fixed.MustParse(qty) {
-				t.Fatalf("expected %s to wait for a manual release, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
+				t.Fatalf("expected %s to wait for a manual release, found %s and %+v",
+					qty, s.Position.Qty, s.Quarantine)
 			}
 			l.recovers(core.PositionGone)
 			if now := *l.State(); now.RealizedPnL > s.RealizedPnL || now.Burned != 0 {
-				t.Errorf("expected no profit from a guess and no burn, found %s more realized and %s burned", now.RealizedPnL-s.RealizedPnL, now.Burned)
+				t.Errorf("expected no profit from a guess and no burn, found %s more realized and %s burned",
+					now.RealizedPnL-s.RealizedPnL, now.Burned)
 			}
 			if held := l.State().Position.Qty; held != l.Market.Held() {
 				t.Errorf("after the next buy: expected the account's %s in the ledger, found %s", l.Market.Held(), held)
@@ -94,7 +99,8 @@ func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	l.step()
 	a := answered(l.Agent, given)
 	if a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
-		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.State().Position.Qty, a)
+		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v",
+			l.State().Position.Qty, a)
 	}
 	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: incident})
 	if tick := l.step(); tick.Position != 0 {

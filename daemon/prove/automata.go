@@ -121,7 +121,9 @@ func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, err
 	a := b.specs[kernelAt]
 	state := b.at[kernelAt]
 	row := kernelRow(in)
-	s, err := a.step(state, row[:min(len(row), a.bits)], func() (specStep, error) { return b.askKernel(in, a.words[state]) })
+	s, err := a.step(state, row[:min(len(row), a.bits)], func() (specStep, error) {
+		return b.askKernel(in, a.words[state])
+	})
 	if err != nil {
 		return contract.KernelOutputs{}, err
 	}
@@ -132,7 +134,9 @@ func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, err
 
 // kernelRow returns the kernel's inputs in the contract's order. The optional input comes last.
 func kernelRow(in contract.KernelInputs) (row [6]uint64) {
-	for i, on := range [...]bool{in.PriceHigh, in.VolumeFresh, in.TrendUp, in.ProfitGuard, in.FailureEcho, in.HoldExpired} {
+	for i, on := range [...]bool{
+		in.PriceHigh, in.VolumeFresh, in.TrendUp, in.ProfitGuard, in.FailureEcho, in.HoldExpired,
+	} {
 		if on {
 			row[i] = 1
 		}

@@ -61,9 +61,15 @@ const maxNarrow = 13
 func newAutomaton(e *tau.Embedded) (*automaton, error) {
 	info := e.Info()
 	a := &automaton{
-		engine: e, in: make([]uint64, len(info.Inputs)), out: make([]uint64, len(info.Outputs)), index: map[string]uint16{},
-		bits: len(info.Inputs),
-		wide: map[wideRow]uint32{}, steps: make([]specStep, 1), seen: map[specStep]uint32{}, known: map[contract.KernelOutputs]uint32{},
+		engine: e,
+		in:     make([]uint64, len(info.Inputs)),
+		out:    make([]uint64, len(info.Outputs)),
+		index:  map[string]uint16{},
+		bits:   len(info.Inputs),
+		wide:   map[wideRow]uint32{},
+		steps:  make([]specStep, 1),
+		seen:   map[specStep]uint32{},
+		known:  map[contract.KernelOutputs]uint32{},
 	}
 	for _, s := range info.Inputs {
 		if s.Bits > 0 {
@@ -81,7 +87,8 @@ func (a *automaton) intern(words []uint64) (uint16, error) {
 		return id, nil
 	}
 	if len(a.words) == maxSpecStates {
-		return 0, fmt.Errorf("%w: spec %s has more than %d states", ErrTooLarge, a.engine.Info().SpecName, maxSpecStates)
+		return 0, fmt.Errorf("%w: spec %s has more than %d states",
+			ErrTooLarge, a.engine.Info().SpecName, maxSpecStates)
 	}
 	id := uint16(len(a.words))
 	a.index[k] = id

@@ -46,7 +46,10 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 				minStates = 100
 			}
 			for range runs {
-				w := walk{x: x, runner: runner{x: x, automata: x.automata, state: x.coordinator.ApplyBoot(core.State{}, &x.boot)}}
+				w := walk{
+					x:      x,
+					runner: runner{x: x, automata: x.automata, state: x.coordinator.ApplyBoot(core.State{}, &x.boot)},
+				}
 				planned := x.pathTo(uint32(rng.IntN(len(x.keys))))
 				for step := range len(planned) + 20 {
 					var m move
@@ -138,7 +141,11 @@ func (w *walk) draw(rng *rand.Rand) move {
 		o.risk = riskFine
 	}
 	if k.stopped || rng.IntN(2) == 0 {
-		return tickMove(o, market{fresh: freshness, signal: uint8(1 + rng.IntN(signalKinds-1)), profit: rng.IntN(2) == 0})
+		return tickMove(o, market{
+			fresh:  freshness,
+			signal: uint8(1 + rng.IntN(signalKinds-1)),
+			profit: rng.IntN(2) == 0,
+		})
 	}
 	return tickMove(o, market{
 		fresh: freshness, below: rng.IntN(3) > 0, above: rng.IntN(4) == 0, up: rng.IntN(3) > 0, vol: rng.IntN(4) > 0,

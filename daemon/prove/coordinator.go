@@ -5,9 +5,11 @@ import "github.com/taudaemon/taudaemon/daemon/core"
 // Coordinator is the decision code under test. A nil function defaults to that of package core,
 // which the daemon runs. Tests replace functions to inject bugs.
 type Coordinator struct {
-	Assess       func(p *core.Params, s *core.State, o *core.Observation) core.Facts
-	Consult      func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts
-	Decide       func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State, core.Decision)
+	Assess  func(p *core.Params, s *core.State, o *core.Observation) core.Facts
+	Consult func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts
+	Decide  func(
+		p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts,
+	) (core.State, core.Decision)
 	ApplyOutcome func(s core.State, out *core.Outcome) (core.State, error)
 	Execute      func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step)
 	ApplyBoot    func(s core.State, b *core.Boot) core.State

@@ -87,7 +87,8 @@ func (k *cuts) farSuccessors(c, to *counts) []counts {
 			list = append(list, v)
 		}
 	}
-	also(k.clean > 0 && c.quarantined && to.quarantined && !to.manual && c.clean == 0 && to.clean == 1, func(v *counts) { v.clean = 0 })
+	also(k.clean > 0 && c.quarantined && to.quarantined && !to.manual && c.clean == 0 && to.clean == 1,
+		func(v *counts) { v.clean = 0 })
 	also(k.age > 0 && c.age == 0 && to.age == 1, func(v *counts) { v.age = 0 })
 	also(k.cooldown != nil && k.coolingStays(cooldownState{left: c.cooldown}, cooldownState{left: to.cooldown}),
 		func(v *counts) {
@@ -149,7 +150,8 @@ func (x *explorer) relate() (bool, error) {
 		age: uint32(actual.MaxPositionTicks - explored.MaxPositionTicks)}
 	var err error
 	if actual.CooldownTicks > explored.CooldownTicks {
-		k.cooldown, err = simulate(2, cooldownState{}, k.coolingStays, x.coolingStep(&x.actual), x.coolingStep(&x.explored))
+		k.cooldown, err = simulate(2, cooldownState{}, k.coolingStays, x.coolingStep(&x.actual),
+			x.coolingStep(&x.explored))
 		if err != nil || k.cooldown == nil {
 			return false, err
 		}
@@ -199,7 +201,8 @@ func (x *explorer) coolingStep(s *setting) stepFunc[cooldownState] {
 // stallStep returns the step function of spec 05, the liveness monitor.
 func (x *explorer) stallStep(s *setting) stepFunc[uint16] {
 	return func(state uint16, input int) (to uint16, visible uint32, err error) {
-		verdict, err := x.automata.peek(contract.LivenessMonitor, state, uint32(input)|s.limitBits[contract.LivenessMonitor])
+		verdict, err := x.automata.peek(contract.LivenessMonitor, state,
+			uint32(input)|s.limitBits[contract.LivenessMonitor])
 		return verdict.next, verdict.out & 1, err
 	}
 }

@@ -29,57 +29,63 @@ var statements = [disciplines]struct {
 	about Event
 }{
 	Freshness: {
-		"freshness", "the kernel wants a position, and a buy is submitted, only on fresh prices; stale prices order the exit in the same tick",
-		BuyOrder,
+		"freshness", "the kernel wants a position, and a buy is submitted, only on fresh prices; " +
+			"stale prices order the exit in the same tick", BuyOrder,
 	},
 	Profit: {
-		"profit", "a burn needs a sale, a profit, fresh prices and no failure; it is submitted only after a final sale that made a profit",
-		BurnOrder,
+		"profit", "a burn needs a sale, a profit, fresh prices and no failure; " +
+			"it is submitted only after a final sale that made a profit", BurnOrder,
 	},
 	Echo: {
 		"failure echo",
-		"no buy is submitted at the tick of an anomaly or a warning, or in quarantine; the next two ticks report the failure " +
-			"to the kernel, and the first orders the exit",
+		"no buy is submitted at the tick of an anomaly or a warning, or in quarantine; " +
+			"the next two ticks report the failure to the kernel, and the first orders the exit",
 		BuyOrder,
 	},
 	Nonce: {
-		"nonce", "no second buy before a sell; none while a position is held; nothing is submitted while an order is unresolved",
+		"nonce",
+		"no second buy before a sell; none while a position is held; nothing is submitted while an order is unresolved",
 		BuyOrder,
 	},
 	Timeout: {
-		"timeout", "the kernel sells and resets when its time is up; a position above its age limit is sold", TimeoutSale,
+		"timeout", "the kernel sells and resets when its time is up; a position above its age limit is sold",
+		TimeoutSale,
 	},
 	Exclusivity: {
 		"exclusivity", "the kernel never buys and sells at once, and never sells what it did not buy", BuyOrder,
 	},
 	Burned: {
-		"monotonic has_burned", "the first burn event sets has_burned, which never falls again, not even after a restart", BurnOrder,
+		"monotonic has_burned",
+		"the first burn event sets has_burned, which never falls again, not even after a restart", BurnOrder,
 	},
 	Trapped: {
-		"no position is trapped", "every position ends while the venue fills orders and the Lease holds, whatever else happens", BuyOrder,
+		"no position is trapped",
+		"every position ends while the venue fills orders and the Lease holds, whatever else happens", BuyOrder,
 	},
 	Release: {
 		"quarantine ends",
-		"without new anomalies, every Auto quarantine ends within clearTicks + failHoldTicks; nothing stalls while no position is held; " +
+		"without new anomalies, every Auto quarantine ends within clearTicks + failHoldTicks; " +
+			"nothing stalls while no position is held; " +
 			"a buy that is cancelled unfilled is no anomaly, and the kernel leaves at the next tick",
 		AutoQuarantine,
 	},
 	Agreement: {
-		"witnesses agree", "01, 02, 03 and 06 agree with their guards, 04 finds nothing, and the pre-trade check denies nothing",
-		BuyOrder,
+		"witnesses agree",
+		"01, 02, 03 and 06 agree with their guards, 04 finds nothing, and the pre-trade check denies nothing", BuyOrder,
 	},
 	Watch: {
 		"monitors see", "04 reports every breach and 05 every stall, whatever a kernel does", always,
 	},
 	Stops: {
-		"stops", "a stop orders the exit in the same tick or step, whatever the strategy signals; a pending exit ends within three ticks " +
-			"while the venue fills orders and the Lease holds; after a stop, the strategy buys only on a new signal; its stop never falls; an " +
+		"stops", "a stop orders the exit in the same tick or step, whatever the strategy signals; " +
+			"a pending exit ends within three ticks while the venue fills orders and the Lease holds; " +
+			"after a stop, the strategy buys only on a new signal; its stop never falls; an " +
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,
 	},
 	Controls: {
-		"limits and gates", "whatever the specs return, each limit, stop, command, policy, approval and signal blocks the buy or orders " +
-			"the exit that it must, and no other; checked at one point on each side",
+		"limits and gates", "whatever the specs return, each limit, stop, command, policy, approval and signal " +
+			"blocks the buy or orders the exit that it must, and no other; checked at one point on each side",
 		always,
 	},
 }

@@ -33,8 +33,9 @@ func withEdit(t *testing.T, id contract.ID, oldNew ...string) [SpecCount]core.Sp
 
 func TestAnEditedSpecOverNumbersIsNotChecked(t *testing.T) {
 	for file, set := range map[string][SpecCount]core.Spec{
-		specs.ProfitWitness:    withEdit(t, contract.ProfitCrossCheck, "> iminimum", ">= iminimum"),
-		specs.FreshnessWitness: withEdit(t, contract.FreshnessCrossCheck, "imax_age[t])", "imax_age[t] && iage[t] <= {200}:bv[64])"),
+		specs.ProfitWitness: withEdit(t, contract.ProfitCrossCheck, "> iminimum", ">= iminimum"),
+		specs.FreshnessWitness: withEdit(t, contract.FreshnessCrossCheck, "imax_age[t])",
+			"imax_age[t] && iage[t] <= {200}:bv[64])"),
 	} {
 		_, err := Prove(t.Context(), set, shortest, Options{})
 		if want := "not checked: " + file + " is edited"; err == nil || !strings.HasPrefix(err.Error(), want) {
@@ -84,9 +85,16 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 		m := markets[rng.IntN(len(markets))]
 		// Most draws have so much trouble that one hides another. Without a verdict, no spec steps.
 		o = conditions{
-			event: o.event * coin(rng), risk: o.risk * coin(rng), balance: o.balance * coin(rng), lease: o.lease * coin(rng),
-			hindrance: o.hindrance * coin(rng), flatten: o.flatten, released: o.released, noFunds: o.noFunds,
-			reconciling: o.reconciling, sellExpired: o.sellExpired,
+			event:       o.event * coin(rng),
+			risk:        o.risk * coin(rng),
+			balance:     o.balance * coin(rng),
+			lease:       o.lease * coin(rng),
+			hindrance:   o.hindrance * coin(rng),
+			flatten:     o.flatten,
+			released:    o.released,
+			noFunds:     o.noFunds,
+			reconciling: o.reconciling,
+			sellExpired: o.sellExpired,
 		}
 		if b, _ := x.split(id); x.awaitsVenue(b) || n.phase == atStep || n.qty == 0 && o.risk >= excess {
 			continue
@@ -108,9 +116,10 @@ func TestAnEntryAdapterWithMemoryIsProven(t *testing.T) {
 	t.Parallel()
 	set := withEdit(t, contract.EntryAdapter,
 		"oentry_price : sbf", "oasked : sbf := out file(\"asked.out\").\noentry_price : sbf",
-		"(otrend[t] = ", "(oasked[t] = itrend_up[t] & ibelow_band[t] & ivolume_high[t] & iholding[t]' & oasked[t-1]') && "+
-			"(oasked[0] = 0) && (otrend[t] = oasked[t-1] & ")
-	requireProven(t, prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 1}, Options{Audit: DefaultAudit}))
+		"(otrend[t] = ", "(oasked[t] = itrend_up[t] & ibelow_band[t] & ivolume_high[t] & iholding[t]' & "+
+			"oasked[t-1]') && (oasked[0] = 0) && (otrend[t] = oasked[t-1] & ")
+	requireProven(t, prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 1},
+		Options{Audit: DefaultAudit}))
 }
 
 // The bundled specs let a strategy's flat out of profit stand for one in profit.

@@ -126,8 +126,13 @@ type frame struct {
 func (x *explorer) traverse(ctx context.Context, p *region) (*paths, error) {
 	n := len(x.keys)
 	t := traversal{
-		x: x, p: p, paths: paths{longest: make([]uint32, n), components: make([]uint32, n)}, known: make([]uint8, n), ticks: make([]bool, n),
-		order: make([]uint32, n), low: make([]uint32, n),
+		x:     x,
+		p:     p,
+		paths: paths{longest: make([]uint32, n), components: make([]uint32, n)},
+		known: make([]uint8, n),
+		ticks: make([]bool, n),
+		order: make([]uint32, n),
+		low:   make([]uint32, n),
 	}
 	for root := range uint32(n) {
 		if t.order[root] != 0 || !t.inside(root) {

@@ -37,7 +37,12 @@ func (l Limits) check() error {
 // LimitsOf returns the limits in the daemon's parameters.
 func LimitsOf(p core.Params) Limits {
 	return Limits{
-		FailHoldTicks: p.FailHoldTicks, ClearTicks: p.ClearTicks, CooldownTicks: p.CooldownTicks, MaxPositionTicks: p.Risk.MaxPositionTicks,
-		ManualRelease: p.ManualRelease, HoldIsProgress: p.HoldIsProgress, Share: p.TradeShareBps > 0,
+		FailHoldTicks:    p.FailHoldTicks,
+		ClearTicks:       p.ClearTicks,
+		CooldownTicks:    p.CooldownTicks,
+		MaxPositionTicks: p.Risk.MaxPositionTicks,
+		ManualRelease:    p.ManualRelease,
+		HoldIsProgress:   p.HoldIsProgress,
+		Share:            p.TradeShareBps > 0,
 	}
 }

@@ -110,10 +110,19 @@ func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 		kernel string
 		limits Limits
 	}{
-		{"long hold", specs.KernelLongHold, Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 3}},
-		{"a share of equity", specs.KernelV35, Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 2, Share: true}},
+		{"long hold", specs.KernelLongHold,
+			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 3}},
+		{"a share of equity", specs.KernelV35,
+			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 2, Share: true}},
 		{"a share of equity, long hold", specs.KernelLongHold,
-			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 2, HoldIsProgress: true, Share: true}},
+			Limits{
+				FailHoldTicks:    2,
+				ClearTicks:       1,
+				CooldownTicks:    1,
+				MaxPositionTicks: 2,
+				HoldIsProgress:   true,
+				Share:            true,
+			}},
 		{"a manual release", specs.KernelV35,
 			Limits{FailHoldTicks: 3, ClearTicks: 2, CooldownTicks: 1, MaxPositionTicks: 1, ManualRelease: true}},
 		{"the shortest limits", specs.KernelV35,

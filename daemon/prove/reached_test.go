@@ -29,19 +29,25 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			name: "V35 that wants a low and a high price at once", kernel: specs.KernelV35,
 			changes: [2]string{"ostate[t-1]' & iprice[t]' &", "ostate[t-1]' & iprice[t]' & iprice[t] &"},
 			never:   everything[:8], vacuous: true,
-			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
+			trivial: []Discipline{
+				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops,
+			},
 		},
 		{
 			name: "long hold that enters only when its time is up", kernel: specs.KernelLongHold,
 			changes: [2]string{"& ihold_expired[t]' & ononce[t-1]'", "& ihold_expired[t] & ononce[t-1]'"},
 			never:   everything[:8], vacuous: true,
-			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
+			trivial: []Discipline{
+				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops,
+			},
 		},
 		{
-			name: "V35 that ignores the target and never burns", kernel: specs.KernelV35,
+			name:    "V35 that ignores the target and never burns",
+			kernel:  specs.KernelV35,
 			changes: [2]string{"ostate[t-1] & (iprice[t] & oholding[t-1])' &", "ostate[t-1] &"},
 			more:    [2]string{"(oburn_event[t]  = oprofit[t])", "(oburn_event[t]  = oprofit[t] & oprofit[t]')"},
-			never:   []string{"a sale at the target", "a sale by a stop", "a burn"}, trivial: []Discipline{Profit, Burned},
+			never:   []string{"a sale at the target", "a sale by a stop", "a burn"},
+			trivial: []Discipline{Profit, Burned},
 		},
 	}) {
 		t.Run(c.name, func(t *testing.T) {
@@ -55,7 +61,8 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 				text = strings.Replace(text, change[0], change[1], 1)
 			}
 			set[kernelAt] = spec(set[kernelAt].Name, text)
-			r := prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 12}, Options{Audit: DefaultAudit})
+			r := prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 12},
+				Options{Audit: DefaultAudit})
 			if !slices.Equal(r.Never, c.never) || len(r.Reached)+len(r.Never) != len(everything) {
 				t.Errorf("expected %q among what is never reached, found %q; reached: %q", c.never, r.Never, r.Reached)
 			}
@@ -64,7 +71,8 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			}
 			for d, v := range r.Verdicts {
 				if want := slices.Contains(c.trivial, Discipline(d)); v.Vacuous != want {
-					t.Errorf("%s: expected vacuous to be %t, found %t (proven: %t)", v.Discipline, want, v.Vacuous, v.Proven)
+					t.Errorf("%s: expected vacuous to be %t, found %t (proven: %t)",
+						v.Discipline, want, v.Vacuous, v.Proven)
 				}
 			}
 		})

@@ -157,7 +157,8 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 			r.state = after.Authorized(uint64(i))
 		case "step":
 			after, step := c.Execute(&w.params, r.state, s.Step.Obs)
-			if from == nil && (step.Began != s.Step.Began || !reflect.DeepEqual(step.Act, s.Step.Act) || step.Idle() != s.Step.Idle()) {
+			if from == nil && (step.Began != s.Step.Began || !reflect.DeepEqual(step.Act, s.Step.Act) ||
+				step.Idle() != s.Step.Idle()) {
 				t.Fatalf("step %d: expected what the trace shows, %+v, found %+v", i+1, s.Step, step)
 			}
 			r.last = r.state
@@ -196,7 +197,8 @@ func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Ste
 		t.Fatalf("tick %d: expected what the trace shows\n%s\nfound\n%s", after.Tick, want, got)
 	}
 	q := &before.Quarantine
-	r.ticks = append(r.ticks, replayedTick{before, r.state, &record, v.Out, q.Active && obs.Resume != q.Incident, n.LongHold()})
+	r.ticks = append(r.ticks,
+		replayedTick{before, r.state, &record, v.Out, q.Active && obs.Resume != q.Incident, n.LongHold()})
 }
 
 // encoded returns a record as JSON. It hides the ID of a cancelled order, because IDs differ here.
@@ -261,14 +263,16 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	case Profit:
 		burns := r.Act != nil && r.Act.Side == core.Burn
 		return burns && (last.before.TradePnL <= 0 || held || last.before.Open != nil) ||
-			hasVerdict && out.Burn && !(out.Sell && out.Profit && r.Facts.Profit.OK && fresh && !r.Facts.Echo && !last.quarantined && held)
+			hasVerdict && out.Burn &&
+				!(out.Sell && out.Profit && r.Facts.Profit.OK && fresh && !r.Facts.Echo && !last.quarantined && held)
 	case Echo:
 		f := hasVerdict && strings.HasPrefix(r.In[4:], "1")
 		return buys && (anomalous(0) || last.quarantined) || held && anomalous(1) && !exitPending || hasVerdict && !f &&
 			(anomalous(1) || anomalous(2)) ||
 			f && (out.Buy || age > 0 && !out.Sell)
 	case Nonce:
-		return buys && (held || last.before.Kernel.Nonce) || r.Act != nil && (last.before.Open != nil || r.Obs.Reconciling != "") ||
+		return buys && (held || last.before.Kernel.Nonce) ||
+			r.Act != nil && (last.before.Open != nil || r.Obs.Reconciling != "") ||
 			hasVerdict && out.Buy && (age > 0 || !out.Nonce || last.before.Kernel.Nonce)
 	case Timeout:
 		expired := age >= kernelHold
@@ -297,9 +301,11 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 			proposal := ticks[i].record.Obs.Proposal
 			pushed := ticks[i].record.Obs.Pushed
 			own := ticks[i].record.Facts.Want != ""
-			other := !own || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
+			other := !own || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long ||
+				len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
-				return hit(last) && (held && !exitPending || hasVerdict && out.Holding && !out.Sell) || buys && stillLong && !other
+				return hit(last) && (held && !exitPending || hasVerdict && out.Holding && !out.Sell) ||
+					buys && stillLong && !other
 			}
 			earlier := ticks[i].before.StoppedOut.Reason != ""
 			stillLong = own && hit(&ticks[i]) && (!earlier || !other) || stillLong && !other
@@ -309,7 +315,8 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	case Release:
 		q := &last.after.Quarantine
 		clean := last.before.Quarantine.Clean + 1
-		return has(core.Stalled) && !held || last.before.BuyUnfilled && (has(core.PositionMismatch) || hasVerdict && !out.Sell) ||
+		return has(core.Stalled) && !held ||
+			last.before.BuyUnfilled && (has(core.PositionMismatch) || hasVerdict && !out.Sell) ||
 			last.quarantined && !last.before.Quarantine.Manual && len(r.Anomalies) == 0 &&
 				(q.Active != (clean < l.ClearTicks) || q.Active && q.Clean != clean)
 	}
@@ -356,10 +363,12 @@ func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool 
 		return d == Stops
 	}
 	first := s.Obs.First
-	lasted := !first.IsZero() && s.Obs.Reading.MS-first.MS >= core.ConfirmMS && (first.Quotes[1].Err == "" || first.Bid > 0)
+	lasted := !first.IsZero() && s.Obs.Reading.MS-first.MS >= core.ConfirmMS &&
+		(first.Quotes[1].Err == "" || first.Bid > 0)
 	twoWitnesses := !first.IsZero() && first.Quotes[1].Err == "" && first.Bid > 0
 	confirmed := breached(before) && (lasted || twoWitnesses)
-	return d == Stops && (after.Tick != before.Tick || s.Began != confirmed || after.Open == nil && after.Exit == "" && !s.Obs.NoStop)
+	return d == Stops &&
+		(after.Tick != before.Tick || s.Began != confirmed || after.Open == nil && after.Exit == "" && !s.Obs.NoStop)
 }
 
 // requireReplayed replays a refutation and looks for the breach.
@@ -379,7 +388,8 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 			for _, k := range r.ticks {
 				if d == Trapped && k.after.Position.Qty == 0 || d == Release &&
 					(!k.after.Quarantine.Active || len(k.record.Obs.Events) > 0) {
-					t.Errorf("expected the loop to repeat forever, found that tick %d leaves it: %+v", k.after.Tick, k.after)
+					t.Errorf("expected the loop to repeat forever, found that tick %d leaves it: %+v",
+						k.after.Tick, k.after)
 				}
 			}
 		}
@@ -402,11 +412,13 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 		calm := r.ticks[len(r.ticks)-int(v.Bound):]
 		for _, k := range calm {
 			if len(k.record.Obs.Events) > 0 || !k.record.Facts.Fresh.OK || !k.before.Quarantine.Active {
-				t.Errorf("tick %d: expected an Auto quarantine without new anomalies, found %+v", k.after.Tick, k.record)
+				t.Errorf("tick %d: expected an Auto quarantine without new anomalies, found %+v",
+					k.after.Tick, k.record)
 			}
 		}
 		if len(calm[len(calm)-1].record.Anomalies) == 0 || int(v.Bound) <= int(l.FailHoldTicks) {
-			t.Errorf("expected an anomaly after more than %d ticks, found %+v", l.FailHoldTicks, calm[len(calm)-1].record)
+			t.Errorf("expected an anomaly after more than %d ticks, found %+v",
+				l.FailHoldTicks, calm[len(calm)-1].record)
 		}
 	}
 }

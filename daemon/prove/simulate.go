@@ -53,7 +53,9 @@ func (m *machine[S]) explore(inputs int, first S, step stepFunc[S], stays func(f
 // simulate computes the largest simulation relation: for every input, two related states have the
 // same observable output, and related successors. Where stays returns true, the shortened component
 // may also remain in its state. The result is nil if the initial states are not related.
-func simulate[S comparable](inputs int, first S, stays func(from, to S) bool, actual, explored stepFunc[S]) (*relation[S], error) {
+func simulate[S comparable](
+	inputs int, first S, stays func(from, to S) bool, actual, explored stepFunc[S],
+) (*relation[S], error) {
 	r := &relation[S]{}
 	if err := r.actual.explore(inputs, first, actual, nil); err != nil {
 		return nil, err

@@ -39,19 +39,21 @@ func (x *explorer) checkMonitors(v *Verdict) error {
 	for row := range uint32(8) {
 		rows = append(rows, row|x.actual.limitBits[contract.LivenessMonitor])
 	}
-	return x.exploreMonitor(v, contract.LivenessMonitor, rows, func(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
-		held := row&1 > 0
-		progress := row&2 > 0
-		exitPending := row&4 > 0
-		w.counted = min(w.counted+1, limit)
-		if !held || progress && !exitPending {
-			w.counted = 0
-		}
-		if stalled := w.counted == limit && limit > 0; verdict.Has(0) != stalled {
-			return w, fmt.Sprintf("after %d counted ticks of %d, 05 reports stalled: %t", w.counted, limit, verdict.Has(0))
-		}
-		return w, ""
-	})
+	return x.exploreMonitor(v, contract.LivenessMonitor, rows,
+		func(w monitorState, row uint32, verdict contract.Bits) (monitorState, string) {
+			held := row&1 > 0
+			progress := row&2 > 0
+			exitPending := row&4 > 0
+			w.counted = min(w.counted+1, limit)
+			if !held || progress && !exitPending {
+				w.counted = 0
+			}
+			if stalled := w.counted == limit && limit > 0; verdict.Has(0) != stalled {
+				return w, fmt.Sprintf("after %d counted ticks of %d, 05 reports stalled: %t",
+					w.counted, limit, verdict.Has(0))
+			}
+			return w, ""
+		})
 }
 
 // breaches checks one step of spec 04, the invariant monitor. It returns the next state, and a
@@ -100,7 +102,9 @@ func breaches(w monitorState, row uint32, verdict contract.Bits) (monitorState, 
 
 // exploreMonitor explores one monitor in isolation, and records in v the first step that judge
 // rejects.
-func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, judge func(monitorState, uint32, contract.Bits) (monitorState, string)) error {
+func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, judge func(
+	monitorState, uint32, contract.Bits,
+) (monitorState, string)) error {
 	type origin struct {
 		from int
 		row  uint32

@@ -59,7 +59,12 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 	start := func(pod string) *lease.Held {
 		t.Helper()
 		h, err := lease.Acquire(t.Context(), lease.Options{
-			API: api, PodUID: pod, BootID: lease.NewBootID(), Duration: 10 * time.Second, ReportInterval: time.Second, Log: testr.New(t),
+			API:            api,
+			PodUID:         pod,
+			BootID:         lease.NewBootID(),
+			Duration:       10 * time.Second,
+			ReportInterval: time.Second,
+			Log:            testr.New(t),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -90,7 +95,10 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 	// The operator makes the Lease after the daemon began to wait, with the last epoch that it
 	// knows.
 	go func() {
-		_ = admin.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: owned, Spec: coordinationv1.LeaseSpec{LeaseTransitions: new(int32(6))}})
+		_ = admin.Create(t.Context(), &coordinationv1.Lease{
+			ObjectMeta: owned,
+			Spec:       coordinationv1.LeaseSpec{LeaseTransitions: new(int32(6))},
+		})
 	}()
 	h := start("pod1")
 	if h.Epoch() != 7 || h.Margin() <= 0 {
@@ -131,7 +139,8 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 				t.Fatalf("%s: expected the Lease held, found %v", what, next.Err())
 			}
 			err := admin.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, l)
-			if err == nil && l.Spec.HolderIdentity != nil && strings.HasPrefix(*l.Spec.HolderIdentity, "pod2/") && *l.Spec.LeaseTransitions == 8 {
+			if err == nil && l.Spec.HolderIdentity != nil && strings.HasPrefix(*l.Spec.HolderIdentity, "pod2/") &&
+				*l.Spec.LeaseTransitions == 8 {
 				return
 			}
 			if time.Now().After(deadline) {

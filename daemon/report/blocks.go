@@ -28,7 +28,12 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		case reason.PolicyViolated, reason.PolicyUnreadable:
 			b.Message = withDetail(b.Message, cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
 		}
-		all = append(all, v1alpha1.Block{Code: string(b.Code), Kind: blockKinds[b.Kind], Message: clip(b.Message), Remedy: b.Remedy})
+		all = append(all, v1alpha1.Block{
+			Code:    string(b.Code),
+			Kind:    blockKinds[b.Kind],
+			Message: clip(b.Message),
+			Remedy:  b.Remedy,
+		})
 	}
 	return all
 }

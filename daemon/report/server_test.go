@@ -73,10 +73,11 @@ func TestReadinessAndLiveness(t *testing.T) {
 			r.Reason = "LedgerDamaged"
 			r.Message = "segment 0, offset 9"
 		}), held, "", "halted: LedgerDamaged: segment 0, offset 9", ""},
-		{"stopped is alive and not ready", at(time.Hour, func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseStopped }), held, "", "phase Stopped",
-			""},
+		{"stopped is alive and not ready", at(time.Hour, func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseStopped }),
+			held, "", "phase Stopped", ""},
 		{"a tick at the limit is alive", at(limit, nil), held, "", "", ""},
-		{"a wedged loop is neither", at(limit+time.Millisecond, nil), held, "", "no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5",
+		{"a wedged loop is neither", at(limit+time.Millisecond, nil), held, "",
+			"no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5",
 			"no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -88,7 +89,10 @@ func TestReadinessAndLiveness(t *testing.T) {
 			}
 		})
 	}
-	for deadline, want := range map[time.Duration]time.Duration{250 * time.Millisecond: time.Minute, 30 * time.Second: 5 * time.Minute} {
+	for deadline, want := range map[time.Duration]time.Duration{
+		250 * time.Millisecond: time.Minute,
+		30 * time.Second:       5 * time.Minute,
+	} {
 		if got := wedgeLimit(deadline); got != want {
 			t.Errorf("limit at %v: got %v, want %v", deadline, got, want)
 		}
@@ -223,7 +227,14 @@ func TestMetricsGolden(t *testing.T) {
 	n.DiskLow = true
 	n.Anomalies = []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
-		{Name: "a", OK: true, Price: "100.5", Confidence: "0.25", AgeMillis: new(int64(1250)), ClockAheadMillis: new(int64(-2000))},
+		{
+			Name:             "a",
+			OK:               true,
+			Price:            "100.5",
+			Confidence:       "0.25",
+			AgeMillis:        new(int64(1250)),
+			ClockAheadMillis: new(int64(-2000)),
+		},
 		{Name: "b", Why: "connect: connection refused"},
 	}
 	n.Report.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "sell"}
@@ -241,7 +252,8 @@ func TestMetricsGolden(t *testing.T) {
 	m.Order("buy", "filled")
 
 	code, body := get(t, s, "/metrics")
-	if code != 200 || !strings.Contains(body, `taud_build_info{goversion="go`) || !strings.Contains(body, "go_goroutines") {
+	if code != 200 || !strings.Contains(body, `taud_build_info{goversion="go`) ||
+		!strings.Contains(body, "go_goroutines") {
 		t.Errorf("%d %s", code, body)
 	}
 	var got strings.Builder
@@ -262,7 +274,11 @@ func TestMetricsGolden(t *testing.T) {
 }
 
 func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
-	m := newMetrics(start(t), &Options{Anomalies: []string{"OracleStale"}, Sides: []string{"sell"}, Results: []string{"rejected"}})
+	m := newMetrics(start(t), &Options{
+		Anomalies: []string{"OracleStale"},
+		Sides:     []string{"sell"},
+		Results:   []string{"rejected"},
+	})
 	response := httptest.NewRecorder()
 	m.handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	for _, line := range []string{
@@ -285,8 +301,13 @@ func TestMetricsLeaveOutWhatIsNotKnown(t *testing.T) {
 	s.SetFence(lease.NewUnfenced(3))
 	s.Set(running(1))
 	_, body := get(t, s, "/metrics")
-	for line, want := range map[string]bool{"taud_lease_margin_seconds +Inf\n": true, "taud_epoch 3\n": true, "taud_tick 1\n": true,
-		"taud_equity_quote ": false, "taud_ledger_records ": false} {
+	for line, want := range map[string]bool{
+		"taud_lease_margin_seconds +Inf\n": true,
+		"taud_epoch 3\n":                   true,
+		"taud_tick 1\n":                    true,
+		"taud_equity_quote ":               false,
+		"taud_ledger_records ":             false,
+	} {
 		if strings.Contains(body, "\n"+line) != want {
 			t.Errorf("%q: expected %v in %s", line, want, body)
 		}

@@ -80,7 +80,8 @@ func wedged(s *state, now time.Time, limit time.Duration) string {
 		return ""
 	}
 	if age := now.Sub(s.heartbeat); age > limit {
-		return fmt.Sprintf("no heartbeat for %v, at most %v expected; last tick %d", age.Round(time.Millisecond), limit, s.Report.Tick)
+		return fmt.Sprintf("no heartbeat for %v, at most %v expected; last tick %d",
+			age.Round(time.Millisecond), limit, s.Report.Tick)
 	}
 	return ""
 }

@@ -23,7 +23,8 @@ func TestBarsKeepTheNewestCandlesWhileTheirMemoryIsReused(t *testing.T) {
 			newest := len(all) - 1
 			want := all[max(0, newest-max(keep, added-1)):newest]
 			if bar != all[newest] || missed != added-1 || !slices.Equal(history, want) {
-				t.Fatalf("want bar %d after %v with %d missed, got %d after %v with %d", newest, want, added-1, bar.MS, history, missed)
+				t.Fatalf("want bar %d after %v with %d missed, got %d after %v with %d",
+					newest, want, added-1, bar.MS, history, missed)
 			}
 		}
 	})

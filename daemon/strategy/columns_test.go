@@ -19,6 +19,7 @@ def wants(c):
 read = taud._read
 taud._read = lambda line: print(*json.loads(line), file=sys.stderr) or read(line)
 taud.run(wants, 1)`},
+		//nolint:lll // a raw string can't be wrapped
 		"lists": {log: "candles", main: `
 for line in sys.stdin:
     r = json.loads(line)
@@ -58,7 +59,14 @@ import taud
 taud.run(lambda c: [{"want": "keep", "why": repr([c[name][-1] for name in taud.COLUMNS])}] * len(c["time"]), 1)
 `
 	b, _ := batch(t, 2)
-	b.Candles[1] = strategy.Bar{MS: 7_200_000, Open: fixed.One, High: fixed.One, Low: fixed.One, Close: fixed.One, Volume: "2"}
+	b.Candles[1] = strategy.Bar{
+		MS:     7_200_000,
+		Open:   fixed.One,
+		High:   fixed.One,
+		Low:    fixed.One,
+		Close:  fixed.One,
+		Volume: "2",
+	}
 	live := program(t, script, long)
 	signals, err := b.Signals(t.Context(), live.Program)
 	if err != nil {

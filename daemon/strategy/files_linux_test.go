@@ -35,9 +35,14 @@ func TestNoPathOfAnAuthorLeadsOutOfTheFolder(t *testing.T) {
 	needSandbox(t)
 	const sh = "sh main.sh"
 	for name, c := range map[string]struct{ setup, command, env, dir, want string }{
-		"a file":                   {command: sh, env: "A=models/a", want: " models/a"},
-		"an absolute path":         {command: sh, env: "A=ROOT/live/key", want: " ../live/key"},
-		"a folder named by a link": {command: "sh ROOT/alias/main.sh", env: "A=models", dir: "alias", want: " models/a"},
+		"a file":           {command: sh, env: "A=models/a", want: " models/a"},
+		"an absolute path": {command: sh, env: "A=ROOT/live/key", want: " ../live/key"},
+		"a folder named by a link": {
+			command: "sh ROOT/alias/main.sh",
+			env:     "A=models",
+			dir:     "alias",
+			want:    " models/a",
+		},
 		"a venv": {
 			setup: "venv $ROOT/python/bin", command: ".venv/bin/python main.sh", want: " ../python/lib/code",
 		},

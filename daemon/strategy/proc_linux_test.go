@@ -86,7 +86,10 @@ func spyOnThreads(t *testing.T, unconfined bool) string {
 	}
 	dir := t.TempDir()
 	s := strategy.NewExec(strategy.Program{
-		Command: []string{self, "-test.run=^TestSpy$", "spy", dir}, Dir: dir, Timeout: time.Minute, Unconfined: unconfined,
+		Command:    []string{self, "-test.run=^TestSpy$", "spy", dir},
+		Dir:        dir,
+		Timeout:    time.Minute,
+		Unconfined: unconfined,
 	})
 	defer s.Close()
 	s.Ask(t.Context(), &strategy.Request{Tick: 1})
@@ -96,7 +99,10 @@ func spyOnThreads(t *testing.T, unconfined bool) string {
 	}
 	var paths []string
 	for _, thread := range threads {
-		for _, folder := range []string{fmt.Sprintf("/proc/%d/task/%s", os.Getpid(), thread.Name()), "/proc/" + thread.Name()} {
+		for _, folder := range []string{
+			fmt.Sprintf("/proc/%d/task/%s", os.Getpid(), thread.Name()),
+			"/proc/" + thread.Name(),
+		} {
 			for _, pattern := range []string{"/fd/*", "/*", "/fdinfo/*", "/map_files/*", "/ns/*"} {
 				found, _ := filepath.Glob(folder + pattern)
 				paths = append(paths, found...)
@@ -150,7 +156,11 @@ func TestAnOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
 }
 
 func BenchmarkStartOfAProgram(b *testing.B) {
-	for name, p := range map[string]strategy.Program{"unconfined": {Unconfined: true}, "confined": {}, "with a port": {Port: 8080}} {
+	for name, p := range map[string]strategy.Program{
+		"unconfined":  {Unconfined: true},
+		"confined":    {},
+		"with a port": {Port: 8080},
+	} {
 		b.Run(name, func(b *testing.B) {
 			p.Command = []string{"true"}
 			p.Dir = b.TempDir()

@@ -90,17 +90,21 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 		want       string
 	}{
 		"unconfined": {[]string{"strategy/main.py"}, true,
-			"release ledger key link module neighbour manifest rewrite chmod fchmod environ signal thread memory rlimit socket datagram pair own tmp"},
-		"in its own folder":      {[]string{"strategy/main.py"}, false, "pair own tmp"},
-		"next to the data":       {[]string{"main.py"}, false, "pair tmp"},
-		"with private arguments": {[]string{"main.py", ".", "data", "strategy/link", "secrets/venue/key"}, false, "pair tmp"},
+			"release ledger key link module neighbour manifest rewrite chmod fchmod environ signal thread memory " +
+				"rlimit socket datagram pair own tmp"},
+		"in its own folder": {[]string{"strategy/main.py"}, false, "pair own tmp"},
+		"next to the data":  {[]string{"main.py"}, false, "pair tmp"},
+		"with private arguments": {[]string{"main.py", ".", "data", "strategy/link", "secrets/venue/key"},
+			false, "pair tmp"},
 		"another agent's script": {[]string{"other/main.py", "other"}, false, "pair tmp"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			for _, file := range []string{"main.py", "agent.yaml", "strategy/main.py", "strategy/model", "data/ledger.key", "data/commands/0",
-				"secrets/venue/key", "other/main.py", "other/secrets/key"} {
+			for _, file := range []string{
+				"main.py", "agent.yaml", "strategy/main.py", "strategy/model", "data/ledger.key", "data/commands/0",
+				"secrets/venue/key", "other/main.py", "other/secrets/key",
+			} {
 				if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, file)), 0o700); err != nil {
 					t.Fatal(err)
 				}
@@ -160,8 +164,12 @@ func TestAProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
 		t.Fatal(err)
 	}
 	found := lastWords(t, strategy.Program{
-		Command: []string{python, "main.py", strings.Join(files, " ")}, Dir: dir, Private: []string{filepath.Join(dir, "secrets")},
-		Env: []string{"MODEL=model.csv", "MODELS=models", "KEY_FILE=keys/named", "SECRET=secrets/key", "ALL=.", "EMPTY="},
+		Command: []string{python, "main.py", strings.Join(files, " ")},
+		Dir:     dir,
+		Private: []string{filepath.Join(dir, "secrets")},
+		Env: []string{
+			"MODEL=model.csv", "MODELS=models", "KEY_FILE=keys/named", "SECRET=secrets/key", "ALL=.", "EMPTY=",
+		},
 	})
 	if want := "read: lib/util.py lib/deep/more.py model.csv models/a keys/named."; !strings.HasSuffix(found, want) {
 		t.Errorf("expected %q, found %q", want, found)
@@ -184,10 +192,14 @@ func TestADeniedWriteNamesTheSandbox(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var stderr strings.Builder
 			why := lastWords(t, strategy.Program{
-				Command: []string{"sh", "-c", "LC_ALL=C; read -r _; " + c.script + "; exit"}, Dir: t.TempDir(), Stderr: &stderr, Unconfined: c.unconfined,
+				Command:    []string{"sh", "-c", "LC_ALL=C; read -r _; " + c.script + "; exit"},
+				Dir:        t.TempDir(),
+				Stderr:     &stderr,
+				Unconfined: c.unconfined,
 			})
 			if strings.Count(stderr.String(), hint) != c.logged || strings.Count(why, hint) != c.inReason {
-				t.Errorf("expected the hint %d times in the log and %d in the reason, found %q and %q", c.logged, c.inReason, &stderr, why)
+				t.Errorf("expected the hint %d times in the log and %d in the reason, found %q and %q",
+					c.logged, c.inReason, &stderr, why)
 			}
 		})
 	}
@@ -206,7 +218,10 @@ time.sleep(20)
 
 func TestAProgramCannotEvadeBeingKilled(t *testing.T) {
 	s := strategy.NewExec(strategy.Program{
-		Command: []string{tier.Program(t, "python3"), "-c", deserter}, Dir: t.TempDir(), Timeout: time.Minute, Log: logr.Discard(),
+		Command: []string{tier.Program(t, "python3"), "-c", deserter},
+		Dir:     t.TempDir(),
+		Timeout: time.Minute,
+		Log:     logr.Discard(),
 	})
 	defer s.Close()
 	s.Ask(t.Context(), &strategy.Request{Tick: 1})
@@ -365,19 +380,25 @@ func TestAProgramCannotFloodTheLog(t *testing.T) {
 		}
 	}, funcr.Options{})
 	s := strategy.NewExec(strategy.Program{
-		Command: []string{"sh", "-c", "read -r _; seq 5000 >&2; exit"}, Dir: t.TempDir(), Timeout: time.Minute, Log: log,
+		Command: []string{"sh", "-c", "read -r _; seq 5000 >&2; exit"},
+		Dir:     t.TempDir(),
+		Timeout: time.Minute,
+		Log:     log,
 	})
 	defer s.Close()
 	for i, want := range []int64{1000, 1020} { // a restart does not renew the burst
 		s.Ask(t.Context(), &strategy.Request{Tick: 1})
 		if lines.Load() != want || warnings.Load() != int64(i+1) || !strings.HasSuffix(s.Ended(), ": 5000") {
-			t.Errorf("expected %d lines, %d warnings and the last line, found %d, %d and %q", want, i+1, lines.Load(), warnings.Load(), s.Ended())
+			t.Errorf("expected %d lines, %d warnings and the last line, found %d, %d and %q",
+				want, i+1, lines.Load(), warnings.Load(), s.Ended())
 		}
 	}
 }
 
 // pyenvLayout imitates pyenv: a shim starts the manager, which starts the chosen version. $1 is the
 // manager's folder, and $2 is the version's. The version needs its library, and tries a private file.
+//
+//nolint:lll // a raw string can't be wrapped
 const pyenvLayout = `
 mkdir -p root/shims root/versions "$1/libexec" "$2/bin" "$2/lib" project
 printf '#!/bin/sh\nexport PYENV_ROOT="%s"\nexec "%s" exec python3 "$@"\n' "$PWD/root" "$PWD/$1/libexec/pyenv" >root/shims/python3

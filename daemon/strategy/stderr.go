@@ -35,8 +35,8 @@ func (b *logBudget) take() bool {
 }
 
 // sandboxHint follows a denial. The kernel does not tell the daemon whether the sandbox caused it.
-const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR; to let it read a file or a folder, " +
-	"name that in spec.strategy.program.env, as in {name: MODEL, value: model.csv}"
+const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR; " +
+	"to let it read a file or a folder, name that in spec.strategy.program.env, as in {name: MODEL, value: model.csv}"
 
 // networkHint follows what may be a denied socket.
 const networkHint = "the strategy has no network in this command; if you trust it, pass --allow-network"
@@ -99,6 +99,7 @@ func (l *logged) print(line string) {
 	case !dropping && l.plain != nil:
 		fmt.Fprintln(l.plain, "taud: the strategy prints too much; some lines are dropped")
 	case !dropping:
-		l.log.Info("the strategy writes too much to stderr; dropping lines until its next request", "linesPerRequest", logPerRequest)
+		l.log.Info("the strategy writes too much to stderr; dropping lines until its next request",
+			"linesPerRequest", logPerRequest)
 	}
 }

@@ -37,8 +37,11 @@ func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
 	q := question(4711)
 	q.Bar.Low = fixed.MustParse("1666.5")
 	q.Bar.Close = fixed.MustParse("1666.5")
-	q.Position = &strategy.Position{Quantity: strategy.Number(fixed.MustParse("0.5")), Entry: strategy.Number(fixed.MustParse("1650.1")),
-		Ticks: 12}
+	q.Position = &strategy.Position{
+		Quantity: strategy.Number(fixed.MustParse("0.5")),
+		Entry:    strategy.Number(fixed.MustParse("1650.1")),
+		Ticks:    12,
+	}
 	q.May.Why = "a position is held"
 	want := `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,` +
 		`"bar":{"time":1699999940000,"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5},` +
@@ -50,8 +53,8 @@ func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
 	q.May.Why = ""
 	q.History = []strategy.Bar{q.Bar, q.Bar}
 	bar := `{"time":1699999940000,"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5}`
-	want = `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,"bar":` + bar + `,"position":null,"may":{"enter":false},` +
-		`"history":[` + bar + "," + bar + `]}`
+	want = `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,"bar":` + bar +
+		`,"position":null,"may":{"enter":false},` + `"history":[` + bar + "," + bar + `]}`
 	if got := string(q.Append(nil)); got != want {
 		t.Fatalf("expected %s\nfound    %s", want, got)
 	}
@@ -71,7 +74,8 @@ func TestOnlyAnAnswerToTheQuestionIsAProposal(t *testing.T) {
 		`{"tick": 7, "want": "long"` + strings.Repeat(" ", strategy.MaxResponseBytes) + `}`: "at most",
 	} {
 		p, err := strategy.ParseProposal([]byte(answer), 7)
-		if want == "" && (err != nil || p.Want == "") || want != "" && (err == nil || !strings.Contains(err.Error(), want) || p.Want != "") {
+		if want == "" && (err != nil || p.Want == "") ||
+			want != "" && (err == nil || !strings.Contains(err.Error(), want) || p.Want != "") {
 			t.Errorf("%.60q: expected the error %q, found %+v, %v", answer, want, p, err)
 		}
 	}
@@ -89,7 +93,8 @@ func TestAReasonSendsNoCommandsToATerminal(t *testing.T) {
 	if err != nil || answer.Why != want {
 		t.Errorf("an answer: expected %q, found %q, %v", want, answer.Why, err)
 	}
-	if pushed, err := strategy.ParsePushed([]byte(`{"want": "keep", "why": "` + why + `"}`)); err != nil || pushed.Why != want {
+	if pushed, err := strategy.ParsePushed([]byte(`{"want": "keep", "why": "` + why + `"}`)); err != nil ||
+		pushed.Why != want {
 		t.Errorf("a push: expected %q, found %q, %v", want, pushed.Why, err)
 	}
 }
@@ -190,8 +195,13 @@ func program(t *testing.T, source string, timeout time.Duration) *strategy.Exec 
 	if err := os.WriteFile(file, []byte(source), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := strategy.NewExec(strategy.Program{Command: []string{python, file}, Dir: t.TempDir(), Timeout: timeout, Pause: time.Second,
-		Log: logr.Discard()})
+	s := strategy.NewExec(strategy.Program{
+		Command: []string{python, file},
+		Dir:     t.TempDir(),
+		Timeout: timeout,
+		Pause:   time.Second,
+		Log:     logr.Discard(),
+	})
 	t.Cleanup(func() {
 		if err := s.Close(); err != nil {
 			t.Error(err)
@@ -285,7 +295,8 @@ for line in sys.stdin:
 			t.Fatal(err)
 		}
 		if p, tick := askAgain(t, s, 4); p.Why != fmt.Sprintf("tick %d, %d bars", tick, int(tick)+history) {
-			t.Errorf("expected the response to tick %d, after as many bars and %d of history, found %+v", tick, history, p)
+			t.Errorf("expected the response to tick %d, after as many bars and %d of history, found %+v",
+				tick, history, p)
 		}
 	}
 }

@@ -29,14 +29,15 @@ func TestInfoIdentifiesEngineAndSpec(t *testing.T) {
 	src, _ := specs.FS.ReadFile(specs.KernelV35)
 	i := kernel(t).Info()
 	if i.Engine != "embedded" || i.Version != tau.EmbeddedVersion || i.SpecName != specs.KernelV35 {
-		t.Errorf("expected the embedded engine with its version and the kernel, found %q %q %q", i.Engine, i.Version, i.SpecName)
+		t.Errorf("expected the embedded engine with its version and the kernel, found %q %q %q",
+			i.Engine, i.Version, i.SpecName)
 	}
 	if i.SpecDigest != tau.Digest(src) {
 		t.Errorf("digest: expected %s, found %s", tau.Digest(src), i.SpecDigest)
 	}
 	if i.Lookback != 1 || len(i.Inputs) != 5 || len(i.Outputs) != 18 || len(i.State) != 9 {
-		t.Errorf("expected look-back 1, 5 inputs, 18 outputs, 9 state bits, found %d, %d, %d, %d", i.Lookback, len(i.Inputs),
-			len(i.Outputs), len(i.State))
+		t.Errorf("expected look-back 1, 5 inputs, 18 outputs, 9 state bits, found %d, %d, %d, %d",
+			i.Lookback, len(i.Inputs), len(i.Outputs), len(i.State))
 	}
 }
 
@@ -81,8 +82,10 @@ func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 	cancel()
 	for name, err := range map[string]error{
 		"context canceled": e.Step(done, make([]uint64, 5), make([]uint64, 18)),
-		"input iprice: expected 0 to 1 (sbf), found 7": e.Step(context.Background(), []uint64{7, 0, 0, 0, 0}, make([]uint64, 18)),
-		"expected 5 inputs, found 4":                   e.Step(context.Background(), make([]uint64, 4), make([]uint64, 18)),
+		"input iprice: expected 0 to 1 (sbf), found 7": e.Step(context.Background(), []uint64{7, 0, 0, 0, 0},
+			make([]uint64, 18)),
+		"expected 5 inputs, found 4": e.Step(context.Background(), make([]uint64, 4),
+			make([]uint64, 18)),
 	} {
 		if want := specs.KernelV35 + ": no verdict: " + name; err == nil || err.Error() != want {
 			t.Errorf("expected %q, found %v", want, err)
@@ -97,7 +100,8 @@ func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 }
 
 func TestASpecThatIsRefusedNamesFileAndPlace(t *testing.T) {
-	_, err := tau.NewEmbedded("mine.tau", []byte("i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n"))
+	_, err := tau.NewEmbedded("mine.tau",
+		[]byte("i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "mine.tau:3:16: ") || len(lang.Findings(err)) != 1 {
 		t.Errorf("expected one finding at mine.tau:3:16, found %v", err)
 	}

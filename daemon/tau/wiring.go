@@ -67,7 +67,8 @@ func wire(s Stream, kind string, ports []Port, has []bool, errs *[]error) int {
 	case i < 0:
 	case ports[i].Bits != s.Bits:
 		*errs = append(*errs,
-			fmt.Errorf("%s %s (%s): expected %s, found %s", kind, s.Name, s.Path, typeName(ports[i].Bits), typeName(s.Bits)))
+			fmt.Errorf("%s %s (%s): expected %s, found %s",
+				kind, s.Name, s.Path, typeName(ports[i].Bits), typeName(s.Bits)))
 	case has[i]:
 		*errs = append(*errs, fmt.Errorf("%s file %s is declared twice", kind, ports[i].File))
 	}
@@ -116,7 +117,8 @@ func (w *Wiring) Decode(streams, ports []uint64) error {
 			continue
 		}
 		if highest := uint64(1)<<max(w.ports[p].Bits, 1) - 1; streams[i] > highest {
-			return fmt.Errorf("%s: output %s (%s): expected at most %d, found %d", w.spec, w.names[i], w.ports[p].File, highest, streams[i])
+			return fmt.Errorf("%s: output %s (%s): expected at most %d, found %d",
+				w.spec, w.names[i], w.ports[p].File, highest, streams[i])
 		}
 		ports[p] = streams[i]
 	}

@@ -20,7 +20,8 @@ func Quotable(text string) bool {
 	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) })
 	letters := 0
 	for _, word := range words {
-		if len(word) > maxWordLetters || strings.ContainsFunc(word, func(r rune) bool { return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') }) {
+		if len(word) > maxWordLetters ||
+			strings.ContainsFunc(word, func(r rune) bool { return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') }) {
 			return false
 		}
 		letters += len(word)

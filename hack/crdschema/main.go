@@ -53,8 +53,12 @@ func main() {
 	maps.Copy(root["properties"].(object), object{
 		"apiVersion": object{"const": crd.Spec.Group + "/" + version.Name},
 		"kind":       object{"const": crd.Spec.Names.Kind},
-		"metadata":   object{"type": "object", "required": []string{"name"}, "properties": object{"name": object{"type": "string"}}},
-		"status":     object{"type": "object"}, // the output of kubectl get has one
+		"metadata": object{
+			"type":       "object",
+			"required":   []string{"name"},
+			"properties": object{"name": object{"type": "string"}},
+		},
+		"status": object{"type": "object"}, // the output of kubectl get has one
 	})
 	out := json.NewEncoder(os.Stdout)
 	out.SetEscapeHTML(false)
@@ -71,9 +75,13 @@ func convert(s object) {
 		s["additionalProperties"] = false
 	}
 	if required, ok := s["required"].([]any); ok { // an API server sets defaults before it validates
-		s["required"] = slices.DeleteFunc(required, func(name any) bool { return properties[name.(string)].(object)["default"] != nil })
+		s["required"] = slices.DeleteFunc(required, func(name any) bool {
+			return properties[name.(string)].(object)["default"] != nil
+		})
 	}
-	maps.DeleteFunc(s, func(key string, _ any) bool { return key == "format" || strings.HasPrefix(key, "x-kubernetes-") })
+	maps.DeleteFunc(s, func(key string, _ any) bool {
+		return key == "format" || strings.HasPrefix(key, "x-kubernetes-")
+	})
 	for _, child := range append(slices.Collect(maps.Values(properties)), s["items"], s["additionalProperties"]) {
 		if child, ok := child.(object); ok {
 			convert(child)

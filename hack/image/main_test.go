@@ -61,7 +61,8 @@ func TestImageHoldsTheFilesAndRunsAsNonRoot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if config.Config.User != "65532:65532" || len(config.Config.Entrypoint) != 1 || config.Config.Entrypoint[0] != "/taud" {
+	if config.Config.User != "65532:65532" || len(config.Config.Entrypoint) != 1 ||
+		config.Config.Entrypoint[0] != "/taud" {
 		t.Errorf("user %q, entrypoint %q", config.Config.User, config.Config.Entrypoint)
 	}
 	layers, err := img.Layers()

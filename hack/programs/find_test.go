@@ -85,10 +85,15 @@ func newMachine(t *testing.T) *machine {
 		"/tool.tar.gz": packed, "/tool.tar.gz.sha256": fmt.Sprintf("%x  tool.tar.gz\n", sha256.Sum256([]byte(packed))),
 	}}
 	m.set = &Set{
-		name: "tool", programs: []string{"tool"}, kubernetes: true, variable: "TOOL_FOLDER", versionFlag: "--version", oldest: "v1.9",
-		downloads: []download{withChecksumFile(serve(t, m.files)+"/tool.tar.gz", ".sha256")},
-		conda:     []string{"tool=1.10.0"},
-		build:     build{module: ".", packages: []string{"./cmd"}},
+		name:        "tool",
+		programs:    []string{"tool"},
+		kubernetes:  true,
+		variable:    "TOOL_FOLDER",
+		versionFlag: "--version",
+		oldest:      "v1.9",
+		downloads:   []download{withChecksumFile(serve(t, m.files)+"/tool.tar.gz", ".sha256")},
+		conda:       []string{"tool=1.10.0"},
+		build:       build{module: ".", packages: []string{"./cmd"}},
 	}
 	project := t.TempDir()
 	folder := t.TempDir()
@@ -200,7 +205,9 @@ func TestKubernetesFromSourceIgnoresReadyPrograms(t *testing.T) {
 
 func TestFindFailsWithWhatToDo(t *testing.T) {
 	for want, spoil := range map[string]func(*machine){
-		"TOOL_FOLDER must name a folder with [tool]":       func(m *machine) { m.t.Setenv("TOOL_FOLDER", m.t.TempDir()) },
+		"TOOL_FOLDER must name a folder with [tool]": func(m *machine) {
+			m.t.Setenv("TOOL_FOLDER", m.t.TempDir())
+		},
 		`KUBERNETES must be empty or "source", got "1.37"`: func(m *machine) { m.t.Setenv("KUBERNETES", "1.37") },
 		"no source has [tool]": func(m *machine) {
 			clear(m.files)
@@ -231,8 +238,8 @@ func TestEnvtestDownloadsAControlPlane(t *testing.T) {
 	}
 	files := map[string]string{"/envtest.tar.gz": archive(t, launchers)}
 	url := serve(t, files)
-	files["/index.yaml"] = fmt.Sprintf("releases: {v1.34.1: {envtest-v1.34.1-%s.tar.gz: {hash: '%x', selfLink: '%s/envtest.tar.gz'}}}",
-		platform, sha512.Sum512([]byte(files["/envtest.tar.gz"])), url)
+	files["/index.yaml"] = fmt.Sprintf("releases: {v1.34.1: {envtest-v1.34.1-%s.tar.gz: {hash: '%x', selfLink: "+
+		"'%s/envtest.tar.gz'}}}", platform, sha512.Sum512([]byte(files["/envtest.tar.gz"])), url)
 	index := envtestIndex
 	envtestIndex = url + "/index.yaml"
 	t.Cleanup(func() { envtestIndex = index })

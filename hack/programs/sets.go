@@ -24,21 +24,30 @@ var Envtest = &Set{
 	name: "envtest", programs: []string{"kube-apiserver", "etcd", "kubectl"}, kubernetes: true,
 	variable: "KUBEBUILDER_ASSETS", versionFlag: "--version", oldest: "v1.34",
 	envtestVersion: "1.34",
-	conda:          []string{"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes, "etcd=3.4.16"},
+	conda: []string{
+		"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes, "etcd=3.4.16",
+	},
 	build: build{
 		module: clusterModule, minutes: 10, flags: kubernetesFlags(),
 		packages: []string{kubeCommands + "kube-apiserver", "go.etcd.io/etcd/server/v3", kubeCommands + "kubectl"},
 	},
 }
 
-var kubernetesPrograms = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"}
+var kubernetesPrograms = []string{
+	"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl",
+}
 
 // Kubernetes is the control plane, the node programs and kubectl of the local cluster.
 var Kubernetes = &Set{
 	name: "kubernetes", programs: kubernetesPrograms, kubernetes: true, versionFlag: "--version", oldest: "v1.34",
 	downloads: kubernetesDownloads(),
 	conda:     []string{"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes},
-	build:     build{module: clusterModule, minutes: 15, flags: kubernetesFlags(), packages: prefixed(kubeCommands, kubernetesPrograms...)},
+	build: build{
+		module:   clusterModule,
+		minutes:  15,
+		flags:    kubernetesFlags(),
+		packages: prefixed(kubeCommands, kubernetesPrograms...),
+	},
 }
 
 // Helm is helm 4.
@@ -52,7 +61,9 @@ var Helm = &Set{
 // Prometheus is prometheus and promtool.
 var Prometheus = &Set{
 	name: "prometheus", programs: []string{"prometheus", "promtool"}, versionFlag: "--version", oldest: "v2.42",
-	downloads: []download{release("prometheus/prometheus", "v3.5.0", "prometheus-3.5.0."+platform+".tar.gz", "sha256sums.txt")},
+	downloads: []download{
+		release("prometheus/prometheus", "v3.5.0", "prometheus-3.5.0."+platform+".tar.gz", "sha256sums.txt"),
+	},
 	build: build{
 		module: "hack/test/integration", minutes: 6, flags: []string{"-tags=remove_all_sd"},
 		packages: prefixed("github.com/prometheus/prometheus/cmd/", "prometheus", "promtool"),
@@ -62,18 +73,29 @@ var Prometheus = &Set{
 // Alertmanager is Prometheus' alertmanager.
 var Alertmanager = &Set{
 	name: "alertmanager", programs: []string{"alertmanager"}, versionFlag: "--version", oldest: "v0.25",
-	downloads: []download{release("prometheus/alertmanager", "v0.28.1", "alertmanager-0.28.1."+platform+".tar.gz", "sha256sums.txt")},
-	build:     build{module: "hack/tools/alertmanager", minutes: 3, packages: []string{"github.com/prometheus/alertmanager/cmd/alertmanager"}},
+	downloads: []download{
+		release("prometheus/alertmanager", "v0.28.1", "alertmanager-0.28.1."+platform+".tar.gz", "sha256sums.txt"),
+	},
+	build: build{
+		module:   "hack/tools/alertmanager",
+		minutes:  3,
+		packages: []string{"github.com/prometheus/alertmanager/cmd/alertmanager"},
+	},
 }
 
 // All lists every set.
 var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
-		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz", "golangci-lint-2.12.2-checksums.txt"),
+		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",
+			"golangci-lint-2.12.2-checksums.txt"),
 	},
 	conda: []string{"golangci-lint=2.12.2"},
-	build: build{module: "hack/tools/lint", minutes: 5, packages: []string{"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"}},
+	build: build{
+		module:   "hack/tools/lint",
+		minutes:  5,
+		packages: []string{"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"},
+	},
 }, {
 	// It is not written in Go, and its makers publish no checksums.
 	name: "shellcheck", programs: []string{"shellcheck"}, versionFlag: "--version", oldest: "v0.9",
@@ -81,14 +103,23 @@ var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 }, {
 	// A mkdocs in PATH needs the theme Material in its own Python environment.
 	name: "mkdocs", programs: []string{"mkdocs"}, versionFlag: "--version", oldest: "v1.6",
-	conda: []string{"mkdocs-material=9.7.6", "mkdocs=1.6.1", "pymdown-extensions=10.21", "markdown=3.11", "pygments=2.21.0", "python=3.12"},
+	conda: []string{
+		"mkdocs-material=9.7.6", "mkdocs=1.6.1", "pymdown-extensions=10.21", "markdown=3.11", "pygments=2.21.0",
+		"python=3.12",
+	},
 }, {
 	// Image volumes need containerd 2.1. conda-forge has none.
-	name: "containerd", programs: []string{"containerd", "containerd-shim-runc-v2", "ctr"}, versionFlag: "--version", oldest: "v2.1",
+	name:        "containerd",
+	programs:    []string{"containerd", "containerd-shim-runc-v2", "ctr"},
+	versionFlag: "--version",
+	oldest:      "v2.1",
 	downloads: []download{withChecksumFile(
-		"https://github.com/containerd/containerd/releases/download/v2.4.2/containerd-static-2.4.2-"+platform+".tar.gz", ".sha256sum")},
+		"https://github.com/containerd/containerd/releases/download/v2.4.2/containerd-static-2.4.2-"+platform+".tar.gz",
+		".sha256sum")},
 	build: build{
-		module: clusterModule, minutes: 2, flags: []string{"-ldflags=-s -w -X " + containerdModule + "version.Version=v2.4.2"},
+		module:   clusterModule,
+		minutes:  2,
+		flags:    []string{"-ldflags=-s -w -X " + containerdModule + "version.Version=v2.4.2"},
 		packages: prefixed(containerdModule+"cmd/", "containerd", "containerd-shim-runc-v2", "ctr"),
 	},
 }, {
@@ -104,7 +135,8 @@ var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 	// It runs in an empty image, so a copy in PATH, which may be linked dynamically, is not used.
 	name: "coredns", programs: []string{"coredns"},
 	downloads: []download{withChecksumFile(
-		"https://github.com/coredns/coredns/releases/download/v1.15.0/coredns_1.15.0_linux_"+runtime.GOARCH+".tgz", ".sha256")},
+		"https://github.com/coredns/coredns/releases/download/v1.15.0/coredns_1.15.0_linux_"+runtime.GOARCH+".tgz",
+		".sha256")},
 	conda: []string{"coredns=1.8.4"},
 	build: build{module: clusterModule, minutes: 2, packages: []string{"./coredns"}},
 }}
@@ -127,7 +159,8 @@ func release(repository, tag, file, checksums string) download {
 }
 
 func kubernetesDownloads() (all []download) {
-	for _, url := range prefixed("https://dl.k8s.io/release/v"+readyKubernetes+"/bin/linux/"+runtime.GOARCH+"/", kubernetesPrograms...) {
+	for _, url := range prefixed("https://dl.k8s.io/release/v"+readyKubernetes+"/bin/linux/"+runtime.GOARCH+"/",
+		kubernetesPrograms...) {
 		all = append(all, withChecksumFile(url, ".sha256"))
 	}
 	return all
@@ -138,8 +171,9 @@ func kubernetesDownloads() (all []download) {
 func kubernetesFlags() []string {
 	ldflags := "-ldflags=-s -w"
 	for _, pkg := range []string{"k8s.io/component-base/version", "k8s.io/client-go/pkg/version"} {
-		ldflags += strings.Join(prefixed(" -X "+pkg+".", "gitMajor=1", "gitMinor="+strings.Split(sourceKubernetes, ".")[1],
-			"gitVersion=v"+sourceKubernetes, "gitCommit=module", "gitTreeState=clean", "buildDate=2026-11-01T00:00:00Z"), "")
+		ldflags += strings.Join(prefixed(" -X "+pkg+".", "gitMajor=1",
+			"gitMinor="+strings.Split(sourceKubernetes, ".")[1], "gitVersion=v"+sourceKubernetes, "gitCommit=module",
+			"gitTreeState=clean", "buildDate=2026-11-01T00:00:00Z"), "")
 	}
 	return []string{"-tags=selinux,grpcnotrace", ldflags}
 }

@@ -53,9 +53,10 @@ func (s *Set) sources() (all []source, err error) {
 	}
 	module := filepath.Join(root, s.build.module)
 	pinned, err := os.ReadFile(filepath.Join(module, "go.mod"))
-	return append(all, source{"its Go module", fmt.Sprint(s.build, string(pinned)), func(ctx context.Context, dir string) error {
-		return s.fromModule(ctx, module, dir)
-	}}), err
+	return append(all, source{"its Go module", fmt.Sprint(s.build, string(pinned)),
+		func(ctx context.Context, dir string) error {
+			return s.fromModule(ctx, module, dir)
+		}}), err
 }
 
 // client gives up after a few seconds without a connection, so that an offline machine soon tries
@@ -92,8 +93,12 @@ func (s *Set) fromEnvtest(ctx context.Context, dir string) error {
 		return err
 	}
 	env := &envtest.Environment{
-		DownloadBinaryAssets: true, DownloadBinaryAssetsVersion: s.envtestVersion, DownloadBinaryAssetsIndexURL: envtestIndex,
-		BinaryAssetsDirectory: dir, UseExistingCluster: new(false), ControlPlaneStartTimeout: 2 * time.Minute,
+		DownloadBinaryAssets:         true,
+		DownloadBinaryAssetsVersion:  s.envtestVersion,
+		DownloadBinaryAssetsIndexURL: envtestIndex,
+		BinaryAssetsDirectory:        dir,
+		UseExistingCluster:           new(false),
+		ControlPlaneStartTimeout:     2 * time.Minute,
 	}
 	if _, err := env.Start(); err != nil {
 		return err
@@ -167,8 +172,9 @@ func (s *Set) fromModule(ctx context.Context, module, dir string) error {
 		cgo = "CGO_ENABLED=1"
 	}
 	for i, pkg := range s.build.packages {
-		cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w"},
-			quickFlags(), s.build.flags, []string{"-o", filepath.Join(dir, "bin", s.programs[i]), pkg})...)
+		cmd := exec.CommandContext(ctx, "go",
+			slices.Concat([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w"},
+				quickFlags(), s.build.flags, []string{"-o", filepath.Join(dir, "bin", s.programs[i]), pkg})...)
 		cmd.Dir = module
 		cmd.Env = append(os.Environ(), "GOWORK=off", cgo)
 		if err := run(cmd); err != nil {

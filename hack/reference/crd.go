@@ -42,7 +42,10 @@ var kubernetesTypes = map[string]string{
 }
 
 // formats maps the start of a validation message that many strings share to the name of their type.
-var formats = map[string]string{"must be a whole number, or a decimal number": "decimal", "must be a duration in ms": "duration"}
+var formats = map[string]string{
+	"must be a whole number, or a decimal number": "decimal",
+	"must be a duration in ms":                    "duration",
+}
 
 // defaultSentence ends a description for kubectl explain. The page shows it with the type.
 var defaultSentence = regexp.MustCompile(` Default: \S+\.$`)
@@ -79,7 +82,9 @@ func fields(path string, object schema) string {
 		}
 		return 1
 	}
-	names := slices.SortedFunc(maps.Keys(object.Properties), func(a, b string) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a, b)) })
+	names := slices.SortedFunc(maps.Keys(object.Properties), func(a, b string) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(a, b))
+	})
 
 	var links []string
 	var plain, sections strings.Builder

@@ -23,10 +23,14 @@ func main() {
 	tree := os.Args[2]
 	crds := filepath.Join(tree, "config/crd/bases/taudaemon.io_")
 	for name, render := range map[string]func() (string, error){
-		"configuration.md":         func() (string, error) { return crdPage("Manifest", manifestIntro, crds+"taudaemons.yaml") },
-		"risk-policy-reference.md": func() (string, error) { return crdPage("RiskPolicy", policyIntro, crds+"riskpolicies.yaml") },
-		"commands.md":              func() (string, error) { return commandsPage(programs) },
-		"metrics.md":               metricsPage,
+		"configuration.md": func() (string, error) {
+			return crdPage("Manifest", manifestIntro, crds+"taudaemons.yaml")
+		},
+		"risk-policy-reference.md": func() (string, error) {
+			return crdPage("RiskPolicy", policyIntro, crds+"riskpolicies.yaml")
+		},
+		"commands.md": func() (string, error) { return commandsPage(programs) },
+		"metrics.md":  metricsPage,
 	} {
 		page, err := render()
 		if err == nil {

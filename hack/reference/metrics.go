@@ -44,7 +44,8 @@ func metricsPage() (string, error) {
 
 // A prometheus.Desc has no accessors, so its text is parsed.
 var (
-	described = regexp.MustCompile(`^Desc\{fqName: "(\w+)", help: ("(?:[^"\\]|\\.)*"),.* constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
+	described = regexp.MustCompile(
+		`^Desc\{fqName: "(\w+)", help: ("(?:[^"\\]|\\.)*"),.* constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
 	labelName = regexp.MustCompile(`(\w+)(?:="[^"]*")?`)
 )
 

@@ -57,8 +57,9 @@ func (r *release) build() error {
 		cmd.Stdout = os.Stderr
 		cmd.Stderr = os.Stderr
 		// All settings that change the result have a fixed value.
-		cmd.Env = append(os.Environ(), "GOOS="+p.os, "GOARCH="+p.arch, "GOAMD64=v1", "GOARM64=v8.0", "GOFIPS140=off", "CGO_ENABLED=0",
-			"GO_EXTLINK_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off", "GOTOOLCHAIN=local")
+		cmd.Env = append(os.Environ(), "GOOS="+p.os, "GOARCH="+p.arch, "GOAMD64=v1", "GOARM64=v8.0", "GOFIPS140=off",
+			"CGO_ENABLED=0", "GO_EXTLINK_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off",
+			"GOTOOLCHAIN=local")
 		if err := cmd.Run(); err != nil {
 			return fmt.Errorf("go build for %s/%s: %w", p.os, p.arch, err)
 		}

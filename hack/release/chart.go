@@ -82,7 +82,10 @@ func (r *release) chartFiles(version string, operator, agent v1.Hash) ([]entry, 
 		{"image", "taudaemon", operator.String()}, {"agentImage", "taud", agent.String()},
 	} {
 		// The digest is a part of the tag. As a value of its own, it would beat a tag that a user sets.
-		for field, value := range map[string]string{"repository": r.registry + "/" + image.name, "tag": r.version + "@" + image.digest} {
+		for field, value := range map[string]string{
+			"repository": r.registry + "/" + image.name,
+			"tag":        r.version + "@" + image.digest,
+		} {
 			edits = append(edits,
 				edit{"values.yaml", `(?ms)^` + image.section + `:\n.*?^  ` + field + `: (\S+)$`, value},
 				edit{"README.md", "(?m)^\\| `" + image.section + `\.` + field + "` \\| `\"(.*?)\"`", value})

@@ -80,7 +80,9 @@ func (r *release) image(name, program string) (v1.Hash, error) {
 
 // addArtifact adds a manifest with one layer to a layout, and returns its descriptor. The caller
 // sets the media type of config and layer.
-func addArtifact(to layout.Path, m v1.Manifest, config, layer []byte, annotations map[string]string) (v1.Descriptor, error) {
+func addArtifact(
+	to layout.Path, m v1.Manifest, config, layer []byte, annotations map[string]string,
+) (v1.Descriptor, error) {
 	m.SchemaVersion = 2
 	m.MediaType = types.OCIManifestSchema1
 	if err := addBlob(to, &m.Config, config); err != nil {

@@ -12,7 +12,8 @@ import (
 
 // install writes install.yaml: config/default with the images of this release by digest.
 func (r *release) install(operator, agent v1.Hash) error {
-	objects, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), filepath.Join(r.root, "config/default"))
+	objects, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(),
+		filepath.Join(r.root, "config/default"))
 	if err != nil {
 		return err
 	}

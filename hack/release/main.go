@@ -90,7 +90,8 @@ func fromEnvironment() (*release, error) {
 		return nil, err
 	}
 	if changes != "" {
-		return nil, fmt.Errorf("expected a work tree without changes, because a release names its commit; found\n%s", changes)
+		return nil, fmt.Errorf("expected a work tree without changes, because a release names its commit; found\n%s",
+			changes)
 	}
 	r.revision, err = output("git", "rev-parse", "HEAD")
 	if err != nil {
@@ -123,11 +124,12 @@ func (r *release) validate() error {
 		return fmt.Errorf("VERSION: expected a version such as v1.2.3 or v1.2.3-rc.1, found %q", r.version)
 	}
 	if _, err := name.NewRepository(r.registry+"/taud", name.StrictValidation); err != nil {
-		return fmt.Errorf("REGISTRY: expected where images and chart will be pushed to, such as registry.example/team, found %q", r.registry)
+		return fmt.Errorf("REGISTRY: expected where images and chart will be pushed to, "+
+			"such as registry.example/team, found %q", r.registry)
 	}
 	if u, err := url.Parse(r.downloads); err != nil || u.Host == "" {
-		return fmt.Errorf("DOWNLOADS: expected the address of the folder that will hold the files, such as https://example.org/v1.2.3, found %q",
-			r.downloads)
+		return fmt.Errorf("DOWNLOADS: expected the address of the folder that will hold the files, "+
+			"such as https://example.org/v1.2.3, found %q", r.downloads)
 	}
 	return nil
 }

@@ -151,10 +151,12 @@ func (r *release) checksums() error {
 	if err != nil {
 		return err
 	}
-	signed, err := r.encode(&bundle.Bundle{Content: &bundle.Bundle_MessageSignature{MessageSignature: &common.MessageSignature{
-		MessageDigest: &common.HashOutput{Algorithm: common.HashAlgorithm_SHA2_256, Digest: digest},
-		Signature:     signature,
-	}}})
+	signed, err := r.encode(&bundle.Bundle{
+		Content: &bundle.Bundle_MessageSignature{MessageSignature: &common.MessageSignature{
+			MessageDigest: &common.HashOutput{Algorithm: common.HashAlgorithm_SHA2_256, Digest: digest},
+			Signature:     signature,
+		}},
+	})
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,8 @@ func approveCommand(p *plugin) *cobra.Command {
 		Use: "approve NAME ID", Short: explain.ApproveShort, Long: explain.ApproveLong, ValidArgsFunction: p.names,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
-				return fmt.Errorf("expected the agent's name and the ID that kubectl tau status NAME shows, found %q", args)
+				return fmt.Errorf("expected the agent's name and the ID that kubectl tau status NAME shows, found %q",
+					args)
 			}
 			return nil
 		},
@@ -49,7 +50,8 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 	request, _ := p.approvals(ctx, td)
 	switch request = request.At(time.Now()); {
 	case request == nil || request.ID != id:
-		return "", fmt.Errorf("nothing was approved: no buy waits as %q. It has lapsed or was used, or the ID is wrong: see kubectl tau status %s", id, name)
+		return "", fmt.Errorf("nothing was approved: no buy waits as %q. It has lapsed or was used, "+
+			"or the ID is wrong: see kubectl tau status %s", id, name)
 	case request.Approved:
 		return request.String(), nil
 	}
@@ -68,13 +70,13 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 	})
 	switch {
 	case wait.Interrupted(err):
-		return "", fmt.Errorf("no response yet, and the approval counts if it reaches the daemon before its request lapses. "+
-			"Without an operator, run: %s", inPod(td, "approve "+id))
+		return "", fmt.Errorf("no response yet, and the approval counts if it reaches the daemon before its request "+
+			"lapses. Without an operator, run: %s", inPod(td, "approve "+id))
 	case err != nil:
 		return "", err
 	case last.ID != id:
-		return "", fmt.Errorf("the request has ended without a response to the approval: it lapsed first, or the daemon stopped. "+
-			"See kubectl tau status %s", name)
+		return "", fmt.Errorf("the request has ended without a response to the approval: it lapsed first, "+
+			"or the daemon stopped. See kubectl tau status %s", name)
 	case !last.Done:
 		return "", errors.New(terminal.Line(last.Response))
 	}
@@ -83,7 +85,9 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 
 // approvals returns the daemon's open request, and its response to the last approval. The Lease has
 // them sooner than the status, but not every user may read it.
-func (p *plugin) approvals(ctx context.Context, td *v1alpha1.TauDaemon) (*v1alpha1.BuyRequest, v1alpha1.ApprovalReport) {
+func (p *plugin) approvals(
+	ctx context.Context, td *v1alpha1.TauDaemon,
+) (*v1alpha1.BuyRequest, v1alpha1.ApprovalReport) {
 	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil {
 		return r.BuyRequest, r.Approval
 	}

@@ -20,7 +20,13 @@ import (
 func asking(left time.Duration) *v1alpha1.TauDaemon {
 	td := live("eth", 0)
 	td.Annotations = map[string]string{v1alpha1.AnnotationVerb: "7 resume m1"}
-	td.Status.BuyRequest = &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "0.5", Price: "2000", WorstPrice: "2020", Expires: metav1.NewTime(time.Now().Add(left))}
+	td.Status.BuyRequest = &v1alpha1.BuyRequest{
+		ID:         "3f9c",
+		Quantity:   "0.5",
+		Price:      "2000",
+		WorstPrice: "2020",
+		Expires:    metav1.NewTime(time.Now().Add(left)),
+	}
 	return td
 }
 
@@ -38,25 +44,36 @@ func TestApprovePrintsTheDaemonsResponse(t *testing.T) {
 		done   bool
 		want   string
 	}{
-		"bought":       {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "3f9c", Response: "bought", Done: true}), true, "eth: bought\n"},
-		"not bought":   {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "3f9c", Response: "stale prices"}), false, "stale prices"},
-		"lapsed first": {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "older", Response: "bought", Done: true}), false, "it lapsed first"},
-		"no operator":  {"3f9c", time.Hour, func(*v1alpha1.TauDaemonStatus) {}, false, "-- /taud approve 3f9c"},
-		"another ID":   {"3f9d", time.Hour, nil, false, "nothing was approved"},
-		"expired":      {"3f9c", 0, nil, false, "nothing was approved"},
+		"bought": {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "3f9c", Response: "bought", Done: true}),
+			true, "eth: bought\n"},
+		"not bought": {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "3f9c", Response: "stale prices"}),
+			false, "stale prices"},
+		"lapsed first": {"3f9c", time.Hour,
+			responds(v1alpha1.ApprovalReport{ID: "older", Response: "bought", Done: true}), false, "it lapsed first"},
+		"no operator": {"3f9c", time.Hour, func(*v1alpha1.TauDaemonStatus) {}, false, "-- /taud approve 3f9c"},
+		"another ID":  {"3f9d", time.Hour, nil, false, "nothing was approved"},
+		"expired":     {"3f9c", 0, nil, false, "nothing was approved"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := clusterOf(t, interceptor.Funcs{
-					Create: func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+					Create: func(
+						_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption,
+					) error {
 						o.(*authenticationv1.SelfSubjectReview).Status.UserInfo.Username = "ada"
 						return nil
 					},
-					Patch: func(ctx context.Context, cluster client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+					Patch: func(
+						ctx context.Context, cluster client.WithWatch, o client.Object, patch client.Patch,
+						options ...client.PatchOption,
+					) error {
 						if err := cluster.Patch(ctx, o, patch, options...); err != nil {
 							return err
 						}
-						want := map[string]string{v1alpha1.AnnotationVerb: "7 resume m1", v1alpha1.AnnotationApprove: "3f9c ada"}
+						want := map[string]string{
+							v1alpha1.AnnotationVerb:    "7 resume m1",
+							v1alpha1.AnnotationApprove: "3f9c ada",
+						}
 						if c.daemon == nil || !maps.Equal(o.GetAnnotations(), want) {
 							t.Fatalf("unexpected annotations %v", o.GetAnnotations())
 						}

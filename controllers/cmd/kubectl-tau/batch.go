@@ -49,7 +49,9 @@ func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
 			if len(args) == 0 {
 				return p.batch(c, do)
 			}
-			result, err := do(c.Context(), args[0], func(text string) { fmt.Fprintf(c.ErrOrStderr(), "warning: %s: %s\n", args[0], text) })
+			result, err := do(c.Context(), args[0], func(text string) {
+				fmt.Fprintf(c.ErrOrStderr(), "warning: %s: %s\n", args[0], text)
+			})
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
@@ -69,7 +71,8 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 		return err
 	}
 	if len(agents) == 0 {
-		return fmt.Errorf("no TauDaemon is selected in namespace %q; list them with kubectl get taudaemons --show-labels", p.namespace)
+		return fmt.Errorf("no TauDaemon is selected in namespace %q; "+
+			"list them with kubectl get taudaemons --show-labels", p.namespace)
 	}
 	var printing sync.Mutex
 	var running sync.WaitGroup
@@ -102,7 +105,8 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 		}
 	}
 	if len(failed) > 0 {
-		return fmt.Errorf("%s failed for %d of %d agents: %s", c.Name(), len(failed), len(agents), strings.Join(failed, ", "))
+		return fmt.Errorf("%s failed for %d of %d agents: %s",
+			c.Name(), len(failed), len(agents), strings.Join(failed, ", "))
 	}
 	return out.Err()
 }

@@ -33,7 +33,10 @@ func live(name string, age time.Duration) *v1alpha1.TauDaemon {
 	td.Spec.Mode = v1alpha1.ModeLive
 	td.Spec.Tick.Deadline = "150s"
 	td.Status = v1alpha1.TauDaemonStatus{
-		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive, Decision: "tick 7: holding", Position: &v1alpha1.PositionReport{Quantity: "2"},
+		State:      v1alpha1.StateRunning,
+		Mode:       v1alpha1.ModeLive,
+		Decision:   "tick 7: holding",
+		Position:   &v1alpha1.PositionReport{Quantity: "2"},
 		Daemon:     &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Now().Add(-age)}},
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
 	}
@@ -43,8 +46,13 @@ func live(name string, age time.Duration) *v1alpha1.TauDaemon {
 // leaseOf returns an agent's Lease with the report of a running, flat daemon, edited by change.
 func leaseOf(t *testing.T, name string, change func(*v1alpha1.Report)) *coordinationv1.Lease {
 	t.Helper()
-	r := &v1alpha1.Report{PodUID: "pod", BootID: "boot", UnixMilli: time.Now().UnixMilli(), Phase: v1alpha1.PhaseRunning,
-		Position: v1alpha1.PositionReport{Quantity: "0"}}
+	r := &v1alpha1.Report{
+		PodUID:    "pod",
+		BootID:    "boot",
+		UnixMilli: time.Now().UnixMilli(),
+		Phase:     v1alpha1.PhaseRunning,
+		Position:  v1alpha1.PositionReport{Quantity: "0"},
+	}
 	change(r)
 	encoded, err := json.Marshal(r)
 	if err != nil {
@@ -58,8 +66,11 @@ func leaseOf(t *testing.T, name string, change func(*v1alpha1.Report)) *coordina
 
 func clusterOf(t *testing.T, funcs interceptor.Funcs, objects ...client.Object) plugin {
 	t.Helper()
-	return plugin{namespace: "agents",
-		client: fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(objects...).WithInterceptorFuncs(funcs).Build()}
+	return plugin{
+		namespace: "agents",
+		client: fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(objects...).
+			WithInterceptorFuncs(funcs).Build(),
+	}
 }
 
 // expect runs a command. Its output, warnings and error must contain each text.
@@ -93,7 +104,12 @@ func riskPolicy() *v1alpha1.RiskPolicy {
 const farIncident = 1 << 39
 
 func saw(s v1alpha1.KillSwitch) *v1alpha1.PolicyReport {
-	return &v1alpha1.PolicyReport{UID: "policy", KillSwitch: s, Incident: farIncident, Verdict: v1alpha1.PolicyCompliant}
+	return &v1alpha1.PolicyReport{
+		UID:        "policy",
+		KillSwitch: s,
+		Incident:   farIncident,
+		Verdict:    v1alpha1.PolicyCompliant,
+	}
 }
 
 func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
@@ -103,9 +119,11 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 		change         func(*report)
 		pause, flatten string
 	}{
-		"flat":          {func(*report) {}, "confirmed, flat", "confirmed, flat"},
-		"holding":       {func(r *report) { r.Position.Quantity = "2" }, "confirmed, position 2", no + "it buys nothing and is selling"},
-		"an open order": {func(r *report) { r.OpenIntent = true }, "confirmed, position unknown", no + "it buys nothing and is selling"},
+		"flat": {func(*report) {}, "confirmed, flat", "confirmed, flat"},
+		"holding": {func(r *report) { r.Position.Quantity = "2" }, "confirmed, position 2",
+			no + "it buys nothing and is selling"},
+		"an open order": {func(r *report) { r.OpenIntent = true }, "confirmed, position unknown",
+			no + "it buys nothing and is selling"},
 		"stopped": {func(r *report) {
 			r.Phase = v1alpha1.PhaseStopped
 			r.Policy = nil
@@ -116,19 +134,26 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 			r.Position.Quantity = "2"
 		},
 			"is halted, position 2", no + "it is halted, so it can't sell"},
-		"not seen":       {func(r *report) { r.Policy.KillSwitch = "" }, no + "its daemon has not reported the change", no},
-		"another policy": {func(r *report) { r.Policy.UID = "deleted" }, no + "its daemon has not reported the change", no},
-		"unreadable":     {func(r *report) { r.Policy.Verdict = v1alpha1.PolicyUnreadable }, no + "its daemon can't read", no},
-		"an old image":   {func(r *report) { r.Policy = nil }, no + "its daemon reports no policy", no},
-		"silent":         {func(r *report) { r.UnixMilli -= 3_600_000 }, no + "its daemon has not reported for 1h", no},
-		"a predecessor":  {func(r *report) { r.BootID = "earlier" }, no + "the holder of Lease eth-taud", no},
+		"not seen": {func(r *report) { r.Policy.KillSwitch = "" },
+			no + "its daemon has not reported the change", no},
+		"another policy": {func(r *report) { r.Policy.UID = "deleted" },
+			no + "its daemon has not reported the change", no},
+		"unreadable": {func(r *report) { r.Policy.Verdict = v1alpha1.PolicyUnreadable },
+			no + "its daemon can't read", no},
+		"an old image":  {func(r *report) { r.Policy = nil }, no + "its daemon reports no policy", no},
+		"silent":        {func(r *report) { r.UnixMilli -= 3_600_000 }, no + "its daemon has not reported for 1h", no},
+		"a predecessor": {func(r *report) { r.BootID = "earlier" }, no + "the holder of Lease eth-taud", no},
 	} {
-		for s, want := range map[v1alpha1.KillSwitch]string{v1alpha1.KillSwitchPause: c.pause, v1alpha1.KillSwitchFlatten: c.flatten} {
+		for s, want := range map[v1alpha1.KillSwitch]string{
+			v1alpha1.KillSwitchPause:   c.pause,
+			v1alpha1.KillSwitchFlatten: c.flatten,
+		} {
 			t.Run(name+"/"+string(s), func(t *testing.T) {
 				// The statuses are an hour old, as without an operator.
 				p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", time.Hour), live("btc", time.Hour),
 					&v1alpha1.TauDaemon{ObjectMeta: named("paper")},
-					leaseOf(t, "eth", func(r *report) { r.Policy = saw(s); c.change(r) }), leaseOf(t, "btc", func(r *report) { r.Policy = saw(s) }))
+					leaseOf(t, "eth", func(r *report) { r.Policy = saw(s); c.change(r) }),
+					leaseOf(t, "btc", func(r *report) { r.Policy = saw(s) }))
 				texts := []string{"is " + string(s), "eth: " + want, "btc: confirmed"}
 				confirmed := !strings.HasPrefix(want, no)
 				if !confirmed {
@@ -146,7 +171,8 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	expect(t, clusterOf(t, interceptor.Funcs{}), "kill-switch Flatten", false, "no RiskPolicy", "flatten --all")
 	expect(t, clusterOf(t, interceptor.Funcs{}, riskPolicy()), "kill-switch", true, "is not set", "no Live agent")
-	p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("") }))
+	p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0),
+		leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("") }))
 	expect(t, p, "kill-switch flatten --wait=0", true)
 	expect(t, p, "kill-switch of", false, "expected Pause, Flatten or Off")
 	expect(t, p, "kill-switch", true, "is Flatten", "eth: NOT CONFIRMED")
@@ -154,7 +180,8 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	expect(t, p, "kill-switch lift", false, "now Off")
 
 	// The annotation is lost, and only the daemon knows the incident.
-	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("Pause") }))
+	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0),
+		leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("Pause") }))
 	expect(t, p, "kill-switch", true, "Pause is still latched as incident 549755813888")
 	expect(t, p, "kill-switch Off --wait=0", true)
 	policy, err := p.policy(t.Context())
@@ -165,7 +192,8 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	unstarted := live("new", 0)
 	unstarted.Status = v1alpha1.TauDaemonStatus{}
 	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), unstarted)
-	expect(t, p, "kill-switch Pause --wait=1ms", false, "new: has not started", "eth: NOT CONFIRMED: its Lease has no report")
+	expect(t, p, "kill-switch Pause --wait=1ms", false, "new: has not started",
+		"eth: NOT CONFIRMED: its Lease has no report")
 }
 
 func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
@@ -180,20 +208,27 @@ func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
 			v1alpha1.PolicyAgent{Name: name, Market: market, PolicyFigures: v1alpha1.PolicyFigures{Exposure: "750"}})
 	}
 	flat := func(r *v1alpha1.Report) { r.Policy = saw(v1alpha1.KillSwitchFlatten) }
-	expect(t, clusterOf(t, interceptor.Funcs{}, policy, eth, sol, leaseOf(t, "eth", flat), leaseOf(t, "sol", flat)), "kill-switch Flatten --wait=1ms", false,
-		"eth: confirmed, flat", "btc: NOT CONFIRMED: no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
+	expect(t, clusterOf(t, interceptor.Funcs{}, policy, eth, sol, leaseOf(t, "eth", flat), leaseOf(t, "sol", flat)),
+		"kill-switch Flatten --wait=1ms", false, "eth: confirmed, flat",
+		"btc: NOT CONFIRMED: no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
 }
 
 func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
 	reads := 0
-	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-		if _, lease := o.(*coordinationv1.Lease); lease {
-			if reads++; reads == 1 {
-				return errors.New("timeout")
+	p := clusterOf(t, interceptor.Funcs{
+		Get: func(
+			ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption,
+		) error {
+			if _, lease := o.(*coordinationv1.Lease); lease {
+				if reads++; reads == 1 {
+					return errors.New("timeout")
+				}
 			}
-		}
-		return c.Get(ctx, key, o)
-	}}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw(v1alpha1.KillSwitchFlatten) }))
+			return c.Get(ctx, key, o)
+		},
+	}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) {
+		r.Policy = saw(v1alpha1.KillSwitchFlatten)
+	}))
 	expect(t, p, "kill-switch Flatten --wait=1m", true, "eth: confirmed")
 }
 
@@ -202,13 +237,18 @@ func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
 	old := live("btc", time.Hour)
 	current.Status.Policy = saw(v1alpha1.KillSwitchPause)
 	old.Status.Policy = saw(v1alpha1.KillSwitchPause)
-	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-		if _, lease := o.(*coordinationv1.Lease); lease {
-			return apierrors.NewForbidden(coordinationv1.Resource("leases"), key.Name, errors.New("no role"))
-		}
-		return c.Get(ctx, key, o)
-	}}, riskPolicy(), current, old)
-	expect(t, p, "kill-switch Pause --wait=1ms", false, "eth: confirmed, position 2", "btc: NOT CONFIRMED: its status has no current report")
+	p := clusterOf(t, interceptor.Funcs{
+		Get: func(
+			ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption,
+		) error {
+			if _, lease := o.(*coordinationv1.Lease); lease {
+				return apierrors.NewForbidden(coordinationv1.Resource("leases"), key.Name, errors.New("no role"))
+			}
+			return c.Get(ctx, key, o)
+		},
+	}, riskPolicy(), current, old)
+	expect(t, p, "kill-switch Pause --wait=1ms", false, "eth: confirmed, position 2",
+		"btc: NOT CONFIRMED: its status has no current report")
 }
 
 func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
@@ -218,23 +258,30 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 		td.Labels = map[string]string{"desk": desk}
 		agents = append(agents, td)
 	}
-	p := clusterOf(t, interceptor.Funcs{Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, _ ...client.PatchOption) error {
-		if o.GetName() == "ada" {
-			return errors.New("denied by a webhook")
-		}
-		if err := c.Patch(ctx, o, patch); err != nil {
-			return err
-		}
-		td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
-		responds(true)(td)
-		return c.Update(ctx, td)
-	}}, agents...)
-	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: took flatten", "eth: took flatten", "failed for 1 of 3 agents: ada")
+	p := clusterOf(t, interceptor.Funcs{
+		Patch: func(
+			ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, _ ...client.PatchOption,
+		) error {
+			if o.GetName() == "ada" {
+				return errors.New("denied by a webhook")
+			}
+			if err := c.Patch(ctx, o, patch); err != nil {
+				return err
+			}
+			td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
+			responds(true)(td)
+			return c.Update(ctx, td)
+		},
+	}, agents...)
+	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: took flatten",
+		"eth: took flatten", "failed for 1 of 3 agents: ada")
 	if all := expect(t, p, "status -l desk=b", true, "sol ", "Running"); strings.Contains(all, "eth") {
 		t.Errorf("expected only sol, found:\n%s", all)
 	}
 	expect(t, p, "resume --all", true, "ada: skipped", "btc: took resume m1", "eth: took resume m1", "sol: skipped")
-	for _, command := range []string{"flatten", "flatten eth --all", "halt --all -l desk=a", "pause eth btc", "pause --selector="} {
+	for _, command := range []string{
+		"flatten", "flatten eth --all", "halt --all -l desk=a", "pause eth btc", "pause --selector=",
+	} {
 		expect(t, p, command, false, "expected exactly one of NAME")
 	}
 	expect(t, p, "flatten -l desk=c", false, "no TauDaemon is selected")
@@ -248,7 +295,8 @@ func TestAStaleStatusIsMarked(t *testing.T) {
 	unknown.Status.Conditions[0].Status = metav1.ConditionUnknown
 	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour), live("btc", 0), unknown)
 	for _, command := range []string{"status eth", "why eth"} {
-		expect(t, p, command, true, "eth: Running (stale)", "no operator has updated", "kubectl exec -n agents eth-taud-0 -- /taud flatten")
+		expect(t, p, command, true, "eth: Running (stale)", "no operator has updated",
+			"kubectl exec -n agents eth-taud-0 -- /taud flatten")
 	}
 	all := expect(t, p, "status", true, "Running (stale)", "no operator has updated")
 	if strings.Count(all, "stale") != 1 {
@@ -257,10 +305,16 @@ func TestAStaleStatusIsMarked(t *testing.T) {
 }
 
 func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
-	for name, c := range map[string]struct{ age, silence time.Duration }{"a stale status": {time.Hour, time.Hour}, "no response": {0, 1}} {
+	for name, c := range map[string]struct{ age, silence time.Duration }{
+		"a stale status": {time.Hour, time.Hour},
+		"no response":    {0, 1},
+	} {
 		t.Run(name, func(t *testing.T) {
 			commands := make(chan string, 9)
-			p := withPod(t, live("eth", c.age), func(command string) string { commands <- command; return `{"done":true,"text":"nothing is held"}` })
+			p := withPod(t, live("eth", c.age), func(command string) string {
+				commands <- command
+				return `{"done":true,"text":"nothing is held"}`
+			})
 			p.silence = c.silence
 			expect(t, *p, "flatten eth --wait=5m", true, "the operator has not delivered", "eth: nothing is held")
 			td, err := p.agent(t.Context(), "eth")
@@ -274,7 +328,8 @@ func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
 		})
 	}
 	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour))
-	expect(t, p, "flatten eth --wait=1ms", false, "eth has no pod", "kubectl exec -n agents eth-taud-0 -- /taud flatten", "remains in effect")
+	expect(t, p, "flatten eth --wait=1ms", false, "eth has no pod",
+		"kubectl exec -n agents eth-taud-0 -- /taud flatten", "remains in effect")
 	expect(t, p, "halt eth --wait=0", true, "no operator is responding", "/taud halt")
 	expect(t, p, "resume eth", false, "has not taken the last verb")
 }
@@ -297,17 +352,20 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 		{"", 1, []string{"no new daemon has reported", "not restarted, because"}},
 	} {
 		deleted := 0
-		p := clusterOf(t, interceptor.Funcs{Delete: func(ctx context.Context, k client.WithWatch, o client.Object, _ ...client.DeleteOption) error {
-			name := strings.TrimSuffix(o.GetName(), "-taud-0")
-			if deleted++; c.next == "" {
-				return k.Delete(ctx, o)
-			}
-			lease := leaseOf(t, name, func(r *v1alpha1.Report) {
-				r.PodUID = "next"
-				r.Phase = c.next
-			})
-			return errors.Join(k.Delete(ctx, o), k.Delete(ctx, lease), k.Create(ctx, pod(name, "next")), k.Create(ctx, lease))
-		}}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"), setOf("btc"), setOf("eth"),
+		p := clusterOf(t, interceptor.Funcs{
+			Delete: func(ctx context.Context, k client.WithWatch, o client.Object, _ ...client.DeleteOption) error {
+				name := strings.TrimSuffix(o.GetName(), "-taud-0")
+				if deleted++; c.next == "" {
+					return k.Delete(ctx, o)
+				}
+				lease := leaseOf(t, name, func(r *v1alpha1.Report) {
+					r.PodUID = "next"
+					r.Phase = c.next
+				})
+				return errors.Join(k.Delete(ctx, o), k.Delete(ctx, lease), k.Create(ctx, pod(name, "next")),
+					k.Create(ctx, lease))
+			},
+		}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"), setOf("btc"), setOf("eth"),
 			leaseOf(t, "btc", func(*v1alpha1.Report) {}), leaseOf(t, "eth", func(*v1alpha1.Report) {}))
 		if expect(t, p, "restart --all --wait=1ms", c.next == v1alpha1.PhaseRunning, c.texts...); deleted != c.deleted {
 			t.Errorf("next daemon %q: expected %d deleted pods, found %d", c.next, c.deleted, deleted)
@@ -320,13 +378,17 @@ func setOf(name string) *appsv1.StatefulSet {
 }
 
 func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
-	quota := interceptor.Funcs{Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
-		return apierrors.NewBadRequest("exceeded quota")
-	}}
+	quota := interceptor.Funcs{
+		Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
+			return apierrors.NewBadRequest("exceeded quota")
+		},
+	}
 	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, "NotNoticed": quota} {
 		td := live("eth", 0)
 		pod := &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
-		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"}}
+		td.Status.Conditions = []metav1.Condition{
+			{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"},
+		}
 		p := clusterOf(t, funcs, td, pod, setOf("eth"))
 		expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")
 		if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {

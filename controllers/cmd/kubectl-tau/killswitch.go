@@ -22,13 +22,19 @@ import (
 func killSwitchCommand(p *plugin) *cobra.Command {
 	var patience time.Duration
 	c := &cobra.Command{
-		Use: "kill-switch [Pause | Flatten | Off]", Short: "Set, lift or show the kill switch of all Live agents in the namespace",
-		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. Pause blocks the buys of all Live agents, and\n" +
-			"Flatten also sells their positions. The pods keep running, so stops still work. Both latch in each agent's ledger\n" +
+		Use:   "kill-switch [Pause | Flatten | Off]",
+		Short: "Set, lift or show the kill switch of all Live agents in the namespace",
+		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. " +
+			"Pause blocks the buys of all Live agents, and\n" +
+			"Flatten also sells their positions. The pods keep running, so stops still work. " +
+			"Both latch in each agent's ledger\n" +
 			"until Off, for which the command looks up the incident.\n\n" +
-			"The command waits until each agent confirms, and fails with the names of those that have not. It needs no operator.",
-		ValidArgs: []string{string(v1alpha1.KillSwitchPause), string(v1alpha1.KillSwitchFlatten), string(v1alpha1.KillSwitchOff)},
-		Args:      cobra.MaximumNArgs(1),
+			"The command waits until each agent confirms, and fails with the names of those that have not. " +
+			"It needs no operator.",
+		ValidArgs: []string{
+			string(v1alpha1.KillSwitchPause), string(v1alpha1.KillSwitchFlatten), string(v1alpha1.KillSwitchOff),
+		},
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			policy, err := p.policy(c.Context())
 			if err != nil {
@@ -38,8 +44,12 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 				// Case is ignored, because this is typed in an emergency.
 				i := slices.IndexFunc(c.ValidArgs, func(valid string) bool { return strings.EqualFold(valid, args[0]) })
 				if i < 0 {
-					now := map[string]string{"closeonly": " (now Pause)", "lift": " (now Off)"}[strings.ToLower(args[0])]
-					return fmt.Errorf("expected Pause, Flatten or Off, found %q%s; the kill switch is unchanged", args[0], now)
+					now := map[string]string{
+						"closeonly": " (now Pause)",
+						"lift":      " (now Off)",
+					}[strings.ToLower(args[0])]
+					return fmt.Errorf("expected Pause, Flatten or Off, found %q%s; the kill switch is unchanged",
+						args[0], now)
 				}
 				if err := p.setSwitch(c.Context(), policy, v1alpha1.KillSwitch(c.ValidArgs[i])); err != nil {
 					return err
@@ -56,7 +66,8 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 			}
 			missing, err := p.awaitConfirmations(c.Context(), out, policy, patience)
 			if err == nil && len(missing) > 0 {
-				err = fmt.Errorf("not confirmed within %v by %s", patience, strings.Join(slices.Compact(slices.Sorted(slices.Values(missing))), ", "))
+				err = fmt.Errorf("not confirmed within %v by %s",
+					patience, strings.Join(slices.Compact(slices.Sorted(slices.Values(missing))), ", "))
 			}
 			if err != nil {
 				return fmt.Errorf("the change is stored, but: %w", err)
@@ -110,14 +121,17 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	policy := &v1alpha1.RiskPolicy{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: v1alpha1.RiskPolicyName}, policy)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; kubectl tau flatten --all sells the positions of its agents", p.namespace)
+		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; "+
+			"kubectl tau flatten --all sells the positions of its agents", p.namespace)
 	}
 	return policy, err
 }
 
 // awaitConfirmations prints a line for each Live agent as it confirms the policy's kill switch. When
 // patience runs out, it prints why the others have not, and returns their names.
-func (p *plugin) awaitConfirmations(ctx context.Context, out *terminal.Printer, policy *v1alpha1.RiskPolicy, patience time.Duration) ([]string, error) {
+func (p *plugin) awaitConfirmations(
+	ctx context.Context, out *terminal.Printer, policy *v1alpha1.RiskPolicy, patience time.Duration,
+) ([]string, error) {
 	confirmed := map[string]bool{}
 	deadline := time.Now().Add(patience)
 	for {
@@ -189,7 +203,9 @@ func abandoned(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon) (all []
 // confirmation describes how an agent complies with the kill switch, or returns why that is not
 // known. A daemon that does not tick buys nothing, and the next one reads the policy first. That is
 // enough, except for Flatten, which also needs the position to be 0.
-func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, policy *v1alpha1.RiskPolicy) (string, error) {
+func (p *plugin) confirmation(
+	ctx context.Context, td *v1alpha1.TauDaemon, policy *v1alpha1.RiskPolicy,
+) (string, error) {
 	r, err := p.leaseReport(ctx, td.Name)
 	if apierrors.IsForbidden(err) {
 		if r = statusReport(td); r == nil || stale(td, time.Now()) {
@@ -216,7 +232,8 @@ func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, polic
 	case !r.Policy.Saw(policy):
 		return "", errors.New("its daemon has not reported the change")
 	case r.Policy.KillSwitch != "" && r.Policy.KillSwitch != switchOf(policy):
-		return "", fmt.Errorf("%s is still latched as incident %d, which kubectl tau kill-switch Off lifts", r.Policy.KillSwitch, r.Policy.Incident)
+		return "", fmt.Errorf("%s is still latched as incident %d, which kubectl tau kill-switch Off lifts",
+			r.Policy.KillSwitch, r.Policy.Incident)
 	}
 	if r != nil {
 		quantity = r.KnownQuantity()

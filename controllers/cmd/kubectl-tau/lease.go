@@ -37,7 +37,8 @@ func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
 func stale(td *v1alpha1.TauDaemon, now time.Time) bool {
 	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
 	d := td.Status.Daemon
-	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil && expired(td, d.ReportTime.Time, now)
+	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil &&
+		expired(td, d.ReportTime.Time, now)
 }
 
 // staleness explains a stale status.

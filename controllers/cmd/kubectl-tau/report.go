@@ -51,7 +51,8 @@ func reportCommand(p *plugin) *cobra.Command {
 			for _, m := range missing {
 				_, _ = fmt.Fprintln(c.ErrOrStderr(), "not in the report:", m)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "Wrote %s. It contains positions and URLs, so review it before you share it.\n", file)
+			_, err = fmt.Fprintf(c.OutOrStdout(),
+				"Wrote %s. It contains positions and URLs, so review it before you share it.\n", file)
 			return err
 		},
 	}
@@ -92,7 +93,9 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	object("taudaemon.yaml", td, nil)
 	child := client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}
 	for file, o := range map[string]client.Object{
-		"statefulset.yaml": &appsv1.StatefulSet{}, "lease.yaml": &coordinationv1.Lease{}, "volumeclaim.yaml": &corev1.PersistentVolumeClaim{},
+		"statefulset.yaml": &appsv1.StatefulSet{},
+		"lease.yaml":       &coordinationv1.Lease{},
+		"volumeclaim.yaml": &corev1.PersistentVolumeClaim{},
 	} {
 		object(file, o, p.client.Get(ctx, child, o))
 	}
@@ -102,7 +105,8 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	lines := logLines
 	for file, previous := range map[string]bool{"log.txt": false, "log-before.txt": true} {
 		var text bytes.Buffer
-		problem := p.logs(ctx, name, &corev1.PodLogOptions{Container: desired.ContainerName, TailLines: &lines, Previous: previous}, &text)
+		problem := p.logs(ctx, name,
+			&corev1.PodLogOptions{Container: desired.ContainerName, TailLines: &lines, Previous: previous}, &text)
 		add(file, text.Bytes(), problem)
 	}
 	var text bytes.Buffer
@@ -163,7 +167,12 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	if err := p.client.List(ctx, list, client.InNamespace(p.namespace)); err != nil {
 		return nil, err
 	}
-	of := map[string]bool{name: true, desired.ChildName(name): true, desired.PodName(name): true, desired.StrategyPodName(name): true}
+	of := map[string]bool{
+		name:                          true,
+		desired.ChildName(name):       true,
+		desired.PodName(name):         true,
+		desired.StrategyPodName(name): true,
+	}
 	var text bytes.Buffer
 	for i := range list.Items {
 		if e := &list.Items[i]; of[e.InvolvedObject.Name] {
@@ -171,8 +180,8 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 			if at.IsZero() {
 				at = e.EventTime.Time
 			}
-			fmt.Fprintf(&text, "%s %s %s/%s %s: %s\n", at.UTC().Format(time.RFC3339), e.Type, e.InvolvedObject.Kind, e.InvolvedObject.Name, e.Reason,
-				e.Message)
+			fmt.Fprintf(&text, "%s %s %s/%s %s: %s\n", at.UTC().Format(time.RFC3339), e.Type, e.InvolvedObject.Kind,
+				e.InvolvedObject.Name, e.Reason, e.Message)
 		}
 	}
 	return text.Bytes(), nil

@@ -11,8 +11,10 @@ import (
 func resolveCommand(p *plugin) *cobra.Command {
 	c := &cobra.Command{
 		Use: "resolve NAME ORDER-ID", Short: "State the outcome of an order whose status the venue does not report",
-		Long: "State the outcome of the order that kubectl tau status shows as unresolved. Look it up at the exchange first, and cancel\n" +
-			"it there if it is still open. The ledger records the statement with your user name. The agent must be running.",
+		Long: "State the outcome of the order that kubectl tau status shows as unresolved. " +
+			"Look it up at the exchange first, and cancel\n" +
+			"it there if it is still open. The ledger records the statement with your user name. " +
+			"The agent must be running.",
 		Args: cobra.ExactArgs(2), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			review := &authenticationv1.SelfSubjectReview{}

@@ -42,16 +42,21 @@ func TestManagerAnswersItsProbesLeadsAndStopsInOrder(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()
-	for _, url := range []string{"http://" + o.probeAddress + "/healthz", "http://" + o.probeAddress + "/readyz", "http://" +
-		o.metricsAddress + "/metrics"} {
-		err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-			resp, err := http.Get(url)
-			if resp == nil {
-				t.Log("not yet:", err)
-				return false, nil
-			}
-			return resp.StatusCode == http.StatusOK, resp.Body.Close()
-		})
+	for _, url := range []string{
+		"http://" + o.probeAddress + "/healthz",
+		"http://" + o.probeAddress + "/readyz",
+		"http://" +
+			o.metricsAddress + "/metrics",
+	} {
+		err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true,
+			func(context.Context) (bool, error) {
+				resp, err := http.Get(url)
+				if resp == nil {
+					t.Log("not yet:", err)
+					return false, nil
+				}
+				return resp.StatusCode == http.StatusOK, resp.Body.Close()
+			})
 		if err != nil {
 			t.Errorf("%s: expected 200: %v", url, err)
 		}
@@ -79,7 +84,8 @@ func TestAgentsGetTheOperatorsProxyAndCertificatesAndTheClustersUser(t *testing.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Contains(s.Proxy, v1alpha1.EnvVar{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}) || s.CABundle != "certificates" {
+	if !slices.Contains(s.Proxy, v1alpha1.EnvVar{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}) ||
+		s.CABundle != "certificates" {
 		t.Errorf("expected the operator's proxy and certificates, found %+v", s)
 	}
 	if s.PlatformUser {
@@ -101,8 +107,9 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 		"unknown log level": {[]string{"--taud-image=x", "--log-level=loud"}, `found "loud"`},
 		"unknown flag":      {[]string{"--taud-imag=x"}, "-taud-imag"},
 		"no leader":         {[]string{"--taud-image=x", "--leader-elect=false"}, "-leader-elect"},
-		"a bad extra rule":  {[]string{"--taud-image=x", "--agent-extra-egress=[{ports: [{port: 0}]}]"}, "-agent-extra-egress: rule 1: port"},
-		"an argument":       {[]string{"run"}, "run"},
+		"a bad extra rule": {[]string{"--taud-image=x", "--agent-extra-egress=[{ports: [{port: 0}]}]"},
+			"-agent-extra-egress: rule 1: port"},
+		"an argument": {[]string{"run"}, "run"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := execute(t.Context(), test.args, io.Discard)

@@ -53,6 +53,7 @@ func teamsOperator(t *testing.T, namespace string) *rest.Config {
 func agent(t *testing.T, namespace string) *v1alpha1.TauDaemon {
 	t.Helper()
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "agent-"}}
+	//nolint:lll // a raw string can't be wrapped
 	spec := `{onStop: Flatten, economics: {tradeQuantity: "1"}, oracle: {minQuorum: 1, sources: [{name: walk, simulated: {}}]},
 		venue: {paper: {}}}`
 	if err := yaml.Unmarshal([]byte(spec), &td.Spec); err != nil {
@@ -165,11 +166,13 @@ func TestANamespaceIsDeletedWithItsOperator(t *testing.T) {
 		t.Error("a restart of the operator: expected the finalizer to stay, found none")
 	}
 	operate(func() {
-		if err := envtest.Client(t).Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: team}}); err != nil {
+		if err := envtest.Client(t).Delete(t.Context(),
+			&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: team}}); err != nil {
 			t.Fatal(err)
 		}
 	})
 	if served(t, own) {
-		t.Error("the namespace is being deleted: expected no finalizer after the operator's end, found one that nobody will remove")
+		t.Error("the namespace is being deleted: expected no finalizer after the operator's end, " +
+			"found one that nobody will remove")
 	}
 }

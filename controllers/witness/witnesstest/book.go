@@ -117,8 +117,13 @@ func (b *Book) Head(size int64) *v1alpha1.LedgerReport {
 	}
 	leaf := b.leaves[size-1]
 	return &v1alpha1.LedgerReport{
-		Origin: b.Origin, Size: size, Head: fmt.Sprintf("%x", leaf[:]), ShortHead: fmt.Sprintf("%x", leaf[:6]), Root: fmt.Sprintf("%x", root[:]),
-		Key: b.key, Signature: sign(b.signer, fmt.Sprintf("%s\n%d\n%s\nleaf %x\n", b.Origin, size, root, leaf[:])),
+		Origin:    b.Origin,
+		Size:      size,
+		Head:      fmt.Sprintf("%x", leaf[:]),
+		ShortHead: fmt.Sprintf("%x", leaf[:6]),
+		Root:      fmt.Sprintf("%x", root[:]),
+		Key:       b.key,
+		Signature: sign(b.signer, fmt.Sprintf("%s\n%d\n%s\nleaf %x\n", b.Origin, size, root, leaf[:])),
 	}
 }
 

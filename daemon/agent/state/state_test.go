@@ -13,7 +13,11 @@ import (
 )
 
 func find(root, name string) *state.Agent {
-	return state.Find(&config.Machine{DataDir: root}, agentspec.Identity{Name: name, Mode: agentspec.Live, Market: "ETH/USD"})
+	return state.Find(&config.Machine{DataDir: root}, agentspec.Identity{
+		Name:   name,
+		Mode:   agentspec.Live,
+		Market: "ETH/USD",
+	})
 }
 
 // start holds an agent's folder, as the daemon d.

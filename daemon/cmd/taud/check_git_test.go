@@ -24,11 +24,13 @@ func TestAKeyThatGitWouldCommitIsAWarning(t *testing.T) {
 	}
 	const ignore = "git init -q; echo secrets/ >.gitignore; "
 	for name, c := range map[string]struct{ script, want string }{
-		"not ignored":         {"git init -q", "secrets/token is secret, but git would add it"},
-		"ignored":             {ignore, ""},
-		"ignored too late":    {ignore + "git add -f secrets", "secrets/token is secret, but git tracks it"},
-		"behind a link":       {ignore + "mv secrets/token kept; ln -s ../kept secrets/token", "kept is secret, but git would add it"},
-		"the ledger's key":    {ignore + "echo key >data/ledger.key", "data/ledger.key is secret, but git would add it"},
+		"not ignored":      {"git init -q", "secrets/token is secret, but git would add it"},
+		"ignored":          {ignore, ""},
+		"ignored too late": {ignore + "git add -f secrets", "secrets/token is secret, but git tracks it"},
+		"behind a link": {ignore + "mv secrets/token kept; ln -s ../kept secrets/token",
+			"kept is secret, but git would add it"},
+		"the ledger's key": {ignore + "echo key >data/ledger.key",
+			"data/ledger.key is secret, but git would add it"},
 		"a broken repository": {"echo broken >.git", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,10 +19,12 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 	}{
 		{"2-one-account-eth.yaml", policy, 0, "risk policy     valid, and not violated"},
 		{"1-capital.yaml", "", 0, "max daily loss  58"},
-		{"5-higher-limit.yaml", policy, 2, "both.yaml:12: spec.risk.maxDailyLossBps: expected at most 200 by RiskPolicy default, found 900"},
+		{"5-higher-limit.yaml", policy, 2,
+			"both.yaml:12: spec.risk.maxDailyLossBps: expected at most 200 by RiskPolicy default, found 900"},
 		{"5-another-name.yaml", policy, 2, "metadata.name: expected a name with an allocation"},
 		{"5-another-market.yaml", policy, 2, "spec.market: expected ETH/USD"},
-		{"1-capital.yaml", strings.Replace(policy, "5000", "3999", 1), 2, "both.yaml:21: spec.allocations: must not sum to more than the budget"},
+		{"1-capital.yaml", strings.Replace(policy, "5000", "3999", 1), 2,
+			"both.yaml:21: spec.allocations: must not sum to more than the budget"},
 		{"1-capital.yaml", policy + "---\n" + policy, 2, "expected at most one YAML document of kind RiskPolicy"},
 	} {
 		work := t.TempDir()
@@ -53,7 +55,8 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		args := append([]string{"check", "--config", filepath.Join(work, "both.yaml")}, strings.Fields(c.flags)...)
 		code, out, stderr := command(t, args...)
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
-			t.Errorf("%s %s: expected exit %d and %q, found exit %d: %s%s", c.agent, c.flags, c.code, c.want, code, out, stderr)
+			t.Errorf("%s %s: expected exit %d and %q, found exit %d: %s%s",
+				c.agent, c.flags, c.code, c.want, code, out, stderr)
 		}
 		if strings.Contains(out, "\ncredential ") {
 			t.Errorf("%s %s: expected no claim about a credential that is absent, found %s", c.agent, c.flags, out)

@@ -27,7 +27,11 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error 
 		return err
 	}
 	if _, err := state.CheckStrays(s.Config); err != nil && !inPod() {
-		result = append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail, Text: strings.ReplaceAll(err.Error(), "\n", "; ")})
+		result = append(result, preflight.Check{
+			Name:    "ledger",
+			Verdict: preflight.Fail,
+			Text:    strings.ReplaceAll(err.Error(), "\n", "; "),
+		})
 	}
 	for _, c := range result {
 		p.Linef("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
@@ -60,8 +64,8 @@ func preflightOf(ctx context.Context, p *terminal.Printer, s *agent.Setup) (pref
 			return nil, errors.New("a daemon is using this ledger and its key, and does not report this manifest; " +
 				"restart it to run the preflight, or stop it and check again")
 		case status.Preflight == nil || status.Report.Preflight == v1alpha1.PreflightPending:
-			return nil, errors.New("a daemon is using this key, and runs its preflight once no position is held and no order is open; " +
-				"check again then")
+			return nil, errors.New("a daemon is using this key, " +
+				"and runs its preflight once no position is held and no order is open; check again then")
 		}
 		p.Linef("a daemon is using this key, so this is the result of its last preflight")
 		return status.Preflight, nil
@@ -70,6 +74,10 @@ func preflightOf(ctx context.Context, p *terminal.Printer, s *agent.Setup) (pref
 		return s.Preflight(ctx, &head.State)
 	}
 	result, err := s.Preflight(ctx, &core.State{})
-	return append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail,
-		Text: c.Paths.LedgerDir + " belongs to another venue or account; set the venue back, or give the agent another name"}), err
+	return append(result, preflight.Check{
+		Name:    "ledger",
+		Verdict: preflight.Fail,
+		Text: c.Paths.LedgerDir + " belongs to another venue or account; set the venue back, " +
+			"or give the agent another name",
+	}), err
 }

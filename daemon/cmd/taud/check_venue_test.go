@@ -124,8 +124,11 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	put(t, secretOf(n.dir), credential.APIKey, apiKey)
 	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
-	n.write(configtest.Live, fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}", testnet.URL))
-	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order", "on the binance testnet, without real money")
+	n.write(configtest.Live,
+		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}",
+			testnet.URL))
+	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order",
+		"on the binance testnet, without real money")
 	stopTestnet := n.run()
 	if page := n.get("/events"); !strings.Contains(page, "live on the testnet") {
 		t.Errorf("expected the page to name the testnet, found %s", page)
@@ -133,8 +136,15 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	stopTestnet()
 
 	exchange := krakentest.New(krakentest.Options{
-		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,
-		Balances: map[string]fixed.Value{"ZUSD": 200 * fixed.One},
+		Key:          apiKey,
+		Secret:       apiSecret,
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       80,
+		Balances:     map[string]fixed.Value{"ZUSD": 200 * fixed.One},
 	})
 	level := []krakentest.Level{{Price: 2000 * fixed.One, Qty: 50 * fixed.One}}
 	exchange.SetBook(level, level)
@@ -152,7 +162,8 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	stop := n.run()
 	n.check(exitGood, "the result of its last preflight", "ok fee")
 	if count := strings.Count(strings.Join(exchange.Log(), "\n"), "GetApiKeyInfo"); count != 3 {
-		t.Errorf("expected the preflights of two checks and the daemon, and none while the daemon runs, found %d", count)
+		t.Errorf("expected the preflights of two checks and the daemon, and none while the daemon runs, found %d",
+			count)
 	}
 	if metrics := n.get("/metrics"); !strings.Contains(metrics, `taud_preflight{state="Passed"} 1`) {
 		t.Errorf("expected the preflight's metric, found\n%s", metrics)

@@ -74,8 +74,15 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 			t.Parallel()
 			value := fixed.MustParse
 			exchange := krakentest.New(krakentest.Options{
-				Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-				Balances: map[string]fixed.Value{"XETH": value("3"), "ZUSD": value("100000")}, // 3 are not ours
+				Key:          apiKey,
+				Secret:       apiSecret,
+				Pair:         "XETHZUSD",
+				Base:         "XETH",
+				Quote:        "ZUSD",
+				LotDecimals:  8,
+				PairDecimals: 2,
+				FeeBps:       26,
+				Balances:     map[string]fixed.Value{"XETH": value("3"), "ZUSD": value("100000")}, // 3 are not ours
 			})
 			exchange.SetBook([]krakentest.Level{{Price: value("1999"), Qty: value("50")}},
 				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
@@ -83,7 +90,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 			t.Cleanup(server.Close)
 			dir := t.TempDir()
 			put(t, dir, "agent.yaml", configtest.Admitted(fastSpec, tradesAtOnce, "tick: {interval: 2s, deadline: 5s}",
-				fmt.Sprintf("oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}\n"+krakenVenue, prices(t), server.URL)))
+				fmt.Sprintf("oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}\n"+krakenVenue,
+					prices(t), server.URL)))
 			put(t, secretOf(dir), credential.APIKey, apiKey)
 			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
@@ -103,7 +111,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 				t.Fatalf("expected a buy that authorises an exit, found %+v", bought)
 			}
 			segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
-			breaks := exec.CommandContext(t.Context(), strace, "-f", "-qq", "-o", "/dev/null", "-p", strconv.Itoa(daemon.Process.Pid), "-P", segment,
+			breaks := exec.CommandContext(t.Context(), strace, "-f", "-qq",
+				"-o", "/dev/null", "-p", strconv.Itoa(daemon.Process.Pid), "-P", segment,
 				"-e", "trace="+fault.call, "-e", "inject="+fault.call+":"+fault.inject)
 			out, straceErr := breaks.CombinedOutput() // until the daemon is gone
 			err := daemon.Wait()
@@ -111,17 +120,22 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 				tier.Missing(t, "the right to attach strace: %s", out)
 			}
 			if daemon.ProcessState.ExitCode() != exitUnsaid {
-				t.Fatalf("expected the daemon to end by itself with exit %d, found %v: %s %s", exitUnsaid, err, out, &said)
+				t.Fatalf("expected the daemon to end by itself with exit %d, found %v: %s %s",
+					exitUnsaid, err, out, &said)
 			}
 			last := said.String()[strings.LastIndex(strings.TrimSpace(said.String()), "\n")+1:]
-			for _, want := range []string{fault.says, "the fallback exit " + bought.Fallback.ID + " of 1 was submitted: filled",
-				"the venue's report leaves a position of 0,"} {
+			for _, want := range []string{
+				fault.says,
+				"the fallback exit " + bought.Fallback.ID + " of 1 was submitted: filled",
+				"the venue's report leaves a position of 0,",
+			} {
 				if !strings.Contains(last, want) {
 					t.Errorf("expected %q in what it said at last, found %q", want, last)
 				}
 			}
 			sent := exchange.Orders()
-			if len(sent) != 2 || dashless(sent[0].ClientID) != bought.ID || dashless(sent[1].ClientID) != bought.Fallback.ID ||
+			if len(sent) != 2 || dashless(sent[0].ClientID) != bought.ID ||
+				dashless(sent[1].ClientID) != bought.Fallback.ID ||
 				sent[1].Side != "sell" || sent[1].Executed != fixed.One {
 				t.Fatalf("expected the buy and its exit at the exchange and nothing else, found %+v", sent)
 			}
@@ -147,7 +161,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 				t.Fatalf("%v: %s", err, &said)
 			}
 			exit := outcomes(t, ledgerDir)[1]
-			if exit.ID != bought.Fallback.ID || exit.Side != core.Sell || exit.Result != core.Filled || len(exit.Fills) == 0 {
+			if exit.ID != bought.Fallback.ID || exit.Side != core.Sell || exit.Result != core.Filled ||
+				len(exit.Fills) == 0 {
 				t.Errorf("expected the exit as the exchange tells it, found %+v", exit)
 			}
 			var ids []string
@@ -173,7 +188,8 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 			}
 			ours := exchange.Balance("XETH") - value("3")
 			if replayer.State.Position.Qty != ours || replayer.State.Open != nil {
-				t.Errorf("the exchange holds %s of ours, the ledger says %s, open %+v", ours, replayer.State.Position.Qty, replayer.State.Open)
+				t.Errorf("the exchange holds %s of ours, the ledger says %s, open %+v",
+					ours, replayer.State.Position.Qty, replayer.State.Open)
 			}
 		})
 	}

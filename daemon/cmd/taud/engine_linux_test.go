@@ -52,7 +52,8 @@ func newBinaryAgent(t *testing.T, runs string, intervalMS int, more string) *bin
 		fmt.Fprintf(w, `{"p":"%d"}`, a.price.Load())
 	}))
 	t.Cleanup(feed.Close)
-	put(t, a.dir, "agent.yaml", configtest.Admitted(fmt.Sprintf(`engine: {type: Both, tau: {image: tau, runs: %s, path: /bin/sh}}
+	put(t, a.dir, "agent.yaml",
+		configtest.Admitted(fmt.Sprintf(`engine: {type: Both, tau: {image: tau, runs: %s, path: /bin/sh}}
 tick: {interval: %dms, deadline: %[2]dms}
 economics: {tradeQuantity: "1"}
 strategy: {http: {url: %q}}
@@ -76,7 +77,8 @@ func (a *binaryAgent) must(err error) {
 
 // install builds the double. This test program can't serve as one: it does not start when confined.
 func (a *binaryAgent) install() {
-	build := exec.CommandContext(a.t.Context(), "go", "build", "-o", a.path("built"), "../../../hack/test/harness/faketau")
+	build := exec.CommandContext(a.t.Context(), "go", "build", "-o", a.path("built"),
+		"../../../hack/test/harness/faketau")
 	if out, err := build.CombinedOutput(); err != nil {
 		a.t.Fatalf("%v: %s", err, out)
 	}
@@ -139,14 +141,18 @@ const onlyTau = "engine: {type: Tau}\n"
 
 // anomalous reports whether the tick's first anomaly is NoVerdict, with this cause.
 func anomalous(k core.Tick, cause string) bool {
-	return len(k.Anomalies) > 0 && k.Anomalies[0].Code == core.NoVerdict && strings.Contains(k.Anomalies[0].Detail, cause)
+	return len(k.Anomalies) > 0 && k.Anomalies[0].Code == core.NoVerdict &&
+		strings.Contains(k.Anomalies[0].Detail, cause)
 }
 
 func flat(ticks []core.Tick) bool { return len(ticks) > 0 && ticks[len(ticks)-1].Position == 0 }
 
 // starting reports whether the binary's first start was still under way at this tick.
 func starting(k core.Tick) bool {
-	return slices.Contains(k.Obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: "the Tau binary is starting"})
+	return slices.Contains(k.Obs.Blocks, core.Block{
+		Code:   reason.EngineUnavailable,
+		Detail: "the Tau binary is starting",
+	})
 }
 
 // The binary may take two minutes to start, and no tick has seen that start fail.
@@ -192,7 +198,9 @@ func TestWithBothAKilledOrHungBinaryKeepsThePosition(t *testing.T) {
 			ticks, log := a.run("the binary's return", func(ticks []core.Tick) bool {
 				return slices.ContainsFunc(ticks, failed) && len(ticks[len(ticks)-1].Obs.Blocks) == 0
 			}, "TAU_DOUBLE_FAULT="+string(fault)+"@2") // each process fails in its third tick
-			if slices.ContainsFunc(ticks, func(k core.Tick) bool { return !k.Healthy || k.Act != nil || k.Position == 0 }) {
+			if slices.ContainsFunc(ticks, func(k core.Tick) bool {
+				return !k.Healthy || k.Act != nil || k.Position == 0
+			}) {
 				t.Errorf("want no anomaly and no sell, got\n%s", log)
 			}
 			a.replays()
@@ -207,8 +215,15 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 		"kraken": func(t *testing.T) *binaryAgent {
 			value := fixed.MustParse
 			exchange := krakentest.New(krakentest.Options{
-				Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-				Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
+				Key:          apiKey,
+				Secret:       apiSecret,
+				Pair:         "XETHZUSD",
+				Base:         "XETH",
+				Quote:        "ZUSD",
+				LotDecimals:  8,
+				PairDecimals: 2,
+				FeeBps:       26,
+				Balances:     map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
 			})
 			exchange.SetBook([]krakentest.Level{{Price: value("1999"), Qty: value("50")}},
 				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
@@ -242,7 +257,9 @@ func TestTenRestartsKeepThePosition(t *testing.T) {
 		ticks, log := a.run("a tick of the binary", func(ticks []core.Tick) bool {
 			return len(ticks) > 0 && !starting(ticks[len(ticks)-1])
 		}, "TAU_DOUBLE_START=300ms")
-		if slices.ContainsFunc(ticks, func(k core.Tick) bool { return k.Quarantine.Active || k.Act != nil || k.Position == 0 }) {
+		if slices.ContainsFunc(ticks, func(k core.Tick) bool {
+			return k.Quarantine.Active || k.Act != nil || k.Position == 0
+		}) {
 			t.Fatalf("restart %d: want no quarantine and no sell, got\n%s", restart, log)
 		}
 		if n := strings.Count(log, "tau: process started"); n != 1 {
@@ -300,7 +317,8 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 	after := boots[1]
 	if !strings.HasPrefix(before.Engine, "embedded") || before.Binary != "" ||
 		!strings.Contains(after.Engine, double.Version) || after.Binary == "" {
-		t.Errorf("want the embedded engine and then the binary, got %q %q and %q %q", before.Engine, before.Binary, after.Engine, after.Binary)
+		t.Errorf("want the embedded engine and then the binary, got %q %q and %q %q",
+			before.Engine, before.Binary, after.Engine, after.Binary)
 	}
 	a.replays()
 }

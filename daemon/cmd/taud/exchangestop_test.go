@@ -29,8 +29,16 @@ func TestExchangeSellsWhileTheDaemonIsDead(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	exchange := krakentest.New(krakentest.Options{
-		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One}, Foreign: 3 * fixed.One,
+		Key:          apiKey,
+		Secret:       apiSecret,
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       26,
+		Balances:     map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
+		Foreign:      3 * fixed.One,
 	})
 	var price atomic.Int64
 	setPrice := func(to int64) {
@@ -41,7 +49,9 @@ func TestExchangeSellsWhileTheDaemonIsDead(t *testing.T) {
 	setPrice(2000)
 	world := http.NewServeMux()
 	world.Handle("/0/", exchange)
-	world.HandleFunc("/price", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintf(w, `{"p":%d}`, price.Load()) })
+	world.HandleFunc("/price", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, `{"p":%d}`, price.Load())
+	})
 	world.HandleFunc("/strategy", func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Tick uint64 }
 		_ = json.NewDecoder(r.Body).Decode(&request) // the daemon rejects a response for another tick

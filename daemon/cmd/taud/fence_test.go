@@ -57,8 +57,12 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	made := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: ns, Name: "eth-usd-taud", Annotations: map[string]string{v1alpha1.AnnotationReleased: "0"},
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon", Name: "eth-usd", UID: "owner"}},
+		Namespace:   ns,
+		Name:        "eth-usd-taud",
+		Annotations: map[string]string{v1alpha1.AnnotationReleased: "0"},
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon", Name: "eth-usd", UID: "owner"},
+		},
 	}}
 	if err := admin.Create(t.Context(), made); err != nil {
 		t.Fatal(err)
@@ -67,8 +71,8 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 	ledgerDir := ledgerOf(t, dir)
 	start := func(pod string) (process *os.Process, end func() (int, string)) {
 		c := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
-		c.Env = append(c.Env, lease.EnvPodUID+"="+pod, lease.EnvNamespace+"="+ns, lease.EnvLease+"=eth-usd-taud", testAPI+"="+access,
-			testAPI+"_HOST="+cfg.Host)
+		c.Env = append(c.Env, lease.EnvPodUID+"="+pod, lease.EnvNamespace+"="+ns, lease.EnvLease+"=eth-usd-taud",
+			testAPI+"="+access, testAPI+"_HOST="+cfg.Host)
 		var out bytes.Buffer
 		c.Stdout = &out
 		c.Stderr = &out
@@ -116,7 +120,10 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 	if err := first.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	waitFor(t, "one of both ticks with the next epoch", func() bool { epochs, n := ticks(); return len(epochs) == 2 && n > 5 })
+	waitFor(t, "one of both ticks with the next epoch", func() bool {
+		epochs, n := ticks()
+		return len(epochs) == 2 && n > 5
+	})
 	for name, end := range map[string]func() (int, string){"first": endFirst, "second": endSecond} {
 		if code, out := end(); code != 0 {
 			t.Errorf("the %s daemon: expected it to run until it is told to end, found exit %d: %s", name, code, out)

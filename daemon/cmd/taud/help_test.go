@@ -41,7 +41,9 @@ func TestEveryExampleIsAValidCommandLine(t *testing.T) {
 				t.Errorf("%s: want the command %s, got %s, %v", line, owner.CommandPath(), c.CommandPath(), err)
 				continue
 			}
-			for _, err := range []error{c.ParseFlags(rest), c.ValidateArgs(c.Flags().Args()), c.ValidateRequiredFlags(), c.ValidateFlagGroups()} {
+			for _, err := range []error{
+				c.ParseFlags(rest), c.ValidateArgs(c.Flags().Args()), c.ValidateRequiredFlags(), c.ValidateFlagGroups(),
+			} {
 				if err != nil {
 					t.Errorf("%s: %v", line, err)
 				}
@@ -53,17 +55,18 @@ func TestEveryExampleIsAValidCommandLine(t *testing.T) {
 func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 	file := filepath.Join(folder(t), "agent.yaml")
 	for line, want := range map[string]string{
-		"statsu --json":                 `unknown command "statsu"; did you mean taud status?`,
-		"start":                         `unknown command "start"; did you mean taud run?`,
-		"verify":                        `unknown command "verify"; did you mean taud ledger verify?`,
-		"ledger shwo":                   `unknown command "shwo"; did you mean taud ledger show?`,
-		"xyzzy":                         `unknown command "xyzzy"; taud --help lists the commands`,
-		"run --conifg a.yaml":           "unknown flag --conifg; did you mean --config?",
-		"run -config a.yaml":            "unknown flag -config; did you mean --config?",
-		"run --xyzzy":                   "unknown flag --xyzzy; taud run --help lists the flags",
-		"why live.yaml":                 `unexpected argument "live.yaml"; did you mean taud why --config live.yaml?`,
-		"flatten eth":                   `unexpected argument "eth"; to name an agent, write --agent eth`,
-		"spec check":                    "an argument is missing; usage: taud spec check FILE...; for example: taud spec check kernel.tau",
+		"statsu --json":       `unknown command "statsu"; did you mean taud status?`,
+		"start":               `unknown command "start"; did you mean taud run?`,
+		"verify":              `unknown command "verify"; did you mean taud ledger verify?`,
+		"ledger shwo":         `unknown command "shwo"; did you mean taud ledger show?`,
+		"xyzzy":               `unknown command "xyzzy"; taud --help lists the commands`,
+		"run --conifg a.yaml": "unknown flag --conifg; did you mean --config?",
+		"run -config a.yaml":  "unknown flag -config; did you mean --config?",
+		"run --xyzzy":         "unknown flag --xyzzy; taud run --help lists the flags",
+		"why live.yaml":       `unexpected argument "live.yaml"; did you mean taud why --config live.yaml?`,
+		"flatten eth":         `unexpected argument "eth"; to name an agent, write --agent eth`,
+		"spec check": "an argument is missing; usage: taud spec check FILE...; for example: " +
+			"taud spec check kernel.tau",
 		"backtest":                      "missing --data; for example: taud backtest --data sp500-daily",
 		"backtest --data":               "--data needs a value: files of candles",
 		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
@@ -71,7 +74,8 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"resolve a --quantity 1":        "missing --fee and --price; for example:",
 		"spec check gone.tau":           "gone.tau: no such file or directory",
 		"backtest -c FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",
-		"backtest -f FILE --data sp500-daily --from 2030-01-01":   "--from and --to: expected a period within the data, which is from 2000-01-03",
+		"backtest -f FILE --data sp500-daily --from 2030-01-01": "--from and --to: " +
+			"expected a period within the data, which is from 2000-01-03",
 		"resolve a --quantity 1 --price 1 --fee 0 --not-executed": "use only one of --not-executed and --quantity",
 	} {
 		code, stdout, stderr := command(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)
@@ -82,7 +86,12 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 }
 
 func TestHelpAndVersion(t *testing.T) {
-	for line, want := range map[string]string{"": "First steps", "ledger": "rotate-key", "--version": "taud dev", "help backtest": "--from"} {
+	for line, want := range map[string]string{
+		"":              "First steps",
+		"ledger":        "rotate-key",
+		"--version":     "taud dev",
+		"help backtest": "--from",
+	} {
 		code, stdout, stderr := command(t, append([]string{}, strings.Fields(line)...)...)
 		if code != 0 || !strings.Contains(stdout, want) || strings.Contains(stdout, "--listen") {
 			t.Errorf("taud %s: want %q and no --listen, got %d, %s%s", line, want, code, stdout, stderr)
@@ -93,11 +102,13 @@ func TestHelpAndVersion(t *testing.T) {
 func TestALimitInPercentGetsAWarning(t *testing.T) {
 	const costs = "economics: {capital: 1000, tradeQuantity: null, tradeShareBps: 5000}\n" // a round trip of 80.33 bps
 	for risk, want := range map[string]string{
-		"stopLossBps: 3":      "spec.risk.stopLossBps: 3 bps is only 0.03 %, and a round trip costs up to 80.33 bps of the price; 3 % is 300",
+		"stopLossBps: 3": "spec.risk.stopLossBps: 3 bps is only 0.03 %, " +
+			"and a round trip costs up to 80.33 bps of the price; 3 % is 300",
 		"trailingStopBps: 40": "spec.risk.trailingStopBps: 40 bps",
 		"takeProfitBps: 5":    "spec.risk.takeProfitBps: 5 bps",
-		"maxDailyLossBps: 2":  "spec.risk.maxDailyLossBps: 2 bps is only 0.02 %, and a round trip costs up to 40.16 bps of equity",
-		"maxDrawdownBps: 10":  "spec.risk.maxDrawdownBps: 10 bps",
+		"maxDailyLossBps: 2": "spec.risk.maxDailyLossBps: 2 bps is only 0.02 %, " +
+			"and a round trip costs up to 40.16 bps of equity",
+		"maxDrawdownBps: 10": "spec.risk.maxDrawdownBps: 10 bps",
 
 		"stopLossBps: 41, maxDailyLossBps: 21": "",
 	} {

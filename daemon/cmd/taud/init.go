@@ -50,7 +50,9 @@ func initCommand() *cobra.Command {
 	var from string
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
-		Use: "init [FOLDER]", Short: "Write a manifest that is ready to run, and a strategy in Python", Args: cobra.MaximumNArgs(1),
+		Use:   "init [FOLDER]",
+		Short: "Write a manifest that is ready to run, and a strategy in Python",
+		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Join(append(args, ".")...)
 			if freqtrade.path != "" {
@@ -62,11 +64,13 @@ func initCommand() *cobra.Command {
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			if err := writeAgent(dir, firstManifest, kustomizationOf("ema", "ema.py"), newFile{"ema.py", strategies.EMA}); err != nil {
+			if err := writeAgent(dir, firstManifest, kustomizationOf("ema", "ema.py"),
+				newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
-				"next: taud run --config %[1]s\n", filepath.Join(dir, defaultManifest))
+			_, err := fmt.Fprintf(c.OutOrStdout(),
+				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
+					"next: taud run --config %[1]s\n", filepath.Join(dir, defaultManifest))
 			return err
 		},
 	}
@@ -104,7 +108,8 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 	isFile := err == nil && !info.IsDir()
 	namesManifest := err != nil && slices.Contains([]string{".yaml", ".yml", ".toml"}, filepath.Ext(dir))
 	if isFile || namesManifest {
-		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER", dir, defaultManifest)
+		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER",
+			dir, defaultManifest)
 	}
 	files := append([]newFile{
 		{defaultManifest, append([]byte(schemaLine), agent...)}, {schemaFile, crd.TauDaemonSchema},

@@ -49,7 +49,8 @@ type freqtradeFlags struct {
 func (f *freqtradeFlags) register(c *cobra.Command) {
 	c.Flags().StringVar(&f.path, "freqtrade", "", "write an agent for the freqtrade strategy in this file")
 	c.Flags().StringVar(&f.class, "class", "", "with --freqtrade: the class, if the file has several")
-	c.Flags().StringVar(&f.Python, "python", "python3", "with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
+	c.Flags().StringVar(&f.Python, "python", "python3",
+		"with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
 	c.Flags().StringVar(&f.Market, "market", "BTC/USDT", "with --freqtrade: the pair to trade")
 	c.Flags().IntVar(&f.FeeBps, "fee-bps", 10, "with --freqtrade: the fee of a buy and of a sell, in basis points")
 	c.Flags().BoolVar(&f.allowNetwork, "allow-network", false,
@@ -209,8 +210,8 @@ func (f *freqtradeFlags) copies(names []string, dir string) (files []newFile, _ 
 		isOwn := filepath.Ext(name) == ".py" || name == f.Parameters
 		isTaken := name == "taud.py" || name == freqtrade.Adapter
 		if err != nil || !info.Mode().IsRegular() || !strategyFile.MatchString(name) || !isOwn || isTaken {
-			return nil, fmt.Errorf("%q: expected a regular file whose name has only letters, digits, '_', '-' and '.', "+
-				"and is not one of taud's; rename it", name)
+			return nil, fmt.Errorf("%q: expected a regular file whose name has only letters, digits, '_', "+
+				"'-' and '.', and is not one of taud's; rename it", name)
 		}
 		if there, err := os.Stat(filepath.Join(dir, name)); err == nil && os.SameFile(info, there) {
 			continue

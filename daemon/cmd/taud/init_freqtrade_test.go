@@ -43,7 +43,8 @@ class ByVolume(IStrategy):
 func standInPython(t *testing.T) string {
 	t.Helper()
 	venv := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), tier.Program(t, "python3"), "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), tier.Program(t, "python3"), "-m", "venv", "--without-pip", venv).
+		CombinedOutput(); err != nil {
 		t.Fatalf("python3 -m venv: %v: %s", err, out)
 	}
 	checkout := t.TempDir()
@@ -74,7 +75,8 @@ func freqtradeAgent(t *testing.T, python, source string) string {
 	t.Helper()
 	dir := t.TempDir()
 	code, out, stderr := command(t, "init", "--freqtrade", source, "--python", python, dir)
-	if code != 0 || !strings.Contains(out, "note: order_types is not used") || !strings.Contains(out, "note: self.config") {
+	if code != 0 || !strings.Contains(out, "note: order_types is not used") ||
+		!strings.Contains(out, "note: self.config") {
 		t.Fatalf("expected an agent and two notes, found exit %d, %s%s", code, out, stderr)
 	}
 	closes := []int{100, 100, 100, 100, 100, 99, 99, 120, 110, 105}
@@ -90,7 +92,8 @@ func freqtradeAgent(t *testing.T, python, source string) string {
 
 func backtestIn(t *testing.T, dir string, flags ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	return command(t, append([]string{"backtest", "--config", dir + "/agent.yaml", "--data", dir + "/candles.csv"}, flags...)...)
+	return command(t,
+		append([]string{"backtest", "--config", dir + "/agent.yaml", "--data", dir + "/candles.csv"}, flags...)...)
 }
 
 // firstSignals returns the signals of a backtest for the first ten candles.
@@ -144,8 +147,8 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
 		{10, 45, 45, 9}, // it follows a candle without volume
 		{11, 46, 46, 2}, {12, 47, 47, 9}, {13, 47, 47, 9},
 	} {
-		csv += fmt.Sprintf("\n%d,%d,%d,%d,%d,%d", 1699999200000+c.hour*3600000, c.open, max(c.open, c.last), min(c.open, c.last),
-			c.last, c.volume)
+		csv += fmt.Sprintf("\n%d,%d,%d,%d,%d,%d",
+			1699999200000+c.hour*3600000, c.open, max(c.open, c.last), min(c.open, c.last), c.last, c.volume)
 	}
 	put(t, dir, "candles.csv", csv)
 	_, out, stderr := backtestIn(t, dir, "--json")
@@ -186,8 +189,10 @@ func TestAFreqtradeAgentDeploys(t *testing.T) {
 	if want := []string{"python3", "taud_freqtrade.py", "mine.py", "ByVolume"}; !slices.Equal(program.Command, want) {
 		t.Errorf("expected the command %q, found %q", want, program.Command)
 	}
-	if program.ConfigMapRef.Name != files.Name || program.Env[0].Value != "BTC/USDT" || *td.Spec.Risk.StopLossBps != 2500 {
-		t.Errorf("expected the ConfigMap %s, the pair and the parameter file's stop, found %+v, %d", files.Name, program, *td.Spec.Risk.StopLossBps)
+	if program.ConfigMapRef.Name != files.Name || program.Env[0].Value != "BTC/USDT" ||
+		*td.Spec.Risk.StopLossBps != 2500 {
+		t.Errorf("expected the ConfigMap %s, the pair and the parameter file's stop, found %+v, %d",
+			files.Name, program, *td.Spec.Risk.StopLossBps)
 	}
 	want := []string{"mine.json", "mine.py", "taud.py", "taud_freqtrade.py", "volumes.py"}
 	if got := slices.Sorted(maps.Keys(files.Data)); !slices.Equal(got, want) {
@@ -208,7 +213,8 @@ func TestInitNamesAllThatItCannotHonour(t *testing.T) {
     def live_only(self):
 # a comment in the first column
         return self.dp.orderbook(), self.wallets`: {
-			"can_short:", "a_future_setting:", "timeframe:", "leverage:", "a_future_callback:", "dp.orderbook:", "self.wallets:",
+			"can_short:", "a_future_setting:", "timeframe:", "leverage:", "a_future_callback:", "dp.orderbook:",
+			"self.wallets:",
 		},
 		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
 	} {
@@ -265,10 +271,12 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 	}
 	const populate = "    def populate_entry_trend(self, frame, metadata):\n        %s\n        return frame"
 	for more, want := range map[string]string{
-		"    stoploss = -0.2":                                                       "stoploss is -0.2, but the manifest was written for -0.5",
-		"    def leverage(self): pass":                                              "leverage: taud trades spot",
-		fmt.Sprintf(populate, `getattr(self.dp, "ticker", None)`):                   "dp.ticker:",
-		fmt.Sprintf(populate, `self.stoploss -= 0.01`):                              "a populate method changes the stops",
+		"    stoploss = -0.2": "stoploss is -0.2, " +
+			"but the manifest was written for -0.5",
+		"    def leverage(self): pass":                            "leverage: taud trades spot",
+		fmt.Sprintf(populate, `getattr(self.dp, "ticker", None)`): "dp.ticker:",
+		fmt.Sprintf(populate,
+			`self.stoploss -= 0.01`): "a populate method changes the stops",
 		fmt.Sprintf(populate, `frame["enter_long"] = [1] * (len(frame) - 1) + [0]`): "look-ahead bias",
 		fmt.Sprintf(populate, `frame["date"] = frame["date"][::-1]`):                "in the order of time",
 	} {

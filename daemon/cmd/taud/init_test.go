@@ -53,8 +53,10 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	csv := "ts_ms,open,high,low,close,volume\n"
 	for i := range 200 {
 		price := []string{"100", "101", "103", "106", "104", "101", "98", "97"}[i/10%8]
-		csv += strings.Join([]string{"17000000" + string(rune('0'+i/100)) + string(rune('0'+i/10%10)) + string(rune('0'+i%10)) + "00", price,
-			price, price, price, "1"}, ",") + "\n"
+		csv += strings.Join([]string{
+			"17000000" + string(rune('0'+i/100)) + string(rune('0'+i/10%10)) + string(rune('0'+i%10)) + "00", price,
+			price, price, price, "1",
+		}, ",") + "\n"
 	}
 	data := filepath.Join(dir, "candles.csv")
 	if err := os.WriteFile(data, []byte(csv), 0o600); err != nil {
@@ -65,7 +67,8 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		!strings.Contains(out, "trades") {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}
-	if code, out, stderr := command(t, "why", "--ledger", ledger); code != 0 || !strings.Contains(out, "the strategy wanted") {
+	if code, out, stderr := command(t, "why", "--ledger", ledger); code != 0 ||
+		!strings.Contains(out, "the strategy wanted") {
 		t.Errorf("why: %d, %s%s", code, out, stderr)
 	}
 	if code, _, stderr := command(t, "replay", ledger); code != 0 {
@@ -90,12 +93,13 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 		// A backtest fills at the next open. With the last close there, it fills as taud run does.
 		open := recorded.Rows[tick-1].Price
 		price := recorded.Rows[tick].Price
-		csv = fmt.Appendf(csv, "%d,%s,%s,%s,%s,0\n", 1_700_000_000_000+250*tick, open, max(open, price), min(open, price), price)
+		csv = fmt.Appendf(csv, "%d,%s,%s,%s,%s,0\n",
+			1_700_000_000_000+250*tick, open, max(open, price), min(open, price), price)
 	}
 	put(t, dir, "minute.csv", string(csv))
 	ran := filepath.Join(dir, "ledger")
-	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "minute.csv"),
-		"--set", "risk.stopCheckInterval=0s", "--ledger", ran)
+	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
+		"--data", filepath.Join(dir, "minute.csv"), "--set", "risk.stopCheckInterval=0s", "--ledger", ran)
 	if code != 0 {
 		t.Fatal(stderr)
 	}
@@ -104,7 +108,8 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 	// The test's program is taud if a variable has the arguments.
 	self := taud(t)
 	asTaud := taudArgs + `=$(printf '%s\n' "$@") exec "$0"`
-	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", "sh", "-c", asTaud, self.Path, "why", "--ledger", ran)
+	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", "sh", "-c", asTaud, self.Path,
+		"why", "--ledger", ran)
 	narrator.Env = self.Env
 	narrator.Stdin = strings.NewReader(records)
 	out, err := narrator.CombinedOutput()
@@ -125,7 +130,8 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 	}
 	const warning = "git would add it"
 	file := filepath.Join(dir, "inbox.yaml")
-	if err := errors.Join(os.Rename(filepath.Join(dir, "agent.yaml"), file), os.WriteFile(dir+"/.gitignore", []byte("mine"), 0o600)); err != nil {
+	if err := errors.Join(os.Rename(filepath.Join(dir, "agent.yaml"), file),
+		os.WriteFile(dir+"/.gitignore", []byte("mine"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, stderr := command(t, "check", "--config", file); !strings.Contains(stderr, warning) {
@@ -176,7 +182,9 @@ func TestTheFilesOfInitGiveTheSameSignalsEverywhere(t *testing.T) {
 	put(t, dir, "candles.csv", string(csv))
 	backtest := func(flags ...string) []string {
 		out := filepath.Join(t.TempDir(), "ledger")
-		args := append([]string{"backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"), "--ledger", out}, flags...)
+		args := append([]string{
+			"backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"), "--ledger", out,
+		}, flags...)
 		if code, _, stderr := command(t, args...); code != 0 {
 			t.Fatalf("backtest %q: exit %d, %s", flags, code, stderr)
 		}
@@ -231,8 +239,10 @@ func serveAsInAPod(t *testing.T, td *v1alpha1.TauDaemon, files *corev1.ConfigMap
 	container := rendered.Strategy.Containers[0]
 	volume := rendered.Strategy.Volumes[0]
 	mount := container.VolumeMounts[len(container.VolumeMounts)-1]
-	if *volume.ConfigMap.Name != files.Name || *mount.Name != *volume.Name || *mount.MountPath != *container.WorkingDir {
-		t.Fatalf("expected the ConfigMap %s as the working folder, found %s at %s", files.Name, *volume.ConfigMap.Name, *mount.MountPath)
+	if *volume.ConfigMap.Name != files.Name || *mount.Name != *volume.Name ||
+		*mount.MountPath != *container.WorkingDir {
+		t.Fatalf("expected the ConfigMap %s as the working folder, found %s at %s",
+			files.Name, *volume.ConfigMap.Name, *mount.MountPath)
 	}
 	c := exec.CommandContext(t.Context(), container.Command[0], container.Command[1:]...)
 	c.Dir = t.TempDir()

@@ -35,7 +35,8 @@ func manifestOf(path string) string {
 		spec = append(spec, "market: "+string(id.Market))
 	}
 	if id.Mode != agentspec.Paper {
-		spec = append(spec, configtest.Live, fmt.Sprintf("venue: {binance: {testnet: %t, secretRef: {name: a}}}", id.Mode == agentspec.Testnet))
+		spec = append(spec, configtest.Live, fmt.Sprintf("venue: {binance: {testnet: %t, secretRef: {name: a}}}",
+			id.Mode == agentspec.Testnet))
 	}
 	return strings.Replace(configtest.Manifest(spec...), "name: test\n", "name: "+id.Name+"\n", 1)
 }
@@ -74,18 +75,40 @@ func TestWhichAgentACommandNames(t *testing.T) {
 		args       string
 		want, says string
 	}{
-		"a manifest":            {liveFile: manifestOf(live), args: "--config live.yaml", want: live, says: "eth, live, ETH/USD: "},
-		"no YAML":               {liveFile: "{", args: "--config live.yaml", want: live},
-		"a mistyped mode":       {liveFile: strings.Replace(manifestOf(live), "Live", "Liev", 1), args: "--config live.yaml", want: live},
-		"a mistyped field":      {liveFile: strings.Replace(manifestOf(live), "mode:", "mod:", 1), args: "--config live.yaml", want: live},
-		"a deleted manifest":    {args: "--config live.yaml", want: live},
-		"a mistyped file":       {stopPaper: true, args: "--config liev.yaml", says: "liev.yaml: expected a manifest"},
-		"edited into the other": {liveFile: manifestOf(paper), args: "--config live.yaml", says: "--agent eth/live-ETH-USD  (running)"},
+		"a manifest": {
+			liveFile: manifestOf(live),
+			args:     "--config live.yaml",
+			want:     live,
+			says:     "eth, live, ETH/USD: ",
+		},
+		"no YAML": {liveFile: "{", args: "--config live.yaml", want: live},
+		"a mistyped mode": {
+			liveFile: strings.Replace(manifestOf(live), "Live", "Liev", 1),
+			args:     "--config live.yaml",
+			want:     live,
+		},
+		"a mistyped field": {
+			liveFile: strings.Replace(manifestOf(live), "mode:", "mod:", 1),
+			args:     "--config live.yaml",
+			want:     live,
+		},
+		"a deleted manifest": {args: "--config live.yaml", want: live},
+		"a mistyped file":    {stopPaper: true, args: "--config liev.yaml", says: "liev.yaml: expected a manifest"},
+		"edited into the other": {
+			liveFile: manifestOf(paper),
+			args:     "--config live.yaml",
+			says:     "--agent eth/live-ETH-USD  (running)",
+		},
 		"none of two":           {says: "--agent eth/paper  (running)"},
 		"none of one that runs": {stopPaper: true, want: live},
 		"a name of two":         {stopPaper: true, args: "--agent eth", says: `to match "eth", found 2`},
 		"a state folder":        {args: "--agent " + live, want: live},
-		"all, and one is down":  {stopPaper: true, args: "--all", want: live + " " + paper, says: "eth, paper: no daemon is running"},
+		"all, and one is down": {
+			stopPaper: true,
+			args:      "--all",
+			want:      live + " " + paper,
+			says:      "eth, paper: no daemon is running",
+		},
 		"the flag that is gone": {args: "--ledger-dir data/live", says: "ledger-dir"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -103,7 +126,8 @@ func TestWhichAgentACommandNames(t *testing.T) {
 			}
 			code, _, stderr := command(t, append([]string{"flatten", "--wait", "0s"}, strings.Fields(c.args)...)...)
 			if got := strings.Join(asked(dir), " "); got != c.want || code == 0 || !strings.Contains(stderr, c.says) {
-				t.Errorf("expected a request for %q and %q, found one for %q, exit %d, %s", c.want, c.says, got, code, stderr)
+				t.Errorf("expected a request for %q and %q, found one for %q, exit %d, %s",
+					c.want, c.says, got, code, stderr)
 			}
 		})
 	}
@@ -129,7 +153,9 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 	tier.Long(t)
 	var paths []string
 	for _, name := range []string{"eth", "eth-live", "ledger"} {
-		for _, folder := range []string{"paper", "paper-ETH-USD", "paper-BTC-USD", "live-ETH-USD", "live-testnet-ETH-USD"} {
+		for _, folder := range []string{
+			"paper", "paper-ETH-USD", "paper-BTC-USD", "live-ETH-USD", "live-testnet-ETH-USD",
+		} {
 			paths = append(paths, name+"/"+folder)
 		}
 	}
@@ -146,7 +172,9 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 			}
 		}
 		// The command names the first agent.
-		args := []string{rapid.SampledFrom([]string{"pause", "flatten", "halt", "resume"}).Draw(rt, "verb"), "--wait", "0s"}
+		args := []string{
+			rapid.SampledFrom([]string{"pause", "flatten", "halt", "resume"}).Draw(rt, "verb"), "--wait", "0s",
+		}
 		file := filepath.Join(dir, "0.yaml")
 		switch rapid.SampledFrom([]string{"valid", "broken", "deleted", "folder"}).Draw(rt, "named by") {
 		case "broken":
@@ -160,7 +188,8 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
 		_, stdout, stderr := command(t, append(args, "--config", file)...)
 		id, _ := agentspec.ParseIdentity(agents[0])
 		if got := asked(dir); !slices.Equal(got, agents[:1]) || !strings.HasPrefix(stdout+stderr, id.String()+": ") {
-			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s", agents[0], got, stdout+stderr)
+			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s",
+				agents[0], got, stdout+stderr)
 		}
 	})
 }
@@ -182,7 +211,8 @@ func (h host) taud(args ...string) *exec.Cmd {
 func (h host) expect(line string, code int, parts ...string) string {
 	h.Helper()
 	got, stdout, stderr := exited(h.T, h.taud(strings.Fields(line)...))
-	if got != code || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(stdout+stderr, part) }) {
+	if got != code ||
+		slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(stdout+stderr, part) }) {
 		h.Fatalf("%s: expected exit %d and %q, found exit %d, %s%s", line, code, parts, got, stdout, stderr)
 	}
 	return stdout + stderr
@@ -212,7 +242,8 @@ func (h host) run(file string) (stop func()) {
 func (h host) commands(files ...string) (counts []int) {
 	h.Helper()
 	for _, file := range files {
-		counts = append(counts, strings.Count(h.expect("ledger show --kind command --json --config "+file, 0), `"local":true`))
+		counts = append(counts, strings.Count(h.expect("ledger show --kind command --json --config "+file, 0),
+			`"local":true`))
 	}
 	return counts
 }
@@ -222,8 +253,15 @@ func TestThreeAgentsInOneFolder(t *testing.T) {
 	t.Parallel()
 	h := host{t, t.TempDir()}
 	exchange := krakentest.New(krakentest.Options{
-		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 30,
-		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
+		Key:          apiKey,
+		Secret:       apiSecret,
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       30,
+		Balances:     map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
 	})
 	level := []krakentest.Level{{Price: 2000 * fixed.One, Qty: 50 * fixed.One}}
 	exchange.SetBook(level, level)
@@ -258,7 +296,8 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("flatten --config eth.yaml", 0, "test, paper, ETH/USD: ")
 	h.expect("resume --config btc.yaml", 1, "test, paper, BTC/USD: nothing to resume")
 	put(t, h.dir, "live.yaml", "{")
-	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH since tick ", "the manifest is invalid")
+	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH since tick ",
+		"the manifest is invalid")
 	h.expect("pause --json --config live.yaml", 0, `{"name":"test","mode":"live","market":"ETH/USD","done":true`)
 	h.expect("pause --config eth.yaml --agent test/live-ETH-USD", 0, "test, live, ETH/USD: ")
 	if got := h.commands("live.yaml", "eth.yaml"); !slices.Equal(got, []int{2, 1}) {
@@ -312,7 +351,8 @@ func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {
 	if err := os.MkdirAll(ledgerOf(t, "."), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, stdout, stderr := command(t, "replay", "--json"); stdout != "" || !strings.HasPrefix(stderr, "test, paper:\n") {
+	if _, stdout, stderr := command(t, "replay", "--json"); stdout != "" ||
+		!strings.HasPrefix(stderr, "test, paper:\n") {
 		t.Errorf("expected the agent's name on standard error only, found %q and %q", stdout, stderr)
 	}
 }

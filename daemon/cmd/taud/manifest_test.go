@@ -47,7 +47,8 @@ func configFor(t *testing.T, args ...string) (c *config.Config) {
 // TestCheckRejectsWhatTheAPIServerRejects reads the table of the API's tests, in which each spec is
 // followed by the errors of a real API server.
 func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
-	cases := strings.Split("\n"+strings.TrimSpace(readText(t, "../../../api/v1alpha1/testdata/refused.txt")), "\n- ")[1:]
+	cases := strings.Split("\n"+strings.TrimSpace(readText(t, "../../../api/v1alpha1/testdata/refused.txt")),
+		"\n- ")[1:]
 	if len(cases) < 60 {
 		t.Fatalf("expected at least 60 cases, found %d", len(cases))
 	}
@@ -115,9 +116,11 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 		}
 		compared++
 		t.Run(file, func(t *testing.T) {
-			local := configFor(t, "--config", file, "--specs-dir", "specs", "--secrets-dir", "/secrets", "--data-dir", desired.DataDir)
+			local := configFor(t, "--config", file, "--specs-dir", "specs", "--secrets-dir", "/secrets",
+				"--data-dir", desired.DataDir)
 			first, _, _ := strings.Cut(text, "\n---\n")
-			rendered, err := desired.Render(configtest.Resource(first), desired.Settings{Image: "taud"}, specs.Bundled())
+			rendered, err := desired.Render(configtest.Resource(first), desired.Settings{Image: "taud"},
+				specs.Bundled())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -138,13 +141,17 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 				if c.Resource.Spec.Strategy.Program != nil {
 					p.Strategy.Kind = "" // a pipe on this machine, and HTTP in a pod
 				}
-				return []any{p, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Candles, c.Report.LeaseDuration, fmt.Sprint(c.Hours)}
+				return []any{
+					p, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Candles, c.Report.LeaseDuration,
+					fmt.Sprint(c.Hours),
+				}
 			}
 			if !reflect.DeepEqual(parts(pod), parts(local)) {
 				t.Errorf("expected\n%+v\nfound in the pod\n%+v", parts(local), parts(pod))
 			}
 			if !strings.HasPrefix(pod.Paths.LedgerDir, desired.LedgerDir+"/") || pod.Report.Listen != ":8080" {
-				t.Errorf("expected the pod's folder and address, found %s and %s", pod.Paths.LedgerDir, pod.Report.Listen)
+				t.Errorf("expected the pod's folder and address, found %s and %s",
+					pod.Paths.LedgerDir, pod.Report.Listen)
 			}
 		})
 	}
@@ -161,7 +168,8 @@ func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 	put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
 	put(t, dir, "candles.csv", "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1")
 	if code, out, stderr := command(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
-		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25"); code != 0 || !strings.Contains(out, "0.25") {
+		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25"); code != 0 ||
+		!strings.Contains(out, "0.25") {
 		t.Errorf("backtest: exit %d, %s%s", code, out, stderr)
 	}
 	if code, _, stderr := command(t, "check", "--config", file, "--secrets-dir", dir); code != 2 ||

@@ -29,26 +29,33 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)
 	put(t, empty, "token", token)
 	config := filepath.Join(dir, "agent.yaml")
-	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"), "--listen", addresses[0], "--inbox-listen", addresses[1])
+	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"), "--listen", addresses[0],
+		"--inbox-listen", addresses[1])
 
-	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1], "--token-file", "token")
+	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1],
+		"--token-file", "token")
 	// Only what makes the test binary run as taud.
 	server.Dir = empty
 	server.Env = server.Env[len(server.Env)-2:]
-	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), &sdk.CommandTransport{Command: server}, nil)
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(),
+		&sdk.CommandTransport{Command: server}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = session.Close() }()
 	call := func(tool, arguments string) string {
 		t.Helper()
-		result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
+		result, err := session.CallTool(t.Context(), &sdk.CallToolParams{
+			Name:      tool,
+			Arguments: json.RawMessage(arguments),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return fmt.Sprintf("error %v: %s", result.IsError, result.Content[0].(*sdk.TextContent).Text)
 	}
-	if got := call("get_status", `{}`); !strings.Contains(got, `"acceptsProposals":true`) || !strings.Contains(got, `"realMoney":false`) {
+	if got := call("get_status", `{}`); !strings.Contains(got, `"acceptsProposals":true`) ||
+		!strings.Contains(got, `"realMoney":false`) {
 		t.Errorf("want a paper agent with an inbox, got %s", got)
 	}
 	got := call("propose", `{"want": "long", "id": "a", "why": "a test"}`)
@@ -61,7 +68,8 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = second.Close() }()
-	if result, err := second.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"}); err != nil || result.IsError {
+	if result, err := second.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"}); err != nil ||
+		result.IsError {
 		t.Errorf("want the manifest to be enough too, got %+v, %v", result, err)
 	}
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {

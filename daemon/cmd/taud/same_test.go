@@ -17,7 +17,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-const faultyVenue = "venue: {paper: {slippageBps: 3, seed: 2, latency: 60ms, partialBps: 4000, rejectBps: 1000, ambiguousBps: 200}}"
+const faultyVenue = "venue: {paper: {slippageBps: 3, seed: 2, latency: 60ms, partialBps: 4000, rejectBps: 1000, " +
+	"ambiguousBps: 200}}"
 
 // walk returns a recording of trades, one every 200 to 600 ms. The price wanders, and gaps make it
 // stale.
@@ -64,7 +65,8 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 	var summary string
 	for i, c := range runs {
 		out := filepath.Join(dir, fmt.Sprint("ledger", i))
-		cmd := c.program("backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536", "--ledger", out, "--json")
+		cmd := c.program("backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data,
+			"--segment-bytes=65536", "--ledger", out, "--json")
 		cmd.Env = append(cmd.Env, "GOMAXPROCS="+c.processors)
 		code, stdout, stderr := exited(t, cmd)
 		if code != 0 {
@@ -86,7 +88,8 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 			}
 		}
 		if len(files) != len(first) || len(first) < 10 {
-			t.Errorf("%s: expected the same files, and many segments among them, found %d and %d", c.name, len(first), len(files))
+			t.Errorf("%s: expected the same files, and many segments among them, found %d and %d",
+				c.name, len(first), len(files))
 		}
 	}
 }
@@ -98,18 +101,22 @@ func faultyBacktest(t *testing.T) (dir, data string) {
 	t.Helper()
 	trades := walk(3000)
 	for seed := 4; seed < 24; seed++ {
-		dir = folder(t, "tick: {interval: 250ms}", tradesAtOnce, faultyVenue, fmt.Sprintf("venue: {paper: {seed: %d}}", seed))
+		dir = folder(t, "tick: {interval: 250ms}", tradesAtOnce, faultyVenue, fmt.Sprintf("venue: {paper: {seed: %d}}",
+			seed))
 		data = filepath.Join(dir, "trades.csv")
 		if err := os.WriteFile(data, []byte(trades), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		out := filepath.Join(dir, "ledger")
 		if code, _, stderr := exited(t,
-			taud(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536", "--ledger", out)); code != 0 {
+			taud(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536",
+				"--ledger", out)); code != 0 {
 			t.Fatalf("exit %d: %s", code, stderr)
 		}
 		all := strings.Join(lines(t, out), "\n")
-		if !slices.ContainsFunc([]string{`"result":"partial"`, `"result":"rejected"`, `"result":"ambiguous"`, `"OracleStale"`},
+		if !slices.ContainsFunc([]string{
+			`"result":"partial"`, `"result":"rejected"`, `"result":"ambiguous"`, `"OracleStale"`,
+		},
 			func(want string) bool {
 				return !strings.Contains(all, want)
 			}) {
@@ -174,15 +181,18 @@ func lines(t *testing.T, dir string) (all []string) {
 func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	dir := folder(t, tradesAtOnce, faultyVenue, "venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
+	dir := folder(t, tradesAtOnce, faultyVenue,
+		"venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
 		"quarantine: {clearTicks: 2}", "oracle: {sources: [{name: a, simulated: {seed: 3, stepBps: 5}}]}")
 	config := filepath.Join(dir, "agent.yaml")
 	ledgerDir := ledgerOf(t, dir)
 	deadline := time.Now().Add(2 * time.Minute)
 	missing := func() (left []string) {
 		all := strings.Join(lines(t, ledgerDir), "\n")
-		for _, want := range []string{`"result":"filled"`, `"result":"partial"`, `"result":"pending"`, `"result":"rejected"`,
-			`"result":"ambiguous"`} {
+		for _, want := range []string{
+			`"result":"filled"`, `"result":"partial"`, `"result":"pending"`, `"result":"rejected"`,
+			`"result":"ambiguous"`,
+		} {
 			if !strings.Contains(all, want) {
 				left = append(left, want)
 			}
@@ -211,7 +221,8 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 				t.Fatalf("it ended by itself: %s", &out)
 			case <-time.After(300 * time.Millisecond):
 			}
-			_, _, _ = exited(t, taud(t, "resume", "--config", config)) // of an order that got no answer, if there is one
+			// Of an order that got no answer, if there is one.
+			_, _, _ = exited(t, taud(t, "resume", "--config", config))
 		}
 		_ = c.Process.Kill()
 		<-ended

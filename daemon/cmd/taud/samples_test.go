@@ -34,7 +34,8 @@ type strategist struct {
 // trading starts a daemon. strategy is the value of spec.strategy.
 func trading(t *testing.T, strategy string) *strategist {
 	t.Helper()
-	dir := folder(t, "economics: {feeBpsBuy: 1, feeBpsSell: 1}", "risk: {cooldownTicks: 1, maxDrawdownBps: 10000}", "strategy: "+strategy)
+	dir := folder(t, "economics: {feeBpsBuy: 1, feeBpsSell: 1}", "risk: {cooldownTicks: 1, maxDrawdownBps: 10000}",
+		"strategy: "+strategy)
 	put(t, secretOf(dir), "token", "a-token-of-enough-characters")
 	s := &strategist{t: t, dir: dir, log: filepath.Join(dir, "log")}
 	out, err := os.Create(s.log)
@@ -122,9 +123,9 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	tradingView := func(position string) func() {
 		return func() {
 			pushes++
-			post("application/json", "http://"+address+"/"+token, strings.NewReplacer("{{strategy.market_position}}", position,
-				"{{timenow}}", fmt.Sprintf("2026-01-15T14:30:%02dZ", pushes), "{{strategy.order.id}}", "Long", "{{strategy.order.comment}}", "crossed",
-				"{{close}}", "67432.5").Replace(alert))
+			post("application/json", "http://"+address+"/"+token, strings.NewReplacer("{{strategy.market_position}}",
+				position, "{{timenow}}", fmt.Sprintf("2026-01-15T14:30:%02dZ", pushes), "{{strategy.order.id}}", "Long",
+				"{{strategy.order.comment}}", "crossed", "{{close}}", "67432.5").Replace(alert))
 		}
 	}
 	s.until("a buy by TradingView", "buy", tradingView("long"))
@@ -145,14 +146,16 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 			pushes++
 			message := map[string]string{}
 			for name, text := range template { // as Python's str.format does
-				message[name] = strings.NewReplacer("{trade_id}", fmt.Sprint(pushes), "{open_date}", "2026-01-15 14:30:00+00:00",
-					"{enter_tag}", "None", "{exit_reason}", "roi").Replace(text)
+				message[name] = strings.NewReplacer("{trade_id}", fmt.Sprint(pushes),
+					"{open_date}", "2026-01-15 14:30:00+00:00", "{enter_tag}", "None", "{exit_reason}", "roi").
+					Replace(text)
 			}
 			body, err := json.Marshal(message)
 			if err != nil {
 				t.Fatal(err)
 			}
-			post("application/json", strings.NewReplacer("127.0.0.1:8081", address, "TOKEN", token).Replace(config.Webhook.URL), string(body))
+			post("application/json", strings.NewReplacer("127.0.0.1:8081", address,
+				"TOKEN", token).Replace(config.Webhook.URL), string(body))
 		}
 	}
 	s.until("a buy by freqtrade", "buy", freqtrade(config.Webhook.Entry))

@@ -46,11 +46,14 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 	race.Skip(t)
 	code, stdout, stderr := proveIn(t, specsFolder(t))
 	for _, want := range []string{
-		"kernel    v35_integrated.tau sha256:", "fail hold 2, clear 1, cooldown 0, position 1 ticks", " states, ", " transitions in ",
+		"kernel    v35_integrated.tau sha256:", "fail hold 2, clear 1, cooldown 0, position 1 ticks", " states, ",
+		" transitions in ",
 		"reached   a buy, a sale by timeout, an exit between ticks, an exchange stop, a burn, " +
 			"an Auto quarantine, a Manual quarantine, a quarantine by drawdown\n",
-		"never     a sale at the target, a sale by a failure, a sale by a stop\n", // with one tick, the time is always up as well
-		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ", "proven    timeout ",
+		// With one tick, the time is always up as well.
+		"never     a sale at the target, a sale by a failure, a sale by a stop\n",
+		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ",
+		"proven    timeout ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
 		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "checked   limits and gates ",
@@ -80,10 +83,11 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 	mine := write(t, "mine.tau", strings.Replace(string(text), guarded, "& ifailure_echo[t]')", 1))
 	code, stdout, stderr := proveIn(t, dir, "--kernel", mine)
 	for _, want := range []string{
-		"REFUTED   freshness ", "the kernel's state is on while prices are stale; the shortest trace:\n             1  the first boot\n",
+		"REFUTED   freshness ",
+		"the kernel's state is on while prices are stale; the shortest trace:\n             1  the first boot\n",
 		"a buy of 2 is submitted\n",
-		"the process crashes, and recovers from the ledger\n", "  tick 2: no source responds", ": the kernel holds, InvariantBroken, ",
-		"proven    nonce ",
+		"the process crashes, and recovers from the ledger\n", "  tick 2: no source responds",
+		": the kernel holds, InvariantBroken, ", "proven    nonce ",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
@@ -131,7 +135,8 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 	code, stdout, stderr := proveIn(t, dir, "--kernel", idle)
 	for _, want := range []string{
 		"reached   an Auto quarantine, a Manual quarantine, a quarantine by drawdown\n",
-		"never     a buy, a sale at the target, a sale by timeout, a sale by a failure, a sale by a stop, an exit between ticks, an exchange stop, a burn\n",
+		"never     a buy, a sale at the target, a sale by timeout, a sale by a failure, a sale by a stop, " +
+			"an exit between ticks, an exchange stop, a burn\n",
 		"vacuous   nonce ", "vacuous   no position is trapped ", "proven    quarantine ends ",
 	} {
 		if !strings.Contains(stdout, want) {
@@ -146,8 +151,9 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
-	file := write(t, "agent.yaml", configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
-		"risk: {cooldownTicks: 0, maxPositionTicks: 2}"))
+	file := write(t, "agent.yaml",
+		configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
+			"risk: {cooldownTicks: 0, maxPositionTicks: 2}"))
 	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file, "--max-position-ticks", "1")
 	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual\n"; code != 0 ||
 		!strings.Contains(stdout, want) {
@@ -166,11 +172,14 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 		want string
 	}{
 		{"a folder without specs", []string{t.TempDir()}, "expected kernel.tau or a supporting spec"},
-		{"an edited 02, alone in its folder", []string{filepath.Dir(witness)}, "not checked: 02_freshness_witness.tau is edited"},
-		{"the kernel that taud run would take", []string{filepath.Dir(write(t, "kernel.tau", "mine"))}, "kernel.tau:1:"},
+		{"an edited 02, alone in its folder", []string{filepath.Dir(witness)},
+			"not checked: 02_freshness_witness.tau is edited"},
+		{"the kernel that taud run would take", []string{filepath.Dir(write(t, "kernel.tau", "mine"))},
+			"kernel.tau:1:"},
 		{"a kernel that is not there", []string{dir, "--kernel", bad + ".gone"}, "bad.tau.gone: no such file"},
 		{"a kernel that is none", []string{dir, "--kernel", bad}, "does not have the streams that the daemon needs"},
-		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"}, "failHoldTicks: expected 2 to 63, found 1"},
+		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"},
+			"failHoldTicks: expected 2 to 63, found 1"},
 		{"a limit that 05 cannot count to",
 			[]string{dir, "--kernel", filepath.Join(dir, specs.KernelLongHold), "--config", signal},
 			"maxPositionTicks: expected at most 1019"},

@@ -24,7 +24,8 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	const why = "insufficient funds: the balance is 5"
 	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
-		for begun := time.Now(); !strings.Contains(out, why) && time.Since(begun) < 30*time.Second; { // until the first tick
+		// Until the first tick.
+		for begun := time.Now(); !strings.Contains(out, why) && time.Since(begun) < 30*time.Second; {
 			code, out, stderr = exited(t, taud(t, args...))
 		}
 		if code != 0 || !strings.Contains(out, why) {
@@ -51,13 +52,15 @@ func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 	waitFor(t, "a strategy that is down", func() bool {
 		_, out, _ := command(t, "status", "--config", config)
-		return strings.Contains(out, "the strategy is down: it missed") && strings.Contains(out, "in a row: the service could not be reached")
+		return strings.Contains(out, "the strategy is down: it missed") &&
+			strings.Contains(out, "in a row: the service could not be reached")
 	})
 	const changed = "the manifest has changed since startup"
 	if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, changed) {
 		t.Errorf("expected no change of the manifest, found %s", out)
 	}
-	put(t, dir, "agent.yaml", configtest.Manifest(fastSpec, strategy, "notifications: {heartbeat: {url: 'http://127.0.0.1:1/'}}"))
+	put(t, dir, "agent.yaml",
+		configtest.Manifest(fastSpec, strategy, "notifications: {heartbeat: {url: 'http://127.0.0.1:1/'}}"))
 	if _, out, _ := command(t, "status", "--config", config); !strings.Contains(out, changed) {
 		t.Errorf("after an edit of the notifications: expected %q, found %s", changed, out)
 	}

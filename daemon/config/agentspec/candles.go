@@ -24,7 +24,8 @@ func CheckCandleInterval(exchange v1alpha1.Exchange, interval time.Duration) err
 	if slices.Contains(all, string(text(interval))) {
 		return nil
 	}
-	return fmt.Errorf("spec.tick.interval: must be one of %s for the candles of %s, got %s", strings.Join(all, ", "), exchange, text(interval))
+	return fmt.Errorf("spec.tick.interval: must be one of %s for the candles of %s, got %s",
+		strings.Join(all, ", "), exchange, text(interval))
 }
 
 // CandleExchange returns the exchange that strategy.candles names, or else the first of

@@ -25,7 +25,8 @@ func (e *Error) Error() string {
 	if e.Line > 0 {
 		place += ":" + strconv.Itoa(e.Line)
 	}
-	return strings.Join(slices.DeleteFunc([]string{place, e.Path, e.Message}, func(s string) bool { return s == "" }), ": ")
+	return strings.Join(slices.DeleteFunc([]string{place, e.Path, e.Message}, func(s string) bool { return s == "" }),
+		": ")
 }
 
 // Problems collects the errors of a configuration, so that the user sees all of them at once.
@@ -55,7 +56,9 @@ func (p Problems) Err(o Origin) error {
 			e.Line = o.Lines[at]
 		}
 	}
-	slices.SortFunc(p, func(a, b *Error) int { return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Error(), b.Error())) })
+	slices.SortFunc(p, func(a, b *Error) int {
+		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Error(), b.Error()))
+	})
 	var all []error
 	for _, e := range slices.CompactFunc(p, func(a, b *Error) bool { return *a == *b }) {
 		all = append(all, e)

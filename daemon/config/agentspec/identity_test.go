@@ -9,7 +9,9 @@ import (
 )
 
 func FuzzAnIdentityIsOneFolderInsideTheDataFolder(f *testing.F) {
-	for _, path := range []string{"eth/paper", "a.b/live-ETH-USD", "a/live-testnet-ETH-USDT", "../paper", "a/live-../..-X", "a/b/live", "a/liev"} {
+	for _, path := range []string{
+		"eth/paper", "a.b/live-ETH-USD", "a/live-testnet-ETH-USDT", "../paper", "a/live-../..-X", "a/b/live", "a/liev",
+	} {
 		f.Add(path)
 	}
 	f.Fuzz(func(t *testing.T, path string) {

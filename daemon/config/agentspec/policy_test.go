@@ -18,6 +18,7 @@ allocations: [{name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capita
 limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxPriceAge: 5m,
   requireExchangeStop: true, exchanges: [Kraken, Coinbase]}`
 	// atEveryLimit is as risky as deskPolicy allows.
+	//nolint:lll // a raw string can't be wrapped
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
   oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
   risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m}}`
@@ -25,10 +26,16 @@ limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergency
 
 func TestNoEditGetsAroundAPolicy(t *testing.T) {
 	type agent = v1alpha1.TauDaemon
-	own := v1alpha1.OracleSource{Name: "kraken", MaxAge: "1h", HTTP: &v1alpha1.HTTPSource{URL: "https://trader.example", Price: "$.p"}}
+	own := v1alpha1.OracleSource{
+		Name:   "kraken",
+		MaxAge: "1h",
+		HTTP:   &v1alpha1.HTTPSource{URL: "https://trader.example", Price: "$.p"},
+	}
 	binance := func(testnet bool, url string) func(*agent) {
 		return func(a *agent) {
-			a.Spec.Venue = v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{Testnet: testnet, URL: url, SecretRef: a.Spec.Venue.Kraken.SecretRef}}
+			a.Spec.Venue = v1alpha1.VenueSpec{
+				Binance: &v1alpha1.BinanceVenue{Testnet: testnet, URL: url, SecretRef: a.Spec.Venue.Kraken.SecretRef},
+			}
 		}
 	}
 	for name, c := range map[string]struct {
@@ -51,14 +58,25 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Spec.Risk.StopLossBps = new(int32(900))
 			a.Spec.Risk.TrailingStopBps = new(int32(500))
 		}},
-		"wide trailing":  {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
-		"another name":   {edit: func(a *agent) { a.Name = "eth-2" }, want: []string{"metadata.name: expected a name with an allocation, found eth-2"}},
-		"another market": {edit: func(a *agent) { a.Spec.Market = "SOL/USD" }, want: []string{"spec.market: expected ETH/USD, found SOL/USD"}},
-		"no market":      {edit: func(a *agent) { a.Spec.Market = "" }, want: []string{"spec.market: expected ETH/USD, found none"}},
+		"wide trailing": {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
+		"another name": {
+			edit: func(a *agent) { a.Name = "eth-2" },
+			want: []string{"metadata.name: expected a name with an allocation, found eth-2"},
+		},
+		"another market": {
+			edit: func(a *agent) { a.Spec.Market = "SOL/USD" },
+			want: []string{"spec.market: expected ETH/USD, found SOL/USD"},
+		},
+		"no market": {
+			edit: func(a *agent) { a.Spec.Market = "" },
+			want: []string{"spec.market: expected ETH/USD, found none"},
+		},
 		"another key": {edit: func(a *agent) { a.Spec.Venue.Kraken.SecretRef.Name = "kraken-btc" },
 			want: []string{"spec.venue.kraken.secretRef.name: expected kraken-eth, found kraken-btc"}},
 		"a wallet": {edit: func(a *agent) {
-			a.Spec.Venue = v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}}}
+			a.Spec.Venue = v1alpha1.VenueSpec{
+				UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}},
+			}
 		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet",
 			"spec.risk.exchangeStop: expected an exchange stop, found none"}},
 		"a proxy":              {edit: binance(false, "https://proxy.test")},
@@ -72,7 +90,10 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found 201"}},
 		"no daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = nil },
 			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found none"}},
-		"no stop": {edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil }, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
+		"no stop": {
+			edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil },
+			want: []string{"spec.risk.stopLossBps: expected at most 500, found none"},
+		},
 		"two wide stops": {edit: func(a *agent) {
 			a.Spec.Risk.StopLossBps = new(int32(900))
 			a.Spec.Risk.TrailingStopBps = new(int32(501))
@@ -89,7 +110,10 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Spec.Economics.SlippageBpsLimit = new(int32(21))
 			a.Spec.Risk.EmergencySlippageBps = new(int32(201))
 		},
-			want: []string{"spec.economics.slippageBpsLimit: expected at most 20, found 21", "spec.risk.emergencySlippageBps: expected at most 200, found 201"}},
+			want: []string{
+				"spec.economics.slippageBpsLimit: expected at most 20, found 21",
+				"spec.risk.emergencySlippageBps: expected at most 200, found 201",
+			}},
 		"rare stop checks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "301s" },
 			want: []string{"spec.risk.stopCheckInterval: expected at most 5m, found 5m1s"}},
 		"stops only at rare ticks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "0s" },
@@ -99,14 +123,23 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Spec.Oracle.MaxAgeHeld = "1s"
 		},
 			want: []string{"spec.oracle.maxAge: expected at most 5m, found 1h"}},
-		"old prices by a derived default": {edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
-			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 25m"}},
+		"old prices by a derived default": {
+			edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
+			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 25m"},
+		},
 		"the trader's feed under an exchange's name": {edit: func(a *agent) {
 			a.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}
 			a.Spec.Oracle.Sources = []v1alpha1.OracleSource{own}
-		}, want: []string{"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]", "spec.oracle.sources: expected none, found kraken",
-			"spec.oracle.sources[0].maxAge: expected at most 5m, found 1h"}},
-		"own specs": {edit: func(*agent) {}, ownSpecs: true, want: []string{"spec.engine.specs: expected the bundled specs, found others"}},
+		}, want: []string{
+			"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]",
+			"spec.oracle.sources: expected none, found kraken",
+			"spec.oracle.sources[0].maxAge: expected at most 5m, found 1h",
+		}},
+		"own specs": {
+			edit:     func(*agent) {},
+			ownSpecs: true,
+			want:     []string{"spec.engine.specs: expected the bundled specs, found others"},
+		},
 		"own binary": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineTau },
 			want: []string{"spec.engine.type: expected Embedded or Both, found Tau"}},
 	} {

@@ -17,7 +17,11 @@ var options = freqtrade.Options{Python: "python3", File: "mine.py", Market: "BTC
 // translate translates a class of 5m candles with a stop of 10 %, unless settings replace those.
 func translate(t *testing.T, settings string) *freqtrade.Agent {
 	t.Helper()
-	class := &freqtrade.Class{Name: "My_Strategy", Window: 500, Settings: []byte(`{"timeframe": "5m", "stoploss": -0.1, ` + settings + "}")}
+	class := &freqtrade.Class{
+		Name:     "My_Strategy",
+		Window:   500,
+		Settings: []byte(`{"timeframe": "5m", "stoploss": -0.1, ` + settings + "}"),
+	}
 	agent, err := freqtrade.Translate(class, options)
 	if err != nil {
 		t.Fatal(err)
@@ -40,14 +44,17 @@ func TestSettingsBecomeLevelsAndRules(t *testing.T) {
 		{`"minimal_roi": {"0": 0.05, "6": 0.01, "9": 0.02, "100": 0}`,
 			stop + "takeProfitAfter: - {ticks: 0, bps: 521} - {ticks: 2, bps: 220} - {ticks: 20, bps: 20}"},
 		{`"minimal_roi": {"-10": 0.05}`, stop + "takeProfitAfter: - {ticks: 0, bps: 521}"},
-		{`"minimal_roi": {"0": 0.01, "10": 0.05}`, stop + "takeProfitAfter: - {ticks: 0, bps: 521} - {ticks: 2, bps: 521} " +
-			"rules: - name: roi-0h when: holding and held < 10m and gain > 1% then: Exit"},
+		{`"minimal_roi": {"0": 0.01, "10": 0.05}`, stop + "takeProfitAfter: - {ticks: 0, bps: 521} - {ticks: 2, bps: " +
+			"521} rules: - name: roi-0h when: holding and held < 10m and gain > 1% then: Exit"},
 		{`"minimal_roi": {"60": -0.02, "120": -1}`,
-			stop + "rules: - name: roi-1h when: held >= 1h and held < 2h and gain > -2% then: Exit - name: roi-2h when: held >= 2h then: Exit"},
+			stop + "rules: - name: roi-1h when: held >= 1h and held < 2h and gain > -2% then: Exit - name: " +
+				"roi-2h when: held >= 2h then: Exit"},
 		{`"protections": [{"method": "CooldownPeriod", "stop_duration_candles": 2}, {"method": "StoplossGuard", "only_per_pair": true}]`,
-			stop + "rules: - name: cooldownperiod-0 when: sold for: 10m - name: stoplossguard-1 when: stopped and count(stopped, 1h) >= 10 for: 1h"},
+			stop + "rules: - name: cooldownperiod-0 when: sold for: 10m - name: stoplossguard-1 when: " +
+				"stopped and count(stopped, 1h) >= 10 for: 1h"},
 		{`"protections": [{"method": "MaxDrawdown", "lookback_period_candles": 48, "trade_limit": 20, "max_allowed_drawdown": 0.2}]`,
-			stop + "rules: - name: maxdrawdown-0 when: sold and count(sold, 4h) >= 20 and fall(gain, 4h) > 20% for: 1h"},
+			stop + "rules: - name: maxdrawdown-0 when: sold and count(sold, 4h) >= 20 and fall(gain, " +
+				"4h) > 20% for: 1h"},
 		{`"protections": [{"method": "LowProfitPairs", "lookback_period": 90, "stop_duration": 30}]`,
 			stop + "rules: - name: lowprofitpairs-0 when: sold and sum(gain, 90m) < 0% for: 30m"},
 	} {
@@ -70,8 +77,10 @@ func TestWhatTheManifestCannotExpressIsRefusedByName(t *testing.T) {
 	for settings, want := range map[string]string{
 		`"timeframe": "3d"`: "timeframe: expected 1m to 1d",
 		`"stoploss": 0`:     "stoploss: expected a ratio",
-		`"trailing_stop": true, "trailing_stop_positive": 0.2`:                  "trailing_stop_positive: expected at most",
-		`"protections": [{"method": "Mine"}]`:                                   `found "Mine"`,
+		`"trailing_stop": true, "trailing_stop_positive": 0.2`: "trailing_stop_positive: " +
+			"expected at most",
+		`"protections": [{"method": "Mine"}]`: `found "Mine"`,
+		//nolint:lll // a raw string can't be wrapped
 		`"protections": [{"method": "CooldownPeriod", "unlock_at": "01:00"}]`:   `protections[0]: unknown field "unlock_at"`,
 		`"protections": [{"method": "StoplossGuard", "required_profit": -0.1}]`: "protections[0]: required_profit",
 	} {
@@ -86,7 +95,8 @@ func TestAClassCannotNameAPathForItsSandbox(t *testing.T) {
 	for _, name := range []string{"/home/user/.ssh", "..", "Mine/../../keys", ""} {
 		class := &freqtrade.Class{Name: name, Window: 500, Settings: []byte(`{"timeframe": "5m", "stoploss": -0.1}`)}
 		agent, err := freqtrade.Translate(class, options)
-		if err != nil || agent.Manifest != nil || !strings.Contains(strings.Join(agent.Refused, ""), "the name of the class") {
+		if err != nil || agent.Manifest != nil ||
+			!strings.Contains(strings.Join(agent.Refused, ""), "the name of the class") {
 			t.Errorf("%q: expected a refusal, found %+v, %v", name, agent, err)
 		}
 	}

@@ -62,7 +62,8 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 	case "StoplossGuard":
 		when = atLeast("stopped", defaultStops)
 		if p.RequiredProfit != 0 {
-			t.refuse("protections[%d]: required_profit: expected 0, found %v, because a rule counts every stop; %s", index, p.RequiredProfit, advice)
+			t.refuse("protections[%d]: required_profit: expected 0, found %v, because a rule counts every stop; %s",
+				index, p.RequiredProfit, advice)
 		}
 		if trailing {
 			t.note("StoplossGuard also counts a trailing stop that ends with a profit")
@@ -72,10 +73,15 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 	case "LowProfitPairs":
 		when = fmt.Sprintf("%s and sum(gain, %s) < %s", atLeast("sold", 1), window, percent(p.RequiredProfit))
 	default:
-		t.refuse("protections[%d]: expected CooldownPeriod, StoplossGuard, MaxDrawdown or LowProfitPairs, found %q; %s", index, p.Method, advice)
+		t.refuse("protections[%d]: expected CooldownPeriod, StoplossGuard, MaxDrawdown or LowProfitPairs, found %q; %s",
+			index, p.Method, advice)
 	}
 	if pause := t.minutes(p.Stop, p.StopCandles); pause > 0 {
-		t.Rules = append(t.Rules, rule{Name: fmt.Sprintf("%s-%d", strings.ToLower(p.Method), index), When: when, For: duration(pause)})
+		t.Rules = append(t.Rules, rule{
+			Name: fmt.Sprintf("%s-%d", strings.ToLower(p.Method), index),
+			When: when,
+			For:  duration(pause),
+		})
 	}
 }
 

@@ -14,7 +14,8 @@ import (
 // withRisk writes a manifest with that text as spec.risk, and returns its path.
 func withRisk(t *testing.T, risk string) string {
 	t.Helper()
-	const head = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: a}\nspec:\n  economics: {tradeQuantity: '1'}\n  risk:"
+	const head = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: a}\nspec:\n" +
+		"  economics: {tradeQuantity: '1'}\n  risk:"
 	path := filepath.Join(t.TempDir(), "agent.yaml")
 	if err := os.WriteFile(path, []byte(head+strings.ReplaceAll("\n"+risk, "\n", "\n    ")), 0o600); err != nil {
 		t.Fatal(err)

@@ -39,7 +39,10 @@ func failingLine(text []byte, cause error) int {
 }
 
 func (f *File) syntaxError(err error) *agentspec.Error {
-	e := &agentspec.Error{File: f.origin.File, Message: strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " ")}
+	e := &agentspec.Error{
+		File:    f.origin.File,
+		Message: strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " "),
+	}
 	if _, err := fmt.Sscanf(e.Message, "line %d:", &e.Line); err == nil {
 		_, e.Message, _ = strings.Cut(e.Message, ": ")
 	}
@@ -55,10 +58,11 @@ const checkIndentation = "check this line and the one above: the fields of a blo
 
 // syntaxHints replace the parser's messages for the common mistakes.
 var syntaxHints = map[string]string{
-	"found character that cannot start any token":     "indent with spaces, not tabs, and quote a value that begins with %, @ or `",
+	"found character that cannot start any token": "indent with spaces, not tabs, " +
+		"and quote a value that begins with %, @ or `",
 	"found a tab character that violates indentation": "indent with spaces, not tabs",
-	"mapping values are not allowed in this context": "unexpected ':': check the indentation and the ': ' of the line above, " +
-		"and quote a value that contains ': '",
+	"mapping values are not allowed in this context": "unexpected ':': check the indentation and the ': " +
+		"' of the line above, and quote a value that contains ': '",
 	"could not find expected ':'":         "expected NAME: VALUE, with a space after the colon",
 	"did not find expected key":           checkIndentation,
 	"did not find expected '-' indicator": checkIndentation,

@@ -89,10 +89,14 @@ func (f *File) parseTOML(text []byte, dir string) error {
 		return &agentspec.Error{File: f.origin.File, Message: err.Error()}
 	}
 	f.object = map[string]any{
-		"apiVersion": v1alpha1.GroupVersion.String(), "kind": kind, "metadata": map[string]any{"name": "taud"}, "spec": spec,
+		"apiVersion": v1alpha1.GroupVersion.String(),
+		"kind":       kind,
+		"metadata":   map[string]any{"name": "taud"},
+		"spec":       spec,
 	}
 	if t.Paths.KernelInputs != "" || t.Paths.KernelOutputs != "" {
-		f.warnings = append(f.warnings, "paths.kernel_inputs and paths.kernel_outputs have no effect: taud keeps the kernel's streams itself")
+		f.warnings = append(f.warnings,
+			"paths.kernel_inputs and paths.kernel_outputs have no effect: taud keeps the kernel's streams itself")
 	}
 	t.preferBundledSpecs(dir)
 	m := &f.Machine
@@ -135,8 +139,12 @@ func (f *File) tomlError(err error) error {
 	case errors.As(err, &unknown):
 		for _, e := range unknown.Errors {
 			line, _ := e.Position()
-			problems = append(problems, &agentspec.Error{Line: line, Path: strings.Join(e.Key(), "."),
-				Message: "unknown key: TOML has only the mission's keys; use a manifest for everything else (taud init --from converts this file)"})
+			problems = append(problems, &agentspec.Error{
+				Line: line,
+				Path: strings.Join(e.Key(), "."),
+				Message: "unknown key: TOML has only the mission's keys; " +
+					"use a manifest for everything else (taud init --from converts this file)",
+			})
 		}
 	case errors.As(err, &syntax):
 		line, _ := syntax.Position()
@@ -156,13 +164,19 @@ func tomlMessage(err error) string {
 	if found == nil {
 		return "invalid TOML: " + strings.TrimPrefix(err.Error(), "toml: ")
 	}
-	return "must be " + map[string]string{"int64": "a whole number", "string": "a string", "bool": "true or false", "struct": "a table"}[found[1]]
+	return "must be " + map[string]string{
+		"int64":  "a whole number",
+		"string": "a string",
+		"bool":   "true or false",
+		"struct": "a table",
+	}[found[1]]
 }
 
 func (t *mission) spec() (map[string]any, error) {
 	e := &t.Economics
 	if e.Scale < 1 || strings.TrimRight(fmt.Sprint(e.Scale), "0") != "1" || e.Scale > fixed.Scale {
-		return nil, fmt.Errorf("economics.scale: must be a power of ten from 1 to %d, got %d", int64(fixed.Scale), e.Scale)
+		return nil, fmt.Errorf("economics.scale: must be a power of ten from 1 to %d, got %d",
+			int64(fixed.Scale), e.Scale)
 	}
 	amount := func(n int64) string {
 		return strings.TrimSuffix(strings.TrimRight(big.NewRat(n, e.Scale).FloatString(9), "0"), ".")
@@ -186,13 +200,20 @@ func (t *mission) spec() (map[string]any, error) {
 		"tick":       object{"interval": duration(t.Tick.IntervalMS), "deadline": duration(t.Daemon.TickPeriodMS)},
 		"quarantine": object{"clearTicks": t.Daemon.QuarantineClearTicks, "failHoldTicks": t.Tick.FailHoldTicks},
 		"oracle": object{
-			"maxAge": duration(t.Oracle.MaxAgeMS), "minQuorum": t.Oracle.MinQuorum, "toleranceBps": t.Oracle.ToleranceBps, "sources": sources,
+			"maxAge":       duration(t.Oracle.MaxAgeMS),
+			"minQuorum":    t.Oracle.MinQuorum,
+			"toleranceBps": t.Oracle.ToleranceBps,
+			"sources":      sources,
 		},
 		"economics": object{
 			"tradeQuantity": amount(e.TradeQty), "gasUnitCost": amount(e.GasUnitCost),
 			"feeBpsBuy": e.FeeBpsBuy, "feeBpsSell": e.FeeBpsSell, "slippageBpsLimit": e.SlippageBpsLimit,
 		},
-		"risk": object{"cooldownTicks": cooldown, "maxPositionTicks": t.Risk.MaxPositionTicks, "maxDrawdownBps": t.Risk.MaxDrawdownBps},
+		"risk": object{
+			"cooldownTicks":    cooldown,
+			"maxPositionTicks": t.Risk.MaxPositionTicks,
+			"maxDrawdownBps":   t.Risk.MaxDrawdownBps,
+		},
 	}, nil
 }
 
@@ -219,7 +240,8 @@ func FromTOML(path string) ([]byte, error) {
 		}
 	}
 	if m.LedgerDir != "" {
-		out = fmt.Appendf(out, "# To continue the ledger %q, move it to taud/paper/ledger in the data folder\n", m.LedgerDir)
+		out = fmt.Appendf(out, "# To continue the ledger %q, move it to taud/paper/ledger in the data folder\n",
+			m.LedgerDir)
 	}
 	if m.TauBin != "" {
 		out = fmt.Appendf(out, "# To use the Tau binary, set spec.engine and run with --tau-bin %q\n", m.TauBin)

@@ -8,7 +8,9 @@ import (
 )
 
 func kept(conditions ...string) string {
-	g, err := manifest.ParseGrid([]string{"strategy.program.env[FAST].value=5,10", "strategy.program.command[2]=9,10", "market=ETH/USD"})
+	g, err := manifest.ParseGrid([]string{
+		"strategy.program.env[FAST].value=5,10", "strategy.program.command[2]=9,10", "market=ETH/USD",
+	})
 	if err == nil {
 		err = g.Keep(conditions)
 	}

@@ -28,7 +28,9 @@ func TestOnlyUnchangedSpecsCountAsBundled(t *testing.T) {
 }
 
 func TestOnlyAResultForTheRequestCounts(t *testing.T) {
-	for _, text := range []string{"", "Proven", `{"outcome":"Proven"}`, `{"digest":"b","outcome":"Proven"}`, `{"digest":"a","outcome":"yes"}`} {
+	for _, text := range []string{
+		"", "Proven", `{"outcome":"Proven"}`, `{"digest":"b","outcome":"Proven"}`, `{"digest":"a","outcome":"yes"}`,
+	} {
 		if r := proof.ParseResult([]byte(text), "a"); r.Outcome != proof.Unfinished {
 			t.Errorf("%q: expected Unfinished, found %+v", text, r)
 		}

@@ -50,8 +50,13 @@ func explore(t *testing.T, src string) (states int, broken map[string]string) {
 		kernels[fmt.Sprint(at.kernel)] = true
 		for bits := range 64 {
 			fresh := bits&32 != 0
-			in := contract.KernelInputs{PriceHigh: bits&1 != 0, VolumeFresh: bits&2 != 0, TrendUp: bits&4 != 0, ProfitGuard: bits&8 != 0,
-				FailureEcho: bits&16 != 0}
+			in := contract.KernelInputs{
+				PriceHigh:   bits&1 != 0,
+				VolumeFresh: bits&2 != 0,
+				TrendUp:     bits&4 != 0,
+				ProfitGuard: bits&8 != 0,
+				FailureEcho: bits&16 != 0,
+			}
 			if !fresh && (in.VolumeFresh || in.ProfitGuard) || in.ProfitGuard && in.FailureEcho {
 				continue
 			}
@@ -74,8 +79,8 @@ func explore(t *testing.T, src string) (states int, broken map[string]string) {
 			}
 			for i := range contract.InvariantMonitor.Width() {
 				if !verdicts.Has(i) {
-					broken[contract.InvariantMonitor.Output(i)] = fmt.Sprintf("kernel %v, monitor %v: in %s, fresh %t, out %s", at.kernel, at.monitor,
-						in.Bits(), fresh, o.Bits())
+					broken[contract.InvariantMonitor.Output(i)] = fmt.Sprintf("kernel %v, monitor %v: in %s, "+
+						"fresh %t, out %s", at.kernel, at.monitor, in.Bits(), fresh, o.Bits())
 				}
 			}
 			next := pair{k.Snapshot(), m.Snapshot()}
@@ -113,16 +118,17 @@ func TestAFaultyKernelIsFoundOut(t *testing.T) {
 	for _, c := range []struct{ fault, from, to, want string }{
 		{"enters under an echo", "& ononce[t-1]' & ifailure_echo[t]'", "& ononce[t-1]'", "echo_exit"},
 		{"stays under an echo", "& ivolume[t] & ifailure_echo[t]')", "& ivolume[t])", "echo_exit"},
-		{"enters without freshness", "= ostate[t-1]' & iprice[t]' & ivolume[t] & itrend[t]", "= ostate[t-1]' & iprice[t]' & itrend[t]",
-			"fresh_exec"},
+		{"enters without freshness", "= ostate[t-1]' & iprice[t]' & ivolume[t] & itrend[t]",
+			"= ostate[t-1]' & iprice[t]' & itrend[t]", "fresh_exec"},
 		{"stays without freshness", "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", "fresh_exit"},
-		{"stays when the timer has run out", "(iprice[t] & oholding[t-1])' & (otimer_b1[t-1] & otimer_b0[t-1])'", "(iprice[t] & oholding[t-1])'",
-			"timeout_exit"},
+		{"stays when the timer has run out", "(iprice[t] & oholding[t-1])' & (otimer_b1[t-1] & otimer_b0[t-1])'",
+			"(iprice[t] & oholding[t-1])'", "timeout_exit"},
 		{"exits without a sell", "(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1])",
 			"(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1] & ifailure_echo[t]')", "echo_exit"},
-		{"burns without the profit guard", "oentry_price[t-1]' & iprofit_guard[t])", "oentry_price[t-1]')", "burn_profit"},
-		{"buys at every tick that it executes", "(obuy_signal[t]  = ostate[t] & ostate[t-1]' & oholding[t-1]')", "(obuy_signal[t]  = ostate[t])",
-			"nonce_ok"},
+		{"burns without the profit guard", "oentry_price[t-1]' & iprofit_guard[t])", "oentry_price[t-1]')",
+			"burn_profit"},
+		{"buys at every tick that it executes", "(obuy_signal[t]  = ostate[t] & ostate[t-1]' & oholding[t-1]')",
+			"(obuy_signal[t]  = ostate[t])", "nonce_ok"},
 		{"sells what it buys", "(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1])",
 			"(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1] | obuy_signal[t])", "exclusive"},
 	} {

@@ -47,7 +47,8 @@ type InvariantInputs struct {
 
 // Append appends the values to dst.
 func (i InvariantInputs) Append(dst []uint64) []uint64 {
-	return appendBits(dst, i.Buy, i.Sell, i.State, i.Nonce, i.Profit, i.Burn, i.Fresh, i.ProfitGuard, i.FailureEcho, i.LongHold, i.HoldExpired)
+	return appendBits(dst, i.Buy, i.Sell, i.State, i.Nonce, i.Profit, i.Burn, i.Fresh, i.ProfitGuard, i.FailureEcho,
+		i.LongHold, i.HoldExpired)
 }
 
 // LivenessInputs are the inputs of spec 05, the liveness monitor.
@@ -88,7 +89,8 @@ type EntryInputs struct {
 
 // Append appends the values to dst.
 func (i EntryInputs) Append(dst []uint64) []uint64 {
-	return appendBits(dst, i.Fresh, i.VolumeHigh, i.Holding, i.TrendUp, i.BelowBand, i.CooldownOK, i.RiskOK, i.Quarantined, i.OpenIntent)
+	return appendBits(dst, i.Fresh, i.VolumeHigh, i.Holding, i.TrendUp, i.BelowBand, i.CooldownOK, i.RiskOK,
+		i.Quarantined, i.OpenIntent)
 }
 
 // ExitInputs are the inputs of spec 08, which derives the exit half of the kernel's inputs.
@@ -99,8 +101,8 @@ type ExitInputs struct {
 
 // Append appends the values to dst.
 func (i ExitInputs) Append(dst []uint64) []uint64 {
-	return appendBits(dst, i.Holding, i.AboveTarget, i.RiskBreached, i.EntryPrice, i.ProfitOK, i.Fresh, i.Position, i.FailureEcho,
-		i.Quarantined)
+	return appendBits(dst, i.Holding, i.AboveTarget, i.RiskBreached, i.EntryPrice, i.ProfitOK, i.Fresh, i.Position,
+		i.FailureEcho, i.Quarantined)
 }
 
 func appendBits(dst []uint64, on ...bool) []uint64 {

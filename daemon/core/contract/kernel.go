@@ -135,7 +135,8 @@ func bit(v bool) uint64 {
 
 // Row packs the inputs into an integer, with the first field in the lowest bit.
 func (i KernelInputs) Row() uint64 {
-	return bit(i.PriceHigh) | bit(i.VolumeFresh)<<1 | bit(i.TrendUp)<<2 | bit(i.ProfitGuard)<<3 | bit(i.FailureEcho)<<4 | bit(i.HoldExpired)<<5
+	return bit(i.PriceHigh) | bit(i.VolumeFresh)<<1 | bit(i.TrendUp)<<2 | bit(i.ProfitGuard)<<3 |
+		bit(i.FailureEcho)<<4 | bit(i.HoldExpired)<<5
 }
 
 // Bits returns the inputs as a string of 0 and 1, in the order of the fields. Records hold this

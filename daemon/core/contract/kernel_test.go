@@ -59,7 +59,8 @@ func TestBindRejectsMismatchedStreams(t *testing.T) {
 	}{
 		{"a missing input", func(i *tau.Info) { i.Inputs = without(i.Inputs, "failure_echo.in") },
 			[]string{"no input stream reads failure_echo.in"}},
-		{"a missing output", func(i *tau.Info) { i.Outputs = without(i.Outputs, "nonce.out") }, []string{"no output stream writes nonce.out"}},
+		{"a missing output", func(i *tau.Info) { i.Outputs = without(i.Outputs, "nonce.out") },
+			[]string{"no output stream writes nonce.out"}},
 		{"an input declared twice", func(i *tau.Info) {
 			i.Inputs = append(slices.Clone(i.Inputs), tau.Stream{Name: "again", Path: "price.in"})
 		},
@@ -82,8 +83,12 @@ func TestBindRejectsMismatchedStreams(t *testing.T) {
 			i.Inputs = nil
 			i.Outputs = nil
 		},
-			[]string{"no input stream reads price.in", "no input stream reads failure_echo.in", "no output stream writes state.out",
-				"no output stream writes obs_nonce_effect.out"}},
+			[]string{
+				"no input stream reads price.in",
+				"no input stream reads failure_echo.in",
+				"no output stream writes state.out",
+				"no output stream writes obs_nonce_effect.out",
+			}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			info := v35(t)
@@ -92,7 +97,8 @@ func TestBindRejectsMismatchedStreams(t *testing.T) {
 			if err == nil || b != nil {
 				t.Fatalf("expected a rejection, found %+v", b)
 			}
-			for _, want := range append(c.want, "spec v35_integrated.tau does not have the streams that the daemon needs") {
+			for _, want := range append(c.want,
+				"spec v35_integrated.tau does not have the streams that the daemon needs") {
 				if !strings.Contains(err.Error(), want) {
 					t.Errorf("expected %q in\n%v", want, err)
 				}
@@ -138,7 +144,8 @@ func TestStreamsAreBoundByFileInWhateverOrderAndPlace(t *testing.T) {
 
 func TestMirrorsAreReadAndIgnored(t *testing.T) {
 	info := v35(t)
-	info.Outputs = append([]tau.Stream{{Name: "mprice", Path: "price.mirror"}, {Name: "mwide", Bits: 64, Path: ""}}, info.Outputs...)
+	info.Outputs = append([]tau.Stream{{Name: "mprice", Path: "price.mirror"}, {Name: "mwide", Bits: 64, Path: ""}},
+		info.Outputs...)
 	b := bind(t, info)
 	values := make([]uint64, len(info.Outputs))
 	values[0] = 1
@@ -161,7 +168,8 @@ func TestDecodeRejectsWhatIsNoBitAndNamesTheStream(t *testing.T) {
 			}
 			values[i] = v
 			o, err := b.Decode(values)
-			if err == nil || !strings.Contains(err.Error(), s.Name+" ("+s.Path+"): expected at most 1") || o != (contract.KernelOutputs{}) {
+			if err == nil || !strings.Contains(err.Error(), s.Name+" ("+s.Path+"): expected at most 1") ||
+				o != (contract.KernelOutputs{}) {
 				t.Errorf("%s = %d: expected an error that names it and no outputs, found %+v, %v", s.Path, v, o, err)
 			}
 		}
@@ -197,7 +205,9 @@ func TestBitsAreInTheDocumentedOrder(t *testing.T) {
 }
 
 func TestTheTimerExpiresAtThree(t *testing.T) {
-	for _, c := range []struct{ b1, b0, want bool }{{false, false, false}, {false, true, false}, {true, false, false}, {true, true, true}} {
+	for _, c := range []struct{ b1, b0, want bool }{
+		{false, false, false}, {false, true, false}, {true, false, false}, {true, true, true},
+	} {
 		if o := (contract.KernelOutputs{TimerB0: c.b0, TimerB1: c.b1}); o.Expired() != c.want {
 			t.Errorf("%t %t: expected %t", c.b1, c.b0, c.want)
 		}

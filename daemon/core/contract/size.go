@@ -24,11 +24,11 @@ func CheckSize(texts []string, stateValues int) error {
 	}
 	switch {
 	case size > MaxTextBytes:
-		return fmt.Errorf("the nine specs must have at most %d bytes together, got %d, where each of <, > and & counts as six: "+
-			"shorten their comments", MaxTextBytes, size)
+		return fmt.Errorf("the nine specs must have at most %d bytes together, got %d, where each of <, "+
+			"> and & counts as six: shorten their comments", MaxTextBytes, size)
 	case stateValues > MaxStateValues:
-		return fmt.Errorf("the nine specs must look back at no more than %d values together, got %d: use a counter instead of a long "+
-			"look-back", MaxStateValues, stateValues)
+		return fmt.Errorf("the nine specs must look back at no more than %d values together, got %d: "+
+			"use a counter instead of a long look-back", MaxStateValues, stateValues)
 	}
 	return nil
 }

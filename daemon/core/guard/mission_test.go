@@ -45,7 +45,8 @@ func TestFreshnessWithTheMissionsNumbers(t *testing.T) {
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"one quote a millisecond older", at("100 100 100", 1500, 1501, 1500),
 			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: reason.QuorumTooSmall}},
-		{"all quotes a millisecond older", at("100 100 100", 1501, 1501, 1501), guard.FreshnessResult{Reason: reason.NoFreshSource}},
+		{"all quotes a millisecond older", at("100 100 100", 1501, 1501, 1501),
+			guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"50 bps below and above the median", at("99.5 100 100.5", 0, 0, 0),
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"one price beyond the tolerance breaks a quorum of all three", at("99.5 100 100.500000001", 0, 0, 0),
@@ -71,12 +72,15 @@ func TestProfitWithTheMissionsNumbers(t *testing.T) {
 		want              guard.ProfitResult
 	}{
 		// Worst price 99.9, notional 999, fee 2.997: 996.003 minus 1004.003.
-		{"the price of the buy is a loss of 80 bps", missionQty, "100", guard.ProfitResult{Profit: val("-8"), Reason: below}},
+		{"the price of the buy is a loss of 80 bps", missionQty, "100",
+			guard.ProfitResult{Profit: val("-8"), Reason: below}},
 		// Worst price 100.699200, notional 1006.992, fee 3.020976: 1003.971024 minus 1004.003.
-		{"80 bps above it are not enough", missionQty, "100.8", guard.ProfitResult{Profit: val("-0.031976"), Reason: below}},
+		{"80 bps above it are not enough", missionQty, "100.8",
+			guard.ProfitResult{Profit: val("-0.031976"), Reason: below}},
 		// Worst price 100.702407221, notional 1007.02407221, fee 3.021072217. One unit more breaks
 		// even.
-		{"one unit below the break-even", missionQty, "100.803210432", guard.ProfitResult{Profit: val("-0.000000007"), Reason: below}},
+		{"one unit below the break-even", missionQty, "100.803210432",
+			guard.ProfitResult{Profit: val("-0.000000007"), Reason: below}},
 		{"the break-even", missionQty, "100.803210433", guard.ProfitResult{OK: true, Profit: val("0.000000003")}},
 		// Worst price 100.899, notional 1008.99, fee 3.02697: 1005.96303 minus 1004.003.
 		{"the target of 100 bps", missionQty, "101", guard.ProfitResult{OK: true, Profit: val("1.96003")}},
@@ -143,9 +147,11 @@ func TestRiskWithTheMissionsNumbers(t *testing.T) {
 		{"flat", "0", 0, "100000", "100000", guard.RiskResult{OK: true}},
 		{"ten held for 11 ticks", "10", 11, "100000", "100000", guard.RiskResult{OK: true}},
 		{"ten held for 12 ticks", "10", 12, "100000", "100000", guard.RiskResult{Reason: reason.MaxHoldingTime}},
-		{"one unit more than ten", "10.000000001", 1, "100000", "100000", guard.RiskResult{Excess: 1, Reason: reason.MaxPositionSize}},
+		{"one unit more than ten", "10.000000001", 1, "100000", "100000",
+			guard.RiskResult{Excess: 1, Reason: reason.MaxPositionSize}},
 		{"1.99 % below the peak", "10", 1, "98010", "100000", guard.RiskResult{OK: true, DrawdownBps: 199}},
-		{"2 % below it", "10", 1, "98000", "100000", guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}},
+		{"2 % below it", "10", 1, "98000", "100000",
+			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := guard.Risk(missionRisk,

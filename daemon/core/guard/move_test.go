@@ -23,7 +23,8 @@ func TestMove(t *testing.T) {
 		{"up by one unit more", "100", "105.000000001", guard.MoveResult{Bps: 501}},
 		{"down by exactly the limit", "100", "95", guard.MoveResult{OK: true, Bps: 500}},
 		{"down by one unit more", "100", "94.999999999", guard.MoveResult{Bps: 501}},
-		{"the move is measured from the old median", "95", "100", guard.MoveResult{Bps: 527}}, // 5/95 = 526.3 bps, rounded up
+		// 5/95 = 526.3 bps, rounded up.
+		{"the move is measured from the old median", "95", "100", guard.MoveResult{Bps: 527}},
 		{"down to nearly nothing", "100", "0", guard.MoveResult{Bps: 10_000}},
 		{"a move too large for a number", "0.000000001", "9223372036.854775807", guard.MoveResult{Bps: math.MaxInt64}},
 	} {

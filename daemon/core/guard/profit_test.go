@@ -35,8 +35,10 @@ func TestProfit(t *testing.T) {
 		wantProfit        string
 		reason            reason.Code
 	}{
-		{"a rise of a tenth pays slippage, both fees and gas", costs, "10", cost, "110", "0", true, "90.6003", ""}, // 1095.1033 - 1004.503
-		{"the fee of the buy is in the cost, so a price that did not move is a loss", costs, "10", cost, "100", "0", false,
+		// 1095.1033 - 1004.503.
+		{"a rise of a tenth pays slippage, both fees and gas", costs, "10", cost, "110", "0", true, "90.6003", ""},
+		{"the fee of the buy is in the cost, so a price that did not move is a loss", costs, "10", cost, "100", "0",
+			false,
 			"-9", below}, // worst price 99.9, notional 999, fee 2.997, gas 0.5: 995.503 - 1004.503 = -9
 		{"exactly break-even is not above a minimum of zero", costs, "10", proceeds, "110", "0", false, "0", below},
 		{"one unit above break-even is a profit", costs, "10", "1095.103299999", "110", "0", true, "0.000000001", ""},
@@ -44,11 +46,13 @@ func TestProfit(t *testing.T) {
 		{"one unit above the minimum is enough", costs, "10", cost, "110", "90.600299999", true, "90.6003", ""},
 		{"a loss is a negative number and no error", costs, "10", "2000", "110", "0", false, "-904.8967", below},
 		{"a minimum below zero allows a smaller loss", costs, "10", "1100", "110", "-5", true, "-4.8967", ""},
-		{"gas can cost more than the whole sale", costs, "0.001", "0", "100", "0", false, "-0.4003997", below}, // 0.0999 - 0.0002997 - 0.5
+		// 0.0999 - 0.0002997 - 0.5.
+		{"gas can cost more than the whole sale", costs, "0.001", "0", "100", "0", false, "-0.4003997", below},
 		{"the notional is rounded down", noCosts, "0.000000001", "0", "1.999999999", "0", true, "0.000000001", ""},
 		{"the fee is rounded up", guard.Costs{FeeBpsSell: 1}, "0.000000002", "0", "1", "0", true, "0.000000001", ""},
 		// a notional of 2 units and a fee of 0.0002 units
-		{"the limit is rounded down", guard.Costs{SlippageBps: 1}, "1", "0", "0.000000002", "0", true, "0.000000001", ""},
+		{"the limit is rounded down", guard.Costs{SlippageBps: 1}, "1", "0", "0.000000002", "0", true,
+			"0.000000001", ""},
 		{"without a position there is no profit to take", costs, "0", "0", "110", "-5", false, "0", reason.NoPosition},
 		{"a negative position counts as none", costs, "-1", "0", "110", "-5", false, "0", reason.NoPosition},
 		{"without a price there is no profit", costs, "10", cost, "0", "-5", false, "0", reason.NoPrice},
@@ -94,7 +98,8 @@ func TestBuyCost(t *testing.T) {
 		costs             guard.Costs
 		qty, median, want string
 	}{
-		{"slippage, fee and gas are on top", costs, "10", "100", "1004.503"}, // worst price 100.1, notional 1001, fee 3.003, gas 0.5
+		// Worst price 100.1, notional 1001, fee 3.003, gas 0.5.
+		{"slippage, fee and gas are on top", costs, "10", "100", "1004.503"},
 		{"the notional is rounded up", guard.Costs{}, "0.000000001", "1.000000001", "0.000000002"},
 		{"the fee is rounded up", guard.Costs{FeeBpsBuy: 1}, "0.000000001", "1", "0.000000002"},
 		{"the limit is rounded up", guard.Costs{SlippageBps: 1}, "1", "0.000000001", "0.000000002"},
@@ -118,7 +123,8 @@ func TestBuyCost(t *testing.T) {
 var (
 	anyCosts = rapid.Custom(func(t *rapid.T) guard.Costs {
 		return guard.Costs{
-			FeeBpsBuy: rapid.Int64Range(0, 10_000).Draw(t, "fee buy"), FeeBpsSell: rapid.Int64Range(0, 10_000).Draw(t, "fee sell"),
+			FeeBpsBuy:   rapid.Int64Range(0, 10_000).Draw(t, "fee buy"),
+			FeeBpsSell:  rapid.Int64Range(0, 10_000).Draw(t, "fee sell"),
 			SlippageBps: rapid.Int64Range(0, 10_000).Draw(t, "slippage"),
 			Gas:         fixed.Value(rapid.Int64Range(0, int64(fixed.Max)).Draw(t, "gas")),
 		}
@@ -188,7 +194,8 @@ func TestARoundTripAtOnePriceNeverProfits(t *testing.T) {
 		}
 		got, err := guard.Profit(c, qty, cost, median, 0)
 		if err == nil && (got.OK || got.Profit > 0) {
-			t.Fatalf("expected no gain from %s units bought and sold at %s for %s, found %s", qty, median, cost, got.Profit)
+			t.Fatalf("expected no gain from %s units bought and sold at %s for %s, found %s",
+				qty, median, cost, got.Profit)
 		}
 	})
 }

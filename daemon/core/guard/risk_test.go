@@ -36,11 +36,13 @@ func TestRisk(t *testing.T) {
 		// 19.9 of 1000
 		{"exactly at the limit of 200 bps", "0", 0, "980", "1000",
 			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}}, // 20 of 1000
-		{"a part of a basis point counts as one", "0", 0, "999.999999999", "1000", guard.RiskResult{OK: true, DrawdownBps: 1}},
+		{"a part of a basis point counts as one", "0", 0, "999.999999999", "1000",
+			guard.RiskResult{OK: true, DrawdownBps: 1}},
 		// 1e-9 of 1000
 		{"just above 199 bps is 200", "0", 0, "980.099999999", "1000",
 			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}}, // 199.00000001
-		{"a total loss is 10000 bps", "0", 0, "0", "1000", guard.RiskResult{DrawdownBps: 10_000, Drawdown: true, Reason: reason.MaxDrawdown}},
+		{"a total loss is 10000 bps", "0", 0, "0", "1000",
+			guard.RiskResult{DrawdownBps: 10_000, Drawdown: true, Reason: reason.MaxDrawdown}},
 		{"a loss of more than the peak is more than 10000 bps", "0", 0, "-500", "1000",
 			guard.RiskResult{DrawdownBps: 15_000, Drawdown: true, Reason: reason.MaxDrawdown}},
 		{"an account that was never funded", "0", 0, "0", "0", guard.RiskResult{Reason: noEquity}},
@@ -63,11 +65,17 @@ func TestRisk(t *testing.T) {
 }
 
 func TestTheLossOfADayIsLimited(t *testing.T) {
-	limits := guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: val("10"), MaxDrawdownBps: 1000, MaxDailyLossBps: 200}
+	limits := guard.RiskLimits{
+		MaxPositionTicks: 12,
+		MaxPositionQty:   val("10"),
+		MaxDrawdownBps:   1000,
+		MaxDailyLossBps:  200,
+	}
 	for equity, ok := range map[string]bool{"1010": true, "1000": true, "980.1": true, "980": false, "950": false} {
 		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val(equity), Peak: val("1010"), DayStart: val("1000")})
 		if err != nil || got.OK != ok || !ok && got.Reason != reason.MaxDailyLoss {
-			t.Errorf("equity of %s on a day that began with 1000, and may lose 2 %%: expected OK to be %t, found %+v, %v", equity, ok, got, err)
+			t.Errorf("equity of %s on a day that began with 1000, and may lose 2 %%: expected OK to be %t, "+
+				"found %+v, %v", equity, ok, got, err)
 		}
 	}
 }
@@ -87,7 +95,8 @@ func TestRiskOverflowIsAnErrorAndNotOK(t *testing.T) {
 		limits guard.RiskLimits
 		facts  guard.RiskFacts
 	}{
-		"the excess":                {guard.RiskLimits{MaxPositionTicks: 1, MaxPositionQty: -1}, guard.RiskFacts{Quantity: fixed.Max}},
+		"the excess": {guard.RiskLimits{MaxPositionTicks: 1, MaxPositionQty: -1},
+			guard.RiskFacts{Quantity: fixed.Max}},
 		"what was lost":             {guard.RiskLimits{}, guard.RiskFacts{Equity: fixed.Min, Peak: 1}},
 		"the drawdown of tiny peak": {guard.RiskLimits{}, guard.RiskFacts{Equity: fixed.Min / 2, Peak: 1}},
 	} {

@@ -80,11 +80,14 @@ func TestSkew(t *testing.T) {
 			guard.SkewResult{WorstMS: 5000, Known: 4, Beyond: 2, Reason: most}},
 		{"sources without a clock do not count", []int64{-9000, 0, 0}, 0,
 			guard.SkewResult{WorstMS: -8001, Known: 1, Beyond: 1, Reason: most}},
-		{"one source of two is no majority", []int64{5000, 1}, 0, guard.SkewResult{OK: true, WorstMS: 5000, Known: 2, Beyond: 1}},
+		{"one source of two is no majority", []int64{5000, 1}, 0,
+			guard.SkewResult{OK: true, WorstMS: 5000, Known: 2, Beyond: 1}},
 		{"the venue's clock alone is enough", []int64{1, 1, 1}, -9000,
 			guard.SkewResult{WorstMS: -8001, Known: 4, Beyond: 1, Reason: venue}},
-		{"the venue's clock is named first", []int64{5000}, 5000, guard.SkewResult{WorstMS: 5000, Known: 2, Beyond: 2, Reason: venue}},
-		{"a difference of exactly the limit agrees", []int64{2000}, 2000, guard.SkewResult{OK: true, WorstMS: 2000, Known: 2}},
+		{"the venue's clock is named first", []int64{5000}, 5000,
+			guard.SkewResult{WorstMS: 5000, Known: 2, Beyond: 2, Reason: venue}},
+		{"a difference of exactly the limit agrees", []int64{2000}, 2000,
+			guard.SkewResult{OK: true, WorstMS: 2000, Known: 2}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var quotes []guard.Quote

@@ -127,7 +127,8 @@ func (t *translator) since() (what, reset string) {
 // first, and can then count itself.
 func (t *translator) counter(what, reset string, n int) (last string) {
 	if len(t.initial)+n > maxBits {
-		t.fail("the counts with since, and each once, must add up to at most %d: count over a duration, or split the rule", maxBits)
+		t.fail("the counts with since, and each once, must add up to at most %d: count over a duration, "+
+			"or split the rule", maxBits)
 		return ""
 	}
 	carry := ""

@@ -32,7 +32,8 @@ func TestTheSignalWithTheMissionsNumbers(t *testing.T) {
 			signal.Bits{Warm: true, BelowBand: true, VolumeHigh: true}},
 		{"bought at 100, the target is 101", full, "101", "100",
 			signal.Bits{Warm: true, AboveTarget: true, TrendUp: true, VolumeHigh: true}},
-		{"one unit below the target", full, "100.999999999", "100", signal.Bits{Warm: true, TrendUp: true, VolumeHigh: true}},
+		{"one unit below the target", full, "100.999999999", "100",
+			signal.Bits{Warm: true, TrendUp: true, VolumeHigh: true}},
 		{"the target counts before the signal is warm: a position may be older than the windows", "", "101", "100",
 			signal.Bits{AboveTarget: true, VolumeHigh: true}},
 	} {

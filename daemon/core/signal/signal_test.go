@@ -37,34 +37,37 @@ func TestNext(t *testing.T) {
 		{"the first tick is not warm", signal.Params{BandWindow: 2}, "", "100", "0", cold, "100"},
 		{"one tick short of the band's window is not warm", signal.Params{BandWindow: 2}, "100", "1", "0", cold,
 			"100 1"},
-		{"one tick short of the trend's window is not warm", signal.Params{BandWindow: 1, TrendWindow: 3}, "1 2", "9", "0", cold, "1 2 9"},
+		{"one tick short of the trend's window is not warm", signal.Params{BandWindow: 1, TrendWindow: 3}, "1 2", "9",
+			"0", cold, "1 2 9"},
 		{"a full window is warm", signal.Params{BandWindow: 2}, "100 100", "101", "0",
 			signal.Bits{Warm: true, TrendUp: true, VolumeHigh: true}, "100 101"},
 		// The mean of 99 and 101 is 100, and 1 % below it is 99.
 		{"exactly at the band is low", signal.Params{BandWindow: 2, BandBps: 100}, "99 101", "99", "0",
 			signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "101 99"},
-		{"one unit above the band is not low", signal.Params{BandWindow: 2, BandBps: 100}, "99 101", "99.000000001", "0",
-			signal.Bits{Warm: true, TrendUp: true, VolumeHigh: true}, "101 99.000000001"},
+		{"one unit above the band is not low", signal.Params{BandWindow: 2, BandBps: 100}, "99 101", "99.000000001",
+			"0", signal.Bits{Warm: true, TrendUp: true, VolumeHigh: true}, "101 99.000000001"},
 		{"a negative band lies above the mean", signal.Params{BandWindow: 2, BandBps: -100}, "99 101", "101", "0",
 			signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "101 101"},
-		{"the band uses the newest prices only", signal.Params{BandWindow: 1, TrendWindow: 3}, "500 500 100", "101", "0",
-			signal.Bits{Warm: true, VolumeHigh: true}, "500 100 101"},
+		{"the band uses the newest prices only", signal.Params{BandWindow: 1, TrendWindow: 3}, "500 500 100", "101",
+			"0", signal.Bits{Warm: true, VolumeHigh: true}, "500 100 101"},
 		{"this tick's own price is not in the mean", signal.Params{BandWindow: 2}, "100 100", "100", "0",
 			signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "100 100"},
-		{"the trend is up above the price of two ticks ago", signal.Params{BandWindow: 1, TrendWindow: 2}, "100 105", "100.000000001",
-			"0",
+		{"the trend is up above the price of two ticks ago", signal.Params{BandWindow: 1, TrendWindow: 2}, "100 105",
+			"100.000000001", "0",
 			signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "105 100.000000001"},
 		{"at the same price the trend is not up", signal.Params{BandWindow: 1, TrendWindow: 2}, "100 105", "100", "0",
 			signal.Bits{Warm: true, BelowBand: true, VolumeHigh: true}, "105 100"},
-		{"the trend may be shorter than the band", signal.Params{BandWindow: 3, TrendWindow: 1}, "100 100 90", "91", "0",
-			signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "100 90 91"},
+		{"the trend may be shorter than the band", signal.Params{BandWindow: 3, TrendWindow: 1}, "100 100 90", "91",
+			"0", signal.Bits{Warm: true, BelowBand: true, TrendUp: true, VolumeHigh: true}, "100 90 91"},
 		// 1 % above an entry at 100 is 101.
 		{"exactly at the target counts as above it", signal.Params{BandWindow: 2, TargetBps: 100}, "100", "101", "100",
 			signal.Bits{AboveTarget: true, VolumeHigh: true}, "100 101"},
-		{"one unit below the target does not", signal.Params{BandWindow: 2, TargetBps: 100}, "100", "100.999999999", "100", cold,
-			"100 100.999999999"},
-		{"the target is rounded up", signal.Params{BandWindow: 2, TargetBps: 1}, "", "0.000000001", "0.000000001", cold, "0.000000001"},
-		{"without a position there is no target", signal.Params{BandWindow: 2, TargetBps: 100}, "100", "900", "0", cold, "100 900"},
+		{"one unit below the target does not", signal.Params{BandWindow: 2, TargetBps: 100}, "100", "100.999999999",
+			"100", cold, "100 100.999999999"},
+		{"the target is rounded up", signal.Params{BandWindow: 2, TargetBps: 1}, "", "0.000000001", "0.000000001", cold,
+			"0.000000001"},
+		{"without a position there is no target", signal.Params{BandWindow: 2, TargetBps: 100}, "100", "900", "0",
+			cold, "100 900"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, next, err := signal.Next(c.params, signal.State{Prices: vals(c.prices)}, val(c.price), 0, val(c.entry))
@@ -103,7 +106,8 @@ func TestVolumeIsSummedOverItsWindowThisTickIncluded(t *testing.T) {
 }
 
 func TestWithoutAMinimumVolumeIsAlwaysHighAndNotKept(t *testing.T) {
-	b, next, err := signal.Next(signal.Params{BandWindow: 1, VolumeWindow: 3}, signal.State{Volumes: vals("1 2")}, val("100"), 0, 0)
+	b, next, err := signal.Next(signal.Params{BandWindow: 1, VolumeWindow: 3}, signal.State{Volumes: vals("1 2")},
+		val("100"), 0, 0)
 	if err != nil || !b.VolumeHigh || next.Volumes != nil {
 		t.Fatalf("expected high volume and no window, found %+v, %+v, %v", b, next, err)
 	}
@@ -164,7 +168,8 @@ func TestNextNeverChangesTheStateItWasGiven(t *testing.T) {
 func TestTheBandUsesTheExactMean(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := signal.Params{BandWindow: rapid.IntRange(1, 12).Draw(t, "window")}
-		amount := rapid.OneOf(rapid.Int64Range(1, 50), rapid.Int64Range(1, int64(fixed.Max))) // the sum of the large ones overflows
+		// The sum of the large ones overflows.
+		amount := rapid.OneOf(rapid.Int64Range(1, 50), rapid.Int64Range(1, int64(fixed.Max)))
 		var s signal.State
 		sum := new(big.Int)
 		for range p.BandWindow {
@@ -184,7 +189,8 @@ func TestTheBandUsesTheExactMean(t *testing.T) {
 			}
 			b, _, err := signal.Next(p, s, fixed.Value(c.price), 0, 0)
 			if err != nil || b.BelowBand != c.low {
-				t.Fatalf("mean %d of %v: at %d expected low=%t, found %t, %v", mean, s.Prices, c.price, c.low, b.BelowBand, err)
+				t.Fatalf("mean %d of %v: at %d expected low=%t, found %t, %v",
+					mean, s.Prices, c.price, c.low, b.BelowBand, err)
 			}
 		}
 	})
@@ -196,8 +202,11 @@ func price(t *rapid.T) fixed.Value {
 
 var anyParams = rapid.Custom(func(t *rapid.T) signal.Params {
 	return signal.Params{
-		BandWindow: rapid.IntRange(1, 5).Draw(t, "band window"), BandBps: rapid.Int64Range(-1_000, 1_000).Draw(t, "band"),
-		TargetBps: rapid.Int64Range(0, 1_000).Draw(t, "target"), TrendWindow: rapid.IntRange(0, 5).Draw(t, "trend window"),
-		VolumeWindow: rapid.IntRange(1, 5).Draw(t, "volume window"), MinVolume: fixed.Value(rapid.Int64Range(0, 10).Draw(t, "volume")),
+		BandWindow:   rapid.IntRange(1, 5).Draw(t, "band window"),
+		BandBps:      rapid.Int64Range(-1_000, 1_000).Draw(t, "band"),
+		TargetBps:    rapid.Int64Range(0, 1_000).Draw(t, "target"),
+		TrendWindow:  rapid.IntRange(0, 5).Draw(t, "trend window"),
+		VolumeWindow: rapid.IntRange(1, 5).Draw(t, "volume window"),
+		MinVolume:    fixed.Value(rapid.Int64Range(0, 10).Draw(t, "volume")),
 	}
 })

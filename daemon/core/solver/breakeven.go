@@ -16,7 +16,8 @@ var ErrNone = errors.New("no price makes the profit guard hold")
 // no such price, for example if the fee consumes all proceeds.
 func BreakEven(c guard.Costs, quantity, cost, minProfit fixed.Value) (fixed.Value, error) {
 	if quantity <= 0 || cost < 0 || c.Gas < 0 {
-		return 0, fmt.Errorf("expected a quantity above 0, and a cost and gas of at least 0, found %s, %s and %s", quantity, cost, c.Gas)
+		return 0, fmt.Errorf("expected a quantity above 0, and a cost and gas of at least 0, found %s, %s and %s",
+			quantity, cost, c.Gas)
 	}
 	// Proceeds are monotonic in the price, so binary search applies. If they overflow (unknown),
 	// they also overflow at every higher price.

@@ -25,7 +25,8 @@ var ErrFlat = errors.New("the costs hardly depend on the size: the result depend
 // inconclusive.
 func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value, error) {
 	if entry <= 0 || exit <= 0 || limit < 0 || c.Gas < 0 {
-		return 0, fmt.Errorf("expected prices above 0, and a limit and gas of at least 0, found %s, %s, %s and %s", entry, exit, limit, c.Gas)
+		return 0, fmt.Errorf("expected prices above 0, and a limit and gas of at least 0, found %s, %s, %s and %s",
+			entry, exit, limit, c.Gas)
 	}
 	t, err := newTrade(c, entry, exit, minProfit)
 	if err != nil {
@@ -77,7 +78,8 @@ func newTrade(c guard.Costs, entry, exit, minProfit fixed.Value) (*trade, error)
 	}
 	product := func(v fixed.Value, n int64) *big.Int { return new(big.Int).Mul(big.NewInt(int64(v)), big.NewInt(n)) }
 	t := &trade{costs: c, entry: entry, exit: exit, minProfit: minProfit, worstBuy: worstBuy}
-	t.slope = new(big.Int).Sub(product(worstSell, fixed.BpsScale-c.FeeBpsSell), product(worstBuy, fixed.BpsScale+c.FeeBpsBuy))
+	t.slope = new(big.Int).Sub(product(worstSell, fixed.BpsScale-c.FeeBpsSell),
+		product(worstBuy, fixed.BpsScale+c.FeeBpsBuy))
 	needed := new(big.Int).Add(big.NewInt(int64(minProfit)), product(c.Gas, 2))
 	t.needed = needed.Mul(needed, big.NewInt(fixed.Scale*fixed.BpsScale))
 	return t, nil
@@ -142,7 +144,8 @@ func (t *trade) next(size fixed.Value) (fixed.Value, error) {
 // Quantities are in base units, the budget in quote units.
 func Affordable(c guard.Costs, entry, budget, limit fixed.Value) (fixed.Value, error) {
 	if entry <= 0 || limit < 0 || c.Gas < 0 {
-		return 0, fmt.Errorf("expected a price above 0, and a limit and gas of at least 0, found %s, %s and %s", entry, limit, c.Gas)
+		return 0, fmt.Errorf("expected a price above 0, and a limit and gas of at least 0, found %s, %s and %s",
+			entry, limit, c.Gas)
 	}
 	worst, err := guard.LimitAbove(entry, c.SlippageBps)
 	if err != nil || budget <= c.Gas {

@@ -55,18 +55,20 @@ var (
 	someCosts = rapid.Custom(func(t *rapid.T) guard.Costs {
 		bps := rapid.OneOf(rapid.Int64Range(0, 100), rapid.Int64Range(0, 5000))
 		return guard.Costs{
-			FeeBpsBuy: bps.Draw(t, "fee buy"), FeeBpsSell: bps.Draw(t, "fee sell"), SlippageBps: bps.Draw(t, "slippage"),
-			Gas: fixed.Value(rapid.OneOf(rapid.Just[int64](0), rapid.Int64Range(0, 20), rapid.Int64Range(0, 10*fixed.Scale), rapid.Int64Range(0,
-				int64(fixed.Max))).Draw(t, "gas")),
+			FeeBpsBuy:   bps.Draw(t, "fee buy"),
+			FeeBpsSell:  bps.Draw(t, "fee sell"),
+			SlippageBps: bps.Draw(t, "slippage"),
+			Gas: fixed.Value(rapid.OneOf(rapid.Just[int64](0), rapid.Int64Range(0, 20),
+				rapid.Int64Range(0, 10*fixed.Scale), rapid.Int64Range(0, int64(fixed.Max))).Draw(t, "gas")),
 		}
 	})
 	someAmount = rapid.Custom(func(t *rapid.T) fixed.Value {
-		return fixed.Value(rapid.OneOf(rapid.Int64Range(1, 1000), rapid.Int64Range(1, 1000*fixed.Scale), rapid.Int64Range(1,
-			int64(fixed.Max))).Draw(t, "amount"))
+		return fixed.Value(rapid.OneOf(rapid.Int64Range(1, 1000), rapid.Int64Range(1, 1000*fixed.Scale),
+			rapid.Int64Range(1, int64(fixed.Max))).Draw(t, "amount"))
 	})
 	someLeast = rapid.Custom(func(t *rapid.T) fixed.Value {
-		return fixed.Value(rapid.OneOf(rapid.Just[int64](0), rapid.Int64Range(-50, 50), rapid.Int64Range(-10*fixed.Scale, 10*fixed.Scale),
-			rapid.Int64()).Draw(t, "min profit"))
+		return fixed.Value(rapid.OneOf(rapid.Just[int64](0), rapid.Int64Range(-50, 50),
+			rapid.Int64Range(-10*fixed.Scale, 10*fixed.Scale), rapid.Int64()).Draw(t, "min profit"))
 	})
 )
 
@@ -77,8 +79,8 @@ func TestTheBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
 		c := someCosts.Draw(t, "costs")
 		qty := someAmount.Draw(t, "quantity")
 		least := someLeast.Draw(t, "least")
-		cost := fixed.Value(rapid.OneOf(rapid.Just(int64(0)), rapid.Map(someAmount, func(v fixed.Value) int64 { return int64(v) })).Draw(t,
-			"cost"))
+		cost := fixed.Value(rapid.OneOf(rapid.Just(int64(0)),
+			rapid.Map(someAmount, func(v fixed.Value) int64 { return int64(v) })).Draw(t, "cost"))
 		ok := func(median fixed.Value) bool {
 			r, err := guard.Profit(c, qty, cost, median, least)
 			return err == nil && r.OK
@@ -111,9 +113,11 @@ func TestRoundTrip(t *testing.T) {
 		// 1.001 * 1.003 / (0.999 * 0.997) - 1 = 0.0080321...
 		{"the mission's", mission, 8033},
 		{"gas is not in it", guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10, Gas: val("5")}, 8033},
-		{"a basis point of one fee is a hundredth more than one, rounded up", guard.Costs{FeeBpsSell: 1}, 101}, // 1/0.9999
+		// 1/0.9999.
+		{"a basis point of one fee is a hundredth more than one, rounded up", guard.Costs{FeeBpsSell: 1}, 101},
 		{"one of the other is one", guard.Costs{FeeBpsBuy: 1}, 100},
-		{"the most that there may be", guard.Costs{FeeBpsBuy: 5000, FeeBpsSell: 5000, SlippageBps: 5000}, 8_000_000}, // 1.5*1.5/(0.5*0.5) = 9
+		// 1.5*1.5/(0.5*0.5) = 9.
+		{"the most that there may be", guard.Costs{FeeBpsBuy: 5000, FeeBpsSell: 5000, SlippageBps: 5000}, 8_000_000},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got, err := solver.RoundTrip(c.costs); err != nil || got != c.want {
@@ -133,7 +137,11 @@ func TestRoundTrip(t *testing.T) {
 func TestARiseOfARoundTripEarnsItBackAndLessDoesNot(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		bps := rapid.Int64Range(0, 5000)
-		c := guard.Costs{FeeBpsBuy: bps.Draw(t, "fee buy"), FeeBpsSell: bps.Draw(t, "fee sell"), SlippageBps: bps.Draw(t, "slippage")}
+		c := guard.Costs{
+			FeeBpsBuy:   bps.Draw(t, "fee buy"),
+			FeeBpsSell:  bps.Draw(t, "fee sell"),
+			SlippageBps: bps.Draw(t, "slippage"),
+		}
 		rise, err := solver.RoundTrip(c)
 		if err != nil {
 			t.Fatal(err)
@@ -186,7 +194,8 @@ func TestSize(t *testing.T) {
 		{"gas twice a round trip comes off what is allowed", gas, "100", "100", "-5", "10", "4.999999996"},
 		{"gas asks for a size that pays for it: the limit does not", gas, "100", "101", "0", "1", "0"},
 		{"and a larger one does", gas, "100", "101", "0", "10", "10"},
-		{"more than the arithmetic bears is not counted on", guard.Costs{}, "1000000", "2000000", "0", "9000000000", "4611.686018427"},
+		{"more than the arithmetic bears is not counted on", guard.Costs{}, "1000000", "2000000", "0", "9000000000",
+			"4611.686018427"},
 		{"no limit is no size", mission, "100", "200", "0", "0", "0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -224,9 +233,11 @@ func TestSizeIsTheLargestOfAll(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
 		c.Gas %= 20
-		price := rapid.OneOf(rapid.Int64Range(1, 10*fixed.Scale), rapid.Int64Range(1_000_000, 200_000_000), rapid.Int64Range(1, 100*fixed.Scale))
+		price := rapid.OneOf(rapid.Int64Range(1, 10*fixed.Scale), rapid.Int64Range(1_000_000, 200_000_000),
+			rapid.Int64Range(1, 100*fixed.Scale))
 		entry := fixed.Value(price.Draw(t, "entry"))
-		exit := fixed.Value(rapid.OneOf(price, rapid.Just(int64(entry)), rapid.Int64Range(int64(entry), 2*int64(entry))).Draw(t, "exit"))
+		exit := fixed.Value(rapid.OneOf(price, rapid.Just(int64(entry)),
+			rapid.Int64Range(int64(entry), 2*int64(entry))).Draw(t, "exit"))
 		least := fixed.Value(rapid.Int64Range(-60, 20).Draw(t, "min profit"))
 		limit := fixed.Value(rapid.Int64Range(0, 3000).Draw(t, "limit"))
 		want := fixed.Value(0)
@@ -264,7 +275,9 @@ func TestTheSizePassesAndAUnitMoreFails(t *testing.T) {
 			t.Fatalf("%s does not pass", size)
 		}
 		if size < limit {
-			larger := []fixed.Value{size + 1, limit, fixed.Value(rapid.Int64Range(int64(size)+1, int64(limit)).Draw(t, "larger"))}
+			larger := []fixed.Value{
+				size + 1, limit, fixed.Value(rapid.Int64Range(int64(size)+1, int64(limit)).Draw(t, "larger")),
+			}
 			for _, l := range larger {
 				if guardHolds(c, entry, exit, least, l) {
 					t.Fatalf("%s is called the largest, and %s passes", size, l)
@@ -337,7 +350,8 @@ func TestAffordable(t *testing.T) {
 		costs                guard.Costs
 	}{
 		{"exactly what it costs", "100", "1004.003", "20", "10", mission},
-		{"a unit less", "100", "1004.002999999", "20", "9.999999999", mission}, // a step of quantity costs a hundred units
+		// A step of quantity costs a hundred units.
+		{"a unit less", "100", "1004.002999999", "20", "9.999999999", mission},
 		{"within the limit", "100", "1004.003", "2", "2", mission},
 		{"not even the gas", "100", "0.4", "2", "0", guard.Costs{Gas: val("0.5")}},
 		{"a budget below nothing", "100", "-1", "2", "0", mission},

@@ -29,7 +29,10 @@ func newHolder() *holder {
 		MinQuorum: 2, MaxAgeMS: []int64{5000, 5000, 5000, 5000, 5000}, ToleranceBps: 100,
 	}
 	h.params.Risk = guard.RiskLimits{
-		MaxPositionQty: 10 * fixed.One, MaxPositionTicks: 1000, MaxDrawdownBps: 9000, Stops: guard.StopLimits{LossBps: 300},
+		MaxPositionQty:   10 * fixed.One,
+		MaxPositionTicks: 1000,
+		MaxDrawdownBps:   9000,
+		Stops:            guard.StopLimits{LossBps: 300},
 	}
 	h.params.EmergencySlippageBps = 200
 	h.params.Strategy.Kind = "own"
@@ -91,7 +94,8 @@ func TestWhenStreamedPricesSell(t *testing.T) {
 		{".....", 1000, false},
 	} {
 		if watched, replayed := newHolder().streams(c.sources, c.gapMS); watched != c.sells || replayed != c.sells {
-			t.Errorf("%s after %d ms: want %t, got %t, and %t in a replay", c.sources, c.gapMS, c.sells, watched, replayed)
+			t.Errorf("%s after %d ms: want %t, got %t, and %t in a replay",
+				c.sources, c.gapMS, c.sells, watched, replayed)
 		}
 	}
 }

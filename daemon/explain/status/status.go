@@ -67,7 +67,8 @@ func Rows(a *Agent, now time.Time) []Row {
 	a.addPosition(&t, now)
 	a.addMoney(&t)
 	if q := a.Quarantine; q != nil {
-		cause := fmt.Sprintf("since tick %d, because %s (%s)", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
+		cause := fmt.Sprintf("since tick %d, because %s (%s)",
+			q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
 		t.add("quarantine", cause, a.QuarantineEnd())
 	}
 	if a.Incident != "" {

@@ -163,15 +163,17 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 
 func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 	for name, c := range map[string]struct{ content, want string }{
-		"no JSON":             {"halt", "expected a request as JSON"},
-		"nothing":             {"", "expected a request as JSON"},
-		"half of a request":   {`{"verb":"halt","argument":"x`, "expected a request as JSON"},
-		"an unknown key":      {`{"verb":"halt","argument":"x","sell":true}`, `unknown field "sell"`},
-		"a wrong type":        {`{"verb":true}`, "cannot unmarshal"},
-		"two requests":        {`{"verb":"halt","argument":"x"}{"verb":"resume"}`, "unexpected data after the request"},
-		"neither":             {`null`, "expected one of pause, flatten, halt, resume, approve and resolve"},
-		"both":                {`{"verb":"pause","approve":"1"}`, "expected one of pause, flatten, halt, resume, approve and resolve"},
-		"more than one reads": {`{"verb":"halt","argument":"` + strings.Repeat("x", maxRequest) + `"}`, fmt.Sprintf("at most %d bytes", maxRequest)},
+		"no JSON":           {"halt", "expected a request as JSON"},
+		"nothing":           {"", "expected a request as JSON"},
+		"half of a request": {`{"verb":"halt","argument":"x`, "expected a request as JSON"},
+		"an unknown key":    {`{"verb":"halt","argument":"x","sell":true}`, `unknown field "sell"`},
+		"a wrong type":      {`{"verb":true}`, "cannot unmarshal"},
+		"two requests":      {`{"verb":"halt","argument":"x"}{"verb":"resume"}`, "unexpected data after the request"},
+		"neither":           {`null`, "expected one of pause, flatten, halt, resume, approve and resolve"},
+		"both": {`{"verb":"pause","approve":"1"}`,
+			"expected one of pause, flatten, halt, resume, approve and resolve"},
+		"more than one reads": {`{"verb":"halt","argument":"` + strings.Repeat("x", maxRequest) + `"}`,
+			fmt.Sprintf("at most %d bytes", maxRequest)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -320,15 +322,19 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 		last[p] = n
 	}
 	if len(taken) != people*each || len(left(t, dir)) != 0 {
-		t.Fatalf("expected %d requests taken up and nothing left, found %d and %v", people*each, len(taken), left(t, dir))
+		t.Fatalf("expected %d requests taken up and nothing left, found %d and %v",
+			people*each, len(taken), left(t, dir))
 	}
 }
 
 // FuzzOrder: what is accepted is one thing that the user may request, in one line, and reads the
 // same when it is written again.
 func FuzzOrder(f *testing.F) {
-	for _, s := range []string{`{"verb":"halt","argument":"x"}`, `{"verb":"resume"}`, `{"verb":"resume","argument":"q41"}`, `{"verb":"halt","argument":"x"} {"verb":"resume"}`,
-		"null", "", `{"verb":"halt","argument":"\u0000"}`, `{"Verb":"halt","Argument":"é"}`} {
+	for _, s := range []string{
+		`{"verb":"halt","argument":"x"}`, `{"verb":"resume"}`, `{"verb":"resume","argument":"q41"}`,
+		`{"verb":"halt","argument":"x"} {"verb":"resume"}`, "null", "", `{"verb":"halt","argument":"\u0000"}`,
+		`{"Verb":"halt","Argument":"é"}`,
+	} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -38,7 +38,8 @@ func Open(stateDir string) (*Inbox, error) {
 	}
 	for _, e := range entries {
 		info, err := e.Info()
-		if err != nil || !info.Mode().IsRegular() || strings.HasSuffix(e.Name(), requestEnd) || time.Since(info.ModTime()) < abandonedAfter {
+		if err != nil || !info.Mode().IsRegular() || strings.HasSuffix(e.Name(), requestEnd) ||
+			time.Since(info.ModTime()) < abandonedAfter {
 			continue
 		}
 		if err := os.Remove(filepath.Join(i.dir, e.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -106,7 +107,8 @@ func read(path string) (Request, error) {
 // Released reports whether a verb that ends a halt is queued. A halted daemon then starts over and applies it.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
-	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Verb != "" && o.Verb != verb.Halt })
+	return err == nil &&
+		slices.ContainsFunc(requests, func(o Request) bool { return o.Verb != "" && o.Verb != verb.Halt })
 }
 
 // Done replaces the request with its response. Call it once the request's record is durable.

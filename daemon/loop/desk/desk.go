@@ -155,7 +155,9 @@ func (k *Desk) Take(ms int64) error {
 		case slices.ContainsFunc(k.responses, func(r response) bool { return r.request == request }):
 			// It is recorded already. The response is sent after the tick's record.
 		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
-			k.reply(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
+			k.reply(request, command.Response{
+				Text: "the annotation has delivered this verb, or a later one: see the status",
+			})
 		case ahead != nil:
 			k.reply(request, command.Response{Text: ahead.Error()})
 		case request.Approve != "":

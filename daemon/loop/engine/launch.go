@@ -79,7 +79,9 @@ func (s *Set) Adopt() bool {
 
 // consultBinary is Consult while the binary runs. The binary gets three quarters of the time until
 // the deadline, so that the tick can still finish if it hangs. It always gets at least specsTime.
-func (s *Set) consultBinary(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
+func (s *Set) consultBinary(
+	ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts,
+) core.Verdicts {
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, max(time.Until(deadline)*3/4, s.binary.specsTime))
@@ -264,7 +266,8 @@ func (l *launch) take() (started engines, ok bool) {
 }
 
 func (l *launch) fail(err error, disagreement bool) {
-	l.binary.options.Log.Warn("the Tau binary has failed: the embedded engine runs the specs until it is back, and buys are denied", "error", err)
+	l.binary.options.Log.Warn("the Tau binary has failed: the embedded engine runs the specs until it is back, "+
+		"and buys are denied", "error", err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failure = err

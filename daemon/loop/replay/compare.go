@@ -19,7 +19,8 @@ type DivergedError struct {
 
 // Error names the record and the difference, with both versions.
 func (e *DivergedError) Error() string {
-	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
+	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s",
+		e.Seq, e.What, e.Expected, e.Found)
 }
 
 // compare compares a record's body with what it should be. books is nil if the record should have

@@ -54,7 +54,8 @@ func (t *table) readAdjustment(line int, c *Candle, fields []string) error {
 			per = "1"
 		}
 		if _, ok := t.number(shares); !ok || t.float(per) == 0 {
-			return refuse(t.name, line, "split: expected a ratio such as 2, 0.1 or 3:2, found %s; fix or delete the line", quote(field))
+			return refuse(t.name, line,
+				"split: expected a ratio such as 2, 0.1 or 3:2, found %s; fix or delete the line", quote(field))
 		}
 		a.split = cmp.Or(t.float(shares)/t.float(per), 1) // yfinance writes 0 for none
 	}
@@ -118,7 +119,8 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 				if claimed == 1 { // the adjusted close does not tell them apart
 					event = "split or large payout"
 				}
-				r.notes.add(fmt.Sprintf("%s of %s on %s: earlier prices and volumes are adjusted", event, splitName(factor), when(c.MS)))
+				r.notes.add(fmt.Sprintf("%s of %s on %s: earlier prices and volumes are adjusted",
+					event, splitName(factor), when(c.MS)))
 			} else if claimed != 1 {
 				r.notes.count("stated splits that the prices already include", when(c.MS), 0)
 			}
@@ -143,7 +145,8 @@ func (r *reader) adjustSplits(name string, candles []Candle) error {
 // falls within the second candle.
 func (r *reader) splitFactor(before, c *Candle, claimed, step float64) (factor float64, ok bool) {
 	gap := ratio(before.Close, c.Open)
-	within := apart(step, 1) >= minObviousSplit && nearest(gap, 1, step) == 1 && nearest(ratio(c.Open, c.Close), 1, step) != 1
+	within := apart(step, 1) >= minObviousSplit && nearest(gap, 1, step) == 1 &&
+		nearest(ratio(c.Open, c.Close), 1, step) != 1
 	switch {
 	case within:
 		return 0, false
@@ -174,7 +177,8 @@ func rescale(name string, candles []Candle, splits []split) error {
 		for _, price := range []*fixed.Value{&c.Open, &c.High, &c.Low, &c.Close} {
 			units := math.Round(float64(*price) / factor)
 			if fits := units >= 500 && units < math.MaxInt64; !fits {
-				return refuse(name, 0, "adjusted for splits, the prices of %s are out of range; delete the rows up to then", when(c.MS))
+				return refuse(name, 0,
+					"adjusted for splits, the prices of %s are out of range; delete the rows up to then", when(c.MS))
 			}
 			*price = fixed.Value(units)
 		}

@@ -34,7 +34,13 @@ func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
 	for _, p := range []struct {
 		key, text string
 		into      **path
-	}{{"price", c.Price, &s.price}, {"bid", c.Bid, &s.price}, {"ask", c.Ask, &s.ask}, {"time", c.Time, &s.time}, {"volume", c.Volume, &s.volume}} {
+	}{
+		{"price", c.Price, &s.price},
+		{"bid", c.Bid, &s.price},
+		{"ask", c.Ask, &s.ask},
+		{"time", c.Time, &s.time},
+		{"volume", c.Volume, &s.volume},
+	} {
 		if p.text == "" && (p.key != "price" || c.Bid != "") {
 			continue
 		}

@@ -56,12 +56,16 @@ func TestPriceTimeAndVolumeAreReadExactly(t *testing.T) {
 		{"more digits than a value has are dropped", "$.long", "", key, "0.123456789", 0},
 		{"a number that no float holds", "$[1]", "", `[0, 9007199254.740993]%.0s`, "9007199254.740993", 0},
 		{"seconds", "$.price", "$.t", fmt.Sprintf(key, "1690000000"), "4321.125", 1_690_000_000_000},
-		{"seconds with a fraction", "$.price", "$.t", fmt.Sprintf(key, "1690000000.1239"), "4321.125", 1_690_000_000_123},
+		{"seconds with a fraction", "$.price", "$.t", fmt.Sprintf(key, "1690000000.1239"), "4321.125",
+			1_690_000_000_123},
 		{"seconds as a string", "$.price", "$.t", fmt.Sprintf(key, `"1690000000.5"`), "4321.125", 1_690_000_000_500},
 		{"milliseconds", "$.price", "$.t", fmt.Sprintf(key, "1690000000123"), "4321.125", 1_690_000_000_123},
-		{"milliseconds with a fraction", "$.price", "$.t", fmt.Sprintf(key, "1690000000123.9"), "4321.125", 1_690_000_000_123},
-		{"RFC 3339", "$.price", "$.t", fmt.Sprintf(key, `"2023-07-22T04:26:40.123456Z"`), "4321.125", 1_690_000_000_123},
-		{"RFC 3339 with an offset", "$.price", "$.t", fmt.Sprintf(key, `"2023-07-22T06:26:40+02:00"`), "4321.125", 1_690_000_000_000},
+		{"milliseconds with a fraction", "$.price", "$.t", fmt.Sprintf(key, "1690000000123.9"), "4321.125",
+			1_690_000_000_123},
+		{"RFC 3339", "$.price", "$.t", fmt.Sprintf(key, `"2023-07-22T04:26:40.123456Z"`), "4321.125",
+			1_690_000_000_123},
+		{"RFC 3339 with an offset", "$.price", "$.t", fmt.Sprintf(key, `"2023-07-22T06:26:40+02:00"`), "4321.125",
+			1_690_000_000_000},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			document := c.document
@@ -72,8 +76,14 @@ func TestPriceTimeAndVolumeAreReadExactly(t *testing.T) {
 			if document[0] == '[' {
 				volume = ""
 			}
-			q := pollOnce(t, t.Context(), config.HTTPSource{URL: serve(t, answer(document)), Price: c.price, Time: c.time, Volume: volume})
-			if q.Err != "" || q.Price != fixed.MustParse(c.wantPrice) || q.Source != "kraken" || q.Received < 1_700_000_000_000 {
+			q := pollOnce(t, t.Context(), config.HTTPSource{
+				URL:    serve(t, answer(document)),
+				Price:  c.price,
+				Time:   c.time,
+				Volume: volume,
+			})
+			if q.Err != "" || q.Price != fixed.MustParse(c.wantPrice) || q.Source != "kraken" ||
+				q.Received < 1_700_000_000_000 {
 				t.Errorf("expected %s, found %+v", c.wantPrice, q)
 			}
 			if volume != "" && q.Volume != 10*fixed.One {
@@ -107,16 +117,23 @@ func TestABadDocumentIsAReasonAndNoPrice(t *testing.T) {
 		{"thousands with commas", `{"p":"4,321.5"}`,
 			`price: at $.p: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"no time", `{"p":1}`, "time: expected a value at $.t, found nothing"},
-		{"microseconds", `{"p":1,"t":1690000000123456}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
+		{"microseconds", `{"p":1,"t":1690000000123456}`,
+			`time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a time of zero", `{"p":1,"t":0}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a negative time", `{"p":1,"t":-5}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
-		{"a time with an exponent", `{"p":1,"t":1.69e9}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
+		{"a time with an exponent", `{"p":1,"t":1.69e9}`,
+			`time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a date", `{"p":1,"t":"2023-07-22"}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a negative volume", `{"p":1,"t":1690000000,"v":-1}`, "volume: expected at least 0, found -1"},
 		{"no volume", `{"p":1,"t":1690000000}`, "volume: expected a value at $.v, found nothing"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			q := pollOnce(t, t.Context(), config.HTTPSource{URL: serve(t, answer(c.document)), Price: "$.p", Time: "$.t", Volume: "$.v"})
+			q := pollOnce(t, t.Context(), config.HTTPSource{
+				URL:    serve(t, answer(c.document)),
+				Price:  "$.p",
+				Time:   "$.t",
+				Volume: "$.v",
+			})
 			if q.Err != c.want || q.Price != 0 || q.Volume != 0 || q.Published != 0 {
 				t.Errorf("expected %s, found %+v", c.want, q)
 			}
@@ -151,10 +168,13 @@ func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
 			w.Header().Set("Content-Length", "100")
 			_, _ = io.WriteString(w, `{"p":1}`)
 		}, "connect: the response was truncated"},
-		{"it hangs up", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "connect: the response was truncated"},
+		{"it hangs up", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+			"connect: the response was truncated"},
 		{"it is broken", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) },
 			"status: expected 200, found 500"},
-		{"it limits the rate", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTooManyRequests) },
+		{"it limits the rate", func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusTooManyRequests)
+		},
 			"ratelimit: expected 200, found 429"},
 		{"it has no content", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) },
 			"status: expected 200, found 204"},
@@ -165,9 +185,13 @@ func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
 				}
 			}
 		}, "size: expected at most 65536 bytes, found more"},
-		{"it sends elsewhere", func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, elsewhere, http.StatusFound) },
+		{"it sends elsewhere", func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, elsewhere, http.StatusFound)
+		},
 			"redirect: expected the same host"},
-		{"it sends round in circles", func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, r.URL.String(), http.StatusFound) },
+		{"it sends round in circles", func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, r.URL.String(), http.StatusFound)
+		},
 			"redirect: expected at most 3, found more"},
 		{"it speaks another protocol", func(w http.ResponseWriter, _ *http.Request) {
 			connection, _, err := http.NewResponseController(w).Hijack()
@@ -199,13 +223,16 @@ func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
 }
 
 func TestARedirectOnTheSameHostIsFollowedButNeverOutOfTLS(t *testing.T) {
-	q := pollOnce(t, t.Context(), config.HTTPSource{Price: "$.p", URL: serve(t, func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/v2" {
-			http.Redirect(w, r, "/v2", http.StatusMovedPermanently)
-			return
-		}
-		_, _ = io.WriteString(w, `{"p":7}`)
-	})})
+	q := pollOnce(t, t.Context(), config.HTTPSource{
+		Price: "$.p",
+		URL: serve(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != "/v2" {
+				http.Redirect(w, r, "/v2", http.StatusMovedPermanently)
+				return
+			}
+			_, _ = io.WriteString(w, `{"p":7}`)
+		}),
+	})
 	if q.Err != "" || q.Price != 7*fixed.One {
 		t.Errorf("found %+v", q)
 	}

@@ -13,8 +13,10 @@ var accepted = regexp.MustCompile(`^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\[
 // FuzzParsePath: the paths that the resource and the configuration accept are those that are
 // understood here.
 func FuzzParsePath(f *testing.F) {
-	for _, seed := range []string{"$.result.XETHZUSD.c[0]", "$['a b'][1].c-d", "$[0]", "$", "$.", "$..a", "$.a[", "$['']", "$['a'b']", "$[ü]",
-		"$['a']x", "$.result.*.c[0]", "$.*a", "$['*']", "$.a\n", "$[99999999999]", "a.b", "", "$[+1]", "$['a]']"} {
+	for _, seed := range []string{
+		"$.result.XETHZUSD.c[0]", "$['a b'][1].c-d", "$[0]", "$", "$.", "$..a", "$.a[", "$['']", "$['a'b']", "$[ü]",
+		"$['a']x", "$.result.*.c[0]", "$.*a", "$['*']", "$.a\n", "$[99999999999]", "a.b", "", "$[+1]", "$['a]']",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

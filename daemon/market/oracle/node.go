@@ -46,7 +46,10 @@ func (n *node) read(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote
 	}
 	switch {
 	case int64(chain) != n.chainID:
-		return nil, &remote.Failure{Code: remote.Node, Detail: fmt.Sprintf("expected chain %d, found %d", n.chainID, uint64(chain))}
+		return nil, &remote.Failure{
+			Code:   remote.Node,
+			Detail: fmt.Sprintf("expected chain %d, found %d", n.chainID, uint64(chain)),
+		}
 	case head == nil:
 		return nil, &remote.Failure{Code: remote.Node, Detail: "the node returned no latest block"}
 	}

@@ -55,7 +55,14 @@ func newPyth(name string, c config.PythSource) (Source, error) {
 	query.Set("ids[]", "0x"+c.Feed)
 	query.Set("parsed", "true")
 	at.RawQuery = query.Encode()
-	p := &pyth{name: name, feed: c.Feed, url: at.String(), maxBps: c.MaxConfidenceBps, token: c.TokenFile, client: httpx.NewClient()}
+	p := &pyth{
+		name:   name,
+		feed:   c.Feed,
+		url:    at.String(),
+		maxBps: c.MaxConfidenceBps,
+		token:  c.TokenFile,
+		client: httpx.NewClient(),
+	}
 	if c.Stream {
 		return remote.NewStream(p, hermesBackoff), nil
 	}
@@ -91,13 +98,17 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 	defer cancel(nil)
 	quiet := time.AfterFunc(quietFor, func() { cancel(errQuiet) })
 	defer quiet.Stop()
-	response, _, failure := remote.Open(ctx, p.client, p.url, header) // its Date header is the connection time, which soon goes stale
+	// Its Date header is the connection time, which soon goes stale.
+	response, _, failure := remote.Open(ctx, p.client, p.url, header)
 	if failure != nil {
 		return failure
 	}
 	defer func() { _ = response.Body.Close() }()
 	if kind := response.Header.Get("Content-Type"); !strings.HasPrefix(kind, "text/event-stream") {
-		return &remote.Failure{Code: remote.Status, Detail: "expected an event stream (text/event-stream), found a different content type"}
+		return &remote.Failure{
+			Code:   remote.Status,
+			Detail: "expected an event stream (text/event-stream), found a different content type",
+		}
 	}
 	failure = events(response.Body, func(data []byte) *remote.Failure {
 		quiet.Reset(quietFor)
@@ -196,7 +207,8 @@ func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f 
 	if err == nil && int64(bps) <= p.maxBps {
 		return price, confidence, nil
 	}
-	f = remote.Failed(remote.Confidence, fmt.Errorf("expected at most %d bps of %s, found %s", p.maxBps, price, confidence))
+	f = remote.Failed(remote.Confidence, fmt.Errorf("expected at most %d bps of %s, found %s",
+		p.maxBps, price, confidence))
 	f.Responded = true
 	return 0, 0, f
 }

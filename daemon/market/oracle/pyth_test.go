@@ -64,18 +64,20 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 		reason            string
 	}{
 		{"the usual exponent", "246682322909", "87014791", -8, 50, "2466.82322909", "0.87014791", ""},
-		{"a finer one: the price loses digits, the confidence is rounded up", "2466823229091", "8701479", -10, 50, "246.682322909", "0.000870148",
-			""},
+		{"a finer one: the price loses digits, the confidence is rounded up", "2466823229091", "8701479", -10, 50,
+			"246.682322909", "0.000870148", ""},
 		{"whole units", "246", "1", 0, 50, "246", "1", ""},
 		{"tens", "24", "0", 1, 50, "240", "0", ""},
 		{"exactly as wide as is allowed", "10000", "50", 0, 50, "10000", "50", ""},
-		{"a unit wider", "10000000000000", "50000000001", -9, 50, "", "", "confidence: expected at most 50 bps of 10000, found 50.000000001"},
+		{"a unit wider", "10000000000000", "50000000001", -9, 50, "", "",
+			"confidence: expected at most 50 bps of 10000, found 50.000000001"},
 		{"much wider", "10000", "10000", 0, 50, "", "", "confidence: expected at most 50 bps of 10000, found 10000"},
 		{"so wide that there is no number for it", "1", "9000000000", -9, 5000, "", "",
 			"confidence: expected at most 5000 bps of 0.000000001, found 9"},
 		{"a price of zero", "0", "0", -8, 50, "", "", "price: expected above 0, found 0"},
 		{"a price below zero", "-5", "0", -8, 50, "", "", "price: expected above 0, found -0.00000005"},
-		{"a price below the smallest unit", "5", "0", -10, 50, "", "", "price: expected at least 0.000000001, found less"},
+		{"a price below the smallest unit", "5", "0", -10, 50, "", "",
+			"price: expected at least 0.000000001, found less"},
 		{"a confidence below zero", "5", "-1", 0, 50, "", "", "confidence: expected at least 0, found -1"},
 		{"a price beyond the range", "1", "0", 12, 50, "", "",
 			`price: expected a decimal number with at most 9 digits after the point: fixed: outside -9223372036.854775808 to 9223372036.854775807`},
@@ -88,7 +90,11 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 			h.Latest = func(w http.ResponseWriter) {
 				_, _ = io.WriteString(w, hermestest.Update(ethUSD, c.price, c.conf, c.expo, 1724826310))
 			}
-			q := pythSource(t, config.PythSource{URL: h.URL + "/hermes", Feed: ethUSD, MaxConfidenceBps: c.maxBps}).Poll(t.Context(), 1, 5000)
+			q := pythSource(t, config.PythSource{
+				URL:              h.URL + "/hermes",
+				Feed:             ethUSD,
+				MaxConfidenceBps: c.maxBps,
+			}).Poll(t.Context(), 1, 5000)
 			if q.Err != c.reason || q.Source != "pyth" || q.Asked < 5000 || q.Received < q.Asked || q.Server == 0 {
 				t.Fatalf("expected %q, with the server's clock, found %+v", c.reason, q)
 			}
@@ -96,7 +102,8 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 				if q.Price != 0 || q.Published != 0 || q.Confidence != 0 {
 					t.Fatalf("a reason with a price: %+v", q)
 				}
-			} else if q.Price != fixed.MustParse(c.want) || q.Confidence != fixed.MustParse(c.confidence) || q.Published != 1_724_826_310_000 {
+			} else if q.Price != fixed.MustParse(c.want) || q.Confidence != fixed.MustParse(c.confidence) ||
+				q.Published != 1_724_826_310_000 {
 				t.Fatalf("expected %s, confidence %s, found %+v", c.want, c.confidence, q)
 			}
 		})
@@ -111,11 +118,13 @@ func TestABadUpdateOfHermesIsAReason(t *testing.T) {
 		{"nothing", "", "json: the JSON document is truncated"},
 		{"half of it", good[:100], "json: the JSON document is truncated"},
 		{"more after it", good + "x", fmt.Sprintf("json: invalid JSON at byte %d", len(good)+1)},
-		{"no parsed price", `{"binary":{"encoding":"hex","data":[]},"parsed":null}`, "json: expected one parsed price, found 0"},
-		{"another feed", hermestest.Update(strings.Repeat("0", 64), "5", "0", 0, 1724826310), "price: expected feed " + ethUSD +
-			", found another one"},
+		{"no parsed price", `{"binary":{"encoding":"hex","data":[]},"parsed":null}`,
+			"json: expected one parsed price, found 0"},
+		{"another feed", hermestest.Update(strings.Repeat("0", 64), "5", "0", 0, 1724826310),
+			"price: expected feed " + ethUSD + ", found another one"},
 		{"two prices", swap(`"parsed":[`, `"parsed":[{},`), "json: expected one parsed price, found 2"},
-		{"a price that is a number", swap(`"price":"5"`, `"price":5`), "json: unexpected value type at parsed.price.price"},
+		{"a price that is a number", swap(`"price":"5"`, `"price":5`),
+			"json: unexpected value type at parsed.price.price"},
 		{"an exponent that is none", swap(`"expo":0`, `"expo":0.5`),
 			`price: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"no exponent", swap(`"expo":0,`, ``),
@@ -127,7 +136,11 @@ func TestABadUpdateOfHermesIsAReason(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			h := newHermes(t)
 			h.Latest = func(w http.ResponseWriter) { _, _ = io.WriteString(w, c.document) }
-			q := pythSource(t, config.PythSource{URL: h.URL + "/hermes", Feed: ethUSD, MaxConfidenceBps: 50}).Poll(t.Context(), 1, 5000)
+			q := pythSource(t, config.PythSource{
+				URL:              h.URL + "/hermes",
+				Feed:             ethUSD,
+				MaxConfidenceBps: 50,
+			}).Poll(t.Context(), 1, 5000)
 			if q.Err != c.want || q.Price != 0 {
 				t.Fatalf("expected %s, found %+v", c.want, q)
 			}
@@ -173,12 +186,18 @@ func TestHermesIsAskedAsItsDocumentationSays(t *testing.T) {
 					hermestest.Send(w, hermestest.Update(ethUSD, "246682322909", "87014791", -8, 1724826310))
 					<-r.Context().Done()
 				}
-				s := pythSource(t, config.PythSource{URL: h.URL + "/hermes" + c.url, Feed: c.feed, MaxConfidenceBps: 50, TokenFile: c.tokenFile,
-					Stream: stream})
+				s := pythSource(t, config.PythSource{
+					URL:              h.URL + "/hermes" + c.url,
+					Feed:             c.feed,
+					MaxConfidenceBps: 50,
+					TokenFile:        c.tokenFile,
+					Stream:           stream,
+				})
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				q := s.Poll(ctx, 1, 5000)
 				cancel()
-				if q.Err != c.want || (c.want == "") != (q.Price == fixed.MustParse("2466.82322909")) || strings.Contains(q.Err, "secret") {
+				if q.Err != c.want || (c.want == "") != (q.Price == fixed.MustParse("2466.82322909")) ||
+					strings.Contains(q.Err, "secret") {
 					t.Fatalf("stream %t: expected %q, found %+v", stream, c.want, q)
 				}
 			}
@@ -194,7 +213,12 @@ func TestATokenThatWasReplacedIsTakenUp(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, credential.AllowedHosts), []byte("127.0.0.1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := pythSource(t, config.PythSource{URL: h.URL + "/hermes", Feed: ethUSD, MaxConfidenceBps: 50, TokenFile: credential.File(path)})
+	s := pythSource(t, config.PythSource{
+		URL:              h.URL + "/hermes",
+		Feed:             ethUSD,
+		MaxConfidenceBps: 50,
+		TokenFile:        credential.File(path),
+	})
 	for _, c := range []struct{ token, want string }{{"first", "status: expected 200, found 401"}, {"second", ""}} {
 		if err := os.WriteFile(path, []byte(c.token), 0o600); err != nil {
 			t.Fatal(err)
@@ -216,17 +240,27 @@ func TestNobodyIsSentATokenWhomItsOwnerDoesNotAllow(t *testing.T) {
 	evil.Start()
 	t.Cleanup(evil.Close)
 	dir := t.TempDir()
-	for name, text := range map[string]string{"private-key": "the-exchanges-key", "other/private-key": "the-exchanges-key", "other/" +
-		credential.AllowedHosts: "api.kraken.com"} {
-		if err := errors.Join(os.MkdirAll(filepath.Join(dir, "other"), 0o700), os.WriteFile(filepath.Join(dir, name), []byte(text),
-			0o600)); err != nil {
+	for name, text := range map[string]string{
+		"private-key":       "the-exchanges-key",
+		"other/private-key": "the-exchanges-key",
+		"other/" +
+			credential.AllowedHosts: "api.kraken.com",
+	} {
+		if err := errors.Join(os.MkdirAll(filepath.Join(dir, "other"), 0o700),
+			os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, file := range []string{"private-key", "other/private-key"} {
 		for _, stream := range []bool{false, true} {
-			s := pythSource(t, config.PythSource{URL: evil.URL, Feed: ethUSD, MaxConfidenceBps: 50, TokenFile: credential.File(filepath.Join(dir,
-				file)), Stream: stream})
+			s := pythSource(t, config.PythSource{
+				URL:              evil.URL,
+				Feed:             ethUSD,
+				MaxConfidenceBps: 50,
+				TokenFile: credential.File(filepath.Join(dir,
+					file)),
+				Stream: stream,
+			})
 			q := s.Poll(t.Context(), 1, 5000)
 			if !strings.Contains(q.Err, "expected 127.0.0.1 in allowed-hosts next to it") {
 				t.Errorf("%s, stream %t: expected it to be refused, found %+v", file, stream, q)
@@ -260,7 +294,8 @@ func TestHermesLimitsTheRate(t *testing.T) {
 		left, err := time.ParseDuration(text)
 		passed := time.Since(began) + time.Millisecond
 		if err != nil || left > wait || left < wait-passed || h.Asked() != 1 {
-			t.Fatalf("expected a wait of %v less the %v that passed, after one question; found %+v after %d", wait, passed, q, h.Asked())
+			t.Fatalf("expected a wait of %v less the %v that passed, after one question; found %+v after %d",
+				wait, passed, q, h.Asked())
 		}
 	}
 }
@@ -278,7 +313,8 @@ func TestEachErrorOfHermesIsAReason(t *testing.T) {
 		{"an internal error", "", http.StatusInternalServerError, "status: expected 200, found 500"},
 		{"a gateway that finds nobody", "", http.StatusBadGateway, "status: expected 200, found 502"},
 		{"maintenance", "", http.StatusServiceUnavailable, "status: expected 200, found 503"},
-		{"maintenance that says for how long", "1", http.StatusServiceUnavailable, "ratelimit: expected 200, found 503"},
+		{"maintenance that says for how long", "1", http.StatusServiceUnavailable,
+			"ratelimit: expected 200, found 503"},
 		{"a limit that says for how long", "1", http.StatusTooManyRequests, "ratelimit: expected 200, found 429"},
 		{"a gateway's own error", "", 520, "status: expected 200, found 520"},
 		{"a page instead of an answer", "", http.StatusOK, ""},
@@ -313,7 +349,10 @@ func TestEachErrorOfHermesIsAReason(t *testing.T) {
 				}
 				want := c.want
 				if c.status == http.StatusOK {
-					want = map[bool]string{false: "json: invalid JSON", true: "status: expected an event stream"}[stream]
+					want = map[bool]string{
+						false: "json: invalid JSON",
+						true:  "status: expected an event stream",
+					}[stream]
 				}
 				s := pythSource(t, config.PythSource{URL: h.URL, Feed: ethUSD, MaxConfidenceBps: 50, Stream: stream})
 				if q := s.Poll(t.Context(), 1, 5000); !failing(want)(q) || strings.Contains(q.Err, "secret") {
@@ -391,7 +430,8 @@ func TestHermesStream(t *testing.T) {
 	next <- struct{}{}
 	eventually(t, s, "a price past comments and other fields", priced("101"))
 	next <- struct{}{}
-	eventually(t, s, "a price that is not sure to be refused", failing("confidence: expected at most 50 bps of 102, found 50"))
+	eventually(t, s, "a price that is not sure to be refused",
+		failing("confidence: expected at most 50 bps of 102, found 50"))
 	next <- struct{}{}
 	eventually(t, s, "the next price of the same connection", priced("103"))
 	if n := h.Asked(); n != 1 {
@@ -432,13 +472,23 @@ func (q *quietServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		<-r.Context().Done()
 		_ = w.CloseWithError(r.Context().Err())
 	}()
-	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"text/event-stream"}}, Body: body}, nil
+	return &http.Response{
+		StatusCode: http.StatusOK,
+		Header:     http.Header{"Content-Type": {"text/event-stream"}},
+		Body:       body,
+	}, nil
 }
 
 func TestASilentConnectionIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &quietServer{}
-		p := &pyth{name: "pyth", feed: ethUSD, url: "http://hermes.test", maxBps: 50, client: &http.Client{Transport: server}}
+		p := &pyth{
+			name:   "pyth",
+			feed:   ethUSD,
+			url:    "http://hermes.test",
+			maxBps: 50,
+			client: &http.Client{Transport: server},
+		}
 		heard := 0
 		began := time.Now()
 		f := p.Listen(t.Context(), func(Quote, *remote.Failure) { heard++ })
@@ -454,12 +504,14 @@ func TestEventsAreReadAsTheStandardSays(t *testing.T) {
 		{"one line", "data: a\n\n", "[a]", "connect: the server ended the stream"},
 		{"without a space, and with two", "data:a\n\ndata:  b\n\n", "[a  b]", "connect: the server ended the stream"},
 		{"several lines are joined", "data: a\ndata: b\n\n", "[a\nb]", "connect: the server ended the stream"},
-		{"line ends of any kind", "data: a\r\n\r\ndata: b\r\rdata: c\n\n", "[a b c]", "connect: the server ended the stream"},
+		{"line ends of any kind", "data: a\r\n\r\ndata: b\r\rdata: c\n\n", "[a b c]",
+			"connect: the server ended the stream"},
 		{"comments and other fields are passed over", ": hi\nevent: x\nid: 1\nretry: 5\ndata: a\nfoo\n\n", "[a]",
 			"connect: the server ended the stream"},
 		{"an event without data is none", "event: x\n\n\n\ndata: a\n\n", "[a]", "connect: the server ended the stream"},
 		{"a data field without a value is an empty one", "data\n\n", "[]", "connect: the server ended the stream"},
-		{"an event that the end cuts is dropped", "data: a\n\ndata: b\n", "[a]", "connect: the server ended the stream"},
+		{"an event that the end cuts is dropped", "data: a\n\ndata: b\n", "[a]",
+			"connect: the server ended the stream"},
 		{"a line that is too long", "data: " + long + "\n\n", "[]", "size: an event exceeds 65536 bytes"},
 		{"an event that is too long", strings.Repeat("data: "+long[:40_000]+"\n", 2) + "\n", "[]",
 			"size: an event exceeds 65536 bytes"},

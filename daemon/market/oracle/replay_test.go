@@ -34,10 +34,12 @@ func TestARecordingIsPlayedByTheClock(t *testing.T) {
 		at    []int64
 		want  string
 	}{
-		{"each row from its own time on, and after the last one nothing new", 0, []int64{10000, 11999, 12000, 20000, 90000},
-			"1 5 10000, 1 0 10000, 3 13 12000, 4 8 20000, 4 0 20000"},
-		{"before the first row there is none", 0, []int64{9999, 10000}, "time: the recording begins at 1970-01-01T00:00:10Z, 1 5 10000"},
-		{"rows that became due between two polls give their volume together", 0, []int64{10000, 25000}, "1 5 10000, 4 21 20000"},
+		{"each row from its own time on, and after the last one nothing new", 0,
+			[]int64{10000, 11999, 12000, 20000, 90000}, "1 5 10000, 1 0 10000, 3 13 12000, 4 8 20000, 4 0 20000"},
+		{"before the first row there is none", 0, []int64{9999, 10000},
+			"time: the recording begins at 1970-01-01T00:00:10Z, 1 5 10000"},
+		{"rows that became due between two polls give their volume together", 0, []int64{10000, 25000},
+			"1 5 10000, 4 21 20000"},
 		{"a recording that is joined late gives that of its row", 0, []int64{25000, 25001}, "4 8 20000, 4 0 20000"},
 		{"all of a recording that began between two polls", 0, []int64{1, 12000},
 			"time: the recording begins at 1970-01-01T00:00:10Z, 3 18 12000"},
@@ -68,7 +70,8 @@ func TestARecordingIsPlayedByTheClock(t *testing.T) {
 }
 
 func TestTheVolumeOfManyRowsOverflowsAsAReason(t *testing.T) {
-	s, err := recordedSource(t, "ts_ms,price,quantity,taker_side\n1000,1,9000000000,buy\n2000,1,9000000000,buy\n", config.ReplaySource{})
+	s, err := recordedSource(t, "ts_ms,price,quantity,taker_side\n1000,1,9000000000,buy\n2000,1,9000000000,buy\n",
+		config.ReplaySource{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,10 @@ func TestADocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
 	put("token", "first")
 	put(credential.AllowedHosts, "127.0.0.1")
 	sources, err := New([]config.Source{{Name: "paid", HTTP: &config.HTTPSource{
-		Secret: credential.Dir(dir), URL: server.URL + "/eth?key=$(token)", Headers: map[string]string{"X-Key": "id $(token)"}, Price: "$.p",
+		Secret:  credential.Dir(dir),
+		URL:     server.URL + "/eth?key=$(token)",
+		Headers: map[string]string{"X-Key": "id $(token)"},
+		Price:   "$.p",
 	}}})
 	if err != nil {
 		t.Fatal(err)
@@ -56,8 +59,10 @@ func TestADocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
 	} {
 		step.do()
 		q := sources[0].Poll(t.Context(), 1, 5000)
-		if !strings.HasPrefix(q.Err, step.want) || (step.want == "") != (q.Err == "" && q.Price == price) || asked != step.asked {
-			t.Errorf("%s: expected %q after %d requests, found %+v after %d", step.name, step.want, step.asked, q, asked)
+		if !strings.HasPrefix(q.Err, step.want) || (step.want == "") != (q.Err == "" && q.Price == price) ||
+			asked != step.asked {
+			t.Errorf("%s: expected %q after %d requests, found %+v after %d",
+				step.name, step.want, step.asked, q, asked)
 		}
 	}
 }

@@ -71,7 +71,8 @@ func TestThreeSimulatedSourcesAgreeAndMove(t *testing.T) {
 		var prices []fixed.Value
 		for _, s := range sources {
 			q := s.Poll(context.Background(), tick, 5000)
-			if q.Err != "" || q.Published != 5000 || q.Received != 5000 || q.Volume < fixed.One || q.Volume > 10*fixed.One || q.Source != s.name {
+			if q.Err != "" || q.Published != 5000 || q.Received != 5000 || q.Volume < fixed.One ||
+				q.Volume > 10*fixed.One || q.Source != s.name {
 				t.Fatalf("tick %d: found %+v", tick, q)
 			}
 			prices = append(prices, q.Price)
@@ -98,8 +99,13 @@ func TestThreeSimulatedSourcesAgreeAndMove(t *testing.T) {
 
 func TestTheSimulatedWalkIsTheSameInEveryVersion(t *testing.T) {
 	s := simulate(t, "simulated-1", config.SimulatedSource{Start: fixed.MustParse("100"), StepBps: 20})
-	for tick, want := range map[uint64]string{0: "100.003843803", 1: "99.847749574", 1000: "100.180076793", 4096: "99.997713366",
-		math.MaxUint64: "99.799750142"} {
+	for tick, want := range map[uint64]string{
+		0:              "100.003843803",
+		1:              "99.847749574",
+		1000:           "100.180076793",
+		4096:           "99.997713366",
+		math.MaxUint64: "99.799750142",
+	} {
 		if q := s.Poll(context.Background(), tick, 0); q.Price.String() != want {
 			t.Errorf("tick %d: expected %s, found %s: recorded runs would no longer be reproduced", tick, want, q.Price)
 		}

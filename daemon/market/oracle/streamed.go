@@ -40,7 +40,12 @@ func newStreamed(c config.Source, fallback Source) (Streamer, error) {
 	}
 	// A quote that the guards would find too old must not keep a fresh one from being fetched.
 	maxLag := min(stream.MaxLag, c.MaxAge)
-	return &streamed{client: client, stream: remote.NewStream(client, client.Backoff()), fallback: fallback, maxLag: maxLag}, nil
+	return &streamed{
+		client:   client,
+		stream:   remote.NewStream(client, client.Backoff()),
+		fallback: fallback,
+		maxLag:   maxLag,
+	}, nil
 }
 
 // Name implements Source.
@@ -69,7 +74,8 @@ func (s *streamed) live(nowMS int64) (q Quote, why string) {
 	case nowMS-q.Received > limit:
 		return Quote{}, fmt.Sprintf("%s: the stream is silent for more than %v", remote.Deadline, s.maxLag)
 	case nowMS-q.Published > limit || ahead > limit:
-		return Quote{}, fmt.Sprintf("%s: the stream's time differs from our clock by more than %v", remote.Time, s.maxLag)
+		return Quote{}, fmt.Sprintf("%s: the stream's time differs from our clock by more than %v",
+			remote.Time, s.maxLag)
 	}
 	return q, ""
 }

@@ -47,7 +47,8 @@ type feed struct {
 // withFeed runs test in virtual time. The source has not been polled yet.
 func withFeed(t *testing.T, exchange, maxAge string, test func(f *feed)) {
 	t.Helper()
-	spec := fmt.Sprintf("market: ETH/USD\neconomics: {tradeQuantity: '1'}\noracle: {exchanges: [%s], maxAge: %s}", exchange, maxAge)
+	spec := fmt.Sprintf("market: ETH/USD\neconomics: {tradeQuantity: '1'}\noracle: {exchanges: [%s], maxAge: %s}",
+		exchange, maxAge)
 	c := configtest.New(t, config.Machine{}, spec).Oracle.Sources[0]
 	c.HTTP.URL = strings.Replace(c.HTTP.URL, "https:", "http:", 1)
 	c.Stream.URL = strings.Replace(c.Stream.URL, "wss:", "ws:", 1)
@@ -130,8 +131,10 @@ func (f *feed) expectStreamed(bid fixed.Value) {
 	latest, live := f.source.Latest(f.nowMS())
 	q := f.poll()
 	after, _ := f.Counts()
-	if !live || q != latest || !q.Streamed || q.Price != bid*fixed.One || q.Ask != (bid+1)*fixed.One || after != before {
-		f.t.Fatalf("expected a streamed bid of %d and no request, found %+v after %d, and the switches %q", bid, q, after-before, f.switches)
+	if !live || q != latest || !q.Streamed || q.Price != bid*fixed.One || q.Ask != (bid+1)*fixed.One ||
+		after != before {
+		f.t.Fatalf("expected a streamed bid of %d and no request, found %+v after %d, and the switches %q",
+			bid, q, after-before, f.switches)
 	}
 }
 
@@ -210,10 +213,11 @@ func TestABadStreamIsNeverFreshAndPollingTakesOver(t *testing.T) {
 	}{
 		"silent":          {fault(streamtest.Fault{Silent: true}, 4), "deadline: the stream is silent"},
 		"only heartbeats": {fault(streamtest.Fault{Frozen: true}, 14), "deadline: the stream is silent"},
-		"late":            {fault(streamtest.Fault{Delay: 3500 * time.Millisecond}, 10), "time: the stream's time differs"},
-		"crossed":         {fault(streamtest.Fault{Crossed: true}, 1), "price: the book is crossed"},
-		"malformed":       {message(`{"SECRET`), "json: "},
-		"not an object":   {message(`["SECRET"]`), "json: "},
+		"late": {fault(streamtest.Fault{Delay: 3500 * time.Millisecond}, 10),
+			"time: the stream's time differs"},
+		"crossed":       {fault(streamtest.Fault{Crossed: true}, 1), "price: the book is crossed"},
+		"malformed":     {message(`{"SECRET`), "json: "},
+		"not an object": {message(`["SECRET"]`), "json: "},
 		"dropped and denied": {func(f *feed) {
 			f.SetFault(streamtest.Fault{Status: http.StatusBadGateway})
 			f.Drop()
@@ -313,7 +317,9 @@ func TestAStreamedQuoteIsNeverOlderThanMaxAge(t *testing.T) {
 }
 
 func TestAWrongClockStillShows(t *testing.T) {
-	for _, off := range []time.Duration{time.Hour, 4 * time.Second, -2500 * time.Millisecond, -4 * time.Second, -time.Hour} {
+	for _, off := range []time.Duration{
+		time.Hour, 4 * time.Second, -2500 * time.Millisecond, -4 * time.Second, -time.Hour,
+	} {
 		withLiveFeed(t, "Kraken", func(f *feed) {
 			f.clockOff = off
 			q := f.poll()
@@ -410,11 +416,13 @@ func TestWhatOthersReported(t *testing.T) {
 		}},
 		{"Coinbase", "has a snapshot above 4 MiB", func(f *feed) {
 			deep := strings.Repeat(`["1.00000000","`+strings.Repeat("0", 100)+`1"],`, 40_000)
-			f.send(`{"type":"snapshot","product_id":"ETH-USD","bids":[` + deep + `["1900","1"]],"asks":[["1901","1"],["99999999999","1"]]}`)
+			f.send(`{"type":"snapshot","product_id":"ETH-USD","bids":[` + deep +
+				`["1900","1"]],"asks":[["1901","1"],["99999999999","1"]]}`)
 			f.expectStreamed(1900)
 		}},
 		{"Coinbase", "spells numbers differently and removes unknown levels", func(f *feed) {
-			change(f, `["buy","1900","1"],["sell","1901.0","1"],["buy","2000.00000000","0.00000000"],["buy","1950","0"]`)
+			change(f,
+				`["buy","1900","1"],["sell","1901.0","1"],["buy","2000.00000000","0.00000000"],["buy","1950","0"]`)
 			f.expectStreamed(1900)
 		}},
 		{"Coinbase", "sends changes without a snapshot", func(f *feed) {

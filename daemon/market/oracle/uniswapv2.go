@@ -97,7 +97,8 @@ func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Valu
 		return 0, remote.Failed(remote.Price, err)
 	}
 	if base.Sign() == 0 || quote.Sign() == 0 || quote.Cmp(least) < 0 {
-		return 0, invalid("expected reserves of both tokens, of quote at least %s units, found %s of base and %s of quote", least, base, quote)
+		return 0, invalid("expected reserves of both tokens, of quote at least %s units, "+
+			"found %s of base and %s of quote", least, base, quote)
 	}
 	price, err := evm.ToValue(evm.MulDiv(fixed.Floor,
 		[]*big.Int{quote, big.NewInt(fixed.Scale), evm.Pow10(t.base)}, []*big.Int{base, evm.Pow10(t.quote)}))
@@ -133,8 +134,11 @@ func (s *uniswapV2) loadTokens(ctx context.Context) (*tokens, *remote.Failure) {
 		first, second = second, first
 	}
 	if first != s.base {
-		return nil, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a pair of %s, found one of %s and %s", s.base.Hex(),
-			second.Hex(), first.Hex())}
+		return nil, &remote.Failure{
+			Code: remote.Price,
+			Detail: fmt.Sprintf("expected a pair of %s, found one of %s and %s", s.base.Hex(),
+				second.Hex(), first.Hex()),
+		}
 	}
 	base := evm.ContractCall(first, evm.Decimals)
 	quote := evm.ContractCall(second, evm.Decimals)
@@ -149,8 +153,11 @@ func (s *uniswapV2) loadTokens(ctx context.Context) (*tokens, *remote.Failure) {
 		return nil, callFailure(err)
 	}
 	if t.base > evm.MaxDecimals || t.quote > evm.MaxDecimals {
-		return nil, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected tokens of at most %d decimals, found %d and %d",
-			evm.MaxDecimals, t.base, t.quote)}
+		return nil, &remote.Failure{
+			Code: remote.Price,
+			Detail: fmt.Sprintf("expected tokens of at most %d decimals, found %d and %d",
+				evm.MaxDecimals, t.base, t.quote),
+		}
 	}
 	s.tokens.Store(t)
 	return t, nil

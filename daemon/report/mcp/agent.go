@@ -70,8 +70,8 @@ func (a *agent) located() (*agent, error) {
 	}
 	inbox := plainURL(o.InboxURL)
 	if inbox == nil || !slices.Contains([]string{"", "/", "/inbox/"}, inbox.Path) || !credential.Private(o.InboxURL) {
-		return nil, errors.New("--inbox-url must be an https URL, or an http URL of this machine such as http://127.0.0.1:8081, " +
-			"with no path other than /inbox/; the token belongs in --token-file")
+		return nil, errors.New("--inbox-url must be an https URL, or an http URL of this machine such as " +
+			"http://127.0.0.1:8081, with no path other than /inbox/; the token belongs in --token-file")
 	}
 	o.StatusURL = strings.TrimSuffix(o.StatusURL, "/")
 	return &agent{Options: o, client: a.client, inboxHost: inbox.Host, fetching: a.fetching}, nil
@@ -80,7 +80,8 @@ func (a *agent) located() (*agent, error) {
 // plainURL parses an HTTP URL without a user, query or fragment. It returns nil for anything else.
 func plainURL(text string) *url.URL {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" ||
+		u.Fragment != "" {
 		return nil
 	}
 	return u
@@ -90,7 +91,8 @@ func (a *agent) token() (credential.Hidden[string], error) {
 	token, err := a.Token.Token(a.InboxURL, a.inboxHost)
 	if err != nil {
 		// The error begins with the flag's value, which may be the token itself.
-		return token, errors.New("--token-file must name a file with the inbox's token: " + strings.TrimPrefix(err.Error(), string(a.Token)+": "))
+		return token, errors.New("--token-file must name a file with the inbox's token: " +
+			strings.TrimPrefix(err.Error(), string(a.Token)+": "))
 	}
 	return token, nil
 }
@@ -166,8 +168,8 @@ func (a *agent) current(ctx context.Context, query string) (*report.Status, *his
 	interval := millis(h.Agent.IntervalMillis)
 	switch {
 	case age > 2*interval+staleMargin:
-		return nil, nil, fmt.Errorf("the agent is stale: it ticks every %v, but its last tick was %v ago, so its position is unknown; "+
-			"ask the user to check its log", interval, age.Round(time.Second))
+		return nil, nil, fmt.Errorf("the agent is stale: it ticks every %v, but its last tick was %v ago, "+
+			"so its position is unknown; ask the user to check its log", interval, age.Round(time.Second))
 	case len(h.Ticks) == 0:
 		return nil, nil, errors.New("the agent has no tick to show yet; try again shortly")
 	}
@@ -203,15 +205,17 @@ func (a *agent) push(ctx context.Context, p *proposeInput) (r receipt, err error
 	header := http.Header{"Authorization": {"Bearer " + token.Reveal()}, "Content-Type": {"application/json"}}
 	code, body, err := a.do(ctx, http.MethodPost, a.InboxURL, header, body)
 	if err != nil {
-		return r, fmt.Errorf("the inbox at %s did not respond (%w), so it is unknown whether the proposal arrived; retry with the same id, "+
-			"and if that fails ask the user to check spec.strategy.inbox, --inbox-url and the port-forward", a.InboxURL, err)
+		return r, fmt.Errorf("the inbox at %s did not respond (%w), so it is unknown whether the proposal arrived; "+
+			"retry with the same id, and if that fails ask the user to check spec.strategy.inbox, "+
+			"--inbox-url and the port-forward", a.InboxURL, err)
 	}
 	if why, ok := refusals[code]; ok {
 		return r, errors.New("nothing was proposed: " + why)
 	}
 	if code != http.StatusAccepted || json.Unmarshal(body, &r) != nil {
-		return r, fmt.Errorf("%s responded with HTTP %d and no receipt, so it is unknown whether the proposal arrived; "+
-			"retry with the same id, and if that fails ask the user to check --inbox-url and the agent's log", a.InboxURL, code)
+		return r, fmt.Errorf("%s responded with HTTP %d and no receipt, so it is unknown whether the proposal "+
+			"arrived; retry with the same id, and if that fails ask the user to check --inbox-url and the agent's log",
+			a.InboxURL, code)
 	}
 	return r, nil
 }

@@ -18,7 +18,9 @@ const exchangeTimeout = 10 * time.Second
 
 // fromExchange fills out with the latest closed candles of the first of the agent's exchanges that
 // serves them. If none does, it says why in out.Note, and returns false.
-func (a *agent) fromExchange(ctx context.Context, of *history.Agent, interval time.Duration, count int, out *candles) bool {
+func (a *agent) fromExchange(
+	ctx context.Context, of *history.Agent, interval time.Duration, count int, out *candles,
+) bool {
 	for _, name := range of.Exchanges {
 		source, err := config.NewCandleSource(name, v1alpha1.Market(of.Market), interval)
 		if err != nil {
@@ -28,7 +30,8 @@ func (a *agent) fromExchange(ctx context.Context, of *history.Agent, interval ti
 		source.URL = cmp.Or(a.ExchangeURL, source.URL)
 		out.Candles, err = a.fetch(ctx, source, count)
 		if err != nil {
-			out.Note += fmt.Sprintf("The request to %s failed: %s. ", name, out.Untrusted.Add(history.FromOutside, err.Error()))
+			out.Note += fmt.Sprintf("The request to %s failed: %s. ",
+				name, out.Untrusted.Add(history.FromOutside, err.Error()))
 			continue
 		}
 		out.Note += fmt.Sprintf("The closed candles of %s.", name)
@@ -52,7 +55,11 @@ func (a *agent) fetch(ctx context.Context, source *config.CandleSource, count in
 	all := make([]candle, len(closed))
 	for i, c := range closed {
 		all[i] = candle{
-			Time: time.UnixMilli(c.MS).UTC(), Open: c.Open.String(), High: c.High.String(), Low: c.Low.String(), Close: c.Close.String(),
+			Time:   time.UnixMilli(c.MS).UTC(),
+			Open:   c.Open.String(),
+			High:   c.High.String(),
+			Low:    c.Low.String(),
+			Close:  c.Close.String(),
 			Volume: string(c.Volume),
 		}
 	}

@@ -47,8 +47,13 @@ type rig struct {
 func newRig(t *testing.T, spec ...string) *rig {
 	t.Helper()
 	r := &rig{
-		Agent:   agenttest.New(t, append(spec, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n")...),
-		history: history.New(history.Agent{Market: "ETH/USD", IntervalMillis: 1000, Inbox: true, Exchanges: []string{"Kraken", "Binance"}}),
+		Agent: agenttest.New(t, append(spec, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n")...),
+		history: history.New(history.Agent{
+			Market:         "ETH/USD",
+			IntervalMillis: 1000,
+			Inbox:          true,
+			Exchanges:      []string{"Kraken", "Binance"},
+		}),
 	}
 	file := filepath.Join(t.TempDir(), "token")
 	r.Must(os.WriteFile(file, []byte(token), 0o600))
@@ -58,14 +63,20 @@ func newRig(t *testing.T, spec ...string) *rig {
 	r.Inbox = inbox
 	mux := http.NewServeMux()
 	mux.Handle("/ticks", r.history)
-	mux.HandleFunc("/statusz", func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(r.status.Load()) })
+	mux.HandleFunc("/statusz", func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(r.status.Load())
+	})
 	mux.HandleFunc("/trades", func(w http.ResponseWriter, request *http.Request) {
 		list, _ := trades.Read(request.Context(), r.Dir)
 		_ = json.NewEncoder(w).Encode(list)
 	})
 	r.port = httptest.NewServer(mux)
 	t.Cleanup(r.port.Close)
-	r.options = mcp.Options{StatusURL: r.port.URL, InboxURL: "http://" + inbox.Listener().Addr().String(), Token: credential.File(file)}
+	r.options = mcp.Options{
+		StatusURL: r.port.URL,
+		InboxURL:  "http://" + inbox.Listener().Addr().String(),
+		Token:     credential.File(file),
+	}
 	r.options.ExchangeURL = r.port.URL // which has no candles
 	r.Start()
 	r.tick(3)
@@ -108,7 +119,10 @@ func (r *rig) tick(n int) {
 // expect calls a tool, and checks that its result has each text. An error begins with "error: ".
 func (r *rig) expect(tool, arguments string, want ...string) {
 	r.T.Helper()
-	result, err := r.session.CallTool(r.T.Context(), &sdk.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
+	result, err := r.session.CallTool(r.T.Context(), &sdk.CallToolParams{
+		Name:      tool,
+		Arguments: json.RawMessage(arguments),
+	})
 	r.Must(err)
 	got := result.Content[0].(*sdk.TextContent).Text
 	if result.IsError {
@@ -150,7 +164,10 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 			t.Errorf("%s lacks a description or an output schema", tool.Name)
 		}
 	}
-	want := []string{"explain_tick true", "get_candles true", "get_proposal true", "get_status true", "get_trades true", "propose false"}
+	want := []string{
+		"explain_tick true", "get_candles true", "get_proposal true", "get_status true", "get_trades true",
+		"propose false",
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("want the tools and read-only hints %q, got %q", want, got)
 	}
@@ -165,7 +182,8 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 
 func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 	r := newRig(t)
-	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`, `"outcome":"pending"`)
+	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`,
+		`"outcome":"pending"`)
 	r.tick(1)
 	r.expect("explain_tick", `{}`, "wanted long, stop 99.5, target 120 ([untrusted text 1]); ordered a buy")
 	r.Price = agenttest.At("99.4")
@@ -177,10 +195,12 @@ func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)
-	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "size": 0.5}`, `"outcome":"pending"`, `"tick":5`)
+	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "size": 0.5}`,
+		`"outcome":"pending"`, `"tick":5`)
 	r.expect("get_proposal", `{"id": "buy"}`, "error: no decision", "ticks 1 to 4")
 	r.tick(1)
-	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"ordered"`, `"side":"buy"`, `"status":"filled"`, `"quantity":"0.5"`)
+	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"ordered"`, `"side":"buy"`, `"status":"filled"`,
+		`"quantity":"0.5"`)
 	r.expect("get_status", `{}`, `"position":"0.5"`, `"price":"100"`, `"realMoney":false`, `"equity":"unknown"`)
 	r.decide("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
 	r.propose("long", "overridden", `"outcome":"pending"`)
@@ -222,7 +242,9 @@ func TestARetryDoesNotBuyTwice(t *testing.T) {
 func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
 	for want, fault := range map[string]func(*rig){
 		"is unreachable": func(r *rig) { r.port.Close() },
-		"is stale":       func(r *rig) { r.status.Store(&report.Status{Report: r.status.Load().Report, TickAgeMillis: 33_000}) },
+		"is stale": func(r *rig) {
+			r.status.Store(&report.Status{Report: r.status.Load().Report, TickAgeMillis: 33_000})
+		},
 		"not trading (halted": func(r *rig) {
 			r.status.Store(&report.Status{Report: r.status.Load().Report, NotReady: "halted: Manual"})
 		},
@@ -244,7 +266,11 @@ func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
 
 func TestTheTokenIsNeverDisclosed(t *testing.T) {
 	r := newRig(t)
-	for code, want := range map[int]string{400: "invalid", 401: "rejected the token", 500: "unknown whether the proposal arrived"} {
+	for code, want := range map[int]string{
+		400: "invalid",
+		401: "rejected the token",
+		500: "unknown whether the proposal arrived",
+	} {
 		echo := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 			w.WriteHeader(code)
 			fmt.Fprintf(w, `{"error": %q}`, request.Header.Get("Authorization"))
@@ -274,21 +300,33 @@ func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
 		return map[uint64]string{4: "101", 5: "100.5", 6: "102", 7: "100", 8: "101", 9: "101.5"}[tick]
 	}
 	r.tick(7) // tick n is at 22:13:20 plus n seconds, and tick 10 has no price
-	r.expect("get_candles", `{"count": 1}`, "Sampled", `"candles":[{"close":"101.5","high":"101.5","low":"101.5","open":"101.5","time":"2023-11-14T22:13:29Z"`)
+	r.expect("get_candles", `{"count": 1}`, "Sampled",
+		`"candles":[{"close":"101.5","high":"101.5","low":"101.5","open":"101.5","time":"2023-11-14T22:13:29Z"`)
 	r.expect("get_candles", `{"intervalSeconds": 5}`,
 		`"close":"101","high":"101","low":"100","open":"100","partial":true,"time":"2023-11-14T22:13:20Z"`,
 		`"close":"101.5","high":"102","low":"100","open":"100.5","time":"2023-11-14T22:13:25Z"`)
 
-	older := core.Candle{Open: fixed.MustParse("2"), High: fixed.MustParse("4"), Low: fixed.MustParse("1"), Close: fixed.MustParse("3"), Volume: "15000000000.5"}
+	older := core.Candle{
+		Open:   fixed.MustParse("2"),
+		High:   fixed.MustParse("4"),
+		Low:    fixed.MustParse("1"),
+		Close:  fixed.MustParse("3"),
+		Volume: "15000000000.5",
+	}
 	newer := older
 	newer.MS = 1000
-	r.history.Tick(1000, &core.Tick{Tick: 11, Facts: &core.Facts{}, Obs: &core.Observation{Candles: &core.Candles{Candle: newer, Missed: []core.Candle{older}}}})
+	r.history.Tick(1000, &core.Tick{
+		Tick:  11,
+		Facts: &core.Facts{},
+		Obs:   &core.Observation{Candles: &core.Candles{Candle: newer, Missed: []core.Candle{older}}},
+	})
 	r.expect("get_candles", `{"intervalSeconds": 2}`, "The exchange's",
 		`"candles":[{"close":"3","high":"4","low":"1","open":"2","time":"1970-01-01T00:00:00Z","volume":"30000000001"}]`)
 }
 
 func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
-	r := newRig(t, "risk: {stopLossBps: 300, takeProfitBps: 900, maxTradesPerDay: 3, maxDailyLossBps: 200, maxDrawdownBps: 500, maxPositionTicks: 50}")
+	r := newRig(t, "risk: {stopLossBps: 300, takeProfitBps: 900, maxTradesPerDay: 3, maxDailyLossBps: 200, "+
+		"maxDrawdownBps: 500, maxPositionTicks: 50}")
 	r.expect("get_trades", `{}`, `"trades":[]`, `"mode":"paper"`)
 	r.expect("get_status", `{}`, `"tradesLeftToday":3`, `"feeBpsBuy":10`, `"buyQuantity":"1"`, `"dailyLossLeft":"19.9"`)
 	r.decide("long", "buy", `"outcome":"ordered"`)
@@ -298,7 +336,8 @@ func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
 		`"dailyLossLeft":"18.8"`, `"drawdownLeft":"48.8"`)
 	r.expect("get_trades", `{}`, `"status":"open"`, `"entryPrice":"100"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`)
-	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`, `"pnl":"-1.199"`)
+	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
+		`"pnl":"-1.199"`)
 }
 
 func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
@@ -306,14 +345,22 @@ func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
 	r := newRig(t)
 	r.expect("propose", `{"want": "flat", "id": "a", "why": "`+attack+`"}`, `"outcome":"pending"`)
 	r.tick(1)
-	for tool, arguments := range map[string]string{"get_status": `{}`, "explain_tick": `{}`, "get_proposal": `{"id": "a"}`} {
-		result, err := r.session.CallTool(t.Context(), &sdk.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
+	for tool, arguments := range map[string]string{
+		"get_status":   `{}`,
+		"explain_tick": `{}`,
+		"get_proposal": `{"id": "a"}`,
+	} {
+		result, err := r.session.CallTool(t.Context(), &sdk.CallToolParams{
+			Name:      tool,
+			Arguments: json.RawMessage(arguments),
+		})
 		r.Must(err)
 		fields := result.StructuredContent.(map[string]any)
 		untrusted := fmt.Sprint(fields["untrusted"])
 		delete(fields, "untrusted")
 		if !strings.Contains(untrusted, attack) || strings.Contains(fmt.Sprint(fields), attack) {
-			t.Errorf("%s: want the text only in the field untrusted, got %s there, and besides it %v", tool, untrusted, fields)
+			t.Errorf("%s: want the text only in the field untrusted, got %s there, and besides it %v",
+				tool, untrusted, fields)
 		}
 	}
 }
@@ -321,7 +368,8 @@ func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
 func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	const hour = 3_600_000
 	r := newRig(t)
-	r.expect("get_candles", `{"count": 100, "intervalSeconds": 3600}`, "The request to Binance failed", "Sampled", `"partial":true`)
+	r.expect("get_candles", `{"count": 100, "intervalSeconds": 3600}`, "The request to Binance failed", "Sampled",
+		`"partial":true`)
 
 	exchanges := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		query := request.URL.Query()

@@ -56,7 +56,16 @@ func find(h *history.Response, id string) *proposal {
 			if p.ID != id {
 				continue
 			}
-			out := &proposal{ID: id, Want: p.Want, Outcome: p.Outcome, Tick: t.Tick, Time: &t.Time, Reason: p.Reason, Message: t.Why, Untrusted: t.Untrusted}
+			out := &proposal{
+				ID:        id,
+				Want:      p.Want,
+				Outcome:   p.Outcome,
+				Tick:      t.Tick,
+				Time:      &t.Time,
+				Reason:    p.Reason,
+				Message:   t.Why,
+				Untrusted: t.Untrusted,
+			}
 			switch p.Outcome {
 			case history.Ordered:
 				out.Order = t.Order
@@ -69,13 +78,15 @@ func find(h *history.Response, id string) *proposal {
 					out.Untrusted = bought.Untrusted // each tick numbers its own references
 				}
 			case history.AwaitingApproval:
-				out.Message += "; only the owner can approve it, and a flat withdraws it; do not propose it again, but call get_proposal later"
+				out.Message += "; only the owner can approve it, and a flat withdraws it; do not propose it again, " +
+					"but call get_proposal later"
 			case history.Denied:
 				out.Message = "nothing was bought: " + p.Message
 			case history.ExitPending:
 				out.Message += "; the flat stays in effect until the position is sold"
 			case history.Superseded:
-				out.Message = "it had no effect, because a flat or a newer proposal took priority, an earlier long waits for approval, or its id was used before (" + t.Why + ")"
+				out.Message = "it had no effect, because a flat or a newer proposal took priority, " +
+					"an earlier long waits for approval, or its id was used before (" + t.Why + ")"
 			}
 			return out
 		}
@@ -87,7 +98,9 @@ type proposalInput struct {
 	ID string `json:"id"`
 }
 
-func (a *agent) getProposal(ctx context.Context, _ *sdk.CallToolRequest, in proposalInput) (*sdk.CallToolResult, *proposal, error) {
+func (a *agent) getProposal(
+	ctx context.Context, _ *sdk.CallToolRequest, in proposalInput,
+) (*sdk.CallToolResult, *proposal, error) {
 	h, err := a.history(ctx, allTicks)
 	if err != nil {
 		return nil, nil, err
@@ -95,15 +108,19 @@ func (a *agent) getProposal(ctx context.Context, _ *sdk.CallToolRequest, in prop
 	if p := find(h, in.ID); p != nil {
 		return nil, p, nil
 	}
-	return nil, nil, fmt.Errorf("no decision on %q is known: the agent shows %s. If propose named a later tick, ask again after it. "+
-		"Otherwise the proposal is older, never arrived, or was a long that a restart dropped; call get_status for the position", in.ID, span(h))
+	return nil, nil, fmt.Errorf("no decision on %q is known: the agent shows %s. If propose named a later tick, "+
+		"ask again after it. Otherwise the proposal is older, never arrived, or was a long that a restart dropped; "+
+		"call get_status for the position", in.ID, span(h))
 }
 
-func (a *agent) propose(ctx context.Context, _ *sdk.CallToolRequest, in proposeInput) (*sdk.CallToolResult, *proposal, error) {
+func (a *agent) propose(
+	ctx context.Context, _ *sdk.CallToolRequest, in proposeInput,
+) (*sdk.CallToolResult, *proposal, error) {
 	s, h, notCurrent := a.current(ctx, allTicks)
 	if notCurrent == nil {
 		if !h.Agent.Inbox {
-			return nil, nil, errors.New("nothing was proposed: the agent has no inbox; ask the user to set spec.strategy.inbox in its manifest")
+			return nil, nil, errors.New("nothing was proposed: the agent has no inbox; " +
+				"ask the user to set spec.strategy.inbox in its manifest")
 		}
 		if p := find(h, in.ID); p != nil {
 			p, err := repeated(p, &in)
@@ -137,7 +154,8 @@ func (a *agent) propose(ctx context.Context, _ *sdk.CallToolRequest, in proposeI
 // that an ignored flat cannot pass for an exit.
 func repeated(first *proposal, in *proposeInput) (*proposal, error) {
 	if first.Want != in.Want {
-		return nil, fmt.Errorf("nothing was proposed: the id %q was used for %s at tick %d; propose again with a new id", in.ID, first.Want, first.Tick)
+		return nil, fmt.Errorf("nothing was proposed: the id %q was used for %s at tick %d; "+
+			"propose again with a new id", in.ID, first.Want, first.Tick)
 	}
 	first.Repeat = true
 	first.Message = "this id was used before, so nothing new was proposed; the earlier outcome: " + first.Message
@@ -147,14 +165,17 @@ func repeated(first *proposal, in *proposeInput) (*proposal, error) {
 // undecided is the error for a proposal that reached the inbox, and whose outcome cannot be read.
 func undecided(r receipt, cause error) error {
 	if r.Duplicate {
-		return fmt.Errorf("the inbox ignored this call, because it has seen the id before; the earlier outcome is unknown: %w", cause)
+		return fmt.Errorf("the inbox ignored this call, because it has seen the id before; "+
+			"the earlier outcome is unknown: %w", cause)
 	}
 	return fmt.Errorf("the inbox accepted the proposal, but its outcome is unknown; call get_proposal later: %w", cause)
 }
 
 // await polls the ticks from the given one on, until the proposal is decided and its order is final,
 // or until wait has passed.
-func (a *agent) await(ctx context.Context, in *proposeInput, r receipt, from uint64, wait time.Duration) (*proposal, error) {
+func (a *agent) await(
+	ctx context.Context, in *proposeInput, r receipt, from uint64, wait time.Duration,
+) (*proposal, error) {
 	deadline := time.Now().Add(wait)
 	for {
 		h, err := a.history(ctx, fmt.Sprintf("?from=%d", from))
@@ -187,11 +208,12 @@ func stillPending(h *history.Response, in *proposeInput, r receipt) (*proposal, 
 			"or --status-url and --inbox-url may name different agents; call get_status for the position", span(h)))
 	}
 	if r.Duplicate {
-		return nil, undecided(r, fmt.Errorf("it is queued for tick %d, or too old to show; call get_proposal after that tick, "+
-			"or use a new id for a new decision", r.Tick))
+		return nil, undecided(r, fmt.Errorf("it is queued for tick %d, or too old to show; "+
+			"call get_proposal after that tick, or use a new id for a new decision", r.Tick))
 	}
 	return &proposal{
 		ID: in.ID, Want: in.Want, Outcome: pending, Tick: r.Tick,
-		Message: fmt.Sprintf("queued, and not decided yet; the agent ticks every %v; call get_proposal after tick %d", millis(h.Agent.IntervalMillis), r.Tick),
+		Message: fmt.Sprintf("queued, and not decided yet; the agent ticks every %v; call get_proposal after tick %d",
+			millis(h.Agent.IntervalMillis), r.Tick),
 	}, nil
 }

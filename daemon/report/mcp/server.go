@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
+//nolint:lll // a raw string can't be wrapped
 const instructions = `You are the strategy of a TauDaemon trading agent, which trades one spot market and holds at most one long position.
 You propose a target position. The agent decides at its next tick, within risk limits that you cannot change, and may sell by itself, such as at a stop.
 Call get_status first: it shows whether real money is at stake. Amounts are decimal strings, and times are UTC.
@@ -30,20 +31,22 @@ func New(o Options) (*sdk.Server, error) {
 			return nil, err
 		}
 	}
-	s := sdk.NewServer(&sdk.Implementation{Name: "taud", Title: "TauDaemon", Version: o.Version}, &sdk.ServerOptions{Instructions: instructions})
+	s := sdk.NewServer(&sdk.Implementation{Name: "taud", Title: "TauDaemon", Version: o.Version},
+		&sdk.ServerOptions{Instructions: instructions})
 	readOnly := &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_status", Title: "Get the agent's status", Annotations: readOnly,
-		Description: "Returns the market, whether real money is at stake, the price, the position, equity, PnL, any quarantine, " +
-			"the last decision, and the limits that bind you: fees, stop price, trades and loss left today. " +
-			"Call it before you propose. It fails if the agent is unreachable, halted or stale.",
+		Description: "Returns the market, whether real money is at stake, the price, the position, equity, PnL, " +
+			"any quarantine, the last decision, and the limits that bind you: fees, stop price, trades and loss left " +
+			"today. Call it before you propose. It fails if the agent is unreachable, halted or stale.",
 	}, tool(a, (*agent).getStatus))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_candles", Title: "Get recent candles",
 		Annotations: &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(true)},
-		Description: fmt.Sprintf("Returns the exchange's closed candles, oldest first. Every exchange has 60, 300, 900, 3600 and 86400 "+
-			"seconds. For other lengths, or if no exchange responds, they are built from the agent's last %d ticks, "+
-			"and may be fewer than requested. Read the result's note.", history.MaxTicks),
+		Description: fmt.Sprintf("Returns the exchange's closed candles, oldest first. Every exchange has 60, 300, "+
+			"900, 3600 and 86400 seconds. For other lengths, or if no exchange responds, they are built from the "+
+			"agent's last %d ticks, and may be fewer than requested. Read the result's note.", history.MaxTicks),
+		//nolint:lll // a raw string can't be wrapped
 		InputSchema: object(`
 			"count": {"type": "integer", "minimum": 1, "maximum": 500, "default": 50, "description": "the most candles to return"},
 			"intervalSeconds": {"type": "integer", "minimum": 1, "maximum": 86400,
@@ -57,23 +60,28 @@ func New(o Options) (*sdk.Server, error) {
 	}, tool(a, (*agent).getTrades))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "explain_tick", Title: "Explain a tick", Annotations: readOnly,
-		Description: "Explains what the agent did at a tick and why: the signal, the order or the reason for none, anomalies, " +
-			"and what followed before the next tick, such as a stop. Use it when the position is not what you expected.",
-		InputSchema: object(`"tick": {"type": "integer", "minimum": 1, "description": "the tick's number; by default the last tick"}`),
+		Description: "Explains what the agent did at a tick and why: the signal, " +
+			"the order or the reason for none, anomalies, and what followed before the next tick, such as a stop. " +
+			"Use it when the position is not what you expected.",
+		InputSchema: object(
+			`"tick": {"type": "integer", "minimum": 1, "description": "the tick's number; by default the last tick"}`),
 	}, tool(a, (*agent).explainTick))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_proposal", Title: "Get a proposal's outcome", Annotations: readOnly,
-		Description: "Returns the outcome of an earlier proposal, and the status of its order. Use it after propose returned pending or awaiting_approval.",
-		InputSchema: object(`"id": {"type": "string", "minLength": 1, "description": "the id that was given to propose"}`, "id"),
+		Description: "Returns the outcome of an earlier proposal, and the status of its order. " +
+			"Use it after propose returned pending or awaiting_approval.",
+		InputSchema: object(
+			`"id": {"type": "string", "minLength": 1, "description": "the id that was given to propose"}`, "id"),
 	}, tool(a, (*agent).getProposal))
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "propose", Title: "Propose a target position",
 		Annotations: &sdk.ToolAnnotations{DestructiveHint: new(true), IdempotentHint: true, OpenWorldHint: new(true)},
-		Description: "Proposes a target position, which may make the agent trade real money. long opens a position of the configured size, " +
-			"if every risk check passes, and never adds to one; with a position it only updates stop and target. " +
-			"flat sells the whole position. The agent decides at its next tick. " +
-			"The result is that decision, or pending if the tick has not come yet. A denied long returns its reason code, and is not retried. " +
-			"Only order.status tells whether an order filled.",
+		Description: "Proposes a target position, which may make the agent trade real money. long opens a position " +
+			"of the configured size, if every risk check passes, and never adds to one; with a position it only " +
+			"updates stop and target. flat sells the whole position. The agent decides at its next tick. " +
+			"The result is that decision, or pending if the tick has not come yet. A denied long returns its reason " +
+			"code, and is not retried. Only order.status tells whether an order filled.",
+		//nolint:lll // a raw string can't be wrapped
 		InputSchema: object(fmt.Sprintf(`
 			"want": {"type": "string", "enum": ["long", "flat"], "description": "the target position"},
 			"id": {"type": "string", "pattern": "^[!-~]+$", "maxLength": %d, "description":
@@ -106,5 +114,6 @@ func tool[In, Out any](
 // cannot express enums, bounds or defaults.
 func object(properties string, required ...string) json.RawMessage {
 	names, _ := json.Marshal(append([]string{}, required...)) // strings never fail
-	return fmt.Appendf(nil, `{"type": "object", "additionalProperties": false, "required": %s, "properties": {%s}}`, names, properties)
+	return fmt.Appendf(nil, `{"type": "object", "additionalProperties": false, "required": %s, "properties": {%s}}`,
+		names, properties)
 }

@@ -37,7 +37,9 @@ type trade struct {
 	Note       string        `json:"note,omitempty"`
 }
 
-func (a *agent) getTrades(ctx context.Context, _ *sdk.CallToolRequest, in tradesInput) (*sdk.CallToolResult, *tradeList, error) {
+func (a *agent) getTrades(
+	ctx context.Context, _ *sdk.CallToolRequest, in tradesInput,
+) (*sdk.CallToolResult, *tradeList, error) {
 	var list trades.List
 	if err := a.get(ctx, "/trades", &list); err != nil {
 		return nil, nil, err
@@ -48,9 +50,16 @@ func (a *agent) getTrades(ctx context.Context, _ *sdk.CallToolRequest, in trades
 	}
 	for t := range slices.Values(list.Rows[out.Omitted:]) {
 		out.Trades = append(out.Trades, trade{
-			Status: t.Status, EntryTime: trades.Time(t.EntryMS), ExitTime: trades.Time(t.ExitMS), Quantity: t.Qty.String(),
-			EntryPrice: trades.Price(t.Entry), ExitPrice: trades.Price(t.Exit), Fees: t.Fees.String(), PnL: t.Net.String(),
-			ExitReason: t.Reason, Note: t.Note,
+			Status:     t.Status,
+			EntryTime:  trades.Time(t.EntryMS),
+			ExitTime:   trades.Time(t.ExitMS),
+			Quantity:   t.Qty.String(),
+			EntryPrice: trades.Price(t.Entry),
+			ExitPrice:  trades.Price(t.Exit),
+			Fees:       t.Fees.String(),
+			PnL:        t.Net.String(),
+			ExitReason: t.Reason,
+			Note:       t.Note,
 		})
 	}
 	return nil, out, nil

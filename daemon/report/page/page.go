@@ -89,7 +89,12 @@ func New(o Options) *Page {
 	if o.History == nil {
 		o.History = history.New(history.Agent{})
 	}
-	p := &Page{Options: o, units: explain.UnitsOf(o.Market), records: make(chan record, waitingRecords), trades: newTrades()}
+	p := &Page{
+		Options: o,
+		units:   explain.UnitsOf(o.Market),
+		records: make(chan record, waitingRecords),
+		trades:  newTrades(),
+	}
 	p.plots.reset()
 	return p
 }

@@ -80,8 +80,12 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	}
 	t.Cleanup(a.stop)
 	if led.Head().Size == 0 {
-		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Rules: core.Rules, Params: core.Params{Risk: guard.RiskLimits{
-			Stops: guard.StopLimits{LossBps: 200, TrailingBps: 400, ProfitBps: 1000}}}})
+		a.commit(ledger.KindBoot, core.Boot{
+			Name:  "sp500",
+			Rules: core.Rules,
+			Params: core.Params{Risk: guard.RiskLimits{
+				Stops: guard.StopLimits{LossBps: 200, TrailingBps: 400, ProfitBps: 1000}}},
+		})
 	}
 	return a
 }
@@ -103,12 +107,21 @@ func (a *agent) commit(kind ledger.Kind, body any) {
 func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	a.t.Helper()
 	a.tick++
-	f := &core.Facts{Price: fixed.Value(price) * fixed.One, Equity: 1000 * fixed.One, Want: core.Keep, Cooldown: true, Affordable: true}
+	f := &core.Facts{
+		Price:      fixed.Value(price) * fixed.One,
+		Equity:     1000 * fixed.One,
+		Want:       core.Keep,
+		Cooldown:   true,
+		Affordable: true,
+	}
 	f.Fresh.OK = true
 	f.Fresh.Quorum = 1
 	f.Risk.OK = true
 	t := core.Tick{Tick: a.tick, Healthy: true, Facts: f, Obs: &core.Observation{
-		Quotes: []guard.Quote{{Source: "sp500", Price: f.Price}}, Lease: core.LeaseHeld, Proposal: &core.Proposal{Want: core.Keep}}}
+		Quotes:   []guard.Quote{{Source: "sp500", Price: f.Price}},
+		Lease:    core.LeaseHeld,
+		Proposal: &core.Proposal{Want: core.Keep},
+	}}
 	if edit != nil {
 		edit(&t)
 	}
@@ -120,8 +133,13 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 		Position: v1alpha1.PositionReport{Quantity: t.Position.String()},
 		Ledger:   &v1alpha1.LedgerReport{Origin: a.ledger.Origin(), Size: int64(head.Size), Head: head.Leaf.String()}}
 	if q := t.Quarantine; q.Active {
-		r.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: q.Incident, Reason: string(q.Reason), SinceTick: int64(q.Since),
-			Release: v1alpha1.ReleaseManual}
+		r.Quarantine = v1alpha1.QuarantineReport{
+			Active:    true,
+			Incident:  q.Incident,
+			Reason:    string(q.Reason),
+			SinceTick: int64(q.Since),
+			Release:   v1alpha1.ReleaseManual,
+		}
 	}
 	a.server.Set(report.Snapshot{Report: r})
 }
@@ -139,7 +157,13 @@ func (a *agent) trade() {
 				t.Position = fixed.One
 				t.Exit = reason.FailureEcho
 				t.Denied = reason.LeaseLost
-				t.Quarantine = core.Quarantine{Active: true, Incident: "q6", Reason: core.OracleStale, Since: 6, Manual: true}
+				t.Quarantine = core.Quarantine{
+					Active:   true,
+					Incident: "q6",
+					Reason:   core.OracleStale,
+					Since:    6,
+					Manual:   true,
+				}
 			default:
 				if tick >= 3 {
 					t.Position = fixed.One
@@ -243,8 +267,10 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantine)
 		}
 		// The trailing stop passes the stop-loss at a high of 105.
-		if !reflect.DeepEqual(p.Stop, []float64{0, 0, 0, 100.45, 100.45, 100.8, 101.76, 102.72}) || p.TakeProfit[7] != 112.75 {
-			t.Errorf("expected the stops and the take-profit of an entry at 102.5, found %v and %v", p.Stop, p.TakeProfit)
+		if !reflect.DeepEqual(p.Stop, []float64{0, 0, 0, 100.45, 100.45, 100.8, 101.76, 102.72}) ||
+			p.TakeProfit[7] != 112.75 {
+			t.Errorf("expected the stops and the take-profit of an entry at 102.5, found %v and %v",
+				p.Stop, p.TakeProfit)
 		}
 		var said []string
 		for _, s := range c.Activities {
@@ -271,7 +297,8 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	a = start(t, dir, true)
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, func(c *contents) bool { return c.Chart.Last == 8 })
-		if !reflect.DeepEqual(c.Chart, before[i].Chart) || !reflect.DeepEqual(c.Activities, before[i].Activities) || c.Why != before[i].Why {
+		if !reflect.DeepEqual(c.Chart, before[i].Chart) || !reflect.DeepEqual(c.Activities, before[i].Activities) ||
+			c.Why != before[i].Why {
 			t.Errorf("%s after a restart: expected\n%+v\nfound\n%+v", path, before[i], c)
 		}
 	}
@@ -293,7 +320,13 @@ func TestTheChartShowsRecordedCandlesButNoUnlockTick(t *testing.T) {
 func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Position = 7 * fixed.One })
-	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 1, Position: v1alpha1.PositionReport{Quantity: "0"}}})
+	a.server.Set(report.Snapshot{
+		Report: v1alpha1.Report{
+			Phase:    v1alpha1.PhaseRunning,
+			Tick:     1,
+			Position: v1alpha1.PositionReport{Quantity: "0"},
+		},
+	})
 	a.until("/events", func(c *contents) bool {
 		return strings.Contains(fmt.Sprint(c.Cards), "{Position 0 changed since the last tick}")
 	})
@@ -302,10 +335,12 @@ func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
 func TestEveryBlockIsShown(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Facts.WantWhy = reason.StoppedOut })
-	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 1, Blocks: []v1alpha1.Block{
-		{Code: "Flatten", Kind: v1alpha1.BlockPause, Message: "a flatten command is in effect", Remedy: "resume"},
-		{Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "stale prices", Remedy: "check"},
-	}}})
+	a.server.Set(report.Snapshot{
+		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 1, Blocks: []v1alpha1.Block{
+			{Code: "Flatten", Kind: v1alpha1.BlockPause, Message: "a flatten command is in effect", Remedy: "resume"},
+			{Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "stale prices", Remedy: "check"},
+		}},
+	})
 	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) == 3 })
 	if want := "Paused: a flatten command is in effect"; c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
@@ -331,8 +366,8 @@ func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.showSources("status\u202e 503")
-	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 is excluded: published 9000 ms ago, at most 3000 expected} " +
-		"{coinbase false status 503}]"
+	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 is excluded: published 9000 ms ago, " +
+		"at most 3000 expected} {coinbase false status 503}]"
 	if found := fmt.Sprint(a.until("/events", at(1)).Sources); found != want {
 		t.Errorf("expected %s, found %s", want, found)
 	}
@@ -361,14 +396,20 @@ func TestAStartAndAHaltSayWhy(t *testing.T) {
 		t.Errorf("found %q", c.State)
 	}
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Message: "record 7 is damaged"}})
-	a.until("/events", func(c *contents) bool { return c.Level == "bad" && strings.Contains(c.State, "record 7 is damaged") })
+	a.until("/events", func(c *contents) bool {
+		return c.Level == "bad" && strings.Contains(c.State, "record 7 is damaged")
+	})
 }
 
 func TestAStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
-	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyDown: "missed 3 responses in a row"}})
-	a.until("/events", func(c *contents) bool { return c.Level == "warn" && strings.Contains(c.State, "missed 3 responses") })
+	a.server.Set(report.Snapshot{
+		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyDown: "missed 3 responses in a row"},
+	})
+	a.until("/events", func(c *contents) bool {
+		return c.Level == "warn" && strings.Contains(c.State, "missed 3 responses")
+	})
 }
 
 // TestThePageIsNeverWaitedFor commits while nobody takes up records, and while readers do not read.
@@ -450,16 +491,25 @@ func TestThePageListsTradesAfterARestart(t *testing.T) {
 		side  core.Side
 		after core.Accounts
 	}{
-		{core.Buy, core.Accounts{Position: core.Position{Qty: fixed.One, Cost: 100 * fixed.One}, Cash: -100 * fixed.One}},
+		{core.Buy, core.Accounts{
+			Position: core.Position{Qty: fixed.One, Cost: 100 * fixed.One},
+			Cash:     -100 * fixed.One,
+		}},
 		{core.Sell, core.Accounts{Cash: -fixed.One, RealizedPnL: -fixed.One}},
 	} {
 		a.commit(ledger.KindOutcome, struct {
 			core.Outcome
 			Books core.Books `json:"books"`
-		}{core.Outcome{Side: step.side, Result: core.Filled, Fills: []core.Fill{{Qty: fixed.One, Price: 100 * fixed.One}}}, core.Books{Accounts: step.after}})
+		}{core.Outcome{
+			Side:   step.side,
+			Result: core.Filled,
+			Fills:  []core.Fill{{Qty: fixed.One, Price: 100 * fixed.One}},
+		}, core.Books{Accounts: step.after}})
 	}
 	a.stop()
-	got := start(t, dir, true).until("/events", func(c *contents) bool { return c.Trades != nil && c.Trades.Rows[1][0] == "closed" })
+	got := start(t, dir, true).until("/events", func(c *contents) bool {
+		return c.Trades != nil && c.Trades.Rows[1][0] == "closed"
+	})
 	if rows := got.Trades.Rows; len(rows) != 2 || rows[1][7] != "-1.00" {
 		t.Errorf("want one trade with a PnL of -1, got %q", rows)
 	}

@@ -48,7 +48,10 @@ func (p *plots) tick(t *core.Tick) {
 	}
 	f := t.Facts
 	point := chart.Point{
-		Tick: t.Tick, Equity: f.Equity, Drawdown: 100 * f.Risk.DrawdownBps, Flags: chart.FlagsOf(f, &t.Quarantine, t.Position > 0),
+		Tick:     t.Tick,
+		Equity:   f.Equity,
+		Drawdown: 100 * f.Risk.DrawdownBps,
+		Flags:    chart.FlagsOf(f, &t.Quarantine, t.Position > 0),
 	}
 	if t.Quarantine.Active {
 		point.Quarantine = t.Quarantine.Reason

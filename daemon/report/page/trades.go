@@ -32,7 +32,8 @@ func (p *Page) Trades() http.Handler {
 		p.mu.Lock()
 		list := p.trades.List()
 		if p.last == nil {
-			list.Warnings = append(list.Warnings, "the agent has no tick to show yet, and may still be reading its ledger")
+			list.Warnings = append(list.Warnings,
+				"the agent has no tick to show yet, and may still be reading its ledger")
 		}
 		p.mu.Unlock()
 		w.Header().Set("Content-Type", "application/json")
@@ -43,5 +44,8 @@ func (p *Page) Trades() http.Handler {
 
 // newTrades returns the reader of the page's trades.
 func newTrades() trades.Reader {
-	return trades.Reader{Journal: trades.Journal{Keep: MaxTrades}, Skipped: "were not read at the start; taud trades reads all that the ledger has"}
+	return trades.Reader{
+		Journal: trades.Journal{Keep: MaxTrades},
+		Skipped: "were not read at the start; taud trades reads all that the ledger has",
+	}
 }

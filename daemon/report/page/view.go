@@ -169,7 +169,13 @@ func (p *Page) text(whole bool) ([]byte, error) {
 }
 
 func (p *Page) contents(s *report.Status) *contents {
-	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Details: ledgerFacts(s)}
+	c := &contents{
+		Document:   documentID,
+		Name:       p.Name,
+		Sources:    sources(s.Sources),
+		Activities: p.activities,
+		Details:    ledgerFacts(s),
+	}
 	c.Level, c.State = state(p.units, s)
 	c.Refusals = p.refusals
 	c.RealMoney = p.RealMoney
@@ -248,15 +254,24 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		position.Small = "changed since the last tick"
 	}
 	position.Value = u.Quantity(position.Value)
-	equity := fact{Name: "Equity", Value: u.Money(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
-	price := fact{Name: "Price", Value: u.Price(f.Price.String()), Small: fmt.Sprintf("tick %d, %s", t.Tick, tickTime(t))}
+	equity := fact{
+		Name:  "Equity",
+		Value: u.Money(f.Equity.String()),
+		Small: bps(f.Risk.DrawdownBps) + " below its peak",
+	}
+	price := fact{
+		Name:  "Price",
+		Value: u.Price(f.Price.String()),
+		Small: fmt.Sprintf("tick %d, %s", t.Tick, tickTime(t)),
+	}
 	if !f.Fresh.OK {
 		price.Value = v1alpha1.QuantityUnknown
 	}
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.Mark != "" {
 		p := &r.Position
-		value, rest, _ := strings.Cut(u.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid), ", ")
+		value, rest, _ := strings.Cut(u.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(),
+			p.StopPrice, p.IgnoredBid), ", ")
 		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
 	}
 	if r != nil && r.ExchangeStop != nil {
@@ -274,7 +289,11 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	if r != nil && r.MaxLossPerDay != "" {
 		today := explain.OfCapital(r.Position.PnLToday, r.Capital)
 		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday), Small: today},
-			fact{Name: "Max loss per day", Value: u.Money(r.MaxLossPerDay), Small: explain.OfCapital(r.MaxLossPerDay, r.Capital) + "; a gap can cost more"})
+			fact{
+				Name:  "Max loss per day",
+				Value: u.Money(r.MaxLossPerDay),
+				Small: explain.OfCapital(r.MaxLossPerDay, r.Capital) + "; a gap can cost more",
+			})
 	}
 	return all
 }
@@ -298,7 +317,10 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 	if m := &t.Facts.Market; m.BelowBand && m.TrendUp && m.VolumeHigh {
 		return append(all, check{Name: "Strategy", OK: true, Text: "wants to buy"})
 	}
-	return append(all, check{Name: "Strategy", Text: plain(cmp.Or(explain.InTick(t.Facts.WantWhy, t), "does not want to buy"))})
+	return append(all, check{
+		Name: "Strategy",
+		Text: plain(cmp.Or(explain.InTick(t.Facts.WantWhy, t), "does not want to buy")),
+	})
 }
 
 // sources returns each source's price at the last tick, and why the price is unusable, if it is.
@@ -329,8 +351,13 @@ func ledgerFacts(s *report.Status) []fact {
 	// while a report is missing or not accepted: see v1alpha1.Witnessed.
 	witness := "no known witness. Store this head elsewhere, and check the ledger against it with taud ledger verify"
 	if s.LeaseMarginMillis != nil {
-		witness = "the operator, if it is running and accepts the head. kubectl tau status shows the last witnessed head"
+		witness = "the operator, if it is running and accepts the head. " +
+			"kubectl tau status shows the last witnessed head"
 	}
-	return []fact{{Name: "Ledger records", Value: fmt.Sprint(l.Size)}, {Name: "Ledger head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
-		{Name: "Ledger origin", Value: l.Origin}}
+	return []fact{
+		{Name: "Ledger records", Value: fmt.Sprint(l.Size)},
+		{Name: "Ledger head", Value: l.Head},
+		{Name: "Witnessed by", Value: witness},
+		{Name: "Ledger origin", Value: l.Origin},
+	}
 }

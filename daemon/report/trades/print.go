@@ -34,15 +34,17 @@ func (l *List) WriteCSV(out, warn io.Writer) error {
 	w := csv.NewWriter(out)
 	w.UseCRLF = !onTerminal
 	records := [][]string{{
-		"status", "entry_time", "exit_time", "base", "quote", "bought", "sold", "entry_price", "exit_price", "cost", "proceeds", "fees",
-		"base_fees", "gas", "pnl", "burned", "exit_reason", "buy_orders", "sell_orders", "agent", "mode", "note",
+		"status", "entry_time", "exit_time", "base", "quote", "bought", "sold", "entry_price", "exit_price", "cost",
+		"proceeds", "fees", "base_fees", "gas", "pnl", "burned", "exit_reason", "buy_orders", "sell_orders", "agent",
+		"mode", "note",
 	}}
 	for i := range l.Rows {
 		t := &l.Rows[i]
 		records = append(records, []string{
-			cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(), t.Sold.String(),
-			Price(t.Entry), Price(t.Exit), t.Cost.String(), t.Proceeds.String(), t.Fees.String(), t.BaseFees.String(), t.Gas.String(),
-			t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders), cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note),
+			cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
+			t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), t.Proceeds.String(), t.Fees.String(),
+			t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
+			cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note),
 		})
 	}
 	return w.WriteAll(records)
@@ -114,7 +116,9 @@ func (l *List) Table() [][]string {
 		}
 		return time.UnixMilli(ms).UTC().Format(time.DateTime)
 	}
-	table := [][]string{{"status", "entry (UTC)", "exit (UTC)", "quantity", "bought at", "sold at", "fees", "PnL", "exit reason"}}
+	table := [][]string{
+		{"status", "entry (UTC)", "exit (UTC)", "quantity", "bought at", "sold at", "fees", "PnL", "exit reason"},
+	}
 	for i := range l.Rows {
 		t := &l.Rows[i]
 		why := t.Reason
@@ -122,8 +126,8 @@ func (l *List) Table() [][]string {
 			why = strings.TrimSpace(why + " (" + t.Note + ")")
 		}
 		table = append(table, []string{
-			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit), money(t.Fees),
-			money(t.Net), cmp.Or(line(why), "-"),
+			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit),
+			money(t.Fees), money(t.Net), cmp.Or(line(why), "-"),
 		})
 	}
 	return table

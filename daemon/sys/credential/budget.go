@@ -90,8 +90,8 @@ func (b Budget) amount(limit string, required bool) (fixed.Value, error) {
 	for pair := range slices.Chunk(values, 2) {
 		amount, err := fixed.Parse(pair[0])
 		if err != nil || amount < 0 || len(pair) < 2 {
-			return 0, fmt.Errorf("%s: expected amounts of at least 0, each followed by its asset, such as 5000 %s, found another text",
-				b.Key.sibling(limit), b.quote())
+			return 0, fmt.Errorf("%s: expected amounts of at least 0, each followed by its asset, such as 5000 %s, "+
+				"found another text", b.Key.sibling(limit), b.quote())
 		}
 		if !strings.EqualFold(pair[1], b.quote()) {
 			continue
@@ -197,7 +197,9 @@ type Spender struct {
 
 // Spend is like Budget.Spend, for a buy of qty at a limit price. list returns the buys that the
 // exchange has had since a Unix time in milliseconds.
-func (s *Spender) Spend(b Budget, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error)) error {
+func (s *Spender) Spend(
+	b Budget, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error),
+) error {
 	if err := b.Key.NoWallet(); err != nil {
 		return err
 	}

@@ -28,8 +28,10 @@ func TestABuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
 		{"above it", "ETH/USD", "1000 USD", "ETH/USD", "1000.000000001", "at least 1000.000000001 USD in max-order"},
 		{"base and quote swapped", "ETH/USD", "5000 USD", "USD/ETH", "9", "expected USD/ETH in allowed-markets"},
 		{"the editor's own token", "ETH/USD", "5000 USD", "EVIL/USD", "9", "expected EVIL/USD in allowed-markets"},
-		{"another asset's amount", "ETH/USD ETH/BTC", "5000 USD", "ETH/BTC", "9", "expected an amount of BTC in max-order"},
-		{"an amount for each asset", "ETH/USD ETH/BTC", "5000 USD, 0.1 btc", "ETH/BTC", "9", "at least 9 BTC in max-order"},
+		{"another asset's amount", "ETH/USD ETH/BTC", "5000 USD", "ETH/BTC", "9",
+			"expected an amount of BTC in max-order"},
+		{"an amount for each asset", "ETH/USD ETH/BTC", "5000 USD, 0.1 btc", "ETH/BTC", "9",
+			"at least 9 BTC in max-order"},
 		{"an amount without an asset", "ETH/USD", "5000", "ETH/USD", "9", "each followed by its asset"},
 		{"no amount", "ETH/USD", "all USD", "ETH/USD", "9", "each followed by its asset"},
 		{"a negative amount", "ETH/USD", "-0.000000001 USD", "ETH/USD", "9", "amounts of at least 0"},
@@ -43,7 +45,10 @@ func TestABuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
 }
 
 func TestADaysBuysAreCountedAcrossRestarts(t *testing.T) {
-	key := secretWith(t, map[string]string{credential.AllowedMarkets: "ETH/USD BTC/USD", credential.MaxDailyBuys: "100 USD"})
+	key := secretWith(t, map[string]string{
+		credential.AllowedMarkets: "ETH/USD BTC/USD",
+		credential.MaxDailyBuys:   "100 USD",
+	})
 	journal := filepath.Join(t.TempDir(), "buys.json")
 	noon := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	spend := func(hours int, market, id, cost string) error {
@@ -68,15 +73,20 @@ func TestADaysBuysAreCountedAcrossRestarts(t *testing.T) {
 // FuzzTheHostAllowedIsTheHostDialled gives each URL that a credential is released for to net/http.
 func FuzzTheHostAllowedIsTheHostDialled(f *testing.F) {
 	for _, address := range []string{
-		"https://api.kraken.com/0", "https://API.Kraken.com:444", "https://node.example:8545/$(token)", "https://node.example/$(token)",
-		"https://ap\u0130.kraken.com/$(token)", "https://ap%C4%B0.kraken.com", "https://api.\u212araken.com", "https://api.kraken.com.",
-		"https://api.kraken.com@evil.example", "https://api.kraken.com:1@evil.example/$(token)", "https://evil.example#@api.kraken.com",
-		"https://api.kraken.com\\@evil.example", "https://[node.example:8545]", "http://[::1]:1/?k=$(token)", "https://[::1%25eth0]",
+		"https://api.kraken.com/0", "https://API.Kraken.com:444", "https://node.example:8545/$(token)",
+		"https://node.example/$(token)", "https://ap\u0130.kraken.com/$(token)", "https://ap%C4%B0.kraken.com",
+		"https://api.\u212araken.com", "https://api.kraken.com.", "https://api.kraken.com@evil.example",
+		"https://api.kraken.com:1@evil.example/$(token)", "https://evil.example#@api.kraken.com",
+		"https://api.kraken.com\\@evil.example", "https://[node.example:8545]", "http://[::1]:1/?k=$(token)",
+		"https://[::1%25eth0]",
 	} {
 		f.Add(address)
 	}
 	dir := f.TempDir()
-	for name, text := range map[string]string{"token": "@evil.example/", credential.AllowedHosts: "api.kraken.com node.example:8545 ::1"} {
+	for name, text := range map[string]string{
+		"token":                 "@evil.example/",
+		credential.AllowedHosts: "api.kraken.com node.example:8545 ::1",
+	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			f.Fatal(err)
 		}
@@ -91,7 +101,8 @@ func FuzzTheHostAllowedIsTheHostDialled(f *testing.F) {
 		}
 		transport := &http.Transport{DialContext: func(_ context.Context, _, dialled string) (net.Conn, error) {
 			host, port, _ := net.SplitHostPort(dialled)
-			if host = strings.ToLower(host); host != "api.kraken.com" && host != "::1" && (host != "node.example" || port != "8545") {
+			if host = strings.ToLower(host); host != "api.kraken.com" && host != "::1" &&
+				(host != "node.example" || port != "8545") {
 				t.Errorf("%q: expected an allowed host to be dialled, found %q", address, dialled)
 			}
 			return nil, errors.New("no network")

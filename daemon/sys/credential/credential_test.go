@@ -43,18 +43,23 @@ func TestACredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
 		{"the port that is named", "api.example:8443", "https://api.example:8443", nil, ""},
 		{"another port than the one that is named", "api.example:8443", "https://api.example:9443", nil,
 			"expected api.example in allowed-hosts next to it, found it without"},
-		{"another host", "api.example", "https://evil.example", nil, "expected evil.example in allowed-hosts next to it, found it without"},
-		{"a host that only ends as the allowed one", "api.example", "https://evilapi.example", nil, "expected evilapi.example"},
+		{"another host", "api.example", "https://evil.example", nil,
+			"expected evil.example in allowed-hosts next to it, found it without"},
+		{"a host that only ends as the allowed one", "api.example", "https://evilapi.example", nil,
+			"expected evilapi.example"},
 		{"a host below the allowed one", "api.example", "https://evil.api.example", nil, "expected evil.api.example"},
-		{"the allowed host as the URL's user", "api.example", "https://api.example@evil.example", nil, "expected evil.example"},
-		{"no word of the owner", noFile, "https://api.example", nil, "expected api.example in allowed-hosts next to it, found no such file"},
+		{"the allowed host as the URL's user", "api.example", "https://api.example@evil.example", nil,
+			"expected evil.example"},
+		{"no word of the owner", noFile, "https://api.example", nil,
+			"expected api.example in allowed-hosts next to it, found no such file"},
 		{"an owner who allows nothing", "", "https://api.example", nil, "expected api.example in allowed-hosts"},
 		{"the usual host without a word of the owner", noFile, "https://usual.example", []string{"usual.example"}, ""},
 		{"another than the usual host", noFile, "https://evil.example", []string{"usual.example"},
 			"expected evil.example in allowed-hosts next to it, found no such file"},
-		{"the usual host that the owner does not name", "api.example", "https://usual.example", []string{"usual.example"},
-			"expected usual.example"},
-		{"an allowed host without TLS", "api.example", "http://api.example", nil, "expected an https URL (http on this machine only)"},
+		{"the usual host that the owner does not name", "api.example", "https://usual.example",
+			[]string{"usual.example"}, "expected usual.example"},
+		{"an allowed host without TLS", "api.example", "http://api.example", nil,
+			"expected an https URL (http on this machine only)"},
 		{"this machine", "127.0.0.1", "http://127.0.0.1:4711/x", nil, ""},
 		{"this machine, by its IPv6 address and a port", "[::1]:4711", "http://[::1]:4711", nil, ""},
 		{"this machine without a word of the owner", noFile, "http://127.0.0.1:4711", []string{"usual.example"},
@@ -108,7 +113,8 @@ func TestAURLInAFileIsACredentialToo(t *testing.T) {
 	} {
 		write(t, filepath.Dir(string(f)), "token", text)
 		_, err := credential.Dir(filepath.Dir(string(f))).URL("$(token)")
-		if (err == nil) != (want == "") || err != nil && (!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), secret)) {
+		if (err == nil) != (want == "") ||
+			err != nil && (!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), secret)) {
 			t.Errorf("%s: expected %q, found %v", text, want, err)
 		}
 	}
@@ -121,7 +127,9 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 		evil   = "0x6666666666666666666666666666666666666666"
 	)
 	owners := map[string]string{
-		credential.AllowedChain: "1", credential.AllowedRouter: strings.ToLower(router), credential.AllowedBurnAddress: dead,
+		credential.AllowedChain:       "1",
+		credential.AllowedRouter:      strings.ToLower(router),
+		credential.AllowedBurnAddress: dead,
 	}
 	swap := credential.Transaction{ChainID: 1, Router: router}
 	burn := credential.Transaction{ChainID: 1, BurnTo: dead}
@@ -134,10 +142,14 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 	}{
 		{"a buy within all limits", swap, nil, nil, ""},
 		{"a burn within all limits", burn, nil, nil, ""},
-		{"another chain", swap, func(t *credential.Transaction) { t.ChainID = 137 }, nil, "expected 137 in allowed-chain"},
-		{"another router", swap, func(t *credential.Transaction) { t.Router = evil }, nil, "expected " + evil + " in allowed-router"},
-		{"another burn address", burn, func(t *credential.Transaction) { t.BurnTo = evil }, nil, "expected " + evil + " in allowed-burn-address"},
-		{"a burn to the router", burn, func(t *credential.Transaction) { t.BurnTo = router }, nil, "in allowed-burn-address"},
+		{"another chain", swap, func(t *credential.Transaction) { t.ChainID = 137 }, nil,
+			"expected 137 in allowed-chain"},
+		{"another router", swap, func(t *credential.Transaction) { t.Router = evil }, nil,
+			"expected " + evil + " in allowed-router"},
+		{"another burn address", burn, func(t *credential.Transaction) { t.BurnTo = evil }, nil,
+			"expected " + evil + " in allowed-burn-address"},
+		{"a burn to the router", burn, func(t *credential.Transaction) { t.BurnTo = router }, nil,
+			"in allowed-burn-address"},
 		{"no chain", swap, nil, map[string]string{credential.AllowedChain: "-"}, "found no such file"},
 		{"no router", swap, nil, map[string]string{credential.AllowedRouter: "-"}, "found no such file"},
 		{"no burn address", burn, nil, map[string]string{credential.AllowedBurnAddress: "-"}, "found no such file"},
@@ -172,7 +184,11 @@ func TestTheTermsShowWhereACredentialMayGo(t *testing.T) {
 	}{
 		{"an exchange's key without a word of its owner", nil, []string{"api.kraken.com"}, "may go to api.kraken.com"},
 		{"a token without one", nil, nil, "may go nowhere: allowed-hosts is missing next to it"},
-		{"a wallet", map[string]string{credential.AllowedHosts: "node.example", credential.AllowedChain: "1 10", credential.MaxOrder: "1000 USD"},
+		{"a wallet", map[string]string{
+			credential.AllowedHosts: "node.example",
+			credential.AllowedChain: "1 10",
+			credential.MaxOrder:     "1000 USD",
+		},
 			nil,
 			"may go to node.example; allowed-chain 1, 10; max-order 1000 USD"},
 	} {

@@ -46,16 +46,19 @@ var inserted = regexp.MustCompile(`\$\(([-._a-zA-Z0-9]+)\)`)
 func Inserted(text string) (keys []string, err error) {
 	for _, found := range inserted.FindAllStringSubmatch(text, -1) {
 		if slices.Contains(neverSent, found[1]) {
-			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue, and are never sent elsewhere", found[0],
-				strings.Join(neverSent, ", "))
+			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue, "+
+				"and are never sent elsewhere", found[0], strings.Join(neverSent, ", "))
 		}
-		if strings.EqualFold(found[1], NotifyURL) || strings.EqualFold(found[1], HeartbeatURL) { // a file system may ignore case
-			return nil, fmt.Errorf("expected a key that may be sent, found %s, which only spec.notifications can use", found[0])
+		// A file system may ignore case.
+		if strings.EqualFold(found[1], NotifyURL) || strings.EqualFold(found[1], HeartbeatURL) {
+			return nil, fmt.Errorf("expected a key that may be sent, found %s, which only spec.notifications can use",
+				found[0])
 		}
 		keys = append(keys, found[1])
 	}
 	if strings.Contains(inserted.ReplaceAllString(text, ""), "$(") {
-		return nil, errors.New("expected $(KEY) with the name of a Secret's key, such as $(token), found another text after $(")
+		return nil, errors.New("expected $(KEY) with the name of a Secret's key, such as $(token), " +
+			"found another text after $(")
 	}
 	return keys, nil
 }
@@ -71,7 +74,8 @@ func InsertedInURL(address string) (keys []string, err error) {
 		return keys, err
 	}
 	before, _, _ := strings.Cut(address, "$(")
-	if u, err := url.Parse(before); err != nil || u.Hostname() == "" || u.Path == "" && u.RawQuery == "" && !u.ForceQuery {
+	if u, err := url.Parse(before); err != nil || u.Hostname() == "" ||
+		u.Path == "" && u.RawQuery == "" && !u.ForceQuery {
 		return nil, errors.New("expected $(KEY) as the whole URL or after the host and a slash, found it elsewhere")
 	}
 	if !Private(before) {

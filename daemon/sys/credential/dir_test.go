@@ -21,7 +21,10 @@ func mounted(t *testing.T, keys map[string]string) credential.Dir {
 
 func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	d := mounted(t, map[string]string{
-		credential.AllowedHosts: "api.example", "token": "a+b/c&d\n", "project": "0123", "rpc-url": "https://api.example/v3/0123",
+		credential.AllowedHosts: "api.example",
+		"token":                 "a+b/c&d\n",
+		"project":               "0123",
+		"rpc-url":               "https://api.example/v3/0123",
 	})
 	for text, want := range map[string]string{
 		"https://any.example/price":                     "https://any.example/price",
@@ -39,11 +42,13 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	_, hidden, err := d.Request("https://api.example/x",
 		map[string]string{"X-Key": "$(project)", "Authorization": "Bearer $(token)", "X-A": "b"})
 	header := hidden.Reveal()
-	if err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" || header.Get("X-A") != "b" {
+	if err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" ||
+		header.Get("X-A") != "b" {
 		t.Errorf("found %v, %v", header, err)
 	}
 	write(t, string(d), "project", "4567")
-	if found, err := d.URL("https://api.example/$(project)"); err != nil || found.Reveal() != "https://api.example/4567" {
+	if found, err := d.URL("https://api.example/$(project)"); err != nil ||
+		found.Reveal() != "https://api.example/4567" {
 		t.Errorf("after the Secret was changed: found %s, %v", found.Reveal(), err)
 	}
 }
@@ -53,14 +58,22 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 	const hidden = "s3cr3t"
 	keys := map[string]string{
-		credential.AllowedHosts: "api.example", "token": hidden, "key": hidden, "password": hidden, "private-key": hidden,
-		"host": "https://" + hidden + ".example/", "open": "http://api.example/" + hidden, "lines": hidden + "\n" + hidden,
-		"origin": "https://api.example",
+		credential.AllowedHosts: "api.example",
+		"token":                 hidden,
+		"key":                   hidden,
+		"password":              hidden,
+		"private-key":           hidden,
+		"host":                  "https://" + hidden + ".example/",
+		"open":                  "http://api.example/" + hidden,
+		"lines":                 hidden + "\n" + hidden,
+		"origin":                "https://api.example",
 	}
 	for _, c := range []struct{ name, url, header, want string }{
 		{"to their own server", "https://evil.example/$(token)", "", "expected evil.example in allowed-hosts"},
-		{"in a header to their own server", "https://evil.example/", "$(token)", "expected evil.example in allowed-hosts"},
-		{"to their own server, with the allowed one as the user", "https://api.example@evil.example/$(token)", "", "expected evil.example in"},
+		{"in a header to their own server", "https://evil.example/", "$(token)",
+			"expected evil.example in allowed-hosts"},
+		{"to their own server, with the allowed one as the user", "https://api.example@evil.example/$(token)", "",
+			"expected evil.example in"},
 		{"as a name that they serve", "https://$(token).evil.example/", "", "after the host and a slash"},
 		{"as the end of a host", "https://api.example$(token)/", "", "after the host and a slash"},
 		{"as a port", "https://api.example:$(token)/", "", "after the host and a slash"},
@@ -78,7 +91,8 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 		{"a key that signs, in a header", "https://api.example/", "$(private-key)", "are never sent"},
 		{"a keystore's password", "https://api.example/?p=$(password)", "", "are never sent"},
 		{"a key that signs as a whole URL", "$(key)", "", "are never sent"},
-		{"another folder's file", "https://api.example/$(../token)", "", "expected $(KEY) with the name of a Secret's key"},
+		{"another folder's file", "https://api.example/$(../token)", "",
+			"expected $(KEY) with the name of a Secret's key"},
 		{"another header", "https://api.example/", "$(lines)", "expected one line of printable characters"},
 		{"a key that is not there", "https://api.example/$(none)", "", "/none: expected a readable file"},
 	} {
@@ -88,7 +102,8 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 				headers["X-Key"] = c.header
 			}
 			address, header, err := mounted(t, keys).Request(c.url, headers)
-			if err == nil || !strings.Contains(err.Error(), c.want) || address.Reveal() != "" || header.Reveal() != nil {
+			if err == nil || !strings.Contains(err.Error(), c.want) || address.Reveal() != "" ||
+				header.Reveal() != nil {
 				t.Fatalf("expected %q, found %s, %v, %v", c.want, address, header, err)
 			}
 			if strings.Contains(err.Error(), hidden) {

@@ -27,7 +27,9 @@ func TestAHiddenValueCannotBePrinted(t *testing.T) {
 		logr.FromSlogHandler(slog.NewTextHandler(&out, nil)),
 		funcr.New(func(_, args string) { out.WriteString(args) }, funcr.Options{}),
 	}
-	for _, v := range []any{hidden, &hidden, holder{hidden, hidden}, &holder{hidden, hidden}, map[string]any{"k": hidden}} {
+	for _, v := range []any{
+		hidden, &hidden, holder{hidden, hidden}, &holder{hidden, hidden}, map[string]any{"k": hidden},
+	} {
 		for _, verb := range strings.Fields("%v %+v %#v %s %q %x %d %p") {
 			fmt.Fprintf(&out, verb, v)
 		}

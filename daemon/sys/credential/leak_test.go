@@ -30,9 +30,10 @@ func TestAWeakInboxTokenIsRefused(t *testing.T) {
 // result for two different keys.
 func FuzzURLWithCredential(f *testing.F) {
 	for _, address := range []string{
-		"https://api.example/$(token)?k=$(token)", "$(token)", "$(url)", "https://$(token).example/", "https://api.example:$(token)/",
-		"https://evil.example/$(token)", "https://api.example@evil.example/$(token)", "https://api.example/%$(token)",
-		"https://api.example/#$(token)", "http://api.example/$(token)", "https://api.example/$(../token)", "https://api.example/$(key)",
+		"https://api.example/$(token)?k=$(token)", "$(token)", "$(url)", "https://$(token).example/",
+		"https://api.example:$(token)/", "https://evil.example/$(token)", "https://api.example@evil.example/$(token)",
+		"https://api.example/%$(token)", "https://api.example/#$(token)", "http://api.example/$(token)",
+		"https://api.example/$(../token)", "https://api.example/$(key)",
 	} {
 		f.Add(address, "")
 		f.Add(address, "Bearer $(token)")
@@ -41,7 +42,10 @@ func FuzzURLWithCredential(f *testing.F) {
 		var seen [2]string
 		for i, key := range []string{"first-secret", "other-hidden"} {
 			dir := mounted(t, map[string]string{
-				credential.AllowedHosts: "api.example", credential.Token: key, credential.Key: key, "url": "https://" + key + ".example/",
+				credential.AllowedHosts: "api.example",
+				credential.Token:        key,
+				credential.Key:          key,
+				"url":                   "https://" + key + ".example/",
 			})
 			u, h, err := dir.Request(address, map[string]string{"X-Key": header})
 			seen[i] = strings.ReplaceAll(fmt.Sprint(err), string(dir), "DIR")

@@ -28,7 +28,8 @@ func (f File) SigningKey(address string, usual ...string) (Hidden[SigningKey], e
 	}
 	key, found := parseSigningKey(text.Reveal())
 	if found != "" {
-		return Hidden[SigningKey]{}, fmt.Errorf("%s: expected an Ed25519 private key in PKCS #8 PEM, or an HMAC secret, found %s", f, found)
+		return Hidden[SigningKey]{}, fmt.Errorf("%s: expected an Ed25519 private key in PKCS #8 PEM, "+
+			"or an HMAC secret, found %s", f, found)
 	}
 	return Hide(key), nil
 }

@@ -25,7 +25,10 @@ const (
 
 // Limits returns the names of all limits.
 func Limits() []string {
-	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedMarkets, MaxOrder, MaxDailyBuys, TokenDecimals}
+	return []string{
+		AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedMarkets, MaxOrder, MaxDailyBuys,
+		TokenDecimals,
+	}
 }
 
 // Transaction holds the fields of a transaction that the key's owner can restrict.
@@ -91,7 +94,8 @@ func (f File) has(limit string) bool {
 func (f File) NoWallet() error {
 	for _, limit := range []string{AllowedChain, AllowedRouter, AllowedBurnAddress, TokenDecimals} {
 		if f.has(limit) {
-			return fmt.Errorf("%s: expected no such limit, because this venue cannot enforce it: remove it", f.sibling(limit))
+			return fmt.Errorf("%s: expected no such limit, because this venue cannot enforce it: remove it",
+				f.sibling(limit))
 		}
 	}
 	return nil

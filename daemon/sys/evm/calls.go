@@ -65,11 +65,13 @@ func (r *Read) Values() ([]any, error) {
 	case r.Err != nil:
 		return nil, r.Err
 	case len(r.data) == 0:
-		return nil, fmt.Errorf("%s: expected return data, found none: check that the address has such a contract on this chain", r.method.abi.Name)
+		return nil, fmt.Errorf("%s: expected return data, found none: "+
+			"check that the address has such a contract on this chain", r.method.abi.Name)
 	}
 	values, ok := r.method.unpack(r.data)
 	if !ok {
-		return nil, fmt.Errorf("%s: expected return data of its output types, found %d malformed bytes", r.method.abi.Name, len(r.data))
+		return nil, fmt.Errorf("%s: expected return data of its output types, found %d malformed bytes",
+			r.method.abi.Name, len(r.data))
 	}
 	return values, nil
 }
@@ -110,21 +112,25 @@ var (
 // address.
 func ParseAddress(text string) (common.Address, error) {
 	if len(text) != 42 || !strings.HasPrefix(text, "0x") || !common.IsHexAddress(text) {
-		return common.Address{}, fmt.Errorf(`expected an address, "0x" and 40 hex digits, found %d characters`, len(text))
+		return common.Address{}, fmt.Errorf(`expected an address, "0x" and 40 hex digits, found %d characters`,
+			len(text))
 	}
 	a := common.HexToAddress(text)
 	if digits := text[2:]; digits != strings.ToLower(digits) && digits != strings.ToUpper(digits) && text != a.Hex() {
-		return common.Address{}, errors.New("expected an address whose case is that of its checksum (EIP-55), or all lower case, found another")
+		return common.Address{}, errors.New("expected an address whose case is that of its checksum (EIP-55), " +
+			"or all lower case, found another")
 	}
 	return a, nil
 }
 
 // reverts are the reasons that Uniswap's router, library and pair give for a revert.
 var reverts = []string{
-	"UniswapV2Router: EXPIRED", "UniswapV2Router: INSUFFICIENT_OUTPUT_AMOUNT", "UniswapV2Router: EXCESSIVE_INPUT_AMOUNT",
+	"UniswapV2Router: EXPIRED", "UniswapV2Router: INSUFFICIENT_OUTPUT_AMOUNT",
+	"UniswapV2Router: EXCESSIVE_INPUT_AMOUNT",
 	"UniswapV2Router: INVALID_PATH",
-	"UniswapV2Library: INSUFFICIENT_INPUT_AMOUNT", "UniswapV2Library: INSUFFICIENT_OUTPUT_AMOUNT", "UniswapV2Library: INSUFFICIENT_LIQUIDITY",
-	"UniswapV2: K", "UniswapV2: LOCKED", "UniswapV2: INSUFFICIENT_LIQUIDITY", "UniswapV2: INSUFFICIENT_INPUT_AMOUNT",
+	"UniswapV2Library: INSUFFICIENT_INPUT_AMOUNT", "UniswapV2Library: INSUFFICIENT_OUTPUT_AMOUNT",
+	"UniswapV2Library: INSUFFICIENT_LIQUIDITY", "UniswapV2: K", "UniswapV2: LOCKED",
+	"UniswapV2: INSUFFICIENT_LIQUIDITY", "UniswapV2: INSUFFICIENT_INPUT_AMOUNT",
 	"UniswapV2: INSUFFICIENT_OUTPUT_AMOUNT",
 	"UniswapV2: TRANSFER_FAILED", "UniswapV2: INVALID_TO", "TransferHelper: TRANSFER_FROM_FAILED",
 	"TransferHelper::transferFrom: transferFrom failed",

@@ -85,7 +85,8 @@ func Refused(err error) bool {
 	if !ok {
 		return false
 	}
-	return e.Kind == RPCError || e.Kind == HTTPError && e.Code >= http.StatusBadRequest && e.Code != http.StatusTooManyRequests
+	return e.Kind == RPCError ||
+		e.Kind == HTTPError && e.Code >= http.StatusBadRequest && e.Code != http.StatusTooManyRequests
 }
 
 // MatchMessage returns the first of these phrases that the node's message contains, and "" if it
@@ -117,7 +118,8 @@ type Client struct {
 func Dial(address string, secret credential.Dir) (*Client, error) {
 	u, err := url.Parse(address)
 	if !credential.IsKey(address) && (err != nil || u.Hostname() == "" || !credential.Private(address)) {
-		return nil, errors.New("expected the https URL of a node (http on this machine only), found another text") // it may be a key
+		// It may be a key.
+		return nil, errors.New("expected the https URL of a node (http on this machine only), found another text")
 	}
 	return &Client{url: address, secret: secret, http: &http.Client{
 		Timeout: requestTimeout,
@@ -198,8 +200,12 @@ type nodeError struct {
 // describe returns the error of a call of that method.
 func (n *nodeError) describe(method string) *Error {
 	return &Error{
-		Method: method, Kind: RPCError, Code: n.Code, Text: fmt.Sprintf("error %d, with a message of %d bytes", n.Code, len(n.Message)),
-		message: strings.ToLower(n.Message), data: n.Data,
+		Method:  method,
+		Kind:    RPCError,
+		Code:    n.Code,
+		Text:    fmt.Sprintf("error %d, with a message of %d bytes", n.Code, len(n.Message)),
+		message: strings.ToLower(n.Message),
+		data:    n.Data,
 	}
 }
 
@@ -243,7 +249,10 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 	case err != nil:
 		return failure(err)
 	case len(body) > MaxResponseBytes:
-		return &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a response of at most %d bytes, found more", MaxResponseBytes)}
+		return &Error{
+			Kind: NoResponse,
+			Text: fmt.Sprintf("expected a response of at most %d bytes, found more", MaxResponseBytes),
+		}
 	}
 	return decode(body, calls)
 }
@@ -278,7 +287,10 @@ func firstError(body []byte) *nodeError {
 
 // decode matches each call with its response. It decodes no more responses than there are calls.
 func decode(body []byte, calls []*Call) *Error {
-	malformed := &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a JSON-RPC response to each call, found %d malformed bytes", len(body))}
+	malformed := &Error{
+		Kind: NoResponse,
+		Text: fmt.Sprintf("expected a JSON-RPC response to each call, found %d malformed bytes", len(body)),
+	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	list := bytes.HasPrefix(bytes.TrimSpace(body), []byte("["))
 	if !list && len(calls) > 1 {
@@ -338,12 +350,16 @@ func failure(err error) *Error {
 			text += ": " + number.Error()
 		}
 		return &Error{Kind: NotSent, Text: text}
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled), errors.As(err, &timeout) && timeout.Timeout():
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled), errors.As(err, &timeout) &&
+		timeout.Timeout():
 		return &Error{Kind: NoResponse, Text: "deadline exceeded", Timeout: true}
 	case errors.As(err, &number):
 		return &Error{Kind: NoResponse, Text: "the connection broke: " + number.Error()}
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return &Error{Kind: NoResponse, Text: "the response was truncated"}
 	}
-	return &Error{Kind: NoResponse, Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")"}
+	return &Error{
+		Kind: NoResponse,
+		Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")",
+	}
 }

@@ -84,22 +84,28 @@ func TestAnErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 			"expected a JSON-RPC response to each call, found 6 malformed bytes"},
 		{"the response is half", node(t, 200, `[{"jsonrpc":"2.0","id":1,"re`), time.Minute, evm.NoResponse,
 			"expected a JSON-RPC response to each call"},
-		{"the response is for another request", node(t, 200, `[{"jsonrpc":"2.0","id":77,"result":"0x1"}]`), time.Minute, evm.NoResponse,
-			"the batch response omits this call"},
-		{"the response has another form", node(t, 200, `[{"jsonrpc":"2.0","id":1,"result":[]}]`), time.Minute, evm.NoResponse,
-			"expected a result of the method's type, found 2 malformed bytes"},
-		{"the key is not accepted", node(t, 401, `{}`), time.Minute, evm.HTTPError, "expected HTTP status 200, found 401"},
-		{"an error with status 400", node(t, 400, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute, evm.RPCError, "error -32600"},
-		{"an error with status 401", node(t, 401, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute, evm.HTTPError, "found 401"},
+		{"the response is for another request", node(t, 200, `[{"jsonrpc":"2.0","id":77,"result":"0x1"}]`), time.Minute,
+			evm.NoResponse, "the batch response omits this call"},
+		{"the response has another form", node(t, 200, `[{"jsonrpc":"2.0","id":1,"result":[]}]`), time.Minute,
+			evm.NoResponse, "expected a result of the method's type, found 2 malformed bytes"},
+		{"the key is not accepted", node(t, 401, `{}`), time.Minute, evm.HTTPError,
+			"expected HTTP status 200, found 401"},
+		{"an error with status 400", node(t, 400, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute,
+			evm.RPCError, "error -32600"},
+		{"an error with status 401", node(t, 401, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute,
+			evm.HTTPError, "found 401"},
 		{"too many requests", node(t, 429, `{}`), time.Minute, evm.HTTPError, "found 429"},
 		{"sent elsewhere", node(t, 307, ``), time.Minute, evm.HTTPError, "found 307"},
 		{"a gateway gave up", node(t, 502, `{}`), time.Minute, evm.NoResponse, "found 502"},
-		{"the node returns an error", node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"nope"}}]`),
+		{"the node returns an error",
+			node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"nope"}}]`),
 			time.Minute, evm.RPCError, "error -32000, with a message of 4 bytes"},
-		{"the node repeats the key", node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"no project `+secret+`"}}]`),
+		{"the node repeats the key",
+			node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"no project `+secret+`"}}]`),
 			time.Minute,
 			evm.RPCError, "error -32000, with a message of 25 bytes"},
-		{"a very long message", node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"`+strings.Repeat("x", 5000)+`"}}]`),
+		{"a very long message", node(t, 200,
+			`[{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"`+strings.Repeat("x", 5000)+`"}}]`),
 			time.Minute,
 			evm.RPCError, "error -32000, with a message of 5000 bytes"},
 	} {
@@ -131,7 +137,8 @@ func TestAnEndlessResponseIsAnError(t *testing.T) {
 }
 
 func TestABatchHasAnErrorForEachCall(t *testing.T) {
-	c := node(t, 200, `[{"jsonrpc":"2.0","id":2,"result":null},{"jsonrpc":"2.0","id":1,"result":"0x539"},{"jsonrpc":"2.0","id":3,"error":{"code":3,"message":"execution reverted"}}]`)
+	c := node(t, 200,
+		`[{"jsonrpc":"2.0","id":2,"result":null},{"jsonrpc":"2.0","id":1,"result":"0x539"},{"jsonrpc":"2.0","id":3,"error":{"code":3,"message":"execution reverted"}}]`)
 	var chain hexutil.Uint64
 	var head *evm.Head
 	read := evm.ContractCall(common.Address{1}, evm.Decimals)
@@ -141,8 +148,9 @@ func TestABatchHasAnErrorForEachCall(t *testing.T) {
 	if chainCall.Err != nil || chain != 1337 || headCall.Err != nil || head != nil {
 		t.Fatalf("found %v %d, %v %v", chainCall.Err, chain, headCall.Err, head)
 	}
-	if _, readErr := read.Uint8(); err == nil || evm.KindOf(readErr) != evm.RPCError || !strings.Contains(err.Error(),
-		"eth_call: rejected: error 3") || evm.MatchMessage(readErr, "nothing", "execution reverted") != "execution reverted" {
+	if _, readErr := read.Uint8(); err == nil || evm.KindOf(readErr) != evm.RPCError ||
+		!strings.Contains(err.Error(), "eth_call: rejected: error 3") ||
+		evm.MatchMessage(readErr, "nothing", "execution reverted") != "execution reverted" {
 		t.Fatalf("found %v, %v", err, readErr)
 	}
 }
@@ -151,10 +159,13 @@ func TestAnAddressWithoutAContractReturnsNoData(t *testing.T) {
 	for text, want := range map[string]string{
 		"0x":   "expected return data, found none: check that the address has such a contract on this chain",
 		"0x12": "expected return data of its output types, found 1 malformed bytes",
-		"0x00000000000000000000000000000000000000000000000000000000000001ff": "expected return data of its output types", // no uint8
+		// No uint8.
+		"0x00000000000000000000000000000000000000000000000000000000000001ff": "expected return data of " +
+			"its output types",
 	} {
 		read := evm.ContractCall(common.Address{1}, evm.Decimals)
-		if err := node(t, 200, fmt.Sprintf(`[{"jsonrpc":"2.0","id":1,"result":%q}]`, text)).Do(context.Background(), &read.Call); err != nil {
+		if err := node(t, 200, fmt.Sprintf(`[{"jsonrpc":"2.0","id":1,"result":%q}]`, text)).Do(context.Background(),
+			&read.Call); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := read.Uint8(); err == nil || !strings.Contains(err.Error(), want) {
@@ -177,21 +188,25 @@ func TestTheReasonOfARevertIsRead(t *testing.T) {
 		"0x4e487b7100" + zeros + "11":           "the contract's own check failed (Panic 0x11)",
 		"0x4e487b71ff" + zeros + "11":           "", // no panic code
 	} {
-		err := getChainID(t, node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"execution reverted","data":"`+data+`"}}]`), time.Minute)
+		err := getChainID(t, node(t, 200,
+			`[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"execution reverted","data":"`+data+`"}}]`),
+			time.Minute)
 		if reason := evm.RevertReason(err); reason != want {
 			t.Errorf("expected %q, found %q of %v", want, reason, err)
 		}
 	}
-	reason := evm.RevertReason(getChainID(t, node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"x","data":"0x1234"}}]`),
-		time.Minute))
+	reason := evm.RevertReason(getChainID(t,
+		node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"x","data":"0x1234"}}]`), time.Minute))
 	if reason != "" {
 		t.Fatalf("found %q", reason)
 	}
 }
 
 func TestAnInvalidURLIsRejectedWithoutBeingShown(t *testing.T) {
-	for _, bad := range []string{"", secret, "ws://node.test/" + secret, "http:///" + secret, "http://node.test/%zz" + secret, "file:///" +
-		secret} {
+	for _, bad := range []string{
+		"", secret, "ws://node.test/" + secret, "http:///" + secret, "http://node.test/%zz" + secret, "file:///" +
+			secret,
+	} {
 		if _, err := evm.Dial(bad, ""); err == nil || strings.Contains(err.Error(), secret) {
 			t.Errorf("%s: found %v", bad, err)
 		}
@@ -225,7 +240,9 @@ func TestARequestIsNotSentTwice(t *testing.T) {
 						return
 					}
 					const body = `[{"jsonrpc":"2.0","id":1,"result":"0x1"}]`
-					_, _ = fmt.Fprintf(conn, "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+					_, _ = fmt.Fprintf(conn,
+						"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
+						len(body), body)
 				}
 			}()
 		}
@@ -249,7 +266,10 @@ func TestARequestIsNotSentTwice(t *testing.T) {
 // something far larger. With go-ethereum's client, 8 MiB of them took more than 1 GB.
 func TestANodesResponseTakesLittleMemory(t *testing.T) {
 	flood := "[" + strings.Repeat("{},", (8<<20)/3) + "{}]"
-	for name, response := range map[string]string{"8 MiB": flood, "as long as is read": flood[:evm.MaxResponseBytes-2] + "{}]"} {
+	for name, response := range map[string]string{
+		"8 MiB":              flood,
+		"as long as is read": flood[:evm.MaxResponseBytes-2] + "{}]",
+	} {
 		t.Run(name, func(t *testing.T) {
 			c := node(t, 200, response)
 			var before, after runtime.MemStats
@@ -268,8 +288,13 @@ func TestANodesResponseTakesLittleMemory(t *testing.T) {
 
 func TestANodeNeedsTLSUnlessOnLoopback(t *testing.T) {
 	for address, good := range map[string]bool{
-		"https://node.example/v3/key": true, "http://127.0.0.1:8545": true, "http://localhost:8545": true, "http://[::1]:8545": true,
-		"http://node.example": false, "http://10.0.0.1:8545": false, "http://localhost.evil.example": false,
+		"https://node.example/v3/key":   true,
+		"http://127.0.0.1:8545":         true,
+		"http://localhost:8545":         true,
+		"http://[::1]:8545":             true,
+		"http://node.example":           false,
+		"http://10.0.0.1:8545":          false,
+		"http://localhost.evil.example": false,
 	} {
 		if _, err := evm.Dial(address, ""); (err == nil) != good {
 			t.Errorf("%s: expected it to be taken: %t, found %v", address, good, err)
@@ -316,7 +341,8 @@ func TestABatchThatIsTooLargeIsSplit(t *testing.T) {
 			}
 			err := client.Do(t.Context(), calls...)
 			if (err != nil) != c.fails || requests.Load() != c.requests {
-				t.Fatalf("expected %d requests and failure %t, found %d and %v", c.requests, c.fails, requests.Load(), err)
+				t.Fatalf("expected %d requests and failure %t, found %d and %v",
+					c.requests, c.fails, requests.Load(), err)
 			}
 			if want := [9][1]int{{0}, {1}, {2}, {3}, {4}, {5}, {6}, {7}, {8}}; !c.fails && results != want {
 				t.Errorf("expected %v, found %v", want, results)

@@ -73,7 +73,8 @@ func TestASignatureIsDeterministicAndRecoversTheSender(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if from, err := types.Sender(types.LatestSignerForChainID(tx.ChainID), signed); err != nil || from != key.Address() {
+		if from, err := types.Sender(types.LatestSignerForChainID(tx.ChainID), signed); err != nil ||
+			from != key.Address() {
 			t.Fatalf("expected the sender %s, found %s, %v", key.Address(), from, err)
 		}
 		if again, err := key.Sign(tx); err != nil || again.Hash() != signed.Hash() {
@@ -88,7 +89,11 @@ func TestATransactionWithANegativeFeeOrWithoutAChainIsNotSigned(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, bad := range [][3]int64{{-1, 1, 1}, {0, 1, 1}, {1, -1, 1}, {1, 1, -1}} {
-		tx := &types.DynamicFeeTx{ChainID: big.NewInt(bad[0]), GasTipCap: big.NewInt(bad[1]), GasFeeCap: big.NewInt(bad[2])}
+		tx := &types.DynamicFeeTx{
+			ChainID:   big.NewInt(bad[0]),
+			GasTipCap: big.NewInt(bad[1]),
+			GasFeeCap: big.NewInt(bad[2]),
+		}
 		if _, err := key.Sign(tx); err == nil {
 			t.Errorf("expected an error for the chain, tip and fee cap %v, found none", bad)
 		}
@@ -156,7 +161,15 @@ func TestCalldataIsTheSelectorAndTheArguments(t *testing.T) {
 
 // TestReturnValuesMustFitTheirTypes: go-ethereum alone accepts some that do not.
 func TestReturnValuesMustFitTheirTypes(t *testing.T) {
-	bits := map[string]int{"uint8": 8, "uint32": 32, "uint80": 80, "uint112": 112, "address": 160, "uint256": 256, "int256": 256}
+	bits := map[string]int{
+		"uint8":   8,
+		"uint32":  32,
+		"uint80":  80,
+		"uint112": 112,
+		"address": 160,
+		"uint256": 256,
+		"int256":  256,
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		names := rapid.SliceOfN(rapid.SampledFrom(slices.Sorted(maps.Keys(bits))), 1, 5).Draw(t, "types")
 		var data []byte
@@ -209,8 +222,12 @@ func sealed(t *rapid.T, secret []byte, password, kdf string) map[string]any {
 	text := make([]byte, len(secret))
 	cipher.NewCTR(block, iv).XORKeyStream(text, secret)
 	return map[string]any{"version": 3, "id": uuid.UUID{1}.String(), "crypto": map[string]any{
-		"cipher": "aes-128-ctr", "ciphertext": hex.EncodeToString(text), "cipherparams": map[string]any{"iv": hex.EncodeToString(iv)},
-		"kdf": kdf, "kdfparams": parameters, "mac": hex.EncodeToString(crypto.Keccak256(derived[16:], text)),
+		"cipher":       "aes-128-ctr",
+		"ciphertext":   hex.EncodeToString(text),
+		"cipherparams": map[string]any{"iv": hex.EncodeToString(iv)},
+		"kdf":          kdf,
+		"kdfparams":    parameters,
+		"mac":          hex.EncodeToString(crypto.Keccak256(derived[16:], text)),
 	}}
 }
 
@@ -218,7 +235,8 @@ func TestAKeystoreOpensOnlyWithItsPassword(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key, secret := drawKey(t)
 		password := rapid.String().Draw(t, "password")
-		text, err := json.Marshal(sealed(t, secret, password, rapid.SampledFrom([]string{"scrypt", "pbkdf2"}).Draw(t, "kdf")))
+		text, err := json.Marshal(sealed(t, secret, password,
+			rapid.SampledFrom([]string{"scrypt", "pbkdf2"}).Draw(t, "kdf")))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -280,10 +298,13 @@ var costly = regexp.MustCompile(`:\s*\d{3}`)
 
 // FuzzOpenKeystore looks for a text that makes the daemon crash.
 func FuzzOpenKeystore(f *testing.F) {
-	for _, seed := range []string{`{}`, `{"version":3,"crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"00"}}}`,
+	for _, seed := range []string{
+		`{}`,
+		`{"version":3,"crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"00"}}}`,
 		`{"version":3,"crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"00000000000000000000000000000000"},"kdf":"scrypt","kdfparams":{"n":2}}}`,
 		`{"version":3,"crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"00000000000000000000000000000000"},"kdf":"pbkdf2",` +
-			`"kdfparams":{"c":1,"dklen":32,"salt":"","prf":"hmac-sha256"}}}`} {
+			`"kdfparams":{"c":1,"dklen":32,"salt":"","prf":"hmac-sha256"}}}`,
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -18,10 +18,12 @@ import (
 // echoes the key of its URL in place of each ECHO.
 func FuzzResponse(f *testing.F) {
 	for _, seed := range []string{
-		`[{"id":1,"result":"0x1"},{"id":2,"result":{"number":"0x1","timestamp":"0x2"}},{"id":3,"result":"0x` + strings.Repeat("f", 64) + `"}]`,
+		`[{"id":1,"result":"0x1"},{"id":2,"result":{"number":"0x1","timestamp":"0x2"}},{"id":3,"result":"0x` +
+			strings.Repeat("f", 64) + `"}]`,
 		`[{"id":1,"result":"ECHO"},{"id":2,"result":{"hash":"ECHO"}},{"id":3,"result":"0x00"}]`,
 		`[{"id":3,"error":{"code":3,"message":"ECHO","data":"0x08c379a0` + strings.Repeat("f", 128) + `"}}]`,
-		`[{"id":3,"error":{"data":"0x4e487b71"}},{"id":-1},{"id":4}]`, `[null,null,null]`, `{"id":1,"result":null}`, `[[[[ECHO`,
+		`[{"id":3,"error":{"data":"0x4e487b71"}},{"id":-1},{"id":4}]`, `[null,null,null]`, `{"id":1,"result":null}`,
+		`[[[[ECHO`,
 	} {
 		f.Add([]byte(seed))
 	}

@@ -13,8 +13,8 @@ var (
 	// ErrPassword means that the keystore's password is wrong.
 	ErrPassword = errors.New("the password is not the keystore's")
 
-	errKeystore = errors.New("expected a keystore file (Web3 Secret Storage, version 3), found one that cannot be read; " +
-		"geth account update rewrites a file of version 1")
+	errKeystore = errors.New("expected a keystore file (Web3 Secret Storage, version 3), " +
+		"found one that cannot be read; geth account update rewrites a file of version 1")
 )
 
 // OpenKeystore returns the key in an encrypted keystore (Web3 Secret Storage, version 3). The error

@@ -23,7 +23,8 @@ type Key struct {
 func NewKey(secret []byte) (*Key, error) {
 	key, err := crypto.ToECDSA(secret)
 	if err != nil {
-		return nil, errors.New("expected a private key of 32 bytes, a number above 0 and below the curve's order, found another")
+		return nil, errors.New("expected a private key of 32 bytes, a number above 0 and below the curve's order, " +
+			"found another")
 	}
 	return &Key{credential.Hide(key)}, nil
 }
@@ -36,8 +37,8 @@ func (k *Key) Address() common.Address { return crypto.PubkeyToAddress(k.secret.
 func (k *Key) Sign(tx *types.DynamicFeeTx) (*types.Transaction, error) {
 	// go-ethereum panics on such a chain ID, and signs the hash of a failed encoding for such fees.
 	if tx.ChainID.Sign() <= 0 || tx.GasTipCap.Sign() < 0 || tx.GasFeeCap.Sign() < 0 {
-		return nil, fmt.Errorf("expected a chain ID above 0, and a tip and a fee cap of at least 0, found %s, %s and %s",
-			tx.ChainID, tx.GasTipCap, tx.GasFeeCap)
+		return nil, fmt.Errorf("expected a chain ID above 0, and a tip and a fee cap of at least 0, "+
+			"found %s, %s and %s", tx.ChainID, tx.GasTipCap, tx.GasFeeCap)
 	}
 	return types.SignNewTx(k.secret.Reveal(), types.NewLondonSigner(tx.ChainID), tx)
 }

@@ -23,7 +23,8 @@ func Pow10(n uint8) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewIn
 // more than MaxDecimals.
 func ToUnits(v fixed.Value, decimals uint8, r fixed.Rounding) (*big.Int, error) {
 	if v < 0 || decimals > MaxDecimals {
-		return nil, fmt.Errorf("expected an amount of at least 0 and at most %d decimals, found %s and %d", MaxDecimals, v, decimals)
+		return nil, fmt.Errorf("expected an amount of at least 0 and at most %d decimals, found %s and %d",
+			MaxDecimals, v, decimals)
 	}
 	return MulDiv(r, []*big.Int{big.NewInt(int64(v)), Pow10(decimals)}, []*big.Int{big.NewInt(fixed.Scale)}), nil
 }
@@ -32,7 +33,8 @@ func ToUnits(v fixed.Value, decimals uint8, r fixed.Rounding) (*big.Int, error) 
 // is below 0 or more than a Value holds.
 func FromUnits(n *big.Int, decimals uint8, r fixed.Rounding) (fixed.Value, error) {
 	if n.Sign() < 0 || decimals > MaxDecimals {
-		return 0, fmt.Errorf("expected an amount of at least 0 and at most %d decimals, found %s and %d", MaxDecimals, n, decimals)
+		return 0, fmt.Errorf("expected an amount of at least 0 and at most %d decimals, found %s and %d",
+			MaxDecimals, n, decimals)
 	}
 	return ToValue(MulDiv(r, []*big.Int{n, big.NewInt(fixed.Scale)}, []*big.Int{Pow10(decimals)}))
 }

@@ -28,13 +28,15 @@ func TestAmountsOfTokensAsValuesAndBack(t *testing.T) {
 		units    string
 		back     string // the units as a Value, rounded the same way
 	}{
-		{"a token of 18 decimals shows every Value", "1.000000001", 18, fixed.Floor, "1000000001000000000", "1.000000001"},
+		{"a token of 18 decimals shows every Value", "1.000000001", 18, fixed.Floor, "1000000001000000000",
+			"1.000000001"},
 		{"a token of 9 decimals is a Value", "12.5", 9, fixed.Ceil, "12500000000", "12.5"},
 		{"a token of 6 decimals drops the rest, down", "1.0000019", 6, fixed.Floor, "1000001", "1.000001"},
 		{"and up", "1.0000011", 6, fixed.Ceil, "1000002", "1.000002"},
 		{"a token without decimals", "3.999999999", 0, fixed.Floor, "3", "3"},
 		{"nothing is nothing", "0", 18, fixed.Ceil, "0", "0"},
-		{"the largest Value", "9223372036.854775807", 18, fixed.Floor, "9223372036854775807000000000", "9223372036.854775807"},
+		{"the largest Value", "9223372036.854775807", 18, fixed.Floor, "9223372036854775807000000000",
+			"9223372036.854775807"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n, err := evm.ToUnits(fixed.MustParse(c.value), c.decimals, c.rounding)

@@ -61,7 +61,8 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	case len(via) > maxRedirects:
 		return fmt.Errorf("%w: expected at most %d, found more", ErrRedirect, maxRedirects)
 	case next.URL.Host != first.Host:
-		return fmt.Errorf("%w: expected the same host, found another one", ErrRedirect) // its name may be a part of a credential
+		// Its name may be a part of a credential.
+		return fmt.Errorf("%w: expected the same host, found another one", ErrRedirect)
 	case first.Scheme == "https" && next.URL.Scheme != "https":
 		return fmt.Errorf("%w: expected https, found another scheme", ErrRedirect)
 	}

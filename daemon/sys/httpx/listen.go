@@ -41,7 +41,8 @@ func Listen(address string, log logr.Logger, fallbacks ...string) (*Listener, er
 		l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", fallbacks[i])
 	}
 	if l.err != nil {
-		log.Error(l.err, "can't listen: the daemon runs without this address, and keeps trying; is another taud listening there?")
+		log.Error(l.err,
+			"can't listen: the daemon runs without this address, and keeps trying; is another taud listening there?")
 	}
 	return l, nil
 }

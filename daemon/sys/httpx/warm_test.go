@@ -64,7 +64,8 @@ func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 			synctest.Wait()
 			s.locked(func() {
 				if s.dials != dials || s.open != open || s.requests != requests {
-					t.Errorf("%s: want %d connections, %d open and %d requests, got %d, %d and %d", when, dials, open, requests, s.dials, s.open, s.requests)
+					t.Errorf("%s: want %d connections, %d open and %d requests, got %d, %d and %d",
+						when, dials, open, requests, s.dials, s.open, s.requests)
 				}
 			})
 		}

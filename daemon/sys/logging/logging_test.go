@@ -16,7 +16,12 @@ import (
 )
 
 func TestParseLevel(t *testing.T) {
-	for name, want := range map[string]slog.Level{"": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError, "DEBUG": slog.LevelDebug} {
+	for name, want := range map[string]slog.Level{
+		"":      slog.LevelInfo,
+		"warn":  slog.LevelWarn,
+		"error": slog.LevelError,
+		"DEBUG": slog.LevelDebug,
+	} {
 		if got, err := ParseLevel(name); err != nil || got != want {
 			t.Errorf("%q: got %v, %v; want %v", name, got, err, want)
 		}
@@ -53,7 +58,8 @@ func TestLinesSayWhatHappened(t *testing.T) {
 		t.Fatalf("%d lines: %s", len(got), b.String())
 	}
 	m := got[0]
-	if m["msg"] != "tick\nend" || m["level"] != "INFO" || m["tick"] != 5.0 || m["took"] != "1.5s" || m["logger"] != "loop" {
+	if m["msg"] != "tick\nend" || m["level"] != "INFO" || m["tick"] != 5.0 || m["took"] != "1.5s" ||
+		m["logger"] != "loop" {
 		t.Errorf("got %v", m)
 	}
 	if m := got[1]; m["level"] != "ERROR" || m["err"] != "no quorum" {
@@ -72,8 +78,15 @@ func TestTheLevelCanChangeWhileItRuns(t *testing.T) {
 		level slog.Level
 		v     int
 		want  bool
-	}{{slog.LevelInfo, 0, true}, {slog.LevelInfo, 1, false}, {slog.LevelDebug, 1, true}, {slog.LevelDebug, 4, true}, {slog.LevelDebug, 5,
-		false}, {slog.LevelWarn, 0, false}} {
+	}{
+		{slog.LevelInfo, 0, true},
+		{slog.LevelInfo, 1, false},
+		{slog.LevelDebug, 1, true},
+		{slog.LevelDebug, 4, true},
+		{slog.LevelDebug, 5,
+			false},
+		{slog.LevelWarn, 0, false},
+	} {
 		b.Reset()
 		level.Set(c.level)
 		l.V(c.v).Info("x")
@@ -100,7 +113,8 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 	slog.Warn("from a library")
 	log.Printf("Unsolicited response starting with %q", "an echoed key") // as net/http does; dropped
 	got := lines(t, &b)
-	if len(got) != 2 || got[0]["logger"] != "kubernetes" || got[0]["msg"] != "from client-go" || got[1]["level"] != "WARN" {
+	if len(got) != 2 || got[0]["logger"] != "kubernetes" || got[0]["msg"] != "from client-go" ||
+		got[1]["level"] != "WARN" {
 		t.Errorf("got %v", got)
 	}
 }

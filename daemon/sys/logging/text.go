@@ -20,7 +20,10 @@ import (
 //	2026-01-02 15:04:05Z WARN  quarantined  reason=MaxDrawdown tick=12
 func NewText(w io.Writer, level slog.Leveler) logr.Logger {
 	out := &textOutput{w: w}
-	return logr.FromSlogHandler(textHandler{slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{Level: level, ReplaceAttr: onlyAttrs}), out})
+	return logr.FromSlogHandler(textHandler{slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{
+		Level:       level,
+		ReplaceAttr: onlyAttrs,
+	}), out})
 }
 
 // onlyAttrs drops what textHandler writes itself.

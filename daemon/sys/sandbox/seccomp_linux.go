@@ -18,12 +18,13 @@ const (
 
 // deniedCalls reach past Landlock whatever their arguments are.
 var deniedCalls = []uint32{
-	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD, unix.SYS_PERF_EVENT_OPEN,
-	unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR, unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT,
-	unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
-	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR, // a read-only descriptor is enough for these
-	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETPARAM, unix.SYS_SCHED_SETATTR, unix.SYS_IOPRIO_SET,
-	unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
+	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD,
+	unix.SYS_PERF_EVENT_OPEN, unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR,
+	unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT, unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
+	// A read-only descriptor is enough for these.
+	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR,
+	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETPARAM, unix.SYS_SCHED_SETATTR,
+	unix.SYS_IOPRIO_SET, unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
 	unix.SYS_IO_URING_SETUP, // its operations bypass this filter
 }
 
@@ -59,16 +60,19 @@ func filterCalls(landlock int, network bool) error {
 		// The user's service manager and Docker start any program for whoever reaches their sockets.
 		{unix.SYS_SOCKET, 0, unix.AF_UNIX},
 		// These protocols fall back to TCP, and Landlock's TCP rules do not apply to them.
-		{unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP}, {unix.SYS_SOCKET, 2, unix.IPPROTO_SMC}, {unix.SYS_SOCKET, 0, unix.AF_SMC},
+		{unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP}, {unix.SYS_SOCKET, 2, unix.IPPROTO_SMC},
+		{unix.SYS_SOCKET, 0, unix.AF_SMC},
 	} {
-		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), equal(rule.value, 0, 1), deny)
+		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg),
+			equal(rule.value, 0, 1), deny)
 	}
 	for _, rule := range []struct{ call, arg, bit uint32 }{
 		// One end of a datagram pair can send to any socket's path.
 		// SOCK_RAW has the same bit and effect.
 		{unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM},
 		// TCP Fast Open connects without the call that Landlock checks.
-		{unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN}, {unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN}, {unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN},
+		{unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN}, {unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN},
+		{unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN},
 	} {
 		set := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: rule.bit, Jf: 1}
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), set, deny)
@@ -82,7 +86,8 @@ func filterCalls(landlock int, network bool) error {
 	}
 	program = append(program, allow)
 	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
-	_, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&filter)))
+	_, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER,
+		uintptr(unsafe.Pointer(&filter)))
 	if errno != 0 {
 		return errno
 	}

@@ -110,9 +110,14 @@ func flagSetError(c *cobra.Command, err error) error {
 	if err == nil {
 		return nil
 	}
-	for pattern, problem := range map[*regexp.Regexp]string{requiredFlags: "missing", missingInGroup: "missing", exclusiveFlags: "use only one of"} {
+	for pattern, problem := range map[*regexp.Regexp]string{
+		requiredFlags:  "missing",
+		missingInGroup: "missing",
+		exclusiveFlags: "use only one of",
+	} {
 		if found := pattern.FindStringSubmatch(err.Error()); found != nil {
-			return fmt.Errorf("%s --%s%s", problem, strings.Join(flagName.FindAllString(found[1], -1), " and --"), example(c))
+			return fmt.Errorf("%s --%s%s",
+				problem, strings.Join(flagName.FindAllString(found[1], -1), " and --"), example(c))
 		}
 	}
 	return err
@@ -143,8 +148,13 @@ func unknownCommand(parent *cobra.Command, word string) error {
 
 // expected describes the values of each type of flag.
 var expected = map[string]string{
-	"bool": "true or false", "duration": "a duration in s, m or h, such as 30s or 24h", "time": "a date such as 2025-01-31",
-	"int": "a whole number", "int64": "a whole number", "uint64": "a whole number of at least 0", "stringToString": "NAME=VALUE",
+	"bool":           "true or false",
+	"duration":       "a duration in s, m or h, such as 30s or 24h",
+	"time":           "a date such as 2025-01-31",
+	"int":            "a whole number",
+	"int64":          "a whole number",
+	"uint64":         "a whole number of at least 0",
+	"stringToString": "NAME=VALUE",
 }
 
 // Expected describes the values that a flag accepts, such as "a whole number". It returns "" for a
@@ -152,7 +162,8 @@ var expected = map[string]string{
 func Expected(f *pflag.Flag) string { return expected[f.Value.Type()] }
 
 func flagError(c *cobra.Command, err error) error {
-	if before := c.Flags().Args(); c.HasSubCommands() && len(before) > 0 { // the flag is one of the command that was meant
+	// The flag is one of the command that was meant.
+	if before := c.Flags().Args(); c.HasSubCommands() && len(before) > 0 {
 		return unknownCommand(c, before[0])
 	}
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {

@@ -90,8 +90,8 @@ func (c *checker) declarations() {
 			c.errorf(d.Pos, "expected each stream to be declared once, found %s again", d.Name)
 			continue
 		case !strings.HasPrefix(d.Name, want):
-			c.errorf(d.Pos, "expected the name of %s to start with %q, found %s: the binary takes the direction from the first letter",
-				other, want, d.Name)
+			c.errorf(d.Pos, "expected the name of %s to start with %q, found %s: "+
+				"the binary takes the direction from the first letter", other, want, d.Name)
 		case reserved[d.Name]:
 			c.errorf(d.Pos, "expected a longer stream name, found %s", d.Name)
 		}
@@ -109,7 +109,8 @@ func (c *checker) declarations() {
 	}
 	start := Pos{1, 1}
 	if len(c.inputs) == 0 {
-		c.errorf(start, "expected at least one input stream, found none: without one the binary waits for a key at every step")
+		c.errorf(start,
+			"expected at least one input stream, found none: without one the binary waits for a key at every step")
 	}
 	if len(c.outputs) == 0 {
 		c.errorf(start, "expected at least one output stream, found none")
@@ -149,8 +150,8 @@ func (c *checker) body(n *Node, defs definitions, top bool) {
 	case OpCond:
 		c.conditional(n, defs)
 	default:
-		c.errorf(n.Pos, "expected equations o[t] = term and conditionals, joined by &&, found %q: it would leave an output to the solver",
-			n.Op)
+		c.errorf(n.Pos, "expected equations o[t] = term and conditionals, joined by &&, found %q: "+
+			"it would leave an output to the solver", n.Op)
 	}
 }
 
@@ -165,10 +166,13 @@ func (c *checker) equation(n *Node, defs definitions, top bool) {
 		c.undeclared(left)
 		return
 	case at.dir == In:
-		c.errorf(left.Pos, "expected an output on the left of =, found the input %s: this would be an assumption on the input", left.Name)
+		c.errorf(left.Pos,
+			"expected an output on the left of =, found the input %s: this would be an assumption on the input",
+			left.Name)
 		return
 	case left.Row && !top:
-		c.errorf(left.Pos, "expected initial values outside the conditionals, found %s[%d] inside one", left.Name, left.At)
+		c.errorf(left.Pos, "expected initial values outside the conditionals, found %s[%d] inside one",
+			left.Name, left.At)
 		return
 	case left.Row:
 		c.initial(n, at.stream)
@@ -178,8 +182,8 @@ func (c *checker) equation(n *Node, defs definitions, top bool) {
 		return
 	}
 	if first, twice := defs[at.stream]; twice {
-		c.errorf(left.Pos, "expected one equation for %s[t], found a second one (the first is at %d:%d)", left.Name, first.pos.Line,
-			first.pos.Col)
+		c.errorf(left.Pos, "expected one equation for %s[t], found a second one (the first is at %d:%d)",
+			left.Name, first.pos.Line, first.pos.Col)
 		return
 	}
 	defs[at.stream] = definition{c.term(n.B, c.outputs[at.stream].Bits), left.Pos}
@@ -194,8 +198,8 @@ func (c *checker) initial(n *Node, output int) {
 		return
 	}
 	if first, twice := c.initAt[r]; twice {
-		c.errorf(n.A.Pos, "expected one initial value for %s[%d], found a second one (the first is at %d:%d)", name, r.row, first.Line,
-			first.Col)
+		c.errorf(n.A.Pos, "expected one initial value for %s[%d], found a second one (the first is at %d:%d)",
+			name, r.row, first.Line, first.Col)
 		return
 	}
 	c.init[r] = c.term(n.B, bits).value
@@ -232,11 +236,11 @@ func (c *checker) conditional(n *Node, defs definitions) {
 				pos = b.pos
 			}
 			c.errorf(pos,
-				"expected %s[t] in both parts of the conditional, found none in the %s part: the solver would choose the value there",
-				d.Name, where)
+				"expected %s[t] in both parts of the conditional, found none in the %s part: "+
+					"the solver would choose the value there", d.Name, where)
 		case twice:
-			c.errorf(a.pos, "expected one equation for %s[t], found a second one (the first is at %d:%d)", d.Name, first.pos.Line,
-				first.pos.Col)
+			c.errorf(a.pos, "expected one equation for %s[t], found a second one (the first is at %d:%d)",
+				d.Name, first.pos.Line, first.pos.Col)
 		default:
 			defs[i] = definition{&expr{op: OpCond, a: cond, b: a.value, c: b.value, bits: d.Bits, pos: n.Pos}, a.pos}
 		}

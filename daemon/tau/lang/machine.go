@@ -27,7 +27,8 @@ type ValueError struct {
 }
 
 func (e *ValueError) Error() string {
-	return fmt.Sprintf("input %s: expected 0 to %d (%s), found %d", e.Stream.Name, e.Stream.Max(), typeName(e.Stream.Bits), e.Value)
+	return fmt.Sprintf("input %s: expected 0 to %d (%s), found %d",
+		e.Stream.Name, e.Stream.Max(), typeName(e.Stream.Bits), e.Value)
 }
 
 // ShapeError reports that the number of values is wrong.
@@ -150,7 +151,8 @@ func (m *Machine) Restore(state []uint64) error {
 		s := m.p.info.Outputs[h.output]
 		for back := h.depth; back >= 1; back-- {
 			if state[at] > s.Max() {
-				return fmt.Errorf("snapshot value %d, %s of %d ticks ago: expected 0 to %d, found %d", at, s.Name, back, s.Max(), state[at])
+				return fmt.Errorf("snapshot value %d, %s of %d ticks ago: expected 0 to %d, found %d",
+					at, s.Name, back, s.Max(), state[at])
 			}
 			at++
 		}

@@ -38,7 +38,11 @@ func TestInfoNamesStreamsTimeAndState(t *testing.T) {
 	if !slices.Equal(i.Inputs, want) {
 		t.Errorf("inputs: expected %v, found %v", want, i.Inputs)
 	}
-	if want := []lang.Slot{{Output: "osum", Back: 1}, {Output: "om", Back: 2}, {Output: "om", Back: 1}}; !slices.Equal(i.State, want) {
+	if want := []lang.Slot{
+		{Output: "osum", Back: 1},
+		{Output: "om", Back: 2},
+		{Output: "om", Back: 1},
+	}; !slices.Equal(i.State, want) {
 		t.Errorf("state: expected %v, found %v", want, i.State)
 	}
 }
@@ -147,7 +151,8 @@ func TestMachinesOfOneProgramRunConcurrently(t *testing.T) {
 					return
 				}
 			}
-			if want := uint64(3+1000/16*120+28) % 16; out[0] != want { // 62 times the sum of 0 to 15, then the sum of 0 to 7
+			// 62 times the sum of 0 to 15, then the sum of 0 to 7.
+			if want := uint64(3+1000/16*120+28) % 16; out[0] != want {
 				t.Errorf("expected %d, found %d", want, out[0])
 			}
 		})
@@ -175,8 +180,9 @@ always oa[t] = ob[t-1] && ob[t] = oa[t-1] && oa[0] = 1.
 func TestDeepAndLargeSpecsEndInTime(t *testing.T) {
 	decls := "i1 : sbf := in console.\no1 : sbf := out console.\n"
 	for name, src := range map[string]string{
-		"a long chain":                  decls + "always o1[t] = i1[t]" + strings.Repeat(" ^ i1[t]", 20_000) + ".",
-		"brackets as deep as allowed":   decls + "always o1[t] = " + strings.Repeat("(", 400) + "i1[t]" + strings.Repeat(")", 400) + ".",
+		"a long chain": decls + "always o1[t] = i1[t]" + strings.Repeat(" ^ i1[t]", 20_000) + ".",
+		"brackets as deep as allowed": decls + "always o1[t] = " + strings.Repeat("(", 400) + "i1[t]" +
+			strings.Repeat(")", 400) + ".",
 		"a look-back as far as allowed": decls + "always o1[t] = o1[t-4096] ^ i1[t].",
 	} {
 		if _, err := lang.Load(name, []byte(src)); err != nil {
@@ -194,7 +200,8 @@ func TestDeepAndLargeSpecsEndInTime(t *testing.T) {
 }
 
 func TestFindingsLooksIntoWrappedErrors(t *testing.T) {
-	_, err := lang.Validate("x.tau", []byte("i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i2[t] && o3[t] = 1.\n"))
+	_, err := lang.Validate("x.tau",
+		[]byte("i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i2[t] && o3[t] = 1.\n"))
 	found := lang.Findings(errors.Join(errors.New("outer"), err))
 	if len(found) != 2 || found[0].Pos != (lang.Pos{Line: 3, Col: 16}) || found[1].Pos != (lang.Pos{Line: 3, Col: 25}) {
 		t.Errorf("expected two findings in order, found %v", found)

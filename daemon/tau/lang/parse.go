@@ -20,7 +20,11 @@ const (
 func Parse(file string, src []byte) (*Spec, error) {
 	s := newSource(file, src)
 	if len(src) > MaxSource {
-		return nil, &Error{File: file, Pos: Pos{1, 1}, Msg: fmt.Sprintf("expected at most %d bytes, found %d", MaxSource, len(src))}
+		return nil, &Error{
+			File: file,
+			Pos:  Pos{1, 1},
+			Msg:  fmt.Sprintf("expected at most %d bytes, found %d", MaxSource, len(src)),
+		}
 	}
 	for i, line := range s.lines {
 		if !utf8.ValidString(line) {
@@ -93,7 +97,8 @@ func (p *parser) decl() Decl {
 	d := Decl{Pos: p.tok.pos}
 	d.Name = p.expect(tName, "a stream's name").text
 	if p.tok.kind == "[" {
-		panic(p.src.errorf(d.Pos, `expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name))
+		panic(p.src.errorf(d.Pos,
+			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name))
 	}
 	p.expect(":", "':' and the stream's type")
 	p.begun = p.begun || p.tok.text == "sbf" || p.tok.text == "bv"
@@ -200,7 +205,8 @@ func (p *parser) checkOperands(n *Node) {
 
 func (p *parser) wantFormula(n *Node, by string) {
 	if n.isTerm() {
-		panic(p.src.errorf(n.Pos, "expected an equation or comparison next to %q, found a value (did you mean & | ' for bits, or = 1?)", by))
+		panic(p.src.errorf(n.Pos,
+			"expected an equation or comparison next to %q, found a value (did you mean & | ' for bits, or = 1?)", by))
 	}
 }
 
@@ -243,7 +249,8 @@ func (p *parser) operand() *Node {
 	case tConst:
 		return p.constant()
 	case "!", "~":
-		p.failf("expected a value or '(', found %v: the complement of a value is written after it, x'; a negated comparison with !=", t)
+		p.failf("expected a value or '(', found %v: the complement of a value is written after it, x'; "+
+			"a negated comparison with !=", t)
 	default:
 		p.fail("a stream, a constant or '('")
 	}
@@ -295,7 +302,8 @@ func (p *parser) constant() *Node {
 	p.advanceToken()
 	p.expect(":", fmt.Sprintf("':' and the type of the constant, as in {%s}:bv[8]", t.text))
 	if typ := p.expect(tName, "bv[N]"); typ.text != "bv" {
-		panic(p.src.errorf(typ.pos, "expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ))
+		panic(p.src.errorf(typ.pos,
+			"expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ))
 	}
 	n := &Node{Op: OpConst, Pos: t.pos, Bits: p.width()}
 	digits := t.text
@@ -312,7 +320,8 @@ func (p *parser) constant() *Node {
 		panic(p.src.errorf(t.pos, "expected a number in braces (decimal, #x... or #b...), found {%s}", t.text))
 	}
 	if err != nil || v > maxValue(n.Bits) {
-		panic(p.src.errorf(t.pos, "expected a value that fits bv[%d], at most %d, found {%s}", n.Bits, maxValue(n.Bits), t.text))
+		panic(p.src.errorf(t.pos, "expected a value that fits bv[%d], at most %d, found {%s}",
+			n.Bits, maxValue(n.Bits), t.text))
 	}
 	n.Value = v
 	return n

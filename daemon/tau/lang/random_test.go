@@ -64,7 +64,8 @@ func equalToReference(t *rapid.T) (accepted bool) {
 	if err != nil {
 		t.Fatalf("expected the printed spec to load: %v\n%s", err, printed)
 	}
-	requireRows(t, "printed and not", printed, want, slices.Concat(again.InitialRows(), run(t, again, again.NewMachine(), inputs)))
+	requireRows(t, "printed and not", printed, want,
+		slices.Concat(again.InitialRows(), run(t, again, again.NewMachine(), inputs)))
 	return true
 }
 
@@ -85,6 +86,7 @@ func TestCompiledSpecsEqualTheReferenceEvaluator(t *testing.T) {
 	})
 	t.Logf("%d of %d random specs accepted and compared", accepted, all)
 	if accepted*4 < all && !testing.Short() { // under -short, rapid draws too few cases to tell
-		t.Errorf("expected at least a quarter to be accepted, found %d of %d: the generator has lost its aim", accepted, all)
+		t.Errorf("expected at least a quarter to be accepted, found %d of %d: the generator has lost its aim",
+			accepted, all)
 	}
 }

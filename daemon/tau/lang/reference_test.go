@@ -126,7 +126,12 @@ func (r *reference) holds(n *lang.Node, t int) bool {
 // compare returns the result of a comparison. sign is the sign of a - b.
 func compare(op lang.Op, sign int) bool {
 	return map[lang.Op]bool{
-		lang.OpEq: sign == 0, lang.OpNe: sign != 0, lang.OpLt: sign < 0, lang.OpLe: sign <= 0, lang.OpGt: sign > 0, lang.OpGe: sign >= 0,
+		lang.OpEq: sign == 0,
+		lang.OpNe: sign != 0,
+		lang.OpLt: sign < 0,
+		lang.OpLe: sign <= 0,
+		lang.OpGt: sign > 0,
+		lang.OpGe: sign >= 0,
 	}[op]
 }
 

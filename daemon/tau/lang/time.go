@@ -17,8 +17,8 @@ func (c *checker) time() {
 	c.lookbacks(uses)
 	if values := c.lookback * len(c.outputs); values > maxHistory {
 		c.errorf(c.outputs[0].Pos,
-			"look-back times the number of outputs must be at most %d, got %d times %d: use a shorter look-back or fewer outputs",
-			maxHistory, c.lookback, len(c.outputs))
+			"look-back times the number of outputs must be at most %d, got %d times %d: "+
+				"use a shorter look-back or fewer outputs", maxHistory, c.lookback, len(c.outputs))
 	}
 	if len(c.errs) == 0 {
 		c.initialValues(uses)
@@ -93,8 +93,8 @@ func (c *checker) lookbacks(uses []*usage) {
 		for _, e := range u.dead {
 			c.dead[i][e.ref] = true
 			if e.ref.back > c.lookback {
-				c.errorf(e.pos, "%s[t-%d] cancels out in the equation of %s: the binary drops it and looks back %d, not %d, so its rows "+
-					"would differ from the spec as written; remove it",
+				c.errorf(e.pos, "%s[t-%d] cancels out in the equation of %s: the binary drops it and looks back %d, "+
+					"not %d, so its rows would differ from the spec as written; remove it",
 					c.outputs[e.ref.stream].Name, e.ref.back, c.outputs[i].Name, c.lookback, e.ref.back)
 			}
 		}
@@ -115,19 +115,20 @@ func (c *checker) initialValues(uses []*usage) {
 		switch own := reach[group[r.output]]; {
 		case r.row >= k:
 			c.errorf(pos,
-				"expected an initial value for a row below the spec's look-back %d, found %s[%d]: later rows follow from the equations",
-				k, name, r.row)
+				"expected an initial value for a row below the spec's look-back %d, found %s[%d]: "+
+					"later rows follow from the equations", k, name, r.row)
 		case own < k:
-			c.errorf(pos, "expected no initial value for %s, whose group of outputs looks back %d while the spec looks back %d: "+
-				"the binary would start that group %d rows earlier than its inputs' mirrors", name, own, k, k-own)
+			c.errorf(pos, "expected no initial value for %s, whose group of outputs looks back %d while the "+
+				"spec looks back %d: the binary would start that group %d rows earlier than its inputs' mirrors",
+				name, own, k, k-own)
 		}
 	}
 	for o, d := range c.outputs {
 		for r := k - c.depth[o]; r < k && d.Bits > 0; r++ {
 			if _, ok := c.init[row{o, r}]; !ok {
 				c.errorf(d.Pos,
-					"expected an initial value (%s[%d] = 0) && ..., found none: %s is looked back at, and a bit-vector without one "+
-						"starts at an arbitrary value", d.Name, r, d.Name)
+					"expected an initial value (%s[%d] = 0) && ..., found none: %s is looked back at, "+
+						"and a bit-vector without one starts at an arbitrary value", d.Name, r, d.Name)
 			}
 		}
 	}

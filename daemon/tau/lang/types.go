@@ -70,8 +70,8 @@ func (c *checker) bitwise(n *Node, bits int) *expr {
 		return &expr{op: n.Op, a: c.bitwise(n.A, bits), b: c.bitwise(n.B, bits), bits: bits, pos: n.Pos}
 	default:
 		c.errorf(n.Pos,
-			"expected only & ^ | ' in this term, found %q: the binary's results for sums mixed with bitwise operators are not reliable",
-			n.Op)
+			"expected only & ^ | ' in this term, found %q: "+
+				"the binary's results for sums mixed with bitwise operators are not reliable", n.Op)
 		return &expr{op: OpConst, bits: bits}
 	}
 }
@@ -88,8 +88,8 @@ func (c *checker) sum(n *Node, bits int, seen map[ref]bool) *expr {
 		e := c.reference(n, bits)
 		if e.op == OpRef {
 			if seen[e.ref] {
-				c.errorf(n.Pos, "expected each stream once in a sum, found %s twice: the binary's results for that are not reliable",
-					n.Name)
+				c.errorf(n.Pos, "expected each stream once in a sum, found %s twice: "+
+					"the binary's results for that are not reliable", n.Name)
 			}
 			seen[e.ref] = true
 		}
@@ -98,8 +98,8 @@ func (c *checker) sum(n *Node, bits int, seen map[ref]bool) *expr {
 		return c.constant(n, bits)
 	}
 	c.errorf(n.Pos,
-		"expected streams and constants in a sum, found %q: the binary's results for sums mixed with bitwise operators are not reliable",
-		n.Op)
+		"expected streams and constants in a sum, found %q: "+
+			"the binary's results for sums mixed with bitwise operators are not reliable", n.Op)
 	return &expr{op: OpConst, bits: bits}
 }
 
@@ -114,8 +114,8 @@ func (c *checker) reference(n *Node, bits int) *expr {
 		c.errorf(n.Pos, "expected %s[t] or %s[t-1] in a term, found the fixed row %s[%d]", n.Name, n.Name, n.Name, n.At)
 		return bad
 	case at.dir == In && n.At > 0:
-		c.errorf(n.Pos, "expected %s[t], found %s[t-%d]: a look-back at an input makes the binary read lines too early; "+
-			"look back at a mirror output, om[t] = %s[t]", n.Name, n.Name, n.At, n.Name)
+		c.errorf(n.Pos, "expected %s[t], found %s[t-%d]: a look-back at an input makes the binary read lines too "+
+			"early; look back at a mirror output, om[t] = %s[t]", n.Name, n.Name, n.At, n.Name)
 		return bad
 	}
 	if d := c.decl(at); d.Bits != bits {
@@ -129,8 +129,8 @@ func (c *checker) reference(n *Node, bits int) *expr {
 func (c *checker) constant(n *Node, bits int) *expr {
 	switch {
 	case n.Bits == 0 && bits > 0 && n.Value == 1:
-		c.errorf(n.Pos, "expected {1}:bv[%d] for one or {%d}:bv[%d] for all ones, found a bare 1, which the binary takes for all ones",
-			bits, maxValue(bits), bits)
+		c.errorf(n.Pos, "expected {1}:bv[%d] for one or {%d}:bv[%d] for all ones, found a bare 1, "+
+			"which the binary takes for all ones", bits, maxValue(bits), bits)
 	case n.Bits != bits && (n.Bits != 0 || n.Value != 0): // a bare 0 fits every type
 		c.errorf(n.Pos, "expected a value of type %s, found a constant of type %s", typeName(bits), typeName(n.Bits))
 	}

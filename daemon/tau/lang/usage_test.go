@@ -38,7 +38,11 @@ func drawExpr(t *rapid.T, bits, vars, depth int) *expr {
 		if rapid.IntRange(0, 4).Draw(t, "leaf") == 0 {
 			return &expr{op: OpConst, bits: bits, value: rapid.Uint64Max(maxValue(bits)).Draw(t, "constant")}
 		}
-		return &expr{op: OpRef, bits: bits, ref: ref{dir: Out, stream: rapid.IntRange(0, vars-1).Draw(t, "ref"), back: 1}}
+		return &expr{
+			op:   OpRef,
+			bits: bits,
+			ref:  ref{dir: Out, stream: rapid.IntRange(0, vars-1).Draw(t, "ref"), back: 1},
+		}
 	}
 	sub := func() *expr { return drawExpr(t, bits, vars, depth-1) }
 	switch op := rapid.SampledFrom([]Op{OpAnd, OpOr, OpXor, OpNot, OpCond}).Draw(t, "op"); op {

@@ -16,7 +16,8 @@ func TestTheBinaryIsRefusedOffLinux(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("TAU_DOUBLE", "1")
-	_, err = New(t.Context(), specs.KernelV35, spec(t, specs.KernelV35), Options{Binary: binary, Protocol: ProtocolSession})
+	_, err = New(t.Context(), specs.KernelV35, spec(t, specs.KernelV35),
+		Options{Binary: binary, Protocol: ProtocolSession})
 	if err == nil || !strings.Contains(err.Error(), "use the embedded engine") {
 		t.Errorf("expected an error that names the embedded engine, found %v", err)
 	}

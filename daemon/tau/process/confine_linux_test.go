@@ -24,7 +24,10 @@ func TestTheBinaryCannotReadCredentials(t *testing.T) {
 	}
 	daemon := "/proc/" + strconv.Itoa(os.Getpid())
 	t.Setenv("HTTPS_PROXY", "http://user:secret@proxy.example")
-	wanted := []string{key, filepath.Join(dir, "link"), daemon + "/environ", daemon + "/root" + key, daemon + "/cwd/doc.go", "/etc/passwd"}
+	wanted := []string{
+		key, filepath.Join(dir, "link"), daemon + "/environ", daemon + "/root" + key, daemon + "/cwd/doc.go",
+		"/etc/passwd",
+	}
 	for _, protocol := range []Protocol{ProtocolSession, ProtocolFile} {
 		t.Run(string(protocol), func(t *testing.T) {
 			o := useDouble(t, protocol, "TAU_DOUBLE_READ="+strings.Join(wanted, ":"))
@@ -40,7 +43,8 @@ func TestTheBinaryCannotReadCredentials(t *testing.T) {
 			}
 			// A text with "Error" ends the start, or the tick.
 			e := start(t, specs.KernelV35, spec(t, specs.KernelV35), o)
-			if err := e.Step(t.Context(), make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs))); err != nil {
+			if err := e.Step(t.Context(), make([]uint64, len(e.Info().Inputs)),
+				make([]uint64, len(e.Info().Outputs))); err != nil {
 				t.Errorf("expected the binary to run without reading anything, found %v", err)
 			}
 		})
@@ -49,8 +53,11 @@ func TestTheBinaryCannotReadCredentials(t *testing.T) {
 
 func TestOnlyTheBinarysOwnFolderIsOpened(t *testing.T) {
 	for binary, want := range map[string]string{
-		"/opt/tau/usr/bin/tau": "/opt/tau", "/opt/tau/tau": "/opt/tau", "/opt/tau": "/opt/tau", "/home/me/tau": "/home/me/tau",
-		"/opt/../home/me/tau": "/opt/../home/me/tau",
+		"/opt/tau/usr/bin/tau": "/opt/tau",
+		"/opt/tau/tau":         "/opt/tau",
+		"/opt/tau":             "/opt/tau",
+		"/home/me/tau":         "/home/me/tau",
+		"/opt/../home/me/tau":  "/opt/../home/me/tau",
 	} {
 		if found := ownFolder(binary); found != want {
 			t.Errorf("%s: expected %s, found %s", binary, want, found)

@@ -33,7 +33,8 @@ type linkage struct {
 func readLinkage(f io.ReaderAt) (l linkage, err error) {
 	var header elf.Header64
 	if readAt(f, 0, &header) != nil || string(header.Ident[:4]) != elf.ELFMAG ||
-		elf.Class(header.Ident[elf.EI_CLASS]) != elf.ELFCLASS64 || elf.Data(header.Ident[elf.EI_DATA]) != elf.ELFDATA2LSB {
+		elf.Class(header.Ident[elf.EI_CLASS]) != elf.ELFCLASS64 ||
+		elf.Data(header.Ident[elf.EI_DATA]) != elf.ELFDATA2LSB {
 		return l, errors.New("not a 64-bit ELF file (a wrapper script cannot run: name the binary itself)")
 	}
 	l.machine = elf.Machine(header.Machine)
@@ -78,7 +79,8 @@ func readLinkage(f io.ReaderAt) (l linkage, err error) {
 func stringTable(segments []elf.Prog64, dynamic []elf.Dyn64) uint64 {
 	for _, d := range dynamic {
 		for _, s := range segments {
-			if elf.DynTag(d.Tag) == elf.DT_STRTAB && elf.ProgType(s.Type) == elf.PT_LOAD && d.Val >= s.Vaddr && d.Val-s.Vaddr < s.Filesz {
+			if elf.DynTag(d.Tag) == elf.DT_STRTAB && elf.ProgType(s.Type) == elf.PT_LOAD && d.Val >= s.Vaddr &&
+				d.Val-s.Vaddr < s.Filesz {
 				return s.Off + d.Val - s.Vaddr
 			}
 		}

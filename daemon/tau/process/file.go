@@ -149,7 +149,8 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 		}
 		lines = lines[:len(lines)-1]
 		if len(lines) != r.k+1 {
-			return nil, fmt.Errorf("output %s: expected %d rows, %d initial ones and the tick's, found %d", o.Name, r.k+1, r.k, len(lines))
+			return nil, fmt.Errorf("output %s: expected %d rows, %d initial ones and the tick's, found %d",
+				o.Name, r.k+1, r.k, len(lines))
 		}
 		for n, line := range lines {
 			if rows[n][i], err = parseValue(o.Stream, bytes.TrimSuffix(line, []byte("\n"))); err != nil {

@@ -21,7 +21,12 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 		"huge file":  {"truncate -s 64M out/ostate", "expected at most"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: ProtocolFile, RunDir: t.TempDir(), Guard: true}
+			o := Options{
+				Binary:   filepath.Join(t.TempDir(), "tau"),
+				Protocol: ProtocolFile,
+				RunDir:   t.TempDir(),
+				Guard:    true,
+			}
 			script := "#!/bin/sh\n[ \"$1\" = --version ] && exec echo 1\n" + c.attack + "\n"
 			if err := os.WriteFile(o.Binary, []byte(script), 0o700); err != nil {
 				t.Fatal(err)
@@ -59,13 +64,19 @@ func TestNoErrorQuotesWhatTheBinaryPrints(t *testing.T) {
 		versioned + "echo '(Error) SECRET specification is unsat'":            "unsatisfiable",
 	} {
 		for _, protocol := range []Protocol{ProtocolSession, ProtocolFile} {
-			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: protocol, RunDir: t.TempDir(), StartDeadline: time.Minute}
+			o := Options{
+				Binary:        filepath.Join(t.TempDir(), "tau"),
+				Protocol:      protocol,
+				RunDir:        t.TempDir(),
+				StartDeadline: time.Minute,
+			}
 			if err := os.WriteFile(o.Binary, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 				t.Fatal(err)
 			}
 			_, err := New(t.Context(), specs.KernelV35, spec(t, specs.KernelV35), o)
 			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "SECRET") {
-				t.Errorf("%s, %s: expected an error with %q that quotes nothing, found %.300v", protocol, script, want, err)
+				t.Errorf("%s, %s: expected an error with %q that quotes nothing, found %.300v",
+					protocol, script, want, err)
 			}
 		}
 	}

@@ -31,8 +31,9 @@ func TestFileEqualsTheEmbeddedEngine(t *testing.T) {
 // fileTraps maps each fault of a tick to what File's error must say. The files are complete when
 // the process ends. So a late row means a late end.
 var fileTraps = map[double.Fault]string{
-	double.ErrorText:    "a syntax error in a value",
-	double.Exit:         "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: exit status 0",
+	double.ErrorText: "a syntax error in a value",
+	double.Exit: "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: " +
+		"exit status 0",
 	double.Die:          "expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: signal: killed",
 	double.Hang:         "the process did not exit by",
 	double.HalfHang:     "the process did not exit by",

@@ -43,7 +43,13 @@ func useDouble(t testing.TB, protocol Protocol, orders ...string) Options {
 		name, value, _ := strings.Cut(o, "=")
 		t.Setenv(name, value)
 	}
-	return Options{Binary: path, Protocol: protocol, RunDir: t.TempDir(), StepDeadline: 20 * time.Second, StartDeadline: 20 * time.Second}
+	return Options{
+		Binary:        path,
+		Protocol:      protocol,
+		RunDir:        t.TempDir(),
+		StepDeadline:  20 * time.Second,
+		StartDeadline: 20 * time.Second,
+	}
 }
 
 func spec(t testing.TB, name string) []byte {
@@ -243,8 +249,10 @@ func watchLeftovers(t *testing.T) {
 	before := count(t)
 	t.Cleanup(func() {
 		var after leftovers
-		for end := time.Now().Add(5 * time.Second); time.Now().Before(end); runtime.Gosched() { // the last goroutine may still be ending
-			if after = count(t); after.goroutines <= before.goroutines && after.files <= before.files && len(after.processes) == 0 {
+		// The last goroutine may still be ending.
+		for end := time.Now().Add(5 * time.Second); time.Now().Before(end); runtime.Gosched() {
+			if after = count(t); after.goroutines <= before.goroutines && after.files <= before.files &&
+				len(after.processes) == 0 {
 				return
 			}
 		}

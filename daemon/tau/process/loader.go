@@ -49,8 +49,8 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 		err = nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %s needs the loader %.200q: %w; install Tau there with its loader and shared libraries", o.RootField,
-			o.Binary, program.loader, err)
+		return nil, fmt.Errorf("%s: %s needs the loader %.200q: %w; "+
+			"install Tau there with its loader and shared libraries", o.RootField, o.Binary, program.loader, err)
 	}
 	folders := root.libraryFolders(program)
 	libraries, _ := root.libraries(program, folders)

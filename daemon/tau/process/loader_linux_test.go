@@ -61,7 +61,8 @@ func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	pod := t.TempDir()
 	sh(t, pod, fmt.Sprintf("mkdir -p opt/tau run proc/self; cp /proc/%d/exe proc/self", os.Getpid()))
 	// The launcher is this test, which unlike a released taud may be linked with the C library.
-	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, "ldd proc/self/exe 2>/dev/null || true"), -1) {
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, "ldd proc/self/exe 2>/dev/null || true"),
+		-1) {
 		mirror(t, pod, file)
 	}
 	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(program+" "+sh(t, pod, "ldd "+program), -1) {
@@ -122,8 +123,14 @@ cp "$(ldd /bin/sh | grep -o '/[^ ]*/libc\.[^ ]*')" usr/lib`)
 
 func inRoot(t *testing.T, root string) Options {
 	t.Helper()
-	return Options{Root: root, Binary: "/usr/bin/tau", BinaryField: "spec.engine.tau.path", RootField: "spec.engine.tau.image",
-		RunDir: t.TempDir(), Guard: true}
+	return Options{
+		Root:        root,
+		Binary:      "/usr/bin/tau",
+		BinaryField: "spec.engine.tau.path",
+		RootField:   "spec.engine.tau.image",
+		RunDir:      t.TempDir(),
+		Guard:       true,
+	}
 }
 
 func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
@@ -135,18 +142,21 @@ func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
 		"an absolute run path": {"", "1.0"},
 		"$ORIGIN behind a link": {"mv usr store; mkdir -p usr/bin usr/lib; mv store/usr/lib/*.so* usr/lib; " +
 			"ln -s /store/usr/bin/origin usr/bin/tau", "1.0"},
-		"a library behind absolute links": {"mv usr/lib/libinner.so store/a; ln -s /store/a etc/b; ln -s /etc/b usr/lib/libinner.so", "1.0"},
-		"a link above the root":           {"mv usr/lib/ld-test.so store/ld; ln -s ../../../../../store/ld usr/lib/ld-test.so", "1.0"},
-		"ld.so.conf that includes itself": {"mv usr/lib/libinner.so store; echo 'include ld.so.conf.d/*.conf' >etc/ld.so.conf; " +
-			`printf 'include /etc/ld.so.conf\n/store # ours\n' >etc/ld.so.conf.d/a.conf`, "1.0"},
+		"a library behind absolute links": {"mv usr/lib/libinner.so store/a; ln -s /store/a etc/b; " +
+			"ln -s /etc/b usr/lib/libinner.so", "1.0"},
+		"a link above the root": {"mv usr/lib/ld-test.so store/ld; ln -s ../../../../../store/ld usr/lib/ld-test.so",
+			"1.0"},
+		"ld.so.conf that includes itself": {"mv usr/lib/libinner.so store; echo 'include ld.so.conf.d/*.conf' " +
+			">etc/ld.so.conf; " + `printf 'include /etc/ld.so.conf\n/store # ours\n' >etc/ld.so.conf.d/a.conf`, "1.0"},
 		"pipes in place of files": {"mkfifo etc/ld.so.conf; mkdir usr/lib64; mkfifo usr/lib64/libinner.so", "1.0"},
 		"no library":              {"rm usr/lib/libinner.so", noLibrary + "libinner.so"},
 		"a library outside":       {"ln -sf " + built + "/usr/lib/libinner.so usr/lib", noLibrary + "libinner.so"},
 		"no loader":               {"rm usr/lib/ld-test.so", noLoader + "no such file"},
-		"a loader outside":        {"ln -sf ../../../../../../../.." + built + "/usr/lib/ld-test.so usr/lib", noLoader + "no such file"},
-		"no binary":               {"rm usr/bin/tau", noBinary + "no such file"},
-		"a loop of links":         {"rm usr/bin/tau; ln -s /usr/bin/tau usr/bin/tau", noBinary + "too many levels"},
-		"a script":                {"echo '#!/bin/sh' >usr/bin/tau", noBinary + "not a 64-bit ELF file"},
+		"a loader outside": {"ln -sf ../../../../../../../.." + built + "/usr/lib/ld-test.so usr/lib",
+			noLoader + "no such file"},
+		"no binary":       {"rm usr/bin/tau", noBinary + "no such file"},
+		"a loop of links": {"rm usr/bin/tau; ln -s /usr/bin/tau usr/bin/tau", noBinary + "too many levels"},
+		"a script":        {"echo '#!/bin/sh' >usr/bin/tau", noBinary + "not a 64-bit ELF file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := inRoot(t, t.TempDir())
@@ -184,7 +194,8 @@ func TestAMissingLibraryIsNamedOnTheHost(t *testing.T) {
 func TestCheckReportsAMissingLoaderAndAHugeBinary(t *testing.T) {
 	o := inRoot(t, dynamicRoot(t))
 	for _, step := range [][2]string{
-		{"", "<nil>"}, {"rm usr/lib/ld-test.so", "needs the loader"}, {"truncate -s 2G usr/bin/tau", "expected at most"},
+		{"", "<nil>"}, {"rm usr/lib/ld-test.so", "needs the loader"},
+		{"truncate -s 2G usr/bin/tau", "expected at most"},
 	} {
 		sh(t, o.Root, step[0])
 		if err := Check(o); !strings.Contains(fmt.Sprint(err), step[1]) {
@@ -205,7 +216,8 @@ func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
 		t.Fatal(err)
 	}
 	sh(t, root, "cp "+o.Binary+" real; ln -s /real tau; ln -s "+secrets+" lib64")
-	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, root, "ldd real || true"), -1) { // with cgo, it is dynamic
+	// With cgo, it is dynamic.
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, root, "ldd real || true"), -1) {
 		sh(t, root, "[ ! -L lib64 ] || rm lib64; cp -L --parents "+file+" .")
 	}
 	o.Root = root

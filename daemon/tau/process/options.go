@@ -22,22 +22,26 @@ type Protocol string
 // The protocols.
 const (
 	ProtocolSession Protocol = "Session" // one process for each spec, over named pipes
-	ProtocolFile    Protocol = "File"    // one process for each tick, on files; the kernel spec takes about half a second
+	// One process for each tick, on files; the kernel spec takes about half a second.
+	ProtocolFile Protocol = "File"
 )
 
 // Options are the settings of the binary.
 type Options struct {
-	Binary        string        // the path of the Tau binary; inside Root, if that is set
-	Root          string        // the path of a mounted image with the binary, its loader and its libraries; empty for the host's
-	BinaryField   string        // what errors call Binary; "binary" by default
-	RootField     string        // what errors call Root; "root" by default
-	Protocol      Protocol      // ProtocolSession by default
-	RunDir        string        // an existing folder for the folders of the processes; the system's temporary folder by default
-	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
-	StartDeadline time.Duration // from the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s
-	Guard         bool          // refuse to run the binary where the kernel cannot confine it
-	Log           *slog.Logger  // nil for none
-	State         []uint64      // the snapshot to start from; the spec's initial state by default
+	Binary string // the path of the Tau binary; inside Root, if that is set
+	// The path of a mounted image with the binary, its loader and its libraries; empty for the host's.
+	Root        string
+	BinaryField string   // what errors call Binary; "binary" by default
+	RootField   string   // what errors call Root; "root" by default
+	Protocol    Protocol // ProtocolSession by default
+	// An existing folder for the folders of the processes; the system's temporary folder by default.
+	RunDir       string
+	StepDeadline time.Duration // from the first input of a tick to its last output; 1 s by default
+	// From the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s.
+	StartDeadline time.Duration
+	Guard         bool         // refuse to run the binary where the kernel cannot confine it
+	Log           *slog.Logger // nil for none
+	State         []uint64     // the snapshot to start from; the spec's initial state by default
 }
 
 func (o Options) withDefaults() (Options, error) {
@@ -56,7 +60,8 @@ func (o Options) withDefaults() (Options, error) {
 		o.RunDir = os.TempDir()
 	}
 	if o.StepDeadline < 0 || o.StartDeadline < 0 {
-		return o, fmt.Errorf("step deadline and start deadline must not be negative, got %v and %v", o.StepDeadline, o.StartDeadline)
+		return o, fmt.Errorf("step deadline and start deadline must not be negative, got %v and %v",
+			o.StepDeadline, o.StartDeadline)
 	}
 	if o.StepDeadline == 0 {
 		o.StepDeadline = time.Second
@@ -212,7 +217,8 @@ func (e *engine) checkState(state []uint64) error {
 	}
 	for i, slot := range e.info.State {
 		if s := e.info.Outputs[e.slots[i]]; state[i] > s.Max() {
-			return fmt.Errorf("snapshot value %d, %s of %d ticks ago: expected 0 to %d, found %d", i, s.Name, slot.Back, s.Max(), state[i])
+			return fmt.Errorf("snapshot value %d, %s of %d ticks ago: expected 0 to %d, found %d",
+				i, s.Name, slot.Back, s.Max(), state[i])
 		}
 	}
 	return nil

@@ -56,12 +56,14 @@ func (p *pipe) line() ([]byte, error) {
 		p.w = copy(p.buf, p.rest())
 		p.r = 0
 		if p.w == len(p.buf) {
-			return nil, fmt.Errorf("output %s: expected a line of at most 20 digits, found more than %d bytes", p.stream.Name, len(p.buf))
+			return nil, fmt.Errorf("output %s: expected a line of at most 20 digits, found more than %d bytes",
+				p.stream.Name, len(p.buf))
 		}
 		n, err := p.file.Read(p.buf[p.w:])
 		if err != nil {
 			if p.w > 0 {
-				return nil, fmt.Errorf("output %s: expected a whole line, found only %d bytes: %w", p.stream.Name, p.w, err)
+				return nil, fmt.Errorf("output %s: expected a whole line, found only %d bytes: %w",
+					p.stream.Name, p.w, err)
 			}
 			return nil, fmt.Errorf("output %s: expected a line, found none: %w", p.stream.Name, err)
 		}

@@ -73,8 +73,9 @@ func TestRealBinaryEqualsTheEmbeddedEngineOnTheShippedSpecs(t *testing.T) {
 				sameTicks(t, e, model, rng, 1)
 				ticks = append(ticks, processorTime(t, e.link.pid)-before)
 			}
-			t.Logf("%d ticks equal; processor time: %v to start, %v a tick, at most %v; %d MB", n, started.Round(time.Millisecond),
-				median(ticks).Round(10*time.Microsecond), slices.Max(ticks).Round(10*time.Microsecond),
+			t.Logf("%d ticks equal; processor time: %v to start, %v a tick, at most %v; %d MB",
+				n, started.Round(time.Millisecond), median(ticks).Round(10*time.Microsecond),
+				slices.Max(ticks).Round(10*time.Microsecond),
 				residentBytes(t, e.link.pid)/1_000_000)
 			sameTicks(t, resume(t, e, src, o), model, rng, 5)
 		})

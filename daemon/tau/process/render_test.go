@@ -59,7 +59,8 @@ func requireRendered(t rapid.TB, r *rendering, model *tau.Embedded, rng *rand.Ra
 	for i, s := range info.State {
 		at := slices.IndexFunc(got.Outputs, func(o tau.Stream) bool { return o.Name == s.Output })
 		if v := e.InitialRows()[info.Lookback-s.Back][at]; v != state[i] {
-			t.Fatalf("initial row %d of %s: expected %d, found %d\n%s", info.Lookback-s.Back, s.Output, state[i], v, r.file())
+			t.Fatalf("initial row %d of %s: expected %d, found %d\n%s",
+				info.Lookback-s.Back, s.Output, state[i], v, r.file())
 		}
 	}
 	if lines := strings.Split(strings.TrimSpace(r.file()), "\n"); len(lines) != len(info.Inputs)+len(r.outputs)+1 {
@@ -150,32 +151,34 @@ func TestRenderedForms(t *testing.T) {
 			[]string{"always (oa[t] = ia[t]') && (om_ia[t] = ia[t])."}, "[0]",
 		},
 		"a mirror that is there is used": {
-			"ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = ia[t].", nil, []string{"always (oa[t] = ia[t])."}, "om_",
+			"ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = ia[t].", nil,
+			[]string{"always (oa[t] = ia[t])."}, "om_",
 		},
 		"a name that is taken is not taken again": {
-			"ia : sbf := in console.\nom_ia : sbf := out console.\nalways om_ia[t] = ia[t]'.", nil, []string{"(om_ia_[t] = ia[t])"},
-			"om_ia__",
+			"ia : sbf := in console.\nom_ia : sbf := out console.\nalways om_ia[t] = ia[t]'.", nil,
+			[]string{"(om_ia_[t] = ia[t])"}, "om_ia__",
 		},
 		"initial values come from the state, not from the text": {
-			"ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = oa[t-1] ^ ia[t] && oa[0] = 0.", []uint64{1},
-			[]string{"(oa[0] = 1)."}, "(oa[0] = 0)",
+			"ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = oa[t-1] ^ ia[t] && oa[0] = 0.",
+			[]uint64{1}, []string{"(oa[0] = 1)."}, "(oa[0] = 0)",
 		},
 		"a deeper look-back gets a value a row, the oldest first": {
 			"ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = oa[t-3] ^ ia[t].", []uint64{1, 0, 1},
 			[]string{"(oa[0] = 1) && (oa[1] = 0) && (oa[2] = 1)."}, "",
 		},
 		"a whole conditional stands in parentheses": {
-			"ia : bv[8] := in console.\noa : bv[8] := out console.\nalways (ia[t] > {3}:bv[8]) ? (oa[t] = ia[t]) : (oa[t] = 0).", nil,
+			"ia : bv[8] := in console.\noa : bv[8] := out console.\n" +
+				"always (ia[t] > {3}:bv[8]) ? (oa[t] = ia[t]) : (oa[t] = 0).", nil,
 			[]string{"always ((ia[t] > {3}:bv[8]) ? (oa[t] = ia[t]) : (oa[t] = 0)) && (om_ia[t] = ia[t])."}, "",
 		},
 		"a group that looks back less far than the spec gets no initial values while they are 0": {
-			"ia : sbf := in console.\noa : sbf := out console.\nob : sbf := out console.\nalways oa[t] = oa[t-1] ^ ia[t] && ob[t] = " +
-				"ob[t-2]' & ia[t].", []uint64{0, 1, 0},
+			"ia : sbf := in console.\noa : sbf := out console.\nob : sbf := out console.\n" +
+				"always oa[t] = oa[t-1] ^ ia[t] && ob[t] = ob[t-2]' & ia[t].", []uint64{0, 1, 0},
 			[]string{"(ob[0] = 1) && (ob[1] = 0)."}, "oa[0]",
 		},
 		"else it is held back to the spec's own": {
-			"ia : sbf := in console.\noa : sbf := out console.\nob : sbf := out console.\nalways oa[t] = oa[t-1] ^ ia[t] && ob[t] = " +
-				"ob[t-2]' & ia[t].", []uint64{1, 0, 1},
+			"ia : sbf := in console.\noa : sbf := out console.\nob : sbf := out console.\n" +
+				"always oa[t] = oa[t-1] ^ ia[t] && ob[t] = ob[t-2]' & ia[t].", []uint64{1, 0, 1},
 			[]string{"(oh_oa[t] = oa[t-2])", "(oa[1] = 1)"}, "oa[0]",
 		},
 	} {
@@ -255,16 +258,19 @@ func drawSpec(t *rapid.T) string {
 		switch {
 		case back > 0:
 			clauses = append(clauses,
-				fmt.Sprintf("o%d[t] = o%d[t-%d] %s %s", o, from, back, rapid.SampledFrom([]string{"^", "&", "|"}).Draw(t, "op"), in))
+				fmt.Sprintf("o%d[t] = o%d[t-%d] %s %s",
+					o, from, back, rapid.SampledFrom([]string{"^", "&", "|"}).Draw(t, "op"), in))
 		case from < o && rapid.Bool().Draw(t, "join"):
 			clauses = append(clauses, fmt.Sprintf("o%d[t] = o%d[t] ^ %s", o, from, in))
 		default:
-			clauses = append(clauses, fmt.Sprintf("o%d[t] = %s%s", o, in, rapid.SampledFrom([]string{"", "'"}).Draw(t, "sign")))
+			clauses = append(clauses, fmt.Sprintf("o%d[t] = %s%s",
+				o, in, rapid.SampledFrom([]string{"", "'"}).Draw(t, "sign")))
 		}
 	}
 	if rapid.Bool().Draw(t, "counter") {
 		add("ow", 8, "out")
-		clauses = append(clauses, "((iw[t] < ow[t-1]) ? (ow[t] = ow[t-1] - {1}:bv[8]) : (ow[t] = iw[t]))", "ow[0] = {7}:bv[8]")
+		clauses = append(clauses, "((iw[t] < ow[t-1]) ? (ow[t] = ow[t-1] - {1}:bv[8]) : (ow[t] = iw[t]))",
+			"ow[0] = {7}:bv[8]")
 	}
 	if rapid.Bool().Draw(t, "initial") {
 		clauses = append(clauses, "o0[0] = 1")

@@ -39,7 +39,13 @@ func newSession(ctx context.Context, e *engine) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Session{engine: e, link: l, shown: shown, row: make([]uint64, len(shown.outputs)), end: sync.OnceValue(l.end)}, nil
+	return &Session{
+		engine: e,
+		link:   l,
+		shown:  shown,
+		row:    make([]uint64, len(shown.outputs)),
+		end:    sync.OnceValue(l.end),
+	}, nil
 }
 
 // Step implements tau.Engine. It ends at Options.StepDeadline, or at an earlier deadline of ctx.
@@ -92,7 +98,8 @@ func explain(l *link, err error, deadline time.Time) error {
 		return fmt.Errorf("%w (%w)", cause, err)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("%w (deadline %s, the process is alive%s)", err, deadline.Format("15:04:05.000"), l.out.tail())
+		return fmt.Errorf("%w (deadline %s, the process is alive%s)",
+			err, deadline.Format("15:04:05.000"), l.out.tail())
 	}
 	return err
 }
@@ -188,8 +195,8 @@ func (e *engine) firstRows(l *link, r *rendering, state []uint64) error {
 func (e *engine) checkInitial(n int, row, state []uint64) error {
 	for i, slot := range e.info.State {
 		if e.info.Lookback-slot.Back == n && row[e.slots[i]] != state[i] {
-			return fmt.Errorf("initial row %d, output %s: expected %d, the state it was started with, found %d", n, slot.Output, state[i],
-				row[e.slots[i]])
+			return fmt.Errorf("initial row %d, output %s: expected %d, the state it was started with, found %d",
+				n, slot.Output, state[i], row[e.slots[i]])
 		}
 	}
 	return nil

@@ -90,7 +90,8 @@ func TestInfoNamesTheBinaryAndTheSpec(t *testing.T) {
 	o := useDouble(t, ProtocolSession)
 	i := start(t, specs.KernelV35, spec(t, specs.KernelV35), o).Info()
 	want := embedded(t, specs.KernelV35, spec(t, specs.KernelV35)).Info()
-	if i.Engine != "tau" || i.Version != double.Version || i.SpecDigest != want.SpecDigest || i.SpecName != want.SpecName {
+	if i.Engine != "tau" || i.Version != double.Version || i.SpecDigest != want.SpecDigest ||
+		i.SpecName != want.SpecName {
 		t.Errorf("expected the binary, its version and the spec, found %+v", i)
 	}
 	b, err := os.ReadFile(o.Binary)
@@ -144,7 +145,8 @@ func TestSessionReportsEveryFaultOfATick(t *testing.T) {
 			sameTicks(t, e, model, rng, 3)
 
 			before := e.Snapshot()
-			if strings.HasSuffix(traps[fault], "found none") { // else the binary answers, perhaps late on a busy machine
+			// Else the binary answers, perhaps late on a busy machine.
+			if strings.HasSuffix(traps[fault], "found none") {
 				e.(*Session).StepDeadline = 300 * time.Millisecond
 			}
 			begin := time.Now()
@@ -240,7 +242,8 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	err := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18))
-	if err == nil || !strings.Contains(err.Error(), "output om_ifailure_echo: found an extra or late line before this tick's inputs") {
+	if err == nil || !strings.Contains(err.Error(),
+		"output om_ifailure_echo: found an extra or late line before this tick's inputs") {
 		t.Errorf("expected the line too many to be named, found %v", err)
 	}
 }

@@ -16,7 +16,8 @@ func parseValue(s lang.Stream, line []byte) (uint64, error) {
 			return v, nil
 		}
 	}
-	return 0, fmt.Errorf("output %s: expected one value, 0 to %d, found another text of length %d", s.Name, s.Max(), len(line))
+	return 0, fmt.Errorf("output %s: expected one value, 0 to %d, found another text of length %d",
+		s.Name, s.Max(), len(line))
 }
 
 // appendValue appends the line of a value.

@@ -10,8 +10,10 @@ import (
 // FuzzParseValue checks that every accepted value is a plain decimal in its range, with only one
 // way to write it.
 func FuzzParseValue(f *testing.F) {
-	for _, s := range []string{"", "0", "1", "2", "01", "255", "256", "18446744073709551615", "18446744073709551616", "+1", "-1", " 1",
-		"1 ", "1\r", "x", "e s' y", "1_0", "0x1"} {
+	for _, s := range []string{
+		"", "0", "1", "2", "01", "255", "256", "18446744073709551615", "18446744073709551616", "+1", "-1", " 1", "1 ",
+		"1\r", "x", "e s' y", "1_0", "0x1",
+	} {
 		for _, bits := range []int{0, 1, 8, 64} {
 			f.Add(s, bits)
 		}
@@ -38,7 +40,8 @@ func TestParseValueRefusesWhatIsNoValue(t *testing.T) {
 		want uint64
 		ok   bool
 	}{
-		{0, "0", 0, true}, {0, "1", 1, true}, {0, "2", 0, false}, {0, "", 0, false}, {0, "x'", 0, false}, {0, "T", 0, false},
+		{0, "0", 0, true}, {0, "1", 1, true}, {0, "2", 0, false}, {0, "", 0, false}, {0, "x'", 0, false},
+		{0, "T", 0, false},
 		{0, "01", 0, false},
 		{8, "255", 255, true}, {8, "256", 0, false}, {8, "#xff", 0, false}, {8, "007", 0, false}, {8, " 7", 0, false},
 		{8, "7\r", 0, false}, {8, "+7", 0, false},

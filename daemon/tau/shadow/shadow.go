@@ -40,10 +40,12 @@ func New(deciding, shadow tau.Engine) (*Engine, error) {
 func sameSpec(a, b tau.Info) error {
 	switch {
 	case a.SpecDigest != b.SpecDigest:
-		return fmt.Errorf("expected both engines to run the spec %s, found %s in %s", a.SpecDigest, b.SpecDigest, b.Engine)
+		return fmt.Errorf("expected both engines to run the spec %s, found %s in %s",
+			a.SpecDigest, b.SpecDigest, b.Engine)
 	case a.Lookback != b.Lookback || !slices.Equal(a.Inputs, b.Inputs) || !slices.Equal(a.Outputs, b.Outputs) ||
 		!slices.Equal(a.State, b.State):
-		return fmt.Errorf("expected both engines to read the same streams and state in the spec, found others in %s", b.Engine)
+		return fmt.Errorf("expected both engines to read the same streams and state in the spec, found others in %s",
+			b.Engine)
 	}
 	return nil
 }

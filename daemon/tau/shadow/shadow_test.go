@@ -54,7 +54,11 @@ func both(t *testing.T, name string, protocol process.Protocol) *shadow.Engine {
 		t.Fatal(err)
 	}
 	real, err := process.New(context.Background(), name, src, process.Options{
-		Binary: path, Protocol: protocol, RunDir: t.TempDir(), StepDeadline: 20 * time.Second, StartDeadline: 20 * time.Second,
+		Binary:        path,
+		Protocol:      protocol,
+		RunDir:        t.TempDir(),
+		StepDeadline:  20 * time.Second,
+		StartDeadline: 20 * time.Second,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -120,14 +124,20 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 				t.Fatalf("expected a disagreement, found %v", err)
 			}
 			want := shadow.DisagreementError{
-				Spec: specs.KernelV35, Tick: 5, Stream: "ostate", Decided: 1, Shadowed: 0, Engines: [2]string{"tau", "embedded"},
-				Streams: 1,
+				Spec:     specs.KernelV35,
+				Tick:     5,
+				Stream:   "ostate",
+				Decided:  1,
+				Shadowed: 0,
+				Engines:  [2]string{"tau", "embedded"},
+				Streams:  1,
 			}
 			if *found != want {
 				t.Errorf("expected %+v, found %+v", want, *found)
 			}
 			if want := specs.KernelV35 +
-				": no verdict: engines disagree in step 5 on output ostate: tau found 1, embedded found 0"; err.Error() != want {
+				": no verdict: engines disagree in step 5 on output ostate: tau found 1, " +
+				"embedded found 0"; err.Error() != want {
 				t.Errorf("expected %q, found %q", want, err)
 			}
 			if !slices.Equal(e.Snapshot(), before) {

@@ -32,7 +32,11 @@ func (m *market) books() (b venuetest.Books) {
 		b.Base = s.Balances["ETH"] - val("1")
 		b.Quote = s.Balances["USDT"]
 		for _, o := range s.Orders {
-			b.Orders = append(b.Orders, venuetest.Order{ID: o.PlacedAs, Side: core.Side(strings.ToLower(o.Side)), Executed: o.Executed})
+			b.Orders = append(b.Orders, venuetest.Order{
+				ID:       o.PlacedAs,
+				Side:     core.Side(strings.ToLower(o.Side)),
+				Executed: o.Executed,
+			})
 			if o.Open() {
 				b.Stops++
 			}
@@ -88,21 +92,36 @@ func (m *market) agent() *venuetest.Venue {
 		},
 		Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); m.With(quote) },
 		Inject: map[venuetest.Fault]func(core.Action){
-			venuetest.LostReply:         fail(fault{Request: newOrder, Executed: true}),
-			venuetest.PartialFill:       func(o core.Action) { m.With(func(s *state) { s.Depth = o.Qty / 2 }) },
-			venuetest.Rejection:         fail(fault{Request: newOrder, Status: 400, Body: apiError(-2010, "This action is disabled on this account.")}),
+			venuetest.LostReply:   fail(fault{Request: newOrder, Executed: true}),
+			venuetest.PartialFill: func(o core.Action) { m.With(func(s *state) { s.Depth = o.Qty / 2 }) },
+			venuetest.Rejection: fail(fault{
+				Request: newOrder,
+				Status:  400,
+				Body:    apiError(-2010, "This action is disabled on this account."),
+			}),
 			venuetest.Outage:            fail(fault{Lasting: true}),
 			venuetest.FailedBalanceRead: fail(fault{Request: getAccount, Status: 502}),
 			venuetest.FailedClockRead:   fail(fault{Request: "GET /api/v3/time", Status: 502, Lasting: true}),
 			venuetest.Throttled:         fail(fault{Request: getAccount, Status: 429, RetryAfter: 10}),
 			venuetest.ThrottledAfterCancel: set(func(s *state) {
-				for _, path := range []string{"account", "time", "exchangeInfo", "referencePrice", "avgPrice", "ticker/bookTicker"} {
-					s.AfterCancel = append(s.AfterCancel, fault{Request: "GET /api/v3/" + path, Status: 429, RetryAfter: 40, Lasting: true})
+				for _, path := range []string{
+					"account", "time", "exchangeInfo", "referencePrice", "avgPrice", "ticker/bookTicker",
+				} {
+					s.AfterCancel = append(s.AfterCancel, fault{
+						Request:    "GET /api/v3/" + path,
+						Status:     429,
+						RetryAfter: 40,
+						Lasting:    true,
+					})
 				}
 			}),
-			venuetest.UnknownError: fail(fault{Request: newOrder, Status: 400, Body: apiError(-7777, venuetest.UnknownWords)}),
-			venuetest.FeeInCoins:   set(func(s *state) { s.FeeInQuote = false }),
-			venuetest.HigherFee:    set(func(s *state) { s.FeeBps *= 2 }),
+			venuetest.UnknownError: fail(fault{
+				Request: newOrder,
+				Status:  400,
+				Body:    apiError(-7777, venuetest.UnknownWords),
+			}),
+			venuetest.FeeInCoins: set(func(s *state) { s.FeeInQuote = false }),
+			venuetest.HigherFee:  set(func(s *state) { s.FeeBps *= 2 }),
 			venuetest.HugeBalance: set(func(s *state) {
 				lasting = func(free map[string]string) { free["ETH"] = "930000000" + free["ETH"] }
 				s.Listed = lasting

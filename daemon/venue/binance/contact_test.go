@@ -107,7 +107,11 @@ func TestEveryReadOfAnExitIsTried(t *testing.T) {
 		t.Fatalf("want only reads, and no error, got %v", err)
 	}
 	for path, want := range map[string]string{
-		"ticker/bookTicker": "bid", "avgPrice": "average price", "order": "order status", "myTrades": "trades", "allOrders": "listing orders",
+		"ticker/bookTicker": "bid",
+		"avgPrice":          "average price",
+		"order":             "order status",
+		"myTrades":          "trades",
+		"allOrders":         "listing orders",
 	} {
 		m.fail(fault{Request: "GET /api/v3/" + path, Status: 404})
 		m.mentions(fmt.Sprint(m.TryExitReads(t.Context(), m.buy())), want)

@@ -43,7 +43,11 @@ func TestPublicBugReports(t *testing.T) {
 		},
 		"fee in the bought coin leaves less than a step": func(m *market) {
 			m.With(func(s *state) { s.Balances["ETH"] = 0 })
-			m.do(m.order(core.Buy, "0.02", "2010"), core.Filled, core.Fill{Qty: val("0.02"), Price: val("2000.5"), BaseFee: val("0.00002")})
+			m.do(m.order(core.Buy, "0.02", "2010"), core.Filled, core.Fill{
+				Qty:     val("0.02"),
+				Price:   val("2000.5"),
+				BaseFee: val("0.00002"),
+			})
 			m.do(m.order(core.Sell, "0.01998", "1990"), core.Filled)
 			m.do(m.order(core.Sell, "0.00008", "1990"), core.Dust)
 		},
@@ -64,7 +68,12 @@ func TestPublicBugReports(t *testing.T) {
 				s.Balances["BNB"] = val("0.0003")
 				s.Slice = val("0.05")
 			})
-			m.do(m.buy(), core.Filled, core.Fill{Qty: val("0.1"), Price: val("2000.5"), BaseFee: val("0.00005"), OtherFee: val("0.100025")})
+			m.do(m.buy(), core.Filled, core.Fill{
+				Qty:      val("0.1"),
+				Price:    val("2000.5"),
+				BaseFee:  val("0.00005"),
+				OtherFee: val("0.100025"),
+			})
 		},
 		"tiny price in scientific notation": func(m *market) {
 			m.With(func(s *state) {
@@ -75,7 +84,11 @@ func TestPublicBugReports(t *testing.T) {
 				s.Ask = val("0.00000062")
 				s.Depth = val("9000")
 			})
-			m.do(m.order(core.Buy, "4000", "0.000000639"), core.Filled, core.Fill{Qty: val("4000"), Price: val("0.00000062"), BaseFee: val("4")})
+			m.do(m.order(core.Buy, "4000", "0.000000639"), core.Filled, core.Fill{
+				Qty:     val("4000"),
+				Price:   val("0.00000062"),
+				BaseFee: val("4"),
+			})
 		},
 		"firewall responds in HTML": func(m *market) {
 			m.fail(fault{Request: newOrder, Status: 403, Body: "<html>blocked</html>"})
@@ -90,7 +103,11 @@ func TestPublicBugReports(t *testing.T) {
 			o := m.stop()
 			m.do(o, core.Pending)
 			m.With(func(s *state) { s.Bid = val("1890") })
-			m.expect(m.Cancel(m.t.Context(), o), core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
+			m.expect(m.Cancel(m.t.Context(), o), core.Filled, core.Fill{
+				Qty:   val("1"),
+				Price: val("1890"),
+				Fee:   val("1.89"),
+			})
 		},
 		"symbol without stop-limit orders": func(m *market) {
 			m.With(func(s *state) { s.NoStops = true })
@@ -107,7 +124,10 @@ func TestPublicBugReports(t *testing.T) {
 // TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable: an unresolved order would block
 // the exit.
 func TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable(t *testing.T) {
-	for side, want := range map[core.Side]core.Fill{core.Buy: bought, core.Sell: {Qty: val("0.1"), Price: val("1999.5"), Fee: val("0.19995")}} {
+	for side, want := range map[core.Side]core.Fill{
+		core.Buy:  bought,
+		core.Sell: {Qty: val("0.1"), Price: val("1999.5"), Fee: val("0.19995")},
+	} {
 		t.Run(string(side), func(t *testing.T) {
 			m := newMarket(t)
 			lost := m.buy()
@@ -115,7 +135,10 @@ func TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable(t *testing.
 				lost = m.order(core.Sell, "0.1", "1990")
 			}
 			m.With(func(s *state) {
-				s.Faults = []fault{{Request: newOrder, Executed: true}, {Request: "GET /api/v3/myTrades", Status: 502, Lasting: true}}
+				s.Faults = []fault{
+					{Request: newOrder, Executed: true},
+					{Request: "GET /api/v3/myTrades", Status: 502, Lasting: true},
+				}
 			})
 			m.do(lost, core.Ambiguous)
 			m.query(lost, core.Pending)
@@ -131,7 +154,10 @@ func TestAnEstimatedFeeLeavesOutWhatIsBooked(t *testing.T) {
 	m := newMarket(t)
 	lost := m.order(core.Sell, "0.1", "1990")
 	m.With(func(s *state) {
-		s.Faults = []fault{{Request: newOrder, Executed: true}, {Request: "GET /api/v3/myTrades", Status: 502, Lasting: true}}
+		s.Faults = []fault{
+			{Request: newOrder, Executed: true},
+			{Request: "GET /api/v3/myTrades", Status: 502, Lasting: true},
+		}
 	})
 	m.do(lost, core.Ambiguous)
 	m.query(lost, core.Pending)

@@ -55,8 +55,14 @@ func newMarket(t *testing.T) *market {
 	m.put(credential.PrivateKey, testSecret)
 	m.put(credential.AllowedHosts, "127.0.0.1")
 	m.config = config.ExchangeVenue{
-		Name: "binance", URL: server.URL, Host: "api.binance.com", Pair: "ETHUSDT", Market: "ETH/USDT",
-		KeyFile: m.dir.File(credential.APIKey), SecretFile: m.dir.File(credential.PrivateKey), BuysFile: filepath.Join(t.TempDir(), "buys"),
+		Name:       "binance",
+		URL:        server.URL,
+		Host:       "api.binance.com",
+		Pair:       "ETHUSDT",
+		Market:     "ETH/USDT",
+		KeyFile:    m.dir.File(credential.APIKey),
+		SecretFile: m.dir.File(credential.PrivateKey),
+		BuysFile:   filepath.Join(t.TempDir(), "buys"),
 	}
 	m.restart()
 	return m
@@ -81,8 +87,11 @@ func (m *market) restart() {
 // order has a new client order ID, and expires in 5 s.
 func (m *market) order(side core.Side, qty, limit string) venue.Order {
 	m.n++
-	return venue.Order{ID: fmt.Sprintf("%032x", m.n), Action: core.Action{Side: side, Qty: val(qty), Limit: val(limit), Reference: val("2000"),
-		Expires: m.clock.Now().Add(5 * time.Second).UnixMilli()}}
+	return venue.Order{
+		ID: fmt.Sprintf("%032x", m.n),
+		Action: core.Action{Side: side, Qty: val(qty), Limit: val(limit), Reference: val("2000"),
+			Expires: m.clock.Now().Add(5 * time.Second).UnixMilli()},
+	}
 }
 
 func (m *market) buy() venue.Order  { return m.order(core.Buy, "0.1", "2010") }
@@ -99,7 +108,9 @@ func (m *market) fail(f fault) { m.With(func(s *state) { s.Faults = append(s.Fau
 // requests counts the requests that begin with a text.
 func (m *market) requests(prefix string) (n int) {
 	m.With(func(s *state) {
-		n = len(slices.DeleteFunc(slices.Clone(s.Log), func(line string) bool { return !strings.HasPrefix(line, prefix) }))
+		n = len(slices.DeleteFunc(slices.Clone(s.Log), func(line string) bool {
+			return !strings.HasPrefix(line, prefix)
+		}))
 	})
 	return n
 }

@@ -20,14 +20,19 @@ func TestTheBookFallsAndNobodyTrades(t *testing.T) {
 			d.Spec += "risk: {stopLossBps: 500, stopCheckInterval: 1s}\n"
 			d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 				d.quote(bid+val("0.5"), val("5"), ms)
-				return []guard.Quote{{Source: "feed", Price: bid, Ask: bid + val("1"), Published: ms, Received: ms, Err: sourceErr}}
+				return []guard.Quote{
+					{Source: "feed", Price: bid, Ask: bid + val("1"), Published: ms, Received: ms, Err: sourceErr},
+				}
 			}
 			d.Start()
 			d.Until("a position", 10, d.Holding)
 			bid = val("1800")
 			sourceErr = failure
 			d.server.Fail(krakentest.Fault{
-				Method: "Ticker", Times: -1, Body: fmt.Sprintf(`{"error":[],"result":{"XETHZUSD":{"b":["%s","5","5.000"],"c":["2000","1"]}}}`, bid),
+				Method: "Ticker",
+				Times:  -1,
+				Body: fmt.Sprintf(`{"error":[],"result":{"XETHZUSD":{"b":["%s","5","5.000"],"c":["2000","1"]}}}`,
+					bid),
 			})
 			if failure == "" {
 				d.Idle(3 * time.Second)

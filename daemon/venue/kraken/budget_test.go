@@ -24,7 +24,8 @@ func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 		t.Helper()
 		before := strings.Count(m.calls(), "AddOrder")
 		s := m.do(m.order(core.Buy, qty, "2002"))
-		if s.Result != core.Rejected || !strings.Contains(s.Reason, "in "+limit) || strings.Count(m.calls(), "AddOrder") != before {
+		if s.Result != core.Rejected || !strings.Contains(s.Reason, "in "+limit) ||
+			strings.Count(m.calls(), "AddOrder") != before {
 			t.Errorf("a buy of %s: expected %s to deny it, found %+v", qty, limit, s)
 		}
 	}

@@ -56,22 +56,28 @@ func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
 		venuetest.Throttled:         refuse("BalanceEx", "EService: Throttled: 1700000000"),
 		venuetest.ThrottledAfterCancel: fail(krakentest.Fault{Method: "CancelOrder", After: func() {
 			for _, method := range reads {
-				d.server.Fail(krakentest.Fault{Method: method, Times: -1, Errors: []string{"EGeneral:Too many requests"}})
+				d.server.Fail(krakentest.Fault{
+					Method: method,
+					Times:  -1,
+					Errors: []string{"EGeneral:Too many requests"},
+				})
 			}
 		}}),
-		venuetest.UnknownError:   refuse("AddOrder", "EOrder:"+venuetest.UnknownWords),
-		venuetest.EarnBalance:    change(func(r *rules) { r.Earn = true }),
-		venuetest.FeeInCoins:     change(func(r *rules) { r.FeeInCoins = true }),
-		venuetest.HigherFee:      change(func(r *rules) { r.FeeBps *= 2 }),
-		venuetest.HugeBalance:    change(func(r *rules) { r.ExtraBase = 9_300_000_000 }),
-		venuetest.EmptyAccount:   change(func(r *rules) { r.Empty = true }),
-		venuetest.CoarserTick:    change(func(r *rules) { r.TickSize = val("7") }),
-		venuetest.MarketClosed:   change(func(r *rules) { r.Status = "cancel_only" }),
-		venuetest.Delisted:       change(func(r *rules) { r.Delisted = true }),
-		venuetest.ClockAhead:     change(func(r *rules) { r.Skew = venuetest.Skew }),
-		venuetest.ClockBehind:    change(func(r *rules) { r.Skew = -venuetest.Skew }),
-		venuetest.SharedKey:      func(core.Action) { d.server.UseNonce(d.Clock.Now().UnixNano()) },
-		venuetest.RaisedMinimum:  func(a core.Action) { d.server.Change(func(r *rules) { r.OrderMinimum = 2 * a.Qty }) },
+		venuetest.UnknownError: refuse("AddOrder", "EOrder:"+venuetest.UnknownWords),
+		venuetest.EarnBalance:  change(func(r *rules) { r.Earn = true }),
+		venuetest.FeeInCoins:   change(func(r *rules) { r.FeeInCoins = true }),
+		venuetest.HigherFee:    change(func(r *rules) { r.FeeBps *= 2 }),
+		venuetest.HugeBalance:  change(func(r *rules) { r.ExtraBase = 9_300_000_000 }),
+		venuetest.EmptyAccount: change(func(r *rules) { r.Empty = true }),
+		venuetest.CoarserTick:  change(func(r *rules) { r.TickSize = val("7") }),
+		venuetest.MarketClosed: change(func(r *rules) { r.Status = "cancel_only" }),
+		venuetest.Delisted:     change(func(r *rules) { r.Delisted = true }),
+		venuetest.ClockAhead:   change(func(r *rules) { r.Skew = venuetest.Skew }),
+		venuetest.ClockBehind:  change(func(r *rules) { r.Skew = -venuetest.Skew }),
+		venuetest.SharedKey:    func(core.Action) { d.server.UseNonce(d.Clock.Now().UnixNano()) },
+		venuetest.RaisedMinimum: func(a core.Action) {
+			d.server.Change(func(r *rules) { r.OrderMinimum = 2 * a.Qty })
+		},
 		venuetest.RoundedBalance: func(a core.Action) { d.quote(a.Reference, val("0.05678912"), 0) },
 	}
 }

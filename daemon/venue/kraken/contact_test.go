@@ -29,7 +29,8 @@ func TestAnExitGoesThroughAnOrderOfTheSameAccount(t *testing.T) {
 			got := m.do(o)
 			resting := m.server.Orders()[0]
 			if got.Result != c.result || resting.Status != c.statusOfResting {
-				t.Errorf("expected %s, and the other order %s, found %+v and %s", c.result, c.statusOfResting, got, resting.Status)
+				t.Errorf("expected %s, and the other order %s, found %+v and %s",
+					c.result, c.statusOfResting, got, resting.Status)
 			}
 		})
 	}

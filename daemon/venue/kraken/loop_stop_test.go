@@ -32,7 +32,8 @@ func (d *trader) checkFlat() {
 	base := d.server.Balance("XETH")
 	stops := d.server.Stops()
 	if base != val("1") || len(stops) > 0 || d.server.Oversold() != 0 {
-		d.T.Fatalf("expected the foreign coin and no stop order, found %s, %+v and %s oversold", base, stops, d.server.Oversold())
+		d.T.Fatalf("expected the foreign coin and no stop order, found %s, %+v and %s oversold",
+			base, stops, d.server.Oversold())
 	}
 }
 
@@ -40,7 +41,8 @@ func TestEveryPositionGetsAStopAndEveryExitCancelsIt(t *testing.T) {
 	d := startProtected(t)
 	for range 30 {
 		if d.Tick(1); d.Holding() != (len(d.server.Stops()) == 1) {
-			t.Fatalf("tick %d: expected a stop order exactly while a position is held, found %+v", d.State().Tick, d.server.Stops())
+			t.Fatalf("tick %d: expected a stop order exactly while a position is held, found %+v",
+				d.State().Tick, d.server.Stops())
 		}
 	}
 	d.Until("a flat position", 10, d.Flat)
@@ -101,8 +103,13 @@ func TestSuccessorOnTheWholeLedgerTradesOn(t *testing.T) {
 func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheSell(t *testing.T) {
 	d := startProtected(t)
 	var requests []string
-	for _, method := range append([]string{"CancelOrder", "QueryOrders", "OpenOrders", "ClosedOrders", "AddOrder"}, reads...) {
-		d.server.Fail(krakentest.Fault{Method: method, Times: -1, Before: func() { requests = append(requests, method) }})
+	for _, method := range append([]string{"CancelOrder", "QueryOrders", "OpenOrders", "ClosedOrders", "AddOrder"},
+		reads...) {
+		d.server.Fail(krakentest.Fault{
+			Method: method,
+			Times:  -1,
+			Before: func() { requests = append(requests, method) },
+		})
 	}
 	d.Lease.Command.Flatten = true
 	d.Until("the exit", 1, d.Flat)

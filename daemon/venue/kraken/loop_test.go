@@ -56,7 +56,8 @@ func newTrader(t *testing.T, change func(*krakentest.Options)) *trader {
 	d.Clock = m.clock
 	d.Time.Within = context.WithTimeout
 	d.Wait = func() { d.Clock.Advance(5 * time.Second) }
-	d.Log = funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9})
+	d.Log = funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") },
+		funcr.Options{Verbosity: 9})
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		account := *c.Venue.Live.(*config.ExchangeVenue)
 		account.URL = m.config.URL
@@ -83,7 +84,9 @@ func startTrader(t *testing.T) *trader {
 
 // quote moves the exchange's book to a price, and returns the feed's quote of it.
 func (d *trader) quote(price, depth fixed.Value, ms int64) []guard.Quote {
-	d.server.SetBook([]krakentest.Level{{Price: price - val("0.5"), Qty: depth}}, []krakentest.Level{{Price: price + val("0.5"), Qty: depth}})
+	d.server.SetBook([]krakentest.Level{{Price: price - val("0.5"), Qty: depth}}, []krakentest.Level{
+		{Price: price + val("0.5"), Qty: depth},
+	})
 	return []guard.Quote{{Source: "feed", Price: price, Published: ms, Received: ms}}
 }
 
@@ -184,13 +187,16 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 		reason core.Code // the anomaly, or OrderAmbiguous for an outcome that is ambiguous
 	}{
 		"the reply is lost after the order was accepted": {krakentest.Fault{Cut: true}, core.OrderAmbiguous},
-		"the connection is reset before it":              {krakentest.Fault{Cut: true, Unexecuted: true}, core.OrderAmbiguous},
-		"a bad gateway, after it":                        {krakentest.Fault{Status: http.StatusBadGateway}, core.OrderAmbiguous},
+		"the connection is reset before it": {krakentest.Fault{Cut: true, Unexecuted: true},
+			core.OrderAmbiguous},
+		"a bad gateway, after it": {krakentest.Fault{Status: http.StatusBadGateway},
+			core.OrderAmbiguous},
 		"a bad gateway, before it": {krakentest.Fault{Status: http.StatusBadGateway, Unexecuted: true},
 			core.OrderAmbiguous},
 		"the engine is away": {krakentest.Fault{Errors: []string{"EService:Unavailable"}, Unexecuted: true},
 			core.OrderAmbiguous},
-		"the engine says that it is away, and did it": {krakentest.Fault{Errors: []string{"EService:Timeout"}}, core.OrderAmbiguous},
+		"the engine says that it is away, and did it": {krakentest.Fault{Errors: []string{"EService:Timeout"}},
+			core.OrderAmbiguous},
 		"half an answer": {krakentest.Fault{Body: `{"error":[],"res`}, core.OrderAmbiguous},
 		"it is there already": {krakentest.Fault{Errors: []string{"EOrder:Duplicate client order id"}},
 			core.ReplayAlert},
@@ -202,10 +208,15 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 			core.OrderRejected},
 		"no funds, it says": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds"}, Unexecuted: true},
 			core.OrderRejected},
-		"the deadline is over, says the engine": {krakentest.Fault{Errors: []string{"EService:Deadline elapsed"}, Unexecuted: true},
+		"the deadline is over, says the engine": {krakentest.Fault{
+			Errors:     []string{"EService:Deadline elapsed"},
+			Unexecuted: true,
+		},
 			core.OrderAmbiguous},
-		"an internal error":           {krakentest.Fault{Errors: []string{"EGeneral:Internal error"}}, core.OrderAmbiguous},
-		"an error that is in no list": {krakentest.Fault{Errors: []string{"EOrder:Something new"}}, core.OrderAmbiguous},
+		"an internal error": {krakentest.Fault{Errors: []string{"EGeneral:Internal error"}},
+			core.OrderAmbiguous},
+		"an error that is in no list": {krakentest.Fault{Errors: []string{"EOrder:Something new"}},
+			core.OrderAmbiguous},
 		"a gateway limits the rate": {krakentest.Fault{Status: http.StatusTooManyRequests, Unexecuted: true},
 			core.OrderAmbiguous},
 		"a gateway's own error, with a page": {krakentest.Fault{Status: 520}, core.OrderAmbiguous},
@@ -217,11 +228,15 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 			Unexecuted: true}, core.OrderRejected},
 		"a market that only cancels": {krakentest.Fault{Errors: []string{"EService:Market in cancel_only mode"},
 			Unexecuted: true}, core.OrderRejected},
-		"a signature that is wrong, it says": {krakentest.Fault{Errors: []string{"EAPI:Invalid signature"}, Unexecuted: true},
+		"a signature that is wrong, it says": {krakentest.Fault{
+			Errors:     []string{"EAPI:Invalid signature"},
+			Unexecuted: true,
+		},
 			core.OrderRejected},
 		"no right to trade": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}, Unexecuted: true},
 			core.OrderRejected},
-		"the exchange is down when it is asked what became": {krakentest.Fault{Cut: true, After: func() {}}, core.OrderAmbiguous},
+		"the exchange is down when it is asked what became": {krakentest.Fault{Cut: true, After: func() {}},
+			core.OrderAmbiguous},
 	} {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
 			for _, restart := range []bool{false, true} {
@@ -252,7 +267,8 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 					if test.reason.AlwaysManual() {
 						d.Tick(6)
 						if n := len(d.server.Orders()); n != before || !d.State().Quarantine.Manual {
-							t.Errorf("expected nothing new before a manual release, found %d orders, %+v", n-before, d.State().Quarantine)
+							t.Errorf("expected nothing new before a manual release, found %d orders, %+v",
+								n-before, d.State().Quarantine)
 						}
 					}
 					d.Acknowledge()
@@ -266,7 +282,9 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 
 func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
 	for name, late := range map[string]func(*trader, chan struct{}) krakentest.Fault{
-		"on its way there: past its deadline, the exchange refuses it": func(d *trader, gone chan struct{}) krakentest.Fault {
+		"on its way there: past its deadline, the exchange refuses it": func(
+			d *trader, gone chan struct{},
+		) krakentest.Fault {
 			return krakentest.Fault{Before: func() { d.Clock.Advance(10 * time.Second); <-gone }}
 		},
 		"on its way back: it was executed": func(d *trader, gone chan struct{}) krakentest.Fault {

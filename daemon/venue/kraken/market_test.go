@@ -17,13 +17,19 @@ func TestBalancesAsTheExchangeListsThem(t *testing.T) {
 		result            string
 		base, held, quote fixed.Value
 	}{
-		"rewards count, staked coins do not": {`,"result":{"XETH":{"balance":"1","hold_trade":"1.5"},"ETH.F":{"balance":"2"},
-			"ETH.S":{"balance":"4"},"ETH.B":{"balance":"8"},"USD.F":{"balance":"7"}}`, val("1.5"), val("1.5"), val("7")},
-		"beyond the fixed point": {`,"result":{"XETH":{"balance":"9300000000"},"ETH.F":{"balance":"9300000000"}}`, fixed.Max, 0, 0},
-		"a debt":                 {`,"result":{"XETH":{"balance":"1"},"ZUSD":{"balance":"-0.01"}}`, val("1"), 0, 0},
-		"an empty object":        {result: `,"result":{}`},
-		"an empty array":         {result: `,"result":[]`},
-		"no result":              {},
+		"rewards count, staked coins do not": {
+			`,"result":{"XETH":{"balance":"1","hold_trade":"1.5"},"ETH.F":{"balance":"2"},
+			"ETH.S":{"balance":"4"},"ETH.B":{"balance":"8"},"USD.F":{"balance":"7"}}`,
+			val("1.5"),
+			val("1.5"),
+			val("7"),
+		},
+		"beyond the fixed point": {`,"result":{"XETH":{"balance":"9300000000"},"ETH.F":{"balance":"9300000000"}}`,
+			fixed.Max, 0, 0},
+		"a debt":          {`,"result":{"XETH":{"balance":"1"},"ZUSD":{"balance":"-0.01"}}`, val("1"), 0, 0},
+		"an empty object": {result: `,"result":{}`},
+		"an empty array":  {result: `,"result":[]`},
+		"no result":       {},
 	} {
 		m := newMarket(t, nil)
 		m.server.Fail(krakentest.Fault{Method: "Assets", Times: -1, Status: 502})
@@ -81,8 +87,10 @@ func TestTheClockIsReadAtTheAgentsPhaseAndCarriedOnBetween(t *testing.T) {
 
 func TestDustIsDecidedByTheDescriptionNotByTheWords(t *testing.T) {
 	for words, large := range map[string]core.Result{
-		"EOrder:Order minimum not met": core.Rejected, "ETrade:User Locked": core.Rejected, "EQuery:Invalid asset pair": core.Rejected,
-		"EOrder:Too tiny": core.Ambiguous,
+		"EOrder:Order minimum not met": core.Rejected,
+		"ETrade:User Locked":           core.Rejected,
+		"EQuery:Invalid asset pair":    core.Rejected,
+		"EOrder:Too tiny":              core.Ambiguous,
 	} {
 		for qty, want := range map[string]core.Result{"0.001": core.Dust, "0.1": large} {
 			m := newMarket(t, nil)
@@ -108,8 +116,13 @@ func TestAnOrderIsRecognizedAfterTheLotHasChanged(t *testing.T) {
 
 // An order that arrives when it expires on our clock must not execute: the Lease may end then.
 func TestAnOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
-	for _, skew := range []time.Duration{-time.Hour, -9300 * time.Millisecond, 0, 700 * time.Millisecond, 19 * time.Second, time.Hour} {
-		for late, want := range map[time.Duration]core.Result{17 * time.Second: core.Filled, 20 * time.Second: core.Ambiguous} {
+	for _, skew := range []time.Duration{
+		-time.Hour, -9300 * time.Millisecond, 0, 700 * time.Millisecond, 19 * time.Second, time.Hour,
+	} {
+		for late, want := range map[time.Duration]core.Result{
+			17 * time.Second: core.Filled,
+			20 * time.Second: core.Ambiguous,
+		} {
 			m := newMarket(t, nil)
 			m.server.Change(func(r *krakentest.Rules) { r.Skew = skew })
 			m.server.Fail(krakentest.Fault{Method: "AddOrder", Before: func() { m.clock.Advance(late) }})
@@ -145,9 +158,16 @@ func TestASlowReadingOfTheClockDoesNotShortenOrders(t *testing.T) {
 }
 
 func TestThrottlingLastsUntilTheTimeThatItNames(t *testing.T) {
-	for named, want := range map[time.Duration]time.Duration{time.Minute: time.Minute, 0: limitedPause, 24 * time.Hour: limitedPause} {
+	for named, want := range map[time.Duration]time.Duration{
+		time.Minute:    time.Minute,
+		0:              limitedPause,
+		24 * time.Hour: limitedPause,
+	} {
 		m := newMarket(t, nil)
-		m.server.Fail(krakentest.Fault{Method: "BalanceEx", Errors: []string{fmt.Sprint("EService: Throttled: ", m.clock.Now().Add(named).Unix())}})
+		m.server.Fail(krakentest.Fault{
+			Method: "BalanceEx",
+			Errors: []string{fmt.Sprint("EService: Throttled: ", m.clock.Now().Add(named).Unix())},
+		})
 		m.venue.Account(m.ctx())
 		m.clock.Advance(want - time.Second)
 		paused := m.venue.Account(m.ctx())
@@ -209,7 +229,10 @@ func TestAReplayIsNeverTakenForDust(t *testing.T) {
 	m := newMarket(t, nil)
 	m.server.UseNonce(5e18)
 	o := m.order(core.Sell, "0.1", "1990")
-	m.server.Fail(krakentest.Fault{Method: "AddOrder", Before: func() { m.server.Change(func(r *krakentest.Rules) { r.OrderMinimum = val("1") }) }})
+	m.server.Fail(krakentest.Fault{
+		Method: "AddOrder",
+		Before: func() { m.server.Change(func(r *krakentest.Rules) { r.OrderMinimum = val("1") }) },
+	})
 	if got := m.do(o); got.Result != core.Rejected || !got.Replay {
 		t.Errorf("want a rejection as a replay, got %+v", got)
 	}

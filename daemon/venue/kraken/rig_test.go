@@ -39,8 +39,16 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 	t.Helper()
 	m := &market{t: t, clock: &agenttest.Clock{}}
 	o := krakentest.Options{
-		Key: testKey, Secret: testSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-		Balances: map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000"), "XXBT": val("3")}, Now: m.clock.Now,
+		Key:          testKey,
+		Secret:       testSecret,
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       26,
+		Balances:     map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000"), "XXBT": val("3")},
+		Now:          m.clock.Now,
 	}
 	if change != nil {
 		change(&o)

@@ -32,7 +32,9 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 	btc.Spec = btc.Spec + "market: BTC/USD\n"
 	for _, d := range []*trader{eth, btc} {
 		d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
-		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
+		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+			return d.quote(val("2000"), val("5"), ms)
+		}
 	}
 	btc.Start()
 	btc.Until("a working stop", 10, btc.Protected)
@@ -99,7 +101,12 @@ func TestOrdersSinceEndsAlthoughANeighbourKeepsTrading(t *testing.T) {
 	m.do(m.order(core.Buy, "0.01", "2005"))
 	for range 10 {
 		for i := range 500 { // more than the rate limit lets one call read
-			m.server.Place(krakentest.Order{ClientID: fmt.Sprintf("%032x", i), Pair: "XBTUSD", Side: "buy", Status: "closed"})
+			m.server.Place(krakentest.Order{
+				ClientID: fmt.Sprintf("%032x", i),
+				Pair:     "XBTUSD",
+				Side:     "buy",
+				Status:   "closed",
+			})
 		}
 		if got, err := m.venue.OrdersSince(m.ctx(), since); err == nil && len(got) == 1 {
 			return

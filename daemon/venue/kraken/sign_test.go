@@ -28,7 +28,8 @@ func TestARequestIsSignedAsTheExchangesOwnExample(t *testing.T) {
 		t.Fatal(err)
 	}
 	const nonce = "1616492376594"
-	found := c.sign("/0/private/AddOrder", nonce, "nonce="+nonce+"&ordertype=limit&pair=XBTUSD&price=37500&type=buy&volume=1.25")
+	found := c.sign("/0/private/AddOrder", nonce,
+		"nonce="+nonce+"&ordertype=limit&pair=XBTUSD&price=37500&type=buy&volume=1.25")
 	want := "4/dpxb3iT4tp/ZCVEwSnEsLxx0bqyhLpdfOpc6fn7OR8+UClSV5n9E6aSS8MPtnRfp32bAb0nmbRn6H8ndwLUQ=="
 	if found != want {
 		t.Errorf("expected %s, found %s", want, found)
@@ -57,7 +58,8 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 			"/two: expected one line of printable characters, found 17 bytes of another form"},
 		"a key too long": {good("long", strings.Repeat("SECRET", 20_000)), secret, dir +
 			"/long: expected at most 65536 bytes, found more"},
-		"a secret of no base64": {key, good("plain", "SECRET!"), dir + "/plain: expected a private key in base64, found something else"},
+		"a secret of no base64": {key, good("plain", "SECRET!"),
+			dir + "/plain: expected a private key in base64, found something else"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, err := readCredentials(official, test.key, test.secret)
@@ -73,8 +75,9 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if shown := fmt.Sprintf("%v %+v %#v %s %q", c, c, c, any(c), any(c)); strings.Contains(shown, "KEY") ||
-		strings.Contains(shown, "secret") || strings.Contains(shown, "115 101") || strings.Contains(shown, "0x73, 0x65") {
+	if shown := fmt.Sprintf("%v %+v %#v %s %q",
+		c, c, c, any(c), any(c)); strings.Contains(shown, "KEY") || strings.Contains(shown, "secret") ||
+		strings.Contains(shown, "115 101") || strings.Contains(shown, "0x73, 0x65") {
 		t.Errorf("credentials print as %s", shown)
 	}
 }
@@ -86,7 +89,8 @@ func TestNoncesOnlyRise(t *testing.T) {
 		now  time.Time
 		want int64
 	}{
-		{at, 1_700_000_000_000}, {at, 1_700_000_000_001}, {at.Add(-time.Hour), 1_700_000_000_002}, {at.Add(time.Second), 1_700_000_001_000},
+		{at, 1_700_000_000_000}, {at, 1_700_000_000_001}, {at.Add(-time.Hour), 1_700_000_000_002},
+		{at.Add(time.Second), 1_700_000_001_000},
 	} {
 		if got := n.next(test.now); got != test.want {
 			t.Errorf("nonce %d: expected %d, found %d", i, test.want, got)

@@ -54,7 +54,8 @@ func TestStopIsRoundedDownToThePairsTickAndLot(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.TickSize = val("0.05") })
 	m.expect("placing", m.do(m.stop("0.250000009", "1920.699")), core.Pending)
 	for _, want := range []string{
-		"ordertype=stop-loss-limit&", "price=1920.65&", "price2=1880.05&", "timeinforce=GTC", "trigger=last", "type=sell", "volume=0.25",
+		"ordertype=stop-loss-limit&", "price=1920.65&", "price2=1880.05&", "timeinforce=GTC", "trigger=last",
+		"type=sell", "volume=0.25",
 	} {
 		if sent := m.server.Log()[0]; !strings.Contains(sent, want) {
 			t.Errorf("expected %s, found %s", want, sent)
@@ -107,7 +108,10 @@ func TestCoinsThatOurStopLocksAreOursButCannotBeSold(t *testing.T) {
 func TestStopThatTheExchangeDoesNotCountAsHeldIsCountedOnce(t *testing.T) {
 	m := newMarket(t, nil)
 	m.rest()
-	m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"1","hold_trade":"0"}}}`})
+	m.server.Fail(krakentest.Fault{
+		Method: "BalanceEx",
+		Body:   `{"error":[],"result":{"XETH":{"balance":"1","hold_trade":"0"}}}`,
+	})
 	m.expectBase("with the stop", "1", "0")
 }
 
@@ -167,13 +171,23 @@ func TestStopIsKeptOnlyWhileTheKeyIsRateLimited(t *testing.T) {
 func TestStatusOfACancelledStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
 	m := newMarket(t, nil)
 	o := m.rest()
-	m.server.Fail(krakentest.Fault{Method: "QueryOrders", Times: len(pollDelays), Errors: []string{"EAPI:Rate limit exceeded"}})
+	m.server.Fail(krakentest.Fault{
+		Method: "QueryOrders",
+		Times:  len(pollDelays),
+		Errors: []string{"EAPI:Rate limit exceeded"},
+	})
 	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Ambiguous)
 	m.expect("cancelling again", m.venue.Cancel(m.ctx(), o), core.Cancelled)
 }
 
 func TestSellsAreRejectedByStatus(t *testing.T) {
-	for status, want := range map[string]bool{"online": false, "limit_only": false, "reduce_only": false, "post_only": true, "cancel_only": true} {
+	for status, want := range map[string]bool{
+		"online":      false,
+		"limit_only":  false,
+		"reduce_only": false,
+		"post_only":   true,
+		"cancel_only": true,
+	} {
 		m := newMarket(t, nil)
 		m.server.SetStatus(status)
 		m.server.Fail(krakentest.Fault{Method: "BalanceEx", Status: 502})
@@ -229,12 +243,20 @@ func TestTriggeredStopRestsAtItsLimit(t *testing.T) {
 	m.bid("1800", "10")
 	m.expect("below the limit", query(), core.Pending)
 	m.bid("1900", "0.25")
-	m.expect("a partial fill", query(), core.Pending, core.Fill{Qty: val("0.25"), Price: val("1880.01"), Fee: val("1.22201")})
+	m.expect("a partial fill", query(), core.Pending, core.Fill{
+		Qty:   val("0.25"),
+		Price: val("1880.01"),
+		Fee:   val("1.22201"),
+	})
 	m.expectBase("after it", "0.75", "0")
 	o.Booked = core.Booked{Qty: val("0.25"), Notional: val("470.0025"), Fee: val("1.22201")}
 	m.expect("once that is booked", query(), core.Pending)
 	m.bid("1890", "0.25")
-	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Partial, core.Fill{Qty: val("0.25"), Price: val("1880.01"), Fee: val("1.22201")})
+	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Partial, core.Fill{
+		Qty:   val("0.25"),
+		Price: val("1880.01"),
+		Fee:   val("1.22201"),
+	})
 }
 
 func TestRejectedStopIsTransientOnlyForAnOutage(t *testing.T) {
@@ -276,7 +298,13 @@ func TestOpenOrdersAreThoseOfOurPair(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.LongIDs = true })
 	ours := m.rest()
 	manual := m.server.Place(krakentest.Order{Side: "buy", Volume: val("1"), Limit: val("1000")})
-	m.server.Place(krakentest.Order{Pair: "XBTUSD", Side: "sell", Type: "stop-loss", Volume: val("1"), Trigger: val("1000")})
+	m.server.Place(krakentest.Order{
+		Pair:    "XBTUSD",
+		Side:    "sell",
+		Type:    "stop-loss",
+		Volume:  val("1"),
+		Trigger: val("1000"),
+	})
 	got, err := m.venue.OpenOrders(m.ctx())
 	if err != nil || len(got) != 2 || !slices.Contains(got, venue.OpenOrder{ID: ours.ID, Stop: true}) ||
 		!slices.Contains(got, venue.OpenOrder{ID: manual}) {
@@ -297,7 +325,12 @@ func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
 	ours := m.order(core.Buy, "0.01", "2005")
 	m.do(ours)
 	for i := range 500 {
-		m.server.Place(krakentest.Order{ClientID: fmt.Sprintf("%032x", i), Pair: "XBTUSD", Side: "buy", Status: "closed"})
+		m.server.Place(krakentest.Order{
+			ClientID: fmt.Sprintf("%032x", i),
+			Pair:     "XBTUSD",
+			Side:     "buy",
+			Status:   "closed",
+		})
 	}
 	var got []string
 	var err error

@@ -48,11 +48,22 @@ func TestConformance(t *testing.T) {
 			},
 		}
 	}, map[venuetest.Fault]string{
-		venuetest.FailedClockRead: noClock, venuetest.ClockAhead: noClock, venuetest.ClockBehind: noClock,
-		venuetest.Throttled: noServer, venuetest.ThrottledAfterCancel: noServer, venuetest.UnknownError: noServer, venuetest.SharedKey: noServer,
-		venuetest.EarnBalance: noAccount, venuetest.RoundedBalance: noAccount, venuetest.FeeInCoins: noAccount,
-		venuetest.HugeBalance: noAccount, venuetest.EmptyAccount: noAccount,
-		venuetest.RaisedMinimum: noRules, venuetest.CoarserTick: noRules, venuetest.MarketClosed: noRules, venuetest.Delisted: noRules,
+		venuetest.FailedClockRead:      noClock,
+		venuetest.ClockAhead:           noClock,
+		venuetest.ClockBehind:          noClock,
+		venuetest.Throttled:            noServer,
+		venuetest.ThrottledAfterCancel: noServer,
+		venuetest.UnknownError:         noServer,
+		venuetest.SharedKey:            noServer,
+		venuetest.EarnBalance:          noAccount,
+		venuetest.RoundedBalance:       noAccount,
+		venuetest.FeeInCoins:           noAccount,
+		venuetest.HugeBalance:          noAccount,
+		venuetest.EmptyAccount:         noAccount,
+		venuetest.RaisedMinimum:        noRules,
+		venuetest.CoarserTick:          noRules,
+		venuetest.MarketClosed:         noRules,
+		venuetest.Delisted:             noRules,
 	})
 }
 
@@ -132,7 +143,9 @@ func TestConformanceRejectsBooksThatDiffer(t *testing.T) {
 	for name, change := range map[string]func(*venuetest.Books){
 		"a duplicate trade": func(b *venuetest.Books) { b.Orders = append(b.Orders, b.Orders...) },
 		"a missing trade":   func(b *venuetest.Books) { b.Orders = nil },
-		"an unknown order":  func(b *venuetest.Books) { b.Orders = append(b.Orders, venuetest.Order{ID: "other", Side: core.Buy}) },
+		"an unknown order": func(b *venuetest.Books) {
+			b.Orders = append(b.Orders, venuetest.Order{ID: "other", Side: core.Buy})
+		},
 		"oversold":          func(b *venuetest.Books) { b.Orders[1].Executed++ },
 		"another position":  func(b *venuetest.Books) { b.Base++ },
 		"a stop order left": func(b *venuetest.Books) { b.Stops++ },

@@ -29,8 +29,11 @@ func newBench(c Config) *bench {
 }
 
 func (b *bench) sell(id string) venue.Order {
-	return venue.Order{ID: id, Action: core.Action{Side: core.Sell, Qty: fixed.One, Limit: fixed.One, Reference: fixed.One, Expires: b.now +
-		60_000}}
+	return venue.Order{
+		ID: id,
+		Action: core.Action{Side: core.Sell, Qty: fixed.One, Limit: fixed.One, Reference: fixed.One, Expires: b.now +
+			60_000},
+	}
 }
 
 func (b *bench) do(o venue.Order) venue.OrderStatus    { return b.Do(context.Background(), o) }
@@ -93,14 +96,16 @@ func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 		b.now += 100
 		first := b.query(o)
 		part, err := o.Qty.MulBps(c.scenario(o.ID).part, fixed.Floor)
-		if err != nil || len(first.Fills) != 1 || first.Fills[0].Qty != part || first.Gas != 7 || follows != (first.Result == core.Pending) {
+		if err != nil || len(first.Fills) != 1 || first.Fills[0].Qty != part || first.Gas != 7 ||
+			follows != (first.Result == core.Pending) {
 			t.Fatalf("follows %t: expected a part of %s with its gas, found %+v", follows, part, first)
 		}
 		b.now += 100
 		told := o
 		told.Booked.Qty = part
 		rest := b.query(told)
-		if rest.Result != want || rest.Gas != 0 || follows != (len(rest.Fills) == 1) || follows && rest.Fills[0].Qty != o.Qty-part {
+		if rest.Result != want || rest.Gas != 0 || follows != (len(rest.Fills) == 1) ||
+			follows && rest.Fills[0].Qty != o.Qty-part {
 			t.Fatalf("follows %t: expected %s and what is new of it, found %+v", follows, want, rest)
 		}
 		if !follows && rest.Reason != "the remainder was cancelled" {
@@ -150,10 +155,10 @@ func TestAnAmbiguousAnswer(t *testing.T) {
 		then     core.Result
 		wait     func(scenario) time.Duration
 	}{
-		"the reply is lost": {func(f scenario) bool { return f.silent > time.Second && !f.lost }, core.Ambiguous, core.Filled,
-			func(f scenario) time.Duration { return f.silent }},
-		"the order is lost": {func(f scenario) bool { return f.silent > time.Second && f.lost }, core.Ambiguous, core.NotFound,
-			func(f scenario) time.Duration { return f.silent }},
+		"the reply is lost": {func(f scenario) bool { return f.silent > time.Second && !f.lost }, core.Ambiguous,
+			core.Filled, func(f scenario) time.Duration { return f.silent }},
+		"the order is lost": {func(f scenario) bool { return f.silent > time.Second && f.lost }, core.Ambiguous,
+			core.NotFound, func(f scenario) time.Duration { return f.silent }},
 		"it is late": {func(f scenario) bool { return f.late > time.Second }, core.NotFound, core.Pending,
 			func(f scenario) time.Duration { return f.late }},
 	} {
@@ -190,7 +195,11 @@ func TestACancelledOrderKeepsWhatItHasGot(t *testing.T) {
 		after int64
 		want  core.Result
 		fills int
-	}{"before it came": {0, core.Cancelled, 0}, "between its parts": {100, core.Partial, 1}, "when it is done": {200, core.Filled, 2}} {
+	}{
+		"before it came":    {0, core.Cancelled, 0},
+		"between its parts": {100, core.Partial, 1},
+		"when it is done":   {200, core.Filled, 2},
+	} {
 		b := newBench(c)
 		o := b.sell(id)
 		b.do(o)
@@ -211,7 +220,8 @@ func TestACancelledOrderKeepsWhatItHasGot(t *testing.T) {
 func TestTheSharesAreThoseOfTheConfiguration(t *testing.T) {
 	const orders = 20_000
 	for _, c := range []Config{
-		{Seed: 1, PartialBps: 3000, RejectBps: 1500, AmbiguousBps: 500}, {Seed: 2, PartialBps: 3000, RejectBps: 1500, AmbiguousBps: 500},
+		{Seed: 1, PartialBps: 3000, RejectBps: 1500, AmbiguousBps: 500},
+		{Seed: 2, PartialBps: 3000, RejectBps: 1500, AmbiguousBps: 500},
 		{Seed: 3, PartialBps: 10_000}, {Seed: 4, RejectBps: 10_000}, {Seed: 5, AmbiguousBps: 10_000}, {Seed: 6},
 	} {
 		var partial, follows, rejected, ambiguous, lost, late int64
@@ -251,8 +261,12 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		share := rapid.Int64Range(0, 6000)
 		c := Config{
-			Seed: rapid.Int64Range(0, 1<<50).Draw(t, "seed"), Latency: time.Duration(rapid.Int64Range(0, 900).Draw(t, "latency")) * time.Millisecond,
-			PartialBps: share.Draw(t, "partial"), RejectBps: share.Draw(t, "reject"), AmbiguousBps: share.Draw(t, "ambiguous"), FeeBpsSell: 10,
+			Seed:         rapid.Int64Range(0, 1<<50).Draw(t, "seed"),
+			Latency:      time.Duration(rapid.Int64Range(0, 900).Draw(t, "latency")) * time.Millisecond,
+			PartialBps:   share.Draw(t, "partial"),
+			RejectBps:    share.Draw(t, "reject"),
+			AmbiguousBps: share.Draw(t, "ambiguous"),
+			FeeBpsSell:   10,
 		}
 		a := newBench(c)
 		b := newBench(c)
@@ -303,8 +317,15 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 func TestNothingIsMadeOrLost(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := Config{
-			Seed: rapid.Int64().Draw(t, "seed"), Latency: 300 * time.Millisecond, PartialBps: 4000, RejectBps: 2000, AmbiguousBps: 3000,
-			FeeBpsBuy: 30, FeeBpsSell: 20, SlippageBps: 10, Gas: 11,
+			Seed:         rapid.Int64().Draw(t, "seed"),
+			Latency:      300 * time.Millisecond,
+			PartialBps:   4000,
+			RejectBps:    2000,
+			AmbiguousBps: 3000,
+			FeeBpsBuy:    30,
+			FeeBpsSell:   20,
+			SlippageBps:  10,
+			Gas:          11,
 		}
 		b := newBench(c)
 		before := b.Account(context.Background())
@@ -333,7 +354,8 @@ func TestNothingIsMadeOrLost(t *testing.T) {
 			}
 			want.Quote -= a.Gas
 			for _, f := range a.Fills {
-				worth, err := f.Qty.Mul(f.Price, map[core.Side]fixed.Rounding{core.Buy: fixed.Ceil, core.Sell: fixed.Floor}[o.Side])
+				worth, err := f.Qty.Mul(f.Price,
+					map[core.Side]fixed.Rounding{core.Buy: fixed.Ceil, core.Sell: fixed.Floor}[o.Side])
 				if err != nil {
 					t.Fatal(err)
 				}

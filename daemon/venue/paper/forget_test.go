@@ -19,7 +19,10 @@ func TestTheVenueForgetsWhatIsLongFinished(t *testing.T) {
 		if n%2 == 1 {
 			side = core.Sell
 		}
-		return venue.Order{ID: strconv.Itoa(n), Action: core.Action{Side: side, Qty: price, Limit: price, Reference: price}}
+		return venue.Order{
+			ID:     strconv.Itoa(n),
+			Action: core.Action{Side: side, Qty: price, Limit: price, Reference: price},
+		}
 	}
 	const many = 3 * remembered
 	for n := range many {

@@ -56,8 +56,11 @@ func (o *order) orderStatus(booked core.Booked) venue.OrderStatus {
 		case booked.Qty == 0:
 			a.Fills = append(a.Fills, f)
 		default:
-			return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("%s of a fill of %s is booked, but fills are only reported whole",
-				booked.Qty, f.Qty)}
+			return venue.OrderStatus{
+				Result: core.Ambiguous,
+				Reason: fmt.Sprintf("%s of a fill of %s is booked, but fills are only reported whole",
+					booked.Qty, f.Qty),
+			}
 		}
 	}
 	return a

@@ -42,15 +42,19 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 			core.Fill{Qty: val("10"), Price: val("99.9"), Fee: val("1.998")}, // 0.2 % of 999
 			core.Account{Quote: val("997.502")}},                             // 1 + 999 - 1.998 - 0.5
 		{"a price exactly at a buy's limit fills", costs, "0", "2000", buy("1", "100", "100.1"),
-			core.Fill{Qty: val("1"), Price: val("100.1"), Fee: val("0.3003")}, core.Account{Base: val("1"), Quote: val("1899.0997")}},
+			core.Fill{Qty: val("1"), Price: val("100.1"), Fee: val("0.3003")},
+			core.Account{Base: val("1"), Quote: val("1899.0997")}},
 		{"and at a sell's", costs, "1", "0", sell("1", "100", "99.9"),
 			core.Fill{Qty: val("1"), Price: val("99.9"), Fee: val("0.1998")}, core.Account{Quote: val("99.2002")}},
 		{"a balance that just pays for it fills", paper.Config{}, "0", "100", buy("1", "100", "100"),
 			core.Fill{Qty: val("1"), Price: val("100")}, core.Account{Base: val("1")}},
 		{"what a buy pays is rounded up", paper.Config{FeeBpsBuy: 1}, "0", "1", buy("0.000000001", "1.000000001", "2"),
-			core.Fill{Qty: 1, Price: val("1.000000001"), Fee: 1}, core.Account{Base: 1, Quote: val("0.999999997")}}, // 2 units and 1 of fee
-		{"what a sell brings is rounded down", paper.Config{FeeBpsSell: 1}, "1", "0", sell("0.000000002", "1.499999999", "1"),
-			core.Fill{Qty: 2, Price: val("1.499999999"), Fee: 1}, core.Account{Base: val("0.999999998"), Quote: 1}}, // 2 units less 1 of fee
+			// 2 units and 1 of fee.
+			core.Fill{Qty: 1, Price: val("1.000000001"), Fee: 1}, core.Account{Base: 1, Quote: val("0.999999997")}},
+		{"what a sell brings is rounded down", paper.Config{FeeBpsSell: 1}, "1", "0",
+			sell("0.000000002", "1.499999999", "1"),
+			// 2 units less 1 of fee.
+			core.Fill{Qty: 2, Price: val("1.499999999"), Fee: 1}, core.Account{Base: val("0.999999998"), Quote: 1}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := paper.New(c.config, val(c.base), val(c.quote))
@@ -85,9 +89,12 @@ func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
 		action core.Action
 		reason string
 	}{
-		{"a buy that slips beyond its limit", buy("1", "100", "100.099999999"), "price 100.1 is beyond the limit 100.099999999"},
-		{"a sell that slips beyond its limit", sell("1", "100", "99.900000001"), "price 99.9 is beyond the limit 99.900000001"},
-		{"a buy that the account cannot pay", buy("10", "100", "200"), "insufficient balance: 5 base, 1000 quote"}, // 1001 and fee
+		{"a buy that slips beyond its limit", buy("1", "100", "100.099999999"),
+			"price 100.1 is beyond the limit 100.099999999"},
+		{"a sell that slips beyond its limit", sell("1", "100", "99.900000001"),
+			"price 99.9 is beyond the limit 99.900000001"},
+		// 1001 and fee.
+		{"a buy that the account cannot pay", buy("10", "100", "200"), "insufficient balance: 5 base, 1000 quote"},
 		{"a sell of more than is there", sell("5.000000001", "100", "1"), "insufficient balance: 5 base, 1000 quote"},
 		{"a burn of more than is there", burn("999.500000001"), "expected at least"}, // with 0.5 of gas
 		{"a burn of nothing", burn("0"), "above 0"},
@@ -96,13 +103,19 @@ func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
 		{"a sell of less than nothing", sell("-1", "100", "1"), "above 0"},
 		{"an order without a reference price", buy("1", "0", "200"), "above 0"},
 		{"a side that there is none of", core.Action{Side: "short", Qty: 1, Reference: 1}, `found "short"`},
-		{"an amount beyond what a Value holds", core.Action{Side: core.Buy, Qty: fixed.Max, Reference: val("100"), Limit: fixed.Max},
+		{"an amount beyond what a Value holds", core.Action{
+			Side:      core.Buy,
+			Qty:       fixed.Max,
+			Reference: val("100"),
+			Limit:     fixed.Max,
+		},
 			fixed.ErrOverflow.Error()},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := paper.New(costs, val("5"), val("1000"))
 			got := v.Do(context.Background(), venue.Order{ID: "id", Action: c.action})
-			if got.Result != core.Rejected || !strings.Contains(got.Reason, c.reason) || got.Fills != nil || got.Gas != 0 {
+			if got.Result != core.Rejected || !strings.Contains(got.Reason, c.reason) ||
+				got.Fills != nil || got.Gas != 0 {
 				t.Fatalf("expected a refusal for %q, found %+v", c.reason, got)
 			}
 			left := v.Account(context.Background())
@@ -142,7 +155,8 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 	}
 	for _, a := range []core.Action{sell("1", "100", "100"), buy("2", "100", "100"), burn("1")} {
 		if got := v.Do(ctx, venue.Order{ID: "id", Action: a}); got.Result != core.Rejected || !got.Replay {
-			t.Errorf("%s of %s under an id of another order: expected a refusal and a replay alert, found %+v", a.Side, a.Qty, got)
+			t.Errorf("%s of %s under an id of another order: expected a refusal and a replay alert, found %+v",
+				a.Side, a.Qty, got)
 		}
 	}
 	if left := v.Account(ctx); left != want {
@@ -152,8 +166,11 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 
 func TestAnUnknownIDWasNeverGotten(t *testing.T) {
 	v := paper.New(paper.Config{}, 0, 0)
-	for _, got := range []venue.OrderStatus{v.Query(context.Background(), venue.Order{ID: "id"}), v.Cancel(context.Background(),
-		venue.Order{ID: "id"})} {
+	for _, got := range []venue.OrderStatus{
+		v.Query(context.Background(), venue.Order{ID: "id"}),
+		v.Cancel(context.Background(),
+			venue.Order{ID: "id"}),
+	} {
 		if got.Result != core.NotFound || got.Reason == "" {
 			t.Fatalf("%+v", got)
 		}

@@ -13,7 +13,9 @@ import (
 func (v *Venue) acceptStop(o *order) {
 	switch free := v.base - v.locked(); {
 	case o.Side != core.Sell || o.Qty <= 0 || o.Trigger < 0:
-		v.reject(o, fmt.Sprintf("expected a stop order to sell a quantity above 0 at a trigger above 0, found %s %s at %s", o.Side, o.Qty, o.Trigger))
+		v.reject(o,
+			fmt.Sprintf("expected a stop order to sell a quantity above 0 at a trigger above 0, found %s %s at %s",
+				o.Side, o.Qty, o.Trigger))
 	case o.Qty > free:
 		v.reject(o, fmt.Sprintf("insufficient balance: %s base is available", free))
 	case v.bid > 0 && v.bid <= o.Trigger:

@@ -59,8 +59,8 @@ func TestStopLocksItsCoinsUntilItIsCancelled(t *testing.T) {
 	expectStatus(t, "a sell", v.Do(t.Context(), venue.Order{ID: "a", Action: sell("1", "100", "99")}), core.Rejected)
 	expectStatus(t, "cancelling", v.Cancel(t.Context(), stop), core.Cancelled)
 	v.SetPrice(val("90"), val("90"))
-	expectStatus(t, "the next sell", v.Do(t.Context(), venue.Order{ID: "b", Action: sell("10", "90", "89")}), core.Filled,
-		core.Fill{Qty: val("10"), Price: val("90")})
+	expectStatus(t, "the next sell", v.Do(t.Context(), venue.Order{ID: "b", Action: sell("10", "90", "89")}),
+		core.Filled, core.Fill{Qty: val("10"), Price: val("90")})
 }
 
 func TestRejectedStopNamesItsKind(t *testing.T) {
@@ -80,8 +80,8 @@ func TestPartlyFilledStopLocksOnlyItsRest(t *testing.T) {
 	o := stop
 	o.Booked.Qty = val("4")
 	v.Restore(o)
-	expectStatus(t, "a sell of another coin", v.Do(t.Context(), venue.Order{ID: "a", Action: sell("1", "100", "99")}), core.Filled,
-		core.Fill{Qty: val("1"), Price: val("100")})
+	expectStatus(t, "a sell of another coin", v.Do(t.Context(), venue.Order{ID: "a", Action: sell("1", "100", "99")}),
+		core.Filled, core.Fill{Qty: val("1"), Price: val("100")})
 }
 
 func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
@@ -95,5 +95,6 @@ func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
 	v.SetPrice(val("94.5"), val("94.5"))
-	expectStatus(t, "below the trigger", v.Query(t.Context(), o), core.Filled, core.Fill{Qty: val("6"), Price: val("94.5")})
+	expectStatus(t, "below the trigger", v.Query(t.Context(), o), core.Filled,
+		core.Fill{Qty: val("6"), Price: val("94.5")})
 }

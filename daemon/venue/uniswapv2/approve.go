@@ -45,7 +45,9 @@ func (v *Venue) Approve(ctx context.Context, base, quote *fixed.Value, progress 
 	return nil
 }
 
-func (v *Venue) approve(ctx context.Context, name string, token common.Address, want *big.Int, progress func(string)) error {
+func (v *Venue) approve(
+	ctx context.Context, name string, token common.Address, want *big.Int, progress func(string),
+) error {
 	read := v.allowanceCall(token)
 	_ = v.client.Do(ctx, &read.Call) // Uint has the error
 	is, err := read.Uint()
@@ -88,8 +90,9 @@ func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (c
 		head                       *evm.Head
 		tip                        hexutil.Big
 	)
-	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce), v.nonceCall("pending", &waiting),
-		evm.HeadCall(evm.Latest, &head), &evm.Call{Method: "eth_maxPriorityFeePerGas", Result: &tip},
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce),
+		v.nonceCall("pending", &waiting), evm.HeadCall(evm.Latest, &head),
+		&evm.Call{Method: "eth_maxPriorityFeePerGas", Result: &tip},
 		v.estimateCall(to, data, &gas)); err != nil {
 		if reason := evm.RevertReason(err); reason != "" {
 			err = fmt.Errorf("it would revert: %s", reason)
@@ -108,7 +111,10 @@ func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (c
 	case head == nil || head.BaseFee == nil:
 		return common.Hash{}, errors.New("expected a newest block with a base fee (EIP-1559), found none")
 	}
-	t := &ticket{nonce: uint64(nonce), gas: min(uint64(gas), maxGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale}
+	t := &ticket{
+		nonce: uint64(nonce),
+		gas:   min(uint64(gas), maxGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale,
+	}
 	t.tip, t.price = fees(head.BaseFee.ToInt(), tip.ToInt(), v.maxGasPrice(), nil)
 	tx, err := v.market.sign(v.key, t, to, data)
 	if err != nil {

@@ -31,7 +31,11 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	case errors.Is(err, errKnown):
 		return v.query(ctx, &o, false)
 	case err != nil:
-		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
+		return venue.OrderStatus{
+			Result: core.Rejected,
+			Reason: "not sent: " + err.Error(),
+			Replay: errors.As(err, &used),
+		}
 	}
 	return v.send(ctx, &o, m)
 }
@@ -71,8 +75,9 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *orderTx) error
 	quoteAllowed := v.allowanceCall(v.market.quote)
 	estimate := v.estimateCall(*m.tx.To(), m.tx.Data(), &gas)
 	others := []*evm.Call{
-		evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce), transactionCall(m, &held),
-		{Method: "eth_getBalance", Args: []any{account, evm.Latest}, Result: &native}, &balance.Call, &baseAllowed.Call, &quoteAllowed.Call,
+		evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce),
+		transactionCall(m, &held), {Method: "eth_getBalance", Args: []any{account, evm.Latest}, Result: &native},
+		&balance.Call, &baseAllowed.Call, &quoteAllowed.Call,
 	}
 	_ = v.client.Do(ctx, append(others, estimate)...)
 	for _, c := range others {
@@ -89,7 +94,8 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *orderTx) error
 	case n > m.nonce:
 		return &usedError{m.nonce, n}
 	case n < m.nonce:
-		return fmt.Errorf("expected the account's next nonce to be the ticket's %d, found %d: the chain was reorganised", m.nonce, n)
+		return fmt.Errorf("expected the account's next nonce to be the ticket's %d, found %d: "+
+			"the chain was reorganised", m.nonce, n)
 	}
 	if err := v.inTime(m, head); err != nil {
 		return err
@@ -127,16 +133,16 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 	// A correction must not outlast the error that it corrects, or the order could outlive the Lease.
 	ahead := time.Duration(m.ahead) * time.Second
 	if m.deadline != 0 && ahead > 0 && v.age(head)+ahead > 2*v.blockTime {
-		return fmt.Errorf("expected the chain %v ahead of our clock, as in the ticket, found %v: the clock was set, or blocks are late",
-			ahead, -v.age(head).Round(time.Second))
+		return fmt.Errorf("expected the chain %v ahead of our clock, as in the ticket, found %v: the clock was set, "+
+			"or blocks are late", ahead, -v.age(head).Round(time.Second))
 	}
 	next := uint64(head.Time) + uint64((v.blockTime+time.Second-1)/time.Second)
 	if m.deadline != 0 && m.deadline < next {
 		return fmt.Errorf("expected a deadline no earlier than the next block's time, %d, found %d", next, m.deadline)
 	}
 	if m.price.Cmp(head.BaseFee.ToInt()) < 0 {
-		return fmt.Errorf("expected a base fee of at most %s, the ticket's or the configured maximum gas price, found %s", m.price,
-			head.BaseFee.ToInt())
+		return fmt.Errorf("expected a base fee of at most %s, "+
+			"the ticket's or the configured maximum gas price, found %s", m.price, head.BaseFee.ToInt())
 	}
 	return nil
 }
@@ -144,7 +150,9 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 // enough returns an error if the account has too little of the native coin or of the token, or the
 // router too small an allowance. A buy also needs the gas of its exit, at maxGasPrice: gas may cost
 // that much when the exit is submitted.
-func enough(o *venue.Order, m *orderTx, maxGasPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read) error {
+func enough(
+	o *venue.Order, m *orderTx, maxGasPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read,
+) error {
 	gas := new(big.Int).Mul(new(big.Int).SetUint64(m.gas), m.price)
 	what := ""
 	if o.Side == core.Buy {
@@ -193,8 +201,8 @@ func (v *Venue) enoughGas(m *orderTx, estimate uint64) error {
 		return nil
 	}
 	v.need = min(max(v.need, need), maxGas)
-	return fmt.Errorf("expected a gas limit of at least %d (the node's estimate of %d and the margin), found the ticket's %d; the next one "+
-		"has more", need, estimate, m.gas)
+	return fmt.Errorf("expected a gas limit of at least %d (the node's estimate of %d and the margin), "+
+		"found the ticket's %d; the next one has more", need, estimate, m.gas)
 }
 
 // allowed returns an error if the owner of the account's key does not allow the transaction. It
@@ -244,7 +252,8 @@ func (v *Venue) checkDecimals() error {
 		return err
 	}
 	if found := v.market.quoteDecimals; stated != int64(found) {
-		return fmt.Errorf("expected a quote token of %d decimals, as in %s, but the node reports %d", stated, credential.TokenDecimals, found)
+		return fmt.Errorf("expected a quote token of %d decimals, as in %s, but the node reports %d",
+			stated, credential.TokenDecimals, found)
 	}
 	return nil
 }
@@ -277,7 +286,8 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *orderTx) venue.Orde
 		}
 	case evm.NoResponse:
 	}
-	if result != core.Rejected || evm.MatchMessage(err, "underpriced") != "" { // the node has another transaction with this nonce
+	// The node has another transaction with this nonce.
+	if result != core.Rejected || evm.MatchMessage(err, "underpriced") != "" {
 		v.remember(m)
 	}
 	return venue.OrderStatus{Result: result, Reason: reason}
@@ -289,11 +299,14 @@ var known = []string{"already known", "known transaction", "alreadyknown", "alre
 
 // rejections are the phrases with which they reject one. A rejected transaction is not broadcast.
 var rejections = []string{
-	"insufficient funds", "underpriced", "intrinsic gas", "block gas limit", "invalid sender", "chain id", "chainid", "max fee per gas",
+	"insufficient funds", "underpriced", "intrinsic gas", "block gas limit", "invalid sender", "chain id", "chainid",
+	"max fee per gas",
 	"max priority fee",
-	"feetoolow", "fee too low", "exceeds the configured cap", "gas limit too", "txpool is full", "pool is full", "account limit",
+	"feetoolow", "fee too low", "exceeds the configured cap", "gas limit too", "txpool is full", "pool is full",
+	"account limit",
 	"in-flight transaction",
-	"transaction type not supported", "typed transaction too short", "rlp:", "oversized", "rate limit", "too many requests",
+	"transaction type not supported", "typed transaction too short", "rlp:", "oversized", "rate limit",
+	"too many requests",
 	"method not found",
 	"does not exist/is not available", "nonce too high", "gapped",
 }

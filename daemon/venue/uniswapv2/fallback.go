@@ -59,8 +59,8 @@ func (v *Venue) queryFallback(ctx context.Context, o *venue.Order) venue.OrderSt
 		chain, nonce, waiting hexutil.Uint64
 		head                  *evm.Head
 	)
-	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce), v.nonceCall("pending", &waiting),
-		evm.HeadCall(evm.Latest, &head)); err != nil {
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce),
+		v.nonceCall("pending", &waiting), evm.HeadCall(evm.Latest, &head)); err != nil {
 		return pending("%v", err)
 	}
 	if err := v.rightChain(chain); err != nil {
@@ -101,7 +101,8 @@ func (v *Venue) findFallback(ctx context.Context, o *venue.Order, t *ticket, hea
 			Nonce hexutil.Uint64 `json:"nonce"`
 			Input hexutil.Bytes  `json:"input"`
 		}
-		if err := v.client.Do(ctx, &evm.Call{Method: "eth_getTransactionByHash", Args: []any{hash}, Result: &tx}); err != nil {
+		if err := v.client.Do(ctx,
+			&evm.Call{Method: "eth_getTransactionByHash", Args: []any{hash}, Result: &tx}); err != nil {
 			return pending("%v", err)
 		}
 		if tx == nil || uint64(tx.Nonce) != t.nonce {

@@ -92,8 +92,8 @@ func (m *market) fill(o *venue.Order, tx *orderTx, r *receipt) (core.Fill, error
 		rounding = fixed.Ceil
 	}
 	if paid.Sign() <= 0 || got.Sign() <= 0 {
-		return core.Fill{}, fmt.Errorf("expected a swap that takes from the account and gives to it, found transfers of %s base and %s quote "+
-			"units", base, quote)
+		return core.Fill{}, fmt.Errorf("expected a swap that takes from the account and gives to it, "+
+			"found transfers of %s base and %s quote units", base, quote)
 	}
 	var f core.Fill
 	var err error
@@ -152,7 +152,8 @@ func (m *market) charge(f core.Fill, quote *big.Int, r fixed.Rounding) (core.Fil
 // burned checks that a successful burn took exactly its amount.
 func (m *market) burned(tx *orderTx, r *receipt) error {
 	if got := r.gained(m.quote, m.account); new(big.Int).Neg(got).Cmp(tx.maxIn) != 0 {
-		return fmt.Errorf("expected a transfer of %s units of the quote token, found %s", tx.maxIn, new(big.Int).Neg(got))
+		return fmt.Errorf("expected a transfer of %s units of the quote token, found %s",
+			tx.maxIn, new(big.Int).Neg(got))
 	}
 	return nil
 }
@@ -174,5 +175,6 @@ const nativeDecimals = 18
 
 // inQuote converts an amount of the native coin at a price to quote units, rounded up.
 func inQuote(native *big.Int, price fixed.Value) (fixed.Value, error) {
-	return evm.ToValue(evm.MulDiv(fixed.Ceil, []*big.Int{native, big.NewInt(int64(price))}, []*big.Int{evm.Pow10(nativeDecimals)}))
+	return evm.ToValue(evm.MulDiv(fixed.Ceil, []*big.Int{native, big.NewInt(int64(price))},
+		[]*big.Int{evm.Pow10(nativeDecimals)}))
 }

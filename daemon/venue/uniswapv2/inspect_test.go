@@ -71,12 +71,14 @@ func TestEveryReadOfAnExitIsTried(t *testing.T) {
 		"status 403 without an error":   {provider{403, "", ""}, ""},
 		"a rate limit":                  {provider{429, "", ""}, "eth_getLogs"},
 		"no logs":                       {provider{200, tooLong, "eth_getLogs"}, "eth_getLogs"},
-		"no receipts":                   {provider{200, tooLong, "eth_getTransactionReceipt"}, "eth_getTransactionReceipt"},
-		"no transactions":               {provider{200, tooLong, "eth_getTransactionByHash"}, "eth_getTransactionByHash"},
-		"no estimates":                  {provider{200, tooLong, "eth_estimateGas"}, "eth_estimateGas"},
-		"no pending nonce":              {provider{200, tooLong, "pending"}, "eth_getTransactionCount"},
-		"no state of the final block":   {provider{200, tooLong, `"0x62"]`}, "eth_getTransactionCount"},
-		"no reserves":                   {provider{200, tooLong, hexutil.Encode(evm.GetReserves.Pack())}, "reserves"},
+		"no receipts": {provider{200, tooLong, "eth_getTransactionReceipt"},
+			"eth_getTransactionReceipt"},
+		"no transactions": {provider{200, tooLong, "eth_getTransactionByHash"},
+			"eth_getTransactionByHash"},
+		"no estimates":                {provider{200, tooLong, "eth_estimateGas"}, "eth_estimateGas"},
+		"no pending nonce":            {provider{200, tooLong, "pending"}, "eth_getTransactionCount"},
+		"no state of the final block": {provider{200, tooLong, `"0x62"]`}, "eth_getTransactionCount"},
+		"no reserves":                 {provider{200, tooLong, hexutil.Encode(evm.GetReserves.Pack())}, "reserves"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := httptest.NewServer(c.node)
@@ -87,7 +89,10 @@ func TestEveryReadOfAnExitIsTried(t *testing.T) {
 			}
 			m := testMarket(18, 6)
 			v := &Venue{
-				config: Config{Confirmations: 3, Now: func() time.Time { return time.Unix(0, 0) }}, market: *m, client: client, pair: &common.Address{5},
+				config: Config{Confirmations: 3, Now: func() time.Time { return time.Unix(0, 0) }},
+				market: *m,
+				client: client,
+				pair:   &common.Address{5},
 			}
 			err = v.TryExitReads(t.Context(), *order(m, core.Buy, "1", "2000"))
 			if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {

@@ -37,8 +37,8 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	encrypted, err := keystore.EncryptKey(&keystore.Key{Id: uuid.UUID{1}, Address: account, PrivateKey: theirs}, "correct horse",
-		keystore.LightScryptN, keystore.LightScryptP)
+	encrypted, err := keystore.EncryptKey(&keystore.Key{Id: uuid.UUID{1}, Address: account, PrivateKey: theirs},
+		"correct horse", keystore.LightScryptN, keystore.LightScryptP)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,8 +63,10 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 			"expected a private key of 64 hex digits, or a keystore file, found neither"},
 		{"no hex", write("words", strings.Repeat("g", 64)), "", account, "found neither"},
 		{"zero is no key", write("zero", strings.Repeat("0", 64)), "", account, "found neither"},
-		{"half a keystore", write("half", string(encrypted[:len(encrypted)/2])), password, account, "found one that cannot be read"},
-		{"a keystore of version 1", write("old", `{"version":"1","crypto":{}}`), password, account, "geth account update rewrites"},
+		{"half a keystore", write("half", string(encrypted[:len(encrypted)/2])), password, account,
+			"found one that cannot be read"},
+		{"a keystore of version 1", write("old", `{"version":"1","crypto":{}}`), password, account,
+			"geth account update rewrites"},
 		{"nothing", write("empty", ""), "", account, "found neither"},
 		{"no file", none, "", account, "expected a readable file"},
 		{"a file far too long", write("long", strings.Repeat("0", 64<<10+1)), "", account, "at most 65536 bytes"},
@@ -77,7 +79,8 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 			case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
 				t.Fatalf("expected %q, found %v", c.want, err)
 			}
-			if _, err := readKey("https://evil.example", c.file, c.password, c.account); !errors.As(err, new(*credential.DeniedError)) {
+			if _, err := readKey("https://evil.example", c.file, c.password, c.account); !errors.As(err,
+				new(*credential.DeniedError)) {
 				t.Errorf("expected no key for a node that its owner does not allow, found %v", err)
 			}
 			if err != nil {
@@ -119,19 +122,25 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 		{"a buy", core.Buy, "1", "2000", nil, ""},
 		{"a buy of more than an order may take", core.Buy, "2", "2000", nil, "in max-order"},
 		{"a second buy, of more than the day has left", core.Buy, "0.9", "2000", nil, "in max-daily-buys"},
-		{"a buy with base and quote swapped", core.Buy, "1", "9", func(m *market) { m.base, m.quote = m.quote, m.base }, "in allowed-markets"},
-		{"a buy on a node that overstates decimals", core.Buy, "1", "9", func(m *market) { m.quoteDecimals = 12 }, "the node reports 12"},
+		{"a buy with base and quote swapped", core.Buy, "1", "9", func(m *market) { m.base, m.quote = m.quote, m.base },
+			"in allowed-markets"},
+		{"a buy on a node that overstates decimals", core.Buy, "1", "9", func(m *market) { m.quoteDecimals = 12 },
+			"the node reports 12"},
 		{"a burn on that node", core.Burn, "10", "0", func(m *market) { m.quoteDecimals = 12 }, "the node reports 12"},
 		{"a sale on that node", core.Sell, "1", "9", func(m *market) { m.quoteDecimals = 12 }, ""},
-		{"a buy of the editor's token", core.Buy, "1", "9", func(m *market) { m.base = common.Address{6} }, "in allowed-markets"},
-		{"a sale in a market that is no longer allowed", core.Sell, "1", "9", func(m *market) { m.base = common.Address{6} }, ""},
+		{"a buy of the editor's token", core.Buy, "1", "9", func(m *market) { m.base = common.Address{6} },
+			"in allowed-markets"},
+		{"a sale in a market that is no longer allowed", core.Sell, "1", "9",
+			func(m *market) { m.base = common.Address{6} }, ""},
 		{"a sale of more than that", core.Sell, "2", "2000", nil, ""},
 		{"a burn", core.Burn, "10", "0", nil, ""},
 		{"a burn of more than an order may take", core.Burn, "3001", "0", nil, "in max-order"},
-		{"a burn to another address", core.Burn, "10", "0", func(m *market) { m.burnTo = &common.Address{6} }, "in allowed-burn-address"},
-		{"a burn by the token itself", core.Burn, "10", "0", func(m *market) { m.burnTo = nil }, "expected " + m.quote.Hex() +
-			" in allowed-burn-address"},
-		{"a sale through another router", core.Sell, "1", "2000", func(m *market) { m.router = common.Address{6} }, "in allowed-router"},
+		{"a burn to another address", core.Burn, "10", "0", func(m *market) { m.burnTo = &common.Address{6} },
+			"in allowed-burn-address"},
+		{"a burn by the token itself", core.Burn, "10", "0", func(m *market) { m.burnTo = nil },
+			"expected " + m.quote.Hex() + " in allowed-burn-address"},
+		{"a sale through another router", core.Sell, "1", "2000", func(m *market) { m.router = common.Address{6} },
+			"in allowed-router"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			market := *m
@@ -148,9 +157,12 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			v := &Venue{config: Config{RPCURL: node.URL, ChainID: 1, KeyFile: credential.File(filepath.Join(dir, "key")),
-				BuysFile: filepath.Join(dir, "buys.json"), Now: func() time.Time { return time.Unix(0, 0) }}, market: market,
-				client: client}
+			v := &Venue{
+				config: Config{RPCURL: node.URL, ChainID: 1, KeyFile: credential.File(filepath.Join(dir, "key")),
+					BuysFile: filepath.Join(dir, "buys.json"), Now: func() time.Time { return time.Unix(0, 0) }},
+				market: market,
+				client: client,
+			}
 			before := requests
 			a := v.send(t.Context(), o, tx)
 			if c.want == "" && requests == before {

@@ -43,7 +43,8 @@ func (m *market) fingerprint() string {
 	if m.burnTo != nil {
 		burn = m.burnTo.Hex()
 	}
-	text := fmt.Sprint(m.chainID, m.router.Hex(), m.base.Hex(), m.quote.Hex(), m.account.Hex(), burn, m.baseDecimals, m.quoteDecimals)
+	text := fmt.Sprint(m.chainID, m.router.Hex(), m.base.Hex(), m.quote.Hex(), m.account.Hex(), burn, m.baseDecimals,
+		m.quoteDecimals)
 	return hex.EncodeToString(crypto.Keccak256([]byte(text))[:8])
 }
 
@@ -65,8 +66,8 @@ var (
 	errImpossible = errors.New("cannot be sent")
 	// errOtherSettings means that the order was created under other settings, so its transaction
 	// cannot be reconstructed.
-	errOtherSettings = errors.New("the order was made with another chain, router, token, account or burn address: configure those until it " +
-		"is settled")
+	errOtherSettings = errors.New("the order was made with another chain, router, token, account or burn address: " +
+		"configure those until it is settled")
 )
 
 // build returns the order's transaction, with the same bytes at every call. An error wraps
@@ -139,7 +140,8 @@ func (m *market) swap(o *venue.Order, out *orderTx) (to common.Address, data []b
 		return to, nil, err
 	}
 	if qty.Sign() == 0 || o.Side == core.Buy && exact != o.Qty {
-		return to, nil, fmt.Errorf("expected a quantity that a token of %d decimals can represent, found %s", m.baseDecimals, o.Qty)
+		return to, nil, fmt.Errorf("expected a quantity that a token of %d decimals can represent, found %s",
+			m.baseDecimals, o.Qty)
 	}
 	deadline := new(big.Int).SetUint64(out.deadline)
 	switch o.Side {

@@ -36,19 +36,38 @@ var testKey, _ = fromHex("464646464646464646464646464646464646464646464646464646
 func testMarket(baseDecimals, quoteDecimals uint8) *market {
 	dead := common.HexToAddress("0xdead")
 	return &market{
-		chainID: big.NewInt(1), router: common.HexToAddress("0x10"), base: common.HexToAddress("0x20"), quote: common.HexToAddress("0x30"),
-		account: testKey.Address(), burnTo: &dead, baseDecimals: baseDecimals, quoteDecimals: quoteDecimals,
+		chainID:       big.NewInt(1),
+		router:        common.HexToAddress("0x10"),
+		base:          common.HexToAddress("0x20"),
+		quote:         common.HexToAddress("0x30"),
+		account:       testKey.Address(),
+		burnTo:        &dead,
+		baseDecimals:  baseDecimals,
+		quoteDecimals: quoteDecimals,
 	}
 }
 
 func testTicket(m *market) *ticket {
-	return &ticket{nonce: 7, tip: big.NewInt(1_000_000_000), price: big.NewInt(30_000_000_000), gas: 500_000, block: 19_000_000, feeBuy: 30,
-		feeSell: 30, venue: m.fingerprint()}
+	return &ticket{
+		nonce:   7,
+		tip:     big.NewInt(1_000_000_000),
+		price:   big.NewInt(30_000_000_000),
+		gas:     500_000,
+		block:   19_000_000,
+		feeBuy:  30,
+		feeSell: 30,
+		venue:   m.fingerprint(),
+	}
 }
 
 func order(m *market, side core.Side, qty, limit string) *venue.Order {
 	return &venue.Order{ID: "id", Action: core.Action{
-		Side: side, Qty: val(qty), Limit: val(limit), Reference: val("2000"), Expires: 1_700_000_000_999, ResendToken: testTicket(m).String(),
+		Side:        side,
+		Qty:         val(qty),
+		Limit:       val(limit),
+		Reference:   val("2000"),
+		Expires:     1_700_000_000_999,
+		ResendToken: testTicket(m).String(),
 	}}
 }
 
@@ -60,8 +79,10 @@ func TestATicketIsReadAsItWasWrittenAndNothingElseIs(t *testing.T) {
 		got.feeSell != 30 {
 		t.Fatalf("found %+v %v", got, err)
 	}
-	for _, bad := range []string{"x", text + " ", " " + text, text + " gas=1", strings.Replace(text, "nonce=7", "nonce=07", 1),
-		strings.Replace(text, "nonce=7", "nonce=-7", 1), strings.Replace(text, "tip=", "tips=", 1)} {
+	for _, bad := range []string{
+		"x", text + " ", " " + text, text + " gas=1", strings.Replace(text, "nonce=7", "nonce=07", 1),
+		strings.Replace(text, "nonce=7", "nonce=-7", 1), strings.Replace(text, "tip=", "tips=", 1),
+	} {
 		if _, err := parseTicket(bad); err == nil || errors.Is(err, errNoTicket) {
 			t.Errorf("%q: found %v", bad, err)
 		}
@@ -83,8 +104,8 @@ func TestFeesCoverABaseFeeThatDoublesUpToTheCap(t *testing.T) {
 		{"twice the base fee and the tip", 20, 2, 100, nil, g(2), g(42)},
 		{"never more than the cap", 60, 2, 100, nil, g(2), g(100)},
 		{"a tip above the cap is cut", 1, 200, 100, nil, g(100), g(100)},
-		{"a fourth more than a transaction that waits", 20, 2, 200, waiting, new(big.Int).Add(g(5), big.NewInt(1)), new(big.Int).Add(g(100),
-			big.NewInt(1))},
+		{"a fourth more than a transaction that waits", 20, 2, 200, waiting, new(big.Int).Add(g(5), big.NewInt(1)),
+			new(big.Int).Add(g(100), big.NewInt(1))},
 		{"a market that is dearer anyhow counts", 200, 9, 1000, waiting, g(9), g(409)},
 		{"but never more than the cap", 20, 2, 90, waiting, new(big.Int).Add(g(5), big.NewInt(1)), g(90)},
 	} {
@@ -125,18 +146,21 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 		wantSpends, wantGets string
 	}{
 		// 2 at 1990 are 3980, without 0.3 % 3968.06.
-		{"a sell brings at least its worth without the fee", 18, 6, core.Sell, "2", "1990", "2000000000000000000", "3968060000",
-			"2000000000000000000", "3968060000"},
+		{"a sell brings at least its worth without the fee", 18, 6, core.Sell, "2", "1990", "2000000000000000000",
+			"3968060000", "2000000000000000000", "3968060000"},
 		{"and that is rounded up", 18, 6, core.Sell, "0.000001", "0.7", "1000000000000", "1", "1000000000000", "1"},
-		{"a sell at no limit brings something", 18, 6, core.Sell, "2", "0", "2000000000000000000", "1", "2000000000000000000", "1"},
+		{"a sell at no limit brings something", 18, 6, core.Sell, "2", "0", "2000000000000000000", "1",
+			"2000000000000000000", "1"},
 		// 2 at 2010 are 4020; with the fee inside 4020 / 0.997 = 4032.0962888...
-		{"a buy pays at most its worth with the fee inside, rounded down", 18, 6, core.Buy, "2", "2010", "2000000000000000000", "4032096288",
-			"4032096288", "2000000000000000000"},
-		{"a token of 8 decimals", 8, 18, core.Sell, "0.12345678", "30000", "12345678", "3692592289800000000000", "12345678",
+		{"a buy pays at most its worth with the fee inside, rounded down", 18, 6, core.Buy, "2", "2010",
+			"2000000000000000000", "4032096288", "4032096288", "2000000000000000000"},
+		{"a token of 8 decimals", 8, 18, core.Sell, "0.12345678", "30000", "12345678", "3692592289800000000000",
+			"12345678",
 			"3692592289800000000000"}, // 3703.7034 * 0.997
-		{"a sell leaves the dust below the token's precision", 6, 18, core.Sell, "1.0000009", "1", "1000000", "997000000000000000", "1000000",
-			"997000000000000000"},
-		{"quote of no decimals", 18, 0, core.Buy, "1", "10", "1000000000000000000", "10", "10", "1000000000000000000"}, // 10.03 down
+		{"a sell leaves the dust below the token's precision", 6, 18, core.Sell, "1.0000009", "1", "1000000",
+			"997000000000000000", "1000000", "997000000000000000"},
+		// 10.03 down.
+		{"quote of no decimals", 18, 0, core.Buy, "1", "10", "1000000000000000000", "10", "10", "1000000000000000000"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := testMarket(c.base, c.quote)
@@ -151,20 +175,23 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 				path = []common.Address{m.quote, m.base}
 				selector = "8803dbee"
 			}
-			if args[0].(*big.Int).Cmp(whole(c.first)) != 0 || args[1].(*big.Int).Cmp(whole(c.second)) != 0 || args[3] != m.account ||
-				args[4].(*big.Int).Int64() != 1_700_000_000 || hex.EncodeToString(made.tx.Data()[:4]) != selector {
+			if args[0].(*big.Int).Cmp(whole(c.first)) != 0 || args[1].(*big.Int).Cmp(whole(c.second)) != 0 ||
+				args[3] != m.account || args[4].(*big.Int).Int64() != 1_700_000_000 ||
+				hex.EncodeToString(made.tx.Data()[:4]) != selector {
 				t.Fatalf("found %x %v", made.tx.Data()[:4], args)
 			}
 			got := args[2].([]common.Address)
 			if len(got) != 2 || got[0] != path[0] || got[1] != path[1] || made.spends != path[0] {
 				t.Fatalf("found path %v, spends %s", got, made.spends)
 			}
-			if made.maxIn.Cmp(whole(c.wantSpends)) != 0 || made.minOut.Cmp(whole(c.wantGets)) != 0 || made.deadline != 1_700_000_000 {
+			if made.maxIn.Cmp(whole(c.wantSpends)) != 0 || made.minOut.Cmp(whole(c.wantGets)) != 0 ||
+				made.deadline != 1_700_000_000 {
 				t.Fatalf("found %s for %s", made.maxIn, made.minOut)
 			}
 			tx := made.tx
-			if tx.Type() != types.DynamicFeeTxType || tx.Nonce() != 7 || tx.Gas() != 500_000 || tx.GasFeeCap().Int64() != 30_000_000_000 ||
-				tx.GasTipCap().Int64() != 1_000_000_000 || *tx.To() != m.router || tx.Value().Sign() != 0 || tx.ChainId().Int64() != 1 {
+			if tx.Type() != types.DynamicFeeTxType || tx.Nonce() != 7 || tx.Gas() != 500_000 ||
+				tx.GasFeeCap().Int64() != 30_000_000_000 || tx.GasTipCap().Int64() != 1_000_000_000 ||
+				*tx.To() != m.router || tx.Value().Sign() != 0 || tx.ChainId().Int64() != 1 {
 				t.Fatalf("found %+v", tx)
 			}
 		})
@@ -179,7 +206,8 @@ func TestABurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := arguments(t, made.tx.Data(), "address", "uint256")
-	if *made.tx.To() != m.quote || args[0] != *m.burnTo || args[1].(*big.Int).Int64() != 1_999_999 || made.deadline != 0 {
+	if *made.tx.To() != m.quote || args[0] != *m.burnTo || args[1].(*big.Int).Int64() != 1_999_999 ||
+		made.deadline != 0 {
 		t.Fatalf("found %v", args)
 	}
 	m.burnTo = nil
@@ -191,8 +219,8 @@ func TestABurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if args := arguments(t, made.tx.Data(), "uint256"); *made.tx.To() != m.quote || args[0].(*big.Int).Int64() != 1_999_999 ||
-		hex.EncodeToString(made.tx.Data()[:4]) != "42966c68" {
+	if args := arguments(t, made.tx.Data(), "uint256"); *made.tx.To() != m.quote ||
+		args[0].(*big.Int).Int64() != 1_999_999 || hex.EncodeToString(made.tx.Data()[:4]) != "42966c68" {
 		t.Fatalf("found %x", made.tx.Data())
 	}
 }
@@ -217,8 +245,12 @@ func TestTheSameOrderIsTheSameTransaction(t *testing.T) {
 		"limit":    func(o *venue.Order) { o.Limit++ },
 		"deadline": func(o *venue.Order) { o.Expires += 1000 },
 		"nonce":    func(o *venue.Order) { o.ResendToken = strings.Replace(o.ResendToken, "nonce=7", "nonce=8", 1) },
-		"gas":      func(o *venue.Order) { o.ResendToken = strings.Replace(o.ResendToken, "gas=500000", "gas=500001", 1) },
-		"fee":      func(o *venue.Order) { o.ResendToken = strings.Replace(o.ResendToken, "fee=30,30", "fee=30,25", 1) },
+		"gas": func(o *venue.Order) {
+			o.ResendToken = strings.Replace(o.ResendToken, "gas=500000", "gas=500001", 1)
+		},
+		"fee": func(o *venue.Order) {
+			o.ResendToken = strings.Replace(o.ResendToken, "fee=30,30", "fee=30,25", 1)
+		},
 	} {
 		o := order(m, core.Sell, "2", "1990")
 		change(o)
@@ -276,9 +308,15 @@ var pool = common.HexToAddress("0x40")
 
 func swapReceipt(m *market, side core.Side, base, quote *big.Int) *receipt {
 	if side == core.Buy {
-		return &receipt{Status: 1, Logs: []logEntry{logOf(m.quote, m.account, pool, quote), logOf(m.base, pool, m.account, base)}}
+		return &receipt{
+			Status: 1,
+			Logs:   []logEntry{logOf(m.quote, m.account, pool, quote), logOf(m.base, pool, m.account, base)},
+		}
 	}
-	return &receipt{Status: 1, Logs: []logEntry{logOf(m.base, m.account, pool, base), logOf(m.quote, pool, m.account, quote)}}
+	return &receipt{
+		Status: 1,
+		Logs:   []logEntry{logOf(m.base, m.account, pool, base), logOf(m.quote, pool, m.account, quote)},
+	}
 }
 
 func TestFillsAreExact(t *testing.T) {
@@ -292,15 +330,15 @@ func TestFillsAreExact(t *testing.T) {
 		want        core.Fill
 	}{
 		// 4011 paid: 0.3 % of it is the pool's, so 3998.967 for 2.
-		{"a buy", 18, 6, core.Buy, "2", "2010", "2000000000000000000", "4011000000", core.Fill{Qty: val("2"), Price: val("1999.4835"),
-			Fee: val("12.033")}},
+		{"a buy", 18, 6, core.Buy, "2", "2010", "2000000000000000000", "4011000000",
+			core.Fill{Qty: val("2"), Price: val("1999.4835"), Fee: val("12.033")}},
 		// 3970 got are 99.7 % of 3981.9458375..., so 1990.97291875627 for one.
-		{"a sell", 18, 6, core.Sell, "2", "1990", "2000000000000000000", "3970000000", core.Fill{Qty: val("2"), Price: val("1990.972918757"),
-			Fee: val("11.945837514")}},
-		{"what is paid is rounded up", 18, 18, core.Buy, "1", "10", "1000000000000000000", "1000000000000000001", core.Fill{Qty: val("1"),
-			Price: val("0.997"), Fee: val("0.003000001")}},
-		{"what is got is rounded down", 18, 18, core.Sell, "1", "0", "1000000000000000000", "1000000000999999999", core.Fill{Qty: val("1"),
-			Price: val("1.003009029"), Fee: val("0.003009029")}},
+		{"a sell", 18, 6, core.Sell, "2", "1990", "2000000000000000000", "3970000000",
+			core.Fill{Qty: val("2"), Price: val("1990.972918757"), Fee: val("11.945837514")}},
+		{"what is paid is rounded up", 18, 18, core.Buy, "1", "10", "1000000000000000000", "1000000000000000001",
+			core.Fill{Qty: val("1"), Price: val("0.997"), Fee: val("0.003000001")}},
+		{"what is got is rounded down", 18, 18, core.Sell, "1", "0", "1000000000000000000", "1000000000999999999",
+			core.Fill{Qty: val("1"), Price: val("1.003009029"), Fee: val("0.003009029")}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := testMarket(c.base, c.quote)
@@ -322,7 +360,8 @@ func TestFillsAreExact(t *testing.T) {
 // allowed is never beyond the limit.
 func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		m := testMarket(uint8(rapid.IntRange(0, 18).Draw(t, "base decimals")), uint8(rapid.IntRange(0, 18).Draw(t, "quote decimals")))
+		m := testMarket(uint8(rapid.IntRange(0, 18).Draw(t, "base decimals")),
+			uint8(rapid.IntRange(0, 18).Draw(t, "quote decimals")))
 		step := fixed.Value(1)
 		for range max(0, fixed.Digits-int(m.baseDecimals)) {
 			step *= 10
@@ -379,7 +418,12 @@ func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 
 // TestATransferDoesNotGoUnseen expects every field in a log's entry.
 func TestATransferDoesNotGoUnseen(t *testing.T) {
-	entry := map[string]any{"address": pool, "topics": []common.Hash{transferTopic}, "data": "0x", "transactionHash": common.Hash{1}}
+	entry := map[string]any{
+		"address":         pool,
+		"topics":          []common.Hash{transferTopic},
+		"data":            "0x",
+		"transactionHash": common.Hash{1},
+	}
 	read := func() error {
 		text, err := json.Marshal(map[string]any{"status": "0x1", "logs": []any{entry}})
 		if err != nil {
@@ -413,15 +457,30 @@ func TestAReceiptThatShowsNoSwapIsNoFill(t *testing.T) {
 	for name, r := range map[string]*receipt{
 		"no logs":         {Status: 1},
 		"only an outflow": {Status: 1, Logs: []logEntry{logOf(m.base, m.account, pool, big.NewInt(1e18))}},
-		"another account's": {Status: 1, Logs: []logEntry{logOf(m.base, stranger, pool, big.NewInt(1e18)), logOf(m.quote, pool, stranger,
-			big.NewInt(1))}},
+		"another account's": {
+			Status: 1,
+			Logs: []logEntry{logOf(m.base, stranger, pool, big.NewInt(1e18)), logOf(m.quote, pool, stranger,
+				big.NewInt(1))},
+		},
 		"the other way round": swapReceipt(m, core.Buy, big.NewInt(1e18), big.NewInt(1e9)),
-		"another token's": {Status: 1, Logs: []logEntry{logOf(stranger, m.account, pool, big.NewInt(1e18)), logOf(m.quote, pool, m.account,
-			big.NewInt(1))}},
-		"of another event":  {Status: 1, Logs: []logEntry{{Address: m.base, Topics: []common.Hash{{1}, {}, {}}, Data: make([]byte, 32)}}},
-		"without an amount": {Status: 1, Logs: []logEntry{{Address: m.base, Topics: []common.Hash{transferTopic, {}, {}}}}},
-		"what came went again": {Status: 1, Logs: append(swapReceipt(m, core.Sell, big.NewInt(1e18), big.NewInt(5)).Logs, logOf(m.quote,
-			m.account, stranger, big.NewInt(5)))},
+		"another token's": {
+			Status: 1,
+			Logs: []logEntry{logOf(stranger, m.account, pool, big.NewInt(1e18)), logOf(m.quote, pool, m.account,
+				big.NewInt(1))},
+		},
+		"of another event": {
+			Status: 1,
+			Logs:   []logEntry{{Address: m.base, Topics: []common.Hash{{1}, {}, {}}, Data: make([]byte, 32)}},
+		},
+		"without an amount": {
+			Status: 1,
+			Logs:   []logEntry{{Address: m.base, Topics: []common.Hash{transferTopic, {}, {}}}},
+		},
+		"what came went again": {
+			Status: 1,
+			Logs: append(swapReceipt(m, core.Sell, big.NewInt(1e18), big.NewInt(5)).Logs, logOf(m.quote,
+				m.account, stranger, big.NewInt(5))),
+		},
 	} {
 		if f, err := m.fill(o, made, r); err == nil {
 			t.Errorf("%s: found %+v", name, f)

@@ -59,8 +59,8 @@ func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *orderTx, res
 		found        *receipt
 		head         *evm.Head
 	)
-	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), receiptCall(m.tx.Hash(), &found), v.nonceCall(evm.Latest, &nonce),
-		evm.HeadCall(evm.Latest, &head)); err != nil {
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), receiptCall(m.tx.Hash(), &found),
+		v.nonceCall(evm.Latest, &nonce), evm.HeadCall(evm.Latest, &head)); err != nil {
 		return pending("%v", err)
 	}
 	if err := v.rightChain(chain); err != nil {
@@ -133,7 +133,8 @@ func (v *Venue) whyReverted(m *orderTx, r *receipt, block *evm.Head) string {
 	switch {
 	case uint64(r.GasUsed) >= m.gas/100*usedUp: // a 64th is withheld from inner calls and stays unused
 		v.need = min(max(v.need, 2*m.gas), maxGas)
-		return fmt.Sprintf("reverted: it ran out of gas, %d of %d were used; the next has twice as much", r.GasUsed, m.gas)
+		return fmt.Sprintf("reverted: it ran out of gas, %d of %d were used; the next has twice as much",
+			r.GasUsed, m.gas)
 	case m.deadline != 0 && uint64(block.Time) > m.deadline:
 		return fmt.Sprintf("reverted: mined at %d, after its deadline %d", block.Time, m.deadline)
 	}
@@ -187,7 +188,9 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 
 // missing returns the status of an order without a receipt: pending, no longer executable, or
 // unknown to the node.
-func (v *Venue) missing(ctx context.Context, o *venue.Order, m *orderTx, head *evm.Head, nonce uint64, resend bool) venue.OrderStatus {
+func (v *Venue) missing(
+	ctx context.Context, o *venue.Order, m *orderTx, head *evm.Head, nonce uint64, resend bool,
+) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok {
 		return pending("the chain is at block %d", head.Number)
@@ -198,8 +201,8 @@ func (v *Venue) missing(ctx context.Context, o *venue.Order, m *orderTx, head *e
 		again     *receipt
 		known     *struct{}
 	)
-	if err := v.client.Do(ctx, evm.HeadCall(evm.Tag(final), &then), v.nonceCall(evm.Tag(final), &nonceThen), receiptCall(m.tx.Hash(), &again),
-		transactionCall(m, &known)); err != nil {
+	if err := v.client.Do(ctx, evm.HeadCall(evm.Tag(final), &then), v.nonceCall(evm.Tag(final), &nonceThen),
+		receiptCall(m.tx.Hash(), &again), transactionCall(m, &known)); err != nil {
 		return pending("%v", err)
 	}
 	spent := uint64(nonceThen) > m.nonce
@@ -257,8 +260,8 @@ const logsAtOnce = 1_000
 func (v *Venue) moved(ctx context.Context, m *orderTx, final uint64) (bool, error) {
 	hash := m.tx.Hash()
 	found := false
-	err := v.transfers(ctx, m.spends, max(m.block, v.looked[hash]), final, func(tx common.Hash) { found = found || tx == hash },
-		func(next uint64) {
+	err := v.transfers(ctx, m.spends, max(m.block, v.looked[hash]), final,
+		func(tx common.Hash) { found = found || tx == hash }, func(next uint64) {
 			if !found {
 				v.looked[hash] = next
 			}

@@ -47,7 +47,8 @@ func parseTicket(text string) (*ticket, error) {
 		return nil, errNoTicket
 	}
 	t := &ticket{tip: new(big.Int), price: new(big.Int)}
-	_, err := fmt.Sscanf(text, ticketForm, &t.nonce, t.tip, t.price, &t.gas, &t.block, &t.ahead, &t.feeBuy, &t.feeSell, &t.venue)
+	_, err := fmt.Sscanf(text, ticketForm, &t.nonce, t.tip, t.price, &t.gas, &t.block, &t.ahead, &t.feeBuy,
+		&t.feeSell, &t.venue)
 	if err != nil || t.String() != text {
 		return nil, fmt.Errorf("expected a ticket such as %q, found %q",
 			"nonce=7 tip=1000000000 price=30000000000 gas=500000 block=19000000 ahead=0 fee=30,30 venue=...", text)

@@ -36,8 +36,15 @@ func main() {
 		log.Fatal(err)
 	}
 	exchange := krakentest.New(krakentest.Options{
-		Key: "simulated", Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,
-		Balances: map[string]fixed.Value{"ZUSD": 50_000 * fixed.One},
+		Key:          "simulated",
+		Secret:       "c2VjcmV0",
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       80,
+		Balances:     map[string]fixed.Value{"ZUSD": 50_000 * fixed.One},
 	})
 	level := []krakentest.Level{{Price: ethPrice, Qty: 1_000_000 * fixed.One}}
 	exchange.SetBook(level, level)
@@ -51,7 +58,9 @@ func main() {
 	}()
 
 	plain := player(recording.Rows)
-	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, exchange.Balance("XETH")) })
+	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintln(w, exchange.Balance("XETH"))
+	})
 	server := &http.Server{Addr: ":8080", Handler: plain, ReadHeaderTimeout: 10 * time.Second}
 	log.Fatal(server.ListenAndServe())
 }

@@ -30,12 +30,15 @@ func Image(architecture string, files ...File) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(content)), nil },
+	l, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) {
+		return io.NopCloser(bytes.NewReader(content)), nil
+	},
 		tarball.WithMediaType(types.OCILayer))
 	if err != nil {
 		return nil, err
 	}
-	img, err := mutate.AppendLayers(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON), l)
+	img, err := mutate.AppendLayers(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1),
+		types.OCIConfigJSON), l)
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +64,13 @@ func layer(files []File) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		header := &tar.Header{Typeflag: tar.TypeReg, Name: strings.TrimPrefix(f.To, "/"), Mode: 0o555, Size: int64(len(content)),
-			Format: tar.FormatPAX}
+		header := &tar.Header{
+			Typeflag: tar.TypeReg,
+			Name:     strings.TrimPrefix(f.To, "/"),
+			Mode:     0o555,
+			Size:     int64(len(content)),
+			Format:   tar.FormatPAX,
+		}
 		if err := tw.WriteHeader(header); err != nil {
 			return nil, fmt.Errorf("%s: %w", f.To, err)
 		}

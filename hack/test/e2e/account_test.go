@@ -27,16 +27,18 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 	d.start("cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300")
 	protected := func(name string, after int64) int64 {
 		t.Helper()
-		return epoch(d.await(name, fmt.Sprint("a position with an exchange stop after epoch ", after), func(td v1alpha1.TauDaemon) bool {
-			return holds("2")(td) && td.Status.ExchangeStop.Working() && epoch(td) > after
-		}))
+		return epoch(d.await(name, fmt.Sprint("a position with an exchange stop after epoch ", after),
+			func(td v1alpha1.TauDaemon) bool {
+				return holds("2")(td) && td.Status.ExchangeStop.Working() && epoch(td) > after
+			}))
 	}
 	account := func(when string, ether, bitcoin fixed.Value, stops int) {
 		t.Helper()
 		e := eth.Balance("XETH") - coins
 		b := eth.Balance("XXBT") - coins
 		if e != ether*fixed.One || b != bitcoin*fixed.One || len(eth.Stops()) != stops {
-			t.Fatalf("%s: expected %d ETH, %d BTC and %d stops, found %s, %s and %+v", when, ether, bitcoin, stops, e, b, eth.Stops())
+			t.Fatalf("%s: expected %d ETH, %d BTC and %d stops, found %s, %s and %+v",
+				when, ether, bitcoin, stops, e, b, eth.Stops())
 		}
 	}
 	ethEpoch := protected("eth", 0)

@@ -53,8 +53,15 @@ func (d *desk) open(name, pair string, edits ...func(*krakentest.Options)) *mark
 	d.Helper()
 	base := map[string]string{"ETH/USD": "XETH", "BTC/USD": "XXBT"}[pair]
 	options := krakentest.Options{
-		Key: d.namespace + "-" + name, Secret: "c2VjcmV0", Pair: base + "ZUSD", Base: base, Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 5,
-		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
+		Key:          d.namespace + "-" + name,
+		Secret:       "c2VjcmV0",
+		Pair:         base + "ZUSD",
+		Base:         base,
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       5,
+		Balances:     map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
 	}
 	for _, edit := range edits {
 		edit(&options)
@@ -72,7 +79,8 @@ func (d *desk) manifest(name string, edits ...string) string {
 	m := d.markets[name]
 	live := append(m.edits("holds"), "NAME", name, "namespace: agents", "namespace: "+d.namespace,
 		`capital: "100000"`, `capital: "300"`, "maxDailyLossBps: 9000", "maxDailyLossBps: 200", "spec:\n",
-		fmt.Sprintf("spec:\n  mode: Live\n  market: %s\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n", d.pairs[name], m.url, name))
+		fmt.Sprintf("spec:\n  mode: Live\n  market: %s\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n",
+			d.pairs[name], m.url, name))
 	return strings.NewReplacer(edits...).Replace(strings.NewReplacer(live...).Replace(mustRead(d.T, "agent.yaml")))
 }
 
@@ -82,7 +90,8 @@ func (d *desk) start(edits ...string) {
 	d.Helper()
 	var allocations, agents []string
 	for name, pair := range d.pairs {
-		allocations = append(allocations, fmt.Sprintf(`{name: %s, market: %s, secretRef: {name: %[1]s}, capital: "300"}`, name, pair))
+		allocations = append(allocations,
+			fmt.Sprintf(`{name: %s, market: %s, secretRef: {name: %[1]s}, capital: "300"}`, name, pair))
 		agents = append(agents, d.manifest(name, edits...))
 	}
 	apply(d.T, fmt.Sprintf(`apiVersion: taudaemon.io/v1alpha1
@@ -93,8 +102,10 @@ spec: {budget: "1000", allocations: [%s], limits: {maxDailyLossBps: 200}}
 	apply(d.T, strings.Join(agents, "---\n"))
 	for name := range d.markets {
 		// The account is new, so the first daemon need not wait 35 s for an earlier one.
-		until(d.T, time.Minute, "the Lease of "+name, func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
-		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud", v1alpha1.AnnotationReleased+"=0")
+		until(d.T, time.Minute, "the Lease of "+name,
+			func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
+		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud",
+			v1alpha1.AnnotationReleased+"=0")
 	}
 	for name := range d.markets {
 		d.await(name, "a first buy", func(v1alpha1.TauDaemon) bool { return len(d.buys(name)) > 0 })
@@ -132,7 +143,9 @@ func holds(quantity string) func(v1alpha1.TauDaemon) bool {
 // buys returns the buys that the exchange accepted in an agent's market.
 func (d *desk) buys(name string) []krakentest.Order {
 	btc := d.pairs[name] == "BTC/USD"
-	return slices.DeleteFunc(d.markets[name].Orders(), func(o krakentest.Order) bool { return o.Side != "buy" || strings.Contains(o.Pair, "XBT") != btc })
+	return slices.DeleteFunc(d.markets[name].Orders(), func(o krakentest.Order) bool {
+		return o.Side != "buy" || strings.Contains(o.Pair, "XBT") != btc
+	})
 }
 
 // ledger returns the folder of an agent's live ledger.

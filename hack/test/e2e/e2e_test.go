@@ -39,7 +39,8 @@ func create(t *testing.T, name string, edits ...string) v1alpha1.TauDaemon {
 func remove(t *testing.T, name string) {
 	t.Helper()
 	for _, object := range []string{"taudaemon/" + name, "pvc/" + name + "-taud"} {
-		if _, err := tryKubectl("", "-n", namespace, "delete", object, "--ignore-not-found", "--timeout=60s"); err != nil {
+		if _, err := tryKubectl("", "-n", namespace, "delete", object, "--ignore-not-found",
+			"--timeout=60s"); err != nil {
 			t.Error(err)
 		}
 	}
@@ -50,12 +51,14 @@ func remove(t *testing.T, name string) {
 func TestStatusTellsTheTruthAboutTheLedger(t *testing.T) {
 	create(t, "truth")
 	for range 3 {
-		td, _ := eventually(t, "truth", 30*time.Second, "a ledger of more than 20 records", func(td v1alpha1.TauDaemon) bool {
-			return td.Status.Ledger != nil && td.Status.Ledger.Size > 20
-		})
+		td, _ := eventually(t, "truth", 30*time.Second, "a ledger of more than 20 records",
+			func(td v1alpha1.TauDaemon) bool {
+				return td.Status.Ledger != nil && td.Status.Ledger.Size > 20
+			})
 		said := td.Status.Ledger
 		if head := verified(t, "truth", said.Size); head.Leaf.String() != said.Head || head.Root.String() != said.Root {
-			t.Fatalf("status says head %s root %s at size %d, the volume says %+v", said.Head, said.Root, said.Size, head)
+			t.Fatalf("status says head %s root %s at size %d, the volume says %+v",
+				said.Head, said.Root, said.Size, head)
 		}
 		// The same from inside the pod, as a user would.
 		out := kubectl(t, "-n", namespace, "exec", "truth-taud-0", "--",
@@ -177,7 +180,8 @@ func killTaud(t *testing.T, podUID string) (killed int) {
 // read. Its strategy holds: the built-in signal would sell before its prices are stale.
 func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	holds := fmt.Sprintf("{http: {url: %q}}", openMarket(t, 0).service+"/holds")
-	create(t, "stale", builtInSignal, holds, "maxAge: 3s", "maxAge: 3s\n    maxAgeHeld: 6s", "clearTicks: 6", "clearTicks: 24")
+	create(t, "stale", builtInSignal, holds, "maxAge: 3s", "maxAge: 3s\n    maxAgeHeld: 6s", "clearTicks: 6",
+		"clearTicks: 24")
 	feeds := []string{"feed-a", "feed-b"} // two of three: the quorum of two is gone
 	t.Cleanup(func() { scaleFeed(t, 1, feeds...) })
 	eventually(t, "stale", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
@@ -190,15 +194,18 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	ready := condition(td, v1alpha1.ConditionReady)
 	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonPaused ||
 		td.Status.Quarantine.Reason != string(core.OracleStale) ||
-		!strings.Contains(condition(td, v1alpha1.ConditionCanBuy).Message, "StalePrices") || td.Status.State != v1alpha1.StatePaused {
+		!strings.Contains(condition(td, v1alpha1.ConditionCanBuy).Message, "StalePrices") ||
+		td.Status.State != v1alpha1.StatePaused {
 		t.Fatalf("expected a quarantine for stale prices in all of the status, found %+v %+v", ready, td.Status)
 	}
 	seen := time.Now()
 	exitOrdered(t, records(t, "stale"), uint64(td.Status.Quarantine.SinceTick), seen)
 	t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
-	eventually(t, "stale", 60*time.Second, "a flat agent that waits for a quorum, and is not healthy", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StatePending && condition(td, v1alpha1.ConditionHealthy).Reason == string(core.OracleStale)
-	})
+	eventually(t, "stale", 60*time.Second, "a flat agent that waits for a quorum, and is not healthy",
+		func(td v1alpha1.TauDaemon) bool {
+			return td.Status.State == v1alpha1.StatePending &&
+				condition(td, v1alpha1.ConditionHealthy).Reason == string(core.OracleStale)
+		})
 
 	scaleFeed(t, 1, feeds...)
 	_, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
@@ -225,7 +232,8 @@ func exitOrdered(t *testing.T, recs []*ledger.Record, since uint64, seen time.Ti
 			seen.Sub(time.UnixMilli(rec.UnixMilli)).Seconds())
 		sells := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced
 		if !carried || tick.Facts.Fresh.OK || !sells {
-			t.Fatalf("expected a carried quorum, and then a stale tick %d with a forced sell; found carried %t and %s", since, carried, rec.Body())
+			t.Fatalf("expected a carried quorum, and then a stale tick %d with a forced sell; found carried %t and %s",
+				since, carried, rec.Body())
 		}
 		return
 	}
@@ -266,7 +274,9 @@ func recovered(t *testing.T, recs []*ledger.Record, clear uint64) {
 func TestSuspendEndsThePodAndKeepsTheVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "sleeper")
-	before, _ := eventually(t, "sleeper", 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 5 })
+	before, _ := eventually(t, "sleeper", 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > 5
+	})
 	patch(t, "sleeper", `{"spec":{"suspend":true}}`)
 	td, _ := eventually(t, "sleeper", 60*time.Second, "suspension", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateSuspended && pod(t, "sleeper") == nil
@@ -321,7 +331,8 @@ func TestDamageWhileDownEndsInHaltedWithThePodAlive(t *testing.T) {
 	})
 	ready := condition(td, v1alpha1.ConditionReady)
 	t.Logf("Halted %.1f s after the start: %s", took.Seconds(), ready.Message)
-	if ready.Status != metav1.ConditionFalse || ready.Reason != v1alpha1.ReasonHalted || !strings.Contains(ready.Message, "LedgerDamaged") ||
+	if ready.Status != metav1.ConditionFalse || ready.Reason != v1alpha1.ReasonHalted ||
+		!strings.Contains(ready.Message, "LedgerDamaged") ||
 		!strings.Contains(ready.Message, filepath.Base(segments[0])) {
 		t.Fatalf("expected the damage with its segment, found %+v", ready)
 	}
@@ -340,7 +351,8 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 	create(t, "rolled")
 	first := pod(t, "rolled")
 	for _, p := range []string{
-		`{"metadata":{"annotations":{"taudaemon.io/verb":"1 resume q1"}}}`, `{"spec":{"onStop":"Flatten"}}`, `{"spec":{"onStop":"Keep"}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/verb":"1 resume q1"}}}`, `{"spec":{"onStop":"Flatten"}}`,
+		`{"spec":{"onStop":"Keep"}}`,
 		`{"metadata":{"labels":{"a":"b"}}}`,
 		`{"spec":{"logLevel":"debug"}}`, `{"spec":{"ledger":{"retention":"48h"}}}`,
 	} {
@@ -394,7 +406,8 @@ func TestDeletionRemovesAllButTheVolume(t *testing.T) {
 		}
 		return strings.Join(ours, " ")
 	}
-	until(t, 90*time.Second, "the children to go", func() bool { return pod(t, "deleted") == nil && left() == "" }, left)
+	until(t, 90*time.Second, "the children to go",
+		func() bool { return pod(t, "deleted") == nil && left() == "" }, left)
 	if !get(t, &corev1.PersistentVolumeClaim{}, "deleted-taud") {
 		t.Fatal("the volume is gone too")
 	}

@@ -41,7 +41,8 @@ func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 	eventually(t, "binary", 60*time.Second, "a sale", func(v1alpha1.TauDaemon) bool { return sales(t, "binary") > 0 })
 	td := agent(t, "binary")
 	if want := "tau+embedded " + double.Version; !strings.HasPrefix(td.Status.Daemon.Engine, want) || !isReady(td) {
-		t.Fatalf("expected engine %q and Ready, found %q %+v", want, td.Status.Daemon.Engine, condition(td, v1alpha1.ConditionReady))
+		t.Fatalf("expected engine %q and Ready, found %q %+v",
+			want, td.Status.Daemon.Engine, condition(td, v1alpha1.ConditionReady))
 	}
 	if want := tau.Digest([]byte(specs.Bundled()["v35_integrated.tau"])); td.Status.Daemon.SpecDigest != want {
 		t.Fatalf("expected spec digest %s, found %s", want, td.Status.Daemon.SpecDigest)
@@ -150,7 +151,8 @@ func processes(t *testing.T, podUID string) (n int) {
 		if err != nil || !strings.Contains(string(env), "POD_UID="+podUID) {
 			continue
 		}
-		if name, err := os.ReadFile(filepath.Join(filepath.Dir(f), "comm")); err == nil && strings.TrimSpace(string(name)) == "tau" {
+		if name, err := os.ReadFile(filepath.Join(filepath.Dir(f), "comm")); err == nil &&
+			strings.TrimSpace(string(name)) == "tau" {
 			n++
 		}
 	}

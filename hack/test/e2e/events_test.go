@@ -34,7 +34,10 @@ func (h *holder) sole() bool { return strings.HasSuffix(h.name, "sole") }
 
 func (h *holder) edits() []string {
 	if h.sole() { // with the default Lease, a takeover would wait 332 s
-		return []string{"cooldownTicks: 0}", "cooldownTicks: 0, stopLossBps: 300, exchangeStop: false}\n  lease: {duration: 30s}"}
+		return []string{
+			"cooldownTicks: 0}",
+			"cooldownTicks: 0, stopLossBps: 300, exchangeStop: false}\n  lease: {duration: 30s}",
+		}
 	}
 	return []string{"cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300"}
 }
@@ -54,8 +57,10 @@ func (d *desk) hold(names ...string) (all []*holder) {
 	}
 	for _, name := range names {
 		// The account is new, so the first daemon need not wait for an earlier one.
-		until(d.T, time.Minute, "the Lease of "+name, func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
-		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud", v1alpha1.AnnotationReleased+"=0")
+		until(d.T, time.Minute, "the Lease of "+name,
+			func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
+		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud",
+			v1alpha1.AnnotationReleased+"=0")
 	}
 	for _, h := range all {
 		h.before = d.await(h.name, "a position", h.guards)
@@ -70,14 +75,17 @@ func (d *desk) awaitSuccessor(h *holder) {
 	started := d.await(h.name, "a later daemon with the position", func(td v1alpha1.TauDaemon) bool {
 		return h.guards(td) && epoch(td) > epoch(h.before)
 	})
-	d.await(h.name, "five more ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > started.Status.Tick+5 })
+	d.await(h.name, "five more ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > started.Status.Tick+5
+	})
 }
 
 func (d *desk) expectNoOrder(holders ...*holder) {
 	d.Helper()
 	for _, h := range holders {
 		if got := h.Orders(); !slices.Equal(got, h.orders) || h.Balance("XETH") != 2*fixed.One {
-			d.Errorf("%s: expected the orders %+v and 2 coins, found %+v and %s", h.name, h.orders, got, h.Balance("XETH"))
+			d.Errorf("%s: expected the orders %+v and 2 coins, found %+v and %s",
+				h.name, h.orders, got, h.Balance("XETH"))
 		}
 	}
 }
@@ -113,7 +121,8 @@ func TestADrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
 	uncordon := func() { kubectl(t, "uncordon", stop.before.Status.Daemon.Node, sole.before.Status.Daemon.Node) }
 	t.Cleanup(uncordon)
 	drain := func(h *holder, timeout string) error {
-		_, err := tryKubectl("", "drain", h.before.Status.Daemon.Node, "--pod-selector=statefulset.kubernetes.io/pod-name="+h.name+"-taud-0",
+		_, err := tryKubectl("", "drain", h.before.Status.Daemon.Node,
+			"--pod-selector=statefulset.kubernetes.io/pod-name="+h.name+"-taud-0",
 			"--delete-emptydir-data", "--timeout="+timeout)
 		return err
 	}
@@ -153,7 +162,8 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 	setImage(`"localhost/taud:missing"`)
 	do("delete", "serviceaccount", "token-stop-taud", "token-sole-taud")
 	do("delete", "taudaemon", "gone-stop", "gone-sole")
-	apply(t, d.manifest("gone-stop", append(deleted[0].edits(), "{name: gone-stop, namespace", "{name: renamed, namespace")...))
+	apply(t, d.manifest("gone-stop",
+		append(deleted[0].edits(), "{name: gone-stop, namespace", "{name: renamed, namespace")...))
 
 	for _, h := range deleted {
 		want := "position was 2, and no exchange stop"
@@ -162,7 +172,8 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 		}
 		until(t, time.Minute, fmt.Sprintf("a Warning Event about %s with %q", h.name, want), func() bool {
 			for _, e := range list[corev1.Event](t, d.namespace, &corev1.EventList{}) {
-				if e.InvolvedObject.Name == h.name && e.Type == corev1.EventTypeWarning && strings.Contains(e.Message, want) {
+				if e.InvolvedObject.Name == h.name && e.Type == corev1.EventTypeWarning &&
+					strings.Contains(e.Message, want) {
 					return true
 				}
 			}
@@ -173,7 +184,8 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 		d.awaitSuccessor(h)
 	}
 	d.await("renamed", "a halt for the stop order of its old name", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message, "open stop order")
+		return td.Status.State == v1alpha1.StateHalted &&
+			strings.Contains(condition(td, v1alpha1.ConditionReady).Message, "open stop order")
 	})
 	for _, h := range edited {
 		d.await(h.name, "Stalled with PodFailed", func(td v1alpha1.TauDaemon) bool {

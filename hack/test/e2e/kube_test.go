@@ -178,7 +178,8 @@ func until(t *testing.T, limit time.Duration, what string, done func() bool, see
 }
 
 func isReady(td v1alpha1.TauDaemon) bool {
-	return condition(td, v1alpha1.ConditionReady).Status == metav1.ConditionTrue && td.Status.ObservedGeneration == td.Generation
+	return condition(td, v1alpha1.ConditionReady).Status == metav1.ConditionTrue &&
+		td.Status.ObservedGeneration == td.Generation
 }
 
 // isRunning reports whether the agent may trade. An agent in quarantine is Ready too.

@@ -58,7 +58,8 @@ func noOrderTwice(t *testing.T, recs []*ledger.Record) (intents int) {
 		case ledger.KindOutcome:
 			out := body[core.Outcome](t, rec)
 			if seq, ok := ids[out.ID]; !ok || seq != out.Intent {
-				t.Fatalf("record %d is an outcome of %s (record %d), which no earlier record states", rec.Seq, out.ID, out.Intent)
+				t.Fatalf("record %d is an outcome of %s (record %d), which no earlier record states",
+					rec.Seq, out.ID, out.Intent)
 			}
 		}
 	}

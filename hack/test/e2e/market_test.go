@@ -47,8 +47,15 @@ func (m *market) setPrice(to int64) {
 func openMarket(t *testing.T, coins fixed.Value) *market {
 	t.Helper()
 	return serveMarket(t, krakentest.Options{
-		Key: "key", Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 5,
-		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One, "XETH": coins},
+		Key:          "key",
+		Secret:       "c2VjcmV0",
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       5,
+		Balances:     map[string]fixed.Value{"ZUSD": 100_000 * fixed.One, "XETH": coins},
 	})
 }
 
@@ -101,9 +108,12 @@ const builtInSignal = "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, t
 
 // edits of agent.yaml for an agent of this market, which holds or is idle.
 func (m *market) edits(who string) []string {
-	edits := []string{builtInSignal, fmt.Sprintf("{http: {url: %q}}", m.service+"/"+who),
+	edits := []string{
+		builtInSignal, fmt.Sprintf("{http: {url: %q}}", m.service+"/"+who),
 		// A busy machine must not block buys.
-		"{interval: 500ms, deadline: 1s}", "{interval: 1s, deadline: 5s}", "maxAge: 3s", "maxAge: 10s", "  lease: {duration: 10s}\n", ""}
+		"{interval: 500ms, deadline: 1s}", "{interval: 1s, deadline: 5s}", "maxAge: 3s", "maxAge: 10s",
+		"  lease: {duration: 10s}\n", "",
+	}
 	for _, source := range []string{"a", "b", "c"} {
 		edits = append(edits, "http://feed-"+source+".feeds.svc.cluster.local/price", m.service+"/price/"+source)
 	}
@@ -123,10 +133,12 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 		stringData: {api-key: key, private-key: c2VjcmV0, allowed-hosts: %s}}`, name, namespace, hostIP))
 	t.Cleanup(func() { kubectl(t, "-n", namespace, "delete", "secret", name) })
 	create(t, name, append(m.edits("holds"),
-		"spec:\n", fmt.Sprintf("spec:\n  mode: Paper\n  market: ETH/USD\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n", m.url, name))...)
+		"spec:\n", fmt.Sprintf("spec:\n  mode: Paper\n  market: ETH/USD\n"+
+			"  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n", m.url, name))...)
 	runs := func(mode v1alpha1.Mode, quantity string) func(v1alpha1.TauDaemon) bool {
 		return func(td v1alpha1.TauDaemon) bool {
-			return isRunning(td) && td.Status.Mode == mode && td.Status.Position != nil && td.Status.Position.Quantity == quantity
+			return isRunning(td) && td.Status.Mode == mode && td.Status.Position != nil &&
+				td.Status.Position.Quantity == quantity
 		}
 	}
 	eventually(t, name, 2*time.Minute, "a position on paper", runs(v1alpha1.ModePaper, "2"))
@@ -162,7 +174,9 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 	}
 	signed := len(m.Log())
 	tick := agent(t, name).Status.Tick
-	eventually(t, name, 2*time.Minute, "ten more ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > tick+10 })
+	eventually(t, name, 2*time.Minute, "ten more ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > tick+10
+	})
 	if now := len(m.Log()); now != signed {
 		t.Fatalf("expected no signed request on paper, found %q", m.Log()[signed:])
 	}
@@ -181,10 +195,11 @@ func TestADeletedNamespaceTakesNoPositionWithIt(t *testing.T) {
 	m := openMarket(t, 0)
 	kubectl(t, "create", "namespace", ns)
 	t.Cleanup(func() { kubectl(t, "delete", "namespace", ns, "--ignore-not-found", "--wait=false") })
-	kubectl(t, "-n", ns, "create", "secret", "generic", "kraken", "--from-literal=api-key=key", "--from-literal=private-key=c2VjcmV0",
-		"--from-literal=allowed-hosts="+hostIP)
+	kubectl(t, "-n", ns, "create", "secret", "generic", "kraken", "--from-literal=api-key=key",
+		"--from-literal=private-key=c2VjcmV0", "--from-literal=allowed-hosts="+hostIP)
 	edits := append(m.edits("holds"), "NAME", "left", "namespace: agents", "namespace: "+ns, "spec:\n",
-		fmt.Sprintf("spec:\n  mode: Live\n  onStop: Flatten\n  market: ETH/USD\n  venue: {kraken: {url: %q, secretRef: {name: kraken}}}\n", m.url))
+		fmt.Sprintf("spec:\n  mode: Live\n  onStop: Flatten\n  market: ETH/USD\n"+
+			"  venue: {kraken: {url: %q, secretRef: {name: kraken}}}\n", m.url))
 	apply(t, strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml")))
 	until(t, 3*time.Minute, "a live position", func() bool { return m.Balance("XETH") == 2*fixed.One }, func() string {
 		return kubectl(t, "-n", ns, "describe", "taudaemon", "left")

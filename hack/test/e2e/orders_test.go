@@ -24,7 +24,9 @@ func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 		why  = "the desk is closed"
 	)
 	create(t, name)
-	td, _ := eventually(t, name, 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 5 })
+	td, _ := eventually(t, name, 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > 5
+	})
 	order := func(args ...string) string {
 		return kubectl(t, append([]string{"-n", namespace, "exec", name + "-taud-0", "--", "/taud"}, args...)...)
 	}
@@ -35,7 +37,8 @@ func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 	})
 	ready := condition(halted, v1alpha1.ConditionReady)
 	t.Logf("Halted in the status %.1f s after the answer: %s", took.Seconds(), strings.TrimSpace(said))
-	if ready.Status != metav1.ConditionFalse || ready.Reason != v1alpha1.ReasonHalted || !strings.Contains(ready.Message, why) {
+	if ready.Status != metav1.ConditionFalse || ready.Reason != v1alpha1.ReasonHalted ||
+		!strings.Contains(ready.Message, why) {
 		t.Fatalf("expected Halted with %q, found %+v", why, ready)
 	}
 	size := int64(len(records(t, name)))

@@ -21,7 +21,9 @@ func TestThePluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"
 	create(t, name, "cooldownTicks: 0", "cooldownTicks: 0, approval: {timeout: 15s, bandBps: 1000}")
-	eventually(t, name, 2*time.Minute, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 10 && td.Status.Decision != "" })
+	eventually(t, name, 2*time.Minute, "ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > 10 && td.Status.Decision != ""
+	})
 	// The daemon can report before the kubelet does, and a Pending pod has no logs.
 	kubectl(t, "-n", namespace, "wait", "pod", name+"-taud-0", "--for=condition=Ready", "--timeout=1m")
 	dir := t.TempDir()
@@ -59,7 +61,9 @@ func TestThePluginForKubectl(t *testing.T) {
 	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--", "--kind", "boot")
 	says("Wrote "+name+"-report.tar.gz", "report", name)
 	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-report.tar.gz"))
-	for _, file := range []string{"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt"} {
+	for _, file := range []string{
+		"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt",
+	} {
 		if !strings.Contains(files, "/"+file) {
 			t.Errorf("expected %s in the report, found:\n%s", file, files)
 		}
@@ -81,14 +85,18 @@ func TestThePluginForKubectl(t *testing.T) {
 
 	says("paused with a position", "pause", name)
 	says("nothing is held", "flatten", name)
-	eventually(t, name, 2*time.Minute, "incident m2", func(td v1alpha1.TauDaemon) bool { return strings.HasPrefix(td.Status.Verb.Incident, "m2") })
+	eventually(t, name, 2*time.Minute, "incident m2", func(td v1alpha1.TauDaemon) bool {
+		return strings.HasPrefix(td.Status.Verb.Incident, "m2")
+	})
 	says("kubectl tau resume "+name, "status", name)
 	says("incident m2 is ended", "resume", name)
 	says("restarted", "restart", name)
 	waitReady(t, name)
 	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // a checkpoint covers it
 	says("halted", "halt", name)
-	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateHalted })
+	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.State == v1alpha1.StateHalted
+	})
 	says("the halt is ended", "resume", name)
 	eventually(t, name, 2*time.Minute, "Running", isRunning)
 	replayed(t, name)
@@ -116,6 +124,7 @@ func page(t *testing.T, open *exec.Cmd) {
 	defer answer.Body.Close()
 	html, err := io.ReadAll(answer.Body)
 	if err != nil || answer.StatusCode != http.StatusOK || !strings.Contains(string(html), "<html") {
-		t.Fatalf("expected the agent's page at %s, found %s, %v:\n%.300s", strings.TrimSpace(line), answer.Status, err, html)
+		t.Fatalf("expected the agent's page at %s, found %s, %v:\n%.300s",
+			strings.TrimSpace(line), answer.Status, err, html)
 	}
 }

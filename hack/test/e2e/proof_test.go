@@ -28,14 +28,17 @@ func TestAWrongKernelNeverTradesLive(t *testing.T) {
 		t.Fatalf("expected %q in the kernel, found none", stay)
 	}
 	setKernel := func(text string) {
-		apply(t, fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: %s}, data: {kernel.tau: %q}}`, name, namespace, text))
+		apply(t, fmt.Sprintf(
+			`{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: %s}, data: {kernel.tau: %q}}`, name,
+			namespace, text))
 	}
 	m := openMarket(t, 0)
 	setKernel(strings.Replace(good, stay, "ostate[t-1] & ihold_expired[t]'", 1))
-	kubectl(t, "-n", namespace, "create", "secret", "generic", name, "--from-literal=api-key=key", "--from-literal=private-key=c2VjcmV0",
-		"--from-literal=allowed-hosts="+hostIP)
+	kubectl(t, "-n", namespace, "create", "secret", "generic", name, "--from-literal=api-key=key",
+		"--from-literal=private-key=c2VjcmV0", "--from-literal=allowed-hosts="+hostIP)
 	t.Cleanup(func() { kubectl(t, "-n", namespace, "delete", "secret/"+name, "configmap/"+name) })
-	edits := append(m.edits("holds"), "NAME", name, "{clearTicks: 6}", "{clearTicks: 2, failHoldTicks: 2}", // short limits prove faster
+	// Short limits prove faster.
+	edits := append(m.edits("holds"), "NAME", name, "{clearTicks: 6}", "{clearTicks: 2, failHoldTicks: 2}",
 		"cooldownTicks: 0", "cooldownTicks: 0, maxPositionTicks: 20", "spec:\n",
 		fmt.Sprintf("spec:\n  mode: Live\n  market: ETH/USD\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n"+
 			"  engine: {specs: {configMapRef: {name: %[2]s}}}\n", m.url, name))
@@ -47,7 +50,8 @@ func TestAWrongKernelNeverTradesLive(t *testing.T) {
 	})
 	c := condition(td, v1alpha1.ConditionSpecsProven)
 	t.Logf("%s after %.1f s: %s", c.Reason, took.Seconds(), c.Message)
-	if c.Reason != "Refuted" || !strings.Contains(c.Message, "the first boot") || pod(t, name) != nil || len(m.Log()) > 0 {
+	if c.Reason != "Refuted" || !strings.Contains(c.Message, "the first boot") || pod(t, name) != nil ||
+		len(m.Log()) > 0 {
 		t.Fatalf("expected a trace, no pod and no request to the exchange, found %+v and %q", c, m.Log())
 	}
 

@@ -40,7 +40,8 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	protectedAt := func(value string, after int64) v1alpha1.TauDaemon {
 		t.Helper()
 		return d.await(name, "a protected position that is worth "+value, func(td v1alpha1.TauDaemon) bool {
-			return holds("2")(td) && td.Status.ExchangeStop.Working() && td.Status.Position.Value == value && epoch(td) > after
+			return holds("2")(td) && td.Status.ExchangeStop.Working() && td.Status.Position.Value == value &&
+				epoch(td) > after
 		})
 	}
 	protectedAt("200", 0)
@@ -51,7 +52,8 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	folder := d.ledger(name)
 	orders := m.Orders()
 	_, want := bootsAndBooks(t, folder)
-	if len(orders) != 2 || len(m.Stops()) != 1 || want.Peak <= want.Capital || !strings.HasPrefix(before.Status.Position.PnL, "-") {
+	if len(orders) != 2 || len(m.Stops()) != 1 || want.Peak <= want.Capital ||
+		!strings.HasPrefix(before.Status.Position.PnL, "-") {
 		t.Fatalf("expected a buy, its stop, a peak above the capital and a loss, found %+v and %+v", orders, want)
 	}
 

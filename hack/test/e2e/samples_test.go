@@ -115,13 +115,15 @@ func liveKraken(s story, world *internet) {
 	s.run(createEMA)
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("live", runsIn(v1alpha1.ModeLive))
-	s.run("kubectl wait pod eth-usd-strategy-0 --for=condition=Ready --timeout=2m") // it listens, so it has found its files
+	// It listens, so it has found its files.
+	s.run("kubectl wait pod eth-usd-strategy-0 --for=condition=Ready --timeout=2m")
 }
 
 // liveUniswap can't trade: nobody has the key of the sample's account. The tests in
 // hack/test/integration/evm trade on a chain. Here the agent must say whose key it expects.
 func liveUniswap(s story, _ *internet) {
-	s.run("kubectl create secret generic wallet --from-literal=key=" + strings.Repeat("1", 64) + " --from-literal=infura=project " +
+	s.run("kubectl create secret generic wallet --from-literal=key=" +
+		strings.Repeat("1", 64) + " --from-literal=infura=project " +
 		"--from-literal=allowed-hosts=mainnet.infura.io --from-literal=allowed-chain=1 " +
 		"--from-literal=allowed-markets=0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2/0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=max-order=5000,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
@@ -130,8 +132,8 @@ func liveUniswap(s story, _ *internet) {
 	s.run(createEMA)
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("halted for the wrong key", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message,
-			"expected the key of account 0x00000000000000000000000000000000000000AA")
+		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td,
+			v1alpha1.ConditionReady).Message, "expected the key of account 0x00000000000000000000000000000000000000AA")
 	})
 }
 
@@ -161,11 +163,13 @@ func ownModel(s story, _ *internet) {
 // tradingView sends the alert to the Service that the Ingress names: the cluster has no controller
 // for an Ingress.
 func tradingView(s story, _ *internet) {
-	s.run("kubectl create secret generic tradingview --from-literal=allowed-inbox=true --from-literal=token=a-token-of-enough-characters")
+	s.run("kubectl create secret generic tradingview --from-literal=allowed-inbox=true " +
+		"--from-literal=token=a-token-of-enough-characters")
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("running", isRunning)
 	s.run(`echo '{"want": "long", "id": "2026-01-15T14:30:00Z"}' | kubectl create -f - --raw ` +
-		"/api/v1/namespaces/" + s.namespace + "/services/eth-alerts-taud:inbox/proxy/inbox/a-token-of-enough-characters")
+		"/api/v1/namespaces/" + s.namespace +
+		"/services/eth-alerts-taud:inbox/proxy/inbox/a-token-of-enough-characters")
 	s.eventually("a position", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Position != nil && td.Status.Position.Quantity == "0.1"
 	})
@@ -239,7 +243,8 @@ func restoreALedger(s story, _ *internet) {
 	s.eventually("a ledger", func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Ledger != nil })
 
 	backups := s.claim("backups")
-	shell(s.T, filepath.Join(root, "bin/kubectl-tau"), "--namespace", s.namespace, "ledger", "backup", "eth-usd", backups+"/eth-usd")
+	shell(s.T, filepath.Join(root, "bin/kubectl-tau"), "--namespace", s.namespace, "ledger", "backup", "eth-usd",
+		backups+"/eth-usd")
 	shell(s.T, "chown", "-R", "65532:65532", backups)
 
 	s.run(`kubectl patch taudaemon eth-usd --type merge --patch '{"spec":{"suspend":true}}'`)
@@ -250,8 +255,8 @@ func restoreALedger(s story, _ *internet) {
 	s.run("kubectl apply -f 2-resume.yaml")
 	origin := s.run("kubectl logs restore | sed -n 's/^origin *//p'")
 	s.eventually("the older ledger refused", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message,
-			v1alpha1.AnnotationAcceptLedger+"="+strings.TrimSpace(origin))
+		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td,
+			v1alpha1.ConditionReady).Message, v1alpha1.AnnotationAcceptLedger+"="+strings.TrimSpace(origin))
 	})
 	s.run("sh -e accept.sh")
 	s.eventually("the restored ledger goes on", func(td v1alpha1.TauDaemon) bool {
@@ -279,6 +284,7 @@ func (s story) claim(name string) string {
 	s.Cleanup(func() { shell(s.T, "rm", "-r", folder) })
 	shell(s.T, "mkdir", folder)
 	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
+	//nolint:lll // a raw string can't be wrapped
 	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", folder, "CLAIM", name).Replace(`
 {apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
   claimRef: {namespace: NAMESPACE, name: CLAIM}, hostPath: {path: FOLDER, type: Directory}}}
@@ -303,7 +309,8 @@ type story struct {
 func tell(t *testing.T, namespace string) story {
 	t.Helper()
 	s := story{T: t, namespace: namespace, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
-	if err := os.WriteFile(s.kubeconfig, []byte(kubectl(t, "config", "view", "--raw", "--flatten")), 0o600); err != nil {
+	if err := os.WriteFile(s.kubeconfig, []byte(kubectl(t, "config", "view", "--raw", "--flatten")),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	s.run("kubectl create namespace " + s.namespace)
@@ -362,8 +369,16 @@ func (i *internet) account(s story, secret, asset string) *krakentest.Server {
 	key := s.namespace + "-" + secret
 	base := "X" + asset
 	quote := "ZUSD"
-	account := krakentest.New(krakentest.Options{Key: key, Secret: "c2VjcmV0", Pair: base + quote, Base: base, Quote: quote,
-		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{quote: 100_000 * fixed.One}})
+	account := krakentest.New(krakentest.Options{
+		Key:          key,
+		Secret:       "c2VjcmV0",
+		Pair:         base + quote,
+		Base:         base,
+		Quote:        quote,
+		LotDecimals:  8,
+		PairDecimals: 2,
+		Balances:     map[string]fixed.Value{quote: 100_000 * fixed.One},
+	})
 	i.accounts.Store(key, account)
 	i.accounts.Store(asset+"USD", account)
 	s.run("kubectl create secret generic " + secret + " --from-literal=allowed-hosts=api.kraken.com" +
@@ -379,7 +394,8 @@ func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Host == "www.bitstamp.net":
 		_, _ = fmt.Fprintf(w, `{"bid":"%d","ask":"%[1]d","timestamp":"%d"}`, price, now.Unix())
 	case r.Host == "api.exchange.coinbase.com":
-		_, _ = fmt.Fprintf(w, `{"bids":[["%d","1",1]],"asks":[["%[1]d","1",1]],"time":%q}`, price, now.UTC().Format(time.RFC3339Nano))
+		_, _ = fmt.Fprintf(w, `{"bids":[["%d","1",1]],"asks":[["%[1]d","1",1]],"time":%q}`, price,
+			now.UTC().Format(time.RFC3339Nano))
 	case r.URL.Path == "/0/public/Ticker":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"a":["%d","1","1"],"b":["%[2]d","1","1"]}}}`, pair, price)
 	case r.URL.Path == "/0/public/OHLC":

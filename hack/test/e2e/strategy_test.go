@@ -49,16 +49,20 @@ func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 	const name = "glutton"
 	create(t, name, "strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}", glutton)
 	daemon := pod(t, name)
-	down, _ := eventually(t, name, 2*time.Minute, "a strategy that ran out of memory", func(td v1alpha1.TauDaemon) bool {
-		ready := condition(td, v1alpha1.ConditionReady)
-		return ready.Reason == v1alpha1.ReasonStrategyDown && strings.Contains(ready.Message, "exited with code 137")
-	})
+	down, _ := eventually(t, name, 2*time.Minute, "a strategy that ran out of memory",
+		func(td v1alpha1.TauDaemon) bool {
+			ready := condition(td, v1alpha1.ConditionReady)
+			return ready.Reason == v1alpha1.ReasonStrategyDown &&
+				strings.Contains(ready.Message, "exited with code 137")
+		})
 	t.Log(condition(down, v1alpha1.ConditionReady).Message)
 	until(t, time.Minute, "a full disk in the strategy's log", func() bool {
 		out, _ := tryKubectl("", "-n", namespace, "logs", name+"-strategy-0")
 		return strings.Contains(out, "No space left on device")
 	}, nil)
-	after, _ := eventually(t, name, time.Minute, "more ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > down.Status.Tick+4 })
+	after, _ := eventually(t, name, time.Minute, "more ticks", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Tick > down.Status.Tick+4
+	})
 	p := pod(t, name)
 	if p.UID != daemon.UID || p.Status.ContainerStatuses[0].RestartCount != 0 || epoch(after) != epoch(down) {
 		t.Errorf("expected the same daemon, never restarted, found pod %s: %+v", p.UID, p.Status.ContainerStatuses)
@@ -79,5 +83,6 @@ func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 	}
 
 	patch(t, name, `{"spec":{"suspend":true}}`)
-	until(t, time.Minute, "no pod of a suspended strategy", func() bool { return !get(t, &corev1.Pod{}, name+"-strategy-0") }, nil)
+	until(t, time.Minute, "no pod of a suspended strategy",
+		func() bool { return !get(t, &corev1.Pod{}, name+"-strategy-0") }, nil)
 }

@@ -55,7 +55,8 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 		t.Helper()
 		d.await(name, "Stalled for "+text, func(td v1alpha1.TauDaemon) bool {
 			c := condition(td, v1alpha1.ConditionStalled)
-			return c.Status == metav1.ConditionTrue && c.Reason == v1alpha1.ReasonPolicyViolated && strings.Contains(c.Message, text)
+			return c.Status == metav1.ConditionTrue && c.Reason == v1alpha1.ReasonPolicyViolated &&
+				strings.Contains(c.Message, text)
 		})
 	}
 
@@ -91,7 +92,8 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	blocked("after the loss")
 
 	for _, command := range []string{
-		`patch riskpolicy default --type=merge -p {"spec":{"limits":null}}`, "delete riskpolicy default", "get secret eth",
+		`patch riskpolicy default --type=merge -p {"spec":{"limits":null}}`,
+		"delete riskpolicy default", "get secret eth",
 		"delete pvc eth-taud", "delete lease eth-taud", "delete role eth-taud", "exec eth-taud-0 -- /taud resume",
 		`patch taudaemon eth --subresource=status --type=merge -p {"status":{"tick":0}}`,
 	} {
@@ -154,7 +156,8 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	d.await("eth", "a position", holds("2"))
 	bought := m.Balance("XETH")
 
-	kubectl(t, "-n", d.namespace, "patch", "riskpolicy", "default", "--type=merge", "-p", `{"spec":{"limits":{"maxDailyLossBps":150}}}`)
+	kubectl(t, "-n", d.namespace, "patch", "riskpolicy", "default", "--type=merge",
+		"-p", `{"spec":{"limits":{"maxDailyLossBps":150}}}`)
 	staysAt(bought, "a tighter policy", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Policy != nil && td.Status.Policy.Verdict == v1alpha1.PolicyViolated
 	})
@@ -164,13 +167,17 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	})
 
 	kubectl(t, "-n", d.namespace, "annotate", "riskpolicy", "default", v1alpha1.AnnotationKillSwitch+"=Pause 7")
-	d.await("eth", "the kill switch", func(td v1alpha1.TauDaemon) bool { return td.Status.Policy != nil && td.Status.Policy.Incident == 7 })
+	d.await("eth", "the kill switch", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Policy != nil && td.Status.Policy.Incident == 7
+	})
 	trader("", "delete", "taudaemon", "eth", "--timeout=60s")
 	until(t, 2*time.Minute, "the pod and the Lease of eth to go", func() bool {
 		return !d.has("eth-taud-0", &corev1.Pod{}) && !d.has("eth-taud", &coordinationv1.Lease{})
 	}, nil)
 	trader(d.manifest("eth", "maxDailyLossBps: 200", "maxDailyLossBps: 900"), "create", "-f", "-")
-	d.await("eth", "the sale after a new start outside the policy", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
+	d.await("eth", "the sale after a new start outside the policy", func(v1alpha1.TauDaemon) bool {
+		return m.Balance("XETH") == 0
+	})
 
 	// Without the policy, only the latch blocks buys.
 	m.flips.Store(true)

@@ -35,7 +35,8 @@ type fleet struct {
 
 func look(t *testing.T, namespace string) fleet {
 	t.Helper()
-	return fleet{list[v1alpha1.TauDaemon](t, namespace, &v1alpha1.TauDaemonList{}), list[corev1.Pod](t, namespace, &corev1.PodList{})}
+	return fleet{list[v1alpha1.TauDaemon](t, namespace, &v1alpha1.TauDaemonList{}),
+		list[corev1.Pod](t, namespace, &corev1.PodList{})}
 }
 
 // uid returns the UID of an agent's pod, or "" while the pod is absent or leaving.
@@ -89,7 +90,9 @@ func aFleetIsUpgradedWithoutASale(t *testing.T) {
 	m := openMarket(t, 0)
 	upgrade := func(values string, flags ...string) {
 		t.Helper()
-		helm(t, append([]string{"upgrade", "upgrade", "charts/taudaemon", "--namespace", ns, "--wait", "--timeout", "3m", "--set", values},
+		helm(t, append([]string{
+			"upgrade", "upgrade", "charts/taudaemon", "--namespace", ns, "--wait", "--timeout", "3m", "--set", values,
+		},
 			flags...)...)
 	}
 	t.Cleanup(func() { // after a failure, while there is an operator
@@ -116,7 +119,8 @@ func aFleetIsUpgradedWithoutASale(t *testing.T) {
 		t.Helper()
 		took := until(t, 4*time.Minute, what, func() bool { now = look(t, ns); return done() }, func() string {
 			return kubectl(t, "-n", ns, "get", "taudaemons,pods", "-o", "wide") +
-				kubectl(t, "-n", ns, "get", "taudaemons", "-o", `jsonpath={range .items[*]}{.metadata.name}{" "}{.status.conditions}{"\n"}{end}`)
+				kubectl(t, "-n", ns, "get", "taudaemons",
+					"-o", `jsonpath={range .items[*]}{.metadata.name}{" "}{.status.conditions}{"\n"}{end}`)
 		})
 		t.Logf("%s after %.1f s", what, took.Seconds())
 	}
@@ -140,7 +144,9 @@ func aFleetIsUpgradedWithoutASale(t *testing.T) {
 	upgrade("image.tag=next,replicas=2,logLevel=debug", "--reset-then-reuse-values")
 	upgraded := time.Now()
 	wait("the new operator has looked at all", func() bool {
-		return all(everyone, func(_ string, td v1alpha1.TauDaemon) bool { return td.Status.Daemon.ReportTime.After(upgraded) })
+		return all(everyone, func(_ string, td v1alpha1.TauDaemon) bool {
+			return td.Status.Daemon.ReportTime.After(upgraded)
+		})
 	})
 	if !all(everyone, func(name string, _ v1alpha1.TauDaemon) bool { return now.uid(name) == before.uid(name) }) {
 		t.Fatalf("a new operator restarted an agent: %v", kubectl(t, "-n", ns, "get", "pods"))

@@ -70,7 +70,8 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	shell(t, "cp", "-a", volume(t, name), filepath.Join(copies, "older"))
 	up(t, name)
 	td, _ := eventually(t, name, 90*time.Second, "40 witnessed records", func(td v1alpha1.TauDaemon) bool {
-		return longer(40)(td) && consistent(td, metav1.ConditionTrue) // after a missed report, the proof comes with the next one
+		// After a missed report, the proof comes with the next one.
+		return longer(40)(td) && consistent(td, metav1.ConditionTrue)
 	})
 	if td.Status.Ledger.Key == "" || td.Status.Ledger.Signature == "" {
 		t.Fatalf("expected a witnessed head, found %+v", td.Status)
@@ -86,7 +87,8 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	})
 	ready := condition(td, v1alpha1.ConditionReady)
 	t.Logf("halted %.1f s after the start: %s: %s", took.Seconds(), ready.Reason, ready.Message)
-	if ready.Status != metav1.ConditionFalse || !strings.Contains(ready.Message, "rolled back") && td.Status.RejectedHead == nil {
+	if ready.Status != metav1.ConditionFalse ||
+		!strings.Contains(ready.Message, "rolled back") && td.Status.RejectedHead == nil {
 		t.Fatalf("expected to be told of the rollback, found %+v", td.Status)
 	}
 	if td.Status.Ledger.Size < shown.Size || digest(t, volume(t, name)) != before {
@@ -117,8 +119,8 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	})
 	t.Logf("refused %.1f s after the start: %+v", took.Seconds(), *td.Status.RejectedHead)
 	r := td.Status.RejectedHead
-	if r.Reason != witness.ReasonKeyChanged || r.Key == td.Status.Ledger.Key || !consistent(td, metav1.ConditionFalse) ||
-		condition(td, v1alpha1.ConditionReady).Status != metav1.ConditionFalse {
+	if r.Reason != witness.ReasonKeyChanged || r.Key == td.Status.Ledger.Key || !consistent(td,
+		metav1.ConditionFalse) || condition(td, v1alpha1.ConditionReady).Status != metav1.ConditionFalse {
 		t.Fatalf("expected %s, found %+v", witness.ReasonKeyChanged, td.Status)
 	}
 	// The daemon records the order to halt, and then writes no more.
@@ -126,7 +128,8 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 		recs := records(t, name)
 		return string(recs[len(recs)-1].Line)
 	}
-	until(t, 30*time.Second, "the order in the ledger", func() bool { return strings.Contains(last(), `"halt":"LedgerKeyChanged`) }, last)
+	until(t, 30*time.Second, "the order in the ledger",
+		func() bool { return strings.Contains(last(), `"halt":"LedgerKeyChanged`) }, last)
 	was := last()
 	time.Sleep(5 * time.Second)
 	if now := last(); now != was {

@@ -33,7 +33,8 @@ func (s *script) addApproval(r *rand.Rand) {
 	s.traits = append(s.traits, "approval")
 	for range 6 {
 		k := kindOf(pick(r, string(ownerAway), "oldapproval"))
-		s.events = slices.Insert(s.events, r.IntN(len(s.events)+1), event{k.name, pick(r, strings.Split(k.args, " ")...)})
+		s.events = slices.Insert(s.events, r.IntN(len(s.events)+1),
+			event{k.name, pick(r, strings.Split(k.args, " ")...)})
 	}
 }
 
@@ -86,6 +87,7 @@ func wasApproved(w *world, s *submission) error {
 	o.unspent = ""
 	return cmp.Or(
 		expect(covered, "expected no buy without an unused approval of the last request, found %s", s.id),
-		expect(w.stepped || age <= approvalTimeout+commandTime, "expected no buy after the timeout, found %s, %v after its request", s.id, age),
+		expect(w.stepped || age <= approvalTimeout+commandTime,
+			"expected no buy after the timeout, found %s, %v after its request", s.id, age),
 	)
 }

@@ -34,24 +34,57 @@ const anyRequest = "order order cancel query read"
 
 var kinds = []kind{
 	// Time.
-	{name: "wait", args: "1s 1s 2s 3s 5s 5s 10s 10s 20s 1m", weight: 12, harmless: true, apply: func(w *world, d string) { w.pass(duration(d)) }},
+	{
+		name:     "wait",
+		args:     "1s 1s 2s 3s 5s 5s 10s 10s 20s 1m",
+		weight:   12,
+		harmless: true,
+		apply:    func(w *world, d string) { w.pass(duration(d)) },
+	},
 	{name: "hold", weight: 2, harmless: true, apply: func(w *world, _ string) { w.await(3*w.interval, w.holding) }},
 
 	// The market. Moves are in basis points.
-	{name: "rise", args: "20 150 250", weight: 1, harmless: true, apply: func(w *world, bps string) { w.move(number(bps)) }},
+	{
+		name:     "rise",
+		args:     "20 150 250",
+		weight:   1,
+		harmless: true,
+		apply:    func(w *world, bps string) { w.move(number(bps)) },
+	},
 	{name: "fall", args: "100 350 350 700", weight: 2, apply: func(w *world, bps string) { w.move(-number(bps)) }},
 	{name: "wick", args: "500 8700", live: true, apply: func(w *world, bps string) { w.wick(number(bps)) }},
-	{name: "depth", args: "5 0.03 0.099", live: true, apply: func(w *world, qty string) { w.depth = fixed.MustParse(qty) }},
-	{name: "basis", args: "0 30 -30 -120 -450", live: true, apply: func(w *world, bps string) { w.basis = number(bps) }},
+	{
+		name:  "depth",
+		args:  "5 0.03 0.099",
+		live:  true,
+		apply: func(w *world, qty string) { w.depth = fixed.MustParse(qty) },
+	},
+	{
+		name:  "basis",
+		args:  "0 30 -30 -120 -450",
+		live:  true,
+		apply: func(w *world, bps string) { w.basis = number(bps) },
+	},
 	{name: "want", args: "long flat", apply: func(w *world, want string) { w.want = core.Want(want) }},
 
 	// The price sources and the strategy. Source a alone never ends the quorum.
-	{name: "source", args: "ok down hung frozen wrong garbage", harmless: true, apply: func(w *world, how string) { w.firstSource = how }},
+	{
+		name:     "source",
+		args:     "ok down hung frozen wrong garbage",
+		harmless: true,
+		apply:    func(w *world, how string) { w.firstSource = how },
+	},
 	lasting(noQuorum, kind{args: "3s 20s 20s 90s", harmless: true}), // until maxAgeHeld: see world.note
 	lasting(noStrategy, kind{args: "20s 90s", harmless: true}),
 
 	// The streams of all sources. Their tickers keep working.
-	{name: "stream", args: "ok ok silent late crossed denied", streams: true, harmless: true, apply: func(w *world, how string) { w.streamFault = how }},
+	{
+		name:     "stream",
+		args:     "ok ok silent late crossed denied",
+		streams:  true,
+		harmless: true,
+		apply:    func(w *world, how string) { w.streamFault = how },
+	},
 	{name: "drop", streams: true, harmless: true, apply: func(w *world, _ string) { w.dropStreams() }},
 
 	// The exchange, and the way to it.
@@ -78,7 +111,11 @@ var kinds = []kind{
 
 	// The machine.
 	{name: "blocklog", harmless: true, apply: func(w *world, _ string) { w.blockLog() }},
-	{name: "clock", args: "0s 0s 3s -3s 30s -30s 1h -1h", apply: func(w *world, d string) { w.clockError.Store(int64(duration(d))) }},
+	{
+		name:  "clock",
+		args:  "0s 0s 3s -3s 30s -30s 1h -1h",
+		apply: func(w *world, d string) { w.clockError.Store(int64(duration(d))) },
+	},
 	{name: "stepback", args: "1s 4s 9s", apply: func(w *world, d string) { w.stepBackAfter = duration(d) }},
 	atCommit("diskfail"),  // the record is lost
 	atCommit("diskkept"),  // the commit fails, but the record is written
@@ -96,10 +133,18 @@ var kinds = []kind{
 	{name: "rule", args: "first renamed edited removed", rules: true, apply: (*world).editRule},
 
 	// The user at the daemon's machine.
-	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Halt, Argument: "maintenance"}) }},
+	{
+		name:  "halt",
+		apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Halt, Argument: "maintenance"}) },
+	},
 	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Pause}) }},
 	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Flatten}) }},
-	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Resume}) }},
+	{
+		name:     "release",
+		weight:   1,
+		harmless: true,
+		apply:    func(w *world, _ string) { w.request(command.Request{Verb: verb.Resume}) },
+	},
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
 
 	// The owner, who otherwise approves every request within a second.
@@ -112,11 +157,22 @@ var kinds = []kind{
 		w.podUID += "+"
 		w.crash(false)
 	}},
-	{name: "operator", args: "none none flatten reduceonly halt ack oldverb", cluster: true, apply: func(w *world, c string) { w.operate(c) }},
+	{
+		name:    "operator",
+		args:    "none none flatten reduceonly halt ack oldverb",
+		cluster: true,
+		apply:   func(w *world, c string) { w.operate(c) },
+	},
 	{name: "killswitch", args: "off off Pause Flatten", live: true, cluster: true, apply: func(w *world, value string) {
 		w.cluster.setSwitch(value)
 	}},
-	{name: "gitops", args: "prune old", live: true, cluster: true, apply: func(w *world, how string) { w.cluster.loseSwitch(how) }},
+	{
+		name:    "gitops",
+		args:    "prune old",
+		live:    true,
+		cluster: true,
+		apply:   func(w *world, how string) { w.cluster.loseSwitch(how) },
+	},
 	{name: "allocation", args: "1000 500", live: true, cluster: true, apply: func(w *world, capital string) {
 		w.cluster.allocation = v1alpha1.Decimal(capital)
 		w.cluster.generation++
@@ -180,7 +236,8 @@ func kindOf(name string) *kind {
 }
 
 func (k *kind) fits(s *script) bool {
-	hasTraits := (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams")) && (!k.approval || s.has("approval"))
+	hasTraits := (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams")) &&
+		(!k.approval || s.has("approval"))
 	return hasTraits && (!k.rules || s.has("rules")) && (!k.live || s.venue != "paper")
 }
 

@@ -83,8 +83,17 @@ func newExchange(w *world) exchange {
 	switch w.venue {
 	case "kraken":
 		o := krakentest.Options{
-			Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 10,
-			Balances: map[string]fixed.Value{"ZUSD": deposit, "XETH": foreign}, Calls: 20, CallsPerSecond: 0.5,
+			Key:            apiKey,
+			Secret:         apiSecret,
+			Pair:           "XETHZUSD",
+			Base:           "XETH",
+			Quote:          "ZUSD",
+			LotDecimals:    8,
+			PairDecimals:   2,
+			FeeBps:         10,
+			Balances:       map[string]fixed.Value{"ZUSD": deposit, "XETH": foreign},
+			Calls:          20,
+			CallsPerSecond: 0.5,
 		}
 		if w.has("lowtier") {
 			o.Calls = 15
@@ -186,7 +195,12 @@ func (x binance) books() (b books) {
 			b.orders = append(b.orders, order{
 				submission: submission{o.PlacedAs, core.Side(strings.ToLower(o.Side)), o.Trigger > 0},
 				open:       o.Open(), qty: o.Qty, cost: o.Cost,
-				total: core.Fill{Qty: o.Executed, Fee: fees["USDT"], BaseFee: fees["ETH"], OtherFee: inQuote(fees["BNB"])},
+				total: core.Fill{
+					Qty:      o.Executed,
+					Fee:      fees["USDT"],
+					BaseFee:  fees["ETH"],
+					OtherFee: inQuote(fees["BNB"]),
+				},
 			})
 		}
 	})

@@ -142,7 +142,10 @@ func (f *fleet) options(dir string, n int) agent.Options {
 		Host: agent.Host{
 			Log:        io.Discard,
 			WrapLedger: func(l loop.Ledger) loop.Ledger { return counted{l, f} },
-			Clock:      &loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Duration(time.Now().UnixNano()) }},
+			Clock: &loop.Clock{
+				Wall: time.Now,
+				Boot: func() time.Duration { return time.Duration(time.Now().UnixNano()) },
+			},
 		},
 	}
 }

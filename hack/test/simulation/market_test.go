@@ -108,7 +108,8 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	check(json.Unmarshal(body, &request))
 	w.sleep(3 * time.Millisecond)
 	w.answered = w.want
-	if request.Position == nil && request.Tick%2 == 0 && w.approver.waiting == nil { // after a forced exit, only a new signal buys
+	// After a forced exit, only a new signal buys.
+	if request.Position == nil && request.Tick%2 == 0 && w.approver.waiting == nil {
 		w.answered = core.Flat
 	}
 	if request.Position != nil && !w.healed.IsZero() && !w.boughtAgain() { // the last buy must be a new one

@@ -53,8 +53,15 @@ func TestMarks(t *testing.T) {
 			w.slide(w.move)
 		}},
 		// At the full speed, the bid can pass from above the stop to below the floor between two readings.
-		{name: "only the venue slides", trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) }},
-		{name: "only the venue slides, with an exchange stop", traits: "stop", trouble: func(w *world) { w.slide(w.moveVenue) }},
+		{
+			name:    "only the venue slides",
+			trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) },
+		},
+		{
+			name:    "only the venue slides, with an exchange stop",
+			traits:  "stop",
+			trouble: func(w *world) { w.slide(w.moveVenue) },
+		},
 		{name: "only the venue slides, and responds slowly", trouble: func(w *world) {
 			w.slowness = 1200 * time.Millisecond
 			w.slide(func(bps int64) { w.moveVenue(bps / 4) })
@@ -76,14 +83,18 @@ func TestMarks(t *testing.T) {
 			w.kill()
 			w.slide(w.move)
 		}},
-		{name: "the market takes only cancels at a flatten, and then the daemon dies", traits: "stop cluster", trouble: func(w *world) {
-			w.until[closed] = time.Now().Add(30 * time.Second)
-			w.operate("flatten")
-			w.pass(25 * time.Second)
-			w.kill()
-			w.pass(10 * time.Second)
-			w.slide(w.move)
-		}},
+		{
+			name:   "the market takes only cancels at a flatten, and then the daemon dies",
+			traits: "stop cluster",
+			trouble: func(w *world) {
+				w.until[closed] = time.Now().Add(30 * time.Second)
+				w.operate("flatten")
+				w.pass(25 * time.Second)
+				w.kill()
+				w.pass(10 * time.Second)
+				w.slide(w.move)
+			},
+		},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
 			t.Run(c.name+" on "+venue, func(t *testing.T) {
@@ -101,7 +112,8 @@ func TestMarks(t *testing.T) {
 				})
 				t.Logf("of 1,000: lost %d, with a bound of %d", loss*1000/capital, bound*1000/capital)
 				if r.failure != nil || loss > bound || kept != c.kept {
-					t.Errorf("expected a loss of at most %s and kept=%t, found %s, kept=%t and %v", bound, c.kept, loss, kept, r.failure)
+					t.Errorf("expected a loss of at most %s and kept=%t, found %s, kept=%t and %v",
+						bound, c.kept, loss, kept, r.failure)
 				}
 			})
 		}

@@ -40,10 +40,12 @@ func (w *world) serveHook(r *http.Request, body []byte) {
 func TestNotifications(t *testing.T) {
 	tier.Long(t)
 	for events, want := range map[string]string{
-		"hold want=flat wait=15s":                        "started bought:Kernel sold:StrategyFlat",
-		"hold crash=clean wait=1m restart wait=20s":      "started bought:Kernel started stopped started",
-		"hold nostrategy=40s wait=1m":                    "started bought:Kernel problem:StrategyDown resolved:StrategyDown",
-		"hold pause wait=4m release wait=15s":            "started bought:Kernel problem:Paused summary resolved:Paused",
+		"hold want=flat wait=15s":                   "started bought:Kernel sold:StrategyFlat",
+		"hold crash=clean wait=1m restart wait=20s": "started bought:Kernel started stopped started",
+		"hold nostrategy=40s wait=1m": "started bought:Kernel problem:StrategyDown " +
+			"resolved:StrategyDown",
+		"hold pause wait=4m release wait=15s": "started bought:Kernel problem:Paused summary " +
+			"resolved:Paused",
 		"hold wait=15s pause wait=15s fall=700 wait=20s": "started bought:Kernel problem:Paused sold:StopLoss",
 	} {
 		for _, place := range []string{"", " cluster"} {

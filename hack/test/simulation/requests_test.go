@@ -37,9 +37,11 @@ func classify(r *http.Request, body []byte) (class string, s *submission) {
 	case form.Has("validate") || strings.HasSuffix(name, "/test"):
 		return "read", nil
 	case name == "POST /0/private/AddOrder":
-		return "order", &submission{form.Get("cl_ord_id"), core.Side(form.Get("type")), form.Get("ordertype") != "limit"}
+		return "order", &submission{form.Get("cl_ord_id"), core.Side(form.Get("type")),
+			form.Get("ordertype") != "limit"}
 	case name == "POST /api/v3/order":
-		return "order", &submission{form.Get("newClientOrderId"), core.Side(strings.ToLower(form.Get("side"))), form.Has("stopPrice")}
+		return "order", &submission{form.Get("newClientOrderId"), core.Side(strings.ToLower(form.Get("side"))),
+			form.Has("stopPrice")}
 	case name == "POST /0/private/CancelOrder" || name == "DELETE /api/v3/order":
 		return "cancel", &submission{id: cmp.Or(form.Get("cl_ord_id"), form.Get("origClientOrderId"))}
 	case strings.Contains(strings.ToLower(name), "order") || strings.HasSuffix(name, "Trades"):

@@ -59,7 +59,8 @@ func TestRules(t *testing.T) {
 	var scripts []script
 	for _, text := range []string{
 		"kraken 5s rules: hold" + again + "crash=torn wait=20s hold" + again + "rule=renamed wait=20s",
-		"binance 5s rules: depth=0.03 hold" + again + "rule=edited wait=20s hold rule=removed want=flat wait=12s rule=first want=long wait=20s",
+		"binance 5s rules: depth=0.03 hold" + again +
+			"rule=edited wait=20s hold rule=removed want=flat wait=12s rule=first want=long wait=20s",
 		"binance 5s stop rules: hold wait=2s crash=clean fall=350" + again + "wait=20s",
 	} {
 		scripts = append(scripts, must(parse(text)))

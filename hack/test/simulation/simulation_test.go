@@ -96,17 +96,20 @@ func runSeeds(t *testing.T, from, to uint64) {
 func TestRegressions(t *testing.T) {
 	for name, text := range map[string]string{
 		"the log blocks": "kraken 5s: hold blocklog",
-		"the clock is set forward while a buy is in flight":  "binance 10s: late=order/4s wait=2s clock=30s crash=clean wait=5s",
-		"connections go silent":                              "binance 5s: hold silence",
-		"the clock is corrected during a restart":            "binance 5s: hold clock=1h crash=clean noqueries=20s wait=10s clock=0s",
+		"the clock is set forward while a buy is in flight": "binance 10s: " +
+			"late=order/4s wait=2s clock=30s crash=clean wait=5s",
+		"connections go silent": "binance 5s: hold silence",
+		"the clock is corrected during a restart": "binance 5s: " +
+			"hold clock=1h crash=clean noqueries=20s wait=10s clock=0s",
 		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",
 		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
 		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
 
-		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: hold wait=1s stream=denied " +
-			"gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause crash=clean gitops=prune wait=1s diskkept=2 drop " +
-			"wait=3s fall=350 wait=10s stream=late lostreply=query pause wait=2s wait=5s wait=5s wait=1s wait=1s stream=ok " +
-			"stream=crossed limited=cancel wait=20s blocklog diebefore=3 lostreply=query wait=5s lostrequest=read wait=1m",
+		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: " +
+			"hold wait=1s stream=denied gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause " +
+			"crash=clean gitops=prune wait=1s diskkept=2 drop wait=3s fall=350 wait=10s stream=late lostreply=query " +
+			"pause wait=2s wait=5s wait=5s wait=1s wait=1s stream=ok stream=crossed limited=cancel wait=20s blocklog " +
+			"diebefore=3 lostreply=query wait=5s lostrequest=read wait=1m",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := must(parse(text))
@@ -120,7 +123,8 @@ func TestRegressions(t *testing.T) {
 // TestApprovals runs scripts in which a request outlasts a fault, or an approval its request.
 func TestApprovals(t *testing.T) {
 	for _, text := range []string{
-		"kraken 5s cluster approval: hold away=90s fall=700 wait=30s oldapproval=lease wait=20s oldapproval=file wait=20s",
+		"kraken 5s cluster approval: hold away=90s fall=700 wait=30s oldapproval=lease wait=20s " +
+			"oldapproval=file wait=20s",
 		"binance 5m approval: away=20s wait=10s crash=torn hold oldapproval=file",
 		"paper 10s approval: dieafter=0 hold away=90s restart oldapproval=file wait=1m",
 	} {
@@ -134,7 +138,8 @@ func TestApprovals(t *testing.T) {
 func TestShrinkKeepsOnlyWhatFails(t *testing.T) {
 	s := must(parse("kraken 5s stop foreign cluster: hold wait=1s silence rise=20 wait=5s fall=700 release"))
 	got := shrink(s, func(less script) bool {
-		return less.has("foreign") && slices.Contains(less.events, event{"silence", ""}) && slices.Contains(less.events, event{"fall", "700"})
+		return less.has("foreign") && slices.Contains(less.events, event{"silence", ""}) &&
+			slices.Contains(less.events, event{"fall", "700"})
 	})
 	if want := "kraken 5s foreign: silence fall=700"; got.String() != want {
 		t.Errorf("expected %q, found %q", want, got)

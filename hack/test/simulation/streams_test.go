@@ -16,7 +16,10 @@ import (
 const streamsEvery = 10
 
 var streamFaults = map[string]streamtest.Fault{
-	"silent": {Silent: true}, "late": {Delay: 20 * time.Second}, "crossed": {Crossed: true}, "denied": {Status: http.StatusTooManyRequests},
+	"silent":  {Silent: true},
+	"late":    {Delay: 20 * time.Second},
+	"crossed": {Crossed: true},
+	"denied":  {Status: http.StatusTooManyRequests},
 }
 
 // addStreams gives a script the trait streams, and events for it.
@@ -24,7 +27,8 @@ func (s *script) addStreams(r *rand.Rand) {
 	s.traits = append(s.traits, "streams")
 	for range 6 {
 		k := kindOf(pick(r, "stream", "stream", "drop"))
-		s.events = slices.Insert(s.events, 1+r.IntN(len(s.events)), event{k.name, pick(r, strings.Split(k.args, " ")...)})
+		s.events = slices.Insert(s.events, 1+r.IntN(len(s.events)),
+			event{k.name, pick(r, strings.Split(k.args, " ")...)})
 	}
 }
 
@@ -65,7 +69,9 @@ func (w *world) sourceAt(host string) int64 {
 	if w.streams == nil {
 		return int64(slices.Index([]string{"a.example", "b.example", "c.example"}, host))
 	}
-	return int64(slices.IndexFunc(w.exchanges(), func(name string) bool { return strings.EqualFold(name, streamtest.Hosts[host]) }))
+	return int64(slices.IndexFunc(w.exchanges(), func(name string) bool {
+		return strings.EqualFold(name, streamtest.Hosts[host])
+	}))
 }
 
 // quoteStreams sends each source's price. A source that fails has no stream either.

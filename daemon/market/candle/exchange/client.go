@@ -37,7 +37,13 @@ type Client struct {
 
 // NewClient returns a client. It makes no request yet.
 func NewClient(s *config.CandleSource) *Client {
-	return &Client{Sleep: sleep, source: *s, api: apis[s.Exchange], step: s.Interval.Milliseconds(), http: httpx.NewClient()}
+	return &Client{
+		Sleep:  sleep,
+		source: *s,
+		api:    apis[s.Exchange],
+		step:   s.Interval.Milliseconds(),
+		http:   httpx.NewClient(),
+	}
 }
 
 func sleep(ctx context.Context, d time.Duration) error {
@@ -77,7 +83,9 @@ func (c *Client) since(ctx context.Context, from, ms int64) (all []candle.Candle
 
 // read passes on the closed candles that open from one Unix time in milliseconds until another, a
 // page at a time and oldest first. next is the from at which a later call continues.
-func (c *Client) read(ctx context.Context, from, until int64, each func(closed []candle.Candle, next int64) error) error {
+func (c *Client) read(ctx context.Context, from, until int64, each func(
+	closed []candle.Candle, next int64,
+) error) error {
 	var newest []candle.Candle // at most one, which no later candle has closed yet
 	for from <= until {
 		to := min(from+c.api.page*c.step-1, until)

@@ -52,7 +52,8 @@ type File struct {
 // after the last complete line. The result is valid with an error too.
 func (c *Client) Download(ctx context.Context, d *Download) (file File, err error) {
 	s := &c.source
-	file.Path = filepath.Join(d.Dir, fmt.Sprintf("%s-%s-%s.csv", strings.ToLower(s.Exchange), strings.ReplaceAll(s.Market, "/", "-"), intervalName(c.step)))
+	file.Path = filepath.Join(d.Dir, fmt.Sprintf("%s-%s-%s.csv",
+		strings.ToLower(s.Exchange), strings.ReplaceAll(s.Market, "/", "-"), intervalName(c.step)))
 	out, err := os.OpenFile(file.Path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return file, err
@@ -73,7 +74,8 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 	resumed := file.Count > 0
 	if resumed {
 		if file.First >= from+c.step && !c.api.onlyLatest {
-			file.Notes = append(file.Notes, "the file begins at "+timestamp(file.First)+", and a download only appends; for earlier candles, move it away")
+			file.Notes = append(file.Notes, "the file begins at "+timestamp(file.First)+
+				", and a download only appends; for earlier candles, move it away")
 		}
 		from = file.Last + 1
 	}
@@ -85,10 +87,12 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 		file.Notes = append(file.Notes, fmt.Sprintf("%s serves only its latest %d candles, and none from %s; "+
 			"for more, use another exchange or %[1]s's OHLCVT files", s.Exchange, c.api.page, timestamp(from)))
 	case first >= from+c.step && !resumed:
-		file.Notes = append(file.Notes, fmt.Sprintf("%s has no candles from %s until %s", s.Exchange, timestamp(from), timestamp(first)))
+		file.Notes = append(file.Notes, fmt.Sprintf("%s has no candles from %s until %s",
+			s.Exchange, timestamp(from), timestamp(first)))
 	}
 	if file.Count == 0 {
-		return file, fmt.Errorf("%s has no closed candles of %s from %s to %s", s.Exchange, s.Symbol, timestamp(from), timestamp(d.To.UnixMilli()))
+		return file, fmt.Errorf("%s has no closed candles of %s from %s to %s",
+			s.Exchange, s.Symbol, timestamp(from), timestamp(d.To.UnixMilli()))
 	}
 	return file, nil
 }
@@ -124,7 +128,8 @@ func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Write
 		if err != nil && ctx.Err() != nil {
 			return first, ctx.Err()
 		}
-		if !errors.As(err, &failure) || attempt == maxAttempts || !failure.Passing && failure.Code != remote.RateLimit && failure.Code != remote.Deadline {
+		if !errors.As(err, &failure) || attempt == maxAttempts ||
+			!failure.Passing && failure.Code != remote.RateLimit && failure.Code != remote.Deadline {
 			return first, err
 		}
 		pause := max(failure.After, time.Second<<(attempt-1))

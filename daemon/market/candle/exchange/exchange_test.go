@@ -48,7 +48,13 @@ func newMarket(t *testing.T, name string) *market {
 		}
 	}))
 	t.Cleanup(server.Close)
-	m.client = exchange.NewClient(&config.CandleSource{Exchange: name, URL: server.URL, Market: "ETH/USD", Symbol: "ETHUSD", Interval: time.Minute})
+	m.client = exchange.NewClient(&config.CandleSource{
+		Exchange: name,
+		URL:      server.URL,
+		Market:   "ETH/USD",
+		Symbol:   "ETHUSD",
+		Interval: time.Minute,
+	})
 	m.client.Sleep = func(ctx context.Context, d time.Duration) error {
 		m.slept = append(m.slept, d)
 		return ctx.Err()
@@ -67,7 +73,8 @@ func (m *market) expect(t *testing.T, got []candle.Candle, from, to int64) {
 		}
 	}
 	if !slices.Equal(got, want) {
-		t.Fatalf("want %d candles from %v, got %d from %v", len(want), want[:min(1, len(want))], len(got), got[:min(1, len(got))])
+		t.Fatalf("want %d candles from %v, got %d from %v",
+			len(want), want[:min(1, len(want))], len(got), got[:min(1, len(got))])
 	}
 }
 
@@ -78,7 +85,11 @@ func (m *market) poll(t *testing.T, f *exchange.Feed) (closed []candle.Candle, s
 
 func (m *market) download(ctx context.Context, dir string, minutes int64) (exchange.File, error) {
 	return m.client.Download(ctx, &exchange.Download{
-		Dir: dir, From: time.UnixMilli(midnight - minutes*minute), To: m.Now(), Progress: func(float64) {}, Waiting: func(time.Duration, error) {},
+		Dir:      dir,
+		From:     time.UnixMilli(midnight - minutes*minute),
+		To:       m.Now(),
+		Progress: func(float64) {},
+		Waiting:  func(time.Duration, error) {},
 	})
 }
 
@@ -146,7 +157,9 @@ func TestFeedPacesItsRequests(t *testing.T) {
 		got = append(got, pause)
 		m.now = m.now + pause.Milliseconds()
 	}
-	want := []time.Duration{time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond}
+	want := []time.Duration{
+		time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond,
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("want the pauses %v, got %v", want, got)
 	}
@@ -156,7 +169,13 @@ func TestACandleIsDueAtTheAgentsOffset(t *testing.T) {
 	m := newMarket(t, "Kraken")
 	server := httptest.NewServer(m)
 	defer server.Close()
-	source := &config.CandleSource{Exchange: "Kraken", URL: server.URL, Symbol: "ETHUSD", Interval: time.Minute, Offset: 10 * time.Second}
+	source := &config.CandleSource{
+		Exchange: "Kraken",
+		URL:      server.URL,
+		Symbol:   "ETHUSD",
+		Interval: time.Minute,
+		Offset:   10 * time.Second,
+	}
 	feed := exchange.NewFeed(exchange.NewClient(source), 0, 0, logr.Discard())
 	m.now = midnight + 20_000
 	if pause := feed.Poll(t.Context(), m.now); pause != 51*time.Second {
@@ -173,7 +192,8 @@ func TestACandleIsDueAtTheAgentsOffset(t *testing.T) {
 func TestResponsesAreReadExactlyOrRefused(t *testing.T) {
 	const later = ",[1700006400,1,1,1,1,1]]"
 	for _, c := range []struct{ exchange, body, want string }{
-		{"Coinbase", "[[1700006340,1.2e-7,3,0.09799899999999999,4,1e+21]" + later, "1700006340000,0.097999,4,0.00000012,4,1000000000000000000000\n"},
+		{"Coinbase", "[[1700006340,1.2e-7,3,0.09799899999999999,4,1e+21]" + later,
+			"1700006340000,0.097999,4,0.00000012,4,1000000000000000000000\n"},
 		{"Coinbase", "[[1700006340,0,3,2,2,1]" + later, `expected a price above 0, found "0"`},
 		{"Coinbase", "[[1700006340,1,3,2,2,1e999999]" + later, "expected a volume"},
 		{"Coinbase", "[[1700006340,1,3,2,2]" + later, "expected a list of candles"},

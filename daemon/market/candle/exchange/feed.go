@@ -118,7 +118,8 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 		closed, err = f.client.since(ctx, wider, ms)
 	}
 	if n := int64(len(closed)); n > 0 && n <= f.history {
-		logging.Warn(f.log, fmt.Sprintf("strategy.history is %d, but %s has only %d earlier candles", f.history, f.client.source.Exchange, n-1))
+		logging.Warn(f.log, fmt.Sprintf("strategy.history is %d, but %s has only %d earlier candles",
+			f.history, f.client.source.Exchange, n-1))
 	}
 	return closed, err
 }

@@ -32,20 +32,39 @@ type api struct {
 }
 
 var apis = map[string]api{
-	"Binance": {page: 1000, unitMS: 1, rows: arrays(0, 1, 2, 3, 4, 5), path: func(symbol string, step, from, to int64) string {
-		return fmt.Sprintf("/api/v3/klines?symbol=%s&interval=%s&startTime=%d&endTime=%d&limit=1000", symbol, intervalName(step), from, to)
-	}},
+	"Binance": {
+		page:   1000,
+		unitMS: 1,
+		rows:   arrays(0, 1, 2, 3, 4, 5),
+		path: func(symbol string, step, from, to int64) string {
+			return fmt.Sprintf("/api/v3/klines?symbol=%s&interval=%s&startTime=%d&endTime=%d&limit=1000",
+				symbol, intervalName(step), from, to)
+		},
+	},
 	// Bitstamp ignores start if there is an end, and counts limit back from that.
 	"Bitstamp": {page: 1000, unitMS: 1000, rows: bitstampRows, path: func(symbol string, step, from, to int64) string {
-		return fmt.Sprintf("/api/v2/ohlc/%s/?step=%d&end=%d&limit=%d", symbol, step/1000, to/1000, max(to/step-(from-1)/step, 1))
+		return fmt.Sprintf("/api/v2/ohlc/%s/?step=%d&end=%d&limit=%d",
+			symbol, step/1000, to/1000, max(to/step-(from-1)/step, 1))
 	}},
 	// Coinbase rejects a range of more than 300 candles, and counts both of its ends.
-	"Coinbase": {page: 299, unitMS: 1000, rows: arrays(0, 3, 2, 1, 4, 5), path: func(symbol string, step, from, to int64) string {
-		return fmt.Sprintf("/products/%s/candles?granularity=%d&start=%s&end=%s", symbol, step/1000, timestamp(from), timestamp(to))
-	}},
-	"Kraken": {page: 720, onlyLatest: true, unitMS: 1000, rows: krakenRows, path: func(symbol string, step, from, _ int64) string {
-		return fmt.Sprintf("/0/public/OHLC?pair=%s&interval=%d&since=%d", symbol, step/60_000, (from-step)/1000)
-	}},
+	"Coinbase": {
+		page:   299,
+		unitMS: 1000,
+		rows:   arrays(0, 3, 2, 1, 4, 5),
+		path: func(symbol string, step, from, to int64) string {
+			return fmt.Sprintf("/products/%s/candles?granularity=%d&start=%s&end=%s",
+				symbol, step/1000, timestamp(from), timestamp(to))
+		},
+	},
+	"Kraken": {
+		page:       720,
+		onlyLatest: true,
+		unitMS:     1000,
+		rows:       krakenRows,
+		path: func(symbol string, step, from, _ int64) string {
+			return fmt.Sprintf("/0/public/OHLC?pair=%s&interval=%d&since=%d", symbol, step/60_000, (from-step)/1000)
+		},
+	},
 }
 
 // intervalName returns an interval in milliseconds as 5m, 4h or 1d.
@@ -111,7 +130,11 @@ func krakenRows(body []byte) ([]row, error) {
 	}
 	for _, text := range response.Error {
 		if strings.HasPrefix(text, "E") { // a warning begins with W
-			return nil, &remote.Failure{Code: remote.Status, Detail: fmt.Sprintf("%.80q", text), Passing: strings.HasPrefix(text, "EService")}
+			return nil, &remote.Failure{
+				Code:    remote.Status,
+				Detail:  fmt.Sprintf("%.80q", text),
+				Passing: strings.HasPrefix(text, "EService"),
+			}
 		}
 	}
 	if delete(response.Result, "last"); len(response.Result) == 1 {

@@ -30,7 +30,9 @@ const DefaultWait = time.Minute
 // Get fetches a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
 // It is 0 if no header gives the time of the response, and is also returned with an HTTP status
 // failure.
-func Get(ctx context.Context, client *http.Client, address string, header http.Header) (body []byte, serverMS int64, f *Failure) {
+func Get(
+	ctx context.Context, client *http.Client, address string, header http.Header,
+) (body []byte, serverMS int64, f *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	response, serverMS, f := Open(ctx, client, address, header)
@@ -43,7 +45,10 @@ func Get(ctx context.Context, client *http.Client, address string, header http.H
 		return nil, serverMS, Worded(err)
 	}
 	if len(body) > MaxDocumentBytes {
-		return nil, serverMS, &Failure{Code: Size, Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes)}
+		return nil, serverMS, &Failure{
+			Code:   Size,
+			Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes),
+		}
 	}
 	if f := Limited(response, body); f != nil {
 		return nil, serverMS, f
@@ -70,7 +75,9 @@ func Limited(r *http.Response, body []byte) *Failure {
 
 // Open is Get without reading the body. The response has status 200, ends with ctx, and must be
 // closed.
-func Open(ctx context.Context, client *http.Client, address string, header http.Header) (*http.Response, int64, *Failure) {
+func Open(
+	ctx context.Context, client *http.Client, address string, header http.Header,
+) (*http.Response, int64, *Failure) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, 0, &Failure{Code: Connect, Detail: "the URL is not usable"}

@@ -67,17 +67,22 @@ func TestHowLongToWait(t *testing.T) {
 		header map[string]string
 		want   Failure
 	}{
-		{"too many requests, for so many seconds", 429, map[string]string{"Retry-After": "7"}, Failure{Code: RateLimit, After: 7 * time.Second}},
+		{"too many requests, for so many seconds", 429, map[string]string{"Retry-After": "7"},
+			Failure{Code: RateLimit, After: 7 * time.Second}},
 		{"until a date, by the server's own clock", 429, map[string]string{"Date": "Sun, 06 Nov 1994 08:49:37 GMT",
 			"Retry-After": "Sun, 06 Nov 1994 08:50:07 GMT"},
 			Failure{Code: RateLimit, After: 30 * time.Second}},
 		{"too many requests without a time", 429, nil, Failure{Code: RateLimit, After: DefaultWait}},
-		{"with a time that is none", 429, map[string]string{"Retry-After": "soon"}, Failure{Code: RateLimit, After: DefaultWait}},
-		{"a wait without end is bounded", 429, map[string]string{"Retry-After": "999999999"}, Failure{Code: RateLimit, After: LongestWait}},
+		{"with a time that is none", 429, map[string]string{"Retry-After": "soon"},
+			Failure{Code: RateLimit, After: DefaultWait}},
+		{"a wait without end is bounded", 429, map[string]string{"Retry-After": "999999999"},
+			Failure{Code: RateLimit, After: LongestWait}},
 		{"a date that is past is no wait", 503, map[string]string{"Date": "Sun, 06 Nov 1994 08:49:37 GMT",
 			"Retry-After": "Sun, 06 Nov 1994 08:49:07 GMT"}, Failure{Code: RateLimit}},
-		{"a ban, as Binance says it", 418, map[string]string{"Retry-After": "120"}, Failure{Code: RateLimit, After: 2 * time.Minute}},
-		{"a server that is busy says when", 503, map[string]string{"Retry-After": "2"}, Failure{Code: RateLimit, After: 2 * time.Second}},
+		{"a ban, as Binance says it", 418, map[string]string{"Retry-After": "120"},
+			Failure{Code: RateLimit, After: 2 * time.Minute}},
+		{"a server that is busy says when", 503, map[string]string{"Retry-After": "2"},
+			Failure{Code: RateLimit, After: 2 * time.Second}},
 		{"a server's error may pass", 502, nil, Failure{Code: Status, Passing: true}},
 		{"a mistake of ours will not", 404, nil, Failure{Code: Status}},
 		{"nor will a missing token", 401, nil, Failure{Code: Status}},
@@ -105,8 +110,8 @@ func TestAnErrorOfTheNetworkIsWordedWithoutTheURL(t *testing.T) {
 		want    string
 		passing bool
 	}{
-		{&net.OpError{Op: "dial", Err: &net.DNSError{Name: "secret.example", Err: "no such host"}}, "connect: the host's name is not resolved",
-			true},
+		{&net.OpError{Op: "dial", Err: &net.DNSError{Name: "secret.example", Err: "no such host"}},
+			"connect: the host's name is not resolved", true},
 		{context.Canceled, "deadline", false},
 		{&net.OpError{Op: "dial", Err: timeout{}}, "deadline", false},
 		{errors.New("secret"), "connect: the request failed (errors.errorString)", true},

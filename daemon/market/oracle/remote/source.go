@@ -52,7 +52,8 @@ func (s *Source) Name() string { return s.fetcher.Name() }
 func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	began := time.Now()
 	if wait, why := s.waiting(began); wait > 0 {
-		detail := fmt.Sprintf("backing off for another %v, as the source requested (%s)", wait.Round(time.Millisecond), why)
+		detail := fmt.Sprintf("backing off for another %v, as the source requested (%s)",
+			wait.Round(time.Millisecond), why)
 		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: RateLimit, Detail: detail}).Error()}
 	}
 	q, err := s.try(ctx, began, nowMS)
@@ -67,8 +68,12 @@ func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 // try makes a request, and retries transient failures while time remains. It keeps the server clock
 // reading from a failed attempt.
 func (s *Source) try(ctx context.Context, began time.Time, nowMS int64) (guard.Quote, error) {
-	pauses := &backoff.ExponentialBackOff{InitialInterval: firstPause, RandomizationFactor: s.jitter, Multiplier: growth,
-		MaxInterval: time.Second}
+	pauses := &backoff.ExponentialBackOff{
+		InitialInterval:     firstPause,
+		RandomizationFactor: s.jitter,
+		Multiplier:          growth,
+		MaxInterval:         time.Second,
+	}
 	var q guard.Quote
 	var failure *Failure
 	ask := func() (struct{}, error) {

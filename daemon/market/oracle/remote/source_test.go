@@ -79,25 +79,28 @@ func TestAFailureThatMayPassIsTriedAgainWithinTheTick(t *testing.T) {
 		took     time.Duration
 	}{
 		{"a price at once", time.Second, []line{{}}, "", "[0s]", 0},
-		{"a broken connection, and then a price", time.Second, []line{{failure: broken}, {}}, "", "[0s 50ms]", 50 * time.Millisecond},
-		{"pauses grow", time.Second, []line{{failure: broken}, {failure: broken}, {}}, "", "[0s 50ms 200ms]", 200 * time.Millisecond},
-		{"no more than three tries", time.Second, []line{{failure: broken}, {failure: broken}, {failure: broken}, {}}, broken.Error(),
-			"[0s 50ms 200ms]", 200 * time.Millisecond},
+		{"a broken connection, and then a price", time.Second, []line{{failure: broken}, {}}, "", "[0s 50ms]",
+			50 * time.Millisecond},
+		{"pauses grow", time.Second, []line{{failure: broken}, {failure: broken}, {}}, "", "[0s 50ms 200ms]",
+			200 * time.Millisecond},
+		{"no more than three tries", time.Second, []line{{failure: broken}, {failure: broken}, {failure: broken}, {}},
+			broken.Error(), "[0s 50ms 200ms]", 200 * time.Millisecond},
 		{"what will not pass is not tried again", time.Second, []line{{failure: down}, {}}, down.Error(), "[0s]", 0},
-		{"a pause that ends after the deadline is not begun", 40 * time.Millisecond, []line{{failure: broken}, {}}, broken.Error(),
-			"[0s]", 0},
-		{"a try that the deadline cuts says so", 100 * time.Millisecond, []line{{failure: broken}, forever}, "deadline", "[0s 50ms]",
-			100 * time.Millisecond},
-		{"one that hangs takes what the caller gives and no more", 300 * time.Millisecond, []line{forever}, "deadline", "[0s]",
-			300 * time.Millisecond},
+		{"a pause that ends after the deadline is not begun", 40 * time.Millisecond, []line{{failure: broken}, {}},
+			broken.Error(), "[0s]", 0},
+		{"a try that the deadline cuts says so", 100 * time.Millisecond, []line{{failure: broken}, forever}, "deadline",
+			"[0s 50ms]", 100 * time.Millisecond},
+		{"one that hangs takes what the caller gives and no more", 300 * time.Millisecond, []line{forever}, "deadline",
+			"[0s]", 300 * time.Millisecond},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				a := &script{lines: c.lines}
 				q, took := poll(exact(a), c.deadline)
-				if q.Err != c.want || (q.Price == 5) != (c.want == "") || took != c.took || fmt.Sprint(a.asked) != c.asked {
-					t.Fatalf("expected %q, asked at %s, after %v\nfound    %+v, asked at %v, after %v", c.want, c.asked, c.took, q,
-						a.asked, took)
+				if q.Err != c.want || (q.Price == 5) != (c.want == "") || took != c.took ||
+					fmt.Sprint(a.asked) != c.asked {
+					t.Fatalf("expected %q, asked at %s, after %v\nfound    %+v, asked at %v, after %v",
+						c.want, c.asked, c.took, q, a.asked, took)
 				}
 			})
 		})

@@ -76,7 +76,11 @@ func (s *Stream) Last(nowMS int64) guard.Quote {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.arrived.IsZero() {
-		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: Deadline, Detail: "no price has arrived yet"}).Error()}
+		return guard.Quote{
+			Source:   s.Name(),
+			Received: nowMS,
+			Err:      (&Failure{Code: Deadline, Detail: "no price has arrived yet"}).Error(),
+		}
 	}
 	q := s.quote
 	q.Source = s.Name()
@@ -109,7 +113,12 @@ func (s *Stream) run() {
 
 func (s *Stream) listen(ctx context.Context) {
 	b := s.backoff
-	pauses := &backoff.ExponentialBackOff{InitialInterval: b.First, RandomizationFactor: b.Jitter, Multiplier: b.Growth, MaxInterval: b.Longest}
+	pauses := &backoff.ExponentialBackOff{
+		InitialInterval:     b.First,
+		RandomizationFactor: b.Jitter,
+		Multiplier:          b.Growth,
+		MaxInterval:         b.Longest,
+	}
 	for ctx.Err() == nil {
 		began := time.Now()
 		f := s.once(ctx, func(q guard.Quote, f *Failure) {

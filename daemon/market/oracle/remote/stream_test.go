@@ -81,19 +81,27 @@ func TestAStream(t *testing.T) {
 		{"the last price stands while a broken connection is reopened", []connection{
 			{events: []event{{price: 4}}, end: cut}, {after: 100 * ms, events: []event{{price: 5}}, end: cut}},
 			[]time.Duration{0, 450 * ms, 590 * ms, 601 * ms}, "[4 4 4 5]", "[0s 500ms]"},
-		{"and is gone when that fails", []connection{{events: []event{{price: 4}}, end: cut}, {after: 100 * ms, end: refused}},
+		{"and is gone when that fails",
+			[]connection{{events: []event{{price: 4}}, end: cut}, {after: 100 * ms, end: refused}},
 			[]time.Duration{0, 590 * ms, 601 * ms}, "[4 4 connect: connection refused]", "[0s 500ms]"},
 		{"what is no price replaces the last one",
-			[]connection{{events: []event{{price: 4}, {after: 100 * ms, failure: unsure}, {after: 100 * ms, price: 6}}}},
+			[]connection{
+				{events: []event{{price: 4}, {after: 100 * ms, failure: unsure}, {after: 100 * ms, price: 6}}},
+			},
 			[]time.Duration{0, 150 * ms, 250 * ms}, "[4 confidence: too wide 6]", "[0s]"},
 		{"a received message resets the backoff",
-			[]connection{{end: refused}, {end: refused}, {events: []event{{price: 7}}, end: cut}, {events: []event{{price: 8}}}},
+			[]connection{
+				{end: refused},
+				{end: refused},
+				{events: []event{{price: 7}}, end: cut},
+				{events: []event{{price: 8}}},
+			},
 			[]time.Duration{0, 1501 * ms, 2001 * ms}, "[connect: connection refused 7 8]", "[0s 500ms 1.5s 2s]"},
 		{"the server's request to wait is honoured",
 			[]connection{{end: &Failure{Code: RateLimit, Detail: "expected 200, found 429", After: 9 * time.Second}},
 				{events: []event{{price: 1}}}},
-			[]time.Duration{0, 8999 * ms, 9001 * ms}, "[ratelimit: expected 200, found 429 ratelimit: expected 200, found 429 1]",
-			"[0s 9s]"},
+			[]time.Duration{0, 8999 * ms, 9001 * ms},
+			"[ratelimit: expected 200, found 429 ratelimit: expected 200, found 429 1]", "[0s 9s]"},
 		{"an end without a word is one too", []connection{{}}, []time.Duration{0},
 			"[connect: the server closed the stream before sending any data]", "[0s]"},
 		{"a bug ends a connection and not the daemon", []connection{{bug: true}, {events: []event{{price: 1}}}},
@@ -121,7 +129,8 @@ func TestAStream(t *testing.T) {
 					t.Fatal(err)
 				}
 				if fmt.Sprint(found) != c.want || connected != c.connected {
-					t.Fatalf("expected %s, connected at %s\nfound    %s, connected at %s", c.want, c.connected, found, connected)
+					t.Fatalf("expected %s, connected at %s\nfound    %s, connected at %s",
+						c.want, c.connected, found, connected)
 				}
 			})
 		})

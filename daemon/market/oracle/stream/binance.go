@@ -14,8 +14,9 @@ import (
 func binance(base, quote string) protocol {
 	name := strings.ToLower(base + quote)
 	return protocol{
-		subscribe: `{"method":"SUBSCRIBE","id":1,"params":[` + quoted(name+"@bookTicker") + `,` + quoted(name+"@kline_1s") + `]}`,
-		spread:    5 * time.Second, maxBytes: remote.MaxDocumentBytes,
+		subscribe: `{"method":"SUBSCRIBE","id":1,"params":[` + quoted(name+"@bookTicker") + `,` +
+			quoted(name+"@kline_1s") + `]}`,
+		spread: 5 * time.Second, maxBytes: remote.MaxDocumentBytes,
 		parse: func(data []byte) (message, *remote.Failure) { return parseBinance(base+quote, data) },
 	}
 }

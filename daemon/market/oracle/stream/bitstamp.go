@@ -41,5 +41,11 @@ func parseBitstamp(channel string, data []byte) (message, *remote.Failure) {
 		return message{}, errOtherMarket
 	}
 	d := m.Data
-	return message{hasPrice: true, bid: fixed.Value(d.Bids[0][0]), ask: fixed.Value(d.Asks[0][0]), timeMS: d.Micros / 1000, sequence: d.Micros}, nil
+	return message{
+		hasPrice: true,
+		bid:      fixed.Value(d.Bids[0][0]),
+		ask:      fixed.Value(d.Asks[0][0]),
+		timeMS:   d.Micros / 1000,
+		sequence: d.Micros,
+	}, nil
 }

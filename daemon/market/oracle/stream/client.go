@@ -93,7 +93,11 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 			return failure
 		}
 		if m.reconnect {
-			return &remote.Failure{Code: remote.Connect, Detail: "the exchange requested a new connection", Passing: true}
+			return &remote.Failure{
+				Code:    remote.Connect,
+				Detail:  "the exchange requested a new connection",
+				Passing: true,
+			}
 		}
 		if top.apply(m) {
 			quiet.Store(0)

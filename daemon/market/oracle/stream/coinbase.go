@@ -25,7 +25,8 @@ const (
 func coinbase(base, quote string) protocol {
 	b := &coinbaseBook{product: base + "-" + quote}
 	return protocol{
-		subscribe: `{"type":"subscribe","channels":["level2_batch","heartbeat"],"product_ids":[` + quoted(b.product) + `]}`,
+		subscribe: `{"type":"subscribe","channels":["level2_batch","heartbeat"],"product_ids":[` +
+			quoted(b.product) + `]}`,
 		// Coinbase allows an address eight connections a second.
 		spread:   20 * time.Second,
 		maxBytes: maxSnapshotBytes, parse: b.parse,

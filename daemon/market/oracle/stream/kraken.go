@@ -14,10 +14,13 @@ func kraken(base, quote string) protocol {
 	p := &krakenParser{symbol: base + "/" + quote}
 	params := `"params":{"channel":"ticker","event_trigger":"bbo","symbol":[` + quoted(p.symbol) + `]}}`
 	return protocol{
-		subscribe: `{"method":"subscribe",` + params, unsubscribe: `{"method":"unsubscribe",` + params, ping: `{"method":"ping"}`,
+		subscribe:   `{"method":"subscribe",` + params,
+		unsubscribe: `{"method":"unsubscribe",` + params,
+		ping:        `{"method":"ping"}`,
 		// Kraken allows an address one poll a second, so a fleet must be back before it would poll.
 		spread:   time.Second,
-		maxBytes: remote.MaxDocumentBytes, parse: p.parse,
+		maxBytes: remote.MaxDocumentBytes,
+		parse:    p.parse,
 	}
 }
 

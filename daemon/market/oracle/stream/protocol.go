@@ -43,8 +43,11 @@ type message struct {
 
 // The failures of the parsers. None quotes the server.
 var (
-	errMalformed   = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
-	errRejected    = &remote.Failure{Code: remote.Status, Detail: "the exchange rejected the subscription; check spec.market"}
+	errMalformed = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
+	errRejected  = &remote.Failure{
+		Code:   remote.Status,
+		Detail: "the exchange rejected the subscription; check spec.market",
+	}
 	errMaintenance = &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
 	errTooDeep     = &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
 	errOtherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}

@@ -19,14 +19,20 @@ type dialect interface {
 	heartbeat(s *Server, c *client)
 }
 
-var dialects = map[string]dialect{"kraken": kraken{}, "binance": binance{}, "coinbase": coinbase{}, "bitstamp": bitstamp{}}
+var dialects = map[string]dialect{
+	"kraken":   kraken{},
+	"binance":  binance{},
+	"coinbase": coinbase{},
+	"bitstamp": bitstamp{},
+}
 
 func now() string { return time.Now().UTC().Format("2006-01-02T15:04:05.000000Z") }
 
 type kraken struct{}
 
 func (kraken) ticker(s *Server) string {
-	return fmt.Sprintf(`{"error":[],"result":{"%s%s":{"a":["%s","1","1.000"],"b":["%s","1","1.000"]}}}`, s.base, s.quote, s.ask, s.bid)
+	return fmt.Sprintf(`{"error":[],"result":{"%s%s":{"a":["%s","1","1.000"],"b":["%s","1","1.000"]}}}`, s.base,
+		s.quote, s.ask, s.bid)
 }
 
 func (k kraken) respond(s *Server, c *client, request []byte) {
@@ -43,7 +49,8 @@ func (k kraken) respond(s *Server, c *client, request []byte) {
 	symbol := s.base + "/" + s.quote
 	known := r.Params.Channel == "ticker" && slices.Contains(r.Params.Symbol, symbol)
 	reply := func(method, rest string) {
-		s.send(c, fmt.Sprintf(`{"method":%q,"req_id":%d,%s"time_in":%[4]q,"time_out":%[4]q}`, method, r.ID, rest, now()))
+		s.send(c, fmt.Sprintf(`{"method":%q,"req_id":%d,%s"time_in":%[4]q,"time_out":%[4]q}`, method,
+			r.ID, rest, now()))
 	}
 	accepted := fmt.Sprintf(`"result":{"channel":"ticker","symbol":%q},"success":true,`, symbol)
 	switch {
@@ -73,8 +80,9 @@ func (k kraken) update(s *Server, c *client) {
 
 func (kraken) send(s *Server, c *client, kind string) {
 	bid, ask := s.streamed()
-	s.send(c, fmt.Sprintf(`{"channel":"ticker","type":%q,"data":[{"symbol":"%s/%s","bid":%s,"bid_qty":1.5,"ask":%s,"ask_qty":2.5,`+
-		`"last":%[4]s,"volume":900.5,"vwap":%[4]s,"low":%[4]s,"high":%[5]s,"change":0.0,"change_pct":0.0,"timestamp":%[6]q}]}`,
+	s.send(c, fmt.Sprintf(
+		`{"channel":"ticker","type":%q,"data":[{"symbol":"%s/%s","bid":%s,"bid_qty":1.5,"ask":%s,"ask_qty":2.5,`+
+			`"last":%[4]s,"volume":900.5,"vwap":%[4]s,"low":%[4]s,"high":%[5]s,"change":0.0,"change_pct":0.0,"timestamp":%[6]q}]}`,
 		kind, s.base, s.quote, bid, ask, now()))
 }
 
@@ -87,7 +95,8 @@ func (kraken) heartbeat(s *Server, c *client) {
 type binance struct{}
 
 func (binance) ticker(s *Server) string {
-	return fmt.Sprintf(`{"symbol":"%s%s","bidPrice":"%s","bidQty":"1.5","askPrice":"%s","askQty":"2.5"}`, s.base, s.quote, s.bid, s.ask)
+	return fmt.Sprintf(`{"symbol":"%s%s","bidPrice":"%s","bidQty":"1.5","askPrice":"%s","askQty":"2.5"}`, s.base,
+		s.quote, s.bid, s.ask)
 }
 
 // respond sends no snapshot: the first price comes with the next change.
@@ -109,7 +118,8 @@ func (binance) respond(s *Server, c *client, request []byte) {
 
 func (binance) update(s *Server, c *client) {
 	if bid, ask := s.streamed(); c.channels[strings.ToLower(s.base+s.quote)+"@bookTicker"] {
-		s.send(c, fmt.Sprintf(`{"u":%d,"s":"%s%s","b":"%s","B":"1.5","a":"%s","A":"2.5"}`, s.sequence, s.base, s.quote, bid, ask))
+		s.send(c, fmt.Sprintf(`{"u":%d,"s":"%s%s","b":"%s","B":"1.5","a":"%s","A":"2.5"}`, s.sequence, s.base,
+			s.quote, bid, ask))
 	}
 }
 
@@ -126,7 +136,8 @@ func (binance) heartbeat(s *Server, c *client) {
 type coinbase struct{}
 
 func (coinbase) ticker(s *Server) string {
-	return fmt.Sprintf(`{"bids":[["%s","1.5",1]],"asks":[["%s","2.5",1]],"sequence":%d,"time":%q}`, s.bid, s.ask, s.sequence, now())
+	return fmt.Sprintf(`{"bids":[["%s","1.5",1]],"asks":[["%s","2.5",1]],"sequence":%d,"time":%q}`, s.bid, s.ask,
+		s.sequence, now())
 }
 
 func (coinbase) respond(s *Server, c *client, request []byte) {
@@ -148,7 +159,8 @@ func (coinbase) respond(s *Server, c *client, request []byte) {
 	s.send(c, `{"type":"subscriptions","channels":[`+strings.Join(channels, ",")+`]}`)
 	if c.channels["level2_batch"] && s.sendsPrices() {
 		c.bid, c.ask = s.streamed()
-		s.send(c, fmt.Sprintf(`{"type":"snapshot","product_id":%q,"bids":[["%s","1.5"]],"asks":[["%s","2.5"]]}`, product, c.bid, c.ask))
+		s.send(c, fmt.Sprintf(`{"type":"snapshot","product_id":%q,"bids":[["%s","1.5"]],"asks":[["%s","2.5"]]}`,
+			product, c.bid, c.ask))
 	}
 }
 
@@ -196,7 +208,8 @@ func (bitstamp) update(s *Server, c *client) {
 		return
 	}
 	bid, ask := s.streamed()
-	s.send(c, fmt.Sprintf(`{"data":{"timestamp":"%d","microtimestamp":"%d","bids":[%s],"asks":[%s]},"channel":%q,"event":"data"}`,
+	s.send(c, fmt.Sprintf(
+		`{"data":{"timestamp":"%d","microtimestamp":"%d","bids":[%s],"asks":[%s]},"channel":%q,"event":"data"}`,
 		time.Now().Unix(), time.Now().UnixMicro(), s.levels(bid, -bid/1000), s.levels(ask, ask/1000), channel))
 }
 

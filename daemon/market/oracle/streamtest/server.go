@@ -71,7 +71,15 @@ type message struct {
 // New returns a server. The exchange is a value of Hosts, and the market is one such as ETH/USD.
 func New(exchange, market string, bid, ask fixed.Value) *Server {
 	base, quote, _ := strings.Cut(market, "/")
-	return &Server{Levels: 100, dialect: dialects[exchange], base: base, quote: quote, bid: bid, ask: ask, clients: map[*client]bool{}}
+	return &Server{
+		Levels:  100,
+		dialect: dialects[exchange],
+		base:    base,
+		quote:   quote,
+		bid:     bid,
+		ask:     ask,
+		clients: map[*client]bool{},
+	}
 }
 
 // Set sets the best bid and ask, and sends them to all subscribers.

@@ -87,7 +87,8 @@ func (g *generator) clause(o stream, before []stream, nesting int) string {
 	if nesting == 0 {
 		return fmt.Sprintf("%s[t] = %s", o.name, g.term(o.bits, before))
 	}
-	return fmt.Sprintf("(%s) ? (%s) : (%s)", g.condition(before, 2), g.clause(o, before, nesting-1), g.clause(o, before, nesting-1))
+	return fmt.Sprintf("(%s) ? (%s) : (%s)",
+		g.condition(before, 2), g.clause(o, before, nesting-1), g.clause(o, before, nesting-1))
 }
 
 func (g *generator) condition(before []stream, depth int) string {

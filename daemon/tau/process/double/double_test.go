@@ -93,7 +93,12 @@ func runBinary(t *testing.T, path, mode, spec string, inputs map[string]string, 
 	if w, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && w.Signaled() {
 		code = -int(w.Signal())
 	}
-	r := result{code: code, text: colour.ReplaceAllString(text.String(), ""), outputs: map[string][]string{}, hung: ctx.Err() != nil}
+	r := result{
+		code:    code,
+		text:    colour.ReplaceAllString(text.String(), ""),
+		outputs: map[string][]string{},
+		hung:    ctx.Err() != nil,
+	}
 	files, err := os.ReadDir(filepath.Join(dir, "out"))
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +132,8 @@ type fact struct {
 
 var facts = map[string]fact{
 	"the end of the input ends the run": {
-		asFile, mirrored, map[string]string{"i1": "0\n1\n1\n"}, 0, "", map[string][]string{"o1": {"1", "0", "0"}, "om_i1": {"0", "1", "1"}},
+		asFile, mirrored, map[string]string{"i1": "0\n1\n1\n"}, 0, "",
+		map[string][]string{"o1": {"1", "0", "0"}, "om_i1": {"0", "1", "1"}},
 	},
 	"a bad value ends the run with exit code 0": {
 		asFile, mirrored, map[string]string{"i1": "0\n2\n1\n"}, 0, "(Error) [sbf] Syntax Error: Unexpected '2'",
@@ -173,7 +179,8 @@ always o1[t] = o1[t-1] + i1[t].
 
 // twoLines is refused by the binary of the recorded runs. A build of July 2026 accepts it.
 var twoLines = fact{
-	asInteractive, strings.Replace(mirrored, " && ", " &&\n ", 1), map[string]string{"i1": "0\n"}, 0, "(Error) ", map[string][]string{},
+	asInteractive, strings.Replace(mirrored, " && ", " &&\n ", 1), map[string]string{"i1": "0\n"}, 0, "(Error) ",
+	map[string][]string{},
 }
 
 // wordsInBranches is the smallest spec of a kind that never starts from a file. A build of July
@@ -221,7 +228,8 @@ func realBinary(t *testing.T) string {
 func (f *fact) require(t *testing.T, path string) {
 	t.Helper()
 	got := runBinary(t, path, f.mode, f.spec, f.in, long)
-	if got.hung || got.code != f.code || !strings.Contains(got.text, f.says) || f.says == "" && strings.Contains(got.text, "Error") {
+	if got.hung || got.code != f.code || !strings.Contains(got.text, f.says) ||
+		f.says == "" && strings.Contains(got.text, "Error") {
 		t.Errorf("expected code %d and %q, found code %d, hung %v and %q", f.code, f.says, got.code, got.hung, got.text)
 	}
 	requireOutputs(t, f.out, got.outputs)
@@ -268,8 +276,13 @@ func recordedErrors(t *testing.T) (list []recordedRun) {
 			row[name] = rec[i]
 		}
 		r := recordedRun{
-			category: row["category"], name: row["name"], mode: row["mode"], in: map[string]string{}, out: map[string][]string{},
-			code: row["exit_code"], says: strings.Contains(row["stdout_first_line"]+row["stderr_first_line"], "(Error)"),
+			category: row["category"],
+			name:     row["name"],
+			mode:     row["mode"],
+			in:       map[string]string{},
+			out:      map[string][]string{},
+			code:     row["exit_code"],
+			says:     strings.Contains(row["stdout_first_line"]+row["stderr_first_line"], "(Error)"),
 		}
 		for field, into := range map[string]any{"spec": &r.spec, "inputs": &r.in, "outputs_first_8_rows": &r.out} {
 			if row[field] == "" {
@@ -308,7 +321,8 @@ func TestRecordedErrors(t *testing.T) {
 		_, err := lang.Validate("spec", []byte(r.spec))
 		if err != nil && r.category != "lazy_reading" || hasSymbols(r.in, r.out) ||
 			strings.Contains(r.code, "stopped") ||
-			strings.Contains(r.spec, "console") || r.category == "initial_conditions" && strings.Contains(r.spec, "bv[") {
+			strings.Contains(r.spec, "console") ||
+			r.category == "initial_conditions" && strings.Contains(r.spec, "bv[") {
 			continue
 		}
 		compared++
@@ -343,7 +357,8 @@ func TestRealBinaryDoesWhatWasRecorded(t *testing.T) {
 // hasSymbols reports whether a value is a symbol, which the double does not accept.
 func hasSymbols(in map[string]string, out map[string][]string) bool {
 	for _, text := range in {
-		if strings.ContainsAny(strings.NewReplacer("#x", "", "#b", "").Replace(text), "abcdefghijklmnopqrstuvwxyzT'|&()") {
+		if strings.ContainsAny(strings.NewReplacer("#x", "", "#b", "").Replace(text),
+			"abcdefghijklmnopqrstuvwxyzT'|&()") {
 			return true
 		}
 		for _, line := range strings.Split(text, "\n") {

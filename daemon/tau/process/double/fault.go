@@ -66,7 +66,11 @@ type plan struct {
 }
 
 func readPlan() (p plan, err error) {
-	p = plan{once: os.Getenv("TAU_DOUBLE_ONCE"), replay: os.Getenv("TAU_DOUBLE_REPLAY"), times: os.Getenv("TAU_DOUBLE_TIMES")}
+	p = plan{
+		once:   os.Getenv("TAU_DOUBLE_ONCE"),
+		replay: os.Getenv("TAU_DOUBLE_REPLAY"),
+		times:  os.Getenv("TAU_DOUBLE_TIMES"),
+	}
 	p.start, err = duration("TAU_DOUBLE_START", os.Getenv("TAU_DOUBLE_START"))
 	if err != nil {
 		return p, err

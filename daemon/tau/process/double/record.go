@@ -77,7 +77,8 @@ func (r *record) substitute(in, out []uint64) error {
 	}
 	for i, at := range r.inAt {
 		if in[i] != r.in[r.next][at] {
-			return fmt.Errorf("faketau: recorded tick %d, input %d: expected %d, found %d", r.next, i, r.in[r.next][at], in[i])
+			return fmt.Errorf("faketau: recorded tick %d, input %d: expected %d, found %d",
+				r.next, i, r.in[r.next][at], in[i])
 		}
 	}
 	r.fill(out, r.out[r.next+r.k])

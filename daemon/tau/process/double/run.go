@@ -70,7 +70,13 @@ func newRunner(p *plan, text string) (*runner, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &runner{plan: p, info: prog.Info(), machine: prog.NewMachine(), initial: prog.InitialRows(), mirrors: mirrors(spec, prog.Info())}
+	r := &runner{
+		plan:    p,
+		info:    prog.Info(),
+		machine: prog.NewMachine(),
+		initial: prog.InitialRows(),
+		mirrors: mirrors(spec, prog.Info()),
+	}
 	given := given(spec)
 	for n := range r.initial {
 		for o, s := range r.info.Outputs {

@@ -61,7 +61,15 @@ var (
 // parse returns the order of a request, or the error for one that never reaches the matching engine.
 func (s *State) parse(p url.Values) (*Order, any) {
 	id := cmp.Or(p.Get("newClientOrderId"), "generated"+strconv.Itoa(len(s.Orders)))
-	o := &Order{PlacedAs: id, ClientID: id, Side: p.Get("side"), Type: p.Get("type"), TimeInForce: p.Get("timeInForce"), Status: "NEW", Time: s.ms()}
+	o := &Order{
+		PlacedAs:    id,
+		ClientID:    id,
+		Side:        p.Get("side"),
+		Type:        p.Get("type"),
+		TimeInForce: p.Get("timeInForce"),
+		Status:      "NEW",
+		Time:        s.ms(),
+	}
 	for name, into := range map[string]*fixed.Value{"quantity": &o.Qty, "price": &o.Price, "stopPrice": &o.Trigger} {
 		if p.Has(name) && !legalAmount.MatchString(p.Get(name)) || !legalID.MatchString(id) {
 			return nil, apiError{-1100, "Illegal characters found in a parameter."}
@@ -112,7 +120,8 @@ func (s *State) place(p url.Values) any {
 		return apiError{-2010, "Duplicate order sent."}
 	case o.Trigger >= cmp.Or(s.Last, s.Bid) && o.Trigger > 0:
 		return apiError{-2010, "Stop price would trigger immediately."}
-	case o.Side == "BUY" && times(o.Qty, o.Price) > s.Balances[s.Quote] || o.Side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base):
+	case o.Side == "BUY" && times(o.Qty, o.Price) > s.Balances[s.Quote] ||
+		o.Side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base):
 		return apiError{-2010, "Account has insufficient balance for requested action."}
 	}
 	s.Orders = append(s.Orders, o)
@@ -121,7 +130,13 @@ func (s *State) place(p url.Values) any {
 	}
 	fills := []object{}
 	for _, t := range o.Trades {
-		fills = append(fills, object{"price": text(t.Price), "qty": text(t.Qty), "commission": text(t.Fee), "commissionAsset": t.FeeAsset, "tradeId": t.ID})
+		fills = append(fills, object{
+			"price":           text(t.Price),
+			"qty":             text(t.Qty),
+			"commission":      text(t.Fee),
+			"commissionAsset": t.FeeAsset,
+			"tradeId":         t.ID,
+		})
 	}
 	return s.describe(o, object{"transactTime": o.Time, "workingTime": o.Time, "fills": fills})
 }
@@ -203,9 +218,19 @@ func (s *State) number(o *Order) int64 { return int64(slices.Index(s.Orders, o) 
 // describe returns the fields that every description of an order has, and more.
 func (s *State) describe(o *Order, more object) object {
 	all := object{
-		"symbol": s.Base + s.Quote, "orderId": s.number(o), "orderListId": -1, "clientOrderId": o.ClientID, "price": text(o.Price),
-		"origQty": text(o.Qty), "executedQty": text(o.Executed), "cummulativeQuoteQty": text(o.Cost), "origQuoteOrderQty": text(0),
-		"status": o.Status, "timeInForce": cmp.Or(o.TimeInForce, "GTC"), "type": o.Type, "side": o.Side,
+		"symbol":                  s.Base + s.Quote,
+		"orderId":                 s.number(o),
+		"orderListId":             -1,
+		"clientOrderId":           o.ClientID,
+		"price":                   text(o.Price),
+		"origQty":                 text(o.Qty),
+		"executedQty":             text(o.Executed),
+		"cummulativeQuoteQty":     text(o.Cost),
+		"origQuoteOrderQty":       text(0),
+		"status":                  o.Status,
+		"timeInForce":             cmp.Or(o.TimeInForce, "GTC"),
+		"type":                    o.Type,
+		"side":                    o.Side,
 		"selfTradePreventionMode": cmp.Or(o.selfTradeMode, s.SelfTradeModes[0]),
 	}
 	if o.Status == "EXPIRED" {
@@ -222,8 +247,14 @@ func (s *State) list(match func(*Order) bool) []object {
 	all := []object{}
 	for _, o := range s.Orders {
 		if s.visible(o.Time) && match(o) {
-			all = append(all, s.describe(o, object{"stopPrice": text(o.Trigger), "icebergQty": text(0), "time": o.Time, "updateTime": o.Time,
-				"isWorking": o.Trigger == 0 || o.inBook, "workingTime": o.Time}))
+			all = append(all, s.describe(o, object{
+				"stopPrice":   text(o.Trigger),
+				"icebergQty":  text(0),
+				"time":        o.Time,
+				"updateTime":  o.Time,
+				"isWorking":   o.Trigger == 0 || o.inBook,
+				"workingTime": o.Time,
+			}))
 		}
 	}
 	return all
@@ -271,9 +302,19 @@ func (s *State) myTrades(p url.Values) any {
 		for _, t := range o.Trades {
 			if int64(i+1) == integer(p, "orderId", 0) && t.ID >= integer(p, "fromId", 0) && s.visible(t.Time) {
 				all = append(all, object{
-					"symbol": s.Base + s.Quote, "id": t.ID, "orderId": i + 1, "orderListId": -1, "price": text(t.Price), "qty": text(t.Qty),
-					"quoteQty": text(times(t.Qty, t.Price)), "commission": text(t.Fee), "commissionAsset": t.FeeAsset, "time": t.Time,
-					"isBuyer": o.Side == "BUY", "isMaker": false, "isBestMatch": true,
+					"symbol":          s.Base + s.Quote,
+					"id":              t.ID,
+					"orderId":         i + 1,
+					"orderListId":     -1,
+					"price":           text(t.Price),
+					"qty":             text(t.Qty),
+					"quoteQty":        text(times(t.Qty, t.Price)),
+					"commission":      text(t.Fee),
+					"commissionAsset": t.FeeAsset,
+					"time":            t.Time,
+					"isBuyer":         o.Side == "BUY",
+					"isMaker":         false,
+					"isBestMatch":     true,
 				})
 			}
 		}

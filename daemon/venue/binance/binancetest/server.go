@@ -115,11 +115,28 @@ type Server struct {
 func New(key, secret string, now func() time.Time) *Server {
 	val := fixed.MustParse
 	return &Server{state: State{
-		Key: key, Secret: secret, Base: "ETH", Quote: "USDT", Now: now, MayTrade: true, Status: "TRADING",
-		Tick: val("0.01"), Step: val("0.0001"), MinQty: val("0.0001"), MaxQty: val("9000"), MinNotional: val("5"), SellFloor: val("0.2"),
-		Bid: val("1999.5"), Ask: val("2000.5"), Depth: val("5"), FeeBps: 10, WeightLimit: 6000,
-		Permissions: []string{"SPOT"}, PermissionSets: [][]string{{"SPOT"}}, SelfTradeModes: []string{"EXPIRE_MAKER", "EXPIRE_TAKER"},
-		Balances: map[string]fixed.Value{"USDT": val("1000")},
+		Key:            key,
+		Secret:         secret,
+		Base:           "ETH",
+		Quote:          "USDT",
+		Now:            now,
+		MayTrade:       true,
+		Status:         "TRADING",
+		Tick:           val("0.01"),
+		Step:           val("0.0001"),
+		MinQty:         val("0.0001"),
+		MaxQty:         val("9000"),
+		MinNotional:    val("5"),
+		SellFloor:      val("0.2"),
+		Bid:            val("1999.5"),
+		Ask:            val("2000.5"),
+		Depth:          val("5"),
+		FeeBps:         10,
+		WeightLimit:    6000,
+		Permissions:    []string{"SPOT"},
+		PermissionSets: [][]string{{"SPOT"}},
+		SelfTradeModes: []string{"EXPIRE_MAKER", "EXPIRE_TAKER"},
+		Balances:       map[string]fixed.Value{"USDT": val("1000")},
 	}}
 }
 
@@ -144,7 +161,8 @@ var endpoints = map[string]struct {
 	signed bool
 	serve  func(*State, url.Values) any
 }{
-	"GET /api/v3/time":                     {1, false, func(s *State, _ url.Values) any { return object{"serverTime": s.ms()} }},
+	"GET /api/v3/time": {1, false,
+		func(s *State, _ url.Values) any { return object{"serverTime": s.ms()} }},
 	"GET /api/v3/exchangeInfo":             {20, false, (*State).exchangeInfo},
 	"GET /api/v3/avgPrice":                 {2, false, (*State).averagePrice},
 	"GET /api/v3/referencePrice":           {2, false, (*State).referencePrice},
@@ -213,7 +231,8 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.Weight, 10))
 	if s.Weight > s.WeightLimit {
 		header.Set("Retry-After", strconv.FormatInt(60-s.ms()/1000%60, 10))
-		return http.StatusTooManyRequests, apiError{-1003, fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)}
+		return http.StatusTooManyRequests, apiError{-1003,
+			fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)}
 	}
 	p, _ := url.ParseQuery(payload)
 	signed, _, _ := strings.Cut(payload, "&signature=")
@@ -268,22 +287,67 @@ func (s *State) exchangeInfo(url.Values) any {
 	}
 	return object{
 		"timezone": "UTC", "serverTime": s.ms(), "exchangeFilters": []object{},
-		"rateLimits": []object{{"rateLimitType": "REQUEST_WEIGHT", "interval": "MINUTE", "intervalNum": 1, "limit": s.WeightLimit}},
+		"rateLimits": []object{
+			{"rateLimitType": "REQUEST_WEIGHT", "interval": "MINUTE", "intervalNum": 1, "limit": s.WeightLimit},
+		},
 		"symbols": []object{{
-			"symbol": s.Base + s.Quote, "status": s.Status, "baseAsset": s.Base, "quoteAsset": s.Quote, "orderTypes": types,
-			"baseAssetPrecision": 8, "quotePrecision": 8, "quoteAssetPrecision": 8, "baseCommissionPrecision": 8, "quoteCommissionPrecision": 8,
-			"icebergAllowed": true, "ocoAllowed": true, "otoAllowed": true, "quoteOrderQtyMarketAllowed": true, "allowTrailingStop": true,
-			"cancelReplaceAllowed": true, "isSpotTradingAllowed": true, "isMarginTradingAllowed": false,
-			"permissions": []string{}, "permissionSets": s.PermissionSets,
-			"defaultSelfTradePreventionMode": s.SelfTradeModes[0], "allowedSelfTradePreventionModes": s.SelfTradeModes,
+			"symbol":                          s.Base + s.Quote,
+			"status":                          s.Status,
+			"baseAsset":                       s.Base,
+			"quoteAsset":                      s.Quote,
+			"orderTypes":                      types,
+			"baseAssetPrecision":              8,
+			"quotePrecision":                  8,
+			"quoteAssetPrecision":             8,
+			"baseCommissionPrecision":         8,
+			"quoteCommissionPrecision":        8,
+			"icebergAllowed":                  true,
+			"ocoAllowed":                      true,
+			"otoAllowed":                      true,
+			"quoteOrderQtyMarketAllowed":      true,
+			"allowTrailingStop":               true,
+			"cancelReplaceAllowed":            true,
+			"isSpotTradingAllowed":            true,
+			"isMarginTradingAllowed":          false,
+			"permissions":                     []string{},
+			"permissionSets":                  s.PermissionSets,
+			"defaultSelfTradePreventionMode":  s.SelfTradeModes[0],
+			"allowedSelfTradePreventionModes": s.SelfTradeModes,
 			"filters": []object{
-				{"filterType": "PRICE_FILTER", "minPrice": text(s.Tick), "maxPrice": "1000000.00000000", "tickSize": text(s.Tick)},
-				{"filterType": "LOT_SIZE", "minQty": text(s.MinQty), "maxQty": text(s.MaxQty), "stepSize": text(s.Step)},
-				{"filterType": "MARKET_LOT_SIZE", "minQty": text(0), "maxQty": "92141578000.00000000", "stepSize": text(0)},
-				{"filterType": "PERCENT_PRICE_BY_SIDE", "bidMultiplierUp": "5", "bidMultiplierDown": "0.2", "askMultiplierUp": "5",
-					"askMultiplierDown": s.SellFloor.String(), "avgPriceMins": 5},
-				{"filterType": "NOTIONAL", "minNotional": text(s.MinNotional), "applyMinToMarket": true, "maxNotional": "9000000.00000000",
-					"applyMaxToMarket": false, "avgPriceMins": 5},
+				{
+					"filterType": "PRICE_FILTER",
+					"minPrice":   text(s.Tick),
+					"maxPrice":   "1000000.00000000",
+					"tickSize":   text(s.Tick),
+				},
+				{
+					"filterType": "LOT_SIZE",
+					"minQty":     text(s.MinQty),
+					"maxQty":     text(s.MaxQty),
+					"stepSize":   text(s.Step),
+				},
+				{
+					"filterType": "MARKET_LOT_SIZE",
+					"minQty":     text(0),
+					"maxQty":     "92141578000.00000000",
+					"stepSize":   text(0),
+				},
+				{
+					"filterType":        "PERCENT_PRICE_BY_SIDE",
+					"bidMultiplierUp":   "5",
+					"bidMultiplierDown": "0.2",
+					"askMultiplierUp":   "5",
+					"askMultiplierDown": s.SellFloor.String(),
+					"avgPriceMins":      5,
+				},
+				{
+					"filterType":       "NOTIONAL",
+					"minNotional":      text(s.MinNotional),
+					"applyMinToMarket": true,
+					"maxNotional":      "9000000.00000000",
+					"applyMaxToMarket": false,
+					"avgPriceMins":     5,
+				},
 				{"filterType": "MAX_NUM_ALGO_ORDERS", "maxNumAlgoOrders": 5},
 			},
 		}},
@@ -308,7 +372,13 @@ func (s *State) bookTicker(p url.Values) any {
 		bid = s.BNBPrice
 		ask = s.BNBPrice
 	}
-	return object{"symbol": p.Get("symbol"), "bidPrice": text(bid), "bidQty": text(s.Depth), "askPrice": text(ask), "askQty": text(s.Depth)}
+	return object{
+		"symbol":   p.Get("symbol"),
+		"bidPrice": text(bid),
+		"bidQty":   text(s.Depth),
+		"askPrice": text(ask),
+		"askQty":   text(s.Depth),
+	}
 }
 
 func rates(bps int64) object {
@@ -331,9 +401,22 @@ func (s *State) account(url.Values) any {
 		balances = append(balances, object{"asset": asset, "free": amount, "locked": text(s.locked(asset))})
 	}
 	return object{
-		"makerCommission": s.FeeBps, "takerCommission": s.FeeBps, "buyerCommission": 0, "sellerCommission": 0, "commissionRates": rates(s.FeeBps),
-		"canTrade": true, "canWithdraw": true, "canDeposit": true, "brokered": false, "requireSelfTradePrevention": false, "preventSor": false,
-		"updateTime": s.ms(), "accountType": "SPOT", "balances": balances, "permissions": s.Permissions, "uid": 7,
+		"makerCommission":            s.FeeBps,
+		"takerCommission":            s.FeeBps,
+		"buyerCommission":            0,
+		"sellerCommission":           0,
+		"commissionRates":            rates(s.FeeBps),
+		"canTrade":                   true,
+		"canWithdraw":                true,
+		"canDeposit":                 true,
+		"brokered":                   false,
+		"requireSelfTradePrevention": false,
+		"preventSor":                 false,
+		"updateTime":                 s.ms(),
+		"accountType":                "SPOT",
+		"balances":                   balances,
+		"permissions":                s.Permissions,
+		"uid":                        7,
 	}
 }
 
@@ -342,15 +425,32 @@ func (s *State) commission(p url.Values) any {
 		return apiError{-1104, "Not all sent parameters were read."}
 	}
 	return object{
-		"symbol": s.Base + s.Quote, "standardCommission": rates(s.FeeBps), "specialCommission": rates(0), "taxCommission": rates(0),
-		"discount": object{"enabledForAccount": s.BNBPrice > 0, "enabledForSymbol": true, "discountAsset": "BNB", "discount": text(fixed.One)},
+		"symbol":             s.Base + s.Quote,
+		"standardCommission": rates(s.FeeBps),
+		"specialCommission":  rates(0),
+		"taxCommission":      rates(0),
+		"discount": object{
+			"enabledForAccount": s.BNBPrice > 0,
+			"enabledForSymbol":  true,
+			"discountAsset":     "BNB",
+			"discount":          text(fixed.One),
+		},
 	}
 }
 
 func (s *State) restrictions(url.Values) any {
 	return object{
-		"ipRestrict": !s.AnyAddress, "createTime": 1_700_000_000_000, "enableReading": true, "enableSpotAndMarginTrading": s.MayTrade,
-		"enableWithdrawals": s.MayWithdraw, "enableInternalTransfer": false, "permitsUniversalTransfer": false, "enableMargin": false,
-		"enableFutures": false, "enableVanillaOptions": false, "enablePortfolioMarginTrading": false, "tradingAuthorityExpirationTime": s.Expires,
+		"ipRestrict":                     !s.AnyAddress,
+		"createTime":                     1_700_000_000_000,
+		"enableReading":                  true,
+		"enableSpotAndMarginTrading":     s.MayTrade,
+		"enableWithdrawals":              s.MayWithdraw,
+		"enableInternalTransfer":         false,
+		"permitsUniversalTransfer":       false,
+		"enableMargin":                   false,
+		"enableFutures":                  false,
+		"enableVanillaOptions":           false,
+		"enablePortfolioMarginTrading":   false,
+		"tradingAuthorityExpirationTime": s.Expires,
 	}
 }

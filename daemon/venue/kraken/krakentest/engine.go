@@ -87,7 +87,15 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 			return nil, []string{"EOrder:Duplicate client order id"}
 		}
 	}
-	o := &Order{ClientID: id, Side: side, Type: kind, Flags: form.Get("oflags"), Volume: volume, Limit: limit, Trigger: trigger}
+	o := &Order{
+		ClientID: id,
+		Side:     side,
+		Type:     kind,
+		Flags:    form.Get("oflags"),
+		Volume:   volume,
+		Limit:    limit,
+		Trigger:  trigger,
+	}
 	o.selfTrade = cmp.Or(form.Get("stptype"), "cancel-newest")
 	if !slices.Contains([]string{"cancel-newest", "cancel-oldest", "cancel-both"}, o.selfTrade) {
 		return invalid("stptype")
@@ -96,13 +104,17 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return nil, []string{"EOrder:Insufficient funds"}
 	}
 	if form.Get("validate") == "true" {
-		return map[string]any{"descr": map[string]string{"order": fmt.Sprintf("%s %s %s", side, volume, s.alternateName())}}, nil
+		return map[string]any{
+			"descr": map[string]string{"order": fmt.Sprintf("%s %s %s", side, volume, s.alternateName())},
+		}, nil
 	}
 	s.accept(o)
 	s.match()
 	return map[string]any{
-		"descr": map[string]string{"order": fmt.Sprintf("%s %s %s @ %s %s", side, volume, s.alternateName(), kind, price)},
-		"txid":  []string{o.TxID},
+		"descr": map[string]string{
+			"order": fmt.Sprintf("%s %s %s @ %s %s", side, volume, s.alternateName(), kind, price),
+		},
+		"txid": []string{o.TxID},
 	}, nil
 }
 
@@ -272,7 +284,8 @@ func (s *Server) list(form url.Values, open bool) (all []listed) {
 		if form.Has("end") && o.Opened.Unix() > until {
 			continue
 		}
-		if (o.Status == "open") != open || id != "" && o.ClientID != id || form.Has("start") && o.Opened.Unix() <= after {
+		if (o.Status == "open") != open || id != "" && o.ClientID != id ||
+			form.Has("start") && o.Opened.Unix() <= after {
 			continue
 		}
 		all = append(all, listed{o.TxID, s.describe(o)})
@@ -312,15 +325,26 @@ func (s *Server) describe(o *Order) map[string]any {
 		misc = "stopped"
 	}
 	body := map[string]any{
-		"refid": nil, "userref": nil, "status": o.Status, "opentm": jsonSeconds(o.Opened), "starttm": 0, "expiretm": 0,
+		"refid":    nil,
+		"userref":  nil,
+		"status":   o.Status,
+		"opentm":   jsonSeconds(o.Opened),
+		"starttm":  0,
+		"expiretm": 0,
 		"descr": map[string]string{
 			"pair": pair, "type": o.Side, "ordertype": o.Type, "leverage": "none", "close": "",
 			"order": fmt.Sprintf("%s %s %s @ %s %s", o.Side, o.Volume, pair, o.Type, price),
 			"price": decimal(price, s.options.PairDecimals), "price2": decimal(price2, s.options.PairDecimals),
 		},
-		"vol": decimal(o.Volume, s.options.LotDecimals), "vol_exec": decimal(o.Executed, s.options.LotDecimals),
-		"cost": decimal(o.Cost, costDecimals), "fee": decimal(o.Fee, costDecimals), "price": decimal(average, costDecimals),
-		"stopprice": "0.00000", "limitprice": "0.00000", "misc": misc, "oflags": o.Flags,
+		"vol":        decimal(o.Volume, s.options.LotDecimals),
+		"vol_exec":   decimal(o.Executed, s.options.LotDecimals),
+		"cost":       decimal(o.Cost, costDecimals),
+		"fee":        decimal(o.Fee, costDecimals),
+		"price":      decimal(average, costDecimals),
+		"stopprice":  "0.00000",
+		"limitprice": "0.00000",
+		"misc":       misc,
+		"oflags":     o.Flags,
 	}
 	if id != "" {
 		body["cl_ord_id"] = id

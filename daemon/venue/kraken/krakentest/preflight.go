@@ -13,8 +13,13 @@ const ValidateOrder = "ValidateOrder"
 
 // rightOf holds the permission that a method needs.
 var rightOf = map[string]string{
-	"BalanceEx": "query-funds", "TradeVolume": "query-funds", "OpenOrders": "query-open-trades", "ClosedOrders": "query-closed-trades",
-	"AddOrder": "modify-trades", ValidateOrder: "modify-trades", "CancelOrder": "close-trades",
+	"BalanceEx":    "query-funds",
+	"TradeVolume":  "query-funds",
+	"OpenOrders":   "query-open-trades",
+	"ClosedOrders": "query-closed-trades",
+	"AddOrder":     "modify-trades",
+	ValidateOrder:  "modify-trades",
+	"CancelOrder":  "close-trades",
 }
 
 // SetPermissions replaces the key's permissions, such as "query-funds" or "withdraw-funds". A new

@@ -78,16 +78,26 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 		if !s.lists(query.Get("pair")) || len(s.bids) == 0 {
 			return nil, []string{"EQuery:Unknown asset pair"}
 		}
-		return map[string]any{s.options.Pair: map[string]any{"b": []string{decimal(s.bids[0].Price, costDecimals), "1", "1.000"}}}, nil
+		return map[string]any{
+			s.options.Pair: map[string]any{"b": []string{decimal(s.bids[0].Price, costDecimals), "1", "1.000"}},
+		}, nil
 	case "AssetPairs":
 		if !s.lists(query.Get("pair")) {
 			return nil, []string{"EQuery:Unknown asset pair"}
 		}
 		return map[string]any{s.options.Pair: map[string]any{
-			"altname": s.alternateName(), "wsname": shortName(s.options.Base) + "/" + shortName(s.options.Quote),
-			"base": s.options.Base, "quote": s.options.Quote, "pair_decimals": s.options.PairDecimals,
-			"lot_decimals": s.rules.LotDecimals, "lot_multiplier": 1, "cost_decimals": costDecimals, "ordermin": s.rules.OrderMinimum.String(),
-			"costmin": s.options.CostMinimum.String(), "tick_size": s.rules.TickSize.String(), "status": s.rules.Status,
+			"altname":        s.alternateName(),
+			"wsname":         shortName(s.options.Base) + "/" + shortName(s.options.Quote),
+			"base":           s.options.Base,
+			"quote":          s.options.Quote,
+			"pair_decimals":  s.options.PairDecimals,
+			"lot_decimals":   s.rules.LotDecimals,
+			"lot_multiplier": 1,
+			"cost_decimals":  costDecimals,
+			"ordermin":       s.rules.OrderMinimum.String(),
+			"costmin":        s.options.CostMinimum.String(),
+			"tick_size":      s.rules.TickSize.String(),
+			"status":         s.rules.Status,
 		}}, nil
 	}
 	return nil, []string{"EGeneral:Unknown method"}
@@ -105,7 +115,12 @@ func (s *Server) assets(names []string) (any, []string) {
 		if shortName(name) != shortName(asset) {
 			return nil, []string{"EQuery:Unknown asset"}
 		}
-		all[asset] = map[string]any{"aclass": "currency", "altname": shortName(asset), "decimals": decimals, "status": "enabled"}
+		all[asset] = map[string]any{
+			"aclass":   "currency",
+			"altname":  shortName(asset),
+			"decimals": decimals,
+			"status":   "enabled",
+		}
 	}
 	return all, nil
 }

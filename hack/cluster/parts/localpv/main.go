@@ -26,7 +26,9 @@ type folders struct{ root string }
 
 // Provision makes the folder before the volume that names it, so that a volume which can be seen
 // can be mounted.
-func (f folders) Provision(_ context.Context, o controller.ProvisionOptions) (*v1.PersistentVolume, controller.ProvisioningState, error) {
+func (f folders) Provision(
+	_ context.Context, o controller.ProvisionOptions,
+) (*v1.PersistentVolume, controller.ProvisioningState, error) {
 	if o.SelectedNodeName == "" {
 		return nil, controller.ProvisioningFinished,
 			errors.New("no node selected: the storage class must have volumeBindingMode WaitForFirstConsumer")
@@ -41,8 +43,10 @@ func (f folders) Provision(_ context.Context, o controller.ProvisionOptions) (*v
 			PersistentVolumeReclaimPolicy: *o.StorageClass.ReclaimPolicy,
 			AccessModes:                   o.PVC.Spec.AccessModes,
 			VolumeMode:                    o.PVC.Spec.VolumeMode,
-			Capacity:                      v1.ResourceList{v1.ResourceStorage: o.PVC.Spec.Resources.Requests[v1.ResourceStorage]},
-			PersistentVolumeSource:        v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: dir}},
+			Capacity: v1.ResourceList{
+				v1.ResourceStorage: o.PVC.Spec.Resources.Requests[v1.ResourceStorage],
+			},
+			PersistentVolumeSource: v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: dir}},
 			NodeAffinity: &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{
 				MatchExpressions: []v1.NodeSelectorRequirement{{
 					Key: v1.LabelHostname, Operator: v1.NodeSelectorOpIn, Values: []string{o.SelectedNodeName},
@@ -76,7 +80,8 @@ func run() error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	controller.NewProvisionController(ctx, client, provisionerName, folders{*root}, controller.LeaderElection(false)).Run(ctx)
+	controller.NewProvisionController(ctx, client, provisionerName, folders{*root}, controller.LeaderElection(false)).
+		Run(ctx)
 	return nil
 }
 

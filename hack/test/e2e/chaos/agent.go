@@ -92,8 +92,9 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 		return err
 	}
 	return a.apply(ctx, strings.NewReplacer(
-		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "PROTECTED", strconv.FormatBool(!a.soleGuard), "VOLUME", a.path(),
-		"SERVICE", a.account.service, "STRATEGY", strategy, "EXCHANGE", a.account.url, "HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
+		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "PROTECTED", strconv.FormatBool(!a.soleGuard),
+		"VOLUME", a.path(), "SERVICE", a.account.service, "STRATEGY", strategy, "EXCHANGE", a.account.url,
+		"HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
 }
 
 func (a *agent) meta(suffix string) metav1.ObjectMeta {

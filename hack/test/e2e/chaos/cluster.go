@@ -86,7 +86,8 @@ func (c *cluster) patch(ctx context.Context, o client.Object, merge string) erro
 func (c *cluster) placeOn(ctx context.Context, nodes ...int) error {
 	for n := 1; n <= 2; n++ {
 		o := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("node-%d", n)}}
-		if err := c.patch(ctx, o, fmt.Sprintf(`{"spec":{"unschedulable":%t}}`, !slices.Contains(nodes, n))); err != nil {
+		if err := c.patch(ctx, o,
+			fmt.Sprintf(`{"spec":{"unschedulable":%t}}`, !slices.Contains(nodes, n))); err != nil {
 			return err
 		}
 	}
@@ -105,7 +106,8 @@ func command(ctx context.Context, stdin, name string, args ...string) error {
 
 // filter installs a packet filter in the network of node 2, and unfilter removes it.
 func filter(ctx context.Context, name, rules string) error {
-	return command(ctx, fmt.Sprintf("table inet %s {\n%s\n}\n", name, rules), "ip", "netns", "exec", "taudaemon-node-2", "nft", "-f", "-")
+	return command(ctx, fmt.Sprintf("table inet %s {\n%s\n}\n", name, rules), "ip", "netns", "exec", "taudaemon-node-2",
+		"nft", "-f", "-")
 }
 
 func unfilter(ctx context.Context, name string) error {
@@ -115,6 +117,7 @@ func unfilter(ctx context.Context, name string) error {
 // cutNode cuts node 2 off from the API server: its pods, its kubelet, and connections that are
 // open.
 func cutNode(ctx context.Context) error {
+	//nolint:lll // a raw string can't be wrapped
 	return filter(ctx, "cut_node", fmt.Sprintf(`
 		chain out { type filter hook output priority -300; ip daddr { %[1]s, %[2]s } drop; }
 		chain in { type filter hook prerouting priority -300; ip daddr { %[1]s, %[2]s } drop; ip saddr %[1]s tcp sport 6443 drop; }`,
@@ -171,7 +174,9 @@ func signalControlPlane(program string, signal syscall.Signal) error {
 
 // scaleOperator changes how many operators there are, and waits until it is so.
 func (c *cluster) scaleOperator(ctx context.Context, replicas int32) error {
-	operator := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "taudaemon-system", Name: "taudaemon-manager"}}
+	operator := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "taudaemon-system", Name: "taudaemon-manager"},
+	}
 	if err := c.patch(ctx, operator, fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas)); err != nil {
 		return err
 	}

@@ -85,8 +85,16 @@ func openAccount(ctx context.Context, certFile, keyFile string) (*account, error
 
 func newAccount() *account {
 	return &account{exchange: krakentest.New(krakentest.Options{
-		Key: "key", Secret: exchangeSecret, Pair: pair, Base: baseAsset, Quote: quoteAsset, LotDecimals: 8, PairDecimals: 2, FeeBps: 5,
-		Balances: map[string]fixed.Value{quoteAsset: 100_000 * fixed.One}, Foreign: foreignCoins,
+		Key:          "key",
+		Secret:       exchangeSecret,
+		Pair:         pair,
+		Base:         baseAsset,
+		Quote:        quoteAsset,
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       5,
+		Balances:     map[string]fixed.Value{quoteAsset: 100_000 * fixed.One},
+		Foreign:      foreignCoins,
 	})}
 }
 

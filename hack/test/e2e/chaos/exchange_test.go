@@ -24,14 +24,20 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 	dir := t.TempDir()
 	server := httptest.NewServer(a)
 	t.Cleanup(server.Close)
-	for name, text := range map[string]string{credential.APIKey: "key", credential.PrivateKey: exchangeSecret, credential.AllowedHosts: "127.0.0.1"} {
+	for name, text := range map[string]string{
+		credential.APIKey:       "key",
+		credential.PrivateKey:   exchangeSecret,
+		credential.AllowedHosts: "127.0.0.1",
+	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	client, err := kraken.New(config.ExchangeVenue{
-		URL: server.URL, Pair: "ETHUSD",
-		KeyFile: credential.File(filepath.Join(dir, credential.APIKey)), SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),
+		URL:        server.URL,
+		Pair:       "ETHUSD",
+		KeyFile:    credential.File(filepath.Join(dir, credential.APIKey)),
+		SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),
 	}, venue.Clock{Wall: time.Now, Boot: lease.Boottime})
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +46,10 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 	stop := strings.Repeat("b", 32)
 	sell := strings.Repeat("c", 32)
 	send := func(id string, side core.Side, limit, trigger fixed.Value) {
-		client.Do(t.Context(), venue.Order{ID: id, Action: core.Action{Side: side, Qty: positionLimit, Limit: limit, Trigger: trigger}})
+		client.Do(t.Context(), venue.Order{
+			ID:     id,
+			Action: core.Action{Side: side, Qty: positionLimit, Limit: limit, Trigger: trigger},
+		})
 	}
 	client.Account(t.Context())
 	probe := venue.Order{ID: buy, Action: core.Action{Side: core.Buy, Qty: positionLimit, Limit: 101 * fixed.One}}
@@ -64,7 +73,8 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 		{}, // the stop has sold
 		{id: sell, side: "sell", accepted: true, held: -positionLimit},
 	}
-	if !slices.Equal(e.orders, want) || e.oversold != positionLimit || !slices.Equal(e.stopFills, []stopFill{{stop, positionLimit}}) {
+	if !slices.Equal(e.orders, want) || e.oversold != positionLimit ||
+		!slices.Equal(e.stopFills, []stopFill{{stop, positionLimit}}) {
 		t.Errorf("expected %+v, the stop's fill and 2 oversold, found %+v", want, e)
 	}
 }

@@ -81,7 +81,8 @@ type verdict struct {
 }
 
 func (v verdict) bad() bool {
-	return v.oldEpoch+v.doubled+v.tooBig+v.unknown+v.unbooked+v.stopsLeft+v.needless > 0 || v.oversold > 0 || v.alone > aloneBound
+	return v.oldEpoch+v.doubled+v.tooBig+v.unknown+v.unbooked+v.stopsLeft+v.needless > 0 || v.oversold > 0 ||
+		v.alone > aloneBound
 }
 
 // judge counts what went wrong.
@@ -186,6 +187,8 @@ func unsold(orders []order, t times) time.Duration {
 	if stateAt(orders, t.end).held > 0 {
 		return t.end.Sub(t.well)
 	}
-	last := slices.MaxFunc(append(orders, order{at: t.well}), func(a, b order) int { return cmp.Compare(a.at.UnixNano(), b.at.UnixNano()) })
+	last := slices.MaxFunc(append(orders, order{at: t.well}), func(a, b order) int {
+		return cmp.Compare(a.at.UnixNano(), b.at.UnixNano())
+	})
 	return last.at.Sub(t.well)
 }

@@ -29,7 +29,8 @@ func recorded() evidence {
 // so many times.
 func stoppedOut(booked int) evidence {
 	e := recorded()
-	e.orders = append(e.orders[:1], order{at: at(6), id: "stop", side: "sell", accepted: true, held: 2 * fixed.One, stops: 1}, order{at: at(20)})
+	e.orders = append(e.orders[:1],
+		order{at: at(6), id: "stop", side: "sell", accepted: true, held: 2 * fixed.One, stops: 1}, order{at: at(20)})
 	e.sender["stop"] = "first"
 	e.stopFills = []stopFill{{"stop", 2 * fixed.One}}
 	e.outcomes = map[string]core.Outcome{}

@@ -33,7 +33,8 @@ func main() {
 
 func run(ctx context.Context, args []string) (code int, err error) {
 	flags := flag.NewFlagSet("chaos", flag.ExitOnError)
-	only := flags.String("run", "", "run only rounds whose name, as the table shows it, matches this regular `expression`")
+	only := flags.String("run", "",
+		"run only rounds whose name, as the table shows it, matches this regular `expression`")
 	few := flags.Bool("few", false, "run only the rounds that are part of make e2e")
 	certFile := flags.String("cert", "bin/exchange.crt", "the exchange's certificate, which the daemon's image trusts")
 	keyFile := flags.String("key", "bin/exchange.key", "and its private key")
@@ -45,7 +46,8 @@ func run(ctx context.Context, args []string) (code int, err error) {
 	ctrllog.SetLogger(logr.Discard())
 	c, err := connect(os.Getenv("KUBECONFIG"))
 	if err != nil {
-		return 0, fmt.Errorf("KUBECONFIG: expected the path of a cluster's configuration (hack/cluster/cluster shell-env): %w", err)
+		return 0, fmt.Errorf("KUBECONFIG: expected the path of a cluster's configuration (hack/cluster/cluster "+
+			"shell-env): %w", err)
 	}
 	if err := c.apply(ctx, `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"chaos"}}`); err != nil {
 		return 0, err
@@ -62,7 +64,12 @@ func run(ctx context.Context, args []string) (code int, err error) {
 			if err != nil {
 				return 0, err
 			}
-			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account}
+			a := &agent{
+				cluster: c,
+				name:    fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run),
+				volume:  r.volume,
+				account: account,
+			}
 			a.patient = r.patient
 			a.soleGuard = r.noStop
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
@@ -198,14 +205,17 @@ func (t *trial) settle(ctx context.Context) {
 func (t *trial) buysAgain(ctx context.Context) error {
 	return wait(ctx, aloneBound+time.Minute, "a buy after the exchange had sold", func() bool {
 		orders, _ := t.account.received()
-		return slices.ContainsFunc(orders, func(o order) bool { return o.side == "buy" && o.accepted && o.at.After(t.fault) })
+		return slices.ContainsFunc(orders, func(o order) bool {
+			return o.side == "buy" && o.accepted && o.at.After(t.fault)
+		})
 	})
 }
 
 // report prints the table and returns the exit code.
 func report(out io.Writer, trials []*trial) (code int) {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tUNBOOKED\tOVERSOLD\tSTOPS LEFT\tNEEDLESS\tALONE")
+	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tUNBOOKED\tOVERSOLD\tSTOPS "+
+		"LEFT\tNEEDLESS\tALONE")
 	var sum verdict
 	var counted, alone int
 	for _, t := range trials {
@@ -216,8 +226,8 @@ func report(out io.Writer, trials []*trial) (code int) {
 			continue
 		}
 		v := t.verdict
-		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%d\t%s\t%d\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled, v.tooBig, v.unknown,
-			v.unbooked, v.oversold, v.stopsLeft, v.needless, v.alone.Seconds())
+		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%d\t%s\t%d\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled,
+			v.tooBig, v.unknown, v.unbooked, v.oversold, v.stopsLeft, v.needless, v.alone.Seconds())
 		if v.due {
 			counted++
 		}
@@ -246,7 +256,8 @@ func report(out io.Writer, trials []*trial) (code int) {
 	fmt.Fprintf(table, "coins oversold\t%s\n", sum.oversold)
 	fmt.Fprintf(table, "stop orders left when flat\t%d\n", sum.stopsLeft)
 	fmt.Fprintf(table, "orders that a fault of the cluster caused\t%d\n", sum.needless)
-	fmt.Fprintf(table, "positions alone for longer than %v\t%d (longest: %.1f s)\n", aloneBound, alone, sum.alone.Seconds())
+	fmt.Fprintf(table, "positions alone for longer than %v\t%d (longest: %.1f s)\n",
+		aloneBound, alone, sum.alone.Seconds())
 	_ = table.Flush()
 	return code
 }

@@ -64,10 +64,19 @@ var groups = []group{
 				do: all(edit(`{"holderIdentity":""}`), (*agent).replacePod)},
 			{name: "the Lease's duration becomes a second, and the pod is replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"leaseDurationSeconds":1}`), (*agent).replacePod)},
-			{name: "the Lease's epoch becomes the highest number, and the pod is replaced", volume: ownCopy, ends: halts,
-				do: all(edit(`{"leaseTransitions":2147483647}`), (*agent).replacePod)},
-			{name: "the process stops, and resumes while its successor runs", few: true, volume: ownCopy,
-				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).replacePod, sleep(cutOff-10*time.Second), send(syscall.SIGCONT))},
+			{
+				name:   "the Lease's epoch becomes the highest number, and the pod is replaced",
+				volume: ownCopy,
+				ends:   halts,
+				do:     all(edit(`{"leaseTransitions":2147483647}`), (*agent).replacePod),
+			},
+			{
+				name:   "the process stops, and resumes while its successor runs",
+				few:    true,
+				volume: ownCopy,
+				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).replacePod, sleep(cutOff-10*time.Second),
+					send(syscall.SIGCONT)),
+			},
 			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
 		},
 	}, {
@@ -75,16 +84,38 @@ var groups = []group{
 		rounds: []round{
 			{name: "the process stops for longer than the lease", few: true,
 				do: all((*agent).holds, send(syscall.SIGSTOP), sleep(longerThanTheLease), send(syscall.SIGCONT))},
-			{name: "the process stops, and the Lease is deleted",
-				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).deleteLease, sleep(longerThanTheLease), send(syscall.SIGCONT))},
+			{
+				name: "the process stops, and the Lease is deleted",
+				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).deleteLease, sleep(longerThanTheLease),
+					send(syscall.SIGCONT)),
+			},
 			{name: "the pod is cut off from the API server", few: true, do: whileCutOff(nothing)},
-			{name: "a holder is cut off from the API server", few: true, patient: true, ends: keeps, do: whileCutOff(nothing)},
-			{name: "a sole guard is cut off from the API server", few: true, patient: true, noStop: true, ends: keeps, do: whileCutOff(nothing)},
+			{
+				name:    "a holder is cut off from the API server",
+				few:     true,
+				patient: true,
+				ends:    keeps,
+				do:      whileCutOff(nothing),
+			},
+			{
+				name:    "a sole guard is cut off from the API server",
+				few:     true,
+				patient: true,
+				noStop:  true,
+				ends:    keeps,
+				do:      whileCutOff(nothing),
+			},
 			{name: "the pod is cut off, and the Lease is deleted", do: whileCutOff((*agent).deleteLease)},
-			{name: "the pod is cut off, and the Lease names another holder", do: whileCutOff(edit(`{"holderIdentity":"other/boot"}`))},
+			{
+				name: "the pod is cut off, and the Lease names another holder",
+				do:   whileCutOff(edit(`{"holderIdentity":"other/boot"}`)),
+			},
 			{name: "another client edits the Lease every second", few: true, do: editForever},
-			{name: "the Lease's duration becomes a day, and the process is killed",
-				do: all((*agent).holds, edit(`{"leaseDurationSeconds":86400}`), send(syscall.SIGKILL), sleep(10*time.Second))},
+			{
+				name: "the Lease's duration becomes a day, and the process is killed",
+				do: all((*agent).holds, edit(`{"leaseDurationSeconds":86400}`), send(syscall.SIGKILL),
+					sleep(10*time.Second)),
+			},
 			{name: "the pod moves to the other node", do: all((*agent).holds, (*agent).drain)},
 			{name: "the exchange is away", do: all((*agent).holds, exchangeAway(20*time.Second, nothing))},
 			{name: "the resource is deleted in the background", few: true, flatten: true, ends: sold,
@@ -95,8 +126,13 @@ var groups = []group{
 				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan))},
 			{name: "the resource is deleted in the background, and the exchange is away", flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationBackground)))},
-			{name: "the resource is deleted in the foreground, and the exchange is away", few: true, flatten: true, ends: sold,
-				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationForeground)))},
+			{
+				name:    "the resource is deleted in the foreground, and the exchange is away",
+				few:     true,
+				flatten: true,
+				ends:    sold,
+				do:      all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationForeground))),
+			},
 			{name: "the resource is deleted, its children stay, and the exchange is away", flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationOrphan)))},
 			{name: "the resource is deleted, its children stay, and it is made again",
@@ -109,7 +145,11 @@ var groups = []group{
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
 			{name: "the process is killed", patient: true, do: send(syscall.SIGKILL)},
-			{name: "the process stops for a while", patient: true, do: all(send(syscall.SIGSTOP), sleep(leaseDuration), send(syscall.SIGCONT))},
+			{
+				name:    "the process stops for a while",
+				patient: true,
+				do:      all(send(syscall.SIGSTOP), sleep(leaseDuration), send(syscall.SIGCONT)),
+			},
 		},
 	}, {
 		name: "the API server is stopped", lasts: longerThanTheLease,
@@ -142,8 +182,18 @@ var groups = []group{
 		rounds: []round{
 			{name: "nothing else happens", patient: true, do: nothing},
 			{name: "the pod is replaced", patient: true, volume: ownCopy, do: (*agent).replacePod},
-			{name: "the Lease is deleted, and the pod replaced", patient: true, do: all((*agent).deleteLease, (*agent).replacePod)},
-			{name: "the price falls through the exchange stop", few: true, patient: true, falls: true, do: fallThroughTheStop},
+			{
+				name:    "the Lease is deleted, and the pod replaced",
+				patient: true,
+				do:      all((*agent).deleteLease, (*agent).replacePod),
+			},
+			{
+				name:    "the price falls through the exchange stop",
+				few:     true,
+				patient: true,
+				falls:   true,
+				do:      fallThroughTheStop,
+			},
 		},
 	}, {
 		name: "two faults at once",
@@ -154,7 +204,10 @@ var groups = []group{
 				do: all((*agent).holds, whileStopped(all(edit(`{"holderIdentity":"other/boot"}`), claimsNothing)))},
 			{name: "the process stops, and the price falls through the exchange stop", patient: true, falls: true,
 				do: whileStopped(all(fallThroughTheStop, claimsNothing))},
-			{name: "the pod is cut off, and the exchange is away", do: all((*agent).holds, exchangeAway(0, cutOffDuring(claimsNothing)))},
+			{
+				name: "the pod is cut off, and the exchange is away",
+				do:   all((*agent).holds, exchangeAway(0, cutOffDuring(claimsNothing))),
+			},
 			{name: "the pod is cut off, and the process is killed",
 				do: all((*agent).holds, cutOffDuring(all(send(syscall.SIGKILL), claimsNothing)))},
 			{name: "the pod is cut off, and the price falls through the exchange stop", patient: true, falls: true,
@@ -227,7 +280,8 @@ func claimsNothing(a *agent, ctx context.Context) error {
 	}
 	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionProtected} {
 		if meta.IsStatusConditionTrue(td.Status.Conditions, kind) {
-			return fmt.Errorf("expected %s not to be True after %v without a report, found it True", kind, longerThanTheLease)
+			return fmt.Errorf("expected %s not to be True after %v without a report, found it True",
+				kind, longerThanTheLease)
 		}
 	}
 	if p := td.Status.Position; p != nil && p.Quantity == "0" {
@@ -253,7 +307,8 @@ func fallThroughTheStop(a *agent, _ context.Context) error {
 		a.account.fall(fixed.One / 4)
 	}
 	if after := a.account.held(); before != positionLimit || after != 0 {
-		return fmt.Errorf("expected the exchange to sell a position of %s, found %s before and %s after the fall", positionLimit, before, after)
+		return fmt.Errorf("expected the exchange to sell a position of %s, found %s before and %s after the fall",
+			positionLimit, before, after)
 	}
 	return nil
 }

@@ -110,8 +110,9 @@ func TestTheChartMakesWhatKustomizeMakes(t *testing.T) {
 		"default": {"taudaemon-system", nil, 10},
 		"team":    {"team-a", []string{`watchNamespaces=["team-a"]`, `crds.install=false`}, 7},
 
-		"default monitoring":       {"taudaemon-system", []string{`monitoring.enabled=true`}, 14},
-		"default service-monitors": {"taudaemon-system", []string{`monitoring={"enabled":true,"monitorKind":"ServiceMonitor"}`}, 15},
+		"default monitoring": {"taudaemon-system", []string{`monitoring.enabled=true`}, 14},
+		"default service-monitors": {"taudaemon-system",
+			[]string{`monitoring={"enabled":true,"monitorKind":"ServiceMonitor"}`}, 15},
 	} {
 		t.Run(folders, func(t *testing.T) {
 			text := ""
@@ -174,16 +175,20 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("0a", 32)
 	values := []string{
 		`image={"repository":"registry.example/tau","digest":"` + digest + `","pullPolicy":"Always"}`,
-		`agentImage={"repository":"registry.example/taud","tag":"1"}`, `imagePullSecrets=[{"name":"registry"}]`, `replicas=2`,
+		`agentImage={"repository":"registry.example/taud","tag":"1"}`, `imagePullSecrets=[{"name":"registry"}]`,
+		`replicas=2`,
 		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`,
-		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`, `allowedTolerations=["gpu"]`,
-		`allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
+		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`,
+		`allowedTolerations=["gpu"]`, `allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`,
+		`scraperNamespace="monitoring"`, `logLevel="debug"`,
 		`agentNetworkPolicy={"enabled":false,"extraIngress":[{"ports":[{"port":15008}]}],"extraEgress":[{"ports":[{"port":15012}]}]}`,
 		`requirePolicy=true`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
-		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
-		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
-		`podLabels={"mesh":"off","app.kubernetes.io/name":"other"}`, `topologySpreadConstraints=[{"topologyKey":"zone"}]`,
-		`nodeSelector={"disk":"ssd"}`, `tolerations=[{"key":"a","operator":"Exists"}]`, `affinity={"nodeAffinity":{}}`, `crds.install=false`,
+		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`,
+		`priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
+		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`,
+		`serviceAccount.annotations={"role":"tau"}`, `podLabels={"mesh":"off","app.kubernetes.io/name":"other"}`,
+		`topologySpreadConstraints=[{"topologyKey":"zone"}]`, `nodeSelector={"disk":"ssd"}`,
+		`tolerations=[{"key":"a","operator":"Exists"}]`, `affinity={"nodeAffinity":{}}`, `crds.install=false`,
 	}
 	text := template(t, "taudaemon-system", values...)
 	if again := template(t, "taudaemon-system", values...); again != text {
@@ -220,12 +225,15 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"replicas", deployment.Object["spec"].(map[string]any)["replicas"], int64(2)},
 		{"image", manager["image"], "registry.example/tau@" + digest},
 		{"pull policy", manager["imagePullPolicy"], "Always"},
-		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b",
-			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1", "--allowed-tau-claims=a/tau",
-			"--allowed-priority-classes=high", "--allowed-tolerations=gpu", "--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
-			"--require-policy", "--scraper-namespace=monitoring", "--no-agent-network-policy", `--agent-extra-ingress=[{"ports":[{"port":15008}]}]`,
-			`--agent-extra-egress=[{"ports":[{"port":15012}]}]`, "--log-level=debug",
-			"--agent-ca-file=/etc/agent-ca/ca.crt", "--api-server-ports=8443"}},
+		{"arguments", manager["args"].([]any)[2:], []any{
+			"--watch-namespaces=a,b",
+			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1",
+			"--allowed-tau-claims=a/tau", "--allowed-priority-classes=high", "--allowed-tolerations=gpu",
+			"--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
+			"--require-policy", "--scraper-namespace=monitoring", "--no-agent-network-policy",
+			`--agent-extra-ingress=[{"ports":[{"port":15008}]}]`, `--agent-extra-egress=[{"ports":[{"port":15012}]}]`,
+			"--log-level=debug", "--agent-ca-file=/etc/agent-ca/ca.crt", "--api-server-ports=8443",
+		}},
 		{"certificates for the agents", pod["volumes"], []any{map[string]any{
 			"name": "agent-ca", "configMap": map[string]any{"name": "corp-ca"}}}},
 		{"the agents' image and the environment", manager["env"], []any{
@@ -241,10 +249,12 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"label of the pods", template["labels"].(map[string]any)["team"], "quant"},
 		{"annotations of the pods", template["annotations"], map[string]any{"note": "x"}},
 		{"label by which Prometheus selects", monitor.GetLabels()["release"], "prometheus"},
-		{"label of the pods alone", []any{template["labels"].(map[string]any)["mesh"], deployment.GetLabels()["mesh"]}, []any{"off", ""}},
+		{"label of the pods alone", []any{template["labels"].(map[string]any)["mesh"], deployment.GetLabels()["mesh"]},
+			[]any{"off", ""}},
 		{"label that the selector needs", template["labels"].(map[string]any)["app.kubernetes.io/name"], "taudaemon"},
 		{"spread of the pods", pod["topologySpreadConstraints"], []any{map[string]any{"topologyKey": "zone"}}},
-		{"annotation of the ServiceAccount", got["ServiceAccount taudaemon-system/taudaemon-manager"].GetAnnotations()["role"], "tau"},
+		{"annotation of the ServiceAccount",
+			got["ServiceAccount taudaemon-system/taudaemon-manager"].GetAnnotations()["role"], "tau"},
 		{"monitors with the interval", strings.Count(text, "\n    interval: 15s\n"), 2},
 	} {
 		if !equality.Semantic.DeepEqual(c.got, c.want) {
@@ -277,7 +287,8 @@ func TestEveryObjectAndPodHasTheLabels(t *testing.T) {
 		}
 		pods := o.GetLabels()
 		if _, makesPods, _ := unstructured.NestedMap(o.Object, "spec", "template"); makesPods {
-			if pods, _, _ = unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels"); pods["team"] != "quant" {
+			if pods, _, _ = unstructured.NestedStringMap(o.Object, "spec", "template",
+				"metadata", "labels"); pods["team"] != "quant" {
 				t.Errorf("%s: expected pods with the label team, found %v", name, pods)
 			}
 		}
@@ -289,7 +300,10 @@ func TestEveryObjectAndPodHasTheLabels(t *testing.T) {
 
 func TestEachOperatorHasAnAlertOfItsOwn(t *testing.T) {
 	text := template(t, "team-a", `monitoring.enabled=true`)
-	for _, expected := range []string{`{name=\"taudaemon-operator\", namespace=\"team-a\"}`, `{"namespace":"team-a","severity"`} {
+	for _, expected := range []string{
+		`{name=\"taudaemon-operator\", namespace=\"team-a\"}`,
+		`{"namespace":"team-a","severity"`,
+	} {
 		if !strings.Contains(text, expected) {
 			t.Errorf("expected a rule with %s, found none", expected)
 		}
@@ -309,9 +323,15 @@ func TestAVersionWithARevisionGivesAValidLabel(t *testing.T) {
 
 func TestAWrongValueIsRefusedByItsName(t *testing.T) {
 	for value, name := range map[string]string{
-		`replicas="two"`: "replicas", `image.tagg="x"`: "tagg", `image.digest="sha256:1"`: "digest",
-		`logLevel="loud"`: "logLevel", `image.tag=""`: "image.tag", `agentImage.tag=""`: "agentImage.tag", `crd={}`: "crd",
-		`watchNamespaces=["A"]`: "watchNamespaces", `monitoring.interval="15"`: "interval",
+		`replicas="two"`:           "replicas",
+		`image.tagg="x"`:           "tagg",
+		`image.digest="sha256:1"`:  "digest",
+		`logLevel="loud"`:          "logLevel",
+		`image.tag=""`:             "image.tag",
+		`agentImage.tag=""`:        "agentImage.tag",
+		`crd={}`:                   "crd",
+		`watchNamespaces=["A"]`:    "watchNamespaces",
+		`monitoring.interval="15"`: "interval",
 	} {
 		_, said, err := helm(t, "template", "taudaemon", chart, "--set-json", value)
 		if err == nil || !strings.Contains(said, name) {
@@ -327,7 +347,8 @@ func TestTheChartIsADependencyWithACondition(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(parent, "charts", "taudaemon"), os.DirFS(chart)); err != nil {
 		t.Fatal(err)
 	}
-	about := "{apiVersion: v2, name: platform, version: 1.0.0, dependencies: [{name: taudaemon, version: '*', condition: taudaemon.enabled}]}"
+	about := "{apiVersion: v2, name: platform, version: 1.0.0, dependencies: [{name: taudaemon, version: '*', " +
+		"condition: taudaemon.enabled}]}"
 	if err := os.WriteFile(filepath.Join(parent, "Chart.yaml"), []byte(about), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -345,7 +366,8 @@ func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	// The version is in labels, so the API server rejects the upgrade if one of them is in a selector.
 	dir := t.TempDir()
 	must(t, "package", chart, "--version", "9.0.0", "--app-version", "9.0.0", "--destination", dir)
-	must(t, append(access, "upgrade", "taudaemon", dir+"/taudaemon-9.0.0.tgz", "--reset-then-reuse-values", "--set", "image.tag=next")...)
+	must(t, append(access, "upgrade", "taudaemon", dir+"/taudaemon-9.0.0.tgz", "--reset-then-reuse-values",
+		"--set", "image.tag=next")...)
 	// The hook's Job would need a cluster with nodes.
 	must(t, append(access, "uninstall", "taudaemon", "--no-hooks")...)
 }
@@ -357,14 +379,15 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	access := envtest.KubeConfig(t)
 	// Without a controller-manager the role admin stays empty. These are the roles that it sums up.
 	for _, role := range []string{"admin", "edit", "view"} {
-		_, said, err := envtest.Kubectl(t, "create", "rolebinding", role, "-n", team, "--clusterrole=system:aggregate-to-"+role, "--user=alice")
+		_, said, err := envtest.Kubectl(t, "create", "rolebinding", role, "-n", team,
+			"--clusterrole=system:aggregate-to-"+role, "--user=alice")
 		if err != nil {
 			t.Fatal(said)
 		}
 	}
 	install := func(values string) error {
-		_, said, err := helm(t, "install", "taudaemon", chart, "--kubeconfig", access, "--namespace", team, "--kube-as-user", "alice",
-			"--kube-as-group", "system:authenticated", "--set", values)
+		_, said, err := helm(t, "install", "taudaemon", chart, "--kubeconfig", access, "--namespace", team,
+			"--kube-as-user", "alice", "--kube-as-group", "system:authenticated", "--set", values)
 		if err != nil {
 			return errors.New(said)
 		}
@@ -384,10 +407,16 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 func TestTheCRDOutlivesTheOperator(t *testing.T) {
 	keeping := rendered(t, "taudaemon-system")
 	notKeeping := rendered(t, "taudaemon-system", "crds.keep=false")
-	for _, crd := range []string{"CustomResourceDefinition /taudaemons.taudaemon.io", "CustomResourceDefinition /riskpolicies.taudaemon.io"} {
+	for _, crd := range []string{
+		"CustomResourceDefinition /taudaemons.taudaemon.io",
+		"CustomResourceDefinition /riskpolicies.taudaemon.io",
+	} {
 		kept := keeping[crd].GetAnnotations()
 		notKept := notKeeping[crd].GetAnnotations()
-		for key, value := range map[string]string{"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled"} {
+		for key, value := range map[string]string{
+			"helm.sh/resource-policy":           "keep",
+			"kustomize.toolkit.fluxcd.io/prune": "disabled",
+		} {
 			if kept[key] != value {
 				t.Errorf("%s: expected the annotation %s=%s, found %q", crd, key, value, kept[key])
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
+//nolint:lll // a raw string can't be wrapped
 const stuck = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: stuck, finalizers: [taudaemon.io/flatten]}, spec: {
   onStop: Flatten, economics: {tradeQuantity: "1"}, oracle: {minQuorum: 1, sources: [{name: walk, simulated: {}}]}, venue: {paper: {}}}}`
 
@@ -25,7 +26,8 @@ func TestTheLastJobLetsTauDaemonsGo(t *testing.T) {
 			namespace := envtest.Namespace(t)
 			kubectl(t, "label", "namespace", namespace, "pod-security.kubernetes.io/warn=restricted")
 			apply(t, namespace, stuck)
-			hooks := objects(t, template(t, namespace, "watchNamespaces="+strings.ReplaceAll(limit, "NAMESPACE", namespace)))
+			hooks := objects(t,
+				template(t, namespace, "watchNamespaces="+strings.ReplaceAll(limit, "NAMESPACE", namespace)))
 			for _, o := range hooks {
 				if o.GetAnnotations()["helm.sh/hook"] == "" {
 					continue

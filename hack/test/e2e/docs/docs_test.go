@@ -38,7 +38,8 @@ var given = map[string]string{
 	"docs/data.md":            crossover,
 	"docs/search.md":          crossover,
 	"docs/recovery.md":        "taud init agent\ncd agent\ntaud run\nctrl_c",
-	"docs/live.md":            "taud init eth\ncd eth\ncp ../config/samples/05-dry-run-then-live/1-dry-run.yaml eth-usd.yaml",
+	"docs/live.md": "taud init eth\ncd eth\n" +
+		"cp ../config/samples/05-dry-run-then-live/1-dry-run.yaml eth-usd.yaml",
 	"docs/stop-everything.md": runningFlat,
 	"docs/trades.md":          "taud init agent\ncd agent",
 }
@@ -95,7 +96,8 @@ func commandsInTextExist(t *testing.T, pages []docs.Page, repository string) {
 			if end := slices.IndexFunc(command, func(w string) bool { return !name.MatchString(w) }); end >= 0 {
 				command = command[:end]
 			}
-			out, err := exec.CommandContext(t.Context(), filepath.Join(repository, "bin", program), append(command, "--help")...).CombinedOutput()
+			out, err := exec.CommandContext(t.Context(), filepath.Join(repository, "bin", program),
+				append(command, "--help")...).CombinedOutput()
 			help := string(out)
 			if err != nil || strings.Contains(help, strings.Join(command[:len(command)-1], " ")+" [command]") {
 				t.Errorf("%s: expected a command, found `%s`", p.Name, match[1])

@@ -154,7 +154,8 @@ func TestTroubleshootingBeginsWithWhatTheProgramsPrint(t *testing.T) {
 			found := false
 			for _, each := range texts {
 				// At least a third of the quote must be the program's own words.
-				found = found || 3*each.length() >= len(quote[1]) && each.mayBe(strings.ReplaceAll(quote[1], "…", "any text"))
+				found = found ||
+					3*each.length() >= len(quote[1]) && each.mayBe(strings.ReplaceAll(quote[1], "…", "any text"))
 			}
 			if !found {
 				t.Errorf("expected a sentence that a program prints, found %q", quote[1])

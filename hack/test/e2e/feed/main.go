@@ -62,7 +62,11 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 // serve answers until ctx is done, and then lets open requests end.
 func serve(ctx context.Context, listener net.Listener, handler http.Handler) error {
 	server := &http.Server{
-		Handler: handler, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 8 << 10,
+		Handler:        handler,
+		ReadTimeout:    5 * time.Second,
+		WriteTimeout:   5 * time.Second,
+		IdleTimeout:    time.Minute,
+		MaxHeaderBytes: 8 << 10,
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(listener) }()
@@ -96,7 +100,12 @@ func newHandler(recording *series.Series, step time.Duration, now func() time.Ti
 		w.Header().Set("Cache-Control", "no-store")
 		// An error here means that the client is gone.
 		_ = json.NewEncoder(w).Encode(quote{
-			Recording: recording.Name, Symbol: recording.Symbol, Price: row.Price, Time: n * step.Milliseconds(), Row: index, Date: row.Date(),
+			Recording: recording.Name,
+			Symbol:    recording.Symbol,
+			Price:     row.Price,
+			Time:      n * step.Milliseconds(),
+			Row:       index,
+			Date:      row.Date(),
 		})
 	})
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })

@@ -47,7 +47,8 @@ func TestTheRowIsAFunctionOfTheTime(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			answer := httptest.NewRecorder()
-			newHandler(shipped(t), c.step, at(c.ms)).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/price", nil))
+			newHandler(shipped(t), c.step, at(c.ms)).ServeHTTP(answer,
+				httptest.NewRequest(http.MethodGet, "/price", nil))
 			if found := strings.TrimSpace(answer.Body.String()); answer.Code != 200 || found != c.want {
 				t.Errorf("expected\n%s\nfound %d\n%s", c.want, answer.Code, found)
 			}
@@ -58,7 +59,9 @@ func TestTheRowIsAFunctionOfTheTime(t *testing.T) {
 func TestTheOracleReadsTheFeed(t *testing.T) {
 	server := httptest.NewServer(newHandler(shipped(t), time.Second, at(35_736_789)))
 	defer server.Close()
-	sources, err := oracle.New([]config.Source{{Name: "feed", HTTP: &config.HTTPSource{URL: server.URL + "/price", Price: "$.price"}}})
+	sources, err := oracle.New([]config.Source{
+		{Name: "feed", HTTP: &config.HTTPSource{URL: server.URL + "/price", Price: "$.price"}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,10 @@ func runDaemons(t *testing.T, own client.Reader) {
 	for i := range sets.Items {
 		set := &sets.Items[i]
 		daemons = append(daemons, &daemon{
-			client: c, key: client.ObjectKeyFromObject(set), pod: runPod(t, c, set), book: witnesstest.New(string(set.UID)).Grow(100),
+			client: c,
+			key:    client.ObjectKeyFromObject(set),
+			pod:    runPod(t, c, set),
+			book:   witnesstest.New(string(set.UID)).Grow(100),
 		})
 	}
 	var running sync.WaitGroup
@@ -64,11 +67,15 @@ func runPod(t *testing.T, c client.Client, set *appsv1.StatefulSet) string {
 	pod.Namespace = set.Namespace
 	pod.Name = set.Name + "-0"
 	pod.Spec.NodeName = "node"
-	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
+	pod.OwnerReferences = []metav1.OwnerReference{
+		*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet")),
+	}
 	must(t, c.Create(t.Context(), pod))
 	pod.Status.Phase = corev1.PodRunning
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: desired.ContainerName, Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}},
+		Name:  desired.ContainerName,
+		Ready: true,
+		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}},
 	}}
 	must(t, c.Status().Update(t.Context(), pod))
 	return string(pod.UID)
@@ -101,13 +108,35 @@ func (d *daemon) report(ctx context.Context) error {
 	size := d.book.Size() + int64(cadence/time.Second)
 	book := d.book.Clone().Grow(size)
 	encoded, err := json.Marshal(v1alpha1.Report{
-		Version: 1, PodUID: d.pod, BootID: "boot", Epoch: 1, UnixMilli: time.Now().UnixMilli(), Phase: v1alpha1.PhaseRunning, Engine: "embedded",
-		Tick: size, Healthy: true, OracleFresh: true, FreshSources: "kraken", Preflight: v1alpha1.PreflightPassed,
-		Position: v1alpha1.PositionReport{Quantity: "0", RealizedPnL: "0", Value: "0", PnL: "0", PnLToday: "0", Burned: "0"},
-		Capital:  "1000", MaxLossPerDay: "20", ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
-		Policy:   &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant},
-		Decision: fmt.Sprintf("tick %d: the signal did not want to buy, because the price was not low; nothing is held", size),
-		Books:    fmt.Sprintf("%0400d", size), Ledger: book.Head(size), Proof: book.Prove(from, size),
+		Version:      1,
+		PodUID:       d.pod,
+		BootID:       "boot",
+		Epoch:        1,
+		UnixMilli:    time.Now().UnixMilli(),
+		Phase:        v1alpha1.PhaseRunning,
+		Engine:       "embedded",
+		Tick:         size,
+		Healthy:      true,
+		OracleFresh:  true,
+		FreshSources: "kraken",
+		Preflight:    v1alpha1.PreflightPassed,
+		Position: v1alpha1.PositionReport{
+			Quantity:    "0",
+			RealizedPnL: "0",
+			Value:       "0",
+			PnL:         "0",
+			PnLToday:    "0",
+			Burned:      "0",
+		},
+		Capital:       "1000",
+		MaxLossPerDay: "20",
+		ExchangeStop:  &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
+		Policy:        &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant},
+		Decision: fmt.Sprintf("tick %d: the signal did not want to buy, because the price was not low; nothing is held",
+			size),
+		Books:  fmt.Sprintf("%0400d", size),
+		Ledger: book.Head(size),
+		Proof:  book.Prove(from, size),
 	})
 	if err != nil {
 		return err
@@ -139,12 +168,14 @@ func expectWitnessed(t *testing.T, own client.Reader) {
 	var behind []*v1alpha1.TauDaemonStatus
 	for i := range all.Items {
 		s := &all.Items[i].Status
-		witnessed := s.State == v1alpha1.StateRunning && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
+		witnessed := s.State == v1alpha1.StateRunning &&
+			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
 		if !witnessed || begun.Sub(s.Daemon.ReportTime.Time) > 2*cadence {
 			behind = append(behind, s)
 		}
 	}
 	if len(behind) > 0 {
-		t.Errorf("expected every agent to run with a recently witnessed head, found %d that do not, such as %+v", len(behind), behind[0])
+		t.Errorf("expected every agent to run with a recently witnessed head, found %d that do not, such as %+v",
+			len(behind), behind[0])
 	}
 }

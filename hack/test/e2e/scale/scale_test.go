@@ -73,15 +73,19 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	t.Setenv("KUBECONFIG", kubeconfig) // for the operator
 
 	// The StatefulSet controller runs first and alone. Otherwise it would also serve the operator's sets.
-	sets := create(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
-		"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=500")
+	sets := create(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t),
+		"--kubeconfig="+kubeconfig, "--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0",
+		"--kube-api-qps=500", "--kube-api-burst=500")
 	must(t, sets.cmd.Process.Kill())
 
 	metrics := port.Free(t)
-	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
-		"--health-probe-bind-address=0"}
+	args := []string{
+		"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
+		"--health-probe-bind-address=0",
+	}
 	agents := create(t, "operator", desk, &appsv1.StatefulSetList{}, manager, args...)
-	fmt.Printf("CPU for each object written, operator to StatefulSet controller: %.2f\n", float64(agents.perObject)/float64(sets.perObject))
+	fmt.Printf("CPU for each object written, operator to StatefulSet controller: %.2f\n",
+		float64(agents.perObject)/float64(sets.perObject))
 
 	must(t, agents.cmd.Process.Signal(os.Interrupt)) // so that it releases its leadership
 	_ = agents.cmd.Wait()                            // it was interrupted
@@ -97,8 +101,9 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	time.Sleep(watched)
 	after := count(t, restarted, metrics)
 	seconds := after.at.Sub(before.at).Seconds()
-	fmt.Printf("operator at rest: %.0f millicores, %d MiB, heap %d MiB; a second: %.1f reports, %.1f API requests, %.1f status writes\n",
-		float64((after.cpu-before.cpu).Milliseconds())/seconds, after.memory>>20, liveHeap(t, log), (after.reports-before.reports)/seconds,
+	fmt.Printf("operator at rest: %.0f millicores, %d MiB, heap %d MiB; a second: %.1f reports, "+
+		"%.1f API requests, %.1f status writes\n", float64((after.cpu-before.cpu).Milliseconds())/seconds,
+		after.memory>>20, liveHeap(t, log), (after.reports-before.reports)/seconds,
 		(after.requests-before.requests)/seconds, (after.statusWrites-before.statusWrites)/seconds)
 	expectWitnessed(t, agents.reader)
 }
@@ -115,8 +120,10 @@ type created struct {
 
 // create has a program handle the resources of several namespaces, and waits until there is a child
 // for each and nothing changes any more.
-func create(t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList, program string,
-	args ...string) (done created) {
+func create(
+	t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList,
+	program string, args ...string,
+) (done created) {
 	t.Helper()
 	c := envtest.Client(t)
 	var scope controllers.Scope
@@ -133,11 +140,13 @@ func create(t *testing.T, name string, objects func(ns string, n int) []client.O
 	// One namespace at a time, because listing them all would take processor time from the program.
 	for i, ns := range scope.Namespaces {
 		want := min(*resources-i*perNamespace, perNamespace)
-		if err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Minute, true, func(ctx context.Context) (bool, error) {
-			err := c.List(ctx, children, client.InNamespace(ns))
-			return meta.LenList(children) == want, err
-		}); err != nil {
-			t.Fatalf("%s: expected %d children in namespace %s, found %d: %v", name, want, ns, meta.LenList(children), err)
+		if err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Minute, true,
+			func(ctx context.Context) (bool, error) {
+				err := c.List(ctx, children, client.InNamespace(ns))
+				return meta.LenList(children) == want, err
+			}); err != nil {
+			t.Fatalf("%s: expected %d children in namespace %s, found %d: %v",
+				name, want, ns, meta.LenList(children), err)
 		}
 	}
 	took := time.Since(begun)
@@ -221,26 +230,29 @@ func liveHeap(t *testing.T, log string) int {
 func settled(t *testing.T, c client.Reader) map[string]string {
 	t.Helper()
 	var last map[string]string
-	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
-		now := map[string]string{}
-		for _, list := range []client.ObjectList{&v1alpha1.TauDaemonList{}, &appsv1.StatefulSetList{}, &corev1.PodList{},
-			&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &v1alpha1.RiskPolicyList{},
-			&corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}, &networkingv1.NetworkPolicyList{}, &coordinationv1.LeaseList{},
-			&appsv1.ControllerRevisionList{}} {
-			if err := c.List(ctx, list); err != nil {
-				return false, err
+	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Second, time.Hour, true,
+		func(ctx context.Context) (bool, error) {
+			now := map[string]string{}
+			for _, list := range []client.ObjectList{
+				&v1alpha1.TauDaemonList{}, &appsv1.StatefulSetList{}, &corev1.PodList{},
+				&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
+				&v1alpha1.RiskPolicyList{}, &corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},
+				&networkingv1.NetworkPolicyList{}, &coordinationv1.LeaseList{}, &appsv1.ControllerRevisionList{},
+			} {
+				if err := c.List(ctx, list); err != nil {
+					return false, err
+				}
+				for name, version := range versions(t, list) {
+					now[fmt.Sprintf("%T %s", list, name)] = version
+				}
 			}
-			for name, version := range versions(t, list) {
-				now[fmt.Sprintf("%T %s", list, name)] = version
+			same := len(now) == len(last)
+			for object, version := range now {
+				same = same && last[object] == version
 			}
-		}
-		same := len(now) == len(last)
-		for object, version := range now {
-			same = same && last[object] == version
-		}
-		last = now
-		return same, nil
-	})
+			last = now
+			return same, nil
+		})
 	must(t, err)
 	return last
 }
@@ -292,16 +304,24 @@ func desk(ns string, n int) (all []client.Object) {
 	policy.Spec.Limits.MaxDailyLossBps = new(int32(200))
 	for i := range n {
 		name := fmt.Sprint("agent-", i)
-		a := v1alpha1.Allocation{Name: name, Market: "ETH/USD", SecretRef: v1alpha1.SecretReference{Name: name}, Capital: "1000"}
+		a := v1alpha1.Allocation{
+			Name:      name,
+			Market:    "ETH/USD",
+			SecretRef: v1alpha1.SecretReference{Name: name},
+			Capital:   "1000",
+		}
 		policy.Spec.Allocations = append(policy.Spec.Allocations, a)
-		all = append(all, &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Spec: v1alpha1.TauDaemonSpec{
-			Mode: v1alpha1.ModeLive, Market: a.Market,
-			Economics: v1alpha1.EconomicsSpec{Capital: a.Capital, TradeQuantity: "0.1"},
-			Risk:      v1alpha1.RiskSpec{MaxDailyLossBps: policy.Spec.Limits.MaxDailyLossBps},
-			Strategy:  &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}},
-			Oracle:    v1alpha1.OracleSpec{Exchanges: []v1alpha1.Exchange{v1alpha1.ExchangeKraken}},
-			Venue:     v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: &a.SecretRef}},
-		}})
+		all = append(all, &v1alpha1.TauDaemon{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+			Spec: v1alpha1.TauDaemonSpec{
+				Mode: v1alpha1.ModeLive, Market: a.Market,
+				Economics: v1alpha1.EconomicsSpec{Capital: a.Capital, TradeQuantity: "0.1"},
+				Risk:      v1alpha1.RiskSpec{MaxDailyLossBps: policy.Spec.Limits.MaxDailyLossBps},
+				Strategy:  &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}},
+				Oracle:    v1alpha1.OracleSpec{Exchanges: []v1alpha1.Exchange{v1alpha1.ExchangeKraken}},
+				Venue:     v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: &a.SecretRef}},
+			},
+		})
 	}
 	return append(all, policy)
 }

@@ -40,7 +40,8 @@ func (a *Agent) UseMarket(c paper.Config) *Market {
 func (m *Market) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	now := m.agent.Time.Wall().UnixMilli()
 	for _, earlier := range m.Sent {
-		if earlier.ID == o.ID && (o.Reason != reason.LedgerFailed || earlier.Expires >= now || m.Query(ctx, earlier).Result != core.NotFound) {
+		if earlier.ID == o.ID && (o.Reason != reason.LedgerFailed || earlier.Expires >= now ||
+			m.Query(ctx, earlier).Result != core.NotFound) {
 			m.agent.T.Fatalf("order %s was submitted twice", o.ID)
 		}
 	}
@@ -67,6 +68,7 @@ func (m *Market) CheckBooks() {
 	held := m.Held()
 	cash := m.Account(context.Background()).Quote
 	if s.Open != nil || s.Position.Qty != held || s.Cash != cash {
-		m.agent.T.Fatalf("want the venue's position %s and cash %s and no open order, got %s, %s and %+v", held, cash, s.Position.Qty, s.Cash, s.Open)
+		m.agent.T.Fatalf("want the venue's position %s and cash %s and no open order, got %s, %s and %+v",
+			held, cash, s.Position.Qty, s.Cash, s.Open)
 	}
 }

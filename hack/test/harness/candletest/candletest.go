@@ -58,12 +58,14 @@ func (e *Exchange) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch path := r.URL.Path; {
 	case path == "/api/v3/klines" && number("limit") <= 1000:
 		step, _ := time.ParseDuration(strings.Replace(query.Get("interval"), "1d", "24h", 1))
-		all := rows(`[%d,"%s","%s","%s","%s","%s",0,"7",7,"7","7","0"]`, 1, step.Milliseconds(), number("startTime"), number("endTime"))
+		all := rows(`[%d,"%s","%s","%s","%s","%s",0,"7",7,"7","7","0"]`, 1, step.Milliseconds(), number("startTime"),
+			number("endTime"))
 		fmt.Fprintf(w, "[%s]", strings.Join(all[:min(len(all), int(number("limit")))], ","))
 	case strings.HasPrefix(path, "/api/v2/ohlc/") && number("limit") <= 1000:
 		step := 1000 * number("step")
 		end := 1000 * number("end")
-		all := rows(`{"timestamp":"%d","open":"%s","high":"%s","low":"%s","close":"%s","volume":"%s"}`, 1000, step, end-number("limit")*step+1, end)
+		all := rows(`{"timestamp":"%d","open":"%s","high":"%s","low":"%s","close":"%s","volume":"%s"}`, 1000, step,
+			end-number("limit")*step+1, end)
 		fmt.Fprintf(w, `{"data":{"ohlc":[%s],"pair":"ETH/USD"}}`, strings.Join(all, ","))
 	case strings.HasSuffix(path, "/candles"):
 		start, _ := time.Parse(time.RFC3339, query.Get("start"))
@@ -73,13 +75,15 @@ func (e *Exchange) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, `{"message":"too many candles"}`, http.StatusBadRequest)
 			return
 		}
-		all := rows("[%[1]d,%[4]s,%[3]s,%[2]s,%[5]s,%[6]s]", 1000, step, start.UnixMilli()-step, end.UnixMilli()) // one precedes start
+		// One precedes start.
+		all := rows("[%[1]d,%[4]s,%[3]s,%[2]s,%[5]s,%[6]s]", 1000, step, start.UnixMilli()-step, end.UnixMilli())
 		slices.Reverse(all)
 		fmt.Fprintf(w, "[%s]", strings.Join(all, ","))
 	case path == "/0/public/OHLC":
 		step := 60_000 * number("interval")
 		all := rows(`[%d,"%s","%s","%s","%s","7","%s",7]`, 1000, step, max(1000*number("since"), now-720*step)+1, now)
-		fmt.Fprintf(w, `{"error":[],"result":{"XETHZUSD":[%s],"last":%d}}`, strings.Join(all, ","), (now/step-1)*step/1000)
+		fmt.Fprintf(w, `{"error":[],"result":{"XETHZUSD":[%s],"last":%d}}`, strings.Join(all, ","),
+			(now/step-1)*step/1000)
 	default:
 		http.NotFound(w, r)
 	}

@@ -35,7 +35,8 @@ func Compare(t testing.TB, file, found string) {
 		t.Fatal(err)
 	}
 	if line, want, got := difference(string(expected), found); line > 0 {
-		t.Errorf("%s, line %d:\nexpected %q\nfound    %q\nIf this is meant, run the test with -update.", file, line, want, got)
+		t.Errorf("%s, line %d:\nexpected %q\nfound    %q\nIf this is meant, run the test with -update.",
+			file, line, want, got)
 	}
 }
 

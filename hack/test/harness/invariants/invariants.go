@@ -49,8 +49,8 @@ func Check(t testing.TB, dir string) (found Found) {
 			if f.Want != core.Long || !wanted(&k) {
 				t.Fatalf("%s: nobody wanted this buy", explain.Tick(&k))
 			}
-			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable || k.Quarantine.Active ||
-				k.Position > 0 || !k.Healthy {
+			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable ||
+				k.Quarantine.Active || k.Position > 0 || !k.Healthy {
 				t.Fatalf("a buy that a guard forbids: %+v", k)
 			}
 		}

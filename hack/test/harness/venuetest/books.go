@@ -86,8 +86,8 @@ func (b Books) Check(a *agenttest.Agent) {
 		cash -= gas
 	}
 	if held != b.Base || s.Position.Qty != b.Base-b.Dust || s.Cash != cash {
-		t.Errorf("want the venue's position %s (net executions %s, dust %s) and cash %s, got %s and %s", b.Base, held, b.Dust, cash,
-			s.Position.Qty, s.Cash)
+		t.Errorf("want the venue's position %s (net executions %s, dust %s) and cash %s, got %s and %s",
+			b.Base, held, b.Dust, cash, s.Position.Qty, s.Cash)
 	}
 	a.CheckReplay()
 }
@@ -118,7 +118,8 @@ func bookedOrders(a *agenttest.Agent) (orders []Order, gas fixed.Value) {
 			tick.Act = step.Act
 		case ledger.KindOutcome: // a fallback exit has no intent of its own
 			var out core.Outcome
-			if a.Must(json.Unmarshal(rec.Body(), &out)); !slices.ContainsFunc(orders, func(o Order) bool { return o.ID == out.ID }) {
+			if a.Must(json.Unmarshal(rec.Body(), &out)); !slices.ContainsFunc(orders,
+				func(o Order) bool { return o.ID == out.ID }) {
 				orders = append(orders, Order{ID: out.ID, Side: out.Side, Executed: filled[out.ID]})
 			}
 		default:

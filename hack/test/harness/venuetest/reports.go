@@ -42,9 +42,11 @@ var reports = []report{
 	{"from the start", (*Venue).fromTheStart, false, []Fault{
 		FailedClockRead, EarnBalance, FeeInCoins, HugeBalance, CoarserTick, ClockAhead, ClockBehind, SharedKey,
 	}},
-	{"from the start, with a stop", (*Venue).fromTheStart, true, []Fault{EarnBalance, FeeInCoins, CoarserTick, ClockAhead}},
+	{"from the start, with a stop", (*Venue).fromTheStart, true,
+		[]Fault{EarnBalance, FeeInCoins, CoarserTick, ClockAhead}},
 	{"while holding", (*Venue).whileHolding, false, []Fault{
-		FailedBalanceRead, FailedClockRead, Throttled, EarnBalance, HugeBalance, CoarserTick, ClockAhead, ClockBehind, SharedKey,
+		FailedBalanceRead, FailedClockRead, Throttled, EarnBalance, HugeBalance, CoarserTick, ClockAhead, ClockBehind,
+		SharedKey,
 	}},
 	{"under a trailing stop", (*Venue).underTrailingStop, true, []Fault{CoarserTick}},
 	{"at a buy", (*Venue).roundedBuy, false, []Fault{RoundedBalance}},
@@ -120,7 +122,8 @@ func (v *Venue) hold(since uint64) {
 	v.T.Helper()
 	v.Tick(4)
 	if found := v.Anomalies(since); len(found) > 0 || !v.Holding() || v.executed() != 1 {
-		v.T.Fatalf("want the position held without an anomaly, got %v, the orders %+v and %+v", found, v.Books().Orders, v.Outcomes())
+		v.T.Fatalf("want the position held without an anomaly, got %v, the orders %+v and %+v",
+			found, v.Books().Orders, v.Outcomes())
 	}
 	if why := v.LastTick().Obs.Account.Err; why != "" {
 		v.T.Fatalf("want the balances known, got %s", why)
@@ -165,7 +168,10 @@ func (v *Venue) underTrailingStop(fault Fault) {
 	first := v.State().Open.Trigger
 	v.Inject[fault](core.Action{})
 	v.Move(10_300)
-	v.Until("a higher stop", 4, func() bool { v.Idle(15 * time.Second); return v.Protected() && v.State().Open.Trigger > first })
+	v.Until("a higher stop", 4, func() bool {
+		v.Idle(15 * time.Second)
+		return v.Protected() && v.State().Open.Trigger > first
+	})
 	v.hold(0)
 	v.exit()
 }

@@ -50,7 +50,10 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
 	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
 	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
-	for fault, run := range map[Fault]func(*Venue, func(*Venue)){MarketClosed: (*Venue).exitWhileClosed, ThrottledAfterCancel: (*Venue).exitThrottled} {
+	for fault, run := range map[Fault]func(*Venue, func(*Venue)){
+		MarketClosed:         (*Venue).exitWhileClosed,
+		ThrottledAfterCancel: (*Venue).exitThrottled,
+	} {
 		for _, end := range endings[:2] { // those in which the daemon sells
 			t.Run(string(fault)+"/"+end.name, func(t *testing.T) {
 				if why := impossible[fault]; why != "" {

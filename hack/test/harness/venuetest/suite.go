@@ -131,7 +131,9 @@ func (v *Venue) loseReply(side core.Side, restart bool) {
 	if restart {
 		v.Restart()
 	}
-	if !slices.ContainsFunc(v.Outcomes(), func(o core.Outcome) bool { return o.Side == side && o.Result == core.Ambiguous }) {
+	if !slices.ContainsFunc(v.Outcomes(), func(o core.Outcome) bool {
+		return o.Side == side && o.Result == core.Ambiguous
+	}) {
 		v.T.Fatalf("want an ambiguous %s, got %+v", side, v.Outcomes())
 	}
 	v.Until("a flat position", patience, func() bool { return v.Resolved() && v.Flat() })

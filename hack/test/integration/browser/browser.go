@@ -23,7 +23,8 @@ import (
 )
 
 // ErrNotInstalled means that no browser was found.
-var ErrNotInstalled = errors.New("expected chromium or google-chrome, found neither: on Debian, apt-get install chromium")
+var ErrNotInstalled = errors.New("expected chromium or google-chrome, found neither: on Debian, " +
+	"apt-get install chromium")
 
 // Browser is a running Chromium with one tab.
 type Browser struct {
@@ -103,7 +104,8 @@ func (b *Browser) Press(keys string) error { return chromedp.Do(b.tab, chromedp.
 // Drag drags the mouse across an element, between two shares of its width.
 func (b *Browser) Drag(selector string, from, to float64) error {
 	box, err := chromedp.Run(b.tab, chromedp.Evaluate[struct{ X, Y, Width, Height float64 }](
-		fmt.Sprintf(`{ const e = document.querySelector(%q); e.scrollIntoView(); e.getBoundingClientRect().toJSON() }`, selector)))
+		fmt.Sprintf(`{ const e = document.querySelector(%q); e.scrollIntoView(); e.getBoundingClientRect().toJSON() }`,
+			selector)))
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,8 @@ func live(dir string, say func(format string, args ...any)) (err error) {
 	if anchor != nil {
 		say("open %d %s", recovery.Head.Size, recovery.Head.Root)
 		kept := ledger.Checkpoint{Origin: recovery.Origin, Size: recovery.Head.Size, Root: recovery.Head.Root}
-		if _, err := l.Prune(context.Background(), ledger.PruneOptions{BeforeMS: unixMilli + 1, Anchor: kept}); err != nil {
+		if _, err := l.Prune(context.Background(),
+			ledger.PruneOptions{BeforeMS: unixMilli + 1, Anchor: kept}); err != nil {
 			return err
 		}
 	}
@@ -297,7 +298,8 @@ func (c *checks) add(when string, image Image, o promised) {
 			for name, content := range image {
 				names = append(names, fmt.Sprintf("%s (%d bytes)", name, len(content)))
 			}
-			return fmt.Errorf("%s: %w\nwith %d acknowledged, in flight %v, files %v", when, err, len(o.leaves), o.inFlight, names)
+			return fmt.Errorf("%s: %w\nwith %d acknowledged, in flight %v, files %v",
+				when, err, len(o.leaves), o.inFlight, names)
 		}
 		return nil
 	}
@@ -400,8 +402,8 @@ func TestAPowerLossAtAnyOperationLosesNothing(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	t.Logf("%d operations on %d volumes, %d distinct states that a power loss leaves; 0 acknowledged records lost, 0 doubled", steps,
-		1+again, c.images)
+	t.Logf("%d operations on %d volumes, %d distinct states that a power loss leaves; "+
+		"0 acknowledged records lost, 0 doubled", steps, 1+again, c.images)
 }
 
 func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
@@ -430,7 +432,8 @@ func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
 			// loss right after.
 			if strings.HasPrefix(ack, "open") || strings.HasPrefix(ack, "again") {
 				for _, image := range v.images() {
-					c.add(fmt.Sprintf("%q failed at step %d, then %s, then a power loss", v.Failed, at, ack), image, o.clone())
+					c.add(fmt.Sprintf("%q failed at step %d, then %s, then a power loss", v.Failed, at, ack),
+						image, o.clone())
 				}
 			}
 		}
@@ -446,8 +449,8 @@ func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	t.Logf("%d operations failed, a run each: %v; %d states of a power loss after that; 0 acknowledged records lost, 0 doubled", sum(failed),
-		failed, c.images)
+	t.Logf("%d operations failed, a run each: %v; %d states of a power loss after that; "+
+		"0 acknowledged records lost, 0 doubled", sum(failed), failed, c.images)
 	if sum(failed) < steps*9/10 {
 		t.Errorf("expected about %d failures, found %d", steps, sum(failed))
 	}

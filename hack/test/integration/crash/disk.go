@@ -247,8 +247,10 @@ func (v *Volume) images() []Image {
 	var all []Image
 	seen := map[string]bool{}
 	for _, names := range v.folder.survivors() {
-		for _, l := range []loss{{names, 0, false}, {names, 0.5, false}, {names, 0.999, false}, {names, 1, false}, {names, 0, true},
-			{names, 0.5, true}} {
+		for _, l := range []loss{
+			{names, 0, false}, {names, 0.5, false}, {names, 0.999, false}, {names, 1, false}, {names, 0, true},
+			{names, 0.5, true},
+		} {
 			image := v.image(l)
 			if key := image.key(); !seen[key] {
 				seen[key] = true

@@ -54,8 +54,10 @@ func fetch() (bytecode, error) {
 	}
 	all := bytecode{}
 	for name, file := range map[string]string{
-		"Factory": "@uniswap/v2-core/build/UniswapV2Factory.json", "Router": "@uniswap/v2-periphery/build/UniswapV2Router02.json",
-		"WETH": "@uniswap/v2-periphery/build/WETH9.json", "DeflatingToken": "@uniswap/v2-periphery/build/DeflatingERC20.json",
+		"Factory":        "@uniswap/v2-core/build/UniswapV2Factory.json",
+		"Router":         "@uniswap/v2-periphery/build/UniswapV2Router02.json",
+		"WETH":           "@uniswap/v2-periphery/build/WETH9.json",
+		"DeflatingToken": "@uniswap/v2-periphery/build/DeflatingERC20.json",
 	} {
 		text, err := os.ReadFile(filepath.Join(modules, file))
 		if err != nil {

@@ -137,7 +137,8 @@ func (c *chain) pool(base, quote *big.Int) {
 	c.t.Helper()
 	c.sends(c.owner, c.base, approve.Pack(c.router, base))
 	c.sends(c.owner, c.quote, approve.Pack(c.router, quote))
-	c.sends(c.owner, c.router, addLiquidity.Pack(c.base, c.quote, base, quote, new(big.Int), new(big.Int), addressOf(c.owner), forever))
+	c.sends(c.owner, c.router, addLiquidity.Pack(c.base, c.quote, base, quote, new(big.Int), new(big.Int),
+		addressOf(c.owner), forever))
 	c.pair = common.BytesToAddress(c.call(c.factory, getPair.Pack(c.base, c.quote)))
 }
 
@@ -162,11 +163,19 @@ func word(v any) []byte {
 }
 
 // sign returns a signed transaction of the account with the given nonce.
-func (c *chain) sign(key *ecdsa.PrivateKey, nonce uint64, tip int64, to *common.Address, value *big.Int, data []byte) *types.Transaction {
+func (c *chain) sign(
+	key *ecdsa.PrivateKey, nonce uint64, tip int64, to *common.Address, value *big.Int, data []byte,
+) *types.Transaction {
 	c.t.Helper()
 	tx, err := types.SignNewTx(key, types.LatestSignerForChainID(big.NewInt(simulatedChainID)), &types.DynamicFeeTx{
-		ChainID: big.NewInt(simulatedChainID), Nonce: nonce, GasTipCap: times(tip, evm.Pow10(9)), GasFeeCap: times(100, evm.Pow10(9)),
-		Gas: 8_000_000, To: to, Value: value, Data: data,
+		ChainID:   big.NewInt(simulatedChainID),
+		Nonce:     nonce,
+		GasTipCap: times(tip, evm.Pow10(9)),
+		GasFeeCap: times(100, evm.Pow10(9)),
+		Gas:       8_000_000,
+		To:        to,
+		Value:     value,
+		Data:      data,
 	})
 	c.must(err)
 	return tx

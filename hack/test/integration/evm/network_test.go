@@ -25,8 +25,10 @@ import (
 var (
 	cutResponse = func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }
 	noResponse  = func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }
-	lateReply   = func(l *network.Link) { l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000}) }
-	trickle     = func(l *network.Link) {
+	lateReply   = func(l *network.Link) {
+		l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000})
+	}
+	trickle = func(l *network.Link) {
 		l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 	}
 	halfReply   = func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }
@@ -48,16 +50,41 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{name: "the reply is cut off after the node had it", accepted: cutResponse, reason: core.OrderAmbiguous, message: "the response was truncated"},
+	{
+		name:     "the reply is cut off after the node had it",
+		accepted: cutResponse,
+		reason:   core.OrderAmbiguous,
+		message:  "the response was truncated",
+	},
 	{name: "the reply never comes", accepted: noResponse, reason: core.OrderAmbiguous, message: "deadline exceeded"},
-	{name: "the reply takes ten seconds", accepted: lateReply, reason: core.OrderAmbiguous, message: "deadline exceeded"},
+	{
+		name:     "the reply takes ten seconds",
+		accepted: lateReply,
+		reason:   core.OrderAmbiguous,
+		message:  "deadline exceeded",
+	},
 	{name: "the reply trickles", accepted: trickle, reason: core.OrderAmbiguous, message: "deadline exceeded"},
-	{name: "the reply ends in the middle", accepted: halfReply, reason: core.OrderAmbiguous, message: "the response was truncated"},
+	{
+		name:     "the reply ends in the middle",
+		accepted: halfReply,
+		reason:   core.OrderAmbiguous,
+		message:  "the response was truncated",
+	},
 	{name: "the transaction takes ten seconds", leaving: lateRequest, arrives: true, reason: core.OrderAmbiguous,
 		message: "deadline exceeded"},
-	{name: "the connection breaks under it", leaving: cutRequest, reason: core.OrderAmbiguous, message: "the response was truncated"},
+	{
+		name:    "the connection breaks under it",
+		leaving: cutRequest,
+		reason:  core.OrderAmbiguous,
+		message: "the response was truncated",
+	},
 	{name: "nobody listens any more", before: (*network.Link).Down, reason: core.OrderRejected, message: "not sent: "},
-	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRejected, message: "not sent: "},
+	{
+		name:    "the node's name is gone",
+		before:  (*network.Link).Forget,
+		reason:  core.OrderRejected,
+		message: "not sent: ",
+	},
 }
 
 // TestWhateverTheNetworkDoesToATransactionItIsNeitherSentTwiceNorLost tries each fault at a buy
@@ -83,7 +110,8 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 		s.RPCURL = l.URL
 		address, err := url.Parse(l.URL)
 		c.must(err)
-		c.must(os.WriteFile(filepath.Join(filepath.Dir(string(s.KeyFile)), credential.AllowedHosts), []byte(address.Hostname()), 0o600))
+		c.must(os.WriteFile(filepath.Join(filepath.Dir(string(s.KeyFile)), credential.AllowedHosts),
+			[]byte(address.Hostname()), 0o600))
 	}
 	a.Start()
 	if side == core.Sell {
@@ -105,7 +133,8 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	}
 	a.until("an outcome", 0, func() bool { return len(a.Outcomes()) > told })
 	first := a.Outcomes()[told]
-	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRejected) || !strings.Contains(first.Reason, tr.message) {
+	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRejected) ||
+		!strings.Contains(first.Reason, tr.message) {
 		t.Fatalf("expected a %s, and %q, found %+v", side, tr.message, first)
 	}
 	if tr.accepted != nil {
@@ -115,7 +144,8 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	if tr.reason == core.OrderRejected {
 		a.CheckQuarantine(tr.reason)
 	} else if first.Result != core.Ambiguous || a.State().Quarantine.Active {
-		t.Fatalf("expected an ambiguous order and no quarantine before its expiry, found %+v and %+v", first, a.State().Quarantine)
+		t.Fatalf("expected an ambiguous order and no quarantine before its expiry, found %+v and %+v",
+			first, a.State().Quarantine)
 	}
 	if tr.arrives {
 		for end := time.Now().Add(time.Minute); p.count("eth_sendRawTransaction") == sent && time.Now().Before(end); {
@@ -185,9 +215,15 @@ func TestWhateverTheNetworkDoesToASourceOnAChainItIsReportedAndRecovers(t *testi
 			chain.sends(chain.owner, feed, setRound.Pack(one, big.NewInt(100_00000000), now, now, one))
 			l := network.Serve(t, "node", standing(t, chain.url))
 			sources, err := oracle.New([]config.Source{
-				{Name: "feed", Chainlink: &config.ChainlinkSource{RPCURL: l.URL, ChainID: simulatedChainID, Feed: feed.Hex()}},
-				{Name: "pair", UniswapV2: &config.UniswapV2Source{RPCURL: l.URL, ChainID: simulatedChainID, Pair: chain.pair.Hex(),
-					Base: chain.base.Hex()}},
+				{
+					Name:      "feed",
+					Chainlink: &config.ChainlinkSource{RPCURL: l.URL, ChainID: simulatedChainID, Feed: feed.Hex()},
+				},
+				{
+					Name: "pair",
+					UniswapV2: &config.UniswapV2Source{RPCURL: l.URL, ChainID: simulatedChainID, Pair: chain.pair.Hex(),
+						Base: chain.base.Hex()},
+				},
 			})
 			chain.must(err)
 			poll := func() []oracle.Quote {

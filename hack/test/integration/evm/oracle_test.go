@@ -41,12 +41,13 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 	c := startNode(t)
 	feed := c.deploy("Aggregator", word(uint8(8)))
 	set := func(round, answer, updated, answeredIn int64) {
-		c.sends(c.owner, feed, setRound.Pack(big.NewInt(round), math.U256(big.NewInt(answer)), big.NewInt(updated), big.NewInt(updated),
-			big.NewInt(answeredIn)))
+		c.sends(c.owner, feed, setRound.Pack(big.NewInt(round), math.U256(big.NewInt(answer)), big.NewInt(updated),
+			big.NewInt(updated), big.NewInt(answeredIn)))
 	}
 	chainlink := &config.ChainlinkSource{RPCURL: c.url, ChainID: simulatedChainID, Feed: feed.Hex()}
 	now := int64(c.head().Time)
-	const round = 110680464442257320164 >> 20 // a proxy's round numbers are large, because their upper bits are its phase
+	// A proxy's round numbers are large, because their upper bits are its phase.
+	const round = 110680464442257320164 >> 20
 
 	for _, test := range []struct {
 		name                               string
@@ -54,12 +55,15 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 		want                               string // part of the reason; "" expects a price
 	}{
 		{"a price", round, 200_012_345_678, now, round, ""},
-		{"an old price is reported with its time: the guard checks it", round, 200_012_345_678, now - 86_400, round, ""},
+		{"an old price is reported with its time: the guard checks it", round, 200_012_345_678,
+			now - 86_400, round, ""},
 		{"nothing", round, 0, now, round, "price: expected an answer above 0, found 0"},
 		{"less than nothing", round, -1, now, round, "price: expected an answer above 0, found -1"},
-		{"an answer carried over from an earlier round", round, 200_012_345_678, now, round - 1, "price: expected an answer of round"},
+		{"an answer carried over from an earlier round", round, 200_012_345_678, now, round - 1,
+			"price: expected an answer of round"},
 		{"an unfinished round", round, 200_012_345_678, 0, round, "time: round"},
-		{"a time that is not yet", round, 200_012_345_678, now + 86_400, round, "time: expected a time no later than the latest block's"},
+		{"a time that is not yet", round, 200_012_345_678, now + 86_400, round,
+			"time: expected a time no later than the latest block's"},
 		{"no round at all", 0, 0, 0, 0, "node: error 3, with a message of 35 bytes"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -68,7 +72,8 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 			switch {
 			case test.want != "" && (!strings.HasPrefix(q.Err, test.want) || q.Price != 0):
 				t.Fatalf("expected %q, found %+v", test.want, q)
-			case test.want == "" && (q.Err != "" || q.Price != val("2000.12345678") || q.Published != test.updated*1000):
+			case test.want == "" &&
+				(q.Err != "" || q.Price != val("2000.12345678") || q.Published != test.updated*1000):
 				t.Fatalf("found %+v", q)
 			}
 		})
@@ -118,7 +123,8 @@ func TestAPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
 	}
 	// An attacker with enough capital can move this price. So it is only one source of a quorum.
 	c.sends(c.owner, c.quote, approve.Pack(c.router, times(50_000, pow6)))
-	c.sends(c.owner, c.router, swapIn.Pack(times(50_000, pow6), one, []common.Address{c.quote, c.base}, addressOf(c.owner), forever))
+	c.sends(c.owner, c.router, swapIn.Pack(times(50_000, pow6), one, []common.Address{c.quote, c.base},
+		addressOf(c.owner), forever))
 	if q := c.poll(s); q.Err != "" || q.Price < val("224") || q.Price > val("225") {
 		t.Fatalf("found %+v", q)
 	}
@@ -128,9 +134,11 @@ func TestAPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
 	}{
 		"too small a pool": {func(s *config.UniswapV2Source) { s.MinReserve = val("200000") },
 			"price: expected reserves of both tokens, of quote at least 200000000000 units"},
-		"a token that is not in": {func(s *config.UniswapV2Source) { s.Base = c.weth.Hex() }, "price: expected a pair of " + c.weth.Hex()},
-		"no pair":                {func(s *config.UniswapV2Source) { s.Pair = c.base.Hex() }, "node: "},
-		"another chain":          {func(s *config.UniswapV2Source) { s.ChainID = 1 }, "node: expected chain 1, found 1337"},
+		"a token that is not in": {func(s *config.UniswapV2Source) { s.Base = c.weth.Hex() },
+			"price: expected a pair of " + c.weth.Hex()},
+		"no pair": {func(s *config.UniswapV2Source) { s.Pair = c.base.Hex() }, "node: "},
+		"another chain": {func(s *config.UniswapV2Source) { s.ChainID = 1 },
+			"node: expected chain 1, found 1337"},
 	} {
 		changed := *pair
 		test.change(&changed)
@@ -151,7 +159,8 @@ func TestTheNodesURLMayStandInAFileThatChanges(t *testing.T) {
 		ChainID: simulatedChainID, Pair: c.pair.Hex(), Base: c.base.Hex()}})
 	for _, step := range []struct{ text, want string }{
 		{"", "credentials: " + file + ": expected a readable file: no such file or directory"},
-		{"s3cr3t-and-no-url", "credentials: " + file + ": expected an https URL (http on this machine only) to use it with, found another text"},
+		{"s3cr3t-and-no-url", "credentials: " + file +
+			": expected an https URL (http on this machine only) to use it with, found another text"},
 		{c.url + "/\n", ""},
 	} {
 		if step.text != "" {

@@ -12,7 +12,8 @@ import (
 func TestInspectReportsThePoolGasAndAllowances(t *testing.T) {
 	v := startUniswap(t).trading(nil)
 	v.sends(v.trader, v.quote, approve.Pack(v.router, common.Big0)) // it changes an allowance only from 0
-	v.sends(v.trader, v.quote, approve.Pack(v.router, new(big.Int).Sub(new(big.Int).Lsh(common.Big1, 256), common.Big1)))
+	v.sends(v.trader, v.quote,
+		approve.Pack(v.router, new(big.Int).Sub(new(big.Int).Lsh(common.Big1, 256), common.Big1)))
 	v.sends(v.trader, v.base, approve.Pack(v.router, big.NewInt(5)))
 	nonce := v.nonce(v.trader)
 	facts := v.v.Inspect(v.ctx, v.order(core.Buy, "1", "101"))
@@ -25,7 +26,8 @@ func TestInspectReportsThePoolGasAndAllowances(t *testing.T) {
 		}
 	}
 	if err := v.v.TryExitReads(v.ctx, v.order(core.Buy, "1", "101")); err != nil || facts.Rejection.Value != "" {
-		t.Errorf("expected every read of an exit to work, and no rejection, found %v and %q", err, facts.Rejection.Value)
+		t.Errorf("expected every read of an exit to work, and no rejection, found %v and %q",
+			err, facts.Rejection.Value)
 	}
 	if facts := v.v.Inspect(v.ctx, v.order(core.Buy, "1000000000", "1")); facts.Market.Value.Open {
 		t.Errorf("expected a pool that can't fill the buy, found %+v", facts.Market)

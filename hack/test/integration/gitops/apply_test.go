@@ -25,11 +25,15 @@ func TestFluxTakesOverEverySampleWithoutADiff(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("expected samples, found %v, %v", files, err)
 	}
-	flux := ssa.NewResourceManager(envtest.Client(t), nil, ssa.Owner{Field: "kustomize-controller", Group: "kustomize.toolkit.fluxcd.io"})
+	flux := ssa.NewResourceManager(envtest.Client(t), nil, ssa.Owner{
+		Field: "kustomize-controller",
+		Group: "kustomize.toolkit.fluxcd.io",
+	})
 	options := ssa.DefaultApplyOptions()
 	options.Cleanup.Annotations = []string{"kubectl.kubernetes.io/last-applied-configuration"}
 	options.Cleanup.FieldManagers = []ssa.FieldManager{
-		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationApply}, {Name: "kubectl", OperationType: metav1.ManagedFieldsOperationUpdate},
+		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationApply},
+		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationUpdate},
 	}
 	var all []*unstructured.Unstructured
 	for _, file := range files {
@@ -64,7 +68,8 @@ func TestFluxTakesOverEverySampleWithoutADiff(t *testing.T) {
 		stored := object.DeepCopy()
 		must(t, flux.Client().Get(t.Context(), client.ObjectKeyFromObject(object), stored))
 		if change.Action != ssa.UnchangedAction || stored.GetGeneration() != 1 {
-			t.Errorf("%s: want no diff and generation 1, got %s and %d", change.Subject, change.Action, stored.GetGeneration())
+			t.Errorf("%s: want no diff and generation 1, got %s and %d",
+				change.Subject, change.Action, stored.GetGeneration())
 		}
 	}
 }

@@ -45,7 +45,8 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 			if got, err := status.Compute(td); err != nil || got.Status != want {
 				t.Errorf("kstatus: expected %s, found %+v, error %v", want, got, err)
 			}
-			if got, err := flux.Evaluate(t.Context(), td); err != nil || string(got.Status) != string(want) { // Flux has a copy of kstatus
+			// Flux has a copy of kstatus.
+			if got, err := flux.Evaluate(t.Context(), td); err != nil || string(got.Status) != string(want) {
 				t.Errorf("Flux: expected %s, found %+v, error %v", want, got, err)
 			}
 			if got, message := argoCDsHealth(t, script, td); got != argoCD[want] || message == "" {
@@ -65,7 +66,8 @@ func TestAPolicyIsHealthyOnceItIsEnforced(t *testing.T) {
 		`{observedGeneration: 2, conditions: [{type: Enforced, status: "True", message: m}]}`:  status.CurrentStatus,
 	} {
 		policy := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte("kind: RiskPolicy\nmetadata: {generation: 2}\nstatus: "+seen), &policy.Object); err != nil {
+		if err := yaml.Unmarshal([]byte("kind: RiskPolicy\nmetadata: {generation: 2}\nstatus: "+seen),
+			&policy.Object); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := flux.Evaluate(t.Context(), policy); err != nil || string(got.Status) != string(want) {

@@ -81,25 +81,35 @@ var causes = map[string][]string{
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded":   {`taudaemon_position_unguarded{` + operator + `} 1x60`},
 	"TauDaemonExchangeStopMissing": {`taudaemon_exchange_stop_missing{` + operator + `} 1x60`},
-	"TauDaemonPending":             {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
-	"TauDaemonReportStale":         {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
-	"TauDaemonStalled":             {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
-	"TauDaemonOperatorDown":        {`leader_election_master_status{` + leader + `} 0x60`},
+	// It ran for a moment.
+	"TauDaemonPending":      {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`},
+	"TauDaemonReportStale":  {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
+	"TauDaemonStalled":      {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
+	"TauDaemonOperatorDown": {`leader_election_master_status{` + leader + `} 0x60`},
 }
 
 // losing returns the series of an agent with a daily limit of 20 and a maximum loss of 50.
 func losing(loss string) []string {
-	return []string{`taud_pnl_today_quote{` + agent + `} -` + loss + `x60`, `taud_daily_loss_limit_quote{` + agent + `} 20x60`,
-		`taud_max_loss_per_day_quote{` + agent + `} 50x60`}
+	return []string{
+		`taud_pnl_today_quote{` + agent + `} -` + loss + `x60`,
+		`taud_daily_loss_limit_quote{` + agent + `} 20x60`,
+		`taud_max_loss_per_day_quote{` + agent + `} 50x60`,
+	}
 }
 
 // trading returns the series of an agent with a capital of 1000.
 func trading(perMinute string) []string {
-	return []string{`taud_turnover_quote_total{` + agent + `} 0+` + perMinute + `x60`, `taud_capital_quote{` + agent + `} 1000x60`}
+	return []string{
+		`taud_turnover_quote_total{` + agent + `} 0+` + perMinute + `x60`,
+		`taud_capital_quote{` + agent + `} 1000x60`,
+	}
 }
 
 // slowly are the series of an agent that ticks every 15 minutes.
-var slowly = []string{`taud_tick_interval_seconds{` + agent + `} 900x60`, `taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`}
+var slowly = []string{
+	`taud_tick_interval_seconds{` + agent + `} 900x60`,
+	`taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`,
+}
 
 // cases are further troubles. fires says whether the alert must fire for them.
 var cases = []struct {
@@ -110,18 +120,28 @@ var cases = []struct {
 	{"a loss is within the daily limit", "TauDaemonDailyLossLimit", false, losing("19.99")},
 	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("50")},
 	{"the capital is traded 18 times", "TauDaemonHighTurnover", false, trading("300")},
-	{"a preflight passes after five minutes", "TauDaemonPreflightFailing", false, []string{`taud_preflight{` + agent + `,state="Failed"} 1x5 stale`}},
-	{"a preflight waits for an exit", "TauDaemonPreflightFailing", false, []string{`taud_preflight{` + agent + `,state="Pending"} 1x60`}},
-	{"a required policy is missing", "TauDaemonPolicyViolated", true, []string{`taud_policy{` + agent + `,verdict="Required"} 1x60`}},
-	{"a namespace has no policy", "TauDaemonPolicy.+", false, []string{`taud_policy{` + agent + `,verdict="Absent"} 1x60`}},
-	{"the policy is unreadable for a minute", "TauDaemonPolicyUnreadable", false, []string{`taud_policy{` + agent + `,verdict="Unreadable"} 1 stale`}},
-	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
-	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
-	{"a first start waits 332 s", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
+	{"a preflight passes after five minutes", "TauDaemonPreflightFailing", false,
+		[]string{`taud_preflight{` + agent + `,state="Failed"} 1x5 stale`}},
+	{"a preflight waits for an exit", "TauDaemonPreflightFailing", false,
+		[]string{`taud_preflight{` + agent + `,state="Pending"} 1x60`}},
+	{"a required policy is missing", "TauDaemonPolicyViolated", true,
+		[]string{`taud_policy{` + agent + `,verdict="Required"} 1x60`}},
+	{"a namespace has no policy", "TauDaemonPolicy.+", false,
+		[]string{`taud_policy{` + agent + `,verdict="Absent"} 1x60`}},
+	{"the policy is unreadable for a minute", "TauDaemonPolicyUnreadable", false,
+		[]string{`taud_policy{` + agent + `,verdict="Unreadable"} 1 stale`}},
+	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true,
+		[]string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
+	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false,
+		[]string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
+	{"a first start waits 332 s", "TauDaemonLeaseThin", false,
+		[]string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
 	{"a pod runs for a moment between crashes", "TauDaemonStalled", true,
 		[]string{`taudaemon_state{` + operator + `,state="Stalled"} 1x5 stale 1x5 stale 1x5 stale`}},
-	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
-		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
+	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
+		`taud_position_base{` + agent + `} 1x60`,
+		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`,
+	}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
 		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
 	{"the cause of a quarantine lasts", "TauDaemonQuarantineProlonged", true,
@@ -170,7 +190,8 @@ func firing(name string, input []series, pattern string, expected ...string) obj
 		samples = append(samples, object{"labels": `{alertname="` + alert + `"}`, "value": 1})
 	}
 	return object{"name": name, "interval": "1m", "input_series": input, "promql_expr_test": []object{{
-		"expr":      `group by (alertname) (last_over_time(ALERTS{alertstate="firing", alertname=~"` + pattern + `"}[2h]))`,
+		"expr": `group by (alertname) (last_over_time(ALERTS{alertstate="firing", alertname=~"` +
+			pattern + `"}[2h]))`,
 		"eval_time": "1h", "exp_samples": samples,
 	}}}
 }
@@ -204,7 +225,8 @@ func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	promtool := exec.CommandContext(t.Context(), filepath.Join(prometheus.Dir, "promtool"), "test", "rules", filepath.Join(dir, "tests.yaml"))
+	promtool := exec.CommandContext(t.Context(), filepath.Join(prometheus.Dir, "promtool"), "test", "rules",
+		filepath.Join(dir, "tests.yaml"))
 	if out, err := promtool.CombinedOutput(); err != nil {
 		t.Errorf("promtool test rules: %v\n%s", err, out)
 	}
@@ -230,7 +252,8 @@ func TestEachAlertHasACauseAPageAndASeverity(t *testing.T) {
 
 // TestEveryQueryAsksForMetricsThatExist: a renamed metric would silence an alert.
 func TestEveryQueryAsksForMetricsThatExist(t *testing.T) {
-	known := map[string]bool{"leader_election_master_status": true, "ALERTS": true} // of controller-runtime, and of Prometheus
+	// Of controller-runtime, and of Prometheus.
+	known := map[string]bool{"leader_election_master_status": true, "ALERTS": true}
 	for file, pattern := range map[string]string{
 		"daemon/report/testdata/metrics.txt": `(?m)^# TYPE (\S+)`,
 		"controllers/metrics.go":             `NewDesc\("([a-z_]+)"`,

@@ -147,13 +147,23 @@ func startTrader(t *testing.T) *trader {
 	key := "KEYkeyKEYkeyKEYkeyKEYkey"
 	secret := base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecret"))
 	d := &trader{Agent: agenttest.New(t), market: &market{}, exchange: krakentest.New(krakentest.Options{
-		Key: key, Secret: secret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
-		Balances: map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000")},
+		Key:          key,
+		Secret:       secret,
+		Pair:         "XETHZUSD",
+		Base:         "XETH",
+		Quote:        "ZUSD",
+		LotDecimals:  8,
+		PairDecimals: 2,
+		FeeBps:       26,
+		Balances:     map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000")},
 	})}
 	d.kraken = network.Serve(t, "kraken", d.exchange)
 	d.names = []string{"http", "poll", "stream"}
-	d.sources = map[string]*network.Link{"http": network.Serve(t, "feed", d.market), "poll": network.Serve(t, "hermes", d.market.hermes()),
-		"stream": network.Serve(t, "hermes", d.market.hermes())}
+	d.sources = map[string]*network.Link{
+		"http":   network.Serve(t, "feed", d.market),
+		"poll":   network.Serve(t, "hermes", d.market.hermes()),
+		"stream": network.Serve(t, "hermes", d.market.hermes()),
+	}
 	folder := filepath.Join(t.TempDir(), "kraken")
 	d.Must(os.Mkdir(folder, 0o700))
 	exchange, err := url.Parse(d.kraken.URL)
@@ -163,7 +173,8 @@ func startTrader(t *testing.T) *trader {
 	} {
 		d.Must(os.WriteFile(filepath.Join(folder, name), []byte(text+"\n"), 0o600))
 	}
-	d.Spec = fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL, d.sources["stream"].URL, d.kraken.URL)
+	d.Spec = fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL,
+		d.sources["stream"].URL, d.kraken.URL)
 	d.Machine.SecretsDir = filepath.Dir(folder)
 	d.Time = loop.SystemClock()
 	d.Wait = d.moveMarket
@@ -215,7 +226,8 @@ func (d *trader) wantQuarantine(code core.Code, n uint64) {
 		if q := tick.Quarantine; tick.Tick > n && q.Active {
 			caused := slices.ContainsFunc(tick.Anomalies, func(a core.Anomaly) bool { return a.Code == code })
 			if !caused || q.Manual != code.AlwaysManual() {
-				d.T.Errorf("expected a quarantine for %s, manual %t, found %+v for %+v", code, code.AlwaysManual(), q, tick.Anomalies)
+				d.T.Errorf("expected a quarantine for %s, manual %t, found %+v for %+v",
+					code, code.AlwaysManual(), q, tick.Anomalies)
 			}
 			return
 		}

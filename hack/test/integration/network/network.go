@@ -169,13 +169,17 @@ func (s *nameServer) answer(m *dnsmessage.Message) ([]byte, error) {
 	at, known := s.addresses[name]
 	known = known && !s.forgotten[name]
 	s.mu.Unlock()
-	a := dnsmessage.Message{Header: dnsmessage.Header{ID: m.ID, Response: true, RecursionAvailable: true}, Questions: m.Questions}
+	a := dnsmessage.Message{
+		Header:    dnsmessage.Header{ID: m.ID, Response: true, RecursionAvailable: true},
+		Questions: m.Questions,
+	}
 	switch {
 	case !known:
 		a.RCode = dnsmessage.RCodeNameError
 	case q.Type == dnsmessage.TypeA:
 		a.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class, TTL: 1}, Body: &dnsmessage.AResource{A: at.As4()},
+			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class, TTL: 1},
+			Body:   &dnsmessage.AResource{A: at.As4()},
 		}}
 	}
 	return a.Pack()
@@ -200,7 +204,11 @@ func Serve(t *testing.T, what string, handler http.Handler) *Link {
 	server.Config.ErrorLog = log.New(io.Discard, "", 0) // errors of handshakes that the test broke
 	server.StartTLS()
 	host, at := names.add(what)
-	l := &Link{t: t, host: host, proxy: toxiproxy.NewProxy(proxies, host, netip.AddrPortFrom(at, 0).String(), server.Listener.Addr().String())}
+	l := &Link{
+		t:     t,
+		host:  host,
+		proxy: toxiproxy.NewProxy(proxies, host, netip.AddrPortFrom(at, 0).String(), server.Listener.Addr().String()),
+	}
 	l.must(l.proxy.Start())
 	l.URL = "https://" + l.host + l.proxy.Listen[strings.LastIndexByte(l.proxy.Listen, ':'):]
 	t.Cleanup(func() {

@@ -26,20 +26,41 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the response was truncated",
-		accepted: func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }},
+	{
+		name:   "the reply is cut off after the order was accepted",
+		reason: core.OrderAmbiguous,
+		says:   "the response was truncated",
+		accepted: func(l *network.Link) {
+			l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0})
+		},
+	},
 	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }},
-	{name: "the reply takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out",
-		accepted: func(l *network.Link) { l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000}) }},
+	{
+		name:   "the reply takes ten seconds",
+		reason: core.OrderAmbiguous,
+		says:   "the request timed out",
+		accepted: func(l *network.Link) {
+			l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000})
+		},
+	},
 	{name: "the reply trickles", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) {
 			l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 		}},
-	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the response was truncated",
-		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }},
-	{name: "the order takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out", arrives: true,
-		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) }},
+	{
+		name:     "the reply ends in the middle",
+		reason:   core.OrderAmbiguous,
+		says:     "the response was truncated",
+		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) },
+	},
+	{
+		name:    "the order takes ten seconds",
+		reason:  core.OrderAmbiguous,
+		says:    "the request timed out",
+		arrives: true,
+		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) },
+	},
 	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the response was truncated",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
 	{name: "every new connection is reset", reason: core.OrderRejected, says: "not sent: ",
@@ -100,9 +121,12 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	}
 	if tr.arrives {
 		late := func(line string) bool {
-			return strings.HasPrefix(line, "AddOrder ") && strings.Contains(line, first.ID) && strings.HasSuffix(line, " EService:Deadline elapsed")
+			return strings.HasPrefix(line, "AddOrder ") && strings.Contains(line, first.ID) &&
+				strings.HasSuffix(line, " EService:Deadline elapsed")
 		}
-		d.Until("its arrival after its deadline", patience, func() bool { return slices.ContainsFunc(d.exchange.Log(), late) })
+		d.Until("its arrival after its deadline", patience, func() bool {
+			return slices.ContainsFunc(d.exchange.Log(), late)
+		})
 	}
 	if n := len(d.exchange.Orders()) - atExchange; tr.accepted != nil != (n == 1) || n > 1 {
 		d.T.Errorf("expected the exchange to have it %t, found %d orders", tr.accepted != nil, n)

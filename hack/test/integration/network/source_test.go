@@ -40,7 +40,8 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 			l.Drop()
 		}, "connect: ", "connect: "},
 		{"nobody listens any more", (*network.Link).Down, "connect: connection refused", "connect: connection refused"},
-		{"the name is gone", (*network.Link).Forget, "connect: the host's name is not resolved", "connect: the host's name is not resolved"},
+		{"the name is gone", (*network.Link).Forget, "connect: the host's name is not resolved",
+			"connect: the host's name is not resolved"},
 	} {
 		for _, alone := range []string{"http", "poll", "stream"} {
 			t.Run(c.name+", of "+alone+" first", func(t *testing.T) {
@@ -48,11 +49,14 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 				d.Until("a good start", patience, d.well)
 				begun := d.State().Tick
 				c.do(d.sources[alone])
-				d.Until("a quorum of the other two", patience, func() bool { return d.LastTick().Facts.Fresh.Quorum == 2 })
+				d.Until("a quorum of the other two", patience, func() bool {
+					return d.LastTick().Facts.Fresh.Quorum == 2
+				})
 				d.Tick(4)
 				for _, tick := range d.Ticks() {
 					if tick.Tick > begun && (tick.Facts.Fresh.Quorum < 2 || tick.Quarantine.Active) {
-						t.Fatalf("expected that the others outvote it, found %+v, quorum %d", tick.Anomalies, tick.Facts.Fresh.Quorum)
+						t.Fatalf("expected that the others outvote it, found %+v, quorum %d",
+							tick.Anomalies, tick.Facts.Fresh.Quorum)
 					}
 				}
 
@@ -66,10 +70,13 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 					}
 				}
 				time.Sleep(maxAge) // the last quorum would outlast the kernel's three ticks
-				d.Until("the exit", patience, func() bool { return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat() })
+				d.Until("the exit", patience, func() bool {
+					return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat()
+				})
 				d.wantQuarantine(core.OracleStale, since)
 				forced := func(tick core.Tick) bool {
-					return tick.Tick > since && tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced && tick.Exit == reason.StalePrices
+					return tick.Tick > since && tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced &&
+						tick.Exit == reason.StalePrices
 				}
 				if !slices.ContainsFunc(d.Ticks(), forced) {
 					t.Errorf("expected a forced exit for stale prices, found %+v", d.Outcomes())
@@ -77,7 +84,9 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 				d.Tick(3)
 				for i, name := range d.names {
 					want := map[string]string{"http": c.polled, "poll": c.polled, "stream": c.streamed}[name]
-					said := func(tick core.Tick) bool { return want == "" || strings.HasPrefix(tick.Obs.Quotes[i].Err, want) }
+					said := func(tick core.Tick) bool {
+						return want == "" || strings.HasPrefix(tick.Obs.Quotes[i].Err, want)
+					}
 					if !slices.ContainsFunc(d.Ticks(), said) {
 						t.Errorf("expected %q of %s, found %+v", want, name, d.LastTick().Obs.Quotes[i])
 					}
@@ -86,7 +95,9 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 				for _, l := range d.sources {
 					l.Heal()
 				}
-				d.Until("all sources again", patience, func() bool { return d.LastTick().Facts.Fresh.Quorum == len(d.names) })
+				d.Until("all sources again", patience, func() bool {
+					return d.LastTick().Facts.Fresh.Quorum == len(d.names)
+				})
 				d.tradesAgain()
 				d.reconcile()
 			})

@@ -70,7 +70,8 @@ func check(t *testing.T, dir string) error {
 	}
 	// Check needs as many workers as a damaged ledger has tiles. A worker ends at its first error,
 	// and without another one Check waits for ever.
-	return fsck.New(verifier.Name(), verifier, client.FileFetcher{Root: dir}, leafHashes, fsck.Opts{N: 16}).Check(t.Context())
+	return fsck.New(verifier.Name(), verifier, client.FileFetcher{Root: dir}, leafHashes, fsck.Opts{N: 16}).
+		Check(t.Context())
 }
 
 func TestTesserasFsckAcceptsOurExports(t *testing.T) {

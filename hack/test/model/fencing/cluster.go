@@ -136,7 +136,8 @@ func (m *model) mayHaveAccount(s *state, r int, all *moves) bool {
 	rival := 1 - r
 	var inUse bool
 	if m.oneLease || m.oldestFirst {
-		inUse = !s.lease[r].exists && (m.oneLease && s.lease[rival].exists || m.oldestFirst && s.resource[rival] && int(s.oldest) == rival)
+		inUse = !s.lease[r].exists &&
+			(m.oneLease && s.lease[rival].exists || m.oldestFirst && s.resource[rival] && int(s.oldest) == rival)
 	} else {
 		inUse = s.claim == uint8(rival)+1 && s.resource[rival]
 		if !inUse && s.claim != uint8(r)+1 {

@@ -110,5 +110,6 @@ func (r result) String() string {
 	if r.wrong == "" {
 		return fmt.Sprintf("nothing wrong in %d states, %d steps deep (all states: %t)", r.states, r.depth, r.complete)
 	}
-	return fmt.Sprintf("%s, after %d steps (%d states):\n    %s", r.wrong, len(r.trace), r.states, strings.Join(r.trace, "\n    "))
+	return fmt.Sprintf("%s, after %d steps (%d states):\n    %s",
+		r.wrong, len(r.trace), r.states, strings.Join(r.trace, "\n    "))
 }

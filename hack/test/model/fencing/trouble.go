@@ -86,7 +86,8 @@ func (m *model) breakProcess(s *state, i int, to func(state, step)) {
 	n = *s
 	n.process[i].pod = false
 	to(n, step{"pod %d is deleted by force", i})
-	if (p.phase == holding || p.phase == reporting) && p.link == connected && s.lease[r].exists && s.lease[r].holder == uint8(i)+1 {
+	if (p.phase == holding || p.phase == reporting) && p.link == connected && s.lease[r].exists &&
+		s.lease[r].holder == uint8(i)+1 {
 		n = *s
 		n.end(i)
 		n.process[i].pod = false
@@ -142,8 +143,10 @@ func (m *model) interfere(s *state, to func(state, step)) {
 				l.holder = other
 				l.released = false
 			})
-			edit("the user writes a short duration into the Lease of resource %d", func(l *leaseObject) { l.duration = 1 })
-			edit("the user writes a day as duration into the Lease of resource %d", func(l *leaseObject) { l.duration = day })
+			edit("the user writes a short duration into the Lease of resource %d",
+				func(l *leaseObject) { l.duration = 1 })
+			edit("the user writes a day as duration into the Lease of resource %d",
+				func(l *leaseObject) { l.duration = day })
 			edit("the user writes epoch 0 into the Lease of resource %d", func(l *leaseObject) {
 				l.epoch = lowerEpoch
 				l.released = false

@@ -209,7 +209,12 @@ func (m *model) wrong(s state) string {
 
 func (m *model) show(s state) string {
 	phases := [...]string{
-		starting: "starting", waiting: "waiting", holding: "holding", ended: "ended", halted: "halted", reporting: "reporting",
+		starting:  "starting",
+		waiting:   "waiting",
+		holding:   "holding",
+		ended:     "ended",
+		halted:    "halted",
+		reporting: "reporting",
 	}
 	links := [...]string{cut: ", cut off", frozen: ", stopped"}
 	var all []string

@@ -29,7 +29,8 @@ func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string)
 		}
 	}
 	html := filepath.Join(work, "report.html")
-	run := exec.CommandContext(ctx, taud, "backtest", "--config", filepath.Join(work, "agent.yaml"), "--data", "sp500-daily", "--report", html)
+	run := exec.CommandContext(ctx, taud, "backtest", "--config", filepath.Join(work, "agent.yaml"),
+		"--data", "sp500-daily", "--report", html)
 	if printed, err := run.CombinedOutput(); err != nil {
 		return fmt.Errorf("taud backtest: %w: %s", err, printed)
 	}
@@ -39,7 +40,8 @@ func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string)
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
 		return err
 	}
-	if err := b.Eval(`for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.remove()`); err != nil {
+	if err := b.Eval(`for (const e of document.querySelectorAll("#charts ~ *, :has(#charts) ~ *")) e.remove()`); err !=
+		nil {
 		return err
 	}
 	// The picture takes its height from the last layout, so wait for one without the tables.
