@@ -55,7 +55,8 @@ linters:
         - pattern: ^time\.(Now|Since|Until)$
           msg: "pure packages have no clock"
     lll:
-      line-length: 160
+      line-length: 120
+      tab-width: 4
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -86,7 +87,8 @@ linters:
         linters: [unused]
       - source: defer .*\.Close\(\) # what was written is closed by hand
         linters: [errcheck]
-      - source: ^\s*// \+|`|"[^"]{100,}" # a marker, a raw string or a long literal can't be wrapped
+      # What can't be wrapped: a marker, a directive, a struct tag, a long raw string, a URL or hex.
+      - source: '^\s*// \+|//nolint:|`(json|toml|yaml):"|`[^`]{80,}`|"[^" ]{80,} ?"'
         linters: [lll]
       - path: _test\.go
         linters: [forbidigo, noctx, unparam, errcheck]
