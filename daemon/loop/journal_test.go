@@ -24,24 +24,19 @@ func TestAnotherVersionFindsTheSameJournalAfterACrash(t *testing.T) {
 	}
 }
 
-func TestTheJournalOfAnEarlierVersionIsCompleteOrSaysFromWhen(t *testing.T) {
-	for rules, want := range map[int]struct {
-		events   int
-		complete bool
-	}{
-		4: {0, false}, // it ends with a snapshot, which has no journal
-		6: {3, true},  // it has no snapshot
-	} {
-		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS(goldenDir(rules))); err != nil {
-			t.Fatal(err)
-		}
-		r, err := replay.Head(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := r.State.Journal; len(got.Events) != want.events || (got.Horizon.MS == 0) != want.complete {
-			t.Errorf("rules %d: want %+v, got %+v", rules, want, got)
-		}
+func TestTheJournalOfAnotherVersionIsCompleteOrSaysFromWhen(t *testing.T) {
+	a, _ := goldenAgent(t)
+	a.Must(os.CopyFS(a.Dir, os.DirFS(goldenDir(6)))) // it has no snapshot
+	r, err := replay.Head(a.Dir)
+	a.Must(err)
+	if got := r.State.Journal; len(got.Events) != 3 || got.Horizon.MS != 0 {
+		t.Errorf("want a complete journal with three events, got %+v", got)
+	}
+
+	appendRecord(a, ledger.KindSnapshot, []byte(`{"boot":0,"state":{"tick":20}}`))
+	r, err = replay.Head(a.Dir)
+	a.Must(err)
+	if got := r.State.Journal; len(got.Events) != 0 || got.Horizon.MS == 0 {
+		t.Errorf("after a snapshot without a journal: want an incomplete journal with no event, got %+v", got)
 	}
 }
