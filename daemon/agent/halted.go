@@ -63,7 +63,8 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 	defer stop()
 	beat := time.NewTicker(haltHeartbeat)
 	defer beat.Stop()
-	var acquired chan lease.Leadership // not nil while acquire runs
+	// acquired delivers the result of the attempt to get the Lease. It is nil between attempts.
+	var acquired chan lease.Leadership
 	for ctx.Err() == nil && !again {
 		if acquired == nil && h.Acquire != nil && (h.Leadership == nil || h.Leadership.Err() != nil) {
 			acquired = make(chan lease.Leadership, 1)

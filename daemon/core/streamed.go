@@ -6,15 +6,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// This file holds what a streamed reading needs, besides a breach, to begin an exit. Such a reading
-// has no quote from the sources that do not stream.
+// This file holds the extra conditions under which streamed prices can trigger an exit. A streamed
+// reading has no quotes from the sources that do not stream, so a breach in it is not enough:
 //
-//   - Enough sources must stream to show the market: a quorum, and more than half. Otherwise the
-//     venue's bid would stand in for sources that were merely not asked.
-//   - The breach must remain one with the other sources at the last tick's price. Otherwise a
-//     minority of the sources could sell.
-//   - A second reading confirms the breach only with a new message. Otherwise the last message of a
-//     stream that went silent would confirm itself.
+//   - The streaming sources must be a quorum, and more than half of all sources. Otherwise the
+//     venue's bid would replace sources that are healthy and merely were not asked.
+//   - The limit must still be breached with the other sources counted at the last tick's price.
+//     Otherwise a minority of the sources could trigger a sell.
+//   - A second reading confirms the breach only if a new message has arrived. Otherwise the last
+//     message of a stream that went silent would confirm itself.
 
 // StreamsNeeded returns how many sources must stream for a streamed reading to count.
 func StreamsNeeded(l *guard.FreshnessLimits) int { return max(l.MinQuorum, len(l.MaxAgeMS)/2+1) }

@@ -8,7 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// This file holds the loop's part of the rule for a Tau binary that is away: see engine/launch.go.
+// This file holds what the loop does while the Tau binary is starting or has failed. The embedded
+// engine then decides, and nothing is bought: see engine/launch.go.
 
 // chooseEngine lets the Tau binary run this tick if it is ready, and else records its absence.
 func (l *Loop) chooseEngine(obs *core.Observation) error {
@@ -34,7 +35,8 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 	return l.commitBoot(obs.MS)
 }
 
-// noteAbsence blocks the tick's buy. The anomalies come first, because the report names the first.
+// noteAbsence blocks the tick's buy because the Tau binary is not running. It puts the binary's
+// anomalies ahead of the others, because the report names only the first.
 func (l *Loop) noteAbsence(obs *core.Observation) {
 	cause, anomalies := l.Specs.Absence()
 	obs.Blocks = append(obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: cause})
@@ -42,8 +44,8 @@ func (l *Loop) noteAbsence(obs *core.Observation) {
 	obs.Clip()
 }
 
-// consult returns the specs' verdicts. If the Tau binary fails now, the tick is assessed again as one
-// without it.
+// consult returns the specs' verdicts. If the Tau binary fails during the call, the tick is
+// assessed again with buys blocked, and the embedded engine decides.
 func (l *Loop) consult(ctx context.Context, obs *core.Observation, facts *core.Facts) core.Verdicts {
 	wasAway := l.Specs.Away()
 	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)

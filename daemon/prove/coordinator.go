@@ -15,7 +15,7 @@ type Coordinator struct {
 	ApplyBoot    func(s core.State, b *core.Boot) core.State
 }
 
-// withCore returns c with core's own functions where c has none.
+// withCore returns c with each nil function set to its counterpart in package core.
 func (c Coordinator) withCore() Coordinator {
 	if c.Assess == nil {
 		c.Assess = core.Assess

@@ -9,8 +9,9 @@ import (
 // next state, and the output bits that the rest of the system can observe.
 type stepFunc[S comparable] func(from S, input int) (to S, visible uint32, err error)
 
-// relation is a simulation relation. It maps a component's states under shortened limits to the
-// states under the real limits that they represent.
+// relation is a simulation relation between two versions of a component. The search explores one
+// whose tick counts are shortened, to keep the graph small. The relation says which states of the
+// real one each explored state stands for.
 type relation[S comparable] struct {
 	actual, explored machine[S]
 	related          [][]bool // by the index of the real state and of the explored one

@@ -6,9 +6,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// Gone times the conditions of core/writeoff.go, at each tick. lost is the part of a pending exit
-// that a write-off would take now, or zero. why is set once the user must be told: the coins have
-// been missing, or their market closed, for too long.
+// Gone tracks how long the position's coins have been missing from the account, or their market
+// closed. Call it at each tick. lost is what a write-off would remove now, or zero. why is a
+// message for the user, set once either condition has lasted too long. See core/writeoff.go.
 func (w *Watch) Gone(now Time, o *core.Observation) (lost core.Fill, why string) {
 	s := w.state
 	account := &o.Account

@@ -104,7 +104,8 @@ func read(path string) (Request, error) {
 	return parse(b)
 }
 
-// Released reports whether a verb that ends a halt is queued. A halted daemon then starts over and applies it.
+// Released reports whether a verb that ends a halt is queued. A halted daemon then restarts its
+// loop to apply it.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
 	return err == nil &&

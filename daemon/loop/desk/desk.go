@@ -44,11 +44,11 @@ type Desk struct {
 
 	halt        string // why the tick in progress must halt
 	resumed     string // the quarantine's incident that the next tick ends
-	unconfirmed bool   // see AwaitConfirmation
+	unconfirmed bool   // the books are from a report, and the user has not confirmed them
 
 	responses    []response        // sent once the next tick's record is durable
 	approvals    []command.Request // answered after that tick's order
-	answered     response          // to the last request with a serial
+	answered     response          // the response to the last request with a serial number
 	lastApproval v1alpha1.ApprovalReport
 }
 
@@ -69,7 +69,8 @@ func (k *Desk) Halt() string { return k.halt }
 // Resumed returns the quarantine's incident that a resume has named since the last tick, or "".
 func (k *Desk) Resumed() string { return k.resumed }
 
-// AwaitConfirmation marks the books as taken from a report. The resume that ends their halt confirms them.
+// AwaitConfirmation marks the books as restored from a report, and so unconfirmed. The user
+// confirms them by resuming the halted agent.
 func (k *Desk) AwaitConfirmation() { k.unconfirmed = true }
 
 // Unconfirmed reports whether the books are from a report, and the user has not confirmed them.

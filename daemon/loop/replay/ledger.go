@@ -57,8 +57,9 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	for from := uint64(0); ; {
 		err := a.replayFrom(from, read)
 		if err == nil && len(a.result.Followed) > 0 {
-			// Verify the signatures too. A damaged record can look like one of another version, and
-			// only a signature protects the last record.
+			// Records of other rules versions were not replayed, so verify the signatures. Damage
+			// can make a record look like one of another version, and the hash chain does not
+			// protect the last record.
 			_, err = ledger.Verify(dir, ledger.VerifyOptions{})
 		}
 		var gap *ledger.PrunedError

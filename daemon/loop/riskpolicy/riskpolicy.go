@@ -18,14 +18,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// minValidity leaves a buy enough time to live that a venue accepts it.
+// minValidity is how long the policy's copy must remain valid for a tick to buy. The order expires
+// no later than the copy, and a venue may reject one with too short a time to live.
 const minValidity = 5 * time.Second
 
 // Copy is the result of the latest successful read of the RiskPolicy.
 type Copy struct {
-	// Policy is clipped, and nil until a read has succeeded.
+	// Policy is nil until a read has succeeded. Its texts are already shortened by Policy.Clip.
 	Policy *core.Policy
-	// Violation is as in core.Command.
+	// Violation describes which of the agent's settings are outside the policy, if any.
 	Violation string
 	// Expires is the time on the boot clock from which the copy permits no buy.
 	Expires time.Duration
@@ -45,11 +46,11 @@ type Status struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
 	Err        error
-	// Violation is that of the latest copy.
+	// Violation describes which of the agent's settings are outside the latest copy, if any.
 	Violation string
 }
 
-// absent is the copy of an agent to which no policy can apply.
+// absent stands in for the policy if none can apply to the agent. It never expires.
 var absent = Copy{Policy: &core.Policy{Verdict: core.PolicyAbsent}, Expires: math.MaxInt64}
 
 // Tracker follows a Source for one agent.

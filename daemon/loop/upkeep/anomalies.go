@@ -28,8 +28,9 @@ func (u *Upkeep) AppendAnomalies(all []core.Anomaly) []core.Anomaly {
 // DiskLow reports whether free space was unknown or below the warning threshold at the last tick.
 func (u *Upkeep) DiskLow() bool { return u.diskLow }
 
-// checkSpace describes a lack of disk space: once at the warning threshold, and on every tick below
-// the stop threshold. That prevents an entry when there may be no room to record its exit.
+// checkSpace returns a message about low disk space: once when it falls below the warning
+// threshold, and on every tick below the stop threshold. The latter prevents a buy when there may
+// be no room to record its sell.
 func (u *Upkeep) checkSpace() (detail string) {
 	if !u.WatchDisk {
 		return ""
