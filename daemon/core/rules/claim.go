@@ -17,7 +17,8 @@ type claim struct {
 	namedKinds Kind
 }
 
-// word is one item in a claim's sequence: an event, a fact of the rule, or a wait.
+// word is one step of the scenario that a claim describes, such as A or B in "after A, B: blocked".
+// It is an event, a fact that the rule tests, or a wait.
 type word struct {
 	kind Kind
 	fact uint8 // a bit mask over the rule's facts
