@@ -236,11 +236,11 @@ func (s *State) markVerified(id string, reported *Booked) error {
 	if reported.Qty != r.Booked.Qty {
 		gain = min(gain, 0)
 	}
-	cash := m.add(s.Cash, gain)
-	realized := m.add(s.RealizedPnL, gain)
+	corrected := *s
+	corrected.Cash = m.add(s.Cash, gain)
+	corrected.realize(&m, gain)
 	if m.err == nil {
-		s.Cash = cash
-		s.RealizedPnL = realized
+		*s = corrected
 	}
 	return m.err
 }

@@ -40,9 +40,9 @@ func (s *State) streamsShowMarket(p *Params, r Reading) bool {
 	return Check(p, s, r).Breach
 }
 
-// QuoteBreaches reports whether the price of q, a quote of r, would be a breach if all sources had it.
-func (s *State) QuoteBreaches(p *Params, q guard.Quote, r Reading) bool {
-	return q.Err == "" && s.Breaches(p, q.Price, r.MS, r.Overnight)
+// QuoteBreaches reports whether the price of q would be a breach if all sources had it.
+func (s *State) QuoteBreaches(p *Params, q guard.Quote) bool {
+	return q.Err == "" && s.Breaches(p, q.Price)
 }
 
 // streamedAgain reports whether a breaching source has sent a new price or time since the first reading.
@@ -52,7 +52,7 @@ func (s *State) streamedAgain(p *Params, first, latest Reading) bool {
 	}
 	for i, q := range latest.Quotes {
 		old := &first.Quotes[i]
-		if s.QuoteBreaches(p, q, latest) && (q.Price != old.Price || q.Server != old.Server) {
+		if s.QuoteBreaches(p, q) && (q.Price != old.Price || q.Server != old.Server) {
 			return true
 		}
 	}

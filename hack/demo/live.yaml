@@ -11,7 +11,7 @@ spec:
   budget: "5000"
   allocations:
   - {name: simulated-eth, market: ETH/USD, secretRef: {name: simulated}, capital: "3000"}
-  limits: {maxDailyLossBps: 200, stopLossBps: 500}
+  limits: {stopLossBps: 500}
 ---
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
@@ -22,7 +22,7 @@ spec:
   strategy:
     program: {command: [python3, stubborn.py], image: "python:3.13-slim", configMapRef: {name: stubborn}}
   economics: {capital: "3000", tradeQuantity: "2", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
-  risk: {maxDailyLossBps: 200, stopLossBps: 300}
+  risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300}
   tick: {interval: 1s, deadline: 5s}
   oracle:
     maxAge: 10s

@@ -37,7 +37,8 @@ spec:
     cooldownTicks: 8
     emergencySlippageBps: 200
     exchangeStop: true
-    maxDailyLossBps: 200
+    maxLossPerDay: "30"
+    maxTotalLoss: "150"
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.02"
     maxPositionTicks: 1000000

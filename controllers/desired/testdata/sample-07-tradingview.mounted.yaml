@@ -36,7 +36,8 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxDailyLossBps: 200
+    maxLossPerDay: "30"
+    maxTotalLoss: "150"
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.1"
     maxPositionTicks: 1000000

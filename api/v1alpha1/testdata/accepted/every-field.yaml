@@ -121,7 +121,8 @@ risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
   exchangeStop: true
-  maxDailyLossBps: 200
+  maxLossPerDay: "30"
+  maxTotalLoss: "150"
   maxDrawdownBps: 200
   maxPositionQuantity: "0.02"
   maxPositionTicks: 12

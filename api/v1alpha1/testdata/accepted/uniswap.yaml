@@ -36,7 +36,8 @@ quarantine:
 risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
-  maxDailyLossBps: 200
+  maxLossPerDay: "30"
+  maxTotalLoss: "150"
   stopCheckInterval: 10s
 strategy:
   every: 1

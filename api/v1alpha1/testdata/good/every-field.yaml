@@ -42,7 +42,8 @@ spec:
     maxPositionTicks: 12
     maxDrawdownBps: 200
     maxTradesPerDay: 10
-    maxDailyLossBps: 200
+    maxLossPerDay: "30"
+    maxTotalLoss: "150"
     stopLossBps: 300
     trailingStopBps: 500
     takeProfitBps: 800

@@ -5,7 +5,7 @@ spec:
   mode: Live
   oracle: {sources: [{name: a, http: {url: "https://prices.example/eth", price: $.p}}]}
   economics: {capital: 1000, tradeShareBps: 10000}
-  risk: {maxDailyLossBps: 200}
+  risk: {maxLossPerDay: "30", maxTotalLoss: "150"}
   strategy: {signal: {}}
   venue:
     uniswapV2:

@@ -34,7 +34,7 @@ spec:
     - {name: c, http: {url: "SERVICE/price/c", price: $.price, time: $.time}}
   economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
   strategy: STRATEGY
-  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: PROTECTED}
+  risk: {maxLossPerDay: "1000000", maxTotalLoss: "1000000", maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: PROTECTED}
   venue:
     kraken: {url: "EXCHANGE", secretRef: {name: ACCOUNT}}
   ledger: {volume: {size: 64Mi, storageClassName: ""}}

@@ -1,0 +1,56 @@
+package budget
+
+import "github.com/taudaemon/taudaemon/daemon/fixed"
+
+// Num is the Number of the daemon: a fixed-point value, and the first overflow on the way to it.
+type Num struct {
+	V   fixed.Value
+	Err error
+}
+
+// result returns the outcome of an operation on a and b, unless one of them has failed before.
+func (a Num) result(b Num, v fixed.Value, err error) Num {
+	switch {
+	case a.Err != nil:
+		return a
+	case b.Err != nil:
+		return b
+	}
+	return Num{V: v, Err: err}
+}
+
+// Add returns a + b.
+func (a Num) Add(b Num) Num {
+	v, err := a.V.Add(b.V)
+	return a.result(b, v, err)
+}
+
+// Sub returns a - b.
+func (a Num) Sub(b Num) Num {
+	v, err := a.V.Sub(b.V)
+	return a.result(b, v, err)
+}
+
+// MulUp returns a * b, rounded up.
+func (a Num) MulUp(b Num) Num {
+	v, err := a.V.Mul(b.V, fixed.Ceil)
+	return a.result(b, v, err)
+}
+
+// MulDown returns a * b, rounded down.
+func (a Num) MulDown(b Num) Num {
+	v, err := a.V.Mul(b.V, fixed.Floor)
+	return a.result(b, v, err)
+}
+
+// DivDown returns a / b, rounded down.
+func (a Num) DivDown(b Num) Num {
+	v, err := a.V.Div(b.V, fixed.Floor)
+	return a.result(b, v, err)
+}
+
+// Min returns the lower of a and b.
+func (a Num) Min(b Num) Num { return a.result(b, min(a.V, b.V), nil) }
+
+// Const returns v.
+func (Num) Const(v fixed.Value) Num { return Num{V: v} }
