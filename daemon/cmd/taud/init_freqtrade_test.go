@@ -186,8 +186,9 @@ func TestAFreqtradeAgentDeploys(t *testing.T) {
 	put(t, filepath.Dir(source), "mine.json", `{"stoploss": -0.25}`)
 	td, files := kustomized(t, freqtradeAgent(t, standInPython(t), source))
 	program := td.Spec.Strategy.Program
-	if want := []string{"python3", "taud_freqtrade.py", "mine.py", "ByVolume"}; !slices.Equal(program.Command, want) {
-		t.Errorf("expected the command %q, found %q", want, program.Command)
+	wantCommand := []string{"python3", "taud_freqtrade.py", "mine.py", "--class=ByVolume"}
+	if !slices.Equal(program.Command, wantCommand) {
+		t.Errorf("expected the command %q, found %q", wantCommand, program.Command)
 	}
 	if program.ConfigMapRef.Name != files.Name || program.Env[0].Value != "BTC/USDT" ||
 		*td.Spec.Risk.StopLossBps != 2500 {
