@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// funded returns an agent with a capital of 1000 and a daily limit of 2 %, on an account that holds
+// funded returns an agent with a capital of 1000 and a stop-loss of 4 %, on an account that holds
 // 100000. It buys 5 at a time.
 func funded(t testing.TB, edits ...func(*core.Params)) *world {
 	t.Helper()
@@ -21,7 +21,7 @@ func funded(t testing.TB, edits ...func(*core.Params)) *world {
 	p.Capital = 1000 * one
 	p.TradeQty = 5 * one
 	p.Risk.MaxPositionQty = fixed.Max
-	p.Risk.MaxDailyLossBps = 200
+	p.Risk.Stops.LossBps = 400
 	p.CooldownTicks = 0
 	for _, edit := range edits {
 		edit(&p)
@@ -56,41 +56,25 @@ func (w *world) setCapital(capital fixed.Value) {
 
 func (w *world) pnl() core.PnL {
 	w.t.Helper()
-	pnl, err := w.state.PnL(&w.params)
+	pnl, err := w.state.PnL()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	return pnl
 }
 
-func TestLimitsAreSharesOfTheCapitalWhateverTheAccountHolds(t *testing.T) {
-	for _, atBoot := range []fixed.Value{0, 1000 * one, 100_000 * one} {
-		w := funded(t)
-		w.restart(core.Account{Quote: atBoot})
-		w.trade("100", core.Buy)
-		if tick := w.long("96.1"); tick.Act != nil {
-			t.Fatalf("%s at boot: expected no order at a loss of 19.5, found %s", atBoot, explain.Tick(&tick))
-		}
-		if tick := w.trade("96", core.Sell); tick.Exit != reason.MaxDailyLoss {
-			t.Fatalf("%s at boot: expected the daily limit at a loss of 20, found %s", atBoot, explain.Tick(&tick))
-		}
-	}
-}
-
 func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
 	w := funded(t)
 	w.trade("100", core.Buy)
 	w.trade("96", core.Sell)
-	for _, c := range []struct {
-		capital  fixed.Value
-		breached bool
-	}{{1000, true}, {500, true}, {1000, true}, {2000, false}, {1000, true}} {
-		w.setCapital(c.capital * one)
-		risk := w.tick(w.observe("96")).Facts.Risk
+	for _, capital := range []fixed.Value{1000, 500, 1000, 2000, 1000} {
+		w.setCapital(capital * one)
+		w.tick(w.observe("96"))
 		pnl := w.pnl()
-		if pnl.Today != -20*one || pnl.Total != -20*one || w.state.Peak != c.capital*one || risk.OK == c.breached {
-			t.Fatalf("capital %d: expected a loss of 20 and breached = %t, found %+v, peak %s, %+v",
-				c.capital, c.breached, pnl, w.state.Peak, risk)
+		lost := w.state.Losses.Lost()
+		if pnl.Today != -20*one || pnl.Total != -20*one || lost != 20*one || w.state.Peak != capital*one {
+			t.Fatalf("capital %d: expected a loss of 20, found %+v, %s in 24 hours, and the peak %s",
+				capital, pnl, lost, w.state.Peak)
 		}
 	}
 }
@@ -106,11 +90,6 @@ func TestAReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.
 	w.ms += 24 * 60 * 60 * 1000
 	if tick := w.trade("100", core.Sell); tick.Exit != reason.CapitalExceeded {
 		t.Fatalf("expected %s, found %s", reason.CapitalExceeded, explain.Tick(&tick))
-	}
-	got := w.pnl().MaxLoss
-	want := fixed.MustParse("10.5")
-	if got != want {
-		t.Errorf("expected a maximum loss of %s, which is 2.1 %% of the old position, found %s", want, got)
 	}
 }
 
@@ -130,25 +109,12 @@ func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
 	w.trade("96", core.Sell)
 	w.setCapital(20 * one)
 	w.state.Peak = 0 // as after a release
-	w.tick(w.observe("1"))
+	flat := w.observe("1")
+	flat.Proposal = wants(core.Flat) // ends the lockout after the stop
+	w.tick(flat)
 	const want = "nothing was bought: risk limit: equity is 0 or less; raise economics.capital"
 	if tick := w.long("1"); !strings.HasSuffix(explain.Tick(&tick), want) {
 		t.Fatalf("expected %q, found %q", want, explain.Tick(&tick))
-	}
-}
-
-func TestMaxLossPerDay(t *testing.T) {
-	for want, edit := range map[string]func(*core.Params){
-		"50":   func(*core.Params) {},
-		"53":   func(p *core.Params) { p.Costs.Gas = one * 3 / 2 },
-		"32":   func(p *core.Params) { p.EmergencySlippageBps = 0 },
-		"530":  func(p *core.Params) { p.Risk.MaxDailyLossBps = 0 }, // the drawdown limit stands in
-		"1000": func(p *core.Params) { p.Risk.MaxDailyLossBps = 10_000 },
-	} {
-		costs := func(p *core.Params) { p.Costs = guard.Costs{FeeBpsBuy: 40, FeeBpsSell: 40, SlippageBps: 20} }
-		if got := funded(t, costs, edit).pnl().MaxLoss; got != fixed.MustParse(want) {
-			t.Errorf("expected %s, found %s", want, got)
-		}
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // long runs one tick with a strategy that wants a position.
@@ -58,8 +57,6 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 			func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
 		"take profit": {"104", reason.TakeProfit,
 			func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
-		"daily loss": {"80", reason.MaxDailyLoss,
-			func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
 		"drawdown": {"80", reason.FailureEcho,
 			func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
 		"holding time": {"100", reason.MaxHoldingTime,
@@ -114,56 +111,16 @@ func TestAnExitAdapterThatIgnoresLimitsSwitchesNoStopOff(t *testing.T) {
 	wantAction(t, d, core.Sell, true, reason.StopLoss)
 }
 
-// Of an equity of 100000, a day may lose 10.
-func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
-	for name, gap := range map[string]func(*world){
-		"daily ticks":          func(w *world) { w.ms += day },
-		"three days of outage": func(w *world) { w.ms += 3 * day; w.restart(core.Account{Quote: w.quote}) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := ownStrategy()
-			p.Risk.MaxDailyLossBps = 1
-			w := newWorld(t, p)
-			w.ms = 1_700_000_000_000
-			w.long("100")
-			w.settle(core.Filled, one)
-			gap(w)
-			tick := w.long("89")
-			if tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
-				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s",
-					tick.Facts.Risk, explain.Tick(&tick))
-			}
-		})
-	}
-}
-
-func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
-	p := ownStrategy()
-	p.Risk.MaxDailyLossBps = 1
-	w := newWorld(t, p)
-	w.ms = 1_700_000_000_000
-	w.long("100")
-	w.settle(core.Filled, one)
-	w.long("")
-	w.state.Open.Reference = 89 * one // the price of the fill
-	w.settle(core.Filled, one)
-	w.ms += day
-	if risk := w.long("89").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
-		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
-	}
-}
-
-// The tick at midnight shows the gain of the last day's last candle.
-func TestAGainBeforeADaysFirstTickIsNotLostOnTopOfTheLimit(t *testing.T) {
-	p := ownStrategy()
-	p.Risk.MaxDailyLossBps = 1
-	w := newWorld(t, p)
-	w.ms = 1_700_000_000_000
-	w.long("100")
-	w.settle(core.Filled, one)
-	w.ms += day
-	w.long("120")
-	if risk := w.long("109").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
-		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
+func TestPnLTodayCountsFromTheHigherEquityAroundMidnight(t *testing.T) {
+	for _, c := range []struct{ first, second, want string }{{"89", "89", "-11"}, {"120", "109", "-11"}} {
+		w := holder(t, ownStrategy())
+		w.ms += day
+		w.long("100")
+		w.ms += day
+		w.long(c.first)
+		w.long(c.second)
+		if got := w.pnl().Today.String(); got != c.want {
+			t.Errorf("at %s and then %s: want %s, got %s", c.first, c.second, c.want, got)
+		}
 	}
 }

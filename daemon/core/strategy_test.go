@@ -1,7 +1,6 @@
 package core_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -179,43 +178,6 @@ func TestTradesOfADayAreLimited(t *testing.T) {
 }
 
 const day = 24 * 60 * 60 * 1000 // in milliseconds
-
-// TestADaysLossSellsAndWaitsForTheNextDay has a strategy that always wants to hold. Of an equity of
-// 100000, a day may lose 10.
-func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
-	p := ownStrategy()
-	p.Risk.MaxDailyLossBps = 1
-	w := newWorld(t, p)
-	w.ms = 1_700_000_000_000
-	var events []core.Anomaly // of the next tick
-	expect := func(when, price string, ticks int, want ...string) {
-		t.Helper()
-		var did []string
-		for range ticks {
-			o := w.observe(price)
-			o.Proposal = wants(core.Long)
-			o.Events = events
-			events = nil
-			if d := w.tick(o); d.Action != nil {
-				did = append(did, string(d.Action.Side)+": "+string(d.Action.Reason))
-				w.settle(core.Filled, one)
-			}
-		}
-		if !slices.Equal(did, want) {
-			t.Fatalf("%s: expected %q, found %q", when, want, did)
-		}
-	}
-	expect("a day begins", "100", 1, "buy: Kernel")
-	expect("the price falls", "89", 10, "sell: MaxDailyLoss")
-	w.ms -= day
-	expect("the clock is set back while no daemon runs", "89", 10)
-	w.ms += 2 * day
-	events = []core.Anomaly{{Code: core.ClockStep}}
-	expect("the clock is set ahead", "89", 10)
-	w.ms += day
-	expect("the next day", "89", 1, "buy: Kernel")
-	expect("the price falls again", "78", 10, "sell: MaxDailyLoss")
-}
 
 func TestEachTickIsExplained(t *testing.T) {
 	p := ownStrategy()

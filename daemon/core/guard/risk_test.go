@@ -64,32 +64,6 @@ func TestRisk(t *testing.T) {
 	}
 }
 
-func TestTheLossOfADayIsLimited(t *testing.T) {
-	limits := guard.RiskLimits{
-		MaxPositionTicks: 12,
-		MaxPositionQty:   val("10"),
-		MaxDrawdownBps:   1000,
-		MaxDailyLossBps:  200,
-	}
-	for equity, ok := range map[string]bool{"1010": true, "1000": true, "980.1": true, "980": false, "950": false} {
-		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val(equity), Peak: val("1010"), DayStart: val("1000")})
-		if err != nil || got.OK != ok || !ok && got.Reason != reason.MaxDailyLoss {
-			t.Errorf("equity of %s on a day that began with 1000, and may lose 2 %%: expected OK to be %t, "+
-				"found %+v, %v", equity, ok, got, err)
-		}
-	}
-}
-
-func TestADayThatStartsWithoutEquityBreachesTheDailyLimit(t *testing.T) {
-	limits := guard.RiskLimits{MaxDrawdownBps: 10_000, MaxDailyLossBps: 200}
-	for _, start := range []string{"0", "-1"} {
-		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val("10"), Peak: val("10"), DayStart: val(start)})
-		if err != nil || got.OK || got.Reason != reason.MaxDailyLoss {
-			t.Errorf("a day that started with %s: expected a breach of the daily limit, found %+v, %v", start, got, err)
-		}
-	}
-}
-
 func TestRiskOverflowIsAnErrorAndNotOK(t *testing.T) {
 	for name, c := range map[string]struct {
 		limits guard.RiskLimits
