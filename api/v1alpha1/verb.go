@@ -56,8 +56,8 @@ func CheckSerial(serial, last int64, now time.Time) error {
 
 // VerbReport is the effect of the verbs on a daemon.
 type VerbReport struct {
-	// incident lists, with commas, what a resume must name: the pause, flatten or halt in force, and
-	// the quarantine unless its end writes off coins.
+	// incident identifies the pause, flatten or halt in force. A resume must name it. A quarantine has
+	// its own.
 	// +optional
 	Incident string `json:"incident,omitempty"`
 	// serial of the last taudaemon.io/verb annotation that the daemon has recorded.

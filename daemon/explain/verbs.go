@@ -1,6 +1,9 @@
 package explain
 
-import "github.com/taudaemon/taudaemon/api/verb"
+import (
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
 
 // VerbHelp is the help of a verb, which taud and kubectl tau share. Flag is its own flag, if it has one.
 type VerbHelp struct {
@@ -29,12 +32,19 @@ var Verbs = []VerbHelp{
 	},
 	{
 		Verb:  verb.Resume,
-		Short: "End a pause, flatten or halt, and the current quarantine",
-		Long: "End a pause, flatten or halt, and the current quarantine. With --incident, only that incident ends, " +
-			"never a newer one\n" +
-			"that you have not reviewed. It lifts neither the kill switch nor a halt by the operator: " +
-			"see docs/recovery.md.",
+		Short: "End a pause, flatten or halt, or with --incident a quarantine",
+		Long: "End a pause, flatten or halt. A quarantine, such as after a drawdown, " +
+			"ends only if --incident names it: the status\n" +
+			"shows its ID. Resume lifts neither the kill switch nor a halt by the operator: see docs/recovery.md.",
 		Flag:  "incident",
-		Usage: "incident IDs, such as m3 or m3,q41 (default: the current ones, except a PositionGone)",
+		Usage: "incident IDs, such as q41 or m3,q41 (default: the current pause, flatten or halt)",
 	},
+}
+
+// Release returns what a resume does that names a quarantine with this reason.
+func Release(reason core.Code) string {
+	if reason == core.PositionGone {
+		return "ends it, and writes off any coins still missing"
+	}
+	return "ends it"
 }

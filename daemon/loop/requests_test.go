@@ -216,8 +216,8 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 		text     string
 		released bool
 	}{
-		"the one at hand": {command.Request{Verb: verb.Resume}, true,
-			"incident q4 (BalanceLow) is released at tick 7", true},
+		"without its name": {command.Request{Verb: verb.Resume}, false,
+			"the quarantine (BalanceLow) stays in effect: resume --incident q4 ends it", false},
 		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true,
 			"incident q4 (BalanceLow) is released at tick 7", true},
 		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
@@ -252,14 +252,36 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 				t.Errorf("expected it released: %t, found %+v", c.released, r.State().Quarantine)
 			}
 			want := core.Command{Verb: verb.Resume, Incidents: c.order.Argument}
-			if want.Incidents == "" {
-				want.Incidents = "q4"
-			}
 			if !slices.Equal(r.Commands(), []core.Command{want}) {
 				t.Errorf("expected %+v once, found %+v", want, r.Commands())
 			}
 			r.CheckReplay()
 		})
+	}
+}
+
+func TestAPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
+	r, data := ordering(t)
+	r.Spec += "risk: {maxDrawdownBps: 1}\n" // the fees breach it
+	r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+	r.Start()
+	r.Tick(8)
+	before := *r.State()
+	request(r, data, command.Request{Verb: verb.Pause})
+	r.Tick(1)
+	if got := r.Report(v1alpha1.PhaseRunning).Verb.Incident; got != "m1" {
+		t.Errorf("expected the report to offer only m1 to kubectl tau resume, found %q", got)
+	}
+	given := request(r, data, command.Request{Verb: verb.Resume})
+	r.Tick(1)
+	want := "incident m1 is ended; the quarantine (RiskHalted) stays in effect: resume --incident " +
+		before.Quarantine.Incident + " ends it"
+	if a := answered(r, given); !a.Done || a.Text != want {
+		t.Errorf("expected %q, found %+v", want, a)
+	}
+	if s := r.State(); s.Latch.Paused || s.Quarantine.Incident != before.Quarantine.Incident || s.Peak != before.Peak {
+		t.Errorf("expected no pause, the same quarantine and the peak %s, found %+v, %+v and %s",
+			before.Peak, s.Latch, s.Quarantine, s.Peak)
 	}
 }
 
@@ -289,7 +311,7 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r.Loop.Damage() <- errors.New("a flipped bit")
 	r.Tick(2)
 	incident := r.State().Quarantine.Incident
-	release := request(r, data, command.Request{Verb: verb.Resume})
+	release := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
 	halt := request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
 	haltOrderedBy(t, r.TryTick(1), "stop")
 	if a := answered(r, release); a.Done || !strings.Contains(a.Text, "a halt was ordered before the next tick") {
@@ -299,7 +321,7 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	r.Crash()
-	both := request(r, data, command.Request{Verb: verb.Resume})
+	both := request(r, data, command.Request{Verb: verb.Resume, Argument: "m1," + incident})
 	r.Start()
 	r.Tick(1)
 	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt is ended: stop; incident "+incident) ||

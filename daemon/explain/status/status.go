@@ -34,7 +34,7 @@ type Agent struct {
 	Quarantine *v1alpha1.QuarantineStatus
 	// ClearTicks is how many clean ticks end an Auto quarantine, or 0 if that is unknown.
 	ClearTicks int64
-	// Incident is what a resume would end, or "".
+	// Incident is the pause, flatten or halt in force, or "".
 	Incident string
 	// Command returns the command line that runs a subcommand, such as resume, on this agent.
 	Command func(name string, args ...string) string
@@ -155,12 +155,10 @@ func (a *Agent) equity() string {
 // QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.
 func (a *Agent) QuarantineEnd() string {
 	switch q := a.Quarantine; {
-	case q.Reason == string(core.PositionGone):
-		return a.Command("resume", "--incident", q.Incident) + " ends it, and writes off any coins still missing"
 	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
 		return "it cannot end until the order has a final status"
 	case q.Release == v1alpha1.ReleaseManual:
-		return a.Command("resume") + " ends it"
+		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
 	case a.ClearTicks > 0:
 		return fmt.Sprintf("it ends automatically after %d clean ticks, %d so far", a.ClearTicks, q.CleanTicks)
 	default:

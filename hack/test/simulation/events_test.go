@@ -143,7 +143,7 @@ var kinds = []kind{
 		name:     "release",
 		weight:   1,
 		harmless: true,
-		apply:    func(w *world, _ string) { w.request(command.Request{Verb: verb.Resume}) },
+		apply:    func(w *world, _ string) { w.release() },
 	},
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
 
