@@ -30,8 +30,16 @@ type LiveVenue interface {
 	// market names the account and what is traded on it. A ledger is tied to this name. So no daemon
 	// takes up the position of another account.
 	market() string
+	// mayShareKey implements Config.MayShareKey. secretsDir has a folder for each Secret.
+	mayShareKey(other *core.Boot, secretsDir string) bool
 	// credentials returns the venue's part of Config.Credentials.
 	credentials(p *core.Params) []Credential
+}
+
+// MayShareKey reports whether the ledger with the boot record other may trade with the API key or the
+// wallet of c. It is true for a ledger of the same exchange whose Secret can't be read.
+func (c *Config) MayShareKey(other *core.Boot) bool {
+	return c.Venue.Live != nil && c.Venue.Live.mayShareKey(other, c.Paths.SecretsDir)
 }
 
 // Symbol returns spec.market, which may be empty.

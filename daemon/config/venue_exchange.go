@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"path/filepath"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -68,6 +69,14 @@ func (e *ExchangeVenue) market() string {
 		return e.Name + " testnet " + e.URL + " " + e.Pair
 	}
 	return e.Name + " " + e.URL + " " + e.Pair
+}
+
+func (e *ExchangeVenue) mayShareKey(other *core.Boot, secretsDir string) bool {
+	if !strings.HasPrefix(other.Market, e.Name+" ") {
+		return false
+	}
+	key := credential.Dir(filepath.Join(secretsDir, other.Secret)).File(credential.APIKey).Digest(e.URL)
+	return key == "" || key == e.KeyFile.Digest(e.URL)
 }
 
 func (e *ExchangeVenue) credentials(*core.Params) []Credential {

@@ -60,8 +60,15 @@ type UniswapV2Venue struct {
 // Server implements LiveVenue.
 func (u *UniswapV2Venue) Server() string { return u.RPCURL }
 
-func (u *UniswapV2Venue) market() string {
-	return strings.ToLower(fmt.Sprintf("uniswap_v2 chain %d account %s %s/%s", u.ChainID, u.Account, u.Base, u.Quote))
+func (u *UniswapV2Venue) market() string { return u.wallet() + strings.ToLower(u.Base+"/"+u.Quote) }
+
+// wallet returns the part of market that names the account.
+func (u *UniswapV2Venue) wallet() string {
+	return strings.ToLower(fmt.Sprintf("uniswap_v2 chain %d account %s ", u.ChainID, u.Account))
+}
+
+func (u *UniswapV2Venue) mayShareKey(other *core.Boot, _ string) bool {
+	return strings.HasPrefix(other.Market, u.wallet())
 }
 
 func (u *UniswapV2Venue) credentials(p *core.Params) []Credential {

@@ -7,7 +7,8 @@
 // # Guarantees
 //
 // One daemon holds a state folder at a time, by a lock that ends with its process. No new ledger is
-// begun while the data folder has real money that no daemon guards.
+// begun while the data folder has real money that no daemon guards. No new Live ledger is begun
+// on a key with which another has lost, unless the user names it: see [CheckBudget].
 //
 // # Limitations
 //

@@ -26,7 +26,8 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error 
 	if err != nil {
 		return err
 	}
-	if _, err := state.CheckStrays(s.Config); err != nil && !inPod() {
+	_, strays := state.CheckStrays(s.Config)
+	if err := errors.Join(strays, state.CheckBudget(s.Config)); err != nil && !inPod() {
 		result = append(result, preflight.Check{
 			Name:    "ledger",
 			Verdict: preflight.Fail,

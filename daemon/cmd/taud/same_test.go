@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -222,7 +223,10 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 			case <-time.After(300 * time.Millisecond):
 			}
 			// Of an order that got no answer, if there is one.
-			_, _, _ = exited(t, taud(t, "resume", "--config", config))
+			if head, err := replay.Head(ledgerDir); err == nil {
+				incident := head.State.Quarantine.Incident
+				_, _, _ = exited(t, taud(t, "resume", "--config", config, "--incident", incident))
+			}
 		}
 		_ = c.Process.Kill()
 		<-ended
