@@ -90,8 +90,8 @@ func TestAnUnfitMarketIsNotBought(t *testing.T) {
 	}{
 		{"risk: {stopLossBps: 100}", "99/100", reason.SpreadTooWide},
 		{"risk: {stopLossBps: 100}", "99.01/100", ""},
-		{"risk: {maxDailyLossBps: 20}", "98/100", reason.SpreadTooWide},
-		{"risk: {maxDailyLossBps: 21}", "98/100", ""},
+		{"risk: {maxDrawdownBps: 20}", "98/100", reason.SpreadTooWide},
+		{"risk: {maxDrawdownBps: 21}", "98/100", ""},
 		{slippage, "0.000000001/0.000000001", reason.PriceTooSmall},
 		{slippage, "0.000000222/0.000000222", reason.PriceTooSmall},
 		{slippage, "0.000004321/0.000004321", ""},

@@ -11,20 +11,19 @@ import (
 // TestAPaperAgentFollowsAChangeOfCapital lowers it so far that the paper account is overdrawn.
 func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
 	a := agenttest.New(t,
-		"economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}",
-		"risk: {maxDailyLossBps: 200}")
-	expect := func(capital, maxLoss, exposure, today string) {
+		"economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}")
+	expect := func(capital, exposure, today string) {
 		t.Helper()
 		r := a.Report(v1alpha1.PhaseRunning)
-		got := [4]string{r.Capital, r.MaxLossPerDay, r.Position.Value, r.Position.PnLToday}
-		want := [4]string{capital, maxLoss, exposure, today}
+		got := [3]string{r.Capital, r.Position.Value, r.Position.PnLToday}
+		want := [3]string{capital, exposure, today}
 		if got != want {
-			t.Fatalf("expected capital, maximum loss, exposure and today's PnL of %q, found %q", want, got)
+			t.Fatalf("expected capital, exposure and today's PnL of %q, found %q", want, got)
 		}
 	}
 	a.Start()
 	a.Until("a position", 10, a.Holding)
-	expect("1000", "40", "1000", "0")
+	expect("1000", "1000", "0")
 
 	a.Stop()
 	a.Spec += "economics: {capital: '400'}\n"
@@ -34,7 +33,7 @@ func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
 	if exit := a.LastTick().Act; exit == nil || exit.Reason != reason.CapitalExceeded || !a.Flat() {
 		t.Fatalf("expected a sell for %s, found %+v and %+v", reason.CapitalExceeded, exit, a.Outcomes())
 	}
-	expect("400", "20.98", "0", "-1") // the loss, and 2 % of the position that was sold
+	expect("400", "0", "-1")
 	a.Stop()
 	a.CheckReplay()
 }

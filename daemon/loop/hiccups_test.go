@@ -78,7 +78,7 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 	p.MaxMoveBps = 500
 	p.Freshness.MaxSkewMS = 2000
 	p.Risk.Stops.LossBps = 300
-	p.Risk.MaxDailyLossBps = 500
+	p.Budget = core.Amounts{PerDay: 30 * fixed.One, Total: 150 * fixed.One}
 	l.boot()
 
 	hiccups := l.hiccups()

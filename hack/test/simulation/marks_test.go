@@ -30,8 +30,8 @@ func deepWick(w *world) {
 	w.pass(time.Minute)
 }
 
-// TestMarks puts all capital into a position, with a daily limit of 2 % and hourly ticks. No trouble may
-// then cost more than the maxLossPerDay that the daemon states.
+// TestMarks reserves all of maxLossPerDay for a position, with a stop of 2 % and hourly ticks. No
+// trouble may then cost more than that amount.
 func TestMarks(t *testing.T) {
 	for _, c := range []struct {
 		name, traits string
@@ -99,11 +99,11 @@ func TestMarks(t *testing.T) {
 		for _, venue := range []string{"kraken", "binance"} {
 			t.Run(c.name+" on "+venue, func(t *testing.T) {
 				const capital = 202 * fixed.One
-				var loss, bound fixed.Value
+				const bound = 8 * fixed.One
+				var loss fixed.Value
 				var kept bool
 				r := runWith(t, must(parse(venue+" 1h allin "+c.traits+": hold")), nil, func(w *world) {
 					w.disturbed = true
-					bound = w.process.config.Params.LossTerms().PerDay(capital)
 					w.pass(time.Second)
 					c.trouble(w)
 					b := w.exchange.books()
