@@ -40,7 +40,7 @@ func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 
 // CheckRules proves spec.risk.rules, and checks that they fit the ledger beside the specs in set.
 func CheckRules(td *v1alpha1.TauDaemon, set map[string]string) error {
-	proven, problems := agentspec.ProveRules(td.Spec.Risk.Rules)
+	proven, problems := agentspec.ProveRules(&td.Spec)
 	if err := problems.Err(agentspec.Origin{}); err != nil {
 		return err
 	}

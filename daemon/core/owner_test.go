@@ -16,7 +16,7 @@ var someRules, _ = rules.Compile([]rules.Source{
 	{Name: "held", When: "holding", For: "1h"},
 	{Name: "loser", When: "gain <= -1%", Exit: true},
 	{Name: "old", When: "held >= 3s", Exit: true},
-}, nil)
+}, &rules.Agent{TickMS: 1000})
 
 func TestARuleOrdersAnExitAndIsNamed(t *testing.T) {
 	p := testParams()

@@ -10,7 +10,8 @@ func TestCheckListsRulesAndShowPrintsTheirTau(t *testing.T) {
 	_, out, stderr := command(t, "check", "--config", sample)
 	for _, want := range []string{
 		"rule            cooldown: blocks buys for 10m after sold\n",
-		"  proven        never sold, bought\n",
+		"  proven        it can fire\n  proven        it never blocks forever\n  proven        never sold, bought\n",
+		"  note          above 512 trades in the window of fall(gain, 48h) >= 10%, it blocks buys and sells nothing\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
@@ -18,11 +19,33 @@ func TestCheckListsRulesAndShowPrintsTheirTau(t *testing.T) {
 	}
 	_, spec, _ := command(t, "spec", "show", "cooldown", "--config", sample)
 	if code, out, _ := command(t, "spec", "check", write(t, "rule.tau", spec)); code != 0 ||
-		!strings.Contains(out, "ofire") {
-		t.Errorf("expected a valid spec with ofire, found %s", out)
+		!strings.Contains(out, "ofire") || !strings.Contains(out, "om_if1") {
+		t.Errorf("expected a valid spec with ofire and the mirrors, found %s", out)
 	}
 	if code, _, stderr := command(t, "spec", "show", "nap", "--config", sample); code != 2 ||
 		!strings.Contains(stderr, "low-profit") {
 		t.Errorf("expected exit 2 and the names, found %d: %s", code, stderr)
+	}
+}
+
+func TestCheckCallsNothingProvenThatDependsOnLuck(t *testing.T) {
+	for _, c := range []struct{ rule, want, not string }{
+		{`when: "between('13:00', '13:10')"`, "unknown       whether it can fire", "proven        it can fire"},
+		{`when: "not between('13:00', '13:10')"`, "unknown       whether its block always", "never blocks forever"},
+		{`when: sold, for: 10m, prove: ["after sold: blocked"]`,
+			`unknown       whether "after sold: blocked" holds`, "proven        after"},
+		{`when: "between('13:25', '13:35')"`, "is never true at a tick", "proven"},
+	} {
+		_, out, stderr := command(t, "check", "--config", write(t, "agent.yaml", `
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: a}
+spec:
+  economics: {tradeQuantity: "1"}
+  tick: {interval: 1h}
+  risk: {rules: [{name: r, `+c.rule+`}]}`))
+		if !strings.Contains(out+stderr, c.want) || strings.Contains(out, c.not) {
+			t.Errorf("%s: expected %q and not %q, found %s%s", c.rule, c.want, c.not, out, stderr)
+		}
 	}
 }

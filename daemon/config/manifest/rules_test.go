@@ -67,3 +67,25 @@ func TestOnlyBadRulesAreLeftOutForADaemon(t *testing.T) {
 		t.Error("expected an error for the stop, found none")
 	}
 }
+
+func TestARuleIsJudgedByTheAgentsOwnSettings(t *testing.T) {
+	const rule = `rules: [{name: a, when: "between('13:25', '13:35') and spread > 5%"}]`
+	for _, c := range []struct {
+		interval, tolerance string
+		valid               bool
+	}{{"1m", "501", true}, {"1h", "501", false}, {"1m", "50", false}} {
+		path := withRisk(t, rule)
+		text, err := os.ReadFile(path)
+		if err == nil {
+			settings := "\n  tick: {interval: " + c.interval + "}\n  oracle: {toleranceBps: " + c.tolerance + "}\n"
+			err = os.WriteFile(path, append(text, settings...), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = manifest.Load(path, config.Machine{})
+		if c.valid != (err == nil) || err != nil && !strings.Contains(err.Error(), "it never fires") {
+			t.Errorf("%+v: found %v", c, err)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -22,6 +23,33 @@ type rendering struct {
 type output struct {
 	lang.Stream
 	mirrors int // the input that it repeats, or -1
+}
+
+// Text returns a spec as the binary gets it at its start, but with the spec's own file paths. So it
+// has an output that mirrors each input. Without one, the binary skips an input at a step where it
+// cannot matter, and reads the rest of that file a step late.
+func Text(name string, src []byte) (string, error) {
+	spec, err := lang.Parse(name, src)
+	if err != nil {
+		return "", err
+	}
+	e, err := tau.NewEmbedded(name, src)
+	if err != nil {
+		return "", err
+	}
+	r, err := render(spec, e.Info(), e.Snapshot())
+	if err != nil {
+		return "", err
+	}
+	r.decls = nil
+	for _, s := range r.inputs {
+		r.decls = append(r.decls, lang.Decl{Stream: s, Dir: lang.In}.String())
+	}
+	for _, o := range r.outputs {
+		o.Path = cmp.Or(o.Path, o.Name)
+		r.decls = append(r.decls, lang.Decl{Stream: o.Stream, Dir: lang.Out}.String())
+	}
+	return r.file(), nil
 }
 
 // render writes the spec so that it continues from state after its initial rows. Paths are relative

@@ -280,3 +280,20 @@ func drawSpec(t *rapid.T) string {
 	}
 	return strings.Join(decls, "\n") + "\nalways " + strings.Join(clauses, " &&\n  ") + ".\n"
 }
+
+func TestTextIsWhatTheBinaryGetsButForThePaths(t *testing.T) {
+	src := []byte(`ia : sbf := in file("lost").
+		ib : sbf := in file("new_day").
+		os : sbf := out file("seen").
+		always (os[t] = os[t-1] & ib[t]' | ia[t]) && (os[0] = 1).`)
+	spec, e := parsed(t, "rule", src)
+	r, err := render(spec, e.Info(), e.Snapshot())
+	if err != nil {
+		t.Fatal(err)
+	}
+	paths := strings.NewReplacer("in/ia", "lost", "in/ib", "new_day", "out/om_", "om_", "out/os", "seen")
+	want := paths.Replace(r.file())
+	if got, err := Text("rule", src); err != nil || got != want || !strings.Contains(got, "(om_ib[t] = ib[t])") {
+		t.Errorf("expected\n%s\nfound\n%s%v", want, got, err)
+	}
+}
