@@ -99,11 +99,11 @@ func (st *Statistics) measureTrades(closed []trades.Trade) {
 		net := float(t.Net)
 		r := net / (float(t.Qty) * float(t.Entry))
 		t.Return = defined(r)
-		sum = sum + r
+		sum += r
 		best = max(best, r)
 		worst = min(worst, r)
-		profit = profit + max(net, 0)
-		loss = loss - min(net, 0)
+		profit += max(net, 0)
+		loss -= min(net, 0)
 		if net > 0 {
 			won++
 		}

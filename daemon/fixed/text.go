@@ -205,8 +205,8 @@ func (v Value) append(b []byte) []byte {
 		return b
 	}
 	for fraction%10 == 0 {
-		fraction = fraction / 10
-		scale = scale / 10
+		fraction /= 10
+		scale /= 10
 	}
 	// Adding scale keeps the leading zeros, behind a 1 that the point then replaces.
 	point := len(b)

@@ -149,7 +149,7 @@ func (x *exporter) entries(f *folder, h *hashes) error {
 		}
 		err = x.write(tilePath("entries", n, width), bundle)
 		x.meter.add(int64(len(bundle)) - int64(width)) // the bundle has two bytes of length in place of a line's LF
-		n = n + 1
+		n++
 		bundle = bundle[:0]
 		leaves = leaves[:0]
 		indexes = indexes[:0]

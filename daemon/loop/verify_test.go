@@ -60,8 +60,8 @@ type (
 
 func (s *best) add(b *testing.B, begun spent) {
 	now := spending(b)
-	now.wall = now.wall - begun.wall
-	now.cpu = now.cpu - begun.cpu
+	now.wall -= begun.wall
+	now.cpu -= begun.cpu
 	if s.wall == 0 || now.wall < s.wall {
 		s.wall = now.wall
 	}

@@ -103,8 +103,8 @@ func (k *cuts) farSuccessors(c, to *counts) []counts {
 // limits.
 func (k *cuts) represents(explored, actual *node) bool {
 	v := *actual
-	v.clean = v.clean - min(v.clean, k.clean)
-	v.age = v.age - min(v.age, k.age)
+	v.clean -= min(v.clean, k.clean)
+	v.age -= min(v.age, k.age)
 	if k.cooldown != nil && k.cooldown.has(v.cooldownState(), explored.cooldownState()) {
 		v.cooldown = explored.cooldown
 		v.cooldownSpec = explored.cooldownSpec

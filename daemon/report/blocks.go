@@ -56,8 +56,8 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	var quantity, value fixed.Value
 	for _, f := range out.Fills {
 		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
-		quantity = quantity + f.Qty
-		value = value + worth
+		quantity += f.Qty
+		value += worth
 	}
 	price, _ := value.Div(quantity, fixed.Floor)
 	sale := v1alpha1.Sale{

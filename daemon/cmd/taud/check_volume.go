@@ -47,7 +47,7 @@ func growth(interval, retention time.Duration, room float64, place string) strin
 func roughBytes(n float64) string {
 	units := []string{"bytes", "KiB", "MiB", "GiB", "TiB"}
 	for n >= 1024 && len(units) > 1 {
-		n = n / 1024
+		n /= 1024
 		units = units[1:]
 	}
 	return fmt.Sprintf("%.4g %s", twoDigits(n), units[0])

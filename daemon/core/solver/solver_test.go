@@ -293,7 +293,7 @@ func TestAnAllowedLossBoundsTheSize(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
 		c.FeeBpsBuy = max(1, c.FeeBpsBuy)
-		c.Gas = c.Gas % fixed.One
+		c.Gas %= fixed.One
 		price := fixed.Value(rapid.Int64Range(1_000_000, 1_000_000*fixed.Scale).Draw(t, "price"))
 		allowed := fixed.Value(rapid.Int64Range(1_000, 10*fixed.Scale).Draw(t, "allowed"))
 		size, err := solver.Size(c, price, price, -2*c.Gas-allowed, fixed.Max)

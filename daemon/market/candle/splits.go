@@ -167,7 +167,7 @@ func rescale(name string, candles []Candle, splits []split) error {
 	factor := 1.0
 	for i := len(candles) - 1; i >= 0; i-- {
 		if last := len(splits) - 1; last >= 0 && splits[last].candle > i {
-			factor = factor * splits[last].factor
+			factor *= splits[last].factor
 			splits = splits[:last]
 		}
 		if factor == 1 {

@@ -182,7 +182,7 @@ func (a *agent) getCandles(
 		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price; call explain_tick for the cause",
 			len(h.Ticks))
 	}
-	out.Note = out.Note + note
+	out.Note += note
 	out.Candles = all[max(0, len(all)-in.Count):]
 	return nil, out, nil
 }

@@ -109,8 +109,8 @@ func (p *plots) outcome(o *core.Outcome) {
 	for _, f := range o.Fills {
 		if cost, err := f.Qty.Mul(f.Price, fixed.Ceil); err == nil && o.Side == core.Buy {
 			// The core has booked both without overflow.
-			p.qty = p.qty + f.Qty
-			p.cost = p.cost + cost
+			p.qty += f.Qty
+			p.cost += cost
 		}
 	}
 }

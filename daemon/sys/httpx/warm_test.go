@@ -32,8 +32,8 @@ func (s *farServer) dial(context.Context, string, string) (net.Conn, error) {
 	client, server := net.Pipe()
 	s.locked(func() {
 		s.conns = append(s.conns, server)
-		s.dials = s.dials + 1
-		s.open = s.open + 1
+		s.dials++
+		s.open++
 	})
 	go func() {
 		defer s.locked(func() { s.open-- })

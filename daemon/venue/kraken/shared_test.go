@@ -29,7 +29,7 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 		o.Base = "XXBT"
 	})
 	btc.Clock = eth.Clock
-	btc.Spec = btc.Spec + "market: BTC/USD\n"
+	btc.Spec += "market: BTC/USD\n"
 	for _, d := range []*trader{eth, btc} {
 		d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
 		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {

@@ -361,11 +361,11 @@ func TestNothingIsMadeOrLost(t *testing.T) {
 				}
 				want.Quote -= f.Fee
 				if o.Side == core.Buy {
-					want.Base = want.Base + f.Qty
-					want.Quote = want.Quote - worth
+					want.Base += f.Qty
+					want.Quote -= worth
 				} else {
-					want.Base = want.Base - f.Qty
-					want.Quote = want.Quote + worth
+					want.Base -= f.Qty
+					want.Quote += worth
 				}
 			}
 		}

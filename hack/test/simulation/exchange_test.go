@@ -232,13 +232,13 @@ func (p *paper) book(out *core.Outcome) {
 	b.cash -= out.Gas
 	for _, f := range out.Fills {
 		cost := must(f.Qty.Mul(f.Price, fixed.Floor))
-		o.total.Qty = o.total.Qty + f.Qty
-		o.cost = o.cost + cost
+		o.total.Qty += f.Qty
+		o.cost += cost
 		if out.Side == core.Buy {
-			b.coins = b.coins + f.Qty
+			b.coins += f.Qty
 			b.cash = b.cash - cost - f.Fee
 		} else {
-			b.coins = b.coins - f.Qty
+			b.coins -= f.Qty
 			b.cash = b.cash + cost - f.Fee
 		}
 	}

@@ -155,7 +155,7 @@ func TestFeedPacesItsRequests(t *testing.T) {
 		}
 		pause := feed.Poll(t.Context(), m.now)
 		got = append(got, pause)
-		m.now = m.now + pause.Milliseconds()
+		m.now += pause.Milliseconds()
 	}
 	want := []time.Duration{
 		time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond,

@@ -208,8 +208,8 @@ func (s *State) trade(o *Order, qty, price fixed.Value) {
 	s.Balances[s.Base] += sign * qty
 	s.Balances[s.Quote] -= sign * cost
 	s.Balances[t.FeeAsset] -= t.Fee
-	o.Executed = o.Executed + qty
-	o.Cost = o.Cost + cost
+	o.Executed += qty
+	o.Cost += cost
 	o.Trades = append(o.Trades, t)
 }
 

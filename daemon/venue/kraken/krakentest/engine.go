@@ -187,13 +187,13 @@ func (s *Server) execute(o *Order) {
 			paid = cost(qty, o.Limit)
 		}
 		fee := s.fee(paid)
-		o.Executed = o.Executed + qty
-		o.Cost = o.Cost + paid
-		o.Fee = o.Fee + fee
+		o.Executed += qty
+		o.Cost += paid
+		o.Fee += fee
 		if o.Side == "buy" {
 			if s.rules.FeeInCoins {
 				coins, _ := qty.MulBps(s.rules.FeeBps, fixed.Floor) // a test's numbers are in range
-				qty = qty - coins
+				qty -= coins
 				fee = 0
 			}
 			s.balances[s.options.Base] += qty - qty%step(min(s.rules.BaseDecimals, fixed.Digits))

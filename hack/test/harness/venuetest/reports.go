@@ -74,7 +74,7 @@ func runReports(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault
 				if v.Inject[fault] == nil {
 					t.Fatalf("the venue must inject %q, or state why it is impossible", fault)
 				}
-				v.Spec = v.Spec + holdSpec
+				v.Spec += holdSpec
 				v.Strategy = alwaysLong{}
 				if r.stop {
 					v.Spec += stopSpec

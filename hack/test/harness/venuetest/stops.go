@@ -41,7 +41,7 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 		if v.Move == nil {
 			t.Fatalf("the venue must set Move, or state why %q is impossible", StopTrigger)
 		}
-		v.Spec = v.Spec + stopSpec
+		v.Spec += stopSpec
 		v.Strategy = buysOnce{}
 		v.Start()
 		return v
