@@ -243,7 +243,7 @@ func (h host) commands(files ...string) (counts []int) {
 	h.Helper()
 	for _, file := range files {
 		counts = append(counts, strings.Count(h.expect("ledger show --kind command --json --config "+file, 0),
-			`"local":true`))
+			`"verb":`))
 	}
 	return counts
 }
