@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -26,6 +28,8 @@ type Result struct {
 	// that version can replay them. The audit is then incomplete: a forger could claim another
 	// version to skip the replay.
 	Followed []Range `json:"followed,omitempty"`
+	// Money is the result of the audit of the replayed records.
+	Money audit.Report `json:"money"`
 }
 
 // Range is a run of records with one rules version. First and Last are sequence numbers.
@@ -35,18 +39,18 @@ type Range struct {
 	Last  uint64 `json:"last"`
 }
 
-// Ledger replays the ledger in dir, using only its records. It takes no lock, so it can run
+// Ledger replays and audits the ledger in dir, using only its records. It takes no lock, so it can run
 // concurrently with the writer. After pruned records it resumes at the next snapshot. If progress
 // is not nil, it is called periodically with the bytes read so far and the total at the start.
 //
-// It returns a [*DivergedError] for a record that does not replay, and a [*ledger.CorruptionError]
-// for corruption.
+// It returns a [*DivergedError] for a record that does not replay, an [*audit.Error] for one whose
+// money is wrong, and a [*ledger.CorruptionError] for corruption.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
 		return Result{}, err
 	}
-	a := audit{dir: dir, started: true}
+	a := pass{dir: dir, started: true, auditor: audit.Auditor{Rules: core.Rules}}
 	read := func(n int) {
 		a.done += int64(n)
 		if progress != nil && a.done-a.reported >= progressBytes {
@@ -71,6 +75,7 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 			default:
 				err = fmt.Errorf("replay of %s: expected a snapshot behind the pruned records, found none", dir)
 			}
+			a.result.Money = a.auditor.Report()
 			return a.result, err
 		}
 		a.result.Pruned += gap.To - gap.From
@@ -83,9 +88,11 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 // progressBytes is the number of bytes read between two calls of a progress function.
 const progressBytes = 1 << 20
 
-type audit struct {
+// pass is one reading of a ledger from its start to its end.
+type pass struct {
 	dir      string
 	replayer Replayer
+	auditor  audit.Auditor
 	started  bool // the replayer has a state to continue from
 	result   Result
 	// done and reported count bytes.
@@ -94,7 +101,7 @@ type audit struct {
 
 // replayFrom replays records starting at sequence number from, until the end of the ledger or a
 // pruned record.
-func (a *audit) replayFrom(from uint64, read func(int)) error {
+func (a *pass) replayFrom(from uint64, read func(int)) error {
 	for rec, err := range ledger.Scan(a.dir, from) {
 		if err != nil {
 			return err
@@ -113,20 +120,22 @@ func (a *audit) replayFrom(from uint64, read func(int)) error {
 	return nil
 }
 
-func (a *audit) apply(rec *ledger.Record) error {
+func (a *pass) apply(rec *ledger.Record) error {
 	closing := bootInvariantsOf(&a.replayer.State)
 	if err := a.replayer.Apply(rec); err != nil {
 		return err
 	}
 	a.count(rec)
 	if rec.Kind == ledger.KindBoot {
-		return a.replayer.checkOpening(rec, closing)
+		if err := a.replayer.checkOpening(rec, closing); err != nil {
+			return err
+		}
 	}
-	return nil
+	return a.auditor.Apply(rec)
 }
 
 // count adds a record to the result.
-func (a *audit) count(rec *ledger.Record) {
+func (a *pass) count(rec *ledger.Record) {
 	r := &a.result
 	switch last := len(r.Followed) - 1; {
 	case !a.replayer.Follows():
@@ -142,7 +151,7 @@ func (a *audit) count(rec *ledger.Record) {
 }
 
 // start resumes the replay after a pruned gap, if rec is a snapshot whose boot record still exists.
-func (a *audit) start(rec *ledger.Record) error {
+func (a *pass) start(rec *ledger.Record) error {
 	if rec.Kind != ledger.KindSnapshot {
 		a.result.Passed++
 		return nil
@@ -159,5 +168,11 @@ func (a *audit) start(rec *ledger.Record) error {
 	a.started = true
 	a.count(rec)
 	a.result.Trusted = append(a.result.Trusted, rec.Seq)
+	for boot, err := range ledger.Scan(a.dir, a.replayer.BootSeq) {
+		if err != nil {
+			return err
+		}
+		return a.auditor.Resume(boot, rec)
+	}
 	return nil
 }

@@ -1,0 +1,21 @@
+// Package audit checks the money in a ledger with none of the code that wrote it. A replay shows that
+// the records are what core computes, so it repeats core's mistakes. The audit reads the records as
+// plain JSON, and computes with exact fractions.
+//
+// It keeps books of its own from the boots, intents, fills and write-offs, and fails if
+//
+//   - the stated cash, position, realized PnL or burns differ from them by as little as 1e-9;
+//   - the stated losses of the last 24 hours are too low, or are dated too early;
+//   - a buy is larger than the settings allow, or its worst case is more than the room of its time;
+//   - a tick sees the stop price and begins no exit;
+//   - the limit of a sell or an exchange stop is below the floor, or beyond the allowed slippage;
+//   - a burn is more than its share of the trade's profit;
+//   - a loss exceeds risk.maxLossPerDay or risk.maxTotalLoss although every condition held.
+//
+// If a condition of the two amounts failed, such as a sale below the floor after a gap, the loss is
+// reported as an [Excess] with that condition.
+//
+// The audit trusts what the venue and the sources reported, and each tick's price and its verdict
+// on freshness. It takes the books as they are stated at an opening, after pruned records, and in
+// the records of another rules version.
+package audit
