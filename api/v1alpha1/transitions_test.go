@@ -200,6 +200,7 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 					td.Spec.Mode = mode
 					td.Spec.Market = "ETH/USD"
 					td.Spec.Venue = tc.venue
+					td.Spec.Economics.GasUnitCost = "0.5"
 					td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 					td.Spec.Economics.Capital = "1000"
 					td.Spec.Risk.MaxDailyLossBps = new(int32(200))

@@ -413,6 +413,7 @@ oracle:
   sources:
   - {name: feed, http: {url: %q, price: $.p}}
   - {name: link, chainlink: {feed: "0x%040x", chainID: 1, secretRef: {name: secret}, rpcURL: $(node)}}
+economics: {gasUnitCost: "0.01"}
 venue:
   uniswapV2:
     secretRef: {name: secret}

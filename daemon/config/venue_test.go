@@ -21,7 +21,8 @@ const (
 	live = quantity + configtest.Live + "oracle: {sources: [{name: a, http: {url: 'https://example/x', " +
 		"price: $.p}}]}\n"
 	onKraken  = live + "market: ETH/USD\nvenue: {kraken: {secretRef: {name: account}}}\n"
-	onUniswap = live + `venue:
+	onUniswap = live + `economics: {gasUnitCost: "0.5"}
+venue:
   uniswapV2:
     rpcURL: https://node.example
     chainID: 1
@@ -114,8 +115,16 @@ func TestAnUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
 			"is required with mode Live",
 		onKraken + "economics: {capital: '0'}": "spec.economics.capital: " +
 			"must be above 0, got 0",
-		onKraken + "risk: {maxDailyLossBps: null}": "spec.risk.maxDailyLossBps: " +
+		onKraken + "risk: {maxLossPerDay: null, maxTotalLoss: null}": "spec.risk.maxLossPerDay: " +
 			"is required with mode Live",
+		onKraken + "risk: {maxTotalLoss: null}": "spec.risk.maxTotalLoss: " +
+			"and risk.maxLossPerDay must be set together",
+		onKraken + "risk: {maxLossPerDay: '0'}": "spec.risk.maxLossPerDay: " +
+			"must be above 0, got 0",
+		onKraken + "risk: {maxTotalLoss: '-1'}": "spec.risk.maxTotalLoss: " +
+			"must be above 0, got -1",
+		onUniswap + "economics: {gasUnitCost: '0'}": "spec.economics.gasUnitCost: " +
+			"must be above 0 with mode Live",
 		onKraken + "economics: {tradeShareBps: 1}": "spec.economics: " +
 			"must set exactly one of tradeQuantity and tradeShareBps",
 		onKraken + "economics: {tradeQuantity: null, " +

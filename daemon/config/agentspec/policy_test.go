@@ -14,14 +14,15 @@ import (
 
 const (
 	deskPolicy = `
-allocations: [{name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000"}]
-limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxPriceAge: 5m,
+allocations: [{name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000",
+  maxLossPerDay: "90", maxTotalLoss: "450"}]
+limits: {stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxPriceAge: 5m,
   requireExchangeStop: true, exchanges: [Kraken, Coinbase]}`
 	// atEveryLimit is as risky as deskPolicy allows.
 	//nolint:lll // a raw string can't be wrapped
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
   oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
-  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m}}`
+  risk: {maxLossPerDay: "90", maxTotalLoss: "450", stopLossBps: 500, stopCheckInterval: 5m}}`
 )
 
 func TestNoEditGetsAroundAPolicy(t *testing.T) {
@@ -86,10 +87,12 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			want: []string{"spec.venue.binance.url: expected the testnet's own URL, found https://proxy.test"}},
 		"more capital": {edit: func(a *agent) { a.Spec.Economics.Capital = "3000.000000001" },
 			want: []string{"spec.economics.capital: expected at most 3000, found 3000.000000001"}},
-		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = new(int32(201)) },
-			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found 201"}},
-		"no daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = nil },
-			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found none"}},
+		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxLossPerDay = "90.000000001" },
+			want: []string{"spec.risk.maxLossPerDay: expected at most 90, found 90.000000001"}},
+		"a higher total limit": {edit: func(a *agent) { a.Spec.Risk.MaxTotalLoss = "450.000000001" },
+			want: []string{"spec.risk.maxTotalLoss: expected at most 450, found 450.000000001"}},
+		"no daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxLossPerDay = "" },
+			want: []string{"spec.risk.maxLossPerDay: expected at most 90, found none"}},
 		"no stop": {
 			edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil },
 			want: []string{"spec.risk.stopLossBps: expected at most 500, found none"},
@@ -160,6 +163,8 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 				}
 			}
 			policy.Limits = v1alpha1.PolicyLimits{}
+			policy.Allocations[0].MaxLossPerDay = ""
+			policy.Allocations[0].MaxTotalLoss = ""
 			for _, v := range agentspec.Violations(td, c.ownSpecs, &policy) {
 				if strings.HasPrefix(v.Path, "spec.risk") || strings.HasPrefix(v.Path, "spec.oracle") {
 					t.Errorf("a policy without limits: expected no ceiling, found %v", v)

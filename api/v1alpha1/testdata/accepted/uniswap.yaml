@@ -3,7 +3,7 @@ economics:
   capital: 1000
   feeBpsBuy: 30
   feeBpsSell: 30
-  gasUnitCost: "0"
+  gasUnitCost: 2
   minProfit: "0"
   slippageBpsLimit: 10
   tradeShareBps: 10000

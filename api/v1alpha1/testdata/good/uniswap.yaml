@@ -4,7 +4,7 @@ metadata: {name: uniswap}
 spec:
   mode: Live
   oracle: {sources: [{name: a, http: {url: "https://prices.example/eth", price: $.p}}]}
-  economics: {capital: 1000, tradeShareBps: 10000}
+  economics: {capital: 1000, tradeShareBps: 10000, gasUnitCost: 2}
   risk: {maxLossPerDay: "30", maxTotalLoss: "150"}
   strategy: {signal: {}}
   venue:
