@@ -1,4 +1,4 @@
-# The account may hold much more. This agent trades 1,000 USD, and status.effective.maxLossPerDay is 58.
+# The account may hold much more. This agent trades 1,000 USD, and may lose 30 a day and 150 in all.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: eth}

@@ -5,10 +5,9 @@ metadata: {name: default}
 spec:
   budget: "5000"
   allocations:
-  - {name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000"}
-  - {name: btc, market: BTC/USD, secretRef: {name: kraken-btc}, capital: "1000"}
+  - {name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000", maxLossPerDay: "90", maxTotalLoss: "450"}
+  - {name: btc, market: BTC/USD, secretRef: {name: kraken-btc}, capital: "1000", maxLossPerDay: "30", maxTotalLoss: "150"}
   limits:
-    maxDailyLossBps: 200
     stopLossBps: 500
     slippageBpsLimit: 20
     emergencySlippageBps: 200

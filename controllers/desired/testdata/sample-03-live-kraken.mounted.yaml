@@ -37,11 +37,11 @@ spec:
     cooldownTicks: 8
     emergencySlippageBps: 200
     exchangeStop: true
-    maxLossPerDay: "30"
-    maxTotalLoss: "150"
     maxDrawdownBps: 1000
+    maxLossPerDay: "6"
     maxPositionQuantity: "0.02"
     maxPositionTicks: 1000000
+    maxTotalLoss: "30"
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:

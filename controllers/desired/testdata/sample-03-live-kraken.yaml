@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 01138ce53910a82c463e8628961dd6f1527b5d7a71378794f3f4ec6d873e5f71
+    taudaemon.io/template-digest: f76d78cddcf1d8a54326cd669d45730349261f9941db96711ac3dc17548c7192
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -130,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-9d57998a3a
+      name: eth-usd-taud-0f3898e119
     name: config
   - name: data
     persistentVolumeClaim:

@@ -35,11 +35,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxLossPerDay: "30"
-    maxTotalLoss: "150"
     maxDrawdownBps: 1000
+    maxLossPerDay: "300"
     maxPositionQuantity: "1"
     maxPositionTicks: 1000000
+    maxTotalLoss: "1500"
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 8f23f685448a0559940a6cdd28083c46b93a899b6b5d33cb5c3a3b9a7efe7a34
+    taudaemon.io/template-digest: 2c342ca07856adb17edcd72dd5652d156612a8f53a5c202884e8ec1ef8048103
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -130,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-d7f1e1e664
+      name: eth-usdc-taud-3a800539c9
     name: config
   - name: data
     persistentVolumeClaim:

@@ -36,10 +36,10 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxLossPerDay: "30"
-    maxTotalLoss: "150"
     maxDrawdownBps: 1000
+    maxLossPerDay: "30"
     maxPositionTicks: 1000000
+    maxTotalLoss: "150"
     maxTradesPerDay: 6
     stopCheckInterval: 10s
     stopLossBps: 300

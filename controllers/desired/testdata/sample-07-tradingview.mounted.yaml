@@ -36,11 +36,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxLossPerDay: "30"
-    maxTotalLoss: "150"
     maxDrawdownBps: 1000
+    maxLossPerDay: "30"
     maxPositionQuantity: "0.1"
     maxPositionTicks: 1000000
+    maxTotalLoss: "150"
     stopCheckInterval: 10s
     stopLossBps: 300
   strategy:

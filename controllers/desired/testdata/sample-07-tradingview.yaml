@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: e0ed80e23f30357de0dbf52a429a7fc6846a10e2e8109cc6107e9daff4f3591e
+    taudaemon.io/template-digest: 67700413fb56a7ef431e906fc4da0fd24cad96e6150c41a2580886f42cece191
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-5d740ed61e
+      name: eth-alerts-taud-d684641f4f
     name: config
   - name: data
     persistentVolumeClaim:

@@ -24,7 +24,7 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 	btc := d.open("btc", "BTC/USD", func(o *krakentest.Options) { o.SameAccount = eth.Server })
 	eth.Add("XETH", coins)
 	eth.Add("XXBT", coins)
-	d.start("cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300")
+	d.start()
 	protected := func(name string, after int64) int64 {
 		t.Helper()
 		return epoch(d.await(name, fmt.Sprint("a position with an exchange stop after epoch ", after),

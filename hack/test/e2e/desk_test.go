@@ -19,12 +19,16 @@ import (
 )
 
 // desk is a namespace with Live agents under a RiskPolicy. Each agent has a market, an API key and a
-// Secret of its own, and a capital of 300. It buys 2 coins at 100.
+// Secret of its own, and a capital of 300. It buys 2 coins at 100, with a stop of 3 %. That reserves
+// about 10 of the 15 that it may lose in a day.
 type desk struct {
 	story
 	markets map[string]*market // by agent
 	pairs   map[string]string  // spec.market, by agent
 }
+
+// deskAmounts are the loss limits of each agent, and the ceilings of its allocation.
+const deskAmounts = `maxLossPerDay: "15", maxTotalLoss: "75"`
 
 // openDesk opens a desk without agents. If the test fails, it prints their state.
 func openDesk(t *testing.T, namespace string) *desk {
@@ -78,7 +82,8 @@ func (d *desk) manifest(name string, edits ...string) string {
 	d.Helper()
 	m := d.markets[name]
 	live := append(m.edits("holds"), "NAME", name, "namespace: agents", "namespace: "+d.namespace,
-		`capital: "100000"`, `capital: "300"`, "maxDailyLossBps: 9000", "maxDailyLossBps: 200", "spec:\n",
+		`capital: "100000"`, `capital: "300"`,
+		`maxLossPerDay: "1000000", maxTotalLoss: "1000000"`, deskAmounts+", stopLossBps: 300", "spec:\n",
 		fmt.Sprintf("spec:\n  mode: Live\n  market: %s\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n",
 			d.pairs[name], m.url, name))
 	return strings.NewReplacer(edits...).Replace(strings.NewReplacer(live...).Replace(mustRead(d.T, "agent.yaml")))
@@ -86,18 +91,19 @@ func (d *desk) manifest(name string, edits ...string) string {
 
 // start applies a policy with an allocation for each market, and the agents. It waits until each has
 // bought.
-func (d *desk) start(edits ...string) {
+func (d *desk) start() {
 	d.Helper()
 	var allocations, agents []string
 	for name, pair := range d.pairs {
 		allocations = append(allocations,
-			fmt.Sprintf(`{name: %s, market: %s, secretRef: {name: %[1]s}, capital: "300"}`, name, pair))
-		agents = append(agents, d.manifest(name, edits...))
+			fmt.Sprintf(`{name: %s, market: %s, secretRef: {name: %[1]s}, capital: "300", %[3]s}`,
+				name, pair, deskAmounts))
+		agents = append(agents, d.manifest(name))
 	}
 	apply(d.T, fmt.Sprintf(`apiVersion: taudaemon.io/v1alpha1
 kind: RiskPolicy
 metadata: {name: default, namespace: %s}
-spec: {budget: "1000", allocations: [%s], limits: {maxDailyLossBps: 200}}
+spec: {budget: "1000", allocations: [%s]}
 `, d.namespace, strings.Join(allocations, ", ")))
 	apply(d.T, strings.Join(agents, "---\n"))
 	for name := range d.markets {

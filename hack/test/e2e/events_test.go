@@ -36,10 +36,10 @@ func (h *holder) edits() []string {
 	if h.sole() { // with the default Lease, a takeover would wait 332 s
 		return []string{
 			"cooldownTicks: 0}",
-			"cooldownTicks: 0, stopLossBps: 300, exchangeStop: false}\n  lease: {duration: 30s}",
+			"cooldownTicks: 0, exchangeStop: false}\n  lease: {duration: 30s}",
 		}
 	}
-	return []string{"cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300"}
+	return nil
 }
 
 // guards reports whether the agent runs with its position, and with its exchange stop if it has one.

@@ -22,11 +22,6 @@ import (
 // the role taudaemon-editor then tries to make it buy again.
 func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	t.Parallel()
-	const day = 24 * time.Hour
-	if left := time.Until(time.Now().Truncate(day).Add(day)); left < 6*time.Minute {
-		t.Logf("waiting %v for the next UTC day, which resets the limit", left)
-		time.Sleep(left)
-	}
 	d := openDesk(t, "trader")
 	m := d.open("eth", "ETH/USD")
 	kubectl(t, "-n", d.namespace, "create", "rolebinding", "traders", "--clusterrole=taudaemon-editor", "--user=trader")
@@ -77,15 +72,15 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 					continue
 				}
 				tick := body[core.Tick](t, rec)
-				if tick.Position == 0 && tick.Facts.Risk.Reason == reason.MaxDailyLoss {
+				if tick.Position == 0 && tick.Facts.Risk.NoEntry == reason.MaxDailyLoss {
 					ticks++
 				}
 			}
 			return ticks >= 8
 		})
 	}
-	// That is a loss of 10, and the limit is 2 % of 300. It is also below the limit of the exchange
-	// stop, so the daemon must cancel that and sell.
+	// That is a loss of 10, which leaves less than half of the day's 15. It is also below the limit of
+	// the exchange stop, so the daemon must cancel that and sell.
 	m.setPrice(95)
 	d.await("eth", "the exit", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
 	m.flips.Store(true)
@@ -102,9 +97,9 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 		}
 	}
 
-	edit(`{"risk":{"maxDailyLossBps":900}}`)
-	stalls("eth", "maxDailyLossBps: expected at most 200")
-	edit(`{"risk":{"maxDailyLossBps":200},"economics":{"capital":"3000"}}`)
+	edit(`{"risk":{"maxLossPerDay":"60"}}`)
+	stalls("eth", "maxLossPerDay: expected at most 15")
+	edit(`{"risk":{"maxLossPerDay":"15"},"economics":{"capital":"3000"}}`)
 	stalls("eth", "capital: expected at most 300")
 	blocked("after a higher limit and more capital")
 	edit(`{"economics":{"capital":"300"}}`)
@@ -156,8 +151,8 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	d.await("eth", "a position", holds("2"))
 	bought := m.Balance("XETH")
 
-	kubectl(t, "-n", d.namespace, "patch", "riskpolicy", "default", "--type=merge",
-		"-p", `{"spec":{"limits":{"maxDailyLossBps":150}}}`)
+	kubectl(t, "-n", d.namespace, "patch", "riskpolicy", "default", "--type=json",
+		"-p", `[{"op":"replace","path":"/spec/allocations/0/maxLossPerDay","value":"12"}]`)
 	staysAt(bought, "a tighter policy", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Policy != nil && td.Status.Policy.Verdict == v1alpha1.PolicyViolated
 	})
@@ -174,7 +169,7 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	until(t, 2*time.Minute, "the pod and the Lease of eth to go", func() bool {
 		return !d.has("eth-taud-0", &corev1.Pod{}) && !d.has("eth-taud", &coordinationv1.Lease{})
 	}, nil)
-	trader(d.manifest("eth", "maxDailyLossBps: 200", "maxDailyLossBps: 900"), "create", "-f", "-")
+	trader(d.manifest("eth", `maxLossPerDay: "15"`, `maxLossPerDay: "60"`), "create", "-f", "-")
 	d.await("eth", "the sale after a new start outside the policy", func(v1alpha1.TauDaemon) bool {
 		return m.Balance("XETH") == 0
 	})
