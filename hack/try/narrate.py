@@ -23,7 +23,7 @@ def explain(tick):
 
 def refused_by_limit(tick):
     wanted = tick["obs"].get("proposal", {}).get("want")
-    return wanted == "long" and tick.get("blocked") == "RiskLimit"
+    return wanted == "long" and tick.get("blocked") in ("MaxDailyLoss", "MaxTotalLoss", "RiskLimit")
 
 
 refusal_told = False

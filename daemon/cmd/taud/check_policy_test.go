@@ -18,9 +18,9 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 		want          string
 	}{
 		{"2-one-account-eth.yaml", policy, 0, "risk policy     valid, and not violated"},
-		{"1-capital.yaml", "", 0, "max daily loss  58"},
+		{"1-capital.yaml", "", 0, "loss limits     30 USD in any 24 hours, and 150 USD in all"},
 		{"5-higher-limit.yaml", policy, 2,
-			"both.yaml:12: spec.risk.maxDailyLossBps: expected at most 200 by RiskPolicy default, found 900"},
+			"both.yaml:12: spec.risk.maxLossPerDay: expected at most 90 by RiskPolicy default, found 400"},
 		{"5-another-name.yaml", policy, 2, "metadata.name: expected a name with an allocation"},
 		{"5-another-market.yaml", policy, 2, "spec.market: expected ETH/USD"},
 		{"1-capital.yaml", strings.Replace(policy, "5000", "3999", 1), 2,
@@ -45,9 +45,9 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		want                 string
 	}{
 		{"03-live-kraken/agent.yaml", "", "", 2, "secretRef: expected a readable file"},
-		{"03-live-kraken/agent.yaml", "", "--manifest-only", 0, "max daily loss"},
-		{"04-live-uniswap/agent.yaml", "", "--manifest-only", 0, "max daily loss"},
-		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "expected at most 200 by RiskPolicy"},
+		{"03-live-kraken/agent.yaml", "", "--manifest-only", 0, "largest buy"},
+		{"04-live-uniswap/agent.yaml", "", "--manifest-only", 0, "largest buy"},
+		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "expected at most 90 by RiskPolicy"},
 		{"03-live-kraken/agent.yaml", "", "--manifest-only --venue", 2, "use only one of"},
 	} {
 		work := t.TempDir()

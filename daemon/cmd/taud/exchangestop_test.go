@@ -70,7 +70,7 @@ tick: {interval: 1s, deadline: 5s}
 oracle: {sources: [{name: feed, http: {url: "%[1]s/price", price: $.p}}]}
 strategy: {http: {url: "%[1]s/strategy"}}
 economics: {capital: "100000", tradeQuantity: "1", feeBpsBuy: 26, feeBpsSell: 26}
-risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: true}
+risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: true}
 `, server.URL)))
 	put(t, secretOf(dir), credential.APIKey, apiKey)
 	put(t, secretOf(dir), credential.PrivateKey, apiSecret)

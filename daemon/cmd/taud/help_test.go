@@ -106,11 +106,12 @@ func TestALimitInPercentGetsAWarning(t *testing.T) {
 			"and a round trip costs up to 80.33 bps of the price; 3 % is 300",
 		"trailingStopBps: 40": "spec.risk.trailingStopBps: 40 bps",
 		"takeProfitBps: 5":    "spec.risk.takeProfitBps: 5 bps",
-		"maxDailyLossBps: 2": "spec.risk.maxDailyLossBps: 2 bps is only 0.02 %, " +
-			"and a round trip costs up to 40.16 bps of equity",
-		"maxDrawdownBps: 10": "spec.risk.maxDrawdownBps: 10 bps",
+		"maxDrawdownBps: 2": "spec.risk.maxDrawdownBps: 2 bps is only 0.02 %, " +
+			"and a round trip costs up to 40.00 bps of equity",
 
-		"stopLossBps: 41, maxDailyLossBps: 21": "",
+		"stopLossBps: 41, maxDrawdownBps: 21": "",
+		// A buy that is cut to 30 costs less.
+		"maxDrawdownBps: 2, maxLossPerDay: 30, maxTotalLoss: 150": "",
 	} {
 		code, _, stderr := command(t, "check", "-f", filepath.Join(folder(t, costs+"risk: {"+risk+"}"), "agent.yaml"))
 		if code != 0 || !strings.Contains(stderr, want) || strings.Contains(stderr, "spec.risk.") != (want != "") {

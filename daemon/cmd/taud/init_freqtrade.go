@@ -91,7 +91,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
-	if err := checkManifest(scratch, agent.Manifest); err != nil {
+	cfg, err := checkManifest(scratch, agent.Manifest)
+	if err != nil {
 		return fmt.Errorf("%s is refused, because its settings give an invalid manifest:\n%w", f.File, err)
 	}
 	files, err := f.copies(class.Files, dir)
@@ -109,6 +110,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 	for _, note := range agent.Notes {
 		fmt.Fprintln(out, "note:", note)
 	}
+	size := largestBuy(cfg, fullWorthAtAnyPrice(&cfg.Params), true)
+	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
 	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data CANDLES\n", filepath.Join(dir, defaultManifest))
 	return err
 }
@@ -190,15 +193,16 @@ func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io
 }
 
 // checkManifest validates a manifest before it is written.
-func checkManifest(scratch string, text []byte) error {
+func checkManifest(scratch string, text []byte) (*config.Config, error) {
 	path := filepath.Join(scratch, defaultManifest)
 	if err := os.WriteFile(path, text, 0o600); err != nil {
-		return err
+		return nil, err
 	}
-	if _, err := manifest.Load(path, config.Machine{}); err != nil {
-		return errors.New(strings.ReplaceAll(err.Error(), path, defaultManifest))
+	cfg, err := manifest.Load(path, config.Machine{})
+	if err != nil {
+		return nil, errors.New(strings.ReplaceAll(err.Error(), path, defaultManifest))
 	}
-	return nil
+	return cfg, nil
 }
 
 // copies reads the strategy's files, unless they are in dir already. The strategy has chosen their

@@ -79,6 +79,9 @@ func freqtradeAgent(t *testing.T, python, source string) string {
 		!strings.Contains(out, "note: self.config") {
 		t.Fatalf("expected an agent and two notes, found exit %d, %s%s", code, out, stderr)
 	}
+	if !strings.Contains(out, "largest buy: about ") {
+		t.Errorf("expected the size of a buy, found %s", out)
+	}
 	closes := []int{100, 100, 100, 100, 100, 99, 99, 120, 110, 105}
 	volumes := []int{9, 1, 3, 1, 3, 2, 9, 9, 9, 2}
 	csv := "ts_ms,open,high,low,close,volume"

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// exampleStopBps is the stop that taud check suggests to an agent without one.
+const exampleStopBps = 300
+
+// budgetLines describes the two loss limits, and the buy that they allow. full and known are as from
+// fullWorth.
+func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
+	p := &c.Params
+	u := unitsOf(c)
+	exposure := cutWorth(p, full).String()
+	if !p.Budget.IsSet() {
+		return [][2]string{
+			{"loss limits", "none; mode Live needs risk.maxLossPerDay and risk.maxTotalLoss"},
+			{"", "one trade can cost up to the position's value, " + u.Money(exposure) + " at entry"},
+		}
+	}
+	lines := [][2]string{{"loss limits", fmt.Sprintf("%s in any 24 hours, and %s in all,",
+		u.Money(p.Budget.PerDay.String()), u.Money(p.Budget.Total.String()))}}
+	if p.SizingStopBps() == 0 {
+		lines = append(lines, [2]string{"", "however far and fast the price falls"})
+	} else {
+		lines = append(lines, [2]string{"", explain.Proviso + ";"}, [2]string{"", u.Gap(exposure) + " at entry"})
+	}
+	topic := "largest buy"
+	for _, text := range largestBuy(c, full, known) {
+		lines = append(lines, [2]string{topic, text})
+		topic = ""
+	}
+	return append(lines, [2]string{"drawdown", drawdownOrTotal(c)})
+}
+
+// largestBuy describes, in two or three lines, how large a buy can be while nothing is lost, and why.
+func largestBuy(c *config.Config, full fixed.Value, known bool) []string {
+	p := &c.Params
+	money := func(v fixed.Value) string { return unitsOf(c).Money(v.String()) }
+	fit := cutWorth(p, full)
+	var size string
+	switch {
+	case !known && fit == full:
+		size = fmt.Sprintf("up to the capital, whose worst case of %s", money(p.WorstCase(fit, fixed.One, 0)))
+	case !known:
+		size = fmt.Sprintf("up to %s; an order size that is worth more is cut, so that its worst case", money(fit))
+	case fit < full:
+		size = fmt.Sprintf("about %s instead of %s, so that its worst case", money(fit), money(full))
+	default:
+		size = fmt.Sprintf("about %s, whose worst case of %s", money(fit), money(p.WorstCase(fit, fixed.One, 0)))
+	}
+	size += " fits into " + tighterAmount(p)
+	gas := ""
+	if p.Costs.Gas > 0 {
+		gas = " and the gas of three orders"
+	}
+	if stop := p.SizingStopBps(); stop > 0 {
+		return []string{size, fmt.Sprintf(
+			"the worst case is a sale at the stop of %s, less emergency slippage of %s, with both fees%s",
+			percent(stop), percent(p.EmergencySlippageBps), gas)}
+	}
+	lines := []string{size, "the worst case is the whole position" + gas +
+		", because risk has no stop that applies from the first fill"}
+	stopped := *p
+	stopped.Risk.Stops.LossBps = exampleStopBps
+	if more := cutWorth(&stopped, full); more > fit {
+		lines = append(lines, fmt.Sprintf(
+			"risk.stopLossBps: %d would allow about %s, but a gap through a stop can exceed the limits",
+			exampleStopBps, money(more)))
+	}
+	return lines
+}
+
+// tighterAmount returns the field of the amount that sizes a buy while nothing is lost.
+func tighterAmount(p *core.Params) string {
+	if p.Budget.Total < p.Budget.PerDay {
+		return "risk.maxTotalLoss"
+	}
+	return "risk.maxLossPerDay"
+}
+
+// drawdownOrTotal describes which of the two limits a loss from the capital reaches first.
+func drawdownOrTotal(c *config.Config) string {
+	p := &c.Params
+	drawdown, _ := p.Capital.MulBps(p.Risk.MaxDrawdownBps, fixed.Floor) // a fraction cannot overflow
+	order := "after"
+	if drawdown < p.Budget.Total {
+		order = "before"
+	}
+	return fmt.Sprintf("risk.maxDrawdownBps stops the agent at a loss of %s, so it comes %s risk.maxTotalLoss",
+		unitsOf(c).Money(drawdown.String()), order)
+}
+
+// cutWorth returns as much of a buy's notional as the loss limits allow while nothing is lost. Apart
+// from the venue's rounding, that is the same at any price.
+func cutWorth(p *core.Params, worth fixed.Value) fixed.Value {
+	return p.Cut(worth, fixed.One, 0, p.Budget.FullRoom())
+}
+
+// budgetUsedLines describes what the agent's ledger has used of the loss limits. It returns nothing
+// if there are no limits, or if the agent has no ledger here.
+func budgetUsedLines(c *config.Config) [][2]string {
+	const topic = "used so far"
+	if !c.Params.Budget.IsSet() {
+		return nil
+	}
+	head, err := replay.Head(c.Paths.LedgerDir)
+	if err != nil {
+		return [][2]string{{topic, "unknown, because the ledger can't be read: " + err.Error()}}
+	}
+	if head.Boot == nil || head.Boot.Market != c.Venue.Market() {
+		return nil
+	}
+	money := func(v fixed.Value) string { return unitsOf(c).Money(v.String()) }
+	b := head.State.BudgetStatus(&c.Params, time.Now().UnixMilli())
+	lines := [][2]string{{topic, fmt.Sprintf(
+		"lost %s in 24 hours and %s in all, reserved %s, left %s, as of the ledger's last tick",
+		money(b.LostInDay), money(max(b.LostInAll, 0)), money(b.Reserved), money(b.Left))}}
+	if b.Overcommitted {
+		lines = append(lines, [2]string{"", "the position reserves more than these limits leave; taud flatten sells it"})
+	}
+	if b.RoomBackMS > 0 {
+		back := time.UnixMilli(b.RoomBackMS).UTC().Format("2006-01-02 15:04")
+		lines = append(lines, [2]string{"", "room comes back at the first tick after " + back + " UTC"})
+	}
+	return lines
+}
