@@ -11,7 +11,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// SpecCount is the number of specs: 01 to 08, then the kernel. kernelAt is the kernel's index.
+// SpecCount is the number of specs: eight supporting specs, then the kernel. kernelAt is the
+// kernel's index.
 const (
 	SpecCount = int(contract.Count)
 	kernelAt  = int(contract.Supporting)
@@ -32,11 +33,11 @@ type automata struct {
 	fail error
 	// inputRows are the inputs that the supporting specs received in this tick.
 	inputRows [contract.Supporting]uint32
-	// burned is the index of has_burned in the kernel's snapshot if states may omit it, or else -1.
-	// See burnedIsWriteOnly.
+	// burned is the index in the kernel's saved state of has_burned, its flag that a burn has
+	// happened. It is -1 if the search must keep that flag, because other outputs may depend on it.
 	burned int
-	// keepsBurned is set if the kernel's last step updated has_burned correctly: a burn set it, and
-	// it was not cleared.
+	// keepsBurned is set if the kernel's last step handled its has_burned flag correctly: a burn
+	// sets the flag, and nothing clears it.
 	keepsBurned bool
 }
 
@@ -44,7 +45,8 @@ type automata struct {
 // stepped. That is the hardest case, because all their new states must be discarded.
 const lastSpec = contract.LivenessMonitor
 
-// newAutomata compiles and binds the specs. If fullState is set, states always include has_burned.
+// newAutomata compiles the specs into transition tables. If fullState is set, states keep the
+// kernel's has_burned flag even if no decision depends on it.
 func newAutomata(set [SpecCount]core.Spec, fullState bool) (*automata, error) {
 	b := &automata{burned: -1}
 	var errs []error
@@ -74,7 +76,7 @@ func newAutomata(set [SpecCount]core.Spec, fullState bool) (*automata, error) {
 	return b, err
 }
 
-// Monitor implements core.Specs.
+// Monitor steps one supporting spec with the inputs in, and returns its outputs.
 func (b *automata) Monitor(id contract.ID, in []uint64) (contract.Bits, error) {
 	a := b.specs[id]
 	if a.bits <= maxNarrow {
@@ -103,7 +105,8 @@ func (b *automata) ask(id contract.ID, in []uint64, state uint16) (specStep, err
 	return specStep{out: uint32(out), next: next}, err
 }
 
-// peek returns the result of stepping a spec in a state with a row of input bits.
+// peek returns the outputs and next state of a spec for the given state and input bits. It does not
+// advance the spec.
 func (b *automata) peek(id contract.ID, state uint16, row uint32) (specStep, error) {
 	a := b.specs[id]
 	if at := *a.at(state, row); at != 0 {
@@ -116,7 +119,7 @@ func (b *automata) peek(id contract.ID, state uint16, row uint32) (specStep, err
 	return a.step(state, in, func() (specStep, error) { return b.ask(id, in, state) })
 }
 
-// Kernel implements core.Specs.
+// Kernel steps the kernel with the inputs in, and returns its outputs.
 func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, error) {
 	a := b.specs[kernelAt]
 	state := b.at[kernelAt]
@@ -132,7 +135,8 @@ func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, err
 	return a.outputs[s.out], nil
 }
 
-// kernelRow returns the kernel's inputs in the contract's order. The optional input comes last.
+// kernelRow returns the kernel's inputs as 0s and 1s, in the order in which the kernel declares
+// them. HoldExpired comes last, because not every kernel reads it.
 func kernelRow(in contract.KernelInputs) (row [6]uint64) {
 	for i, on := range [...]bool{
 		in.PriceHigh, in.VolumeFresh, in.TrendUp, in.ProfitGuard, in.FailureEcho, in.HoldExpired,
@@ -144,8 +148,9 @@ func kernelRow(in contract.KernelInputs) (row [6]uint64) {
 	return row
 }
 
-// askKernel runs the kernel in the engine. If states omit has_burned, it returns the outputs for
-// has_burned = 0, and runs again with has_burned = 1 to check that the bit stays set.
+// askKernel runs one step of the kernel in the engine. The search may omit has_burned, the kernel's
+// flag that a burn has happened. askKernel then returns the outputs with the flag clear, and runs
+// again with it set to check that it stays set.
 func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep, error) {
 	a := b.specs[kernelAt]
 	b.kernel.Encode(in, a.in)
@@ -177,13 +182,14 @@ func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep
 	return s, err
 }
 
-// LongHold implements core.Specs.
+// LongHold reports whether the daemon tells the kernel when a position is too old. Otherwise the
+// kernel uses its own timer of three ticks.
 func (b *automata) LongHold() bool { return b.kernel.LongHold() }
 
-// Buffer implements core.Specs.
+// Buffer returns scratch space that core reuses for the specs' inputs.
 func (b *automata) Buffer() *core.InputBuffer { return &b.buffer }
 
-// Words implements core.Specs.
+// Words returns the saved state of every spec after this tick.
 func (b *automata) Words() core.Words { return b.words(b.next) }
 
 func (b *automata) words(at specStates) (w core.Words) {
@@ -201,9 +207,9 @@ func (b *automata) find(w *core.Words) (at specStates, err error) {
 		}
 		switch &w[i][0] {
 		case &a.words[b.next[i]][0]:
-			at[i] = b.next[i] // the state after this tick's step
+			at[i] = b.next[i] // The spec is in its state from after this tick.
 		case &a.words[b.at[i]][0]:
-			at[i] = b.at[i] // the state before it, because there was no verdict
+			at[i] = b.at[i] // The tick had no verdict, so the spec did not advance.
 		default:
 			if at[i], err = a.intern(w[i]); err != nil {
 				return at, err
@@ -213,9 +219,9 @@ func (b *automata) find(w *core.Words) (at specStates, err error) {
 	return at, nil
 }
 
-// burnedIsWriteOnly returns the index of has_burned in the kernel's snapshot if that bit influences
-// only itself, which it checks for all inputs in all kernel states. States that differ only in
-// has_burned can then be merged. Otherwise it returns -1.
+// burnedIsWriteOnly checks that has_burned, the kernel's flag that a burn has happened, affects no
+// other output in any state. If so, the search can omit the flag, and the result is its index in
+// the kernel's saved state. Otherwise the result is -1.
 func (b *automata) burnedIsWriteOnly() (int, error) {
 	a := b.specs[kernelAt]
 	info := a.engine.Info()
@@ -224,7 +230,8 @@ func (b *automata) burnedIsWriteOnly() (int, error) {
 		for _, o := range info.Outputs {
 			if o.Name == s.Output && path.Base(o.Path) == "has_burned.out" {
 				if slot >= 0 {
-					return -1, nil // the kernel looks back at it more than one tick
+					// The kernel remembers the flag for more than one tick, so it can't be omitted.
+					return -1, nil
 				}
 				slot = i
 			}
@@ -269,8 +276,8 @@ func (b *automata) burnedIsWriteOnly() (int, error) {
 	return slot, nil
 }
 
-// withoutBurned steps the kernel. It returns the next snapshot and the outputs, both with
-// has_burned cleared.
+// withoutBurned steps the kernel. It returns the next saved state and the outputs, and clears in
+// both the flag that a burn has happened.
 func (b *automata) withoutBurned(words []uint64, slot int) ([]uint64, contract.KernelOutputs, error) {
 	a := b.specs[kernelAt]
 	after, err := a.run(words)

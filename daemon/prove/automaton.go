@@ -16,24 +16,24 @@ var ErrTooLarge = errors.New("too much to explore")
 const maxSpecStates = 1 << 16
 
 // automaton is a spec as a lazily built transition table. It runs the embedded engine once for each
-// state and input row, and caches the result.
+// state and combination of inputs, and caches the result.
 type automaton struct {
 	engine  *tau.Embedded
-	in, out []uint64 // buffers for the engine
+	in, out []uint64 // The engine reuses these buffers at every step.
 	// words holds the engine's snapshot of each state. State 0 is the initial state.
 	words [][]uint64
 	index map[string]uint16
-	// bits is the number of input bits, or more than maxNarrow if an input is a number. Up to
-	// maxNarrow bits, transitions are cached in the array narrow, by state and input row. Above
-	// that, they are cached in the map wide.
+	// bits is the number of the spec's input bits, or more than maxNarrow if an input is a number.
+	// A spec with at most maxNarrow bits caches its transitions in the array narrow, and any other
+	// in the map wide.
 	bits   int
 	narrow [][]uint32
 	wide   map[wideRow]uint32
-	// All distinct step results. The tables hold indexes into this list, and 0 means not computed
-	// yet.
+	// steps lists the distinct results of stepping the spec. The transition caches hold indexes
+	// into it, and 0 means not computed yet.
 	steps []specStep
 	seen  map[specStep]uint32
-	// All distinct outputs of the kernel. specStep.out is an index into this list.
+	// outputs lists the distinct outputs of the kernel, so that a cached step needs only an index.
 	outputs []contract.KernelOutputs
 	known   map[contract.KernelOutputs]uint32
 }
@@ -43,7 +43,8 @@ type automaton struct {
 type specStep struct {
 	out  uint32
 	next uint16
-	// keepsBurned is set if the kernel's step updated has_burned correctly.
+	// keepsBurned is set if the kernel's step handled its has_burned flag correctly: a burn sets
+	// the flag, and nothing clears it.
 	keepsBurned bool
 }
 
@@ -55,7 +56,7 @@ type wideRow struct {
 }
 
 // maxNarrow is the most input bits for which transitions are cached in an array. It is the input
-// width of spec 05.
+// width of the liveness monitor (spec 05).
 const maxNarrow = 13
 
 func newAutomaton(e *tau.Embedded) (*automaton, error) {
@@ -97,7 +98,7 @@ func (a *automaton) intern(words []uint64) (uint16, error) {
 	return id, nil
 }
 
-// at returns the table slot for a state and a row of bits.
+// at returns the cache slot for the transition from a state on the given input bits.
 func (a *automaton) at(state uint16, row uint32) *uint32 {
 	if a.narrow[state] == nil {
 		a.narrow[state] = make([]uint32, 1<<a.bits)
@@ -105,7 +106,7 @@ func (a *automaton) at(state uint16, row uint32) *uint32 {
 	return &a.narrow[state][row]
 }
 
-// step returns the result for a row of inputs in contract order, calling ask on a cache miss.
+// step returns the spec's outputs and next state for the inputs in. It calls ask on a cache miss.
 func (a *automaton) step(state uint16, in []uint64, ask func() (specStep, error)) (specStep, error) {
 	if a.bits > maxNarrow {
 		k := wideRow{state: state}
@@ -137,8 +138,8 @@ func (a *automaton) cached(place *uint32, ask func() (specStep, error)) (specSte
 	return s, nil
 }
 
-// run restores the engine to words and steps it with the inputs in a.in. It returns the next
-// snapshot.
+// run restores the engine to the saved state words, and steps it with the inputs in a.in. It
+// returns the next saved state.
 func (a *automaton) run(words []uint64) ([]uint64, error) {
 	if err := a.engine.Restore(words); err != nil {
 		return nil, err
@@ -161,7 +162,7 @@ func (a *automaton) internOutputs(out contract.KernelOutputs) uint32 {
 	return at
 }
 
-// rowOf returns a row of bits as a number. The first bit is the lowest.
+// rowOf packs a list of input bits into a number. The first bit is the lowest.
 func rowOf(in []uint64) (row uint32) {
 	for i, v := range in {
 		row |= uint32(v&1) << i

@@ -22,15 +22,15 @@ import (
 // simulation relation between the two limits, for the given specs. If there is none, the real
 // limits are explored. The audit uses states with the real limits.
 
-// Longer limits are shortened to these. Each leaves room for three counter values: far from the
-// limit, near it, and at it.
+// The search lowers longer tick limits to these values, to keep the state graph small. Each leaves
+// room for three counter values: far from the limit, near it, and at it.
 const (
 	cutClear    = 2
 	cutCooldown = 2
 	cutPosition = 2
 )
 
-// shortened returns the limits to explore in place of l.
+// shortened returns l with its long tick limits lowered, so that the search has fewer states.
 func (l Limits) shortened() Limits {
 	l.ClearTicks = min(l.ClearTicks, cutClear)
 	l.CooldownTicks = min(l.CooldownTicks, cutCooldown)
@@ -38,21 +38,23 @@ func (l Limits) shortened() Limits {
 	return l
 }
 
-// cuts maps an explored state to the states with the real limits that it represents. The zero value
-// is for limits that were not shortened.
+// cuts records how the search lowered long tick limits to keep the state graph small. It maps an
+// explored state back to the real states that it stands for. The zero value means that no limit was
+// lowered.
 type cuts struct {
 	on bool
-	// clean and age are the ticks by which clearTicks and maxPositionTicks were shortened.
+	// clean and age are the ticks by which the search lowered the length of a quarantine and the
+	// maximum age of a position.
 	clean, age uint32
 	cooldown   *relation[cooldownState]
 	stall      *relation[uint16]
-	// farStall is the state of spec 05 after the first tick without progress, and nearStall its
-	// state after the second.
+	// farStall is the liveness monitor's state after one tick without progress, and nearStall its
+	// state after two.
 	farStall, nearStall uint16
 }
 
-// cooldownState is the joint state of the cooldown guard and spec 06, its cross-check. sold delays
-// the kernel's sell, which the spec receives one tick later.
+// cooldownState is the joint state of the cooldown guard and of the spec that cross-checks it. sold
+// remembers a sell by the kernel, which that spec receives one tick later.
 type cooldownState struct {
 	left, spec uint16
 	sold       bool
@@ -62,8 +64,8 @@ func (n *node) cooldownState() cooldownState {
 	return cooldownState{n.cooldown, n.cooldownSpec, n.sold}
 }
 
-// coolingStays and stallStays report whether a transition leaves a counter's far value. That value
-// represents many real ones, so the same tick may also leave the counter unchanged.
+// coolingStays and stallStays report whether a tick may also leave a counter unchanged. That is so
+// when the counter moves off the one value that stands for all real values far from its limit.
 
 func (k *cuts) coolingStays(from, to cooldownState) bool {
 	return from.left == cutCooldown-1 && to.left == from.left-1
@@ -71,8 +73,8 @@ func (k *cuts) coolingStays(from, to cooldownState) bool {
 
 func (k *cuts) stallStays(from, to uint16) bool { return from == k.farStall && to == k.nearStall }
 
-// farSuccessors returns the additional successors of a tick that leads from c to to. In each, at
-// least one shortened counter keeps its far value instead of advancing.
+// farSuccessors returns the other counter values that may follow a tick from c to to. The search
+// merges all values far from a limit into one, so a counter with that value may also keep it.
 func (k *cuts) farSuccessors(c, to *counts) []counts {
 	if !k.on {
 		return nil
@@ -99,8 +101,8 @@ func (k *cuts) farSuccessors(c, to *counts) []counts {
 	return list[1:]
 }
 
-// represents reports whether a node with shortened limits is an abstraction of a node with the real
-// limits.
+// represents reports whether a state of the search, which lowers long tick limits, stands for the
+// given state under the configured limits.
 func (k *cuts) represents(explored, actual *node) bool {
 	v := *actual
 	v.clean -= min(v.clean, k.clean)
@@ -115,7 +117,8 @@ func (k *cuts) represents(explored, actual *node) bool {
 	return v == *explored
 }
 
-// draw returns a random node with the real limits, of which the explored node is an abstraction.
+// draw returns a random state under the configured tick limits, out of those that an explored state
+// with lowered limits stands for.
 func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 	v := *explored
 	longer := func(n, cut uint32) uint32 {
@@ -141,8 +144,8 @@ func (k *cuts) draw(explored *node, rng *rand.Rand) node {
 	return v
 }
 
-// relate computes the mapping between the real limits and the shortened ones. It returns false if
-// some counter cannot be shortened soundly.
+// relate maps the counters under the configured tick limits to those under the lowered limits that
+// the search uses. It returns false if lowering a limit could hide a violation.
 func (x *explorer) relate() (bool, error) {
 	actual := x.actual.limits
 	explored := x.explored.limits
@@ -157,7 +160,7 @@ func (x *explorer) relate() (bool, error) {
 		}
 	}
 	if x.actual.limitBits[contract.LivenessMonitor] != x.explored.limitBits[contract.LivenessMonitor] {
-		const counting = 1 // a position is held and makes no progress
+		const counting = 1 // This input means that a position is held and makes no progress.
 		step := x.stallStep(&x.explored)
 		k.farStall, _, err = step(0, counting)
 		if err != nil {
@@ -176,9 +179,9 @@ func (x *explorer) relate() (bool, error) {
 	return true, nil
 }
 
-// coolingStep returns the step function of the cooldown guard and spec 06 together. Its input is
-// whether the kernel sells. Its visible bits are whether the spec allows a buy, whether the guard
-// blocks one, and the input that the spec received.
+// coolingStep returns the step function of the cooldown guard together with the spec that
+// cross-checks it. Its input is whether the kernel sells. Its visible bits are whether the spec
+// allows a buy, whether the guard blocks one, and the input that the spec received.
 func (x *explorer) coolingStep(s *setting) stepFunc[cooldownState] {
 	return func(c cooldownState, input int) (to cooldownState, visible uint32, err error) {
 		row := s.limitBits[contract.CooldownCrossCheck]

@@ -3,7 +3,7 @@ package prove
 // Discipline is a safety or liveness property that is proven or refuted.
 type Discipline int
 
-// The disciplines.
+// These are the properties that a proof checks. Statement returns each in words.
 const (
 	Freshness Discipline = iota
 	Profit
@@ -90,7 +90,7 @@ var statements = [disciplines]struct {
 	},
 }
 
-// always is the event of a discipline that can never hold vacuously.
+// always marks a property that depends on no particular event, and so can't hold vacuously.
 const always Event = -1
 
 // String returns the name of the discipline.
@@ -99,7 +99,7 @@ func (d Discipline) String() string { return statements[d].name }
 // Statement returns the property in words.
 func (d Discipline) Statement() string { return statements[d].text }
 
-// mask is a set of disciplines.
+// mask is a bit set of disciplines, the properties that are proven.
 type mask uint16
 
 func (m mask) has(d Discipline) bool { return m>>d&1 == 1 }

@@ -6,12 +6,12 @@
 //
 // # Terms
 //
-//   - A discipline is a property to prove: see discipline.go.
+//   - A discipline is a property to prove, such as that no buy uses stale prices.
 //   - Specs are named by their numbers: 01, 02, 03 and 06 cross-check the guards, 04 monitors
 //     invariants, 05 monitors liveness, and 07 and 08 adapt the entry and the exit for the kernel.
 //   - A row is the input of a spec for one step.
-//   - A node is an abstract state. It consists of a book (position, orders and kernel) and counts
-//     (everything that counts ticks).
+//   - A node is an abstract state. It consists of a book, or trading state (position, orders and
+//     kernel), and counts, or tick counters (everything that counts ticks).
 //   - A move is a transition: a tick, an execution step, a venue response or a restart. A choice is
 //     what the environment does in a move. A calm choice has no fault.
 //
@@ -73,8 +73,7 @@
 // Equivalent choices. The function reduce maps each choice to a representative. A state has two
 // halves, the book and the counts, that interact only through a few bits. So a tick runs once for
 // each book and value of those bits. The reduction rules that rely on what the bundled specs do are
-// off if any spec differs from them in its parsed form: see explorer.edited. The others rely only
-// on core.
+// off if any spec differs from them in its parsed form. The others rely only on core.
 //
 // The package does not rely on these arguments alone. At a sample of the states, an audit draws a
 // choice from the full set and runs it on the complete state. If the result is not among the

@@ -5,28 +5,29 @@ import (
 	"slices"
 )
 
-// region is a subgraph that every path must eventually leave, for a liveness discipline to hold. A
-// cycle without a tick is no violation: it takes no time, and the next tick interrupts it.
+// region is a part of the state graph that every run must eventually leave, such as the states that
+// hold a position. A cycle without a tick is no violation: it takes no time, and the next tick
+// interrupts it.
 type region struct {
 	within func(*node) bool
 	along  func(*edge) bool
 	// until, if set, selects the edges that matter. A path's length is counted up to its last such
 	// edge, and a cycle is a violation only if it has one.
 	until func(*edge) bool
-	// aging omits the edges on which a position's shortened age does not advance. A real position
-	// ages at every tick, so no real path takes them forever.
+	// aging omits the transitions on which a position gets no older. Those exist only because the
+	// search merges ages. A real position ages at every tick, so no real run takes them forever.
 	aging bool
 }
 
-// holdingRegion is the region in which a position is held, while the venue fills orders and the
-// Lease is held.
+// holdingRegion selects the states that hold a position, and the transitions on which the venue
+// fills orders and the Lease is held. Every run must leave it.
 var holdingRegion = region{
 	within: func(n *node) bool { return n.qty > 0 },
 	along:  func(e *edge) bool { return e.canExit },
 }
 
-// exitPendingRegion is the region in which an exit is pending, while the venue fills orders and the
-// Lease is held.
+// exitPendingRegion selects the states with a pending exit, and the transitions on which the venue
+// fills orders and the Lease is held. Every run must leave it.
 var exitPendingRegion = region{
 	within: func(n *node) bool { return n.qty > 0 && n.exitPending },
 	along:  func(e *edge) bool { return e.canExit },
@@ -35,27 +36,28 @@ var exitPendingRegion = region{
 // maxExitTicks is the most ticks that a pending exit may take.
 const maxExitTicks = 3
 
-// quarantineRegion is the region of an Auto quarantine without new faults. Only the ticks up to the
-// last anomaly are counted here, because judgement.count checks the clean ticks after it.
+// quarantineRegion selects the states of an Auto quarantine, and the transitions without new
+// faults. Only the ticks up to the last anomaly are counted, because the clean ticks after it are
+// checked separately.
 var quarantineRegion = region{
 	within: func(n *node) bool { return n.quarantined && !n.manual },
 	along:  func(e *edge) bool { return e.calm },
 	until:  func(e *edge) bool { return e.anomalous },
 }
 
-// paths holds a region's longest paths and cycles, as computed by traverse.
+// paths holds the longest paths and the cycles in one part of the state graph.
 type paths struct {
 	// longest is, for each node, the number of ticks on the longest path from it, plus 1. It is 0
-	// outside the region.
+	// for a node outside the part of the graph that was searched.
 	longest []uint32
 	// components is, for each node, the ID of its strongly connected component.
 	components []uint32
-	// If loops is set, the region has a cycle, and loop is the lowest-numbered node on one.
+	// loops is set if a cycle was found. loop is then the lowest-numbered node on one.
 	loop  uint32
 	loops bool
 }
 
-// maxTicks returns the number of ticks on the region's longest path.
+// maxTicks returns the number of ticks on the longest path that was found.
 func (w *paths) maxTicks() (ticks uint32) {
 	for _, n := range w.longest {
 		ticks = max(ticks, n)
@@ -63,8 +65,8 @@ func (w *paths) maxTicks() (ticks uint32) {
 	return max(ticks, 1) - 1
 }
 
-// edgesOf returns a node's outgoing edges, except crashes: its ticks or responses, and its steps.
-// The exploration has already computed all of them.
+// edgesOf returns the transitions out of a state, except crashes: first its ticks or venue
+// responses, then its execution steps. The search has already computed all of them.
 func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	b, c := x.split(id)
 	if x.awaitsVenue(b) {
@@ -75,7 +77,7 @@ func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	return edges, x.memo.steps[b]
 }
 
-// along returns the edges of a node that a path through a region may take.
+// along returns the transitions out of a state that the subgraph p includes.
 func (x *explorer) along(id uint32, p *region) []edge {
 	edges, steps := x.edgesOf(id)
 	return slices.DeleteFunc(slices.Concat(edges, steps), func(e edge) bool { return !p.along(&e) })
@@ -102,16 +104,18 @@ func (x *explorer) to(list []uint32, id uint32, e *edge, p *region) []uint32 {
 // traversal finds loops and longest paths. It is Tarjan's algorithm for strongly connected
 // components, without recursion.
 type traversal struct {
-	x          *explorer
-	p          *region
-	paths      paths
-	ticks      []bool   // for each node: a tick leads from it to a node of its component
-	known      []uint8  // for each node: 0 not checked, 1 outside, 2 inside the region
-	order, low []uint32 // order is 0 for a node that was not visited
+	x     *explorer
+	p     *region
+	paths paths
+	// ticks says for each node whether a tick leads from it into its own component.
+	ticks []bool
+	// known is, for each node, 0 if not checked yet, 1 if outside the subgraph and 2 if inside.
+	known      []uint8
+	order, low []uint32 // These are Tarjan's index and lowlink. order is 0 for an unvisited node.
 	frames     []frame
 	stack      []uint32
 	clock      uint32
-	count      uint32 // the number of components
+	count      uint32 // count is the number of components found so far.
 }
 
 // frame is a node whose edges are being followed.
@@ -119,8 +123,8 @@ type frame struct {
 	id    uint32
 	edge  int
 	edges []edge
-	steps []edge   // execution steps, which are visited after edges
-	to    []uint32 // the targets of the current edge that are left
+	steps []edge   // steps are the execution steps, which are visited after edges.
+	to    []uint32 // to holds the current edge's targets that are still to be visited.
 }
 
 func (x *explorer) traverse(ctx context.Context, p *region) (*paths, error) {
@@ -168,7 +172,8 @@ func (t *traversal) enter(id uint32) {
 	t.frames = append(t.frames, frame{id: id, edge: -1, edges: edges, steps: steps})
 }
 
-// step follows the next edge of the last frame, or leaves that frame.
+// step advances the depth-first search. It follows the next edge of the node on top of the stack,
+// or pops that node if it has no more.
 func (t *traversal) step() {
 	f := &t.frames[len(t.frames)-1]
 	for len(f.to) == 0 {
@@ -190,10 +195,11 @@ func (t *traversal) step() {
 	rest := uint32(1)
 	if t.inside(to) {
 		if t.order[to] == 0 {
-			t.enter(to) // this edge is revisited afterwards
+			t.enter(to) // The search returns to this edge once its target is finished.
 			return
 		}
-		if t.paths.components[to] == 0 { // the node is still on the stack
+		// The target has no component yet, so it is still on Tarjan's stack.
+		if t.paths.components[to] == 0 {
 			t.low[f.id] = min(t.low[f.id], t.order[to])
 			t.ticks[f.id] = t.ticks[f.id] || e.tick
 		}
@@ -233,7 +239,8 @@ func (t *traversal) leave(f *frame) {
 		cyclic = cyclic || t.ticks[m]
 		longest = max(longest, t.paths.longest[m])
 	}
-	for _, m := range members { // they reach each other, so they share the longest path
+	// The nodes of a component reach each other, so they share one longest path.
+	for _, m := range members {
 		t.paths.components[m] = t.count
 		t.paths.longest[m] = longest
 		t.paths.noteLoop(m, cyclic && (t.p.until == nil || longest > 1))
@@ -248,7 +255,8 @@ func (w *paths) noteLoop(id uint32, counts bool) {
 	}
 }
 
-// shortestLoop returns the moves of the shortest path with a tick from w.loop back to itself.
+// shortestLoop returns the transitions of the shortest cycle that includes a tick and passes
+// through the node w.loop.
 func (x *explorer) shortestLoop(p *region, w *paths) []move {
 	type place struct {
 		id     uint32
@@ -284,8 +292,8 @@ func (x *explorer) longestPath(p *region, w *paths, id uint32) (moves []move) {
 	return moves
 }
 
-// throughNextTick returns the fewest moves that follow the longest path out of a node up to and
-// including its next tick, and the node that they lead to.
+// throughNextTick follows the longest path out of a node, up to and including its next tick. It
+// returns the fewest transitions that do so, and the node that they lead to.
 func (x *explorer) throughNextTick(p *region, w *paths, id uint32) ([]move, uint32) {
 	ways := map[uint32][]move{id: nil}
 	for queue := []uint32{id}; ; queue = queue[1:] {

@@ -7,10 +7,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// Limits are the settings that a proof is made for.
+// Limits are the settings that a proof depends on, such as the lengths of a cooldown and a
+// quarantine.
 type Limits proof.Limits
 
-// The supported ranges of the limits. They include every value that daemon/config accepts.
+// These are the ranges of tick limits that the prover supports. They include every value that a
+// manifest may set.
 const (
 	minFailHold = 2
 	maxFailHold = 63
@@ -34,7 +36,7 @@ func (l Limits) check() error {
 	return nil
 }
 
-// LimitsOf returns the limits in the daemon's parameters.
+// LimitsOf extracts from the daemon's parameters the settings that a proof depends on.
 func LimitsOf(p core.Params) Limits {
 	return Limits{
 		FailHoldTicks:    p.FailHoldTicks,

@@ -6,7 +6,7 @@ import "github.com/taudaemon/taudaemon/daemon/core"
 // does, the disciplines about it hold vacuously.
 type Event int
 
-// The events.
+// These are the events that a proof reports as reachable or not.
 const (
 	BuyOrder Event = iota
 	TargetSale
@@ -51,9 +51,9 @@ func (s *events) add(e Event, happened bool) {
 	}
 }
 
-// orderEvents returns the events of the order that a tick submits. A sell is attributed to a cause
-// only if no other cause applies at that tick. So a kernel that ignores the price target never
-// produces a TargetSale.
+// orderEvents returns the notable events, such as a buy or a sale by a stop, that a tick's order
+// represents. A sell is attributed to a cause only if no other cause applies at that tick. So a
+// kernel that ignores the price target never produces a TargetSale.
 func orderEvents(past trade, e *evidence) (s events) {
 	action := e.decision.Action
 	if action == nil {
@@ -76,7 +76,7 @@ func orderEvents(past trade, e *evidence) (s events) {
 	return s
 }
 
-// quarantineEvents returns the event for the kind of the active quarantine, if there is one.
+// quarantineEvents returns the kind of the active quarantine, if any, as an event for the report.
 func quarantineEvents(c *counts) (s events) {
 	s.add(AutoQuarantine, c.quarantined && !c.manual)
 	s.add(ManualQuarantine, c.quarantined && c.manual && !c.riskHalted)

@@ -14,17 +14,18 @@ type stepFunc[S comparable] func(from S, input int) (to S, visible uint32, err e
 // real one each explored state stands for.
 type relation[S comparable] struct {
 	actual, explored machine[S]
-	related          [][]bool // by the index of the real state and of the explored one
+	// related[i][j] is set if the explored state j stands for the real state i.
+	related [][]bool
 }
 
 // machine is the complete transition table of a component.
 type machine[S comparable] struct {
 	states  table[S]
-	next    [][]uint32 // for each state and input: the next states
-	visible []uint32   // for each state and input: the observable output
+	next    [][]uint32 // next holds the possible next states, for each state and input.
+	visible []uint32   // visible holds the observable output, for each state and input.
 }
 
-// maxComponent bounds the states of a component.
+// maxComponent is the most states that one tick counter, with its spec, may have.
 const maxComponent = 1 << 13
 
 func (m *machine[S]) explore(inputs int, first S, step stepFunc[S], stays func(from, to S) bool) error {
@@ -52,8 +53,9 @@ func (m *machine[S]) explore(inputs int, first S, step stepFunc[S], stays func(f
 }
 
 // simulate computes the largest simulation relation: for every input, two related states have the
-// same observable output, and related successors. Where stays returns true, the shortened component
-// may also remain in its state. The result is nil if the initial states are not related.
+// same observable output, and related successors. Where stays returns true, the explored version,
+// whose tick limit is lower, may also remain in its state. The result is nil if the initial states
+// are not related.
 func simulate[S comparable](
 	inputs int, first S, stays func(from, to S) bool, actual, explored stepFunc[S],
 ) (*relation[S], error) {

@@ -7,18 +7,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
-// monitorState is a state of a monitor spec that is explored in isolation, with the history that is
-// needed to check its outputs.
+// monitorState is a state of a monitor, a spec that watches for violations, while it is explored on
+// its own. It includes the history that is needed to check the monitor's outputs.
 type monitorState struct {
 	spec  uint16
 	hist  trade
 	nonce bool
-	// Consecutive ticks without progress or with a pending exit, up to the limit.
+	// counted is the number of consecutive ticks without progress or with a pending exit, up to the
+	// stall limit.
 	counted uint32
 }
 
-// checkMonitors feeds every input row to the two monitors, in every state. Spec 04 must report
-// every violation. Spec 05 must report a stall at its limit, and not before.
+// checkMonitors feeds every possible input, in every state, to the two specs that watch the kernel.
+// The invariant monitor must report every violation. The liveness monitor must report a stall at
+// its limit, and not before.
 func (x *explorer) checkMonitors(v *Verdict) error {
 	longHold := uint32(0)
 	if x.automata.LongHold() {
@@ -100,7 +102,7 @@ func breaches(w monitorState, row uint32, verdict contract.Bits) (monitorState, 
 	return w, why
 }
 
-// exploreMonitor explores one monitor in isolation, and records in v the first step that judge
+// exploreMonitor explores one monitor spec on its own, and records in v the first step that judge
 // rejects.
 func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, judge func(
 	monitorState, uint32, contract.Bits,
@@ -141,7 +143,7 @@ func (x *explorer) exploreMonitor(v *Verdict, id contract.ID, rows []uint32, jud
 	return nil
 }
 
-// monitorTrace returns the trace of a monitor that receives these input rows.
+// monitorTrace returns the counterexample in which a monitor spec receives these inputs in turn.
 func (x *explorer) monitorTrace(id contract.ID, rows []uint32) (*Trace, error) {
 	var t Trace
 	state := uint16(0)
