@@ -35,7 +35,8 @@ func (d *daemon) keyDigest() string {
 // that no other agent uses its API key.
 func needsClearance(l *coordinationv1.Lease) bool {
 	var c v1alpha1.Commands
-	_ = json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationCommands]), &c) // no commands, no clearance
+	// Commands that are missing or malformed count as no confirmation.
+	_ = json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationCommands]), &c)
 	return l.Labels[v1alpha1.LabelAccount] != "" && c.ClearedLease != string(l.UID)
 }
 
@@ -56,7 +57,8 @@ func (d *daemon) awaitClearance(ctx context.Context) error {
 		if !pause(ctx) {
 			return ctx.Err()
 		}
-		if err != nil { // start over, because another daemon may be waiting for the ledger's lock
+		// Start over after an error, because another daemon may be waiting for the ledger's lock.
+		if err != nil {
 			return fmt.Errorf("%w: %w", lease.ErrUnreachable, err)
 		}
 	}

@@ -24,8 +24,8 @@ type halted struct {
 	// Released, if set, reports whether the halt is over. A manual command, a change to a Secret or
 	// a retry timer can end it.
 	Released func() bool
-	// Delivers, if set, reports whether the commands have a new verb, which the daemon must start
-	// over to take.
+	// Delivers, if set, reports whether the operator's commands include a new pause, flatten, halt
+	// or resume. The daemon must start over to apply it.
 	Delivers func(v1alpha1.Commands) bool
 	// Server keeps serving during the halt. Required.
 	Server *report.Server

@@ -15,7 +15,7 @@ type logLevel struct {
 	leadership atomic.Pointer[lease.Held]
 }
 
-// Level implements slog.Leveler.
+// Level returns the current log level, for slog.Leveler.
 func (l *logLevel) Level() slog.Level {
 	if t := l.leadership.Load(); t != nil {
 		if text := t.Commands().LogLevel; text != "" {

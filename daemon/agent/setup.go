@@ -25,7 +25,7 @@ type Setup struct {
 	Texts   [contract.Count]core.Spec
 	Specs   *engine.Set
 	Sources []oracle.Source
-	// fault is a configuration problem that blocks buys but not sells, or nil: see guard.go.
+	// fault is a configuration problem that blocks buys but not sells, or nil.
 	fault error
 }
 
@@ -99,7 +99,9 @@ func runDir(c *config.Config) string {
 // the bundled set.
 func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 	own := func(name string) bool {
-		_, err := os.Lstat(filepath.Join(c.Paths.SpecsRoot, name)) // a broken link is an error, not an absent file
+		// Lstat finds a broken link, so that it causes an error instead of counting as an absent
+		// file.
+		_, err := os.Lstat(filepath.Join(c.Paths.SpecsRoot, name))
 		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
 	}
 	read := func(name string) ([]byte, error) {

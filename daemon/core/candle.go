@@ -16,14 +16,14 @@ type Candle struct {
 }
 
 // MaxMissedCandles is the most missed candles that a tick records in full. A tick with candles has
-// no pushed proposals, and uses their room in the record.
+// no proposals from the inbox, so the candles can use that space in the record.
 const MaxMissedCandles = 32
 
 // Candles holds the candles that arrived since the last tick.
 type Candles struct {
 	// Candle is the newest one.
 	Candle
-	// Missed are the ones before it that no tick has seen, oldest first.
+	// Missed are the earlier candles that no tick has seen, oldest first.
 	Missed []Candle `json:"missed,omitempty"`
 	// WarmUp summarizes the candles that are older than Missed.
 	WarmUp WarmUp `json:"warm_up,omitzero"`
@@ -31,10 +31,11 @@ type Candles struct {
 	Stale bool `json:"stale,omitempty"`
 }
 
-// WarmUp identifies candles that are too many to record.
+// WarmUp summarizes the older candles that a strategy received, which are too many to record in
+// full.
 type WarmUp struct {
 	Count int `json:"count"`
-	// From is the open time of the oldest, in Unix milliseconds.
+	// From is the open time of the oldest candle, in Unix milliseconds.
 	From int64 `json:"from"`
 	// Digest is "sha256:" and the hex digest of one line for each candle, oldest first:
 	// "time,open,high,low,close,volume\n", with the numbers formatted as in a request to the

@@ -37,7 +37,7 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 		Tick:      s.Tick,
 		LastPrice: s.LastPrice,
 	}
-	o.Halted = "" // applying an Opening sets its own reason for the halt
+	o.Halted = "" // Whoever restores these books sets a new reason for the halt.
 	return o
 }
 

@@ -52,7 +52,8 @@ type ResolvedOrder struct {
 	Action Action `json:"action"`
 	// Booked holds the totals of the fills that the ledger has booked for the order.
 	Booked Booked `json:"booked,omitzero"`
-	// Verified is true once the venue has reported a final status, whether or not it agrees.
+	// Verified is true once the venue has reported a final status, whether or not it agrees with
+	// the user's statement.
 	Verified bool `json:"verified,omitempty"`
 }
 
@@ -131,7 +132,8 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 	if account.Err != "" {
 		return fmt.Errorf("the statement is checked against the balances, which are unknown: %s", Clip(account.Err))
 	}
-	stated, _ := Booked{}.with(order.Side, fills) // Outcome has checked it for overflow
+	// Resolution.Outcome has already checked these fills for overflow.
+	stated, _ := Booked{}.with(order.Side, fills)
 	held := s.Position.Qty
 	least := held
 	most := held + order.Qty
@@ -176,7 +178,8 @@ func (r *ResolvedOrder) Contradiction(result Result, fills []Fill) string {
 	if r.Action.Side == Burn && result == Filled {
 		found.Qty = r.Action.Qty
 	}
-	stated, _ := Booked{}.with(r.Action.Side, []Fill{r.Total}) // Outcome has checked it for overflow
+	// Resolution.Outcome has already checked this total for overflow.
+	stated, _ := Booked{}.with(r.Action.Side, []Fill{r.Total})
 	diff := found.Notional - stated.Notional
 	if err == nil && found.Qty == stated.Qty && max(diff, -diff) <= stated.Notional/100 {
 		return ""
@@ -192,14 +195,15 @@ func (s *State) rememberResolution(order *Intent, out *Outcome) {
 	}
 	r := ResolvedOrder{Resolution: *out.Resolution, Action: order.Action}
 	r.Action.Qty += order.Booked.Qty
-	r.Booked, _ = order.Booked.with(order.Side, out.Fills) // the caller reports an overflow
+	// The caller reports any overflow of these fills.
+	r.Booked, _ = order.Booked.with(order.Side, out.Fills)
 	s.Resolved = append(slices.Clone(s.Resolved[max(0, len(s.Resolved)+1-maxResolved):]), r)
 	s.BurnArmed = s.BurnArmed && len(out.Fills) == 0
 }
 
-// Reported returns the totals that replace the statement, given the venue's final report of the
-// whole order. It returns nil if the report has no usable totals. That includes NotFound, which a
-// venue also returns for an order that it has archived.
+// Reported returns the totals that replace those which the user stated, given the venue's final
+// report of the whole order. It returns nil if the report has no usable totals. That includes
+// NotFound, which a venue also returns for an order that it has archived.
 func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *Booked {
 	if result == NotFound || r.Action.Side == Burn || slices.ContainsFunc(fills, Fill.invalid) {
 		return nil
@@ -225,7 +229,7 @@ func (s *State) markVerified(id string, reported *Booked) error {
 	if i < 0 {
 		return nil
 	}
-	s.Resolved = slices.Clone(s.Resolved) // do not mutate the previous state
+	s.Resolved = slices.Clone(s.Resolved) // Copy the list, because the previous state shares it.
 	r := &s.Resolved[i]
 	r.Verified = true
 	if reported == nil {

@@ -45,7 +45,8 @@ func (s *State) QuoteBreaches(p *Params, q guard.Quote) bool {
 	return q.Err == "" && s.Breaches(p, q.Price)
 }
 
-// streamedAgain reports whether a breaching source has sent a new price or time since the first reading.
+// streamedAgain reports whether a source whose streamed price breaches a limit has sent a new price
+// or timestamp since the first reading.
 func (s *State) streamedAgain(p *Params, first, latest Reading) bool {
 	if len(first.Quotes) != len(latest.Quotes) {
 		return false

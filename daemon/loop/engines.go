@@ -22,7 +22,8 @@ func (l *Loop) chooseEngine(obs *core.Observation) error {
 	return nil
 }
 
-// engineStarted commits another boot record, unless the last one names this binary.
+// engineStarted writes another boot record to the ledger, unless the last one already names the Tau
+// binary that has just started.
 func (l *Loop) engineStarted(obs *core.Observation) error {
 	info := l.Specs.Info()
 	l.Log.Info("the Tau binary has taken over", "version", info.Version)

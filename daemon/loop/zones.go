@@ -15,7 +15,7 @@ func loadZones(all []rules.Rule) (zones, error) {
 	named := false
 	for i := range all {
 		var err error
-		z[i], err = time.LoadLocation(all[i].Zone()) // UTC for ""
+		z[i], err = time.LoadLocation(all[i].Zone()) // An empty zone name loads UTC.
 		if err != nil {
 			return nil, fmt.Errorf("rule %s: %w", all[i].Name, err)
 		}
@@ -27,7 +27,7 @@ func loadZones(all []rules.Rule) (zones, error) {
 	return z, nil
 }
 
-// offsets returns core.Observation.ZoneOffsets for the Unix time ms.
+// offsets returns the UTC offset of each rule's time zone at the Unix time ms.
 func (z zones) offsets(ms int64) []int16 {
 	var minutes []int16
 	for _, zone := range z {

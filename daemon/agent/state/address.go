@@ -20,7 +20,7 @@ const (
 // comes the address of its last run, and then those that no other agent under root has used. So
 // bookmarks and webhooks keep working, in whatever order the agents start. All are on loopback.
 func (a *Agent) Addresses(root string) (dashboard, inbox []string) {
-	all, _ := List(root) // an agent that can't be read reserves nothing
+	all, _ := List(root) // The ports of an agent whose record can't be read count as free.
 	var reserved []string
 	for _, other := range all {
 		reserved = append(reserved, other.Daemon.Listen, other.Daemon.InboxListen)

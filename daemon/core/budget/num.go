@@ -2,13 +2,15 @@ package budget
 
 import "github.com/taudaemon/taudaemon/daemon/fixed"
 
-// Num is the Number of the daemon: a fixed-point value, and the first overflow on the way to it.
+// Num is the number type with which the daemon evaluates the loss formulas. It holds a fixed-point
+// value, and the first overflow that occurred in computing it.
 type Num struct {
 	V   fixed.Value
 	Err error
 }
 
-// result returns the outcome of an operation on a and b, unless one of them has failed before.
+// result wraps the value and error of an operation on a and b. An earlier overflow in either
+// operand takes precedence.
 func (a Num) result(b Num, v fixed.Value, err error) Num {
 	switch {
 	case a.Err != nil:

@@ -2,8 +2,8 @@ package contract
 
 import "math/bits"
 
-// The inputs of the supporting specs. Each type has a method Append, which appends the values to
-// dst in the order of the spec's contract.
+// The types below hold the inputs of the specs other than the kernel. Each has a method Append,
+// which appends the values to dst in the order of the spec's contract.
 
 // ProfitInputs are the inputs of spec 01, the profit cross-check, in units of 1e-9.
 type ProfitInputs struct{ Profit, Minimum int64 }
@@ -24,9 +24,9 @@ func (i FreshnessInputs) Append(dst []uint64) []uint64 {
 
 // EchoInputs are the inputs of spec 03, the cross-check of the failure echo.
 type EchoInputs struct {
-	// AnomalyNow: an anomaly was detected before the kernel runs.
+	// AnomalyNow is set if an anomaly was detected in this tick, before the kernel runs.
 	AnomalyNow bool
-	// AnomalyLate: the previous tick had an anomaly that was detected after its kernel ran.
+	// AnomalyLate is set if the previous tick detected an anomaly after its kernel ran.
 	AnomalyLate bool
 	// HoldTicks is how long the echo lasts, 2 to 63 ticks.
 	HoldTicks uint64
@@ -53,11 +53,11 @@ func (i InvariantInputs) Append(dst []uint64) []uint64 {
 
 // LivenessInputs are the inputs of spec 05, the liveness monitor.
 type LivenessInputs struct {
-	// Held: a position is held.
+	// Held is set if a position is held.
 	Held bool
-	// Progress is the kernel's progress flag.
+	// Progress is the kernel's output that signals that a trade is advancing toward its exit.
 	Progress bool
-	// ExitPending: a sell is retried every tick until the position is flat.
+	// ExitPending is set while a sell is being retried until the position is flat.
 	ExitPending bool
 	// LimitTicks is the number of ticks without progress that make a stall, 1 to 1023.
 	LimitTicks uint64
@@ -70,7 +70,7 @@ func (i LivenessInputs) Append(dst []uint64) []uint64 {
 
 // CooldownInputs are the inputs of spec 06, the cooldown cross-check.
 type CooldownInputs struct {
-	// Sold: the kernel sold in the previous tick.
+	// Sold is set if the kernel sold in the previous tick.
 	Sold bool
 	// Ticks is the length of the cooldown after a sell, 0 to 1023.
 	Ticks uint64
@@ -81,7 +81,7 @@ func (i CooldownInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.Sold), i.Ticks, limitBits)
 }
 
-// EntryInputs are the inputs of spec 07, which derives the entry half of the kernel's inputs.
+// EntryInputs are the inputs of spec 07, which derives the kernel's conditions for buying.
 type EntryInputs struct {
 	Fresh, VolumeHigh, Holding, TrendUp, BelowBand bool
 	CooldownOK, RiskOK, Quarantined, OpenIntent    bool
@@ -93,7 +93,7 @@ func (i EntryInputs) Append(dst []uint64) []uint64 {
 		i.Quarantined, i.OpenIntent)
 }
 
-// ExitInputs are the inputs of spec 08, which derives the exit half of the kernel's inputs.
+// ExitInputs are the inputs of spec 08, which derives the kernel's conditions for selling.
 type ExitInputs struct {
 	Holding, AboveTarget, RiskBreached, EntryPrice, ProfitOK bool
 	Fresh, Position, FailureEcho, Quarantined                bool

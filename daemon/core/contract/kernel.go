@@ -11,17 +11,19 @@ type KernelInputs struct {
 	// PriceHigh means "the price is not low enough to buy" while flat. With an open position it
 	// means "above the target, or the risk guard requires an exit".
 	PriceHigh bool
-	// VolumeFresh: prices are fresh, and volume is high or a position is open. The kernel exits
-	// when it is false.
+	// VolumeFresh is set if prices are fresh, and volume is high or a position is open. The kernel
+	// exits when it is false.
 	VolumeFresh bool
-	// TrendUp: the trend is up, and nothing blocks an entry. The kernel reads it for entries only.
+	// TrendUp is set if the trend is up, and nothing blocks an entry. The kernel reads it for
+	// entries only.
 	TrendUp bool
-	// ProfitGuard: selling now would realize a profit after all costs, prices are fresh, and the
-	// failure echo is off.
+	// ProfitGuard is set if selling now would realize a profit after all costs, prices are fresh,
+	// and the failure echo is off.
 	ProfitGuard bool
-	// FailureEcho: there was a recent anomaly, or the agent is quarantined.
+	// FailureEcho is set if there was a recent anomaly, or the agent is quarantined.
 	FailureEcho bool
-	// HoldExpired: the maximum holding time is reached. Only the kernel v35_long_hold reads it.
+	// HoldExpired is set if the maximum holding time is reached. A kernel with its own timer does
+	// not read it.
 	HoldExpired bool
 }
 
@@ -37,8 +39,8 @@ type KernelOutputs struct {
 // tick.
 func (o *KernelOutputs) Expired() bool { return o.TimerB0 && o.TimerB1 }
 
-// kernelInputs and kernelOutputs are the kernel's streams by file name, in the order in which Bits
-// writes them.
+// kernelInputs and kernelOutputs name the kernel's input and output streams, in the order in which
+// ledger records list their bits.
 var (
 	kernelInputs = []struct {
 		port tau.Port
@@ -79,14 +81,16 @@ var (
 // holdExpiredAt is the index of HoldExpired among the inputs.
 const holdExpiredAt = 5
 
-// KernelBinding maps a kernel's streams to this contract. It is not safe for concurrent use.
+// KernelBinding converts between the daemon's structs and the order in which a kernel declares its
+// inputs and outputs. It is not safe for concurrent use.
 type KernelBinding struct {
 	wiring  *tau.Wiring
 	in, out []uint64
 }
 
-// BindKernel finds the contract's streams among those that a spec declares. See tau.Wire for the
-// errors. The input hold_expired.in may be missing: such a kernel times its position itself.
+// BindKernel matches the inputs and outputs that a kernel declares with those that the daemon
+// expects, and returns an error if they differ. The input hold_expired.in may be missing: such a
+// kernel times its position itself.
 func BindKernel(info tau.Info) (*KernelBinding, error) {
 	var in, out []tau.Port
 	for _, i := range kernelInputs {

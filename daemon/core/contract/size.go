@@ -5,10 +5,10 @@ import (
 	"fmt"
 )
 
-// The limits on the nine specs together. A boot record holds their texts and a snapshot their
-// state, and each must fit one ledger record.
+// These limits apply to the nine specs together. A boot record holds their texts and a snapshot
+// their state, and each must fit one ledger record.
 const (
-	// MaxTextBytes bounds the texts, as JSON strings.
+	// MaxTextBytes limits the total size of the specs' source texts, encoded as JSON strings.
 	MaxTextBytes = 44 << 10
 	// MaxStateValues bounds the number of earlier outputs that the specs look back at.
 	MaxStateValues = 128
@@ -19,7 +19,7 @@ const (
 func CheckSize(texts []string, stateValues int) error {
 	size := 0
 	for _, text := range texts {
-		encoded, _ := json.Marshal(text) // a string never fails
+		encoded, _ := json.Marshal(text) // Encoding a string never fails.
 		size += len(encoded)
 	}
 	switch {

@@ -9,24 +9,24 @@ import (
 // ID names one of the specs that run in a tick.
 type ID int
 
-// The specs of a tick, in the fixed order that records use. A cross-check recomputes a guard's bit
-// independently, to detect a faulty guard.
+// These are the specs of a tick, in the fixed order that records use. A cross-check recomputes a
+// guard's bit independently, to detect a faulty guard.
 const (
-	// ProfitCrossCheck is 01: is the profit above the minimum?
+	// ProfitCrossCheck is spec 01, which checks that the profit is above the minimum.
 	ProfitCrossCheck ID = iota
-	// FreshnessCrossCheck is 02: do enough sources agree, and are their prices recent enough?
+	// FreshnessCrossCheck is spec 02, which checks that enough recent prices agree.
 	FreshnessCrossCheck
-	// EchoCrossCheck is 03: is an anomaly recent?
+	// EchoCrossCheck is spec 03, which recomputes whether the failure echo is on.
 	EchoCrossCheck
-	// InvariantMonitor is 04: does the kernel maintain its invariants?
+	// InvariantMonitor is spec 04, which checks that the kernel maintains its invariants.
 	InvariantMonitor
-	// LivenessMonitor is 05: does a held position make progress?
+	// LivenessMonitor is spec 05, which reports a position that is held too long without progress.
 	LivenessMonitor
-	// CooldownCrossCheck is 06: has the cooldown after the last sell ended?
+	// CooldownCrossCheck is spec 06, which checks that the cooldown after a sell has ended.
 	CooldownCrossCheck
-	// EntryAdapter is 07: it derives the entry half of the kernel's inputs.
+	// EntryAdapter is spec 07, which derives the kernel's conditions for buying.
 	EntryAdapter
-	// ExitAdapter is 08: it derives the exit half of the kernel's inputs.
+	// ExitAdapter is spec 08, which derives the kernel's conditions for selling.
 	ExitAdapter
 	// Kernel makes the trading decision. Its file name is configurable.
 	Kernel
@@ -36,7 +36,7 @@ const (
 	Supporting = Kernel
 )
 
-// Bit widths of the numbers that specs read.
+// These are the widths, in bits, of the numbers that specs read.
 const (
 	holdBits  = 6
 	limitBits = 10
@@ -79,7 +79,7 @@ var supporting = [Supporting]streams{
 	},
 }
 
-// bools returns streams of one bit each.
+// bools declares a one-bit input or output of a spec for each file name.
 func bools(files ...string) []tau.Port {
 	var p []tau.Port
 	for _, f := range files {
@@ -88,7 +88,7 @@ func bools(files ...string) []tau.Port {
 	return p
 }
 
-// numbers returns streams of 64-bit numbers.
+// numbers declares a 64-bit input or output of a spec for each file name.
 func numbers(files ...string) []tau.Port {
 	p := bools(files...)
 	for i := range p {
@@ -97,7 +97,7 @@ func numbers(files ...string) []tau.Port {
 	return p
 }
 
-// digits returns one stream per bit of a number, least significant first.
+// digits declares a number as one spec input for each of its bits, least significant first.
 func digits(name string, width int) []tau.Port {
 	var p []tau.Port
 	for i := range width {
@@ -150,13 +150,15 @@ var texts = func() (all [Supporting][]string) {
 	return all
 }()
 
-// Binding maps a supporting spec's streams to this contract. It is not safe for concurrent use.
+// Binding converts between the daemon's order of a spec's inputs and outputs, and the order in
+// which the spec declares them. It is not safe for concurrent use.
 type Binding struct {
 	wiring *tau.Wiring
 	out    []uint64
 }
 
-// Bind finds the contract's streams among those that a spec declares. See tau.Wire for the errors.
+// Bind matches the inputs and outputs that a spec declares with those that the daemon expects, and
+// returns an error if they differ.
 func (id ID) Bind(info tau.Info) (*Binding, error) {
 	w, err := tau.Wire(info, supporting[id].inputs, supporting[id].outputs)
 	if err != nil {
@@ -165,10 +167,10 @@ func (id ID) Bind(info tau.Info) (*Binding, error) {
 	return &Binding{wiring: w, out: make([]uint64, id.Width())}, nil
 }
 
-// Encode copies values from in, which is in contract order, to dst in the spec's order.
+// Encode copies the input values from in to dst, in the order in which the spec declares them.
 func (b *Binding) Encode(in, dst []uint64) { b.wiring.Encode(in, dst) }
 
-// Decode reads the spec's outputs. See tau.Wiring.Decode for the errors.
+// Decode packs the spec's output values into Bits. It returns an error if they are malformed.
 func (b *Binding) Decode(src []uint64) (Bits, error) {
 	if err := b.wiring.Decode(src, b.out); err != nil {
 		return 0, err

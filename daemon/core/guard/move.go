@@ -22,9 +22,9 @@ func Move(maxBps int64, last, median fixed.Value) MoveResult {
 		return MoveResult{OK: true}
 	}
 	bps, err := fixed.MulDiv(max(last, median)-min(last, median), fixed.BpsScale, last,
-		fixed.Ceil) // neither is negative, so the difference fits
+		fixed.Ceil) // Neither price is negative, so their difference can't overflow.
 	if err != nil {
-		bps = math.MaxInt64 // far above any limit
+		bps = math.MaxInt64 // A move that overflows is far above any limit.
 	}
 	return MoveResult{OK: int64(bps) <= maxBps, Bps: int64(bps)}
 }

@@ -55,7 +55,7 @@ func Target(l StopLimits, entry fixed.Value) (fixed.Value, error) {
 // or 0 if neither is set. entry and high are as for Stop.
 func HighestStop(l StopLimits, entry, high fixed.Value) (price fixed.Value) {
 	if l.LossBps > 0 {
-		price, _ = LimitBelow(entry, l.LossBps) // a fraction of a price cannot overflow
+		price, _ = LimitBelow(entry, l.LossBps) // A fraction of a price cannot overflow.
 	}
 	if l.TrailingBps > 0 {
 		trailing, _ := LimitBelow(max(high, entry), l.TrailingBps)

@@ -31,9 +31,10 @@ type State struct {
 	Volumes []fixed.Value `json:"volumes,omitempty"`
 }
 
-// Bits are the market bits of a tick.
+// Bits are the conditions that the built-in signal finds at a tick, such as a low price.
 type Bits struct {
-	// Warm reports whether the windows are full. BelowBand and TrendUp are false until then.
+	// Warm reports whether enough past prices and volumes have been collected. BelowBand and
+	// TrendUp are false until then.
 	Warm bool `json:"warm,omitempty"`
 	// BelowBand reports whether the price is low enough to buy.
 	BelowBand bool `json:"low,omitempty"`

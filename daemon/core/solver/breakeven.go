@@ -35,7 +35,7 @@ type verdict int
 const (
 	fails verdict = iota
 	passes
-	unknown // the proceeds overflow
+	unknown // The proceeds overflow at this price.
 )
 
 func holds(c guard.Costs, quantity, cost, median, minProfit fixed.Value) verdict {
@@ -43,7 +43,7 @@ func holds(c guard.Costs, quantity, cost, median, minProfit fixed.Value) verdict
 		return unknown
 	}
 	r, err := guard.Profit(c, quantity, cost, median, minProfit)
-	if err != nil || !r.OK { // an error means that the loss overflows
+	if err != nil || !r.OK { // An error means that the loss overflows, which is no profit either.
 		return fails
 	}
 	return passes

@@ -64,7 +64,8 @@ type trade struct {
 	costs                  guard.Costs
 	entry, exit, minProfit fixed.Value
 	worstBuy               fixed.Value
-	slope, needed          *big.Int // ideal(q) is above minProfit exactly if q * slope is above needed
+	// The profit before rounding exceeds minProfit exactly if quantity * slope exceeds needed.
+	slope, needed *big.Int
 }
 
 func newTrade(c guard.Costs, entry, exit, minProfit fixed.Value) (*trade, error) {
@@ -107,10 +108,10 @@ func (t *trade) upperBound(limit fixed.Value) fixed.Value {
 		most = beyond - 1
 	}
 	if t.slope.Sign() >= 0 || t.needed.Sign() >= 0 {
-		return most // the profit grows with the size, or no size can pass
+		return most // Either the profit grows with the size, or no size can pass.
 	}
-	// slope and needed are both negative, so the guard needs q < needed / slope. The largest such q
-	// is the quotient rounded up, minus one.
+	// Every unit loses money and a loss is allowed, so the quantity must stay below needed / slope.
+	// The largest such quantity is the quotient rounded up, minus one.
 	q, rest := new(big.Int).QuoRem(t.needed, t.slope, new(big.Int))
 	if rest.Sign() == 0 {
 		q.Sub(q, big.NewInt(1))
@@ -134,7 +135,8 @@ func (t *trade) hopeless(size fixed.Value) bool {
 func (t *trade) next(size fixed.Value) (fixed.Value, error) {
 	notional, err := size.Mul(t.worstBuy, fixed.Ceil)
 	if err != nil {
-		return 0, fmt.Errorf("the notional of %s: %w", size, err) // unreachable: upperBound excludes an overflow
+		// This can't happen, because upperBound excludes sizes that overflow.
+		return 0, fmt.Errorf("the notional of %s: %w", size, err)
 	}
 	return fixed.MulDiv(notional-1, fixed.One, t.worstBuy, fixed.Floor)
 }

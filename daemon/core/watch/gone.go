@@ -12,7 +12,9 @@ import (
 func (w *Watch) Gone(now Time, o *core.Observation) (lost core.Fill, why string) {
 	s := w.state
 	account := &o.Account
-	if s.Exit == "" || account.Err == "" { // a failed query says nothing about the market
+	// Time how long a closed market has blocked a pending exit. A failed query does not show
+	// whether the market is open, so during an exit it leaves the timer as it is.
+	if s.Exit == "" || account.Err == "" {
 		w.unsellable.set(s.Exit != "" && account.MarketStatus != "", now)
 	}
 	lost = core.Missing(s, o)

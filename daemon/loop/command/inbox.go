@@ -66,7 +66,7 @@ func makeFolder(stateDir string) error {
 func (i *Inbox) Pending() ([]Request, error) { return bounded.Do(i.dir, bounded.FileTime, i.pending) }
 
 func (i *Inbox) pending() ([]Request, error) {
-	entries, err := os.ReadDir(i.dir) // sorted by name
+	entries, err := os.ReadDir(i.dir) // ReadDir sorts by name, which puts the oldest request first.
 	if err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
 	}
@@ -77,7 +77,7 @@ func (i *Inbox) pending() ([]Request, error) {
 		}
 		o, err := read(filepath.Join(i.dir, e.Name()))
 		o.name = strings.TrimSuffix(e.Name(), requestEnd)
-		if errors.Is(err, fs.ErrNotExist) { // removed concurrently
+		if errors.Is(err, fs.ErrNotExist) { // Another process removed the file in the meantime.
 			continue
 		}
 		if err != nil {

@@ -32,8 +32,8 @@ var errBehind = fmt.Errorf("it is more than %d ticks behind", maxBacklog)
 // its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns why the Tau binary is away. It returns nil if the binary is running, or is still
-// on its first start.
+// Failure returns why the Tau binary is unavailable. It returns nil if the binary is running, or is
+// still on its first start.
 func (s *Set) Failure() error {
 	if !s.Away() {
 		return nil
@@ -46,9 +46,9 @@ func (s *Set) Failure() error {
 	return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure)
 }
 
-// Absence returns what a tick must record while the binary is away: the cause, and its anomalies. A
-// disagreement is returned once. Any other failure is an anomaly only with engine type Tau, where
-// the user trusts only the binary's verdicts.
+// Absence returns what a tick must record while the Tau binary is unavailable: the cause, and its
+// anomalies. A disagreement is returned once. Any other failure is an anomaly only with engine type
+// Tau, where the user trusts only the binary's verdicts.
 func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
@@ -77,8 +77,9 @@ func (s *Set) Adopt() bool {
 	return ok
 }
 
-// consultBinary is Consult while the binary runs. The binary gets three quarters of the time until
-// the deadline, so that the tick can still finish if it hangs. It always gets at least specsTime.
+// consultBinary runs a tick's specs in the Tau binary. The binary gets three quarters of the time
+// until the deadline, so that the tick can still finish if it hangs. It always gets at least
+// specsTime.
 func (s *Set) consultBinary(
 	ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts,
 ) core.Verdicts {
@@ -106,25 +107,32 @@ func (s *Set) consultBinary(
 	return v
 }
 
-// inputs holds a tick's row of inputs for each spec.
+// inputs holds one tick's input values for each spec.
 type inputs = [contract.Count][]uint64
 
-// launch starts the Tau binary in the background, and retries with backoff until the Set takes it.
+// launch starts the Tau binary in the background, and retries with backoff until it is ready to
+// take over from the embedded engine.
 type launch struct {
 	binary   *binary
-	failures int // sets the backoff; after begin, only run uses it
+	failures int // failures counts failed starts, for the backoff. After begin, only run uses it.
 	cancel   context.CancelFunc
-	done     chan struct{} // closed when run has returned
-	recorded chan struct{} // wakes an attempt that has caught up
+	done     chan struct{} // done is closed when the background goroutine has returned.
+	// recorded signals a new tick to a Tau binary that has caught up and is waiting.
+	recorded chan struct{}
 
-	mu           sync.Mutex
-	words        core.Words              // the specs' current state
-	backlog      []inputs                // the ticks that the current attempt has yet to finish
-	abort        context.CancelCauseFunc // ends the current attempt; nil between attempts
-	started      *running                // the current attempt's engines; nil until they have started
-	taken        bool                    // the Set owns those engines
-	failure      error                   // the most recent failure
-	disagreement error                   // a disagreement that no tick has recorded yet
+	mu    sync.Mutex
+	words core.Words // words is the specs' current internal state.
+	// backlog holds the ticks that the starting Tau binary must still catch up on.
+	backlog []inputs
+	// abort cancels the current attempt to start the Tau binary. It is nil between attempts.
+	abort context.CancelCauseFunc
+	// started holds the current attempt's engines. It is nil until they have started.
+	started *running
+	// taken is set once the Set has taken over the started engines, and must close them.
+	taken   bool
+	failure error // failure is why the Tau binary last failed.
+	// disagreement is a difference between the engines' outputs that no tick has recorded yet.
+	disagreement error
 }
 
 func newLaunch(b *binary, words core.Words) *launch {
@@ -244,7 +252,7 @@ func (l *launch) record(in *inputs, after core.Words) {
 	}
 	l.backlog = append(l.backlog, tick)
 	if len(l.backlog) > maxBacklog {
-		l.abort(errBehind) // the attempt drops its backlog as it ends
+		l.abort(errBehind) // The aborted attempt discards its backlog of ticks when it ends.
 	}
 	select {
 	case l.recorded <- struct{}{}:
@@ -252,8 +260,8 @@ func (l *launch) record(in *inputs, after core.Words) {
 	}
 }
 
-// take returns the binary's engines and ends the launch, if they have the current state and no
-// disagreement is waiting for its tick.
+// take hands over the Tau binary's engines and stops the background work. It does so only if they
+// have caught up, and no disagreement between the engines still has to be recorded.
 func (l *launch) take() (started engines, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -26,5 +26,5 @@ func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Conte
 	return c.Within(ctx, d)
 }
 
-// Machine converts the clock to a venue.Clock.
+// Machine returns this clock in the form that a venue takes.
 func (c *Clock) Machine() venue.Clock { return venue.Clock{Wall: c.Wall, Boot: c.Boot} }

@@ -22,7 +22,7 @@ func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, e
 		return nil, nil
 	}
 	bars := strategy.NewBars(c.Every, c.History)
-	// Assume at most one outcome record per tick.
+	// Read two records for each tick that is needed, which allows for one order outcome a tick.
 	past := 2 * uint64(min((c.History+1)*c.Every, maxPastTicks))
 	from := records - min(records, past)
 	for {
@@ -55,7 +55,8 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 			}
 		}
 		if json.Unmarshal(rec.Line, &t) != nil {
-			continue // a tick of another rules version may have another format
+			// Skip a tick that can't be decoded: another rules version may use another format.
+			continue
 		}
 		if !t.Facts.Fresh.OK {
 			t.Facts.Price = 0

@@ -12,13 +12,13 @@ import (
 // Result summarizes a replay by Ledger. Every replayed record matches, byte for byte, the one
 // recomputed from its predecessors.
 type Result struct {
-	// Records that were replayed, and how many of them are ticks.
+	// Records is the number of records that were replayed, and Ticks how many of them are ticks.
 	Records uint64 `json:"records"`
 	Ticks   uint64 `json:"ticks"`
-	// Pruned records were deleted by retention.
+	// Pruned is the number of records that retention has deleted.
 	Pruned uint64 `json:"pruned"`
-	// Passed records lie between a pruned gap and the snapshot at which replay resumes. Only their
-	// hash chain was verified.
+	// Passed counts the records between a pruned gap and the snapshot at which replay resumes. Only
+	// their hash chain was verified.
 	Passed uint64 `json:"passed"`
 	// Trusted lists the sequence numbers of snapshots that were accepted without replay, because
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
@@ -93,9 +93,9 @@ type pass struct {
 	dir      string
 	replayer Replayer
 	auditor  audit.Auditor
-	started  bool // the replayer has a state to continue from
+	started  bool // started is set once the replayer has a state to continue from.
 	result   Result
-	// done and reported count bytes.
+	// done is the number of bytes read, and reported its value at the last progress report.
 	done, reported int64
 }
 

@@ -28,7 +28,8 @@ type Copy struct {
 	Policy *core.Policy
 	// Violation describes which of the agent's settings are outside the policy, if any.
 	Violation string
-	// Expires is the time on the boot clock from which the copy permits no buy.
+	// Expires is the time on the boot clock from which this copy of the policy is too old to permit
+	// a buy.
 	Expires time.Duration
 	// Err is why the latest read failed, or nil.
 	Err error
@@ -41,7 +42,8 @@ type Source interface {
 	Changed() <-chan struct{}
 }
 
-// Status is what a Live daemon in a cluster knows of the RiskPolicy, besides State.Policy.
+// Status describes whether a Live daemon in a cluster can read the RiskPolicy, and complies with
+// it.
 type Status struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
@@ -63,7 +65,7 @@ type Tracker struct {
 	Now func() time.Duration
 }
 
-// Latest returns the latest copy.
+// Latest returns the most recently read copy of the RiskPolicy.
 func (t *Tracker) Latest() Copy {
 	if t.Source == nil {
 		return absent
@@ -71,7 +73,7 @@ func (t *Tracker) Latest() Copy {
 	return t.Source.Latest()
 }
 
-// Changed returns Source.Changed, or nil without a Source.
+// Changed returns a channel that fires when the RiskPolicy changes, or nil if no policy can apply.
 func (t *Tracker) Changed() <-chan struct{} {
 	if t.Source == nil {
 		return nil
@@ -110,7 +112,8 @@ func (t *Tracker) BuyTime() time.Duration {
 	return max(c.Expires-t.Now(), 0)
 }
 
-// Status describes the latest copy. It returns nil without a Source.
+// Status describes the most recently read copy of the RiskPolicy. It returns nil if no policy can
+// apply.
 func (t *Tracker) Status() *Status {
 	if t.Source == nil {
 		return nil
