@@ -72,7 +72,7 @@ func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	if x.awaitsVenue(b) {
 		edges = x.memo.responses[b]
 	} else if x.books.all[b].phase != atStep {
-		edges, _ = x.ticksOf(b, c) // the edges are cached, so this cannot fail
+		edges, _ = x.ticksOf(b, c) // The edges are cached, so this cannot fail.
 	}
 	return edges, x.memo.steps[b]
 }
@@ -224,7 +224,9 @@ func (t *traversal) leave(f *frame) {
 		t.low[above] = min(t.low[above], t.low[id])
 	}
 	if t.low[id] != t.order[id] {
-		return // the component's root is further down the stack
+		// This node is not the root of its strongly connected component, so that is not complete
+		// yet.
+		return
 	}
 	t.count++
 	from := len(t.stack)
@@ -282,7 +284,7 @@ func (x *explorer) shortestLoop(p *region, w *paths) []move {
 	return nil
 }
 
-// longestPath returns the moves of the longest path out of a node.
+// longestPath returns the transitions of the longest path out of a node.
 func (x *explorer) longestPath(p *region, w *paths, id uint32) (moves []move) {
 	for w.longest[id] > 1 {
 		way, to := x.throughNextTick(p, w, id)

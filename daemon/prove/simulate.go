@@ -9,9 +9,9 @@ import (
 // next state, and the output bits that the rest of the system can observe.
 type stepFunc[S comparable] func(from S, input int) (to S, visible uint32, err error)
 
-// relation is a simulation relation between two versions of a component. The search explores one
-// whose tick counts are shortened, to keep the graph small. The relation says which states of the
-// real one each explored state stands for.
+// relation is a simulation relation between two versions of a tick counter. The search explores a
+// version with a lower limit, to keep the state graph small. The relation says which real states
+// each explored state stands for.
 type relation[S comparable] struct {
 	actual, explored machine[S]
 	// related[i][j] is set if the explored state j stands for the real state i.
