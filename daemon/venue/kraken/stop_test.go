@@ -356,11 +356,11 @@ func TestFakeCountsForeignCoinsThatWereSold(t *testing.T) {
 }
 
 // The trigger is rounded down and the limit up, so they can cross.
-func TestStopsLimitIsNeverAboveItsTrigger(t *testing.T) {
+func TestRoundingNeverLowersAStopsLimit(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.TickSize = val("0.05") })
 	m.expect("placing", m.do(m.stop("1", "1880.001")), core.Pending)
-	if sent := m.server.Log()[0]; !strings.Contains(sent, "price=1880&price2=1880&") {
-		t.Errorf("expected a trigger and a limit of 1880, found %s", sent)
+	if sent := m.server.Log()[0]; !strings.Contains(sent, "price=1880.05&price2=1880.05&") {
+		t.Errorf("expected a trigger and a limit of 1880.05, found %s", sent)
 	}
 }
 

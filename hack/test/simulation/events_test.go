@@ -24,6 +24,8 @@ type kind struct {
 	live, cluster bool
 	// streams, approval and rules kinds need the trait of that name.
 	streams, approval, rules bool
+	// undrawn kinds get into a script only by addLimits.
+	undrawn bool
 	// harmless kinds give the agent no reason to sell.
 	harmless bool
 	apply    func(w *world, arg string)
@@ -151,6 +153,12 @@ var kinds = []kind{
 	lasting(ownerAway, kind{args: "5s 20s 90s", approval: true, harmless: true}),
 	{name: "oldapproval", args: "file lease", approval: true, harmless: true, apply: (*world).repeatApproval},
 
+	// The way to a loss limit, and attempts to get around it.
+	{name: "lose", undrawn: true, apply: (*world).lose},
+	{name: "wrongstart", undrawn: true, apply: (*world).startWithWrongClock},
+	{name: string(dead), undrawn: true, apply: (*world).stayDead},
+	{name: "loosen", undrawn: true, apply: (*world).loosen},
+
 	// The cluster.
 	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true, harmless: true}),
 	{name: "takeover", cluster: true, apply: func(w *world, _ string) {
@@ -201,6 +209,7 @@ const (
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
 	diskBroken condition = "diskbroken" // every commit fails; follows diskfail, diskkept and diskhang
 	ownerAway  condition = "away"       // nobody approves a buy
+	dead       condition = "dead"       // no process is started
 	noAPI      condition = "noapi"      // the API server does not respond
 )
 

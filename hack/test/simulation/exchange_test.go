@@ -52,6 +52,8 @@ type order struct {
 	open      bool
 	qty, cost fixed.Value
 	total     core.Fill // without a price
+	// limit is 0 on paper, and gas elsewhere.
+	limit, gas fixed.Value
 }
 
 // entry returns the price of the last buy.
@@ -145,6 +147,7 @@ func (k kraken) books() books {
 		b.orders = append(b.orders, order{
 			submission: submission{o.ClientID, core.Side(o.Side), o.Trigger > 0},
 			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
+			limit: o.Limit,
 		})
 	}
 	return b
@@ -194,7 +197,7 @@ func (x binance) books() (b books) {
 			}
 			b.orders = append(b.orders, order{
 				submission: submission{o.PlacedAs, core.Side(strings.ToLower(o.Side)), o.Trigger > 0},
-				open:       o.Open(), qty: o.Qty, cost: o.Cost,
+				open:       o.Open(), qty: o.Qty, cost: o.Cost, limit: o.Price,
 				total: core.Fill{
 					Qty:      o.Executed,
 					Fee:      fees["USDT"],
@@ -229,10 +232,12 @@ func (p *paper) book(out *core.Outcome) {
 	}
 	o := &b.orders[i]
 	o.open = !out.Result.Final()
+	o.gas += out.Gas
 	b.cash -= out.Gas
 	for _, f := range out.Fills {
 		cost := must(f.Qty.Mul(f.Price, fixed.Floor))
 		o.total.Qty += f.Qty
+		o.total.Fee += f.Fee
 		o.cost += cost
 		if out.Side == core.Buy {
 			b.coins += f.Qty

@@ -47,12 +47,12 @@ func TestMarks(t *testing.T) {
 			w.until[noQuorum] = time.Now().Add(12 * time.Second)
 			w.slide(w.move)
 		}},
+		// At the full speed, a bid that needs a second reading can pass from above the stop to below the floor.
 		{name: "it slides and no source responds", trouble: func(w *world) {
 			w.firstSource = "down"
 			w.until[noQuorum] = time.Now().Add(time.Hour)
-			w.slide(w.move)
+			w.slide(func(bps int64) { w.move(bps * 3 / 4) })
 		}},
-		// At the full speed, the bid can pass from above the stop to below the floor between two readings.
 		{
 			name:    "only the venue slides",
 			trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) },

@@ -13,12 +13,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/losstest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 var (
 	seedsFlag  = flag.String("seeds", "", "run the seeds `FROM-TO`, without TO, in place of the fixed ones")
 	scriptFlag = flag.String("script", "", "run this `script` with a trace")
+	limitsFlag = flag.Bool("limits", false, "give every seed loss limits that it can reach, not only a third")
 )
 
 // The fixed seeds are those below these numbers.
@@ -67,11 +69,18 @@ func TestSimulationWithMoreSeeds(t *testing.T) {
 // runSeeds reports every seed that fails, and shrinks the first for each invariant and venue.
 func runSeeds(t *testing.T, from, to uint64) {
 	shrunk := map[string]bool{}
-	orders := 0
+	var orders, limited, atLimit, excused int
+	var losses losstest.Tally
 	for seed := from; seed < to; seed++ {
 		s := draw(seed)
 		r := run(t, s, nil)
 		orders += len(r.orders)
+		if s.has("limits") {
+			limited++
+			atLimit += min(r.losses.AtDaily+r.losses.AtTotal, 1)
+			excused += min(r.losses.Excused, 1)
+			losses.Add(r.losses)
+		}
 		found := r.failure
 		if found == nil {
 			continue
@@ -90,6 +99,10 @@ func runSeeds(t *testing.T, from, to uint64) {
 		t.Errorf("seed %d: %s\n%s", seed, found, s.command())
 	}
 	t.Logf("%d seeds, %d orders", to-from, orders)
+	t.Logf("%d seeds with limits, %d reach one, %d are excused: %+v", limited, atLimit, excused, losses)
+	if limited >= 6 && atLimit < limited/3 {
+		t.Errorf("expected a third of the %d seeds with limits to reach one, found %d", limited, atLimit)
+	}
 }
 
 // TestRegressions runs the shrunk scripts of bugs.
