@@ -22,7 +22,8 @@ import (
 
 func overTheLimit(s *v1alpha1.TauDaemonSpec) {
 	liveOnKraken(s)
-	s.Risk.MaxDailyLossBps = new(int32(900))
+	s.Risk.MaxLossPerDay = "3000.01"
+	s.Risk.MaxTotalLoss = "15001"
 }
 
 // policyFor returns the tightest policy that allows liveOnKraken.
@@ -34,9 +35,15 @@ func policyFor(ns string) *v1alpha1.RiskPolicy {
 		Spec: v1alpha1.RiskPolicySpec{
 			Budget: s.Economics.Capital,
 			Allocations: []v1alpha1.Allocation{
-				{Name: agentName, Market: s.Market, SecretRef: *s.Venue.Kraken.SecretRef, Capital: s.Economics.Capital},
+				{
+					Name:          agentName,
+					Market:        s.Market,
+					SecretRef:     *s.Venue.Kraken.SecretRef,
+					Capital:       s.Economics.Capital,
+					MaxLossPerDay: s.Risk.MaxLossPerDay,
+					MaxTotalLoss:  s.Risk.MaxTotalLoss,
+				},
 			},
-			Limits: v1alpha1.PolicyLimits{MaxDailyLossBps: s.Risk.MaxDailyLossBps},
 		},
 	}
 }
@@ -65,7 +72,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchPause})
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
-	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated, Message: "total loss"})
+	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated, Message: "too much capital"})
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant})
 
@@ -73,7 +80,8 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.edit(overTheLimit)
 	w.expectReplaced("after a violating edit", false)
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPolicyViolated)
-	const expected = "spec.risk.maxDailyLossBps: expected at most 200 by RiskPolicy default, found 900"
+	const expected = "spec.risk.maxLossPerDay: expected at most 3000 by RiskPolicy default, found 3000.01\n" +
+		"spec.risk.maxTotalLoss: expected at most 15000 by RiskPolicy default, found 15001"
 	if c := w.condition(v1alpha1.ConditionStalled); c.Reason != v1alpha1.ReasonPolicyViolated || c.Message != expected {
 		t.Errorf("expected PolicyViolated: %s, found %s: %s", expected, c.Reason, c.Message)
 	}

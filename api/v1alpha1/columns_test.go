@@ -55,8 +55,16 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		Tick:     42,
 		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
 		Effective: &v1alpha1.EffectiveStatus{
-			Economics:     v1alpha1.EffectiveEconomics{Capital: "1000"},
-			MaxLossPerDay: "50",
+			Economics: v1alpha1.EffectiveEconomics{Capital: "1000"},
+		},
+		Losses: &v1alpha1.LossReport{
+			MaxLossPerDay: "30",
+			MaxTotalLoss:  "150",
+			LostInDay:     "12",
+			LostInTotal:   "41",
+			Reserved:      "6.5",
+			Left:          "11.5",
+			RoomBack:      metav1.Date(2026, 12, 17, 14, 5, 0, 0, time.UTC),
 		},
 		Ledger: &v1alpha1.LedgerReport{
 			Origin:    "taud/eth-usd",
@@ -101,13 +109,14 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	}
 	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "MAXLOSS", "EXPOSURE", "EPOCH",
-			"NODE", "REPORTED")
+		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "LOST-24H", "MAX-24H",
+			"LOST-TOTAL", "MAX-TOTAL", "RESERVED", "LEFT", "ROOM-BACK", "EXPOSURE", "EPOCH", "NODE", "REPORTED")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}
 		found := rows[1][len(headings):]
-		expect := []string{"True", "3.1", "1000", "-12.4", "50", "752.1", "3", "node-1", "30d"}
+		expect := []string{"True", "3.1", "1000", "-12.4", "12", "30", "41", "150", "6.5", "11.5",
+			"2026-12-17T14:05:00Z", "752.1", "3", "node-1", "30d"}
 		if !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}

@@ -73,7 +73,8 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		td.Spec.Mode = v1alpha1.ModeLive
 		td.Spec.Market = "ETH/USD"
 		td.Spec.Economics.Capital = "1000"
-		td.Spec.Risk.MaxDailyLossBps = new(int32(200))
+		td.Spec.Risk.MaxLossPerDay = "30"
+		td.Spec.Risk.MaxTotalLoss = "150"
 		td.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeKraken}
 		td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 		td.Spec.Venue.Kraken = &v1alpha1.KrakenVenue{SecretRef: &v1alpha1.SecretReference{Name: "kraken"}}
@@ -158,7 +159,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		}
 	}
 	const (
-		lift = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`
+		lift = `{"spec":{"risk":{"maxLossPerDay":"9000"}}}`
 		stop = `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
 	)
 	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,

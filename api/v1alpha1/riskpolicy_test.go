@@ -99,10 +99,18 @@ func TestKubectlGetShowsAPolicy(t *testing.T) {
 	if err := c.Create(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
+	losses := v1alpha1.LossReport{
+		MaxLossPerDay: "30",
+		MaxTotalLoss:  "150",
+		LostInDay:     "12",
+		LostInTotal:   "41",
+		Reserved:      "6.5",
+		Left:          "11.5",
+	}
 	p.Status = v1alpha1.RiskPolicyStatus{
 		KillSwitch:    v1alpha1.KillSwitchFlatten,
 		Allocated:     "4000",
-		PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
+		PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", Losses: losses},
 		Conditions: []metav1.Condition{
 			{
 				Type:               v1alpha1.ConditionEnforced,
@@ -116,11 +124,11 @@ func TestKubectlGetShowsAPolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	stdout, stderr, err := envtest.Kubectl(t, "get", "riskpolicy", "-n", p.Namespace, "-o", "wide")
-	const expected = "NAME SWITCH ENFORCED BUDGET ALLOCATED EXPOSURE TODAY PNL AGE MAXLOSS default Flatten True 5000 " +
-		"4000 752.1 -12.4 41.7 "
+	const expected = "NAME SWITCH ENFORCED BUDGET ALLOCATED EXPOSURE TODAY PNL AGE " +
+		"LOST-24H MAX-24H LOST-TOTAL MAX-TOTAL RESERVED LEFT ROOM-BACK default Flatten True 5000 4000 752.1 -12.4 41.7 "
 	found := strings.Join(strings.Fields(stdout), " ")
-	if err != nil || !strings.HasPrefix(found, expected) || !strings.HasSuffix(found, " 232") {
-		t.Errorf("expected %q, an age and 232, found %q, %v: %s", expected, found, err, stderr)
+	if err != nil || !strings.HasPrefix(found, expected) || !strings.HasSuffix(found, " 12 30 41 150 6.5 11.5") {
+		t.Errorf("expected %q, an age and the losses, found %q, %v: %s", expected, found, err, stderr)
 	}
 }
 

@@ -32,7 +32,7 @@ var sampleLines = map[string]int{
 	"05-dry-run-then-live/2-live.yaml":               14,
 	"06-own-model/agent.yaml":                        14,
 	"07-tradingview/agent.yaml":                      23,
-	"08-production-patch/prod":                       34, // as kustomize writes it
+	"08-production-patch/prod":                       35, // as kustomize writes it
 	"09-five-pairs":                                  65,
 	"10-private-registry-and-proxy/agent.yaml":       12,
 	"11-openshift/agent.yaml":                        7,
@@ -47,7 +47,7 @@ var sampleLines = map[string]int{
 	"17-risk-policy/1-capital.yaml":                  12,
 	"17-risk-policy/2-one-account-btc.yaml":          12,
 	"17-risk-policy/2-one-account-eth.yaml":          12,
-	"17-risk-policy/3-policy.yaml":                   15,
+	"17-risk-policy/3-policy.yaml":                   14,
 	"17-risk-policy/3-roles.yaml":                    11,
 	"17-risk-policy/5-another-market.yaml":           12,
 	"17-risk-policy/5-another-name.yaml":             12,

@@ -203,7 +203,8 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 					td.Spec.Economics.GasUnitCost = "0.5"
 					td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 					td.Spec.Economics.Capital = "1000"
-					td.Spec.Risk.MaxDailyLossBps = new(int32(200))
+					td.Spec.Risk.MaxLossPerDay = "30"
+					td.Spec.Risk.MaxTotalLoss = "150"
 					td.Spec.Oracle.Sources = []v1alpha1.OracleSource{
 						{Name: "a", HTTP: &v1alpha1.HTTPSource{URL: "https://prices.test", Price: "$.p"}},
 					}

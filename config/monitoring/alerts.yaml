@@ -40,19 +40,19 @@ spec:
         description: 'The daemon is halted, the venue is unreachable, or the account holds less than the position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonNoExitPossible.md
     - alert: TauDaemonMaxLossExceeded
-      expr: '0 - taud_pnl_today_quote > taud_max_loss_per_day_quote'
+      expr: 'taud_loss_quote > taud_loss_limit_quote'
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.pod }} has lost {{ $value | printf "%.2f" }} today, more than its maximum'
-        description: 'The price fell through the stop before the daemon or the exchange could sell, or an exit cost more than configured.'
+        summary: 'The agent {{ $labels.pod }} has lost {{ $value | printf "%.2f" }}, more than its {{ $labels.limit }} limit'
+        description: 'The price fell through the stop before a sale, an exit cost more than configured, or the limit was lowered.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonMaxLossExceeded.md
-    - alert: TauDaemonDailyLossLimit
-      expr: '0 - taud_pnl_today_quote >= taud_daily_loss_limit_quote'
+    - alert: TauDaemonLossLimitReached
+      expr: 'taud_loss_quote and taud_loss_limit_reached == 1'
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} has reached its daily loss limit, with a loss of {{ $value | printf "%.2f" }}'
-        description: 'It sells its position, and buys nothing until the next UTC day.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonDailyLossLimit.md
+        summary: 'The agent {{ $labels.pod }} has stopped buying at its {{ $labels.limit }} limit, with a loss of {{ $value | printf "%.2f" }}'
+        description: 'A loss counts against the day limit for 24 hours. Only an edit raises the total limit.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLossLimitReached.md
     - alert: TauDaemonHighTurnover
       expr: 'increase(taud_turnover_quote_total[1h]) / taud_capital_quote > 20'
       labels: {severity: warning}

@@ -68,7 +68,6 @@ func (o *Observed) leaseTakenAfter(epoch int64) bool {
 // the last daemon proved it. If the quantity is unknown, so are its value and today's PnL.
 func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionReport {
 	p := before.DeepCopy()
-	last := o.ReportState.Last
 	var shown string
 	switch r := o.ReportState.Current(); {
 	case r != nil && r.Position.Quantity != "":
@@ -76,8 +75,8 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 		shown = r.KnownQuantity()
 	case p == nil:
 		return nil
-	case last != nil && last.Epoch >= desired.Epoch(o.TauDaemon) && o.provesFlat(last):
-		p = last.Position.DeepCopy()
+	case o.endedFlat():
+		p = o.ReportState.Last.Position.DeepCopy()
 		shown = "0"
 	case p.Quantity == "0":
 		shown = v1alpha1.QuantityUnknown
@@ -93,4 +92,27 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 		}
 	}
 	return p
+}
+
+// endedFlat reports whether the last report is of the latest daemon, and proves that it is flat.
+func (o *Observed) endedFlat() bool {
+	last := o.ReportState.Last
+	return last != nil && last.Epoch >= desired.Epoch(o.TauDaemon) && o.provesFlat(last)
+}
+
+// Losses returns the state of the loss limits to show in status. before is the one shown so far, or
+// nil, and position is the result of Position. The losses are unknown while a daemon reports none, and
+// if it may have traded since its last report.
+func (o *Observed) Losses(before *v1alpha1.LossReport, position *v1alpha1.PositionReport) *v1alpha1.LossReport {
+	r := o.ReportState.Current()
+	if r == nil && position != nil && o.endedFlat() {
+		r = o.ReportState.Last
+	}
+	switch {
+	case r != nil && r.Losses != nil:
+		return new(*r.Losses)
+	case r == nil && before != nil && position != nil && position.Quantity != v1alpha1.QuantityUnknown:
+		return before // it is as old as the position
+	}
+	return before.Unconfirmed()
 }

@@ -43,9 +43,16 @@ func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string
 		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive,
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
 		Position:   &v1alpha1.PositionReport{Quantity: quantity, Value: value, PnL: "20", PnLToday: "-6"},
-		Effective:  &v1alpha1.EffectiveStatus{MaxLossPerDay: "58"},
-		Daemon:     &v1alpha1.DaemonStatus{ReportTime: new(metav1.NewTime(d.now))},
-		Policy:     &v1alpha1.PolicyReport{UID: "uid-1", Generation: 3, Verdict: v1alpha1.PolicyCompliant},
+		Losses: &v1alpha1.LossReport{
+			MaxLossPerDay: "58",
+			MaxTotalLoss:  "150",
+			LostInDay:     "12",
+			LostInTotal:   "41",
+			Reserved:      "6.5",
+			Left:          "11.5",
+		},
+		Daemon: &v1alpha1.DaemonStatus{ReportTime: new(metav1.NewTime(d.now))},
+		Policy: &v1alpha1.PolicyReport{UID: "uid-1", Generation: 3, Verdict: v1alpha1.PolicyCompliant},
 	}
 	return td
 }
@@ -159,7 +166,8 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 				d.refresh()
 				s := d.policy.Status
 				enforced := s.Conditions[0]
-				got := fmt.Sprintf("%s %s %s %s %s", enforced.Reason, s.Exposure, s.PnL, s.PnLToday, s.MaxLossPerDay)
+				got := fmt.Sprintf("%s %s %s %s %s", enforced.Reason, s.Exposure, s.PnL, s.PnLToday,
+					s.Losses.MaxLossPerDay)
 				if got != c.want {
 					t.Errorf("expected %q, found %q: %s", c.want, got, enforced.Message)
 				}
@@ -221,5 +229,28 @@ func TestAnOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
 	s := d.policy.Status
 	if s.KillSwitch != v1alpha1.KillSwitchFlatten || s.Conditions[0].Reason != v1alpha1.ReasonUnsold {
 		t.Errorf("expected Flatten and Unsold, found %s and %+v", s.KillSwitch, s.Conditions[0])
+	}
+}
+
+func TestAPolicySumsTheLossesOfItsAgents(t *testing.T) {
+	d := newDesk()
+	early := metav1.NewTime(d.now.Add(time.Minute))
+	d.own[0].Status.Losses.RoomBack = metav1.NewTime(d.now.Add(time.Hour))
+	d.own[0].Status.Losses.Overcommitted = true
+	d.own[1].Status.Losses.RoomBack = early
+	d.own[1].Status.Losses.LostInTotal = "-1"
+	d.refresh()
+	want := v1alpha1.LossReport{
+		MaxLossPerDay: "116", MaxTotalLoss: "300", LostInDay: "24", LostInTotal: "40", Reserved: "13", Left: "23",
+		Overcommitted: true, RoomBack: early,
+	}
+	if got := d.policy.Status.Losses; got != want {
+		t.Errorf("expected %+v, found %+v", want, got)
+	}
+
+	d.own = d.own[:1] // btc was free to buy when it was deleted
+	d.refresh()
+	if got := d.policy.Status.Losses; got.Left != "unknown" || got.LostInDay != "unknown" || got.MaxTotalLoss != "300" {
+		t.Errorf("expected unknown losses of 300 in total, found %+v", got)
 	}
 }

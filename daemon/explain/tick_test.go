@@ -11,16 +11,35 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestABreachedLimitIsReportedWithoutABuySignal(t *testing.T) {
-	facts := core.Facts{Want: core.Keep, Affordable: true, Cooldown: true}
-	facts.Fresh.OK = true
-	facts.Risk.Reason = reason.MaxDailyLoss
-	obs := core.Observation{Lease: core.LeaseHeld, Proposal: &core.Proposal{Want: core.Keep}}
-	tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: facts.EntryBlocked(&core.State{}, &obs)}
-	why := explain.Tick(&tick)
-	want := "nothing was bought: risk limit: daily loss"
-	if !strings.HasSuffix(why, want) {
-		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
+func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
+	for want, sentence := range map[core.Want]string{
+		core.Long: "tick 0: the strategy wanted long; nothing was bought: too little is left of the day's loss limit",
+		core.Flat: "tick 0: the strategy wanted flat; nothing is held",
+		core.Keep: "tick 0: the strategy requested no change; nothing is held",
+	} {
+		facts := core.Facts{Want: want, Affordable: true, Cut: true}
+		facts.Fresh.OK = true
+		facts.Risk.OK = true
+		obs := core.Observation{Proposal: &core.Proposal{Want: want}}
+		tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: reason.MaxDailyLoss}
+		if got := explain.Tick(&tick); got != sentence || (explain.Refusal(&tick) != "") != (want == core.Long) {
+			t.Errorf("expected %q, found %q and the refusal %q", sentence, got, explain.Refusal(&tick))
+		}
+	}
+}
+
+func TestABuyThatWasCutSaysToWhat(t *testing.T) {
+	buy := core.Action{Side: core.Buy, Qty: fixed.MustParse("0.23"), Limit: 2000 * fixed.One}
+	buy.Reserve.Amount = fixed.MustParse("29.99")
+	const ordered = "ordered a buy of 0.23 ETH at up to 2,000 USD"
+	for cut, want := range map[bool]string{
+		false: ordered,
+		true:  ordered + ", cut to 460 USD so that its worst case of 29.99 USD fits the loss limits",
+	} {
+		tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Cut: cut}, Act: &buy}
+		if got := explain.UnitsOf("ETH/USD").Tick(&tick); !strings.HasSuffix(got, want) {
+			t.Errorf("expected a sentence that ends in %q, found %q", want, got)
+		}
 	}
 }
 

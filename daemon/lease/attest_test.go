@@ -340,6 +340,12 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		r.Sales = slices.Repeat([]v1alpha1.Sale{
 			{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"},
 		}, 5)
+		const amount = "999999999.999999999"
+		r.Losses = &v1alpha1.LossReport{Overcommitted: true}
+		r.Losses.RoomBack.Time = time.Unix(1_800_000_000, 0)
+		for _, each := range r.Losses.Amounts() {
+			*each = amount
+		}
 		r.Books = r.Books[64:] // the room of one code
 		s, err = encode(r)
 		got = v1alpha1.Report{}

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -17,12 +18,16 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 	explain.Pause: v1alpha1.BlockPause, explain.Limit: v1alpha1.BlockLimit, explain.Trade: v1alpha1.BlockTrade,
 }
 
-// blocks returns explain.Blocks for a report, which has the findings of the preflight and the policy.
+// blocks returns explain.Blocks for a report, which has the losses, and the findings of the preflight
+// and the policy.
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
+	losses := wording.DescribeLosses(explain.UnitsOf(status.Boot.Symbol), report.Losses, report.Time().Time, "flatten")
 	for _, b := range explain.Blocks(r.last.decision, status.State, &obs) {
 		switch b.Code {
+		case reason.MaxDailyLoss, reason.MaxTotalLoss:
+			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.PreflightNotPassed:
 			b.Message = withDetail(b.Message, report.PreflightFindings)
 		case reason.PolicyViolated, reason.PolicyUnreadable:

@@ -15,6 +15,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -218,8 +220,16 @@ func TestMetricsGolden(t *testing.T) {
 	n := running(5)
 	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25", Value: "1005", PnLToday: "-12.4"}
 	n.Report.Capital = "10000"
-	n.Report.MaxLossPerDay = "500"
-	n.DailyLossLimit = "200"
+	n.Report.Losses = &v1alpha1.LossReport{
+		MaxLossPerDay: "30",
+		MaxTotalLoss:  "150",
+		LostInDay:     "12",
+		LostInTotal:   "41",
+		Reserved:      "6.5",
+		Left:          "11.5",
+		RoomBack:      metav1.Date(2026, 12, 17, 14, 5, 0, 0, time.UTC),
+	}
+	n.Report.Blocks = []v1alpha1.Block{{Code: "MaxDailyLoss", Kind: v1alpha1.BlockLimit}}
 	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
 	n.Report.Preflight = v1alpha1.PreflightFailed
 	n.Report.Policy = &v1alpha1.PolicyReport{KillSwitch: v1alpha1.KillSwitchFlatten, Verdict: v1alpha1.PolicyCompliant}

@@ -16,9 +16,6 @@ type Snapshot struct {
 	Report v1alpha1.Report
 	// Equity is cash and position at the median price, a decimal in quote units. "" if unknown.
 	Equity string
-	// DailyLossLimit is the loss at which today's limit is breached, in quote units. "" if there is
-	// none.
-	DailyLossLimit string
 	// Limits is nil before the first tick.
 	Limits *Limits
 	// Sources are the price sources at the last tick.

@@ -18,6 +18,7 @@ def say(text):
 
 def explain(tick):
     why = subprocess.run([*sys.argv[1:], "--tick", str(tick)], stdout=subprocess.PIPE, text=True, check=False).stdout
+    why = why.partition("\nloss limits: ")[0]  # the dashboard has them
     say("  " + why[why.find("tick "):].strip())  # without the agent's name
 
 

@@ -127,7 +127,7 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 			t.Fatalf("expected no quarantine, found %+v at tick %d, %v", tick.Anomalies, tick.Tick, err)
 		}
 	}
-	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.HasSuffix(stdout,
+	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.Contains(stdout,
 		"\nafter tick 1: ordered an exchange stop for 1 at 1,920.6\n") {
 		t.Errorf("expected taud why to explain the step after the buy, found %q", stdout)
 	}

@@ -1,4 +1,5 @@
-// Package status returns the rows that taud status and kubectl tau status have in common.
+// Package status returns the rows that taud status and kubectl tau status have in common, and the
+// wording of the loss limits for every screen.
 //
 // It is a package of its own because it needs the API types, which the pure package explain must
 // not import.
@@ -26,10 +27,12 @@ type Agent struct {
 	Decision   string
 	BuyRequest *v1alpha1.BuyRequest
 	// Position has the quantity v1alpha1.QuantityUnknown if no daemon can confirm it.
-	Position               v1alpha1.PositionReport
-	ExchangeStop           *v1alpha1.ExchangeStopReport
-	UnresolvedOrder        *v1alpha1.UnresolvedOrder
-	Capital, MaxLossPerDay string
+	Position        v1alpha1.PositionReport
+	ExchangeStop    *v1alpha1.ExchangeStopReport
+	UnresolvedOrder *v1alpha1.UnresolvedOrder
+	Capital         string
+	// Losses is nil if they are unknown.
+	Losses *v1alpha1.LossReport
 	// Quarantine is nil if there is none.
 	Quarantine *v1alpha1.QuarantineStatus
 	// ClearTicks is how many clean ticks end an Auto quarantine, or 0 if that is unknown.
@@ -66,6 +69,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
 	a.addMoney(&t)
+	a.addLosses(&t, now)
 	if q := a.Quarantine; q != nil {
 		cause := fmt.Sprintf("since tick %d, because %s (%s)",
 			q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
@@ -132,9 +136,14 @@ func (a *Agent) addMoney(t *table) {
 	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
 	t.add("equity", u.Money(a.equity()))
 	t.add("capital", u.Money(a.Capital))
-	if a.MaxLossPerDay != "" {
-		t.add("max loss", u.Money(a.MaxLossPerDay)+" a day"+explain.Share(a.MaxLossPerDay, a.Capital)+",",
-			explain.Proviso+";", u.Gap(p.Value))
+}
+
+func (a *Agent) addLosses(t *table, now time.Time) {
+	u := explain.UnitsOf(a.Market)
+	text := DescribeLosses(u, a.Losses, now, a.Command("flatten"))
+	t.add("loss limits", text.Lines()...)
+	if text.Day != "" && a.Losses.Reserved != "0" && a.Position.StopPrice != "" {
+		t.add("", u.Gap(a.Position.Value))
 	}
 }
 

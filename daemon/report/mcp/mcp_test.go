@@ -325,19 +325,21 @@ func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
 }
 
 func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
-	r := newRig(t, "risk: {stopLossBps: 300, takeProfitBps: 900, maxTradesPerDay: 3, maxDailyLossBps: 200, "+
-		"maxDrawdownBps: 500, maxPositionTicks: 50}")
+	r := newRig(t, "risk: {stopLossBps: 300, takeProfitBps: 900, maxTradesPerDay: 3, maxLossPerDay: 20, "+
+		"maxTotalLoss: 90, maxDrawdownBps: 500, maxPositionTicks: 50}")
 	r.expect("get_trades", `{}`, `"trades":[]`, `"mode":"paper"`)
-	r.expect("get_status", `{}`, `"tradesLeftToday":3`, `"feeBpsBuy":10`, `"buyQuantity":"1"`, `"dailyLossLeft":"19.9"`)
+	r.expect("get_status", `{}`, `"tradesLeftToday":3`, `"feeBpsBuy":10`, `"buyQuantity":"1"`, `"left":"20"`)
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.Price = agenttest.At("99")
 	r.tick(2)
 	r.expect("get_status", `{}`, `"stopPrice":"97"`, `"targetPrice":"109"`, `"tradesLeftToday":2`, `"holdTicksLeft":48`,
-		`"dailyLossLeft":"18.8"`, `"drawdownLeft":"48.8"`)
+		"reserved for the position", `"drawdownLeft":"48.8"`)
 	r.expect("get_trades", `{}`, `"status":"open"`, `"entryPrice":"100"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
 		`"pnl":"-1.199"`)
+	r.expect("get_status", `{}`, `"lostInDay":"1.199"`, `"left":"18.801"`, `"roomBack":"20`,
+		"1.20 of 20 USD lost in 24 hours; 1.20 of 90 USD lost in total; 18.80 USD left; more room ")
 }
 
 func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
@@ -403,4 +405,19 @@ func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
 	if want := "token: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("want %q, got %v", want, err)
 	}
+}
+
+func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
+	r := newRig(t, "risk: {maxLossPerDay: 20, maxTotalLoss: 90}")
+	r.decide("long", "buy", `"outcome":"ordered"`)
+	r.expect("explain_tick", `{}`, "cut to 19.9", "fits the loss limits")
+	for _, price := range []string{"96", "92", "88", "84", "81", "78", "75", "72", "69", "66", "63", "60", "58", "56",
+		"54", "52", "50", "48", "46"} {
+		r.Price = agenttest.At(price)
+		r.tick(1)
+	}
+	r.decide("flat", "sell", `"outcome":"ordered"`)
+	r.tick(3)
+	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
+		`"message":"10.81 of 20 lost in 24 hours; buys can resume at the next tick with fresh prices"`)
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
@@ -36,9 +38,12 @@ type status struct {
 	ExitPending      bool   `json:"exitPending" jsonschema:"the agent is selling, and retries until it is flat"`
 	Equity           string `json:"equity"`
 	PnL              string `json:"pnl" jsonschema:"realized and unrealized, net of all costs"`
-	PnLToday         string `json:"pnlToday" jsonschema:"the part of pnl in this UTC day"`
-	MaxLossPerDay    string `json:"maxLossPerDay" jsonschema:"the most that the limits let a day cost, apart from a price gap"`
+	PnLToday         string `json:"pnlToday" jsonschema:"the part of pnl in this UTC day; the loss limits do not count it"`
 	LastDecision     string `json:"lastDecision"`
+
+	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
+	// Losses is a *v1alpha1.LossReport. The SDK would infer a wrong schema for its time.
+	Losses any `json:"losses" jsonschema:"maxLossPerDay, maxTotalLoss, lostInDay (24 hours), lostInTotal, reserved, left, and the time roomBack; the limits count realized results, and never sell"`
 
 	Limits *report.Limits `json:"limits,omitempty" jsonschema:"the costs and limits that bind your proposals; one that is absent is not set"`
 
@@ -85,7 +90,6 @@ func (a *agent) getStatus(
 		Equity:           cmp.Or(s.Equity, unknown),
 		PnL:              cmp.Or(r.Position.PnL, unknown),
 		PnLToday:         cmp.Or(r.Position.PnLToday, unknown),
-		MaxLossPerDay:    cmp.Or(r.MaxLossPerDay, unknown),
 		LastDecision:     lastDecision(&h.Ticks[0]),
 		CanBuy:           r.Ticked() && r.Blocked().Code == "",
 		Limits:           s.Limits,
@@ -102,8 +106,16 @@ func (a *agent) getStatus(
 			Approved: b.Approved,
 		}
 	}
+	out.addLosses(r.Losses)
 	out.addProblems(r)
 	return nil, out, nil
+}
+
+// addLosses adds the loss limits. r is nil if they are unknown.
+func (s *status) addLosses(r *v1alpha1.LossReport) {
+	s.Losses = cmp.Or(r, r.Unconfirmed())
+	text := wording.DescribeLosses(explain.UnitsOf(s.Market), r, time.Now(), "the user's flatten")
+	s.LossLimits = strings.Join(text.Lines(), "; ")
 }
 
 // lastDecision returns the sentence of a tick, and what followed it.

@@ -26,6 +26,18 @@
     return group("div", make("dt", f.name), value);
   };
   const check = c => Object.assign(group("li", make("b", c.name), make("span", c.text)), { className: c.ok ? "" : "no" });
+  // A bar repeats its text, so a screen reader skips it.
+  const bar = b => {
+    const part = (percent, of) => { const e = make("i", "", of); e.style.width = `${percent}%`; return e; };
+    const track = Object.assign(group("div", part(b.lost, "lost"), part(b.reserved, "reserved")), { className: "track", ariaHidden: "true" });
+    return Object.assign(group("div", make("b", b.text), track), { className: b.reached ? "reached" : "" });
+  };
+  function losses(e, l) {
+    e.hidden = false;
+    at("bars").replaceChildren(...(l.bars || []).map(bar));
+    at("left").textContent = l.left;
+    at("overcommitted").textContent = l.warning;
+  }
   function trades(e, table) {
     e.hidden = !table;
     if (!table) return;
@@ -44,6 +56,7 @@
     state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
     list("refusals", now.refusals, r => group("li", make("span", r.text), make("small", r.count > 1 ? `${r.count} times, last on ${r.last}` : `once, on ${r.last}`)));
+    change("losses", now.losses, losses);
     list("cards", now.cards, fact);
     list("details", now.details, fact);
     change("trades", now.trades, trades);

@@ -30,6 +30,7 @@ type contents struct {
 	State      string       `json:"state"`
 	Why        string       `json:"why"`
 	Refusals   []refusal    `json:"refusals"`
+	Losses     *losses      `json:"losses"`
 	Cards      []fact       `json:"cards"`
 	Guards     []check      `json:"guards"`
 	Sources    []check      `json:"sources"`
@@ -180,9 +181,15 @@ func (p *Page) contents(s *report.Status) *contents {
 	c.Refusals = p.refusals
 	c.RealMoney = p.RealMoney
 	c.Trades = p.tradeTable()
-	if r := s.Report; r != nil && r.MaxLossPerDay != "" {
-		c.Details = append(c.Details, fact{Name: "Capital", Value: p.units.Money(r.Capital)},
-			fact{Name: "Max loss per day", Value: "holds " + explain.Proviso + "; " + p.units.Gap(r.Position.Value)})
+	c.Losses = lossesOf(p.units, s.Report)
+	if r := s.Report; r != nil && r.Capital != "" {
+		c.Details = append(c.Details, fact{Name: "Capital", Value: p.units.Money(r.Capital)})
+	}
+	if len(c.Losses.Bars) > 0 {
+		c.Details = append(c.Details, fact{
+			Name:  "Loss limits",
+			Value: "with a stop, they hold " + explain.Proviso + "; " + p.units.Gap(s.Report.Position.Value),
+		})
 	}
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
@@ -286,14 +293,9 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		all = append(all, fact{Name: "Realized PnL", Value: u.PnL(r.Position.RealizedPnL),
 			Small: "after all costs" + u.Burned(r.Position.Burned)})
 	}
-	if r != nil && r.MaxLossPerDay != "" {
-		today := explain.OfCapital(r.Position.PnLToday, r.Capital)
-		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday), Small: today},
-			fact{
-				Name:  "Max loss per day",
-				Value: u.Money(r.MaxLossPerDay),
-				Small: explain.OfCapital(r.MaxLossPerDay, r.Capital) + "; a gap can cost more",
-			})
+	if r != nil && r.Position.PnLToday != "" {
+		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday),
+			Small: "since 00:00 UTC, also unrealized"})
 	}
 	return all
 }

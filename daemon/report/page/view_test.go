@@ -6,7 +6,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -74,15 +73,16 @@ func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
 	tick := func(blocked reason.Code, f core.Facts) {
 		p.tick(&core.Tick{Facts: &f, Obs: &core.Observation{}, Blocked: blocked})
 	}
-	daily := core.Facts{Want: core.Long, Risk: guard.RiskResult{Reason: reason.MaxDailyLoss}}
-	tick(reason.RiskLimit, daily)
+	daily := core.Facts{Want: core.Long}
+	tick(reason.MaxDailyLoss, daily)
 	tick(reason.OwnerRule, core.Facts{Want: core.Long, Rules: []rules.Verdict{{Name: "two-losses"}}})
-	tick(reason.RiskLimit, daily)
+	tick(reason.MaxDailyLoss, daily)
 	tick(reason.Cooldown, core.Facts{Want: core.Long})
 	tick(reason.Paused, core.Facts{Want: core.Keep})
 	tick("", core.Facts{Want: core.Long})
+	const tooLittle = "too little is left of the day's loss limit"
 	want := []refusal{
-		{"risk limit: daily loss", 2, "1 Jan 00:00:00 UTC", "risk limit: daily loss"},
+		{tooLittle, 2, "1 Jan 00:00:00 UTC", tooLittle},
 		{"rule two-losses fired at 1970-01-01 00:00", 1, "1 Jan 00:00:00 UTC", "two-losses"},
 	}
 	if got := p.contents(&report.Status{}).Refusals; !slices.Equal(got, want) {
@@ -102,5 +102,29 @@ func TestABuyThatWaitsForApprovalIsBlocked(t *testing.T) {
 	all := guards(&core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, r)
 	if len(all) != 2 || all[0].Name != "Approval" || all[0].OK {
 		t.Errorf("expected the approval to block, and the strategy's verdict, found %+v", all)
+	}
+}
+
+func TestTheBarsShowWhatIsLostAndReserved(t *testing.T) {
+	report := func(day, total, reserved string, blocks ...v1alpha1.Block) *v1alpha1.Report {
+		return &v1alpha1.Report{Blocks: blocks, Losses: &v1alpha1.LossReport{
+			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: day, LostInTotal: total, Reserved: reserved, Left: "0",
+		}}
+	}
+	for _, c := range []struct {
+		report *v1alpha1.Report
+		want   []bar
+	}{
+		{nil, nil},
+		{report("15", "75", "30"), []bar{
+			{"15 of 30 lost in 24 hours", 50, 50, false}, {"75 of 150 lost in total", 50, 20, false},
+		}},
+		{report("45", "0", "0", v1alpha1.Block{Code: "MaxDailyLoss"}), []bar{
+			{"45 of 30 lost in 24 hours", 100, 0, true}, {"0 of 150 lost in total", 0, 0, false},
+		}},
+	} {
+		if got := lossesOf(explain.Units{}, c.report).Bars; !slices.Equal(got, c.want) {
+			t.Errorf("expected %v, found %v", c.want, got)
+		}
 	}
 }

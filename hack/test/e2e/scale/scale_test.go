@@ -301,14 +301,15 @@ func controllerManager(t *testing.T) string {
 func desk(ns string, n int) (all []client.Object) {
 	policy := &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName}}
 	policy.Spec.Budget = "100000"
-	policy.Spec.Limits.MaxDailyLossBps = new(int32(200))
 	for i := range n {
 		name := fmt.Sprint("agent-", i)
 		a := v1alpha1.Allocation{
-			Name:      name,
-			Market:    "ETH/USD",
-			SecretRef: v1alpha1.SecretReference{Name: name},
-			Capital:   "1000",
+			Name:          name,
+			Market:        "ETH/USD",
+			SecretRef:     v1alpha1.SecretReference{Name: name},
+			Capital:       "1000",
+			MaxLossPerDay: "30",
+			MaxTotalLoss:  "150",
 		}
 		policy.Spec.Allocations = append(policy.Spec.Allocations, a)
 		all = append(all, &v1alpha1.TauDaemon{
@@ -316,7 +317,7 @@ func desk(ns string, n int) (all []client.Object) {
 			Spec: v1alpha1.TauDaemonSpec{
 				Mode: v1alpha1.ModeLive, Market: a.Market,
 				Economics: v1alpha1.EconomicsSpec{Capital: a.Capital, TradeQuantity: "0.1"},
-				Risk:      v1alpha1.RiskSpec{MaxDailyLossBps: policy.Spec.Limits.MaxDailyLossBps},
+				Risk:      v1alpha1.RiskSpec{MaxLossPerDay: a.MaxLossPerDay, MaxTotalLoss: a.MaxTotalLoss},
 				Strategy:  &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}},
 				Oracle:    v1alpha1.OracleSpec{Exchanges: []v1alpha1.Exchange{v1alpha1.ExchangeKraken}},
 				Venue:     v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: &a.SecretRef}},

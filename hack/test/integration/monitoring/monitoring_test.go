@@ -59,11 +59,11 @@ var causes = map[string][]string{
 	"TauDaemonExitPending": {`taud_exit_pending{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
-	"TauDaemonMaxLossExceeded": losing("50.01"),
-	"TauDaemonDailyLossLimit":  losing("20"),
-	"TauDaemonHighTurnover":    trading("400"),
-	"TauDaemonOrderUnresolved": {`taud_unresolved_order_age_seconds{id="3f9c",` + agent + `,side="buy"} 0+60x60`},
-	"TauDaemonQuarantined":     {`taud_quarantine{` + agent + `} 1x60`},
+	"TauDaemonMaxLossExceeded":  losing("30.01", "0"),
+	"TauDaemonLossLimitReached": losing("20", "1"),
+	"TauDaemonHighTurnover":     trading("400"),
+	"TauDaemonOrderUnresolved":  {`taud_unresolved_order_age_seconds{id="3f9c",` + agent + `,side="buy"} 0+60x60`},
+	"TauDaemonQuarantined":      {`taud_quarantine{` + agent + `} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonInboxUnauthorized":   {`taud_inbox_unauthorized_total{` + agent + `} 0+5x60`},
@@ -88,12 +88,12 @@ var causes = map[string][]string{
 	"TauDaemonOperatorDown": {`leader_election_master_status{` + leader + `} 0x60`},
 }
 
-// losing returns the series of an agent with a daily limit of 20 and a maximum loss of 50.
-func losing(loss string) []string {
+// losing returns the series of an agent with a maxLossPerDay of 30.
+func losing(loss, reached string) []string {
 	return []string{
-		`taud_pnl_today_quote{` + agent + `} -` + loss + `x60`,
-		`taud_daily_loss_limit_quote{` + agent + `} 20x60`,
-		`taud_max_loss_per_day_quote{` + agent + `} 50x60`,
+		`taud_loss_quote{limit="day",` + agent + `} ` + loss + `x60`,
+		`taud_loss_limit_quote{limit="day",` + agent + `} 30x60`,
+		`taud_loss_limit_reached{limit="day",` + agent + `} ` + reached + `x60`,
 	}
 }
 
@@ -117,8 +117,8 @@ var cases = []struct {
 	fires       bool
 	series      []string
 }{
-	{"a loss is within the daily limit", "TauDaemonDailyLossLimit", false, losing("19.99")},
-	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("50")},
+	{"a loss leaves room for a buy", "TauDaemonLossLimitReached", false, losing("20", "0")},
+	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("30", "1")},
 	{"the capital is traded 18 times", "TauDaemonHighTurnover", false, trading("300")},
 	{"a preflight passes after five minutes", "TauDaemonPreflightFailing", false,
 		[]string{`taud_preflight{` + agent + `,state="Failed"} 1x5 stale`}},

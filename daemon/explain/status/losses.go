@@ -1,0 +1,131 @@
+package status
+
+import (
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the only report of the two loss limits, and its only wording.
+
+// ReportLosses returns the report of b, which is nil for an agent without loss limits.
+func ReportLosses(b *core.BudgetStatus) *v1alpha1.LossReport {
+	if b == nil {
+		return &v1alpha1.LossReport{
+			MaxLossPerDay: v1alpha1.Unlimited,
+			MaxTotalLoss:  v1alpha1.Unlimited,
+			Left:          v1alpha1.Unlimited,
+		}
+	}
+	r := &v1alpha1.LossReport{
+		MaxLossPerDay: b.PerDay.String(),
+		MaxTotalLoss:  b.Total.String(),
+		LostInDay:     b.LostInDay.String(),
+		LostInTotal:   b.LostInAll.String(),
+		Reserved:      b.Reserved.String(),
+		Left:          b.Left.String(),
+		Overcommitted: b.Overcommitted,
+	}
+	if b.RoomBackMS != 0 {
+		r.RoomBack = metav1.NewTime(time.UnixMilli(b.RoomBackMS))
+	}
+	return r
+}
+
+// LossText is a LossReport in words. A part that does not apply is empty.
+type LossText struct {
+	// Day and Total say what is lost of each limit, such as "28.40 of 30 USD lost in 24 hours". Both
+	// are empty if the losses are unknown, or have no limit.
+	Day, Total string
+	// Left says what the position reserves, what is left, and when there is more room. Without Day and
+	// Total, it says why they are missing.
+	Left string
+	// Overcommitted is a warning that names the command flatten.
+	Overcommitted string
+
+	roomBack string // such as "at 14:05 UTC"
+}
+
+// DescribeLosses returns r in words, as of now. r is nil if it is unknown. flatten is the command
+// line that sells the position.
+func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flatten string) LossText {
+	switch {
+	case r == nil:
+		return LossText{Left: "unknown until a daemon reports a tick"}
+	case r.Left == v1alpha1.Unlimited:
+		return LossText{Left: "none: risk.maxLossPerDay and risk.maxTotalLoss are not set"}
+	case r.Left == v1alpha1.QuantityUnknown && r.MaxLossPerDay == v1alpha1.QuantityUnknown:
+		return DescribeLosses(u, nil, now, flatten)
+	case r.Left == v1alpha1.QuantityUnknown:
+		return LossText{Left: fmt.Sprintf("%s in 24 hours and %s in total; what is lost of them is unknown",
+			u.Money(r.MaxLossPerDay), u.Money(r.MaxTotalLoss))}
+	}
+	var bare explain.Units
+	t := LossText{
+		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare.Money(r.LostInDay), u.Money(r.MaxLossPerDay)),
+		Total:    fmt.Sprintf("%s of %s lost in total", bare.Money(r.LostInTotal), u.Money(r.MaxTotalLoss)),
+		Left:     u.Money(r.Left) + " left",
+		roomBack: describeRoomBack(r.RoomBack.Time, now),
+	}
+	if lost, _ := fixed.Parse(r.LostInTotal); lost < 0 {
+		t.Total = fmt.Sprintf("0 of %s lost in total, and a net gain of %s adds to that limit",
+			u.Money(r.MaxTotalLoss), u.Money((-lost).String()))
+	}
+	if r.Reserved != "0" {
+		t.Left = u.Money(r.Reserved) + " reserved for the position, " + t.Left
+	}
+	if t.roomBack != "" {
+		t.Left += "; more room " + t.roomBack
+	}
+	if r.Overcommitted {
+		t.Overcommitted = "the position reserves more than the limits have left, and they never sell; " +
+			flatten + " sells it"
+	}
+	return t
+}
+
+// describeRoomBack rounds up to the minute, so that the room is never promised too early. It has a
+// date unless that is today's, or a loss of a minute ago would seem to end at once.
+func describeRoomBack(at, now time.Time) string {
+	switch {
+	case at.IsZero():
+		return ""
+	case !at.After(now):
+		return "at the next tick with fresh prices"
+	}
+	at = at.Add(time.Minute - time.Nanosecond).UTC()
+	if at.YearDay() != now.UTC().YearDay() {
+		return at.Format("on 2 Jan at 15:04 UTC")
+	}
+	return at.Format("at 15:04 UTC")
+}
+
+// Lines returns the parts that are not empty.
+func (t LossText) Lines() (lines []string) {
+	for _, line := range []string{t.Day, t.Total, t.Left, t.Overcommitted} {
+		if line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// Block returns the message of a block by one of the two limits, and "" for any other code.
+func (t LossText) Block(code reason.Code) string {
+	switch {
+	case code == reason.MaxTotalLoss:
+		return t.Total
+	case code != reason.MaxDailyLoss:
+		return ""
+	case t.roomBack == "":
+		return t.Day
+	}
+	return t.Day + "; buys can resume " + t.roomBack
+}

@@ -1,0 +1,67 @@
+package replay
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// StatedAfter returns the parameters of the tick whose record is seq, and the books that the ledger
+// states last before the next tick or boot. It reads from the nearest snapshot, and recomputes nothing.
+// It takes no lock and writes nothing.
+func StatedAfter(dir string, seq uint64) (*core.Params, *core.State, error) {
+	snapshot, err := ledger.Newest(dir, ledger.KindSnapshot, func(rec *ledger.Record) bool { return rec.Seq < seq })
+	if err != nil {
+		return nil, nil, err
+	}
+	var start struct {
+		Boot  uint64
+		State core.Books
+	}
+	from := uint64(0)
+	if snapshot != nil {
+		from = snapshot.Seq
+		if err := json.Unmarshal(snapshot.Body(), &start); err != nil {
+			return nil, nil, fmt.Errorf("record %d: %w", from, err)
+		}
+	}
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return nil, nil, err
+		}
+		if rec.Seq > seq && (rec.Kind == ledger.KindTick || rec.Kind == ledger.KindBoot) {
+			break
+		}
+		if rec.Kind == ledger.KindBoot {
+			start.Boot = rec.Seq
+		}
+		if stated := core.StatedBooks(rec.Body()); stated != nil {
+			start.State = core.Books{}
+			if err := json.Unmarshal(stated, &start.State); err != nil {
+				return nil, nil, fmt.Errorf("record %d: %w", rec.Seq, err)
+			}
+		}
+	}
+	params, err := paramsOf(dir, start.Boot)
+	return params, new(start.State.State()), err
+}
+
+// paramsOf returns the parameters in the boot record seq.
+func paramsOf(dir string, seq uint64) (*core.Params, error) {
+	for rec, err := range ledger.Scan(dir, seq) {
+		if err != nil {
+			return nil, err
+		}
+		if rec.Kind != ledger.KindBoot {
+			break
+		}
+		var boot struct{ Params core.Params }
+		if err := json.Unmarshal(rec.Body(), &boot); err != nil {
+			return nil, fmt.Errorf("record %d: %w", seq, err)
+		}
+		return &boot.Params, nil
+	}
+	return nil, fmt.Errorf("record %d: expected a boot record, found none", seq)
+}
