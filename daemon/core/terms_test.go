@@ -29,7 +29,7 @@ func TestAnEntryNeedsEachPartOfTheSignal(t *testing.T) {
 		f.Market.BelowBand = c.belowBand
 		f.Market.TrendUp = c.trendUp
 		f.Market.VolumeHigh = c.volumeHigh
-		if got := f.wantsEntry(); got != c.want {
+		if got := f.WantsEntry(); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}
