@@ -71,7 +71,7 @@ func TestAnExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
 	} {
 		f := Facts{Price: 100 * fixed.One, BuyQty: c.qty, BelowMinimum: c.belowMinimum, WidestStopBps: 1}
 		f.strategy.Stop = 90 * fixed.One
-		got := f.stopBlocksBuy(&Params{StopOffsetBps: c.offsetBps}, &State{Cash: 1000 * fixed.One},
+		got := f.stopBlocksBuy(&Params{StopStepBps: c.offsetBps}, &State{Cash: 1000 * fixed.One},
 			&Observation{Account: Account{StopBandBps: 500}})
 		if got != c.want || f.WidestStopBps != c.wantWidest {
 			t.Errorf("%s: want %q and %d bps, got %q and %d", c.name, c.want, c.wantWidest, got, f.WidestStopBps)
@@ -109,7 +109,7 @@ func TestOnlyAStepOfAnExitMovesTheLastPrice(t *testing.T) {
 		s := State{Tick: 1, Exit: c.exit, LastPrice: 100 * fixed.One}
 		s.Position = Position{Qty: fixed.One, Cost: 100 * fixed.One, Entry: 100 * fixed.One, High: 100 * fixed.One}
 		s.Strategy.Stop = 90 * fixed.One
-		next, step := Execute(&Params{StopOffsetBps: 100}, s,
+		next, step := Execute(&Params{StopStepBps: 100}, s,
 			&StepObservation{Lease: LeaseHeld, Reading: Reading{Bid: c.bid}})
 		if step.Act == nil || next.LastPrice != c.want || step.Price != c.want {
 			t.Errorf("exit %q, bid %s: want an order and the price %s, got %+v", c.exit, c.bid, c.want, step)
@@ -132,7 +132,7 @@ func TestWhenAnExchangeStopIsReplaced(t *testing.T) {
 		s := State{LastPrice: 100 * fixed.One, Position: Position{Qty: fixed.One}}
 		s.Strategy.Stop = 90 * fixed.One
 		s.Open = &Intent{Action: Action{Qty: fixed.MustParse(c.qty), Trigger: fixed.MustParse(c.trigger)}}
-		p := &Params{StopOffsetBps: 100}
+		p := &Params{StopStepBps: 100}
 		if got := s.cancelsStop(p, &StepObservation{Lease: LeaseHeld}); got != c.want {
 			t.Errorf("a stop of %s at %s: want %t, got %t", c.qty, c.trigger, c.want, got)
 		}
