@@ -1,6 +1,6 @@
 // Package binancetest is a fake of Binance's spot REST API for one symbol. It checks signatures,
-// timestamps, request weights and filters, keeps balances, fills orders and triggers stops. It
-// shares no code with package binance. docs/guarantee-tests.md lists what it was compared with.
+// timestamps, rate limits and filters, keeps balances, fills orders and triggers stops. It shares no
+// code with package binance. docs/guarantee-tests.md lists what it was compared with.
 package binancetest
 
 import (
@@ -76,8 +76,15 @@ type State struct {
 	Orders []*Order
 	// Lag is how long a new order or trade is missing from queries.
 	Lag time.Duration
-	// Weight is what the IP address has used of WeightLimit in this minute.
-	Weight, WeightLimit int64
+	// Weight is what the IP address has used of WeightLimit in this minute. OrderCount is what the
+	// account has submitted of OrderLimit in these 10 s. A request that fails counts too, and no fill
+	// lowers the count, so both are stricter than the exchange.
+	Weight, WeightLimit    int64
+	OrderCount, OrderLimit int64
+	// RateLimited counts the requests that exceeded either limit, and got the status 429.
+	RateLimited int
+	// Refuses is what an overloaded exchange does not execute.
+	Refuses Overload
 	// Faults apply to the first matching request each.
 	Faults []Fault
 	// AfterCancel is added to Faults by the next cancel.
@@ -85,8 +92,28 @@ type State struct {
 	// Log has the method and path of every request.
 	Log []string
 
-	minute, trades int64
+	minute, tenSeconds, trades int64
 }
+
+// Overload selects the requests that get the status 503 and the code -1008. Queries are those of
+// orders and trades. Resting orders still trigger and fill.
+type Overload struct{ Orders, Validations, Cancels, Queries bool }
+
+func (o Overload) refuses(request string) bool {
+	switch request {
+	case newOrder:
+		return o.Orders
+	case "POST /api/v3/order/test":
+		return o.Validations
+	case "DELETE /api/v3/order":
+		return o.Cancels
+	case "GET /api/v3/order", "GET /api/v3/openOrders", "GET /api/v3/allOrders", "GET /api/v3/myTrades":
+		return o.Queries
+	}
+	return false
+}
+
+const newOrder = "POST /api/v3/order"
 
 // Fault replaces the response to a request.
 type Fault struct {
@@ -133,6 +160,7 @@ func New(key, secret string, now func() time.Time) *Server {
 		Depth:          val("5"),
 		FeeBps:         10,
 		WeightLimit:    6000,
+		OrderLimit:     50,
 		Permissions:    []string{"SPOT"},
 		PermissionSets: [][]string{{"SPOT"}},
 		SelfTradeModes: []string{"EXPIRE_MAKER", "EXPIRE_TAKER"},
@@ -170,7 +198,7 @@ var endpoints = map[string]struct {
 	"GET /api/v3/account":                  {20, true, (*State).account},
 	"GET /api/v3/account/commission":       {20, true, (*State).commission},
 	"GET /sapi/v1/account/apiRestrictions": {0, true, (*State).restrictions},
-	"POST /api/v3/order":                   {1, true, (*State).place},
+	newOrder:                               {1, true, (*State).place},
 	"POST /api/v3/order/test":              {1, true, (*State).test},
 	"GET /api/v3/order":                    {4, true, (*State).query},
 	"DELETE /api/v3/order":                 {1, true, (*State).cancel},
@@ -187,6 +215,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &s.state
 	name := r.Method + " " + r.URL.Path
 	x.Log = append(x.Log, name)
+	if exceeded, seconds := x.count(name); seconds > 0 {
+		x.RateLimited++
+		w.Header().Set("Retry-After", strconv.FormatInt(seconds, 10))
+		respond(w, http.StatusTooManyRequests, exceeded)
+		return
+	}
 	i := slices.IndexFunc(x.Faults, func(f Fault) bool { return f.Request == "" || f.Request == name })
 	var fault Fault
 	if i >= 0 {
@@ -198,9 +232,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if i < 0 || fault.Delay > 0 {
 		status, result := x.serve(w.Header(), r, r.URL.RawQuery+string(body))
 		x.Skew -= fault.Delay
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(status)
-		_ = json.NewEncoder(w).Encode(result)
+		respond(w, status, result)
 		return
 	}
 	if fault.Executed {
@@ -216,6 +248,40 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, fault.Body)
 }
 
+func respond(w http.ResponseWriter, status int, result any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(result)
+}
+
+// count adds a request to the rate limits. If it exceeds one, count returns the error, and the
+// seconds until that limit's next interval.
+func (s *State) count(request string) (exceeded apiError, seconds int64) {
+	now := s.ms() / 1000
+	if now/60 != s.minute {
+		s.minute = now / 60
+		s.Weight = 0
+	}
+	if now/10 != s.tenSeconds {
+		s.tenSeconds = now / 10
+		s.OrderCount = 0
+	}
+	s.Weight += endpoints[request].weight
+	if s.Weight > s.WeightLimit {
+		message := fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)
+		return apiError{-1003, message}, 60 - now%60
+	}
+	if request != newOrder {
+		return apiError{}, 0
+	}
+	s.OrderCount++
+	if s.OrderCount > s.OrderLimit {
+		message := fmt.Sprintf("Too many new orders; current limit is %d orders per 10 SECOND.", s.OrderLimit)
+		return apiError{-1015, message}, 10 - now%10
+	}
+	return apiError{}, 0
+}
+
 func (s *State) ms() int64 { return s.Now().Add(s.Skew).UnixMilli() }
 
 func (s *State) serve(header http.Header, r *http.Request, payload string) (status int, result any) {
@@ -223,16 +289,10 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 	if !ok || s.Testnet && strings.HasPrefix(r.URL.Path, "/sapi") {
 		return http.StatusNotFound, nil
 	}
-	if minute := s.ms() / 60_000; minute != s.minute {
-		s.minute = minute
-		s.Weight = 0
-	}
-	s.Weight += e.weight
 	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.Weight, 10))
-	if s.Weight > s.WeightLimit {
-		header.Set("Retry-After", strconv.FormatInt(60-s.ms()/1000%60, 10))
-		return http.StatusTooManyRequests, apiError{-1003,
-			fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)}
+	if s.Refuses.refuses(r.Method + " " + r.URL.Path) {
+		return http.StatusServiceUnavailable, apiError{-1008,
+			"Server is currently overloaded with other requests. Please try again in a few minutes."}
 	}
 	p, _ := url.ParseQuery(payload)
 	signed, _, _ := strings.Cut(payload, "&signature=")
@@ -289,6 +349,7 @@ func (s *State) exchangeInfo(url.Values) any {
 		"timezone": "UTC", "serverTime": s.ms(), "exchangeFilters": []object{},
 		"rateLimits": []object{
 			{"rateLimitType": "REQUEST_WEIGHT", "interval": "MINUTE", "intervalNum": 1, "limit": s.WeightLimit},
+			{"rateLimitType": "ORDERS", "interval": "SECOND", "intervalNum": 10, "limit": s.OrderLimit},
 		},
 		"symbols": []object{{
 			"symbol":                          s.Base + s.Quote,
