@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -100,22 +101,32 @@ func TestSuccessorOnTheWholeLedgerTradesOn(t *testing.T) {
 	}
 }
 
-func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheSell(t *testing.T) {
-	d := startProtected(t)
-	var requests []string
-	for _, method := range append([]string{"CancelOrder", "QueryOrders", "OpenOrders", "ClosedOrders", "AddOrder"},
-		reads...) {
-		d.server.Fail(krakentest.Fault{
-			Method: method,
-			Times:  -1,
-			Before: func() { requests = append(requests, method) },
+func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheNextOrder(t *testing.T) {
+	for name, cause := range map[string]func(*holder){
+		"a flatten": func(h *holder) { h.Lease.Command.Flatten = true; h.Tick(1) },
+		"a move":    func(h *holder) { h.move(150); h.Tick(1) },
+		"a gap":     func(h *holder) { h.move(-600); h.Idle(3 * time.Second) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHolder(t, nil)
+			h.Start()
+			h.run(12)
+			var mu sync.Mutex
+			var requests []string
+			for _, method := range append([]string{"CancelOrder", "QueryOrders", "OpenOrders", "ClosedOrders",
+				"AddOrder", "ValidateOrder"}, reads...) {
+				h.server.Fail(krakentest.Fault{Method: method, Times: -1, Before: func() {
+					mu.Lock()
+					defer mu.Unlock()
+					requests = append(requests, method)
+				}})
+			}
+			cause(h)
+			got := strings.Join(requests, " ")
+			want := "AssetPairs ValidateOrder QueryOrders CancelOrder QueryOrders AddOrder"
+			if !strings.Contains(got, want) {
+				t.Errorf("expected %s in a row, found %s", want, got)
+			}
 		})
-	}
-	d.Lease.Command.Flatten = true
-	d.Until("the exit", 1, d.Flat)
-	got := strings.Join(requests, " ")
-	want := "CancelOrder QueryOrders AddOrder"
-	if !strings.Contains(got, want) {
-		t.Errorf("expected %s in a row, found %s", want, got)
 	}
 }

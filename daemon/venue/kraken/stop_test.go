@@ -171,13 +171,15 @@ func TestStopIsKeptOnlyWhileTheKeyIsRateLimited(t *testing.T) {
 func TestStatusOfACancelledStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
 	m := newMarket(t, nil)
 	o := m.rest()
-	m.server.Fail(krakentest.Fault{
-		Method: "QueryOrders",
-		Times:  len(pollDelays),
-		Errors: []string{"EAPI:Rate limit exceeded"},
-	})
+	m.server.Fail(krakentest.Fault{Method: "CancelOrder", After: func() {
+		m.server.Fail(krakentest.Fault{
+			Method: "QueryOrders",
+			Times:  len(pollDelays),
+			Errors: []string{"EAPI:Rate limit exceeded"},
+		})
+	}})
 	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Ambiguous)
-	m.expect("cancelling again", m.venue.Cancel(m.ctx(), o), core.Cancelled)
+	m.expect("the next query", m.venue.Query(m.ctx(), o), core.Cancelled)
 }
 
 func TestSellsAreRejectedByStatus(t *testing.T) {
@@ -216,8 +218,7 @@ func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 	o := m.stop("1", "1920")
 	m.expect("a lost reply", m.do(o), core.Ambiguous)
 	m.expect("a query", m.venue.Query(m.ctx(), o), core.Ambiguous)
-	m.expect("a query during the pause", m.venue.Query(m.ctx(), o), core.Ambiguous)
-	m.clock.Advance(missingPause)
+	m.clock.Advance(5 * time.Second)
 	m.expect("once it is listed", m.venue.Query(m.ctx(), o), core.Pending)
 
 	// Package execution accepts this only if it is repeated after 10 s.
@@ -338,7 +339,7 @@ func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
 		if got, err = m.venue.OrdersSince(m.ctx(), since); err == nil {
 			break
 		}
-		m.clock.Advance(limitedPause + 2*time.Second)
+		m.clock.Advance(30 * time.Second)
 	}
 	if err != nil || !slices.Equal(got, []string{ours.ID}) {
 		t.Errorf("expected only our order, found %d orders, %v", len(got), err)

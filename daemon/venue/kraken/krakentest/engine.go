@@ -63,7 +63,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return invalid("userref and cl_ord_id")
 	case limit%s.rules.TickSize != 0 || trigger%s.rules.TickSize != 0:
 		return nil, []string{"EOrder:Tick size check failed"}
-	case !isShortUUID(id):
+	case id != "" && !isShortUUID(id):
 		return invalid("cl_ord_id")
 	case volume < s.rules.OrderMinimum:
 		return nil, []string{"EGeneral:Invalid arguments:volume minimum not met"}
@@ -83,7 +83,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		}
 	}
 	for _, o := range s.orders {
-		if o.Status == "open" && o.ClientID == id {
+		if o.Status == "open" && id != "" && o.ClientID == id {
 			return nil, []string{"EOrder:Duplicate client order id"}
 		}
 	}

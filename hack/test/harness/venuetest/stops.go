@@ -221,7 +221,8 @@ func (v *Venue) trail() {
 	v.Until("a working stop", 1, v.Protected)
 	first := v.State().Stop().Trigger
 	v.Move(10_300)
-	v.Until("a higher stop", 2, func() bool { return v.Protected() && v.State().Stop().Trigger > first })
+	// A rate limit may delay the move, so soon after the start.
+	v.Until("a higher stop", 6, func() bool { return v.Protected() && v.State().Stop().Trigger > first })
 }
 
 // exitWhileClosed: the stop stays at the venue, although the market closed after the last tick. The

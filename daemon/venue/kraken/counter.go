@@ -1,0 +1,72 @@
+package kraken
+
+import (
+	"errors"
+	"time"
+)
+
+// This file holds the rule that keeps the key within the lowest tier's rate limit. The client models
+// the exchange's call counter, and every private call passes through it. A call is sent only if it
+// leaves its reserve free for more important calls. Otherwise it fails at once, without a request.
+// A call counts whatever its response.
+//
+// The model starts at 0, so it does not know the calls of an earlier process or of another program.
+// If the exchange reports a rate limit, Venue.paused takes over.
+
+const (
+	// counterMax is the highest value of the lowest tier's counter.
+	counterMax = 15
+	// counterDecay is the time in which the counter falls by 1, at 0.33 a second.
+	counterDecay = 3031 * time.Millisecond
+	// searchCost is the cost of OpenOrders and ClosedOrders.
+	searchCost = 3
+)
+
+// reserve is the number of calls that must remain possible after a call.
+type reserve int
+
+// The reserves. A swap reads three statuses: the stop's before and after the cancel, and that of the
+// next order.
+const (
+	afterOrder   reserve = 0
+	afterCancel  reserve = 1
+	beforeCancel reserve = 2
+	// ordinary leaves room for the swap of an exit.
+	ordinary reserve = 3
+	// beforeMove is for a swap that no exit waits for. It leaves room for one that an exit does.
+	beforeMove = beforeCancel + ordinary
+	// repeated is for balances that are cached or have just failed, and for a search that cannot be
+	// conclusive yet. It also leaves room for the queries of an exit that waits for the stop.
+	repeated reserve = 7
+)
+
+var errNoRoom = errors.New("waiting, to stay within the exchange's rate limit")
+
+// costOf returns what a private method adds to the counter. Orders and cancels have a limit of their
+// own, so they never wait.
+func costOf(method string) int {
+	switch method {
+	case "AddOrder", "CancelOrder":
+		return 0
+	case "ClosedOrders":
+		return 2
+	}
+	return 1
+}
+
+// counter models the exchange's call counter, on the monotonic clock. The zero value is at 0.
+type counter struct{ zeroAt time.Time }
+
+// allows reports whether calls of that cost leave the reserve free.
+func (c *counter) allows(now time.Time, cost int, keep reserve) bool {
+	room := time.Duration(counterMax-cost-int(keep)) * counterDecay
+	return cost == 0 || !c.zeroAt.After(now.Add(room))
+}
+
+// add counts a call. now is the time of its response: the exchange counted it no later.
+func (c *counter) add(now time.Time, cost int) {
+	if c.zeroAt.Before(now) {
+		c.zeroAt = now
+	}
+	c.zeroAt = c.zeroAt.Add(time.Duration(cost) * counterDecay)
+}
