@@ -1,6 +1,14 @@
 package kraken
 
-import "testing"
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
 
 func TestEachErrorOfAResponseKeepsItsMeaningInAnyOrder(t *testing.T) {
 	for text, want := range map[string]failure{
@@ -21,5 +29,41 @@ func TestEachErrorOfAResponseKeepsItsMeaningInAnyOrder(t *testing.T) {
 				t.Errorf("%q: want %#v, got %#v", list, want, got)
 			}
 		}
+	}
+}
+
+func TestAnErrorWithAResultIsNeitherARejectionNorUndocumented(t *testing.T) {
+	for body, want := range map[string][2]bool{
+		`{"error":["EAPI:Bad request"],"result":{}}`:      {true, false},
+		`{"error":["EAPI:Bad request"],"result":{"a":1}}`: {false, false},
+		`{"error":["ENew:x"],"result":{}}`:                {false, true},
+		`{"error":["ENew:x"],"result":{"a":1}}`:           {false, false},
+	} {
+		if f := decode([]byte(body), new(any)); [2]bool{f.rejected, f.undocumented} != want {
+			t.Errorf("%s: want rejected and undocumented %v, got %#v", body, want, f)
+		}
+	}
+}
+
+func TestTheBoundsOfTheExchangesTime(t *testing.T) {
+	for seconds, want := range map[int64]bool{0: false, 1: true, 8589934592: true, 8589934593: false} {
+		m := newMarket(t, nil)
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"error":[],"result":{"unixtime":%d}}`, seconds)
+		}))
+		t.Cleanup(server.Close)
+		m.config.URL = server.URL
+		m.restart()
+		if err := m.venue.readClock(m.ctx()); (err == nil) != want {
+			t.Errorf("%d: want accepted %t, got %v", seconds, want, err)
+		}
+	}
+}
+
+func TestASellBelowTheQuantityStepIsDust(t *testing.T) {
+	m := newMarket(t, nil)
+	got := m.do(m.order(core.Sell, "0.000000009", "1990"))
+	if got.Result != core.Dust || !strings.Contains(got.Reason, "quantity step") {
+		t.Errorf("want dust below the quantity step, got %+v", got)
 	}
 }
