@@ -121,11 +121,11 @@ risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
   exchangeStop: true
-  maxLossPerDay: "30"
-  maxTotalLoss: "150"
   maxDrawdownBps: 200
+  maxLossPerDay: "30"
   maxPositionQuantity: "0.02"
   maxPositionTicks: 12
+  maxTotalLoss: "150"
   maxTradesPerDay: 10
   stopCheckInterval: 10s
   stopLossBps: 300
