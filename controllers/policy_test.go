@@ -80,7 +80,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.edit(overTheLimit)
 	w.expectReplaced("after a violating edit", false)
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPolicyViolated)
-	const expected = "spec.risk.maxLossPerDay: expected at most 3000 by RiskPolicy default, found 3000.01\n" +
+	const expected = "spec.risk.maxLossPerDay: expected at most 3000 by RiskPolicy default, found 3000.01; " +
 		"spec.risk.maxTotalLoss: expected at most 15000 by RiskPolicy default, found 15001"
 	if c := w.condition(v1alpha1.ConditionStalled); c.Reason != v1alpha1.ReasonPolicyViolated || c.Message != expected {
 		t.Errorf("expected PolicyViolated: %s, found %s: %s", expected, c.Reason, c.Message)
