@@ -125,7 +125,7 @@ func budgetUsedLines(c *config.Config) [][2]string {
 		"lost %s in 24 hours and %s in all, reserved %s, left %s, as of the ledger's last tick",
 		money(b.LostInDay), money(max(b.LostInAll, 0)), money(b.Reserved), money(b.Left))}}
 	if b.Overcommitted {
-		lines = append(lines, [2]string{"", "the position reserves more than these limits leave; taud flatten sells it"})
+		lines = append(lines, [2]string{"", "the position reserves more than is left; taud flatten sells it"})
 	}
 	if b.RoomBackMS > 0 {
 		back := time.UnixMilli(b.RoomBackMS).UTC().Format("2006-01-02 15:04")

@@ -79,8 +79,8 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 			return ticks >= 8
 		})
 	}
-	// That is a loss of 10, which leaves less than half of the day's 15. It is also below the limit of
-	// the exchange stop, so the daemon must cancel that and sell.
+	// That is a loss of 10, which leaves less than half of the day's 15. It is also below the
+	// limit of the exchange stop, so the daemon must cancel that and sell.
 	m.setPrice(95)
 	d.await("eth", "the exit", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
 	m.flips.Store(true)
