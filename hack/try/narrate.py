@@ -23,7 +23,7 @@ def explain(tick):
 
 
 def refused_by_limit(tick):
-    wanted = tick["obs"].get("proposal", {}).get("want")
+    wanted = tick["facts"].get("want")  # after a stop, a long that lasts doesn't count
     return wanted == "long" and tick.get("blocked") in ("MaxDailyLoss", "MaxTotalLoss", "RiskLimit")
 
 

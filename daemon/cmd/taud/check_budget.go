@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
@@ -33,11 +34,7 @@ func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 	} else {
 		lines = append(lines, [2]string{"", explain.Proviso + ";"}, [2]string{"", u.Gap(exposure) + " at entry"})
 	}
-	topic := "largest buy"
-	for _, text := range largestBuy(c, full, known) {
-		lines = append(lines, [2]string{topic, text})
-		topic = ""
-	}
+	lines = append(lines, underTopic("largest buy", largestBuy(c, full, known))...)
 	return append(lines, [2]string{"drawdown", drawdownOrTotal(c)})
 }
 
@@ -105,8 +102,8 @@ func cutWorth(p *core.Params, worth fixed.Value) fixed.Value {
 	return p.Cut(worth, fixed.One, 0, p.Budget.FullRoom())
 }
 
-// budgetUsedLines describes what the agent's ledger has used of the loss limits. It returns nothing
-// if there are no limits, or if the agent has no ledger here.
+// budgetUsedLines describes what the agent's ledger has used of the loss limits, as of its last
+// tick. It returns nothing if there are no limits, or if the agent has no ledger here.
 func budgetUsedLines(c *config.Config) [][2]string {
 	const topic = "used so far"
 	if !c.Params.Budget.IsSet() {
@@ -119,17 +116,16 @@ func budgetUsedLines(c *config.Config) [][2]string {
 	if head.Boot == nil || head.Boot.Market != c.Venue.Market() {
 		return nil
 	}
-	money := func(v fixed.Value) string { return unitsOf(c).Money(v.String()) }
-	b := head.State.BudgetStatus(&c.Params, time.Now().UnixMilli())
-	lines := [][2]string{{topic, fmt.Sprintf(
-		"lost %s in 24 hours and %s in all, reserved %s, left %s, as of the ledger's last tick",
-		money(b.LostInDay), money(max(b.LostInAll, 0)), money(b.Reserved), money(b.Left))}}
-	if b.Overcommitted {
-		lines = append(lines, [2]string{"", "the position reserves more than is left; taud flatten sells it"})
-	}
-	if b.RoomBackMS > 0 {
-		back := time.UnixMilli(b.RoomBackMS).UTC().Format("2006-01-02 15:04")
-		lines = append(lines, [2]string{"", "room comes back at the first tick after " + back + " UTC"})
+	now := time.Now()
+	losses := status.ReportLosses(head.State.BudgetStatus(&c.Params, now.UnixMilli()))
+	return underTopic(topic, status.DescribeLosses(unitsOf(c), losses, now, "taud flatten").Lines())
+}
+
+// underTopic returns texts as lines, of which the first has the topic.
+func underTopic(topic string, texts []string) (lines [][2]string) {
+	for _, text := range texts {
+		lines = append(lines, [2]string{topic, text})
+		topic = ""
 	}
 	return lines
 }

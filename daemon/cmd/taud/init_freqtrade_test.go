@@ -154,7 +154,8 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
 			1699999200000+c.hour*3600000, c.open, max(c.open, c.last), min(c.open, c.last), c.last, c.volume)
 	}
 	put(t, dir, "candles.csv", csv)
-	_, out, stderr := backtestIn(t, dir, "--json")
+	_, out, stderr := backtestIn(t, dir, "--json",
+		"--set", "risk.maxLossPerDay=null", "--set", "risk.maxTotalLoss=null")
 	var result struct {
 		Trades []struct {
 			Entry, Exit float64 `json:",string"`
