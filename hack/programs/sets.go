@@ -83,8 +83,14 @@ var Alertmanager = &Set{
 	},
 }
 
+// Z3 is the SMT solver that proves the formulas of the loss limits.
+var Z3 = &Set{
+	name: "z3", programs: []string{"z3"}, versionFlag: "--version", oldest: "v4.8",
+	conda: []string{"z3-solver=4.16.0.0"},
+}
+
 // All lists every set.
-var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
+var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, Z3, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",

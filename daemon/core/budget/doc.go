@@ -3,5 +3,5 @@
 //
 // The formulas are generic over their number type. With [Num] they run in the daemon. A test runs
 // them with symbolic terms, and has Z3 prove the result for all settings. So the proof is about the
-// code that runs, and a formula must not branch on a value.
+// code that runs, and a formula may branch only through its Number. proof_test.go has the claims.
 package budget

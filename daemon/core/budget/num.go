@@ -54,5 +54,13 @@ func (a Num) DivDown(b Num) Num {
 // Min returns the lower of a and b.
 func (a Num) Min(b Num) Num { return a.result(b, min(a.V, b.V), nil) }
 
+// IfAtMost returns then if a is at most b, and neither has overflowed.
+func (a Num) IfAtMost(b, then, otherwise Num) Num {
+	if a.Err == nil && b.Err == nil && a.V <= b.V {
+		return then
+	}
+	return otherwise
+}
+
 // Const returns v.
 func (Num) Const(v fixed.Value) Num { return Num{V: v} }
