@@ -97,9 +97,9 @@
 // A correct kernel violates nothing, so it cannot show that the monitors (specs 04 and 05) would
 // detect a violation. Both are therefore also explored in isolation, with every input row.
 //
-// The graph has no daily loss limit, trade limit, RiskPolicy, approval or owner's rule. Core
-// enforces those whatever the specs say, so the discipline Controls checks them on single ticks:
-// see package controls.
+// The graph has no loss amounts, trade limit, RiskPolicy, approval or owner's rule. Core enforces
+// those whatever the specs say, so the discipline Controls checks them on single ticks: see package
+// controls.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
@@ -113,6 +113,8 @@
 //
 //   - Arithmetic. The tests of guard and specs show that the guards compute correctly, and that 01
 //     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
+//   - Any amount of money. The tests of core/budget prove the formulas of the two loss limits with
+//     Z3, and package audit checks the books of a ledger.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The
