@@ -26,6 +26,8 @@ const (
 // addLimits gives a script the trait limits, and events for it.
 func (s *script) addLimits(r *rand.Rand) {
 	s.traits = append(s.traits, "limits")
+	// Waiting for a buy that is denied takes several ticks, so most of these runs get short ones.
+	s.interval = min(s.interval, pick(r, 5*time.Second, 5*time.Second, 10*time.Second, 10*time.Second, time.Minute))
 	added := []event{
 		{"lose", "310"}, {"lose", "350"}, {"lose", "450"}, {"lose", pick(r, "350", "490", "700")},
 		{"wrongstart", pick(r, "24h", "-24h")}, {"dead", pick(r, "23h", "25h", "25h", "720h")}, {"release", ""},
@@ -39,7 +41,7 @@ func (s *script) addLimits(r *rand.Rand) {
 // lose lets the agent buy, and the price fall by bps until it has sold.
 func (w *world) lose(bps string) {
 	w.want = core.Long
-	w.await(min(6*w.interval, 11*time.Minute), w.holding)
+	w.await(min(6*w.interval, 3*time.Minute), w.holding)
 	w.pass(time.Second)
 	before := w.price
 	w.move(-number(bps))
