@@ -14,8 +14,8 @@
 //  2. All faults end, and the user releases the agent. It must buy again, and place its exchange stop.
 //  3. The daemon is stopped. Its ledger must verify, replay, and agree with the exchange.
 //
-// A third of the seeds have loss limits that they can reach, and with -limits all do. Package losstest
-// judges the exchange's fills against them. The limits are lifted before step 2.
+// A third of the seeds have loss limits that they can reach, and with -limits all do. Package
+// losstest judges the exchange's fills against them. The limits are lifted before step 2.
 //
 // A failing script is shrunk, and printed as the command that repeats it with a trace.
 //

@@ -49,7 +49,8 @@ func (w *world) lose(bps string) {
 	w.price = before
 }
 
-// startWithWrongClock starts a process with a clock that is off by d, and corrects it after the first tick.
+// startWithWrongClock starts a process with a clock that is off by d, and corrects it after the
+// first tick.
 func (w *world) startWithWrongClock(d string) {
 	w.clockError.Store(int64(duration(d)))
 	w.crash(false)
@@ -158,8 +159,8 @@ func TestALossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 	}
 }
 
-// The market steps to 0.9 % below the stop, and nearly all of the book is 1.9 % below that. A limit that
-// counts the emergency slippage again from the bid would sell there, below the floor.
+// The market steps to 0.9 % below the stop, and nearly all of the book is 1.9 % below that. A limit
+// that counts the emergency slippage again from the bid would sell there, below the floor.
 func TestASellSpendsTheEmergencySlippageOnce(t *testing.T) {
 	r := runWith(t, must(parse("kraken 1h limits: hold wait=2s")), nil, func(w *world) {
 		w.disturbed = true

@@ -47,7 +47,8 @@ func TestMarks(t *testing.T) {
 			w.until[noQuorum] = time.Now().Add(12 * time.Second)
 			w.slide(w.move)
 		}},
-		// At the full speed, a bid that needs a second reading can pass from above the stop to below the floor.
+		// At the full speed, a bid that needs a second reading can pass from above the stop to
+		// below the floor.
 		{name: "it slides and no source responds", trouble: func(w *world) {
 			w.firstSource = "down"
 			w.until[noQuorum] = time.Now().Add(time.Hour)

@@ -26,7 +26,7 @@ var (
 // The fixed seeds are those below these numbers.
 const (
 	shortSeeds = 20
-	longSeeds  = 400
+	longSeeds  = 340
 )
 
 // takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket

@@ -31,10 +31,11 @@ type Tally struct {
 	Trades int
 	// AtDaily and AtTotal count the trades that left less than half a day's amount of that limit.
 	AtDaily, AtTotal int
-	// BelowFloor counts the trades with a fill below the floor. Excused counts those that exceeded an
-	// amount, by no more than is excused.
+	// BelowFloor counts the trades with a fill below the floor. Excused counts those that exceeded
+	// an amount, by no more than is excused.
 	BelowFloor, Excused int
-	// WorstDay and WorstTotal are the highest shares of an amount that were lost, less what is excused.
+	// WorstDay and WorstTotal are the highest shares of an amount that were lost, less what is
+	// excused.
 	WorstDay, WorstTotal float64
 }
 
