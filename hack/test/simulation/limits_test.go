@@ -26,6 +26,8 @@ const (
 // addLimits gives a script the trait limits, and events for it.
 func (s *script) addLimits(r *rand.Rand) {
 	s.traits = append(s.traits, "limits")
+	// Waiting for a buy that is denied takes several ticks, so most of these runs get short ones.
+	s.interval = min(s.interval, pick(r, 5*time.Second, 5*time.Second, 10*time.Second, 10*time.Second, time.Minute))
 	added := []event{
 		{"lose", "310"}, {"lose", "350"}, {"lose", "450"}, {"lose", pick(r, "350", "490", "700")},
 		{"wrongstart", pick(r, "24h", "-24h")}, {"dead", pick(r, "23h", "25h", "25h", "720h")}, {"release", ""},
@@ -39,7 +41,7 @@ func (s *script) addLimits(r *rand.Rand) {
 // lose lets the agent buy, and the price fall by bps until it has sold.
 func (w *world) lose(bps string) {
 	w.want = core.Long
-	w.await(min(6*w.interval, 11*time.Minute), w.holding)
+	w.await(min(6*w.interval, 3*time.Minute), w.holding)
 	w.pass(time.Second)
 	before := w.price
 	w.move(-number(bps))
@@ -47,7 +49,8 @@ func (w *world) lose(bps string) {
 	w.price = before
 }
 
-// startWithWrongClock starts a process with a clock that is off by d, and corrects it after the first tick.
+// startWithWrongClock starts a process with a clock that is off by d, and corrects it after the
+// first tick.
 func (w *world) startWithWrongClock(d string) {
 	w.clockError.Store(int64(duration(d)))
 	w.crash(false)
@@ -156,8 +159,8 @@ func TestALossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 	}
 }
 
-// The market steps to 0.9 % below the stop, and nearly all of the book is 1.9 % below that. A limit that
-// counts the emergency slippage again from the bid would sell there, below the floor.
+// The market steps to 0.9 % below the stop, and nearly all of the book is 1.9 % below that. A limit
+// that counts the emergency slippage again from the bid would sell there, below the floor.
 func TestASellSpendsTheEmergencySlippageOnce(t *testing.T) {
 	r := runWith(t, must(parse("kraken 1h limits: hold wait=2s")), nil, func(w *world) {
 		w.disturbed = true
