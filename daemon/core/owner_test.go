@@ -81,6 +81,7 @@ func TestTheJournalHasOneEventForEachEndOfATrade(t *testing.T) {
 	book(20, core.Buy, core.Filled, fill("1", "100", "0"))
 	s.Open = open(core.Sell, "2", "90").Open
 	s.Open.Trigger = 95 * one
+	s.Open.Reason = reason.StopLoss
 	book(30, core.Sell, core.Pending, fill("1.5", "94", "0"))
 	book(40, core.Sell, core.Filled, fill("0.5", "98", "0"))
 	want := []rules.Event{

@@ -57,13 +57,13 @@ func TestTheBoundsOfAVenuesTermsForAStop(t *testing.T) {
 func TestAnExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
 	for _, c := range []struct {
 		name         string
-		offsetBps    int64
+		stepBps      int64
 		qty          fixed.Value
 		belowMinimum bool
 		want         reason.Code
 		wantWidest   int64
 	}{
-		{"the stop is outside the band", 100, fixed.One, false, reason.StopTooWide, 400},
+		{"the stop is outside the band", 100, fixed.One, false, reason.StopTooWide, 500},
 		{"no exchange stop", 0, fixed.One, false, "", 0},
 		{"no exchange stop, and a cost that overflows", 0, fixed.Max, false, "", 0},
 		{"nothing to buy", 100, 0, false, "", 0},
@@ -71,7 +71,7 @@ func TestAnExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
 	} {
 		f := Facts{Price: 100 * fixed.One, BuyQty: c.qty, BelowMinimum: c.belowMinimum, WidestStopBps: 1}
 		f.strategy.Stop = 90 * fixed.One
-		got := f.stopBlocksBuy(&Params{StopStepBps: c.offsetBps}, &State{Cash: 1000 * fixed.One},
+		got := f.stopBlocksBuy(&Params{StopStepBps: c.stepBps}, &State{Cash: 1000 * fixed.One},
 			&Observation{Account: Account{StopBandBps: 500}})
 		if got != c.want || f.WidestStopBps != c.wantWidest {
 			t.Errorf("%s: want %q and %d bps, got %q and %d", c.name, c.want, c.wantWidest, got, f.WidestStopBps)
@@ -118,16 +118,16 @@ func TestOnlyAStepOfAnExitMovesTheLastPrice(t *testing.T) {
 }
 
 func TestWhenAnExchangeStopIsReplaced(t *testing.T) {
-	// The position is 1, and its stop would now get a trigger of 89.1.
+	// The position is 1, and its stop would now get a trigger of 90.
 	for _, c := range []struct {
 		qty, trigger string
 		want         bool
 	}{
-		{"1", "89.1", false},
-		{"0.5", "89.1", true},
-		{"1", "89.100000001", true},
-		{"1", "88.209000001", false},
-		{"1", "88.209", true},
+		{"1", "90", false},
+		{"0.5", "90", true},
+		{"1", "90.000000001", true},
+		{"1", "89.100000001", false},
+		{"1", "89.1", true},
 	} {
 		s := State{LastPrice: 100 * fixed.One, Position: Position{Qty: fixed.One}}
 		s.Strategy.Stop = 90 * fixed.One
