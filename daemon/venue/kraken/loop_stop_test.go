@@ -57,12 +57,13 @@ func TestEveryPositionGetsAStopAndEveryExitCancelsIt(t *testing.T) {
 
 func TestFlattenSellsSoonAfterAnOutageHasLostTheCancel(t *testing.T) {
 	d := startProtected(t)
+	d.Clock.Advance(time.Minute) // the calls of the preflight no longer count
 	d.Wait = func() { d.Clock.Advance(time.Second) }
 	d.server.Fail(krakentest.Fault{Times: -1, Cut: true, Unexecuted: true})
 	d.Lease.Command.Flatten = true
 	d.Tick(2)
 	d.server.Heal()
-	d.Until("a flat position", 1, d.Flat)
+	d.Until("a flat position", 2, d.Flat)
 	d.checkFlat()
 }
 
@@ -109,6 +110,7 @@ func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheNextOrder(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHolder(t, nil)
+			h.Spec += "tick: {interval: 1h}"
 			h.Start()
 			h.run(12)
 			var mu sync.Mutex

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// stopSpec trails a position by 3 %, and by 3 % and an offset at the exchange.
+// stopSpec trails a position by 3 %, also at the exchange.
 const stopSpec = `
 strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}
 tick: {interval: 20s}
@@ -97,8 +97,8 @@ var endings = []struct {
 	cause func(*Venue)
 }{
 	{"flatten", 1, func(v *Venue) { v.Lease.Command.Flatten = true }},
-	{"stop check", 10, func(v *Venue) { v.Move(9950) }},
-	{"trigger", 10, func(v *Venue) { v.Move(9700) }},
+	{"gap", 10, func(v *Venue) { v.Move(9700) }},
+	{"trigger", 10, func(v *Venue) { v.Move(9950) }},
 }
 
 type crash struct{}
