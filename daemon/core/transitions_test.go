@@ -19,12 +19,12 @@ func TestWhatAnOutcomeMeansForAnExchangeStop(t *testing.T) {
 		{Outcome{Result: Cancelled}, false, ""},
 		{Outcome{Result: Rejected, Transient: true}, false, ""},
 		{Outcome{Result: Rejected}, false, reason.NoExchangeStop},
-		{Outcome{Result: Rejected, WouldTrigger: true}, false, reason.ExchangeStop},
+		{Outcome{Result: Rejected, WouldTrigger: true}, false, reason.StopLoss},
 		{Outcome{Result: Dust}, false, reason.NoExchangeStop},
-		{Outcome{Result: Pending, Fills: []Fill{{Qty: 1}}}, true, reason.ExchangeStop},
+		{Outcome{Result: Pending, Fills: []Fill{{Qty: 1}}}, true, reason.StopLoss},
 	} {
 		var s State
-		stop := &Intent{Stop: StopStatus{State: StopPendingNew}}
+		stop := &Intent{Action: Action{Reason: reason.StopLoss}, Stop: StopStatus{State: StopPendingNew}}
 		s.applyStop(stop, &c.out)
 		if (stop.Stop.State == StopWorking) != c.works || s.Exit != c.exit {
 			t.Errorf("%+v: want working %t and the exit %q, got %v and %q", c.out, c.works, c.exit, stop.Stop, s.Exit)
