@@ -165,7 +165,7 @@ func (w *walk) take(t *testing.T, m move) {
 	phase := uint8(atStart)
 	last := &r.steps[len(r.steps)-1]
 	if tick := last.Tick; tick != nil {
-		phase = phaseAfterTick(tick.Act, tick.Cancel, tick.Denied)
+		phase = phaseAfterTick(tick.Act, tick.Cancel)
 	}
 	var next node
 	if err := x.toNode(&x.actual, &next, &r.state, phase, r.hist); err != nil {

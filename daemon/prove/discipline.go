@@ -78,7 +78,8 @@ var statements = [disciplines]struct {
 	},
 	Stops: {
 		"stops", "a stop orders the exit in the same tick or step, whatever the strategy signals; " +
-			"a pending exit ends within three ticks while the venue fills orders and the Lease holds; " +
+			"a pending exit ends within three ticks while the venue fills orders and the Lease holds, " +
+			"not counting the seconds that it is left to an exchange stop; " +
 			"after a stop, the strategy buys only on a new signal; its stop never falls; an " +
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,

@@ -119,6 +119,11 @@
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The
 //     tests of loop and the venue conformance suite cover them.
+//   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
+//     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
+//     Package controls checks on single ticks and steps when the wait ends.
+//   - A sale by hand. The account in the graph holds no coins of its owner. Package controls checks
+//     that no order follows one, and the tests of core how it is detected.
 //   - That a restart or a venue's response keeps a strategy's levels.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.
