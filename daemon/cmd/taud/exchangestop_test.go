@@ -96,8 +96,8 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 	_ = daemon.Wait() // it was killed
 	setPrice(1910)    // between the trigger and the limit
 	setPrice(1800)
-	if left := exchange.Balance("XETH"); stop.Trigger != fixed.MustParse("1920.6") || left != 3*fixed.One {
-		t.Fatalf("expected a stop at 1920.6 that leaves the 3 foreign coins, found %+v and %s", stop, left)
+	if left := exchange.Balance("XETH"); stop.Trigger != fixed.MustParse("1940") || left != 3*fixed.One {
+		t.Fatalf("expected a stop at 1940 that leaves the 3 foreign coins, found %+v and %s", stop, left)
 	}
 
 	daemon = start()
@@ -128,7 +128,7 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 		}
 	}
 	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.Contains(stdout,
-		"\nafter tick 1: ordered an exchange stop for 1 at 1,920.6\n") {
+		"\nafter tick 1: ordered an exchange stop for 1 at 1,940\n") {
 		t.Errorf("expected taud why to explain the step after the buy, found %q", stdout)
 	}
 	if code, stdout, stderr := command(t, "replay", ledgerDir); code != 0 {

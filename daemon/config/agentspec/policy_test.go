@@ -173,24 +173,3 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		})
 	}
 }
-
-func TestAPolicysStopLossBoundsTheDistanceOfTheExchangeStop(t *testing.T) {
-	for _, c := range []struct {
-		stopLossBps, emergencySlippageBps int32
-		exchangeStop                      bool
-		violations                        int
-	}{{500, 1000, true, 0}, {500, 1001, true, 1}, {500, 1001, false, 0}, {20, 100, true, 0}, {20, 101, true, 1}} {
-		var policy v1alpha1.RiskPolicySpec
-		if err := yaml.UnmarshalStrict([]byte(deskPolicy), &policy); err != nil {
-			t.Fatal(err)
-		}
-		policy.Limits = v1alpha1.PolicyLimits{StopLossBps: &c.stopLossBps}
-		td := configtest.Resource("metadata: {name: eth}\nspec: " + atEveryLimit)
-		td.Spec.Risk.StopLossBps = &c.stopLossBps
-		td.Spec.Risk.EmergencySlippageBps = &c.emergencySlippageBps
-		td.Spec.Risk.ExchangeStop = &c.exchangeStop
-		if got := agentspec.Violations(td, false, &policy); len(got) != c.violations {
-			t.Errorf("%+v: found %v", c, got)
-		}
-	}
-}

@@ -114,7 +114,8 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
 		t.add("exchange stop", fmt.Sprintf("%s: sells %s at %s, order %s",
-			stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID))
+			stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)+
+			explain.Confirmed(p.StopConfirmTime.Time, now))
 	} else if stop != nil && holds {
 		t.add("exchange stop", "none: nothing guards the position while taud is down")
 	}

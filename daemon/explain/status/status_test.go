@@ -45,6 +45,10 @@ func TestRows(t *testing.T) {
 		{"last known as flat",
 			status.Agent{ExchangeStop: noStop, Position: position{Quantity: "unknown", LastKnownQuantity: "0"}},
 			unguarded, false},
+		{"a confirmed stop", status.Agent{
+			ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c"},
+			Position:     position{StopConfirmTime: metav1.NewTime(now.Add(-7 * time.Second))},
+		}, "order 3f9c; confirmed 7 s ago", true},
 		{"no stop is configured", status.Agent{Position: position{Quantity: "1"}}, unguarded, false},
 		{"an unresolved order", status.Agent{UnresolvedOrder: order}, "then run tool resolve 3f9c", true},
 		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},

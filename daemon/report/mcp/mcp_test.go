@@ -192,6 +192,23 @@ func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 	r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", "size": 0.5}`, `"warning":"size was ignored`)
 }
 
+func TestAReplyNamesTheLevelsInForce(t *testing.T) {
+	r := newRig(t)
+	for i, c := range []struct {
+		levels string
+		want   []string
+	}{
+		{`"stop": 95`, []string{`"outcome":"ordered"`, `"stop":"95"`}},
+		{`"stop": 90, "target": 120`, []string{`"outcome":"levels_set"`, `"stop":"95"`, `"target":"120"`}},
+		{`"size": 1`, []string{`"outcome":"denied"`, `"stop":"95"`, `"target":"120"`}},
+		{`"stop": 19500`, []string{`"outcome":"levels_set"`, `"stop":"19500"`, "already reached sells"}},
+	} {
+		r.expect("propose", fmt.Sprintf(`{"want": "long", "id": "p%d", "why": "a test", %s}`, i, c.levels), "pending")
+		r.tick(1)
+		r.expect("get_proposal", fmt.Sprintf(`{"id": "p%d"}`, i), c.want...)
+	}
+}
+
 func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)

@@ -285,7 +285,8 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		stop := fact{Name: "Exchange stop", Value: "none"}
 		if s := r.ExchangeStop; s.Open() {
 			stop.Value = u.Price(s.Trigger)
-			stop.Small = fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity))
+			stop.Small = fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity)) +
+				explain.Confirmed(r.Position.StopConfirmTime.Time, time.Now())
 		}
 		all = append(all, stop)
 	}
