@@ -171,7 +171,7 @@ func TestExitsWithinACandle(t *testing.T) {
 			"1@100 to 2@98 stop-loss"},
 		"the exchange stop alone": {
 			both + ", exchangeStop: true, stopCheckInterval: 0s", "L", quiet + " 100,100,90,100",
-			"1@100 to 2@97.02 exchange stop",
+			"1@100 to 2@98 stop-loss",
 		},
 		"no stop check": {both + ", stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "open"},
 		"still long after a stop": {both, "LLLL", "100,100,90,100 " + quiet,

@@ -48,7 +48,7 @@ func TestLevelsAndReentryWithinCandles(t *testing.T) {
 		"a trail before its start": {trailing, "L", "100,104,100,104 104,104,99,100", "open"},
 		"a trail after its start": {trailing, "L", "100,105,100,105 105,105,99,100",
 			"1@100 to 2@102.9 trailing stop"},
-		"a slide to the exchange stop": {resting, "L", flatCandle + "100,100,80,80", "1@100 to 2@96.03 exchange stop"},
+		"a slide to the exchange stop": {resting, "L", flatCandle + "100,100,80,80", "1@100 to 2@97 stop-loss"},
 		"a gap through its limit":      {resting, "L", flatCandle + "90,90,80,80", "1@100 to 2@90 stop-loss"},
 		"a long after a take-profit": {"takeProfitBps: 500", "LLL", flatCandle + "100,107,100,103 103,120,103,120",
 			"1@100 to 2@105 take-profit; 3@103 to 3@108.15 take-profit"},

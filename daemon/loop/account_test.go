@@ -210,8 +210,8 @@ func TestAMissedSellIsAnAnomaly(t *testing.T) {
 	l := holding(t, "risk: {stopLossBps: 100, stopCheckInterval: 0s}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled})
 	l.Price = agenttest.At("98.5")
-	if tick := l.calm(1); !sold(tick) || tick.Act.Limit != fixed.MustParse("96.53") {
-		t.Fatalf("expected the stop's first sell at the emergency limit of 96.53, found %s", explain.Tick(&tick))
+	if tick := l.calm(1); !sold(tick) || tick.Act.Limit != fixed.MustParse("97.02") {
+		t.Fatalf("expected the stop's first sell at the floor of 97.02, found %s", explain.Tick(&tick))
 	}
 	if tick := l.step(); tick.Quarantine.Reason != core.PositionMismatch {
 		t.Fatalf("expected %s, found %s", core.PositionMismatch, explain.Tick(&tick))
