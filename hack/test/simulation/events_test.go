@@ -24,7 +24,7 @@ type kind struct {
 	live, cluster bool
 	// streams, approval and rules kinds need the trait of that name.
 	streams, approval, rules bool
-	// undrawn kinds get into a script only by addLimits.
+	// undrawn kinds get into a script only by addLimits or drawFall.
 	undrawn bool
 	// harmless kinds give the agent no reason to sell.
 	harmless bool
@@ -158,6 +158,17 @@ var kinds = []kind{
 	{name: "wrongstart", undrawn: true, apply: (*world).startWithWrongClock},
 	{name: string(dead), undrawn: true, apply: (*world).stayDead},
 	{name: "loosen", undrawn: true, apply: (*world).loosen},
+
+	// A fall, and what goes wrong in it: see drawFall.
+	{name: "fork", undrawn: true, apply: (*world).fork},
+	{name: "slide", undrawn: true, apply: (*world).slideFor},
+	{name: "gap", undrawn: true, apply: func(w *world, bps string) { w.drop(number(bps)) }},
+	{name: "level", undrawn: true, apply: (*world).setLevel},
+	{name: "quotelag", undrawn: true, live: true, apply: func(w *world, d string) { w.quoteLag = duration(d) }},
+	{name: "busy", undrawn: true, live: true, apply: (*world).overload},
+	{name: "refused", undrawn: true, live: true, apply: func(w *world, class string) {
+		w.requestFaults = append(w.requestFaults, requestFault{name: "refused", class: class})
+	}},
 
 	// The cluster.
 	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true, harmless: true}),

@@ -37,6 +37,10 @@ type exchange interface {
 	cancelStops()
 	// placeBid places a buy of the user at the top of the book, in the way of the agent's exit.
 	placeBid()
+	// refuse sets whether orders, validations, cancels and queries get the response of an overload.
+	refuse(bool)
+	// rateLimited returns how many requests have exceeded the rate limit.
+	rateLimited() int
 	books() books
 }
 
@@ -72,12 +76,16 @@ func (b books) open() []order {
 
 func (o *order) price() fixed.Value { return must(o.cost.Div(o.total.Qty, fixed.Floor)) }
 
-// newExchange returns the script's exchange, and writes the Secret for it.
-func newExchange(w *world) exchange {
+// writeSecret writes the exchange's Secret.
+func (w *world) writeSecret() {
 	secret := credential.Dir(w.dir + "/secrets/exchange")
 	check(os.MkdirAll(string(secret), 0o700))
 	check(os.WriteFile(string(secret.File(credential.APIKey)), []byte(apiKey), 0o600))
 	check(os.WriteFile(string(secret.File(credential.PrivateKey)), []byte(apiSecret), 0o600))
+}
+
+// newExchange returns the script's exchange.
+func newExchange(w *world) exchange {
 	var foreign fixed.Value
 	if w.has("foreign") {
 		foreign = ownersETH
@@ -128,6 +136,15 @@ func (k kraken) quote(bid, depth fixed.Value, status string) {
 
 func (k kraken) lag(d time.Duration) { k.Lag(d) }
 
+func (k kraken) rateLimited() int { return k.Exceeded() }
+
+func (k kraken) refuse(all bool) {
+	k.Refuse(0)
+	if all {
+		k.Refuse(krakentest.Orders | krakentest.Validations | krakentest.Cancels | krakentest.Queries)
+	}
+}
+
 func (k kraken) cancelStops() {
 	for _, o := range k.Stops() {
 		k.Cancel(o.TxID)
@@ -171,6 +188,17 @@ func (x binance) quote(bid, depth fixed.Value, status string) {
 }
 
 func (x binance) lag(d time.Duration) { x.With(func(s *binancetest.State) { s.Lag = d }) }
+
+func (x binance) rateLimited() (n int) {
+	x.With(func(s *binancetest.State) { n = s.RateLimited })
+	return n
+}
+
+func (x binance) refuse(all bool) {
+	x.With(func(s *binancetest.State) {
+		s.Refuses = binancetest.Overload{Orders: all, Validations: all, Cancels: all, Queries: all}
+	})
+}
 
 func (x binance) cancelStops() {
 	x.With(func(s *binancetest.State) {
@@ -220,6 +248,8 @@ func (*paper) quote(_, _ fixed.Value, _ string) {}
 func (*paper) lag(time.Duration)                {}
 func (*paper) cancelStops()                     {}
 func (*paper) placeBid()                        {}
+func (*paper) refuse(bool)                      {}
+func (*paper) rateLimited() int                 { return 0 }
 func (p *paper) books() books                   { return p.kept }
 
 // book adds an outcome. The fallback exit is the only order that has one without being listed.

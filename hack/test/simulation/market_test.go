@@ -33,6 +33,28 @@ func (w *world) move(bps int64) {
 func (w *world) quote() {
 	w.exchange.quote(scale(w.price, w.basis), w.depth, w.status())
 	w.quoteStreams()
+	if n := len(w.bids); n == 0 || w.bids[n-1].price != scale(w.price, w.basis) {
+		w.bids = append(w.bids, pastBid{time.Now(), scale(w.price, w.basis)})
+	}
+}
+
+// pastBid is a bid of the exchange, and since when it had it.
+type pastBid struct {
+	since time.Time
+	price fixed.Value
+}
+
+// laggingTicker returns an exchange with the book of quoteLag ago.
+func (w *world) laggingTicker() exchange {
+	shown := w.bids[0]
+	for _, bid := range w.bids {
+		if time.Since(bid.since) >= w.quoteLag {
+			shown = bid
+		}
+	}
+	past := newExchange(w)
+	past.quote(shown.price, w.depth, w.status())
+	return past
 }
 
 // status returns the market's status, as Kraken names it.
@@ -115,5 +137,9 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	if request.Position != nil && !w.healed.IsZero() && !w.boughtAgain() { // the last buy must be a new one
 		w.answered = core.Flat
 	}
-	fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, w.answered)
+	level := w.level
+	if w.answered == core.Flat {
+		level = ""
+	}
+	fmt.Fprintf(rw, `{"tick": %d, "want": %q%s}`, request.Tick, w.answered, level)
 }

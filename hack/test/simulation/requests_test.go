@@ -29,13 +29,13 @@ type submission struct {
 	stop bool
 }
 
-// classify returns the class of a request to Kraken or Binance: order, cancel, query (of orders) or
-// read (of anything else). For the first two, it also returns what is submitted.
+// classify returns the class of a request to Kraken or Binance: order, cancel, validation, query (of
+// orders) or read (of anything else). For the first two, it also returns what is submitted.
 func classify(r *http.Request, body []byte) (class string, s *submission) {
 	form := must(url.ParseQuery(r.URL.RawQuery + string(body)))
 	switch name := r.Method + " " + r.URL.Path; {
 	case form.Has("validate") || strings.HasSuffix(name, "/test"):
-		return "read", nil
+		return "validation", nil
 	case name == "POST /0/private/AddOrder":
 		return "order", &submission{form.Get("cl_ord_id"), core.Side(form.Get("type")),
 			form.Get("ordertype") != "limit"}
@@ -66,17 +66,24 @@ func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []by
 	}
 	request := r.Clone(context.WithoutCancel(r.Context()))
 	request.Body = io.NopCloser(bytes.NewReader(body))
+	fault := w.takeFault(class)
 	deliver := func(delay time.Duration) *httptest.ResponseRecorder {
 		w.inFlight++
 		w.sleep(delay)
 		w.inFlight--
 		response := httptest.NewRecorder()
+		refused := fault.name == "refused" || w.during(busy(class))
+		w.noteRequest(class, refused)
+		w.exchange.refuse(refused)
 		w.exchange.ServeHTTP(response, request)
+		if w.quoteLag > 0 && strings.HasSuffix(r.URL.Path, "Ticker") {
+			response = httptest.NewRecorder()
+			w.laggingTicker().ServeHTTP(response, request)
+		}
 		w.logf("%s %s %.220s -> %.200s", r.Method, r.URL.Path, r.URL.RawQuery+string(body), response.Body)
 		return response
 	}
 
-	fault := w.takeFault(class)
 	delay := latency + w.slowness
 	switch fault.name {
 	case "lostrequest":

@@ -47,14 +47,19 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestSimulation(t *testing.T) {
-	from := uint64(0)
-	to := uint64(shortSeeds)
-	if *seedsFlag != "" {
-		if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
-			t.Fatalf("-seeds: expected FROM-TO, found %q", *seedsFlag)
-		}
+// seedRange returns the seeds of the flag, or else the first n.
+func seedRange(t *testing.T, n uint64) (from, to uint64) {
+	if *seedsFlag == "" {
+		return 0, n
 	}
+	if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
+		t.Fatalf("-seeds: expected FROM-TO, found %q", *seedsFlag)
+	}
+	return from, to
+}
+
+func TestSimulation(t *testing.T) {
+	from, to := seedRange(t, shortSeeds)
 	runSeeds(t, from, to)
 }
 
@@ -167,7 +172,9 @@ func TestScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := run(t, s, os.Stdout).failure; f != nil {
+	if slices.Contains(s.events, event{name: "fork"}) {
+		traceFall(t, s)
+	} else if f := run(t, s, os.Stdout).failure; f != nil {
 		t.Error(f)
 	}
 }

@@ -1,0 +1,303 @@
+package simulation
+
+import (
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+const (
+	// The fixed falls are those of the seeds below these numbers.
+	shortFalls = 6
+	longFalls  = 100
+	// toleranceBps is how much more of the position a running daemon may lose than a dead one.
+	toleranceBps = 10
+	// feeBps is that of both exchanges.
+	feeBps = 10
+	// protectTime is how long a position may lack an order once the exchange takes them. An order with
+	// an unknown status must first be proven absent.
+	protectTime = 45 * time.Second
+)
+
+// The cases in which a running daemon may lose more. docs/promises.md lists them.
+const (
+	failedSwap   = "a swap fails after its validation"
+	recoveredGap = "a gap recovers"
+)
+
+// fallEvidence is what a run remembers of a fall.
+type fallEvidence struct {
+	// diesAtFork is set for the run whose daemon the event "fork" kills.
+	diesAtFork bool
+	// stake is the position's value at the fork.
+	stake fixed.Value
+	// validated and queried are set if the exchange has served the last such request.
+	validated, queried bool
+	// swapFailed is set once the exchange has refused a request while the position had no order.
+	swapFailed bool
+	// gapped is set once the price has been below the limit of a resting stop, and recovered once it has
+	// risen after that.
+	gapped, recovered bool
+	// worth is the account's change at the end, with any coins sold at the last price.
+	worth fixed.Value
+}
+
+// drawFall returns a script in which the price falls through the stop after the event "fork".
+func drawFall(seed uint64) script {
+	r := rand.New(rand.NewPCG(seed, 1))
+	s := script{
+		venue:    []string{"kraken", "binance"}[seed%2],
+		interval: pick(r, 5*time.Second, 5*time.Second, 10*time.Second, time.Minute, time.Hour),
+		traits:   []string{"stop"},
+	}
+	for _, t := range traits {
+		drawn := slices.Contains([]string{"trailing", "foreign", "lowtier", "coinfee", "bnb"}, t.name)
+		if drawn && r.IntN(100) < t.percent && (t.venues == "" || strings.Contains(t.venues, s.venue)) {
+			s.traits = append(s.traits, t.name)
+		}
+	}
+	if seed/2%3 == 0 {
+		s.traits = append(s.traits, "streams")
+	}
+	add := func(percent int, name string, args ...string) {
+		if r.IntN(100) < percent {
+			s.events = append(s.events, event{name, pick(r, args...)})
+		}
+	}
+	pause := func(most int) string { return fmt.Sprint(r.IntN(most*1000), "ms") }
+	overload := func(percent int) {
+		classes := pick(r, "order", "order+validation", "cancel", "query", "order+validation+cancel+query")
+		add(percent, "busy", classes+"/3s", classes+"/15s", classes+"/45s")
+	}
+	add(100, "hold", "")
+	add(100, "wait", "2s", "20s")
+	add(100, "wait", pause(10))
+	add(30, "rise", "150", "250") // a trailing stop then moves
+	add(100, "fork", "")
+	add(30, "quotelag", "3s", "15s", "1h")
+	overload(45)
+	add(20, "refused", "order", "validation", "cancel", "query")
+	add(15, "want", "flat")
+	add(30, "level", "stop/90000", "stop/10", "stop/-1", "stop/-100", "stop/-9990", "target/-9990", "target/1")
+	add(70, "wait", pause(11))
+	if r.IntN(2) == 0 {
+		add(100, "slide", "10/25s", "25/10s", "60/4s") // nearly to the stop
+		overload(30)
+		add(100, "slide", "10/40s", "25/20s", "60/10s")
+		return s
+	}
+	add(100, "gap", "350", "450", "600", "1000")
+	overload(30)
+	add(100, "wait", pause(15))
+	add(100, "slide", "10/30s", "25/20s", "60/5s", "-25/20s")
+	return s
+}
+
+// fork begins the comparison. No buy follows it.
+func (w *world) fork(string) {
+	w.want = core.Keep
+	w.fall.stake = must(w.position().Mul(w.price, fixed.Floor))
+	if w.fall.diesAtFork {
+		w.kill()
+	}
+}
+
+// drop lowers the price by bps.
+func (w *world) drop(bps int64) {
+	w.move(-bps)
+	w.quote()
+	f := &w.fall
+	f.recovered = f.recovered || f.gapped && bps < 0
+	f.gapped = f.gapped || slices.ContainsFunc(w.exchange.books().open(), func(o order) bool {
+		return o.stop && w.price < o.limit
+	})
+}
+
+// slideFor takes the basis points that the price falls each second, and a duration.
+func (w *world) slideFor(arg string) {
+	bps, d, _ := strings.Cut(arg, "/")
+	for range duration(d) / time.Second {
+		w.drop(number(bps))
+		w.pass(time.Second)
+	}
+}
+
+// setLevel takes "stop" or "target", and its distance from the price in basis points.
+func (w *world) setLevel(arg string) {
+	name, bps, _ := strings.Cut(arg, "/")
+	w.level = fmt.Sprintf(`, %q: %s`, name, scale(w.price, number(bps)))
+}
+
+// busy is the condition in which the exchange is too busy for a class of requests.
+func busy(class string) condition { return condition("busy with " + class) }
+
+// overload takes classes of requests, joined by "+", and a duration.
+func (w *world) overload(arg string) {
+	classes, d, _ := strings.Cut(arg, "/")
+	for class := range strings.SplitSeq(classes, "+") {
+		w.until[busy(class)] = time.Now().Add(duration(d))
+	}
+}
+
+func (w *world) overloaded() bool {
+	return slices.ContainsFunc([]condition{busy("order"), busy("validation"), busy("cancel"), busy("query")}, w.during)
+}
+
+// noteRequest notes a request that has reached the exchange.
+func (w *world) noteRequest(class string, refused bool) {
+	f := &w.fall
+	switch class {
+	case "validation":
+		f.validated = !refused
+	case "query":
+		f.queried = !refused
+	}
+	f.swapFailed = f.swapFailed || refused && w.unprotected()
+}
+
+func (w *world) unprotected() bool { return w.holding() && len(w.exchange.books().open()) == 0 }
+
+// validatesFirst keeps failedSwap from excusing a cancel that an overload should have prevented.
+func validatesFirst(w *world, s *submission) error {
+	f := &w.fall
+	if s.side != "" || f.stake == 0 || !slices.ContainsFunc(w.exchange.books().open(), func(o order) bool {
+		return o.stop && o.id == s.id
+	}) {
+		return nil
+	}
+	err := expect(f.validated && f.queried, "expected a validation and a query before the cancel of %s, found %t and %t",
+		s.id, f.validated, f.queried)
+	f.validated = false
+	f.queried = false
+	return err
+}
+
+// settle waits for the end of the overload and of the exit, and values the account.
+func (w *world) settle() {
+	if !w.fall.diesAtFork {
+		w.await(time.Minute, func() bool { return !w.overloaded() })
+		w.requestFaults = nil
+		w.await(protectTime, func() bool { return !w.unprotected() })
+		w.fail("protects its position again",
+			expect(!w.unprotected(), "expected a sale or a stop within %v, found neither", protectTime))
+		w.await(2*exitTime, func() bool { return w.exitDue.IsZero() }) // an invariant has the bound
+	}
+	b := w.exchange.books()
+	w.fall.worth = b.cash + must(b.coins.Mul(scale(w.price, -feeBps), fixed.Floor))
+}
+
+// comparison is the outcome of a fall.
+type comparison struct {
+	failure *failure
+	// worseBps is how much more of the position the running daemon has lost. exception is what allows
+	// that, if it is above toleranceBps.
+	worseBps  int64
+	exception string
+}
+
+// compare runs a fall twice, once with a daemon that is killed at the fork.
+func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
+	var running, dead fallEvidence
+	for _, f := range []*fallEvidence{&running, &dead} {
+		fork := slices.Index(s.events, event{name: "fork"})
+		before := script{s.venue, s.interval, s.traits, s.events[:fork]}
+		r := runWith(t, before, trace, func(w *world) {
+			w.fall.diesAtFork = f == &dead
+			for _, e := range s.events[fork:] {
+				w.apply(e)
+			}
+			w.settle()
+			*f = w.fall
+		})
+		if r.failure != nil {
+			return comparison{failure: r.failure}
+		}
+	}
+	if running.stake != dead.stake || dead.stake < 100*fixed.One {
+		detail := fmt.Sprintf("expected one position at the fork, found %s and %s", running.stake, dead.stake)
+		return comparison{failure: &failure{"both runs begin alike", detail}}
+	}
+	c.worseBps = int64(must(fixed.MulDiv(dead.worth-running.worth, 10_000, dead.stake, fixed.Ceil)))
+	switch {
+	case c.worseBps <= toleranceBps:
+	case running.swapFailed:
+		c.exception = failedSwap
+	case dead.recovered:
+		c.exception = recoveredGap
+	default:
+		c.failure = &failure{"loses no more than a dead daemon", fmt.Sprintf(
+			"expected a loss of about %s, found %s, which is %d bps more", -dead.worth, -running.worth, c.worseBps)}
+	}
+	return c
+}
+
+func TestARunningDaemonLosesNoMoreThanADeadOne(t *testing.T) {
+	from, to := seedRange(t, shortFalls)
+	runFalls(t, from, to)
+}
+
+func TestMoreFalls(t *testing.T) {
+	tier.Long(t)
+	if *seedsFlag != "" {
+		t.Skip("-seeds replaces the fixed seeds")
+	}
+	runFalls(t, shortFalls, longFalls)
+}
+
+func runFalls(t *testing.T, from, to uint64) {
+	counts := map[string]int{}
+	worst := map[string]int64{}
+	for seed := from; seed < to; seed++ {
+		s := drawFall(seed)
+		c := compare(t, s, nil)
+		outcome := c.exception
+		switch {
+		case c.failure != nil:
+			t.Errorf("seed %d: %s\n%s", seed, c.failure, s.command())
+			continue
+		case c.worseBps < -toleranceBps:
+			outcome = "better"
+		case c.exception == "":
+			outcome = "the same"
+		}
+		counts[outcome]++
+		worst[outcome] = max(worst[outcome], c.worseBps)
+	}
+	t.Logf("%d falls: %v; the most bps worse: %v", to-from, counts, worst)
+}
+
+// traceFall is TestScript for a script with a fork.
+func traceFall(t *testing.T, s script) {
+	c := compare(t, s, os.Stdout)
+	t.Logf("the running daemon loses %d bps more; exception: %q", c.worseBps, c.exception)
+	if c.failure != nil {
+		t.Error(c.failure)
+	}
+}
+
+// TestFalls has a case of each exception, and the findings that the exchange stop's rule answers.
+func TestFalls(t *testing.T) {
+	for _, c := range []struct{ name, events, exception string }{
+		{"one refused order", "refused=order slide=25/30s", ""},
+		{"flat while no order is taken", "busy=order+validation/45s want=flat wait=6s slide=25/30s", ""},
+		{"a stop far above the price", "busy=order+validation/45s level=stop/90000 wait=6s slide=25/30s", ""},
+		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", failedSwap},
+		{"a gap, and back", "gap=600 wait=12s slide=-25/10s", recoveredGap},
+	} {
+		for _, venue := range []string{"kraken", "binance"} {
+			s := must(parse(venue + " 5s stop: hold wait=20s fork " + c.events))
+			if got := compare(t, s, nil); got.failure != nil || got.exception != c.exception {
+				t.Errorf("%s: expected the exception %q, found %+v\n%s", c.name, c.exception, got, s.command())
+			}
+		}
+	}
+}
