@@ -17,7 +17,19 @@
 // A third of the seeds have loss limits that they can reach, and with -limits all do. Package
 // losstest judges the exchange's fills against them. The limits are lifted before step 2.
 //
-// A failing script is shrunk, and printed as the command that repeats it with a trace.
+// # Falls
+//
+// A seed also draws a fall: a slide or a gap, with overloads, a lagging quote and hostile levels of
+// the strategy. It runs twice, once with a daemon that is killed at the event "fork". By the
+// exchange's books, the running daemon may lose a tenth of a percent of the position more. The two
+// exceptions are counted: a swap that fails after its validation, and a gap that recovers.
+//
+//	go test ./hack/test/simulation -v -run DeadOne -seeds 0-2000 -timeout 1h
+//
+// # Failures
+//
+// A failing script is printed as the command that repeats it with a trace. Unless it is a fall, it
+// is shrunk first.
 //
 //	go test ./hack/test/simulation -run Simulation -seeds 0-5000 -timeout 1h
 //	go test ./hack/test/simulation -run Script -script 'kraken 1m stop: hold silence'
@@ -30,7 +42,7 @@
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
 // it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and the
 // daemon's HTTP server never gets its port. A crash loses no write that was not synced: see
-// hack/test/integration/crash for that.
+// hack/test/integration/crash for that. The rate limit is judged only until the first restart.
 //
 // A script does not fix the jitter of a source's retries, nor the order of things that are due at
 // the same instant. Those change the order IDs, from which a flaky paper venue draws its faults. So a

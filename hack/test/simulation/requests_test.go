@@ -29,8 +29,8 @@ type submission struct {
 	stop bool
 }
 
-// classify returns the class of a request to Kraken or Binance: order, cancel, validation, query (of
-// orders) or read (of anything else). For the first two, it also returns what is submitted.
+// classify returns the class of a request to Kraken or Binance: order, cancel, validation, query
+// (of orders) or read (of anything else). For the first two, it also returns what is submitted.
 func classify(r *http.Request, body []byte) (class string, s *submission) {
 	form := must(url.ParseQuery(r.URL.RawQuery + string(body)))
 	switch name := r.Method + " " + r.URL.Path; {
