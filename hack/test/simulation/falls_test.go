@@ -174,8 +174,8 @@ func validatesFirst(w *world, s *submission) error {
 	}) {
 		return nil
 	}
-	err := expect(f.validated && f.queried, "expected a validation and a query before the cancel of %s, found %t and %t",
-		s.id, f.validated, f.queried)
+	err := expect(f.validated && f.queried,
+		"expected a validation and a query before the cancel of %s, found %t and %t", s.id, f.validated, f.queried)
 	f.validated = false
 	f.queried = false
 	return err
