@@ -21,15 +21,19 @@ import (
 )
 
 const (
-	testKey    = "KEYkeyKEYkeyKEYkeyKEYkey"
-	testSecret = "SECRETsecretSECRETsecret"
-	newOrder   = "POST /api/v3/order"
-	getAccount = "GET /api/v3/account"
+	testKey     = "KEYkeyKEYkeyKEYkeyKEYkey"
+	testSecret  = "SECRETsecretSECRETsecret"
+	newOrder    = "POST /api/v3/order"
+	testOrder   = "POST /api/v3/order/test"
+	getOrder    = "GET /api/v3/order"
+	cancelOrder = "DELETE /api/v3/order"
+	getAccount  = "GET /api/v3/account"
 )
 
 type (
-	state = binancetest.State
-	fault = binancetest.Fault
+	state    = binancetest.State
+	fault    = binancetest.Fault
+	overload = binancetest.Overload
 )
 
 var val = fixed.MustParse
@@ -104,6 +108,12 @@ func (m *market) stop() venue.Order {
 }
 
 func (m *market) fail(f fault) { m.With(func(s *state) { s.Faults = append(s.Faults, f) }) }
+
+// log returns the method and path of every request.
+func (m *market) log() (log []string) {
+	m.With(func(s *state) { log = slices.Clone(s.Log) })
+	return log
+}
 
 // requests counts the requests that begin with a text.
 func (m *market) requests(prefix string) (n int) {
