@@ -33,6 +33,7 @@ func TestSwapValidatesAndQueriesBeforeItCancels(t *testing.T) {
 }
 
 func TestStopIsCancelledOnlyIfASellCanFollow(t *testing.T) {
+	const noFunds = "Account has insufficient balance for requested action."
 	refuses := func(o overload) func(*state) { return func(s *state) { s.Refuses = o } }
 	rejects := func(status, code int, message string) func(*state) {
 		return func(s *state) {
@@ -44,18 +45,19 @@ func TestStopIsCancelledOnlyIfASellCanFollow(t *testing.T) {
 		want    core.Result
 		cancels int
 	}{
-		"no validations":            {refuses(overload{Validations: true}), core.Pending, 0},
-		"no queries":                {refuses(overload{Queries: true}), core.Ambiguous, 0},
-		"neither":                   {refuses(overload{Validations: true, Queries: true}), core.Ambiguous, 0},
-		"no cancels":                {refuses(overload{Cancels: true}), core.Pending, 1},
-		"a read-only key":           {func(s *state) { s.MayTrade = false }, core.Pending, 0},
-		"a halt":                    {func(s *state) { s.Status = "HALT" }, core.Pending, 0},
-		"a filled stop":             {func(s *state) { s.Bid = val("1890") }, core.Filled, 0},
-		"a rate limit":              {rejects(429, -1003, "Too many requests."), core.Ambiguous, 0},
-		"a disabled account":        {rejects(400, -2010, "This action is disabled on this account."), core.Pending, 0},
-		"an unknown tick size":      {rejects(400, -1013, "Filter failure: PRICE_FILTER"), core.Pending, 0},
-		"funds, with a 5xx":         {rejects(503, -2010, "Account has insufficient balance."), core.Pending, 0},
-		"funds":                     {rejects(400, -2010, "Account has insufficient balance for requested action."), core.Cancelled, 1},
+		"no validations":       {refuses(overload{Validations: true}), core.Pending, 0},
+		"no queries":           {refuses(overload{Queries: true}), core.Ambiguous, 0},
+		"neither":              {refuses(overload{Validations: true, Queries: true}), core.Ambiguous, 0},
+		"no cancels":           {refuses(overload{Cancels: true}), core.Pending, 1},
+		"a read-only key":      {func(s *state) { s.MayTrade = false }, core.Pending, 0},
+		"a halt":               {func(s *state) { s.Status = "HALT" }, core.Pending, 0},
+		"a filled stop":        {func(s *state) { s.Bid = val("1890") }, core.Filled, 0},
+		"a rate limit":         {rejects(429, -1003, "Too many requests."), core.Ambiguous, 0},
+		"a disabled account":   {rejects(400, -2010, "This action is disabled on this account."), core.Pending, 0},
+		"an unknown tick size": {rejects(400, -1013, "Filter failure: PRICE_FILTER"), core.Pending, 0},
+		"funds, with a 5xx":    {rejects(503, -2010, noFunds), core.Pending, 0},
+
+		"funds":                     {rejects(400, -2010, noFunds), core.Cancelled, 1},
 		"a late test order":         {rejects(400, -1021, "Outside of the recvWindow."), core.Cancelled, 1},
 		"the minimum size":          {func(s *state) { s.MinQty = val("2") }, core.Cancelled, 1},
 		"the minimum value":         {func(s *state) { s.MinNotional = val("5000") }, core.Cancelled, 1},
@@ -76,6 +78,15 @@ func TestStopIsCancelledOnlyIfASellCanFollow(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAbandonedStopIsCancelledWithoutTheChecks(t *testing.T) {
+	m := newMarket(t)
+	o := m.stop()
+	m.do(o, core.Pending)
+	m.With(func(s *state) { s.Refuses = overload{Validations: true, Queries: true} })
+	o.Abandon = true
+	m.expect(m.Cancel(t.Context(), o), core.Cancelled)
 }
 
 func TestPartialFillIsReadBeforeTheCancel(t *testing.T) {
@@ -102,8 +113,8 @@ func listedAsOpen(o venue.Order) fault {
 // Pending would make it a working stop again.
 func TestStopThatIsListedAsOpenAfterItsCancelIsAmbiguous(t *testing.T) {
 	for name, response := range map[string]fault{
-		"accepted":      {Request: cancelOrder, Executed: true, Status: 200, Body: "{}"},
-		"unknown order": {Request: cancelOrder, Executed: true, Status: 400, Body: apiError(-2011, "Unknown order sent.")},
+		"accepted":      {Status: 200, Body: "{}"},
+		"unknown order": {Status: 400, Body: apiError(-2011, "Unknown order sent.")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMarket(t)
@@ -112,6 +123,8 @@ func TestStopThatIsListedAsOpenAfterItsCancelIsAmbiguous(t *testing.T) {
 			lagging := listedAsOpen(o)
 			lagging.Lasting = true
 			m.fail(lagging)
+			response.Request = cancelOrder
+			response.Executed = true
 			m.fail(response)
 			m.expect(m.Cancel(t.Context(), o), core.Ambiguous)
 			m.clock.Advance(venue.ListsLag - time.Millisecond)
@@ -134,6 +147,23 @@ func TestStopRejectedByAnUnreadBandIsTriedAgain(t *testing.T) {
 	m.do(m.stop(), core.Pending)
 }
 
+func TestNoRequestIsSentThatExceedsTheWeight(t *testing.T) {
+	m := newMarket(t)
+	o := m.stop()
+	m.do(o, core.Pending)
+	m.With(func(s *state) { s.Weight = s.WeightLimit - 12 }) // a query takes 4
+	m.query(o, core.Pending)
+	m.fail(fault{Request: getOrder, Status: 502}) // its response has no count
+	m.query(o, core.Ambiguous)
+	m.query(o, core.Pending)
+	m.mentions(m.query(o, core.Ambiguous).Reason, "weight is used up")
+	if got := m.requests(getOrder); got != 3 {
+		t.Errorf("want 3 queries, got %d", got)
+	}
+	m.clock.Advance(time.Minute)
+	m.query(o, core.Pending)
+}
+
 func TestFakeEnforcesItsRateLimits(t *testing.T) {
 	for name, exhaust := range map[string]func(*state){
 		"weight": func(s *state) { s.Weight = s.WeightLimit - 5 }, // a sell takes 5
@@ -141,6 +171,8 @@ func TestFakeEnforcesItsRateLimits(t *testing.T) {
 	} {
 		m := newMarket(t)
 		m.do(m.sell(), core.Filled)
+		m.fail(fault{Request: "GET /api/v3/referencePrice", Status: 502, Lasting: true})
+		m.fail(fault{Request: "GET /api/v3/avgPrice", Status: 502, Lasting: true}) // so no count is learned
 		m.With(exhaust)
 		m.fail(fault{Request: newOrder, Status: 503})
 		m.do(m.sell(), core.Ambiguous)

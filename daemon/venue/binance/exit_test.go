@@ -214,7 +214,6 @@ func TestSuccessorIsTheNextRequestAfterTheCancel(t *testing.T) {
 			if i := slices.Index(log, cancelOrder); i < 0 || i+1 == len(log) || log[i+1] != newOrder {
 				t.Errorf("want an order right after a cancel, got %q", log)
 			}
-			t.Log(log)
 		})
 	}
 }
@@ -246,7 +245,9 @@ func TestStrategysStopMovesTheOrderOnlyIfTheBandAllowsItsLimit(t *testing.T) {
 	}
 }
 
-func TestOutageUsesLittleOfTheRateLimits(t *testing.T) {
+// The ticks are the shortest allowed, and the limit is a fifth of Binance's, as if five agents
+// shared the address.
+func TestOutageExceedsNoRateLimit(t *testing.T) {
 	tier.Long(t)
 	for name, outage := range map[string]func(*state){
 		"no orders":      func(s *state) { s.Refuses.Orders = true },
@@ -255,28 +256,29 @@ func TestOutageUsesLittleOfTheRateLimits(t *testing.T) {
 		"no queries":     func(s *state) { s.Refuses.Queries = true },
 		"no response":    func(s *state) { s.Faults = []fault{{Status: 502, Lasting: true}} },
 		"rejected orders": func(s *state) {
-			s.Faults = []fault{{Request: newOrder, Status: 400, Body: apiError(-2010, "Market is closed."), Lasting: true}}
+			closed := apiError(-2010, "Market is closed.")
+			s.Faults = []fault{{Request: newOrder, Status: 400, Body: closed, Lasting: true}}
 		},
 	} {
 		for cause, bps := range map[string]int64{"flat": 10_000, "gap": 9400} {
 			t.Run(name+"/"+cause, func(t *testing.T) {
 				p := newPosition(t, "tick: {interval: 5s}")
-				var weight, orders int64
+				p.m.With(func(s *state) { s.WeightLimit = 1200 })
+				p.Idle(time.Minute)
+				p.Tick(1) // it reads the limit
 				p.m.With(outage)
 				p.Move(bps)
-				for range 36 {
+				for range 24 {
 					p.propose(core.Proposal{Want: core.Flat})
 					p.Idle(5 * time.Second)
-					p.m.With(func(s *state) {
-						weight = max(weight, s.Weight)
-						orders = max(orders, s.OrderCount)
-					})
-				}
-				t.Logf("a weight of %d a minute, and %d orders in 10 s", weight, orders)
-				if weight > 3000 || orders > 25 {
-					t.Errorf("want at most half of each limit, got a weight of %d and %d orders", weight, orders)
 				}
 				p.Heal()
+				p.Idle(time.Minute)
+				p.m.With(func(s *state) {
+					if s.RateLimited > 0 {
+						t.Errorf("want no request over a rate limit, got %d", s.RateLimited)
+					}
+				})
 				p.settle()
 				if held := p.Books().Base; held != 0 {
 					t.Errorf("want the position sold after the outage, got %s at the exchange", held)
