@@ -1,0 +1,128 @@
+package core
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestWhatAnOutcomeMeansForAnExchangeStop(t *testing.T) {
+	for _, c := range []struct {
+		out   Outcome
+		works bool
+		exit  reason.Code
+	}{
+		{Outcome{Result: Pending}, true, ""},
+		{Outcome{Result: Ambiguous}, false, ""},
+		{Outcome{Result: Cancelled}, false, ""},
+		{Outcome{Result: Rejected, Transient: true}, false, ""},
+		{Outcome{Result: Rejected}, false, reason.NoExchangeStop},
+		{Outcome{Result: Rejected, WouldTrigger: true}, false, reason.ExchangeStop},
+		{Outcome{Result: Dust}, false, reason.NoExchangeStop},
+		{Outcome{Result: Pending, Fills: []Fill{{Qty: 1}}}, true, reason.ExchangeStop},
+	} {
+		var s State
+		stop := &Intent{Stop: StopStatus{State: StopPendingNew}}
+		s.applyStop(stop, &c.out)
+		if (stop.Stop.State == StopWorking) != c.works || s.Exit != c.exit {
+			t.Errorf("%+v: want working %t and the exit %q, got %v and %q", c.out, c.works, c.exit, stop.Stop, s.Exit)
+		}
+	}
+}
+
+func TestOnlyAShortfallBelowOneUnitWithoutAnOrderIsRounding(t *testing.T) {
+	for _, c := range []struct {
+		base, want fixed.Value
+		open       *Intent
+	}{
+		{100, 0, nil},
+		{91, 9, nil},
+		{90, 0, nil},
+		{91, 0, &Intent{}},
+	} {
+		var f Facts
+		f.compareBalance(&State{Position: Position{Qty: 100}, Open: c.open},
+			&Observation{Account: Account{Base: c.base, BaseUnit: 10}}, false)
+		if f.Rounding != c.want {
+			t.Errorf("%+v: got %s", c, f.Rounding)
+		}
+	}
+}
+
+func TestABuyThatIsTooDearNamesWhatIsShort(t *testing.T) {
+	for cashIsLower, want := range map[bool]reason.Code{
+		true:  reason.InsufficientCapital,
+		false: reason.InsufficientFunds,
+	} {
+		c := allowed()
+		c.Affordable = false
+		c.CashIsLower = cashIsLower
+		if got := slices.Collect(c.failed); !slices.Equal(got, []reason.Code{want}) {
+			t.Errorf("want %s, got %v", want, got)
+		}
+	}
+}
+
+func TestALoweredCapitalIsRememberedAcrossARestart(t *testing.T) {
+	for _, c := range []struct {
+		boots []fixed.Value
+		want  bool
+	}{
+		{[]fixed.Value{100}, false},
+		{[]fixed.Value{99}, true},
+		{[]fixed.Value{99, 99}, true},
+	} {
+		s := State{Capital: 100}
+		for _, capital := range c.boots {
+			s.applyCapital(capital)
+		}
+		if s.CapitalLowered != c.want {
+			t.Errorf("%v: want %t, got %t", c.boots, c.want, s.CapitalLowered)
+		}
+	}
+}
+
+func TestAStatementIsCheckedAgainstWhatItsOrderCouldHaveLeft(t *testing.T) {
+	// The position is 1000, and the order is for 400.
+	for _, c := range []struct {
+		side            Side
+		stated, balance fixed.Value
+		want            bool
+	}{
+		{Sell, 0, 1000, true},
+		{Sell, 0, 5000, true}, // a deposit
+		{Sell, 400, 0, true},  // a withdrawal
+		{Sell, 0, 999, false},
+		{Sell, 4, 1000, true},
+		{Sell, 5, 1000, false},
+		{Buy, 400, 5000, true},
+		{Buy, 0, 0, true},
+		{Buy, 400, 1399, false},
+	} {
+		s := State{Position: Position{Qty: 1000}, Foreign: Foreign{Known: true}}
+		err := s.CheckBalance(&Intent{Action: Action{Side: c.side, Qty: 400}},
+			[]Fill{{Qty: c.stated, Price: fixed.One}}, &Account{Base: c.balance})
+		if (err == nil) != c.want {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
+func TestAResolutionAddsOnlyWhatIsNotBookedYet(t *testing.T) {
+	order := &Intent{
+		Action: Action{Side: Buy, Qty: 100, Limit: fixed.One, Reference: fixed.One},
+		Booked: Booked{Qty: 100, Notional: 100, Fee: 1, BaseFee: 2},
+	}
+	r := &Resolution{Total: Fill{Qty: 200, Price: fixed.One, Fee: 4, BaseFee: 7}}
+	_, fills, err := r.Outcome(order)
+	if want := []Fill{{Qty: 100, Price: fixed.One, Fee: 3, BaseFee: 5}}; err != nil || !slices.Equal(fills, want) {
+		t.Fatalf("want %+v, got %+v, %v", want, fills, err)
+	}
+	var s State
+	s.rememberResolution(order, &Outcome{Resolution: r, Fills: fills})
+	if want := (Booked{Qty: 200, Notional: 200, Fee: 4, BaseFee: 7}); s.Resolved[0].Booked != want {
+		t.Errorf("want %+v, got %+v", want, s.Resolved[0].Booked)
+	}
+}
