@@ -13,8 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
 )
 
-// refusedAt is a tick at which the daily loss limit refuses the first agent's strategy.
-const refusedAt = "126"
+// refusedAt is a tick at which maxLossPerDay denies the first agent's strategy.
+const refusedAt = "107"
 
 var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
 
