@@ -28,6 +28,20 @@ func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	}
 }
 
+func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
+	for want, sentence := range map[core.Want]string{
+		core.Long: "the strategy wanted long; nothing was bought: quarantined",
+		core.Flat: "the strategy wanted flat; nothing is held; a buy would be blocked: quarantined",
+	} {
+		obs := core.Observation{Proposal: &core.Proposal{Want: want}}
+		tick := core.Tick{Obs: &obs, Facts: &core.Facts{Want: want}, Blocked: reason.Quarantined}
+		tick.Quarantine.Active = true
+		if got := explain.Tick(&tick); !strings.Contains(got, sentence) {
+			t.Errorf("expected %q, found %q", sentence, got)
+		}
+	}
+}
+
 func TestABuyThatWasCutSaysToWhat(t *testing.T) {
 	buy := core.Action{Side: core.Buy, Qty: fixed.MustParse("0.23"), Limit: 2000 * fixed.One}
 	buy.Reserve.Amount = fixed.MustParse("29.99")
