@@ -282,3 +282,26 @@ func TestTheBudgetStatus(t *testing.T) {
 		t.Errorf("want the position to reserve 5.70048 of 30, got %+v", got)
 	}
 }
+
+// Each 100 of an order reserve 6.52. The room is 16 after the older loss ends, and 30 after both.
+func TestRoomIsBackOnlyWhenTheVenuesMinimumOrderFits(t *testing.T) {
+	const hour = day / 24
+	for name, c := range map[string]struct {
+		lot  core.Lot
+		back int64
+	}{
+		"a minimum value that fits 16": {core.Lot{MinNotional: 245 * one}, 104 * hour},
+		"one that does not":            {core.Lot{MinNotional: 246 * one}, 114 * hour},
+		"a minimum quantity":           {core.Lot{MinQty: 3 * one}, 114 * hour},
+		"a minimum that is rounded up": {core.Lot{MinNotional: 210 * one, Step: one}, 114 * hour},
+		"a minimum that can never fit": {core.Lot{MinQty: 5 * one}, 104 * hour},
+	} {
+		w := budgeted(t)
+		w.state.Losses = budget.Window{{MS: 80 * hour, Amount: 10 * one}, {MS: 90 * hour, Amount: 14 * one}}
+		w.state.LastPrice = 100 * one
+		w.state.StopTerms.Lot = c.lot
+		if got := w.state.BudgetStatus(&w.params, 100*hour).RoomBackMS; got != c.back {
+			t.Errorf("%s: want room back at %d, got %d", name, c.back, got)
+		}
+	}
+}
