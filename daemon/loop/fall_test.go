@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-const hourly = "tick: {interval: 1h}"
+const hourlyTicks = "tick: {interval: 1h}"
 
 // newLive returns a guarded agent that treats its exchange stop as it does at a real exchange. The
 // stop's trigger is 97, and its limit 95.06.
@@ -117,7 +117,7 @@ func TestAnExitIsLeftToTheStopOnlyWhileItIsAboutToFill(t *testing.T) {
 }
 
 func TestAWorkingStopIsQueriedEveryTenSeconds(t *testing.T) {
-	g := startLive(t, hourly)
+	g := startLive(t, hourlyTicks)
 	records := len(g.Records())
 	g.expectRequests("", g.idle(9999*time.Millisecond))
 	g.expectRequests("query", g.idle(time.Millisecond))
@@ -132,7 +132,7 @@ func TestAWorkingStopIsQueriedEveryTenSeconds(t *testing.T) {
 func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 	for _, checks := range []string{"10s", "0s"} {
 		t.Run("stop checks of "+checks, func(t *testing.T) {
-			g := startLive(t, hourly, "risk: {stopCheckInterval: "+checks+"}")
+			g := startLive(t, hourlyTicks, "risk: {stopCheckInterval: "+checks+"}")
 			g.Idle(10 * time.Minute)
 			g.cancelByHand()
 			g.expectRequests("query, balance, stop 97", g.idle(10*time.Second))
@@ -141,7 +141,7 @@ func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 		})
 	}
 	t.Run("the venue can't find it", func(t *testing.T) {
-		g := startLive(t, hourly)
+		g := startLive(t, hourlyTicks)
 		g.Idle(10 * time.Minute)
 		g.cancelByHand()
 		lost := g.State().Open.ID
@@ -157,7 +157,7 @@ func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 }
 
 func TestAFillIsBookedWithinTenSeconds(t *testing.T) {
-	g := startLive(t, hourly)
+	g := startLive(t, hourlyTicks)
 	g.Idle(10 * time.Minute)
 	g.trade("96.9") // the sources never show it
 	g.trade("100")
@@ -262,7 +262,7 @@ func TestAfterASaleByHandTheOwnersCoinsAreNotSold(t *testing.T) {
 			g.expect(g.LastTick().Denied == reason.SoldByHand, "the reason SoldByHand")
 			g.expect(g.stopsAtExchange() == 0 && !slices.Contains(g.requests, "sell"), "no stop and no sell")
 
-			g.Lease.Command.Pause = true
+			g.Lease.Command.ReduceOnly = true
 			g.Acknowledge()
 			g.Tick(3)
 			g.expect(g.Flat() && !g.State().Quarantine.Active, "a write-off with one resume")

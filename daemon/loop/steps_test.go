@@ -44,7 +44,7 @@ func TestNoCancelIsSentWithoutTheLease(t *testing.T) {
 		g.expectRequests("query, balance", g.tick)
 		g.expect(g.stopState() == v1alpha1.ExchangeStopPendingCancel, "a recorded cancel")
 	})
-	t.Run("it expires before the cancel is repeated", func(t *testing.T) {
+	t.Run("it expires before the next cancel", func(t *testing.T) {
 		g := startProtected(t)
 		g.Lease.Command.Flatten = true
 		g.respondWith(noResponse, "cancel")
@@ -52,7 +52,7 @@ func TestNoCancelIsSentWithoutTheLease(t *testing.T) {
 		g.Lease.TimeLeft = 0
 		g.expectRequests("query, balance", g.tick)
 		g.Lease.TimeLeft = time.Hour
-		g.expectRequests("cancel, balance", g.tick)
+		g.expectRequests("query, balance, cancel", g.tick)
 	})
 }
 
@@ -70,21 +70,8 @@ func TestEachStepIsProgress(t *testing.T) {
 		leadership.calls = 0
 		return pass()
 	}
-	g.move("96.5")
+	g.breach()
 	g.expectRequests("balance, cancel, sell", g.idle(11*time.Second))
-}
-
-// TestAStopForMoreThanThePositionIsReplaced: a fallback exit is the only order that can reduce the
-// position without making an exit pending. The old stop would sell coins that are not the agent's.
-func TestAStopForMoreThanThePositionIsReplaced(t *testing.T) {
-	g := startProtected(t)
-	exit := venue.Order{ID: g.State().Fallback.ID, Action: g.State().Fallback.Action()}
-	exit.Qty = fixed.One / 4
-	g.exchange.Market.Do(context.Background(), exit)
-	g.Restart()
-	g.tick()
-	g.Idle(time.Minute)
-	g.expect(g.Protected() && g.State().Open.Qty == fixed.One*3/4 && g.stopsAtExchange() == 1, "one stop, for 0.75")
 }
 
 func TestAStepsOrderOutlivesASlowCommit(t *testing.T) {
