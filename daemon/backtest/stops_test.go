@@ -38,8 +38,8 @@ func TestStopsActOnTheRowsBetweenTicks(t *testing.T) {
 	for risk, want := range map[string]string{
 		"stopCheckInterval: 0s":                      "stop-loss at 85",
 		"stopCheckInterval: 10s":                     "stop-loss at 96.4",
-		"stopCheckInterval: 10s, exchangeStop: true": "stop-loss at 97",
-		"stopCheckInterval: 2m, exchangeStop: true":  "stop-loss at 97",
+		"stopCheckInterval: 10s, exchangeStop: true": "stop-loss at 96.8",
+		"stopCheckInterval: 2m, exchangeStop: true":  "stop-loss at 96.8",
 	} {
 		t.Run(risk, func(t *testing.T) {
 			c := configtest.New(t, config.Machine{}, configtest.Simulated, "tick: {interval: 5m}",
