@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -111,13 +110,4 @@ func (u Units) Mark(mark string, ageMS int64, stopPrice, ignoredBid string) stri
 		text += "; the venue's bid of " + u.Price(ignoredBid) + " is far below the market, and ignored"
 	}
 	return text
-}
-
-// Confirmed returns the clause that says when the exchange last confirmed the exchange stop, or "" for
-// the zero time.
-func Confirmed(at, now time.Time) string {
-	if at.IsZero() {
-		return ""
-	}
-	return fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
 }

@@ -115,7 +115,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	if stop := a.ExchangeStop; stop.Open() {
 		t.add("exchange stop", fmt.Sprintf("%s: sells %s at %s, order %s",
 			stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)+
-			explain.Confirmed(p.StopConfirmTime.Time, now))
+			Confirmed(p.StopConfirmTime.Time, now))
 	} else if stop != nil && holds {
 		t.add("exchange stop", "none: nothing guards the position while taud is down")
 	}
@@ -174,4 +174,13 @@ func (a *Agent) QuarantineEnd() string {
 	default:
 		return fmt.Sprintf("it ends automatically after enough clean ticks, %d so far", q.CleanTicks)
 	}
+}
+
+// Confirmed returns the clause that says when the exchange last confirmed the exchange stop, or "" for
+// the zero time.
+func Confirmed(at, now time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
@@ -286,7 +287,7 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		if s := r.ExchangeStop; s.Open() {
 			stop.Value = u.Price(s.Trigger)
 			stop.Small = fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity)) +
-				explain.Confirmed(r.Position.StopConfirmTime.Time, time.Now())
+				status.Confirmed(r.Position.StopConfirmTime.Time, time.Now())
 		}
 		all = append(all, stop)
 	}
