@@ -325,7 +325,7 @@ func TestWhatIsSaidOfRandomRulesAgreesWithBruteForce(t *testing.T) {
 		}
 		tally["rules"]++
 		fires, ends := r.judge(0)
-		agrees := true
+		var agrees bool
 		var said string
 		switch {
 		case strings.Contains(refusal, "never fires"), strings.Contains(refusal, "fires only while"):
