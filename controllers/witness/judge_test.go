@@ -102,8 +102,9 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 		"a size that the signature is not of": {func(c *Case) { c.Head.Size = 21 }, Rejected, ReasonSignatureInvalid},
 		"another key's signature": {func(c *Case) { c.Head.Signature = keyed("thief").Head(20).Signature }, Rejected,
 			ReasonSignatureInvalid},
-		"two signatures in one": {func(c *Case) { c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature },
-			Rejected, ReasonSignatureInvalid},
+		"two signatures in one": {func(c *Case) {
+			c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature
+		}, Rejected, ReasonSignatureInvalid},
 		"a signature that is none": {func(c *Case) { c.Head.Signature = "x" }, Rejected, ReasonSignatureInvalid},
 		"a key that is none":       {func(c *Case) { c.Head.Key = "x" }, Rejected, ReasonSignatureInvalid},
 		"a key of another origin": {func(c *Case) { c.Head.Key = witnesstest.New("b").Grow(1).Head(1).Key }, Rejected,
