@@ -31,6 +31,9 @@ const (
 	afterOrder   reserve = 0
 	afterCancel  reserve = 1
 	beforeCancel reserve = 2
+	// whileFlat is for the preflight, which never runs with a position. With a reserve for an exit, its
+	// six calls would not fit beside the balances that fast ticks read.
+	whileFlat reserve = 0
 	// ordinary leaves room for the swap of an exit.
 	ordinary reserve = 3
 	// beforeMove is for a swap that no exit waits for. It leaves room for one that an exit does.
