@@ -21,8 +21,9 @@
 //
 // A seed also draws a fall: a slide or a gap, with overloads, a lagging quote and hostile levels of
 // the strategy. It runs twice, once with a daemon that is killed at the event "fork". By the
-// exchange's books, the running daemon may lose a tenth of a percent of the position more. The two
-// exceptions are counted: a swap that fails after its validation, and a gap that recovers.
+// exchange's books, the running daemon may lose a tenth of a percent of the position more. Three
+// exceptions are counted: a swap that fails after its validation, a gap that recovers, and a gap
+// that fills the dead daemon's stop but passes the one that the running daemon has raised.
 //
 //	go test ./hack/test/simulation -v -run DeadOne -seeds 0-2000 -timeout 1h
 //

@@ -32,6 +32,7 @@ const (
 const (
 	failedSwap   = "a swap fails after its validation"
 	recoveredGap = "a gap recovers"
+	raisedStop   = "a gap passes only the raised stop"
 )
 
 // fallEvidence is what a run remembers of a fall.
@@ -44,9 +45,12 @@ type fallEvidence struct {
 	validated, queried bool
 	// swapFailed is set once the exchange has refused a request while the position had no order.
 	swapFailed bool
-	// gapped is set once the price has been below the limit of a resting stop, and recovered once it has
-	// risen after that.
-	gapped, recovered bool
+	// gapPrice is the first price that was below the limit of a resting stop, or 0. recovered is set once
+	// the price has risen after that.
+	gapPrice  fixed.Value
+	recovered bool
+	// lastOrder is the exchange's last order at the end.
+	lastOrder order
 	// worth is the account's change at the end, with any coins sold at the last price.
 	worth fixed.Value
 }
@@ -116,10 +120,17 @@ func (w *world) drop(bps int64) {
 	w.move(-bps)
 	w.quote()
 	f := &w.fall
-	f.recovered = f.recovered || f.gapped && bps < 0
-	f.gapped = f.gapped || slices.ContainsFunc(w.exchange.books().open(), func(o order) bool {
-		return o.stop && w.price < o.limit
-	})
+	f.recovered = f.recovered || f.gapPrice > 0 && bps < 0
+	passed := func(o order) bool { return o.stop && w.price < o.limit }
+	if f.gapPrice == 0 && slices.ContainsFunc(w.exchange.books().open(), passed) {
+		f.gapPrice = w.price
+	}
+}
+
+// stoppedOutAt reports whether the last order is a stop that was filled in full at price.
+func (f *fallEvidence) stoppedOutAt(price fixed.Value) bool {
+	o := &f.lastOrder
+	return o.stop && o.total.Qty == o.qty && max(o.price()-price, price-o.price()) < cent
 }
 
 // slideFor takes the basis points that the price falls each second, and a duration.
@@ -192,6 +203,9 @@ func (w *world) settle() {
 		w.await(2*exitTime, func() bool { return w.exitDue.IsZero() }) // an invariant has the bound
 	}
 	b := w.exchange.books()
+	if len(b.orders) > 0 {
+		w.fall.lastOrder = b.orders[len(b.orders)-1]
+	}
 	w.fall.worth = b.cash + must(b.coins.Mul(scale(w.price, -feeBps), fixed.Floor))
 }
 
@@ -233,6 +247,8 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 		c.exception = failedSwap
 	case dead.recovered:
 		c.exception = recoveredGap
+	case dead.stoppedOutAt(running.gapPrice): // so that price lay between the two limits
+		c.exception = raisedStop
 	default:
 		c.failure = &failure{"loses no more than a dead daemon", fmt.Sprintf(
 			"expected a loss of about %s, found %s, which is %d bps more", -dead.worth, -running.worth, c.worseBps)}
@@ -292,9 +308,10 @@ func TestFalls(t *testing.T) {
 		{"a stop far above the price", "busy=order+validation/45s level=stop/90000 wait=6s slide=25/30s", ""},
 		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", failedSwap},
 		{"a gap, and back", "gap=600 wait=12s slide=-25/10s", recoveredGap},
+		{"a gap between two limits", "rise=150 wait=9s gap=600 busy=query/15s slide=10/30s", raisedStop},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
-			s := must(parse(venue + " 5s stop: hold wait=20s fork " + c.events))
+			s := must(parse(venue + " 5s stop trailing: hold wait=20s fork " + c.events))
 			if got := compare(t, s, nil); got.failure != nil || got.exception != c.exception {
 				t.Errorf("%s: expected the exception %q, found %+v\n%s", c.name, c.exception, got, s.command())
 			}
