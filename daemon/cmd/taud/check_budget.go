@@ -76,6 +76,16 @@ func largestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	return lines
 }
 
+// cutClause returns what the loss limits make of the order size, as a clause to append. It is empty
+// unless they are known to cut it. full and known are as from fullWorth.
+func cutClause(c *config.Config, full fixed.Value, known bool) string {
+	fit := cutWorth(&c.Params, full)
+	if !known || fit == full {
+		return ""
+	}
+	return "; the loss limits cut it to about " + unitsOf(c).Money(fit.String())
+}
+
 // tighterAmount returns the field of the amount that sizes a buy while nothing is lost.
 func tighterAmount(p *core.Params) string {
 	if p.Budget.Total < p.Budget.PerDay {
