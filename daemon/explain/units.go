@@ -27,6 +27,15 @@ func (u Units) Price(decimal string) string { return format(decimal, u.price) }
 // Money formats a sum in the quote currency, such as "61.40 USD". From 1 upwards it is rounded to cents.
 func (u Units) Money(decimal string) string { return format(decimal, u.money) }
 
+// MoneyOf formats a part of whole, which must not be negative, with the precision of whole. What is
+// left of 30 USD is "0.18 USD", while what is left of 0.5 BTC keeps its six digits.
+func (u Units) MoneyOf(part, whole string) string {
+	if v, err := fixed.Parse(whole); err == nil && v >= fixed.One {
+		return format(part, u.cents)
+	}
+	return u.Money(part)
+}
+
 // PnL is Money with a sign, such as "+61.40 USD".
 func (u Units) PnL(decimal string) string {
 	if v, err := fixed.Parse(decimal); err == nil && v > 0 {
@@ -49,6 +58,10 @@ func (u Units) money(v fixed.Value) string {
 	if -fixed.One < v && v < fixed.One {
 		return u.price(v)
 	}
+	return u.cents(v)
+}
+
+func (u Units) cents(v fixed.Value) string {
 	const cent = fixed.One / 100
 	cents := v/cent + v%cent/(cent/2)
 	text := amount(cents / 100 * fixed.One)

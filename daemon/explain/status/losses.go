@@ -68,18 +68,20 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 			u.Money(r.MaxLossPerDay), u.Money(r.MaxTotalLoss))}
 	}
 	var bare explain.Units
+	perDay := r.MaxLossPerDay
+	total := r.MaxTotalLoss
 	t := LossText{
-		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare.Money(r.LostInDay), u.Money(r.MaxLossPerDay)),
-		Total:    fmt.Sprintf("%s of %s lost in total", bare.Money(r.LostInTotal), u.Money(r.MaxTotalLoss)),
-		Left:     u.Money(r.Left) + " left",
+		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare.MoneyOf(r.LostInDay, perDay), u.Money(perDay)),
+		Total:    fmt.Sprintf("%s of %s lost in total", bare.MoneyOf(r.LostInTotal, total), u.Money(total)),
+		Left:     u.MoneyOf(r.Left, perDay) + " left",
 		roomBack: describeRoomBack(r.RoomBack.Time, now),
 	}
 	if lost, _ := fixed.Parse(r.LostInTotal); lost < 0 {
 		t.Total = fmt.Sprintf("0 of %s lost in total, and a net gain of %s adds to that limit",
-			u.Money(r.MaxTotalLoss), u.Money((-lost).String()))
+			u.Money(total), u.MoneyOf((-lost).String(), total))
 	}
 	if r.Reserved != "0" {
-		t.Left = u.Money(r.Reserved) + " reserved for the position, " + t.Left
+		t.Left = u.MoneyOf(r.Reserved, perDay) + " reserved for the position, " + t.Left
 	}
 	if t.roomBack != "" {
 		t.Left += "; more room " + t.roomBack

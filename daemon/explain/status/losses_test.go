@@ -37,6 +37,8 @@ func describe(r *v1alpha1.LossReport) status.LossText {
 func TestLossesInWords(t *testing.T) {
 	overcommitted := losses("0", "0", "45", "0", 0)
 	overcommitted.Overcommitted = true
+	small := losses("0.00123", "0", "0", "0.49877", 0)
+	small.MaxLossPerDay = "0.5"
 	var missing *v1alpha1.LossReport
 	for _, c := range []struct {
 		report *v1alpha1.LossReport
@@ -51,6 +53,10 @@ func TestLossesInWords(t *testing.T) {
 		{losses("10", "-80", "6.52", "13.48", time.Hour), "10 of 30 USD lost in 24 hours|" +
 			"0 of 150 USD lost in total, and a net gain of 80 USD adds to that limit|" +
 			"6.52 USD reserved for the position, 13.48 USD left; more room at 13:00 UTC"},
+		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours|" +
+			"0 of 150 USD lost in total, and a net gain of 0.46 USD adds to that limit|" +
+			"29.72 USD reserved for the position, 0.18 USD left"},
+		{small, "0.00123 of 0.5 USD lost in 24 hours|0 of 150 USD lost in total|0.49877 USD left"},
 		{overcommitted, "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|" +
 			"45 USD reserved for the position, 0 USD left|" +
 			"the position reserves more than the limits have left, and they never sell; tool flatten sells it"},
