@@ -34,5 +34,3 @@ func (r *run) leastAmount(a *core.Account) fixed.Value {
 }
 
 func roundUp(v, step fixed.Value) fixed.Value { return v + (step-v%step)%step }
-
-func roundDown(v, step fixed.Value) fixed.Value { return v - v%max(step, 1) }
