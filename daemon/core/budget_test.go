@@ -305,3 +305,12 @@ func TestRoomIsBackOnlyWhenTheVenuesMinimumOrderFits(t *testing.T) {
 		}
 	}
 }
+
+func TestNoBuyCountsAsCutWhileAPositionIsHeld(t *testing.T) {
+	w := budgeted(t)
+	bought := w.long("100")
+	w.settle(core.Filled, bought.Act.Qty)
+	if held := w.long("100"); !bought.Facts.Cut || held.Facts.Cut {
+		t.Errorf("want only the buy's tick to count as cut, got %t and %t", bought.Facts.Cut, held.Facts.Cut)
+	}
+}
