@@ -96,6 +96,31 @@ func TestMovesOfAStopLeaveRoomForAnExit(t *testing.T) {
 	}
 }
 
+func TestCachedBalancesThatLagABuyExpireWithTheLag(t *testing.T) {
+	for _, c := range []struct {
+		name, missing string
+		after         time.Duration
+		want          string
+		reads         int
+	}{
+		{"within the lag", "0.1", 2999 * time.Millisecond, "0", 1},
+		{"at its end", "0.1", 3 * time.Second, "0.1", 2},
+		{"no lag", "0", 3 * time.Second, "0.1", 1},
+	} {
+		m := newMarket(t, func(o *krakentest.Options) { delete(o.Balances, "XETH") })
+		m.do(m.order(core.Buy, "0.1", "2010"))
+		m.server.Add("XETH", -val(c.missing))
+		m.clock.Advance(7 * time.Second)
+		m.venue.Account(m.ctx())
+		m.server.Add("XETH", val(c.missing))
+		m.clock.Advance(c.after)
+		got := m.venue.Account(m.ctx())
+		if got.Base != val(c.want) || strings.Count(m.calls(), "BalanceEx") != c.reads {
+			t.Errorf("%s: expected %s ETH after %d reads, found %+v after %s", c.name, c.want, c.reads, got, m.calls())
+		}
+	}
+}
+
 func TestCounter(t *testing.T) {
 	for _, test := range []struct {
 		used  int
