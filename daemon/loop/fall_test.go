@@ -135,7 +135,7 @@ func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 			g := startLive(t, hourlyTicks, "risk: {stopCheckInterval: "+checks+"}")
 			g.Idle(10 * time.Minute)
 			g.cancelByHand()
-			g.expectRequests("query, balance, stop 97", g.idle(10*time.Second))
+			g.expectRequests("query, balance, balance, stop 97", g.idle(10*time.Second))
 			g.tick()
 			g.expect(g.Protected() && g.stopsAtExchange() == 1 && len(g.Anomalies(0)) == 0, "one stop and no anomaly")
 		})
@@ -270,6 +270,48 @@ func TestAfterASaleByHandTheOwnersCoinsAreNotSold(t *testing.T) {
 			g.CheckReplay()
 		})
 	}
+}
+
+func TestASaleByHandIsNoticedWithinTenSecondsAtHourlyTicks(t *testing.T) {
+	// After 10 s the agent has placed another stop, which the sale leaves on the owner's coins.
+	for _, untilSale := range []time.Duration{0, 10 * time.Second, 10 * time.Minute} {
+		t.Run(untilSale.String(), func(t *testing.T) {
+			g := startLive(t, hourlyTicks)
+			ticks := g.State().Tick
+			g.cancelByHand()
+			g.Idle(untilSale)
+			g.expect(g.State().Tick == ticks, "no early tick for a cancel alone")
+			g.sellByHand()
+			g.Idle(10 * time.Second)
+			g.CheckQuarantine(core.PositionGone)
+			g.expect(g.stopsAtExchange() == 0, "no stop on the owner's coins")
+			g.move("90")
+			g.Idle(time.Minute)
+			g.expect(g.State().Tick == ticks+1, "one early tick")
+			g.expect(g.Held() == 0 && !slices.Contains(g.requests, "sell"), "the owner's five coins")
+			g.CheckReplay()
+		})
+	}
+}
+
+func TestACancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
+	g := startLive(t)
+	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
+		if request == "cancel" {
+			pass()
+		}
+		return noResponse
+	}
+	g.Lease.Command.Flatten = true
+	g.tick()
+	g.expect(g.State().Stop() != nil && !g.Protected(), "a cancel without a status")
+	g.fault = nil
+	g.tick()
+	g.expect(g.Flat(), "a sale")
+	if found := g.Anomalies(0); len(found) > 0 {
+		t.Errorf("expected no anomaly, found %v", found)
+	}
+	g.CheckReplay()
 }
 
 func TestTheFallbackExitSellsNothingAfterASaleByHand(t *testing.T) {
