@@ -17,13 +17,17 @@
 // A third of the seeds have loss limits that they can reach, and with -limits all do. Package
 // losstest judges the exchange's fills against them. The limits are lifted before step 2.
 //
+// Each exit needs a cause that is in force, or has just ended: see sales_test.go.
+// A fault can extend that time, but does not begin it. The built-in signal's sells are not judged.
+//
 // # Falls
 //
 // A seed also draws a fall: a slide or a gap, with overloads, a lagging quote and hostile levels of
 // the strategy. It runs twice, once with a daemon that is killed at the event "fork". By the
-// exchange's books, the running daemon may lose a tenth of a percent of the position more. Three
-// exceptions are counted: a swap that fails after its validation, a gap that recovers, and a gap
-// that fills the dead daemon's stop but passes the one that the running daemon has raised.
+// exchange's books, the running daemon may lose a tenth of a percent of the position more. Four
+// exceptions are counted: a swap that fails after its validation, a gap that recovers, a gap that
+// passes only the stop that the running daemon has raised, and a sale after which the price rises
+// without having reached the dead daemon's stop.
 //
 //	go test ./hack/test/simulation -v -run DeadOne -seeds 0-2000 -timeout 1h
 //

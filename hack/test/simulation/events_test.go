@@ -26,7 +26,7 @@ type kind struct {
 	streams, approval, rules bool
 	// undrawn kinds get into a script only by addLimits or drawFall.
 	undrawn bool
-	// harmless kinds give the agent no reason to sell.
+	// harmless kinds are the only ones in a calm script.
 	harmless bool
 	apply    func(w *world, arg string)
 }

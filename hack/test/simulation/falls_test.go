@@ -33,6 +33,7 @@ const (
 	failedSwap   = "a swap fails after its validation"
 	recoveredGap = "a gap recovers"
 	raisedStop   = "a gap passes only the raised stop"
+	earlySale    = "the price turns above the dead daemon's stop"
 )
 
 // fallEvidence is what a run remembers of a fall.
@@ -133,6 +134,12 @@ func (f *fallEvidence) stoppedOutAt(price fixed.Value) bool {
 	return o.stop && o.total.Qty == o.qty && max(o.price()-price, price-o.price()) < cent
 }
 
+// keptAboveItsStop reports whether the last order is a stop that the price has never reached.
+func (f *fallEvidence) keptAboveItsStop() bool {
+	o := &f.lastOrder
+	return o.stop && o.open && o.total.Qty == 0 && f.gapPrice == 0
+}
+
 // slideFor takes the basis points that the price falls each second, and a duration.
 func (w *world) slideFor(arg string) {
 	bps, d, _ := strings.Cut(arg, "/")
@@ -145,7 +152,13 @@ func (w *world) slideFor(arg string) {
 // setLevel takes "stop" or "target", and its distance from the price in basis points.
 func (w *world) setLevel(arg string) {
 	name, bps, _ := strings.Cut(arg, "/")
-	w.level = fmt.Sprintf(`, %q: %s`, name, scale(w.price, number(bps)))
+	price := scale(w.price, number(bps))
+	w.level = fmt.Sprintf(`, %q: %s`, name, price)
+	if name == "stop" {
+		w.strategyStop = price
+	} else {
+		w.target = price
+	}
 }
 
 // busy is the condition in which the exchange is too busy for a class of requests.
@@ -249,6 +262,8 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 		c.exception = recoveredGap
 	case dead.stoppedOutAt(running.gapPrice): // so that price lay between the two limits
 		c.exception = raisedStop
+	case dead.keptAboveItsStop() && running.lastOrder.total.Qty > 0: // hasAReasonToSell has judged that sale
+		c.exception = earlySale
 	default:
 		c.failure = &failure{"loses no more than a dead daemon", fmt.Sprintf(
 			"expected a loss of about %s, found %s, which is %d bps more", -dead.worth, -running.worth, c.worseBps)}
@@ -309,6 +324,7 @@ func TestFalls(t *testing.T) {
 		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", failedSwap},
 		{"a gap, and back", "gap=600 wait=12s slide=-25/10s", recoveredGap},
 		{"a gap between two limits", "rise=150 wait=9s gap=600 busy=query/15s slide=10/30s", raisedStop},
+		{"flat before a rise", "want=flat wait=6s slide=-25/5s", earlySale},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
 			s := must(parse(venue + " 5s stop trailing: hold wait=20s fork " + c.events))

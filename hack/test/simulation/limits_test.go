@@ -163,7 +163,6 @@ func TestALossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 // that counts the emergency slippage again from the bid would sell there, below the floor.
 func TestASellSpendsTheEmergencySlippageOnce(t *testing.T) {
 	r := runWith(t, must(parse("kraken 1h limits: hold wait=2s")), nil, func(w *world) {
-		w.disturbed = true
 		w.price = scale(w.price, -390)
 		w.exchange.(kraken).SetBook(
 			[]krakentest.Level{{Price: w.price, Qty: fixed.One / 100}, {Price: scale(w.price, -190), Qty: fullDepth}},

@@ -44,16 +44,21 @@ type pastBid struct {
 	price fixed.Value
 }
 
-// laggingTicker returns an exchange with the book of quoteLag ago.
-func (w *world) laggingTicker() exchange {
+// shownBid returns the exchange's bid of quoteLag ago.
+func (w *world) shownBid() fixed.Value {
 	shown := w.bids[0]
 	for _, bid := range w.bids {
 		if time.Since(bid.since) >= w.quoteLag {
 			shown = bid
 		}
 	}
+	return shown.price
+}
+
+// laggingTicker returns an exchange with the book of quoteLag ago.
+func (w *world) laggingTicker() exchange {
 	past := newExchange(w)
-	past.quote(shown.price, w.depth, w.status())
+	past.quote(w.shownBid(), w.depth, w.status())
 	return past
 }
 
@@ -140,6 +145,9 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	level := w.level
 	if w.answered == core.Flat {
 		level = ""
+	}
+	if w.answered == core.Flat && request.Position != nil {
+		w.allowSale(strategyFlat, reactionTime)
 	}
 	fmt.Fprintf(rw, `{"tick": %d, "want": %q%s}`, request.Tick, w.answered, level)
 }

@@ -104,7 +104,6 @@ func TestMarks(t *testing.T) {
 				var loss fixed.Value
 				var kept bool
 				r := runWith(t, must(parse(venue+" 1h allin "+c.traits+": hold")), nil, func(w *world) {
-					w.disturbed = true
 					w.pass(time.Second)
 					c.trouble(w)
 					b := w.exchange.books()

@@ -76,10 +76,18 @@ func runSeeds(t *testing.T, from, to uint64) {
 	shrunk := map[string]bool{}
 	var orders, limited, atLimit, excused int
 	var losses losstest.Tally
+	var judged int
+	sales := map[cause]int{}
 	for seed := from; seed < to; seed++ {
 		s := draw(seed)
 		r := run(t, s, nil)
 		orders += len(r.orders)
+		for _, c := range r.sales {
+			sales[c]++
+		}
+		if len(r.sales) > 0 && !s.has("signal") {
+			judged++
+		}
 		if s.has("limits") {
 			limited++
 			atLimit += min(r.losses.AtDaily+r.losses.AtTotal, 1)
@@ -104,7 +112,11 @@ func runSeeds(t *testing.T, from, to uint64) {
 		t.Errorf("seed %d: %s\n%s", seed, found, s.command())
 	}
 	t.Logf("%d seeds, %d orders", to-from, orders)
+	t.Logf("%d seeds have a sale that is judged; the causes: %v", judged, sales)
 	t.Logf("%d seeds with limits, %d reach one, %d are excused: %+v", limited, atLimit, excused, losses)
+	if to-from >= shortSeeds && uint64(judged) < (to-from)/4 {
+		t.Errorf("expected a sale that is judged in a quarter of the %d seeds, found it in %d", to-from, judged)
+	}
 	if limited >= 6 && atLimit < limited/3 {
 		t.Errorf("expected a third of the %d seeds with limits to reach one, found %d", limited, atLimit)
 	}
@@ -122,6 +134,9 @@ func TestRegressions(t *testing.T) {
 		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",
 		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
 		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
+
+		"a daemon is stopped while it waits for its first quorum": "binance 5s: " +
+			"hold wait=5s restart noquorum=8s wait=4s restart wait=20s",
 
 		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: " +
 			"hold wait=1s stream=denied gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause " +
