@@ -25,11 +25,17 @@ const (
 
 	NotifyURL    = "notify-url"    // of a receiver of notifications
 	HeartbeatURL = "heartbeat-url" // of the heartbeat
+
+	ArchiveURL      = "url"               // of the ledger's archive: https://HOST/BUCKET/PREFIX
+	ArchiveRegion   = "region"            // of that store; optional
+	AccessKeyID     = "access-key-id"     // of that store
+	SecretAccessKey = "secret-access-key" // of that store; it signs requests
+	LedgerKey       = "ledger-key"        // from which the signing key of an archived ledger is derived
 )
 
-// neverSent are a venue's keys, and the passwords that decrypt them. Only the venue's own code uses
-// them, so no URL and no header may reference them.
-var neverSent = []string{APIKey, PrivateKey, Key, Password}
+// neverSent are the keys of a venue or an archive, and the passwords that decrypt them. Only their
+// own code uses them, so no URL and no header may reference them.
+var neverSent = []string{APIKey, PrivateKey, Key, Password, SecretAccessKey, LedgerKey}
 
 // File returns the file of a key, or "" without a folder.
 func (d Dir) File(key string) File {
@@ -46,7 +52,7 @@ var inserted = regexp.MustCompile(`\$\(([-._a-zA-Z0-9]+)\)`)
 func Inserted(text string) (keys []string, err error) {
 	for _, found := range inserted.FindAllStringSubmatch(text, -1) {
 		if slices.Contains(neverSent, found[1]) {
-			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue, "+
+			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue or an archive, "+
 				"and are never sent elsewhere", found[0], strings.Join(neverSent, ", "))
 		}
 		// A file system may ignore case.
