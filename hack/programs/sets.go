@@ -89,8 +89,11 @@ var Z3 = &Set{
 	conda: []string{"z3-solver=4.16.0.0"},
 }
 
+// SeaweedFS is the S3 server that tests archive ledgers to.
+var SeaweedFS = &Set{name: "seaweedfs", programs: []string{"weed"}, conda: []string{"seaweedfs=4.18"}}
+
 // All lists every set.
-var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, Z3, {
+var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",

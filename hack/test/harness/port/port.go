@@ -2,6 +2,7 @@
 package port
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -12,15 +13,22 @@ import (
 // range, so the kernel does not give it to another test's socket before the program has bound it.
 func Free(t testing.TB) string {
 	t.Helper()
+	address, err := Find(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return address
+}
+
+// Find is Free for a program that is not a test.
+func Find(ctx context.Context) (string, error) {
 	var err error
 	for range 100 {
 		address := fmt.Sprint("127.0.0.1:", 20_000+rand.IntN(10_000))
 		var listener net.Listener
-		if listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp", address); err == nil {
-			_ = listener.Close()
-			return address
+		if listener, err = new(net.ListenConfig).Listen(ctx, "tcp", address); err == nil {
+			return address, listener.Close()
 		}
 	}
-	t.Fatalf("found no free port: %v", err)
-	return ""
+	return "", fmt.Errorf("found no free port: %w", err)
 }

@@ -1,0 +1,135 @@
+// Package seaweed starts SeaweedFS, a real S3 server, for tests of the ledger's archive. It serves
+// plain HTTP on loopback, requires signed requests, and has one empty bucket.
+package seaweed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/hack/programs"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// The store's only bucket and its only credentials.
+const (
+	Bucket          = "ledgers"
+	AccessKeyID     = "test-access-key"
+	SecretAccessKey = "test-secret-key"
+)
+
+// Store is a running server.
+type Store struct {
+	// URL is the S3 endpoint, as http://127.0.0.1:PORT. The bucket is at URL/Bucket.
+	URL string
+
+	process *exec.Cmd
+}
+
+// Start starts a server that stops with the test. That takes seconds, so it calls tier.Long.
+func Start(t testing.TB) *Store {
+	t.Helper()
+	tier.Long(t)
+	if _, err := programs.SeaweedFS.Find(t.Context()); err != nil {
+		tier.Missing(t, "SeaweedFS: %v", err)
+	}
+	s, err := Launch(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Stop)
+	return s
+}
+
+// Launch is Start for a program that is not a test. It keeps the data and the log in dir, and
+// returns once the bucket accepts objects. The server runs until Stop, or until ctx ends.
+func Launch(ctx context.Context, dir string) (*Store, error) {
+	found, err := programs.SeaweedFS.Find(ctx)
+	if err != nil {
+		return nil, err
+	}
+	args := []string{
+		"server", "-dir=.", "-ip=127.0.0.1", "-filer", "-s3", "-s3.port.iceberg=0", "-master.volumeSizeLimitMB=256",
+		"-volume.max=32", "-volume.minFreeSpace=0", "-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock",
+	}
+	urls := map[string]string{}
+	for _, part := range []string{"master", "volume", "filer", "s3"} {
+		for _, flag := range []string{part + ".port", part + ".port.grpc"} {
+			address, err := port.Find(ctx)
+			if err != nil {
+				return nil, err
+			}
+			urls[flag] = "http://" + address
+			args = append(args, "-"+flag+"="+strings.TrimPrefix(address, "127.0.0.1:"))
+		}
+	}
+	log, err := os.Create(filepath.Join(dir, "weed.log"))
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+	s := &Store{URL: urls["s3.port"], process: exec.CommandContext(ctx, filepath.Join(found.Dir, "weed"), args...)}
+	s.process.Dir = dir
+	s.process.Env = append(os.Environ(), "AWS_ACCESS_KEY_ID="+AccessKeyID, "AWS_SECRET_ACCESS_KEY="+SecretAccessKey)
+	s.process.Stdout = log
+	s.process.Stderr = log
+	if err := s.process.Start(); err != nil {
+		return nil, err
+	}
+	if err := s.createBucket(ctx, urls["filer.port"]); err != nil {
+		s.Stop()
+		text, _ := os.ReadFile(log.Name()) // it only adds to the error
+		return nil, fmt.Errorf("start SeaweedFS: %w; its log ends with:\n%s", err, text[max(0, len(text)-2000):])
+	}
+	return s, nil
+}
+
+// createBucket writes an object through the filer, which needs no signature, and deletes it again.
+// That also allocates the bucket's volumes, so a test's first write is not slow.
+func (s *Store) createBucket(ctx context.Context, filer string) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	object := filer + "/buckets/" + Bucket + "/first"
+	return errors.Join(
+		await(ctx, http.MethodPut, object, http.StatusCreated),
+		await(ctx, http.MethodDelete, object, http.StatusNoContent),
+		await(ctx, http.MethodGet, s.URL+"/"+Bucket, http.StatusForbidden),
+	)
+}
+
+// await repeats a request until its response has that status.
+func await(ctx context.Context, method, url string, status int) error {
+	for {
+		request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader("x"))
+		if err != nil {
+			return err
+		}
+		response, err := http.DefaultClient.Do(request)
+		if err == nil {
+			_ = response.Body.Close()
+			if response.StatusCode == status {
+				return nil
+			}
+			err = errors.New(response.Status)
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("%s %s: expected status %d, found %w", method, url, status, err)
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+}
+
+// Stop kills the server. It may be called more than once.
+func (s *Store) Stop() {
+	_ = s.process.Process.Kill()
+	_ = s.process.Wait()
+}
