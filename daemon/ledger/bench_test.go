@@ -102,3 +102,13 @@ func bigLedger(b *testing.B) (dir string, size int64) {
 	}
 	return dir, result.Bytes
 }
+
+// BenchmarkKeepLinked is what the comparison of the open segment with its name adds to a commit.
+func BenchmarkKeepLinked(b *testing.B) {
+	l, _ := open(b, b.TempDir(), Options{})
+	for b.Loop() {
+		if err := l.keepLinked(); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

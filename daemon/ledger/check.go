@@ -186,7 +186,7 @@ func (p *part) openTree() (*treeFile, error) {
 			Segment:  treeName(p.first),
 			Seq:      p.first,
 			Problem:  "file missing",
-			Expected: "the segment's stored hashes (the next start of taud, or taud ledger repair, rebuilds them)",
+			Expected: "the segment's stored hashes (the next start of taud rebuilds them)",
 			Found:    "none",
 		}
 	}

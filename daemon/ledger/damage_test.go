@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 )
 
-// contents returns every file of a folder but the lock.
+// contents returns every file of a folder but the lock and the spare inodes.
 func contents(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -25,7 +25,7 @@ func contents(t testing.TB, dir string) map[string]string {
 	}
 	all := map[string]string{}
 	for _, e := range entries {
-		if e.Name() == lockName {
+		if e.Name() == lockName || slices.Contains(spareInodes, e.Name()) {
 			continue
 		}
 		b, err := os.ReadFile(filepath.Join(dir, e.Name()))

@@ -25,6 +25,8 @@ type disk interface {
 
 type file interface {
 	io.Writer
+	io.ReaderAt
+	Stat() (fs.FileInfo, error)
 	sync() error     // fsync: content and all metadata
 	datasync() error // fdatasync: content and the size needed to read it back
 	// allocate reserves space for n bytes without changing the length. It does nothing on a file
@@ -36,7 +38,7 @@ type file interface {
 type osDisk struct{}
 
 func (osDisk) create(path string, perm fs.FileMode) (file, error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL|os.O_APPEND, perm)
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL|os.O_APPEND, perm)
 	if err != nil {
 		return nil, err
 	}

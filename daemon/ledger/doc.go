@@ -85,10 +85,10 @@
 // The daemon's reports about its ledger ([Ledger.Attest]) are signed in the same way. They have
 // one C2SP extension line after the root: "leaf " and the last record's leaf hash.
 //
-// The directory also holds LOCK (see below), and reserve, which holds back space for the final
-// records on a full disk. Files in .broken are torn tails that were truncated, or damaged files
-// that a repair replaced. Files in .tmp were left half-written by a crash, and the next Open
-// removes them. Other names that look like segments are rejected; all remaining files are ignored.
+// The directory also holds LOCK (see below), and reserve and reserve.N, which hold back space and
+// inodes for the final records on a full disk. Files in .broken are torn tails that were truncated.
+// Files in .tmp were left half-written by a crash, and the next Open removes them. Other names that
+// look like segments are rejected; all remaining files are ignored.
 //
 // A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data. An export
 // ([Export]) is C2SP tlog-tiles, which can hold only records of up to 65,535 bytes.
@@ -103,10 +103,15 @@
 // record in it. With [AtSeal] (backtests), records become durable only when a segment is full and
 // at Close.
 //
+// Commit also checks that the segment is still in the directory. It writes back a segment that was
+// deleted or replaced. It fails if the segment's length was changed, or LOCK is gone too.
+//
 // Corruption. [Verify] checks every byte. [Open] checks the signatures and all records from the
 // newest snapshot on, and that these records are the end of the tree that the checkpoint signs.
-// [Ledger.Scrub] checks the sealed segments before them. Only an unterminated last line is a torn
-// tail, left by a crash during a write. Open truncates it, saves it to a file and reports it.
+// [Ledger.Scrub] checks the sealed segments before them. A last line that lacks its LF or has NUL
+// bytes is a torn tail, left by a crash during a write, unless a checkpoint or a known head covers
+// it. Open truncates it, saves it to a file and reports it. Open also continues without a checkpoint
+// that is empty or has NUL bytes, which Verify rejects until the next one is written.
 // Anything else is a [CorruptionError], and Open then changes nothing on disk. Examples are a wrong
 // hash, a gap, and a reordered or malformed line. Others are a missing, duplicated or misnamed
 // segment, and a ledger shorter than an externally known head.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/mod/sumdb/note"
@@ -24,6 +25,9 @@ type folder struct {
 	checkpoint *Checkpoint // nil if there is none
 	signed     []byte      // the checkpoint's file
 	manifest   *manifest   // nil if there is none
+	// lostCheckpoint is set if the checkpoint's file is empty or has a hole. Such a file contradicts
+	// no record, so the ledger can be read and continued. Verify rejects it.
+	lostCheckpoint bool
 }
 
 // sealedEnd returns the sequence number after the last sealed record.
@@ -32,6 +36,15 @@ func (f *folder) sealedEnd() uint64 {
 		return 0
 	}
 	return f.entries[len(f.entries)-1].next()
+}
+
+// origin returns the origin that the folder's key has signed for, or "" if it has signed nothing.
+func (f *folder) origin() string {
+	if f.signed == nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(f.public, "+")
+	return name
 }
 
 // errFolderChanged reports that a writer changed the folder while it was listed.
@@ -198,6 +211,10 @@ func (f *folder) checkSignatures(manifest *os.File) error {
 		f.manifest = m
 		f.entries = m.entries
 	}
+	if len(f.signed) == 0 || hasHole(f.signed) {
+		f.lostCheckpoint = true
+		return nil
+	}
 	c, err := ParseCheckpoint(f.signed, f.public)
 	if err != nil {
 		return damagedFile(checkpointName, err)
@@ -264,10 +281,12 @@ func (f *folder) checkFiles(e *entry, found files) error {
 	switch {
 	case !there:
 		return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "sealed segment missing",
-			Expected: fmt.Sprintf("a file of %d bytes, as in the manifest", e.Packed), Found: "none"}
+			Expected: fmt.Sprintf("a file of %d bytes, as in the manifest (copy it from a backup)", e.Packed),
+			Found:    "none"}
 	case found.packed[at].size != e.Packed:
 		return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "wrong length of sealed segment",
-			Expected: fmt.Sprintf("%d bytes, as in the manifest", e.Packed), Found: fmt.Sprint(found.packed[at].size)}
+			Expected: fmt.Sprintf("%d bytes, as in the manifest (copy it from a backup)", e.Packed),
+			Found:    fmt.Sprint(found.packed[at].size)}
 	}
 	at, there = findSegment(found.trees, e.First)
 	want := treeFileSize(e.First, e.next())
@@ -276,7 +295,8 @@ func (f *folder) checkFiles(e *entry, found files) error {
 		f.missing = append(f.missing, *e)
 	case found.trees[at].size != want:
 		return &CorruptionError{Segment: treeName(e.First), Seq: e.First, Problem: "wrong length of tree file",
-			Expected: fmt.Sprintf("%d bytes, for %d records", want, e.Records), Found: fmt.Sprint(found.trees[at].size)}
+			Expected: fmt.Sprintf("%d bytes, for %d records (delete it, and taud rebuilds it)", want, e.Records),
+			Found:    fmt.Sprint(found.trees[at].size)}
 	}
 	return nil
 }

@@ -282,23 +282,3 @@ func parseManifestText(text []byte, origin string) ([]entry, error) {
 	}
 	return entries, nil
 }
-
-// manifestEntry returns one segment's entry of the manifest in dir.
-func manifestEntry(dir string, first uint64) (*entry, error) {
-	key, err := FolderKey(dir)
-	if err != nil {
-		return nil, err
-	}
-	m, err := currentManifest(dir, key)
-	if err != nil {
-		return nil, err
-	}
-	if m == nil {
-		return nil, missingFile(manifestName, "the list of the sealed segments")
-	}
-	if i := entryOf(m.entries, first); i < len(m.entries) && m.entries[i].First == first {
-		return &m.entries[i], nil
-	}
-	return nil, &SignatureError{manifestName,
-		"an entry of the segment that begins with record " + segmentName(first)[:nameDigits], "none"}
-}

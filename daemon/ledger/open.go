@@ -26,7 +26,8 @@ type Recovery struct {
 	HighestEpoch uint64 // the highest epoch in the ledger; a new boot takes a higher one
 }
 
-// TornTail is an unterminated last line: a record whose Commit never returned.
+// TornTail is a last line that lacks its LF or has NUL bytes, as a crash leaves a record whose
+// Commit never returned. If a checkpoint or a known head covers that record, it is corruption.
 type TornTail struct {
 	Segment string `json:"segment"`
 	Offset  int64  `json:"offset"`         // where the line begins
@@ -53,6 +54,7 @@ func Open(dir string, o Options) (*Ledger, *Recovery, error) {
 		segmentBytes: o.SegmentBytes,
 		durability:   o.Durability,
 		gathers:      o.Plain && o.Durability == AtSeal,
+		onWarning:    o.Warn,
 	}
 	if l.disk == nil {
 		l.disk = osDisk{}
@@ -122,6 +124,9 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 		return nil, err
 	}
 	l.synced = l.tally.head()
+	if f.lostCheckpoint {
+		l.warn("the ledger's checkpoint file was empty or had NUL bytes; the next checkpoint replaces it")
+	}
 	return found, nil
 }
 
@@ -132,6 +137,7 @@ func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, 
 		j.marks = append(j.marks, f.checkpoint.mark("signed checkpoint in the folder"))
 		l.signed = *f.checkpoint
 	}
+	j.marks = append(j.marks, mark{origin: f.origin(), by: publicName})
 	if err := l.rebuildTrees(f); err != nil {
 		return nil, err
 	}
@@ -269,15 +275,20 @@ func (l *Ledger) continueTail(f *folder, torn *TornTail, found *Recovery) (err e
 	n := len(f.tail)
 	if n == 0 {
 		l.first = f.sealedEnd()
-		l.out, err = l.createSegment(l.first)
-		return err
+		return l.makeRoom(func() (err error) {
+			l.out, err = l.createSegment(l.first)
+			return err
+		})
 	}
 	last := f.tail[n-1]
 	l.waiting = append(l.waiting, f.tail[:n-1]...)
 	whole := last.size
 	if torn != nil {
 		whole = torn.Offset
-		torn.Kept, err = l.keepTail(torn)
+		err = l.makeRoom(func() (err error) {
+			torn.Kept, err = l.keepTail(torn)
+			return err
+		})
 		if err != nil {
 			return err
 		}
@@ -285,7 +296,12 @@ func (l *Ledger) continueTail(f *folder, torn *TornTail, found *Recovery) (err e
 	}
 	l.first = last.first
 	l.size = whole
-	l.out, err = l.rewrite(last.name, whole)
+	old, err := os.Open(filepath.Join(l.dir, last.name))
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	l.out, err = l.rewrite(last.name, old, whole)
 	return err
 }
 
@@ -354,18 +370,17 @@ func (l *Ledger) writeNew(path string, content io.Reader) error {
 	return errors.Join(err, f.sync(), f.Close(), l.disk.syncDir(l.dir))
 }
 
-// rewrite replaces a segment by a durable copy of its complete lines, the first whole bytes, and
-// returns the copy for appending. The original cannot be trusted: after a failed sync, the page
-// cache may hold bytes that the disk does not.
-func (l *Ledger) rewrite(name string, whole int64) (_ file, err error) {
+// rewrite replaces a segment by a durable copy of the first whole bytes of old, and returns the copy
+// for appending. At a start the original cannot be trusted: after a failed sync, the page cache may
+// hold bytes that the disk does not.
+func (l *Ledger) rewrite(name string, old io.ReaderAt, whole int64) (_ file, err error) {
 	path := filepath.Join(l.dir, name)
 	temp := path + tempSuffix
-	old, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer old.Close()
-	out, err := l.disk.create(temp, filePerm)
+	var out file
+	err = l.makeRoom(func() (err error) {
+		out, err = createTemp(l.disk, path, filePerm)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -377,7 +392,7 @@ func (l *Ledger) rewrite(name string, whole int64) (_ file, err error) {
 	if err := l.makeRoom(func() error { return out.allocate(l.segmentBytes) }); err != nil {
 		return nil, err
 	}
-	n, err := io.CopyN(out, old, whole)
+	n, err := io.CopyN(out, io.NewSectionReader(old, 0, whole), whole)
 	if err != nil {
 		return nil, fmt.Errorf("copy %s: %d of %d bytes: %w", name, n, whole, err)
 	}

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -60,7 +61,7 @@ var errStop = errors.New("stop")
 
 // readSegment calls visit with the records of one segment, in order, after it has checked each
 // against c. A record's Line is valid only during the call. readSegment returns the length of the
-// complete lines, and that of an unterminated last line.
+// complete lines, and that of a torn last line: see [TornTail].
 func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) error) (whole, rest int64, err error) {
 	var r Record
 	for {
@@ -81,6 +82,9 @@ func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) er
 		}
 		var bad *RecordError
 		if r, bad = c.accept(line); bad != nil {
+			if len(line) <= MaxRecord && hasHole(line) && atEnd(in) {
+				return whole, int64(len(line)) + 1, nil
+			}
 			return whole, 0, damagedLine(name, whole, c.next, bad)
 		}
 		if err := visit(&r); err != nil {
@@ -90,12 +94,22 @@ func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) er
 	}
 }
 
+// hasHole reports whether text has a NUL byte. No text of a ledger has one, and a block that never
+// reached the disk reads as zeros.
+func hasHole(text []byte) bool { return bytes.IndexByte(text, 0) >= 0 }
+
+// atEnd reports whether in has no more bytes. It invalidates the line that was read last.
+func atEnd(in *bufio.Reader) bool {
+	_, err := in.Peek(1)
+	return err == io.EOF //nolint:errorlint // the reader's own: a wrapped one is damage
+}
+
 func damagedLine(segment string, offset int64, seq uint64, bad *RecordError) error {
 	return &CorruptionError{Segment: segment, Offset: offset, Seq: seq,
 		Problem: "field " + bad.Field, Expected: bad.Expected, Found: bad.Found}
 }
 
-// readAll reads segments one after the other. Only the last one may end in an unterminated line,
+// readAll reads segments one after the other. Only the last one may end in a torn line,
 // which is returned as a TornTail.
 func readAll(dir string, segments []segment, c *chain, visit func(*Record) error) (*TornTail, error) {
 	in := bufio.NewReaderSize(nil, readBuffer)

@@ -91,7 +91,7 @@ func (l *Ledger) loadKey(f *folder) error {
 		return err
 	}
 	if text == nil {
-		if f.checkpoint != nil {
+		if f.origin() != "" {
 			return missingFile(keyName, "the signing key for "+f.public+
 				": copy it from the original volume, or run taud ledger restore to continue under a new origin")
 		}
@@ -106,10 +106,10 @@ func (l *Ledger) loadKey(f *folder) error {
 			Found:    "something else",
 		}
 	}
-	if f.checkpoint == nil {
+	if f.origin() == "" {
 		return nil
 	}
-	public, err := l.key.verifierKey(f.checkpoint.Origin)
+	public, err := l.key.verifierKey(f.origin())
 	if err == nil && public != f.public {
 		err = &CorruptionError{
 			Segment:  keyName,
@@ -121,7 +121,7 @@ func (l *Ledger) loadKey(f *folder) error {
 	if err != nil {
 		return err
 	}
-	l.rotation, err = loadRotation(l.dir, f.checkpoint.Origin, public)
+	l.rotation, err = loadRotation(l.dir, f.origin(), public)
 	return err
 }
 

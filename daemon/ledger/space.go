@@ -3,6 +3,7 @@ package ledger
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"sync"
 
@@ -24,13 +25,22 @@ type Space struct {
 	Free    uint64 `json:"free"`    // bytes free on the file system
 	Reserve int64  `json:"reserve"` // bytes that the reserve file holds; 0 after it was needed
 	Warn    bool   `json:"warn"`    // free space is below the warning threshold
+	// FewInodes is true if the file system can create only a few more files. It implies Warn.
+	FewInodes bool `json:"fewInodes"`
 	// Stop is true if free space is below the stop threshold, or the reserve is in use. The caller
 	// must then take no new risk.
 	Stop bool `json:"stop"`
 }
 
-// space manages the reserve: a file that holds the space of one more segment. It is released when
-// the disk is otherwise full, so that the exit and the shutdown record still fit.
+// The thresholds of free inodes, below which Space.Warn and Space.Stop are set.
+const (
+	warnInodes = 64
+	stopInodes = 16
+)
+
+// space manages the reserve: a file that holds the space of one more segment, and empty files that
+// hold inodes. It is released when the disk is otherwise full, so that a start, the exit and the
+// shutdown record still fit.
 type space struct {
 	mu      sync.Mutex
 	options SpaceOptions
@@ -48,7 +58,7 @@ func (s *space) start(l *Ledger, o SpaceOptions) error {
 		s.options.Stop = 4 * l.segmentBytes
 	}
 	if o.NoReserve || l.durability == AtSeal {
-		return removeIfThere(l.disk, filepath.Join(l.dir, reserveName))
+		return l.removeReserve()
 	}
 	return s.hold(l)
 }
@@ -63,18 +73,37 @@ func (s *space) hold(l *Ledger) error {
 	if err == nil {
 		err = errors.Join(f.allocate(l.segmentBytes+smallFiles), f.Close())
 	}
+	for _, name := range spareInodes {
+		if spare := filepath.Join(l.dir, name); err == nil && !exists(spare) {
+			err = os.WriteFile(spare, nil, keyPerm) // not through l.disk, because no record depends on it
+		}
+	}
 	switch {
 	case err == nil:
 		s.reserve = l.segmentBytes + smallFiles
 		s.used = false
 		return nil
-	case errors.Is(err, unix.ENOSPC):
+	case diskFull(err):
 		s.reserve = 0
 		s.used = true
-		return removeIfThere(l.disk, path)
+		return l.removeReserve()
 	}
 	return err
 }
+
+func (l *Ledger) removeReserve() error {
+	for _, name := range spareInodes {
+		_ = os.Remove(filepath.Join(l.dir, name)) // it may be gone; the step that needs an inode reports its lack
+	}
+	return removeIfThere(l.disk, filepath.Join(l.dir, reserveName))
+}
+
+// diskFull reports whether err is for a lack of bytes or inodes.
+func diskFull(err error) bool { return errors.Is(err, unix.ENOSPC) || errors.Is(err, unix.EDQUOT) }
+
+// inodesBelow reports whether fewer than n inodes are free. A file system without a limit, such as
+// btrfs, reports a total of 0.
+func inodesBelow(at *unix.Statfs_t, n uint64) bool { return at.Files > 0 && at.Ffree < n }
 
 // smallFiles is the space needed for the checkpoint and manifest, in addition to the segment.
 const smallFiles = 1 << 20
@@ -88,7 +117,8 @@ func (l *Ledger) Space() (Space, error) {
 	s := &l.space
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if free := at.Bavail * uint64(at.Bsize); s.used && free >= uint64(s.options.Stop+l.segmentBytes+smallFiles) {
+	hasRoom := at.Bavail*uint64(at.Bsize) >= uint64(s.options.Stop+l.segmentBytes+smallFiles)
+	if s.used && hasRoom && !inodesBelow(&at, stopInodes) {
 		// Space was freed elsewhere. The reserve is allocated again, and no longer counts as free.
 		if err := s.hold(l); err != nil {
 			return Space{}, err
@@ -97,9 +127,9 @@ func (l *Ledger) Space() (Space, error) {
 			return Space{}, &fs.PathError{Op: "statfs", Path: l.dir, Err: err}
 		}
 	}
-	out := Space{Free: at.Bavail * uint64(at.Bsize), Reserve: s.reserve}
-	out.Warn = out.Free < uint64(s.options.Warn) || s.used
-	out.Stop = out.Free < uint64(s.options.Stop) || s.used
+	out := Space{Free: at.Bavail * uint64(at.Bsize), Reserve: s.reserve, FewInodes: inodesBelow(&at, warnInodes)}
+	out.Warn = out.Free < uint64(s.options.Warn) || s.used || out.FewInodes
+	out.Stop = out.Free < uint64(s.options.Stop) || s.used || inodesBelow(&at, stopInodes)
 	return out, nil
 }
 
@@ -107,7 +137,7 @@ func (l *Ledger) Space() (Space, error) {
 // step must leave nothing behind.
 func (l *Ledger) makeRoom(step func() error) error {
 	err := step()
-	if !errors.Is(err, unix.ENOSPC) && !errors.Is(err, unix.EDQUOT) {
+	if !diskFull(err) {
 		return err
 	}
 	s := &l.space
@@ -119,7 +149,7 @@ func (l *Ledger) makeRoom(step func() error) error {
 	if !had {
 		return err
 	}
-	if err := removeIfThere(l.disk, filepath.Join(l.dir, reserveName)); err != nil {
+	if err := l.removeReserve(); err != nil {
 		return err
 	}
 	return step()

@@ -2,6 +2,8 @@ package ledger
 
 import (
 	"errors"
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -62,4 +64,47 @@ func TestAFullDiskIsMetWithTheReserve(t *testing.T) {
 		t.Errorf("expected a whole ledger of %d records, found %+v, %v", end, result, err)
 	}
 	t.Logf("warned at %d, stopped at %d, full at %d records", warned, stopped, end)
+}
+
+func TestADiskWithoutInodesStopsBuysAndStillOpens(t *testing.T) {
+	tier.Long(t)
+	disk := t.TempDir()
+	if err := unix.Mount("tmpfs", disk, "tmpfs", 0, "nr_inodes=100"); err != nil {
+		tier.Missing(t, "the right to mount a tmpfs: %v", err)
+	}
+	t.Cleanup(func() {
+		if err := unix.Unmount(disk, 0); err != nil {
+			t.Error(err)
+		}
+	})
+	dir := filepath.Join(disk, "ledger")
+	o := Options{SegmentBytes: 1000}
+	l, _ := open(t, dir, o)
+	commit(t, l, KindBoot, 1, ``)
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	l, _ = open(t, dir, o)
+	want := map[uint64][2]bool{64: {false, false}, 63: {true, false}, 16: {true, false}, 15: {true, true}}
+	for n := 0; os.WriteFile(filepath.Join(disk, fmt.Sprint(n)), nil, 0o600) == nil; n++ {
+		var at unix.Statfs_t
+		s, err := l.Space()
+		if err := errors.Join(err, unix.Statfs(disk, &at)); err != nil {
+			t.Fatal(err)
+		}
+		if w, listed := want[at.Ffree]; listed && w == [2]bool{s.Warn, s.Stop} {
+			delete(want, at.Ffree)
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("want warning and stop by free inodes %v, got others", want)
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	tear(dir)
+	l, _ = open(t, dir, o)
+	for range 8 { // into the next segment
+		commit(t, l, KindSnapshot, 1, ``)
+	}
 }

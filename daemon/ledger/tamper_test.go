@@ -196,6 +196,10 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 		}
 	}
 	return append(all,
+		tampering{"file checkpoint", "emptied", func(files map[string]string) { files[checkpointName] = "" }},
+		tampering{"last record, after the checkpoint", "begins with NUL bytes", func(files map[string]string) {
+			files[tail] = withHole(files[tail], 1)
+		}},
 		tampering{"the folder", "head cut off: the first segment removed",
 			func(files map[string]string) { without(files, func(first uint64) bool { return first == 0 }) }},
 		tampering{"the folder", "tail cut off after the checkpoint", func(files map[string]string) {

@@ -68,6 +68,10 @@ func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 }
 
 func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
+	if f.lostCheckpoint {
+		return VerifyResult{}, &CorruptionError{Segment: checkpointName, Problem: "content lost",
+			Expected: "a signed note (the next start of taud signs a new one)", Found: "no bytes, or NUL bytes"}
+	}
 	j := &joiner{dir: f.dir}
 	j.marks = append(j.marks, o.Known.mark())
 	key := f.public

@@ -359,7 +359,7 @@ func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
 func TestAFolderOfOrdersThatIsGoneEndsNothing(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
-	r.Must(os.Remove(filepath.Join(data, "commands")))
+	r.Must(os.RemoveAll(filepath.Join(data, "commands")))
 	r.Tick(3)
 }
 

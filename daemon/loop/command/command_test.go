@@ -44,7 +44,7 @@ func pending(t *testing.T, i *Inbox) []Request {
 	return requests
 }
 
-// left are the names in the folder of commands.
+// left are the names in the folder of commands, without the spares.
 func left(t *testing.T, dataDir string) (names []string) {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(dataDir, folder))
@@ -52,7 +52,9 @@ func left(t *testing.T, dataDir string) (names []string) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		names = append(names, e.Name())
+		if !strings.HasSuffix(e.Name(), spareEnd) {
+			names = append(names, e.Name())
+		}
 	}
 	return names
 }
@@ -222,7 +224,7 @@ func TestWhatIsNoFileKeepsNobodyWaiting(t *testing.T) {
 func TestAFolderThatCannotBeReadIsAnErrorWithItsName(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
-	if err := os.Remove(filepath.Join(dir, folder)); err != nil {
+	if err := os.RemoveAll(filepath.Join(dir, folder)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := i.Pending(); err == nil || !strings.Contains(err.Error(), dir) {

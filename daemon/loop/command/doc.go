@@ -10,6 +10,7 @@
 // The daemon processes requests in the order in which they were made. It commits a ledger record
 // for each request before acting on it, and then replaces the request file with the response.
 // Delivery is at least once: after a crash in between, the daemon processes the request again.
+// A disk without a free block or inode still takes requests, in files that the daemon keeps spare.
 //
 // # Limitations
 //

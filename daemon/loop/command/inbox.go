@@ -38,14 +38,15 @@ func Open(stateDir string) (*Inbox, error) {
 	}
 	for _, e := range entries {
 		info, err := e.Info()
-		if err != nil || !info.Mode().IsRegular() || strings.HasSuffix(e.Name(), requestEnd) ||
-			time.Since(info.ModTime()) < abandonedAfter {
+		permanent := strings.HasSuffix(e.Name(), requestEnd) || strings.HasSuffix(e.Name(), spareEnd)
+		if err != nil || !info.Mode().IsRegular() || permanent || time.Since(info.ModTime()) < abandonedAfter {
 			continue
 		}
 		if err := os.Remove(filepath.Join(i.dir, e.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("commands: %w", err)
 		}
 	}
+	i.restock()
 	return i, nil
 }
 
@@ -129,13 +130,14 @@ func (i *Inbox) done(o Request, a Response) error {
 	if err := os.Remove(path + requestEnd); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("commands: %w", err)
 	}
+	i.restock()
 	return nil
 }
 
 // write creates a file atomically, by a rename.
 func write(path string, content []byte) error {
 	temp := path + tempEnd
-	if err := os.WriteFile(temp, content, 0o600); err != nil {
+	if err := create(temp, content); err != nil {
 		return fmt.Errorf("commands: %w", err)
 	}
 	if err := os.Rename(temp, path); err != nil {

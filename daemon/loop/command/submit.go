@@ -46,7 +46,7 @@ func Submit(stateDir string, o Request) (*Submitted, error) {
 	dir := filepath.Join(stateDir, folder)
 	g := &Submitted{filepath.Join(dir, fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:])))}
 	temp := g.path + tempEnd
-	if err := os.WriteFile(temp, b, 0o600); err != nil {
+	if err := create(temp, b); err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
 	}
 	for _, path := range []string{dir, temp} {

@@ -36,13 +36,17 @@ func (u *Upkeep) checkSpace() (detail string) {
 		return ""
 	}
 	s, err := u.Ledger.Space()
+	free := fmt.Sprintf("%d MiB", s.Free>>20)
+	if s.FewInodes {
+		free += " but few inodes"
+	}
 	switch {
 	case err != nil:
 		detail = "free space of the ledger's disk: " + err.Error()
 	case s.Stop:
-		detail = fmt.Sprintf("%d MiB free for the ledger, below the stop threshold", s.Free>>20)
+		detail = free + " free for the ledger, below the stop threshold"
 	case s.Warn && !u.diskLow:
-		detail = fmt.Sprintf("%d MiB free for the ledger, below the warning threshold", s.Free>>20)
+		detail = free + " free for the ledger, below the warning threshold"
 	}
 	u.diskLow = err != nil || s.Warn
 	return detail
