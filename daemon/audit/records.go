@@ -162,5 +162,6 @@ type outcomeRecord struct {
 type commandRecord struct {
 	WriteOff fill `json:"write_off"`
 	Opening  *books
+	Adopt    *order
 	Books    *books
 }

@@ -71,9 +71,9 @@ func TestAStepOfTheClockNeitherEndsNorProlongsAnOrdersFlight(t *testing.T) {
 // listing is a venue that lists every order that it has received, however recent the time.
 type listing struct{ *agenttest.Market }
 
-func (l listing) OrdersSince(context.Context, int64) (ids []string, _ error) {
+func (l listing) OrdersSince(context.Context, int64) (ids []venue.Listed, _ error) {
 	for _, o := range l.Sent {
-		ids = append(ids, o.ID)
+		ids = append(ids, venue.Listed{ID: o.ID})
 	}
 	return ids, nil
 }

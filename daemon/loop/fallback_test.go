@@ -182,7 +182,7 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 	}{
 		"the Lease is lost": {func(r *agenttest.Agent) { r.Lease.TimeLeft = -1 }, "the Lease is lost"},
 		"an order of an earlier process may be live": {func(r *agenttest.Agent) {
-			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
+			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, &core.Boot{})
 		}, "startup reconciliation is still waiting"},
 		"an order is open, and the venue does not say": {func(r *agenttest.Agent) {
 			r.Loop.Executor.Venue = &silent{Venue: r.Market}
@@ -199,7 +199,7 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 			r.State().Open = &open
 			r.State().Fallback = nil
 			r.State().Position = core.Position{}
-			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
+			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, &core.Boot{})
 			r.Loop.Executor.Venue = filledWhenCancelled{r.Market}
 		}, "startup reconciliation is still waiting"},
 		"none was authorised": {func(r *agenttest.Agent) { r.State().Fallback = nil }, "no exit was authorized"},
@@ -334,15 +334,15 @@ func TestAnOrderlyStopForgetsNoExit(t *testing.T) {
 type listed struct {
 	*agenttest.Market
 	since int64
-	more  []string
+	more  []venue.Listed
 	err   error
 }
 
-func (l *listed) OrdersSince(_ context.Context, ms int64) ([]string, error) {
+func (l *listed) OrdersSince(_ context.Context, ms int64) ([]venue.Listed, error) {
 	l.since = ms
 	ids := l.more
 	for _, o := range l.Sent {
-		ids = append(ids, o.ID)
+		ids = append(ids, venue.Listed{ID: o.ID})
 	}
 	return ids, l.err
 }
@@ -354,9 +354,9 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 		torn  bool
 		want  core.Code
 	}{
-		{"a clean end", &listed{more: []string{"unknown"}}, false, ""},
+		{"a clean end", &listed{more: []venue.Listed{{ID: "unknown"}}}, false, ""},
 		{"a torn tail, and all orders are known", &listed{}, true, ""},
-		{"a torn tail, and an order that the ledger has not", &listed{more: []string{"unknown"}}, true,
+		{"a torn tail, and an order that the ledger has not", &listed{more: []venue.Listed{{ID: "unknown"}}}, true,
 			core.OrderUnrecorded},
 		{"a torn tail, and a venue that does not answer", &listed{err: errors.New("busy")}, true, ""},
 	} {

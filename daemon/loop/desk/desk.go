@@ -98,13 +98,16 @@ func (k *Desk) AfterHalt() {
 
 // HaltIfUnrecorded records a halt if the venue has an order that the ledger lacks.
 func (k *Desk) HaltIfUnrecorded(ms int64) error {
-	id := k.Orders.Unrecorded()
-	if id == "" {
+	order := k.Orders.Unrecorded()
+	if order.ID == "" {
 		return nil
 	}
-	k.halt = fmt.Sprintf("the venue has an order whose ID begins with %s, which the ledger lacks after a restore, "+
-		"a torn tail or a takeover. Cancel the agent's open orders at the exchange, and make sure that the account "+
-		"holds the ledger's position of %s for it", id, k.State.Position.Qty)
+	advice := "Cancel the agent's open orders at the exchange"
+	if order.Booked {
+		advice = "Stop any other daemon of this agent"
+	}
+	k.halt = fmt.Sprintf("%s. %s, and make sure that the account holds the ledger's position of %s for it",
+		order, advice, k.State.Position.Qty)
 	err := k.Commit(ms, &core.Command{Halt: k.halt, Unrecorded: true})
 	if err == nil {
 		k.Orders.ForgetUnrecorded()

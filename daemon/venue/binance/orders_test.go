@@ -1,7 +1,6 @@
 package binance_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -35,7 +34,7 @@ func TestOrdersSinceTakesATimeOnOurClock(t *testing.T) {
 			m.do(later, core.Filled)
 
 			got, err := m.OrdersSince(t.Context(), since)
-			if err != nil || !slices.Equal(got, []string{later.ID}) {
+			if err != nil || len(got) != 1 || got[0].ID != later.ID {
 				t.Errorf("want only the order %s, got %v, %v", later.ID, got, err)
 			}
 		})

@@ -333,7 +333,7 @@ func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
 			Status:   "closed",
 		})
 	}
-	var got []string
+	var got []venue.Listed
 	var err error
 	for range 4 {
 		if got, err = m.venue.OrdersSince(m.ctx(), since); err == nil {
@@ -341,7 +341,7 @@ func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
 		}
 		m.clock.Advance(30 * time.Second)
 	}
-	if err != nil || !slices.Equal(got, []string{ours.ID}) {
+	if err != nil || len(got) != 1 || got[0].ID != ours.ID {
 		t.Errorf("expected only our order, found %d orders, %v", len(got), err)
 	}
 }

@@ -49,6 +49,7 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 	t.Run("filled while no daemon runs", func(t *testing.T) { start(t).fillWhileDown() })
 	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
 	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
+	t.Run("lost records", func(t *testing.T) { runLost(t, open) })
 	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
 	for fault, run := range map[Fault]func(*Venue, func(*Venue)){
 		MarketClosed:         (*Venue).exitWhileClosed,

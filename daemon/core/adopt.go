@@ -1,0 +1,66 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the rule for a sell that the venue lists, and whose record was lost. A command
+// record adopts it as the open intent, and its outcomes are then booked as any others.
+// loop/execution/adopt.go finds such sells.
+//
+//   - A sell fits if no order is open, and it is for the whole position, as the venue rounds that.
+//   - Its reason was lost with its record, so it is Recovered. That counts as a stop for the
+//     strategy and the owner's rules.
+//   - A plain sell shows that an exit had begun. That exit is pending again, even if nothing filled.
+//   - An adopted exchange stop is never lowered, because lost ticks may have raised the stop price.
+
+// Adoption is a sell that the venue lists, and whose record was lost.
+type Adoption struct {
+	// ID is the client order ID.
+	ID string `json:"id"`
+	Action
+}
+
+// Adoption returns the adoption of a sell with the venue's quantity, limit and trigger, or nil if the
+// sell does not fit.
+func (p *Params) Adoption(s *State, id string, listed *Action) *Adoption {
+	unsold := s.Position.Qty - listed.Qty
+	if listed.Qty <= 0 || unsold < 0 || unsold >= max(s.Precision.Dust(), fixed.Value(1)) {
+		return nil
+	}
+	a := &Adoption{ID: id, Action: Action{
+		Side:      listed.Side,
+		Qty:       s.Position.Qty,
+		Limit:     listed.Limit,
+		Reference: max(listed.Trigger, listed.Limit),
+		Trigger:   listed.Trigger,
+		// The venue's own terms must not widen the price band of its fills.
+		Best:   p.bestPrice(Sell, max(s.LastPrice, s.Position.Entry)),
+		Reason: reason.Recovered,
+	}}
+	if !s.canAdopt(a) {
+		return nil
+	}
+	return a
+}
+
+func (s *State) canAdopt(a *Adoption) bool {
+	return s.Open == nil && a.ID != "" && a.Side == Sell && a.Qty > 0 && a.Qty == s.Position.Qty
+}
+
+// adopt makes the sell the open intent at the Unix time ms, if it fits.
+func (s *State) adopt(a *Adoption, ms int64) {
+	if !s.canAdopt(a) {
+		return
+	}
+	s.Open = &Intent{Action: a.Action, ID: a.ID, Tick: s.Tick}
+	s.Foreign.StopCancelled = false // the agent itself cancelled the stop before this order
+	if a.Trigger > 0 {
+		s.Open.Stop.State = StopPendingNew
+		return
+	}
+	s.stopOut(guard.RiskResult{Reason: reason.Recovered, Stop: reason.Recovered}, ms)
+	s.SellTried = true
+}

@@ -1,0 +1,34 @@
+package core_test
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestOnlyASellOfTheWholePositionIsAdopted(t *testing.T) {
+	for _, c := range []struct {
+		side      core.Side
+		qty, step string
+		open      *core.Intent
+		want      bool
+	}{
+		{core.Sell, "2", "0", nil, true},
+		{core.Sell, "1.999999999", "0", nil, false},
+		{core.Sell, "1.990000001", "0.01", nil, true},
+		{core.Sell, "1.99", "0.01", nil, false},
+		{core.Sell, "2.000000001", "0.01", nil, false},
+		{core.Sell, "0", "5", nil, false},
+		{core.Sell, "2", "0", &core.Intent{}, false},
+		{core.Buy, "2", "0", nil, false},
+	} {
+		s := core.State{Open: c.open}
+		s.Position.Qty = fixed.MustParse("2")
+		s.Precision.Step = fixed.MustParse(c.step)
+		got := new(core.Params).Adoption(&s, "id", &core.Action{Side: c.side, Qty: fixed.MustParse(c.qty)})
+		if (got != nil) != c.want {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}

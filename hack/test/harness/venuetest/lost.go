@@ -1,0 +1,217 @@
+package venuetest
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+const noExchangeStop = "risk: {exchangeStop: false}\n"
+
+// losses are what an agent with a position does in the records that are then lost.
+var losses = []struct {
+	name string
+	spec string
+	lost func(*Venue)
+	// sells is how many orders the restored agent sends. holds is true if it keeps the position.
+	sells int
+	holds bool
+}{
+	{"stop moves", "", func(v *Venue) { v.raiseStop(10_300, 10_600, 10_900); v.Move(10_700) }, 0, true},
+	{"a stop that has filled", "", func(v *Venue) { v.raiseStop(10_300); v.Move(9950) }, 0, false},
+	{"a sale", "", (*Venue).sellAll, 0, false},
+	{"a sale without a stop", noExchangeStop, (*Venue).sellAll, 0, false},
+	{"a sale in parts", "", func(v *Venue) { v.OnNextOrder(core.Sell, v.Inject[PartialFill]); v.sellAll() }, 0, false},
+	{"a part of a sale", noExchangeStop, func(v *Venue) { v.trySell(v.Inject[PartialFill]) }, 1, false},
+	{"an unfilled sell", noExchangeStop, func(v *Venue) {
+		v.trySell(func(core.Action) { v.Move(9000) })
+		v.Move(10_000)
+	}, 1, false},
+}
+
+// runLost runs the cases of a ledger that lacks its last sells.
+func runLost(t *testing.T, open func(*testing.T) *Venue) {
+	// start returns an agent with a position, and a copy of its ledger.
+	start := func(t *testing.T, spec string) (*Venue, string) {
+		t.Parallel()
+		v := open(t)
+		v.Spec += stopSpec + spec
+		v.Strategy = buysOnce{}
+		v.Start()
+		if _, lists := v.Loop.Executor.Venue.(venue.OrderLister); !lists {
+			t.Skip("the venue has no list of orders")
+		}
+		v.Tick(2)
+		return v, v.copyLedger()
+	}
+	for _, c := range losses {
+		t.Run(c.name, func(t *testing.T) {
+			v, archived := start(t, c.spec)
+			c.lost(v)
+			orders := len(v.Books().Orders)
+			v.restore(archived)
+			v.checkRecovered(orders+c.sells, c.holds)
+		})
+	}
+	t.Run("after a shutdown record", func(t *testing.T) {
+		v, _ := start(t, "")
+		v.Stop()
+		archived := v.copyLedger()
+		v.Wait()
+		v.Start()
+		v.sellAll()
+		v.restore(archived)
+		v.checkRecovered(3, false)
+	})
+	t.Run("crashes while booking", func(t *testing.T) {
+		v, archived := start(t, "")
+		v.raiseStop(10_300, 10_600)
+		v.restore(archived)
+		v.crashAfterAdoption()
+		v.PodUID = "another"
+		v.Wait()
+		v.Start()
+		v.checkRecovered(4, true)
+	})
+	t.Run("the ledger's stop still rests", func(t *testing.T) {
+		v, archived := start(t, "")
+		v.restore(archived)
+		if !v.Resolved() || !v.Protected() {
+			t.Errorf("want the stop confirmed at the start, got %q", v.Loop.Executor.Reconciling())
+		}
+	})
+	t.Run("a takeover books the sale and halts, also after a crash", func(t *testing.T) {
+		v, stale := start(t, "")
+		v.sellAll()
+		v.Crash()
+		v.Wait()
+		v.Dir = stale
+		v.PodUID = "another"
+		v.Start()
+		v.crashAfterAdoption()
+		v.Wait()
+		v.checkHalts("Its fills are booked")
+		v.Books().Check(v.Agent)
+	})
+	t.Run("a buy halts", func(t *testing.T) {
+		v, archived := start(t, "")
+		v.sellAll()
+		v.Strategy = alwaysLong{}
+		v.Wait()
+		v.Restart()
+		v.Until("another position", patience, v.Holding)
+		v.Crash()
+		v.Wait()
+		v.Dir = archived
+		v.Restored = true
+		v.checkHalts("which the ledger lacks after")
+	})
+}
+
+// copyLedger returns a copy of the ledger's folder.
+func (v *Venue) copyLedger() string {
+	dir := v.T.TempDir()
+	v.Must(os.CopyFS(dir, os.DirFS(v.Dir)))
+	return dir
+}
+
+// restore crashes the process, and starts the next one as if it had fetched dir from the archive.
+func (v *Venue) restore(dir string) {
+	v.Crash()
+	v.Wait()
+	v.Dir = dir
+	v.Restored = true
+	v.Start()
+}
+
+// raiseStop lets the stop follow each price, in basis points of the first.
+func (v *Venue) raiseStop(prices ...int64) {
+	for _, bps := range prices {
+		before := v.State().Stop().Trigger
+		v.Move(bps)
+		v.Until("a higher stop", patience, func() bool { return v.Protected() && v.State().Stop().Trigger > before })
+	}
+}
+
+func (v *Venue) sellAll() {
+	v.Lease.Command.Flatten = true
+	v.Until("a flat position", patience, v.Flat)
+	v.Lease.Command.Flatten = false
+}
+
+// trySell sends one sell, which fault keeps from selling the whole position.
+func (v *Venue) trySell(fault func(core.Action)) {
+	v.OnNextOrder(core.Sell, fault)
+	v.Lease.Command.Flatten = true
+	v.Tick(1)
+	v.Lease.Command.Flatten = false
+	if !v.Holding() {
+		v.T.Fatalf("want a sell that leaves a position, got %+v", v.Outcomes())
+	}
+}
+
+// crashAfterAdoption ticks until a command record is durable, and crashes the process there.
+func (v *Venue) crashAfterAdoption() {
+	v.Disk.AfterCommit = func() {
+		if all := v.Records(); all[len(all)-1].Kind == ledger.KindCommand {
+			panic(crash{})
+		}
+	}
+	defer func() {
+		switch p := recover(); p {
+		case nil: // the test has failed
+		case crash{}:
+			v.Disk = agenttest.Disk{}
+			v.Crash()
+		default:
+			panic(p)
+		}
+	}()
+	v.Until("an adoption", patience, func() bool { return false })
+}
+
+// checkRecovered requires that the agent books what it lacks without an anomaly, and that the venue
+// then has this many orders.
+func (v *Venue) checkRecovered(orders int, holds bool) {
+	since := v.State().Tick
+	v.Until("the end of reconciliation", patience, v.Resolved)
+	v.Tick(2)
+	v.Idle(15 * time.Second)
+	b := v.Books()
+	found := v.Anomalies(since)
+	if len(b.Orders) != orders || v.Protected() != holds || v.Holding() != holds || len(found) > 0 {
+		v.T.Fatalf("want %d orders, a protected position: %t, and no anomaly, got %+v, %+v and %v",
+			orders, holds, b, v.State(), found)
+	}
+	if s := v.State(); s.Foreign.StopCancelled || s.Kernel.Holding != holds {
+		v.T.Errorf("want no cancel by hand, and a kernel that knows the position, got %+v", s)
+	}
+	if events := v.State().Journal.Events; !holds && events[len(events)-1].Kind&rules.Stopped == 0 {
+		v.T.Errorf("want the sale to count as stopped, got %+v", events)
+	}
+	v.sellAll()
+	b = v.Books()
+	// A stop that has ended without a fill gets no record.
+	b.Orders = slices.DeleteFunc(b.Orders, func(o Order) bool { return o.Executed == 0 })
+	b.Check(v.Agent)
+}
+
+// checkHalts starts a process, and requires that it books the sale and halts without an order.
+func (v *Venue) checkHalts(why string) {
+	orders := len(v.Books().Orders)
+	err := v.TryStart()
+	if err == nil {
+		err = v.TryTick(patience)
+	}
+	if err == nil || !strings.Contains(err.Error(), why) || !v.Flat() || len(v.Books().Orders) != orders {
+		v.T.Fatalf("want a halt with %q, the sale booked and no order, got %v and %+v", why, err, v.State())
+	}
+}
