@@ -65,7 +65,6 @@ func (e *Executor) compareOrders(r *Reply) error {
 	default:
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
-		s.why = "an order that the ledger lacked is being booked"
 	}
 	return e.adoptNext(r)
 }
@@ -124,6 +123,7 @@ func (e *Executor) adopt(a *core.Adoption) error {
 	e.noteExpiry(e.State.Open)
 	e.startup.known = append(e.startup.known, a.ID)
 	e.startup.lacked = a.ID
+	e.startup.why = "a sell that the ledger lacked is being booked"
 	e.Log.Info("adopted a sell whose record was lost", "id", a.ID, "qty", a.Qty.String(),
 		"limit", a.Limit.String(), "trigger", a.Trigger.String())
 	return nil
