@@ -176,6 +176,14 @@ spec:
         summary: 'The ledger of the agent {{ $labels.pod }} is running out of disk space'
         description: 'When the disk is full, nothing can be recorded, and the agent stops trading.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonDiskLow.md
+    - alert: TauDaemonArchiveLagging
+      # Ticks wait for up to 60 s.
+      expr: 'taud_archive_lag_seconds > 180'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The archive of the agent {{ $labels.pod }} lags by {{ $value | humanizeDuration }}'
+        description: 'Buys are blocked, and exits are not. Only the volume has the latest records.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonArchiveLagging.md
     # Every operator pod exports the metrics below. `max by` deduplicates them.
     - alert: TauDaemonPositionUnguarded
       expr: 'max by (namespace, name) (taudaemon_position_unguarded) == 1'

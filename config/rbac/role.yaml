@@ -8,6 +8,7 @@ rules:
   - ""
   resources:
   - configmaps
+  - persistentvolumeclaims
   - services
   verbs:
   - create
@@ -20,19 +21,10 @@ rules:
   - ""
   resources:
   - namespaces
+  - nodes
+  - persistentvolumes
   verbs:
   - get
-- apiGroups:
-  - ""
-  resources:
-  - persistentvolumeclaims
-  - serviceaccounts
-  verbs:
-  - create
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - ""
   resources:
@@ -42,6 +34,16 @@ rules:
   - delete
   - get
   - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - serviceaccounts
+  verbs:
+  - create
+  - get
+  - list
+  - patch
   - watch
 - apiGroups:
   - apps

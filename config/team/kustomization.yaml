@@ -19,6 +19,9 @@ patches:
   patch: |
     - {op: replace, path: /kind, value: Role}
     - {op: add, path: /metadata/namespace, value: taudaemon-system}
+    # A Role can't grant nodes and volumes, and a team that lacks them may not name them.
+    - {op: test, path: /rules/1/resources, value: [namespaces, nodes, persistentvolumes]}
+    - {op: replace, path: /rules/1/resources, value: [namespaces]}
 - target: {kind: ClusterRoleBinding}
   options: {allowKindChange: true}
   patch: |

@@ -45,6 +45,23 @@ func (s secretKeys) addURL(ref *v1alpha1.SecretReference, key string) {
 	}
 }
 
+// archiveKeys are the keys of an archive's Secret, sorted.
+var archiveKeys = []string{
+	credential.AccessKeyID, credential.LedgerKey, credential.ArchiveRegion, credential.SecretAccessKey,
+	credential.ArchiveURL,
+}
+
+// addArchive adds the keys of the ledger's archive. Like a notification's URL, they are not required,
+// unless another use requires them.
+func (s secretKeys) addArchive(ref *v1alpha1.SecretReference) {
+	s.add(ref)
+	for _, key := range archiveKeys {
+		if !s[ref.Name][key] {
+			s[ref.Name][key] = false
+		}
+	}
+}
+
 // addExchange adds the keys of an exchange account. All exchanges share their names, so
 // allowed-hosts is what binds the Secret to one of them.
 func (s secretKeys) addExchange(ref *v1alpha1.SecretReference) {
@@ -103,6 +120,9 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	} else if t != nil && t.Inbox != nil {
 		all.add(&t.Inbox.SecretRef, credential.Token, allowedInbox)
 	}
+	if s.Ledger.Archive.Enabled() {
+		all.addArchive(&s.Ledger.Archive.SecretRef)
+	}
 	return all, nil
 }
 
@@ -126,12 +146,16 @@ func venueSecrets(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o440)
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		optional := slices.Clone(credential.Limits())
+		keys := slices.Sorted(maps.Keys(s[name]))
+		var optional []string
+		if !slices.Equal(keys, archiveKeys) { // no limit applies to an archive
+			optional = credential.Limits()
+		}
 		if s[name][credential.Key] {
 			optional = append(optional, credential.Password)
 		}
 		var required []string
-		for _, key := range slices.Sorted(maps.Keys(s[name])) {
+		for _, key := range keys {
 			if s[name][key] {
 				required = append(required, key)
 			} else {

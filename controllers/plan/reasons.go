@@ -8,6 +8,8 @@ const (
 	ReasonVolumeDeleting = "VolumeDeleting"
 	// ReasonVolumeLost: the volume claim of a stopped agent was deleted, and its ledger with it.
 	ReasonVolumeLost = "VolumeLost"
+	// ReasonNodeDeleted: the only node that could mount the volume was deleted.
+	ReasonNodeDeleted = "NodeDeleted"
 	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
 	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.

@@ -18,6 +18,10 @@
 {{- if $namespace }}
 {{- $_ := set $object "kind" (trimPrefix "Cluster" $object.kind) }}
 {{- $_ := set $object.metadata "namespace" $namespace }}
+{{- /* A Role can't grant these, and a team that lacks them may not name them. */}}
+{{- range $rule := $object.rules }}
+{{- $_ := set $rule "resources" (without $rule.resources "nodes" "persistentvolumes") }}
+{{- end }}
 {{- if $object.roleRef }}
 {{- $_ := set $object.roleRef "kind" "Role" }}
 {{- end }}

@@ -17,11 +17,12 @@ const (
 allocations: [{name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000",
   maxLossPerDay: "90", maxTotalLoss: "450"}]
 limits: {stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxPriceAge: 5m,
-  requireExchangeStop: true, exchanges: [Kraken, Coinbase]}`
+  requireExchangeStop: true, requireArchive: true, exchanges: [Kraken, Coinbase]}`
 	// atEveryLimit is as risky as deskPolicy allows.
 	//nolint:lll // a raw string can't be wrapped
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
   oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
+  ledger: {archive: {secretRef: {name: archive}}},
   risk: {maxLossPerDay: "90", maxTotalLoss: "450", stopLossBps: 500, stopCheckInterval: 5m}}`
 )
 
@@ -102,6 +103,8 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Spec.Risk.TrailingStopBps = new(int32(501))
 		},
 			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
+		"no archive": {edit: func(a *agent) { a.Spec.Ledger.Archive = v1alpha1.ArchiveSpec{} },
+			want: []string{"spec.ledger.archive: expected an archive, found none"}},
 		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = new(false) },
 			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
 		"a trailing stop that may never start": {edit: func(a *agent) {

@@ -39,6 +39,8 @@ type Agent struct {
 	ClearTicks int64
 	// Incident is the pause, flatten or halt in force, or "".
 	Incident string
+	// Archive is nil if the ledger has none.
+	Archive *v1alpha1.ArchiveReport
 	// Command returns the command line that runs a subcommand, such as resume, on this agent.
 	Command func(name string, args ...string) string
 }
@@ -63,7 +65,7 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Rows returns the agent's decision, position, orders, money and quarantine, as of now.
+// Rows returns the agent's decision, position, orders, money, quarantine and archive, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	a.addDecision(&t, now)
@@ -78,7 +80,26 @@ func Rows(a *Agent, now time.Time) []Row {
 	if a.Incident != "" {
 		t.add("incident", a.Incident+"; "+a.Command("resume")+" ends it")
 	}
+	a.addArchive(&t, now)
 	return t
+}
+
+func (a *Agent) addArchive(t *table, now time.Time) {
+	r := a.Archive
+	if r == nil {
+		return
+	}
+	lag := "no record is waiting"
+	if r.PendingRecords > 0 {
+		lag = fmt.Sprintf("records waiting: %d", r.PendingRecords)
+	}
+	if !r.PendingSince.IsZero() {
+		lag += fmt.Sprintf(", the oldest for %d s", max(now.Sub(r.PendingSince.Time), 0)/time.Second)
+	}
+	t.add("archive", lag)
+	if r.Error != "" {
+		t.add("", "failing, so nothing is bought: "+r.Error)
+	}
 }
 
 func (a *Agent) addDecision(t *table, now time.Time) {

@@ -32,6 +32,14 @@ func TestRows(t *testing.T) {
 	}{
 		{"a pending exit", status.Agent{Position: position{ExitPending: true}},
 			"exit pending   the sell is retried until the position is flat", true},
+		{"no archive", status.Agent{}, "archive", false},
+		{"an archive that has caught up", status.Agent{Archive: &v1alpha1.ArchiveReport{}},
+			"archive        no record is waiting", true},
+		{"an archive that lags", status.Agent{
+			Archive: &v1alpha1.ArchiveReport{PendingRecords: 3, PendingSince: metav1.NewTime(now.Add(-time.Minute))},
+		}, "archive        records waiting: 3, the oldest for 60 s", true},
+		{"an archive that fails", status.Agent{Archive: &v1alpha1.ArchiveReport{Error: "no such bucket"}},
+			"failing, so nothing is bought: no such bucket", true},
 		{"no pending exit", status.Agent{}, "exit pending", false},
 		{"equity", status.Agent{Capital: "1000", Position: position{PnL: "-4.2"}}, "equity         995.80 USD", true},
 		{"equity after a burn", status.Agent{Capital: "1000", Position: position{PnL: "12", Burned: "5"}},

@@ -28,6 +28,9 @@ import (
 //go:embed agent.yaml
 var manifest string
 
+//go:embed volume.yaml
+var volumeManifest string
+
 // user is the user and group that the daemon runs as.
 const user = 65532
 
@@ -42,6 +45,10 @@ type agent struct {
 	soleGuard bool   // it has no exchange stop
 	rival     *agent // another agent on the same account
 
+	archive    string                    // the Secret of its archive, or ""
+	before     *v1alpha1.TauDaemonStatus // its status once a head was archived
+	otherDisks []string                  // folders with its ledger from before and after a lost volume
+
 	podUID, podIP string // of the agent's first pod
 	times
 }
@@ -55,6 +62,8 @@ const (
 	// ownCopy: the disk moves. The other node gets the files as they were at that moment. A process
 	// that is left behind goes on with the files that it had.
 	ownCopy
+	// nodeLocal: the cluster provisions the volume, and no other node can mount it.
+	nodeLocal
 )
 
 // path returns the volume's folder as a node's pods see it.
@@ -91,10 +100,21 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 	if err != nil {
 		return err
 	}
+	objects := manifest
+	class := "local"
+	if a.volume != nodeLocal {
+		objects = volumeManifest + "---\n" + manifest
+		class = ""
+	}
+	archive := ""
+	if a.archive != "" {
+		archive = ", archive: {secretRef: {name: " + a.archive + "}}"
+	}
 	return a.apply(ctx, strings.NewReplacer(
+		"CLASS", class, ", ARCHIVE", archive,
 		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "PROTECTED", strconv.FormatBool(!a.soleGuard),
 		"VOLUME", a.path(), "SERVICE", a.account.service, "STRATEGY", strategy, "EXCHANGE", a.account.url,
-		"HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
+		"HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(objects))
 }
 
 func (a *agent) meta(suffix string) metav1.ObjectMeta {
@@ -182,10 +202,10 @@ func (a *agent) gather(e *evidence) error {
 			return err
 		}
 	}
-	for node := 1; node <= 2; node++ {
-		err := e.read(filepath.Join(a.folder(node), "ledger", "live-ETH-USD"))
+	for _, disk := range append([]string{a.folder(1), a.folder(2)}, a.otherDisks...) {
+		err := e.read(filepath.Join(disk, "ledger", "live-ETH-USD"))
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("ledger of %s on node %d: %w", a.name, node, err)
+			return fmt.Errorf("ledger of %s in %s: %w", a.name, disk, err)
 		}
 	}
 	return nil

@@ -5,17 +5,6 @@ kind: Secret
 metadata: {name: ACCOUNT, namespace: chaos}
 stringData: {api-key: key, private-key: SECRET, allowed-hosts: HOST}
 ---
-apiVersion: v1
-kind: PersistentVolume
-metadata: {name: chaos-NAME}
-spec:
-  capacity: {storage: 64Mi}
-  accessModes: [ReadWriteOncePod]
-  persistentVolumeReclaimPolicy: Retain
-  storageClassName: ""
-  claimRef: {namespace: chaos, name: NAME-taud}
-  hostPath: {path: VOLUME, type: Directory}
----
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: NAME, namespace: chaos}
@@ -37,5 +26,5 @@ spec:
   risk: {maxLossPerDay: "1000000", maxTotalLoss: "1000000", maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: PROTECTED}
   venue:
     kraken: {url: "EXCHANGE", secretRef: {name: ACCOUNT}}
-  ledger: {volume: {size: 64Mi, storageClassName: ""}}
+  ledger: {volume: {size: 64Mi, storageClassName: "CLASS"}, ARCHIVE}
   lease: {duration: 30s} # the default, except without an exchange stop

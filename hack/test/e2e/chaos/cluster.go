@@ -28,6 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
 )
 
 const (
@@ -44,6 +45,8 @@ type cluster struct {
 	client.Client
 
 	dir string // the cluster's folder on this machine
+
+	store *seaweed.Store // nil until a round needs an archive
 }
 
 func connect(kubeconfig string) (*cluster, error) {
@@ -59,7 +62,7 @@ func connect(kubeconfig string) (*cluster, error) {
 		return nil, err
 	}
 	c, err := client.New(config, client.Options{Scheme: scheme})
-	return &cluster{c, filepath.Dir(kubeconfig)}, err
+	return &cluster{Client: c, dir: filepath.Dir(kubeconfig)}, err
 }
 
 // apply creates the objects of a manifest that do not exist yet.

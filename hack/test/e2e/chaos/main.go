@@ -53,6 +53,7 @@ func run(ctx context.Context, args []string) (code int, err error) {
 		return 0, err
 	}
 	run := strconv.FormatInt(time.Now().Unix()%100_000, 10) // names of an earlier run still have volumes
+	defer c.closeArchive()
 	var trials []*trial
 	for i, g := range groups {
 		var chosen []*trial
@@ -72,6 +73,14 @@ func run(ctx context.Context, args []string) (code int, err error) {
 			}
 			a.patient = r.patient
 			a.soleGuard = r.noStop
+			if r.archives {
+				a.archive = "archive-" + run
+			}
+			if r.archives && c.store == nil {
+				if err := c.openArchive(ctx, a.archive, *certFile, *keyFile); err != nil {
+					return 0, err
+				}
+			}
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
 		}
 		if len(chosen) == 0 {
@@ -127,8 +136,16 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 		if err := t.create(ctx, t.agent.name, onStop); err != nil {
 			return err
 		}
-		if err := t.trades(ctx); err != nil || !t.round.patient {
+		if err := t.trades(ctx); err != nil {
 			return err
+		}
+		if t.archives {
+			if err := t.archived(ctx); err != nil {
+				return err
+			}
+		}
+		if !t.round.patient {
+			return nil
 		}
 		return t.holds(ctx)
 	})

@@ -26,15 +26,16 @@ type group struct {
 
 // round is what happens to one agent.
 type round struct {
-	name    string
-	few     bool // make e2e runs this round too
-	volume  volume
-	flatten bool // the resource says onStop: Flatten
-	patient bool // the agent keeps its position until the price falls, so it holds when the fault begins
-	noStop  bool // it has no exchange stop
-	falls   bool // the price falls, and the agent must then buy again
-	ends    ending
-	do      action
+	name     string
+	few      bool // make e2e runs this round too
+	volume   volume
+	flatten  bool // the resource says onStop: Flatten
+	patient  bool // the agent keeps its position until the price falls, so it holds when the fault begins
+	noStop   bool // it has no exchange stop
+	falls    bool // the price falls, and the agent must then buy again
+	archives bool // its ledger has an archive
+	ends     ending
+	do       action
 }
 
 // action does something to an agent, and returns when that is over.
@@ -117,6 +118,9 @@ var groups = []group{
 					sleep(10*time.Second)),
 			},
 			{name: "the pod moves to the other node", do: all((*agent).holds, (*agent).drain)},
+			{name: "a holder's volume is lost", few: true, archives: true, patient: true, ends: keeps,
+				do: all(emptyVolume, restoresItself)},
+			{name: "a trader's volume is lost", archives: true, do: all((*agent).holds, emptyVolume, restoresItself)},
 			{name: "the exchange is away", do: all((*agent).holds, exchangeAway(20*time.Second, nothing))},
 			{name: "the resource is deleted in the background", few: true, flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationBackground))},
@@ -212,6 +216,14 @@ var groups = []group{
 				do: all((*agent).holds, cutOffDuring(all(send(syscall.SIGKILL), claimsNothing)))},
 			{name: "the pod is cut off, and the price falls through the exchange stop", patient: true, falls: true,
 				do: cutOffDuring(all(claimsNothing, fallThroughTheStop))},
+		},
+	}, {
+		name:  "node 2 is deleted",
+		begin: func(ctx context.Context, c *cluster) error { return c.power(ctx, false) },
+		end:   func(ctx context.Context, c *cluster) error { return c.power(ctx, true) },
+		rounds: []round{
+			{name: "a holder's volume goes with it", volume: nodeLocal, archives: true, patient: true, ends: keeps,
+				do: all((*agent).loseVolume, deleteNode, restoresItself)},
 		},
 	},
 }

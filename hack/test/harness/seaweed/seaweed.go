@@ -34,7 +34,7 @@ type Store struct {
 	process *exec.Cmd
 }
 
-// Start starts a server that stops with the test. That takes seconds, so it calls tier.Long.
+// Start starts a server that stops with the test. That takes 20 s, so it calls tier.Long.
 func Start(t testing.TB) *Store {
 	t.Helper()
 	tier.Long(t)
@@ -84,7 +84,7 @@ func Launch(ctx context.Context, dir string) (*Store, error) {
 	if err := s.process.Start(); err != nil {
 		return nil, err
 	}
-	if err := s.createBucket(ctx, urls["filer.port"]); err != nil {
+	if err := s.createBucket(ctx, urls["master.port"], urls["filer.port"]); err != nil {
 		s.Stop()
 		text, _ := os.ReadFile(log.Name()) // it only adds to the error
 		return nil, fmt.Errorf("start SeaweedFS: %w; its log ends with:\n%s", err, text[max(0, len(text)-2000):])
@@ -93,13 +93,15 @@ func Launch(ctx context.Context, dir string) (*Store, error) {
 }
 
 // createBucket writes an object through the filer, which needs no signature, and deletes it again.
-// That also allocates the bucket's volumes, so a test's first write is not slow.
-func (s *Store) createBucket(ctx context.Context, filer string) error {
+// Once it has a volume, the master accepts no write until it has led for 15 s. That is waited for
+// here, so that a test's first write is not slow.
+func (s *Store) createBucket(ctx context.Context, master, filer string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	object := filer + "/buckets/" + Bucket + "/first"
 	return errors.Join(
 		await(ctx, http.MethodPut, object, http.StatusCreated),
+		await(ctx, http.MethodGet, master+"/dir/assign?collection="+Bucket, http.StatusOK),
 		await(ctx, http.MethodDelete, object, http.StatusNoContent),
 		await(ctx, http.MethodGet, s.URL+"/"+Bucket, http.StatusForbidden),
 	)

@@ -78,6 +78,7 @@ var causes = map[string][]string{
 	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":           {`taud_lease_margin_seconds{` + agent + `} 0x60`},
 	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
+	"TauDaemonArchiveLagging":      {`taud_archive_lag_seconds{` + agent + `} 0+60x60`},
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded":   {`taudaemon_position_unguarded{` + operator + `} 1x60`},
 	"TauDaemonExchangeStopMissing": {`taudaemon_exchange_stop_missing{` + operator + `} 1x60`},
@@ -119,6 +120,8 @@ var cases = []struct {
 }{
 	{"a loss leaves room for a buy", "TauDaemonLossLimitReached", false, losing("20", "0")},
 	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("30", "1")},
+	{"ticks wait for the archive", "TauDaemonArchiveLagging", false,
+		[]string{`taud_archive_lag_seconds{` + agent + `} 60x60`}},
 	{"the capital is traded 18 times", "TauDaemonHighTurnover", false, trading("300")},
 	{"a preflight passes after five minutes", "TauDaemonPreflightFailing", false,
 		[]string{`taud_preflight{` + agent + `,state="Failed"} 1x5 stale`}},

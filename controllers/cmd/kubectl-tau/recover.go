@@ -1,0 +1,134 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/volume"
+	"github.com/taudaemon/taudaemon/controllers/witness"
+)
+
+func recoverCommand(p *plugin) *cobra.Command {
+	var patience time.Duration
+	c := &cobra.Command{
+		Use: "recover NAME", Short: "Continue on a new volume after the agent's node was deleted",
+		Long: "Deletes the volume claim of a deleted node, accepts the origin of the new ledger, and shows the " +
+			"books. It deletes no claim whose node exists, or whose volume can follow the pod. If the claim is " +
+			"already gone, it does the rest. It is safe to run again.",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
+		RunE: func(c *cobra.Command, args []string) error {
+			name := args[0]
+			say := func(text string) { fmt.Fprintf(c.ErrOrStderr(), "%s: %s.\n", name, text) }
+			old, err := p.deleteLostClaim(c.Context(), name, say)
+			if err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			say("waiting for a daemon on the new volume, which first waits for the old one's Lease to expire")
+			td, err := p.awaitNewLedger(c.Context(), name, old, patience, say)
+			if err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			if err := describe(c.OutOrStdout(), td, time.Now()); err != nil || ticking(td) {
+				return err
+			}
+			return fmt.Errorf("%s is halted on its new volume, so only an exchange stop guards a position", name)
+		},
+	}
+	c.Flags().DurationVar(&patience, "wait", 15*time.Minute, "how long to wait for the new daemon")
+	return c
+}
+
+// claim returns the agent's volume claim, or nil if it has none or that is being deleted.
+func (p *plugin) claim(ctx context.Context, name string) (found *corev1.PersistentVolumeClaim, err error) {
+	claim := &corev1.PersistentVolumeClaim{}
+	err = p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, claim)
+	if err == nil && claim.DeletionTimestamp == nil {
+		found = claim
+	}
+	return found, client.IgnoreNotFound(err)
+}
+
+// deleteLostClaim deletes the claim of a deleted node, and returns its UID. It returns "" if the
+// ledger's claim is gone already, and an error if the ledger may still be on it.
+func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(string)) (types.UID, error) {
+	td, err := p.agent(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	if td.Spec.Suspend {
+		return "", errors.New("the agent is stopped by spec.suspend: set that to false in its manifest")
+	}
+	claim, err := p.claim(ctx, name)
+	if claim == nil {
+		return "", err
+	}
+	byHand := fmt.Sprintf("If the volume is lost for good, run kubectl delete pvc %s, delete the pod if it "+
+		"still has a node, and run this command again", claim.Name)
+	switch node, deleted, err := volume.Node(ctx, p.client, td, claim); {
+	case deleted:
+		err := p.client.Delete(ctx, claim, client.Preconditions{UID: &claim.UID})
+		if client.IgnoreNotFound(err) != nil {
+			return "", err
+		}
+		say(fmt.Sprintf("deleted PersistentVolumeClaim %s of the deleted node %s", claim.Name, node))
+		return claim.UID, nil
+	case desired.LostLedger(td, claim):
+		return "", nil
+	case apierrors.IsForbidden(err):
+		return "", fmt.Errorf("can't check that the node is gone: %w. %s", err, byHand)
+	case err != nil:
+		return "", err
+	case node != "":
+		return "", fmt.Errorf("the ledger's volume is on the node %[1]s, which still exists. If it is off for good, "+
+			"run kubectl delete node %[1]s first", node)
+	}
+	return "", errors.New("the ledger's volume is not tied to one node, so it may still follow the pod. " + byHand)
+}
+
+// awaitNewLedger accepts the origin of the ledger on the claim that follows old. It returns the agent
+// once a daemon ticks there, or stays halted.
+func (p *plugin) awaitNewLedger(
+	ctx context.Context, name string, old types.UID, patience time.Duration, say func(string),
+) (td *v1alpha1.TauDaemon, err error) {
+	lastNotHalted := time.Now()
+	err = wait.PollUntilContextTimeout(ctx, time.Second/2, patience, true, func(ctx context.Context) (bool, error) {
+		claim, err := p.claim(ctx, name)
+		if claim == nil || claim.UID == old {
+			return false, err
+		}
+		if td, err = p.agent(ctx, name); err != nil {
+			return false, err
+		}
+		lost := desired.LostLedger(td, claim)
+		rejected := td.Status.RejectedHead
+		newOrigin := lost && rejected != nil && rejected.Reason == witness.ReasonNewOrigin
+		if newOrigin || !halted(td) {
+			lastNotHalted = time.Now()
+		}
+		if newOrigin && td.Annotations[v1alpha1.AnnotationAcceptLedger] != rejected.Origin {
+			if err := p.annotate(ctx, td, v1alpha1.AnnotationAcceptLedger, rejected.Origin); err != nil {
+				return false, err
+			}
+			say("accepted the new ledger " + rejected.Origin)
+		}
+		// The halt for the new origin outlasts its acceptance by a moment.
+		return !lost && ticking(td) || time.Since(lastNotHalted) > cmp.Or(p.silence, responseTime), nil
+	})
+	if wait.Interrupted(err) {
+		return nil, fmt.Errorf("no daemon ticks on a new volume yet: see kubectl tau status %s, "+
+			"and run this command again", name)
+	}
+	return td, err
+}

@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds the rules for a volume that went with its node. When a node is deleted, Kubernetes
+// replaces its pods, and the next one finds no node. Only then does the operator ask package volume
+// whether the claim's node is gone.
+//
+// If the archive has the ledger, the operator deletes the claim, and the waiting pod starts on a new
+// one. Otherwise the agent is Stalled until the user runs kubectl tau recover.
+//
+// The claim's anchors wait in status.lostVolume meanwhile. The claim is deleted only after a reconcile
+// has read them back from there, so a crash of the operator at any step loses none.
+
+// NodePoll is how often the operator looks for the node of a pod's volume while that pod has no node.
+// It may not watch nodes.
+const NodePoll = 10 * time.Second
+
+// Unscheduled reports whether the pod has no node, although its claim has a volume.
+func (o *Observed) Unscheduled() bool {
+	return o.Pod != nil && o.Pod.Spec.NodeName == "" && o.Claim != nil && o.Claim.Spec.VolumeName != "" &&
+		o.Claim.DeletionTimestamp == nil
+}
+
+// Archive returns status.archive. It changes only with a current report that has a ledger or an
+// archive, because a daemon that halts early knows neither.
+func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
+	before := o.TauDaemon.Status.Archive.DeepCopy()
+	r := o.ReportState.Current()
+	switch {
+	case r == nil || r.Archive == nil && r.Ledger == nil:
+		return before
+	case r.Archive == nil:
+		return nil
+	}
+	next := &v1alpha1.ArchiveStatus{ArchiveReport: *r.Archive}
+	if before != nil {
+		next.WitnessedIn = before.WitnessedIn
+	}
+	// An outdated pod may write to another archive than the spec names.
+	if o.HeadState.Accepted() != nil && o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest {
+		next.WitnessedIn = o.TauDaemon.Spec.Ledger.Archive.SecretRef.Name
+	}
+	return next
+}
+
+// Restorable reports whether an empty volume will restore itself: a head was witnessed in the archive
+// that the spec names, and none is rejected.
+func (o *Observed) Restorable() bool {
+	archive := o.TauDaemon.Spec.Ledger.Archive
+	seen := o.TauDaemon.Status.Archive
+	return archive.Enabled() && seen != nil && seen.WitnessedIn == archive.SecretRef.Name &&
+		o.HeadState.Rejected == nil
+}
+
+// LostVolume returns status.lostVolume. It stays until the next claim has the anchors.
+func (o *Observed) LostVolume() *v1alpha1.LostVolume {
+	if o.DeletedNode != "" {
+		return &v1alpha1.LostVolume{
+			Node:     o.DeletedNode,
+			ClaimUID: o.Claim.UID,
+			Anchors:  o.Claim.Annotations[desired.AnnotationAnchors],
+		}
+	}
+	if o.Claim == nil || o.replacingClaim() || o.carriedAnchors() != "" {
+		return o.TauDaemon.Status.LostVolume.DeepCopy()
+	}
+	return nil
+}
+
+// replacingClaim reports whether the claim of a deleted node is being deleted.
+func (o *Observed) replacingClaim() bool {
+	lost := o.TauDaemon.Status.LostVolume
+	return lost != nil && o.Claim != nil && o.Claim.UID == lost.ClaimUID && o.Claim.DeletionTimestamp != nil
+}
+
+// carriedAnchors returns the anchors of a lost volume as long as no claim has them, or "".
+func (o *Observed) carriedAnchors() string {
+	lost := o.TauDaemon.Status.LostVolume
+	if lost == nil || o.Claim != nil && o.Claim.Annotations[desired.AnnotationAnchors] != "" {
+		return ""
+	}
+	return lost.Anchors
+}
+
+// anchors returns those of the claim, or of its predecessor.
+func (o *Observed) anchors() (desired.Anchors, error) {
+	if carried := o.carriedAnchors(); carried != "" {
+		return desired.DecodeAnchors(map[string]string{desired.AnnotationAnchors: carried})
+	}
+	claim := o.Claim
+	if claim == nil {
+		claim = &corev1.PersistentVolumeClaim{}
+	}
+	return desired.DecodeAnchors(claim.Annotations)
+}
+
+// nodeProblem returns the stall of an agent whose node is gone and whose ledger has no archive, or nil.
+func nodeProblem(o *Observed) *Problem {
+	if o.DeletedNode == "" || o.Restorable() {
+		return nil
+	}
+	return &Problem{ReasonNodeDeleted, fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive "+
+		"is known to have the ledger. Only an exchange stop guards a position now. To continue on a new volume "+
+		"with the last reported books, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)}
+}
+
+// decideClaim deletes the claim of a deleted node, once status has its anchors.
+func decideClaim(o *Observed, p *Plan) {
+	if o.DeletedNode == "" || !o.Restorable() || p.Anchors != nil {
+		return
+	}
+	if saved := o.TauDaemon.Status.LostVolume; saved != nil && *saved == *o.LostVolume() {
+		p.DeleteClaim = o.Claim.UID
+	}
+}

@@ -1,0 +1,143 @@
+package main
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+)
+
+//go:embed archive.yaml
+var archiveManifest string
+
+// openArchive starts SeaweedFS behind TLS, with the exchange's certificate, and creates the Secret of
+// that name. closeArchive stops it.
+func (c *cluster) openArchive(ctx context.Context, secret, certFile, keyFile string) error {
+	dir, err := os.MkdirTemp(c.dir, "archive-")
+	if err != nil {
+		return err
+	}
+	store, err := seaweed.Launch(ctx, dir)
+	if err != nil {
+		return err
+	}
+	c.store = store
+	target, err := url.Parse(store.URL)
+	if err != nil {
+		return err
+	}
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", hostIP+":0")
+	if err != nil {
+		return err
+	}
+	// This proxy keeps the header Host, which the requests' signatures cover.
+	server := &http.Server{Handler: httputil.NewSingleHostReverseProxy(target), ReadHeaderTimeout: 10 * time.Second}
+	go func() { _ = server.ServeTLS(listener, certFile, keyFile) }()
+	return c.apply(ctx, strings.NewReplacer(
+		"NAME", secret, "URL", "https://"+listener.Addr().String()+"/"+seaweed.Bucket+"/chaos",
+		"PORT", strconv.Itoa(listener.Addr().(*net.TCPAddr).Port),
+		"KEY_ID", seaweed.AccessKeyID, "SECRET", seaweed.SecretAccessKey).Replace(archiveManifest))
+}
+
+// closeArchive stops the store, if there is one.
+func (c *cluster) closeArchive() {
+	if c.store != nil {
+		c.store.Stop()
+	}
+}
+
+// status returns the agent's status, which is empty if it can't be read.
+func (a *agent) status(ctx context.Context) *v1alpha1.TauDaemonStatus {
+	td := a.resource()
+	_ = a.Get(ctx, client.ObjectKeyFromObject(td), td) // the callers poll
+	return &td.Status
+}
+
+// archived waits until the operator has witnessed a head in the archive.
+func (a *agent) archived(ctx context.Context) error {
+	return wait(ctx, 2*time.Minute, "an archived head of "+a.name, func() bool {
+		a.before = a.status(ctx)
+		return a.before.Archive != nil && a.before.Archive.WitnessedIn != ""
+	})
+}
+
+// disk returns the folder of this machine that holds the agent's current volume.
+func (a *agent) disk(ctx context.Context) (string, error) {
+	if a.volume != nodeLocal {
+		return a.folder(2), nil
+	}
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: a.meta("-taud")}
+	if err := a.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
+		return "", err
+	}
+	return filepath.Join(a.dir, "pv", claim.Spec.VolumeName), nil
+}
+
+// loseVolume takes every file off the volume. The judge still gets them.
+func (a *agent) loseVolume(ctx context.Context) error {
+	disk, err := a.disk(ctx)
+	if err != nil {
+		return err
+	}
+	lost := filepath.Join(a.dir, "lost-"+a.name)
+	a.otherDisks = append(a.otherDisks, lost)
+	if err := command(ctx, "", "cp", "-a", disk, lost); err != nil {
+		return err
+	}
+	return command(ctx, "", "find", disk, "-mindepth", "1", "-delete")
+}
+
+// emptyVolume kills the process, which then restarts on an empty volume.
+func emptyVolume(a *agent, ctx context.Context) error {
+	return all(send(syscall.SIGSTOP), (*agent).loseVolume, send(syscall.SIGKILL))(a, ctx)
+}
+
+// deleteNode deletes node 2, which must be off. It returns with its next start.
+func deleteNode(a *agent, ctx context.Context) error {
+	return client.IgnoreNotFound(a.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-2"}}))
+}
+
+// restoresItself waits until a later daemon ticks, and the operator has witnessed that it continues
+// the same ledger. A patient agent must have its position and its exchange stop. It logs the time
+// that this took.
+func restoresItself(a *agent, ctx context.Context) error {
+	var s *v1alpha1.TauDaemonStatus
+	err := wait(ctx, 5*time.Minute, "a daemon of "+a.name+" on a restored ledger", func() bool {
+		s = a.status(ctx)
+		ticks := s.State == v1alpha1.StateRunning && s.Daemon.Epoch > a.before.Daemon.Epoch &&
+			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionHealthy)
+		guards := s.Position != nil && s.Position.Quantity == positionLimit.String() &&
+			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProtected)
+		return ticks && (guards || !a.patient) &&
+			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
+	})
+	if err != nil {
+		return fmt.Errorf("%w; its conditions: %+v", err, s.Conditions)
+	}
+	fmt.Fprintf(os.Stderr, "chaos: %s guards again on %s, %.1f s after its volume was lost\n",
+		a.name, s.Daemon.Node, time.Since(a.fault).Seconds())
+	disk, err := a.disk(ctx)
+	a.otherDisks = append(a.otherDisks, disk)
+	if want := a.before.Ledger.Origin; s.Ledger.Origin != want {
+		return errors.Join(err, fmt.Errorf("expected the origin %s, found %s", want, s.Ledger.Origin))
+	}
+	return err
+}
