@@ -1,6 +1,13 @@
 package core
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -8,9 +15,6 @@ import (
 // Opening holds opening balances: the part of the Books that a daemon publishes in its report, so
 // that it survives the loss of the ledger's volume. A new or restored ledger starts from it: see
 // loop/opening.go. Other versions read it, so its keys are as stable as those of the Books.
-//
-// The specs' state does not fit in a report. So the kernel restarts flat, and an open position is
-// sold.
 type Opening struct {
 	// MS is the Unix time in milliseconds up to which these books include every order.
 	MS int64 `json:"ms"`
@@ -21,8 +25,41 @@ type Opening struct {
 	Accounts
 	Open      *Intent       `json:"open,omitempty"`
 	Fallback  *FallbackExit `json:"fallback,omitempty"`
+	Strategy  StrategyState `json:"strategy,omitzero"`
 	Tick      uint64        `json:"tick"`
 	LastPrice fixed.Value   `json:"last_price"`
+	// Specs is nil if their state did not fit the report, or if other specs run now. The kernel
+	// then restarts flat, and a position is sold with the reason LedgerLost.
+	Specs *SpecState `json:"specs,omitempty"`
+}
+
+// SpecState is the state of the specs, and of the guards that they cross-check. Its fields are those
+// of State.
+type SpecState struct {
+	// Digest identifies the specs: see [State.SpecsDigest].
+	Digest      string                 `json:"digest"`
+	Kernel      contract.KernelOutputs `json:"kernel"`
+	Words       Words                  `json:"words"`
+	Echo        guard.Echo             `json:"echo,omitzero"`
+	Cooldown    guard.Cooldown         `json:"cooldown,omitzero"`
+	LateAnomaly bool                   `json:"late_anomaly,omitempty"`
+}
+
+// LostLedger is the last known head of the ledger that an Opening replaces.
+type LostLedger struct {
+	Origin string `json:"origin"`
+	// Size is the number of its records, and Head is the hash of the last one, in hex.
+	Size uint64 `json:"size"`
+	Head string `json:"head"`
+}
+
+// maxReportedHalt limits the reason for a halt in an Opening, in bytes of JSON.
+const maxReportedHalt = 48
+
+// SpecsDigest returns 16 hex digits that identify the specs of the last boot.
+func (s *State) SpecsDigest() string {
+	sum := sha256.Sum256([]byte(strings.Join(s.Specs[:], " ")))
+	return hex.EncodeToString(sum[:8])
 }
 
 // Opening returns the books to report at the time ms, under the boot record b.
@@ -34,21 +71,47 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 		Accounts:  s.accounts(),
 		Open:      s.Open,
 		Fallback:  s.Fallback,
+		Strategy:  s.Strategy.inBooks(),
 		Tick:      s.Tick,
 		LastPrice: s.LastPrice,
+		Specs: &SpecState{
+			Digest:      s.SpecsDigest(),
+			Kernel:      s.Kernel,
+			Words:       s.Words,
+			Echo:        s.Echo,
+			Cooldown:    s.Cooldown,
+			LateAnomaly: s.LateAnomaly,
+		},
 	}
-	o.Halted = "" // Whoever restores these books sets a new reason for the halt.
+	o.Halted = clip(o.Halted, maxReportedHalt)
 	return o
 }
 
-// apply returns a state that starts from these books and is halted for the reason halt. It keeps
-// only the policy and the digests of the configuration and specs from before.
-func (o *Opening) apply(before *State, halt string) State {
+// Text returns the books as JSON of at most limit bytes, without the specs' state if that does not
+// fit. It returns "" if they are still too long.
+func (o *Opening) Text(limit int) string {
+	bare := *o
+	bare.Specs = nil
+	for _, books := range []*Opening{o, &bare} {
+		if text, err := Encode(books); err == nil && len(text) <= limit {
+			return string(text)
+		}
+	}
+	return ""
+}
+
+// apply returns a state that starts from these books at the Unix time ms. It keeps only the policy
+// and the digests of the configuration and specs from before.
+//
+// The agent is paused, as a new incident. A flatten or a halt in the books stays in force. The
+// journal is lost, so the owner's rules assume the worst: see rules.Incomplete.
+func (o *Opening) apply(before *State, ms int64) State {
 	books := Books{
 		Accounts:  o.Accounts,
 		Open:      o.Open,
 		Fallback:  o.Fallback,
 		Policy:    before.Policy,
+		Strategy:  o.Strategy,
 		Tick:      o.Tick,
 		LastPrice: o.LastPrice,
 	}
@@ -56,7 +119,19 @@ func (o *Opening) apply(before *State, halt string) State {
 	s.Config = before.Config
 	s.Specs = before.Specs
 	s.Admitted = before.Admitted
-	s.Journal = rules.Incomplete(o.MS)
-	s.haltItself(halt)
+	s.Journal = rules.Incomplete(ms)
+	s.Latch.Incidents++
+	s.Latch.Paused = !s.Latch.Flattened
+	switch specs := o.Specs; {
+	case specs != nil:
+		s.Kernel = specs.Kernel
+		s.Words = specs.Words
+		s.Echo = specs.Echo
+		s.Cooldown = specs.Cooldown
+		s.LateAnomaly = specs.LateAnomaly
+	case s.Position.Qty > 0 && s.Exit == "":
+		s.Exit = reason.LedgerLost
+		s.ExitMS = ms
+	}
 	return s
 }

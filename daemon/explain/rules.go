@@ -15,6 +15,10 @@ func Rule(v *rules.Verdict) string {
 	if v.Because != "" {
 		because = " (" + v.Because + ")"
 	}
+	if v.Blind && v.Until != 0 {
+		return fmt.Sprintf("rule %s blocks buys until %s, "+
+			"because its pause may have been running when the ledger was lost", v.Name, minute(v.Until))
+	}
 	if v.Blind {
 		return fmt.Sprintf("rule %s blocks buys and sells nothing, "+
 			"because it looks further back than the journal reaches%s", v.Name, because)

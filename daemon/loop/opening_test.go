@@ -7,7 +7,12 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/budget"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -20,9 +25,7 @@ func (g *guarded) reportBooks(edits ...func(*core.Opening)) *core.Opening {
 	for _, edit := range edits {
 		edit(o)
 	}
-	text, err := core.Encode(o)
-	g.Must(err)
-	g.ReportedBooks = string(text)
+	g.ReportedBooks = o.Text(v1alpha1.MaxBooksBytes)
 	g.Idle(time.Second)
 	return o
 }
@@ -38,32 +41,15 @@ func (g *guarded) loseVolume(dir string) (data string) {
 	return data
 }
 
-// startsHalted starts a process that must halt with the books want, and ask the exchange nothing.
-func (g *guarded) startsHalted(want *core.Opening) {
+// reopen loses the volume, and starts a process on an empty one. It returns the new data folder.
+func (g *guarded) reopen() (data string) {
 	g.T.Helper()
-	g.expectRequests("", func() {
-		err := g.TryStart()
-		if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "resume sells the position") {
-			g.T.Fatalf("want a halt that says what to compare, got %v", err)
-		}
-	})
-	got := g.State().Opening(g.Loop.Status().Boot, want.MS)
-	got.Latch.Incidents-- // the halt is one
-	if got.Accounts != want.Accounts || got.Tick != want.Tick {
-		g.T.Fatalf("want the books %+v, got %+v", want, got)
-	}
-	r := g.Report(v1alpha1.PhaseHalted)
-	g.expect(r.KnownQuantity() == v1alpha1.QuantityUnknown, "a report that does not vouch for the position")
-	g.Crash()
-}
-
-func (g *guarded) release(data string) {
-	g.T.Helper()
-	request(g.Agent, data, command.Request{Verb: verb.Resume})
+	data = g.loseVolume(g.T.TempDir())
 	g.Start()
+	return data
 }
 
-func TestANewOrRestoredLedgerOpensWithTheReportedBooksAndSellsAfterARelease(t *testing.T) {
+func TestANewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
 	for _, kind := range []string{"new", "restored"} {
 		t.Run(kind, func(t *testing.T) {
 			g := newGuarded(t, withStop)
@@ -81,64 +67,133 @@ func TestANewOrRestoredLedgerOpensWithTheReportedBooksAndSellsAfterARelease(t *t
 				g.tick()
 			}
 			want := g.reportBooks()
+			sent := len(g.Sent)
 			data := g.loseVolume(dir)
-			early := request(g.Agent, data, command.Request{Verb: verb.Resume})
-			g.startsHalted(want)
-			g.expect(!answered(g.Agent, early).Done, "no release before the user has seen the books")
-			records := len(g.Records())
-			g.startsHalted(want)
-			g.expect(len(g.Records()) == records && g.stopsAtExchange() == 1,
-				"no second opening, and the stop at the exchange")
-
-			g.release(data)
+			g.Start()
+			r := g.Report(v1alpha1.PhaseRunning)
+			g.expect(r.KnownQuantity() == v1alpha1.QuantityUnknown, "a report that does not vouch for the position yet")
+			g.Restart() // as after the operator's halt for the new origin
 			g.Idle(time.Minute)
-			g.Until("the sale", 3, g.Flat)
-			g.exchange.CheckBooks()
+			g.Tick(2)
+			g.expect(g.State().Latch.Paused && g.State().Incident() == "m1", "one pause")
+
+			request(g.Agent, data, command.Request{Verb: verb.Resume})
+			g.Tick(2)
 			s := g.State()
-			if g.stopsAtExchange() != 0 || s.RealizedPnL.String() != "-1" || s.Peak != want.Peak ||
-				s.DayStart.Equity != want.DayStart.Equity || s.Quarantine.Manual {
-				t.Errorf("want no stop, a loss of 1, and the peak and baseline of %+v, got %+v", want, s)
+			if s.Position != want.Position || s.Peak != want.Peak || s.DayStart.Equity != want.DayStart.Equity {
+				t.Errorf("want the position, peak and baseline of %+v, got %+v", want, s)
 			}
-			g.Restart() // the reported books are stale now
-			g.expect(g.Flat(), "the ledger's own books")
+			g.expect(s.Incident() == "" && !s.Quarantine.Active, "neither a pause nor a quarantine")
+			g.expect(g.Protected() && s.Open.ID == want.Open.ID && len(g.Sent) == sent, "the same stop, and no order")
 			g.CheckReplay()
 		})
 	}
 }
 
+func TestAnOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
+	for want, cause := range map[reason.Code]func(g *guarded, data string){
+		reason.StopLoss: func(g *guarded, _ string) { g.move("96.5") },
+		reason.Flatten:  func(g *guarded, data string) { request(g.Agent, data, command.Request{Verb: verb.Flatten}) },
+	} {
+		g := startGuarded(t)
+		g.reportBooks()
+		data := g.reopen()
+		g.Idle(time.Minute)
+		g.tick()
+		g.expect(g.Holding(), "the position")
+		cause(g, data)
+		g.Tick(3)
+		g.expect(len(g.Sent) == 2 && g.Sent[1].Reason == want, "one sell for "+string(want))
+		g.expectSold()
+	}
+}
+
+func TestAPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
+	for name, edit := range map[string]func(*core.Opening){
+		"too large":   func(o *core.Opening) { o.Specs.Words[0] = make([]uint64, v1alpha1.MaxBooksBytes) },
+		"other specs": func(o *core.Opening) { o.Specs.Digest = "other" },
+		"invalid":     func(o *core.Opening) { o.Specs.Words[contract.Kernel] = []uint64{1} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := startProtected(t)
+			g.reportBooks(edit)
+			g.reopen()
+			g.Tick(core.StallLimit + 1)
+			g.expect(g.Loop.Status().Reconciling && !g.State().Quarantine.Active, "no stall during reconciliation")
+			g.Idle(time.Minute)
+			g.Until("the sale", 2, g.Flat)
+			g.expect(g.Sent[len(g.Sent)-1].Reason == reason.LedgerLost, "a sell that names the lost volume")
+			g.expect(!g.State().Quarantine.Active, "no quarantine")
+			g.expectSold()
+		})
+	}
+}
+
+func TestTheBinaryTakesOverThePositionOfALostLedger(t *testing.T) {
+	g := startGuarded(t)
+	g.reportBooks()
+	withStartingDouble(g.Agent, config.Engine{Type: config.EngineBoth}, 20*time.Second)
+	g.reopen()
+	tickUntil(g.Agent, "the binary's start", func() bool { return absence(g.Agent) == "" })
+	g.Tick(2)
+	g.expect(g.Holding() && !g.State().Quarantine.Active, "the position, and engines that agree")
+}
+
+func TestALostVolumeEndsNoPauseOfARule(t *testing.T) {
+	g := startGuarded(t, "risk: {rules: [{name: rest, when: sold, for: 1h}]}")
+	g.reportBooks()
+	request(g.Agent, g.reopen(), command.Request{Verb: verb.Flatten})
+	g.Idle(time.Minute)
+	g.Until("the sale", 3, g.Flat)
+	g.reportBooks()
+	request(g.Agent, g.reopen(), command.Request{Verb: verb.Resume})
+	g.Idle(59 * time.Minute)
+	g.Tick(30)
+	g.expect(g.Flat() && g.State().Incident() == "", "no buy within the hour")
+	g.Idle(time.Minute)
+	g.Until("a buy", 1, g.Holding)
+	g.CheckReplay()
+}
+
+func TestAHaltOutlivesTheVolume(t *testing.T) {
+	g := startProtected(t)
+	g.reportBooks(func(o *core.Opening) { o.Halted = "maintenance" })
+	g.loseVolume(t.TempDir())
+	g.expectRequests("", func() { g.expect(haltReason(g.TryStart()) == loop.HaltOrdered, "the halt") })
+	r := g.Report(v1alpha1.PhaseHalted)
+	g.expect(r.KnownQuantity() == v1alpha1.QuantityUnknown, "a report that does not vouch for the position")
+}
+
 func TestAStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
 	g := startProtected(t)
-	want := g.reportBooks()
-	data := g.loseVolume(t.TempDir())
+	g.reportBooks()
+	g.loseVolume(t.TempDir())
 	g.move("95.5")
-	g.startsHalted(want)
-	g.release(data)
+	g.Start()
 	g.Idle(time.Minute)
+	g.Tick(2)
 	g.exchange.CheckBooks()
 	g.expect(g.Flat() && g.State().RealizedPnL < 0 && len(g.Sent) == 2, "the stop's loss, and no other order")
 	g.CheckReplay()
 }
 
-func TestAnOrderAfterTheLastReportHaltsAgain(t *testing.T) {
+func TestAnOrderAfterTheLastReportHalts(t *testing.T) {
 	g := startProtected(t)
-	want := g.reportBooks()
+	g.reportBooks()
 	g.cancelByHand()
 	g.Until("another stop", 5, func() bool { return len(g.Sent) > 2 })
-	data := g.loseVolume(t.TempDir())
-	g.startsHalted(want)
 	sent := len(g.Sent)
-	g.release(data)
+	g.reopen()
 	err := g.TryIdle(time.Minute)
 	if err == nil {
 		err = g.TryTick(1)
 	}
-	if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "which the ledger lacks") ||
-		len(g.Sent) != sent {
+	if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "ledger lack") || len(g.Sent) != sent {
 		t.Errorf("want a halt for the unknown order and no new one, got %v and %+v", err, g.Sent[sent:])
 	}
 }
 
-func TestTheReleaseOfAnOpeningKeepsItsQuarantine(t *testing.T) {
+func TestTheResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
 	g := startGuarded(t, "quarantine: {release: Manual}")
 	g.move("100")
 	g.Price = func(uint64) string { return "" }
@@ -146,13 +201,46 @@ func TestTheReleaseOfAnOpeningKeepsItsQuarantine(t *testing.T) {
 	g.tick()
 	g.move("100")
 	want := g.reportBooks()
-	data := g.loseVolume(t.TempDir())
-	g.startsHalted(want)
-	g.release(data)
+	request(g.Agent, g.reopen(), command.Request{Verb: verb.Resume})
 	g.Idle(time.Minute)
 	g.tick()
 	if q := g.State().Quarantine; !q.Manual || q.Incident != want.Quarantine.Incident {
 		t.Errorf("want the quarantine %+v, got %+v", want.Quarantine, q)
+	}
+}
+
+// The books have a stop, seven losses and long names, and amounts of a million with all decimals.
+func TestLargeBooksFitAReportWithTheBundledSpecs(t *testing.T) {
+	g := startProtected(t)
+	v := fixed.MustParse("1234567.123456789")
+	o := g.reportBooks(func(o *core.Opening) {
+		o.Secret = strings.Repeat("s", 63)
+		o.Market = strings.Repeat("m", 64)
+		o.Tick = 1e9
+		o.Open = new(*o.Open)
+		o.Fallback = new(*o.Fallback)
+		o.Quarantine = core.Quarantine{Active: true, Incident: "q1000000000", Reason: core.RiskHalted, Since: 1e9}
+		o.Latch = core.Latch{Paused: true, Incidents: 100, Serial: o.MS}
+		o.Position.Reserve = core.Reserve{Amount: v, StopBps: 1000, EmergencyBps: 1000}
+		o.Precision = core.Precision{Step: 1, BaseUnit: 1}
+		o.Trades = core.Trades{Day: 20_000, Count: 100}
+		for i := range o.Losses {
+			o.Losses[i] = budget.Loss{MS: o.MS, Amount: v}
+		}
+		for _, amount := range []*fixed.Value{
+			&o.Position.Qty, &o.Position.Cost, &o.Position.Entry, &o.Position.High, &o.TradePnL, &o.RealizedPnL,
+			&o.Cash, &o.Capital, &o.Peak, &o.DayStart.Equity, &o.DayStart.Last, &o.LastPrice, &o.Strategy.Stop,
+			&o.Strategy.Target, &o.Open.Qty, &o.Open.Limit, &o.Open.Reference, &o.Open.Trigger, &o.Open.Best,
+			&o.Fallback.Qty, &o.Fallback.Limit, &o.Fallback.Reference, &o.Fallback.Best,
+		} {
+			*amount = v
+		}
+	})
+	whole, err := core.Encode(o)
+	g.Must(err)
+	t.Logf("%d bytes", len(whole))
+	if g.ReportedBooks != string(whole) {
+		t.Errorf("want at most %d bytes, got %d: %s", v1alpha1.MaxBooksBytes, len(whole), whole)
 	}
 }
 

@@ -42,9 +42,8 @@ type Desk struct {
 	// Orders must be set before Take is called.
 	Orders *execution.Executor
 
-	halt        string // why the tick in progress must halt
-	resumed     string // the quarantine's incident that the next tick ends
-	unconfirmed bool   // the books are from a report, and the user has not confirmed them
+	halt    string // why the tick in progress must halt
+	resumed string // the quarantine's incident that the next tick ends
 
 	responses    []response        // sent once the next tick's record is durable
 	approvals    []command.Request // answered after that tick's order
@@ -68,13 +67,6 @@ func (k *Desk) Halt() string { return k.halt }
 
 // Resumed returns the quarantine's incident that a resume has named since the last tick, or "".
 func (k *Desk) Resumed() string { return k.resumed }
-
-// AwaitConfirmation marks the books as restored from a report, and so unconfirmed. The user
-// confirms them by resuming the halted agent.
-func (k *Desk) AwaitConfirmation() { k.unconfirmed = true }
-
-// Unconfirmed reports whether the books are from a report, and the user has not confirmed them.
-func (k *Desk) Unconfirmed() bool { return k.unconfirmed }
 
 // AfterOrder sends the responses that depend on the outcome of the tick's order.
 func (k *Desk) AfterOrder(t Tick) {
