@@ -30,13 +30,13 @@ func (o *Observed) Unscheduled() bool {
 		o.Claim.DeletionTimestamp == nil
 }
 
-// Archive returns status.archive. It changes only with a current report that has a ledger or an
-// archive, because a daemon that halts early knows neither.
+// Archive returns status.archive. Only a running daemon's report removes it, because one that halts
+// early knows nothing of its archive.
 func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	before := o.TauDaemon.Status.Archive.DeepCopy()
 	r := o.ReportState.Current()
 	switch {
-	case r == nil || r.Archive == nil && r.Ledger == nil:
+	case r == nil || r.Archive == nil && r.Phase != v1alpha1.PhaseRunning:
 		return before
 	case r.Archive == nil:
 		return nil
@@ -45,8 +45,11 @@ func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	if before != nil {
 		next.WitnessedIn = before.WitnessedIn
 	}
-	// An outdated pod may write to another archive than the spec names.
-	if o.HeadState.Accepted() != nil && o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest {
+	// A daemon may repeat its predecessor's head, which need not be archived. And an outdated pod may
+	// write to another archive than the spec names.
+	head := o.HeadState.Accepted()
+	advanced := head != nil && (o.HeadState.Before == nil || head.Head != o.HeadState.Before.Head)
+	if advanced && o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest {
 		next.WitnessedIn = o.TauDaemon.Spec.Ledger.Archive.SecretRef.Name
 	}
 	return next
@@ -108,9 +111,12 @@ func nodeProblem(o *Observed) *Problem {
 	if o.DeletedNode == "" || o.Restorable() {
 		return nil
 	}
-	return &Problem{ReasonNodeDeleted, fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive "+
-		"is known to have the ledger. Only an exchange stop guards a position now. To continue on a new volume "+
-		"with the last reported books, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)}
+	message := fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive is known to have the "+
+		"ledger. To continue on a new volume, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)
+	if o.TauDaemon.Status.Books == nil {
+		message += ". It has reported no books, so it then needs a backup. Without one, delete it and its claim"
+	}
+	return &Problem{ReasonNodeDeleted, message}
 }
 
 // decideClaim deletes the claim of a deleted node, once status has its anchors.
