@@ -1,6 +1,7 @@
 package loop_test
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -193,25 +194,24 @@ func TestNothingIsPrunedOnAnOrderThatCannotBeRight(t *testing.T) {
 	r.Crash()
 }
 
-func TestOutsideAPodTheAnchorIsAFileThatIsKeptElsewhere(t *testing.T) {
+// archivedUpTo is an archive that has the records up to a checkpoint.
+type archivedUpTo struct{ head ledger.Checkpoint }
+
+func (a *archivedUpTo) Await(context.Context, uint64) error { return nil }
+func (a *archivedUpTo) Err() error                          { return nil }
+func (a *archivedUpTo) Archived() ledger.Checkpoint         { return a.head }
+
+func TestOutsideAPodOnlyArchivedRecordsArePruned(t *testing.T) {
 	r, _ := aged(t)
 	r.Crash()
-	anchor := filepath.Join(t.TempDir(), "checkpoint")
-	r.Spec = agenttest.DefaultSpec + "ledger: {retention: 1h}\n"
-	r.Machine.LedgerAnchor = anchor
+	archive := &archivedUpTo{}
+	r.Spec = agenttest.DefaultSpec + "ledger: {retention: 1h, archive: {secretRef: {name: a}}}\n"
+	r.Archive = archive
 	r.Start()
-	now := func() int64 { return r.Time.Wall().UnixMilli() }
-	if done, err := r.Loop.Prune(t.Context(), now()); !errors.Is(err, os.ErrNotExist) || done != (ledger.Pruned{}) {
-		t.Fatalf("without the file: %+v, %v", done, err)
+	if done, err := r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli()); err != nil || done != (ledger.Pruned{}) {
+		t.Fatalf("with an empty archive: %+v, %v", done, err)
 	}
-	checkpoint, err := r.Ledger.Checkpoint()
-	r.Must(err)
-	r.Must(os.WriteFile(anchor, []byte(strings.Replace(string(checkpoint), "\n", "0\n", 2)), 0o600))
-	var bad *ledger.SignatureError
-	if done, err := r.Loop.Prune(t.Context(), now()); !errors.As(err, &bad) || done != (ledger.Pruned{}) {
-		t.Fatalf("with one that nobody signed: %+v, %v", done, err)
-	}
-	r.Must(os.WriteFile(anchor, checkpoint, 0o600))
+	archive.head = ledger.Checkpoint{Origin: r.Ledger.Origin(), Size: r.Ledger.Head().Size, Root: r.Ledger.Head().Root}
 	stop := r.Loop.StartMaintenance(t.Context())
 	prunedAtLast(r)
 	stop()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"time"
@@ -8,7 +9,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // bytesPerTick is what a sealed tick takes on disk. It was measured on a daemon with three HTTP
@@ -73,4 +77,20 @@ func twoDigits(x float64) float64 {
 	}
 	unit := math.Pow(10, math.Floor(math.Log10(x))-1)
 	return math.Round(x/unit) * unit
+}
+
+// checkArchive tries the archive's store, and prints what it holds.
+func checkArchive(ctx context.Context, p *terminal.Printer, c *config.Config) error {
+	a, err := agent.OpenArchive(c)
+	if err != nil {
+		return fmt.Errorf("spec.ledger.archive: %w", err)
+	}
+	defer a.Close()
+	records, err := a.Check(ctx)
+	if err != nil {
+		return wrongError{fmt.Errorf("spec.ledger.archive: %w", err)}
+	}
+	p.Linef("%-15s the store keeps a second daemon out, and has %d records of %s", "archive", records,
+		agentspec.IdentityOf(c.Resource).Path())
+	return nil
 }

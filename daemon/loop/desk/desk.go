@@ -33,7 +33,9 @@ type Deps struct {
 	Clock    *execution.Clock
 	// Commit records a command at the Unix time ms, and applies it to State.
 	Commit func(ms int64, c *core.Command) error
-	Log    logr.Logger
+	// ArchiveErr returns why records are not being archived. It is nil without an archive.
+	ArchiveErr func() error
+	Log        logr.Logger
 }
 
 // Desk holds the requests between their arrival and their response. Create one with New.
@@ -198,6 +200,9 @@ func (k *Desk) AfterCommit() {
 }
 
 func (k *Desk) respond(r response) {
+	if r.Done && k.ArchiveErr != nil && k.ArchiveErr() != nil {
+		r.Text += " (not archived yet, so it would be lost with the volume)"
+	}
 	if r.request.Serial != 0 && r.request.Serial == k.State.Latch.Serial {
 		k.answered = r
 	}

@@ -1,0 +1,369 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the complete rule for a ledger with an archive:
+//
+//  1. Every record goes to the store. Ticks and snapshots wait for up to a minute.
+//  2. A buy or a burn waits until its intent is archived, and an exit never waits. So the archive can
+//     lack only sells. See execution.Executor.Submit.
+//  3. An empty or damaged folder is restored, and must agree with the head on the Lease. It stays
+//     provisional until the venue has responded and the archive has the new boot record. Until then
+//     no order is sent, and each start restores it again. While the store is down an empty folder
+//     waits, because it can't tell a lost ledger from a new agent.
+//  4. Lost sells are booked from the venue's list of orders: see package execution.
+//  5. The newest writer wins. A daemon that finds a successor's object sends nothing more, not even an
+//     exit, and halts until its folder is deleted.
+//  6. Only archived heads are reported, and never one below the last report. So a restore is no
+//     rollback.
+
+const (
+	// A start waits this long to learn of a successor, so that it does not sell that daemon's position.
+	// Without a position it can afford to wait longer, and its first tick may then buy.
+	firstAttemptHolding = time.Second
+	firstAttemptFlat    = 5 * time.Second
+	// flushTime is how long the end of a run waits for its last records to be archived.
+	flushTime = 2 * time.Second
+	// supersededName marks a folder whose daemon has found a successor. It keeps the halt in force
+	// while the store is down.
+	supersededName = "SUPERSEDED"
+)
+
+// archiving is a run's use of the archive.
+type archiving struct {
+	*archive.Writer
+	ledger *ledger.Ledger
+	begun  time.Time
+	// reported is the highest head that was reported. Only the loop's goroutine uses it.
+	reported ledger.Head
+	// provisional is set from a restore until the archive has this run's boot record.
+	provisional atomic.Bool
+}
+
+func agentPath(c *config.Config) string { return agentspec.IdentityOf(c.Resource).Path() }
+
+// OpenArchive returns the archive of a configuration that has one.
+func OpenArchive(c *config.Config) (*archive.Archive, error) {
+	return archive.Open(c.Ledger.Archive, agentPath(c))
+}
+
+// openOrRestoreLedger is openLedger, after a restore if the folder needs one.
+func (d *daemon) openOrRestoreLedger(ctx context.Context) (openedLedger, error) {
+	dir := d.Config.Paths.LedgerDir
+	if _, err := os.Stat(filepath.Join(dir, supersededName)); err == nil {
+		return openedLedger{}, supersededHalt(dir, archive.ErrSuperseded)
+	}
+	if d.Config.Ledger.Archive == "" {
+		opened, err := d.openLedger()
+		if err == nil {
+			err = asUnreadable(ledger.Confirm(dir)) // or a later archive would replace what this run writes
+		}
+		return opened, err
+	}
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return d.openLedger() // It explains the error.
+	}
+	if hasNoRecords(dir) || ledger.Provisional(dir) {
+		err := d.restore(ctx, "")
+		isNew := errors.Is(err, archive.ErrEmpty) && !ledger.Provisional(dir) && !d.known.hasHead()
+		if err != nil && !isNew {
+			return openedLedger{}, restoreError(err)
+		}
+		return d.openSignedLedger()
+	}
+	opened, damage := d.openSignedLedger()
+	if halt, ok := errors.AsType[*loop.HaltError](damage); !ok || halt.Reason != loop.HaltLedgerDamaged {
+		return opened, damage
+	}
+	d.closers.close(d.log, ledgerFiles, ledgerFiles)
+	keepIn := "damaged-" + time.Now().UTC().Format("20060102-150405")
+	if err := d.restore(ctx, keepIn); errors.Is(err, archive.ErrEmpty) {
+		return openedLedger{locked: true}, damage
+	} else if err != nil {
+		return openedLedger{}, restoreError(fmt.Errorf("%w; the folder needs it: %w", err, errors.Unwrap(damage)))
+	}
+	d.log.Error(damage, "the ledger was damaged", "kept", filepath.Join(dir, keepIn))
+	return d.openSignedLedger()
+}
+
+// openSignedLedger is openLedger with the archive's key. Without that key it still opens the ledger,
+// which may have a position to guard. The writer then reports the problem, and so blocks buys.
+func (d *daemon) openSignedLedger() (openedLedger, error) {
+	if a, err := OpenArchive(d.Config); err == nil {
+		defer a.Close()
+		if err := a.SignLedger(d.Config.Paths.LedgerDir); err != nil {
+			d.log.Info("the ledger keeps its signing key", "why", err.Error())
+		}
+	}
+	return d.openLedger()
+}
+
+// restore fills the folder from the archive. The old files are kept in the subfolder keepIn, unless
+// that is "".
+func (d *daemon) restore(ctx context.Context, keepIn string) error {
+	known, _, err := d.known.head()
+	if err != nil {
+		return err
+	}
+	a, err := OpenArchive(d.Config)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	begun := time.Now()
+	err = a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known)
+	if err == nil {
+		d.log.Info("restored the ledger from its archive", "took", time.Since(begun).Round(time.Millisecond).String())
+	}
+	return err
+}
+
+// errArchiveDown marks a failed restore that is tried again.
+var errArchiveDown = errors.New("the ledger must be restored, and its archive can't be read yet")
+
+// restoreError returns the halt for a failed restore, or an error that waitForLedger waits out.
+func restoreError(err error) error {
+	switch {
+	case errors.Is(err, archive.ErrEmpty):
+		err = fmt.Errorf("%w, but this agent has had a ledger: correct the url in the archive's Secret, "+
+			"or remove spec.ledger.archive to recover without it", err)
+	case errors.As(err, new(*archive.RefusedError)):
+		err = fmt.Errorf("spec.ledger.archive: %w", err)
+	case errors.As(err, new(*ledger.LockedError)):
+		return &loop.HaltError{Reason: loop.HaltLedgerLocked, Err: err}
+	default:
+		return fmt.Errorf("%w: %w", errArchiveDown, err)
+	}
+	return &loop.HaltError{Reason: loop.HaltArchiveUnusable, Err: err}
+}
+
+func asUnreadable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &loop.HaltError{Reason: loop.HaltLedgerUnreadable, Err: err}
+}
+
+func supersededHalt(dir string, cause error) error {
+	return &loop.HaltError{Reason: loop.HaltSuperseded, Err: fmt.Errorf("%w, and has the position now. "+
+		"To take it back, stop that daemon, and delete %s (in a cluster, the volume claim and the pod)", cause, dir)}
+}
+
+// startArchive begins to copy the open ledger. It returns nil without an archive.
+func (d *daemon) startArchive(ctx context.Context) *archiving {
+	c := d.Config
+	if c.Ledger.Archive == "" {
+		return nil
+	}
+	a := &archiving{
+		Writer: archive.NewWriter(c.Ledger.Archive, agentPath(c), d.ledger, d.log), ledger: d.ledger, begun: time.Now(),
+	}
+	a.provisional.Store(ledger.Provisional(c.Paths.LedgerDir))
+	if known, origin, _ := d.known.head(); origin == d.ledger.Origin() { // openLedger has checked it
+		a.reported = known
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // The shutdown record follows the end of ctx.
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if a.Run(ctx) == nil || a.provisional.Load() {
+			return
+		}
+		if err := os.WriteFile(filepath.Join(c.Paths.LedgerDir, supersededName), nil, 0o600); err != nil {
+			d.log.Error(err, "the folder was not marked as superseded")
+		}
+	}()
+	d.closers.addStop(ledgerArchive, func() {
+		cancel()
+		select {
+		case <-done:
+		case <-time.After(flushTime): // The disk may hang.
+		}
+	})
+	return a
+}
+
+// awaitArchive precedes the boot record. After a restore it waits for the venue: a copy that can't
+// reach it, as in a drill, must not supersede the daemon that can. v is nil on paper.
+func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
+	a := d.archive
+	if a == nil {
+		return nil
+	}
+	for v != nil && a.provisional.Load() {
+		read, cancel := context.WithTimeout(ctx, d.Config.Tick.Deadline)
+		why := v.Account(read).Err
+		cancel()
+		if why == "" {
+			break
+		}
+		d.waitingFor("the restored ledger takes over once the venue responds: " + why)
+		d.leadership.Progress()
+		if !pause(ctx) {
+			return ctx.Err()
+		}
+	}
+	wait := firstAttemptHolding
+	if s := &d.replayed.State; s.Position.Qty == 0 && s.Open == nil {
+		wait = firstAttemptFlat
+	}
+	ctx, cancel := context.WithDeadline(ctx, a.begun.Add(wait))
+	defer cancel()
+	a.AwaitFirstAttempt(ctx)
+	return a.superseded()
+}
+
+// claimArchive makes a restored ledger the archive's only writer. The boot record must be committed.
+func (d *daemon) claimArchive(ctx context.Context) error {
+	a := d.archive
+	if a == nil || !a.provisional.Load() {
+		return nil
+	}
+	for {
+		attempt, cancel := context.WithTimeout(ctx, time.Second)
+		err := a.Await(attempt, d.ledger.Head().Size)
+		cancel()
+		if err == nil {
+			break
+		}
+		if ctx.Err() != nil || a.superseded() != nil {
+			return errors.Join(ctx.Err(), a.superseded())
+		}
+		d.waitingFor("the restored ledger takes over once the archive has its boot record: " + err.Error())
+		d.leadership.Progress()
+	}
+	a.provisional.Store(false)
+	return asUnreadable(ledger.Confirm(d.Config.Paths.LedgerDir))
+}
+
+// endArchive archives a run's last records. It returns err, unless a successor has ended the run.
+func (d *daemon) endArchive(ctx context.Context, err error) error {
+	a := d.archive
+	switch {
+	case a == nil:
+	case a.superseded() != nil && a.provisional.Load():
+		d.log.Info("the archive has grown since the restore: starting over")
+		return errRestart
+	case a.superseded() != nil:
+		return supersededHalt(d.Config.Paths.LedgerDir, a.superseded())
+	case a.Err() == nil:
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTime)
+		defer cancel()
+		if err := a.Await(ctx, d.ledger.Head().Size); err != nil {
+			d.log.Error(err, "the last records are not archived yet")
+		}
+	}
+	return err
+}
+
+// connect makes a loop use the archive.
+func (a *archiving) connect(p *loop.Parts, r *report.Reporter) {
+	p.Archive = a
+	p.Ledger = archivedLedger{p.Ledger, a.Writer}
+	p.Leadership = archiveFence{p.Leadership, a}
+	p.ReportedBooks = "" // The archive is more complete, and signed.
+	p.Boot.Archive = filepath.Base(string(p.Config.Ledger.Archive))
+	p.Boot.Restored = a.provisional.Load()
+	r.Archive = a.report
+}
+
+// Err implements loop.Archive.
+func (a *archiving) Err() error { return a.Status().Err }
+
+// Archived implements loop.Archive.
+func (a *archiving) Archived() ledger.Checkpoint {
+	head := a.Status().Head
+	return ledger.Checkpoint{Origin: a.Origin(), Size: head.Size, Root: head.Root}
+}
+
+// Head implements report.Ledger.
+func (a *archiving) Head() ledger.Head {
+	if head := a.Status().Head; head.Size > a.reported.Size {
+		a.reported = head
+	}
+	return a.reported
+}
+
+// Origin implements report.Ledger.
+func (a *archiving) Origin() string { return a.ledger.Origin() }
+
+func (a *archiving) report() *v1alpha1.ArchiveReport {
+	s := a.Status()
+	r := &v1alpha1.ArchiveReport{PendingRecords: int64(s.Pending), PendingSince: metav1.NewTime(s.Since)}
+	if s.Err != nil {
+		r.Error = s.Err.Error()
+	}
+	return r
+}
+
+// superseded returns an error that wraps archive.ErrSuperseded, or nil.
+func (a *archiving) superseded() error {
+	if err := a.Err(); errors.Is(err, archive.ErrSuperseded) {
+		return err
+	}
+	return nil
+}
+
+// reportedLedger returns the ledger whose head is reported.
+func (d *daemon) reportedLedger() report.Ledger {
+	if d.archive != nil {
+		return d.archive
+	}
+	return d.ledger
+}
+
+// archivedLedger tells the writer of each record.
+type archivedLedger struct {
+	loop.Ledger
+	writer *archive.Writer
+}
+
+func (l archivedLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
+	receipt, err := l.Ledger.Commit(kind, ms, epoch, body)
+	if err == nil {
+		l.writer.Committed(kind, receipt.Seq)
+	}
+	return receipt, err
+}
+
+// archiveFence stops a superseded loop as the operator would: it may send no order, and must record a
+// halt.
+type archiveFence struct {
+	lease.Leadership
+	archive *archiving
+}
+
+func (f archiveFence) Margin() time.Duration {
+	if f.archive.superseded() != nil {
+		return 0
+	}
+	return f.Leadership.Margin()
+}
+
+func (f archiveFence) Commands() v1alpha1.Commands {
+	c := f.Leadership.Commands()
+	if err := f.archive.superseded(); err != nil {
+		c.Halt = err.Error()
+	}
+	return c
+}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+)
+
+func fetchCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "fetch URL FOLDER",
+		Short: "Copy every record from a ledger's archive to a new folder, and verify the copy",
+		Long: "Copy every record from a ledger's archive to a new folder, and verify the copy.\n" +
+			"URL is the url of the archive's Secret and the agent's path, such as " +
+			"https://HOST/BUCKET/PREFIX/eth/live-ETH-USD.\n" +
+			"It needs only the right to list and read. The keys are in AWS_ACCESS_KEY_ID and " +
+			"AWS_SECRET_ACCESS_KEY, and the region is in AWS_REGION.",
+		Args: cobra.ExactArgs(2),
+		RunE: func(c *cobra.Command, args []string) error {
+			a, err := archive.OpenToRead(credential.Archive{
+				URL:             args[0],
+				Region:          cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
+				AccessKeyID:     os.Getenv("AWS_ACCESS_KEY_ID"),
+				SecretAccessKey: os.Getenv("AWS_SECRET_ACCESS_KEY"),
+			})
+			if err != nil {
+				return err
+			}
+			defer a.Close()
+			dir := args[1]
+			if err := os.Mkdir(dir, 0o750); err != nil {
+				return fmt.Errorf("FOLDER: expected the name of a new folder: %w", err)
+			}
+			result, err := a.Fetch(c.Context(), dir)
+			if errors.Is(err, archive.ErrEmpty) {
+				err = fmt.Errorf("%w: the URL must end with the agent's path, such as /eth/live-ETH-USD", err)
+			}
+			if err != nil {
+				// A part of a ledger must not pass for the whole.
+				return errors.Join(found(err), os.RemoveAll(dir))
+			}
+			return printVerified(c.OutOrStdout(), result, false)
+		},
+	}
+}

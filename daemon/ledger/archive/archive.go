@@ -1,0 +1,198 @@
+package archive
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+)
+
+// ErrEmpty reports that the archive has no record.
+var ErrEmpty = errors.New("the archive has no records")
+
+// Archive is one agent's part of a store. Close it when done.
+type Archive struct {
+	store  *store
+	secret credential.Hidden[credential.Archive]
+	// key is nil for an auditor, who verifies the fetched ledger instead of each object.
+	key ed25519.PrivateKey
+}
+
+// Open returns the archive that a Secret names for an agent, such as eth/live-ETH-USD. It makes no
+// request. The error is a *RefusedError.
+func Open(dir credential.Dir, agent string) (*Archive, error) {
+	secret, err := dir.Archive()
+	if err != nil {
+		return nil, &RefusedError{err}
+	}
+	return open(secret, agent)
+}
+
+func open(secret credential.Hidden[credential.Archive], agent string) (*Archive, error) {
+	values := secret.Reveal()
+	seed, err := hkdf.Key(sha256.New, []byte(values.LedgerKey), nil, "taudaemon ledger key "+agent, ed25519.SeedSize)
+	if err != nil {
+		return nil, &RefusedError{err}
+	}
+	s, err := newStore(values, agent)
+	if err != nil {
+		return nil, err
+	}
+	return &Archive{store: s, secret: secret, key: ed25519.NewKeyFromSeed(seed)}, nil
+}
+
+// OpenToRead returns the archive at a URL that ends with the agent's path. It needs no LedgerKey, and
+// only [Archive.Fetch] may be called.
+func OpenToRead(at credential.Archive) (*Archive, error) {
+	s, err := newStore(at, "")
+	if err != nil {
+		return nil, err
+	}
+	return &Archive{store: s}, nil
+}
+
+// Close closes the connections to the store.
+func (a *Archive) Close() { a.store.transport.CloseIdleConnections() }
+
+// SignLedger makes the archive's key that of the ledger in dir: see [ledger.UseKey].
+func (a *Archive) SignLedger(dir string) error { return ledger.UseKey(dir, a.key) }
+
+// Check tries the store and the newest object, and returns the number of archived records.
+func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
+	newest, _, err := a.newest(ctx)
+	if err != nil || newest == nil {
+		return 0, err
+	}
+	return newest.Head.Size, nil
+}
+
+// newest checks the store. It returns the newest object, or nil, and the number of objects after the
+// newest base.
+func (a *Archive) newest(ctx context.Context) (newest *object, sinceBase int, err error) {
+	if err := a.store.check(ctx); err != nil {
+		return nil, 0, err
+	}
+	names, err := a.chain(ctx, math.MaxUint64)
+	if err != nil || len(names) == 0 {
+		return nil, 0, err
+	}
+	newest, err = a.read(ctx, names[len(names)-1])
+	return newest, len(names) - 1, err
+}
+
+func (a *Archive) read(ctx context.Context, name string) (*object, error) {
+	b, err := a.store.get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return decode(a.key, name, b)
+}
+
+// chain lists the objects that make a ledger: the newest base of at most `most` records, and the logs
+// after it. Without such a base it lists all logs or, if the first has expired, begins at the oldest base.
+func (a *Archive) chain(ctx context.Context, most uint64) ([]string, error) {
+	bases, err := a.store.list(ctx, baseFolder, "")
+	if err != nil {
+		return nil, err
+	}
+	var sizes []uint64
+	for _, name := range bases {
+		size, err := parseName(baseFolder, name)
+		if err != nil {
+			return nil, err
+		}
+		sizes = append(sizes, size)
+	}
+	for _, size := range slices.Backward(sizes) {
+		if size <= most {
+			return a.chainFrom(ctx, size)
+		}
+	}
+	logs, err := a.store.list(ctx, logFolder, "")
+	if err != nil || len(sizes) == 0 || slices.Contains(logs, objectName(logFolder, 0)) {
+		return logs, err
+	}
+	return a.chainFrom(ctx, sizes[0])
+}
+
+func (a *Archive) chainFrom(ctx context.Context, base uint64) ([]string, error) {
+	logs, err := a.store.list(ctx, logFolder, objectName(logFolder, max(base, 1)-1))
+	return append([]string{objectName(baseFolder, base)}, logs...), err
+}
+
+// Fetch fills the empty folder dir with every record that the archive has, and verifies it. The
+// error is [ErrEmpty], a *RefusedError, or one that may pass.
+func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, error) {
+	return a.fetch(ctx, dir, 0, ledger.Head{})
+}
+
+// Restore replaces the ledger in dir by the archive's, which must agree with known unless that is
+// zero. It reads only a base and what follows it. See [ledger.Refill] for keepIn, and for the folder's
+// state afterwards. The errors are those of Fetch and of Refill, and leave the folder as it was.
+func (a *Archive) Restore(ctx context.Context, dir, keepIn string, known ledger.Head) error {
+	if err := a.store.check(ctx); err != nil {
+		return err
+	}
+	most := uint64(math.MaxUint64)
+	if known.Size > 0 { // Whoever knows that head will want a proof from there.
+		most = known.Size
+	}
+	return ledger.Refill(dir, keepIn, func(work string) error {
+		_, err := a.fetch(ctx, work, most, known)
+		return err
+	})
+}
+
+func (a *Archive) fetch(ctx context.Context, dir string, most uint64, known ledger.Head) (ledger.VerifyResult, error) {
+	names, err := a.chain(ctx, most)
+	if err != nil {
+		return ledger.VerifyResult{}, err
+	}
+	if len(names) == 0 {
+		return ledger.VerifyResult{}, ErrEmpty
+	}
+	if err := a.build(ctx, dir, names); err != nil {
+		return ledger.VerifyResult{}, err
+	}
+	result, err := ledger.Verify(dir, ledger.VerifyOptions{Known: known})
+	if err != nil {
+		return result, refused("the archived ledger: %w", err)
+	}
+	return result, nil
+}
+
+// build writes the objects' content to dir. Each must begin where the one before it ends.
+func (a *Archive) build(ctx context.Context, dir string, names []string) error {
+	b := &ledger.Builder{Dir: dir}
+	var last header
+	for batch := range slices.Chunk(names, parallel) {
+		objects := make([]*object, len(batch))
+		errs := make([]error, len(batch))
+		var reading sync.WaitGroup
+		for i, name := range batch {
+			reading.Go(func() { objects[i], errs[i] = a.read(ctx, name) })
+		}
+		reading.Wait()
+		for i, o := range objects {
+			if errs[i] != nil {
+				return errs[i]
+			}
+			size := last.Head.Size
+			if next := objectName(logFolder, size); o.Name != next && (size > 0 || !o.Base) {
+				return refused("expected the object %s, found none before %s", next, o.Name)
+			}
+			if err := o.addTo(b, size); err != nil {
+				return err
+			}
+			last = o.header
+		}
+	}
+	return b.Write(last.Files)
+}

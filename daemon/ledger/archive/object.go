@@ -1,0 +1,170 @@
+package archive
+
+import (
+	"archive/tar"
+	"bytes"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// The folders of an archive.
+const (
+	logFolder  = "log/"
+	baseFolder = "base/"
+)
+
+func objectName(folder string, n uint64) string { return fmt.Sprintf("%s%020d", folder, n) }
+
+// parseName is the inverse of objectName.
+func parseName(folder, name string) (uint64, error) {
+	n, err := strconv.ParseUint(strings.TrimPrefix(name, folder), 10, 64)
+	if err != nil || objectName(folder, n) != name {
+		return 0, refused("expected only numbered objects in %s, found another: delete it", folder)
+	}
+	return n, nil
+}
+
+// header describes an object, and the ledger up to the object's end.
+type header struct {
+	Name string `json:"name"`
+	// SHA256 is the hash of the content's frame.
+	SHA256 ledger.Hash `json:"sha256"`
+	// Base is true if the content is a tar file, and false if it is lines.
+	Base   bool         `json:"base,omitempty"`
+	Origin string       `json:"origin"`
+	Head   ledger.Head  `json:"head"`
+	Files  ledger.Files `json:"files"`
+}
+
+const (
+	// skippableMagic begins a skippable frame (RFC 8878, 3.1.2). Its length follows.
+	skippableMagic = 0x184D2A50
+	signatureAt    = 8
+	headerAt       = signatureAt + ed25519.SignatureSize
+)
+
+
+// encode returns an object with the header h, whose SHA256 it fills in.
+func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
+	if len(content) > largestObject/2 {
+		return nil, fmt.Errorf("%s: expected at most %d MiB, found %d: lower --segment-bytes",
+			h.Name, largestObject/2>>20, len(content)>>20)
+	}
+	// An encoder is not kept, because an idle daemon would hold its memory for one object a minute.
+	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true),
+		zstd.WithWindowSize(1<<20), zstd.WithEncoderLevel(zstd.SpeedFastest))
+	if err != nil {
+		return nil, err
+	}
+	frame := encoder.EncodeAll(content, nil)
+	h.SHA256 = sha256.Sum256(frame)
+	text, err := json.Marshal(h)
+	if err != nil {
+		return nil, err
+	}
+	out := binary.LittleEndian.AppendUint32(nil, skippableMagic)
+	out = binary.LittleEndian.AppendUint32(out, uint32(ed25519.SignatureSize+len(text)))
+	return slices.Concat(out, ed25519.Sign(key, text), text, frame), nil
+}
+
+// object is a checked object. Its content is still compressed.
+type object struct {
+	header
+	frame []byte
+}
+
+// decode checks that b was written under that name, by the holder of key unless that is nil.
+func decode(key ed25519.PrivateKey, name string, b []byte) (*object, error) {
+	malformed := refused("%s: expected an object of an archive, found other bytes", name)
+	if len(b) < headerAt || binary.LittleEndian.Uint32(b) != skippableMagic {
+		return nil, malformed
+	}
+	end := signatureAt + int64(binary.LittleEndian.Uint32(b[4:]))
+	if end < headerAt || end > int64(len(b)) {
+		return nil, malformed
+	}
+	text := b[headerAt:end]
+	if key != nil && !ed25519.Verify(key.Public().(ed25519.PublicKey), text, b[signatureAt:headerAt]) {
+		return nil, refused("%s: expected the signature of this agent's ledger-key, found another", name)
+	}
+	o := &object{frame: b[end:]}
+	switch {
+	case json.Unmarshal(text, &o.header) != nil:
+		return nil, malformed
+	case o.Name != name:
+		return nil, refused("%s: expected the object of that name, found %.32q", name, o.Name)
+	case o.SHA256 != sha256.Sum256(o.frame):
+		return nil, refused("%s: expected the content that was signed, found other bytes", name)
+	}
+	return o, nil
+}
+
+// addTo adds the object's content to a ledger that has `size` records so far.
+func (o *object) addTo(b *ledger.Builder, size uint64) error {
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(largestObject))
+	if err != nil {
+		return err
+	}
+	defer decoder.Close()
+	content, err := decoder.DecodeAll(o.frame, nil)
+	if err != nil {
+		return refused("%s: %w", o.Name, err)
+	}
+	if !o.Base {
+		return b.Append(size, content)
+	}
+	files, err := untar(content)
+	if err != nil {
+		return refused("%s: %w", o.Name, err)
+	}
+	return b.Write(files)
+}
+
+func toTar(files ledger.Files) ([]byte, error) {
+	var out bytes.Buffer
+	w := tar.NewWriter(&out)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := w.WriteHeader(&tar.Header{Name: name, Mode: 0o640, Size: int64(len(files[name]))}); err != nil {
+			return nil, err
+		}
+		if _, err := w.Write(files[name]); err != nil {
+			return nil, err
+		}
+	}
+	err := w.Close()
+	return out.Bytes(), err
+}
+
+func untar(content []byte) (ledger.Files, error) {
+	files := ledger.Files{}
+	left := int64(len(content)) // A sparse file may claim to be larger than the tar file.
+	for r := tar.NewReader(bytes.NewReader(content)); ; {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return files, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		if left -= h.Size; left < 0 {
+			return nil, tar.ErrHeader
+		}
+		files[h.Name], err = io.ReadAll(r)
+		if err != nil {
+			return nil, err
+		}
+	}
+}

@@ -1,0 +1,202 @@
+package archive
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/md5" //nolint:gosec // S3's checksum, which a bucket with Object Lock requires
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+)
+
+const (
+	// requestTime is the timeout of a request, before the time for its body at slowestRate, in bytes
+	// a second.
+	requestTime = 10 * time.Second
+	slowestRate = 100 << 10
+	// listTime is the timeout for all pages of a list. A year has 500 pages.
+	listTime = 5 * time.Minute
+	// largestObject bounds an object, and its content, in bytes.
+	largestObject = 64 << 20
+	// parallel is the number of objects that are fetched at once.
+	parallel = 8
+
+	probeName = "probe"
+)
+
+// RefusedError is a problem that waiting does not solve: a wrong Secret, a missing bucket, an
+// unsuitable store, or an archive that is damaged or belongs to another ledger.
+type RefusedError struct{ Err error }
+
+// Error returns the cause's text.
+func (e *RefusedError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *RefusedError) Unwrap() error { return e.Err }
+
+func refused(format string, args ...any) error { return &RefusedError{fmt.Errorf(format, args...)} }
+
+// store is one prefix of a bucket. Its errors quote neither the URL nor the server.
+type store struct {
+	client         minio.Core
+	transport      *http.Transport
+	bucket, prefix string
+}
+
+// newStore returns the folder below the Secret's URL. Without an access key, requests are anonymous.
+func newStore(secret credential.Archive, folder string) (*store, error) {
+	malformed := refused("the archive's url: expected https://HOST/BUCKET/PREFIX (http on this machine only), " +
+		"found another text")
+	u, err := url.Parse(secret.URL)
+	if err != nil || !credential.Private(secret.URL) || u.User != nil || u.RawQuery != "" {
+		return nil, malformed
+	}
+	bucket, prefix, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
+	transport := httpx.NewTransport()
+	transport.MaxIdleConns = parallel
+	transport.MaxIdleConnsPerHost = parallel
+	transport.DisableCompression = true
+	client, err := minio.NewCore(u.Host, &minio.Options{
+		Creds:      credentials.NewStaticV4(secret.AccessKeyID, secret.SecretAccessKey, ""),
+		Secure:     u.Scheme == "https",
+		Transport:  transport,
+		Region:     cmp.Or(secret.Region, s3utils.GetRegionFromURL(*u), "us-east-1"),
+		MaxRetries: 1, // The callers retry, after they have listed the archive again.
+	})
+	if err != nil || s3utils.CheckValidBucketName(bucket) != nil {
+		return nil, malformed
+	}
+	if prefix = path.Join(prefix, folder); prefix != "" {
+		prefix += "/"
+	}
+	return &store{client: *client, transport: transport, bucket: bucket, prefix: prefix}, nil
+}
+
+func transferTime(bytes int64) time.Duration {
+	return requestTime + time.Duration(bytes/slowestRate)*time.Second
+}
+
+// create writes an object. It returns fs.ErrExist if the name is taken.
+func (s *store) create(ctx context.Context, name string, body []byte) error {
+	size := int64(len(body))
+	ctx, cancel := context.WithTimeout(ctx, transferTime(size))
+	defer cancel()
+	options := minio.PutObjectOptions{DisableContentSha256: true} // no chunks: the hash is given below
+	options.SetMatchETagExcept("*")
+	checksum := md5.Sum(body) //nolint:gosec // see the import
+	hash := sha256.Sum256(body)
+	_, err := s.client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(body), size,
+		base64.StdEncoding.EncodeToString(checksum[:]), hex.EncodeToString(hash[:]), options)
+	return explain("writing "+name, err)
+}
+
+// get reads an object. It returns fs.ErrNotExist if there is none.
+func (s *store) get(ctx context.Context, name string) ([]byte, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	timeout := time.AfterFunc(requestTime, cancel)
+	defer timeout.Stop()
+	body, info, _, err := s.client.GetObject(ctx, s.bucket, s.prefix+name, minio.GetObjectOptions{})
+	if err != nil {
+		return nil, explain("reading "+name, err)
+	}
+	defer body.Close()
+	timeout.Reset(transferTime(min(info.Size, largestObject)))
+	content, err := io.ReadAll(io.LimitReader(body, largestObject))
+	return content, explain("reading "+name, err)
+}
+
+// list returns, in order, the names that begin with prefix and sort after `after`.
+func (s *store) list(ctx context.Context, prefix, after string) (names []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, listTime)
+	defer cancel()
+	timeout := time.AfterFunc(requestTime, cancel) // for each page
+	defer timeout.Stop()
+	options := minio.ListObjectsOptions{Prefix: s.prefix + prefix, Recursive: true, FetchOwner: new(false)}
+	if after != "" {
+		options.StartAfter = s.prefix + after
+	}
+	for object := range s.client.ListObjectsIter(ctx, s.bucket, options) {
+		if object.Err != nil {
+			return nil, explain("listing "+prefix, object.Err)
+		}
+		timeout.Reset(requestTime)
+		if name := strings.TrimPrefix(object.Key, s.prefix); !strings.HasSuffix(name, "/") { // not a folder's marker
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	// The iterator ends without an error when its context does.
+	return names, explain("listing "+prefix, ctx.Err())
+}
+
+// check makes sure that the store can keep a second writer out, and that its lists are real. A
+// proxy's error page would otherwise pass as an empty list, and begin a new ledger.
+func (s *store) check(ctx context.Context) error {
+	err := s.create(ctx, probeName, []byte("probe\n"))
+	if err == nil {
+		err = s.create(ctx, probeName, []byte("probe\n"))
+	}
+	if err == nil {
+		return refused("the store ignores conditional writes (If-None-Match), so it can't keep a second daemon " +
+			"out: use another store")
+	}
+	if !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	names, err := s.list(ctx, probeName, "")
+	if err == nil && !slices.Contains(names, probeName) {
+		return refused("the store's list lacks the object %s, which it has", probeName)
+	}
+	return err
+}
+
+// remedies explain the error codes of S3 that the user can act on.
+var remedies = map[string]string{
+	minio.NoSuchBucket:             "the bucket does not exist: create it, or correct the url",
+	minio.AccessDenied:             "access is denied: the key must be able to list, read and create objects",
+	minio.InvalidAccessKeyID:       "the store does not know the access-key-id",
+	minio.SignatureDoesNotMatch:    "the secret-access-key is wrong",
+	"AuthorizationHeaderMalformed": "the region is wrong",
+	"PermanentRedirect":            "the bucket is on another host: correct the url",
+	"RequestTimeTooSkewed":         "this machine's clock is wrong",
+}
+
+// explain turns an error of the client into one that is safe to show.
+func explain(doing string, err error) error {
+	if err == nil {
+		return nil
+	}
+	response, ok := errors.AsType[minio.ErrorResponse](err)
+	switch status := response.StatusCode; {
+	case !ok && errors.Is(httpx.Cause(err), context.DeadlineExceeded):
+		return fmt.Errorf("%s: the store did not respond in time", doing)
+	case !ok:
+		return fmt.Errorf("%s: %w", doing, httpx.Cause(err))
+	case status == http.StatusPreconditionFailed:
+		return fs.ErrExist
+	case response.Code == minio.NoSuchKey:
+		return fmt.Errorf("%s: %w", doing, fs.ErrNotExist)
+	case remedies[response.Code] != "":
+		return refused("%s: %s", doing, remedies[response.Code])
+	}
+	return fmt.Errorf("%s: the store responded with HTTP %d", doing, response.StatusCode)
+}
