@@ -316,10 +316,7 @@ func TestAWriterCatchesUpAfterAFault(t *testing.T) {
 			inWorld(t, func(w *world) {
 				w.store.Fail(fault)
 				d := w.start(w.TempDir())
-				time.Sleep(11 * time.Second)
-				if fault == archivetest.LosesResponses {
-					d.commit(ledger.KindBoot)
-				}
+				d.AwaitFirstAttempt(w.Context())
 				if err := d.Status().Err; !strings.Contains(fmt.Sprint(err), want) {
 					w.Errorf("expected the error %q, found %v", want, err)
 				}
