@@ -85,7 +85,7 @@ func (p precision) dust() number { return higher(p.Step, p.BaseUnit) }
 
 // order is an intent or the fallback exit. Qty is the part that is not filled yet.
 type order struct {
-	ID, Side                       string
+	ID, Side, Tag                  string
 	Qty, Limit, Ref, Trigger, Best number
 	Forced                         bool
 	Reserve                        reserve

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"strings"
+
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -10,11 +12,34 @@ import (
 // record adopts it as the open intent, and its outcomes are then booked as any others.
 // loop/execution/adopt.go finds such sells.
 //
-//   - A sell fits if no order is open, and it is for the whole position, as the venue rounds that.
+//   - The client order ID of every sell ends with the position's tag. That derives from the ID of the
+//     position's buy, which is never lost. So a sell of the owner or of another agent does not have it.
+//   - A sell fits if it has the tag, no order is open, and it is for the whole position, as the
+//     venue rounds that.
 //   - Its reason was lost with its record, so it is Recovered. That counts as a stop for the
 //     strategy and the owner's rules.
 //   - A plain sell shows that an exit had begun. That exit is pending again, even if nothing filled.
 //   - An adopted exchange stop is never lowered, because lost ticks may have raised the stop price.
+
+// tagLength is the number of hex digits in a tag. It leaves 96 bits of the ID to the record's hash.
+const tagLength = 8
+
+// tag returns the position's tag: the end of its fallback exit's ID. It is "" if there is none.
+func (s *State) tag() string {
+	if s.Fallback == nil {
+		return ""
+	}
+	id := s.Fallback.ID
+	return id[max(len(id)-tagLength, 0):]
+}
+
+// Tagged returns the client order ID of the action, given the OrderID of its record.
+func (a *Action) Tagged(id string) string {
+	if len(id) <= len(a.Tag) {
+		return id
+	}
+	return id[:len(id)-len(a.Tag)] + a.Tag
+}
 
 // Adoption is a sell that the venue lists, and whose record was lost.
 type Adoption struct {
@@ -47,7 +72,8 @@ func (p *Params) Adoption(s *State, id string, listed *Action) *Adoption {
 }
 
 func (s *State) canAdopt(a *Adoption) bool {
-	return s.Open == nil && a.ID != "" && a.Side == Sell && a.Qty > 0 && a.Qty == s.Position.Qty
+	tagged := s.tag() != "" && strings.HasSuffix(a.ID, s.tag())
+	return tagged && s.Open == nil && a.Side == Sell && a.Qty > 0 && a.Qty == s.Position.Qty
 }
 
 // adopt makes the sell the open intent at the Unix time ms, if it fits.

@@ -7,6 +7,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
+func TestOnlyASellWithThePositionsTagIsAdopted(t *testing.T) {
+	s := core.State{Fallback: &core.FallbackExit{ID: "ffff12345678"}}
+	s.Position.Qty = fixed.One
+	for id, want := range map[string]bool{"aaaa12345678": true, "aaaa02345678": false, "12345678aaaa": false} {
+		got := new(core.Params).Adoption(&s, id, &core.Action{Side: core.Sell, Qty: fixed.One})
+		if (got != nil) != want {
+			t.Errorf("%s: want adopted: %t, got %+v", id, want, got)
+		}
+	}
+}
+
 func TestOnlyASellOfTheWholePositionIsAdopted(t *testing.T) {
 	for _, c := range []struct {
 		side      core.Side
@@ -23,7 +34,7 @@ func TestOnlyASellOfTheWholePositionIsAdopted(t *testing.T) {
 		{core.Sell, "2", "0", &core.Intent{}, false},
 		{core.Buy, "2", "0", nil, false},
 	} {
-		s := core.State{Open: c.open}
+		s := core.State{Open: c.open, Fallback: &core.FallbackExit{ID: "id"}}
 		s.Position.Qty = fixed.MustParse("2")
 		s.Precision.Step = fixed.MustParse(c.step)
 		got := new(core.Params).Adoption(&s, "id", &core.Action{Side: c.side, Qty: fixed.MustParse(c.qty)})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"log/slog"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -92,12 +93,15 @@ func withStartingDouble(r *agenttest.Agent, e config.Engine, deadline time.Durat
 	}
 }
 
+// sellTag matches the tag of a sell, which derives from an order ID.
+var sellTag = regexp.MustCompile(`"tag":"[0-9a-f]{8}",`)
+
 // ticked returns the bodies of the tick records.
 func ticked(r *agenttest.Agent) (bodies []string) {
 	for _, rec := range r.Records() {
 		if rec.Kind == ledger.KindTick {
 			body, _, _ := strings.Cut(string(rec.Body()), `,"books":`) // their order IDs depend on the boot record
-			bodies = append(bodies, body)
+			bodies = append(bodies, sellTag.ReplaceAllString(body, ""))
 		}
 	}
 	return bodies

@@ -47,10 +47,11 @@ func noOrderTwice(t *testing.T, recs []*ledger.Record) (intents int) {
 	for _, rec := range recs {
 		switch rec.Kind {
 		case ledger.KindTick:
-			if body[core.Tick](t, rec).Act == nil {
+			act := body[core.Tick](t, rec).Act
+			if act == nil {
 				continue
 			}
-			id := core.OrderID(rec.Leaf)
+			id := act.Tagged(core.OrderID(rec.Leaf))
 			if first, twice := ids[id]; twice {
 				t.Fatalf("order id %s in records %d and %d", id, first, rec.Seq)
 			}

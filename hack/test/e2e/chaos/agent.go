@@ -242,6 +242,11 @@ func (e *evidence) read(dir string) error {
 			e.outcomes[id] = out
 		}
 		// Ticks and steps hold intents.
+		var decision struct{ Act core.Action }
+		if err := json.Unmarshal(record.Body(), &decision); err != nil {
+			return err
+		}
+		id = decision.Act.Tagged(id)
 		e.sender[id] = current
 		e.sender[core.FallbackID(id)] = current
 	}

@@ -127,7 +127,7 @@ func bookedOrders(a *agenttest.Agent) (orders []Order, gas fixed.Value) {
 		if tick.Act == nil {
 			continue
 		}
-		id := core.OrderID(rec.Leaf)
+		id := tick.Act.Tagged(core.OrderID(rec.Leaf))
 		if final[id] != 1 {
 			a.T.Errorf("intent %s: want one final outcome, got %d", id, final[id])
 		}

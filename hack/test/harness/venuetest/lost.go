@@ -101,6 +101,19 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.checkHalts("Its fills are booked")
 		v.Books().Check(v.Agent)
 	})
+	t.Run("another's sell of the same quantity halts", func(t *testing.T) {
+		v, archived := start(t, noExchangeStop)
+		sell := venue.Order{ID: strings.Repeat("a", 32), Action: v.State().Fallback.Action()}
+		v.Wait()
+		sell.Expires = v.Clock.Now().Add(5 * time.Second).UnixMilli()
+		if status := v.Loop.Executor.Venue.Do(t.Context(), sell); status.Result != core.Filled {
+			t.Fatalf("want the sell filled, got %+v", status)
+		}
+		v.restore(archived)
+		if err := v.TryTick(patience); err == nil || !strings.Contains(err.Error(), `"aaaaaaaa"`) || !v.Holding() {
+			t.Errorf("want a halt, and the position in the ledger, got %v and %+v", err, v.State().Position)
+		}
+	})
 	t.Run("a buy halts", func(t *testing.T) {
 		v, archived := start(t, "")
 		v.sellAll()
