@@ -22,8 +22,8 @@ type kind struct {
 	weight int
 	// live kinds need an exchange, and cluster kinds a Lease. Without that they do nothing.
 	live, cluster bool
-	// streams, approval and rules kinds need the trait of that name.
-	streams, approval, rules bool
+	// streams, approval, rules and archive kinds need the trait of that name.
+	streams, approval, rules, archive bool
 	// undrawn kinds get into a script only by addLimits or drawFall.
 	undrawn bool
 	// harmless kinds are the only ones in a calm script.
@@ -134,6 +134,21 @@ var kinds = []kind{
 	}},
 	{name: "rule", args: "first renamed edited removed", rules: true, apply: (*world).editRule},
 
+	// The archive's store, and the volume. The paper venue's books would be lost with it.
+	lasting(storeDown, kind{args: "15s 40s 10m", archive: true}),
+	lasting(storeHangs, kind{args: "15s 40s 10m", archive: true}),
+	lasting(storeSlow, kind{args: "15s 40s 10m", archive: true}),
+	lasting(storeLies, kind{args: "15s 40s 10m", archive: true}),
+	{
+		name: "disklost",
+		args: "now now now boot boot/50ms tick step step/30ms order order/30ms outcome outcome/50ms " +
+			"command command/50ms snapshot shutdown shutdown/1s",
+		live:    true,
+		archive: true,
+		apply:   (*world).loseDisk,
+	},
+	{name: "damage", args: "first last", live: true, archive: true, apply: (*world).breakVolume},
+
 	// The user at the daemon's machine.
 	{
 		name:  "halt",
@@ -222,6 +237,10 @@ const (
 	ownerAway  condition = "away"       // nobody approves a buy
 	dead       condition = "dead"       // no process is started
 	noAPI      condition = "noapi"      // the API server does not respond
+	storeDown  condition = "storedown"  // the store responds with 503
+	storeHangs condition = "storehangs" // the store never responds
+	storeSlow  condition = "storeslow"  // the store takes three seconds
+	storeLies  condition = "storelies"  // the store applies a write, and responds with 500
 )
 
 // lasting completes k to the kind that begins a condition. Its argument is the duration.
@@ -257,7 +276,7 @@ func kindOf(name string) *kind {
 
 func (k *kind) fits(s *script) bool {
 	hasTraits := (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams")) &&
-		(!k.approval || s.has("approval"))
+		(!k.approval || s.has("approval")) && (!k.archive || s.has("archive"))
 	return hasTraits && (!k.rules || s.has("rules")) && (!k.live || s.venue != "paper")
 }
 

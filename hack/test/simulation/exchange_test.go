@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
@@ -76,9 +77,10 @@ func (b books) open() []order {
 
 func (o *order) price() fixed.Value { return must(o.cost.Div(o.total.Qty, fixed.Floor)) }
 
-// writeSecret writes the exchange's Secret.
-func (w *world) writeSecret() {
-	secret := credential.Dir(w.dir + "/secrets/exchange")
+// writeSecrets writes the Secrets of the exchange, and of an archive on host, below the folder home.
+func (*world) writeSecrets(home, host string) {
+	check(archivetest.WriteSecret(home+"/secrets/archive", "https://"+host))
+	secret := credential.Dir(home + "/secrets/exchange")
 	check(os.MkdirAll(string(secret), 0o700))
 	check(os.WriteFile(string(secret.File(credential.APIKey)), []byte(apiKey), 0o600))
 	check(os.WriteFile(string(secret.File(credential.PrivateKey)), []byte(apiSecret), 0o600))

@@ -18,9 +18,11 @@ import (
 )
 
 var (
-	seedsFlag  = flag.String("seeds", "", "run the seeds `FROM-TO`, without TO, in place of the fixed ones")
-	scriptFlag = flag.String("script", "", "run this `script` with a trace")
-	limitsFlag = flag.Bool("limits", false, "give every seed loss limits that it can reach, not only a third")
+	seedsFlag   = flag.String("seeds", "", "run the seeds `FROM-TO`, without TO, in place of the fixed ones")
+	scriptFlag  = flag.String("script", "", "run this `script` with a trace")
+	limitsFlag  = flag.Bool("limits", false, "give every seed loss limits that it can reach, not only a third")
+	archiveFlag = flag.Bool("archive", false, "give every seed an archive, and lose its disk")
+	shrinkFlag  = flag.Bool("shrink", true, "shrink a failing script")
 )
 
 // The fixed seeds are those below these numbers.
@@ -78,6 +80,7 @@ func runSeeds(t *testing.T, from, to uint64) {
 	var losses losstest.Tally
 	var judged int
 	sales := map[cause]int{}
+	archives := map[string]int{}
 	for seed := from; seed < to; seed++ {
 		s := draw(seed)
 		r := run(t, s, nil)
@@ -87,6 +90,9 @@ func runSeeds(t *testing.T, from, to uint64) {
 		}
 		if len(r.sales) > 0 && !s.has("signal") {
 			judged++
+		}
+		for what := range r.archive {
+			archives[what]++
 		}
 		if s.has("limits") {
 			limited++
@@ -98,7 +104,7 @@ func runSeeds(t *testing.T, from, to uint64) {
 		if found == nil {
 			continue
 		}
-		if key := found.invariant + s.venue; !shrunk[key] {
+		if key := found.invariant + s.venue; *shrinkFlag && !shrunk[key] {
 			shrunk[key] = true
 			s = shrink(s, func(less script) bool {
 				f := run(t, less, nil).failure
@@ -114,6 +120,7 @@ func runSeeds(t *testing.T, from, to uint64) {
 	t.Logf("%d seeds, %d orders", to-from, orders)
 	t.Logf("%d seeds have a sale that is judged; the causes: %v", judged, sales)
 	t.Logf("%d seeds with limits, %d reach one, %d are excused: %+v", limited, atLimit, excused, losses)
+	t.Logf("the seeds with %v", archives)
 	if to-from >= shortSeeds && uint64(judged) < (to-from)/4 {
 		t.Errorf("expected a sale that is judged in a quarter of the %d seeds, found it in %d", to-from, judged)
 	}
@@ -137,6 +144,9 @@ func TestRegressions(t *testing.T) {
 
 		"a daemon is stopped while it waits for its first quorum": "binance 5s: " +
 			"hold wait=5s restart noquorum=8s wait=4s restart wait=20s",
+
+		"a daemon is stopped while its restored ledger takes over": "kraken 5s archive: " +
+			"hold storeslow=1m disklost=now wait=25s restart",
 
 		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: " +
 			"hold wait=1s stream=denied gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause " +
