@@ -249,7 +249,7 @@ func (w *world) noteStart() {
 	a := &w.archive
 	a.bootDue = time.Time{}
 	if w.has("archive") && w.podUID == "" && !a.restoring && w.holding() {
-		a.bootDue = time.Now().Add(storeWait + 100*time.Millisecond)
+		a.bootDue = time.Now().Add(storeWait + 500*time.Millisecond) // the boot also asks the exchange
 	}
 }
 
