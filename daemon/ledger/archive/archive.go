@@ -6,6 +6,7 @@ import (
 	"crypto/hkdf"
 	"crypto/sha256"
 	"errors"
+	"io"
 	"math"
 	"slices"
 	"sync"
@@ -55,6 +56,7 @@ func OpenToRead(at credential.Archive) (*Archive, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.largestList = math.MaxInt // An auditor lists every log, and guards no position.
 	return &Archive{store: s}, nil
 }
 
@@ -87,12 +89,12 @@ func (a *Archive) newest(ctx context.Context) (newest *object, sinceBase int, er
 	return newest, len(names) - 1, err
 }
 
-func (a *Archive) read(ctx context.Context, name string) (*object, error) {
-	b, err := a.store.get(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	return decode(a.key, name, b)
+func (a *Archive) read(ctx context.Context, name string) (o *object, err error) {
+	err = a.store.get(ctx, name, func(body io.Reader) (err error) {
+		o, err = decode(a.key, name, body)
+		return err
+	})
+	return o, err
 }
 
 // chain lists the objects that make a ledger: the newest base of at most `most` records, and the logs

@@ -388,6 +388,14 @@ func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 		{"no bucket", "the bucket does not exist", func(w *world) {
 			w.setSecret(credential.ArchiveURL, address+"/typo/prod")
 		}},
+		{"a huge page", "expected a page of at most 4 MiB", edit(func(o map[string][]byte) {
+			o[prefix+"log/"+strings.Repeat("x", 4<<20)] = nil
+		})},
+		{"a huge list", "expected at most 8 MiB of names", edit(func(o map[string][]byte) {
+			for i := range 150 { // three pages, each of which ends with a short name for its token
+				o[logName(i+3)+strings.Repeat("x", min(49-i%50, 1)<<16)] = nil
+			}
+		})},
 		{"a proxy's page", "list lacks", func(w *world) { w.store.Fail(archivetest.EmptyLists) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {

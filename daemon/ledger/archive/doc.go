@@ -12,10 +12,10 @@
 // If a ledger was pruned before it got an archive, log/0 holds a base.
 //
 // An object is two zstd frames, so `zstd -d` prints its content. The first is a skippable frame with
-// an Ed25519 signature and the JSON header that it signs: the object's name, the SHA-256 of the second
-// frame, the head that the object leads to, and the ledger's files that sign that head. The key is
-// the ledger's. It is derived from the Secret's ledger-key and the agent's path by HKDF-SHA-256
-// (RFC 5869), so nothing secret is in the store.
+// an Ed25519 signature and the JSON header that it signs: the object's name, the length and SHA-256
+// of the second frame, the head that the object leads to, and the ledger's files that sign that head.
+// The key is the ledger's. It is derived from the Secret's ledger-key and the agent's path by
+// HKDF-SHA-256 (RFC 5869), so nothing secret is in the store.
 //
 // # Guarantees
 //

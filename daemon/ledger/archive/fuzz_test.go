@@ -1,11 +1,29 @@
 package archive
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
+
+// TestAnObjectIsReadOnlyAsFarAsItIsSigned appends to an object, as whoever can write to the bucket may.
+func TestAnObjectIsReadOnlyAsFarAsItIsSigned(t *testing.T) {
+	const name = "log/00000000000000000000"
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	valid, err := encode(key, header{Name: name}, []byte("line\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, start := range [][]byte{nil, valid} {
+		r := bytes.NewReader(append(start, make([]byte, 1<<20)...))
+		_, err := decode(key, name, r)
+		if read := r.Size() - int64(r.Len()); err == nil || read != 64<<10 {
+			t.Errorf("junk after %d bytes: expected an error after 64 KiB, found %v after %d", len(start), err, read)
+		}
+	}
+}
 
 // FuzzObject checks that no object, as an auditor reads it without a key, causes a panic.
 func FuzzObject(f *testing.F) {
@@ -22,7 +40,7 @@ func FuzzObject(f *testing.F) {
 	f.Add(files)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_, _ = untar(b)
-		if o, err := decode(nil, name, b); err == nil && o.Name != name {
+		if o, err := decode(nil, name, bytes.NewReader(b)); err == nil && o.Name != name {
 			t.Errorf("expected the name %s, found %q", name, o.Name)
 		}
 	})

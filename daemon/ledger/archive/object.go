@@ -26,7 +26,7 @@ const (
 	baseFolder = "base/"
 )
 
-func objectName(folder string, n uint64) string { return fmt.Sprintf("%s%020d", folder, n) }
+func objectName(folder string, n uint64) string { return fmt.Sprintf("%s%0*d", folder, digits, n) }
 
 // parseName is the inverse of objectName.
 func parseName(folder, name string) (uint64, error) {
@@ -40,7 +40,8 @@ func parseName(folder, name string) (uint64, error) {
 // header describes an object, and the ledger up to the object's end.
 type header struct {
 	Name string `json:"name"`
-	// SHA256 is the hash of the content's frame.
+	// Bytes and SHA256 are the length and the hash of the content's frame.
+	Bytes  int64       `json:"bytes"`
 	SHA256 ledger.Hash `json:"sha256"`
 	// Base is true if the content is a tar file, and false if it is lines.
 	Base   bool         `json:"base,omitempty"`
@@ -54,10 +55,11 @@ const (
 	skippableMagic = 0x184D2A50
 	signatureAt    = 8
 	headerAt       = signatureAt + ed25519.SignatureSize
+	// largestHeader bounds the first frame, in bytes.
+	largestHeader = 64 << 10
 )
 
-
-// encode returns an object with the header h, whose SHA256 it fills in.
+// encode returns an object with the header h, whose Bytes and SHA256 it fills in.
 func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
 	if len(content) > largestObject/2 {
 		return nil, fmt.Errorf("%s: expected at most %d MiB, found %d: lower --segment-bytes",
@@ -70,6 +72,7 @@ func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
 		return nil, err
 	}
 	frame := encoder.EncodeAll(content, nil)
+	h.Bytes = int64(len(frame))
 	h.SHA256 = sha256.Sum256(frame)
 	text, err := json.Marshal(h)
 	if err != nil {
@@ -86,9 +89,14 @@ type object struct {
 	frame []byte
 }
 
-// decode checks that b was written under that name, by the holder of key unless that is nil.
-func decode(key ed25519.PrivateKey, name string, b []byte) (*object, error) {
+// decode checks that r was written under that name, by the holder of key unless that is nil. It reads
+// only as much content as the header states, so a stranger's object can't exhaust the daemon's memory.
+func decode(key ed25519.PrivateKey, name string, r io.Reader) (*object, error) {
 	malformed := refused("%s: expected an object of an archive, found other bytes", name)
+	b, err := io.ReadAll(io.LimitReader(r, largestHeader))
+	if err != nil {
+		return nil, explain("reading "+name, err)
+	}
 	if len(b) < headerAt || binary.LittleEndian.Uint32(b) != skippableMagic {
 		return nil, malformed
 	}
@@ -100,13 +108,19 @@ func decode(key ed25519.PrivateKey, name string, b []byte) (*object, error) {
 	if key != nil && !ed25519.Verify(key.Public().(ed25519.PublicKey), text, b[signatureAt:headerAt]) {
 		return nil, refused("%s: expected the signature of this agent's ledger-key, found another", name)
 	}
-	o := &object{frame: b[end:]}
+	o := &object{}
 	switch {
 	case json.Unmarshal(text, &o.header) != nil:
 		return nil, malformed
 	case o.Name != name:
 		return nil, refused("%s: expected the object of that name, found %.32q", name, o.Name)
-	case o.SHA256 != sha256.Sum256(o.frame):
+	}
+	content := io.MultiReader(bytes.NewReader(b[end:]), r)
+	o.frame, err = io.ReadAll(io.LimitReader(content, min(o.Bytes, largestObject)+1)) // 1 shows appended bytes
+	if err != nil {
+		return nil, explain("reading "+name, err)
+	}
+	if o.SHA256 != sha256.Sum256(o.frame) {
 		return nil, refused("%s: expected the content that was signed, found other bytes", name)
 	}
 	return o, nil

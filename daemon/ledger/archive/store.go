@@ -36,8 +36,15 @@ const (
 	listTime = 5 * time.Minute
 	// largestObject bounds an object, and its content, in bytes.
 	largestObject = 64 << 20
+	// largestPage bounds a page of a list, and largestList the names in all pages, in bytes. A daemon
+	// lists its bases, and the 1,000 logs after one of them.
+	largestPage = 4 << 20
+	largestList = 8 << 20
 	// parallel is the number of objects that are fetched at once.
 	parallel = 8
+
+	// digits is the length of the number in an object's name.
+	digits = 20
 
 	probeName = "probe"
 )
@@ -59,6 +66,18 @@ type store struct {
 	client         minio.Core
 	transport      *http.Transport
 	bucket, prefix string
+	largestList    int
+}
+
+// boundedPages fails a page of a list after largestPage bytes. The client holds a whole page in memory.
+type boundedPages struct{ http.RoundTripper }
+
+func (b boundedPages) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := b.RoundTripper.RoundTrip(r)
+	if err == nil && r.URL.Query().Has("list-type") {
+		response.Body = http.MaxBytesReader(nil, response.Body, largestPage)
+	}
+	return response, err
 }
 
 // newStore returns the folder below the Secret's URL. Without an access key, requests are anonymous.
@@ -77,7 +96,7 @@ func newStore(secret credential.Archive, folder string) (*store, error) {
 	client, err := minio.NewCore(u.Host, &minio.Options{
 		Creds:      credentials.NewStaticV4(secret.AccessKeyID, secret.SecretAccessKey, ""),
 		Secure:     u.Scheme == "https",
-		Transport:  transport,
+		Transport:  boundedPages{transport},
 		Region:     cmp.Or(secret.Region, s3utils.GetRegionFromURL(*u), "us-east-1"),
 		MaxRetries: 1, // The callers retry, after they have listed the archive again.
 	})
@@ -87,7 +106,7 @@ func newStore(secret credential.Archive, folder string) (*store, error) {
 	if prefix = path.Join(prefix, folder); prefix != "" {
 		prefix += "/"
 	}
-	return &store{client: *client, transport: transport, bucket: bucket, prefix: prefix}, nil
+	return &store{client: *client, transport: transport, bucket: bucket, prefix: prefix, largestList: largestList}, nil
 }
 
 func transferTime(bytes int64) time.Duration {
@@ -108,20 +127,19 @@ func (s *store) create(ctx context.Context, name string, body []byte) error {
 	return explain("writing "+name, err)
 }
 
-// get reads an object. It returns fs.ErrNotExist if there is none.
-func (s *store) get(ctx context.Context, name string) ([]byte, error) {
+// get passes an object to read. It returns fs.ErrNotExist if there is none.
+func (s *store) get(ctx context.Context, name string, read func(io.Reader) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	timeout := time.AfterFunc(requestTime, cancel)
 	defer timeout.Stop()
 	body, info, _, err := s.client.GetObject(ctx, s.bucket, s.prefix+name, minio.GetObjectOptions{})
 	if err != nil {
-		return nil, explain("reading "+name, err)
+		return explain("reading "+name, err)
 	}
 	defer body.Close()
 	timeout.Reset(transferTime(min(info.Size, largestObject)))
-	content, err := io.ReadAll(io.LimitReader(body, largestObject))
-	return content, explain("reading "+name, err)
+	return read(body)
 }
 
 // list returns, in order, the names that begin with prefix and sort after `after`.
@@ -134,11 +152,15 @@ func (s *store) list(ctx context.Context, prefix, after string) (names []string,
 	if after != "" {
 		options.StartAfter = s.prefix + after
 	}
+	left := s.largestList
 	for object := range s.client.ListObjectsIter(ctx, s.bucket, options) {
 		if object.Err != nil {
 			return nil, explain("listing "+prefix, object.Err)
 		}
 		timeout.Reset(requestTime)
+		if left -= max(len(object.Key), digits); left < 0 {
+			return nil, refused("listing %s: expected at most %d MiB of names, found more", prefix, s.largestList>>20)
+		}
 		if name := strings.TrimPrefix(object.Key, s.prefix); !strings.HasSuffix(name, "/") { // not a folder's marker
 			names = append(names, name)
 		}
@@ -151,6 +173,10 @@ func (s *store) list(ctx context.Context, prefix, after string) (names []string,
 // check makes sure that the store can keep a second writer out, and that its lists are real. A
 // proxy's error page would otherwise pass as an empty list, and begin a new ledger.
 func (s *store) check(ctx context.Context) error {
+	// SeaweedFS creates a missing bucket at the first write, so a typo in the url would begin a ledger too.
+	if _, err := s.list(ctx, probeName, ""); err != nil {
+		return err
+	}
 	err := s.create(ctx, probeName, []byte("probe\n"))
 	if err == nil {
 		err = s.create(ctx, probeName, []byte("probe\n"))
@@ -189,6 +215,8 @@ func explain(doing string, err error) error {
 	switch status := response.StatusCode; {
 	case !ok && errors.Is(httpx.Cause(err), context.DeadlineExceeded):
 		return fmt.Errorf("%s: the store did not respond in time", doing)
+	case errors.As(err, new(*http.MaxBytesError)):
+		return refused("%s: expected a page of at most %d MiB, found more", doing, largestPage>>20)
 	case !ok:
 		return fmt.Errorf("%s: %w", doing, httpx.Cause(err))
 	case status == http.StatusPreconditionFailed:
