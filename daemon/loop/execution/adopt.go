@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -24,8 +25,14 @@ import (
 // The list is read once it has had time to show every order. A ledger from the archive needs no list
 // if its exchange stop still rests, because no other order is sent before that is final.
 //
+// That ledger was written on another machine, whose clock may have differed from this one's. So with a
+// position its list begins a day early, and counts from the newest order that the ledger has.
+//
 // An adopted stop locks coins that a venue counts as ours only once it has been queried. So
 // reconciliation never ends with the poll that adopts, and no older balance is compared.
+
+// clockError is how far the clocks of a lost daemon and its successor may differ.
+const clockError = 25 * time.Hour
 
 // Unrecorded is an order that the venue has and the ledger lacked.
 type Unrecorded struct {
@@ -65,8 +72,23 @@ func (e *Executor) compareOrders(r *Reply) error {
 	default:
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
+		if s.fromArchive {
+			s.orders = sinceNewest(s.orders, s.known)
+		}
 	}
 	return e.adoptNext(r)
+}
+
+// sinceNewest returns the sorted orders without those that are older than one with a known ID.
+func sinceNewest(orders []venue.Listed, known []string) []venue.Listed {
+	for _, newest := range slices.Backward(orders) {
+		if slices.Contains(known, newest.ID) {
+			return slices.DeleteFunc(orders, func(o venue.Listed) bool {
+				return o.MS < newest.MS || o.MS == newest.MS && o.Side == core.Buy // a stop follows its buy at once
+			})
+		}
+	}
+	return orders
 }
 
 // stopRests reports whether the venue has just shown the exchange stop as open.

@@ -358,7 +358,10 @@ func (w *world) fetchArchive() (string, error) {
 
 // TestALostDiskCostsNothing runs on a host and in a cluster, with coins of the account's owner.
 func TestALostDiskCostsNothing(t *testing.T) {
+	const clockSetBack = "kraken 5s archive foreign: " +
+		"hold storehangs=40s want=flat wait=15s disklost=now clock=-1h wait=2m"
 	for text, want := range map[string]string{
+		clockSetBack: "an adopted sell",
 		"kraken 5s archive foreign: hold storedown=40s fall=350 wait=15s disklost=now wait=1m": "an adopted sell",
 		"binance 5s stop cluster archive foreign: hold wait=3s disklost=now wait=1m":           "a restore while holding",
 	} {
