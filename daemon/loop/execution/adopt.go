@@ -73,16 +73,16 @@ func (e *Executor) compareOrders(r *Reply) error {
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
 		if s.fromArchive {
-			s.orders = sinceNewest(s.orders, s.known)
+			s.orders = sinceNewest(s.orders, s.placed)
 		}
 	}
 	return e.adoptNext(r)
 }
 
-// sinceNewest returns the sorted orders without those that are older than one with a known ID.
-func sinceNewest(orders []venue.Listed, known []string) []venue.Listed {
+// sinceNewest returns the sorted orders without those that are older than one with an ID in placed.
+func sinceNewest(orders []venue.Listed, placed []string) []venue.Listed {
 	for _, newest := range slices.Backward(orders) {
-		if slices.Contains(known, newest.ID) {
+		if slices.Contains(placed, newest.ID) {
 			return slices.DeleteFunc(orders, func(o venue.Listed) bool {
 				return o.MS < newest.MS || o.MS == newest.MS && o.Side == core.Buy // a stop follows its buy at once
 			})
