@@ -308,13 +308,14 @@ func buysWhatIsArchived(w *world, s *submission) error {
 }
 
 // sellsAtOnce judges the time from a sell's record to its request, unless another fault is recent.
+// A new process first sends up to three requests of 40 ms to the exchange.
 func sellsAtOnce(w *world, s *submission) error {
 	i := slices.IndexFunc(w.archive.written, func(r writtenRecord) bool { return r.id == s.id })
 	if s.side != core.Sell || i < 0 || w.archive.written[i].at.Before(w.hindered.Add(time.Second)) {
 		return nil
 	}
 	took := time.Since(w.archive.written[i].at)
-	return expect(took < 100*time.Millisecond || !w.storeFails(),
+	return expect(took < 200*time.Millisecond || !w.storeFails(),
 		"expected the sell %s at once, found it %v after its record", s.id, took)
 }
 
@@ -358,16 +359,15 @@ func (w *world) fetchArchive() (string, error) {
 
 // TestALostDiskCostsNothing runs on a host and in a cluster, with coins of the account's owner.
 func TestALostDiskCostsNothing(t *testing.T) {
-	const clockSetBack = "kraken 5s archive foreign: " +
-		"hold storehangs=40s want=flat wait=15s disklost=now clock=-1h wait=2m"
-	for text, want := range map[string]string{
-		clockSetBack: "an adopted sell",
-		"kraken 5s archive foreign: hold storedown=40s fall=350 wait=15s disklost=now wait=1m": "an adopted sell",
-		"binance 5s stop cluster archive foreign: hold wait=3s disklost=now wait=1m":           "a restore while holding",
+	const adopted = "an adopted sell"
+	for _, c := range []struct{ script, want string }{
+		{"kraken 5s archive foreign: hold storedown=40s fall=350 wait=15s disklost=now wait=1m", adopted},
+		{"kraken 5s archive foreign: hold storehangs=40s want=flat wait=15s disklost=now clock=-1h wait=2m", adopted},
+		{"binance 5s stop cluster archive foreign: hold wait=3s disklost=now wait=1m", "a restore while holding"},
 	} {
-		s := must(parse(text))
-		if r := run(t, s, nil); r.failure != nil || !r.archive[want] {
-			t.Errorf("expected %s, found %v and %v\n%s", want, r.archive, r.failure, s.command())
+		s := must(parse(c.script))
+		if r := run(t, s, nil); r.failure != nil || !r.archive[c.want] {
+			t.Errorf("expected %s, found %v and %v\n%s", c.want, r.archive, r.failure, s.command())
 		}
 	}
 }

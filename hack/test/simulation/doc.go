@@ -20,7 +20,7 @@
 // With -archive every seed has an archive. Its store fails, and on an exchange its volume is lost or
 // damaged, which is no cause to sell. The store may still fail in step 1, unless the volume needs
 // it. Step 3 judges the fetched archive. The user repeats a command only if it was lost before it
-// was archived. Seed 191 still fails: a sell leaves 120 ms after its record, and 100 are allowed.
+// was archived.
 //
 // Each exit needs a cause that is in force, or has just ended: see sales_test.go.
 // A fault can extend that time, but does not begin it. The built-in signal's sells are not judged.
