@@ -77,10 +77,10 @@
 // record, before a segment is sealed, at Close, and on request, as when a daemon starts.
 //
 // ledger.key is the Ed25519 key: "taudaemon ledger key v1 " and the seed in base64. It is generated
-// with the ledger, or given by [UseKey], and never copied. ledger.pub is the note verifier key with the origin as its
-// name. Both signed files are always replaced atomically. [RotateKey] generates a new key. The old
-// key signs for the new one in ledger.rotation. This signed note has three lines: the origin,
-// "ledger key rotation v1" and the new verifier key.
+// with the ledger, or given by [UseKey], and never copied. ledger.pub is the note verifier key with
+// the origin as its name. Both signed files are always replaced atomically. [RotateKey] generates a
+// new key. The old key signs for the new one in ledger.rotation. This signed note has three lines:
+// the origin, "ledger key rotation v1" and the new verifier key.
 //
 // The daemon's reports about its ledger ([Ledger.Attest]) are signed in the same way. They have
 // one C2SP extension line after the root: "leaf " and the last record's leaf hash.
