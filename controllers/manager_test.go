@@ -408,8 +408,8 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 	f.must(yaml.UnmarshalStrict(manifest, role))
 	for _, rule := range role.Rules {
 		if slices.Contains(rule.Resources, "secrets") || slices.Contains(rule.Resources, "*") ||
-			slices.Contains(rule.Resources, "nodes") && !slices.Equal(rule.Verbs, []string{"get", "list", "watch"}) {
-			t.Errorf("expected no verb on secrets or all, and no write to nodes, found %v", rule)
+			slices.Contains(rule.Resources, "nodes") && !slices.Equal(rule.Verbs, []string{"get"}) {
+			t.Errorf("expected no verb on secrets or all, and only get on nodes, found %v", rule)
 		}
 	}
 	f.must(f.c.Create(f.ctx, role))
