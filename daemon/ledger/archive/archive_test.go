@@ -69,6 +69,7 @@ func inWorld(t *testing.T, test func(*world)) {
 			return client, nil
 		}
 		t.Cleanup(func() {
+			synctest.Wait() // A client may still be opening a connection that it no longer needs.
 			httpx.Dial = dial
 			w.must(server.Close())
 		})
