@@ -71,7 +71,7 @@ func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) er
 			line = line[:len(line)-1]
 		case err == io.EOF && len(line) <= MaxRecord:
 			return whole, int64(len(line)), nil
-		case err == bufio.ErrBufferFull, err == io.EOF: //nolint:errorlint // the reader's own: a wrapped one is damage
+		case err == bufio.ErrBufferFull, err == io.EOF: // the reader's own: a wrapped one is damage
 			expected := fmt.Sprintf("an LF within %d bytes", MaxRecord+1)
 			return whole, 0, damagedLine(name, whole, c.next, &RecordError{"line", expected, "none"})
 		case errors.As(err, new(*unpackError)):
@@ -101,7 +101,7 @@ func hasHole(text []byte) bool { return bytes.IndexByte(text, 0) >= 0 }
 // atEnd reports whether in has no more bytes. It invalidates the line that was read last.
 func atEnd(in *bufio.Reader) bool {
 	_, err := in.Peek(1)
-	return err == io.EOF //nolint:errorlint // the reader's own: a wrapped one is damage
+	return err == io.EOF // the reader's own: a wrapped one is damage
 }
 
 func damagedLine(segment string, offset int64, seq uint64, bad *RecordError) error {

@@ -61,7 +61,7 @@ func inWorld(t *testing.T, test func(*world)) {
 		w.must(archivetest.WriteSecret(string(w.secret), address))
 		listener := make(pipes)
 		server := &http.Server{Handler: &w.store, ReadHeaderTimeout: time.Minute}
-		go server.Serve(listener) //nolint:errcheck // it ends with Close
+		go server.Serve(listener)
 		dial := httpx.Dial
 		httpx.Dial = func(context.Context, string, string) (net.Conn, error) {
 			client, served := net.Pipe()
@@ -217,7 +217,7 @@ func TestARestoreReadsTheNewestBaseThatTheKnownHeadCovers(t *testing.T) {
 					known.Size, head, fromBase, r.ledger.Head(), r.ledger.HasPruned())
 			}
 			if _, err := r.ledger.Attest(head.Size, known.Size); err != nil || !ledger.Provisional(r.dir) {
-				w.Errorf("knowing %d records: expected a provisional ledger that proves them, found %v", known.Size, err)
+				w.Errorf("knowing %d records: expected a provisional ledger and a proof, found %v", known.Size, err)
 			}
 			r.close()
 		}
@@ -376,7 +376,7 @@ func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 		})},
 		{"an edited header", "expected the signature", flip(func(int) int { return 100 })},
 		{"edited content", "expected the content that was signed", flip(func(n int) int { return n - 10 })},
-		{"junk", "expected an object of an archive", edit(func(o map[string][]byte) { o[logName(3)] = []byte("junk") })},
+		{"junk", "expected an object of an archive", edit(func(o map[string][]byte) { o[logName(3)] = []byte("x") })},
 		{"another key", "expected the signature", func(w *world) {
 			w.setSecret(credential.LedgerKey, "0b5c97a2e41f68d3c70a9e25b8146fd3")
 		}},

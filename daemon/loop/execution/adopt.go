@@ -68,7 +68,7 @@ func (e *Executor) compareOrders(r *Reply) error {
 		return nil
 	case r.ordersErr != nil:
 		s.why = r.ordersErr.Error()
-		return nil
+		return nil //nolint:nilerr // the status shows it, and the next poll lists again
 	default:
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
