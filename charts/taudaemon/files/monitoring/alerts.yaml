@@ -178,7 +178,8 @@ spec:
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonDiskLow.md
     - alert: TauDaemonArchiveLagging
       # Ticks wait for up to 60 s.
-      expr: 'taud_archive_lag_seconds > 180'
+      expr: 'taud_archive_lag_seconds > 60'
+      for: 2m
       labels: {severity: warning}
       annotations:
         summary: 'The archive of the agent {{ $labels.pod }} lags by {{ $value | humanizeDuration }}'
