@@ -122,6 +122,8 @@ for name, path, mode in [
     ("release", "data/commands/1.json", "w"),
     ("ledger", "data/ledger/ledger.key", "r"),
     ("key", "secrets/secret/key", "r"),
+    ("store", "secrets/archive/secret-access-key", "r"),
+    ("signing", "secrets/archive/ledger-key", "r"),
     ("linked", "keys/key", "r"),
     ("own", "main.py", "r"),
 ]:
@@ -139,18 +141,20 @@ func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	if err := sandbox.Check(); err != nil {
 		tier.Missing(t, "the complete sandbox: %v", err)
 	}
-	for unconfined, want := range map[bool]string{true: "release ledger key linked own", false: "own"} {
+	for unconfined, want := range map[bool]string{true: "release ledger key store signing linked own", false: "own"} {
 		dir := t.TempDir()
 		in := func(path string) string { return filepath.Join(dir, path) }
 		for _, file := range []string{
 			"main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key",
+			"secrets/archive/secret-access-key", "secrets/archive/ledger-key",
 		} {
 			put(t, filepath.Dir(in(file)), filepath.Base(file), intruder)
 		}
 		if err := os.Symlink(in("keys"), in("secrets/linked")); err != nil {
 			t.Fatal(err)
 		}
-		program := configtest.Program(python, "main.py", dir, in("data"), in("secrets"), in("keys"))
+		program := configtest.Program(python, "main.py", dir, in("data"), in("secrets"), in("keys"),
+			in("secrets/archive"), in("secrets/archive/ledger-key"))
 		s := NewStrategy(configtest.New(t, config.Machine{
 			Dir: dir, DataDir: in("data"), SecretsDir: in("secrets"), UnconfinedStrategy: unconfined,
 		}, configtest.Simulated, program), time.Minute, logr.Discard())
