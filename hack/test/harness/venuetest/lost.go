@@ -2,14 +2,17 @@ package venuetest
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -99,6 +102,36 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.crashAfterAdoption()
 		v.Wait()
 		v.checkHalts("Its fills are booked")
+		v.Books().Check(v.Agent)
+	})
+	t.Run("a restored backup books the sale, halts, and trades after a resume", func(t *testing.T) {
+		v, _ := start(t, "")
+		backup := filepath.Join(t.TempDir(), "backup")
+		v.Stop()
+		_, err := ledger.Backup(v.Dir, backup, nil)
+		v.Must(err)
+		v.Wait()
+		v.Start()
+		v.sellAll()
+		v.Crash()
+		v.Wait()
+		v.Dir = filepath.Join(t.TempDir(), "restored")
+		_, _, err = ledger.Restore(backup, v.Dir, v.Clock.Now().UnixMilli(), nil)
+		v.Must(err)
+		data := t.TempDir()
+		v.Local, err = command.Open(data)
+		v.Must(err)
+		v.checkHalts("Its fills are booked")
+		v.Crash()
+		v.Wait()
+		_, err = command.Submit(data, command.Request{Verb: verb.Resume})
+		v.Must(err)
+		v.Start()
+		v.Tick(2) // The sale counts as a stop, so only a new signal buys.
+		v.Strategy = alwaysLong{}
+		v.Restart()
+		v.Until("another protected position", patience, v.Protected)
+		v.sellAll()
 		v.Books().Check(v.Agent)
 	})
 	t.Run("another's sell of the same quantity halts", func(t *testing.T) {
