@@ -44,6 +44,33 @@ func TestArchiveOnARealStore(t *testing.T) {
 	}
 }
 
+func TestABacktestIgnoresTheArchiveAndSaysSo(t *testing.T) {
+	var requests atomic.Int64
+	store := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
+	defer store.Close()
+	dir := folder(t, "ledger: {archive: {secretRef: {name: archive}}}")
+	if err := archivetest.WriteSecret(archiveSecretOf(dir), store.URL); err != nil {
+		t.Fatal(err)
+	}
+	var candles strings.Builder
+	for i := range 100 {
+		fmt.Fprintf(&candles, "%d,100,101,99,100,1\n", 1_704_067_200+3600*i)
+	}
+	put(t, dir, "a.csv", candles.String())
+	for _, flags := range [][]string{
+		{"--ledger", filepath.Join(dir, "recorded")},
+		{"--set", "risk.stopLossBps=100,200"},
+	} {
+		code, _, stderr := command(t, append([]string{
+			"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "a.csv"),
+		}, flags...)...)
+		if code != 0 || !strings.Contains(stderr, "spec.ledger.archive is ignored") || requests.Load() != 0 {
+			t.Errorf("%v: expected a note and no request, found exit %d, %d requests and %q",
+				flags, code, requests.Load(), stderr)
+		}
+	}
+}
+
 // archivedAgent is an agent with an exchange account and an archive. It may run in several folders.
 type archivedAgent struct {
 	*testing.T
