@@ -121,9 +121,14 @@ func (d *daemon) openSignedLedger() (openedLedger, error) {
 // restore fills the folder from the archive. The old files are kept in the subfolder keepIn, unless
 // that is "".
 func (d *daemon) restore(ctx context.Context, keepIn string) error {
-	known, _, err := d.known.head()
+	known, origin, err := d.known.head()
 	if err != nil {
 		return err
+	}
+	// An operator that has missed reports asks for a proof from before the last report.
+	var proveFrom uint64
+	if w := d.known.witnessed; w.Origin == origin {
+		proveFrom = uint64(max(w.Size, 0))
 	}
 	a, err := OpenArchive(d.Config)
 	if err != nil {
@@ -131,7 +136,7 @@ func (d *daemon) restore(ctx context.Context, keepIn string) error {
 	}
 	defer a.Close()
 	begun := time.Now()
-	err = a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known)
+	err = a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known, proveFrom)
 	if err == nil {
 		d.log.Info("restored the ledger from its archive", "took", time.Since(begun).Round(time.Millisecond).String())
 	}

@@ -136,15 +136,19 @@ func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, e
 }
 
 // Restore replaces the ledger in dir by the archive's, which must agree with known unless that is
-// zero. It reads only a base and what follows it. See [ledger.Refill] for keepIn, and for the folder's
+// zero. It reads only a base and what follows it. The result can prove that it extends known, and
+// the first proveFrom records unless that is 0. See [ledger.Refill] for keepIn and the folder's
 // state afterwards. The errors are those of Fetch and of Refill, and leave the folder as it was.
-func (a *Archive) Restore(ctx context.Context, dir, keepIn string, known ledger.Head) error {
+func (a *Archive) Restore(ctx context.Context, dir, keepIn string, known ledger.Head, proveFrom uint64) error {
 	if err := a.store.check(ctx); err != nil {
 		return err
 	}
 	most := uint64(math.MaxUint64)
 	if known.Size > 0 { // Whoever knows that head will want a proof from there.
 		most = known.Size
+	}
+	if proveFrom > 0 {
+		most = min(most, proveFrom)
 	}
 	return ledger.Refill(dir, keepIn, func(work string) error {
 		_, err := a.fetch(ctx, work, most, known)

@@ -167,7 +167,7 @@ func (d *daemon) age() {
 
 func (w *world) restored(known ledger.Head) *daemon {
 	dir := w.TempDir()
-	w.must(w.open().Restore(w.Context(), dir, "", known))
+	w.must(w.open().Restore(w.Context(), dir, "", known, 0))
 	return w.start(dir)
 }
 
@@ -408,7 +408,7 @@ func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 				segment := filepath.Join(d.dir, "00000000000000000000.log")
 				before, err := os.ReadFile(segment)
 				w.must(err)
-				err = w.open().Restore(w.Context(), d.dir, "damaged", d.ledger.Head())
+				err = w.open().Restore(w.Context(), d.dir, "damaged", d.ledger.Head(), 0)
 				if !errors.As(err, new(*archive.RefusedError)) || !strings.Contains(err.Error(), c.want) {
 					w.Errorf("expected a refusal with %q, found %v", c.want, err)
 				}
@@ -423,17 +423,18 @@ func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 func TestARestoreKeepsTheDamagedFilesAndSparesAnOpenLedger(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
-		if err := w.open().Restore(w.Context(), w.TempDir(), "", ledger.Head{}); !errors.Is(err, archive.ErrEmpty) {
+		if err := w.open().Restore(w.Context(), w.TempDir(), "", ledger.Head{}, 0); !errors.Is(err, archive.ErrEmpty) {
 			w.Errorf("expected an empty archive, found %v", err)
 		}
 		d.commit(ledger.KindBoot)
-		if err := w.open().Restore(w.Context(), d.dir, "", ledger.Head{}); !errors.As(err, new(*ledger.LockedError)) {
+		err := w.open().Restore(w.Context(), d.dir, "", ledger.Head{}, 0)
+		if !errors.As(err, new(*ledger.LockedError)) {
 			w.Errorf("expected a locked ledger, found %v", err)
 		}
 		d.close()
 		const name = "00000000000000000000.log"
 		w.must(os.WriteFile(filepath.Join(d.dir, name), []byte("damage\n"), 0o600))
-		w.must(w.open().Restore(w.Context(), d.dir, "damaged", ledger.Head{}))
+		w.must(w.open().Restore(w.Context(), d.dir, "damaged", ledger.Head{}, 0))
 		w.must(ledger.Confirm(d.dir))
 		kept, _ := os.ReadFile(filepath.Join(d.dir, "damaged", name))
 		if again := w.start(d.dir); string(kept) != "damage\n" || again.ledger.Head() != d.ledger.Head() {
