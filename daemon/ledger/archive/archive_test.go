@@ -23,6 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const (
@@ -246,6 +247,47 @@ func TestAnArchiveOutlivesItsLifecycleRule(t *testing.T) {
 		})
 		if all, err := w.fetch(); err != nil || all.Head != d.ledger.Head() || all.Pruned == 0 {
 			w.Errorf("expected the ledger from its oldest base on, found %+v and %v", all, err)
+		}
+	})
+}
+
+// A lifecycle rule deletes the first logs, and no restore works without a base after them.
+func TestBasesThatFailForAnHourAreAnError(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.store.Fail(archivetest.RejectsBases)
+		d := w.start(w.TempDir())
+		after := func(wait time.Duration) archive.Status {
+			time.Sleep(wait)
+			d.commit(ledger.KindBoot)
+			time.Sleep(11 * time.Second)
+			return d.Status()
+		}
+		if s := after(0); s.Err != nil {
+			w.Errorf("after one failure: expected no error, found %v", s.Err)
+		}
+		if s := after(59 * time.Minute); s.Err != nil {
+			w.Errorf("after 59 minutes: expected no error, found %v", s.Err)
+		}
+		if s := after(time.Minute); !strings.Contains(fmt.Sprint(s.Err), "no base") || s.Pending != 0 {
+			w.Errorf("after an hour: expected an error, and every record archived, found %+v", s)
+		}
+		w.store.Fail(archivetest.None)
+		if s := after(0); s.Err != nil || len(w.store.Names("/base/")) != 1 {
+			w.Errorf("expected a base and no error, found %v and %v", w.store.Names("/base/"), s.Err)
+		}
+	})
+}
+
+func TestAWriterThatIsNeverIdleWritesABase(t *testing.T) {
+	tier.Long(t)
+	inWorld(t, func(w *world) {
+		d := w.start(w.TempDir())
+		d.commit(ledger.KindBoot)
+		for range 1100 {
+			d.commit(ledger.KindOutcome)
+		}
+		if bases := w.store.Names("/base/"); len(bases) != 1 {
+			w.Errorf("expected one base, found %v", bases)
 		}
 	})
 }

@@ -23,6 +23,8 @@ const (
 	// A base follows each start, and then after objectsPerBase objects or baseTime.
 	objectsPerBase = 1000
 	baseTime       = 24 * time.Hour
+	// baseGrace is how long bases may fail before that is an error.
+	baseGrace = time.Hour
 )
 
 // ErrSuperseded reports that another holder of the key has continued the archive.
@@ -37,7 +39,7 @@ type Status struct {
 	// Pending is the number of records after it, and Since when the oldest of them began to wait.
 	Pending uint64
 	Since   time.Time
-	// Err is why the last attempt failed, or nil.
+	// Err is why the last attempt failed, or why bases keep failing, or nil.
 	Err error
 }
 
@@ -56,6 +58,9 @@ type Writer struct {
 	baseAt    time.Time
 	objects   int    // since the last base
 	baseTried uint64 // the size of the last base that was attempted
+	// baseFailed is when bases began to fail, or zero. baseErr is set baseGrace later.
+	baseFailed time.Time
+	baseErr    error
 
 	mu      sync.Mutex
 	status  Status
@@ -159,7 +164,7 @@ func (w *Writer) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		w.report(err)
+		w.report(cmp.Or(err, w.baseErr))
 		if errors.Is(err, ErrSuperseded) {
 			return err
 		}
@@ -190,7 +195,8 @@ func (w *Writer) report(err error) {
 }
 
 // attempt writes the records that are due, or else looks for another writer. A base is large, so it
-// is written only when idle, where no buy is likely to wait behind it.
+// is written when idle, where no buy is likely to wait behind it. A writer that is never idle
+// writes one after objectsPerBase objects.
 func (w *Writer) attempt(ctx context.Context, idle bool) error {
 	if err := w.locate(ctx); err != nil {
 		return err
@@ -209,8 +215,8 @@ func (w *Writer) attempt(ctx context.Context, idle bool) error {
 			return err
 		}
 	}
-	baseDue := w.baseAt.IsZero() || time.Since(w.baseAt) >= baseTime || w.objects >= objectsPerBase
-	if idle && baseDue && w.objects > 0 {
+	baseDue := w.objects > 0 && (w.baseAt.IsZero() || time.Since(w.baseAt) >= baseTime)
+	if idle && baseDue || w.objects >= objectsPerBase {
 		w.writeBase(ctx)
 	}
 	return nil
@@ -324,8 +330,9 @@ func (w *Writer) writeLog(ctx context.Context) (err error) {
 	return nil
 }
 
-// writeBase writes a base at the archived head. The logs restore a ledger without it, only more
-// slowly, so a failure blocks nothing. It is tried again after the next log.
+// writeBase writes a base at the archived head. After a failure it is tried again after the next
+// log. The logs restore a ledger without it, but only until a lifecycle rule deletes the first of
+// them. So a failure that lasts is an error.
 func (w *Writer) writeBase(ctx context.Context) {
 	size := w.Status().Head.Size
 	if size == w.baseTried {
@@ -341,8 +348,15 @@ func (w *Writer) writeBase(ctx context.Context) {
 	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		w.log.Error(err, "a base of the archive was not written")
+		if w.baseFailed.IsZero() {
+			w.baseFailed = time.Now()
+		} else if time.Since(w.baseFailed) >= baseGrace {
+			w.baseErr = fmt.Errorf("no base could be written for an hour, and a restore will need one: %w", err)
+		}
 		return
 	}
+	w.baseFailed = time.Time{}
+	w.baseErr = nil
 	w.objects = 0
 	w.baseAt = time.Now()
 }

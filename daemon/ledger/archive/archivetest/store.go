@@ -40,6 +40,8 @@ const (
 	IgnoresConditions
 	// EmptyLists responds to a list with a page of HTML, as a proxy may.
 	EmptyLists
+	// RejectsBases responds to the write of a base with 413, as a proxy that limits sizes may.
+	RejectsBases
 )
 
 // Store is an http.Handler. The zero value is empty and works.
@@ -120,6 +122,8 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fail(w, http.StatusServiceUnavailable, "ServiceUnavailable")
 	case bucket != Bucket:
 		fail(w, http.StatusNotFound, "NoSuchBucket")
+	case r.Method == http.MethodPut && fault == RejectsBases && strings.Contains(name, "/base/"):
+		fail(w, http.StatusRequestEntityTooLarge, "EntityTooLarge")
 	case r.Method == http.MethodPut:
 		s.put(w, name, body, r.Header.Get("If-None-Match") == "*" && fault != IgnoresConditions, fault)
 	case name != "":
