@@ -168,11 +168,11 @@ func TestAStepOfTheWallClockDoesNotAgeTheLastQuorum(t *testing.T) {
 		0: 5001 * millisecond, 1000: 4001 * millisecond, 1001: 5001 * millisecond, -3_600_000: 5001 * millisecond,
 	} {
 		h := newHolder()
-		h.NoteQuorum(0, startMS, reading(".....", 0, false), true)
+		h.NoteQuorum(0, reading(".....", 0, false), true)
 		if h.QuorumExpires() != watch.Never {
 			t.Fatalf("want a current quorum not to expire, got %d", h.QuorumExpires())
 		}
-		h.NoteQuorum(2*second, startMS+2000+stepMS, reading("xxxxx", 2000+stepMS, false), false)
+		h.NoteQuorum(2*second, reading("xxxxx", 2000+stepMS, false), false)
 		if got := h.QuorumExpires(); got != want {
 			t.Errorf("a step of %d ms: want the expiry at %d ns, got %d", stepMS, want, got)
 		}

@@ -37,6 +37,8 @@ const (
 	storeLatency   = 8 * time.Millisecond
 	// storeWait is how long a start with a position may wait for the store.
 	storeWait = time.Second
+	// bootTime adds the requests that a start sends to the exchange.
+	bootTime = storeWait + 500*time.Millisecond
 
 	keepsItsOrigin   = "keeps its origin"
 	neverWaitsToSell = "lets no exit wait for the store"
@@ -249,7 +251,7 @@ func (w *world) noteStart() {
 	a := &w.archive
 	a.bootDue = time.Time{}
 	if w.has("archive") && w.podUID == "" && !a.restoring && w.holding() {
-		a.bootDue = time.Now().Add(storeWait + 500*time.Millisecond) // the boot also asks the exchange
+		a.bootDue = time.Now().Add(bootTime)
 	}
 }
 
@@ -321,7 +323,8 @@ func sellsAtOnce(w *world, s *submission) error {
 
 func startsAtOnce(w *world, _ books) error {
 	a := &w.archive
-	if p := w.process; p == nil || p.stopping || p.dead() || w.during(diskSlow) || w.during(diskBroken) {
+	otherFault := w.hindered.After(a.bootDue.Add(-bootTime)) || w.during(diskSlow) || w.during(diskBroken)
+	if p := w.process; p == nil || p.stopping || p.dead() || otherFault {
 		a.bootDue = time.Time{}
 	}
 	return expect(a.bootDue.IsZero() || time.Now().Before(a.bootDue),

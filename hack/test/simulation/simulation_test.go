@@ -142,6 +142,9 @@ func TestRegressions(t *testing.T) {
 		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
 		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
 
+		"the clock is stepped while a tick has no quorum": "binance 5s: " +
+			"hold wait=3s noquorum=20s stepback=1s slow=read wait=15s",
+
 		"a daemon is stopped while it waits for its first quorum": "binance 5s: " +
 			"hold wait=5s restart noquorum=8s wait=4s restart wait=20s",
 
