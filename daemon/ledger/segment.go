@@ -71,7 +71,7 @@ func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) er
 			line = line[:len(line)-1]
 		case err == io.EOF && len(line) <= MaxRecord:
 			return whole, int64(len(line)), nil
-		case err == bufio.ErrBufferFull, err == io.EOF: // the reader's own: a wrapped one is damage
+		case err == bufio.ErrBufferFull, err == io.EOF: //nolint:errorlint // a wrapped one is damage, not the reader's
 			expected := fmt.Sprintf("an LF within %d bytes", MaxRecord+1)
 			return whole, 0, damagedLine(name, whole, c.next, &RecordError{"line", expected, "none"})
 		case errors.As(err, new(*unpackError)):
