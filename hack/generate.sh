@@ -58,7 +58,7 @@ go test -c -vet=off -o "$work/explain.test" ./daemon/explain
 go run ./hack/crdschema <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/config/crd/taudaemon.schema.json"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"
-cp "$work/tree"/config/crd/bases/*.yaml config/crd/user_roles.yaml "$files/"
+cp "$work/tree"/config/crd/bases/*.yaml config/crd/user_roles.yaml config/admission/admission.yaml "$files/"
 cp config/rbac/*.yaml "$files/rbac/"
 cp config/monitoring/alerts.yaml config/monitoring/*.json "$files/monitoring/"
 cp "$work/tree/config/rbac/role.yaml" "$files/rbac/" # the new one, in place of the tree's

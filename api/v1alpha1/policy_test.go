@@ -166,8 +166,8 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`,
 		`{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`,
-		`{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`,
-		`{"metadata":{"annotations":{"taudaemon.io/approve":"3f9c ada"}}}`)
+		`{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"taudaemon.io/ledger/`+strings.Repeat("a", 64)+`"}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/approve":"f370f75ab1f6 ada"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`,
 		`{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
 	if err := patch(editor, stop); err != nil {

@@ -53,7 +53,7 @@ requirePolicy: false
 watchNamespaces: []
 
 crds:
-  # Install and upgrade the CRDs, and the roles for viewers, editors and risk officers. Use false if
+  # Install and upgrade the CRDs, the users' roles and the admission policies. Use false if
   # another release or an administrator installs them.
   install: true
   # Keep the CRDs when the release is uninstalled. With false, all TauDaemons and RiskPolicies are

@@ -1,5 +1,5 @@
 # User roles. The viewer and the editor are aggregated into the built-in view, edit and admin roles.
-# Only the operator writes status.
+# Only the operator writes status. kubectl tau reads the daemons' reports from their Leases.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,6 +13,9 @@ rules:
 - apiGroups: [taudaemon.io]
   resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get, list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -30,6 +33,9 @@ rules:
 - apiGroups: [taudaemon.io]
   resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get, list]
 ---
 # Not aggregated: whoever edits agents must not set their limits.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -46,7 +52,6 @@ rules:
 - apiGroups: [taudaemon.io]
   resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]
-# kubectl tau kill-switch reads the daemons' confirmations from their Leases, without the operator.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [get]
+  verbs: [get, list]

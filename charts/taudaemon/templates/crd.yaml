@@ -1,4 +1,4 @@
-{{- /* What all operators of a cluster share: the CRDs and the user roles. */}}
+{{- /* What all operators of a cluster share: the CRDs, the user roles and the admission policies. */}}
 {{- if .Values.crds.install }}
 {{- $labels := include "taudaemon.labels" . | fromYaml }}
 {{- range $path, $_ := .Files.Glob "files/taudaemon.io_*.yaml" }}
@@ -12,10 +12,12 @@
 ---
 {{ toYaml $crd }}
 {{- end }}
-{{- range $text := regexSplit "(?m)^---$" (.Files.Get "files/user_roles.yaml") -1 }}
-{{- $role := fromYaml $text }}
-{{- $_ := set $role.metadata "labels" (merge ($role.metadata.labels | default dict) $labels) }}
+{{- range $path := list "files/user_roles.yaml" "files/admission.yaml" }}
+{{- range $text := regexSplit "(?m)^---$" ($.Files.Get $path) -1 }}
+{{- $object := fromYaml $text }}
+{{- $_ := set $object.metadata "labels" (merge ($object.metadata.labels | default dict) $labels) }}
 ---
-{{ toYaml $role }}
+{{ toYaml $object }}
+{{- end }}
 {{- end }}
 {{- end }}

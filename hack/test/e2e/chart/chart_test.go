@@ -199,7 +199,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	}
 	got := rendered(t, "taudaemon-system", values...)
 	for name := range got {
-		if strings.HasPrefix(name, "Cluster") || strings.HasPrefix(name, "Custom") {
+		if strings.Contains(name, " /") {
 			t.Errorf("watchNamespaces without crds.install: expected nothing outside of namespaces, found %s", name)
 		}
 	}
