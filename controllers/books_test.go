@@ -19,6 +19,7 @@ func TestTheBooksOutliveTheLeaseTheResourceAndTheVolume(t *testing.T) {
 	w.must(w.c.Create(w.ctx, policy))
 	pod := w.running(liveOnKraken)
 	report := func(size int64, books string) {
+		w.later(v1alpha1.FigureInterval) // books are written with the figures
 		r := w.showing(pod, size)
 		r.Books = books
 		w.report(r)

@@ -1,8 +1,8 @@
 // Package controllers is the operator. It turns each TauDaemon into one pod that runs taud, and it
 // is the only writer of the resource's status. CONTRIBUTING.md maps questions to files.
 //
-// A reconcile has these phases: load, finalize, observe, plan, apply, write the status, and record
-// Events. This package does the I/O; the pure packages plan and status decide what to do and what
+// A reconcile has these phases: load, claim, finalize, observe, plan, apply, write the status, and
+// record Events. This package does the I/O; the pure packages plan and status decide what to do and what
 // to report. Observe persists nothing. Apply sends a server-side apply only where the live object
 // differs, so reconciling an unchanged resource sends no write request at all. The cache keeps
 // little more than the children's resource versions, so a child is read and compared only when it
@@ -12,6 +12,7 @@
 //
 //   - The operator never writes to an object that it did not create. An orphaned child is adopted
 //     if it carries our label and our field manager.
+//   - An agent has one operator: see claim.go.
 //   - The pod template changes only after package config accepted the configuration. A rollout
 //     deletes the old pod once, with its grace period, and never runs two.
 //   - A pod is replaced only after its successor has passed a dry run. Nothing is rolled back.
@@ -40,8 +41,9 @@
 // # Cost of witnessing a ledger head
 //
 // A report carries a consistency proof from the previous report, which the operator has already
-// witnessed, so a typical report costs one status write. If the operator missed a report, it writes
-// the head that it needs a proof from to the Lease, and the next stored report supplies that proof.
+// witnessed. A typical report costs no write: the head waits in memory with the other figures (see
+// status/calm.go). If the operator missed a report, or lost that head in a restart, it writes the
+// head that it needs a proof from to the Lease, and the next stored report supplies that proof.
 // The anchor on the volume claim is written every ten minutes, and immediately for a first head, a
 // new key, a new origin or a graceful stop. There is one anchor for each ledger on the volume.
 //

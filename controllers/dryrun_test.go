@@ -137,6 +137,42 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
 	}
 }
 
+func TestAPodThatCouldNotBeReplacedIsAWarning(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.running(nil)
+	quota := w.quota(corev1.ResourceLimitsCPU, "0", "4")
+	w.awaitAdmission(probePod(), true)
+	after := func(d time.Duration) {
+		w.clock.SetTime(w.clock.Now().Add(d))
+		w.settle()
+	}
+	after(plan.RecheckInterval/2 - time.Second)
+	w.expectNo(v1alpha1.ConditionNextPodRejected) // no dry run is due yet
+	after(plan.RecheckInterval + time.Second)
+	w.expectCondition(v1alpha1.ConditionNextPodRejected, metav1.ConditionTrue, v1alpha1.ReasonPodRejected)
+
+	w.restartOperator()
+	w.expectReplaced("only a warning", false)
+	w.expectNo(v1alpha1.ConditionStalled)
+	w.expectCondition(v1alpha1.ConditionNextPodRejected, metav1.ConditionTrue, v1alpha1.ReasonPodRejected)
+	var warnings []string
+	for len(w.recorder.Events) > 0 {
+		if e := <-w.recorder.Events; strings.HasPrefix(e, "Warning NextPodRejected") {
+			warnings = append(warnings, e)
+		}
+	}
+	if len(warnings) != 1 || !strings.Contains(warnings[0], "must specify limits.cpu") {
+		t.Errorf("expected one Event with the API server's message, found %q", warnings)
+	}
+
+	w.must(w.c.Delete(w.ctx, quota))
+	w.awaitAdmission(probePod(), false)
+	after(plan.RecheckRetry * 3 / 2)
+	w.expectNo(v1alpha1.ConditionNextPodRejected)
+}
+
 func TestQuotaThatTheOldPodFreesDoesNotCount(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

@@ -185,7 +185,7 @@ func (f *fleet) edit(change func(*v1alpha1.TauDaemonSpec)) *v1alpha1.TauDaemon {
 	return td
 }
 
-// report makes every daemon report a tick.
+// report makes every daemon report a tick with a trade, which changes its realized PnL.
 func (f *fleet) report(tick int64) {
 	f.t.Helper()
 	f.leases(func(lease *coordinationv1.Lease, pod *corev1.Pod) {
@@ -199,7 +199,7 @@ func (f *fleet) report(tick int64) {
 			Tick:        tick,
 			Healthy:     true,
 			OracleFresh: true,
-			Position:    v1alpha1.PositionReport{Quantity: "0"},
+			Position:    v1alpha1.PositionReport{Quantity: "0", RealizedPnL: fmt.Sprint(tick)},
 			Ledger:      f.book.Grow(tick).Head(tick),
 			Proof:       f.book.Prove(tick-1, tick),
 		})
@@ -216,7 +216,8 @@ func (f *fleet) report(tick int64) {
 			return false, err
 		}
 		for _, td := range list.Items {
-			if td.Status.Tick != tick || !meta.IsStatusConditionTrue(td.Status.Conditions, v1alpha1.ConditionReady) {
+			if p := td.Status.Position; p == nil || p.RealizedPnL != fmt.Sprint(tick) ||
+				!meta.IsStatusConditionTrue(td.Status.Conditions, v1alpha1.ConditionReady) {
 				return false, nil
 			}
 		}

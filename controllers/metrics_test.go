@@ -31,7 +31,10 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 		td.Status.ExchangeStop = &v1alpha1.ExchangeStopReport{State: state}
 	}
 	unseen := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "c", Name: "eth"}}
-	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
+	foreign := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "d", Name: "eth"}}
+	foreign.Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateRunning, Operator: "theirs"}
+	running.Status.Operator = "ours"
+	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen, foreign).Build()
 
 	//nolint:lll // a raw string can't be wrapped
 	const expected = `
@@ -43,11 +46,14 @@ taudaemon_exchange_stop_missing{name="eth",namespace="b"} 1
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1
 taudaemon_ledger_rejected{name="eth",namespace="b"} 0
+# HELP taudaemon_other_operator 1 for an agent that this operator watches and leaves alone; the operator label is status.operator.
+# TYPE taudaemon_other_operator gauge
+taudaemon_other_operator{name="eth",namespace="d",operator="theirs"} 1
 # HELP taudaemon_position_unguarded 1 while a position is open or unknown and no daemon is known to be ticking.
 # TYPE taudaemon_position_unguarded gauge
 taudaemon_position_unguarded{name="eth",namespace="a"} 0
 taudaemon_position_unguarded{name="eth",namespace="b"} 0
-# HELP taudaemon_report_timestamp_seconds Unix time of the daemon's last report.
+# HELP taudaemon_report_timestamp_seconds Unix time of the last report in the status, which is refreshed once a minute.
 # TYPE taudaemon_report_timestamp_seconds gauge
 taudaemon_report_timestamp_seconds{name="eth",namespace="a"} 1.7e+09
 # HELP taudaemon_state Always 1; the state label is status.state.
@@ -55,10 +61,10 @@ taudaemon_report_timestamp_seconds{name="eth",namespace="a"} 1.7e+09
 taudaemon_state{name="eth",namespace="a",state="Halted"} 1
 taudaemon_state{name="eth",namespace="b",state="Running"} 1
 `
-	if err := testutil.CollectAndCompare(statuses{cache}, strings.NewReader(expected)); err != nil {
+	if err := testutil.CollectAndCompare(statuses{cache, "ours"}, strings.NewReader(expected)); err != nil {
 		t.Error(err)
 	}
-	if problems, err := testutil.CollectAndLint(statuses{cache}); err != nil || len(problems) > 0 {
+	if problems, err := testutil.CollectAndLint(statuses{cache, "ours"}); err != nil || len(problems) > 0 {
 		t.Errorf("expected metrics as Prometheus' guide wants them, found %v, %v", problems, err)
 	}
 }

@@ -192,7 +192,7 @@ func TestAForgedConfigMapIsReplaced(t *testing.T) {
 	w := newWorld(t)
 	w.running(nil)
 	cm := &corev1.ConfigMap{}
-	w.must(w.c.Get(w.ctx, w.key(w.resource().Status.Daemon.ConfigMap), cm))
+	w.must(w.c.Get(w.ctx, w.key(w.configMap()), cm))
 	want := cm.Data["agent.yaml"]
 	w.must(w.c.Delete(w.ctx, cm))
 	cm.UID = ""
@@ -282,12 +282,12 @@ func TestTwoOperatorsAreNoErrors(t *testing.T) {
 	pod := w.running(nil)
 	stale := w.resource()
 	report := w.goodReport(pod)
-	report.Tick = 8
+	report.Position.RealizedPnL = "8"
 	w.report(report)
 	w.pass()
 	// This operator read the resource before the other one wrote its status.
 	w.r.Client = staleReader{w.r.Client, stale}
-	report.Tick = 9
+	report.Position.RealizedPnL = "9"
 	w.report(report)
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
 	if err != nil || result.RequeueAfter != conflictRetry {

@@ -20,7 +20,6 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 	pod := w.running(nil)
 	td := w.resource()
 	td.Status.Daemon.Engine = "wishful"
-	td.Status.Tick = 1_000_000
 	w.must(w.c.Status().Update(w.ctx, td))
 	if wrote := w.pass(); !slices.Equal(wrote, []string{"patch status TauDaemon"}) {
 		t.Errorf("expected one status write, found %v", wrote)
@@ -28,8 +27,8 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 	if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil {
 		t.Error("expected the same pod, found it rolled")
 	}
-	if s := w.resource().Status; s.Daemon.Engine != "embedded" || s.Tick != 7 {
-		t.Errorf("expected engine and tick as reported, found %s and %d", s.Daemon.Engine, s.Tick)
+	if s := w.resource().Status; s.Daemon.Engine != "embedded" {
+		t.Errorf("expected the engine as reported, found %s", s.Daemon.Engine)
 	}
 }
 
@@ -69,7 +68,7 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 	}
 	var configs corev1.ConfigMapList
 	w.must(w.c.List(w.ctx, &configs, client.InNamespace(w.ns), client.MatchingLabels{desired.LabelName: agentName}))
-	if len(configs.Items) != 1 || configs.Items[0].Name != w.resource().Status.Daemon.ConfigMap {
+	if len(configs.Items) != 1 || configs.Items[0].Name != w.configMap() {
 		t.Errorf("expected the old ConfigMap to be pruned, found %d", len(configs.Items))
 	}
 	if got := strings.Count(strings.Join(w.events(), "\n"), "Rolled"); got != 1 {

@@ -30,7 +30,7 @@ func TestUninstallEndsWellIfTheCRDIsGone(t *testing.T) {
 					return answer
 				},
 			})
-			if err := Uninstall(t.Context(), c, Scope{}); err != nil {
+			if err := Uninstall(t.Context(), c, Scope{}, ""); err != nil {
 				t.Errorf("expected nothing left to do, found %v", err)
 			}
 		})
@@ -52,7 +52,7 @@ func TestUninstallPassesOverATauDaemonThatIsGoneMeanwhile(t *testing.T) {
 			return apierrors.NewNotFound(schema.GroupResource{}, "")
 		},
 	})
-	if err := Uninstall(t.Context(), c, Scope{}); err != nil {
+	if err := Uninstall(t.Context(), c, Scope{}, ""); err != nil {
 		t.Errorf("expected no error, found %v", err)
 	}
 }

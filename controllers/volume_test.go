@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -159,6 +160,7 @@ func TestAnArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	for range 5 {
 		r.Tick++
 		r.Archive.PendingRecords++
+		w.later(time.Minute)
 		w.report(r)
 		w.settle()
 	}

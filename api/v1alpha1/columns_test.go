@@ -52,7 +52,6 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 				LastTransitionTime: metav1.Now(),
 			},
 		},
-		Tick:     42,
 		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
 		Effective: &v1alpha1.EffectiveStatus{
 			Economics: v1alpha1.EffectiveEconomics{Capital: "1000"},
@@ -93,8 +92,8 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		}
 		return rows
 	}
-	headings := []string{"NAME", "MODE", "STATE", "HEALTHY", "BUYS", "POSITION", "TICK", "LEDGER", "HEAD", "AGE"}
-	row := []string{"eth-usd", "Paper", "Paused", "False", "Quarantined", "10", "42", "57", "0123456789ab"}
+	headings := []string{"NAME", "MODE", "STATE", "HEALTHY", "BUYS", "POSITION", "LEDGER", "HEAD", "AGE"}
+	row := []string{"eth-usd", "Paper", "Paused", "False", "Quarantined", "10", "57", "0123456789ab"}
 	for _, name := range []string{"taudaemons", "taudaemon", "td", "tau"} {
 		t.Run("kubectl get "+name, func(t *testing.T) {
 			rows := get(t, name)

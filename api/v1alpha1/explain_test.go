@@ -12,7 +12,12 @@ import (
 
 func readCRD(t *testing.T) *apiextensionsv1.CustomResourceDefinition {
 	t.Helper()
-	data, err := os.ReadFile("../../config/crd/bases/taudaemon.io_taudaemons.yaml")
+	return readCRDOf(t, "taudaemons")
+}
+
+func readCRDOf(t *testing.T, plural string) *apiextensionsv1.CustomResourceDefinition {
+	t.Helper()
+	data, err := os.ReadFile("../../config/crd/bases/taudaemon.io_" + plural + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,23 +42,54 @@ func TestEachVenueHasARuleThatKeepsALivePositionThere(t *testing.T) {
 	}
 }
 
+// specFields returns the fields in the specs of both resources, by their paths.
+func specFields(t *testing.T) map[string]apiextensionsv1.JSONSchemaProps {
+	t.Helper()
+	fields := map[string]apiextensionsv1.JSONSchemaProps{}
+	var add func(path string, field apiextensionsv1.JSONSchemaProps)
+	add = func(path string, field apiextensionsv1.JSONSchemaProps) {
+		fields[path] = field
+		for name, inner := range field.Properties {
+			add(path+"."+name, inner)
+		}
+		if field.Items != nil {
+			add(path+"[]", *field.Items.Schema)
+		}
+	}
+	for _, plural := range []string{"taudaemons", "riskpolicies"} {
+		add(plural+".spec", readCRDOf(t, plural).Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"])
+	}
+	return fields
+}
+
 // TestEachDescriptionNamesItsDefault: kubectl explain shows the description of a field, and not its
 // default.
 func TestEachDescriptionNamesItsDefault(t *testing.T) {
-	var check func(path string, field apiextensionsv1.JSONSchemaProps)
-	check = func(path string, field apiextensionsv1.JSONSchemaProps) {
-		if field.Default != nil && field.Type != "object" && field.Type != "array" {
-			expected := "Default: " + strings.Trim(string(field.Default.Raw), `"`) + "."
-			if !strings.HasSuffix(field.Description, expected) {
-				t.Errorf("%s: expected a description that ends with %q, found %q", path, expected, field.Description)
-			}
+	for path, field := range specFields(t) {
+		if field.Default == nil || field.Type == "object" || field.Type == "array" {
+			continue
 		}
-		for name, inner := range field.Properties {
-			check(path+"."+name, inner)
-		}
-		if field.Items != nil {
-			check(path, *field.Items.Schema)
+		expected := "Default: " + strings.Trim(string(field.Default.Raw), `"`) + "."
+		if !strings.HasSuffix(field.Description, expected) {
+			t.Errorf("%s: expected a description that ends with %q, found %q", path, expected, field.Description)
 		}
 	}
-	check("spec", readCRD(t).Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"])
+}
+
+// TestEachDecimalSaysItsForm: kubectl explain shows the type of a Decimal only as <Object>.
+func TestEachDecimalSaysItsForm(t *testing.T) {
+	const form = `A whole number, or a decimal in quotes: "0.5".`
+	decimals := 0
+	for path, field := range specFields(t) {
+		if !field.XIntOrString || field.Pattern != "" { // a resource.Quantity has a pattern
+			continue
+		}
+		decimals++
+		if !strings.Contains(strings.ReplaceAll(field.Description, "\n", " "), form) {
+			t.Errorf("%s: expected a description with %q, found %q", path, form, field.Description)
+		}
+	}
+	if decimals == 0 {
+		t.Error("expected fields of type Decimal, found none")
+	}
 }

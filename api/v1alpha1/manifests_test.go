@@ -147,3 +147,22 @@ func TestAcceptedManifestsGetTheirDefaults(t *testing.T) {
 		})
 	}
 }
+
+func TestALiveResourceGetsNoDefaultsOfThePaperVenue(t *testing.T) {
+	data, err := os.ReadFile("testdata/good/uniswap.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	obj := &unstructured.Unstructured{}
+	if err := yaml.UnmarshalStrict(data, &obj.Object); err != nil {
+		t.Fatal(err)
+	}
+	obj.SetNamespace(envtest.Namespace(t))
+	if err := envtest.Client(t).Create(t.Context(), obj, strict); err != nil {
+		t.Fatal(err)
+	}
+	spec := obj.Object["spec"].(map[string]any)
+	if paper := spec["venue"].(map[string]any)["paper"]; spec["mode"] != "Live" || paper != nil {
+		t.Errorf("expected mode Live without venue.paper, found %v with %v", spec["mode"], paper)
+	}
+}

@@ -1,13 +1,10 @@
 package v1alpha1
 
-import (
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-)
+import corev1 "k8s.io/api/core/v1"
 
 // StrategySpec selects the single source of proposals, and how it is queried.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.program), has(self.container), has(self.inbox)].exists_one(x, x)",message="must set exactly one of program, http, inbox and signal"
+// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.program), has(self.inbox)].exists_one(x, x)",message="must set exactly one of program, http, inbox and signal"
 // +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="must not set every, history or timeout with inbox, which is never polled"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || !has(self.inbox)",fieldPath=".candles",message="must not be set with inbox, which gets no bars"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || self.candles == 'Sampled' || self.every == 1",fieldPath=".every",message="must be 1 with the candles of an exchange: set tick.interval to the length of a candle"
@@ -24,14 +21,6 @@ type StrategySpec struct {
 	// may call. The pod gets no Secret and no token, and may open no connection.
 	// +optional
 	Program *ProgramStrategy `json:"program,omitempty"`
-
-	// container was replaced by program, and is rejected. An agent that still has it keeps its pods
-	// until it is edited.
-	// ---
-	// Without the field, the API server would drop it from stored resources.
-	// +kubebuilder:validation:XValidation:rule="false",message="was replaced: write program: {image: IMAGE, command: [PROGRAM, ARG]}, with args at the end of command; env and resources stay as they are"
-	// +optional
-	Container *runtime.RawExtension `json:"container,omitempty"`
 
 	// inbox receives proposals by webhook, such as TradingView alerts, on the port inbox of the
 	// Service NAME-taud.
@@ -122,7 +111,8 @@ type SignalStrategy struct {
 	// +optional
 	VolumeWindow int32 `json:"volumeWindow,omitempty"`
 
-	// minVolume: the volume is high if the sum is at least this. 0: always high. Default: 0.
+	// minVolume: the volume is high if the sum is at least this. 0: always high. A whole number, or
+	// a decimal in quotes: "0.5". Default: 0.
 	// +kubebuilder:default="0"
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 : !self.startsWith('-')",message="must not be negative"
 	// +optional

@@ -39,7 +39,7 @@ func ParseVerb(value string) (VerbRequest, error) {
 	known := v.Verb.Valid() && (v.Verb != verb.Resume || v.Argument != "")
 	if err != nil || !known || v.Serial < 1 {
 		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
-			"halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
+			"halt or resume INCIDENT, found %q", AnnotationVerb, value)
 	}
 	return v, nil
 }

@@ -133,7 +133,7 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	td.Generation = 7
 	td.ResourceVersion = "7"
 	td.UID = "another"
-	td.Status.Tick = 7
+	td.Status.Operator = "another"
 	td.Labels = map[string]string{"a": "b"}
 	td.Annotations = map[string]string{"a": "b"}
 	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -157,9 +156,6 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 
 func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	for want, s := range map[string]v1alpha1.StrategySpec{
-		"spec.strategy.container: was replaced: write program:": {
-			Container: &runtime.RawExtension{Raw: []byte(`{"image":"a"}`)},
-		},
 		"spec.strategy: must set exactly one of": {},
 		"spec.strategy.program.image: is required in a cluster,": {
 			Program: &v1alpha1.ProgramStrategy{Command: []string{"a"}},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/clip"
 )
 
 // This file holds the rules for one API key in two Secrets, as after a namespace was restored next
@@ -58,7 +59,7 @@ func (o *Observed) APIKeyID() string {
 func decideAPIKey(o *Observed, p *Plan) {
 	switch {
 	case o.APIKey.User != "":
-		p.Commands.Halt = Clip("the API key is in use by "+o.APIKey.User, longestHalt)
+		p.Commands.Halt = clip.Bytes("the API key is in use by "+o.APIKey.User, longestHalt)
 		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
 			"If it is a restored copy, delete it or its original. Otherwise put an API key of its own into its Secret"}
 	case o.APIKey.ID != "" && o.Lease != nil:

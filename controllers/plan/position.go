@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,13 +22,13 @@ func (o *Observed) MayHold() string {
 	if o.Pod != nil {
 		r = o.ReportState.Current()
 	}
-	switch known := o.TauDaemon.Status.Position; {
+	switch held := LastHeld(o.TauDaemon.Status.Position); {
 	case o.neverTicked():
 		return ""
 	case r == nil && o.Pod != nil:
 		return o.ReportState.Detail
-	case r == nil && known != nil && known.Quantity != "0" && known.Quantity != v1alpha1.QuantityUnknown:
-		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
+	case r == nil && held != "":
+		return fmt.Sprintf("the agent held %s at its last report", held)
 	case r == nil:
 		return "the daemon's last report is missing"
 	case r.Position.Quantity == "":
@@ -64,26 +65,21 @@ func (o *Observed) leaseTakenAfter(epoch int64) bool {
 
 // Position returns the position to show in status. before is the one shown so far, or nil.
 //
-// Without a current report, a quantity above 0 stays as last reported. A 0 becomes unknown, unless
-// the last daemon proved it. If the quantity is unknown, so are its value and today's PnL.
+// The quantity is unknown if a daemon or an exchange stop may have traded since the last report. Then
+// so are its value and today's PnL.
 func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionReport {
 	p := before.DeepCopy()
-	var shown string
+	shown := v1alpha1.QuantityUnknown
 	switch r := o.ReportState.Current(); {
 	case r != nil && r.Position.Quantity != "":
 		p = r.Position.DeepCopy()
-		shown = r.KnownQuantity()
+		shown = o.quantity(r)
 	case p == nil:
 		return nil
-	case o.endedFlat():
+	case o.lastReportIsFinal():
 		p = o.ReportState.Last.Position.DeepCopy()
-		shown = "0"
-	case p.Quantity == "0":
-		shown = v1alpha1.QuantityUnknown
-	default:
-		return p
+		shown = o.quantity(o.ReportState.Last)
 	}
-	p.LastKnownQuantity = ""
 	if shown != p.Quantity {
 		p.Quantity, p.LastKnownQuantity = shown, p.Quantity
 		if p.Value != "" {
@@ -94,10 +90,35 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 	return p
 }
 
-// endedFlat reports whether the last report is of the latest daemon, and proves that it is flat.
-func (o *Observed) endedFlat() bool {
-	last := o.ReportState.Last
-	return last != nil && last.Epoch >= desired.Epoch(o.TauDaemon) && o.provesFlat(last)
+// quantity returns the quantity that r confirms. A daemon that does not tick can't tell when its stop
+// order at a real exchange fills.
+func (o *Observed) quantity(r *v1alpha1.Report) string {
+	if r.Phase != v1alpha1.PhaseRunning && r.ExchangeStop.Open() && o.mode() == v1alpha1.ModeLive {
+		return v1alpha1.QuantityUnknown
+	}
+	return r.KnownQuantity()
+}
+
+// lastReportIsFinal reports whether the last report is of the latest daemon, which knew its position
+// and can't have traded since.
+func (o *Observed) lastReportIsFinal() bool {
+	r := o.ReportState.Last
+	if r == nil || r.Position.Quantity == "" || r.Epoch < desired.Epoch(o.TauDaemon) {
+		return false
+	}
+	return o.provesFlat(r) || r.Phase != v1alpha1.PhaseRunning && !o.leaseTakenAfter(r.Epoch)
+}
+
+// LastHeld returns the quantity last reported for a position in status, or "" if that was 0 or there
+// is none.
+func LastHeld(p *v1alpha1.PositionReport) string {
+	if p == nil {
+		return ""
+	}
+	if held := cmp.Or(p.LastKnownQuantity, p.Quantity); held != "0" && held != v1alpha1.QuantityUnknown {
+		return held
+	}
+	return ""
 }
 
 // Losses returns the state of the loss limits to show in status. before is the one shown so far, or
@@ -105,14 +126,11 @@ func (o *Observed) endedFlat() bool {
 // if it may have traded since its last report.
 func (o *Observed) Losses(before *v1alpha1.LossReport, position *v1alpha1.PositionReport) *v1alpha1.LossReport {
 	r := o.ReportState.Current()
-	if r == nil && position != nil && o.endedFlat() {
+	if r == nil && position != nil && position.Quantity != v1alpha1.QuantityUnknown {
 		r = o.ReportState.Last
 	}
-	switch {
-	case r != nil && r.Losses != nil:
+	if r != nil && r.Losses != nil {
 		return new(*r.Losses)
-	case r == nil && before != nil && position != nil && position.Quantity != v1alpha1.QuantityUnknown:
-		return before // it is as old as the position
 	}
 	return before.Unconfirmed()
 }

@@ -28,7 +28,7 @@ const (
 	ReasonWitnessed = "Witnessed"
 	// ReasonLeaseNotHeld: the daemon that reports does not hold the Lease.
 	ReasonLeaseNotHeld = "LeaseNotHeld"
-	// ReasonNoQuorum: the daemon has no quorum of fresh sources.
+	// ReasonNoQuorum: the daemon has not had a quorum of fresh sources yet.
 	ReasonNoQuorum = "NoQuorum"
 	// ReasonApplyFailed: the last apply failed and will be retried.
 	ReasonApplyFailed = "ApplyFailed"

@@ -71,6 +71,6 @@ func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
 	return []Event{
 		{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the resource is deleted. At its last "+
 			"report, the position was %s, and %s, or create the agent again under this name: its volume claim is kept",
-			s.Position.Quantity, stop)},
+			orElse(plan.LastHeld(s.Position), s.Position.Quantity), stop)},
 	}
 }

@@ -125,6 +125,11 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
 		}, "Unguarded unknown 40 -12 116"},
+		"a holder falls silent": {func(d *desk) {
+			silence(&d.own[eth], v1alpha1.StateUnknown)
+			d.own[eth].Status.Position.Quantity = v1alpha1.QuantityUnknown
+			d.own[eth].Status.Position.LastKnownQuantity = "0.25"
+		}, "Unguarded 750 40 -12 116"},
 		"recreated on paper": {func(d *desk) {
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
 			d.own[eth].Spec.Mode = v1alpha1.ModePaper

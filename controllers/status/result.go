@@ -17,7 +17,9 @@ type Result struct {
 	Rejected *plan.Problem
 	// PodRejected is why the API server rejected the next pod in a dry run, or "".
 	PodRejected string
-	// SpareRejected is why it rejected a child that the pod can do without, or "". Neither rejection is
+	// NextPodWarning is set if it would reject the successor of a pod that keeps running.
+	NextPodWarning string
+	// SpareRejected is why it rejected a child that the pod can do without, or "". None of these is
 	// part of Err.
 	SpareRejected string
 	// ResizeError is the reason why the volume was not expanded to the requested size, or "".

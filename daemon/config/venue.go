@@ -66,10 +66,13 @@ func (v Venue) PaperMarket() string {
 type PaperVenue struct {
 	// SlippageBps by which each fill is worse than the median, 0 to 5000.
 	SlippageBps int64
-	// Seed of what happens to orders, at least 0.
-	Seed int64
 	// Latency until an order is carried out, 0 to 10 min.
 	Latency time.Duration
+
+	// The other fields inject faults. No manifest has them: only tests set them.
+
+	// Seed of what happens to orders, at least 0.
+	Seed int64
 	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
 	// rejected, or left with an unknown status; 0 to 10000 each.
 	PartialBps, RejectBps, AmbiguousBps int64
@@ -79,8 +82,8 @@ type PaperVenue struct {
 func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	p := &s.Venue.Paper
 	v := Venue{Kind: "paper", symbol: s.Market, Paper: PaperVenue{
-		SlippageBps: int64(p.SlippageBps), Seed: p.Seed, Latency: duration(p.Latency),
-		PartialBps: int64(p.PartialBps), RejectBps: int64(p.RejectBps), AmbiguousBps: int64(p.AmbiguousBps),
+		SlippageBps: int64(p.SlippageBps),
+		Latency:     duration(p.Latency),
 	}}
 	switch {
 	case s.Mode != v1alpha1.ModeLive:

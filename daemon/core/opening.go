@@ -83,7 +83,7 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 			LateAnomaly: s.LateAnomaly,
 		},
 	}
-	o.Halted = clip(o.Halted, maxReportedHalt)
+	o.Halted = clipJSON(o.Halted, maxReportedHalt)
 	return o
 }
 

@@ -359,6 +359,23 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 	}
 }
 
+func TestAResponseIsShortenedLast(t *testing.T) {
+	r := longest()
+	r.Proof.Hashes = r.Proof.Hashes[:22]
+	r.Books = strings.Repeat("b", 1100)
+	r.Decision = strings.Repeat("word ", 51)
+	r.FreshSources = r.Decision
+	r.Verb.Response = "the halt is ended: the exchange is down for maintenance; incident m2 is ended"
+	s, err := encode(r)
+	var got v1alpha1.Report
+	if err == nil {
+		err = json.Unmarshal([]byte(s), &got)
+	}
+	if err != nil || got.Books == "" || got.Verb != r.Verb || !strings.HasSuffix(got.Decision, " word…") {
+		t.Errorf("want the books, the whole response and whole words of the decision, got %v and %s", err, s)
+	}
+}
+
 func TestWhereAProofDoesNotFitItIsLeftOutWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := longest()

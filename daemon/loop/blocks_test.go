@@ -63,10 +63,35 @@ func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
 	for _, showsBid := range []bool{false, true} {
 		g.showsBid = showsBid
 		g.Idle(11 * time.Second)
-		p := g.Report(v1alpha1.PhaseRunning).Position
-		got := new(explain.Units).Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid)
+		r := g.Report(v1alpha1.PhaseRunning)
+		got := new(explain.Units).Mark(r.Mark.Price, 0, r.Position.StopPrice, r.Mark.IgnoredBid)
 		if strings.Contains(got, "the venue's bid is unknown") == showsBid {
 			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
+		}
+	}
+}
+
+func TestLostPricesAreReportedWithOrWithoutAPosition(t *testing.T) {
+	t.Parallel()
+	g := startGuarded(t, "oracle: {maxAgeHeld: 1m}", "tick: {interval: 10s}")
+	g.Price = agenttest.At("")
+	g.Tick(1)
+	r := g.Report(v1alpha1.PhaseRunning)
+	if !g.Holding() || r.Blocked().Code != "StalePrices" || r.Healthy || r.Anomaly.Code != "OracleStale" {
+		t.Errorf("holding: expected StalePrices and OracleStale, found %+v and %+v", r.Blocks, r.Anomaly)
+	}
+
+	a := agenttest.New(t)
+	a.Price = agenttest.At("")
+	a.Start()
+	for _, step := range []struct {
+		price, blocked string
+		lost           bool
+	}{{"", "StalePrices", false}, {"100", "", false}, {"", "StalePrices", true}} {
+		a.Price = agenttest.At(step.price)
+		a.Tick(1)
+		if r := a.Report(v1alpha1.PhaseRunning); r.Blocked().Code != step.blocked || r.QuorumLost != step.lost {
+			t.Errorf("flat: expected %+v, found %+v and a lost quorum: %t", step, r.Blocks, r.QuorumLost)
 		}
 	}
 }

@@ -24,7 +24,16 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
 	losses := wording.DescribeLosses(explain.UnitsOf(status.Boot.Symbol), report.Losses, report.Time().Time, "flatten")
-	for _, b := range explain.Blocks(r.last.decision, status.State, &obs) {
+	blocks := explain.Blocks(r.last.decision, status.State, &obs)
+	// A preflight that has yet to run waits for the end of a trade, or for a fault that is listed too.
+	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
+	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
+		pending := blocks[i]
+		pending.Kind = explain.Trade
+		pending.Remedy = "it runs before the next buy"
+		blocks = append(slices.Delete(blocks, i, i+1), pending)
+	}
+	for _, b := range blocks {
 		switch b.Code {
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
@@ -36,7 +45,7 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		all = append(all, v1alpha1.Block{
 			Code:    string(b.Code),
 			Kind:    blockKinds[b.Kind],
-			Message: clip(b.Message),
+			Message: clipped(b.Message),
 			Remedy:  b.Remedy,
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
@@ -12,11 +13,15 @@ import (
 // only blocks buys.
 func Warnings(e *loop.TickEvent) []core.Anomaly {
 	f := &e.Decision.Facts
-	if f.Fresh.OK || hasCode(e.Decision.Anomalies, core.OracleStale) {
+	fresh := f.Fresh
+	if f.Carried { // f.Fresh describes an earlier quorum. Core has raised any overflow.
+		fresh, _ = guard.Freshness(e.Boot.Params.FreshnessAt(e.State), e.Obs.Quotes, e.Obs.MS)
+	}
+	if fresh.OK || hasCode(e.Decision.Anomalies, core.OracleStale) {
 		return f.Warnings
 	}
-	return append(slices.Clip(f.Warnings), core.Anomaly{Code: core.OracleStale, Reason: f.Fresh.Reason, Args: core.Args{
-		Count: f.Fresh.Quorum, Total: len(e.Obs.Quotes), Threshold: int64(e.Boot.Params.Freshness.MinQuorum),
+	return append(slices.Clip(f.Warnings), core.Anomaly{Code: core.OracleStale, Reason: fresh.Reason, Args: core.Args{
+		Count: fresh.Quorum, Total: len(e.Obs.Quotes), Threshold: int64(e.Boot.Params.Freshness.MinQuorum),
 	}})
 }
 

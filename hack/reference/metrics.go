@@ -35,7 +35,7 @@ func metricsPage() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := controllers.ServeStatuses(fake.NewFakeClient()); err != nil {
+	if err := controllers.ServeStatuses(fake.NewFakeClient(), ""); err != nil {
 		return "", err
 	}
 	operator, err := metricsTable(metrics.Registry.(*prometheus.Registry), "taudaemon_")

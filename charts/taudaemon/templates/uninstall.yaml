@@ -52,6 +52,7 @@ metadata:
   {{- include "taudaemon.uninstalled" 0 }}
 rules:
 - {apiGroups: [taudaemon.io], resources: [taudaemons], verbs: [list, patch]}
+- {apiGroups: [taudaemon.io], resources: [taudaemons/status], verbs: [patch]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, delete]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -93,7 +93,7 @@ func TestStatusShowsARequestUntilItExpires(t *testing.T) {
 	expires := td.Status.BuyRequest.Expires.Time
 	for now, shown := range map[time.Time]bool{expires.Add(-time.Second): true, expires: false} {
 		var out strings.Builder
-		err := describe(&out, td, now)
+		err := describe(&out, &view{TauDaemon: td}, now)
 		if err != nil || strings.Contains(out.String(), "kubectl tau approve eth 3f9c") != shown {
 			t.Errorf("expected the request to be shown: %t, found %v:\n%s", shown, err, out.String())
 		}

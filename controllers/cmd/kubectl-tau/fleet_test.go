@@ -35,7 +35,6 @@ func live(name string, age time.Duration) *v1alpha1.TauDaemon {
 	td.Status = v1alpha1.TauDaemonStatus{
 		State:      v1alpha1.StateRunning,
 		Mode:       v1alpha1.ModeLive,
-		Decision:   "tick 7: holding",
 		Position:   &v1alpha1.PositionReport{Quantity: "2"},
 		Daemon:     &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Now().Add(-age)}},
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
@@ -59,6 +58,7 @@ func leaseOf(t *testing.T, name string, change func(*v1alpha1.Report)) *coordina
 		t.Fatal(err)
 	}
 	lease := &coordinationv1.Lease{ObjectMeta: named(desired.ChildName(name))}
+	lease.Labels = map[string]string{desired.LabelName: name}
 	lease.Annotations = map[string]string{v1alpha1.AnnotationReport: string(encoded)}
 	lease.Spec.HolderIdentity = new(r.PodUID + "/boot")
 	return lease

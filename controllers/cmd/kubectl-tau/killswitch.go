@@ -263,7 +263,7 @@ func statusReport(td *v1alpha1.TauDaemon) *v1alpha1.Report {
 	case healthy == nil || healthy.Status == metav1.ConditionUnknown || s.Daemon == nil || s.Daemon.ReportTime == nil:
 		return nil
 	default:
-		r.UnixMilli = s.Daemon.ReportTime.UnixMilli()
+		r.UnixMilli = time.Now().UnixMilli() // the caller checks that the status is not stale
 	}
 	return r
 }

@@ -35,10 +35,14 @@ func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
 // have replaced the report, or set Healthy to Unknown. So this detects an absent operator without
 // access to the operator's namespace.
 func stale(td *v1alpha1.TauDaemon, now time.Time) bool {
+	return showsReport(td) && expired(td, td.Status.Daemon.ReportTime.Add(v1alpha1.FigureInterval), now)
+}
+
+// showsReport reports whether the status presents a report as current.
+func showsReport(td *v1alpha1.TauDaemon) bool {
 	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
 	d := td.Status.Daemon
-	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil &&
-		expired(td, d.ReportTime.Time, now)
+	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil
 }
 
 // staleness explains a stale status.

@@ -40,7 +40,7 @@ func recoverCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			if err := describe(c.OutOrStdout(), td, time.Now()); err != nil || ticking(td) {
+			if err := describe(c.OutOrStdout(), p.view(c.Context(), td), time.Now()); err != nil || ticking(td) {
 				return err
 			}
 			return fmt.Errorf("%s is halted on its new volume, so only an exchange stop guards a position", name)

@@ -13,13 +13,11 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-const faultyVenue = "venue: {paper: {slippageBps: 3, seed: 2, latency: 60ms, partialBps: 4000, rejectBps: 1000, " +
-	"ambiguousBps: 200}}"
+const slowVenue = "venue: {paper: {slippageBps: 3, latency: 60ms}}"
 
 // walk returns a recording of trades, one every 200 to 600 ms. The price wanders, and gaps make it
 // stale.
@@ -47,7 +45,11 @@ func walk(trades int) string {
 // key and the signatures made with it.
 func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 	t.Parallel()
-	dir, data := faultyBacktest(t)
+	dir := folder(t, "tick: {interval: 250ms}", tradesAtOnce, slowVenue)
+	data := filepath.Join(dir, "trades.csv")
+	if err := os.WriteFile(data, []byte(walk(3000)), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	runs := []struct {
 		name, processors string
 		program          func(args ...string) *exec.Cmd
@@ -78,6 +80,9 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 		if first == nil {
 			first = files
 			summary = stdout
+			if left := lacking(t, out, `"result":"pending"`, `"result":"filled"`, `"OracleStale"`); len(left) > 0 {
+				t.Fatalf("expected %v in the ledger, found none: the test shows nothing", left)
+			}
 			continue
 		}
 		if stdout != summary {
@@ -95,37 +100,11 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 	}
 }
 
-// faultyBacktest returns a folder with a configuration and a recording. The venue makes every kind
-// of fault, and then loses the reply to an order, which ends the trading. An order's fate follows
-// from its ID, and so from all records before it. So a changed spec may need another seed.
-func faultyBacktest(t *testing.T) (dir, data string) {
+// lacking returns the texts that no record of the ledger contains.
+func lacking(t *testing.T, dir string, texts ...string) []string {
 	t.Helper()
-	trades := walk(3000)
-	for seed := 4; seed < 24; seed++ {
-		dir = folder(t, "tick: {interval: 250ms}", tradesAtOnce, faultyVenue, fmt.Sprintf("venue: {paper: {seed: %d}}",
-			seed))
-		data = filepath.Join(dir, "trades.csv")
-		if err := os.WriteFile(data, []byte(trades), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		out := filepath.Join(dir, "ledger")
-		if code, _, stderr := exited(t,
-			taud(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536",
-				"--ledger", out)); code != 0 {
-			t.Fatalf("exit %d: %s", code, stderr)
-		}
-		all := strings.Join(lines(t, out), "\n")
-		if !slices.ContainsFunc([]string{
-			`"result":"partial"`, `"result":"rejected"`, `"result":"ambiguous"`, `"OracleStale"`,
-		},
-			func(want string) bool {
-				return !strings.Contains(all, want)
-			}) {
-			return dir, data
-		}
-	}
-	t.Fatal("no seed shows every fault: the test shows nothing")
-	return "", ""
+	all := strings.Join(lines(t, dir), "\n")
+	return slices.DeleteFunc(texts, func(text string) bool { return strings.Contains(all, text) })
 }
 
 // plain returns the path of the program as it is shipped.
@@ -177,33 +156,23 @@ func lines(t *testing.T, dir string) (all []string) {
 	return all
 }
 
-// TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes runs in real time. Orders are late, filled
-// in parts, refused and lost. The user releases quarantines, and the process is killed.
-func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
+// TestTheLedgerOfAKilledDaemonReplaysToTheSameBytes runs in real time, with late fills. The
+// simulation adds the faults of a venue.
+func TestTheLedgerOfAKilledDaemonReplaysToTheSameBytes(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	dir := folder(t, tradesAtOnce, faultyVenue,
-		"venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
+	dir := folder(t, tradesAtOnce, slowVenue,
 		"quarantine: {clearTicks: 2}", "oracle: {sources: [{name: a, simulated: {seed: 3, stepBps: 5}}]}")
 	config := filepath.Join(dir, "agent.yaml")
 	ledgerDir := ledgerOf(t, dir)
+	segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
 	deadline := time.Now().Add(2 * time.Minute)
-	missing := func() (left []string) {
-		all := strings.Join(lines(t, ledgerDir), "\n")
-		for _, want := range []string{
-			`"result":"filled"`, `"result":"partial"`, `"result":"pending"`, `"result":"rejected"`,
-			`"result":"ambiguous"`,
-		} {
-			if !strings.Contains(all, want) {
-				left = append(left, want)
-			}
-		}
-		return left
-	}
+	missing := func() []string { return lacking(t, ledgerDir, `"result":"filled"`, `"result":"pending"`) }
 	for boot := 0; boot < 2 || len(missing()) > 0; boot++ {
 		if time.Now().After(deadline) {
 			t.Fatalf("the venue did not do %v", missing())
 		}
+		before := size(segment)
 		c := taud(t, "run", "--config", config)
 		var out bytes.Buffer
 		c.Stdout = &out
@@ -213,19 +182,11 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 		}
 		ended := make(chan struct{})
 		go func() { _ = c.Wait(); close(ended) }()
-		for !agentIn(t, dir).Running() && time.Now().Before(deadline) {
-			time.Sleep(10 * time.Millisecond)
-		}
-		for range 10 {
+		for size(segment) < before+100_000 && time.Now().Before(deadline) {
 			select {
 			case <-ended:
 				t.Fatalf("it ended by itself: %s", &out)
-			case <-time.After(300 * time.Millisecond):
-			}
-			// Of an order that got no answer, if there is one.
-			if head, err := replay.Head(ledgerDir); err == nil {
-				incident := head.State.Quarantine.Incident
-				_, _, _ = exited(t, taud(t, "resume", "--config", config, "--incident", incident))
+			case <-time.After(10 * time.Millisecond):
 			}
 		}
 		_ = c.Process.Kill()

@@ -28,6 +28,7 @@ type Agent struct {
 	BuyRequest *v1alpha1.BuyRequest
 	// Position has the quantity v1alpha1.QuantityUnknown if no daemon can confirm it.
 	Position        v1alpha1.PositionReport
+	Mark            v1alpha1.MarkReport
 	ExchangeStop    *v1alpha1.ExchangeStopReport
 	UnresolvedOrder *v1alpha1.UnresolvedOrder
 	Capital         string
@@ -35,8 +36,9 @@ type Agent struct {
 	Losses *v1alpha1.LossReport
 	// Quarantine is nil if there is none.
 	Quarantine *v1alpha1.QuarantineStatus
-	// ClearTicks is how many clean ticks end an Auto quarantine, or 0 if that is unknown.
-	ClearTicks int64
+	// ClearTicks is how many clean ticks end an Auto quarantine, and CleanTicks how many it has had.
+	// Each is 0 if it is unknown.
+	ClearTicks, CleanTicks int64
 	// Incident is the pause, flatten or halt in force, or "".
 	Incident string
 	// Archive is nil if the ledger has none.
@@ -129,8 +131,8 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		cost := cmp.Or(u.Money(p.Cost), "-")
 		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
 	}
-	if p.Mark != "" {
-		t.add("mark", u.Mark(p.Mark, now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid))
+	if m := &a.Mark; m.Price != "" {
+		t.add("mark", u.Mark(m.Price, now.Sub(m.Time.Time).Milliseconds(), p.StopPrice, m.IgnoredBid))
 	}
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
@@ -185,15 +187,19 @@ func (a *Agent) equity() string {
 
 // QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.
 func (a *Agent) QuarantineEnd() string {
+	var soFar string
+	if a.CleanTicks > 0 {
+		soFar = fmt.Sprintf(", %d so far", a.CleanTicks)
+	}
 	switch q := a.Quarantine; {
 	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
 		return "it cannot end until the order has a final status"
 	case q.Release == v1alpha1.ReleaseManual:
 		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
 	case a.ClearTicks > 0:
-		return fmt.Sprintf("it ends automatically after %d clean ticks, %d so far", a.ClearTicks, q.CleanTicks)
+		return fmt.Sprintf("it ends automatically after %d clean ticks%s", a.ClearTicks, soFar)
 	default:
-		return fmt.Sprintf("it ends automatically after enough clean ticks, %d so far", q.CleanTicks)
+		return "it ends automatically after enough clean ticks" + soFar
 	}
 }
 

@@ -18,7 +18,7 @@ func TestRows(t *testing.T) {
 	noStop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
 	order := &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", Since: metav1.NewTime(now)}
 	quarantine := func(reason string, release v1alpha1.ReleasePolicy) *v1alpha1.QuarantineStatus {
-		return &v1alpha1.QuarantineStatus{Incident: "q7", Reason: reason, Release: release, SinceTick: 7, CleanTicks: 2}
+		return &v1alpha1.QuarantineStatus{Incident: "q7", Reason: reason, Release: release, SinceTick: 7}
 	}
 	request := func(expires time.Time, approved bool) *v1alpha1.BuyRequest {
 		return &v1alpha1.BuyRequest{ID: "a1", Expires: metav1.NewTime(expires), Approved: approved}
@@ -72,9 +72,10 @@ func TestRows(t *testing.T) {
 			"it cannot end until the order has a final status", true},
 		{"an order that was ambiguous", status.Agent{Quarantine: quarantine("OrderAmbiguous", "Manual")},
 			"tool resume --incident q7 ends it", true},
-		{"an automatic release", status.Agent{Quarantine: quarantine("OracleStale", "Auto"), ClearTicks: 10},
+		{"an automatic release",
+			status.Agent{Quarantine: quarantine("OracleStale", "Auto"), ClearTicks: 10, CleanTicks: 2},
 			"it ends automatically after 10 clean ticks, 2 so far", true},
-		{"without a manifest", status.Agent{Quarantine: quarantine("OracleStale", "Auto")},
+		{"without a manifest", status.Agent{Quarantine: quarantine("OracleStale", "Auto"), CleanTicks: 2},
 			"it ends automatically after enough clean ticks, 2 so far", true},
 		{"an incident", status.Agent{Incident: "m3"}, "incident       m3; tool resume ends it", true},
 		{"a forged row", status.Agent{Decision: "x\n  position"}, `last decision  x\n  position`, true},

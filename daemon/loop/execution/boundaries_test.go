@@ -216,7 +216,8 @@ func TestAnUnresolvedOrderHasItsWholeQuantityAndItsAge(t *testing.T) {
 		r.now = time.Second
 		must(t, r.Poll(t.Context()))
 		want := core.UnresolvedOrder{
-			ID: open.ID, Side: core.Sell, Qty: 3 * fixed.One, Since: since, Err: "a " + strings.Repeat("b", 158),
+			ID: open.ID, Side: core.Sell, Qty: 3 * fixed.One, Since: since,
+			Err: "a " + strings.Repeat("b", 155) + "…",
 		}
 		if got := r.Unresolved(); got == nil || *got != want {
 			t.Errorf("trigger %s: want %+v, got %+v", trigger, want, got)

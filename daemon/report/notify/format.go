@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/clip"
 )
 
 // longestText is the most bytes of a text. The lowest limit is Discord's, of 2000 characters.
@@ -17,7 +18,7 @@ var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 // encode returns the request's content type and body for a receiver of that format.
 func encode(format v1alpha1.NotificationFormat, n Notification) (contentType string, body []byte) {
 	type object = map[string]any
-	n.Text = strings.ToValidUTF8(n.Text[:min(len(n.Text), longestText)], "")
+	n.Text = clip.Bytes(n.Text, longestText)
 	var message any
 	switch format {
 	case v1alpha1.FormatNtfy: // https://docs.ntfy.sh/publish/

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -130,16 +131,12 @@ const longestText = 400
 
 // plain returns s without invisible or bidirectional control characters, and truncates long text.
 func plain(s string) string {
-	clean := []rune(strings.Map(func(r rune) rune {
+	return clip.Chars(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
 			return -1
 		}
 		return r
-	}, s))
-	if len(clean) > longestText {
-		return string(clean[:longestText]) + "…"
-	}
-	return string(clean)
+	}, s), longestText)
 }
 
 // renewed is how long contents are cached.
@@ -276,10 +273,10 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		price.Value = v1alpha1.QuantityUnknown
 	}
 	all := []fact{price, position, equity}
-	if r != nil && r.Position.Mark != "" {
-		p := &r.Position
-		value, rest, _ := strings.Cut(u.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(),
-			p.StopPrice, p.IgnoredBid), ", ")
+	if r != nil && r.Mark.Price != "" {
+		m := &r.Mark
+		value, rest, _ := strings.Cut(u.Mark(m.Price, time.Since(m.Time.Time).Milliseconds(),
+			r.Position.StopPrice, m.IgnoredBid), ", ")
 		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
 	}
 	if r != nil && r.ExchangeStop != nil {

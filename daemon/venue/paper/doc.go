@@ -11,11 +11,12 @@
 // keeps resting, and it fills at its limit when the bid returns. One that would trigger on arrival
 // is rejected.
 //
+// With a latency, an order is pending until that time has passed on the venue's clock.
+//
 // # Fault injection
 //
-// With a latency, an order is pending until that time has passed on the venue's clock. Configurable
-// shares of orders are partially filled, filled in two parts, rejected, or left ambiguous. An
-// ambiguous order has a lost reply, is itself lost, or arrives late.
+// A test can have shares of orders partially filled, filled in two parts, rejected, or left
+// ambiguous. An ambiguous order has a lost reply, is itself lost, or arrives late.
 //
 // An order's outcome depends only on the seed and the order's ID, never on the sequence of calls,
 // so runs are reproducible.

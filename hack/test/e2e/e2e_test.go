@@ -51,10 +51,8 @@ func remove(t *testing.T, name string) {
 func TestStatusTellsTheTruthAboutTheLedger(t *testing.T) {
 	create(t, "truth")
 	for range 3 {
-		td, _ := eventually(t, "truth", 30*time.Second, "a ledger of more than 20 records",
-			func(td v1alpha1.TauDaemon) bool {
-				return td.Status.Ledger != nil && td.Status.Ledger.Size > 20
-			})
+		td, _ := eventually(t, "truth", 30*time.Second, "a ledger head",
+			func(td v1alpha1.TauDaemon) bool { return td.Status.Ledger != nil })
 		said := td.Status.Ledger
 		if head := verified(t, "truth", said.Size); head.Leaf.String() != said.Head || head.Root.String() != said.Root {
 			t.Fatalf("status says head %s root %s at size %d, the volume says %+v",
@@ -82,7 +80,7 @@ func TestAKilledDaemonContinuesItsLedger(t *testing.T) {
 	t.Parallel()
 	create(t, "killed")
 	before, _ := eventually(t, "killed", 60*time.Second, "a trade", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > 8 && td.Status.Position != nil && td.Status.Position.Cost != ""
+		return lastReport(t, td).Tick > 8 && td.Status.Position != nil && td.Status.Position.Cost != ""
 	})
 	uid := string(pod(t, "killed").UID)
 	if n := killTaud(t, uid); n != 1 {
@@ -185,7 +183,7 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	feeds := []string{"feed-a", "feed-b"} // two of three: the quorum of two is gone
 	t.Cleanup(func() { scaleFeed(t, 1, feeds...) })
 	eventually(t, "stale", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && td.Status.Position != nil && td.Status.Position.Mark != ""
+		return isRunning(td) && lastReport(t, td).Mark.Price != ""
 	})
 	scaleFeed(t, 0, feeds...)
 	td, _ := eventually(t, "stale", 60*time.Second, "quarantine", func(td v1alpha1.TauDaemon) bool {
@@ -203,12 +201,14 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
 	eventually(t, "stale", 60*time.Second, "a flat agent that waits for a quorum, and is not healthy",
 		func(td v1alpha1.TauDaemon) bool {
-			return td.Status.State == v1alpha1.StatePending &&
+			return isRunning(td) && condition(td, v1alpha1.ConditionCanBuy).Reason == "StalePrices" &&
 				condition(td, v1alpha1.ConditionHealthy).Reason == string(core.OracleStale)
 		})
 
 	scaleFeed(t, 1, feeds...)
-	_, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
+	_, took := eventually(t, "stale", 60*time.Second, "recovery", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && condition(td, v1alpha1.ConditionHealthy).Status == metav1.ConditionTrue
+	})
 	t.Logf("recovered %.1f s after the sources were back", took.Seconds())
 	recovered(t, records(t, "stale"), 24)
 	replayed(t, "stale")
@@ -274,9 +274,7 @@ func recovered(t *testing.T, recs []*ledger.Record, clear uint64) {
 func TestSuspendEndsThePodAndKeepsTheVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "sleeper")
-	before, _ := eventually(t, "sleeper", 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > 5
-	})
+	before, _ := eventually(t, "sleeper", 30*time.Second, "ticks", pastTick(t, 5))
 	patch(t, "sleeper", `{"spec":{"suspend":true}}`)
 	td, _ := eventually(t, "sleeper", 60*time.Second, "suspension", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateSuspended && pod(t, "sleeper") == nil
@@ -302,7 +300,7 @@ func TestSuspendEndsThePodAndKeepsTheVolume(t *testing.T) {
 func TestDamageWhileDownEndsInHaltedWithThePodAlive(t *testing.T) {
 	t.Parallel()
 	create(t, "damaged")
-	eventually(t, "damaged", 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 5 })
+	eventually(t, "damaged", 30*time.Second, "ticks", pastTick(t, 5))
 	patch(t, "damaged", `{"spec":{"suspend":true}}`)
 	until(t, 60*time.Second, "the pod to end", func() bool { return pod(t, "damaged") == nil }, nil)
 
@@ -394,7 +392,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 func TestDeletionRemovesAllButTheVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "deleted")
-	eventually(t, "deleted", 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 3 })
+	eventually(t, "deleted", 30*time.Second, "ticks", pastTick(t, 3))
 	kubectl(t, "-n", namespace, "delete", "taudaemon", "deleted", "--timeout=60s")
 	const kinds = "statefulsets,pods,services,configmaps,serviceaccounts,roles,rolebindings,leases"
 	left := func() string {

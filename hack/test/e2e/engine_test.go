@@ -44,8 +44,8 @@ func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 		t.Fatalf("expected engine %q and Ready, found %q %+v",
 			want, td.Status.Daemon.Engine, condition(td, v1alpha1.ConditionReady))
 	}
-	if want := tau.Digest([]byte(specs.Bundled()["v35_integrated.tau"])); td.Status.Daemon.SpecDigest != want {
-		t.Fatalf("expected spec digest %s, found %s", want, td.Status.Daemon.SpecDigest)
+	if want := tau.Digest([]byte(specs.Bundled()["v35_integrated.tau"])); lastReport(t, td).SpecDigest != want {
+		t.Fatalf("expected spec digest %s, found %s", want, lastReport(t, td).SpecDigest)
 	}
 	// The binary that the ledger names is the one in the image.
 	program, err := os.ReadFile(filepath.Join(root, "bin/faketau-root/usr/bin/tau"))
@@ -102,7 +102,7 @@ func usersSpecs(t *testing.T, before *corev1.Pod) {
 	mySpecs(t, string(good))
 	want := tau.Digest(good)
 	_, took = eventually(t, "binary", 90*time.Second, "the user's kernel", func(td v1alpha1.TauDaemon) bool {
-		return isReady(td) && td.Status.Daemon.SpecDigest == want
+		return isReady(td) && lastReport(t, td).SpecDigest == want
 	})
 	t.Logf("the user's kernel runs %.1f s after its ConfigMap was fixed", took.Seconds())
 }

@@ -75,9 +75,7 @@ func (d *desk) awaitSuccessor(h *holder) {
 	started := d.await(h.name, "a later daemon with the position", func(td v1alpha1.TauDaemon) bool {
 		return h.guards(td) && epoch(td) > epoch(h.before)
 	})
-	d.await(h.name, "five more ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > started.Status.Tick+5
-	})
+	d.await(h.name, "five more ticks", pastTick(d.T, lastReport(d.T, started).Tick+5))
 }
 
 func (d *desk) expectNoOrder(holders ...*holder) {

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -123,6 +125,26 @@ func agent(t *testing.T, name string) v1alpha1.TauDaemon {
 		t.Fatalf("taudaemon %s is gone", name)
 	}
 	return td
+}
+
+// lastReport returns the report on the agent's Lease, which has what changes with each tick. It is
+// zero unless the status describes the same daemon.
+func lastReport(t *testing.T, td v1alpha1.TauDaemon) (r v1alpha1.Report) {
+	t.Helper()
+	var lease coordinationv1.Lease
+	err := cluster.Get(t.Context(), client.ObjectKey{Namespace: td.Namespace, Name: td.Name + "-taud"}, &lease)
+	if client.IgnoreNotFound(err) != nil {
+		t.Fatal(err)
+	}
+	if json.Unmarshal([]byte(lease.Annotations[v1alpha1.AnnotationReport]), &r) != nil || r.Epoch != epoch(td) {
+		return v1alpha1.Report{}
+	}
+	return r
+}
+
+// pastTick returns whether an agent has reported a later tick.
+func pastTick(t *testing.T, tick int64) func(v1alpha1.TauDaemon) bool {
+	return func(td v1alpha1.TauDaemon) bool { return lastReport(t, td).Tick > tick }
 }
 
 func condition(td v1alpha1.TauDaemon, kind string) metav1.Condition {

@@ -173,10 +173,8 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 		t.Fatalf("expected one purchase, its sale, and the owner's coins, found %+v and %s", orders, m.Balance("XETH"))
 	}
 	signed := len(m.Log())
-	tick := agent(t, name).Status.Tick
-	eventually(t, name, 2*time.Minute, "ten more ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > tick+10
-	})
+	tick := lastReport(t, agent(t, name)).Tick
+	eventually(t, name, 2*time.Minute, "ten more ticks", pastTick(t, tick+10))
 	if now := len(m.Log()); now != signed {
 		t.Fatalf("expected no signed request on paper, found %q", m.Log()[signed:])
 	}

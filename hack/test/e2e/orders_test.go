@@ -24,9 +24,7 @@ func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 		why  = "the desk is closed"
 	)
 	create(t, name)
-	td, _ := eventually(t, name, 30*time.Second, "ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > 5
-	})
+	td, _ := eventually(t, name, 30*time.Second, "ticks", pastTick(t, 5))
 	order := func(args ...string) string {
 		return kubectl(t, append([]string{"-n", namespace, "exec", name + "-taud-0", "--", "/taud"}, args...)...)
 	}

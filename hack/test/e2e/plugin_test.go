@@ -21,9 +21,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"
 	create(t, name, "cooldownTicks: 0", "cooldownTicks: 0, approval: {timeout: 15s, bandBps: 1000}")
-	eventually(t, name, 2*time.Minute, "ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > 10 && td.Status.Decision != ""
-	})
+	eventually(t, name, 2*time.Minute, "ticks", pastTick(t, 10))
 	// The daemon can report before the kubelet does, and a Pending pod has no logs.
 	kubectl(t, "-n", namespace, "wait", "pod", name+"-taud-0", "--for=condition=Ready", "--timeout=1m")
 	dir := t.TempDir()

@@ -40,7 +40,7 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	protectedAt := func(value string, after int64) v1alpha1.TauDaemon {
 		t.Helper()
 		return d.await(name, "a protected position that is worth "+value, func(td v1alpha1.TauDaemon) bool {
-			return holds("2")(td) && td.Status.ExchangeStop.Working() && td.Status.Position.Value == value &&
+			return holds("2")(td) && td.Status.ExchangeStop.Working() && lastReport(t, td).Position.Value == value &&
 				epoch(td) > after
 		})
 	}
@@ -49,11 +49,12 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	protectedAt("202", 0)
 	m.setPrice(99)
 	before := protectedAt("198", 0)
+	figures := lastReport(t, before).Position
 	folder := d.ledger(name)
 	orders := m.Orders()
 	_, want := bootsAndBooks(t, folder)
 	if len(orders) != 2 || len(m.Stops()) != 1 || want.Peak <= want.Capital ||
-		!strings.HasPrefix(before.Status.Position.PnL, "-") {
+		!strings.HasPrefix(figures.PnL, "-") {
 		t.Fatalf("expected a buy, its stop, a peak above the capital and a loss, found %+v and %+v", orders, want)
 	}
 
@@ -66,8 +67,9 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 		started := d.await(name, "a protected position with "+image, func(td v1alpha1.TauDaemon) bool {
 			return protected(td) && td.Status.Daemon.Image == image
 		})
+		tick := lastReport(t, started).Tick
 		now := d.await(name, "five more ticks with "+image, func(td v1alpha1.TauDaemon) bool {
-			return td.Status.Daemon.Image == image && td.Status.Tick > started.Status.Tick+5 && protected(td)
+			return td.Status.Daemon.Image == image && lastReport(t, td).Tick > tick+5 && protected(td)
 		})
 
 		if got := m.Orders(); !slices.Equal(got, orders) || m.Balance("XETH") != 2*fixed.One {
@@ -84,8 +86,8 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 			t.Fatalf("%s: expected %s, found %s", image, before.Status.ExchangeStop, now.Status.ExchangeStop)
 		}
 		sameDay := time.Now().UTC().Day() == before.CreationTimestamp.UTC().Day()
-		if today := now.Status.Position.PnLToday; sameDay && today != before.Status.Position.PnLToday {
-			t.Fatalf("%s: expected today's PnL of %s, found %s", image, before.Status.Position.PnLToday, today)
+		if today := lastReport(t, now).Position.PnLToday; sameDay && today != figures.PnLToday {
+			t.Fatalf("%s: expected today's PnL of %s, found %s", image, figures.PnLToday, today)
 		}
 	}
 	release("upgrade", "charts/taudaemon", "--reset-then-reuse-values", "--set", "image.tag=rules,agentImage.tag=rules")

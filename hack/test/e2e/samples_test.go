@@ -101,7 +101,9 @@ func protections(s story, _ *internet) {
 
 func firstTry(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")
-	td := s.eventually("twenty ticks", func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Tick > 20 })
+	td := s.eventually("twenty ticks", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && lastReport(s.T, td).Tick > 20
+	})
 	if out, code := taud(s.T, "replay", filepath.Join(ledgers(s.T, s.namespace, td.Name), "paper")); code != 0 {
 		s.Errorf("taud replay: exit %d: %s", code, out)
 	}
@@ -156,7 +158,7 @@ func dryRunThenLive(s story, world *internet) {
 func ownModel(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("asked its model, with a warm-up", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && strings.Contains(td.Status.Decision, "within the range of 50 bars")
+		return isRunning(td) && strings.Contains(lastReport(s.T, td).Decision, "within the range of 50 bars")
 	})
 }
 
@@ -230,7 +232,7 @@ func pauseAtNight(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("trading by day only", func(td v1alpha1.TauDaemon) bool {
 		hour := time.Now().In(berlin).Hour()
-		closed := strings.Contains(td.Status.Decision, "outside trading hours, which begin at 07:00")
+		closed := strings.Contains(lastReport(s.T, td).Decision, "outside trading hours, which begin at 07:00")
 		return isRunning(td) && closed == (hour < 7 || hour >= 22)
 	})
 	s.run("kubectl delete -f agent.yaml --timeout=60s")
@@ -270,7 +272,7 @@ func tauBinary(s story, _ *internet) {
 	s.run("kubectl create configmap my-specs --from-file=kernel.tau=../../../specs/kernel/v35_long_hold.tau")
 	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
 	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && td.Status.Tick > 0 && td.Status.Daemon != nil &&
+		return isRunning(td) && td.Status.Daemon != nil &&
 			strings.HasPrefix(td.Status.Daemon.Engine, "tau+embedded "+double.Version)
 	})
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU

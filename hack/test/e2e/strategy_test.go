@@ -60,9 +60,7 @@ func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 		out, _ := tryKubectl("", "-n", namespace, "logs", name+"-strategy-0")
 		return strings.Contains(out, "No space left on device")
 	}, nil)
-	after, _ := eventually(t, name, time.Minute, "more ticks", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > down.Status.Tick+4
-	})
+	after, _ := eventually(t, name, time.Minute, "more ticks", pastTick(t, lastReport(t, down).Tick+4))
 	p := pod(t, name)
 	if p.UID != daemon.UID || p.Status.ContainerStatuses[0].RestartCount != 0 || epoch(after) != epoch(down) {
 		t.Errorf("expected the same daemon, never restarted, found pod %s: %+v", p.UID, p.Status.ContainerStatuses)

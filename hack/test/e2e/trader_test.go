@@ -139,8 +139,8 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	// staysAt lets the agent tick on, and expects no second buy and that many coins.
 	staysAt := func(coins fixed.Value, after string, reached func(v1alpha1.TauDaemon) bool) {
 		t.Helper()
-		from := d.await("eth", after, reached).Status.Tick
-		d.await("eth", "more ticks after "+after, func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > from+3 })
+		from := lastReport(t, d.await("eth", after, reached)).Tick
+		d.await("eth", "more ticks after "+after, pastTick(t, from+3))
 		held := m.Balance("XETH")
 		buys := d.buys("eth")
 		if held != coins || len(buys) != 1 {

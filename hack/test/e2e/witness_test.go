@@ -64,14 +64,14 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	t.Parallel()
 	const name = "older"
 	create(t, name)
-	eventually(t, name, 60*time.Second, "20 records", longer(20))
+	eventually(t, name, 60*time.Second, "20 ticks", pastTick(t, 20))
 	down(t, name)
 	copies := t.TempDir()
 	shell(t, "cp", "-a", volume(t, name), filepath.Join(copies, "older"))
 	up(t, name)
-	td, _ := eventually(t, name, 90*time.Second, "40 witnessed records", func(td v1alpha1.TauDaemon) bool {
+	td, _ := eventually(t, name, 90*time.Second, "40 ticks and a witnessed head", func(td v1alpha1.TauDaemon) bool {
 		// After a missed report, the proof comes with the next one.
-		return longer(40)(td) && consistent(td, metav1.ConditionTrue)
+		return isReady(td) && pastTick(t, 40)(td) && consistent(td, metav1.ConditionTrue)
 	})
 	if td.Status.Ledger.Key == "" || td.Status.Ledger.Signature == "" {
 		t.Fatalf("expected a witnessed head, found %+v", td.Status)
@@ -106,7 +106,7 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	t.Parallel()
 	const name = "forged"
 	create(t, name)
-	eventually(t, name, 60*time.Second, "20 records", longer(20))
+	eventually(t, name, 60*time.Second, "20 ticks", pastTick(t, 20))
 	down(t, name)
 	kept := filepath.Join(t.TempDir(), "kept")
 	shell(t, "cp", "-a", volume(t, name), kept)

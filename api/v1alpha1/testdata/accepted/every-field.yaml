@@ -170,9 +170,5 @@ venue:
       name: kraken
     url: https://api.kraken.com
   paper:
-    ambiguousBps: 0
     latency: 0s
-    partialBps: 0
-    rejectBps: 0
-    seed: 0
     slippageBps: 0

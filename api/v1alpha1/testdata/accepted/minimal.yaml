@@ -34,11 +34,4 @@ risk:
   stopCheckInterval: 10s
 tick:
   interval: 1m
-venue:
-  paper:
-    ambiguousBps: 0
-    latency: 0s
-    partialBps: 0
-    rejectBps: 0
-    seed: 0
-    slippageBps: 0
+venue: {}

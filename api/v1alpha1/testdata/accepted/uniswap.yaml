@@ -53,13 +53,6 @@ strategy:
 tick:
   interval: 1m
 venue:
-  paper:
-    ambiguousBps: 0
-    latency: 0s
-    partialBps: 0
-    rejectBps: 0
-    seed: 0
-    slippageBps: 0
   uniswapV2:
     account: "0x00000000000000000000000000000000000000aa"
     base: 0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2

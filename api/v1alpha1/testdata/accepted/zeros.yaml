@@ -52,10 +52,3 @@ tick:
 venue:
   kraken:
     url: https://api.kraken.com
-  paper:
-    ambiguousBps: 0
-    latency: 0s
-    partialBps: 0
-    rejectBps: 0
-    seed: 0
-    slippageBps: 0

@@ -63,7 +63,7 @@ spec:
     history: 200
     silentTicks: 0
   venue:
-    paper: {slippageBps: 0, seed: 0, latency: 0s, partialBps: 0, rejectBps: 0, ambiguousBps: 0}
+    paper: {slippageBps: 0, latency: 0s}
     kraken:
       secretRef: {name: kraken}
       url: https://api.kraken.com

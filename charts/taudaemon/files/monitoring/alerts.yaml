@@ -228,12 +228,12 @@ spec:
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonReportStale.md
     - alert: TauDaemonStalled
       # As in TauDaemonPending, a moment between two crashes must not reset the timer.
-      expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Stalled"}[2m])) == 1'
+      expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Stalled"}[2m]) or taudaemon_other_operator) == 1'
       for: 10m
       labels: {severity: warning}
       annotations:
         summary: 'The operator cannot reconcile {{ $labels.namespace }}/{{ $labels.name }}'
-        description: 'The resource needs manual intervention. See its Stalled condition.'
+        description: 'The resource needs manual intervention. See its Stalled condition, or its Event OtherOperator.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonStalled.md
     - alert: TauDaemonOperatorDown
       expr: 'absent(leader_election_master_status{name="taudaemon-operator", namespace="taudaemon-system"} == 1)'

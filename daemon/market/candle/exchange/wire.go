@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
@@ -132,7 +133,7 @@ func krakenRows(body []byte) ([]row, error) {
 		if strings.HasPrefix(text, "E") { // a warning begins with W
 			return nil, &remote.Failure{
 				Code:    remote.Status,
-				Detail:  fmt.Sprintf("%.80q", text),
+				Detail:  fmt.Sprintf("%q", clip.Chars(text, 80)),
 				Passing: strings.HasPrefix(text, "EService"),
 			}
 		}

@@ -172,7 +172,7 @@ func expectWitnessed(t *testing.T, own client.Reader) {
 		s := &all.Items[i].Status
 		witnessed := s.State == v1alpha1.StateRunning &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
-		if !witnessed || begun.Sub(s.Daemon.ReportTime.Time) > 2*cadence {
+		if !witnessed || begun.Sub(s.Daemon.ReportTime.Time) > v1alpha1.FigureInterval+3*cadence {
 			behind = append(behind, s)
 		}
 	}

@@ -43,8 +43,8 @@ var (
 )
 
 const (
-	// watched is how long the operator is watched at rest.
-	watched = 30 * time.Second
+	// watched is how long the operator is watched at rest. Each status is written twice in that time.
+	watched = 2 * (v1alpha1.FigureInterval + cadence/2)
 	// perNamespace is the most allocations that a RiskPolicy can have.
 	perNamespace = 100
 )
@@ -90,13 +90,13 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	must(t, agents.cmd.Process.Signal(os.Interrupt)) // so that it releases its leadership
 	_ = agents.cmd.Wait()                            // it was interrupted
 	restarted, log := start(t, manager, args)
-	time.Sleep(watched / 2)
+	time.Sleep(15 * time.Second)
 	if after := settled(t, agents.reader); !maps.Equal(after, agents.versions) {
 		t.Error("restart of the operator: expected no write, found changed objects")
 	}
 
 	runDaemons(t, agents.reader)
-	time.Sleep(watched)
+	time.Sleep(12 * cadence) // each first report causes a status, an anchor, commands and Events
 	before := count(t, restarted, metrics)
 	time.Sleep(watched)
 	after := count(t, restarted, metrics)

@@ -141,6 +141,8 @@ var cases = []struct {
 		[]string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
 	{"a pod runs for a moment between crashes", "TauDaemonStalled", true,
 		[]string{`taudaemon_state{` + operator + `,state="Stalled"} 1x5 stale 1x5 stale 1x5 stale`}},
+	{"another operator has the agent", "TauDaemonStalled", true,
+		[]string{`taudaemon_other_operator{` + operator + `,operator="theirs"} 1x60`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
 		`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`,

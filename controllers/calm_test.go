@@ -1,0 +1,83 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/witness"
+)
+
+func (w *world) expectHead(size int64) {
+	w.t.Helper()
+	if found := w.resource().Status.Ledger.Size; found != size {
+		w.t.Errorf("expected a head of %d records in the status, found %d", size, found)
+	}
+}
+
+func TestFiguresAreWrittenOnceAMinuteAndStateAtOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	pod := w.running(nil)
+	for size := range int64(5) {
+		w.later(10 * time.Second)
+		w.report(w.showing(pod, 10+size))
+		w.expectWrites("a report within the minute")
+	}
+	w.expectHead(9)
+	w.later(10 * time.Second)
+	w.report(w.showing(pod, 15))
+	w.expectWrites("the report after a minute", toStatus)
+	w.expectHead(15)
+
+	quarantined := w.showing(pod, 16)
+	quarantined.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "q16", Release: v1alpha1.ReleaseAuto}
+	w.report(quarantined)
+	w.expectWrites("a quarantine", toStatus)
+	w.expectHead(16)
+}
+
+// withUnwrittenHead returns an agent whose status has 9 records, while the operator has witnessed 20.
+func withUnwrittenHead(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t)
+	w.report(w.showing(w.running(nil), 20))
+	w.expectWrites("a new head")
+	return w
+}
+
+func TestARollbackBehindAnUnwrittenHeadIsRejected(t *testing.T) {
+	t.Parallel()
+	w := withUnwrittenHead(t)
+	w.report(w.showing(w.pod(), 19))
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse, witness.ReasonRollback)
+	w.expectHead(20)
+}
+
+func TestAnUnwrittenHeadIsWrittenWhenItsDaemonIsGone(t *testing.T) {
+	t.Parallel()
+	w := withUnwrittenHead(t)
+	w.endPod()
+	w.settle()
+	w.expectHead(20)
+}
+
+func TestARestartedOperatorAsksForAProofFromTheWrittenHead(t *testing.T) {
+	t.Parallel()
+	w := withUnwrittenHead(t)
+	w.report(w.showing(w.pod(), 21))
+	w.restartOperator()
+	w.expectWrites("the request", toLease)
+	w.report(w.showing(w.pod(), 22))
+	w.expectWrites("its proof", toLease)
+	w.expectHead(9)
+	w.later(v1alpha1.FigureInterval)
+	w.report(w.showing(w.pod(), 23))
+	w.expectWrites("the next minute", toStatus)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
+	w.expectHead(23)
+}

@@ -1,0 +1,89 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+// This file holds the rule that gives each agent one operator. An operator is known by the namespace
+// of its leader election Lease. It writes that to status.operator before anything else. Another one
+// takes over only if it can see that this Lease is gone, or is no longer renewed.
+
+// LeaderLease is the name of the leader election Lease.
+const LeaderLease = "taudaemon-operator"
+
+// takeoverAfter is how long an operator may be down and keep its agents. It outlasts an upgrade.
+const takeoverAfter = 2 * time.Minute
+
+// releasePatch frees an agent whose operator can't. An operator that stops watching a namespace
+// still renews its Lease.
+const releasePatch = `{"status":{"operator":null}}`
+
+// managedByAnother reports whether the resource names an operator other than the one in namespace.
+func managedByAnother(td *v1alpha1.TauDaemon, namespace string) bool {
+	return td.Status.Operator != "" && td.Status.Operator != namespace
+}
+
+// claim makes this operator the resource's, and reports whether it is.
+func (r *Reconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, error) {
+	if td.Status.Operator == r.Namespace {
+		return true, nil
+	}
+	key := client.ObjectKeyFromObject(td)
+	if managedByAnother(td, r.Namespace) {
+		if r.Clock.Since(r.memories.get(key, td.UID).Yielded) < plan.TakenRetry {
+			return false, nil // each report causes a reconcile
+		}
+		if why := r.whyStillActive(ctx, td.Status.Operator); why != "" {
+			r.recordEvents(td, []status.Event{{
+				Type: corev1.EventTypeWarning, Reason: "OtherOperator", Action: "Reconcile",
+				Message: fmt.Sprintf("the operator in namespace %s leaves this agent to the one in namespace %s, %s. "+
+					"Let only one of them watch namespace %s. If that one is gone or no longer watches it, run: "+
+					"kubectl patch taudaemon %s -n %[4]s --subresource=status --type=merge -p '%[6]s'",
+					r.Namespace, td.Status.Operator, why, td.Namespace, td.Name, releasePatch),
+			}})
+			r.memories.put(key, plan.Memory{UID: td.UID, Yielded: r.Clock.Now()})
+			r.slots.release(key)
+			return false, nil
+		}
+	}
+	r.memories.forget(key)
+	err := r.setOperator(ctx, td, r.Namespace)
+	return err == nil, client.IgnoreNotFound(err)
+}
+
+// whyStillActive returns why the operator in that namespace keeps its agents, or "".
+func (r *Reconciler) whyStillActive(ctx context.Context, namespace string) string {
+	lease := &coordinationv1.Lease{}
+	switch err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: LeaderLease}, lease); {
+	case apierrors.IsNotFound(err):
+		return ""
+	case err != nil:
+		return "whose Lease it can't read"
+	case lease.Spec.RenewTime == nil || r.Clock.Since(lease.Spec.RenewTime.Time) >= takeoverAfter:
+		return ""
+	}
+	return "which is still active"
+}
+
+// setOperator writes status.operator, and updates td. It conflicts if td is outdated.
+func (r *Reconciler) setOperator(ctx context.Context, td *v1alpha1.TauDaemon, namespace string) error {
+	td.Status.Operator = namespace
+	target := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: td.Namespace, Name: td.Name}}
+	if err := r.replaceStatus(ctx, target, td.ResourceVersion, &td.Status); err != nil {
+		return fmt.Errorf("write status.operator of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	td.ResourceVersion = target.ResourceVersion
+	return nil
+}

@@ -1,0 +1,88 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/witness"
+)
+
+// This file holds the rule that divides a status into state and figures. A figure can change with
+// every tick, although nothing happens. Everything else is state, including any field added later.
+
+// SameState reports whether next differs from the stored status only in its figures.
+//
+// A head that waits for its proof is a figure too, because the stored head is still proven. Otherwise
+// an operator that lags would write twice for each report that it misses, and never catch up.
+func SameState(stored, next *v1alpha1.TauDaemonStatus) bool {
+	a := withoutFigures(stored)
+	b := withoutFigures(next)
+	was := meta.FindStatusCondition(a.Conditions, v1alpha1.ConditionLedgerConsistent)
+	is := meta.FindStatusCondition(b.Conditions, v1alpha1.ConditionLedgerConsistent)
+	if was != nil && is != nil && was.Status == metav1.ConditionTrue &&
+		(is.Status == metav1.ConditionTrue || is.Reason == witness.ReasonProofPending) {
+		*is = *was
+	}
+	return equality.Semantic.DeepEqual(a, b)
+}
+
+func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus {
+	s := status.DeepCopy()
+	if l := s.Ledger; l != nil {
+		s.Ledger = &v1alpha1.LedgerReport{Origin: l.Origin, Key: l.Key}
+	}
+	if s.Books != nil {
+		s.Books.Text = ""
+	}
+	if s.Daemon != nil {
+		s.Daemon.ReportTime = nil
+	}
+	if p := s.Position; p != nil {
+		dropAmounts(&p.Value, &p.PnL, &p.PnLToday, &p.StopPrice)
+		p.StopConfirmTime = metav1.Time{}
+	}
+	if l := s.Losses; l != nil {
+		dropAmounts(&l.LostInDay, &l.LostInTotal, &l.Reserved, &l.Left)
+		l.RoomBack = metav1.Time{}
+	}
+	if a := s.Archive; a != nil {
+		a.ArchiveReport = v1alpha1.ArchiveReport{Error: withoutNumbers(a.Error)}
+	}
+	if s.UnresolvedOrder != nil {
+		s.UnresolvedOrder.LastError = ""
+	}
+	if s.Policy != nil {
+		s.Policy.Message = withoutNumbers(s.Policy.Message)
+	}
+	for i := range s.Conditions {
+		c := &s.Conditions[i]
+		c.Message = withoutNumbers(c.Message)
+		// It lists the fresh sources. One that is slow or rate-limited comes and goes with each tick.
+		if c.Type == v1alpha1.ConditionHealthy && c.Status == metav1.ConditionTrue {
+			c.Message = ""
+		}
+	}
+	return s
+}
+
+// dropAmounts keeps only whether each amount is known.
+func dropAmounts(amounts ...*string) {
+	for _, amount := range amounts {
+		if *amount != "" && *amount != v1alpha1.QuantityUnknown {
+			*amount = "0"
+		}
+	}
+}
+
+// withoutNumbers removes the words with a digit from a message: ages, counts, prices and request IDs.
+func withoutNumbers(message string) string {
+	words := slices.DeleteFunc(strings.Fields(message), func(word string) bool {
+		return strings.ContainsAny(word, "0123456789")
+	})
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,69 @@
+// Package clip shortens messages. It has the one rule for where a text may end, which every status,
+// Event, response and record follows:
+//
+//  1. at the end of a sentence or clause, if that is close to the limit;
+//  2. otherwise at the end of a word;
+//  3. between two characters only within a run of more than 64 bytes, or if no whole word fits.
+//
+// A shortened text ends with an ellipsis.
+package clip
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// Ellipsis ends every shortened text.
+const Ellipsis = "…"
+
+// longestWord is the length of a hash in hex. A longer run without a space is data.
+const longestWord = 64
+
+// Bytes returns text as valid UTF-8 of at most limit bytes, including any ellipsis.
+func Bytes(text string, limit int) string {
+	text = strings.ToValidUTF8(text, "")
+	switch {
+	case len(text) <= limit:
+		return text
+	case limit < len(Ellipsis):
+		return ""
+	}
+	return At(text, limit-len(Ellipsis))
+}
+
+// Chars returns text in at most limit characters, including any ellipsis. limit is at least 1.
+func Chars(text string, limit int) string {
+	count := 0
+	end := 0
+	for i := range text {
+		if count >= limit {
+			return At(text, end)
+		}
+		count++
+		end = i
+	}
+	return text
+}
+
+// At returns at most the first end bytes of text, followed by an ellipsis. It returns text itself if
+// that is no longer. end must not be negative.
+func At(text string, end int) string {
+	if end >= len(text) {
+		return text
+	}
+	for i := end; i > max(end-longestWord, end/2); i-- {
+		if strings.HasPrefix(text[i:], "; ") || strings.HasPrefix(text[i:], ". ") {
+			return text[:i] + Ellipsis
+		}
+	}
+	const spaces = " \t\n"
+	if i := strings.LastIndexAny(text[:end+1], spaces); i >= max(0, end-longestWord) {
+		if words := strings.TrimRight(text[:i], spaces); words != "" {
+			return words + Ellipsis
+		}
+	}
+	for end > 0 && !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return text[:end] + Ellipsis
+}

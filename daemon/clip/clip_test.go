@@ -1,0 +1,45 @@
+package clip_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/clip"
+)
+
+func TestNoWordIsCut(t *testing.T) {
+	const response = "the halt is ended: maintenance; incident m2 is ended"
+	data := strings.Repeat("x", 100)
+	for _, c := range []struct {
+		text  string
+		limit int
+		want  string
+	}{
+		{response, 52, response},
+		{response, 51, "the halt is ended: maintenance…"},
+		{response, 32, "the halt is ended:…"},
+		{response, 11, "the halt…"},
+		{response, 10, "the…"},
+		{"It is lost. Restore it now", 22, "It is lost…"},
+		{"no; that clause ends too early", 27, "no; that clause ends too…"},
+		{"one\n\ntwo three", 9, "one…"},
+		{"found " + data, 72, "found…"},
+		{"found " + data, 73, "found " + data[:64] + "…"},
+		{"  indented", 8, "  ind…"},
+		{"€€€", 8, "€…"},
+		{"a\xffb", 2, "ab"},
+		{response, 2, ""},
+	} {
+		if got := clip.Bytes(c.text, c.limit); got != c.want {
+			t.Errorf("%q in %d bytes: want %q, got %q", c.text, c.limit, c.want, got)
+		}
+	}
+}
+
+func TestCharsCountsCharacters(t *testing.T) {
+	for limit, want := range map[int]string{8: "€€ €€ €€", 7: "€€ €€…", 6: "€€ €€…", 5: "€€…", 1: "…"} {
+		if got := clip.Chars("€€ €€ €€", limit); got != want {
+			t.Errorf("%d characters: want %q, got %q", limit, want, got)
+		}
+	}
+}
