@@ -45,7 +45,7 @@ func (h *Hours) Closed(now time.Time) string {
 // points in time, so a clock that is set back within the hours does not end them twice.
 func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 	at := func(day, minutes int) time.Time {
-		return time.Date(now.Year(), now.Month(), now.Day()+day, 0, minutes, 0, 0, h.Zone)
+		return inZone(time.Date(now.Year(), now.Month(), now.Day()+day, 0, minutes, 0, 0, time.UTC), h.Zone)
 	}
 	begin = at(day, h.From)
 	end = at(day, h.To)
@@ -53,6 +53,21 @@ func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 		end = at(day+1, h.To)
 	}
 	return begin, end
+}
+
+// inZone returns when the zone's clocks show what wall shows in UTC. If they skip that time, it returns
+// the end of the gap. time.Date may choose either side of it.
+func inZone(wall time.Time, zone *time.Location) time.Time {
+	t := time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), 0, 0, zone)
+	_, offset := t.Zone()
+	begin, end := t.ZoneBounds()
+	switch shown := t.Unix() + int64(offset); {
+	case shown < wall.Unix():
+		return end
+	case shown > wall.Unix():
+		return begin
+	}
+	return t
 }
 
 // noon returns a time of that day which no change of the clock moves to another one.

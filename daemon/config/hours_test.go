@@ -22,6 +22,7 @@ func TestTradingHoursAreThoseOfTheClockOnTheWall(t *testing.T) {
 		day     = "from: '07:00', to: '22:00', timeZone: 'Europe/Berlin', "
 		night   = "from: '22:00', to: '06:00', timeZone: 'America/New_York', "
 		morning = "from: '02:30', to: '09:00', timeZone: 'Europe/Berlin', "
+		evening = "from: '17:00', to: '00:00', timeZone: 'America/Santiago', "
 	)
 	for _, c := range []struct{ name, table, now, want string }{
 		{"before they begin", day, "2026-12-23T05:59:59Z", closedUntil + "at 07:00"},
@@ -50,6 +51,10 @@ func TestTradingHoursAreThoseOfTheClockOnTheWall(t *testing.T) {
 		{"the only day of the week, just over", day + "days: ['Wed']", "2026-12-23T21:00:00Z",
 			closedUntil + "on Wednesday at 07:00"},
 		{"the hour that is skipped in spring", morning, "2026-03-29T01:45:00Z", ""},
+		{"a skipped begin is at the end of the gap", morning, "2026-03-29T01:00:00Z", ""},
+		{"and not before it", morning, "2026-03-29T00:59:59Z", closedUntil + "at 03:00"},
+		{"a skipped midnight ends the hours no sooner", evening, "2028-09-03T03:59:59Z", ""},
+		{"and no later", evening, "2028-09-03T04:00:00Z", closedUntil + "at 17:00"},
 		{"the hour that comes twice in autumn: before", morning, "2026-10-25T00:15:00Z", closedUntil + "at 02:30"},
 		{"the hour that comes twice in autumn: after", morning, "2026-10-25T01:45:00Z", ""},
 		{"a night with a clock that is set forward", night, "2026-03-08T09:59:00Z", ""},
