@@ -83,7 +83,8 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	}
 	err := r.TryTick(1)
 	haltOrderedBy(t, err, "the exchange is down for maintenance")
-	if a := answered(r, g); !a.Done || !strings.Contains(a.Text, "halted after tick 3 with a position of 1") {
+	if a := answered(r, g); !a.Done || !strings.Contains(a.Text, "halted after tick 3 with a position of 1") ||
+		!strings.HasSuffix(a.Text, "does not sell, even at its stop") {
 		t.Errorf("%+v", a)
 	}
 	recs := r.Records()[before:]

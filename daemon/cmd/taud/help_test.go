@@ -59,6 +59,8 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"start":               `unknown command "start"; did you mean taud run?`,
 		"verify":              `unknown command "verify"; did you mean taud ledger verify?`,
 		"ledger shwo":         `unknown command "shwo"; did you mean taud ledger show?`,
+		"kill-switch":         `unknown command "kill-switch"; did you mean taud flatten? It sells, and with --all`,
+		"stop":                `unknown command "stop"; did you mean taud flatten? It sells`,
 		"xyzzy":               `unknown command "xyzzy"; taud --help lists the commands`,
 		"run --conifg a.yaml": "unknown flag --conifg; did you mean --config?",
 		"run -config a.yaml":  "unknown flag -config; did you mean --config?",

@@ -123,16 +123,19 @@ func flagSetError(c *cobra.Command, err error) error {
 	return err
 }
 
+// Advice is the key of a command's annotation that follows each suggestion of that command.
+const Advice = "advice"
+
 // unknownCommand suggests a command from anywhere in the tree, by its name or its SuggestFor. Those
 // below parent come first.
 func unknownCommand(parent *cobra.Command, word string) error {
 	var names []string
-	paths := map[string]string{}
+	commands := map[string]*cobra.Command{}
 	add := func(c *cobra.Command) {
 		for _, name := range append([]string{c.Name()}, c.SuggestFor...) {
-			if c.HasParent() && !c.Hidden && paths[name] == "" {
+			if c.HasParent() && !c.Hidden && commands[name] == nil {
 				names = append(names, name)
-				paths[name] = c.CommandPath()
+				commands[name] = c
 			}
 		}
 	}
@@ -141,7 +144,9 @@ func unknownCommand(parent *cobra.Command, word string) error {
 	}
 	Walk(parent.Root(), add)
 	if meant := spelling.Closest(word, names); meant != "" {
-		return fmt.Errorf("unknown command %q; did you mean %s?", word, paths[meant])
+		c := commands[meant]
+		return fmt.Errorf("unknown command %q; did you mean %s", word,
+			strings.TrimSpace(c.CommandPath()+"? "+c.Annotations[Advice]))
 	}
 	return fmt.Errorf("unknown command %q; %s --help lists the commands", word, parent.CommandPath())
 }
