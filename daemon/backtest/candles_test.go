@@ -261,7 +261,7 @@ func TestTheUnlockTick(t *testing.T) {
 		"follows the sale":      {"risk: {}", "", 9},
 		"waits for a late fill": {late + "oracle: {maxAge: 5s}", "", 9},
 		"needs fresh quotes": {late + "oracle: {maxAge: 900ms}",
-			"the kernel's nonce from the previous buy is still set", 8},
+			"the previous entry is still being closed out", 8},
 		"shortens no cooldown": {"risk: {cooldownTicks: 1}", "cooldown has 1 tick left", 8},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -38,14 +38,17 @@ func (q *Quotes) Add(from, text string) string {
 }
 
 // quoted returns a copy of t that has references in place of all untrusted text that explain shows.
-func (q *Quotes) quoted(t *core.Tick) *core.Tick {
+// With an inbox, only the daemon says why there is no proposal.
+func (q *Quotes) quoted(t *core.Tick, inbox bool) *core.Tick {
 	c := *t
 	c.Obs = t.Obs.Clone()
 	c.Facts = new(*t.Facts)
 	o := c.Obs
 	proposal := func(p *core.Proposal) {
 		p.Why = q.Add(FromStrategy, p.Why)
-		p.Missing = q.Add(FromStrategy, p.Missing)
+		if !inbox {
+			p.Missing = q.Add(FromStrategy, p.Missing)
+		}
 		p.Ignored = q.Add(FromStrategy, p.Ignored)
 	}
 	if o.Proposal != nil {

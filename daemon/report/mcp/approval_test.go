@@ -22,6 +22,5 @@ func TestALongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r.Lease.Command.Approve = r.State().Request.ID
 	r.tick(2)
 	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "as approved in request")
-	r.expect("get_proposal", `{"id": "approved"}`, "no proposal: [untrusted text 1]",
-		`"ref":"[untrusted text 1]","text":"nothing was pushed"`)
+	r.expect("get_proposal", `{"id": "approved"}`, "no proposal: nothing was pushed")
 }

@@ -18,6 +18,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -212,6 +213,7 @@ func TestAReplyNamesTheLevelsInForce(t *testing.T) {
 func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)
+	r.expect("get_status", `{}`, `"canBuy":true`)
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "size": 0.5}`,
 		`"outcome":"pending"`, `"tick":5`)
 	r.expect("get_proposal", `{"id": "buy"}`, "error: no decision", "ticks 1 to 4")
@@ -219,11 +221,13 @@ func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"ordered"`, `"side":"buy"`, `"status":"filled"`,
 		`"quantity":"0.5"`)
 	r.expect("get_status", `{}`, `"position":"0.5"`, `"price":"100"`, `"realMoney":false`, `"equity":"unknown"`)
+	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"PositionOpen"`)
 	r.decide("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
 	r.propose("long", "overridden", `"outcome":"pending"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`, `"side":"sell"`, `"status":"filled"`)
 	r.expect("get_proposal", `{"id": "overridden"}`, `"outcome":"superseded"`)
 	r.tick(3)
+	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"Cooldown"`)
 	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "cooldown has")
 	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 ([untrusted text 1]); ordered a buy")
 	r.expect("explain_tick", `{}`, "nothing was bought: cooldown")
@@ -238,7 +242,8 @@ func TestTheStatusShowsAQuarantine(t *testing.T) {
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.Price = agenttest.At("")
 	r.tick(10)
-	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale")
+	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale",
+		explain.Meaning(core.OracleStale)+`","remedy"`) // our own words are not quoted
 }
 
 func TestARetryDoesNotBuyTwice(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -47,7 +48,7 @@ type status struct {
 
 	Limits *report.Limits `json:"limits,omitempty" jsonschema:"the costs and limits that bind your proposals; one that is absent is not set"`
 
-	CanBuy bool             `json:"canBuy" jsonschema:"false while a block of kind Pause or Limit applies"`
+	CanBuy bool             `json:"canBuy" jsonschema:"false while any block applies, such as a position or a cooldown"`
 	Blocks []v1alpha1.Block `json:"blocks,omitempty" jsonschema:"everything that blocks a buy now; kind Trade is part of every trade"`
 
 	BuyRequest *buyRequest `json:"buyRequest,omitempty" jsonschema:"the buy that waits for the owner's approval; no tool can give that"`
@@ -91,7 +92,7 @@ func (a *agent) getStatus(
 		PnL:              cmp.Or(r.Position.PnL, unknown),
 		PnLToday:         cmp.Or(r.Position.PnLToday, unknown),
 		LastDecision:     lastDecision(&h.Ticks[0]),
-		CanBuy:           r.Ticked() && r.Blocked().Code == "",
+		CanBuy:           r.Ticked() && len(r.Blocks) == 0,
 		Limits:           s.Limits,
 		Untrusted:        h.Ticks[0].Untrusted,
 	}
@@ -123,11 +124,14 @@ func lastDecision(t *history.Tick) string {
 	return strings.Join(append([]string{t.Why}, t.After...), "; ")
 }
 
+// ownDetails are the blocks whose details are always the daemon's own words.
+var ownDetails = []string{string(reason.RiskLimit), string(reason.Quarantined)}
+
 // addProblems adds the report's blocks and warnings. Their details may quote an exchange.
 func (s *status) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, b := range r.Blocks {
-		if summary, detail, ok := strings.Cut(b.Message, ": "); ok {
+		if summary, detail, ok := strings.Cut(b.Message, ": "); ok && !slices.Contains(ownDetails, b.Code) {
 			b.Message = summary + ": " + quote(detail)
 		}
 		s.Blocks = append(s.Blocks, b)
