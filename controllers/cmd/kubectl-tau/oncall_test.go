@@ -42,14 +42,15 @@ func TestTheOnCallRoleStopsAgentsWithThePlugin(t *testing.T) {
 	}
 	refused := func(err error) bool { return err != nil && strings.Contains(err.Error(), "the on-call role") }
 
-	// The API server begins to use a policy some time after it was applied.
+	// The API server begins to use a policy some time after it was applied. A dry run stores nothing.
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		err := tau("kill-switch Off --wait=0")
-		if refused(err) {
+		_, stderr, _ := envtest.Kubectl(t, "label", "taudaemon", "eth", "a=b", "--dry-run=server", "--as=ada",
+			"--namespace", namespace)
+		if strings.Contains(stderr, "the on-call role") {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("kill-switch Off: expected a refusal, found %v", err)
+			t.Fatalf("expected a refused label, found %q", stderr)
 		}
 	}
 	for _, c := range []struct {
@@ -63,6 +64,7 @@ func TestTheOnCallRoleStopsAgentsWithThePlugin(t *testing.T) {
 		{"kill-switch Pause", true},
 		{"kill-switch Flatten", true},
 		{"kill-switch Pause", false},
+		{"kill-switch Off", false},
 		{"status eth", true},
 	} {
 		if err := tau(c.command); c.allowed && err != nil || !c.allowed && !refused(err) {
