@@ -2,11 +2,11 @@
 // is the only writer of the resource's status. CONTRIBUTING.md maps questions to files.
 //
 // A reconcile has these phases: load, claim, finalize, observe, plan, apply, write the status, and
-// record Events. This package does the I/O; the pure packages plan and status decide what to do and what
-// to report. Observe persists nothing. Apply sends a server-side apply only where the live object
-// differs, so reconciling an unchanged resource sends no write request at all. The cache keeps
-// little more than the children's resource versions, so a child is read and compared only when it
-// or what is wanted of it has changed.
+// record Events. This package does the I/O; the pure packages plan and status decide what to do and
+// what to report. Observe persists nothing. Apply sends a server-side apply only where the live
+// object differs, so reconciling an unchanged resource sends no write request at all. The cache
+// keeps little more than the children's resource versions, so a child is read and compared only
+// when it or what is wanted of it has changed.
 //
 // # Guarantees
 //
