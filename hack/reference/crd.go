@@ -18,7 +18,7 @@ backtest, a host and a cluster. You write [spec](#spec), and in a cluster the op
 [status](#status). For a first manifest, see the [quick start](quick-start.md).
 `
 
-const policyIntro = `This page lists every field of a RiskPolicy, which limits the Live agents of a namespace.
+const policyIntro = `This page lists every field of a RiskPolicy, which limits the agents of a namespace or a file.
 [Several markets and a risk policy](risk-policy.md) shows how to use one.
 `
 
