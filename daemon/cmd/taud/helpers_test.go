@@ -47,11 +47,11 @@ func prices(t *testing.T) string {
 // agentIn returns the agent that the manifest agent.yaml in dir names.
 func agentIn(t *testing.T, dir string) *state.Agent {
 	t.Helper()
-	m, id, err := manifest.Locate(filepath.Join(dir, "agent.yaml"), config.Machine{})
+	m, ids, err := manifest.Locate(filepath.Join(dir, "agent.yaml"), config.Machine{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return state.Find(&m, id)
+	return state.Find(&m, ids[0])
 }
 
 func ledgerOf(t *testing.T, dir string) string {

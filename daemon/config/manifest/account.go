@@ -1,0 +1,254 @@
+package manifest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
+)
+
+// Account is a file with one TauDaemon or more, as YAML documents or as the items of a List.
+type Account struct {
+	// Agents are in the order of the file. There is at least one.
+	Agents []*File
+	// Text is the file as it was read.
+	Text []byte
+}
+
+// ReadAccount parses the file at path. A name that ends in .toml is read as the mission's TOML. It
+// fails if two of the agents can't be in one account: see [agentspec.Identity.Conflict].
+func ReadAccount(path string, m config.Machine) (*Account, error) {
+	text, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := filepath.Abs(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	whole := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
+	a := &Account{Agents: []*File{whole}, Text: text}
+	if filepath.Ext(path) == ".toml" {
+		err = whole.parseTOML(text, dir)
+	} else {
+		a.Agents, err = whole.parseYAML(text)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range a.Agents {
+		f.Machine = f.Machine.WithDefaults(dir)
+	}
+	if err := a.checkConflicts(); err != nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+// Configs returns the configuration of each agent, as File.Config does. A mistake in a part that
+// several agents share is reported once.
+func (a *Account) Configs(settings ...Setting) ([]*config.Config, error) {
+	return each(a.Agents, func(f *File) (*config.Config, error) { return f.Config(settings...) })
+}
+
+// ConfigsToRun is Configs for a daemon: see [LoadToRun].
+func (a *Account) ConfigsToRun() ([]*config.Config, error) {
+	return each(a.Agents, (*File).configToRun)
+}
+
+// Select returns the account with only the agent that selector names: see
+// [agentspec.Identity.Matches]. An empty selector names all.
+func (a *Account) Select(selector string) (*Account, error) {
+	if selector == "" {
+		return a, nil
+	}
+	var names []string
+	for _, f := range a.Agents {
+		id, err := f.identity()
+		if err != nil {
+			return nil, err
+		}
+		if id.Matches(selector) {
+			return &Account{Agents: []*File{f}, Text: a.Text}, nil
+		}
+		names = append(names, id.Name)
+	}
+	return nil, fmt.Errorf("--agent: expected the name or the market of an agent in %s (%s), found %q",
+		a.Agents[0].origin.File, strings.Join(names, ", "), selector)
+}
+
+// Only returns the account's agent, or an error if it has several.
+func (a *Account) Only() (*File, error) {
+	first := a.Agents[0]
+	if len(a.Agents) > 1 {
+		return nil, fmt.Errorf("%s: expected one agent, found %d; name one, as in --agent %s",
+			first.origin.File, len(a.Agents), first.Identity().Name)
+	}
+	return first, nil
+}
+
+func (a *Account) checkConflicts() error {
+	if len(a.Agents) == 1 {
+		return nil
+	}
+	ids, err := each(a.Agents, (*File).identity)
+	for i, id := range ids {
+		var problems agentspec.Problems
+		if id.Market == "" {
+			problems.Add("spec.market", "is required in a file with several agents")
+		}
+		for _, earlier := range ids[:i] {
+			if conflict := id.Conflict(earlier); conflict != nil && len(problems) == 0 {
+				problems = append(problems, conflict)
+			}
+		}
+		err = errors.Join(err, problems.Err(a.Agents[i].origin))
+	}
+	return err
+}
+
+// Identity returns the agent's name, mode and market. It is zero if they are invalid, which
+// ReadAccount rules out for a file with several agents.
+func (f *File) Identity() agentspec.Identity {
+	id, _ := f.identity() // Config reports the error.
+	return id
+}
+
+func (f *File) identity() (agentspec.Identity, error) {
+	td, err := f.Unvalidated()
+	if err != nil {
+		return agentspec.Identity{}, err
+	}
+	id, ok := agentspec.ParseIdentity(agentspec.IdentityOf(td).Path())
+	if !ok {
+		_, err := f.Config()
+		return id, cmp.Or(err, fmt.Errorf("%s: metadata.name, spec.mode or spec.market is invalid", f.origin.File))
+	}
+	return id, nil
+}
+
+// parseYAML returns a copy of f for each TauDaemon in the text. Its errors never quote a file that
+// is no manifest, because that file may be a key.
+func (f *File) parseYAML(text []byte) ([]*File, error) {
+	all, err := f.resources(text)
+	if err != nil {
+		return nil, err
+	}
+	f.text = strings.Split(string(text), "\n")
+	var found []*yamlv3.Node
+	for _, resource := range all {
+		name := member(resource, "kind")
+		meant := spelling.Closest(name.Value, []string{kind, policyKind})
+		if name.IsZero() && !member(resource, "spec").IsZero() {
+			meant = kind
+		}
+		switch {
+		case name.Value == kind:
+			found = append(found, resource)
+		case name.Value == policyKind:
+			f.policies = append(f.policies, resource)
+		case meant != "":
+			return nil, &agentspec.Error{
+				File:    f.origin.File,
+				Line:    cmp.Or(name.Line, resource.Line),
+				Path:    "kind",
+				Message: "must be " + meant + got(name.Value),
+			}
+		}
+	}
+	if len(found) == 0 {
+		return nil, &agentspec.Error{
+			File:    f.origin.File,
+			Message: fmt.Sprintf("expected one YAML document of kind %s, found 0", kind),
+		}
+	}
+	return each(found, func(n *yamlv3.Node) (*File, error) {
+		agent := *f
+		agent.origin.Lines = map[string]int{}
+		return &agent, agent.parseDocument(n)
+	})
+}
+
+// resources returns the documents of a text, with each List replaced by its items.
+func (f *File) resources(text []byte) (all []*yamlv3.Node, err error) {
+	parsed, err := documents(text)
+	if err != nil {
+		e := f.syntaxError(err)
+		e.Line = failingLine(text, err)
+		return nil, e
+	}
+	aliases := expander{file: f.origin.File}
+	for _, document := range parsed {
+		aliases.firstLine = document.Line
+		document, err := aliases.expand(document, 0)
+		if err != nil {
+			return nil, err
+		}
+		if member(document, "kind").Value != "List" {
+			all = append(all, document)
+			continue
+		}
+		if err := f.checkList(document); err != nil {
+			return nil, err
+		}
+		all = append(all, member(document, "items").Content...)
+	}
+	return all, nil
+}
+
+// checkList reports the parts of a List that would be ignored.
+func (f *File) checkList(list *yamlv3.Node) error {
+	var problems agentspec.Problems
+	add := func(at *yamlv3.Node, path, message string) {
+		problems = append(problems, &agentspec.Error{Line: at.Line, Path: path, Message: message})
+	}
+	for pair := range slices.Chunk(list.Content, 2) {
+		key := pair[0].Value
+		known := slices.Contains([]string{"apiVersion", "kind", "metadata", "items"}, key)
+		if !known || member(list, key) != pair[1] {
+			add(pair[0], key, "a List has only apiVersion, kind, metadata and items, each once")
+		}
+	}
+	for i, item := range member(list, "items").Content {
+		if name := member(item, "kind").Value; name == "" || name == "List" {
+			add(item, fmt.Sprintf("items[%d].kind", i), "must name a resource such as "+kind+got(name))
+		}
+	}
+	return problems.Err(f.origin)
+}
+
+// each returns the result of f for every input, or else all their problems, each of them once.
+func each[In, Out any](inputs []In, f func(In) (Out, error)) (results []Out, _ error) {
+	var problems []error
+	for _, input := range inputs {
+		result, err := f(input)
+		results = append(results, result)
+		problems = addNew(problems, err)
+	}
+	if len(problems) > 0 {
+		return nil, errors.Join(problems...)
+	}
+	return results, nil
+}
+
+// addNew appends those of the errors joined in err that known lacks.
+func addNew(known []error, err error) []error {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, part := range joined.Unwrap() {
+			known = addNew(known, part)
+		}
+		return known
+	}
+	if err == nil || slices.ContainsFunc(known, func(e error) bool { return e.Error() == err.Error() }) {
+		return known
+	}
+	return append(known, err)
+}
