@@ -22,7 +22,7 @@ func newExchange(e *v1alpha1.ExchangeAccount, market v1alpha1.Market, m *Machine
 	return &ExchangeVenue{
 		Name: e.Field, URL: e.URL, Host: e.Host, Testnet: e.Testnet, Pair: pair,
 		KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
-		Market: string(market), BuysFile: m.buysFile(),
+		Market: string(market),
 	}
 }
 
@@ -50,7 +50,7 @@ type ExchangeVenue struct {
 	KeyFile, SecretFile credential.File
 	// Market is the pair as the manifest and the Secret name it, such as ETH/USD.
 	Market string
-	// BuysFile records the day's buys.
+	// BuysFile records the day's buys of all agents with this Secret in the data folder.
 	BuysFile string
 	// Phase spreads the periodic requests of different agents.
 	Phase Phase

@@ -59,15 +59,16 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	tuned.Confirmations = 2
 	tuned.GasMarginBps = 0
 	tuned.MaxGasPriceGwei = 7
+	const buys = "/agent/data/buys_account.json"
 	for spec, want := range map[string]config.LiveVenue{
 		onKraken: &config.ExchangeVenue{
 			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
-			Market: "ETH/USD", BuysFile: "/agent/data/test/live-ETH-USD/buys.json", Phase: 40838},
+			Market: "ETH/USD", BuysFile: buys, Phase: 40838},
 		kraken("url: 'https://kraken.example'"): &config.ExchangeVenue{
 			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
-			Market: "ETH/USD", BuysFile: "/agent/data/test/live-ETH-USD/buys.json", Phase: 40838},
+			Market: "ETH/USD", BuysFile: buys, Phase: 40838},
 		uniswap("router: null"): &pair,
 		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, " +
 			"maxGasPriceGwei: 7"): &tuned,

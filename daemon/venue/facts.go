@@ -32,6 +32,12 @@ type ExitReader interface {
 	TryExitReads(ctx context.Context, probe Order) error
 }
 
+// Identifier is a venue that can tell which account its key belongs to.
+type Identifier interface {
+	// AccountID returns what Facts.AccountID would be, with one private request.
+	AccountID(ctx context.Context) string
+}
+
 // Fact is something that a venue may know. The zero value means that the venue cannot tell, and
 // that a retry will not help.
 type Fact[T any] struct {
@@ -51,6 +57,8 @@ func Failed[T any](err error) Fact[T] { return Fact[T]{Err: err.Error()} }
 
 // Facts is the result of Inspect.
 type Facts struct {
+	// AccountID is the same for all keys of an account, and differs for a subaccount; "" if unknown.
+	AccountID string
 	// Rights are the permissions that trading, the exchange stop and reconciliation need. A wallet
 	// has none.
 	Rights []Right
@@ -92,6 +100,8 @@ type Fee struct {
 	Buy, Sell fixed.Value
 	// InCoins is set if the fee of a buy is known to be taken from the coins that it bought.
 	InCoins bool
+	// Asset pays the fees while the account has enough of it, such as BNB; "" for none.
+	Asset string
 }
 
 // Reserve is an amount that a round trip needs, such as gas or a token allowance.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -25,7 +26,7 @@ type Budget struct {
 	// Required makes allowed-markets and max-order mandatory. Otherwise a key without any of the
 	// three limits may buy anything.
 	Required bool
-	// Journal is the file that records the day's buys.
+	// Journal is the file that records the day's buys. The agents of one key share it.
 	Journal string
 }
 
@@ -130,6 +131,11 @@ func (b Budget) Spend(now time.Time, buy Buy, listed ...Buy) error {
 	if err != nil || daily == unlimited {
 		return err
 	}
+	lock, err := b.lock()
+	if err != nil {
+		return fmt.Errorf("%s: recording the buy: %w", MaxDailyBuys, err)
+	}
+	defer lock.Close()
 	j, err := b.read(Day(now))
 	if err != nil {
 		return fmt.Errorf("%s: reading the day's buys: %w", MaxDailyBuys, err)
@@ -157,6 +163,25 @@ func (b Budget) Spend(now time.Time, buy Buy, listed ...Buy) error {
 		return fmt.Errorf("%s: recording the buy: %w", MaxDailyBuys, err)
 	}
 	return nil
+}
+
+// lockWait bounds the wait for the journal. So an agent that hangs in a write costs the others a buy,
+// and does not hang them too.
+const lockWait = 2 * time.Second
+
+// lock excludes other agents from the journal until the file is closed, or the process ends.
+func (b Budget) lock() (*os.File, error) {
+	f, err := os.OpenFile(b.Journal+".lock", os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	for begun := time.Now(); time.Since(begun) < lockWait; time.Sleep(5 * time.Millisecond) {
+		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if err == nil {
+			return f, nil
+		}
+	}
+	return nil, errors.Join(fmt.Errorf("%s is still locked after %v: %w", b.Journal, lockWait, err), f.Close())
 }
 
 // read returns the journal of a day. That of a later day still counts, so that setting the clock

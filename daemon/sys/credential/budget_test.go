@@ -8,7 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -112,5 +116,33 @@ func FuzzTheHostAllowedIsTheHostDialled(f *testing.F) {
 				response.Body.Close()
 			}
 		}
+	})
+}
+
+func TestTheAgentsOfAKeyCountTogether(t *testing.T) {
+	key := secretWith(t, map[string]string{credential.AllowedMarkets: "ETH/USD", credential.MaxDailyBuys: "100 USD"})
+	b := credential.Budget{Key: key, Market: "ETH/USD", Journal: filepath.Join(t.TempDir(), "buys.json")}
+	synctest.Test(t, func(t *testing.T) {
+		var allowed atomic.Int64
+		var agents sync.WaitGroup
+		for _, id := range strings.Fields("a b c d e f g h") {
+			agents.Go(func() {
+				if b.Spend(time.Now(), credential.Buy{ID: id, Cost: 30 * fixed.One}) == nil {
+					allowed.Add(1)
+				}
+			})
+		}
+		agents.Wait()
+		if allowed.Load() != 3 {
+			t.Errorf("expected 3 buys of 30 within 100, found %d", allowed.Load())
+		}
+
+		hung, err := os.Open(b.Journal + ".lock")
+		wantError(t, "opening the lock", err, "")
+		wantError(t, "taking it", syscall.Flock(int(hung.Fd()), syscall.LOCK_EX), "")
+		rest := credential.Buy{ID: "rest", Cost: 10 * fixed.One}
+		wantError(t, "while another agent hangs", b.Spend(time.Now(), rest), "still locked after 2s")
+		wantError(t, "releasing it", hung.Close(), "")
+		wantError(t, "afterwards", b.Spend(time.Now(), rest), "")
 	})
 }

@@ -60,7 +60,7 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 	m.http = httptest.NewServer(m.server)
 	t.Cleanup(m.http.Close)
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, credential.APIKey), testKey+"\n")
+	put(t, filepath.Join(dir, credential.APIKey), o.Key+"\n")
 	put(t, filepath.Join(dir, credential.PrivateKey), testSecret+"\n")
 	put(t, filepath.Join(dir, credential.AllowedHosts), "127.0.0.1\n")
 	m.config = config.ExchangeVenue{

@@ -24,6 +24,7 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 	})
 	btc := newTrader(t, func(o *krakentest.Options) {
 		o.SameAccount = eth.server
+		o.Key = "another"
 		o.Now = eth.Clock.Now
 		o.Pair = "XXBTZUSD"
 		o.Base = "XXBT"
@@ -114,4 +115,26 @@ func TestOrdersSinceEndsAlthoughANeighbourKeepsTrading(t *testing.T) {
 		m.clock.Advance(2 * time.Minute)
 	}
 	t.Error("expected our order within ten calls, found no complete list")
+}
+
+func TestAnotherAgentsTradeHidesNoFeeInCoins(t *testing.T) {
+	for _, c := range []struct {
+		inCoins                 bool
+		otherCash, fee, baseFee string
+	}{
+		{true, "-225", "0", "0.00026"},
+		{true, "225", "0", "0.00026"},
+		{true, "-0.52026", "0", "0.00026"},
+		{false, "-225", "0.52026", "0"},
+		{false, "0.52026", "0.52026", "0"},
+	} {
+		m := newMarket(t, nil)
+		m.server.Change(func(r *krakentest.Rules) { r.FeeInCoins = c.inCoins })
+		m.venue.Account(m.ctx())
+		m.server.Add("ZUSD", val(c.otherCash))
+		fills := m.do(m.order(core.Buy, "0.1", "2002")).Fills
+		if len(fills) != 1 || fills[0].Fee != val(c.fee) || fills[0].BaseFee != val(c.baseFee) {
+			t.Errorf("expected %+v, found %+v", c, fills)
+		}
+	}
 }

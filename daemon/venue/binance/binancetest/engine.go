@@ -45,9 +45,11 @@ func times(a, b fixed.Value) fixed.Value {
 func (s *State) average() fixed.Value { return cmp.Or(s.Average, s.Bid) }
 
 func (s *State) locked(asset string) (sum fixed.Value) {
-	for _, o := range s.Orders {
-		if o.Open() && o.Side == "SELL" && asset == s.Base {
-			sum += o.Qty - o.Executed
+	for _, symbol := range s.first.symbols {
+		for _, o := range symbol.Orders {
+			if o.Open() && o.Side == "SELL" && asset == symbol.Base {
+				sum += o.Qty - o.Executed
+			}
 		}
 	}
 	return sum

@@ -1,4 +1,4 @@
-// Package binancetest is a fake of Binance's spot REST API for one symbol. It checks signatures,
+// Package binancetest is a fake of Binance's spot REST API. It checks signatures,
 // timestamps, rate limits and filters, keeps balances, fills orders and triggers stops. It shares no
 // code with package binance. docs/guarantee-tests.md lists what it was compared with.
 package binancetest
@@ -11,6 +11,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"net/http"
 	"net/url"
@@ -93,6 +94,9 @@ type State struct {
 	Log []string
 
 	minute, tenSeconds, trades int64
+	// first is the account's first symbol, which counts the requests of all. Only it has symbols.
+	first   *State
+	symbols []*State
 }
 
 // Overload selects the requests that get the status 503 and the code -1008. Queries are those of
@@ -131,9 +135,9 @@ type Fault struct {
 	RetryAfter int
 }
 
-// Server is the exchange's http.Handler. It is safe for concurrent use.
+// Server is the http.Handler of one symbol and key. It is safe for concurrent use.
 type Server struct {
-	mu    sync.Mutex
+	mu    *sync.Mutex // of the account
 	state State
 }
 
@@ -141,7 +145,7 @@ type Server struct {
 // has 1000 USDT.
 func New(key, secret string, now func() time.Time) *Server {
 	val := fixed.MustParse
-	return &Server{state: State{
+	s := &Server{mu: new(sync.Mutex), state: State{
 		Key:            key,
 		Secret:         secret,
 		Base:           "ETH",
@@ -166,6 +170,9 @@ func New(key, secret string, now func() time.Time) *Server {
 		SelfTradeModes: []string{"EXPIRE_MAKER", "EXPIRE_TAKER"},
 		Balances:       map[string]fixed.Value{"USDT": val("1000")},
 	}}
+	s.state.first = &s.state
+	s.state.symbols = []*State{&s.state}
+	return s
 }
 
 // With calls f between requests. Then it triggers the stop orders that the last trade has reached.
@@ -215,7 +222,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &s.state
 	name := r.Method + " " + r.URL.Path
 	x.Log = append(x.Log, name)
-	if exceeded, seconds := x.count(name); seconds > 0 {
+	if exceeded, seconds := x.first.count(name); seconds > 0 {
 		x.RateLimited++
 		w.Header().Set("Retry-After", strconv.FormatInt(seconds, 10))
 		respond(w, http.StatusTooManyRequests, exceeded)
@@ -289,7 +296,7 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 	if !ok || s.Testnet && strings.HasPrefix(r.URL.Path, "/sapi") {
 		return http.StatusNotFound, nil
 	}
-	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.Weight, 10))
+	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.first.Weight, 10))
 	if s.Refuses.refuses(r.Method + " " + r.URL.Path) {
 		return http.StatusServiceUnavailable, apiError{-1008,
 			"Server is currently overloaded with other requests. Please try again in a few minutes."}
@@ -477,7 +484,7 @@ func (s *State) account(url.Values) any {
 		"accountType":                "SPOT",
 		"balances":                   balances,
 		"permissions":                s.Permissions,
-		"uid":                        7,
+		"uid":                        crc32.ChecksumIEEE([]byte(s.first.Key)),
 	}
 }
 

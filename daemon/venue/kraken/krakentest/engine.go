@@ -18,7 +18,7 @@ const costDecimals = 5
 // held returns how much of an asset the open sell orders lock.
 func (s *Server) held(asset string) (sum fixed.Value) {
 	for _, o := range s.orders {
-		if o.Status == "open" && o.Side == "sell" && o.Pair == s.options.Pair && asset == s.options.Base {
+		if o.Status == "open" && o.Side == "sell" && s.trades(o.Pair, asset) {
 			sum += o.Volume - o.Executed
 		}
 	}
@@ -314,8 +314,10 @@ func (s *Server) describe(o *Order) map[string]any {
 	price := o.Limit
 	price2 := fixed.Value(0)
 	misc := ""
-	if pair == s.options.Pair {
-		pair = s.alternateName()
+	for _, each := range s.servers {
+		if pair == each.options.Pair {
+			pair = each.alternateName()
+		}
 	}
 	if o.Trigger > 0 {
 		price = o.Trigger

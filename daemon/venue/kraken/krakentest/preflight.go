@@ -1,6 +1,8 @@
 package krakentest
 
 import (
+	"fmt"
+	"hash/crc32"
 	"net/url"
 	"slices"
 
@@ -57,7 +59,10 @@ func methodOf(method string, body []byte) string {
 }
 
 func (s *Server) keyInfo() map[string]any {
-	return map[string]any{"apiKeyName": "agent", "apiKey": s.options.Key, "permissions": s.granted(), "validUntil": "0"}
+	return map[string]any{
+		"apiKeyName": "agent", "apiKey": s.options.Key, "permissions": s.granted(), "validUntil": "0",
+		"iban": fmt.Sprintf("AA00 %08X", crc32.ChecksumIEEE([]byte(s.servers[0].options.Key))),
+	}
 }
 
 // tradeVolume lists fees, in percent, only for a pair that the request names.

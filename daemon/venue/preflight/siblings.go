@@ -1,0 +1,71 @@
+package preflight
+
+import (
+	"context"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// Siblings returns the file's other agents that may trade on the account with that ID, which is "" if
+// unknown. It is called after the balances were read. An intent precedes its order, so the states
+// then include every buy that the balances do.
+type Siblings func(ctx context.Context, accountID string) []Sibling
+
+// Sibling is another agent that spends the same quote balance.
+type Sibling struct {
+	Name, Coin string
+	Params     *core.Params
+	// State is nil if its ledger can't be read.
+	State *core.State
+}
+
+// cash returns what the quote balance must have for the sibling. An open buy may have been paid.
+func (s *Sibling) cash() fixed.Value {
+	cash := s.State.CashWith(s.Params.Capital)
+	if open := s.State.Open; open != nil && open.Side == core.Buy {
+		cost, _ := guard.BuyCost(s.Params.Costs, open.Qty, open.Limit) // it is within the capital
+		cash -= cost
+	}
+	return max(cash, 0)
+}
+
+// siblings checks that the agent can spend neither the cash nor the coins of another.
+func (r *run) siblings(all []Sibling, balance fixed.Value, fee venue.Fee) {
+	const name = "shared balance"
+	if len(all) == 0 {
+		return
+	}
+	sum := max(r.cash(), 0)
+	var counted, unknown []string
+	for _, s := range all {
+		if s.Coin == fee.Asset {
+			r.add("fee asset", Fail, "fees are paid in %s, and would use up the position of %s; "+
+				"turn that off at the exchange", s.Coin, s.Name)
+		}
+		if s.State == nil {
+			unknown = append(unknown, s.Name)
+			continue
+		}
+		counted = append(counted, s.Name)
+		sum = venue.AddBalances(sum, s.cash())
+	}
+	agents := strings.Join(append([]string{"this agent"}, counted...), ", ")
+	switch {
+	case fallsShort(balance, sum):
+		r.add(name, Fail, "%s is less than the %s in cash of the account's agents (%s); "+
+			"deposit %s, or lower spec.economics.capital", amount(balance), amount(sum), agents, amount(sum-balance))
+	case len(unknown) > 0:
+		r.add(name, Unknown, "the ledger of %s can't be read; make sure that the account has its cash too",
+			strings.Join(unknown, ", "))
+	default:
+		r.add(name, Pass, "%s covers the %s in cash of the account's agents (%s)", amount(balance), amount(sum), agents)
+	}
+}
+
+// fallsShort reports whether a balance lacks more of the cash than the venue's rounding, or fees in
+// another asset, can explain.
+func fallsShort(balance, cash fixed.Value) bool { return balance < cash-cash/1000 }
