@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/task"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -189,7 +190,7 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // The shutdown record follows the end of ctx.
 	done := make(chan struct{})
-	go func() {
+	task.Go(task.Supervisor(ctx), func() {
 		defer close(done)
 		if a.Run(ctx) == nil || a.provisional.Load() {
 			return
@@ -197,7 +198,7 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 		if err := os.WriteFile(filepath.Join(c.Paths.LedgerDir, supersededName), nil, 0o600); err != nil {
 			d.log.Error(err, "the folder was not marked as superseded")
 		}
-	}()
+	})
 	d.closers.addStop(ledgerArchive, func() {
 		cancel()
 		select {

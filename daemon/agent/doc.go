@@ -3,6 +3,7 @@
 //
 //	start.go       wiring, in the order of startup
 //	host.go        the parts of the machine that a simulation replaces
+//	member.go      sharing the process with other agents
 //	home.go        locking the state folder outside Kubernetes
 //	disk.go        timeouts for the ledger's disk
 //	setup.go       reading the specs and the sources

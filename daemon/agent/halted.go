@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // halted holds what a halted daemon reports, and the conditions that end the halt.
@@ -68,7 +69,7 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 	for ctx.Err() == nil && !again {
 		if acquired == nil && h.Acquire != nil && (h.Leadership == nil || h.Leadership.Err() != nil) {
 			acquired = make(chan lease.Leadership, 1)
-			go func() { acquired <- h.acquire(waiting) }()
+			task.Go(task.Supervisor(ctx), func() { acquired <- h.acquire(waiting) })
 		}
 		r := h.show()
 		if h.Leadership != nil {

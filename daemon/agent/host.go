@@ -2,9 +2,14 @@ package agent
 
 import (
 	"io"
+	"log/slog"
 	"os"
 
+	"github.com/go-logr/logr"
+
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // Host replaces parts of the machine that the daemon runs on, for hack/test/simulation. The zero
@@ -23,6 +28,18 @@ func (h *Host) log() io.Writer {
 		return os.Stdout
 	}
 	return h.Log
+}
+
+// NewLogQueue returns a queue in front of the log's output. The caller must close it.
+func (h *Host) NewLogQueue() *logging.Queue { return logging.NewQueue(terminal.NewWriter(h.log())) }
+
+// NewLogger returns a logger that writes to q: text for a terminal, because the user reads it, and
+// otherwise JSON.
+func (h *Host) NewLogger(q *logging.Queue, level slog.Leveler) logr.Logger {
+	if isTerminal(h.log()) {
+		return logging.NewText(q, level)
+	}
+	return logging.New(q, level)
 }
 
 func (h *Host) clock() loop.Clock {

@@ -33,6 +33,9 @@ func (e *Endpoint) Address() (credential.Hidden[string], error) {
 	return e.File.Webhook()
 }
 
+// Key is equal for endpoints with the same Secret or the same URL in the manifest. It may be secret.
+func (e *Endpoint) Key() string { return string(e.File) + e.url.Reveal() }
+
 func newNotify(s *v1alpha1.NotificationsSpec, m *Machine) (n Notify) {
 	for i, r := range s.Receivers {
 		n.Receivers = append(n.Receivers, Endpoint{

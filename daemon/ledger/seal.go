@@ -14,6 +14,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // maxWaiting is how many full segments may wait with AtSeal. Then Commit waits for the sealer,
@@ -39,7 +41,7 @@ func (s *sealer) start(l *Ledger, mode sealMode) {
 		return
 	}
 	s.ended = make(chan struct{})
-	go s.run(l)
+	task.Go(func(p *task.PanicError) { s.failed(p) }, func() { s.run(l) })
 }
 
 // wake signals the sealer that a segment is queued.

@@ -6,7 +6,8 @@ import (
 	"math"
 	"runtime"
 	"slices"
-	"sync"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // VerifyOptions configure Verify. The zero value verifies everything in the folder against the
@@ -275,11 +276,13 @@ func runParts(parts []*part, o *VerifyOptions, j *joiner, result *VerifyResult) 
 		results[i] = make(chan error, 1)
 	}
 	jobs := make(chan int)
-	var running sync.WaitGroup
+	var running task.Group
 	for range min(workers, len(parts)) {
 		running.Go(func() {
 			for i := range jobs {
-				results[i] <- parts[i].check()
+				if p := task.Catch(func() { results[i] <- parts[i].check() }); p != nil {
+					results[i] <- p
+				}
 			}
 		})
 	}

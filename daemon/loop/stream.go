@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/watch"
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // Streams delivers the prices of the sources that stream.
@@ -61,21 +62,20 @@ func (l *Loop) pollSources(ctx context.Context, ms int64, poll func(context.Cont
 	streamed := l.Streams.Latest(ms)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	result := make(chan []guard.Quote, 1)
-	go func() { result <- poll(ctx) }()
+	result := task.Async(func() []guard.Quote { return poll(ctx) })
 	for {
 		if _, found := l.readStreams(); found.Breach {
 			break
 		}
 		select {
-		case quotes := <-result:
-			return quotes
+		case <-result.Done():
+			return result.Wait()
 		case <-l.Streams.Changed():
 			l.watch.StreamChanged()
 		}
 	}
 	cancel()
-	quotes := <-result
+	quotes := result.Wait()
 	for i, q := range streamed {
 		if q.Err == "" {
 			quotes[i] = q

@@ -8,24 +8,22 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func runCommand() *cobra.Command {
 	var a agentFlags
-	load := func() (*config.Config, error) { return manifest.LoadToRun(a.file, a.machine) }
-	o := agent.Options{Load: load, Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
+	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
-		Use: "run", Short: "Run the agent until SIGTERM", Args: noProgram(cobra.NoArgs),
+		Use: "run", Short: "Run the agents of a file until SIGTERM", Args: noProgram(cobra.NoArgs),
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 			o.Manifest = a.file
-			err := agent.Run(c.Context(), o)
+			err := account.Run(c.Context(), a.machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return found(err)
 			}

@@ -47,7 +47,7 @@ func ReadAccount(path string, m config.Machine) (*Account, error) {
 	for _, f := range a.Agents {
 		f.Machine = f.Machine.WithDefaults(dir)
 	}
-	if err := a.checkConflicts(); err != nil {
+	if err := a.join(); err != nil {
 		return nil, err
 	}
 	return a, nil
@@ -95,12 +95,14 @@ func (a *Account) Only() (*File, error) {
 	return first, nil
 }
 
-func (a *Account) checkConflicts() error {
+// join lists the account's agents in each of them, and returns their conflicts.
+func (a *Account) join() error {
 	if len(a.Agents) == 1 {
 		return nil
 	}
 	ids, err := each(a.Agents, (*File).identity)
 	for i, id := range ids {
+		a.Agents[i].account = ids
 		var problems agentspec.Problems
 		if id.Market == "" {
 			problems.Add("spec.market", "is required in a file with several agents")

@@ -9,10 +9,10 @@ import (
 	"io"
 	"math"
 	"slices"
-	"sync"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // ErrEmpty reports that the archive has no record.
@@ -181,7 +181,7 @@ func (a *Archive) build(ctx context.Context, dir string, names []string) error {
 	for batch := range slices.Chunk(names, parallel) {
 		objects := make([]*object, len(batch))
 		errs := make([]error, len(batch))
-		var reading sync.WaitGroup
+		var reading task.Group
 		for i, name := range batch {
 			reading.Go(func() { objects[i], errs[i] = a.read(ctx, name) })
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/task"
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
@@ -143,11 +144,11 @@ func newLaunch(b *binary, words core.Words) *launch {
 func (l *launch) begin(failed engines) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l.cancel = cancel
-	go func() {
+	task.Go(func(p *task.PanicError) { l.fail(p, false) }, func() {
 		defer close(l.done)
 		l.stop(failed)
 		l.run(ctx)
-	}()
+	})
 }
 
 func (l *launch) run(ctx context.Context) {

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // FileTime is the limit for reading or writing a few small files.
@@ -34,27 +36,25 @@ func Do[T any](resource string, limit time.Duration, f func() (T, error)) (T, er
 		return none, &TimeoutError{limit}
 	}
 	var result T
-	var err error
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
+	call := task.Async(func() (err error) {
 		result, err = f()
-	}()
+		return err
+	})
 	// The limit passes in several waits, so that a process that was suspended for longer still
 	// gives f time to return.
 	const waits = 4
 	for range waits {
 		select {
-		case <-done:
-			return result, err
+		case <-call.Done():
+			return result, call.Wait()
 		case <-time.After(limit / waits):
 		}
 	}
 	hung.Store(resource, nil)
-	go func() {
-		<-done
+	task.Go(task.Crash, func() {
+		<-call.Done()
 		hung.Delete(resource)
-	}()
+	})
 	return none, &TimeoutError{limit}
 }
 

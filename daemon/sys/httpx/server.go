@@ -1,10 +1,14 @@
 package httpx
 
 import (
+	"log/slog"
 	"net"
 	"net/http"
 	"slices"
 	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
 )
 
 // maxConnections is the maximum number of connections that a server keeps open. Each takes about
@@ -33,5 +37,21 @@ func (c *ConnLimit) Changed(conn net.Conn, state http.ConnState) {
 	case http.StateClosed, http.StateHijacked:
 		c.open = slices.DeleteFunc(c.open, func(each net.Conn) bool { return each == conn })
 	case http.StateActive, http.StateIdle:
+	}
+}
+
+// ReadTime is how long a client may take to send a request to a server of NewServer.
+const ReadTime = 5 * time.Second
+
+// NewServer returns a server that bounds the time, the headers and the connections of its clients.
+func NewServer(h http.Handler, log logr.Logger) *http.Server {
+	return &http.Server{
+		Handler:        h,
+		ReadTimeout:    ReadTime,
+		WriteTimeout:   2 * ReadTime,
+		IdleTimeout:    time.Minute,
+		MaxHeaderBytes: 8 << 10,
+		ConnState:      new(ConnLimit).Changed,
+		ErrorLog:       slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"sync"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // warmEvery is the longest time between two calls of Once.Warm that keeps a connection open.
@@ -33,14 +35,15 @@ func (o *Once) Warm(server string) {
 		return
 	}
 	port := map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	go func() {
+	// After a failure of any kind, the next request connects and reports it.
+	task.Go(func(*task.PanicError) {}, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 		defer cancel()
 		conn, err := o.transport.NewClientConn(ctx, u.Scheme, net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)))
-		if err == nil { // otherwise the next request connects, and reports the error
+		if err == nil {
 			o.standby.put(conn)
 		}
-	}()
+	})
 }
 
 // renew reports whether a new connection is due, and then counts it as opened.

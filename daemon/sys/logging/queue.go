@@ -5,6 +5,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 const (
@@ -30,7 +32,8 @@ type Queue struct {
 // NewQueue returns a Queue that writes to w until Close.
 func NewQueue(w io.Writer) *Queue {
 	q := &Queue{wake: make(chan struct{}, 1), ended: make(chan struct{})}
-	go q.run(w)
+	// After a panic there is nowhere to report it. The queue fills, and then counts lines as dropped.
+	task.Go(func(*task.PanicError) {}, func() { q.run(w) })
 	return q
 }
 

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // child is one process of the binary, in a folder of its own.
@@ -81,8 +83,13 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		cmd.Stdin = r
 		c.stdin = w
 	}
-	started := make(chan error)
-	go func() {
+	started := make(chan error, 1)
+	onPanic := func(p *task.PanicError) {
+		c.fail(p)
+		started <- p
+		close(c.done)
+	}
+	task.Go(onPanic, func() {
 		runtime.LockOSThread() // the kernel sends the death signal when the starting thread ends
 		defer runtime.UnlockOSThread()
 		err := o.startConfined(cmd)
@@ -95,7 +102,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		c.out.finish()
 		c.fail(&deathError{fmt.Sprintf("the binary died: %s%s", ending(cmd, err), c.out.tail())})
 		close(c.done)
-	}()
+	})
 	if err := <-started; err != nil {
 		if c.stdin != nil {
 			_ = c.stdin.Close() // it may be closed already, and is unbuffered
@@ -105,7 +112,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 	c.pid = cmd.Process.Pid
 	if commands != "" {
 		c.fed = make(chan struct{})
-		go c.feed(commands, keepOpen)
+		task.Go(func(p *task.PanicError) { c.fail(p) }, func() { c.feed(commands, keepOpen) })
 	}
 	return c, nil
 }

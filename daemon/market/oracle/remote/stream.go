@@ -8,6 +8,7 @@ import (
 	"github.com/cenkalti/backoff/v5"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // Backoff sets the pauses between the connections of a stream.
@@ -105,10 +106,10 @@ func (s *Stream) Close() error {
 func (s *Stream) run() {
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
-	go func() {
+	task.Go(func(*task.PanicError) { s.panicked() }, func() {
 		defer close(s.ended)
 		s.listen(ctx)
-	}()
+	})
 }
 
 func (s *Stream) listen(ctx context.Context) {
@@ -144,11 +145,17 @@ func (s *Stream) listen(ctx context.Context) {
 func (s *Stream) once(ctx context.Context, onQuote func(guard.Quote, *Failure)) (f *Failure) {
 	defer func() {
 		if p := recover(); p != nil {
-			f = &Failure{Code: Internal, Detail: "the source panicked"}
-			s.setQuote(guard.Quote{}, f, false)
+			f = s.panicked()
 		}
 	}()
 	return s.listener.Listen(ctx, onQuote)
+}
+
+// panicked withdraws the last quote after a panic, and returns the failure that replaces it.
+func (s *Stream) panicked() *Failure {
+	f := &Failure{Code: Internal, Detail: "the source panicked"}
+	s.setQuote(guard.Quote{}, f, false)
+	return f
 }
 
 // setQuote sets the quote that Poll returns.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // MaxLag is how far a feed may be behind, by silence or by delay. Heartbeats come once a second.
@@ -67,7 +67,7 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 	if failure != nil {
 		return failure
 	}
-	var writer sync.WaitGroup
+	var writer task.Group
 	defer writer.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

@@ -1,0 +1,17 @@
+// Package account runs all agents of one file in one process, on a host. Each keeps its own loop,
+// ledger, capital and limits. They share two ports and the heartbeat.
+//
+//	plan.go   which agents run, and with which manifest
+//	check.go  what the agents of a file may not share
+//	run.go    the process
+//	serve.go  the two ports
+//
+// # Guarantees
+//
+// An agent that halts, panics or hangs does not stop another. No edit of the file drops the guard of a
+// Live position.
+//
+// # Limitations
+//
+// Running out of memory ends all agents. One that hangs is reported, and is not restarted.
+package account

@@ -1,0 +1,125 @@
+package account
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+const (
+	// watchInterval is the time between two looks at whether an agent hangs.
+	watchInterval = 5 * time.Second
+	// stopTime is how long an agent may take to stop. The unit for systemd allows 90 s.
+	stopTime = 80 * time.Second
+)
+
+// Run runs the agents of the file o.Manifest on machine m until ctx is done. It sets o.Load and
+// o.Member for each. A file with one agent runs as by [agent.Run].
+func Run(ctx context.Context, m config.Machine, o agent.Options) error {
+	o.Load = func() (*config.Config, error) { return manifest.LoadToRun(o.Manifest, m) }
+	if os.Getenv(lease.EnvPodUID) != "" {
+		return agent.Run(ctx, o)
+	}
+	p := newPlan(o.Manifest, m)
+	if p.lone() {
+		return agent.Run(ctx, o)
+	}
+	if err := p.refusal(); err != nil {
+		return err
+	}
+	queue := o.Host.NewLogQueue()
+	defer queue.Close()
+	log := o.Host.NewLogger(queue, slog.LevelInfo)
+	logging.SetDefault(log)
+	if p.missing != nil {
+		log.Error(p.missing, "not every agent of the file runs, so no heartbeat is sent")
+	}
+	stopServing, err := p.serve(ctx, &m, log)
+	if err != nil {
+		return err
+	}
+	defer stopServing()
+
+	heartbeats := &notify.Heartbeats{AllWork: p.allWork}
+	failures := make([]error, len(p.members))
+	var running task.Group
+	for i, member := range p.members {
+		member.Heartbeats = heartbeats
+		own := o
+		own.Member = member
+		own.Load = func() (*config.Config, error) { return member.Config, nil }
+		running.Go(func() {
+			if err := watch(ctx, own, log.WithValues("agent", member.Config.Name)); err != nil {
+				failures[i] = fmt.Errorf("%s: %w", member.Config.Name, err)
+			}
+		})
+	}
+	running.Wait()
+	return errors.Join(failures...)
+}
+
+// watch runs one agent, and notifies the owner if it hangs. At shutdown it does not wait for such an
+// agent, because the others' positions are unguarded until the next process starts.
+func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
+	run := task.Async(func() error { return agent.Run(ctx, o) })
+	look := time.NewTicker(watchInterval)
+	defer look.Stop()
+	var stopping time.Duration
+	announced := false
+	for {
+		select {
+		case <-run.Done():
+			return run.Wait()
+		case <-look.C:
+		}
+		server := o.Member.Server()
+		hung := server != nil && server.Hung() != ""
+		if ctx.Err() != nil {
+			stopping += watchInterval
+			if hung || stopping >= stopTime {
+				return errors.New("the agent hangs, and was not shut down; the next start recovers it")
+			}
+		}
+		if hung && !announced {
+			announceHang(ctx, o.Member.Config, log)
+		}
+		announced = hung
+	}
+}
+
+func announceHang(ctx context.Context, c *config.Config, log logr.Logger) {
+	logging.Warn(log, "the agent hangs, and will not sell at its stop; restart taud run")
+	logPanic := func(p *task.PanicError) { log.Error(p, "the notification failed", "stack", p.Stack) }
+	n := notify.New(task.WithSupervisor(ctx, logPanic), c, log)
+	defer n.Close()
+	n.Hung()
+}
+
+func (p *plan) statuses() (all []report.Status) {
+	for _, m := range p.members {
+		all = append(all, m.Status())
+	}
+	return all
+}
+
+func (p *plan) allWork() bool {
+	return p.missing == nil && !slices.ContainsFunc(p.members, func(m *agent.Member) bool {
+		s := m.Status()
+		return s.NotReady != "" || !notify.Works(s.Report)
+	})
+}

@@ -1,0 +1,117 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+// serve opens the port of the dashboard and that of the inbox, and gives each agent the path /NAME on
+// them. They are two, because only the inbox may be exposed.
+func (p *plan) serve(ctx context.Context, m *config.Machine, log logr.Logger) (stop func(), err error) {
+	dashboardAddresses, inboxAddresses := p.addresses()
+	dashboard, err := listen(m.Listen, dashboardAddresses, log)
+	if err != nil {
+		return nil, err
+	}
+	stopDashboard := serveOn(ctx, dashboard, p.mountDashboards(dashboard), log)
+	if dashboard.Err() == nil {
+		log.Info("a browser shows the account", "at", "http://"+dashboard.Addr().String()+"/")
+	}
+	if !slices.ContainsFunc(p.members, hasInbox) {
+		return stopDashboard, nil
+	}
+	inbox, err := listen(m.InboxListen, inboxAddresses, log)
+	if err != nil {
+		stopDashboard()
+		return nil, err
+	}
+	stopInbox := serveOn(ctx, inbox, p.mountInboxes(inbox), log)
+	return func() {
+		stopInbox()
+		stopDashboard()
+	}, nil
+}
+
+func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
+	mux := http.NewServeMux()
+	for _, m := range p.members {
+		m.Dashboard = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
+		mux.Handle(m.Dashboard.Path+"/", m.Dashboard)
+	}
+	report.HandleAccount(mux, p.servers, p.statuses)
+	return report.OwnNames(mux)
+}
+
+func (p *plan) mountInboxes(l *httpx.Listener) http.Handler {
+	mux := http.NewServeMux()
+	for _, m := range p.members {
+		if hasInbox(m) {
+			m.Inbox = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
+			mux.Handle(m.Inbox.Path, m.Inbox)
+			mux.Handle(m.Inbox.Path+"/", m.Inbox)
+		}
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "expected the path /NAME or /NAME/TOKEN, with the name of an agent that has an inbox",
+			http.StatusNotFound)
+	})
+	return mux
+}
+
+func hasInbox(m *agent.Member) bool { return m.Config.Strategy.Inbox != nil }
+
+func (p *plan) servers() (all []*report.Server) {
+	for _, m := range p.members {
+		if s := m.Server(); s != nil {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// addresses returns the addresses to try. First come those that an agent had in its last run, so
+// that adding or removing a market moves no port.
+func (p *plan) addresses() (dashboard, inbox []string) {
+	var last state.Agent
+	for _, m := range p.members {
+		recorded := state.Of(m.Config).Daemon
+		last.Daemon.Listen = cmp.Or(last.Daemon.Listen, recorded.Listen)
+		last.Daemon.InboxListen = cmp.Or(last.Daemon.InboxListen, recorded.InboxListen)
+	}
+	return last.Addresses(p.members[0].Config.Paths.DataRoot)
+}
+
+// listen binds the address of the flag, or without one the first free candidate.
+func listen(flag string, candidates []string, log logr.Logger) (*httpx.Listener, error) {
+	if flag != "" {
+		return httpx.Listen(flag, log)
+	}
+	return httpx.Listen(candidates[0], log, candidates[1:]...)
+}
+
+// serveOn serves until stop is called, which frees the address.
+func serveOn(ctx context.Context, l *httpx.Listener, h http.Handler, log logr.Logger) (stop func()) {
+	server := httpx.NewServer(h, log)
+	serving := task.Group{OnPanic: task.Supervisor(ctx)}
+	serving.Go(func() {
+		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			log.Error(err, "the HTTP server ended")
+		}
+	})
+	return func() {
+		_ = server.Close() // The process is ending.
+		serving.Wait()
+	}
+}

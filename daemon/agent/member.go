@@ -1,0 +1,145 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+// This file holds the rule for an agent that shares its process: whatever would end a process of
+// its own is a halt, as in a pod. After a panic it starts over.
+
+// panicDelay is how long an agent stays halted after a panic.
+const panicDelay = 10 * time.Second
+
+// Member is an agent's part of a process that runs several. Its methods are safe for concurrent use.
+type Member struct {
+	// Config is the configuration of every run, because an edit of the file takes a restart.
+	Config *config.Config
+	// Manifest is the text of the file, which the state folder keeps once the agent has started.
+	Manifest []byte
+	// Fault is why the agent may only guard its position, or nil.
+	Fault error
+	// Process lists all agents of the process.
+	Process []agentspec.Identity
+	// Dashboard and Inbox are its paths on the two ports. Inbox is nil if it takes no proposals.
+	Dashboard, Inbox *httpx.Mount
+	// Heartbeats is shared by all agents of the process.
+	Heartbeats *notify.Heartbeats
+
+	web atomic.Pointer[web]
+}
+
+// Server returns the server of the agent's latest run, or nil before the first.
+func (m *Member) Server() *report.Server {
+	if w := m.web.Load(); w != nil {
+		return w.server
+	}
+	return nil
+}
+
+// Page returns the dashboard of the agent's latest run, or nil before the first.
+func (m *Member) Page() *page.Page {
+	if w := m.web.Load(); w != nil {
+		return w.page
+	}
+	return nil
+}
+
+// Status returns the agent's /statusz.
+func (m *Member) Status() report.Status {
+	if s := m.Server(); s != nil {
+		return s.Status()
+	}
+	id := m.Config.Identity()
+	return report.Status{Name: id.Name, Mode: id.Mode, Market: string(id.Market), NotReady: "starting"}
+}
+
+// staysHalted reports whether the process keeps running while the agent is halted.
+func (d *daemon) staysHalted() bool { return d.podUID != "" || d.member != nil }
+
+// supervise is run for a Member. It returns only errRestart, until ctx is done.
+func (d *daemon) supervise(ctx context.Context, o *Options) error {
+	err := d.contain(ctx, func(ctx context.Context) error { return d.run(ctx, o) })
+	if err == nil || errors.Is(err, errRestart) || ctx.Err() != nil {
+		return err
+	}
+	halt := &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err}
+	if errors.As(err, new(*task.PanicError)) {
+		halt.Reason = loop.HaltPanicked
+	}
+	err = d.contain(ctx, func(ctx context.Context) error { return d.showHalt(ctx, halt) })
+	if err != nil && !errors.Is(err, errRestart) { // The bug is in what shows the halt.
+		select {
+		case <-time.After(panicDelay):
+			return errRestart
+		case <-ctx.Done():
+		}
+	}
+	return err
+}
+
+// contain calls f, and closes all that it has opened. A panic in any of its goroutines cancels its
+// context, and is returned as a *task.PanicError.
+func (d *daemon) contain(ctx context.Context, f func(context.Context) error) (err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	onPanic := func(p *task.PanicError) {
+		d.log.Error(p, "the agent panicked; please report this", "stack", p.Stack)
+		cancel(p)
+	}
+	p := task.Catch(func() { err = f(task.WithSupervisor(ctx, onPanic)) })
+	for p != nil { // A resource whose closing panics is not closed again.
+		onPanic(p)
+		p = task.Catch(func() { d.closers.close(d.log, priceSources, httpServer) })
+	}
+	if p, panicked := errors.AsType[*task.PanicError](context.Cause(ctx)); panicked {
+		return p
+	}
+	return err
+}
+
+// showHalt announces and serves a halt that has ended the run.
+func (d *daemon) showHalt(ctx context.Context, halt *loop.HaltError) (err error) {
+	defer d.stopBackground()
+	d.Setup = &Setup{Config: d.member.Config}
+	d.known = leaseHistory{} // The run may have traded, so the position is unknown.
+	d.leadership = nil
+	d.startNotifier(ctx)
+	d.web, err = d.listen(ctx, "", d.Config.Tick)
+	if err != nil {
+		return err
+	}
+	d.publishAddresses()
+	return d.end(ctx, nil, halt)
+}
+
+// startNotifier begins this run's notifications.
+func (d *daemon) startNotifier(ctx context.Context) {
+	d.notifier = notify.New(ctx, d.Config, d.log)
+	d.closers.addStop(notifications, d.notifier.Close)
+	if d.member != nil {
+		d.notifier.Share(d.member.Heartbeats)
+	}
+}
+
+// CheckStart returns why the agent would not start, or only to guard a position. It writes nothing.
+func (m *Member) CheckStart() error {
+	_, invalid := NewSetup(m.Config)
+	_, strays := state.CheckStrays(m.Config, m.Process...)
+	return errors.Join(invalid, strays, state.CheckBudget(m.Config))
+}
+
+// MayHold reports whether the agent's ledger, or its archive, may have a position or an open order.
+func (m *Member) MayHold() bool { return mayRestore(m.Config) || state.Of(m.Config).Holding() != "" }

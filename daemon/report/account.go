@@ -1,0 +1,51 @@
+package report
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// HandleAccount registers /livez, /readyz, /statusz and /metrics of a process with several agents.
+// servers returns the latest Server of each agent that has one. The probes succeed only
+// if every agent's do, /statusz is a [Summary], and the agents' metrics have the label "agent".
+func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func() []Status) {
+	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
+		var wrong []string
+		for _, s := range servers() {
+			if why := s.Hung(); why != "" {
+				wrong = append(wrong, s.name+": "+why)
+			}
+		}
+		respond(w, strings.Join(wrong, "\n"))
+	})
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
+		var wrong []string
+		for _, row := range Summarize(statuses()).Rows {
+			if !row.Ready {
+				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, row.Why))
+			}
+		}
+		respond(w, strings.Join(wrong, "\n"))
+	})
+	mux.HandleFunc("GET /statusz", func(w http.ResponseWriter, _ *http.Request) {
+		respondJSON(w, Summarize(statuses()))
+	})
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(agentMetrics(servers))
+	registry.MustRegister(processMetrics()...)
+	mux.Handle("GET /metrics", metricsHandler(registry))
+}
+
+// agentMetrics is an unchecked collector, because an agent has new metrics after it starts over.
+type agentMetrics func() []*Server
+
+func (agentMetrics) Describe(chan<- *prometheus.Desc) {}
+
+func (servers agentMetrics) Collect(to chan<- prometheus.Metric) {
+	for _, s := range servers() {
+		prometheus.WrapCollectorWith(prometheus.Labels{"agent": s.name}, s.metrics.registry).Collect(to)
+	}
+}

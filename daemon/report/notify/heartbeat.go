@@ -1,0 +1,69 @@
+package notify
+
+import (
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+)
+
+// beatInterval is the least time between two heartbeats. It is half of Uptime Kuma's default.
+const beatInterval = 30 * time.Second
+
+// Heartbeats spaces the heartbeats of a process, so that agents with the same URL send one between
+// them. It is safe for concurrent use.
+type Heartbeats struct {
+	// AllWork, if set, reports whether every agent of the process works. Otherwise no heartbeat is sent,
+	// because it would hide the one that does not.
+	AllWork func() bool
+
+	mu   sync.Mutex
+	last map[string]time.Time
+}
+
+// Works reports whether a running agent has ticked, has fresh prices, and has a strategy that
+// responds. An agent that may not buy still works.
+func Works(r *v1alpha1.Report) bool { return r.OracleFresh && r.StrategyDown == "" }
+
+// take reports whether a heartbeat to the endpoint is due, and then counts it as sent.
+func (h *Heartbeats) take(to *config.Endpoint) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if time.Since(h.last[to.Key()]) < beatInterval || h.AllWork != nil && !h.AllWork() {
+		return false
+	}
+	if h.last == nil {
+		h.last = map[string]time.Time{}
+	}
+	h.last[to.Key()] = time.Now()
+	return true
+}
+
+// Share makes the agent one of several that have the Heartbeats h.
+func (n *Notifier) Share(h *Heartbeats) {
+	if n != nil {
+		n.heartbeats = h
+	}
+}
+
+// beat requests a heartbeat if one is due and the agent works.
+func (n *Notifier) beat(r *v1alpha1.Report) {
+	if n.beats == nil || !Works(r) || !n.heartbeats.take(n.beatTo) {
+		return
+	}
+	select {
+	case n.beats <- struct{}{}:
+	default:
+	}
+}
+
+// Hung announces that the agent's loop has stopped responding, which it can't do itself.
+func (n *Notifier) Hung() {
+	if n != nil {
+		n.post(Notification{
+			Event: Problem, Reason: "Hung",
+			Text: "has stopped responding, and will not sell at its stop. Restart taud run.",
+		})
+	}
+}
