@@ -1,36 +1,71 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
+// tradeList is a trades.List or a trades.Account.
+type tradeList interface {
+	Print(out io.Writer) error
+	WriteCSV(out, warn io.Writer) error
+}
+
+// readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
+func readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, error) {
+	var lists []*trades.List
+	var unread []string
+	var failed error
+	for _, each := range agents {
+		list, err := trades.Read(ctx, each.LedgerDir)
+		if err != nil {
+			unread = append(unread, cmp.Or(string(each.Market), each.Name))
+			failed = errors.Join(failed, cmp.Or(checkLedger(each), fmt.Errorf("%s: %w", each.Identity, err)))
+			continue
+		}
+		lists = append(lists, list)
+	}
+	return trades.Merge(lists, unread...), failed
+}
+
 func tradesCommand() *cobra.Command {
 	var asCSV, asJSON bool
+	show := func(c *cobra.Command, list tradeList) error {
+		switch {
+		case asCSV:
+			return list.WriteCSV(c.OutOrStdout(), c.ErrOrStderr())
+		case asJSON:
+			return json.NewEncoder(c.OutOrStdout()).Encode(list)
+		}
+		return list.Print(c.OutOrStdout())
+	}
 	c := &cobra.Command{
 		Use: "trades LEDGER", Short: "List the agent's trades, or those of any ledger",
 		RunE: func(c *cobra.Command, args []string) error {
 			list, err := trades.Read(c.Context(), args[0])
-			switch {
-			case err != nil:
+			if err != nil {
 				return found(err)
-			case asCSV:
-				return list.WriteCSV(c.OutOrStdout(), c.ErrOrStderr())
-			case asJSON:
-				return json.NewEncoder(c.OutOrStdout()).Encode(list)
 			}
-			return list.Print(c.OutOrStdout())
+			return show(c, list)
 		},
 	}
 	c.Flags().BoolVar(&asCSV, "csv", false, "print CSV with exact amounts, for a spreadsheet or a tax tool")
 	jsonFlag(c, &asJSON)
 	c.MarkFlagsMutuallyExclusive("csv", "json")
-	return onLedger(c, 1, 0)
+	return onLedgers(c, func(c *cobra.Command, agents []*state.Agent) error {
+		all, err := readTrades(c.Context(), agents)
+		return found(errors.Join(show(c, all), err))
+	})
 }
 
 func reportCommand() *cobra.Command {

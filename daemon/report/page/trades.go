@@ -32,6 +32,7 @@ func (p *Page) Trades() http.Handler {
 		p.mu.Lock()
 		list := p.trades.List()
 		if p.last == nil {
+			list.Behind = true
 			list.Warnings = append(list.Warnings,
 				"the agent has no tick to show yet, and may still be reading its ledger")
 		}

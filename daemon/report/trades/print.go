@@ -25,8 +25,11 @@ func Time(ms int64) string {
 
 // WriteCSV writes the rows to out as RFC 4180 CSV, with exact decimals. The title and the warnings
 // go to warn.
-func (l *List) WriteCSV(out, warn io.Writer) error {
-	if _, err := io.WriteString(warn, l.heading()); err != nil {
+func (l *List) WriteCSV(out, warn io.Writer) error { return Merge([]*List{l}).WriteCSV(out, warn) }
+
+// WriteCSV is [List.WriteCSV] for all agents.
+func (a *Account) WriteCSV(out, warn io.Writer) error {
+	if _, err := io.WriteString(warn, a.heading()); err != nil {
 		return err
 	}
 	out = terminal.Exact(out)
@@ -36,18 +39,40 @@ func (l *List) WriteCSV(out, warn io.Writer) error {
 	records := [][]string{{
 		"status", "entry_time", "exit_time", "base", "quote", "bought", "sold", "entry_price", "exit_price", "cost",
 		"proceeds", "fees", "base_fees", "gas", "pnl", "burned", "exit_reason", "buy_orders", "sell_orders", "agent",
-		"mode", "note",
+		"mode", "note", "entry_tick", "entry_why", "exit_why",
 	}}
-	for i := range l.Rows {
-		t := &l.Rows[i]
+	all, of := a.merged()
+	for i, l := range of {
+		t := &all.Rows[i]
 		records = append(records, []string{
 			cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
 			t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), t.Proceeds.String(), t.Fees.String(),
 			t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
-			cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note),
+			cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note), tick(t.EntryTick), cell(t.EntryWhy),
+			cell(t.ExitWhy),
 		})
 	}
 	return w.WriteAll(records)
+}
+
+// tick returns a tick's number, or "" for a row that has none.
+func tick(n uint64) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.FormatUint(n, 10)
+}
+
+// quoted returns a strategy's text for a table. The quotes keep it apart from the daemon's words.
+func quoted(why string) string {
+	const longest = 60
+	if why == "" {
+		return ""
+	}
+	if runes := []rune(why); len(runes) > longest {
+		why = string(runes[:longest-1]) + "…"
+	}
+	return " " + strconv.Quote(why)
 }
 
 // Price returns a row's price as an exact decimal, or "" if no fill gave it one.
@@ -116,18 +141,23 @@ func (l *List) Table() [][]string {
 		}
 		return time.UnixMilli(ms).UTC().Format(time.DateTime)
 	}
-	table := [][]string{
-		{"status", "entry (UTC)", "exit (UTC)", "quantity", "bought at", "sold at", "fees", "PnL", "exit reason"},
-	}
+	table := [][]string{{
+		"status", "entry (UTC)", "exit (UTC)", "quantity", "bought at", "sold at", "fees", "PnL", "exit reason",
+		"entry reason",
+	}}
 	for i := range l.Rows {
 		t := &l.Rows[i]
-		why := t.Reason
+		entry := "-"
+		if t.EntryTick > 0 {
+			entry = "tick " + tick(t.EntryTick) + quoted(t.EntryWhy)
+		}
+		why := t.Reason + quoted(t.ExitWhy)
 		if t.Note != "" {
 			why = strings.TrimSpace(why + " (" + t.Note + ")")
 		}
 		table = append(table, []string{
 			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit),
-			money(t.Fees), money(t.Net), cmp.Or(line(why), "-"),
+			money(t.Fees), money(t.Net), cmp.Or(line(why), "-"), line(entry),
 		})
 	}
 	return table
@@ -156,9 +186,15 @@ func (l *List) Print(out io.Writer) error {
 	for _, row := range l.Table() {
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
-	money := l.money()
+	fmt.Fprintf(w, "\n%s\n", l.sums(l.money()))
+	return w.Flush()
+}
+
+// sums returns the list's totals in one line.
+func (l *List) sums(money func(fixed.Value) string) string {
+	w := &strings.Builder{}
 	in := func(amount, currency string) string { return strings.TrimSpace(amount + " " + line(currency)) }
-	fmt.Fprintf(w, "\nrealized PnL %s, after fees of %s", in(money(l.RealizedPnL), l.Quote), in(money(l.Fees), l.Quote))
+	fmt.Fprintf(w, "realized PnL %s, after fees of %s", in(money(l.RealizedPnL), l.Quote), in(money(l.Fees), l.Quote))
 	if l.Gas != 0 {
 		fmt.Fprintf(w, " and gas of %s", in(money(l.Gas), l.Quote))
 	}
@@ -168,6 +204,5 @@ func (l *List) Print(out io.Writer) error {
 	if l.Held != 0 {
 		fmt.Fprintf(w, "; %s still held", in(rounded(l.Held), l.Base))
 	}
-	fmt.Fprintln(w)
-	return w.Flush()
+	return w.String()
 }

@@ -58,6 +58,9 @@ type Trade struct {
 	// exit needed no fresh price.
 	Reason string `json:"reason"`
 	Forced bool   `json:"forced,omitempty"`
+	// EntryWhy and ExitWhy are the strategy's own reasons: see why.go. They are untrusted text.
+	EntryWhy string `json:"entry_why,omitempty"`
+	ExitWhy  string `json:"exit_why,omitempty"`
 	// BuyOrders and SellOrders are the client order IDs of the orders with fills, separated by spaces.
 	BuyOrders  string `json:"buy_orders,omitempty"`
 	SellOrders string `json:"sell_orders,omitempty"`

@@ -1,0 +1,123 @@
+package trades
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Account is the trades of several agents.
+type Account struct {
+	Agents []*List `json:"agents"`
+	// Unread names the agents whose trades are unknown.
+	Unread []string `json:"unread,omitempty"`
+	// RealizedPnL and Fees are the sums over all agents. They are nil if an agent is unread or behind,
+	// or if the modes or quote currencies differ.
+	RealizedPnL *fixed.Value `json:"realized_pnl"`
+	Fees        *fixed.Value `json:"fees"`
+}
+
+// Merge returns the account of the agents that were read, and of those that were not.
+func Merge(agents []*List, unread ...string) *Account {
+	a := &Account{Agents: agents, Unread: unread}
+	var m checked
+	var pnl, fees fixed.Value
+	for _, l := range agents {
+		if l.Behind || l.Quote != agents[0].Quote || l.Mode != agents[0].Mode {
+			return a
+		}
+		pnl = m.add(pnl, l.RealizedPnL)
+		fees = m.add(fees, l.Fees)
+	}
+	if len(agents) > 0 && len(unread) == 0 && m.err == nil {
+		a.RealizedPnL = &pnl
+		a.Fees = &fees
+	}
+	return a
+}
+
+// merged returns the rows of all agents in the order in which they ended, with the open positions
+// last, and the agent of each. An agent's own rows keep their order, even if its clock stepped back.
+func (a *Account) merged() (all *List, of []*List) {
+	type row struct {
+		trade *Trade
+		of    *List
+		ended int64
+	}
+	var rows []row
+	for _, l := range a.Agents {
+		var ended int64
+		for i := range l.Rows {
+			t := &l.Rows[i]
+			ended = max(ended, t.EntryMS, t.ExitMS)
+			if t.Status == Open {
+				ended = math.MaxInt64
+			}
+			rows = append(rows, row{t, l, ended})
+		}
+	}
+	slices.SortStableFunc(rows, func(x, y row) int { return cmp.Compare(x.ended, y.ended) })
+	all = &List{}
+	for _, r := range rows {
+		all.Rows = append(all.Rows, *r.trade)
+		of = append(of, r.of)
+	}
+	return all, of
+}
+
+// market returns BASE/QUOTE, or the agent's name if its ledger names no market.
+func (l *List) market() string {
+	if l.Quote == "" {
+		return line(l.Name)
+	}
+	return line(l.Base + "/" + l.Quote)
+}
+
+func (a *Account) heading() string {
+	var text strings.Builder
+	for _, l := range a.Agents {
+		text.WriteString(l.heading())
+	}
+	return text.String()
+}
+
+// Table is [List.Table] for all agents, with the market in the first column.
+func (a *Account) Table() [][]string {
+	all, of := a.merged()
+	table := all.Table()
+	table[0] = slices.Insert(table[0], 0, "market")
+	for i, l := range of {
+		table[i+1] = slices.Insert(table[i+1], 0, l.market())
+	}
+	return table
+}
+
+// Print writes the trades for a terminal, with the sums of each market and their total.
+func (a *Account) Print(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, a.heading())
+	for _, row := range a.Table() {
+		fmt.Fprintln(w, strings.Join(row, "\t"))
+	}
+	fmt.Fprintln(w)
+	all, _ := a.merged()
+	money := all.money()
+	for _, l := range a.Agents {
+		fmt.Fprintf(w, "%s\t%s\n", l.market(), l.sums(money))
+	}
+	for _, name := range a.Unread {
+		fmt.Fprintf(w, "%s\tunknown\n", line(name))
+	}
+	total := "unknown"
+	if a.RealizedPnL != nil {
+		total = (&List{Quote: a.Agents[0].Quote, RealizedPnL: *a.RealizedPnL, Fees: *a.Fees}).sums(money)
+	}
+	fmt.Fprintf(w, "total\t%s\n", total)
+	return w.Flush()
+}

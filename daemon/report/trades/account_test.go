@@ -1,0 +1,47 @@
+package trades_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+func TestAnAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
+	btc := &trades.List{Base: "BTC", Quote: "USD", RealizedPnL: val("30"), Fees: val("1"), Rows: []trades.Trade{
+		{Status: trades.Closed, ExitMS: 2, Cost: val("100")}, {Status: trades.Open, EntryMS: 3},
+	}}
+	eth := &trades.List{Base: "ETH", Quote: "USD", RealizedPnL: val("-10"), Fees: val("2"), Rows: []trades.Trade{
+		{Status: trades.Closed, ExitMS: 1}, {Status: trades.Closed, ExitMS: 4},
+	}}
+	both := trades.Merge([]*trades.List{btc, eth})
+	for want, account := range map[string]*trades.Account{
+		`ETH/USD +closed.*\nBTC/USD +closed.*\nETH/USD +closed.*\nBTC/USD +open`: both,
+
+		`total +realized PnL 20.00 USD, after fees of 3.00 USD`: both,
+
+		`sol +unknown\ntotal +unknown`: trades.Merge([]*trades.List{btc, eth}, "sol"),
+		`EUR\ntotal +unknown`:          trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),
+	} {
+		var out strings.Builder
+		if err := account.Print(&out); err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
+			t.Errorf("want %s, got %v and\n%s", want, err, &out)
+		}
+	}
+}
+
+func TestAStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
+	const attack = "=1\x1b[2J\n\t\""
+	list := &trades.List{Rows: []trades.Trade{{EntryTick: 7, Reason: "strategy", EntryWhy: attack, ExitWhy: attack}}}
+	row := parse(t, list).rows[0]
+	for _, got := range []string{row["entry_why"], row["exit_why"]} {
+		if !strings.HasPrefix(got, "'=1") || strings.ContainsAny(got, "\x1b\n\t") {
+			t.Errorf("want escaped text in the CSV, got %q", got)
+		}
+	}
+	const want = `strategy "=1\x1b[2J\n\t\""|tick 7 "=1\x1b[2J\n\t\""`
+	if got := strings.Join(list.Table()[1], "|"); !strings.HasSuffix(got, want) {
+		t.Errorf("want a row that ends with %s, got %s", want, got)
+	}
+}

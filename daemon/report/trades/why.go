@@ -1,0 +1,37 @@
+package trades
+
+import (
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// This file holds the rule for which words of the strategy a trade carries:
+//
+//   - The entry has the why of the long that bought. With approvals, that is the long that opened the
+//     request, whatever the strategy has said since.
+//   - The exit has the why of the flat that sold. An exit for another reason, such as a stop, has none.
+
+// whys are the strategy's reasons for the next entry and the next exit.
+type whys struct{ entry, exit string }
+
+// Decided takes a tick before the outcomes of its order. It reads Obs, Facts, Act and Request. A tick
+// that neither changes the books nor has a Request may be left out.
+func (j *Journal) Decided(t *core.Tick) {
+	p := t.Obs.Proposal
+	if i := slices.IndexFunc(t.Obs.Pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
+		p = &t.Obs.Pushed[i]
+	}
+	if p == nil {
+		p = &core.Proposal{}
+	}
+	opensRequest := t.Request != nil && t.Request.ID == t.Obs.RequestID
+	buysAtOnce := t.Act != nil && t.Act.Side == core.Buy && t.Facts.Approved == ""
+	exposed := t.Facts.TicksHeld > 0 || t.Obs.Unresolved != nil
+	switch {
+	case opensRequest || buysAtOnce:
+		j.whys.entry = p.Why
+	case p.Want == core.Flat && exposed:
+		j.whys.exit = p.Why
+	}
+}
