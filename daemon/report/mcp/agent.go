@@ -37,7 +37,10 @@ type Options struct {
 	Token credential.File
 	// Find, if set, fills in the four fields above before each call of a tool, so that the server may
 	// start before the agent. Its error is the tool's result.
-	Find func(*Options) error
+	// market is one of Markets, or "" without them. InboxURL stays empty for an agent without an inbox.
+	Find func(market string, o *Options) error
+	// Markets names the agents of a server for several, and needs Find. It is nil for one agent.
+	Markets []string
 	// Wait is how long propose waits for the tick that decides a proposal.
 	Wait time.Duration
 	// ExchangePause is the least time between two fetches of candles. ExchangeURL, if set, replaces
@@ -58,23 +61,31 @@ type agent struct {
 
 // located returns a copy of a with the agent's current addresses, which it validates. Its errors
 // quote no option, because a mistaken one may hold the token.
-func (a *agent) located() (*agent, error) {
+func (a *agent) located(market string) (*agent, error) {
 	o := a.Options
 	if o.Find != nil {
-		if err := o.Find(&o); err != nil {
+		if err := o.Find(market, &o); err != nil {
 			return nil, err
 		}
 	}
-	if plainURL(o.StatusURL) == nil {
+	o.StatusURL = strings.TrimSuffix(o.StatusURL, "/")
+	status := plainURL(o.StatusURL)
+	if status == nil {
 		return nil, errors.New("--status-url must be a URL such as http://127.0.0.1:8080, without a user or a query")
 	}
-	inbox := plainURL(o.InboxURL)
-	if inbox == nil || !slices.Contains([]string{"", "/", "/inbox/"}, inbox.Path) || !credential.Private(o.InboxURL) {
-		return nil, errors.New("--inbox-url must be an https URL, or an http URL of this machine such as " +
-			"http://127.0.0.1:8081, with no path other than /inbox/; the token belongs in --token-file")
+	at := &agent{Options: o, client: a.client, fetching: a.fetching}
+	if o.InboxURL == "" && o.Find != nil {
+		return at, nil
 	}
-	o.StatusURL = strings.TrimSuffix(o.StatusURL, "/")
-	return &agent{Options: o, client: a.client, inboxHost: inbox.Host, fetching: a.fetching}, nil
+	paths := []string{status.Path, status.Path + "/", "", "/", "/inbox/"}
+	inbox := plainURL(o.InboxURL)
+	if inbox == nil || !slices.Contains(paths, inbox.Path) || !credential.Private(o.InboxURL) {
+		return nil, errors.New("--inbox-url must be an https URL, or an http URL of this machine such as " +
+			"http://127.0.0.1:8081, with no path other than /inbox/ or that of --status-url; " +
+			"the token belongs in --token-file")
+	}
+	at.inboxHost = inbox.Host
+	return at, nil
 }
 
 // plainURL parses an HTTP URL without a user, query or fragment. It returns nil for anything else.
@@ -192,8 +203,14 @@ var refusals = map[int]string{
 	http.StatusTooManyRequests: "too many proposals are queued; wait for the next tick",
 }
 
+var errNoInbox = errors.New("nothing was proposed: the agent has no inbox; " +
+	"ask the user to check spec.strategy.inbox in its manifest")
+
 // push sends a proposal to the inbox.
 func (a *agent) push(ctx context.Context, p *proposeInput) (r receipt, err error) {
+	if a.InboxURL == "" {
+		return r, errNoInbox
+	}
 	token, err := a.token()
 	if err != nil {
 		return r, fmt.Errorf("nothing was proposed; tell the user: %w", err)

@@ -10,7 +10,8 @@
 // appears in no result.
 //
 // A proposal's outcome is read from the record of the tick that decided it, and is never predicted.
-// An agent that is unreachable, halted or stale is an error. A flat is sent even then.
+// An agent that is unreachable, halted or stale is an error. A flat is sent even then. With several
+// markets, get_status and get_trades give that error in the market's row, and the total is unknown.
 //
 // Text from a sender or an exchange is returned in fields of its own, and never within a sentence of
 // the daemon. Candles are fetched from the exchange's public API by this process, not by the agent.

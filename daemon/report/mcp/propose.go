@@ -2,7 +2,6 @@ package mcp
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,6 +18,8 @@ const (
 	pending history.Outcome = "pending"
 	// pollInterval is the time between two requests while propose waits for a tick.
 	pollInterval = 250 * time.Millisecond
+	// pushWait is how long propose waits for a tick that the proposal itself may start.
+	pushWait = 7 * time.Second
 )
 
 // proposeInput is also the body that the inbox receives.
@@ -136,8 +137,7 @@ func (a *agent) propose(
 	s, h, notCurrent := a.current(ctx, allTicks)
 	if notCurrent == nil {
 		if !h.Agent.Inbox {
-			return nil, nil, errors.New("nothing was proposed: the agent has no inbox; " +
-				"ask the user to set spec.strategy.inbox in its manifest")
+			return nil, nil, errNoInbox
 		}
 		if p := find(h, in.ID); p != nil {
 			p, err := repeated(p, &in)
@@ -154,8 +154,8 @@ func (a *agent) propose(
 		return nil, nil, undecided(r, notCurrent)
 	}
 	wait := a.Wait
-	if millis(h.Agent.IntervalMillis-s.TickAgeMillis) > wait { // the tick will not come in time
-		wait = 0
+	if millis(h.Agent.IntervalMillis-s.TickAgeMillis) > wait { // no regular tick will come in time
+		wait = min(wait, pushWait)
 	}
 	p, err := a.await(ctx, &in, r, h.Ticks[len(h.Ticks)-1].Tick, wait)
 	if err != nil {
@@ -230,7 +230,8 @@ func stillPending(h *history.Response, in *proposeInput, r receipt) (*proposal, 
 	}
 	return &proposal{
 		ID: in.ID, Want: in.Want, Outcome: pending, Tick: r.Tick,
-		Message: fmt.Sprintf("queued, and not decided yet; the agent ticks every %v; call get_proposal after tick %d",
-			millis(h.Agent.IntervalMillis), r.Tick),
+		Message: fmt.Sprintf("queued, and not decided yet; a proposal that is blocked (see get_status), changes "+
+			"nothing or is one of many waits for the regular tick, which comes every %v; "+
+			"call get_proposal after tick %d", millis(h.Agent.IntervalMillis), r.Tick),
 	}, nil
 }

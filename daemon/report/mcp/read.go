@@ -42,6 +42,8 @@ type status struct {
 	PnLToday         string `json:"pnlToday" jsonschema:"the part of pnl in this UTC day; the loss limits do not count it"`
 	LastDecision     string `json:"lastDecision"`
 
+	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
+
 	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
 	// Losses is a *v1alpha1.LossReport. The SDK would infer a wrong schema for its time.
 	Losses any `json:"losses" jsonschema:"maxLossPerDay, maxTotalLoss, lostInDay (24 hours), lostInTotal, reserved, left, and the time roomBack; the limits count realized results, and never sell"`
@@ -109,6 +111,12 @@ func (a *agent) getStatus(
 	}
 	out.addLosses(r.Losses)
 	out.addProblems(r)
+	if out.Position != "0" {
+		out.OpenTrade = a.openTrade(ctx)
+		if out.OpenTrade == nil {
+			out.Warnings = append(out.Warnings, "the position's entry is unknown; call get_trades")
+		}
+	}
 	return nil, out, nil
 }
 

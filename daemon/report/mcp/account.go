@@ -1,0 +1,104 @@
+package mcp
+
+import (
+	"context"
+	"strings"
+	"sync"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds get_status and get_trades for several markets.
+
+// row is one market's part of a result.
+type row[T any] struct {
+	Market string `json:"market" jsonschema:"the value for the argument market of the other tools"`
+	Agent  *T     `json:"agent,omitempty"`
+	Error  string `json:"error,omitempty" jsonschema:"why agent is absent; the market may still hold a position"`
+}
+
+type accountStatus struct {
+	Markets []row[status] `json:"markets"`
+	Total   struct {
+		Equity   string `json:"equity"`
+		PnL      string `json:"pnl"`
+		PnLToday string `json:"pnlToday"`
+	} `json:"total" jsonschema:"the sums over all markets; a sum is unknown if one term is"`
+}
+
+type accountTrades struct {
+	Markets []row[tradeList] `json:"markets"`
+	Total   struct {
+		RealizedPnL string `json:"realizedPnl"`
+	} `json:"total" jsonschema:"the sum over all markets; it is unknown if one term is"`
+}
+
+func (a *agent) getAccountStatus(
+	ctx context.Context, _ *sdk.CallToolRequest, in struct{},
+) (*sdk.CallToolResult, *accountStatus, error) {
+	out := &accountStatus{Markets: eachMarket(ctx, a, (*agent).getStatus, in)}
+	out.Total.Equity = sum(out.Markets, func(s *status) (string, string) { return s.Equity, s.unit() })
+	out.Total.PnL = sum(out.Markets, func(s *status) (string, string) { return s.PnL, s.unit() })
+	out.Total.PnLToday = sum(out.Markets, func(s *status) (string, string) { return s.PnLToday, s.unit() })
+	return nil, out, nil
+}
+
+func (a *agent) getAccountTrades(
+	ctx context.Context, _ *sdk.CallToolRequest, in tradesInput,
+) (*sdk.CallToolResult, *accountTrades, error) {
+	out := &accountTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
+	out.Total.RealizedPnL = sum(out.Markets, func(l *tradeList) (string, string) {
+		return l.RealizedPnL, l.Mode + " " + l.Quote
+	})
+	return nil, out, nil
+}
+
+// unit returns the mode and currency of the status's amounts.
+func (s *status) unit() string {
+	_, quote, _ := strings.Cut(s.Market, "/")
+	return s.Mode + " " + quote
+}
+
+// eachMarket calls m for all markets concurrently, so that the timeouts of hung agents do not add up.
+func eachMarket[In, Out any](ctx context.Context, a *agent, m method[In, Out], in In) []row[Out] {
+	rows := make([]row[Out], len(a.Markets))
+	var wg sync.WaitGroup
+	for i, market := range a.Markets {
+		wg.Go(func() {
+			r := &rows[i]
+			r.Market = market
+			at, err := a.located(market)
+			if err == nil {
+				_, r.Agent, err = m(at, ctx, nil, in)
+			}
+			if err != nil {
+				r.Error = err.Error()
+			}
+		})
+	}
+	wg.Wait()
+	return rows
+}
+
+// sum adds an amount of each row. It returns unknown if one is, or if their units differ.
+func sum[T any](rows []row[T], term func(*T) (amount, unit string)) string {
+	var total fixed.Value
+	units := map[string]bool{}
+	for _, r := range rows {
+		if r.Agent == nil {
+			return unknown
+		}
+		amount, unit := term(r.Agent)
+		units[unit] = true
+		v, err := fixed.Parse(amount)
+		if err == nil {
+			total, err = total.Add(v)
+		}
+		if err != nil || len(units) > 1 {
+			return unknown
+		}
+	}
+	return total.String()
+}
