@@ -318,9 +318,9 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 }
 
 // TestOnlyAnAgentThatSellsAtItsEndMayReadItsNamespace: every other daemon has a right to its Lease
-// alone.
+// and the RiskPolicy alone.
 func TestOnlyAnAgentThatSellsAtItsEndMayReadItsNamespace(t *testing.T) {
-	for policy, expected := range map[v1alpha1.StopPolicy]int{v1alpha1.StopKeep: 1, v1alpha1.StopFlatten: 2} {
+	for policy, expected := range map[v1alpha1.StopPolicy]int{v1alpha1.StopKeep: 2, v1alpha1.StopFlatten: 3} {
 		td := sample()
 		td.Spec.OnStop = policy
 		if rules := desired.BuildRole(td).Rules; len(rules) != expected {

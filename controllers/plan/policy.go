@@ -16,7 +16,7 @@ func (o *Observed) policyWithholds() bool {
 	}
 	r := o.ReportState.Current()
 	broken := failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted
-	return !broken || o.mode() != v1alpha1.ModeLive
+	return !broken || o.mode() != o.TauDaemon.Spec.Mode
 }
 
 // mayHaveToSell reports whether an agent outside the policy needs a pod, although it has no

@@ -259,3 +259,32 @@ func TestAPolicySumsTheLossesOfItsAgents(t *testing.T) {
 		t.Errorf("expected unknown losses of 300 in total, found %+v", got)
 	}
 }
+
+func TestPaperCountsOnlyWhileNoAgentIsLive(t *testing.T) {
+	d := newDesk()
+	paper := func(name string) v1alpha1.TauDaemon {
+		td := d.agent(name, "ETH/USD", "1", "700")
+		td.Spec.Mode = v1alpha1.ModePaper
+		td.Status.Mode = v1alpha1.ModePaper
+		return td
+	}
+	unaware := paper("eth")
+	unaware.Status.Policy = nil
+	d.policy.Status = v1alpha1.RiskPolicyStatus{}
+	for _, step := range []struct {
+		name, want string
+		own        []v1alpha1.TauDaemon
+	}{
+		{"just allocated", "NotSeen 700", []v1alpha1.TauDaemon{unaware}},
+		{"one has no allocation", "Enforced 700", []v1alpha1.TauDaemon{paper("eth"), paper("other")}},
+		{"deleted on paper", "Enforced 0", nil},
+		{"one is Live", "Enforced 50", []v1alpha1.TauDaemon{paper("eth"), d.agent("btc", "BTC/USD", "1", "50")}},
+		{"the Live one is deleted", "Unguarded 50", []v1alpha1.TauDaemon{paper("eth")}},
+	} {
+		d.own = step.own
+		d.refresh()
+		if got := d.policy.Status.Conditions[0].Reason + " " + d.policy.Status.Exposure; got != step.want {
+			t.Errorf("%s: expected the reason and exposure %s, found %s", step.name, step.want, got)
+		}
+	}
+}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -23,9 +24,9 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 	var patience time.Duration
 	c := &cobra.Command{
 		Use:   "kill-switch [Pause | Flatten | Off]",
-		Short: "Set, lift or show the kill switch of all Live agents in the namespace",
+		Short: "Set, lift or show the kill switch of the namespace's RiskPolicy",
 		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. " +
-			"Pause blocks the buys of all Live agents, and\n" +
+			"Pause blocks the buys of the agents it binds, and\n" +
 			"Flatten also sells their positions. The pods keep running, so stops still work. " +
 			"Both latch in each agent's ledger\n" +
 			"until Off, for which the command looks up the incident.\n\n" +
@@ -127,7 +128,7 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	return policy, err
 }
 
-// awaitConfirmations prints a line for each Live agent as it confirms the policy's kill switch. When
+// awaitConfirmations prints a line for each bound agent as it confirms the policy's kill switch. When
 // patience runs out, it prints why the others have not, and returns their names.
 func (p *plugin) awaitConfirmations(
 	ctx context.Context, out *terminal.Printer, policy *v1alpha1.RiskPolicy, patience time.Duration,
@@ -143,7 +144,7 @@ func (p *plugin) awaitConfirmations(
 		last := !time.Now().Before(deadline)
 		for i := range agents {
 			td := &agents[i]
-			if confirmed[td.Name] || td.Spec.Mode != v1alpha1.ModeLive && td.Status.Mode != v1alpha1.ModeLive {
+			if confirmed[td.Name] || !agentspec.Bound(td, &policy.Spec) {
 				continue
 			}
 			text, err := p.confirmation(ctx, td, policy)
@@ -161,7 +162,7 @@ func (p *plugin) awaitConfirmations(
 			}
 		}
 		if len(confirmed)+len(missing) == 0 {
-			out.Linef("It has no Live agent. The kill switch does not cover mode Paper.")
+			out.Linef("It has no Live agent, and no Paper agent with an allocation.")
 		}
 		if len(missing) == 0 || last {
 			return missing, nil
@@ -193,7 +194,8 @@ func abandoned(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon) (all []
 		hasLedger := func(td v1alpha1.TauDaemon) bool {
 			return td.Name == a.Name && td.Status.Mode == v1alpha1.ModeLive && desired.MarketOf(&td) == a.Market
 		}
-		if a.Exposure != "" && a.Exposure != "0" && !slices.ContainsFunc(agents, hasLedger) {
+		exposed := !a.Paper && a.Exposure != "" && a.Exposure != "0"
+		if exposed && !slices.ContainsFunc(agents, hasLedger) {
 			all = append(all, a)
 		}
 	}
@@ -226,7 +228,7 @@ func (p *plugin) confirmation(
 	case expired(td, r.Time().Time, time.Now()):
 		return "", fmt.Errorf("its daemon has not reported for %v", time.Since(r.Time().Time).Round(time.Second))
 	case r.Policy == nil:
-		return "", errors.New("its daemon reports no policy: it is still in mode Paper, or its image predates policies")
+		return "", errors.New("its daemon reports no policy: it is on paper, and has not seen an allocation")
 	case r.Policy.Verdict == v1alpha1.PolicyUnreadable:
 		return "", errors.New("its daemon can't read the policy, so it buys nothing: " + r.Policy.Message)
 	case !r.Policy.Saw(policy):

@@ -25,3 +25,11 @@ rules:
   - get
   - update
   - watch
+- apiGroups:
+  - taudaemon.io
+  resourceNames:
+  - default
+  resources:
+  - riskpolicies
+  verbs:
+  - get

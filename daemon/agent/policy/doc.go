@@ -1,4 +1,4 @@
-// Package policy reads the namespace's RiskPolicy for a Live daemon, and judges the configuration
+// Package policy reads the RiskPolicy of a namespace or a file, and judges the configuration
 // that the daemon runs against it.
 //
 // Each daemon asks the API server itself, never a cache and never the operator. So a policy and its
@@ -8,6 +8,8 @@
 // monotonic clock that includes suspends. So a daemon that can no longer read the policy stops
 // buying within Validity of a kill switch being set. "Not found" counts as a valid copy, also if
 // the CRD is not installed. No other error does.
+//
+// A Paper agent needs a valid copy only once it has seen an allocation for itself.
 //
 // Package loop decides when a copy takes effect, and package core what it forbids.
 package policy

@@ -33,6 +33,8 @@ type Copy struct {
 	Expires time.Duration
 	// Err is why the latest read failed, or nil.
 	Err error
+	// Unbound is set for a Paper agent, unless the last successful read found an allocation for it.
+	Unbound bool
 }
 
 // Source delivers the RiskPolicy. Its methods must not block.
@@ -42,8 +44,7 @@ type Source interface {
 	Changed() <-chan struct{}
 }
 
-// Status describes whether a Live daemon in a cluster can read the RiskPolicy, and complies with
-// it.
+// Status describes whether a bound daemon can read the RiskPolicy, and complies with it.
 type Status struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
@@ -87,7 +88,11 @@ func (t *Tracker) Unrecorded(c Copy) bool {
 	case c.Policy == nil:
 		return false
 	case t.State.Policy == nil:
-		return c.Policy.Verdict != core.PolicyAbsent
+		// A kill switch outlives the allocation of a Paper agent, so Off must still reach it.
+		latched := t.State.Switch
+		lifts := latched.Position != "" && c.Policy.KillSwitch == core.KillSwitchOff &&
+			c.Policy.Incident >= latched.Incident
+		return c.Policy.Verdict != core.PolicyAbsent || lifts
 	}
 	return !reflect.DeepEqual(c.Policy, t.State.Policy)
 }
@@ -95,29 +100,35 @@ func (t *Tracker) Unrecorded(c Copy) bool {
 // Pending reports whether the Source has a policy that is not in force yet.
 func (t *Tracker) Pending() bool { return t.Source != nil && t.Unrecorded(t.Source.Latest()) }
 
+// binds reports whether a buy needs a valid copy. After a restart, the ledger shows that a Paper agent
+// is bound before the first read does.
+func (t *Tracker) binds(c Copy) bool {
+	return t.Source != nil && (!c.Unbound || t.State.Policy != nil)
+}
+
 // Unreadable reports whether c is too old for a buy.
 func (t *Tracker) Unreadable(c Copy) bool {
-	return t.Source != nil && (c.Policy == nil || c.Expires-t.Now() < minValidity)
+	return t.binds(c) && (c.Policy == nil || c.Expires-t.Now() < minValidity)
 }
 
 // BuyTime returns for how long the policy in force still permits a buy to execute.
 func (t *Tracker) BuyTime() time.Duration {
-	if t.Source == nil {
+	c := t.Latest()
+	if !t.binds(c) {
 		return math.MaxInt64
 	}
-	c := t.Source.Latest()
 	if c.Policy == nil || t.Unrecorded(c) {
 		return 0
 	}
 	return max(c.Expires-t.Now(), 0)
 }
 
-// Status describes the most recently read copy of the RiskPolicy. It returns nil if no policy can
-// apply.
+// Status describes the most recently read copy of the RiskPolicy. It returns nil if the agent is not
+// bound, and no kill switch is latched.
 func (t *Tracker) Status() *Status {
-	if t.Source == nil {
+	c := t.Latest()
+	if !t.binds(c) && t.State.Switch.Position == "" {
 		return nil
 	}
-	c := t.Source.Latest()
 	return &Status{Unreadable: t.Unreadable(c), Err: c.Err, Violation: c.Violation}
 }
