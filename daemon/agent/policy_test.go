@@ -8,13 +8,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-func TestOnlyALiveDaemonInAClusterPollsThePolicy(t *testing.T) {
+func TestEachDaemonInAClusterPollsThePolicy(t *testing.T) {
 	s, err := load(folder(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if (&daemon{Setup: s, api: newLease(nil)}).pollPolicy(t.Context()) != nil {
-		t.Error("on paper: expected no policy, found one")
+	if p := (&daemon{Setup: s, api: newLease(nil)}).pollPolicy(t.Context()); p == nil || !p.Latest().Unbound {
+		t.Error("on paper: expected a poller that does not bind the agent")
 	}
 	s.Config.Mode = config.ModeLive
 	if (&daemon{Setup: s}).pollPolicy(t.Context()) != nil {

@@ -25,7 +25,7 @@ func (c *Config) PolicyWarnings() []string {
 		return nil
 	}
 	if !c.Bound() {
-		return []string{fmt.Sprintf("the RiskPolicy does not bind %s: a Paper agent needs an entry in spec.allocations",
+		return []string{fmt.Sprintf("the RiskPolicy does not bind %s, which is on paper and has no allocation",
 			c.Resource.Name)}
 	}
 	if position, _ := c.Policy.KillSwitch(); position != "" && position != v1alpha1.KillSwitchOff {

@@ -19,9 +19,25 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
+// checkVenues runs the preflights of some agents of a file. They take turns, because they may share a
+// key. One that fails does not hide the others.
+func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup, file []*config.Config) error {
+	var failed []error
+	for _, s := range setups {
+		p.Linef("")
+		if len(setups) == 1 {
+			return checkVenue(ctx, p, s)
+		}
+		p.Linef("%s", s.Config.Identity())
+		if err := checkVenue(ctx, p, s); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
+		}
+	}
+	return errors.Join(failed...)
+}
+
 // checkVenue prints the preflight, and returns a wrongError if it failed.
 func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error {
-	p.Linef("")
 	result, err := preflightOf(ctx, p, s)
 	if err != nil {
 		return err

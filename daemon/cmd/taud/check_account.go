@@ -1,0 +1,203 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// findings collects texts about agents, so that one which several share is shown once.
+type findings struct {
+	texts  []string
+	agents map[string][]string // by text
+}
+
+func (f *findings) add(c *config.Config, texts ...string) {
+	if f.agents == nil {
+		f.agents = map[string][]string{}
+	}
+	for _, text := range texts {
+		if f.agents[text] == nil {
+			f.texts = append(f.texts, text)
+		}
+		f.agents[text] = slices.Compact(append(f.agents[text], c.Resource.Name))
+	}
+}
+
+// lines returns the texts. One that concerns fewer than all agents begins with their names.
+func (f *findings) lines(all int) (lines []string) {
+	for _, text := range f.texts {
+		if names := f.agents[text]; len(names) < all {
+			text = strings.Join(names, ", ") + ": " + text
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+// describeAccount prints a row for each agent and what they add up to, and tries their archives.
+func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
+	table, err := amountsTable(ctx, setups)
+	if err != nil {
+		return err
+	}
+	for line := range strings.SplitSeq(table, "\n") {
+		p.Linef("%s", strings.TrimRight(line, " "))
+	}
+	var orders, limits findings
+	loads := map[string]agent.Load{}
+	for _, s := range setups {
+		orders.add(s.Config, whereOrdersGo(s.Config))
+		limits.add(s.Config, whenLimitsHold(s.Config))
+		for exchange, load := range agent.Loads(s.Config) {
+			load.Streaming += loads[exchange].Streaming
+			load.Polling += loads[exchange].Polling
+			loads[exchange] = load
+		}
+	}
+	printTopics(p, slices.Concat(
+		underTopic("orders", orders.lines(len(setups))),
+		underTopic("loss limits", limits.lines(len(setups))),
+		requestLines(loads, "a position in each market"),
+		policyLines(setups...),
+	))
+	var failed []error
+	for _, s := range setups {
+		if s.Config.Ledger.Archive == "" || a.manifestOnly {
+			continue
+		}
+		if err := checkArchive(ctx, p, s.Config); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
+		}
+	}
+	p.Linef("%-15s add --agent %s to see one agent in full", "details", setups[0].Config.Resource.Name)
+	return errors.Join(failed...)
+}
+
+func whenLimitsHold(c *config.Config) string {
+	switch {
+	case !c.Params.Budget.IsSet():
+		return "none; mode Live needs risk.maxLossPerDay and risk.maxTotalLoss"
+	case c.Params.SizingStopBps() == 0:
+		return "hold however far and fast the price falls"
+	}
+	return "hold " + explain.Proviso + "; a gap can cost the whole position"
+}
+
+// stakes are the amounts of one agent or of several, in the quote currency.
+type stakes struct {
+	capital, perDay, total, buy fixed.Value
+	// unlimited: an agent has no loss limits. unpriced: buy is only an upper bound.
+	unlimited, unpriced bool
+}
+
+func (s *stakes) add(other stakes) error {
+	var errs [4]error
+	s.capital, errs[0] = s.capital.Add(other.capital)
+	s.perDay, errs[1] = s.perDay.Add(other.perDay)
+	s.total, errs[2] = s.total.Add(other.total)
+	s.buy, errs[3] = s.buy.Add(other.buy)
+	s.unlimited = s.unlimited || other.unlimited
+	s.unpriced = s.unpriced || other.unpriced
+	return cmp.Or(errs[:]...)
+}
+
+// cells returns four cells of a table, separated by tabs.
+func (s *stakes) cells(u explain.Units) string {
+	limits := u.Money(s.perDay.String()) + "\t" + u.Money(s.total.String())
+	if s.unlimited {
+		limits = "no limit\tno limit"
+	}
+	buy := u.Money(s.buy.String())
+	if s.unpriced {
+		buy = "up to " + buy
+	}
+	return u.Money(s.capital.String()) + "\t" + limits + "\t" + buy
+}
+
+// amountsTable returns the stakes of each agent, and their total.
+func amountsTable(ctx context.Context, setups []*agent.Setup) (string, error) {
+	var text strings.Builder
+	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "AGENT\tMARKET\tCAPITAL\tMAX LOSS A DAY\tMAX TOTAL LOSS\tLARGEST BUY\tSTOP")
+	u := unitsOf(setups[0].Config) // a file has one quote currency
+	var total stakes
+	for _, s := range setups {
+		p := &s.Config.Params
+		full, known := fullWorth(ctx, s)
+		own := stakes{
+			capital: p.Capital, perDay: p.Budget.PerDay, total: p.Budget.Total, buy: cutWorth(p, full),
+			unlimited: !p.Budget.IsSet(), unpriced: !known,
+		}
+		if err := total.add(own); err != nil {
+			return "", fmt.Errorf("expected the agents' amounts to sum to at most %s: %w", fixed.Max, err)
+		}
+		stop := "none"
+		if bps := p.SizingStopBps(); bps > 0 {
+			stop = percent(bps)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Config.Resource.Name, s.Config.Venue.Symbol(), own.cells(u), stop)
+	}
+	fmt.Fprintf(w, "total\t\t%s\t\n", total.cells(u))
+	err := w.Flush()
+	return text.String(), err
+}
+
+// policyLines says which of these agents the file's RiskPolicy binds, if it has one.
+func policyLines(setups ...*agent.Setup) [][2]string {
+	if setups[0].Config.Policy == nil {
+		return nil
+	}
+	var bound []string
+	for _, s := range setups {
+		if s.Config.Bound() {
+			bound = append(bound, s.Config.Resource.Name)
+		}
+	}
+	if len(bound) == 0 {
+		return [][2]string{{"risk policy", "valid, but without effect: it binds a Paper agent only by an allocation"}}
+	}
+	return [][2]string{{"risk policy", "valid, and not violated; it binds " + strings.Join(bound, ", ")}}
+}
+
+// unusedAllocations warns of allocations without an agent. A file with one agent is exempt, because
+// that is how an agent is checked against the policy of its cluster.
+func unusedAllocations(file []*config.Config) (all []string) {
+	policy := file[0].Policy
+	if policy == nil || len(file) == 1 {
+		return nil
+	}
+	for _, a := range policy.Spec.Allocations {
+		if !slices.ContainsFunc(file, func(c *config.Config) bool { return c.Resource.Name == a.Name }) {
+			all = append(all, "the RiskPolicy has an allocation for "+a.Name+", which is no agent of this file")
+		}
+	}
+	return all
+}
+
+// sharedKeyLines names the agents that use one API key. A key that can't be read is known by its Secret.
+func sharedKeyLines(file []*config.Config) (lines [][2]string) {
+	var keys findings
+	for _, c := range file {
+		if e, ok := c.Venue.Live.(*config.ExchangeVenue); ok {
+			keys.add(c, cmp.Or(e.KeyFile.Digest(e.URL), string(e.KeyFile)))
+		}
+	}
+	for _, key := range keys.texts {
+		if names := keys.agents[key]; len(names) > 1 {
+			lines = append(lines, [2]string{"API key", strings.Join(names, ", ") +
+				" share one, so this file runs only on a host; in a cluster each agent needs its own"})
+		}
+	}
+	return lines
+}
