@@ -47,7 +47,7 @@ func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s, s.Config.BadRules
+	return s, errors.Join(s.Config.BadRules, s.CheckPolicy())
 }
 
 // readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules are

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -185,12 +186,12 @@ func unusedAllocations(file []*config.Config) (all []string) {
 	return all
 }
 
-// sharedKeyLines names the agents that use one API key. A key that can't be read is known by its Secret.
+// sharedKeyLines names the agents that use one API key.
 func sharedKeyLines(file []*config.Config) (lines [][2]string) {
 	var keys findings
 	for _, c := range file {
-		if e, ok := c.Venue.Live.(*config.ExchangeVenue); ok {
-			keys.add(c, cmp.Or(e.KeyFile.Digest(e.URL), string(e.KeyFile)))
+		if i := slices.IndexFunc(file, func(first *config.Config) bool { return account.SameKey(first, c) }); i >= 0 {
+			keys.add(c, file[i].Name)
 		}
 	}
 	for _, key := range keys.texts {
