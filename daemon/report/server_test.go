@@ -291,7 +291,7 @@ func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
 		Results:   []string{"rejected"},
 	})
 	response := httptest.NewRecorder()
-	m.handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	metricsHandler(m.registry).ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	for _, line := range []string{
 		`taud_anomalies_total{code="OracleStale"} 0`,
 		`taud_quarantines_total{reason="OracleStale"} 0`,

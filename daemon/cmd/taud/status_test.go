@@ -106,7 +106,7 @@ func TestTheHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
 		"Paused":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
 		"Halted":     {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
 	} {
-		if got := headline(&r); got != want {
+		if got := (&report.Status{Report: &r}).State(); got != want {
 			t.Errorf("expected %q, found %q", want, got)
 		}
 	}
