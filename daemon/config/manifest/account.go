@@ -108,7 +108,7 @@ func (a *Account) join() error {
 			problems.Add("spec.market", "is required in a file with several agents")
 		}
 		for _, earlier := range ids[:i] {
-			if conflict := id.Conflict(earlier); conflict != nil && len(problems) == 0 {
+			if conflict := id.Conflict(earlier); conflict != nil && len(problems) == 0 && earlier.Market != "" {
 				problems = append(problems, conflict)
 			}
 		}
