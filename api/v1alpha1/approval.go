@@ -46,6 +46,9 @@ type BuyRequest struct {
 	Price string `json:"price"`
 	// worstPrice is price plus the band and the slippage limit.
 	WorstPrice string `json:"worstPrice"`
+	// reason is an excerpt of the strategy's own text. It may be false.
+	// +optional
+	Reason string `json:"reason,omitempty"`
 	// expires is when the request lapses, on the daemon's clock.
 	Expires metav1.Time `json:"expires"`
 	// approved is true if the buy waits only for the ask to return to the band.

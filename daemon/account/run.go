@@ -49,7 +49,7 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	if p.missing != nil {
 		log.Error(p.missing, "not every agent of the file runs, so no heartbeat is sent")
 	}
-	stopServing, err := p.serve(ctx, &m, log)
+	stopServing, err := p.serve(ctx, &m, &o, log)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,9 @@ import (
 
 // serve opens the port of the dashboard and that of the inbox, and gives each agent the path /NAME on
 // them. They are two, because only the inbox may be exposed.
-func (p *plan) serve(ctx context.Context, m *config.Machine, log logr.Logger) (stop func(), err error) {
+func (p *plan) serve(
+	ctx context.Context, m *config.Machine, o *agent.Options, log logr.Logger,
+) (stop func(), err error) {
 	dashboardAddresses, inboxAddresses := p.addresses()
 	dashboard, err := listen(m.Listen, dashboardAddresses, log)
 	if err != nil {
@@ -28,6 +30,7 @@ func (p *plan) serve(ctx context.Context, m *config.Machine, log logr.Logger) (s
 	stopDashboard := serveOn(ctx, dashboard, p.mountDashboards(dashboard), log)
 	if dashboard.Err() == nil {
 		log.Info("a browser shows the account", "at", "http://"+dashboard.Addr().String()+"/")
+		o.Token.PrintLink(dashboard.Addr())
 	}
 	if !slices.ContainsFunc(p.members, hasInbox) {
 		return stopDashboard, nil

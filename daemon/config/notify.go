@@ -36,6 +36,10 @@ func (e *Endpoint) Address() (credential.Hidden[string], error) {
 // Key is equal for endpoints with the same Secret or the same URL in the manifest. It may be secret.
 func (e *Endpoint) Key() string { return string(e.File) + e.url.Reveal() }
 
+// HasButtons reports whether a request for approval gets Approve and Deny at this receiver. Whoever
+// reads the topic can press them, so its URL must not be in the manifest, which a strategy may read.
+func (e *Endpoint) HasButtons() bool { return e.Format == v1alpha1.FormatNtfy && e.File != "" }
+
 func newNotify(s *v1alpha1.NotificationsSpec, m *Machine) (n Notify) {
 	for i, r := range s.Receivers {
 		n.Receivers = append(n.Receivers, Endpoint{

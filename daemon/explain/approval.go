@@ -1,5 +1,14 @@
 package explain
 
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/taudaemon/taudaemon/daemon/clip"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
 // The help of approve, in taud and in kubectl tau.
 const (
 	ApproveShort = "Approve the buy that waits under an ID"
@@ -10,3 +19,79 @@ const (
 		"An approval counts once, and only for its ID. The ledger records it with your user name, " +
 		"which nothing verifies."
 )
+
+// Question asks for the approval of a buy, as in "Buy 224 USD of XRP?". Its arguments are decimals.
+func (u Units) Question(quantity, price string) string {
+	qty, qtyErr := fixed.Parse(quantity)
+	ask, askErr := fixed.Parse(price)
+	value, err := qty.Mul(ask, fixed.Floor)
+	switch {
+	case qtyErr != nil || askErr != nil || err != nil:
+		return "Buy " + u.Quantity(quantity) + "?"
+	case u.Base == "":
+		return "Buy for " + u.money(value) + "?"
+	}
+	return "Buy " + u.money(value) + " of " + u.Base + "?"
+}
+
+// Terms describes what an approval permits. Its arguments are decimals.
+func (u Units) Terms(quantity, price, worstPrice string) string {
+	return fmt.Sprintf("%s at about %s (at most %s)", u.Quantity(quantity), u.Price(price), u.Price(worstPrice))
+}
+
+// longestExcerpt is the most bytes of an Excerpt: about four lines on a phone.
+const longestExcerpt = 160
+
+// Excerpt reduces a strategy's text to one short line of words, numbers and plain punctuation. It has
+// no quotation mark, mention or link, so it can't leave the quotation that Quotation puts it in.
+func Excerpt(text string) string {
+	runes := []rune(" " + strings.Map(plainOrSpace, text) + " ")
+	var out []rune
+	dotted := false // whether the number so far has a dot
+	for i := 1; i < len(runes)-1; i++ {
+		r := runes[i]
+		before := runes[i-1]
+		after := runes[i+1]
+		inWord := unicode.IsLetter(before) && unicode.IsLetter(after)
+		inHost := unicode.IsLetter(after) || dotted && unicode.IsDigit(after)
+		switch {
+		case r == '\'' && !inWord: // it may pass for a quotation mark
+		case unicode.IsMark(before) && unicode.IsMark(r) && unicode.IsMark(after): // a pile covers other lines
+		case r == ':' && after == '/', r == '.' && inHost: // an app would make a link of it
+			out = append(out, r, ' ')
+		default:
+			out = append(out, r)
+		}
+		dotted = r == '.' || dotted && unicode.IsDigit(r)
+	}
+	return clip.Bytes(strings.Join(strings.Fields(string(out)), " "), longestExcerpt)
+}
+
+// plainOrSpace returns r if an Excerpt may have it, and a space otherwise.
+func plainOrSpace(r rune) rune {
+	switch {
+	case r == '’':
+		return '\''
+	case unicode.In(r, unicode.Lm, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector):
+		return ' ' // these letters and marks look like quotation marks, or are blank
+	case unicode.In(r, unicode.L, unicode.M, unicode.N, unicode.Sc, unicode.Pd),
+		strings.ContainsRune(".,:;!?%&()+−/<=>≤≥_'…", r):
+		return r
+	}
+	return ' '
+}
+
+// Quotation attributes an Excerpt to the strategy, or returns "" if it is empty. Nothing of ours may
+// follow it on its line.
+func Quotation(excerpt string) string {
+	if excerpt == "" {
+		return ""
+	}
+	return "The strategy's reason, unchecked: “" + excerpt + "”"
+}
+
+// timeOfDay formats a Unix time in milliseconds.
+func timeOfDay(ms int64) string {
+	seconds := ms / 1000
+	return fmt.Sprintf("%02d:%02d:%02d UTC", seconds/3600%24, seconds/60%60, seconds%60)
+}

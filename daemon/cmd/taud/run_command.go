@@ -23,6 +23,7 @@ func runCommand() *cobra.Command {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 			o.Manifest = a.file
+			o.Token = pageToken()
 			err := account.Run(c.Context(), a.machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return found(err)

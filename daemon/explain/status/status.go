@@ -112,8 +112,9 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 	if r := a.BuyRequest.At(now); r != nil {
 		t.add("request", r.String())
 		if !r.Approved {
-			t.add("", a.Command("approve", r.ID))
+			t.add("", explain.UnitsOf(a.Market).Question(r.Quantity, r.Price)+" Run "+a.Command("approve", r.ID))
 		}
+		t.add("", explain.Quotation(r.Reason))
 	}
 }
 

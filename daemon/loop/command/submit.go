@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
 // poll is how often Wait checks for the response.
@@ -99,4 +101,23 @@ func (g *Submitted) Wait(ctx context.Context) (Response, error) {
 		case <-look.C:
 		}
 	}
+}
+
+// AskTime is how long Ask waits for a response.
+const AskTime = 30 * time.Second
+
+// Ask submits a request from within the daemon, for a button that the user has pressed, and waits for
+// the response.
+func Ask(ctx context.Context, stateDir string, o Request) (Response, error) {
+	given, err := bounded.Do(stateDir, bounded.FileTime, func() (*Submitted, error) { return Submit(stateDir, o) })
+	if err != nil {
+		return Response{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, AskTime)
+	defer cancel()
+	response, err := bounded.Do(given.path, AskTime, func() (Response, error) { return given.Wait(ctx) })
+	if err != nil {
+		return Response{}, errors.New("the agent has not responded, and the request stays queued: see its status")
+	}
+	return response, nil
 }

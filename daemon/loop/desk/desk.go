@@ -160,6 +160,8 @@ func (k *Desk) Take(ms int64) error {
 			k.reply(request, command.Response{Text: ahead.Error()})
 		case request.Approve != "":
 			err = k.takeApproval(ms, request)
+		case request.Deny != "":
+			err = k.takeDenial(ms, request)
 		case request.Resolve.ID != "":
 			err = k.resolve(request)
 		default:

@@ -16,6 +16,16 @@ type waiting struct {
 	id      string
 	tick    uint64
 	expires time.Time
+	denied  bool
+}
+
+// Command notes the owner's denial of the waiting long. The tick that follows settles it.
+func (l *Log) Command(c *core.Command) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if w := l.waiting; w != nil && c.Denial != nil && c.Denial.ID == w.id {
+		w.denied = true
+	}
 }
 
 // opensRequest reports whether t has opened a request for approval.
@@ -58,6 +68,9 @@ func (w *waiting) settle(ticks []Tick, orderTick uint64) {
 			p.Outcome = Denied
 			p.Reason = reason.AwaitingApproval
 			p.Message = "its request for approval has lapsed"
+			if w.denied {
+				p.Message = "the owner has denied it"
+			}
 		}
 	}
 	ticks[at].Proposals = proposals

@@ -2,7 +2,7 @@
 // spec.notifications. It works in the same way on a host and in a cluster.
 //
 // events.go lists the events, problems.go decides when a problem begins and ends, format.go has the
-// body that each service expects, and sender.go delivers it.
+// body that each service expects, and sender.go delivers it. buttons.go has ntfy's Approve and Deny.
 //
 // # Guarantees
 //

@@ -6,6 +6,7 @@
 //	server.Handle("GET /{$}", p.Document())
 //	server.Handle("GET /events", p.Events())
 //	server.Handle("GET /trades", p.Trades())
+//	server.Handle("POST /control", p.Control())
 //	go p.Run(ctx)
 //	ledger := p.Wrap(ledger)  // the loop commits to this one
 //
@@ -21,7 +22,10 @@
 // Texts of strategies and venues are data, never markup: the script sets them as text. The page's
 // Content Security Policy allows its own script and style by their hashes, and nothing else.
 //
+// A control request does nothing without the [Token], from another origin, or a second time.
+//
 // # Limitations
 //
-// The page is read-only and has no authentication. Restrict access to it at the network level.
+// Reading the page needs no authentication, and the token travels over plain HTTP. Restrict and
+// encrypt access at the network level.
 package page

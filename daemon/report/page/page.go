@@ -49,6 +49,9 @@ type Options struct {
 	Status func() report.Status
 	// History also receives the records that the page decodes. New creates one if it is nil.
 	History *history.Log
+	// Token unlocks the controls, whose requests are queued in StateDir. It is nil for none.
+	Token    *Token
+	StateDir string
 }
 
 // Page holds the state that is shown for an agent.
@@ -213,7 +216,12 @@ func (p *Page) take(r record) {
 		if json.Unmarshal(r.body, &b) == nil {
 			p.plots.limits = b.Params.Risk
 		}
-	case ledger.KindCommand, ledger.KindSnapshot, ledger.KindShutdown:
+	case ledger.KindCommand:
+		var c core.Command
+		if json.Unmarshal(r.body, &c) == nil {
+			p.History.Command(&c)
+		}
+	case ledger.KindSnapshot, ledger.KindShutdown:
 	}
 }
 

@@ -5,7 +5,7 @@
   const make = (name, text, of = "") => Object.assign(document.createElement(name), { textContent: text, className: of });
   const group = (name, ...parts) => { const e = make(name, ""); e.append(...parts); return e; };
   const shown = {};
-  let source, silence, documentID;
+  let source, silence, documentID, requestID, arming;
 
   // change calls draw only if the data is new, so that nothing moves below a reader.
   function change(id, data, draw) {
@@ -46,6 +46,19 @@
     e.querySelector("thead").replaceChildren(row("th", table.rows[0]));
     e.querySelector("tbody").replaceChildren(...table.rows.slice(1).map(cells => row("td", cells)));
   }
+  function request(e, r) {
+    e.hidden = !r;
+    requestID = r?.id;
+    if (!r) return;
+    for (const id of ["terms", "reason", "expiry"]) at(id).textContent = r[id];
+    // A strategy can replace its request just before a tap, so a new one can't be approved at once.
+    at("approve").disabled = true;
+    clearTimeout(arming);
+    arming = setTimeout(() => { at("approve").disabled = r.approved; }, 1500);
+  }
+  for (const action of ["approve", "deny"]) control.on(action, () => control.send("", action, requestID));
+  control.on("pause", () => control.send("", "pause"));
+  control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}: sell the position, and buy nothing until taud resume?`);
 
   function show(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
@@ -55,6 +68,8 @@
     at("money").hidden = !now.realMoney;
     state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
+    change("request", now.request, request);
+    for (const id of ["controls", "answers"]) at(id).hidden = !now.controls;
     list("refusals", now.refusals, r => group("li", make("span", r.text), make("small", r.count > 1 ? `${r.count} times, last on ${r.last}` : `once, on ${r.last}`)));
     change("losses", now.losses, losses);
     list("cards", now.cards, fact);

@@ -19,12 +19,16 @@ var (
 	style string
 	//go:embed page.js
 	script string
+	//go:embed control.css
+	controlStyle string
+	//go:embed control.js
+	controlScript string
 )
 
 // document is the whole page. It is the same for every agent: what it shows comes as events.
 // documentID identifies it, and policy allows its style and script.
 var (
-	document, policy = assemble(chart.Style(style), chart.Script(script))
+	document, policy = assemble(chart.Style(controlStyle+style), chart.Script(controlScript+script))
 	documentID       = func() string { sum := sha256.Sum256(document); return hex.EncodeToString(sum[:8]) }()
 )
 

@@ -41,6 +41,28 @@ type contents struct {
 	Trades     *tradeTable  `json:"trades"`
 	Details    []fact       `json:"details"`
 	Chart      *chart.Chart `json:"chart"`
+	Request    *request     `json:"request"`
+	// Controls is false if no token can unlock the buttons.
+	Controls bool `json:"controls"`
+}
+
+// request is the buy that waits for approval.
+type request struct {
+	ID       string `json:"id"`
+	Terms    string `json:"terms"`
+	Reason   string `json:"reason"`
+	Expiry   string `json:"expiry"`
+	Approved bool   `json:"approved"`
+}
+
+func requestOf(u explain.Units, r *v1alpha1.BuyRequest) *request {
+	return &request{
+		ID:       r.ID,
+		Terms:    u.Terms(r.Quantity, r.Price, r.WorstPrice),
+		Reason:   explain.Quotation(r.Reason),
+		Expiry:   "Request " + r.ID + " lapses on " + r.Expires.UTC().Format("2 Jan at 15:04:05 UTC"),
+		Approved: r.Approved,
+	}
 }
 
 type fact struct {
@@ -201,6 +223,11 @@ func (p *Page) contents(s *report.Status) *contents {
 		c.Guards = guards(t, s.Report)
 		c.Cards = cards(p.units, t, s.Report)
 	}
+	if r := s.Report; r != nil && r.BuyRequest != nil {
+		c.Request = requestOf(p.units, r.BuyRequest)
+		c.Why = "" // the request has the reason, which a later tick lacks
+	}
+	c.Controls = p.Token != nil
 	return c
 }
 
@@ -228,9 +255,9 @@ func state(u explain.Units, s *report.Status) (level, text string) {
 	case r.Blocked().Code != "":
 		return "warn", "Not buying: " + plain(r.Blocked().Message)
 	case r.BuyRequest != nil && r.BuyRequest.Approved:
-		return "wait", "Waiting: " + r.BuyRequest.String()
+		return "wait", "Approved: waiting for the price to return to the band"
 	case r.BuyRequest != nil:
-		return "warn", "Waiting for you: " + r.BuyRequest.String() + "; run approve with that ID"
+		return "warn", "Waiting for you: " + u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
 	case !r.Ticked():

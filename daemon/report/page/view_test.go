@@ -17,8 +17,7 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 	for want, r := range map[string]v1alpha1.Report{
 		"good Trading: long 2":                      {Healthy: true, Position: held},
 		"wait Starting: waiting for the first tick": {Tick: 7, Position: held},
-		"warn Waiting for you: buy 3f9c of 2 at about 100 (at most 101) waits for approval until 0001-01-01 00:00:00 " +
-			"UTC; run approve with that ID": {
+		"warn Waiting for you: Buy for 200?": {
 			Healthy: true, BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101"},
 		},
 		"warn Paused: quarantined, because the drawdown limit is reached": {

@@ -1,0 +1,131 @@
+package notify
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+// This file holds ntfy's Approve and Deny buttons, which need no open port. Each publishes a secret of
+// its own to a reply topic, to which the daemon subscribes. The topic and both secrets are random, and
+// appear only in that one notification. The first press counts, and ends the subscription.
+//
+// See https://docs.ntfy.sh/publish/#send-http-request and https://docs.ntfy.sh/subscribe/api/.
+
+const (
+	// replyPrefix begins each reply topic, so that one access rule of a server can cover them all.
+	replyPrefix = "taud-reply-"
+	// longestSilence ends a subscription that has missed a keepalive. ntfy sends one every 45 s.
+	longestSilence = time.Minute
+	// resubscribeAfter is within ntfy's default rate limit of a request in 5 s.
+	resubscribeAfter = 10 * time.Second
+)
+
+// buttons are those of one request at one receiver.
+type buttons struct {
+	request, topic string
+	// approve and deny are the secrets.
+	approve, deny string
+	cancel        context.CancelFunc
+	listening     task.Group
+}
+
+// newButtons returns buttons for the request n. They work until it expires, or until close.
+func (r *receiver) newButtons(ctx context.Context, n Notification) *buttons {
+	b := &buttons{request: n.Request, topic: replyPrefix + rand.Text(), approve: rand.Text(), deny: rand.Text()}
+	open, cancel := context.WithDeadline(ctx, n.expires)
+	b.cancel = cancel
+	b.listening.OnPanic = task.Supervisor(ctx)
+	// The receiver's endpoint belongs to its own goroutine.
+	e := &endpoint{Endpoint: r.Endpoint, client: r.client, log: r.log}
+	b.listening.Go(func() {
+		for open.Err() == nil {
+			if pressed, ok := b.listen(open, e); ok {
+				e.deliver(ctx, r.answer(ctx, pressed), nil)
+				return
+			}
+			select {
+			case <-open.Done():
+			case <-time.After(resubscribeAfter):
+			}
+		}
+	})
+	return b
+}
+
+// close disables the buttons, and waits for the response to an earlier press. b may be nil.
+func (b *buttons) close() {
+	if b != nil {
+		b.cancel()
+		b.listening.Wait()
+	}
+}
+
+// replyURL returns the reply topic on the server of the owner's topic. It has no credentials, because
+// a reader of notifications must not learn the daemon's access token.
+func (b *buttons) replyURL(topic *url.URL) *url.URL {
+	return &url.URL{Scheme: topic.Scheme, Host: topic.Host, Path: path.Join("/", topic.Path, "..", b.topic)}
+}
+
+// actions returns the value of the header X-Actions.
+func (b *buttons) actions(topic *url.URL) string {
+	reply := b.replyURL(topic).String()
+	text, _ := json.Marshal([]map[string]any{ // strings and booleans never fail
+		{"action": "http", "label": "Approve", "method": "POST", "url": reply, "body": b.approve, "clear": true},
+		{"action": "http", "label": "Deny", "method": "POST", "url": reply, "body": b.deny, "clear": true},
+	})
+	return string(text)
+}
+
+// listen subscribes once, and returns the request of the first button that was pressed, even before
+// the subscription. ok is false if the subscription ends without one.
+func (b *buttons) listen(ctx context.Context, e *endpoint) (pressed command.Request, ok bool) {
+	subscription, cancel := context.WithCancel(ctx)
+	defer cancel()
+	silence := time.AfterFunc(longestSilence, cancel)
+	defer silence.Stop()
+	stream, err := e.open(subscription, http.MethodGet, nil, func(r *http.Request) {
+		r.URL.Path = b.replyURL(r.URL).Path + "/raw"
+		// Any other parameter of the owner's URL would filter the messages.
+		r.URL.RawQuery = url.Values{"since": {"all"}, "auth": r.URL.Query()["auth"]}.Encode()
+	})
+	if err != nil {
+		e.note(ctx, fmt.Errorf("the buttons need access to the topics %s*: %w", replyPrefix, err))
+		return pressed, false
+	}
+	defer stream.Close()
+	for lines := bufio.NewScanner(stream); lines.Scan(); {
+		silence.Reset(longestSilence)
+		switch {
+		case subtle.ConstantTimeCompare(lines.Bytes(), []byte(b.approve)) == 1:
+			return command.Request{Approve: b.request, By: "ntfy"}, true
+		case subtle.ConstantTimeCompare(lines.Bytes(), []byte(b.deny)) == 1:
+			return command.Request{Deny: b.request, By: "ntfy"}, true
+		}
+	}
+	return pressed, false
+}
+
+// answer gives the agent the request of a pressed button, and describes the result.
+func answer(ctx context.Context, stateDir string, pressed command.Request) Notification {
+	response, err := command.Ask(ctx, stateDir, pressed)
+	switch {
+	case err != nil:
+		response.Text = err.Error()
+	case !response.Done && pressed.Approve != "": // the cause may quote the strategy
+		response.Text = "this approval bought nothing; " + seeStatus
+	}
+	id := cmp.Or(pressed.Approve, pressed.Deny)
+	return Notification{Event: Answered, Request: id, Text: "request " + id + ": " + response.Text}
+}

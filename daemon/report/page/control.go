@@ -1,0 +1,125 @@
+package page
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+// nonceHeader holds a value that the sender of a control request uses only once.
+const nonceHeader = "Taud-Nonce"
+
+// Token unlocks the controls of all pages of a process. It is kept in memory, and written only to
+// the user's terminal. With a nil Token, a page is read-only.
+type Token struct {
+	secret   credential.Hidden[string]
+	terminal io.Writer
+	// nonces has the digest of each nonce that came with the token, so only its holder can add one.
+	nonces sync.Map
+}
+
+// NewToken returns a random Token, which PrintLink writes to terminal.
+func NewToken(terminal io.Writer) *Token {
+	return &Token{secret: credential.Hide(rand.Text()), terminal: terminal}
+}
+
+// PrintLink prints the link that unlocks the pages at addr, on which this process must be listening.
+// The token is in its fragment, which a browser sends to no server or proxy. It does not wait,
+// because a terminal can be stopped.
+func (t *Token) PrintLink(addr net.Addr) {
+	if t == nil {
+		return
+	}
+	if tcp, ok := addr.(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
+		addr = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: tcp.Port}
+	}
+	task.Go(task.Crash, func() {
+		fmt.Fprintf(t.terminal, "\nTo approve, pause or flatten in a browser, open this link. Keep it secret.\n"+
+			"    http://%s/#token=%s\n\n", addr, t.secret.Reveal())
+	})
+}
+
+// admit returns an error and its HTTP status unless r has the token, is not from another origin, and
+// is new. The token is no cookie, which a browser would also send to a strategy's port on this host.
+func (t *Token) admit(r *http.Request) (int, error) {
+	nonce := r.Header.Get(nonceHeader)
+	switch {
+	case t == nil:
+		return http.StatusForbidden, errors.New("this page is read-only; only taud run on a terminal has controls")
+	case new(http.CrossOriginProtection).Check(r) != nil:
+		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
+	case subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+t.secret.Reveal())) != 1:
+		return http.StatusUnauthorized, errors.New("the token is missing or out of date; " +
+			"open the link that taud run printed at its last start")
+	case nonce == "":
+		return http.StatusBadRequest, errors.New("expected the header " + nonceHeader + ", found none")
+	}
+	if _, used := t.nonces.LoadOrStore(sha256.Sum256([]byte(nonce)), true); used {
+		return http.StatusConflict, errors.New("this request repeats an earlier one")
+	}
+	return http.StatusOK, nil
+}
+
+// Control serves the buttons. It takes {"action":"approve","id":ID}, the same with deny, or the
+// action pause or flatten alone, and returns a command.Response. Register it for POST only.
+func (p *Page) Control() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(command.AskTime + slowest))
+		status, response := p.control(r)
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(status)
+		_ = json.NewEncoder(w).Encode(response)
+	})
+}
+
+func (p *Page) control(r *http.Request) (status int, _ command.Response) {
+	if status, err := p.Token.admit(r); err != nil {
+		return status, command.Response{Text: "nothing was done: " + err.Error()}
+	}
+	request, err := parseControl(r.Body)
+	if err != nil {
+		return http.StatusBadRequest, command.Response{Text: "nothing was done: " + err.Error()}
+	}
+	response, err := command.Ask(r.Context(), p.StateDir, request)
+	if err != nil {
+		return http.StatusServiceUnavailable, command.Response{Text: err.Error()}
+	}
+	response.Text = plain(response.Text)
+	return http.StatusOK, response
+}
+
+// parseControl reads the request of a button. None can resume, or halt and so turn the stops off.
+func parseControl(body io.Reader) (command.Request, error) {
+	var in struct {
+		Action string `json:"action"`
+		ID     string `json:"id"`
+	}
+	d := json.NewDecoder(body)
+	d.DisallowUnknownFields()
+	if err := d.Decode(&in); err != nil {
+		return command.Request{}, fmt.Errorf("expected an action as JSON: %w", err)
+	}
+	switch v := verb.Verb(in.Action); {
+	case in.Action == "approve" && in.ID != "":
+		return command.Request{Approve: in.ID, By: "dashboard"}, nil
+	case in.Action == "deny" && in.ID != "":
+		return command.Request{Deny: in.ID, By: "dashboard"}, nil
+	case (v == verb.Pause || v == verb.Flatten) && in.ID == "":
+		return command.Request{Verb: v}, nil
+	}
+	return command.Request{}, fmt.Errorf("expected approve or deny with an id, or pause or flatten without one, "+
+		"found %q with the id %q", in.Action, in.ID)
+}

@@ -1,0 +1,79 @@
+package page_test
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
+)
+
+// newToken returns a token, and the secret in the link that it prints.
+func newToken() (token *page.Token, secret string) {
+	screen, terminal := io.Pipe()
+	defer screen.Close()
+	token = page.NewToken(terminal)
+	token.PrintLink(&net.TCPAddr{IP: net.IPv6unspecified, Port: 8080})
+	for lines := bufio.NewScanner(screen); secret == "" && lines.Scan(); {
+		_, secret, _ = strings.Cut(lines.Text(), "http://127.0.0.1:8080/#token=")
+	}
+	return token, secret
+}
+
+func TestAControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
+	const flatten = `{"action":"flatten"}`
+	for name, c := range map[string]struct {
+		body, header, value string
+		readOnly            bool
+		// queued is what reaches the agent.
+		queued string
+	}{
+		"flatten":        {body: flatten, queued: "flatten//"},
+		"pause":          {body: `{"action":"pause"}`, queued: "pause//"},
+		"approve":        {body: `{"action":"approve","id":"a1"}`, queued: "/a1/"},
+		"deny":           {body: `{"action":"deny","id":"a1"}`, queued: "//a1"},
+		"resume":         {body: `{"action":"resume"}`},
+		"no ID":          {body: `{"action":"approve"}`},
+		"no token":       {body: flatten, header: "Authorization"},
+		"another token":  {body: flatten, header: "Authorization", value: "Bearer x"},
+		"no nonce":       {body: flatten, header: "Taud-Nonce"},
+		"another origin": {body: flatten, header: "Origin", value: "http://example.com:81"},
+		"the same site":  {body: flatten, header: "Sec-Fetch-Site", value: "same-site"},
+		"read-only":      {body: flatten, readOnly: true, header: "Authorization", value: "Bearer "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				token, secret := newToken()
+				if c.readOnly {
+					token = nil
+				}
+				dir := t.TempDir()
+				inbox, err := command.Open(dir)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for range 2 { // the replay goes to another page of the process
+					r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(c.body))
+					r.Header.Set("Authorization", "Bearer "+secret)
+					r.Header.Set("Taud-Nonce", "1")
+					r.Header.Set(c.header, c.value)
+					page.New(page.Options{Token: token, StateDir: dir}).Control().ServeHTTP(httptest.NewRecorder(), r)
+				}
+				pending, err := inbox.Pending()
+				var queued []string
+				for _, r := range pending {
+					queued = append(queued, string(r.Verb)+"/"+r.Approve+"/"+r.Deny)
+				}
+				if err != nil || strings.Join(queued, " ") != c.queued {
+					t.Errorf("expected %q in the queue, found %q, %v", c.queued, queued, err)
+				}
+			})
+		})
+	}
+}
