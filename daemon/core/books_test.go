@@ -16,6 +16,7 @@ import (
 // from the boot record. docs/drains.md names what a user can notice.
 var notInTheBooks = []string{
 	"SellTried", "Resolved", "Foreign", "StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
+	"DeniedUntil",
 	"Journal", // replay/follow.go carries it over from the snapshots and the books
 }
 
