@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -48,6 +49,7 @@ __pycache__/
 
 func initCommand() *cobra.Command {
 	var from string
+	var markets []string
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
 		Use:   "init [FOLDER]",
@@ -55,8 +57,16 @@ func initCommand() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Join(append(args, ".")...)
+			template := firstManifest
+			if c.Flags().Changed("markets") {
+				if err := checkMarkets(markets); err != nil {
+					return err
+				}
+				template = marketManifest
+				freqtrade.Market = markets[0]
+			}
 			if freqtrade.path != "" {
-				return freqtrade.write(c, dir)
+				return freqtrade.write(c, dir, markets)
 			}
 			if err := freqtrade.checkUnused(c); err != nil {
 				return err
@@ -64,18 +74,26 @@ func initCommand() *cobra.Command {
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			if err := writeAgent(dir, firstManifest, kustomizationOf("ema", "ema.py"),
+			text, err := forMarkets(template, markets)
+			if err != nil {
+				return err
+			}
+			if err := writeAgent(dir, text, kustomizationOf("ema", "ema.py"),
 				newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(),
+			_, err = fmt.Fprintf(c.OutOrStdout(),
 				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
 					"next: taud run --config %[1]s\n", filepath.Join(dir, defaultManifest))
 			return err
 		},
 	}
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
+	c.Flags().StringSliceVar(&markets, "markets", nil,
+		"write an agent for each of these, such as BTC/USD,ETH/USD; they divide the capital and the loss limits")
 	freqtrade.register(c)
+	c.MarkFlagsMutuallyExclusive("markets", "market")
+	c.MarkFlagsMutuallyExclusive("markets", "from")
 	c.MarkFlagsMutuallyExclusive("from", "freqtrade")
 	return c
 }
@@ -111,8 +129,11 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER",
 			dir, defaultManifest)
 	}
+	if !bytes.Contains(agent, []byte(listHeader)) { // the schema is that of one TauDaemon
+		agent = append([]byte(schemaLine), agent...)
+	}
 	files := append([]newFile{
-		{defaultManifest, append([]byte(schemaLine), agent...)}, {schemaFile, crd.TauDaemonSchema},
+		{defaultManifest, agent}, {schemaFile, crd.TauDaemonSchema},
 		{"taud.py", strategies.Module},
 		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
 	}, program...)

@@ -68,7 +68,7 @@ func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
 }
 
 // write writes the agent into dir, or nothing if the strategy is refused.
-func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
+func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) error {
 	scratch, err := os.MkdirTemp("", "taud-init-")
 	if err != nil {
 		return err
@@ -91,6 +91,10 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
+	agent.Manifest, err = forMarkets(agent.Manifest, markets)
+	if err != nil {
+		return err
+	}
 	cfg, err := checkManifest(scratch, agent.Manifest)
 	if err != nil {
 		return fmt.Errorf("%s is refused, because its settings give an invalid manifest:\n%w", f.File, err)
@@ -112,7 +116,11 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string) error {
 	}
 	size := largestBuy(cfg, fullWorthAtAnyPrice(&cfg.Params), true)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
-	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data CANDLES\n", filepath.Join(dir, defaultManifest))
+	data := "CANDLES"
+	if len(markets) > 1 {
+		data = strings.Join(markets, "=CANDLES --data ") + "=CANDLES"
+	}
+	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data %s\n", filepath.Join(dir, defaultManifest), data)
 	return err
 }
 
@@ -192,17 +200,21 @@ func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io
 	return class, json.Unmarshal(line, class)
 }
 
-// checkManifest validates a manifest before it is written.
+// checkManifest validates a manifest before it is written, and returns its first agent.
 func checkManifest(scratch string, text []byte) (*config.Config, error) {
 	path := filepath.Join(scratch, defaultManifest)
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		return nil, err
 	}
-	cfg, err := manifest.Load(path, config.Machine{})
+	account, err := manifest.ReadAccount(path, config.Machine{})
+	var all []*config.Config
+	if err == nil {
+		all, err = account.Configs()
+	}
 	if err != nil {
 		return nil, errors.New(strings.ReplaceAll(err.Error(), path, defaultManifest))
 	}
-	return cfg, nil
+	return all[0], nil
 }
 
 // copies reads the strategy's files, unless they are in dir already. The strategy has chosen their

@@ -1,0 +1,191 @@
+package main
+
+import (
+	"bytes"
+	_ "embed"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// marketManifest replaces firstManifest under --markets, because a recording is no market's price.
+//
+//go:embed init_markets.yaml
+var marketManifest []byte
+
+const (
+	listHeader  = "apiVersion: v1\nkind: List\n"
+	listComment = `# One agent for each market. Each has the first one's settings, so the capital and the loss limits
+# are those of one market. A merge (<<) is shallow: an item that sets risk replaces all of risk.
+`
+)
+
+// maxCoin is the length that spec.market allows an asset.
+const maxCoin = 16
+
+var marketName = regexp.MustCompile(`^[A-Z0-9]+(\.[A-Z0-9]+)*/[A-Z0-9.]{1,16}$`)
+
+// checkMarkets returns an error unless the markets can be those of one account.
+func checkMarkets(markets []string) error {
+	if len(markets) == 0 {
+		return errors.New("--markets: expected markets such as BTC/USD,ETH/USD, found none")
+	}
+	_, quote, _ := strings.Cut(markets[0], "/")
+	for i, market := range markets {
+		switch {
+		case !marketName.MatchString(market) || strings.Index(market, "/") > maxCoin || market == quote+"/"+quote:
+			return fmt.Errorf("--markets: expected markets such as BTC/USD,ETH/USD, found %q", market)
+		case !strings.HasSuffix(market, "/"+quote):
+			return fmt.Errorf("--markets: expected one quote currency, found %s and %s", markets[0], market)
+		case slices.Contains(markets[:i], market):
+			return fmt.Errorf("--markets: expected each market once, found %s twice", market)
+		}
+	}
+	return nil
+}
+
+// forMarkets turns the manifest of one agent into a List with an agent for each market, named after
+// its coin. They share the capital and the loss limits equally, rounded down to cents. Later items
+// refer to the first, and repeat only the name, spec.market and its aliases. Without markets, it
+// returns the text.
+func forMarkets(text []byte, markets []string) ([]byte, error) {
+	if len(markets) == 0 {
+		return text, nil
+	}
+	var document yaml.Node
+	if err := yaml.Unmarshal(text, &document); err != nil {
+		return nil, err
+	}
+	agent := document.Content[0]
+	name := fieldAt(agent, "metadata.name")
+	market := fieldAt(agent, "spec.market")
+	if name == nil || market == nil || fieldAt(agent, "spec.economics.capital") == nil {
+		return nil, errors.New("--markets: the template must set metadata.name, spec.market and its capital")
+	}
+	if err := divideAmounts(agent, len(markets)); err != nil {
+		return nil, err
+	}
+	comment := strings.TrimSpace(document.HeadComment + "\n" + agent.Content[0].HeadComment)
+	agent.Content[0].HeadComment = ""
+	name.Value = agentNameFor(markets[0])
+	name.Style = yaml.DoubleQuotedStyle // a coin may be called ON or NULL
+	market.Value = markets[0]
+	items := []*yaml.Node{agent}
+	for _, other := range markets[1:] {
+		item := variant(agent, "agent", map[*yaml.Node]string{name: agentNameFor(other), market: other})
+		items = append(items, item)
+	}
+	out := bytes.NewBufferString(strings.TrimPrefix(comment+"\n", "\n") + listHeader + listComment)
+	e := yaml.NewEncoder(out)
+	e.SetIndent(2)
+	e.CompactSeqIndent()
+	if err := errors.Join(e.Encode(map[string]any{"items": items}), e.Close()); err != nil {
+		return nil, err
+	}
+	return out.Bytes(), nil
+}
+
+// agentNameFor returns the market's coin as a name, which must begin with a letter.
+func agentNameFor(market string) string {
+	coin, _, _ := strings.Cut(strings.ToLower(market), "/")
+	coin = strings.ReplaceAll(coin, ".", "-")
+	if coin[0] < 'a' {
+		return "coin-" + coin
+	}
+	return coin
+}
+
+// divideAmounts gives the agent one of n shares of each amount that it sets.
+func divideAmounts(agent *yaml.Node, n int) error {
+	const cent = fixed.One / 100
+	for _, path := range []string{"spec.economics.capital", "spec.risk.maxLossPerDay", "spec.risk.maxTotalLoss"} {
+		field := fieldAt(agent, path)
+		if field == nil {
+			continue
+		}
+		whole, err := fixed.Parse(field.Value)
+		if err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
+		share := whole / fixed.Value(n) / cent * cent
+		if share == 0 {
+			return fmt.Errorf("--markets: expected at least 0.01 of %s for each, found %s for %d", path, whole, n)
+		}
+		field.SetString(share.String())
+	}
+	return nil
+}
+
+// fieldAt returns the value at a path of keys, or nil.
+func fieldAt(n *yaml.Node, path string) *yaml.Node {
+	key, rest, nested := strings.Cut(path, ".")
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		if n.Content[i].Value != key {
+			continue
+		}
+		if nested {
+			return fieldAt(n.Content[i+1], rest)
+		}
+		return n.Content[i+1]
+	}
+	return nil
+}
+
+// variant returns n with other values for some scalars and their aliases, or nil if it has none of
+// them. All else in the result refers to n, which gets the anchors for that.
+func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.Node {
+	if n.Kind == yaml.AliasNode {
+		n = n.Alias
+	}
+	if value, ok := values[n]; ok {
+		return &yaml.Node{Kind: yaml.ScalarNode, Value: value, Style: n.Style}
+	}
+	own := &yaml.Node{Kind: n.Kind, Style: n.Style}
+	if n.Kind == yaml.SequenceNode {
+		for i, item := range n.Content {
+			own.Content = append(own.Content, variant(item, fmt.Sprint(anchor, i), values))
+		}
+		if !slices.ContainsFunc(own.Content, func(item *yaml.Node) bool { return item != nil }) {
+			return nil
+		}
+		for i, item := range own.Content { // YAML can't merge lists
+			if item == nil {
+				own.Content[i] = aliasOf(n.Content[i], fmt.Sprint(anchor, i))
+			}
+		}
+		own.Style = yaml.FlowStyle
+		return own
+	}
+	nested := false
+	for pair := range slices.Chunk(n.Content, 2) {
+		key := pair[0].Value
+		if value := variant(pair[1], key, values); value != nil {
+			own.Content = append(own.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: key}, value)
+			nested = nested || value.Kind != yaml.ScalarNode
+		}
+	}
+	if len(own.Content) == 0 {
+		return nil
+	}
+	if len(own.Content) < len(n.Content) {
+		own.Content = slices.Insert(own.Content, 0, &yaml.Node{Kind: yaml.ScalarNode, Value: "<<"}, aliasOf(n, anchor))
+	}
+	if !nested {
+		own.Style = yaml.FlowStyle
+	}
+	return own
+}
+
+// aliasOf returns an alias of n, which gets the anchor unless it has one.
+func aliasOf(n *yaml.Node, anchor string) *yaml.Node {
+	if n.Anchor == "" {
+		n.Anchor = anchor
+	}
+	return &yaml.Node{Kind: yaml.AliasNode, Value: n.Anchor, Alias: n}
+}

@@ -1,0 +1,37 @@
+# Paper trading on real prices. The same file serves every command:
+#
+#   taud check          validate and summarize it
+#   taud download       fetch a year of candles for taud backtest
+#   taud run            trade on this machine
+#   kubectl apply -k .  trade in a cluster
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  name: btc
+spec:
+  market: BTC/USD
+  tick:
+    interval: 1h # the time between two ticks, and the length of a candle
+  economics:
+    capital: "10000" # the money to trade with
+    tradeShareBps: 5000 # a buy spends up to 50 % of the equity
+    feeBpsBuy: 40 # the venue's fees, in hundredths of a percent
+    feeBpsSell: 40
+  oracle:
+    exchanges: [Coinbase, Kraken, Bitstamp] # each must list the market; the first supplies the candles
+  strategy:
+    program:
+      command: [python3, ema.py]
+      env: # the periods of its two moving averages
+      - {name: FAST, value: "12"}
+      - {name: SLOW, value: "48"}
+      image: python:3.13-slim # only a cluster needs these two
+      configMapRef: {name: ema} # its files are the working folder: see kustomization.yaml
+    history: 300 # the bars that your strategy gets when it starts
+  risk: # no strategy can override these; to do without a stop, delete its line
+    maxLossPerDay: "400" # in any 24 hours; a buy is cut until its worst case fits
+    maxTotalLoss: "2000" # in all
+    maxDrawdownBps: 2500 # 25 % below the highest equity: sell, and wait for your release
+    stopLossBps: 500 # sell 5 % below the entry price
+    trailingStopBps: 800 # sell 8 % below the highest price since then
+    cooldownTicks: 5 # no new entry for this long after a sell
