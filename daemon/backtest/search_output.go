@@ -58,6 +58,17 @@ func (f *SearchResult) Print(w io.Writer) error {
 			c.Period, describe(f.Keys, c.Values), signed(c.Net))
 	}
 	all := &f.WalkForward
+	if all.Markets != nil {
+		fmt.Fprintln(t, "\nwalk-forward\tnet\treturn\tsharpe\tdrawdown\ttrades\twon\t")
+		for _, m := range append(slices.Clone(all.Markets), MarketResult{"total", *all}) {
+			cells(m.Name, signed(m.Net)+endedMark(&m.Result), change(&m.Return), plain(m.Sharpe),
+				percent(m.MaxDrawdownBps), strconv.Itoa(m.Trades), strconv.Itoa(m.Won))
+			fmt.Fprintln(t)
+		}
+		if err := t.Flush(); err != nil {
+			return err
+		}
+	}
 	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n",
 		signed(all.Net), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps))
 	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
@@ -93,6 +104,9 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		} {
 			header = append(header, part+name)
 		}
+		for _, m := range f.WalkForward.Markets {
+			header = append(header, part+"net_"+m.Name)
+		}
 	}
 	_ = c.Write(append(header, "warning")) // Flush keeps the error
 	for _, t := range f.Tried {
@@ -101,6 +115,9 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 			row = append(row, r.Net.String(), field(&r.Hold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe),
 				field(r.Sortino), field(r.Calmar))
+			for i := range r.Markets {
+				row = append(row, r.Markets[i].Net.String())
+			}
 		}
 		_ = c.Write(append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning)))
 	}

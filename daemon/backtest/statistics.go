@@ -66,7 +66,7 @@ func (s *Summary) Measure() {
 		Months:       s.periods(monthLayout),
 		MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry)),
 	}
-	if s.Hold.Qty > 0 {
+	if s.hasBenchmark() {
 		st.HoldReturn = ratio(s.Hold.Net, float(s.EquityStart))
 	}
 	s.Statistics = st

@@ -78,7 +78,6 @@ func TestAFreqtradeClassGetsEachMarketAsItsPair(t *testing.T) {
 		"--markets", "ADA/USDT,BTC/USDT,ETH/USDT"); code != 0 {
 		t.Fatal(stderr)
 	}
-	t.Log(readText(t, dir+"/agent.yaml"))
 	wantShares(t, dir+"/agent.yaml",
 		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 4",
 		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 4",

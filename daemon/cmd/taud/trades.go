@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
-	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -66,30 +65,4 @@ func tradesCommand() *cobra.Command {
 		all, err := readTrades(c.Context(), agents)
 		return found(errors.Join(show(c, all), err))
 	})
-}
-
-func reportCommand() *cobra.Command {
-	var html string
-	var asJSON bool
-	c := &cobra.Command{
-		Use: "report LEDGER", Short: "Show the agent's returns and statistics, as a backtest does",
-		RunE: func(c *cobra.Command, args []string) error {
-			s, err := backtest.FromLedger(c.Context(), args[0])
-			if err != nil {
-				return found(err)
-			}
-			if html != "" {
-				if err := writeReport(html, s.Agent, s); err != nil {
-					return fmt.Errorf("--html: %w", err)
-				}
-			}
-			if asJSON {
-				return json.NewEncoder(c.OutOrStdout()).Encode(s)
-			}
-			return s.Print(c.OutOrStdout())
-		},
-	}
-	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
-	jsonFlag(c, &asJSON)
-	return onLedger(c, 1, 0)
 }

@@ -5,6 +5,7 @@ function charts(box) {
   const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
   const guards = [["prices", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["anomaly", "warn"], ["quarantine", "warn"], ["holding", "held"]];
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
+  const sum = !pane("price"), main = sum ? "equity" : "price"; // a sum of markets has no price, ticks or guards
   const color = name => theme.getPropertyValue("--" + name);
   let run, plots, frame = 0, width = 0, log = false;
   let zoom = null; // [from, to) in columns since the run began, so it stays put while a rolling chart moves on
@@ -186,20 +187,20 @@ function charts(box) {
 
   function render() {
     frame = 0;
-    if (!run?.time.length || !(width = pane("price").clientWidth)) return;
+    if (!run?.time.length || !(width = pane(main).clientWidth)) return;
     const [from, to] = visible(), size = Math.ceil((to - from) / Math.max(1, (width - gutter) / candleWidth));
     bars = [];
     for (let a = from, b; a < to; a = b) bars.push(merge(a, b = Math.min(to, a + size - (a + run.dropped) % size)));
     markSize = bars.filter(bar => bar.orders.length).length > bars.length / 3 && size > 1 ? 3.5 : 5.5;
     mostVolume = Math.max(...bars.map(bar => bar.volume));
     plots ??= {
-      price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, marks] }),
+      ...!sum && { price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, marks] }) },
       equity: plot("equity", { series: [["hold"], ["equity"]], log, range: (u, low, high) => padded(low, high) }),
       drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -.01, 0], axis: { values: labels(" %"), space: 24 } }),
-      guards: plot("guards", {
+      ...!sum && { guards: plot("guards", {
         series: [["held"]], range: () => [.5 - guards.length, .5], draw: [strips],
         axis: { splits: () => guards.map((g, row) => -row), values: () => guards.map(g => g[0]), grid: { show: false } },
-      }),
+      }) },
     };
     const shown = v => log && v <= 0 ? null : v;
     const line = flat(), hold = run.hold, data = {
@@ -213,7 +214,7 @@ function charts(box) {
       u.setData([bars.map((bar, i) => i), ...data[name].map(of => bars.map(of))]);
     });
     const merged = size * run.width;
-    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 ? `, ${merged} ticks per candle` : "");
+    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 && !sum ? `, ${merged} ticks per candle` : "");
     for (const b of box.querySelectorAll("button")) b.disabled = !zoom && !["in", "log"].includes(b.dataset.do);
     if (reading >= 0) read(Math.min(reading, bars.length - 1));
   }
@@ -222,36 +223,36 @@ function charts(box) {
 
   // read shows the values of a candle, with a cursor through all plots. -1 hides them.
   function read(i) {
-    const bar = plots && bars[reading = i], x = bar ? plots.price.valToPos(i, "x") : -10;
+    const bar = plots && bars[reading = i], x = bar ? plots[main].valToPos(i, "x") : -10;
     for (const u of Object.values(plots ?? {})) u.setCursor({ left: x, top: bar ? 1 : -10 }, false);
     if (tip.hidden = !bar) return;
     const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
     const rows = [
-      [moment(run.time[bar.a]), first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
-      ...(bar.high === bar.low ? [["price", amount(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, amount(bar[k])])),
+      [moment(run.time[bar.a]), sum ? "" : first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
+      ...(sum ? [run.hold && ["buy and hold", amount(bar.close)]] : bar.high === bar.low ? [["price", amount(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, amount(bar[k])])),
       bar.volume && ["volume", amount(bar.volume)], bar.stop && ["stop", amount(bar.stop)], bar.takeProfit && ["take-profit", amount(bar.takeProfit)],
       ["equity", amount(bar.equity)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", bar.quarantine],
       ...bar.orders.slice(0, 4).map(o => [`${o.side} ${amount(+o.qty)}` + (+o.price ? ` at ${amount(+o.price)}` : ""), o.reason]),
       bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
     ].filter(Boolean).flat();
     if (tip.textContent !== rows.join("")) tip.replaceChildren(...rows.map(text => Object.assign(document.createElement("span"), { textContent: text })));
-    const left = pane("price").offsetLeft + gutter + x, room = tip.offsetWidth + 16;
+    const left = pane(main).offsetLeft + gutter + x, room = tip.offsetWidth + 16;
     tip.style.left = Math.max(4, left + room > box.clientWidth ? left - room : left + 14) + "px";
     tip.style.top = tipTop + "px";
   }
 
   for (const b of box.querySelectorAll("button")) b.addEventListener("click", actions[b.dataset.do]);
-  pane("price").addEventListener("blur", () => read(-1));
-  pane("price").addEventListener("keydown", e => {
+  pane(main).addEventListener("blur", () => read(-1));
+  pane(main).addEventListener("keydown", e => {
     const at = reading < 0 ? bars.length : reading, to = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: bars.length }[e.key];
     const action = actions[{ "+": "in", "=": "in", "-": "out", PageUp: "left", PageDown: "right", Escape: "all" }[e.key]];
     if (!plots || e.ctrlKey || e.metaKey || (to === undefined && !action)) return;
     e.preventDefault();
-    tipTop = pane("price").offsetTop;
+    tipTop = pane(main).offsetTop;
     read(action ? -1 : Math.max(0, Math.min(bars.length - 1, to)));
     action?.();
   });
-  new ResizeObserver(() => pane("price").clientWidth !== width && later()).observe(box);
+  new ResizeObserver(() => pane(main).clientWidth !== width && later()).observe(box);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", later);
 
   return {

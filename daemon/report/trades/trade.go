@@ -26,6 +26,8 @@ const (
 // Trade is a position from the first buy to the last sell, or another row that Status names.
 // Amounts are in quote units, and times in Unix milliseconds. An unknown time is 0.
 type Trade struct {
+	// Agent is the name of its agent. Only the report of several markets sets it.
+	Agent  string `json:"agent,omitempty"`
 	Status Status `json:"status"`
 	// EntryTick and ExitTick are the last ticks that were recorded before the fills.
 	EntryTick uint64 `json:"entry_tick"`

@@ -1,0 +1,149 @@
+package backtest
+
+import (
+	"iter"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+// DailyEquity is an account's equity at the end of a UTC day, with burned amounts added back.
+type DailyEquity struct {
+	Day    string      `json:"day"`
+	Equity fixed.Value `json:"equity"`
+}
+
+// history is what [Sum] needs of a run, apart from its figures.
+type history struct {
+	marks       []mark
+	adjustments []trades.Trade
+	// Beyond limit marks, if it is set, only the last of each minute is kept.
+	limit   int
+	thinned bool
+}
+
+// mark is the equity and the price at the close of the candle that opens at ms, or at a tick.
+type mark struct {
+	ms            int64
+	equity, price fixed.Value
+}
+
+func (h *history) add(p *Point) {
+	const minuteMS = 60_000
+	if n := len(h.marks); h.limit > 0 && n > h.limit && h.marks[n-1].ms/minuteMS == p.MS/minuteMS {
+		h.marks = h.marks[:n-1]
+		h.thinned = true
+	}
+	h.marks = append(h.marks, mark{p.MS, p.Equity, p.Close})
+}
+
+// end completes the history with the run's final equity, which includes the last tick's order, and
+// the rows of its journal.
+func (h *history) end(equity fixed.Value, rows []trades.Trade) {
+	if n := len(h.marks); n > 0 {
+		h.marks[n-1].equity = equity
+	}
+	h.adjustments = slices.DeleteFunc(rows, func(t trades.Trade) bool { return t.Status != trades.Adjustment })
+}
+
+// cursor walks through the marks of one market.
+type cursor struct {
+	of   *Summary
+	left []mark
+	// equity and hold, the benchmark's PnL, are those of the last mark that was taken.
+	equity fixed.Value
+	hold   float64
+}
+
+// knownMS returns when the next mark becomes known, as Row.MS does. It is MaxInt64 after the last.
+func (c *cursor) knownMS() int64 {
+	switch len(c.left) {
+	case 0:
+		return math.MaxInt64
+	case 1:
+		return c.left[0].ms + c.of.Data.SpacingMS
+	}
+	return min(c.left[0].ms+c.of.Data.SpacingMS, c.left[1].ms)
+}
+
+// marks yields the account whenever a candle of any market closes, so that a long candle's close is
+// never added to an earlier one of a short candle. A mark's time is the latest open so far, and its
+// price is the benchmark's equity.
+func (s *Summary) marks(m *checked) iter.Seq[mark] {
+	return func(yield func(mark) bool) {
+		cursors := make([]cursor, len(s.Markets))
+		now := int64(math.MaxInt64)
+		for i, of := range s.Markets {
+			left := of.history.marks
+			for len(left) > 0 && left[0].ms < of.Period.FromMS { // the warm-up
+				left = left[1:]
+			}
+			cursors[i] = cursor{of: of.Summary, left: left, equity: of.EquityStart}
+			now = min(now, cursors[i].knownMS())
+		}
+		sum := mark{ms: math.MinInt64, equity: s.EquityStart}
+		for now != math.MaxInt64 {
+			next := int64(math.MaxInt64)
+			hold := float(s.EquityStart)
+			for i := range cursors {
+				c := &cursors[i]
+				for ; c.knownMS() == now; c.left = c.left[1:] {
+					own := c.left[0]
+					sum.ms = max(sum.ms, own.ms)
+					sum.equity = m.add(sum.equity, m.sub(own.equity, c.equity))
+					c.equity = own.equity
+					c.hold = float(c.of.Hold.Qty) * float(own.price-c.of.Hold.Entry)
+				}
+				hold += c.hold
+				next = min(next, c.knownMS())
+			}
+			// The benchmark must not fail a run, and a chart leaves out a price of 0.
+			sum.price = max(1, fixed.Value(min(hold, math.Floor(float(fixed.Max)))*float64(fixed.One)))
+			if !yield(sum) {
+				return
+			}
+			now = next
+		}
+	}
+}
+
+// addCurves sets the account's daily curve, its drawdown and the benchmark's ratios, and draws s.plot
+// if there is one. It returns the track of the equity.
+func (s *Summary) addCurves() (track, error) {
+	var m checked
+	equity := newTrack(s.EquityStart)
+	hold := newTrack(s.EquityStart)
+	fall := drawdown{peak: s.EquityStart}
+	for at := range s.marks(&m) {
+		equity.add(at.ms, float(at.equity))
+		hold.add(at.ms, float(at.price))
+		fall.add(at.equity, &m)
+		if n := len(s.Curve); n < 2 || day(s.Curve[n-1].MS) != day(at.ms) {
+			s.Curve = append(s.Curve, Point{Candle: &candle.Candle{}})
+		}
+		p := &s.Curve[len(s.Curve)-1]
+		p.MS = at.ms
+		p.Equity = at.equity
+		if s.plot != nil {
+			p.Close = at.price.Rounded()
+			s.plot.add(p, 1-float(at.equity)/float(max(fall.peak, 1)))
+		}
+	}
+	for i, p := range s.Curve {
+		if i+1 == len(s.Curve) || day(p.MS) != day(s.Curve[i+1].MS) {
+			s.Days = append(s.Days, DailyEquity{time.UnixMilli(p.MS).UTC().Format(time.DateOnly), p.Equity})
+		}
+	}
+	s.MaxDrawdown = fall.most
+	s.MaxDrawdownBps = fall.mostBps
+	s.dailyCurveDrawdown = equity.drawdown
+	if s.hasBenchmark() {
+		s.Hold.Sharpe = hold.returns(s.Data.SpacingMS).sharpe()
+		s.Hold.MaxDrawdown = defined(hold.drawdown)
+	}
+	return equity, tooLarge(m.err)
+}

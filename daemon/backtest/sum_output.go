@@ -1,0 +1,75 @@
+package backtest
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+// marketTable returns a header, a row for each market and the total. It is nil for one agent.
+func (s *Summary) marketTable() [][]string {
+	if s.Markets == nil {
+		return nil
+	}
+	table := [][]string{{
+		"agent", "market", "capital", "net", "return", "buy and hold", "drawdown", "worst 24 hours", "trades", "won",
+	}}
+	for _, m := range append(slices.Clone(s.Markets), Market{Name: "total", Summary: s}) {
+		table = append(table, []string{
+			m.Name, m.Market, s.money(m.EquityStart), s.gain(m.PnL.Net), change(m.Statistics.Return),
+			change(m.Statistics.HoldReturn), percent(m.MaxDrawdownBps), s.gain(-m.WorstDay),
+			strconv.Itoa(len(m.Trades)), strconv.Itoa(m.Won),
+		})
+	}
+	return table
+}
+
+func (s *Summary) printMarkets(w io.Writer) {
+	for _, row := range s.marketTable() {
+		fmt.Fprintln(w, strings.Join(row, "\t")+"\t")
+	}
+}
+
+// describeMarkets returns the facts of each market that have no sum.
+func (s *Summary) describeMarkets() (lines []string) {
+	for _, m := range s.Markets {
+		lines = append(lines, m.Name+": "+m.describeData()+"; measured from "+m.describePeriod())
+		if m.OpenQty > 0 {
+			lines = append(lines, m.Name+": open position of "+m.describePosition())
+		}
+		if m.Ledger != nil {
+			lines = append(lines, fmt.Sprintf("%s: ledger of %d records, head %s",
+				m.Name, m.Ledger.Records, m.Ledger.Head))
+		}
+	}
+	return lines
+}
+
+// settingsOf returns the settings that all markets share, and then the others under their agent's name.
+func settingsOf(markets []Market) []Setting {
+	var shared, own []Setting
+	for i, m := range markets {
+		for _, set := range m.Settings {
+			if slices.ContainsFunc(markets, func(o Market) bool { return !slices.Contains(o.Settings, set) }) {
+				own = append(own, Setting{m.Name + ":" + set.Path, set.Value})
+			} else if i == 0 {
+				shared = append(shared, set)
+			}
+		}
+	}
+	return append(shared, own...)
+}
+
+// runOf returns the summary of the run that made a trade. Its prices and times format the trade's.
+func (s *Summary) runOf(t *trades.Trade) *Summary {
+	for _, m := range s.Markets {
+		if m.Name == t.Agent {
+			return m.Summary
+		}
+	}
+	return s
+}
