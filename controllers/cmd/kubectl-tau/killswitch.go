@@ -228,7 +228,7 @@ func (p *plugin) confirmation(
 	case expired(td, r.Time().Time, time.Now()):
 		return "", fmt.Errorf("its daemon has not reported for %v", time.Since(r.Time().Time).Round(time.Second))
 	case r.Policy == nil:
-		return "", errors.New("its daemon reports no policy: it is on paper, and has not seen an allocation")
+		return "", errors.New("its daemon reports no policy: it is in mode Paper, and has seen no allocation yet")
 	case r.Policy.Verdict == v1alpha1.PolicyUnreadable:
 		return "", errors.New("its daemon can't read the policy, so it buys nothing: " + r.Policy.Message)
 	case !r.Policy.Saw(policy):
