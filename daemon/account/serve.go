@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/task"
 )
@@ -49,10 +50,13 @@ func (p *plan) serve(
 
 func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
 	mux := http.NewServeMux()
+	var shown []page.Member
 	for _, m := range p.members {
 		m.Dashboard = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
 		mux.Handle(m.Dashboard.Path+"/", m.Dashboard)
+		shown = append(shown, page.Member{Path: m.Dashboard.Path, Status: m.Status, Page: m.Page})
 	}
+	page.HandleAccount(mux, shown, p.missing)
 	report.HandleAccount(mux, p.servers, p.statuses)
 	return report.OwnNames(mux)
 }

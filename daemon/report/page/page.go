@@ -66,6 +66,7 @@ type Page struct {
 	next       uint64
 	last       *core.Tick
 	plots      plots
+	equity     curve
 	trades     trades.Reader
 	detailed   uint64     // records before this one count only for the trades
 	activities []activity // the newest first
@@ -227,6 +228,7 @@ func (p *Page) take(r record) {
 
 func (p *Page) tick(t *core.Tick) {
 	p.plots.tick(t)
+	p.equity.tick(t)
 	p.last = t
 	p.addRefusal(t)
 	kind := "idle"

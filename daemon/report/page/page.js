@@ -1,25 +1,9 @@
 
 // The page shows the content of the events. Every text is set as text, never as HTML.
 (() => {
-  const at = id => document.getElementById(id), view = charts(at("charts"));
-  const make = (name, text, of = "") => Object.assign(document.createElement(name), { textContent: text, className: of });
-  const group = (name, ...parts) => { const e = make(name, ""); e.append(...parts); return e; };
-  const shown = {};
-  let source, silence, documentID, requestID, arming;
+  const view = charts(at("charts"));
+  let requestID, arming;
 
-  // change calls draw only if the data is new, so that nothing moves below a reader.
-  function change(id, data, draw) {
-    const text = JSON.stringify(data);
-    if (shown[id] === text) return;
-    shown[id] = text;
-    draw(at(id), data);
-  }
-  // list fills a list. A section whose list is empty is hidden.
-  const list = (id, data, row) => change(id, data || [], (e, all) => {
-    e.replaceChildren(...all.map(row));
-    e.closest("section")?.toggleAttribute("hidden", !all.length);
-  });
-  const state = (level, text) => change("state", [level, text], e => { e.className = level; e.textContent = text; });
   const fact = f => {
     const value = make("dd", f.value, { "+": "up", "-": "down" }[f.value[0]]);
     if (f.small) value.append(make("small", f.small));
@@ -38,14 +22,6 @@
     at("left").textContent = l.left;
     at("overcommitted").textContent = l.warning;
   }
-  function trades(e, table) {
-    e.hidden = !table;
-    if (!table) return;
-    const row = (name, cells) => group("tr", ...cells.map(text => make(name, text)));
-    e.querySelector("p").textContent = (table.warnings || []).join(". ");
-    e.querySelector("thead").replaceChildren(row("th", table.rows[0]));
-    e.querySelector("tbody").replaceChildren(...table.rows.slice(1).map(cells => row("td", cells)));
-  }
   function request(e, r) {
     e.hidden = !r;
     requestID = r?.id;
@@ -61,12 +37,6 @@
   control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}: sell the position, and buy nothing until taud resume?`);
 
   function show(now) {
-    if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
-    documentID = now.document;
-    document.title = `${now.name}: ${now.state}`;
-    change("name", now.name, (e, name) => { e.textContent = name; });
-    at("money").hidden = !now.realMoney;
-    state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
     change("request", now.request, request);
     for (const id of ["controls", "answers"]) at(id).hidden = !now.controls;
@@ -84,18 +54,6 @@
     view.show(now.chart);
   }
 
-  function lost() {
-    state("bad", "No connection to the daemon: showing the last known state");
-  }
-  // listen opens the stream. A browser opens it again by itself after most errors, but not after all.
-  function listen() {
-    source?.close();
-    source = new EventSource(at("whole").checked ? "events?whole" : "events");
-    const hear = seconds => { clearTimeout(silence); silence = setTimeout(() => { lost(); listen(); }, seconds * 1000); };
-    source.onmessage = e => { hear(30); show(JSON.parse(e.data)); };
-    source.onerror = () => { lost(); hear(source.readyState === EventSource.CLOSED ? 2 : 10); };
-    hear(30);
-  }
+  const listen = follow(() => at("whole").checked ? "events?whole" : "events", show);
   for (const id of ["latest", "whole"]) at(id).addEventListener("change", listen);
-  listen();
 })();

@@ -23,31 +23,43 @@ var (
 	controlStyle string
 	//go:embed control.js
 	controlScript string
+	//go:embed shared.js
+	sharedScript string
 )
 
-// document is the whole page. It is the same for every agent: what it shows comes as events.
-// documentID identifies it, and policy allows its style and script.
-var (
-	document, policy = assemble(chart.Style(controlStyle+style), chart.Script(controlScript+script))
-	documentID       = func() string { sum := sha256.Sum256(document); return hex.EncodeToString(sum[:8]) }()
-)
+// document is a whole page. It is the same for every agent or account: what it shows comes as events.
+type document struct {
+	text []byte
+	// id identifies the text, and policy allows its style and script.
+	id, policy string
+}
 
-func assemble(style, script string) (page []byte, policy string) {
-	text := strings.NewReplacer("{{style}}", style, "{{script}}", script, "{{charts}}", chart.HTML).Replace(layout)
-	return []byte(text), chart.Policy(style, script) + "; connect-src 'self'; img-src data:; frame-ancestors 'none'"
+var agentDocument = assemble(layout, "", script)
+
+func assemble(layout, ownStyle, ownScript string) *document {
+	css := chart.Style(controlStyle + style + ownStyle)
+	js := chart.Script(controlScript + sharedScript + ownScript)
+	text := []byte(strings.NewReplacer("{{style}}", css, "{{script}}", js, "{{charts}}", chart.HTML).Replace(layout))
+	sum := sha256.Sum256(text)
+	return &document{
+		text:   text,
+		id:     hex.EncodeToString(sum[:8]),
+		policy: chart.Policy(css, js) + "; connect-src 'self'; img-src data:; frame-ancestors 'none'",
+	}
 }
 
 // Document serves the page.
-func (p *Page) Document() http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		h := w.Header()
-		h.Set("Content-Type", "text/html; charset=utf-8")
-		h.Set("Content-Security-Policy", policy)
-		h.Set("Cross-Origin-Opener-Policy", "same-origin")
-		h.Set("Referrer-Policy", "no-referrer")
-		h.Set("Cache-Control", "no-store")
-		_, _ = w.Write(document)
-	})
+func (p *Page) Document() http.Handler { return agentDocument }
+
+// ServeHTTP serves the document.
+func (d *document) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
+	h := w.Header()
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	h.Set("Content-Security-Policy", d.policy)
+	h.Set("Cross-Origin-Opener-Policy", "same-origin")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Cache-Control", "no-store")
+	_, _ = w.Write(d.text)
 }
 
 const (
@@ -59,7 +71,9 @@ const (
 
 // Events serves the contents as server-sent events, whenever they have changed. With the query
 // "whole" they draw the whole run.
-func (p *Page) Events() http.Handler {
+func (p *Page) Events() http.Handler { return events(p.text) }
+
+func events(render func(whole bool) ([]byte, error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		whole := r.URL.Query().Has("whole")
 		stream := http.NewResponseController(w)
@@ -71,7 +85,7 @@ func (p *Page) Events() http.Handler {
 		var sent []byte
 		var at time.Time
 		for {
-			text, err := p.text(whole)
+			text, err := render(whole)
 			if err != nil {
 				http.Error(w, err.Error(), http.StatusInternalServerError)
 				return

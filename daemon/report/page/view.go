@@ -191,7 +191,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 
 func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{
-		Document:   documentID,
+		Document:   agentDocument.id,
 		Name:       p.Name,
 		Sources:    sources(s.Sources),
 		Activities: p.activities,

@@ -1,0 +1,203 @@
+package page
+
+import (
+	"cmp"
+	_ "embed"
+	"encoding/json"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
+)
+
+var (
+	//go:embed account.html
+	accountLayout string
+	//go:embed account.css
+	accountStyle string
+	//go:embed account.js
+	accountScript string
+
+	accountDocument = sync.OnceValue(func() *document { return assemble(accountLayout, accountStyle, accountScript) })
+)
+
+// latestTrades is how many finished trades the account's page shows, at least.
+const latestTrades = 20
+
+// Member is an agent of an account.
+type Member struct {
+	// Path is that of the agent's own page, such as /eth.
+	Path   string
+	Status func() report.Status
+	// Page returns nil while the agent has none.
+	Page func() *Page
+}
+
+// HandleAccount serves the page of an account at / and its contents at /events. There must be at least
+// one member. missing is why some agents of the file are not among them, or nil.
+func HandleAccount(mux *http.ServeMux, members []Member, missing error) {
+	a := &account{members: members, missing: missing}
+	mux.Handle("GET /{$}", accountDocument())
+	mux.Handle("GET /events", events(a.text))
+}
+
+type account struct {
+	members []Member
+	missing error
+
+	mu     sync.Mutex
+	made   []byte
+	madeAt time.Time
+}
+
+// overview is what the script of the account's page shows. Its fields are as in contents.
+type overview struct {
+	Document  string      `json:"document"`
+	Name      string      `json:"name"`
+	RealMoney bool        `json:"realMoney"`
+	Controls  bool        `json:"controls"`
+	Level     string      `json:"level"`
+	State     string      `json:"state"`
+	Requests  []link      `json:"requests"`
+	Agents    []agentRow  `json:"agents"`
+	Total     []string    `json:"total"`
+	Trades    *tradeTable `json:"trades"`
+	// Curve has Unix seconds, and the summed equity at each.
+	Curve [2][]float64 `json:"curve"`
+}
+
+// link leads to an agent's page.
+type link struct {
+	URL   string `json:"url"`
+	Text  string `json:"text"`
+	Small string `json:"small"`
+}
+
+type agentRow struct {
+	link
+	Cells []string `json:"cells"`
+	Level string   `json:"level"`
+	State string   `json:"state"`
+}
+
+// text returns the overview as JSON, rendered at most once a second for all clients.
+func (a *account) text(bool) (_ []byte, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.made == nil || time.Since(a.madeAt) >= renewed {
+		a.made, err = json.Marshal(a.overview())
+		a.madeAt = time.Now()
+	}
+	return a.made, err
+}
+
+func (a *account) overview() *overview {
+	var statuses []report.Status
+	for _, m := range a.members {
+		statuses = append(statuses, m.Status())
+	}
+	summary := report.Summarize(statuses)
+	o := &overview{
+		Document: accountDocument().id,
+		Name:     "All markets, " + statuses[0].Mode,
+		Total:    amountCells(explain.UnitsOf(statuses[0].Market), &summary.Total),
+	}
+	for i := range summary.Rows {
+		o.addAgent("."+a.members[i].Path+"/", &statuses[i], &summary.Rows[i])
+	}
+	o.Level, o.State = o.headline()
+	if a.missing != nil {
+		o.Level = "bad"
+		o.State = "Not all agents run: " + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; "))
+	}
+	a.addHistory(o, summary.Rows)
+	return o
+}
+
+func amountCells(u explain.Units, a *report.Amounts) []string {
+	return []string{u.Money(a.Equity), u.Money(a.Held), u.PnL(a.PnLToday), u.PnL(a.PnL), u.Money(a.MaxLossPerDay)}
+}
+
+func (o *overview) addAgent(url string, s *report.Status, row *report.Row) {
+	u := explain.UnitsOf(row.Market)
+	shown := agentRow{
+		link:  link{URL: url, Text: row.Name, Small: row.Market},
+		Cells: append(amountCells(u, &row.Amounts), u.Price(cmp.Or(row.StopPrice, "none"))),
+	}
+	shown.Level, shown.State = state(u, s)
+	o.Agents = append(o.Agents, shown)
+	if !row.Ready {
+		return
+	}
+	if r := s.Report.BuyRequest; r != nil && !r.Approved {
+		o.Requests = append(o.Requests,
+			link{URL: url, Text: u.Question(r.Quantity, r.Price), Small: explain.Quotation(r.Reason)})
+	}
+}
+
+// headline names the agents of the worst level.
+func (o *overview) headline() (level, text string) {
+	for _, worst := range [][2]string{{"bad", "Not working: "}, {"warn", "Needs attention: "}, {"wait", "Waiting: "}} {
+		var names []string
+		for _, row := range o.Agents {
+			if row.Level == worst[0] {
+				names = append(names, row.Text)
+			}
+		}
+		if len(names) > 0 {
+			return worst[0], worst[1] + strings.Join(names, ", ")
+		}
+	}
+	return "good", "All agents are trading"
+}
+
+// addHistory adds what the agents' pages have read from their ledgers.
+func (a *account) addHistory(o *overview, rows []report.Row) {
+	o.Trades = &tradeTable{}
+	curves := make([][]point, len(rows))
+	until := int64(math.MaxInt64)
+	var lists []*trades.List
+	for i, m := range a.members {
+		var list *trades.List
+		if p := m.Page(); p != nil {
+			o.RealMoney = o.RealMoney || p.RealMoney
+			o.Controls = o.Controls || p.Token != nil
+			curves[i], list = p.past()
+		}
+		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
+			until = min(until, curves[i][n-1].ms)
+		}
+		warnings := []string{"its trades are not known here; see taud trades"}
+		if list != nil {
+			lists = append(lists, list)
+			warnings = list.Warnings
+		}
+		for _, w := range warnings {
+			o.Trades.Warnings = append(o.Trades.Warnings, rows[i].Name+": "+w)
+		}
+	}
+	for _, p := range sumCurves(curves, until) {
+		o.Curve[0] = append(o.Curve[0], float64(p.ms)/1000)
+		o.Curve[1] = append(o.Curve[1], float64(p.equity)/float64(fixed.One))
+	}
+	table := trades.Merge(lists).Table()
+	slices.Reverse(table[1:])
+	o.Trades.Rows = table[:min(len(table), 1+len(rows)+latestTrades)] // each agent may have an open one
+}
+
+// past returns copies of the equity curve and the trades, or nil if no tick was read yet.
+func (p *Page) past() ([]point, *trades.List) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.last == nil {
+		return nil, nil
+	}
+	return slices.Clone(p.equity.points), p.trades.List()
+}

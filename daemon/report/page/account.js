@@ -1,0 +1,61 @@
+
+// The page of an account. An approval is given on the agent's own page, which has its terms.
+(() => {
+  const columns = [...at("agents").tHead.rows[0].cells].slice(1).map(th => th.textContent);
+  const link = l => [Object.assign(make("a", l.text), { href: l.url }), make("small", l.small)];
+  let plot, agents = [];
+
+  function amount(text, i) {
+    const cell = make("td", text, { "+": "up", "-": "down" }[text[0]]);
+    cell.dataset.name = columns[i];
+    return cell;
+  }
+  // A row keeps its link while its amounts change, so that neither a tap nor the focus is lost.
+  function rows(body) {
+    change("rows", agents.map(a => [a.url, a.small]), () =>
+      body.replaceChildren(...agents.map(a => group("tr", Object.assign(group("td", ...link(a)), { className: "l" })))));
+    agents.forEach((a, i) => {
+      const row = body.rows[i];
+      while (row.cells.length > 1) row.deleteCell(1);
+      row.append(...a.cells.map(amount), make("td", a.state, `l state ${a.level}`));
+    });
+  }
+
+  const size = () => ({ width: at("curve").clientWidth, height: 240 });
+  function curve(box, data) {
+    box.hidden = !data[0];
+    at("empty").hidden = !box.hidden;
+    if (box.hidden) return;
+    if (plot) return plot.setData(data);
+    const color = name => () => getComputedStyle(box).getPropertyValue("--" + name);
+    const axis = { stroke: color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: color("grid"), width: 1 } };
+    const iso = seconds => new Date(seconds * 1e3).toISOString().replace("T", " ");
+    const times = (u, splits, i, space, step) => splits.map(s => iso(s).slice(...step >= 86400 ? [0, 10] : step >= 60 ? [5, 16] : [11, step < 1 ? 21 : 19]));
+    const number = v => v?.toLocaleString("en", { maximumFractionDigits: v < 10 ? 6 : 2 }) ?? "";
+    plot = new uPlot({
+      ...size(), padding: [12, 32, 0, 0], tzDate: s => uPlot.tzDate(new Date(s * 1e3), "UTC"), cursor: { y: false, drag: { x: false } },
+      axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: 72, values: (u, splits) => splits.map(number) }],
+      series: [{ value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
+        { label: "Equity", stroke: color("equity"), width: 1.5, points: { show: u => u.data[0].length === 1 }, value: (u, v) => number(v ?? u.data?.[1].at(-1)) }],
+    }, data, box);
+    new ResizeObserver(() => requestAnimationFrame(() => box.hidden || plot.setSize(size()))).observe(box);
+  }
+
+  // toAll sends a request to every agent. It is done only if each has done it.
+  async function toAll(action) {
+    const all = await Promise.all(agents.map(async a => ({ name: a.text, ...await control.send(a.url, action) })));
+    return { done: all.every(r => r.done), text: all.map(r => `\n${r.name}: ${r.text}`).join("") };
+  }
+  control.on("pause", () => toAll("pause"));
+  control.on("flatten", () => toAll("flatten"), () => `${at("name").textContent}: sell every position, and buy nothing until taud resume?`);
+
+  follow(() => "events", now => {
+    agents = now.agents;
+    at("controls").hidden = !now.controls;
+    list("requests", now.requests, r => group("li", ...link(r)));
+    change("agents", agents, () => rows(at("rows")));
+    change("total", now.total, (e, total) => e.replaceChildren(group("tr", make("td", "Total", "l"), ...total.map(amount))));
+    change("curve", now.curve, curve);
+    change("trades", now.trades, trades);
+  });
+})();

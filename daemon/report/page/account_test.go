@@ -1,0 +1,51 @@
+package page
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/report"
+)
+
+func TestCurvesAreAddedByTimeWhileAllAreKnown(t *testing.T) {
+	fast := []point{{1, 10}, {3, 11}, {5, 12}, {7, 13}}
+	slow := []point{{2, 100}, {5, 200}}
+	want := []point{{2, 110}, {3, 111}, {5, 212}}
+	if got := sumCurves([][]point{fast, slow}, 6); !slices.Equal(got, want) {
+		t.Errorf("expected %v, found %v", want, got)
+	}
+	if got := sumCurves([][]point{fast, nil}, 6); got != nil {
+		t.Errorf("expected no sum without a term, found %v", got)
+	}
+}
+
+func TestALongCurveKeepsItsEnds(t *testing.T) {
+	var c curve
+	for second := range int64(10_001) {
+		c.add(point{ms: 1000 * second})
+	}
+	if n := len(c.points); n < curvePoints/2 || n > curvePoints || c.points[0].ms != 0 || c.points[n-1].ms != 1e7 {
+		t.Errorf("expected 300 to 600 points over 10,000 s, found %v", c.points)
+	}
+}
+
+func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
+	var a account
+	for _, s := range []report.Status{
+		{Name: "btc", Market: "BTC/USD", NotReady: "halted", Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}},
+		{Name: "eth", Market: "ETH/USD", Equity: "250", Report: &v1alpha1.Report{
+			Phase: v1alpha1.PhaseRunning, BuyRequest: &v1alpha1.BuyRequest{Quantity: "2", Price: "50"},
+		}},
+	} {
+		a.members = append(a.members,
+			Member{Path: "/" + s.Name, Status: func() report.Status { return s }, Page: func() *Page { return nil }})
+	}
+	o := a.overview()
+	if o.State != "Not working: btc" || o.Total[0] != "unknown" || len(o.Trades.Warnings) != 2 {
+		t.Errorf("expected the halt, and an unknown total and trades, found %+v", o)
+	}
+	if len(o.Requests) != 1 || o.Requests[0].URL != "./eth/" || o.Requests[0].Text != "Buy 100 USD of ETH?" {
+		t.Errorf("expected a link to the request of eth, found %+v", o.Requests)
+	}
+}

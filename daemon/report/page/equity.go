@@ -1,0 +1,82 @@
+package page
+
+import (
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// curvePoints bounds the points of a curve.
+const curvePoints = 600
+
+type point struct {
+	ms     int64
+	equity fixed.Value
+}
+
+// curve is equity over time. It keeps its first point, and the last of each period. The periods double
+// whenever it is full. A chart can't serve for a sum, because its columns count ticks and not time.
+type curve struct {
+	points []point
+	shift  int // a period has 1<<shift ms
+}
+
+func (c *curve) tick(t *core.Tick) {
+	if t.Facts.Fresh.OK || t.Position == 0 && t.Facts.Equity > 0 {
+		c.add(point{t.Obs.MS, t.Facts.Equity})
+	}
+}
+
+// add appends a point. It drops later ones, which exist if the clock was set back.
+func (c *curve) add(p point) {
+	n := len(c.points)
+	for n > 0 && c.points[n-1].ms >= p.ms {
+		n--
+	}
+	if n > 1 && c.points[n-1].ms>>c.shift == p.ms>>c.shift {
+		n--
+	}
+	c.points = append(c.points[:n], p)
+	if len(c.points) > curvePoints {
+		coarser := curve{shift: c.shift + 1}
+		for _, kept := range c.points {
+			coarser.add(kept)
+		}
+		*c = coarser
+	}
+}
+
+// sumCurves adds curves up to the time until, each with its latest value. The sum begins once all have
+// begun, so that a new agent's capital does not look like a gain.
+func sumCurves(curves [][]point, until int64) []point {
+	var times []int64
+	var begin int64
+	for _, points := range curves {
+		if len(points) == 0 {
+			return nil
+		}
+		begin = max(begin, points[0].ms)
+		for _, p := range points {
+			times = append(times, p.ms)
+		}
+	}
+	times = slices.DeleteFunc(times, func(ms int64) bool { return ms < begin || ms > until })
+	slices.Sort(times)
+	latest := make([]int, len(curves))
+	var sum curve
+	for _, ms := range times {
+		var total fixed.Value
+		for i, points := range curves {
+			for latest[i]+1 < len(points) && points[latest[i]+1].ms <= ms {
+				latest[i]++
+			}
+			var err error
+			if total, err = total.Add(points[latest[i]].equity); err != nil {
+				return nil
+			}
+		}
+		sum.add(point{ms, total})
+	}
+	return sum.points
+}
