@@ -41,10 +41,12 @@ func TestTheCSVAndTheReportHaveTheStrategysReasons(t *testing.T) {
 	if err := s.WriteCSV(&csv, io.Discard, "a"); err != nil || !strings.HasSuffix(csv.String(), want) {
 		t.Errorf("want a row that ends with %q, got %v and %s", want, err, &csv)
 	}
+	s.Trades = append(s.Trades, s.Trades[0], s.Trades[0])
+	s.Trades[0].EntryWhy = "another"
 	if err := backtest.Report(&html, "a", s); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"=&lt;b&gt;3", "=&lt;b&gt;5"} {
+	for _, want := range []string{"=&lt;b&gt;3</bdi></q></td><td>2</td>", "=&lt;b&gt;5"} {
 		if !strings.Contains(html.String(), want) {
 			t.Errorf("the report lacks %s", want)
 		}
