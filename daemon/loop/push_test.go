@@ -19,7 +19,8 @@ import (
 func pushedHourly(t *testing.T, f func(r *agenttest.Agent, push func(body string, wait time.Duration))) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := agenttest.New(t, withInbox, "tick: {interval: 1h}", "risk: {cooldownTicks: 3, maxPositionTicks: 100}")
+		r := agenttest.New(t, withInbox, "tick: {interval: 1h}", "risk: {cooldownTicks: 3, maxPositionTicks: 100}",
+			"quarantine: {clearTicks: 10}")
 		r.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
 		r.UseMarket(paper.Config{})
 		openInbox(r)
@@ -87,4 +88,24 @@ func TestAFloodOfPushesGetsFewTicksAndDelaysNoExit(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAFloodOfPushesShortensNoQuarantine(t *testing.T) {
+	pushedHourly(t, func(r *agenttest.Agent, push func(string, time.Duration)) {
+		synctest.Wait()
+		r.Price = func(tick uint64) string {
+			if tick == 3 {
+				return ""
+			}
+			return "100"
+		}
+		push("want=long", 5*time.Hour+time.Minute)
+		before := r.State().Tick
+		for _, body := range []string{"want=long", "want=long&stop=90", "want=keep", "want=flat"} {
+			push(body, 2*time.Second)
+		}
+		if s := r.State(); !s.Quarantine.Active || s.Tick != before {
+			t.Errorf("want a quarantine at tick %d, got %+v at tick %d", before, s.Quarantine, s.Tick)
+		}
+	})
 }

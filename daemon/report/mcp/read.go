@@ -241,8 +241,10 @@ func aggregate(bars []core.Candle, length, perCandle int64) (all []candle) {
 		sum := bars[0]
 		volume := new(big.Rat)
 		n := 0
+		covered := map[int64]bool{} // tick intervals, because a push can add a tick to one
 		for ; n < len(bars) && bars[n].MS/length == sum.MS/length; n++ {
 			b := &bars[n]
+			covered[b.MS/(length/perCandle)] = true
 			sum.High = max(sum.High, b.High)
 			sum.Low = min(sum.Low, b.Low)
 			sum.Close = b.Close
@@ -251,7 +253,7 @@ func aggregate(bars []core.Candle, length, perCandle int64) (all []candle) {
 			}
 		}
 		c := candle{
-			Time: time.UnixMilli(sum.MS - sum.MS%length).UTC(), Partial: int64(n) < perCandle,
+			Time: time.UnixMilli(sum.MS - sum.MS%length).UTC(), Partial: int64(len(covered)) < perCandle,
 			Open: sum.Open.String(), High: sum.High.String(), Low: sum.Low.String(), Close: sum.Close.String(),
 		}
 		if volume.Sign() > 0 {
