@@ -49,6 +49,7 @@ __pycache__/
 
 func initCommand() *cobra.Command {
 	var from string
+	var forMCP bool
 	var markets []string
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
@@ -71,6 +72,9 @@ func initCommand() *cobra.Command {
 			if err := freqtrade.checkUnused(c); err != nil {
 				return err
 			}
+			if forMCP {
+				return writeMCPAgent(c.OutOrStdout(), dir, markets)
+			}
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
@@ -91,10 +95,12 @@ func initCommand() *cobra.Command {
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
 	c.Flags().StringSliceVar(&markets, "markets", nil,
 		"write an agent for each of these, such as BTC/USD,ETH/USD; they divide the capital and the loss limits")
+	c.Flags().BoolVar(&forMCP, "mcp", false,
+		"write an agent for an AI model instead, with a token and the JSON for an MCP client")
 	freqtrade.register(c)
 	c.MarkFlagsMutuallyExclusive("markets", "market")
 	c.MarkFlagsMutuallyExclusive("markets", "from")
-	c.MarkFlagsMutuallyExclusive("from", "freqtrade")
+	c.MarkFlagsMutuallyExclusive("from", "freqtrade", "mcp")
 	return c
 }
 
@@ -119,9 +125,17 @@ type newFile struct {
 	text []byte
 }
 
-// writeAgent writes the files of taud init. It changes nothing if one of them exists, except
-// that it adds to a .gitignore.
+// writeAgent writes an agent whose strategy is a Python program.
 func writeAgent(dir string, agent []byte, kustomization string, program ...newFile) error {
+	return writeFolder(dir, agent, append([]newFile{
+		{"taud.py", strategies.Module},
+		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
+	}, program...)...)
+}
+
+// writeFolder writes the files of taud init. It changes nothing if one of them exists, except
+// that it adds to a .gitignore.
+func writeFolder(dir string, agent []byte, more ...newFile) error {
 	info, err := os.Stat(dir)
 	isFile := err == nil && !info.IsDir()
 	namesManifest := err != nil && slices.Contains([]string{".yaml", ".yml", ".toml"}, filepath.Ext(dir))
@@ -134,9 +148,7 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 	}
 	files := append([]newFile{
 		{defaultManifest, agent}, {schemaFile, crd.TauDaemonSchema},
-		{"taud.py", strategies.Module},
-		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
-	}, program...)
+	}, more...)
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))
@@ -146,11 +158,13 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 	if info, err := os.Lstat(ignore); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s: expected a regular file, found a link or a folder; nothing was written", ignore)
 	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
-	}
 	for _, f := range files {
-		if err := os.WriteFile(filepath.Join(dir, f.name), f.text, 0o600); err != nil {
+		path := filepath.Join(dir, f.name)
+		err := os.MkdirAll(filepath.Dir(path), 0o750)
+		if err == nil {
+			err = os.WriteFile(path, f.text, 0o600)
+		}
+		if err != nil {
 			return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 		}
 	}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"crypto/rand"
+	_ "embed"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+)
+
+//go:embed init_mcp.yaml
+var mcpManifest []byte
+
+// writeMCPAgent writes an agent for a language model, its inbox's token, and the configuration of an
+// MCP client. The token is not printed, because taud mcp finds it.
+func writeMCPAgent(out io.Writer, dir string, markets []string) error {
+	text, err := forMarkets(mcpManifest, markets)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(dir, defaultManifest)
+	client, err := mcpClientConfig(path)
+	if err != nil {
+		return err
+	}
+	token := newFile{filepath.Join("secrets", "inbox", "token"), []byte(rand.Text() + rand.Text() + "\n")}
+	if err := writeFolder(dir, text, token, newFile{"mcp.json", client}); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "wrote %s with its schema, the token %s, mcp.json and .gitignore\n"+
+		"add this to your MCP client:\n%snext: taud run --config %[1]s\n", path, token.name, client)
+	return err
+}
+
+// mcpClientConfig returns the JSON that most MCP clients take. Its paths are absolute, because a
+// client has another working folder and PATH.
+func mcpClientConfig(manifestPath string) ([]byte, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	manifestPath, err = filepath.Abs(manifestPath)
+	if err != nil {
+		return nil, err
+	}
+	server := map[string]any{"command": program, "args": []string{"mcp", "--config", manifestPath}}
+	text, err := json.Marshal(map[string]any{"mcpServers": map[string]any{"taud": server}})
+	return append(text, '\n'), err
+}
