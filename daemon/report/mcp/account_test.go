@@ -65,3 +65,14 @@ func TestATradeCarriesTheReasonsOfTheProposalsThatMadeIt(t *testing.T) {
 	say("flat", "late")
 	r.expect("get_trades", `{"count": 1}`, `"exitReason":"stop-loss"`, `"untrustedEntryWhy":"again"}`)
 }
+
+func TestTheStatusShowsACooldownFromTheSaleToItsLastTick(t *testing.T) {
+	r := newRig(t, "risk: {cooldownTicks: 2}")
+	r.decide("long", "a")
+	r.decide("flat", "b")
+	r.expect("get_status", `{}`, `"canBuy":false`, "cooldown has 2 ticks left")
+	r.tick(1)
+	r.decide("long", "c", `"reason":"Cooldown"`)
+	r.expect("get_status", `{}`, `"canBuy":true`)
+	r.decide("long", "d", `"outcome":"ordered"`)
+}
