@@ -28,8 +28,7 @@ items:
 
 func TestAFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	const (
-		second   = "- {<<: *agent"
-		backtest = "backtest --data sp500-daily"
+		backtest = "backtest --data btc=sp500-daily --data eth=sp500-daily"
 		violated = "spec.economics.capital: expected at most 300 by RiskPolicy default, found 301"
 	)
 	for _, c := range []struct {
@@ -45,8 +44,9 @@ func TestAFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 		{"check", "[{name: btc", "[{name: xbt", 0, []string{"without effect", "xbt, which is no agent"}},
 		{"check --agent ETH/USD", "", "", 0, []string{"agent eth", "round trip"}},
 		{"check --agent eth", "capital: 300", "capital: 301", 2, []string{"agent.yaml:12: " + violated}},
-		{backtest + " --set economics.capital=301", second, "#", 2, []string{violated}},
-		{backtest + " --set economics.capital=300,301", second, "#", 2, []string{violated}},
+		{backtest + " --set economics.capital=301", "", "", 2, []string{violated}},
+		{backtest + " --set economics.capital=300,301", "", "", 2, []string{violated}},
+		{backtest, "1m", "24h", 0, []string{"does not bind eth"}},
 	} {
 		dir := t.TempDir()
 		put(t, dir, "agent.yaml", strings.Replace(twoUnderAPolicy, c.old, c.edited, 1))
