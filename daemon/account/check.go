@@ -11,9 +11,14 @@ import (
 func Check(all []*config.Config) error {
 	for i, c := range all {
 		for _, earlier := range all[:i] {
-			if SameKey(earlier, c) {
+			switch {
+			case !SameKey(earlier, c):
+			case c.Venue.Kind != "binance": // It has no nonce, and its rate limits are not the key's.
 				return fmt.Errorf("spec.venue.%s.secretRef: %s and %s have the same key, and could hold up each "+
 					"other's exits; make a key for each market", c.Venue.Kind, earlier.Name, c.Name)
+			case c.Venue.Secret != earlier.Venue.Secret:
+				return fmt.Errorf("spec.venue.%s.secretRef: the Secrets %s and %s have the same key, whose limits "+
+					"would count twice; name only one of them", c.Venue.Kind, earlier.Venue.Secret, c.Venue.Secret)
 			}
 		}
 	}

@@ -72,7 +72,7 @@ func read(path string, m config.Machine) (members []*agent.Member, err error) {
 		return nil, err
 	}
 	for _, c := range configs {
-		members = append(members, &agent.Member{Config: c, Manifest: file.Text})
+		members = append(members, &agent.Member{Config: c, Configs: configs, Manifest: file.Text})
 	}
 	return members, nil
 }

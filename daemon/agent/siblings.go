@@ -1,0 +1,125 @@
+package agent
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+)
+
+// This file holds the rule for which agents of a file share a quote balance: those at the same
+// exchange, unless it has named different accounts for their keys. A daemon never uses another's key.
+// So each preflight notes its own account in the state folder, where the others read it.
+
+// exchangeOf returns the exchange of a Live agent, or nil.
+func exchangeOf(c *config.Config) *config.ExchangeVenue {
+	e, _ := c.Venue.Live.(*config.ExchangeVenue)
+	return e
+}
+
+// siblingsOf returns the agents of file that share the balance of c, whose account has the digest
+// own. accountOf returns that of another agent. An unknown account is "".
+func siblingsOf(
+	c *config.Config, file []*config.Config, own string, accountOf func(*config.Config) string,
+) (all []preflight.Sibling) {
+	for _, other := range file {
+		e := exchangeOf(other)
+		if e == nil || e.URL != c.Venue.Live.Server() || other.Paths.StateDir == c.Paths.StateDir {
+			continue
+		}
+		if account := accountOf(other); account != own && account != "" && own != "" {
+			continue
+		}
+		s := preflight.Sibling{Name: other.Name, Params: &other.Params}
+		s.Coin, _, _ = strings.Cut(e.Market, "/")
+		if head, err := replay.Head(other.Paths.LedgerDir); err == nil {
+			s.State = &head.State
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// accountDigest hides an account's ID, which is also an address for payments.
+func accountDigest(id string) string {
+	if id == "" {
+		return ""
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(id)))
+}
+
+// accountNote returns the file that names an agent's account, and the text that precedes the digest.
+// That text changes with the key.
+func accountNote(c *config.Config) (path, prefix string) {
+	e := exchangeOf(c)
+	return filepath.Join(c.Paths.StateDir, "exchange-account"), e.KeyFile.Digest(e.URL) + " "
+}
+
+// notedAccount returns the digest that an agent has noted for its current key, or "".
+func notedAccount(c *config.Config) string {
+	path, prefix := accountNote(c)
+	text, _ := os.ReadFile(path) // without it, the account is unknown
+	if digest, ok := strings.CutPrefix(string(text), prefix); ok {
+		return digest
+	}
+	return ""
+}
+
+// findSiblings returns the daemon's preflight.Siblings.
+func (d *daemon) findSiblings(c *config.Config) preflight.Siblings {
+	if d.member == nil || exchangeOf(c) == nil {
+		return nil
+	}
+	return func(_ context.Context, id string) []preflight.Sibling {
+		own := accountDigest(id)
+		if own != "" && own != notedAccount(c) {
+			path, prefix := accountNote(c)
+			if err := durable.Replace(path, []byte(prefix+own)); err != nil {
+				d.log.Error(err, "noting the key's account failed, so the other agents count this one's cash")
+			}
+		}
+		return siblingsOf(c, d.member.Configs, own, notedAccount) //nolint:contextcheck // a replay is whole
+	}
+}
+
+// Siblings finds the agents that share a balance, for preflights outside a daemon. It writes nothing.
+type Siblings struct {
+	file     []*config.Config
+	accounts map[*config.Config]string
+}
+
+// NewSiblings returns the Siblings among all agents of a file.
+func NewSiblings(file []*config.Config) *Siblings {
+	return &Siblings{file: file, accounts: map[*config.Config]string{}}
+}
+
+func (s *Siblings) of(c *config.Config) preflight.Siblings {
+	return func(ctx context.Context, id string) []preflight.Sibling {
+		accountOf := func(other *config.Config) string { return s.accountOf(ctx, other) }
+		return siblingsOf(c, s.file, accountDigest(id), accountOf) //nolint:contextcheck // as in findSiblings
+	}
+}
+
+// accountOf asks the exchange for an account that is not noted, unless a daemon uses the key.
+func (s *Siblings) accountOf(ctx context.Context, c *config.Config) string {
+	if noted := notedAccount(c); noted != "" || ledger.Locked(c.Paths.LedgerDir) {
+		return noted
+	}
+	if _, asked := s.accounts[c]; !asked {
+		live, err := newLiveVenue(c, loop.SystemClock())
+		if v, ok := live.(venue.Identifier); ok && err == nil {
+			s.accounts[c] = accountDigest(v.AccountID(ctx))
+		}
+	}
+	return s.accounts[c]
+}

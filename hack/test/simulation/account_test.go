@@ -1,0 +1,153 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// keyings are the ways in which the markets of a file may have keys.
+var keyings = []keying{
+	{venue: "kraken"}, {venue: "kraken", oneKey: true}, {venue: "binance"}, {venue: "binance", oneKey: true},
+}
+
+// accountStep is something that happens to an account.
+type accountStep struct {
+	name string
+	do   func(*accountWorld)
+}
+
+var accountHistories = []accountStep{
+	{"running", func(*accountWorld) {}},
+	{"restarted", func(a *accountWorld) { a.stop(); a.start(fourCoins...) }},
+	{"killed", func(a *accountWorld) { a.kill(); a.start(fourCoins...) }},
+	{"added", func(a *accountWorld) { a.stop(); a.start(fiveCoins...) }},
+	{"removed", func(a *accountWorld) { a.stop(); a.start(fourCoins[1:]...) }},
+}
+
+var accountExits = []accountStep{
+	// The exchange stops fill.
+	{"fall", func(a *accountWorld) { a.setPrice(1935, fiveCoins...) }},
+	// The price is below their limits, so the daemon must swap them for sells.
+	{"gap", func(a *accountWorld) { a.setPrice(1800, fiveCoins...) }},
+	{"flatten", func(a *accountWorld) {
+		for _, coin := range a.held() {
+			must(command.Submit(a.stateDir(coin), command.Request{Verb: verb.Flatten}))
+		}
+	}},
+}
+
+// exit buys four coins, and expects all that are held 15 s after history to be sold within 10 s.
+func (a *accountWorld) exit(history, exit accountStep) {
+	a.start(fourCoins...)
+	a.awaitHeld(4, time.Minute)
+	time.Sleep(3 * time.Second) // the rate limit has not recovered from the buys
+	history.do(a)
+	time.Sleep(15 * time.Second)
+	a.buying.Store(false)
+	if held := a.held(); len(held) < 4 || !slices.Equal(held[:4], fourCoins) {
+		a.t.Fatalf("expected no sale before the %s, found only %v held", exit.name, held)
+	}
+	exit.do(a)
+	a.t.Logf("all sold after %v", a.awaitHeld(0, 10*time.Second))
+	time.Sleep(15 * time.Second)
+	a.stop()
+	a.checkBooks()
+}
+
+func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
+	for _, k := range keyings {
+		for _, history := range accountHistories {
+			for _, exit := range accountExits {
+				t.Run(fmt.Sprintf("%s/%s/%s", k, history.name, exit.name), func(t *testing.T) {
+					if history.name != "killed" || exit.name != "gap" {
+						tier.Long(t)
+					}
+					runAccount(t, k, func(a *accountWorld) { a.exit(history, exit) })
+				})
+			}
+		}
+	}
+}
+
+func TestAnAccountSellsAfterAKillWithOtherSettings(t *testing.T) {
+	tier.Long(t)
+	killed := accountHistories[2]
+	gaps := accountStep{"gaps", func(a *accountWorld) {
+		for _, coin := range fourCoins {
+			a.setPrice(1800, coin)
+			time.Sleep(1300 * time.Millisecond) // so that no two exits are at the same step
+		}
+	}}
+	for _, k := range keyings {
+		for name, spec := range map[string]string{
+			"usual":   "",
+			"no stop": "risk: {exchangeStop: false}",
+			"hourly":  "tick: {interval: 1h, deadline: null}",
+		} {
+			t.Run(fmt.Sprintf("%s/%s", k, name), func(t *testing.T) {
+				runAccount(t, k, func(a *accountWorld) {
+					a.spec = spec
+					a.exit(killed, gaps)
+				})
+			})
+		}
+	}
+}
+
+func TestAnAccountBuysOnlyWithTheCashOfAllAgents(t *testing.T) {
+	tier.Long(t)
+	for _, k := range keyings {
+		t.Run(k.String(), func(t *testing.T) {
+			runAccount(t, k, func(a *accountWorld) {
+				a.deposit(-260 * fixed.One)
+				a.start(fourCoins...)
+				time.Sleep(20 * time.Second)
+				a.awaitHeld(0, 0)
+				a.expectLog("990.00 is less than the 1,000.00 in cash of the account's agents")
+				a.deposit(10 * fixed.One)
+				a.awaitHeld(4, 2*time.Minute)
+
+				a.stop()
+				a.deposit(200 * fixed.One) // what the four have left would make up the rest
+				a.start(fiveCoins...)
+				time.Sleep(30 * time.Second)
+				a.awaitHeld(4, 0)
+				a.deposit(50 * fixed.One)
+				a.awaitHeld(5, 2*time.Minute)
+			})
+		})
+	}
+}
+
+func TestSubaccountsNeedOnlyTheirOwnCash(t *testing.T) {
+	for _, venue := range []string{"kraken", "binance"} {
+		runAccount(t, keying{venue: venue, subaccounts: true}, func(a *accountWorld) {
+			a.start("BTC", "ETH")
+			a.awaitHeld(2, time.Minute)
+		})
+	}
+}
+
+func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
+	for _, k := range keyings {
+		if !k.oneKey {
+			continue
+		}
+		runAccount(t, k, func(a *accountWorld) {
+			a.write("secrets/btc/allowed-markets", strings.Join(fourCoins, "/USDT ")+"/USDT")
+			a.write("secrets/btc/max-daily-buys", "500 USDT")
+			a.start(fourCoins...)
+			time.Sleep(30 * time.Second)
+			a.awaitHeld(2, 0)
+			a.expectLog("in max-daily-buys")
+		})
+	}
+}
