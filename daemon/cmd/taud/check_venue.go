@@ -23,13 +23,14 @@ import (
 // key. One that fails does not hide the others.
 func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup, file []*config.Config) error {
 	var failed []error
+	siblings := agent.NewSiblings(file)
 	for _, s := range setups {
 		p.Linef("")
 		if len(setups) == 1 {
-			return checkVenue(ctx, p, s)
+			return checkVenue(ctx, p, s, siblings)
 		}
 		p.Linef("%s", s.Config.Identity())
-		if err := checkVenue(ctx, p, s); err != nil {
+		if err := checkVenue(ctx, p, s, siblings); err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
 		}
 	}
@@ -37,8 +38,8 @@ func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup
 }
 
 // checkVenue prints the preflight, and returns a wrongError if it failed.
-func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error {
-	result, err := preflightOf(ctx, p, s)
+func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblings *agent.Siblings) error {
+	result, err := preflightOf(ctx, p, s, siblings)
 	if err != nil {
 		return err
 	}
@@ -62,7 +63,9 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup) error 
 
 // preflightOf runs the preflight, unless a Live daemon is running. A request with that daemon's key
 // could overtake its nonce and get an exit rejected, so the daemon's own result is returned.
-func preflightOf(ctx context.Context, p *terminal.Printer, s *agent.Setup) (preflight.Result, error) {
+func preflightOf(
+	ctx context.Context, p *terminal.Printer, s *agent.Setup, siblings *agent.Siblings,
+) (preflight.Result, error) {
 	c := s.Config
 	head, err := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // it is whole or nothing
 	if err != nil {
@@ -88,9 +91,9 @@ func preflightOf(ctx context.Context, p *terminal.Printer, s *agent.Setup) (pref
 		return status.Preflight, nil
 	}
 	if head.Boot == nil || head.Boot.Market == c.Venue.Market() {
-		return s.Preflight(ctx, &head.State)
+		return s.Preflight(ctx, &head.State, siblings)
 	}
-	result, err := s.Preflight(ctx, &core.State{})
+	result, err := s.Preflight(ctx, &core.State{}, siblings)
 	return append(result, preflight.Check{
 		Name:    "ledger",
 		Verdict: preflight.Fail,

@@ -171,3 +171,39 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	stop()
 	n.check(exitGood, "in cash that trading has left of the capital of 200")
 }
+
+func TestCheckAddsUpTheCashOfOneExchangeAccount(t *testing.T) {
+	for _, c := range []struct {
+		name, capital, secret, key, want string
+		subaccount                       bool
+		code                             int
+	}{
+		{"one key", "500", "eth", "one", "1,000 covers the 1,000 in cash", false, 0},
+		{"two keys", "600", "btc", "two", "1,000 is less than the 1,200 in cash", false, 1},
+		{"two subaccounts", "600", "btc", "two", "the preflight passed", true, 0},
+		{"one key in two Secrets", "500", "btc", "one", "the Secrets eth and btc have the same key", false, 2},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			eth := binancetest.New("one", "secret", time.Now)
+			account := eth
+			if c.subaccount {
+				account = binancetest.New(c.key, "secret", time.Now)
+			}
+			exchange := httptest.NewServer(binancetest.Exchange{eth, account.Market("BTC", c.key)})
+			defer exchange.Close()
+			n := newNewcomer(t)
+			member := func(name, secret, key string) string {
+				put(t, n.dir, "secrets/"+secret+"/"+credential.APIKey, key)
+				put(t, n.dir, "secrets/"+secret+"/"+credential.PrivateKey, "secret")
+				put(t, n.dir, "secrets/"+secret+"/"+credential.AllowedHosts, "127.0.0.1")
+				return strings.Replace(configtest.Admitted(n.sources, configtest.Live, fmt.Sprintf(`
+market: %s/USDT
+economics: {capital: %q, feeBpsBuy: 10, feeBpsSell: 10}
+venue: {binance: {url: %q, secretRef: {name: %s}}}
+`, strings.ToUpper(name), c.capital, exchange.URL, secret)), "name: test", "name: "+name, 1)
+			}
+			put(t, n.dir, "agent.yaml", member("eth", "eth", "one")+"---\n"+member("btc", c.secret, c.key))
+			n.check(c.code, c.want)
+		})
+	}
+}

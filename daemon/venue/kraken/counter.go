@@ -10,8 +10,8 @@ import (
 // leaves its reserve free for more important calls. Otherwise it fails at once, without a request.
 // A call counts whatever its response.
 //
-// The model starts at 0, so it does not know the calls of an earlier process or of another program.
-// If the exchange reports a rate limit, Venue.paused takes over.
+// The model knows no calls of another program, and those of an earlier process only with
+// Venue.KeepCount. If the exchange reports a rate limit, Venue.paused takes over.
 
 const (
 	// counterMax is the highest value of the lowest tier's counter.
@@ -31,9 +31,9 @@ const (
 	afterOrder   reserve = 0
 	afterCancel  reserve = 1
 	beforeCancel reserve = 2
-	// whileFlat is for the preflight, which never runs with a position. With a reserve for an exit, its
-	// six calls would not fit beside the balances that fast ticks read.
-	whileFlat reserve = 0
+	// whileFlat is for the preflight, which never runs with a position. It leaves room for the status
+	// of a buy, and for the balances that show a fee in coins.
+	whileFlat reserve = 2
 	// ordinary leaves room for the swap of an exit.
 	ordinary reserve = 3
 	// beforeMove is for a swap that no exit waits for. It leaves room for one that an exit does.
@@ -41,6 +41,8 @@ const (
 	// repeated is for balances that are cached or have just failed, and for a search that cannot be
 	// conclusive yet. It also leaves room for the queries of an exit that waits for the stop.
 	repeated reserve = 7
+	// beforePreflight is for cached balances while no stop rests. It leaves room for a preflight.
+	beforePreflight = whileFlat + 6
 )
 
 var errNoRoom = errors.New("waiting, to stay within the exchange's rate limit")

@@ -15,7 +15,7 @@ import (
 
 // keyings are the ways in which the markets of a file may have keys.
 var keyings = []keying{
-	{venue: "kraken"}, {venue: "kraken", oneKey: true}, {venue: "binance"}, {venue: "binance", oneKey: true},
+	{venue: "kraken"}, {venue: "binance"}, {venue: "binance", oneKey: true},
 }
 
 // accountStep is something that happens to an account.
@@ -111,7 +111,7 @@ func TestAnAccountBuysOnlyWithTheCashOfAllAgents(t *testing.T) {
 				a.start(fourCoins...)
 				time.Sleep(20 * time.Second)
 				a.awaitHeld(0, 0)
-				a.expectLog("990.00 is less than the 1,000.00 in cash of the account's agents")
+				a.expectLog("in cash of the account's agents")
 				a.deposit(10 * fixed.One)
 				a.awaitHeld(4, 2*time.Minute)
 

@@ -1,0 +1,59 @@
+package kraken
+
+import (
+	"errors"
+	"os"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/task"
+)
+
+// countFile passes the counter on to the next process. Its modification time is when the counter
+// reaches 0, so no crash can tear it. The zero value keeps nothing.
+type countFile struct {
+	path    string
+	writing *task.Future[error]
+}
+
+// KeepCount continues the count of calls that an earlier process has left in a file, and keeps it
+// there. Call it before any request. If the file can't be read, the count starts at 0.
+func (v *Venue) KeepCount(path string) {
+	c := v.client
+	c.countFile.path = path
+	if info, err := os.Stat(path); err == nil {
+		left := min(info.ModTime().Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
+		c.counter.zeroAt = c.now().Add(left)
+	}
+}
+
+// saveCount records the counter with a call that is about to be sent. No request waits for the disk,
+// and after an error the next process only counts too little.
+func (c *client) saveCount(cost int) {
+	const travel = time.Second // until the exchange counts the call
+	if cost == 0 || c.countFile.path == "" || c.countFile.busy() {
+		return
+	}
+	next := c.counter
+	next.add(c.now().Add(travel), cost)
+	zeroAt := c.machine.Wall().Add(next.zeroAt.Sub(c.now()))
+	path := c.countFile.path
+	c.countFile.writing = task.Async(func() error {
+		f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
+		if err != nil {
+			return err
+		}
+		return errors.Join(f.Close(), os.Chtimes(path, zeroAt, zeroAt))
+	})
+}
+
+func (f *countFile) busy() bool {
+	if f.writing == nil {
+		return false
+	}
+	select {
+	case <-f.writing.Done():
+		return false
+	default:
+		return true
+	}
+}
