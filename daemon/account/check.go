@@ -5,24 +5,45 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 )
 
 // Check returns an error if two agents of a file share a key that can serve only one.
 func Check(all []*config.Config) error {
 	for i, c := range all {
+		users := 1
 		for _, earlier := range all[:i] {
-			switch {
-			case !SameKey(earlier, c):
-			case c.Venue.Kind != "binance": // It has no nonce, and its rate limits are not the key's.
-				return fmt.Errorf("spec.venue.%s.secretRef: %s and %s have the same key, and could hold up each "+
-					"other's exits; make a key for each market", c.Venue.Kind, earlier.Name, c.Name)
-			case c.Venue.Secret != earlier.Venue.Secret:
-				return fmt.Errorf("spec.venue.%s.secretRef: the Secrets %s and %s have the same key, whose limits "+
-					"would count twice; name only one of them", c.Venue.Kind, earlier.Venue.Secret, c.Venue.Secret)
+			if !SameKey(earlier, c) {
+				continue
+			}
+			users++
+			if why := cannotShare(earlier, c, users); why != "" {
+				return fmt.Errorf("spec.venue.%s.secretRef: %s and %s have the same key, %s; "+
+					"make a key for each market", c.Venue.Kind, earlier.Name, c.Name, why)
 			}
 		}
 	}
 	return nil
+}
+
+// cannotShare returns why two agents can't be among that many users of a key, or "".
+func cannotShare(a, b *config.Config, users int) string {
+	_, exchange := a.Venue.Live.(*config.ExchangeVenue)
+	switch {
+	case !exchange:
+		return "and could hold up each other's exits"
+	case a.Venue.Secret != b.Venue.Secret:
+		return "but in two Secrets, whose limits would count separately"
+	case a.Venue.Live.Server() != b.Venue.Live.Server():
+		return "but different URLs"
+	case a.Venue.Kind != "kraken":
+		return ""
+	case users > kraken.MarketsPerKey:
+		return fmt.Sprintf("which serves at most %d markets", kraken.MarketsPerKey)
+	case a.Params.StopStepBps == 0 || b.Params.StopStepBps == 0:
+		return "whose rate limit would delay exits after a crash without spec.risk.exchangeStop"
+	}
+	return ""
 }
 
 // SameKey reports whether two Live agents have the same Secret, API key or wallet.

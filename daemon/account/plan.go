@@ -51,12 +51,16 @@ func newPlan(path string, m config.Machine) *plan {
 		guard.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s, and runs only to guard its position", a.Name, path))
 		p.addGuard(guard)
 	}
+	var configs []*config.Config
 	var ids []agentspec.Identity
 	for _, each := range p.members {
 		ids = append(ids, each.Config.Identity())
+		configs = append(configs, each.Config)
 	}
+	keys := agent.NewKeys(configs)
 	for _, each := range p.members {
 		each.Process = ids
+		each.Keys = keys
 	}
 	return p
 }

@@ -35,6 +35,8 @@ type Member struct {
 	Process []agentspec.Identity
 	// Configs are those of the agents that may buy, whose cash the preflight adds up.
 	Configs []*config.Config
+	// Keys is shared by all agents of the process.
+	Keys Keys
 	// Dashboard and Inbox are its paths on the two ports. Inbox is nil if it takes no proposals.
 	Dashboard, Inbox *httpx.Mount
 	// Heartbeats is shared by all agents of the process.

@@ -95,12 +95,28 @@ func (d *daemon) findSiblings(c *config.Config) preflight.Siblings {
 // Siblings finds the agents that share a balance, for preflights outside a daemon. It writes nothing.
 type Siblings struct {
 	file     []*config.Config
+	keys     Keys
 	accounts map[*config.Config]string
 }
 
 // NewSiblings returns the Siblings among all agents of a file.
 func NewSiblings(file []*config.Config) *Siblings {
-	return &Siblings{file: file, accounts: map[*config.Config]string{}}
+	return &Siblings{file: file, keys: NewKeys(file), accounts: map[*config.Config]string{}}
+}
+
+// newVenue is like newLiveVenue. It fails if the daemon of another agent is using the key's nonce.
+func (s *Siblings) newVenue(c *config.Config) (venue.Venue, error) {
+	for _, other := range s.file {
+		if key := s.keys.of(c); key != nil && key == s.keys.of(other) && ledger.Locked(other.Paths.LedgerDir) {
+			return nil, fmt.Errorf("the daemon of %s is using this key; restart it to run the preflight", other.Name)
+		}
+	}
+	live, err := newLiveVenue(c, loop.SystemClock())
+	if err != nil {
+		return nil, err
+	}
+	s.keys.share(c, live)
+	return live, nil
 }
 
 func (s *Siblings) of(c *config.Config) preflight.Siblings {
@@ -116,7 +132,7 @@ func (s *Siblings) accountOf(ctx context.Context, c *config.Config) string {
 		return noted
 	}
 	if _, asked := s.accounts[c]; !asked {
-		live, err := newLiveVenue(c, loop.SystemClock())
+		live, err := s.newVenue(c)
 		if v, ok := live.(venue.Identifier); ok && err == nil {
 			s.accounts[c] = accountDigest(v.AccountID(ctx))
 		}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -181,7 +182,7 @@ func TestCheckAddsUpTheCashOfOneExchangeAccount(t *testing.T) {
 		{"one key", "500", "eth", "one", "1,000 covers the 1,000 in cash", false, 0},
 		{"two keys", "600", "btc", "two", "1,000 is less than the 1,200 in cash", false, 1},
 		{"two subaccounts", "600", "btc", "two", "the preflight passed", true, 0},
-		{"one key in two Secrets", "500", "btc", "one", "the Secrets eth and btc have the same key", false, 2},
+		{"one key in two Secrets", "500", "btc", "one", "have the same key, but in two Secrets", false, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			eth := binancetest.New("one", "secret", time.Now)
@@ -193,6 +194,9 @@ func TestCheckAddsUpTheCashOfOneExchangeAccount(t *testing.T) {
 			defer exchange.Close()
 			n := newNewcomer(t)
 			member := func(name, secret, key string) string {
+				if err := os.MkdirAll(filepath.Join(n.dir, "secrets", secret), 0o700); err != nil {
+					t.Fatal(err)
+				}
 				put(t, n.dir, "secrets/"+secret+"/"+credential.APIKey, key)
 				put(t, n.dir, "secrets/"+secret+"/"+credential.PrivateKey, "secret")
 				put(t, n.dir, "secrets/"+secret+"/"+credential.AllowedHosts, "127.0.0.1")

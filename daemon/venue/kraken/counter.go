@@ -2,6 +2,7 @@ package kraken
 
 import (
 	"errors"
+	"sync"
 	"time"
 )
 
@@ -18,6 +19,8 @@ const (
 	counterMax = 15
 	// counterDecay is the time in which the counter falls by 1, at 0.33 a second.
 	counterDecay = 3031 * time.Millisecond
+	// travel is allowed for a call that is counted before it is sent.
+	travel = time.Second
 	// searchCost is the cost of OpenOrders and ClosedOrders.
 	searchCost = 3
 )
@@ -60,16 +63,28 @@ func costOf(method string) int {
 }
 
 // counter models the exchange's call counter, on the monotonic clock. The zero value is at 0.
-type counter struct{ zeroAt time.Time }
+type counter struct {
+	mu     sync.Mutex
+	zeroAt time.Time
+}
+
+// left returns how long the counter takes to reach 0.
+func (c *counter) left(now time.Time) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return max(c.zeroAt.Sub(now), 0)
+}
 
 // allows reports whether calls of that cost leave the reserve free.
 func (c *counter) allows(now time.Time, cost int, keep reserve) bool {
 	room := time.Duration(counterMax-cost-int(keep)) * counterDecay
-	return cost == 0 || !c.zeroAt.After(now.Add(room))
+	return cost == 0 || c.left(now) <= room
 }
 
 // add counts a call. now is the time of its response: the exchange counted it no later.
 func (c *counter) add(now time.Time, cost int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if c.zeroAt.Before(now) {
 		c.zeroAt = now
 	}

@@ -22,20 +22,17 @@ func (v *Venue) KeepCount(path string) {
 	c.countFile.path = path
 	if info, err := os.Stat(path); err == nil {
 		left := min(info.ModTime().Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
-		c.counter.zeroAt = c.now().Add(left)
+		c.counter.add(c.now().Add(left), 0)
 	}
 }
 
 // saveCount records the counter with a call that is about to be sent. No request waits for the disk,
 // and after an error the next process only counts too little.
 func (c *client) saveCount(cost int) {
-	const travel = time.Second // until the exchange counts the call
 	if cost == 0 || c.countFile.path == "" || c.countFile.busy() {
 		return
 	}
-	next := c.counter
-	next.add(c.now().Add(travel), cost)
-	zeroAt := c.machine.Wall().Add(next.zeroAt.Sub(c.now()))
+	zeroAt := c.machine.Wall().Add(max(c.counter.left(c.now()), travel) + time.Duration(cost)*counterDecay)
 	path := c.countFile.path
 	c.countFile.writing = task.Async(func() error {
 		f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)

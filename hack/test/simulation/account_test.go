@@ -13,9 +13,11 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
+var oneKrakenKey = keying{venue: "kraken", oneKey: true}
+
 // keyings are the ways in which the markets of a file may have keys.
 var keyings = []keying{
-	{venue: "kraken"}, {venue: "binance"}, {venue: "binance", oneKey: true},
+	{venue: "kraken"}, oneKrakenKey, {venue: "binance"}, {venue: "binance", oneKey: true},
 }
 
 // accountStep is something that happens to an account.
@@ -92,6 +94,9 @@ func TestAnAccountSellsAfterAKillWithOtherSettings(t *testing.T) {
 			"no stop": "risk: {exchangeStop: false}",
 			"hourly":  "tick: {interval: 1h, deadline: null}",
 		} {
+			if k == oneKrakenKey && name == "no stop" { // such a file is refused
+				continue
+			}
 			t.Run(fmt.Sprintf("%s/%s", k, name), func(t *testing.T) {
 				runAccount(t, k, func(a *accountWorld) {
 					a.spec = spec
@@ -150,4 +155,22 @@ func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
 			a.expectLog("in max-daily-buys")
 		})
 	}
+}
+
+// The searches for the orders in flight can't be shared, so this is the slowest case of one key.
+func TestOneKrakenKeySellsAfterAKillDuringTheExits(t *testing.T) {
+	tier.Long(t)
+	runAccount(t, oneKrakenKey, func(a *accountWorld) {
+		a.start(fourCoins...)
+		a.awaitHeld(4, time.Minute)
+		a.buying.Store(false)
+		time.Sleep(time.Minute)
+		a.setPrice(1800, fourCoins...)
+		for i := 0; i < 100 && strings.Count(a.logged(), "CancelOrder") < 4; i++ {
+			time.Sleep(50 * time.Millisecond)
+		}
+		a.kill()
+		a.start(fourCoins...)
+		a.t.Logf("%v sold after %v", a.held(), a.awaitHeld(0, time.Minute))
+	})
 }

@@ -256,7 +256,7 @@ func (s *Server) shown() []*Order {
 func (s *Server) queryOrders(form url.Values) (any, []string) {
 	found := map[string]any{}
 	for _, o := range s.shown() {
-		if o.TxID == form.Get("txid") {
+		if slices.Contains(strings.Split(form.Get("txid"), ","), o.TxID) {
 			found[o.TxID] = s.describe(o)
 		}
 	}

@@ -1,0 +1,246 @@
+package kraken
+
+import (
+	"context"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the rule for several markets on one key, whose nonce and call counter they share.
+//
+//  1. Signed requests take turns, in the order of their arrival. A turn lapses, so a request or an
+//     agent that hangs holds up the others only briefly.
+//  2. One response serves every market that makes the same read, and QueryOrders names the latest
+//     order of each. So the swaps of all stops cost about as many calls as one.
+//  3. A market never takes a response that was requested before its last order, cancel or fill.
+//  4. A routine read takes an older response, to keep the counter low.
+//  5. A read that has neither a response nor room waits for one of them.
+//  6. A market without a position waits for room before its preflight and its ticks.
+//  7. Preflights give way to an exit, and routine reads too while it searches for a lost order.
+
+// MarketsPerKey is how many markets can share a key. With more, an order would use up too much of its
+// deadline while it waits for its turn.
+const MarketsPerKey = 5
+
+const (
+	// readTurn and orderTurn are when a turn lapses. An order that is overtaken can't be repeated.
+	readTurn  = time.Second
+	orderTurn = 2 * time.Second
+	// freshAge is the age of a response that serves an exit, and flatAge of one that serves a preflight.
+	freshAge = time.Second
+	flatAge  = 2 * time.Minute
+	// routineReserve is for a read that an older response can serve.
+	routineReserve reserve = 11
+	// longestAwait bounds a wait of rule 6, well within the time after which an agent counts as hung.
+	longestAwait = 20 * time.Second
+	claimTime    = 5 * time.Second
+	roomPoll     = 100 * time.Millisecond
+)
+
+// need is how much a read's caller depends on a recent response.
+type need int
+
+const (
+	fresh   need = iota
+	routine      // balances, or the status of a stop that no exit waits for
+	flat         // no position is held, and the response rarely changes
+)
+
+// Key is what the venues of one API key share. It is safe for concurrent use.
+type Key struct {
+	turn    chan struct{}
+	nonces  nonces
+	counter counter
+
+	mu        sync.Mutex           // guards all that follows, and is never held during I/O
+	responses map[string]response  // by method and parameters
+	txids     map[string]string    // the latest order, by pair
+	changedAt map[string]time.Time // for rule 3, by pair
+	claimedAt [flat + 1]time.Time  // for rule 7, by the need that gives way
+}
+
+type response struct {
+	asked time.Time
+	body  []byte
+}
+
+// NewKey returns a Key that no venue uses yet.
+func NewKey() *Key {
+	return &Key{
+		turn:      make(chan struct{}, 1),
+		responses: map[string]response{},
+		txids:     map[string]string{},
+		changedAt: map[string]time.Time{},
+	}
+}
+
+// Share makes the venue one of the users of k, which must all have the same clock. Call it first.
+func (v *Venue) Share(k *Key) {
+	v.client.key = k
+	v.client.pair = v.config.Pair
+	v.client.nonces = &k.nonces
+	v.client.counter = &k.counter
+}
+
+var _ venue.Pacer = (*Venue)(nil)
+
+// AwaitRoom implements venue.Pacer. A buy reads its status, the balances and its stop's status.
+func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
+	c := v.client
+	if !c.shared() {
+		return
+	}
+	calls := 3
+	if preflight || v.config.Budget().Daily() { // the first buy also lists the day's buys
+		calls = 6
+	}
+	ctx, cancel := context.WithTimeout(ctx, longestAwait)
+	defer cancel()
+	for ctx.Err() == nil && !c.allows(calls, ordinary) {
+		time.Sleep(roomPoll)
+	}
+}
+
+func (c *client) shared() bool { return c.key != nil }
+
+// mayRead reports whether a read is worth trying. On a shared key it may need no call.
+func (c *client) mayRead(keep reserve) bool { return c.shared() || c.allows(1, keep) }
+
+// needing sets the need of the reads until restore is called.
+func (c *client) needing(n need) (restore func()) {
+	before := c.need
+	c.need = n
+	return func() { c.need = before }
+}
+
+// withKey calls f with the lock of the shared key, if there is one.
+func (c *client) withKey(f func(*Key)) {
+	if c.shared() {
+		c.key.mu.Lock()
+		defer c.key.mu.Unlock()
+		f(c.key)
+	}
+}
+
+// outdate keeps all responses so far from this market.
+func (c *client) outdate() { c.withKey(func(k *Key) { k.changedAt[c.pair] = c.now() }) }
+
+// claimRoom makes the reads with that need give way for claimTime.
+func (c *client) claimRoom(from need) { c.withKey(func(k *Key) { k.claimedAt[from] = c.now() }) }
+
+func (c *client) givesWay() (claimed bool) {
+	c.withKey(func(k *Key) { claimed = venue.Within(c.now(), k.claimedAt[c.need], claimTime) })
+	return claimed
+}
+
+// follow includes an order in the queries of the other markets.
+func (c *client) follow(txid string) { c.withKey(func(k *Key) { k.txids[c.pair] = txid }) }
+
+// private calls a signed method.
+func (c *client) private(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
+	if !c.shared() {
+		return c.call(ctx, keep, method, form, into)
+	}
+	if costOf(method) == 0 {
+		return c.inTurn(ctx, orderTurn, func() *failure {
+			if !form.Has("validate") {
+				defer c.outdate()
+			}
+			return c.call(ctx, keep, method, form, into)
+		})
+	}
+	c.lackedRoom = false
+	patience := counterDecay
+	if c.need == flat {
+		keep = ordinary // another market may need an exit
+		patience = longestAwait
+	}
+	if c.need == routine && c.givesWay() { // an exit can do without it
+		patience = 0
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		patience = min(patience, time.Until(deadline)-readTurn)
+	}
+	for begun := time.Now(); ; time.Sleep(roomPoll) {
+		if body := c.lastResponse(method, form); body != nil {
+			return decode(body, into)
+		}
+		f := c.inTurn(ctx, readTurn, func() *failure { return c.readForAll(ctx, keep, method, form, into) })
+		if f == nil || !f.noRoom || time.Since(begun) >= patience {
+			c.lackedRoom = f != nil && f.noRoom
+			return f
+		}
+	}
+}
+
+// inTurn calls send in a turn that lapses after longest.
+func (c *client) inTurn(ctx context.Context, longest time.Duration, send func() *failure) *failure {
+	turn := c.key.turn
+	select {
+	case turn <- struct{}{}:
+	case <-ctx.Done():
+		return &failure{text: "the key was busy with other markets"}
+	}
+	release := sync.OnceFunc(func() { <-turn })
+	defer release()
+	defer time.AfterFunc(longest, release).Stop()
+	return send()
+}
+
+// lastResponse returns the body of a response that serves the read, or nil.
+func (c *client) lastResponse(method string, form url.Values) (body []byte) {
+	maxAge := freshAge
+	switch {
+	case c.need == flat:
+		maxAge = flatAge
+	case c.need == routine && c.allows(1, routineReserve):
+		maxAge = stopAge
+	case c.need == routine:
+		maxAge = oldestBalances
+	}
+	c.withKey(func(k *Key) {
+		r := k.responses[method+form.Encode()]
+		if venue.Within(c.now(), r.asked, maxAge) && !r.asked.Before(k.changedAt[c.pair]) {
+			body = r.body
+		}
+	})
+	return body
+}
+
+// readForAll makes a read, unless an earlier turn has made it, and keeps the response.
+func (c *client) readForAll(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
+	if body := c.lastResponse(method, form); body != nil {
+		return decode(body, into)
+	}
+	if c.givesWay() {
+		keep = routineReserve
+	}
+	probe := form.Get("txid") == unknownTxID
+	var txids []string
+	if form.Has("txid") && !probe {
+		c.follow(form.Get("txid"))
+		c.withKey(func(k *Key) { txids = slices.Sorted(maps.Values(k.txids)) })
+		form = url.Values{"txid": {strings.Join(txids, ",")}}
+	}
+	asked := c.now()
+	f := c.call(ctx, keep, method, form, into)
+	c.withKey(func(k *Key) {
+		maps.DeleteFunc(k.responses, func(_ string, r response) bool { return asked.Sub(r.asked) > flatAge })
+		switch {
+		case f == nil || probe && f.gone:
+			k.responses[method+form.Encode()] = response{asked, c.body}
+			for _, id := range txids {
+				k.responses[method+"txid="+id] = response{asked, c.body}
+			}
+		case f.sent && len(txids) > 1: // one unknown order may fail the query of all
+			clear(k.txids)
+		}
+	})
+	return f
+}
