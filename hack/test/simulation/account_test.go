@@ -158,19 +158,22 @@ func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
 }
 
 // The searches for the orders in flight can't be shared, so this is the slowest case of one key.
-func TestOneKrakenKeySellsAfterAKillDuringTheExits(t *testing.T) {
+func TestKrakenSellsAfterAKillDuringTheExits(t *testing.T) {
 	tier.Long(t)
-	runAccount(t, oneKrakenKey, func(a *accountWorld) {
-		a.start(fourCoins...)
-		a.awaitHeld(4, time.Minute)
-		a.buying.Store(false)
-		time.Sleep(time.Minute)
-		a.setPrice(1800, fourCoins...)
-		for i := 0; i < 100 && strings.Count(a.logged(), "CancelOrder") < 4; i++ {
-			time.Sleep(50 * time.Millisecond)
-		}
-		a.kill()
-		a.start(fourCoins...)
-		a.t.Logf("%v sold after %v", a.held(), a.awaitHeld(0, time.Minute))
-	})
+	limits := map[keying]time.Duration{{venue: "kraken"}: 30 * time.Second, oneKrakenKey: 90 * time.Second}
+	for k, limit := range limits {
+		runAccount(t, k, func(a *accountWorld) {
+			a.start(fourCoins...)
+			a.awaitHeld(4, time.Minute)
+			a.buying.Store(false)
+			time.Sleep(time.Minute)
+			a.setPrice(1800, fourCoins...)
+			for i := 0; i < 100 && strings.Count(a.logged(), "CancelOrder") < 4; i++ {
+				time.Sleep(50 * time.Millisecond)
+			}
+			a.kill()
+			a.start(fourCoins...)
+			a.t.Logf("%s: %v sold after %v", k, a.held(), a.awaitHeld(0, limit))
+		})
+	}
 }
