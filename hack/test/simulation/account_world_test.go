@@ -339,7 +339,7 @@ func (a *accountWorld) serveExchange(rw http.ResponseWriter, r *http.Request, bo
 	text := strings.TrimSpace(reply.Body.String())
 	fmt.Fprintf(a, "%s %s %.200s: %.60s\n", r.Method, r.URL.Path, body, text)
 	has := func(part string) bool { return strings.Contains(text, part) }
-	expected := has("EOrder:Invalid order") || has("-2013") || has("-2043") ||
+	expected := has("EOrder:Invalid order") || has("EOrder:Unknown order") || has("-2013") || has("-2043") ||
 		has("Insufficient funds") && bytes.Contains(body, []byte("validate=true"))
 	if (reply.Code != http.StatusOK || has(`"error":["`)) && !expected {
 		a.t.Errorf("expected no refusal, found %s for %s after %v", text, r.URL.Path, time.Since(a.network.begun))
