@@ -8,6 +8,7 @@ import corev1 "k8s.io/api/core/v1"
 // +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="must not set every, history or timeout with inbox, which is never polled"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || !has(self.inbox)",fieldPath=".candles",message="must not be set with inbox, which gets no bars"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || self.candles == 'Sampled' || self.every == 1",fieldPath=".every",message="must be 1 with the candles of an exchange: set tick.interval to the length of a candle"
+// +kubebuilder:validation:XValidation:rule="!has(self.series) || has(self.program) || has(self.http)",fieldPath=".series",message="needs program or http: inbox and signal read no candles"
 type StrategySpec struct {
 	// signal is the built-in example: price band, target, trend and volume.
 	// +optional
@@ -54,6 +55,15 @@ type StrategySpec struct {
 	// +optional
 	History int32 `json:"history,omitempty"`
 
+	// series are further candles that the strategy may read: of a longer interval, or of another
+	// market. They come from the exchange of candles, which must not be Sampled. While one is late,
+	// the strategy can sell but not buy.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Series []CandleSeries `json:"series,omitempty"`
+
 	// silentTicks is the number of consecutive unanswered requests after which a position is sold. 0:
 	// never. Default: 0.
 	// +kubebuilder:default=0
@@ -61,6 +71,32 @@ type StrategySpec struct {
 	// +kubebuilder:validation:Maximum=1000000
 	// +optional
 	SilentTicks int32 `json:"silentTicks,omitempty"`
+}
+
+// CandleSeries names further candles for a strategy. A request has only those that had closed when
+// its own bar closed.
+type CandleSeries struct {
+	// name by which the strategy finds the series, such as hourly.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9][-a-z0-9]*$')",message="must be lowercase letters, digits and '-', such as btc-1h"
+	Name string `json:"name"`
+
+	// market of the candles, such as BTC/USD. If absent, it is the agent's market.
+	// +optional
+	Market Market `json:"market,omitempty"`
+
+	// interval is the length of a candle, a multiple of tick.interval. If the exchange has no such
+	// candles, they are resampled from shorter ones. If absent, it is tick.interval.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1m') && duration(self) <= duration('24h')",message="must be from 1m to 24h"
+	// +optional
+	Interval Duration `json:"interval,omitempty"`
+
+	// history is the number of recent candles that the strategy gets. If absent, it is
+	// strategy.history, and at least 1.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	History int32 `json:"history,omitempty"`
 }
 
 // CandleSource is an Exchange whose candles are a strategy's bars, or Sampled.
