@@ -59,23 +59,26 @@ func floatBits(decimal string) uint64 {
 	return math.Float64bits(f)
 }
 
-// writeColumns writes the request for the signals of all bars. w.Flush returns any error.
-func writeColumns(w *bufio.Writer, args []string, bars []Bar, packed bool) {
-	fmt.Fprint(w, "{")
+// writeColumns writes the request for the signals of all candles. w.Flush returns any error.
+func writeColumns(w *bufio.Writer, args []string, r recording, packed bool) {
+	line := []byte{'{'}
 	if args != nil {
 		list, _ := json.Marshal(args) // strings never fail
-		fmt.Fprintf(w, `"args":%s,`, list)
+		line = fmt.Appendf(line, `"args":%s,`, list)
 	}
+	line = appendColumns(line, r.candles, packed)
+	line = appendSeries(line, r.intervalMS, r.series, packed)
+	_, _ = w.Write(append(line, "}\n"...))
 	if packed {
-		writePacked(w, bars)
-	} else {
-		writeLists(w, bars)
+		writePacked(w, r.candles)
+		for _, s := range r.series {
+			writePacked(w, s.Bars)
+		}
 	}
 }
 
-// writePacked ends the line with the number of bars. Each column follows, with 8 bytes for a bar.
+// writePacked writes each column, with 8 bytes for a bar.
 func writePacked(w *bufio.Writer, bars []Bar) {
-	fmt.Fprintf(w, "\"packed\":%d}\n", len(bars))
 	field := make([]byte, 8)
 	for _, c := range columns {
 		for i := range bars {
@@ -85,19 +88,38 @@ func writePacked(w *bufio.Writer, bars []Bar) {
 	}
 }
 
-// writeLists ends the line with a JSON list for each column. There is at least one bar.
-func writeLists(w *bufio.Writer, bars []Bar) {
-	var field []byte
+// appendSeries appends the members that a request has if there are further series.
+func appendSeries(b []byte, intervalMS int64, series []Series, packed bool) []byte {
+	if len(series) == 0 {
+		return b
+	}
+	b = fmt.Appendf(b, `,"interval":%d,"series":[`, intervalMS)
+	for i, s := range series {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		name, _ := json.Marshal(s.Name) // a string never fails
+		b = fmt.Appendf(b, `{"name":%s,"interval":%d,`, name, s.IntervalMS)
+		b = append(appendColumns(b, s.Bars, packed), '}')
+	}
+	return append(b, ']')
+}
+
+// appendColumns appends a member with a JSON list for each column, or with the number of packed bars.
+func appendColumns(b []byte, bars []Bar, packed bool) []byte {
+	if packed {
+		return fmt.Appendf(b, `"packed":%d`, len(bars))
+	}
 	before := `"candles":{`
 	for _, c := range columns {
-		fmt.Fprintf(w, "%s%q:", before, c.name)
-		separator := byte('[')
+		b = fmt.Appendf(b, "%s%q:[", before, c.name)
 		for i := range bars {
-			field = c.text(append(field[:0], separator), &bars[i])
-			_, _ = w.Write(field)
-			separator = ','
+			if i > 0 {
+				b = append(b, ',')
+			}
+			b = c.text(b, &bars[i])
 		}
 		before = "],"
 	}
-	fmt.Fprint(w, "]}}\n")
+	return append(b, "]}"...)
 }

@@ -1,6 +1,11 @@
 package strategy
 
-import "sort"
+import (
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"sort"
+)
 
 // Series is a further series of candles that a strategy reads, such as a longer interval or another
 // market.
@@ -24,4 +29,56 @@ func (s Series) At(ms int64) Series {
 func (s Series) closedBy(ms int64) Series {
 	s.Bars = s.Bars[:sort.Search(len(s.Bars), func(i int) bool { return s.Bars[i].MS+s.IntervalMS > ms })]
 	return s
+}
+
+// recording is the candles of a request in columns. It has at least one.
+type recording struct {
+	candles    []Bar
+	intervalMS int64
+	series     []Series
+}
+
+// upTo returns all that had closed when a row closed.
+func (r recording) upTo(row int) recording { return r.cut(0, row, Series.closedBy) }
+
+// live returns what a strategy with a window of n candles has live at a row.
+func (r recording) live(row, n int) recording { return r.cut(max(0, row+1-n), row, Series.At) }
+
+func (r recording) cut(first, last int, at func(Series, int64) Series) recording {
+	part := recording{candles: r.candles[first : last+1], intervalMS: r.intervalMS}
+	for _, s := range r.series {
+		part.series = append(part.series, at(s, r.candles[last].MS+r.intervalMS))
+	}
+	return part
+}
+
+// warm returns the first row with a full window and the full history of each series, or the middle
+// row if that is earlier.
+func (r recording) warm(window int) int {
+	return sort.Search(len(r.candles)/2, func(row int) bool {
+		short := func(s Series) bool { return len(s.Bars) < s.History }
+		return row >= window-1 && !slices.ContainsFunc(r.upTo(row).series, short)
+	})
+}
+
+// failure adds the candles to a strategy's error.
+func (r recording) failure(err error) error {
+	n := len(r.candles)
+	return fmt.Errorf("the strategy failed on the %d candles up to %s: %w", n, openTime(&r.candles[n-1]), err)
+}
+
+var seriesSeed = maphash.MakeSeed()
+
+// seriesKey identifies series by their content, because a search may change their markets.
+func seriesKey(series []Series) string {
+	var key []byte
+	for _, s := range series {
+		var h maphash.Hash
+		h.SetSeed(seriesSeed)
+		for _, bar := range s.Bars {
+			maphash.WriteComparable(&h, bar)
+		}
+		key = fmt.Appendf(key, "%q %d %d %x ", s.Name, s.IntervalMS, s.History, h.Sum64())
+	}
+	return string(key)
 }

@@ -100,6 +100,8 @@ func TestAReasonSendsNoCommandsToATerminal(t *testing.T) {
 }
 
 func FuzzParseProposal(f *testing.F) {
+	f.Add([]byte(`{"tick": 7, "want": "flat", "review": true, "failed": "KeyError()"}`), uint64(7))
+	f.Add([]byte(`{"tick": 7, "want": "long", "review": 1, "failed": {}}`), uint64(7))
 	f.Add([]byte(`{"tick": 7, "want": "long", "why": "because"}`), uint64(7))
 	f.Fuzz(func(t *testing.T, answer []byte, tick uint64) {
 		p, err := strategy.ParseProposal(answer, tick)

@@ -10,6 +10,8 @@
 taud provides this module to the programs that it starts. A service needs a copy next to its script.
 It uses only the standard library. docs/protocol.md describes the protocol that it speaks.
 """
+import bisect
+import gc
 import inspect
 import json
 import math
@@ -17,13 +19,14 @@ import os
 import signal
 import sys
 import traceback
+import warnings
 
 COLUMNS = ("time", "open", "high", "low", "close", "volume")
 WANTS = ("long", "flat", "keep")
 MAX_REQUEST_BYTES = 16 << 20
 
 
-def run(wants, window=200):
+def run(wants, window=200, review=None):
     """Responds to taud's requests with wants: over HTTP if PORT is set, else on standard input.
 
     wants gets a dict of lists, oldest first: time (the open time, in Unix milliseconds), open, high,
@@ -35,52 +38,157 @@ def run(wants, window=200):
 
     A signal may depend only on its own candle and the window - 1 candles before it. Live, wants gets
     the last window candles, and its last signal counts. A backtest passes all candles at once.
+
+    review(candles, i, signal, position) is called for row i of the candles that wants got, if a
+    position is held or the signal is long. signal is a dict. position is None, or a dict of quantity,
+    entry, ticks, profit, opened, why, stop, high and low. review returns a signal to use instead, or
+    None for no change. It must read no row after i.
     """
     if not isinstance(window, int) or window < 1:
         raise ValueError(f"window must be a number of candles, at least 1, got {window!r}")
-    strategy = _Strategy(wants, window)
+    if review is not None and not callable(review):
+        raise TypeError(f"review must be a function, got {review!r}")
+    strategy = _Strategy(wants, window, review)
     if "PORT" in os.environ:
         _serve(strategy, os.environ.get("HOST", "127.0.0.1"), int(os.environ["PORT"]))
     else:
         _pipe(strategy)
 
 
-class _Strategy:
-    """Turns requests into calls of the user's function."""
+class Candles(dict):
+    """The six columns. series has the Candles of each of the manifest's strategy.series, by name.
 
-    def __init__(self, wants, window):
-        self.wants, self.window = wants, window
+    interval is the length of a candle in milliseconds, or None if the manifest has no series.
+    """
+
+    def __init__(self, columns=(), interval=None, series=()):
+        super().__init__(columns)
+        self.interval = interval
+        self.series = _Series(series)
+
+    def align(self, name, values):
+        """Takes a value for each candle of a series, and returns a list with one for each of these.
+
+        Each gets the value of the last candle that had closed by its own close, or NaN if none had.
+        """
+        series = self.series[name]
+        times, values = series["time"], [math.nan, *values]
+        if len(values) - 1 != len(times):
+            raise ValueError(f"align needs {len(times)} values, one for each candle of {name}, got {len(values) - 1}")
+        lag = series.interval - self.interval
+        return [values[bisect.bisect_right(times, time - lag)] for time in self["time"]]
+
+
+class _Series(dict):
+    def __missing__(self, name):
+        raise KeyError(f"spec.strategy.series has no {name!r}, only {sorted(self)}")
+
+
+def _floats(columns):
+    return {name: list(map(int if name == "time" else float, columns[name])) for name in COLUMNS}
+
+
+def _series(request):
+    return {
+        each["name"]: Candles(each["candles"] if "packed" in each else _floats(each["candles"]), each["interval"])
+        for each in request.get("series", ())
+    }
+
+
+class _Strategy:
+    """Turns requests into calls of the user's functions."""
+
+    def __init__(self, wants, window, review=None):
+        self.wants, self.window, self.review = wants, window, review
         self.takes_args = len(inspect.signature(wants).parameters) > 1  # else it may read sys.argv
         self.bars = []  # the last window bars
-        self.target = "keep"  # the last signal that was not keep
+        self.candles = self.signals = None  # of the last call of wants
+        self.time = self.high = self.low = None  # columns that the user's functions can't change
+        self.newest = -math.inf  # the time of the last candle that was decided
+        self.exiting = False  # up to that candle, the last signal other than keep was flat
+        self.overruled = None  # what exiting becomes after that candle, if it was reviewed
+        self.range = None  # of the position: when it was opened, the last candle seen, high and low
 
     def respond(self, request):
         args = request.get("args", sys.argv[1:])
         if "candles" in request:
-            return {"wants": self.call(request["candles"], args)}
+            self.compute(request["candles"], request, args)
+            return {"wants": self.signals}
 
         received = request.get("history", []) + [request["bar"]]
-        newest = self.bars[-1]["time"] if self.bars else float("-inf")
         self.bars = ([bar for bar in self.bars if bar["time"] < received[0]["time"]] + received)[-self.window:]
-        candles = {name: [float(bar[name]) for bar in self.bars] for name in COLUMNS[1:]}
-        signals = self.call({"time": [bar["time"] for bar in self.bars], **candles}, args)
+        columns = {name: [float(bar[name]) for bar in self.bars] for name in COLUMNS[1:]}
+        self.compute({"time": [bar["time"] for bar in self.bars], **columns}, request, args)
 
-        # A crossover signals only once, perhaps on a candle that got no request or a late response.
-        # An exit still applies afterwards. An entry does not: its price is gone.
-        for bar, each in zip(self.bars, signals):
-            if bar["time"] > newest and _want(each) != "keep":
-                self.target = _want(each)
-        last = signals[-1]
-        if _want(last) == "keep" and self.target == "flat" and request.get("position"):
-            last = "flat"
-
-        response = dict(last) if isinstance(last, dict) else {"want": last}
+        if request.get("offer") == "packed":  # a backtest's trial request must leave no state
+            response = dict(_as_dict(self.signals[-1]), packed=True, review=bool(self.review))
+        else:
+            last, failed = self.decide(len(self.bars) - 1, request.get("position"))
+            response = {**failed, **_as_dict(last)}
         response.update(tick=request["tick"], window=self.window)
         if self.takes_args:
             response["args"] = args
-        if request.get("offer") == "packed":
-            response["packed"] = True
         return response
+
+    def compute(self, columns, request, args):
+        self.time = columns["time"][:]
+        if self.review:
+            self.high, self.low = columns["high"][:], columns["low"][:]
+        self.candles = Candles(columns, request.get("interval"), _series(request))
+        self.signals = self.call(self.candles, args)
+
+    def decide(self, i, position):
+        """Returns the signal for row i, and a dict that has the error if its review failed."""
+        self.advance(i)
+        own = self.signals[i]
+        # A crossover signals only once, perhaps on a candle that got no request or a late response.
+        # An exit still applies afterwards. An entry does not: its price is gone.
+        if position and self.exiting and _want(own) == "keep":
+            own = "flat"
+        if not self.review or not (position or _want(own) == "long"):
+            return own, {}
+        try:
+            result = self.review(self.candles, i, _as_dict(own), position and self.describe(i, position))
+            if result is None:
+                return own, {}
+            want = _want(result)
+            if not isinstance(want, str) or want not in WANTS:
+                raise ValueError(f'review must return None, "long", "flat" or "keep", got {result!r:.80}')
+            result = {str(key): _plain(value) for key, value in _as_dict(result).items()}
+        except (Exception, SystemExit) as error:
+            _print_exception()
+            # An exit and a stop still count. taud voids a long.
+            return _without_entry(own) if position else own, {"failed": f"{error!r:.200}"}
+        self.overruled = want == "flat"
+        return result if _want(own) == "long" else _without_entry(result), {}
+
+    def advance(self, i):
+        """Follows the signals up to row i. The same candle again, as in a probe, changes nothing."""
+        if self.time[i] != self.newest and self.overruled is not None:
+            self.exiting, self.overruled = self.overruled, None
+        for row in range(i, -1, -1):
+            if self.time[row] <= self.newest:
+                break
+            want = _want(self.signals[row])
+            if want != "keep":
+                self.exiting = want == "flat"
+                break
+        self.newest = self.time[i]
+
+    def describe(self, i, position):
+        """Returns the position with the keys that a request may omit, and its range up to row i."""
+        opened, entry = position.get("opened"), float(position["entry"])
+        seen, high, low = -math.inf, entry, entry
+        if opened is None:
+            first = i + 1 - position["ticks"]
+        else:
+            first = bisect.bisect_left(self.time, opened)
+            if self.range and self.range[0] == opened and self.range[1] <= self.time[i]:
+                _, seen, high, low = self.range  # the position may be older than the window
+        for row in range(max(first, bisect.bisect_right(self.time, seen)), i + 1):
+            high, low = max(high, self.high[row]), min(low, self.low[row])
+        self.range = opened, self.time[i], high, low
+        return {"opened": None, "why": "", "stop": None, **position, "entry": entry, "high": high, "low": low}
 
     def call(self, candles, args):
         count = len(candles["close"])
@@ -104,6 +212,18 @@ class _Strategy:
 
 def _want(each):
     return each.get("want") if isinstance(each, dict) else each
+
+
+def _as_dict(each):
+    return dict(each) if isinstance(each, dict) else {"want": each}
+
+
+def _without_entry(each):
+    """Turns a long into a keep with the same levels."""
+    if _want(each) != "long":
+        return each
+    kept = {key: value for key, value in _as_dict(each).items() if key not in ("size", "entry_only")}
+    return dict(kept, want="keep")
 
 
 def _plain(value):
@@ -141,13 +261,34 @@ def _print_exception():
 
 def _read(line):
     """Returns the request that a line of standard input begins. Packed columns follow their line."""
-    request = json.loads(line)
+    request = json.loads(line.decode())
     if "packed" in request:
-        request["candles"] = {
-            name: memoryview(sys.stdin.buffer.read(8 * request["packed"])).cast("q" if name == "time" else "d").tolist()
-            for name in COLUMNS
-        }
+        for part in [request, *request.get("series", ())]:
+            part["candles"] = {
+                name: memoryview(sys.stdin.buffer.read(8 * part["packed"])).cast("q" if name == "time" else "d").tolist()
+                for name in COLUMNS
+            }
     return request
+
+
+def _fork():
+    """Saves the state of the whole process: a copy goes on, and this one waits until that has ended.
+
+    Returns True in the copy. Neither has unread input, because taud waits for each response.
+    """
+    gc.freeze()  # a collection in the copy would touch, and so copy, all memory
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)  # about the idle threads of numpy
+        copy = os.fork()
+    if copy == 0:
+        return True
+    gc.unfreeze()
+    status = os.waitpid(copy, 0)[1]
+    if os.WIFSIGNALED(status):
+        print(f"killed by signal {os.WTERMSIG(status)} after a fork; try --candle-by-candle", file=sys.stderr)
+    if status:
+        os._exit(1)
+    return False
 
 
 def _pipe(strategy):
@@ -155,14 +296,28 @@ def _pipe(strategy):
     print(flush=True)  # ends a line that the script has begun
     responses = open(os.dup(1), "w", closefd=False)
     os.dup2(2, 1)  # from here on, whatever Python or a C library prints goes to the log
+    is_copy = False  # which exits without the cleanup that belongs to the original
     for line in sys.stdin.buffer:
         try:
-            response = json.dumps(strategy.respond(_read(line)))
+            request = _read(line)
+            if "review" in request:
+                reviewed, failed = strategy.decide(request["review"], request["position"])
+                response = {"wants": [reviewed], **failed}
+            elif request.get("state") == "save":
+                is_copy = _fork() or is_copy
+                response = {"wants": []}  # the copy responds to save, and the original to restore
+            elif request.get("state") == "restore":
+                break
+            else:
+                response = strategy.respond(request)
+            response = json.dumps(response)
         except Exception:
             _print_exception()
-            sys.exit(1)
+            (os._exit if is_copy else sys.exit)(1)
         responses.write(response + "\n")
         responses.flush()
+    if is_copy:
+        os._exit(0)
 
 
 def _serve(strategy, host, port):
@@ -188,6 +343,7 @@ def _serve(strategy, host, port):
                     return self.send_error(413)
                 request = json.loads(self.rfile.read(length))
                 int(request["tick"])
+                _series(request)
                 for bar in request.get("history", []) + [request["bar"]]:
                     sum(bar[name] for name in COLUMNS)  # a bad bar must not get into the window
             except (ValueError, TypeError, KeyError, OverflowError, RecursionError):
