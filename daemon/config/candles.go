@@ -70,8 +70,12 @@ func (c *Config) setCandles(s *v1alpha1.TauDaemonSpec, source v1alpha1.CandleSou
 			c.Exchanges = append(c.Exchanges, string(exchange))
 		}
 	}
-	if source != "" && source != v1alpha1.CandlesSampled {
-		c.Strategy.Candles, err = c.CandlesAt(string(source))
+	if source == "" || source == v1alpha1.CandlesSampled {
+		return nil
+	}
+	c.Strategy.Candles, err = c.CandlesAt(string(source))
+	if err == nil {
+		c.Strategy.Series, err = c.SeriesAt(c.Strategy.Candles)
 	}
 	return err
 }

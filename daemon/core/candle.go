@@ -27,8 +27,10 @@ type Candles struct {
 	Missed []Candle `json:"missed,omitempty"`
 	// WarmUp summarizes the candles that are older than Missed.
 	WarmUp WarmUp `json:"warm_up,omitzero"`
-	// Stale is true if the newest candle closed too long ago for an entry.
+	// Stale is true if the newest candle closed too long ago for an entry, or if Late is set.
 	Stale bool `json:"stale,omitempty"`
+	// Late names a further series that lacks its latest candle, and the cause.
+	Late string `json:"late,omitempty"`
 }
 
 // WarmUp summarizes the older candles that a strategy received, which are too many to record in

@@ -36,9 +36,15 @@ func Exit(a *core.Action, q *core.Quarantine) string { return ByRule(ExitCause(a
 
 // InTick returns the message of a code in a tick's record, with its arguments from that record.
 func InTick(c reason.Code, t *core.Tick) string {
+	if c == reason.StaleCandle && t.Obs.Candles != nil {
+		return Stale(t.Obs.Candles)
+	}
 	v := tickValues(t.Facts, t.Obs, &t.Quarantine)
 	return v.blocked(c)
 }
+
+// Stale returns why stale candles allow no entry.
+func Stale(c *core.Candles) string { return cmp.Or(c.Late, Reason(reason.StaleCandle)) }
 
 // EntryBlocked returns why the tick after s cannot buy, or "" if no entry check fails. f must be
 // core.Assess of s and o.

@@ -1,6 +1,7 @@
 package agentspec
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -52,4 +53,54 @@ func candles(s *v1alpha1.TauDaemonSpec) v1alpha1.CandleSource {
 		return v1alpha1.CandleSource(exchange)
 	}
 	return v1alpha1.CandlesSampled
+}
+
+// Series returns strategy.series with its defaults.
+func Series(s *v1alpha1.TauDaemonSpec) []v1alpha1.CandleSeries {
+	all := slices.Clone(Strategy(s).Series)
+	for i := range all {
+		one := &all[i]
+		one.Market = cmp.Or(one.Market, s.Market)
+		one.Interval = cmp.Or(one.Interval, s.Tick.Interval)
+		one.History = max(cmp.Or(one.History, s.Strategy.History), 1)
+	}
+	return all
+}
+
+// SourceInterval returns the longest interval of an exchange's candles that divides another, or 0.
+func SourceInterval(exchange v1alpha1.Exchange, interval time.Duration) (longest time.Duration) {
+	for name := range strings.FieldsSeq(candleIntervals[exchange]) {
+		if own := v1alpha1.Duration(name).Value(); own <= interval && interval%own == 0 {
+			longest = own
+		}
+	}
+	return longest
+}
+
+// maxFetchedCandles bounds the warm-up of a series that is resampled.
+const maxFetchedCandles = 50_000
+
+// checkSeries checks strategy.series against the strategy's own candles.
+func (p *Problems) checkSeries(s *v1alpha1.TauDaemonSpec) {
+	tick := s.Tick.Interval.Value()
+	if len(Strategy(s).Series) == 0 || tick <= 0 {
+		return
+	}
+	source := candles(s)
+	if source == "" || source == v1alpha1.CandlesSampled {
+		p.Add("spec.strategy.series", "needs the candles of an exchange, but the strategy's bars are Sampled; "+
+			"set strategy.candles, such as Kraken")
+		return
+	}
+	for i, one := range Series(s) {
+		path := fmt.Sprintf("spec.strategy.series[%d]", i)
+		interval := one.Interval.Value()
+		fetched := SourceInterval(v1alpha1.Exchange(source), interval)
+		if fetched == 0 || interval%tick != 0 {
+			p.Add(path+".interval", "must be a multiple of tick.interval (%s), got %s", s.Tick.Interval, one.Interval)
+		} else if most := maxFetchedCandles / int64(interval/fetched); int64(one.History) > most {
+			p.Add(path+".history", "must be at most %d for candles that are resampled from those of %s, got %d",
+				most, text(fetched), one.History)
+		}
+	}
 }

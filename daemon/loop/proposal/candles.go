@@ -50,6 +50,7 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 	missed := max(unseen, newest-core.MaxMissedCandles)
 	c.latest = core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(closed[:missed]), Stale: stale}
 	obs.Candles = &c.latest
+	c.takeSeries(obs.Candles)
 	for _, bar := range closed[missed:newest] {
 		obs.Candles.Missed = append(obs.Candles.Missed, recorded(bar))
 	}

@@ -31,7 +31,8 @@ type Client struct {
 
 	source config.CandleSource
 	api    api
-	step   int64 // the interval in milliseconds
+	step   int64         // the interval in milliseconds
+	pause  time.Duration // between two pages
 	http   *http.Client
 }
 
@@ -42,6 +43,7 @@ func NewClient(s *config.CandleSource) *Client {
 		source: *s,
 		api:    apis[s.Exchange],
 		step:   s.Interval.Milliseconds(),
+		pause:  pagePause,
 		http:   httpx.NewClient(),
 	}
 }
@@ -107,7 +109,7 @@ func (c *Client) read(ctx context.Context, from, until int64, each func(
 		if err := each(closed, next); err != nil || from > until {
 			return err
 		}
-		if err := c.Sleep(ctx, pagePause); err != nil {
+		if err := c.Sleep(ctx, c.pause); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
@@ -36,6 +37,10 @@ type Feed struct {
 	seen int64
 	// retry is the last pause, or 0 after a success. Only the polling goroutine uses it.
 	retry time.Duration
+	// series is set if the feed is of a further series. pending then keeps its recent candles, which
+	// the polling goroutine resamples from fetched.
+	series  *config.Series
+	fetched []candle.Candle
 
 	mu sync.Mutex // guards the fields below; times are Unix milliseconds
 	// started is the time of the first poll that ended, and newest the open time of the newest
@@ -71,13 +76,21 @@ func (f *Feed) Run(ctx context.Context) {
 // next poll. Calls must not overlap.
 func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 	closed, err := f.fetch(ctx, ms)
+	var recent []candle.Candle
+	if f.series != nil && len(closed) > 0 {
+		recent = f.extendSeries(closed)
+	}
 	f.mu.Lock()
 	f.failure = err
 	if f.started == 0 {
 		f.started = ms
 	}
 	if n := len(closed); n > 0 {
-		f.pending = append(f.pending, closed...)
+		if f.series == nil {
+			f.pending = append(f.pending, closed...)
+		} else {
+			f.pending = recent
+		}
 		f.newest = closed[n-1].MS
 		select {
 		case f.arrived <- struct{}{}:
@@ -117,7 +130,7 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 	if err == nil && int64(len(closed)) <= f.history && wider < from && !f.client.api.onlyLatest {
 		closed, err = f.client.since(ctx, wider, ms)
 	}
-	if n := int64(len(closed)); n > 0 && n <= f.history {
+	if n := int64(len(closed)); n > 0 && n <= f.history && f.series == nil {
 		logging.Warn(f.log, fmt.Sprintf("strategy.history is %d, but %s has only %d earlier candles",
 			f.history, f.client.source.Exchange, n-1))
 	}
