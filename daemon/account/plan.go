@@ -16,41 +16,59 @@ import (
 // This file holds the rule for which agents run.
 //
 //  1. A valid file's agents run. Of an invalid file, nothing is used.
-//  2. So does an agent that the file has started, that it no longer runs, and that holds a position.
-//     It has the manifest that it last ran with, and buys nothing.
-//  3. If two of these conflict, real money goes first: the file's agent waits, unless the position
-//     is on paper.
+//  2. An agent that the file has started, that holds a position, and that the file now lacks or can't
+//     start, runs with the last manifest that worked. It buys nothing.
+//  3. An agent of the file that conflicts with such a guard waits. But a position that is not real
+//     money holds up no agent of another mode.
 //  4. If one agent can't start and none has a position to guard, none starts.
+//  5. A single TauDaemon that is not in a List runs alone, unless its file was an account and has left
+//     a position behind.
 
 // plan is the agents of a process.
 type plan struct {
 	members []*agent.Member
 	// missing is why some agents of the file are not among them, or nil.
 	missing error
+	// lone is set by rule 5.
+	lone bool
+	// text is the file, if it is valid.
+	text []byte
 }
 
 func newPlan(path string, m config.Machine) *plan {
 	p := &plan{}
-	listed, invalid := read(path, m)
-	p.members = listed
+	invalid := p.read(path, m)
 	p.missing = invalid
+	isAccount := len(p.members) > 1 || manifest.LooksLikeAccount(path)
 	m, _, _ = manifest.Locate(path, m) // An invalid file has a data folder too.
 	known, _ := state.List(m.DataDir)  // An agent whose folder can't be read can't be run either.
 	for _, a := range known {
-		isListed := slices.ContainsFunc(p.members, func(each *agent.Member) bool {
-			return each.Config.Identity() == a.Identity
-		})
-		if isListed || a.Daemon.Path == "" || a.Daemon.Manifest != state.Canonical(path) || a.Holding() == "" {
+		if a.Daemon.Manifest != state.Canonical(path) || !isAccount && a.Daemon.Path == "" {
 			continue
 		}
-		guard, err := readKept(a, m)
-		if err != nil {
-			p.missing = errors.Join(p.missing, fmt.Errorf("%s %s, and can't be started: %w", a.Identity, a.Holding(), err))
-			continue
+		at := slices.IndexFunc(p.members, func(each *agent.Member) bool { return each.Config.Identity() == a.Identity })
+		guard, unreadable := readKept(a, m)
+		switch {
+		case at >= 0 && unreadable == nil:
+			guard.Fault = brokenByEdit(guard.Config, p.members[at].Config)
+			if guard.Fault != nil && a.Holding() != "" {
+				p.members[at] = guard
+			}
+		case at >= 0 || a.Holding() == "":
+		case unreadable != nil:
+			p.leaveOut("%s %s, and can't be started: %w", a.Identity, a.Holding(), unreadable)
+		default:
+			guard.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s", a.Name, path))
+			p.addGuard(guard)
 		}
-		guard.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s, and runs only to guard its position", a.Name, path))
-		p.addGuard(guard)
 	}
+	p.lone = !isAccount && p.missing == nil && len(p.members) == 1 && p.members[0].Fault == nil
+	p.introduce()
+	return p
+}
+
+// introduce gives each agent what it must know of the others.
+func (p *plan) introduce() {
 	var configs []*config.Config
 	var ids []agentspec.Identity
 	for _, each := range p.members {
@@ -62,23 +80,42 @@ func newPlan(path string, m config.Machine) *plan {
 		each.Process = ids
 		each.Keys = keys
 	}
-	return p
 }
 
-// read returns the agents of a file.
-func read(path string, m config.Machine) (members []*agent.Member, err error) {
+func (p *plan) leaveOut(format string, args ...any) {
+	p.missing = errors.Join(p.missing, fmt.Errorf(format, args...))
+}
+
+// read adds the agents of a file, or returns why it is invalid.
+func (p *plan) read(path string, m config.Machine) error {
 	file, err := manifest.ReadAccount(path, m)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	configs, err := file.ConfigsToRun()
 	if err := cmp.Or(err, Check(configs)); err != nil {
-		return nil, err
+		return err
 	}
 	for _, c := range configs {
-		members = append(members, &agent.Member{Config: c, Configs: configs, Manifest: file.Text})
+		p.members = append(p.members, &agent.Member{Config: c, Configs: configs})
 	}
-	return members, nil
+	if configs[0].Paths.StateDir != configs[0].Paths.DataRoot { // A TOML file never becomes an account.
+		p.text = file.Text
+	}
+	return nil
+}
+
+// brokenByEdit returns why a position needs the kept configuration rather than the edited one, or nil.
+func brokenByEdit(kept, edited *config.Config) error {
+	_, fault := agent.NewSetup(edited)
+	if kept.Venue.Kind != edited.Venue.Kind || kept.Venue.Secret != edited.Venue.Secret {
+		fault = fmt.Errorf("spec.venue: the position is at %s with the Secret %s; flatten it before you change either",
+			kept.Venue.Kind, kept.Venue.Secret)
+	}
+	if fault == nil || kept.SpecDigest == edited.SpecDigest || kept.CheckFilesForExit() != nil {
+		return nil
+	}
+	return fault
 }
 
 // readKept returns an agent with the manifest that it last ran with.
@@ -95,7 +132,7 @@ func readKept(a *state.Agent, m config.Machine) (*agent.Member, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &agent.Member{Config: configs[0], Manifest: file.Text}, nil
+	return &agent.Member{Config: configs[0]}, nil
 }
 
 // addGuard adds an agent that only guards its position, by rule 3.
@@ -105,20 +142,17 @@ func (p *plan) addGuard(guard *agent.Member) {
 		return id.Conflict(m.Config.Identity()) != nil ||
 			m.Fault == nil && Check([]*config.Config{guard.Config, m.Config}) != nil
 	}
-	if id.Mode != agentspec.Live && slices.ContainsFunc(p.members, conflicts) {
+	if id.Mode != agentspec.Live && len(p.members) > 0 && p.members[0].Config.Identity().Mode != id.Mode {
 		return // It is a stray, of which every command warns.
 	}
 	for _, m := range p.members {
 		if conflicts(m) {
-			p.missing = errors.Join(p.missing, fmt.Errorf("%s is not started while %s holds a position; "+
-				"run taud flatten --agent %s, and restart", m.Config.Identity(), id, id.Path()))
+			p.leaveOut("%s is not started while %s holds a position; "+
+				"run taud flatten --agent %s, and restart", m.Config.Identity(), id, id.Path())
 		}
 	}
 	p.members = append(slices.DeleteFunc(p.members, conflicts), guard)
 }
-
-// lone reports whether the file has one agent, and has left no other behind.
-func (p *plan) lone() bool { return len(p.members) == 1 && p.members[0].Fault == nil }
 
 // refusal returns why the process does not start, or nil.
 func (p *plan) refusal() error {

@@ -28,15 +28,16 @@ const (
 	stopTime = 80 * time.Second
 )
 
-// Run runs the agents of the file o.Manifest on machine m until ctx is done. It sets o.Load and
-// o.Member for each. A file with one agent runs as by [agent.Run].
+// Run runs the agents of the file o.Manifest on machine m until ctx is done. It sets o.Load, o.Text
+// and o.Member for each. A file with one agent runs as by [agent.Run].
 func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	o.Load = func() (*config.Config, error) { return manifest.LoadToRun(o.Manifest, m) }
 	if os.Getenv(lease.EnvPodUID) != "" {
 		return agent.Run(ctx, o)
 	}
 	p := newPlan(o.Manifest, m)
-	if p.lone() {
+	o.Text = p.text
+	if p.lone {
 		return agent.Run(ctx, o)
 	}
 	if err := p.refusal(); err != nil {
@@ -114,12 +115,14 @@ func (p *plan) statuses() (all []report.Status) {
 	for _, m := range p.members {
 		all = append(all, m.Status())
 	}
+	if p.missing != nil {
+		all = append(all, report.Status{Name: "other agents", NotReady: p.missing.Error()})
+	}
 	return all
 }
 
 func (p *plan) allWork() bool {
-	return p.missing == nil && !slices.ContainsFunc(p.members, func(m *agent.Member) bool {
-		s := m.Status()
+	return !slices.ContainsFunc(p.statuses(), func(s report.Status) bool {
 		return s.NotReady != "" || !notify.Works(s.Report)
 	})
 }

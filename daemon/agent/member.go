@@ -27,8 +27,6 @@ const panicDelay = 10 * time.Second
 type Member struct {
 	// Config is the configuration of every run, because an edit of the file takes a restart.
 	Config *config.Config
-	// Manifest is the text of the file, which the state folder keeps once the agent has started.
-	Manifest []byte
 	// Fault is why the agent may only guard its position, or nil.
 	Fault error
 	// Process lists all agents of the process.
@@ -142,7 +140,7 @@ func (d *daemon) startNotifier(ctx context.Context) {
 func (m *Member) CheckStart() error {
 	_, invalid := NewSetup(m.Config)
 	_, strays := state.CheckStrays(m.Config, m.Process...)
-	return errors.Join(invalid, strays, state.CheckBudget(m.Config))
+	return errors.Join(invalid, CheckPolicy(m.Config), strays, state.CheckBudget(m.Config))
 }
 
 // MayHold reports whether the agent's ledger, or its archive, may have a position or an open order.

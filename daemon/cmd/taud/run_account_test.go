@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -9,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -93,4 +97,27 @@ func TestCommandsAndPortsServeAllAgentsOfAFile(t *testing.T) {
 	shows("flatten", 0, "btc, .*eth, ")
 	shows("status", 0, `total +\S+ USD +0 USD.*the file is invalid`)
 	shows("replay", 0, "replayed.*replayed")
+}
+
+func TestAnEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "agent.yaml")
+	put(t, dir, "agent.yaml", "a bad edit: [")
+	for _, path := range []string{"btc/paper-BTC-USD", "eth/paper-ETH-USD"} {
+		id, _ := agentspec.ParseIdentity(path)
+		a := state.Find(&config.Machine{DataDir: filepath.Join(dir, "data")}, id)
+		a.Daemon = state.Daemon{Manifest: state.Canonical(file), Path: "/" + id.Name}
+		release, err := a.Hold()
+		if err := errors.Join(err, a.Record()); err != nil {
+			t.Fatal(err)
+		}
+		if id.Name == "eth" { // It is flat, so it does not run.
+			release()
+		} else {
+			t.Cleanup(release)
+		}
+	}
+	if named, err := (&agentFlags{file: file}).agents(); len(named) != 2 {
+		t.Errorf("want both agents, got %v and %v", named, err)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -51,6 +52,14 @@ func ReadAccount(path string, m config.Machine) (*Account, error) {
 		return nil, err
 	}
 	return a, nil
+}
+
+var accountForm = regexp.MustCompile(`(?m)^kind: *List\b|^items:|^kind: *TauDaemon\b(?s:.*)^kind: *TauDaemon\b`)
+
+// LooksLikeAccount reports whether a file, which may be invalid, has a List or two TauDaemons.
+func LooksLikeAccount(path string) bool {
+	text, _ := readFile(path) // A file that can't be read has neither.
+	return accountForm.Match(text)
 }
 
 // Configs returns the configuration of each agent, as File.Config does. A mistake in a part that

@@ -215,6 +215,16 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 			s.start(fourSiblings)
 		}, 5 * time.Second, "halted LedgerDamaged", others, 0},
 		{"a removed market", func(s *siblings) { s.restart(threeSiblings) }, 5 * time.Second, "stopped", all, 1},
+		{"a renamed agent", func(s *siblings) {
+			s.restart(strings.Replace(fourSiblings, "name: eth", "name: ether", 1))
+		}, 5 * time.Second, "stopped", all, 0},
+		{"a mistyped Secret, twice", func(s *siblings) {
+			mistyped := strings.Replace(fourSiblings, `"http://localhost/price"`,
+				`"https://localhost/price", headers: {A: $(token)}, secretRef: {name: typo}`, 1)
+			s.restart(mistyped)
+			time.Sleep(5 * time.Second)
+			s.restart(mistyped)
+		}, 15 * time.Second, "stopped", all, 1},
 		{"an invalid file", func(s *siblings) { s.restart("items: [") }, 5 * time.Second, "stopped", all, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
