@@ -1,7 +1,7 @@
 // Package strategies holds the sample strategies that taud init writes, and the module that they use.
 package strategies
 
-import _ "embed"
+import "embed"
 
 // EMA is ema.py: two moving averages.
 //
@@ -13,7 +13,7 @@ var EMA []byte
 //go:embed taud.py
 var Module []byte
 
-// Freqtrade is taud_freqtrade.py, which runs a freqtrade strategy with taud.py.
+// Freqtrade has taud_freqtrade.py, which runs a freqtrade strategy with taud.py, and its modules.
 //
-//go:embed taud_freqtrade.py
-var Freqtrade []byte
+//go:embed taud_freqtrade*.py
+var Freqtrade embed.FS

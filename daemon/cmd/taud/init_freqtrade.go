@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,7 +34,7 @@ const freqtradePatch = `patches:
     - {op: add, path: /spec/strategy/program/env/-, value: {name: PYTHONUSERBASE, value: /home/ftuser/.local}}
 `
 
-// describeTimeout bounds the import of freqtrade and of the class.
+// describeTimeout bounds the import of freqtrade and the trial of the class.
 const describeTimeout = 2 * time.Minute
 
 // strategyFile matches the name of a module or a parameter file that a ConfigMap can hold.
@@ -77,7 +78,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	if err := f.locate(c.Context(), scratch); err != nil {
 		return err
 	}
-	class, err := f.describe(c.Context(), scratch, c.ErrOrStderr())
+	class, err := f.describe(c.Context(), scratch, markets, c.ErrOrStderr())
 	if err != nil {
 		return fmt.Errorf("%s could not be loaded: %w", f.File, err)
 	}
@@ -103,9 +104,12 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	if err != nil {
 		return err
 	}
-	files = append(files, newFile{freqtrade.Adapter, strategies.Freqtrade})
-	kustomization := kustomizationOf(agent.Name, append(class.Files, freqtrade.Adapter)...) + freqtradePatch
-	if err := writeAgent(dir, agent.Manifest, kustomization, files...); err != nil {
+	adapter, names, err := adapterFiles()
+	if err != nil {
+		return err
+	}
+	kustomization := kustomizationOf(agent.Name, append(names, class.Files...)...) + freqtradePatch
+	if err := writeAgent(dir, agent.Manifest, kustomization, append(files, adapter...)...); err != nil {
 		return err
 	}
 	out := c.OutOrStdout()
@@ -122,6 +126,22 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	}
 	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data %s\n", filepath.Join(dir, defaultManifest), data)
 	return err
+}
+
+// adapterFiles returns the adapter's modules and their names.
+func adapterFiles() (files []newFile, names []string, _ error) {
+	names, err := fs.Glob(strategies.Freqtrade, "*.py")
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, name := range names {
+		text, err := strategies.Freqtrade.ReadFile(name)
+		if err != nil {
+			return nil, nil, err
+		}
+		files = append(files, newFile{name, text})
+	}
+	return files, names, nil
 }
 
 // locate finds the strategy, Python and freqtrade. It runs none of the strategy's code.
@@ -167,18 +187,24 @@ func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
 	return err
 }
 
-// describe loads the class in the sandbox that it will have in a backtest.
-func (f *freqtradeFlags) describe(ctx context.Context, scratch string, stderr io.Writer) (*freqtrade.Class, error) {
+// describe loads and tries the class in the sandbox that it will have in a backtest.
+func (f *freqtradeFlags) describe(
+	ctx context.Context, scratch string, markets []string, stderr io.Writer,
+) (*freqtrade.Class, error) {
 	scratch, err := filepath.EvalSymlinks(scratch) // the sandbox follows no link
 	if err != nil {
 		return nil, err
 	}
 	adapter := filepath.Join(scratch, freqtrade.Adapter)
 	folder := filepath.Dir(f.path)
-	if err := os.WriteFile(adapter, strategies.Freqtrade, 0o600); err != nil {
+	if err := os.CopyFS(scratch, strategies.Freqtrade); err != nil {
 		return nil, err
 	}
-	env := []string{"PAIR=" + f.Market, "PARAMETERS=" + strings.TrimSuffix(f.File, ".py") + ".json"}
+	env := []string{
+		"PAIR=" + f.Market,
+		"PAIRS=" + strings.Join(markets, " "),
+		"PARAMETERS=" + strings.TrimSuffix(f.File, ".py") + ".json",
+	}
 	if f.Package != "" {
 		env = append(env, "FREQTRADE="+f.Package)
 	}
@@ -224,7 +250,7 @@ func (f *freqtradeFlags) copies(names []string, dir string) (files []newFile, _ 
 		path := filepath.Join(filepath.Dir(f.path), name)
 		info, err := os.Lstat(path)
 		isOwn := filepath.Ext(name) == ".py" || name == f.Parameters
-		isTaken := name == "taud.py" || name == freqtrade.Adapter
+		isTaken := name == "taud.py" || strings.HasPrefix(name, "taud_freqtrade")
 		if err != nil || !info.Mode().IsRegular() || !strategyFile.MatchString(name) || !isOwn || isTaken {
 			return nil, fmt.Errorf("%q: expected a regular file whose name has only letters, digits, '_', "+
 				"'-' and '.', and is not one of taud's; rename it", name)

@@ -26,7 +26,7 @@ class ByVolume(IStrategy):
     timeframe = "1h"
     stoploss = -0.5
     startup_candle_count = 2
-    order_types = {"entry": "market"}
+    order_types = {"entry": "market", "exit": "market"}
 
     def stake(self):
         return self.config["stake_amount"]
@@ -139,7 +139,7 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
         before = [None] + frame["volume"][:-1]
         frame["enter_long"] = [now == 1 or last == 0 for last, now in zip(before, frame["volume"])]
         frame["exit_long"] = [now == 2 for now in frame["volume"]]
-        return {name: type(values)(values[1:]) for name, values in frame.items()} # as after dropna`))
+        return frame.iloc[1:] # as after dropna`))
 	csv := "ts_ms,open,high,low,close,volume"
 	for _, c := range []struct{ hour, open, last, volume int }{
 		{0, 100, 100, 9}, {1, 100, 100, 9}, {2, 100, 100, 1}, {3, 100, 100, 1},
@@ -154,8 +154,17 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
 			1699999200000+c.hour*3600000, c.open, max(c.open, c.last), min(c.open, c.last), c.last, c.volume)
 	}
 	put(t, dir, "candles.csv", csv)
-	_, out, stderr := backtestIn(t, dir, "--json",
-		"--set", "risk.maxLossPerDay=null", "--set", "risk.maxTotalLoss=null")
+	want := "[{100 50} {40 45} {46 47}]"
+	if got := entriesAndExits(t, dir); got != want {
+		t.Errorf("expected the entries and exits %s, found %s", want, got)
+	}
+}
+
+// entriesAndExits returns the prices of a backtest's trades without loss limits.
+func entriesAndExits(t *testing.T, dir string, flags ...string) string {
+	t.Helper()
+	_, out, stderr := backtestIn(t, dir,
+		append(flags, "--json", "--set", "risk.maxLossPerDay=null", "--set", "risk.maxTotalLoss=null")...)
 	var result struct {
 		Trades []struct {
 			Entry, Exit float64 `json:",string"`
@@ -164,10 +173,96 @@ func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &result); err != nil {
 		t.Fatalf("%v: %s%s", err, out, stderr)
 	}
-	got := fmt.Sprintf("%.0f", result.Trades)
-	want := "[{100 50} {40 45} {46 47}]"
-	if got != want {
-		t.Errorf("expected the entries and exits %s, found %s", want, got)
+	return fmt.Sprintf("%.0f", result.Trades)
+}
+
+func TestFreqtradeCallbacksDecideTheTrades(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	python := standInPython(t)
+	// Without callbacks, the class buys at 100 and sells at 104.
+	csv := "ts_ms,open,high,low,close,volume"
+	open := 100
+	for i, c := range []struct{ last, volume int }{
+		{100, 9}, {100, 9}, {100, 1}, {101, 1}, {110, 9}, {104, 2}, {120, 9}, {118, 9}, {40, 9}, {40, 9}, {40, 9},
+	} {
+		csv += fmt.Sprintf("\n%d,%d,%d,%d,%d,%d",
+			1699999200000+i*3600000, open, max(open, c.last), min(open, c.last), c.last, c.volume)
+		open = c.last
+	}
+	for name, c := range map[string]struct{ class, want string }{
+		"a declined entry": {`
+    def confirm_trade_entry(self, rate, **_): return rate > 100`, "[{101 104}]"},
+		"an exception buys nothing": {`
+    def confirm_trade_entry(self, rate, **_): return 1 / (rate - 100)`, "[{101 104}]"},
+		"an exception prevents no exit": {`
+    def confirm_trade_exit(self, **_): return 1 / 0`, "[{100 104}]"},
+		"the manifest's stop can't be declined": {`
+    minimal_roi = {"0": 0.05}
+    def confirm_trade_exit(self, **_): return False`, "[{100 50}]"},
+		"asking in advance leaves no state": {`
+    minimal_roi, asked = {"0": 0.15}, []
+    def confirm_trade_exit(self, exit_reason, **_):
+        self.asked.append(exit_reason)
+        return self.asked == ["exit_signal", "roi"]`, "[{100 115}]"},
+		"an entry signal suspends the ROI": {`
+    minimal_roi, ignore_roi_if_entry_signal = {"0": 0.05}, True`, "[{100 110}]"},
+		"a custom stop": {`
+    use_custom_stoploss = True
+    def custom_stoploss(self, current_profit, **_): return 0.15 if current_profit > 0.19 else None
+    use_exit_signal = False`, "[{100 102}]"},
+		"the trade and the analyzed frame": {`
+    def populate_entry_trend(self, frame, metadata):
+        frame["enter_long"], frame["enter_tag"] = frame["volume"], [f"at {c:.0f}" for c in frame["close"]]
+        return frame
+    def custom_exit(self, pair, trade, current_time, **_):
+        last = self.dp.get_analyzed_dataframe(pair, "1h")[0]["close"][-1]
+        hours = (current_time - trade.open_date_utc).seconds / 3600
+        return (trade.enter_tag, trade.max_rate, hours, last) == ("at 100", 120, 5, 118)`, "[{100 118}]"},
+		"only closed candles of a longer timeframe": {`
+    def informative_pairs(self): return [("BTC/USDT", "2h")]
+    def confirm_trade_exit(self, exit_reason, **_): return exit_reason == "custom_exit"
+    def custom_exit(self, pair, **_):
+        return self.dp.get_pair_dataframe(pair, "2h")["high"][-1] == 120`, "[{100 118}]"},
+	} {
+		dir := freqtradeAgent(t, python, freqtradeSource(t, c.class))
+		put(t, dir, "candles.csv", csv)
+		for _, flags := range [][]string{nil, {"--candle-by-candle"}} {
+			if got := entriesAndExits(t, dir, flags...); got != c.want {
+				t.Errorf("%s %s: expected the entries and exits %s, found %s", name, flags, c.want, got)
+			}
+		}
+	}
+}
+
+func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRest(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	source := freqtradeSource(t, `
+    trailing_stop, trailing_stop_positive = True, 0.001
+    def informative_pairs(self): return [("XRP/USDT", "1d")]
+    def never_called(self): return self.wallets
+    def populate_entry_trend(self, frame, metadata):
+        if frame and self.dp.runmode in ("live", "dry_run"):
+            self.dp.ticker()
+        self.dp.get_pair_dataframe(metadata["pair"], "4h")
+        self.dp.get_pair_dataframe("BTC/USDT")
+        frame["open"] = frame["close"]
+        return frame`)
+	dir := t.TempDir()
+	code, out, stderr := command(t,
+		"init", "--freqtrade", source, "--python", standInPython(t), "--markets", "BTC/USDT,ETH/USDT", dir)
+	if code != 0 {
+		t.Fatalf("expected an agent, found exit %d, %s", code, stderr)
+	}
+	out += readText(t, filepath.Join(dir, "agent.yaml"))
+	for _, want := range []string{
+		"note: taud lacks dp.ticker, self.wallets,", "note: the class overwrites open:", "stop of 0.1% is tight",
+		`{name: "own-4h", interval: 4h}`, `{name: "btc-usdt-1h", market: "BTC/USDT", interval: 1h}`,
+	} {
+		if !strings.Contains(out, want) || strings.Contains(out, "XRP") {
+			t.Errorf("expected %s and no XRP, found %s", want, out)
+		}
 	}
 }
 
@@ -199,7 +294,10 @@ func TestAFreqtradeAgentDeploys(t *testing.T) {
 		t.Errorf("expected the ConfigMap %s, the pair and the parameter file's stop, found %+v, %d",
 			files.Name, program, *td.Spec.Risk.StopLossBps)
 	}
-	want := []string{"mine.json", "mine.py", "taud.py", "taud_freqtrade.py", "volumes.py"}
+	want := []string{
+		"mine.json", "mine.py", "taud.py", "taud_freqtrade.py", "taud_freqtrade_callbacks.py",
+		"taud_freqtrade_checks.py", "taud_freqtrade_data.py", "volumes.py",
+	}
 	if got := slices.Sorted(maps.Keys(files.Data)); !slices.Equal(got, want) {
 		t.Errorf("expected the files %q, found %q", want, got)
 	}
@@ -213,15 +311,17 @@ func TestInitNamesAllThatItCannotHonour(t *testing.T) {
 		`
     can_short = a_future_setting = True
     timeframe = "1w"
-    def leverage(self): pass
+    def custom_exit(self, **_): return self.helper()
     def a_future_callback(self): pass
-    def live_only(self):
+    def helper(self):
 # a comment in the first column
         return self.dp.orderbook(), self.wallets`: {
-			"can_short:", "a_future_setting:", "timeframe:", "leverage:", "a_future_callback:", "dp.orderbook:",
+			"can_short:", "a_future_setting:", "timeframe:", "a_future_callback:", "dp.orderbook:",
 			"self.wallets:",
 		},
-		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
+		"    def populate_entry_trend(self, frame, _): return frame['rsi']":            {"with KeyError('rsi')"},
+		"    def custom_exit(self, pair, **_): self.dp.get_pair_dataframe(pair, '5m')": {"the 5m candles of BTC/USDT"},
+		"class Other(ByVolume): pass":                                                  {"ByVolume, Other", "--class"},
 	} {
 		dir := filepath.Join(t.TempDir(), "agent")
 		code, _, stderr := command(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)
@@ -278,7 +378,7 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 	for more, want := range map[string]string{
 		"    stoploss = -0.2": "stoploss is -0.2, " +
 			"but the manifest was written for -0.5",
-		"    def leverage(self): pass":                            "leverage: taud trades spot",
+		"    can_short = True": "can_short: taud does not",
 		fmt.Sprintf(populate, `getattr(self.dp, "ticker", None)`): "dp.ticker:",
 		fmt.Sprintf(populate,
 			`self.stoploss -= 0.01`): "a populate method changes the stops",

@@ -15,6 +15,13 @@ class Series(list):
     def fillna(self, value):
         return Series(value if each is None else each for each in self)
 
+    @property
+    def values(self):
+        return self
+
+    def astype(self, _):
+        return self
+
     def tolist(self):
         return list(self)
 
@@ -28,3 +35,21 @@ class DataFrame(dict):
 
     def __len__(self):
         return len(self["close"])
+
+    def copy(self):
+        return DataFrame(self)
+
+    @property
+    def iloc(self):
+        return Positions(self)
+
+
+class Positions:
+    def __init__(self, frame):
+        self.frame = frame
+
+    def __getitem__(self, key):
+        """Takes a slice of the rows, or [:, column]."""
+        if isinstance(key, tuple):
+            return list(self.frame.values())[key[1]]
+        return DataFrame({name: Series(values[key]) for name, values in self.frame.items()})
