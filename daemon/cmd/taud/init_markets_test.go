@@ -79,9 +79,9 @@ func TestAFreqtradeClassGetsEachMarketAsItsPair(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	wantShares(t, dir+"/agent.yaml",
-		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 4",
-		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 4",
-		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 4")
+		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 5",
+		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 5",
+		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 5")
 	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
 	if err != nil {
 		t.Fatalf("kubectl kustomize: %v: %s", err, stderr)
@@ -89,9 +89,9 @@ func TestAFreqtradeClassGetsEachMarketAsItsPair(t *testing.T) {
 	_, agents, _ := strings.Cut(text, "\n---\n")
 	put(t, dir, "cluster.yaml", agents)
 	wantShares(t, dir+"/cluster.yaml",
-		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 5",
-		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 5",
-		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 5")
+		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 6",
+		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 6",
+		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 6")
 	if n := strings.Count(agents, "name: byvolume-"); n != 3 {
 		t.Errorf("expected the generated ConfigMap in 3 agents, found it in %d:\n%s", n, agents)
 	}
