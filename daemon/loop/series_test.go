@@ -1,0 +1,91 @@
+package loop_test
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
+	candles "github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
+)
+
+func TestALateSeriesVoidsALongAndDelaysNoExit(t *testing.T) {
+	a := newCandleAgent(t, core.Long, "strategy: {series: [{name: btc, market: BTC/USD}]}")
+	var down, hung atomic.Bool
+	hanging := make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case hung.Load():
+			close(hanging)
+			<-r.Context().Done()
+		case down.Load():
+			w.WriteHeader(http.StatusBadGateway)
+		default:
+			(&candletest.Exchange{Now: a.Clock.Now, At: candletest.Wave}).ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(server.Close)
+	var feeds *candles.Feeds
+	own := a.NewCandles
+	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
+		own(c, s)
+		c.Strategy.Series[0].Source.URL = server.URL
+		feeds = candles.NewFeeds(&c.Strategy, 0, logr.Discard())
+		a.feed = feeds.Feed
+		return feeds
+	}
+	a.Restart()
+	pollSeries := func(ctx context.Context) { feeds.Series[0].Poll(ctx, a.Clock.Now().UnixMilli()) }
+	expectTickIn := func(when string, want time.Duration) {
+		t.Helper()
+		if got := a.Loop.NextTick() - a.Clock.Elapsed(); got != want {
+			t.Fatalf("%s: want the next tick in %v, got %v", when, want, got)
+		}
+	}
+
+	pollSeries(t.Context())
+	down.Store(true)
+	a.Wait()
+	pollSeries(t.Context())
+	a.tickNow()
+	tick := a.LastTick()
+	why := explain.InTick(tick.Facts.WantWhy, tick)
+	if a.Holding() || !strings.Contains(why, "series btc") || !strings.Contains(why, "502") {
+		t.Fatalf("want no entry, because of the series and its error, got %q", why)
+	}
+	if may := a.asked[0].May; may.Enter || may.Why != why {
+		t.Errorf("want the strategy to be told %q, got %+v", why, may)
+	}
+
+	a.Wait()
+	expectTickIn("flat, without the series", 30*time.Second)
+	down.Store(false)
+	pollSeries(t.Context())
+	expectTickIn("flat, with the series", 0)
+	if a.tickNow(); !a.Holding() {
+		t.Fatal("want an entry once the series has arrived")
+	}
+
+	a.Wait()
+	hung.Store(true)
+	go pollSeries(t.Context())
+	<-hanging
+	expectTickIn("with a position, while the series hangs", 0)
+	a.want = func(*strategy.Request) core.Want { return core.Flat }
+	if a.tickNow(); a.Holding() {
+		t.Error("want the flat to sell while the series hangs")
+	}
+	a.Stop()
+	a.CheckReplay()
+}
