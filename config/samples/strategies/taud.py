@@ -296,7 +296,7 @@ def _pipe(strategy):
     print(flush=True)  # ends a line that the script has begun
     responses = open(os.dup(1), "w", closefd=False)
     os.dup2(2, 1)  # from here on, whatever Python or a C library prints goes to the log
-    is_copy = False  # which exits without the cleanup that belongs to the original
+    saved = []  # not empty in a copy, which exits without the cleanup that belongs to the original
     for line in sys.stdin.buffer:
         try:
             request = _read(line)
@@ -304,7 +304,8 @@ def _pipe(strategy):
                 reviewed, failed = strategy.decide(request["review"], request["position"])
                 response = {"wants": [reviewed], **failed}
             elif request.get("state") == "save":
-                is_copy = _fork() or is_copy
+                if _fork():
+                    saved.append(vars(strategy).copy())  # freeing its candles would copy their memory
                 response = {"wants": []}  # the copy responds to save, and the original to restore
             elif request.get("state") == "restore":
                 break
@@ -313,10 +314,10 @@ def _pipe(strategy):
             response = json.dumps(response)
         except Exception:
             _print_exception()
-            (os._exit if is_copy else sys.exit)(1)
+            (os._exit if saved else sys.exit)(1)
         responses.write(response + "\n")
         responses.flush()
-    if is_copy:
+    if saved:
         os._exit(0)
 
 
