@@ -60,6 +60,8 @@ class Callbacks:
             arguments.update(pair=self.strategy.dp.pair, trade=copy.copy(arguments["trade"]))
         try:
             return getattr(self.strategy, name)(current_time=date(self.now), **arguments)
+        except Refused:  # review reports it
+            return default
         except Exception as error:  # the other exits must still work
             if (name, type(error)) not in self.failed:
                 self.failed.add((name, type(error)))
@@ -132,6 +134,8 @@ class Callbacks:
 
     def raise_stop(self, trade, rate, after_fill=False):
         strategy = self.strategy
+        if "custom_stoploss" not in self.defined and not strategy.trailing_stop:
+            return
         distances = [self.call("custom_stoploss", None, after_fill=after_fill, **self.valued(trade, rate))]
         if strategy.trailing_stop:
             started = rate > self.rate_for(trade, strategy.trailing_stop_positive_offset)
@@ -237,7 +241,10 @@ def new_trade(strategy, fee, opened, rate, amount, tag):
 
 
 def owns_roi(strategy, source):
-    """Reports whether the class can decline its ROI table, which then can't be in the manifest."""
+    """Reports whether the ROI table is sent as targets, and so is not in the manifest."""
+    levels = [roi for _, roi in sorted(strategy.minimal_roi.items())] + [0]
+    if source.callbacks and levels != sorted(levels, reverse=True):
+        return True  # the manifest would need rules, which sell only at ticks
     return bool(strategy.ignore_roi_if_entry_signal or source.declines_exits())
 
 

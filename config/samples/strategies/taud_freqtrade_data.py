@@ -67,6 +67,7 @@ class Table:
         self.step = milliseconds(timeframe)
         self.times = frame["date"].values.astype("datetime64[ms]").astype("int64").tolist()
         self.names = list(frame)
+        self.last = (None, None)  # a slice and its rows, which several callbacks of a candle ask for
 
     def column(self, name):
         """Returns the first column of that name. With buy_tag, freqtrade has enter_tag twice, and does the same."""
@@ -84,7 +85,10 @@ class Table:
     def closed(self, now, most=math.inf):
         """Returns the last rows whose candles had closed by now."""
         end = bisect.bisect_right(self.times, now - self.step)
-        return self.frame.iloc[max(end - most, 0):end]
+        rows = slice(max(end - most, 0), end)
+        if rows != self.last[0]:
+            self.last = (rows, self.frame.iloc[rows])
+        return self.last[1]
 
 
 class Provider:

@@ -207,6 +207,9 @@ func TestFreqtradeCallbacksDecideTheTrades(t *testing.T) {
         return self.asked == ["exit_signal", "roi"]`, "[{100 115}]"},
 		"an entry signal suspends the ROI": {`
     minimal_roi, ignore_roi_if_entry_signal = {"0": 0.05}, True`, "[{100 110}]"},
+		"a negative ROI as a target": {`
+    minimal_roi = {"0": -1}
+    def custom_exit(self, **_): pass`, "[{100 101}]"},
 		"a custom stop": {`
     use_custom_stoploss = True
     def custom_stoploss(self, current_profit, **_): return 0.15 if current_profit > 0.19 else None
