@@ -371,9 +371,9 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, ""))
-	refused := func(want string) {
+	refused := func(want string, flags ...string) {
 		t.Helper()
-		if code, _, stderr := backtestIn(t, dir); code == 0 || !strings.Contains(stderr, want) {
+		if code, _, stderr := backtestIn(t, dir, flags...); code == 0 || !strings.Contains(stderr, want) {
 			t.Errorf("expected a refusal with %q, found exit %d, %s", want, code, stderr)
 		}
 	}
@@ -402,7 +402,7 @@ func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
 		csv += fmt.Sprintf("\n%d,1,1,1,1,1", 1699999200000+i*300000)
 	}
 	put(t, dir, "candles.csv", csv)
-	refused("timeframe is 1h, but the candles are 5m apart")
+	refused("timeframe is 1h, but the candles are 5m apart", "--set", "tick.interval=5m")
 	put(t, dir, "mine.json", "{}")
 	refused("mine.json is new")
 }
