@@ -80,6 +80,8 @@ class Callbacks:
 
         # The fill is not known yet, so the levels of the first candle are measured from the close.
         trade = self.trade(self.now, rate, amount, tag)
+        if reason := self.custom_exit(trade, rate):
+            return {"want": "keep", "why": f"custom_exit would sell at once: {reason}"}
         with self.in_advance("custom_stoploss"):
             levels = self.levels(trade, rate, trade.stop_loss, entering=True)
         if levels.get("target", math.inf) <= rate:  # it would prevent the buy
@@ -105,13 +107,17 @@ class Callbacks:
         signal = {"want": "keep"}
         if proposed["want"] == "flat" or "flat_above" in proposed:  # also an exit that taud.py repeats
             signal = self.exit_signal(proposed, trade, rate, text(analysis.exit_tags.get(time)) or "exit_signal")
-        elif result := self.call("custom_exit", False, **self.valued(trade, rate)):
-            reason = text(result) or "custom_exit"
-            if self.confirms(trade, rate, reason):
-                signal = {"want": "flat", "why": reason}
+        elif reason := self.custom_exit(trade, rate):
+            signal = {"want": "flat", "why": reason}
         if signal["want"] == "flat":
             return signal
         return {**signal, **self.levels(trade, rate, in_force, entering)}
+
+    def custom_exit(self, trade, rate):
+        """Returns the reason of a confirmed custom exit, or None."""
+        result = self.call("custom_exit", False, **self.valued(trade, rate))
+        reason = text(result) or "custom_exit"
+        return reason if result and self.confirms(trade, rate, reason) else None
 
     def exit_signal(self, proposed, trade, rate, reason):
         if proposed["want"] == "flat":

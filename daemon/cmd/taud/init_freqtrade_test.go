@@ -210,6 +210,8 @@ func TestFreqtradeCallbacksDecideTheTrades(t *testing.T) {
 		"a negative ROI as a target": {`
     minimal_roi = {"0": -1}
     def custom_exit(self, **_): pass`, "[{100 101}]"},
+		"an exit at the entry buys nothing": {`
+    def custom_exit(self, current_rate, **_): return current_rate == 100`, "[{101 104}]"},
 		"a custom stop": {`
     use_custom_stoploss = True
     def custom_stoploss(self, current_profit, **_): return 0.15 if current_profit > 0.19 else None
