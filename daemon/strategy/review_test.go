@@ -235,3 +235,26 @@ taud.run(wants, 5, lambda c, i, s, p: `+review+")", long)
 		}
 	}
 }
+
+func TestLookAheadThatOnlyAvoidsOneFallIsRefused(t *testing.T) {
+	t.Parallel()
+	b, _ := batch(t, 2000)
+	for i := range b.Candles {
+		b.Candles[i].Close = 100 * fixed.One
+		if i >= 1000 {
+			b.Candles[i].Close = 90 * fixed.One
+		}
+	}
+	p := program(t, `
+import taud
+def wants(c):
+    slow = c.series["slow"]
+    closes = dict(zip(slow["time"], slow["close"]))
+    return ["keep" if closes.get(ms - ms % slow.interval, x) < x else "long" for ms, x in zip(c["time"], c["close"])]
+taud.run(wants, 5)
+`, long).Program
+	_, err := b.Signals(t.Context(), p, withSeries(b)...)
+	if err == nil || !strings.Contains(err.Error(), "look-ahead") {
+		t.Errorf("expected a refusal for look-ahead bias, found %v", err)
+	}
+}
