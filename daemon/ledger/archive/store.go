@@ -64,7 +64,7 @@ func refused(format string, args ...any) error { return &RefusedError{fmt.Errorf
 // store is one prefix of a bucket. Its errors quote neither the URL nor the server.
 type store struct {
 	client         minio.Core
-	transport      *http.Transport
+	transport      *httpx.Transport
 	bucket, prefix string
 	largestList    int
 }
@@ -90,9 +90,9 @@ func newStore(secret credential.Archive, folder string) (*store, error) {
 	}
 	bucket, prefix, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
 	transport := httpx.NewTransport()
-	transport.MaxIdleConns = parallel
-	transport.MaxIdleConnsPerHost = parallel
-	transport.DisableCompression = true
+	transport.Settings.MaxIdleConns = parallel
+	transport.Settings.MaxIdleConnsPerHost = parallel
+	transport.Settings.DisableCompression = true
 	client, err := minio.NewCore(u.Host, &minio.Options{
 		Creds:      credentials.NewStaticV4(secret.AccessKeyID, secret.SecretAccessKey, ""),
 		Secure:     u.Scheme == "https",

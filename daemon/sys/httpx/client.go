@@ -34,19 +34,20 @@ func NewClient() *http.Client {
 // NewTransport returns a transport that tries a new connection after each timeout. It speaks only
 // HTTP/1.1, where a request that is given up closes its connection, and keeps one idle connection.
 // HTTP/2 would send every request into a connection that has gone silent, until TCP gives up.
-func NewTransport() *http.Transport {
+func NewTransport() *Transport {
 	http1 := new(http.Protocols)
 	http1.SetHTTP1(true)
-	return &http.Transport{
+	settings := &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
 		DialContext:            Dial,
-		TLSClientConfig:        &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
 		TLSHandshakeTimeout:    connectTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,
 		IdleConnTimeout:        2 * time.Minute,
 		Protocols:              http1,
 	}
+	return &Transport{Settings: settings, active: settings}
 }
 
 // ErrCertificate is the Cause of a failed verification of a server's certificate.

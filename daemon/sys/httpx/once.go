@@ -22,7 +22,7 @@ const (
 // Once sends requests that must reach their server at most once, such as orders. It never repeats
 // a request, and follows no redirect. Create one with NewOnce.
 type Once struct {
-	transport *http.Transport
+	transport *Transport
 	limit     int64
 	standby   standby
 }
@@ -30,7 +30,7 @@ type Once struct {
 // NewOnce returns a Once with a connection of its own, which reads at most limit bytes of a body.
 func NewOnce(limit int64) *Once {
 	t := NewTransport()
-	t.IdleConnTimeout = orderIdleTimeout
+	t.Settings.IdleConnTimeout = orderIdleTimeout
 	return &Once{transport: t, limit: limit}
 }
 

@@ -1,25 +1,42 @@
 package httpx
 
 import (
+	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/crypto/x509roots/fallback/bundle"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
 // EnvCADir names a folder with certificates that are trusted besides the machine's. The operator
 // sets it.
 const EnvCADir = "TAUD_CA_DIR"
 
-// roots are the root certificates of every transport; nil means the machine's.
-var roots *x509.CertPool
+// rereadPause is the least time between two reads of the folder.
+const rereadPause = 2 * time.Second
 
-// SetRoots sets the root certificates of each client that is created from now on: the machine's, and
-// those in dir if it is not empty. On a machine without any, such as our image, the public ones that
-// are embedded in the program stand in. Call it once.
+// trust is the machine's root certificates, with those that a folder had at some time.
+type trust struct {
+	pool   *x509.CertPool
+	dir    string
+	readAt time.Time
+}
+
+// roots are the root certificates of every Transport; nil means the machine's.
+var roots atomic.Pointer[trust]
+
+// SetRoots sets the root certificates of all clients: the machine's, and those in dir if it is not
+// empty. dir is read again when a certificate is not trusted. On a machine without any, such as our
+// image, the public ones that are embedded in the program stand in. Call it once.
 func SetRoots(dir string) error {
 	public := x509.NewCertPool()
 	for root := range bundle.Roots() {
@@ -52,9 +69,60 @@ func extendRoots(dir string) error {
 	if err := addCertificates(pool, dir); err != nil {
 		return err
 	}
-	roots = pool
+	roots.Store(&trust{pool: pool, dir: dir, readAt: time.Now()})
 	return nil
 }
+
+// rereadRoots reads the folder again, because its CA may have been rotated.
+func rereadRoots() {
+	last := roots.Load()
+	if last == nil || time.Since(last.readAt) < rereadPause {
+		return
+	}
+	if roots.CompareAndSwap(last, &trust{pool: last.pool, dir: last.dir, readAt: time.Now()}) {
+		// A folder that is half written leaves the old roots, and the request's error points to it.
+		_ = bounded.Run(last.dir, bounded.FileTime, func() error { return extendRoots(last.dir) })
+	}
+}
+
+// Transport is an http.RoundTripper that follows the root certificates. Create one with NewTransport.
+type Transport struct {
+	// Settings may be changed before the first request.
+	Settings *http.Transport
+
+	mu sync.Mutex
+	// active is Settings, or a copy with the roots in pool. An http.Transport can't change its own.
+	active *http.Transport
+	pool   *x509.CertPool
+}
+
+// current returns the transport that has the latest roots.
+func (t *Transport) current() *http.Transport {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	latest := roots.Load()
+	if latest == nil || latest.pool == t.pool {
+		return t.active
+	}
+	if !latest.pool.Equal(t.pool) { // The old transport's idle connections expire by themselves.
+		t.active = t.Settings.Clone()
+		t.active.TLSClientConfig.RootCAs = latest.pool
+	}
+	t.pool = latest.pool
+	return t.active
+}
+
+// RoundTrip implements http.RoundTripper. It does not repeat a request whose certificate was refused.
+func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := t.current().RoundTrip(r)
+	if errors.As(err, new(*tls.CertificateVerificationError)) {
+		rereadRoots()
+	}
+	return response, err
+}
+
+// CloseIdleConnections is that of http.Transport.
+func (t *Transport) CloseIdleConnections() { t.current().CloseIdleConnections() }
 
 // addCertificates adds the certificates of every file in a folder, as Kubernetes mounts a
 // ConfigMap: hidden names are its own.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
@@ -61,7 +62,7 @@ func TestAFolderAddsToTheMachinesRoots(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "corp.crt"), text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { roots = nil })
+	t.Cleanup(func() { roots.Store(nil) })
 	if err := extendRoots(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +74,36 @@ func TestAFolderAddsToTheMachinesRoots(t *testing.T) {
 		t.Fatal(err)
 	}
 	want.AddCert(server.Certificate())
-	if !want.Equal(NewTransport().TLSClientConfig.RootCAs) {
+	if !want.Equal(NewTransport().current().TLSClientConfig.RootCAs) {
 		t.Error("expected the machine's roots and the folder's, found others")
+	}
+}
+
+func TestARotatedCAIsTrustedWithoutARestart(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(server.Close)
+	t.Cleanup(func() { roots.Store(nil) })
+	rotated := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	for name, c := range map[string]struct {
+		file   []byte
+		readAt time.Time
+		want   error
+	}{
+		"rotated":      {file: rotated},
+		"half written": {file: rotated[:100], want: ErrCertificate},
+		"just read":    {file: rotated, readAt: time.Now().Add(time.Hour), want: ErrCertificate},
+	} {
+		dir := t.TempDir()
+		roots.Store(&trust{pool: x509.NewCertPool(), dir: dir, readAt: c.readAt})
+		client := NewOnce(100)
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
+		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "corp.crt"), c.file, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		for i, want := range []error{ErrCertificate, c.want} {
+			if _, err := client.Send(request); !errors.Is(err, want) {
+				t.Errorf("%s, request %d: want %v, got %v", name, i, want, err)
+			}
+		}
 	}
 }

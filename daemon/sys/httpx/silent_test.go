@@ -32,9 +32,9 @@ func TestTheRequestAfterATimeoutHasANewConnection(t *testing.T) {
 	defer server.Close()
 	var last atomic.Pointer[silenceable]
 	transport := httpx.NewTransport()
-	transport.TLSClientConfig = server.Client().Transport.(*http.Transport).TLSClientConfig.Clone()
-	transport.TLSClientConfig.NextProtos = nil
-	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+	transport.Settings.TLSClientConfig = server.Client().Transport.(*http.Transport).TLSClientConfig.Clone()
+	transport.Settings.TLSClientConfig.NextProtos = nil
+	transport.Settings.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		c, err := new(net.Dialer).DialContext(ctx, network, address)
 		last.Store(&silenceable{Conn: c})
 		return last.Load(), err

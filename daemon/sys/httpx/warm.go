@@ -39,7 +39,8 @@ func (o *Once) Warm(server string) {
 	task.Go(func(*task.PanicError) {}, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 		defer cancel()
-		conn, err := o.transport.NewClientConn(ctx, u.Scheme, net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)))
+		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
+		conn, err := o.transport.current().NewClientConn(ctx, u.Scheme, address)
 		if err == nil {
 			o.standby.put(conn)
 		}

@@ -52,8 +52,8 @@ func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := new(farServer)
 		o := NewOnce(100)
-		o.transport.DialContext = s.dial
-		o.transport.Proxy = nil
+		o.transport.Settings.DialContext = s.dial
+		o.transport.Settings.Proxy = nil
 		expect := func(when string, took time.Duration, dials, open, requests int) {
 			t.Helper()
 			begun := time.Now()
@@ -92,8 +92,8 @@ func TestAWarmConnectionIsNotReusedAfterItsLastResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &farServer{header: "Connection: close\r\n"}
 		o := NewOnce(100)
-		o.transport.DialContext = s.dial
-		o.transport.Proxy = nil
+		o.transport.Settings.DialContext = s.dial
+		o.transport.Settings.Proxy = nil
 		o.Warm("http://exchange.example")
 		time.Sleep(time.Second)
 		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://exchange.example/order", nil)
