@@ -177,3 +177,14 @@ func TestKrakenSellsAfterAKillDuringTheExits(t *testing.T) {
 		})
 	}
 }
+
+func TestThePreflightPassesFarFromTheExchange(t *testing.T) {
+	for _, venue := range []string{"kraken", "binance"} {
+		runAccount(t, keying{venue: venue}, func(a *accountWorld) {
+			a.detour = 350 * time.Millisecond
+			a.spec = "tick: {interval: 1h, deadline: null}"
+			a.start("BTC", "ETH")
+			a.awaitHeld(2, time.Minute)
+		})
+	}
+}

@@ -81,6 +81,9 @@ func (k keying) secret(coin string) string {
 // accountWorld is everything around account.Run. The exchange has the capital of five agents and its
 // lowest rate limit, and takes the fee of a buy in coins.
 type accountWorld struct {
+	// detour is added to each round trip.
+	detour time.Duration
+
 	keying
 	t       *testing.T
 	network *world // only its connections and its clock are used
@@ -313,7 +316,7 @@ func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	there := time.Duration(55+a.requests*17%41) * time.Millisecond // so a request can overtake another
 	a.mu.Unlock()
 	time.Sleep(there)
-	defer time.Sleep(accountRoundTrip - there)
+	defer time.Sleep(accountRoundTrip + a.detour - there)
 	switch r.Host {
 	case "a.example", "b.example":
 		fmt.Fprintf(rw, `{"price": "%s", "time": %d}`, price, time.Now().UnixMilli())
