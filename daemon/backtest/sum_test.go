@@ -98,7 +98,8 @@ func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
 		})
 	}
 	both := sumOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
-	if got, want := ratios(both), ratios(one.Summary); got != want {
+	want := ratios(one.Summary)
+	if got := ratios(both); got != want {
 		t.Errorf("expected %s, found %s", want, got)
 	}
 }

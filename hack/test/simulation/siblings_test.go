@@ -28,6 +28,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const (
@@ -181,7 +182,8 @@ func (l *siblingLedger) SealError() error {
 }
 
 func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
-	const all, others = "ada btc eth sol", "ada btc sol"
+	const all = "ada btc eth sol"
+	const others = "ada btc sol"
 	t.Setenv(lease.EnvPodUID, "")
 	for _, c := range []struct {
 		name  string
@@ -228,6 +230,9 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 		{"an invalid file", func(s *siblings) { s.restart("items: [") }, 5 * time.Second, "stopped", all, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name != "a panic in a tick" {
+				tier.Long(t)
+			}
 			withSiblings(t, func(t *testing.T, s *siblings) {
 				c.fault(s)
 				time.Sleep(c.after)
