@@ -97,6 +97,9 @@ type Siblings struct {
 	file     []*config.Config
 	keys     Keys
 	accounts map[*config.Config]string
+	// kept is the venue of keptFor: see Keep.
+	kept    venue.Venue
+	keptFor *config.Config
 }
 
 // NewSiblings returns the Siblings among all agents of a file.
@@ -104,8 +107,22 @@ func NewSiblings(file []*config.Config) *Siblings {
 	return &Siblings{file: file, keys: NewKeys(file), accounts: map[*config.Config]string{}}
 }
 
+// Keep returns the agent's live venue, which its preflight then uses too. So one client counts all
+// calls against the rate limit.
+func (s *Siblings) Keep(c *config.Config) (venue.Venue, error) {
+	live, err := s.newVenue(c)
+	if err == nil {
+		s.kept = live
+		s.keptFor = c
+	}
+	return live, err
+}
+
 // newVenue is like newLiveVenue. It fails if the daemon of another agent is using the key's nonce.
 func (s *Siblings) newVenue(c *config.Config) (venue.Venue, error) {
+	if c == s.keptFor {
+		return s.kept, nil
+	}
 	for _, other := range s.file {
 		if key := s.keys.of(c); key != nil && key == s.keys.of(other) && ledger.Locked(other.Paths.LedgerDir) {
 			return nil, fmt.Errorf("the daemon of %s is using this key; restart it to run the preflight", other.Name)

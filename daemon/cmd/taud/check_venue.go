@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -42,6 +43,17 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblin
 	result, err := preflightOf(ctx, p, s, siblings)
 	if err != nil {
 		return err
+	}
+	result = append(result, rehearsal.Feeds(ctx, s.Config)...)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if rehearsal.Unfinished(s.Config.Paths.StateDir) {
+		result = append(result, preflight.Check{
+			Name:    "rehearsal",
+			Verdict: preflight.Warn,
+			Text:    "one did not finish, and may have left coins or a stop; add --trade to clean up",
+		})
 	}
 	_, strays := state.CheckStrays(s.Config)
 	if err := errors.Join(strays, state.CheckBudget(s.Config)); err != nil && !inPod() {

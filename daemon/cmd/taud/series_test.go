@@ -58,13 +58,13 @@ def review(candles, i, signal, position):
 taud.run(wants, window=6, review=review)
 `
 
-// transcript notes the candles of each request, and its response.
-type transcript struct {
+// requestLog notes the candles of each request, and its response.
+type requestLog struct {
 	proposal.Strategy
 	lines []string
 }
 
-func (s *transcript) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
+func (s *requestLog) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 	p := s.Strategy.Ask(ctx, q)
 	s.lines = append(s.lines, fmt.Sprintln(p.Want, p.Why, p.Missing, q.May, q.Position != nil, q.Bar, q.Series))
 	return p
@@ -88,7 +88,7 @@ func twoMarkets(t *testing.T, now func() time.Time) string {
 func runOnSeries(a *agenttest.Agent, url string, count int) []string {
 	program := agent.NewStrategy(configtest.New(a.T, a.Machine, a.Spec), time.Minute, logr.Discard())
 	defer program.Close()
-	live := &transcript{Strategy: program}
+	live := &requestLog{Strategy: program}
 	a.Strategy = live
 	var feeds *exchange.Feeds
 	a.NewCandles = func(c *config.Config, _ *core.State) proposal.Candles {
@@ -152,7 +152,7 @@ func TestTwoSeriesAndACallbackGiveTheLiveSignalsInABacktest(t *testing.T) {
 		strategies := newBacktestStrategies(&f, m.candidates, t.Output(), &sync.Map{})
 		program, end, err := strategies.open(t.Context(), m.Config, io.Discard)
 		a.Must(err)
-		tested := &transcript{Strategy: program}
+		tested := &requestLog{Strategy: program}
 		_, err = backtest.Run(t.Context(),
 			backtest.Options{Config: m.Config, Data: m.Data, Specs: m.Specs, Strategy: tested})
 		a.Must(err)

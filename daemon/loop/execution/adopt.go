@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -13,6 +14,7 @@ import (
 // This file holds the rule for the orders that the venue lists and the ledger lacks. They are taken
 // oldest first, each once the order before it is final:
 //
+//   - An order of a rehearsal is ignored: see venue.RehearsalPrefix.
 //   - An exchange stop that has ended without a fill changed nothing, and is passed over.
 //   - A sell that has the form of an agent's order and fits the position is adopted: see
 //     core/adopt.go. The usual query then books it.
@@ -110,7 +112,7 @@ func (e *Executor) adoptNext(r *Reply) error {
 		o := &s.orders[0]
 		ours := o.Agent && o.Side == core.Sell && (o.Trigger > 0 || o.State != venue.Resting)
 		switch {
-		case slices.Contains(s.known, o.ID):
+		case slices.Contains(s.known, o.ID), strings.HasPrefix(o.ID, venue.RehearsalPrefix):
 			continue
 		case ours && o.Trigger > 0 && o.State == venue.Unfilled:
 			s.lacked = o.ID

@@ -1,0 +1,118 @@
+package rehearsal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// Unfinished reports whether a rehearsal in the state folder may have left coins or an order.
+func Unfinished(dir string) bool {
+	_, err := os.Stat(JournalIn(dir))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// resume cleans up after an earlier process.
+func (r *run) resume(ctx context.Context) error {
+	text, err := os.ReadFile(JournalIn(r.Dir))
+	if err == nil {
+		err = json.Unmarshal(text, &r.journal)
+	}
+	if err == nil && (len(r.Orders) == 0 || r.Account != r.Key) {
+		err = errors.New("it has no order of this key and market")
+	}
+	if err != nil {
+		return fmt.Errorf("the journal of an earlier rehearsal can't be used (%w); at the exchange, settle the "+
+			"orders whose IDs begin with %s, and delete %s", err, venue.RehearsalPrefix, JournalIn(r.Dir))
+	}
+	r.Print(fmt.Sprintf("An earlier rehearsal ended after recording %s. Up to %s may be left.",
+		r.last(), r.coins(r.Orders[0].Qty)))
+	if !r.Confirm("Cancel its stop, and sell what it bought?") {
+		return ErrDeclined
+	}
+	// The earlier process may have misread the last status, so it is read again.
+	r.last().Result = core.Ambiguous
+	return fmt.Errorf("this run only cleaned up, so the rehearsal has yet to pass\n%s", r.cleanUp(ctx))
+}
+
+// cleanUp cancels and sells what it can, even after ctx has ended. It returns what is left.
+func (r *run) cleanUp(ctx context.Context) string {
+	ctx = context.WithoutCancel(ctx)
+	r.OnStep("clean up")
+	r.Print("Cleaning up. This can take a few minutes.")
+	problem := r.flatten(ctx)
+	left, err := r.finish(ctx)
+	if err == nil {
+		return left
+	}
+	lines := []string{"CHECK THE ACCOUNT: coins or an order may be left, and no daemon guards them"}
+	for _, o := range r.Orders {
+		lines = append(lines, fmt.Sprintf("%s for %s is %s, with %s known to be filled",
+			&o, r.coins(o.Qty), o.Result, r.coins(o.Booked.Qty)))
+	}
+	return strings.Join(append(lines, errors.Join(problem, err, r.save()).Error(),
+		"run this command again, or cancel and sell at the exchange and then delete "+JournalIn(r.Dir)), "\n")
+}
+
+// flatten ends the last order, and then tries one sell.
+func (r *run) flatten(ctx context.Context) error {
+	o := r.last()
+	end := r.Exchange.Query
+	want := core.Filled
+	if o.Trigger > 0 {
+		end = r.Exchange.Cancel
+		want = core.Cancelled
+		o.Abandon = true
+	}
+	if err := o.await(ctx, end, want); !o.Result.Final() {
+		return err
+	}
+	time.Sleep(venue.ListsLag) // the balance must show every fill
+	// If the list can't be read, the order's final status has to do. finish reports the list's error.
+	if open, _ := r.readOpenOrders(ctx); len(r.ours(open)) > 0 {
+		o.Result = core.Ambiguous
+		return fmt.Errorf("the exchange reported the end of %s, but lists an open order", o)
+	}
+	a, err := r.readAccount(ctx, nil)
+	if err != nil {
+		return err
+	}
+	r.noteHeld(&a)
+	if r.held > 0 {
+		_, err = r.sell(ctx)
+	}
+	return err
+}
+
+// finish removes the journal if at most dust is left. Otherwise the error is what may be left.
+func (r *run) finish(ctx context.Context) (string, error) {
+	coins, _ := r.books()
+	_, err := r.readAccount(ctx, func(a *core.Account) error {
+		if max(coins, r.gained(a)) >= max(r.Before.Dust(), r.coinTolerance(), 1) {
+			return fmt.Errorf("the fills leave %s, and the balance has changed by %s",
+				r.coins(coins), r.coins(r.gained(a)))
+		}
+		coins = max(coins, r.gained(a))
+		return nil
+	})
+	if slices.ContainsFunc(r.Orders, func(o order) bool { return !o.Result.Final() }) {
+		err = errors.Join(err, errors.New("an order is not known to have ended"))
+	}
+	if err := errors.Join(err, r.expectOpen(ctx)); err != nil {
+		return "", err
+	}
+	left := "no order and no coins are left"
+	if coins > 0 {
+		left = fmt.Sprintf("no order is left, and %s stays as dust, which is too little to sell", r.coins(coins))
+	}
+	return left, os.Remove(JournalIn(r.Dir))
+}

@@ -1,0 +1,231 @@
+package rehearsal
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// orderLife is how long the exchange may accept an order, and callTimeout bounds a call.
+	orderLife   = 10 * time.Second
+	callTimeout = 30 * time.Second
+	// patience is how long a read is retried. Kraken's rate counter drains in 45 s.
+	patience   = time.Minute
+	retryPause = 2 * time.Second
+)
+
+// journal is what the next run needs to clean up.
+type journal struct {
+	Account string `json:"account"`
+	// Before is the account before the buy, and Bid the latest bid.
+	Before core.Account `json:"before"`
+	Bid    fixed.Value  `json:"bid"`
+	Orders []order      `json:"orders"`
+}
+
+type order struct {
+	venue.Order
+	Result core.Result
+	// Detail explains Result.
+	Detail string
+}
+
+// JournalIn returns the path of the journal in a state folder. It exists while something may be left.
+func JournalIn(dir string) string { return filepath.Join(dir, "rehearsal.json") }
+
+func (r *run) save() error {
+	text, err := json.MarshalIndent(r.journal, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := durable.Replace(JournalIn(r.Dir), text); err != nil {
+		return err
+	}
+	// The state folder, its agent's folder and the data folder may all be new.
+	parent := filepath.Dir(r.Dir)
+	for range 3 {
+		_ = durable.SyncFolder(parent) // one that this user can't read is not new
+		parent = filepath.Dir(parent)
+	}
+	return durable.SyncFolder(r.Dir)
+}
+
+// last returns the latest order. Each order before it is final.
+func (j *journal) last() *order { return &j.Orders[len(j.Orders)-1] }
+
+// books returns by how much the fills have changed the two balances.
+func (j *journal) books() (coins, cash fixed.Value) {
+	for _, o := range j.Orders {
+		sign := fixed.Value(1)
+		if o.Side == core.Sell {
+			sign = -1
+		}
+		coins += sign*o.Booked.Qty - o.Booked.BaseFee
+		cash -= sign*o.Booked.Notional + o.Booked.Fee
+	}
+	return coins, cash
+}
+
+// gained returns how many more coins the account has than before the buy.
+func (j *journal) gained(a *core.Account) fixed.Value {
+	return venue.AddBalances(a.Base, a.Held) - venue.AddBalances(j.Before.Base, j.Before.Held)
+}
+
+func (o *order) String() string {
+	if o.Trigger > 0 {
+		return "stop " + o.ID
+	}
+	return string(o.Side) + " " + o.ID
+}
+
+// book adds a status to the order.
+func (o *order) book(s venue.OrderStatus) {
+	rounding := fixed.Floor
+	if o.Side == core.Buy {
+		rounding = fixed.Ceil
+	}
+	o.Result = s.Result
+	o.Detail = s.Reason
+	if s.Result == core.NotFound && time.Since(time.UnixMilli(o.Expires)) < venue.MaxSkew {
+		o.Result = core.Ambiguous // it may be in flight
+	}
+	for _, f := range s.Fills {
+		notional, err := f.Qty.Mul(f.Price, rounding)
+		if err != nil {
+			o.Result = core.Ambiguous
+			o.Detail = err.Error()
+			return
+		}
+		o.Booked.Qty += f.Qty
+		o.Booked.Notional += notional
+		o.Booked.Fee += f.Fee
+		o.Booked.BaseFee += f.BaseFee
+		o.Booked.OtherFee += f.OtherFee
+	}
+}
+
+// expect returns an error unless the order has that result.
+func (o *order) expect(want core.Result) error {
+	if o.Result == want {
+		return nil
+	}
+	return fmt.Errorf("expected %s to be %s, found %s (%s)", o, want, o.Result, cmp.Or(o.Detail, "no reason given"))
+}
+
+// request is the venue's Do, Query or Cancel.
+type request func(context.Context, venue.Order) venue.OrderStatus
+
+// await repeats a request until the order has the wanted result, or a final one.
+func (o *order) await(ctx context.Context, do request, want core.Result) error {
+	err := retry(ctx, func(ctx context.Context) error {
+		if !o.Result.Final() {
+			o.book(do(ctx, o.Order))
+		}
+		if o.Result.Final() {
+			return nil
+		}
+		return o.expect(want)
+	})
+	return cmp.Or(err, o.expect(want))
+}
+
+// submit records, prints and submits an order, and waits for its result.
+func (r *run) submit(ctx context.Context, a core.Action, want core.Result) error {
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	var random [16]byte
+	_, _ = rand.Read(random[:]) // it never fails
+	id := venue.RehearsalPrefix + hex.EncodeToString(random[:])[len(venue.RehearsalPrefix):]
+	a.Expires = time.Now().Add(orderLife).UnixMilli()
+	r.Orders = append(r.Orders, order{Order: venue.Order{ID: id, Action: a, Urgent: true}, Result: core.Ambiguous})
+	if err := r.save(); err != nil {
+		if a.Side == core.Buy || a.Trigger > 0 {
+			r.Orders = r.Orders[:len(r.Orders)-1]
+			return fmt.Errorf("recording the order: %w", err)
+		}
+		r.row("warning", "journal", fmt.Sprintf("selling without a record: %v", err))
+	}
+	r.row("", "submitting", fmt.Sprintf("%s for %s", r.last(), r.coins(a.Qty)))
+	next := r.Exchange.Do
+	return r.last().await(ctx, func(ctx context.Context, o venue.Order) venue.OrderStatus {
+		status := next(ctx, o)
+		next = r.Exchange.Query
+		return status
+	}, want)
+}
+
+var errInterrupted = errors.New("interrupted")
+
+// retry calls try until it succeeds, patience runs out or ctx ends. It interrupts no call, because
+// that would lose an order's response. The pauses grow, so that the last error is not the rate limit's.
+func retry(ctx context.Context, try func(context.Context) error) error {
+	for begun := time.Now(); ; {
+		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+		err := try(callCtx)
+		cancel()
+		if err == nil || time.Since(begun) >= patience {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("%w; %w", errInterrupted, err)
+		case <-time.After(max(retryPause, time.Since(begun)/2)):
+		}
+	}
+}
+
+// readAccount reads the balances until they pass check, which may be nil.
+func (r *run) readAccount(ctx context.Context, check func(*core.Account) error) (a core.Account, err error) {
+	err = retry(ctx, func(ctx context.Context) error {
+		a = r.Exchange.Account(ctx)
+		switch {
+		case a.Err != "":
+			return errors.New(a.Err)
+		case check != nil:
+			return check(&a)
+		}
+		return nil
+	})
+	return a, err
+}
+
+func (r *run) readOpenOrders(ctx context.Context) (open []venue.OpenOrder, err error) {
+	err = retry(ctx, func(ctx context.Context) error {
+		open, err = r.Exchange.OpenOrders(ctx)
+		return err
+	})
+	return open, err
+}
+
+func (r *run) readBid(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	bid, err := r.Exchange.Bid(ctx, 0)
+	if err != nil {
+		return err
+	}
+	if bid <= 0 {
+		return fmt.Errorf("expected a bid above 0, found %s", bid)
+	}
+	r.Bid = bid
+	return nil
+}
+
+// below returns a positive value less some basis points.
+func below(v fixed.Value, bps int64) fixed.Value {
+	less, _ := fixed.MulDiv(v, fixed.Value(10_000-bps), 10_000, fixed.Floor) // it shrinks, so it can't overflow
+	return less
+}

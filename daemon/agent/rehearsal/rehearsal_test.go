@@ -1,0 +1,193 @@
+package rehearsal_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+const alarm = "CHECK THE ACCOUNT"
+
+func TestARehearsalLeavesNothing(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		change func(*rig)
+		want   string
+		orders int
+	}{
+		{"plain", func(*rig) {}, "passed", 4},
+		{"no exchange stop", func(r *rig) { r.stepBps = 0 }, "passed", 2},
+		{"declined", func(r *rig) { r.declines = true }, "not confirmed", 0},
+		{"lists lag", func(r *rig) {
+			r.kraken.Lag(5 * time.Second)
+			r.binance.With(func(s *binancetest.State) { s.Lag = 5 * time.Second })
+		}, "passed", 4},
+		{"fees in another asset", func(r *rig) {
+			r.kraken.Change(func(rules *krakentest.Rules) { rules.FeeInCoins = true })
+			r.binance.With(func(s *binancetest.State) {
+				s.BNBPrice = val("500")
+				s.Balances["BNB"] = fixed.One
+			})
+		}, "passed", 4},
+		{"the stop fills", func(r *rig) {
+			r.at = func(point string) {
+				if point == "move stop" {
+					r.quote(val("1935"))
+				}
+			}
+		}, `step "move stop"`, 2},
+	} {
+		onBoth(t, c.name, func(r *rig) {
+			c.change(r)
+			r.expect(r.run(r.t.Context()), c.want)
+			r.expectOrders(c.orders)
+			r.expectClean()
+			if n := r.kraken.Exceeded(); n > 0 {
+				r.t.Errorf("want no call beyond the rate limit, got %d", n)
+			}
+		})
+	}
+}
+
+func TestAChangedResponseNamesTheStepAndWhatIsLeft(t *testing.T) {
+	tier.Long(t)
+	const all = `(?s).+`
+	for exchange, changes := range map[string][]change{
+		"kraken": {
+			{"plan", "Ticker", `"b"`, `"bid"`},
+			{"buy", "Orders", `"status":"closed"`, `"status":"done"`},
+			{"buy", "Orders", `"vol_exec":"[^"]*"`, `"vol_exec":"0"`},
+			{"coins", "Balance", `"balance":"1\.`, `"balance":"2.`},
+			{"place stop", "Orders", `"status":"open"`, `"status":"untriggered"`},
+			{"find stop", "OpenOrders", `stop-loss-limit`, `conditional`},
+			{"move stop", "Orders", `"status":"open"`, `"status":"canceled"`},
+			{"cancel stop", "AddOrder", all, `{"error":["EOrder:Funds are locked"]}`},
+			{"sell", "Orders", `"vol_exec":"[^"]*"`, `"vol_exec":"0"`},
+			{"history", "ClosedOrders", `cl_ord_id`, `client_id`},
+			{"balances", "Balance", `"balance":"999`, `"balance":"998`},
+		},
+		"binance": {
+			{"plan", "bookTicker", `bidPrice`, `bid`},
+			{"buy", "/order", `executedQty`, `executed`},
+			{"coins", "account", `"free":"1\.\d*"`, `"free":"1"`},
+			{"place stop", "/order", all, `<html>`},
+			{"find stop", "openOrders", all, `[]`},
+			{"find stop", "openOrders", all, `<html>`},
+			{"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`},
+			{"cancel stop", "/order", `"CANCELED"`, `"REMOVED"`},
+			{"sell", "/order", `"SELL"`, `"ASK"`},
+			{"history", "allOrders", all, `[]`},
+			{"balances", "account", `"free":"999`, `"free":"998`},
+		},
+	} {
+		for _, c := range changes {
+			on(t, exchange, c.from, func(r *rig) {
+				r.set(c)
+				result := r.run(r.t.Context())
+				r.expect(result, fmt.Sprintf("failed at the step %q", c.from))
+				if strings.Contains(result, "rate limit") {
+					r.t.Errorf("want the cause instead of the rate limit, got %s", result)
+				}
+				if strings.Contains(result, alarm) {
+					r.set(change{})
+					r.expect(r.run(r.t.Context()), "only cleaned up")
+				}
+				r.expectClean()
+			})
+		}
+	}
+}
+
+func TestAnInterruptedOrKilledRehearsalIsCleanedUp(t *testing.T) {
+	tier.Long(t)
+	const points = 11 + 2*4 // steps and orders
+	for n := 1; n <= points; n++ {
+		endAt := func(r *rig, end func()) {
+			seen := 0
+			r.at = func(string) {
+				if seen++; seen == n {
+					end()
+				}
+			}
+		}
+		onBoth(t, fmt.Sprint("interrupt ", n), func(r *rig) {
+			ctx, cancel := context.WithCancel(r.t.Context())
+			defer cancel()
+			endAt(r, cancel)
+			r.expect(r.run(ctx), `interrupted before the step "`)
+			r.expectClean()
+		})
+		onBoth(t, fmt.Sprint("kill ", n), func(r *rig) {
+			endAt(r, func() { panic(killed) })
+			r.expect(r.run(r.t.Context()), killed)
+			if rehearsal.Unfinished(r.dir) {
+				r.expect(r.run(r.t.Context()), "only cleaned up")
+			}
+			r.expectClean()
+		})
+	}
+}
+
+func TestARehearsalTouchesOnlyItsOwnCoins(t *testing.T) {
+	onBoth(t, "sold manually after a kill", func(r *rig) {
+		r.killAt("place stop")
+		r.kraken.Add("XETH", fixed.One-r.kraken.Balance("XETH"))
+		r.binance.With(func(s *binancetest.State) { s.Balances["ETH"] = fixed.One })
+		r.expect(r.run(r.t.Context()), alarm)
+		r.expectOrders(1)
+	})
+	onBoth(t, "no consent, another key, or another's stop", func(r *rig) {
+		r.killAt("find stop")
+		r.declines = true
+		r.expect(r.run(r.t.Context()), "not confirmed")
+		r.declines = false
+		r.key = "other"
+		r.expect(r.run(r.t.Context()), "no order of this key")
+		os.Remove(rehearsal.JournalIn(r.dir))
+		r.expect(r.run(r.t.Context()), "expected no open order")
+		r.expectOrders(2)
+	})
+}
+
+func TestADeadStreamWarnsAndMissingCandlesFail(t *testing.T) {
+	serve := func(h http.Handler) string {
+		s := httptest.NewServer(h)
+		t.Cleanup(s.Close)
+		return s.URL
+	}
+	verdicts := func(stream, candles http.Handler) (all string) {
+		var c config.Config
+		c.Oracle.Sources = []config.Source{{
+			Name: "kraken", Stream: &config.Stream{Exchange: "kraken", URL: serve(stream) + "/v2", Market: "ETH/USD"},
+		}}
+		c.Strategy.Candles = &config.CandleSource{
+			Exchange: "Kraken", URL: serve(candles), Market: "ETH/USD", Symbol: "ETHUSD", Interval: time.Hour,
+		}
+		for _, check := range rehearsal.Feeds(t.Context(), &c) {
+			all += string(check.Verdict) + ";"
+			t.Log(check)
+		}
+		return all
+	}
+	stream := streamtest.New("kraken", "ETH/USD", val("2000"), val("2001"))
+	if got := verdicts(stream, &candletest.Exchange{At: candletest.Wave, Now: time.Now}); got != "ok;ok;" {
+		t.Errorf("want both to pass, got %s", got)
+	}
+	if got := verdicts(http.NotFoundHandler(), http.NotFoundHandler()); got != "warning;failed;" {
+		t.Errorf("want a warning and a failure, got %s", got)
+	}
+}

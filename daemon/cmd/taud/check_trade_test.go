@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+func TestCheckTradesOnlyWithConsentAndAnIdleAgent(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	exchange := binancetest.New(apiKey, apiSecret, time.Now)
+	server := httptest.NewServer(exchange)
+	defer server.Close()
+	n := newNewcomer(t)
+	trade := func(answer string, wantCode int, want string) {
+		t.Helper()
+		c := taud(t, append([]string{"check", "--venue", "--trade"}, n.flags()...)...)
+		c.Stdin = strings.NewReader(answer)
+		code, stdout, stderr := exited(t, c)
+		if code != wantCode || !strings.Contains(stdout+stderr, want) {
+			t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", wantCode, want, code, stdout, stderr)
+		}
+	}
+	n.write()
+	trade("y\n", exitUnsaid, "found the paper venue")
+
+	put(t, secretOf(n.dir), credential.APIKey, apiKey)
+	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
+	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
+	n.write(configtest.Live, "risk: {exchangeStop: true}",
+		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {url: %q, secretRef: {name: secret}}}", server.URL))
+	trade("", exitUnsaid, "not confirmed")
+	trade("y\n", exitGood, "the rehearsal passed")
+	exchange.With(func(s *binancetest.State) {
+		if len(s.Orders) != 4 {
+			t.Errorf("expected a buy, two stops and a sell, found %d orders", len(s.Orders))
+		}
+	})
+	paths, _ := filepath.Glob(filepath.Join(agentIn(t, n.dir).Dir, "transcript-*.json"))
+	if len(paths) == 0 {
+		t.Fatal("expected a transcript, found none")
+	}
+	text, _ := os.ReadFile(paths[len(paths)-1])
+	if !strings.Contains(string(text), "move stop") || strings.Contains(string(text), apiKey) {
+		t.Errorf("expected a transcript with the steps and without the key, found %s", text)
+	}
+
+	stop := n.run()
+	trade("y\n", exitUnsaid, "is running")
+	stop()
+	trade("y\n", exitUnsaid, "holds a position")
+}
