@@ -2,6 +2,7 @@ package venue
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -57,4 +58,10 @@ func Inconclusive(o Order, why string) OrderStatus {
 		return OrderStatus{Result: core.Ambiguous, Reason: why}
 	}
 	return OrderStatus{Result: core.Pending, Reason: why}
+}
+
+// Contradicts reports whether an exchange describes our order with another word than we sent, such as
+// another side. A missing word does not: the ID and the quantity identify the order.
+func Contradicts[F, S ~string](found F, sent S) bool {
+	return found != "" && !strings.EqualFold(string(found), string(sent))
 }

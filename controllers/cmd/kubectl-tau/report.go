@@ -112,7 +112,9 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	var text bytes.Buffer
 	problem = p.run(ctx, name, &text, io.Discard, "check")
 	add("check.txt", text.Bytes(), problem)
-	for file, path := range map[string]string{"status.json": "/statusz", "metrics.txt": "/metrics"} {
+	for file, path := range map[string]string{
+		"status.json": "/statusz", "metrics.txt": "/metrics", "unread-responses.json": "/unread-responses",
+	} {
 		content, problem := p.ask(ctx, name, path)
 		add(file, content, problem)
 	}

@@ -28,10 +28,12 @@ var (
 	// general members reveal nothing about a coin.
 	general = strings.Fields(`result code open closed count balances permissions validUntil fees
 		accountType commissionRates maker taker buyer seller`)
+	// holdings are kept only in the object of one of the agent's assets.
+	holdings = strings.Fields("balance hold_trade free locked")
 	// particular members are kept only for the agent's market.
-	particular = strings.Fields(`balance hold_trade txid cl_ord_id status descr pair type ordertype price price2
+	particular = strings.Fields(`txid cl_ord_id status descr pair type ordertype price price2
 		vol vol_exec cost fee oflags misc opentm closetm stopprice limitprice trigger
-		asset free locked symbol id orderId orderListId clientOrderId origClientOrderId transactTime time
+		asset symbol id orderId orderListId clientOrderId origClientOrderId transactTime time
 		updateTime origQty executedQty cummulativeQuoteQty timeInForce side stopPrice fills qty quoteQty
 		commission commissionAsset selfTradePreventionMode standardCommission taxCommission
 		specialCommission discount discountAsset`)
@@ -42,7 +44,7 @@ var (
 	apiPath    = regexp.MustCompile(`/(0/(public|private)|s?api/v\d)/.*$`)
 	accountID  = regexp.MustCompile(`"(?:iban|uid)"\s*:\s*"?([\w -]+)`)
 	memberName = regexp.MustCompile(`^[a-z][A-Za-z_]{0,39}\d?$`)
-	krakenTxID = regexp.MustCompile(`^O\w{5}-\w{5}-\w{6}$`)
+	krakenTxID = regexp.MustCompile(`^O\w{5,6}-\w{5}-\w{6}$`)
 	// plain matches a short name, a number, or a client order ID.
 	plain        = regexp.MustCompile(`^([\w.,/-]{0,20}|-?\d{1,20}\.\d{1,20}|(c-)?[0-9a-f-]{32,36})$`)
 	fromNumber   = regexp.MustCompile(`(?s)[^\s:]*\d.*`)
@@ -169,7 +171,7 @@ func (f *filter) value(name string, v any, ours bool, depth int) any {
 	}
 	switch v := v.(type) {
 	case map[string]any:
-		return f.object(v, ours, depth)
+		return f.object(name, v, ours, depth)
 	case []any:
 		kept := []any{}
 		for _, element := range v {
@@ -199,11 +201,12 @@ func holdsScalar(name string) bool {
 		!slices.Contains(messages, name)
 }
 
-func (f *filter) object(object map[string]any, ours bool, depth int) map[string]any {
+func (f *filter) object(key string, object map[string]any, ours bool, depth int) map[string]any {
 	kept := map[string]any{}
 	if own, named := f.subject(object); named {
 		ours = own
 	}
+	ourAsset := f.isOurs(key) || f.isOurs(object["asset"])
 	for name, v := range object {
 		own, _ := f.subject(v)
 		public := !f.signed && (memberName.MatchString(name) || plain.MatchString(name))
@@ -212,7 +215,7 @@ func (f *filter) object(object map[string]any, ours bool, depth int) map[string]
 		case f.in(name):
 		case public, f.isOurs(name), own && krakenTxID.MatchString(name):
 			kept[name] = f.value(name, v, true, depth+1)
-		case known, ours && slices.Contains(particular, name):
+		case known, ours && slices.Contains(particular, name), ourAsset && slices.Contains(holdings, name):
 			kept[name] = f.value(name, v, ours, depth+1)
 		case memberName.MatchString(name): // unlike the name of a coin or the ID of an order
 			kept[name] = blank(v)

@@ -32,6 +32,8 @@ type Market struct {
 // Call is one call of the venue.
 type Call struct {
 	Step string `json:"step,omitempty"`
+	// Client counts the venue values from 0. Each begins with no knowledge, as after a restart.
+	Client int `json:"client,omitempty"`
 	// Method is empty for a request of a method whose result is not recorded.
 	Method string `json:"method,omitempty"`
 	// MS is the Unix time in milliseconds at which the call began.
@@ -86,6 +88,7 @@ type Transcript struct {
 	mu     sync.Mutex
 	market Market
 	step   string
+	taps   int
 	calls  []Call
 	unread *unread // nil if every call is kept
 }
@@ -131,10 +134,11 @@ func (t *Transcript) add(c Call) {
 // Tap connects one venue to a Transcript. A nil Tap records nothing. Like its venue, it is not safe
 // for concurrent use.
 type Tap struct {
-	to    *Transcript
-	clock venue.Clock
-	scope func() Scope
-	call  *Call // in progress
+	to     *Transcript
+	client int
+	clock  venue.Clock
+	scope  func() Scope
+	call   *Call // in progress
 }
 
 // Tap returns the Tap of a venue, which calls scope after each request.
@@ -142,7 +146,8 @@ func (t *Transcript) Tap(m Market, clock venue.Clock, scope func() Scope) *Tap {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.market = m
-	return &Tap{to: t, clock: clock, scope: scope}
+	t.taps++
+	return &Tap{to: t, client: t.taps - 1, clock: clock, scope: scope}
 }
 
 // begin starts a call, unless another one has made it. The returned function ends it.
@@ -150,7 +155,7 @@ func (p *Tap) begin(method string, setResult func(*Call)) func() {
 	if p == nil || p.call != nil {
 		return func() {}
 	}
-	p.call = &Call{Method: method, MS: p.clock.Wall().UnixMilli()}
+	p.call = &Call{Client: p.client, Method: method, MS: p.clock.Wall().UnixMilli()}
 	return func() {
 		setResult(p.call)
 		p.to.add(*p.call)
