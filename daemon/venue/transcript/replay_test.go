@@ -105,7 +105,7 @@ func replay(t *testing.T, f transcript.File) (differences []string) {
 		case "OpenOrders":
 			expectList(v.OpenOrders(ctx))
 		case "OrdersSince":
-			expectList(v.OrdersSince(ctx, c.MS))
+			expectList(v.OrdersSince(ctx, f.Calls[0].MS)) // a list resumes only for the same time
 		case "Account":
 			a := v.Account(ctx)
 			expect((a.Err == "") == (c.Err == ""), c.Err, a.Err)
