@@ -120,11 +120,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	}
 	size := largestBuy(cfg, fullWorthAtAnyPrice(&cfg.Params), true)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
-	data := "CANDLES"
-	if len(markets) > 1 {
-		data = strings.Join(markets, "=CANDLES --data ") + "=CANDLES"
-	}
-	_, err = fmt.Fprintf(out, "next: taud backtest --config %s --data %s\n", filepath.Join(dir, defaultManifest), data)
+	// With several markets or series, that prints the flags for their backtest.
+	_, err = fmt.Fprintf(out, "next: taud download --config %s\n", filepath.Join(dir, defaultManifest))
 	return err
 }
 
@@ -223,7 +220,12 @@ func (f *freqtradeFlags) describe(
 		return nil, err
 	}
 	class := &freqtrade.Class{}
-	return class, json.Unmarshal(line, class)
+	err = json.Unmarshal(line, class)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("the class's %s must have the type that freqtrade documents, got a %s",
+			strings.TrimPrefix(wrong.Field, "settings."), wrong.Value)
+	}
+	return class, err
 }
 
 // checkManifest validates a manifest before it is written, and returns its first agent.
