@@ -112,10 +112,10 @@ func brokenByEdit(kept, edited *config.Config) error {
 		fault = fmt.Errorf("spec.venue: the position is at %s with the Secret %s; flatten it before you change either",
 			kept.Venue.Kind, kept.Venue.Secret)
 	}
-	if fault == nil || kept.SpecDigest == edited.SpecDigest || kept.CheckFilesForExit() != nil {
-		return nil
+	if kept.SpecDigest != edited.SpecDigest && kept.CheckFilesForExit() == nil {
+		return fault
 	}
-	return fault
+	return nil
 }
 
 // readKept returns an agent with the manifest that it last ran with.

@@ -24,7 +24,7 @@ func (p *plan) serve(
 	ctx context.Context, m *config.Machine, o *agent.Options, log logr.Logger,
 ) (stop func(), err error) {
 	dashboardAddresses, inboxAddresses := p.addresses()
-	dashboard, err := listen(m.Listen, dashboardAddresses, log)
+	dashboard, err := listen(m.Listen, dashboardAddresses, log) //nolint:contextcheck // it outlives ctx
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (p *plan) serve(
 	if !slices.ContainsFunc(p.members, hasInbox) {
 		return stopDashboard, nil
 	}
-	inbox, err := listen(m.InboxListen, inboxAddresses, log)
+	inbox, err := listen(m.InboxListen, inboxAddresses, log) //nolint:contextcheck // it outlives ctx
 	if err != nil {
 		stopDashboard()
 		return nil, err

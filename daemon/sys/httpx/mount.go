@@ -30,10 +30,11 @@ type Mount struct {
 // cancels the contexts of the requests in flight.
 func (m *Mount) Attach(h http.Handler) (detach func()) {
 	attached, end := context.WithCancel(context.Background())
+	onDetach := func(f func()) (stop func() bool) { return context.AfterFunc(attached, f) }
 	serve := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithCancel(r.Context())
 		defer cancel()
-		defer context.AfterFunc(attached, cancel)()
+		defer onDetach(cancel)()
 		inner := r.Clone(ctx)
 		inner.URL.Path = "/" + strings.TrimPrefix(strings.TrimPrefix(r.URL.Path, m.Path), "/")
 		inner.URL.RawPath = ""

@@ -266,7 +266,7 @@ func withSiblings(t *testing.T, test func(*testing.T, *siblings)) {
 		s := &siblings{dir: t.TempDir(), price: 100, over: make(chan struct{})}
 		listener := newListener()
 		server := &http.Server{Handler: s}
-		go server.Serve(listener) //nolint:errcheck // it ends with Close
+		go server.Serve(listener) // it ends with Close
 		httpx.Dial = func(context.Context, string, string) (net.Conn, error) {
 			ours, theirs := net.Pipe()
 			listener.accepted <- theirs

@@ -106,7 +106,7 @@ func (s *Stream) Close() error {
 func (s *Stream) run() {
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
-	task.Go(func(*task.PanicError) { s.panicked() }, func() {
+	task.Go(func(*task.PanicError) { s.lost(s.panicked()) }, func() {
 		defer close(s.ended)
 		s.listen(ctx)
 	})
