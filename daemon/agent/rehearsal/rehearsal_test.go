@@ -69,7 +69,7 @@ func TestAChangedResponseNamesTheStepAndWhatIsLeft(t *testing.T) {
 	for exchange, changes := range map[string][]change{
 		"kraken": {
 			{"plan", "Ticker", `"b"`, `"bid"`},
-			{"buy", "Orders", `"status":"closed"`, `"status":"done"`},
+			{"buy", "Orders", `"cost":"[^"]*"`, `"cost":"n/a"`},
 			{"buy", "Orders", `"vol_exec":"[^"]*"`, `"vol_exec":"0"`},
 			{"coins", "Balance", `"balance":"1\.`, `"balance":"2.`},
 			{"place stop", "Orders", `"status":"open"`, `"status":"untriggered"`},
