@@ -83,7 +83,7 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 			LateAnomaly: s.LateAnomaly,
 		},
 	}
-	o.Strategy.Opened.Why = "" // a report has no room for it, and quotes no strategy
+	o.Strategy.Opened = Opened{} // a report has no room for it, and quotes no strategy
 	o.Halted = clipJSON(o.Halted, maxReportedHalt)
 	return o
 }
