@@ -72,6 +72,10 @@ func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
 					if history.name != "killed" || exit.name != "gap" {
 						tier.Long(t)
 					}
+					hardest := history.name == "killed" || k == oneKrakenKey && exit.name == "gap"
+					if !hardest {
+						tier.Full(t)
+					}
 					runAccount(t, k, func(a *accountWorld) { a.exit(history, exit) })
 				})
 			}

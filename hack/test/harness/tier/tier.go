@@ -45,3 +45,11 @@ func Root(t testing.TB) {
 		Missing(t, "root")
 	}
 }
+
+// Full skips a test unless TAUDAEMON_FULL is set, as it is in make test-full.
+func Full(t testing.TB) {
+	t.Helper()
+	if os.Getenv("TAUDAEMON_FULL") == "" {
+		t.Skip("runs in make test-full, or with TAUDAEMON_FULL=1")
+	}
+}
