@@ -42,7 +42,7 @@ func checkTrade(
 		return err
 	}
 	defer release()
-	if held := own.Holding(); held != "" { //nolint:contextcheck // a partial replay is of no use
+	if held := own.Holding(); held != "" {
 		return fmt.Errorf("--trade: %s %s; flatten it first", own.Identity, held)
 	}
 	siblings := agent.NewSiblings(file)
