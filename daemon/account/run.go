@@ -29,7 +29,7 @@ const (
 )
 
 // Run runs the agents of the file o.Manifest on machine m until ctx is done. It sets o.Load, o.Text
-// and o.Member for each. A file with one agent runs as by [agent.Run].
+// and o.Member for each. A single TauDaemon outside a List runs as by [agent.Run].
 func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	o.Load = func() (*config.Config, error) { return manifest.LoadToRun(o.Manifest, m) }
 	if os.Getenv(lease.EnvPodUID) != "" {
