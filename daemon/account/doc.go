@@ -8,8 +8,8 @@
 //
 // # Guarantees
 //
-// An agent that halts, panics or hangs does not stop another. No edit of the file drops the guard of a
-// Live position.
+// An agent that halts, panics or hangs does not stop another. No edit of an account's file drops the
+// guard of a Live position, as long as the file keeps its path.
 //
 // # Limitations
 //
