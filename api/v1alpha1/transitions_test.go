@@ -154,7 +154,7 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 	address := func(digit string) v1alpha1.Address { return v1alpha1.Address("0x" + strings.Repeat(digit, 40)) }
 	secret := &v1alpha1.SecretReference{Name: "account"}
 	kraken := v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: secret}}
-	binance := v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{Testnet: true, SecretRef: secret}}
+	binance := v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{Environment: "Demo", SecretRef: secret}}
 	uniswap := v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{
 		RPCURL:    "https://node.test",
 		ChainID:   1,
@@ -176,7 +176,7 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 		{kraken, `{"venue": {"kraken": null}, "mode": "Paper"}`, "spec.venue.kraken"},
 		{kraken, `{"risk": {"maxDrawdownBps": 50}}`, ""},
 		{kraken, `{"mode": "Paper"}`, ""},
-		{binance, `{"venue": {"binance": {"testnet": false}}}`, "spec.venue.binance"},
+		{binance, `{"venue": {"binance": {"environment": "Live"}}}`, "spec.venue.binance"},
 		{binance, `{"venue": {"binance": {"url": "https://other.test"}}}`, "spec.venue.binance"},
 		{binance, `{"venue": {"binance": {"secretRef": {"name": "other"}}}}`, "spec.venue.binance"},
 		{uniswap, `{"market": null}`, "spec.market"},

@@ -19,22 +19,31 @@ func LiveFolder(market v1alpha1.Market) string {
 	return LedgerFolder(&v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModeLive, Market: market}})
 }
 
-// Testnet is status.environment of an agent that trades on an exchange's testnet.
-const Testnet = "Testnet"
-
 // EnvironmentOf returns status.environment for the ledger in a folder.
 func EnvironmentOf(folder string) string {
-	if strings.HasPrefix(folder, agentspec.Testnet) {
-		return Testnet
+	switch {
+	case strings.HasPrefix(folder, agentspec.Demo):
+		return string(v1alpha1.EnvironmentDemo)
+	case strings.HasPrefix(folder, agentspec.Testnet):
+		return string(v1alpha1.EnvironmentTestnet)
 	}
 	return string(ModeOf(folder))
 }
 
-// MarketOf names the market of an agent's figures. A testnet has a ledger of its own and play money,
+// SandboxOf returns demo or testnet if the agent's status is from there, and otherwise "".
+func SandboxOf(td *v1alpha1.TauDaemon) string {
+	e := v1alpha1.Environment(td.Status.Environment)
+	if e == v1alpha1.EnvironmentDemo || e == v1alpha1.EnvironmentTestnet {
+		return e.Lower()
+	}
+	return ""
+}
+
+// MarketOf names the market of an agent's figures. A sandbox has a ledger of its own and play money,
 // so it counts as another market in another currency.
 func MarketOf(td *v1alpha1.TauDaemon) string {
-	if td.Status.Environment == Testnet {
-		return string(td.Spec.Market) + " on a testnet"
+	if sandbox := SandboxOf(td); sandbox != "" {
+		return string(td.Spec.Market) + " on a " + sandbox
 	}
 	return string(td.Spec.Market)
 }

@@ -15,8 +15,8 @@ func (e exchange) account(namespace string) string {
 		return ""
 	}
 	name := e.Field
-	if e.Testnet {
-		name += " testnet"
+	if e.Sandbox != "" {
+		name += " " + e.Sandbox.Lower()
 	}
 	return fmt.Sprintf("%s, Secret %s/%s", name, namespace, e.SecretRef.Name)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -149,14 +150,15 @@ func TestTheOwnersLimitsComeWithEachSecret(t *testing.T) {
 	}
 }
 
-func TestTestnetHasItsOwnLedgerAndAccount(t *testing.T) {
+func TestEachEnvironmentHasItsOwnLedgerAndAccount(t *testing.T) {
 	var accounts, markets []string
-	for testnet, want := range map[bool]string{
-		true:  "live-testnet-ETH-USDT Live Testnet",
-		false: "live-ETH-USDT Live Live",
+	for environment, want := range map[v1alpha1.Environment]string{
+		"Demo":    "live-demo-ETH-USDT Live Demo",
+		"Testnet": "live-testnet-ETH-USDT Live Testnet",
+		"Live":    "live-ETH-USDT Live Live",
 	} {
-		td := fromSample(t, "16-binance-testnet/agent.yaml")
-		td.Spec.Venue.Binance.Testnet = testnet
+		td := fromSample(t, "16-binance-demo/agent.yaml")
+		td.Spec.Venue.Binance.Environment = environment
 		td.Spec.Venue.Binance.URL = "https://proxy.test"
 		folder := desired.LedgerFolder(td)
 		agent := render(t, td)
@@ -164,14 +166,16 @@ func TestTestnetHasItsOwnLedgerAndAccount(t *testing.T) {
 			t.Errorf("want %q, got %q", want, got)
 		}
 		got := secretFiles(t, agent)
-		keys := "/secrets/binance-testnet: allowed-hosts api-key private-key"
+		keys := "/secrets/binance-demo: allowed-hosts api-key private-key"
 		if got != keys {
 			t.Errorf("want %q, got %q", keys, got)
 		}
 		accounts = append(accounts, desired.AccountDigest(td))
 		markets = append(markets, configOf(t, agent).Venue.Market())
 	}
-	if accounts[0] == accounts[1] || markets[0] == markets[1] {
+	slices.Sort(accounts)
+	slices.Sort(markets)
+	if len(slices.Compact(accounts)) != 3 || len(slices.Compact(markets)) != 3 {
 		t.Errorf("want two accounts and two markets, got %q and %q", accounts, markets)
 	}
 }

@@ -22,8 +22,8 @@ func TestEachColumnMatchesItsSituation(t *testing.T) {
 	testnet := func(s *scene) {
 		s.Live()
 		s.TD.Spec.Venue = v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{
-			Testnet:   true,
-			SecretRef: &v1alpha1.SecretReference{Name: "binance"},
+			Environment: v1alpha1.EnvironmentTestnet,
+			SecretRef:   &v1alpha1.SecretReference{Name: "binance"},
 		}}
 		s.Running = s.TD.Spec.DeepCopy()
 	}

@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // desk is a policy whose two agents run, and have been seen once. eth holds a position.
@@ -139,11 +138,11 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			"Unguarded 750 40 -12 116"},
 		"recreated on a testnet": {func(d *desk) {
 			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
-			d.own[eth].Status.Environment = desired.Testnet
+			d.own[eth].Status.Environment = string(v1alpha1.EnvironmentTestnet)
 		}, "Unguarded 750 40 -12 116"},
 		"only ever on a testnet": {func(d *desk) {
 			d.policy.Status.Agents = nil
-			d.own[eth].Status.Environment = desired.Testnet
+			d.own[eth].Status.Environment = string(v1alpha1.EnvironmentTestnet)
 		},
 			"Enforced unknown unknown unknown unknown"},
 		"sold after its allocation moved": {func(d *desk) {

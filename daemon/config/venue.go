@@ -15,8 +15,8 @@ type Venue struct {
 	Paper PaperVenue
 	// Live is the venue that trades with real money, or nil on paper.
 	Live LiveVenue
-	// Testnet is set if Live is an exchange's testnet, whose funds have no value.
-	Testnet bool
+	// Sandbox is demo or testnet if the funds of Live have no value, and otherwise empty.
+	Sandbox string
 	// Secret is the name of the Secret with an exchange's API key; empty for other venues.
 	Secret string
 
@@ -90,7 +90,7 @@ func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	case s.Venue.Exchange() != nil:
 		e := s.Venue.Exchange()
 		v.Kind = e.Field
-		v.Testnet = e.Testnet
+		v.Sandbox = e.Sandbox.Lower()
 		v.Live = newExchange(e, s.Market, m)
 		if e.SecretRef != nil {
 			v.Secret = e.SecretRef.Name

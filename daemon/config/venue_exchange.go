@@ -20,7 +20,7 @@ func newExchange(e *v1alpha1.ExchangeAccount, market v1alpha1.Market, m *Machine
 		pair = krakenPair(market)
 	}
 	return &ExchangeVenue{
-		Name: e.Field, URL: e.URL, Host: e.Host, Testnet: e.Testnet, Pair: pair,
+		Name: e.Field, URL: e.URL, Host: e.Host, Sandbox: e.Sandbox.Lower(), Pair: pair,
 		KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
 		Market: string(market),
 	}
@@ -42,8 +42,8 @@ type ExchangeVenue struct {
 	URL string
 	// Host is where the keys may be sent if their Secret has no allowed-hosts.
 	Host string
-	// Testnet is set if the account's funds have no value.
-	Testnet bool
+	// Sandbox is demo or testnet if the account's funds have no value.
+	Sandbox string
 	// Pair as the exchange's requests name it, such as ETHUSD.
 	Pair string
 	// KeyFile and SecretFile hold the API key and the private key.
@@ -65,8 +65,8 @@ func (e *ExchangeVenue) Budget() credential.Budget {
 func (e *ExchangeVenue) Server() string { return e.URL }
 
 func (e *ExchangeVenue) market() string {
-	if e.Testnet {
-		return e.Name + " testnet " + e.URL + " " + e.Pair
+	if e.Sandbox != "" {
+		return e.Name + " " + e.Sandbox + " " + e.URL + " " + e.Pair
 	}
 	return e.Name + " " + e.URL + " " + e.Pair
 }

@@ -120,21 +120,21 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 
 	binance := binancetest.New(apiKey, apiSecret, time.Now)
 	binance.With(func(s *binancetest.State) { s.Testnet = true })
-	testnet := httptest.NewServer(binance)
-	t.Cleanup(testnet.Close)
+	demo := httptest.NewServer(binance)
+	t.Cleanup(demo.Close)
 	put(t, secretOf(n.dir), credential.APIKey, apiKey)
 	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
 	n.write(configtest.Live,
-		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}",
-			testnet.URL))
+		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {environment: Demo, url: %q, secretRef: {name: secret}}}",
+			demo.URL))
 	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order",
-		"on the binance testnet, without real money")
-	stopTestnet := n.run()
-	if page := n.get("/events"); !strings.Contains(page, "live on the testnet") {
-		t.Errorf("expected the page to name the testnet, found %s", page)
+		"on the binance demo, without real money")
+	stopDemo := n.run()
+	if page := n.get("/events"); !strings.Contains(page, "live on the demo") {
+		t.Errorf("expected the page to name the demo, found %s", page)
 	}
-	stopTestnet()
+	stopDemo()
 
 	exchange := krakentest.New(krakentest.Options{
 		Key:          apiKey,

@@ -35,8 +35,9 @@ func manifestOf(path string) string {
 		spec = append(spec, "market: "+string(id.Market))
 	}
 	if id.Mode != agentspec.Paper {
-		spec = append(spec, configtest.Live, fmt.Sprintf("venue: {binance: {testnet: %t, secretRef: {name: a}}}",
-			id.Mode == agentspec.Testnet))
+		environments := map[string]string{agentspec.Live: "Live", agentspec.Testnet: "Testnet"}
+		spec = append(spec, configtest.Live, fmt.Sprintf("venue: {binance: {environment: %s, secretRef: {name: a}}}",
+			environments[id.Mode]))
 	}
 	return strings.Replace(configtest.Manifest(spec...), "name: test\n", "name: "+id.Name+"\n", 1)
 }

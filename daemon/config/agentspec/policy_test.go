@@ -33,10 +33,10 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		MaxAge: "1h",
 		HTTP:   &v1alpha1.HTTPSource{URL: "https://trader.example", Price: "$.p"},
 	}
-	binance := func(testnet bool, url string) func(*agent) {
+	binance := func(e v1alpha1.Environment, url string) func(*agent) {
 		return func(a *agent) {
 			a.Spec.Venue = v1alpha1.VenueSpec{
-				Binance: &v1alpha1.BinanceVenue{Testnet: testnet, URL: url, SecretRef: a.Spec.Venue.Kraken.SecretRef},
+				Binance: &v1alpha1.BinanceVenue{Environment: e, URL: url, SecretRef: a.Spec.Venue.Kraken.SecretRef},
 			}
 		}
 	}
@@ -81,11 +81,13 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			}
 		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet",
 			"spec.risk.exchangeStop: expected an exchange stop, found none"}},
-		"a proxy":              {edit: binance(false, "https://proxy.test")},
-		"a testnet":            {edit: binance(true, "")},
-		"a testnet by its URL": {edit: binance(true, "https://testnet.binance.vision")},
-		"a proxy as a testnet": {edit: binance(true, "https://proxy.test"),
+		"a proxy":              {edit: binance("Live", "https://proxy.test")},
+		"a testnet":            {edit: binance("Testnet", "")},
+		"a testnet by its URL": {edit: binance("Testnet", "https://testnet.binance.vision")},
+		"a proxy as a testnet": {edit: binance("Testnet", "https://proxy.test"),
 			want: []string{"spec.venue.binance.url: expected the testnet's own URL, found https://proxy.test"}},
+		"a proxy as a demo": {edit: binance("Demo", "https://proxy.test"),
+			want: []string{"spec.venue.binance.url: expected the demo's own URL, found https://proxy.test"}},
 		"more capital": {edit: func(a *agent) { a.Spec.Economics.Capital = "3000.000000001" },
 			want: []string{"spec.economics.capital: expected at most 3000, found 3000.000000001"}},
 		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxLossPerDay = "90.000000001" },

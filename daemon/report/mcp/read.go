@@ -27,7 +27,7 @@ type status struct {
 	Name             string `json:"name"`
 	Market           string `json:"market" jsonschema:"BASE/QUOTE; quantities are in BASE, and other amounts in QUOTE"`
 	Mode             string `json:"mode"`
-	RealMoney        bool   `json:"realMoney" jsonschema:"false on paper and on a testnet"`
+	RealMoney        bool   `json:"realMoney" jsonschema:"false on paper, a demo or a testnet"`
 	AcceptsProposals bool   `json:"acceptsProposals" jsonschema:"false if the manifest has no spec.strategy.inbox"`
 	Tick             int64  `json:"tick" jsonschema:"the number of the last tick"`
 	TickAge          string `json:"tickAge"`

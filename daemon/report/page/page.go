@@ -40,7 +40,7 @@ const (
 type Options struct {
 	// Name is the agent's name.
 	Name string
-	// Market is BASE/QUOTE, or "". RealMoney is false on paper and on a testnet.
+	// Market is BASE/QUOTE, or "". RealMoney is false on paper, a demo or a testnet.
 	Market    string
 	RealMoney bool
 	// LedgerDir is the ledger's folder. It is needed only with Wrap.

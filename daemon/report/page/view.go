@@ -25,7 +25,7 @@ type contents struct {
 	// Document identifies the page's own text: a browser loads it again after an upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
-	// RealMoney is false on paper and on a testnet.
+	// RealMoney is false on paper, a demo or a testnet.
 	RealMoney bool `json:"realMoney"`
 	// Level classifies the state: good, warn, bad or wait.
 	Level      string       `json:"level"`

@@ -24,7 +24,7 @@ quarantine: {clearTicks: 3}
 tick: {interval: 5s, deadline: 5s}
 oracle: {maxAge: 1.5s, sources: [{name: feed, http: {url: "https://feed.example", price: $.p}}]}
 economics: {tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 50}
-venue: {binance: {testnet: true, secretRef: {name: binance}}}
+venue: {binance: {environment: Testnet, secretRef: {name: binance}}}
 `
 
 func (m *market) books() (b venuetest.Books) {

@@ -45,7 +45,7 @@ var stories = map[string]func(story, *internet){
 	"13-pause-at-night":             pauseAtNight,
 	"14-restore-a-ledger":           restoreALedger,
 	"15-tau-binary":                 tauBinary,
-	"16-binance-testnet":            binanceTestnet,
+	"16-binance-demo":               binanceDemo,
 	"17-risk-policy":                riskPolicy,
 	"18-freqtrade-protections":      protections,
 }
@@ -74,8 +74,8 @@ func TestTheSamplesRun(t *testing.T) {
 	_ = told.Wait() // a story fails its own test
 }
 
-// binanceTestnet only has the manifest admitted, because the cluster has no double of Binance.
-func binanceTestnet(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
+// binanceDemo only has the manifest admitted, because the cluster has no double of Binance.
+func binanceDemo(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
 
 // riskPolicy has the agents admitted, and the kill switch seen by the operator. It starts no pod,
 // because other tests trade under a policy.

@@ -1,4 +1,4 @@
-# Mode Live without real money: Binance's testnet, with a key from https://testnet.binance.vision.
+# Mode Live without real money: Binance's Demo Mode, with a key from https://demo.binance.com.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: eth-usdt}
@@ -12,4 +12,4 @@ spec:
   strategy:                                # ema.py and its ConfigMap come from taud init
     history: 300
     program: {command: [python3, ema.py], image: "python:3.13-slim", configMapRef: {name: ema}}
-  venue: {binance: {testnet: true, secretRef: {name: binance-testnet}}}
+  venue: {binance: {environment: Demo, secretRef: {name: binance-demo}}}
