@@ -19,7 +19,7 @@ backtest, a host and a cluster. You write [spec](#spec), and in a cluster the op
 `
 
 const policyIntro = `This page lists every field of a RiskPolicy, which limits the agents of a namespace or a file.
-[Several markets and a risk policy](risk-policy.md) shows how to use one.
+[A risk policy](risk-policy.md) shows how to use one.
 `
 
 const notation = `
