@@ -27,9 +27,9 @@ spec:
   oracle:
     maxAge: 10s
     sources:
-    - {name: a, http: {url: "https://exchange/price/a", price: $.price, time: $.time}}
-    - {name: b, http: {url: "https://exchange/price/b", price: $.price, time: $.time}}
-    - {name: c, http: {url: "https://exchange/price/c", price: $.price, time: $.time}}
+    - {name: a, http: {url: "https://exchange/coin/a", price: $.price, time: $.time}}
+    - {name: b, http: {url: "https://exchange/coin/b", price: $.price, time: $.time}}
+    - {name: c, http: {url: "https://exchange/coin/c", price: $.price, time: $.time}}
   venue: {kraken: {url: "https://exchange", secretRef: {name: simulated}}}
   lease: {duration: 20s} # the shortest for Kraken; the first start waits a little longer than this
   ledger: {volume: {size: 64Mi}}

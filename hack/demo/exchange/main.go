@@ -1,13 +1,13 @@
 // Command exchange is the outside world of `make demo`, in one pod.
 //
-// Port 8443 is a simulated exchange for the Live agent. It speaks Kraken's protocol, with the
-// certificate in /tls, and has one account with play money. ETH always costs 100 USD, as
-// /price/SOURCE reports.
+// Port 8443 has the certificate in /tls. It simulates an exchange with Kraken's protocol and one
+// account of play money, and an object store for the ledgers' archive. Every coin always costs
+// 100 USD, as /coin/SOURCE reports on both ports.
 //
-// Port 8080 plays recorded closes of the S&P 500 for the paper agent. It stays on one day until the
-// demo moves it, so no step of the demo races with the recording.
+// Port 8080 plays recorded closes of the S&P 500. It stays on one day until the demo moves it, so no
+// step of the demo races with the recording.
 //
-//	GET  /price/SOURCE  the day's close with the present time; the sources are a, b and c
+//	GET  /spx/SOURCE    the day's close with the present time; the sources are a, b and c
 //	POST /day/DATE      moves to a day, such as 2008-09-19, and responds with the date and the close
 //	POST /next          does the same for the next trading day
 //	POST /fail          makes the sources a and b fail
@@ -24,11 +24,12 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
-const ethPrice = 100 * fixed.One
+const coinPrice = 100 * fixed.One
 
 func main() {
 	recording, err := series.Get(series.Sp500Daily)
@@ -46,24 +47,28 @@ func main() {
 		FeeBps:       80,
 		Balances:     map[string]fixed.Value{"ZUSD": 50_000 * fixed.One},
 	})
-	level := []krakentest.Level{{Price: ethPrice, Qty: 1_000_000 * fixed.One}}
+	level := []krakentest.Level{{Price: coinPrice, Qty: 1_000_000 * fixed.One}}
 	exchange.SetBook(level, level)
 
 	secure := http.NewServeMux()
 	secure.Handle("/0/", exchange)
-	secure.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, _ *http.Request) { quote(w, ethPrice) })
+	secure.Handle("/", &archivetest.Store{})
+	secure.HandleFunc("GET /coin/{source}", quoteCoin)
 	go func() {
 		server := &http.Server{Addr: ":8443", Handler: secure, ReadHeaderTimeout: 10 * time.Second}
 		log.Fatal(server.ListenAndServeTLS("/tls/tls.crt", "/tls/tls.key"))
 	}()
 
 	plain := player(recording.Rows)
+	plain.HandleFunc("GET /coin/{source}", quoteCoin)
 	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintln(w, exchange.Balance("XETH"))
 	})
 	server := &http.Server{Addr: ":8080", Handler: plain, ReadHeaderTimeout: 10 * time.Second}
 	log.Fatal(server.ListenAndServe())
 }
+
+func quoteCoin(w http.ResponseWriter, _ *http.Request) { quote(w, coinPrice) }
 
 func quote(w http.ResponseWriter, price fixed.Value) {
 	fmt.Fprintf(w, `{"simulated":true,"price":%s,"time":%d}`, price, time.Now().UnixMilli())
@@ -83,7 +88,7 @@ func player(days []series.Row) *http.ServeMux {
 	}
 
 	routes := http.NewServeMux()
-	routes.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, r *http.Request) {
+	routes.HandleFunc("GET /spx/{source}", func(w http.ResponseWriter, r *http.Request) {
 		if failing.Load() && r.PathValue("source") != "c" {
 			http.Error(w, "a simulated outage", http.StatusServiceUnavailable)
 			return
