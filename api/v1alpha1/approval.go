@@ -1,7 +1,6 @@
 package v1alpha1
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -62,16 +61,6 @@ func (r *BuyRequest) At(now time.Time) *BuyRequest {
 		return nil
 	}
 	return r
-}
-
-// String describes the request in a sentence without a full stop.
-func (r *BuyRequest) String() string {
-	waits := "waits for approval"
-	if r.Approved {
-		waits = "is approved, and waits for the price to return to the band"
-	}
-	return fmt.Sprintf("buy %s of %s at about %s (at most %s) %s until %s",
-		r.ID, r.Quantity, r.Price, r.WorstPrice, waits, r.Expires.UTC().Format("2006-01-02 15:04:05 UTC"))
 }
 
 // ApprovalReport is the daemon's response to the last approval that it recorded since its start.

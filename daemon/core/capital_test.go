@@ -112,7 +112,7 @@ func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
 	flat := w.observe("1")
 	flat.Proposal = wants(core.Flat) // ends the lockout after the stop
 	w.tick(flat)
-	const want = "nothing was bought: risk limit: equity is 0 or less; raise economics.capital"
+	const want = "Not buying, because nothing is left of economics.capital."
 	if tick := w.long("1"); !strings.HasSuffix(explain.Tick(&tick), want) {
 		t.Fatalf("expected %q, found %q", want, explain.Tick(&tick))
 	}
@@ -151,11 +151,11 @@ func TestTheSizeOfABuy(t *testing.T) {
 			"is below the venue's minimum order value of 5",
 		},
 		"more than the account": {fixedQty, 0, core.Account{Quote: 500 * one},
-			"insufficient funds: the balance is 500"},
+			"the account's balance of 500 can't pay for a buy"},
 		"half fits the account": {fixedQty, one / 2, core.Account{Quote: 500 * one}, "a buy of 2.5 at"},
 		"more than the capital": {
 			edit: func(p *core.Params) { p.TradeQty = 10 * one },
-			want: "insufficient capital: the agent's equity is 1,000",
+			want: "the agent's equity of 1,000 can't pay for a buy",
 		},
 	} {
 		for _, pushed := range []bool{false, true} {

@@ -21,7 +21,7 @@ func TestOutsideTradingHoursNothingIsBoughtAndAPositionIsSoldAsEver(t *testing.T
 			}
 			record := core.NewTick(&o, &core.Verdicts{Err: "not asked for here"}, &w.state, &d)
 			record.NoVerdict = ""
-			if why := explain.Tick(&record); closed != "" && !strings.HasSuffix(why, "nothing was bought: "+closed) {
+			if why := explain.Tick(&record); closed != "" && !strings.HasSuffix(why, "because it is "+closed+".") {
 				t.Fatalf("expected a sentence that ends in %q, found %q", closed, why)
 			}
 		}

@@ -198,12 +198,12 @@ func TestEachTickIsExplained(t *testing.T) {
 		}
 	}
 	for i, want := range []string{
-		"tick 1: the strategy requested no change; nothing is held",
-		"tick 2: the strategy wanted long (ema crossed); ordered a buy of 1 at up to 100.1",
-		"tick 3: the strategy requested no change; the position of 1 is held",
-		"tick 4: the strategy wanted flat; ordered a sell of 1 at 99.9 or more: strategy",
-		"tick 5: the strategy wanted long; nothing was bought: cooldown has 4 ticks left",
-		"tick 6: there was no proposal: no response within 1s; nothing is held",
+		"tick 1: The strategy requested no change. Nothing is held.",
+		"tick 2: The strategy wanted long (ema crossed). Ordered a buy of 1 at up to 100.1.",
+		"tick 3: The strategy requested no change. Holding 1.",
+		"tick 4: The strategy wanted flat. Ordered a sell of 1 at 99.9 or more, because the strategy's target is flat.",
+		"tick 5: The strategy wanted long. Not buying, because the cooldown has 4 ticks left.",
+		"tick 6: There was no proposal (no response within 1s). Nothing is held.",
 	} {
 		if lines[i] != want {
 			t.Errorf("expected %q,\nfound    %q", want, lines[i])

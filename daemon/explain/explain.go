@@ -3,6 +3,11 @@
 // It is pure, and nothing that it returns is written to the ledger or used in a decision. Any
 // message can therefore be reworded without affecting replay. Amounts are rounded for display; the
 // records hold the exact values. An unknown code, such as one from another version, is shown as is.
+//
+// Units.Tick, Units.Step and Units.Outcome return whole sentences. Reason, Exit and ByRule return
+// labels for a table. The others return clauses, which have no colon and fit after "because". A raw
+// error follows its clause in parentheses. Package status keeps the list of all of them, in
+// testdata/sentences.txt.
 package explain
 
 import (
@@ -34,12 +39,23 @@ func ExitCause(c reason.Code, q *core.Quarantine) reason.Code {
 // Exit returns the message of an order's ExitCause, or names the owner's rule that ordered it.
 func Exit(a *core.Action, q *core.Quarantine) string { return ByRule(ExitCause(a.Reason, q), a.Rule) }
 
+// Because returns the cause of an exit as a clause. rule is the owner's rule that ordered it, or "".
+func Because(c reason.Code, rule string) string {
+	if c == reason.OwnerRule && rule != "" {
+		return "rule " + rule + " fired"
+	}
+	return cmp.Or(exits[c], Reason(c))
+}
+
+// InTick is Units.InTick without currencies.
+func InTick(c reason.Code, t *core.Tick) string { return Units{}.InTick(c, t) }
+
 // InTick returns the message of a code in a tick's record, with its arguments from that record.
-func InTick(c reason.Code, t *core.Tick) string {
+func (u Units) InTick(c reason.Code, t *core.Tick) string {
 	if c == reason.StaleCandle && t.Obs.Candles != nil {
 		return Stale(t.Obs.Candles)
 	}
-	v := tickValues(t.Facts, t.Obs, &t.Quarantine)
+	v := u.tickValues(t.Facts, t.Obs, &t.Quarantine)
 	return v.blocked(c)
 }
 
@@ -53,17 +69,20 @@ func EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
 	if code == "" {
 		return ""
 	}
-	v := tickValues(f, o, &s.Quarantine)
+	v := Units{}.tickValues(f, o, &s.Quarantine)
 	return v.blocked(code)
 }
 
+// Anomaly is Units.Anomaly without currencies.
+func Anomaly(a *core.Anomaly) string { return Units{}.Anomaly(a) }
+
 // Anomaly returns what was expected and what was found.
-func Anomaly(a *core.Anomaly) string {
+func (u Units) Anomaly(a *core.Anomaly) string {
 	w, ok := anomalies[a.Code]
 	if !ok {
 		return a.Detail
 	}
-	v := values{Anomaly: *a}
+	v := values{Anomaly: *a, units: u}
 	return v.fill(w.message)
 }
 
@@ -112,6 +131,7 @@ const Proviso = "provided that the price at your venue does not fall through you
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {
 	core.Anomaly
+	units      Units
 	obs        *core.Observation
 	quarantine *core.Quarantine
 	// These are copied from the facts. A pointer would move the facts of every tick to the heap.
@@ -122,8 +142,9 @@ type values struct {
 	rules                  []rules.Verdict
 }
 
-func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
+func (u Units) tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
 	return values{
+		units:         u,
 		obs:           o,
 		quarantine:    q,
 		stale:         f.Fresh.Reason,
@@ -138,24 +159,25 @@ func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
 }
 
 func (v *values) reason(c reason.Code) string {
-	if c == reason.OwnerRule && len(v.rules) > 0 {
-		return describeRules(v.rules)
-	}
 	if w, ok := reasons[c]; ok {
 		return v.fill(w.message)
 	}
 	return string(c)
 }
 
-// blocked is reason, with the details that two codes have as entry checks but not as exits.
+// blocked is reason as a clause. Two codes have details as entry checks that they lack as exits.
 func (v *values) blocked(c reason.Code) string {
-	switch c {
-	case reason.StalePrices:
-		return v.reason(c) + ": " + Reason(v.stale)
-	case reason.FailureEcho:
-		return v.reason(c) + " of a recent anomaly, with " + Ticks(v.echoLeft) + " left"
+	switch {
+	case c == reason.StalePrices && v.stale == reason.NoFreshSource:
+		return "no source has a fresh price"
+	case c == reason.StalePrices:
+		return "too few sources agree on a fresh price"
+	case c == reason.FailureEcho:
+		return "the wait after a recent anomaly has " + Ticks(v.echoLeft) + " left"
+	case c == reason.OwnerRule && len(v.rules) > 0:
+		return describeRules(v.rules)
 	}
-	return v.reason(c)
+	return cmp.Or(exits[c], v.reason(c))
 }
 
 // fill replaces each {name} in a message. The values are not scanned again, so text from a venue or
@@ -166,7 +188,11 @@ func (v *values) fill(message string) string {
 		return message
 	}
 	name, after, _ := strings.Cut(rest, "}")
-	return before + v.lookup(name) + v.fill(after)
+	value := v.lookup(name)
+	if clause, isDetail := strings.CutSuffix(before, " ("); isDetail && after == ")" {
+		return WithDetail(clause, value)
+	}
+	return before + value + v.fill(after)
 }
 
 // lookup returns an argument as text. It returns the placeholder itself if v does not have it.
@@ -175,7 +201,7 @@ func (v *values) lookup(name string) string {
 	case "reason":
 		return v.reason(v.Reason)
 	case "exit":
-		return Reason(a.Exit)
+		return Because(a.Exit, "")
 	case "code":
 		return string(v.Reason)
 	case "detail":
@@ -185,26 +211,36 @@ func (v *values) lookup(name string) string {
 	case "side":
 		return string(a.Side)
 	case "qty":
-		return amount(a.Qty)
+		if a.Side == core.Burn {
+			return v.units.money(a.Qty)
+		}
+		return v.units.quantity(a.Qty)
 	case "found":
-		return amount(a.Found)
+		return v.units.quantity(a.Found)
 	case "free":
 		if a.Held > 0 {
-			return amount(a.Found) + " besides " + amount(a.Held) + " that another order locks"
+			return v.units.quantity(a.Found) + " besides " + v.units.quantity(a.Held) + " that another order locks"
 		}
-		return amount(a.Found)
+		return v.units.quantity(a.Found)
 	case "price":
-		return amount(a.Price)
+		return v.units.price(a.Price)
 	case "reference":
-		return amount(a.Reference)
+		return v.units.price(a.Reference)
 	case "limit":
-		return amount(a.Limit)
+		return v.units.price(a.Limit)
 	case "count":
 		return strconv.Itoa(a.Count)
 	case "total":
 		return strconv.Itoa(a.Total)
-	case "measured":
-		return strconv.FormatInt(a.Measured, 10)
+	case "measured s":
+		return seconds(a.Measured)
+	case "threshold s":
+		return seconds(a.Threshold)
+	case "skew":
+		if a.Measured < 0 {
+			return seconds(a.Measured) + " behind"
+		}
+		return seconds(a.Measured) + " ahead of"
 	case "threshold":
 		return strconv.FormatInt(a.Threshold, 10)
 	case "measured%":
@@ -219,9 +255,9 @@ func (v *values) lookupInTick(name string) string {
 	switch {
 	case v.obs == nil:
 	case name == "quarantine" && v.quarantine.Active:
-		return "quarantined (" + string(v.quarantine.Reason) + ")"
+		return WithDetail("the agent is quarantined", Meaning(v.quarantine.Reason))
 	case name == "quarantine":
-		return "quarantined until the end of this tick"
+		return "the agent is quarantined until the end of this tick"
 	case name == "hours":
 		return v.obs.Closed
 	case name == "account error":
@@ -233,17 +269,17 @@ func (v *values) lookupInTick(name string) string {
 	case name == "cooldown":
 		return Ticks(v.cooldownLeft)
 	case name == "risk":
-		return Reason(v.risk)
+		return cmp.Or(Because(v.risk, ""), "a risk limit is breached")
 	case name == "balance":
-		return amount(v.obs.Account.Quote)
+		return v.units.money(v.obs.Account.Quote)
 	case name == "equity":
-		return amount(v.equity)
+		return v.units.money(v.equity)
 	case name == "widest stop":
-		return fmt.Sprint(v.widestStopBps, " bps")
+		return percent(v.widestStopBps)
 	case name == "size":
-		return amount(v.buyQty)
+		return v.units.quantity(v.buyQty)
 	case name == "minimum":
-		return minimum(&v.obs.Account.Lot, v.buyQty)
+		return v.units.minimum(&v.obs.Account.Lot, v.buyQty)
 	case name == "proposal" && len(v.obs.Pushed) > 0:
 		return v.obs.Pushed[0].ID
 	}
@@ -251,11 +287,11 @@ func (v *values) lookupInTick(name string) string {
 }
 
 // minimum returns the rule of the venue that a buy of qty breaks, as the end of a sentence.
-func minimum(l *core.Lot, qty fixed.Value) string {
+func (u Units) minimum(l *core.Lot, qty fixed.Value) string {
 	if least := max(l.MinQty, l.Step, 1); qty < least {
-		return " order size of " + amount(least)
+		return " order size of " + u.quantity(least)
 	}
-	return " order value of " + amount(l.MinNotional)
+	return " order value of " + u.money(l.MinNotional)
 }
 
 // amount formats v with thousands separators, rounded to six significant digits but at least to
@@ -274,6 +310,12 @@ func amount(v fixed.Value) string {
 		whole = whole[:i] + "," + whole[i:]
 	}
 	return sign + whole + strings.TrimRight(fmt.Sprintf(".%09d", n%scale), ".0")
+}
+
+// seconds formats the size of a duration in milliseconds, such as "1.5 s".
+func seconds(ms int64) string {
+	ms = max(ms, -ms)
+	return strconv.FormatInt(ms/1000, 10) + strings.TrimRight(fmt.Sprintf(".%03d", ms%1000), ".0") + " s"
 }
 
 // percent formats basis points that are not negative, such as 960 as "9.6 %".

@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 )
 
-// Rule describes why an owner's rule blocks buys. Times are in UTC.
+// Rule describes why an owner's rule blocks buys.
 func Rule(v *rules.Verdict) string {
 	because := ""
 	if v.Because != "" {
@@ -17,11 +17,11 @@ func Rule(v *rules.Verdict) string {
 	}
 	if v.Blind && v.Until != 0 {
 		return fmt.Sprintf("rule %s blocks buys until %s, "+
-			"because its pause may have been running when the ledger was lost", v.Name, minute(v.Until))
+			"as its pause may have been running when the ledger was lost", v.Name, minute(v.Until))
 	}
 	if v.Blind {
 		return fmt.Sprintf("rule %s blocks buys and sells nothing, "+
-			"because it looks further back than the journal reaches%s", v.Name, because)
+			"as it looks further back than the journal reaches%s", v.Name, because)
 	}
 	text := fmt.Sprintf("rule %s fired at %s%s", v.Name, minute(v.Since), because)
 	if v.Until != 0 {
@@ -42,9 +42,9 @@ func ByRule(c reason.Code, rule string) string {
 func pendingExit(t *core.Tick) string {
 	cause := ExitCause(t.Exit, &t.Quarantine)
 	if all := t.Facts.Rules; len(all) > 0 && all[0].Exit {
-		return ByRule(cause, all[0].Name)
+		return Because(cause, all[0].Name)
 	}
-	return Reason(cause)
+	return Because(cause, "")
 }
 
 func describeRules(all []rules.Verdict) string {
@@ -52,11 +52,11 @@ func describeRules(all []rules.Verdict) string {
 	for i := range all {
 		texts[i] = Rule(&all[i])
 	}
-	return strings.Join(texts, "; ")
+	return strings.Join(texts, ", and ")
 }
 
-// minute formats a Unix time in milliseconds, such as "2000-02-24 00:00". A pure package cannot import
-// time, so this is Howard Hinnant's civil_from_days, whose years begin in March.
+// minute formats a Unix time in milliseconds, such as "2000-02-24 00:00 UTC". A pure package cannot
+// import time, so this is Howard Hinnant's civil_from_days, whose years begin in March.
 func minute(ms int64) string {
 	const (
 		epochDays  = 719_468
@@ -72,5 +72,5 @@ func minute(ms int64) string {
 	year := era*400 + yearOfEra + sinceMarch/10
 	month := (sinceMarch+2)%12 + 1
 	day := dayOfYear - (153*sinceMarch+2)/5 + 1
-	return fmt.Sprintf("%04d-%02d-%02d %02d:%02d", year, month, day, minutes/60%24, minutes%60)
+	return fmt.Sprintf("%04d-%02d-%02d %02d:%02d UTC", year, month, day, minutes/60%24, minutes%60)
 }

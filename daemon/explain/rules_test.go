@@ -12,7 +12,8 @@ import (
 func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
 	fired := []rules.Verdict{{Name: "two-losses", Since: 951350400000, Until: 952214400000, Because: "lost"}}
 	tick := &core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Rules: fired}, Blocked: reason.OwnerRule}
-	const want = "nothing was bought: rule two-losses fired at 2000-02-24 00:00 (lost) and lasts until 2000-03-05 00:00"
+	const want = "not buying, because rule two-losses fired at 2000-02-24 00:00 UTC (lost) " +
+		"and lasts until 2000-03-05 00:00 UTC"
 	if got := new(Units).result(tick); got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}
@@ -21,7 +22,7 @@ func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
 func TestMinuteAgreesWithPackageTime(t *testing.T) {
 	for ms := int64(0); ms < 5e12; ms += 80_000_001 {
 		got := minute(ms)
-		want := time.UnixMilli(ms).UTC().Format("2006-01-02 15:04")
+		want := time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC")
 		if got != want {
 			t.Fatalf("%d: expected %s, found %s", ms, want, got)
 		}

@@ -13,9 +13,9 @@ import (
 
 func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
-		core.Long: "tick 0: the strategy wanted long; nothing was bought: too little is left of the day's loss limit",
-		core.Flat: "tick 0: the strategy wanted flat; nothing is held",
-		core.Keep: "tick 0: the strategy requested no change; nothing is held",
+		core.Long: "tick 0: The strategy wanted long. Not buying, because too little is left of the day's loss limit.",
+		core.Flat: "tick 0: The strategy wanted flat. Nothing is held.",
+		core.Keep: "tick 0: The strategy requested no change. Nothing is held.",
 	} {
 		facts := core.Facts{Want: want, Affordable: true, Cut: true}
 		facts.Fresh.OK = true
@@ -30,8 +30,8 @@ func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 
 func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
-		core.Long: "the strategy wanted long; nothing was bought: quarantined",
-		core.Flat: "the strategy wanted flat; nothing is held; a buy would be blocked: quarantined",
+		core.Long: "The strategy wanted long. Not buying, because the agent is quarantined",
+		core.Flat: "The strategy wanted flat. Nothing is held. A buy would be blocked, because the agent is quarantined",
 	} {
 		obs := core.Observation{Proposal: &core.Proposal{Want: want}}
 		tick := core.Tick{Obs: &obs, Facts: &core.Facts{Want: want}, Blocked: reason.Quarantined}
@@ -45,13 +45,13 @@ func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 func TestABuyThatWasCutSaysToWhat(t *testing.T) {
 	buy := core.Action{Side: core.Buy, Qty: fixed.MustParse("0.23"), Limit: 2000 * fixed.One}
 	buy.Reserve.Amount = fixed.MustParse("29.99")
-	const ordered = "ordered a buy of 0.23 ETH at up to 2,000 USD"
+	const ordered = "Ordered a buy of 0.23 ETH at up to 2,000 USD"
 	for cut, want := range map[bool]string{
 		false: ordered,
 		true:  ordered + ", cut to 460 USD so that its worst case of 29.99 USD fits the loss limits",
 	} {
 		tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Cut: cut}, Act: &buy}
-		if got := explain.UnitsOf("ETH/USD").Tick(&tick); !strings.HasSuffix(got, want) {
+		if got := explain.UnitsOf("ETH/USD").Tick(&tick); !strings.HasSuffix(got, want+".") {
 			t.Errorf("expected a sentence that ends in %q, found %q", want, got)
 		}
 	}
@@ -65,12 +65,14 @@ func TestSourceExplainsWhyAPriceIsExcluded(t *testing.T) {
 		`HTTP 500: {"error":true}`: {Err: `HTTP 500: {"error":true}`},
 		"no price":                 {Published: now},
 
-		"published 1501 ms ago, at most 1500 expected":                {Price: 1, Published: now - 1501},
-		"published 1501 ms ahead of our clock, at most 1500 expected": {Price: 1, Published: now + 1501, Received: now},
-		"responded too late: its price is from 1900 ms after the tick began, at most 1500 expected": {
+		"its price is 1.501 s old, and the limit is 1.5 s": {Price: 1, Published: now - 1501},
+		"its price is dated 1.501 s ahead of our clock, and the limit is 1.5 s": {
+			Price: 1, Published: now + 1501, Received: now,
+		},
+		"it responded too late, 1.9 s after the tick began, and the limit is 1.5 s": {
 			Price: 1, Published: now + 1900, Received: now + 2000,
 		},
-		"its clock is 2500 ms ahead of ours (negative: behind), at most 2000 expected": {
+		"its clock is 2.5 s ahead of ours, and the limit is 2 s": {
 			Price: 1, Published: now, Server: now + 2500, Asked: now, Received: now,
 		},
 	} {
@@ -94,7 +96,7 @@ func TestAmountsAreRoundedForDisplay(t *testing.T) {
 		"-9223372036.854775807": "-9,223,372,036.85",
 	} {
 		a := core.Anomaly{Code: core.SlippageExceeded, Args: core.Args{Side: core.Buy, Price: fixed.MustParse(exact)}}
-		if got := explain.Anomaly(&a); got != "buy at "+want+", limit 0" {
+		if got := explain.Anomaly(&a); got != "a buy was filled at "+want+", beyond its limit of 0" {
 			t.Errorf("%s: expected %s, found %q", exact, want, got)
 		}
 	}
@@ -112,7 +114,7 @@ func TestATickNamesItsWarnings(t *testing.T) {
 	facts := core.Facts{Want: core.Keep, Warnings: []core.Anomaly{{Code: core.DiskLow, Detail: "3 MiB free"}}}
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Position: fixed.One}
 	why := explain.Tick(&tick)
-	want := "the position of 1 is held; warning DiskLow: 3 MiB free"
+	want := "Holding 1. Warning DiskLow: the ledger's disk is nearly full (3 MiB free)."
 	if !strings.HasSuffix(why, want) {
 		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
 	}

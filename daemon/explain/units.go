@@ -3,6 +3,8 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -24,17 +26,9 @@ func (u Units) Quantity(decimal string) string { return format(decimal, u.quanti
 // Price formats a price, such as "0.123457 USD".
 func (u Units) Price(decimal string) string { return format(decimal, u.price) }
 
-// Money formats a sum in the quote currency, such as "61.40 USD". From 1 upwards it is rounded to cents.
+// Money formats a sum in the quote currency with its usual decimals, such as "-0.60 USD" or
+// "0.00123 BTC". A whole sum has none, as in "30 USD".
 func (u Units) Money(decimal string) string { return format(decimal, u.money) }
-
-// MoneyOf formats a part of whole, which must not be negative, with the precision of whole. What is
-// left of 30 USD is "0.18 USD", while what is left of 0.5 BTC keeps its six digits.
-func (u Units) MoneyOf(part, whole string) string {
-	if v, err := fixed.Parse(whole); err == nil && v >= fixed.One {
-		return format(part, u.cents)
-	}
-	return u.Money(part)
-}
 
 // PnL is Money with a sign, such as "+61.40 USD".
 func (u Units) PnL(decimal string) string {
@@ -52,23 +46,52 @@ func format(decimal string, as func(fixed.Value) string) string {
 }
 
 func (u Units) quantity(v fixed.Value) string { return strings.TrimSpace(amount(v) + " " + u.Base) }
-func (u Units) price(v fixed.Value) string    { return strings.TrimSpace(amount(v) + " " + u.Quote) }
 
-func (u Units) money(v fixed.Value) string {
-	if -fixed.One < v && v < fixed.One {
-		return u.price(v)
-	}
-	return u.cents(v)
-}
-
-func (u Units) cents(v fixed.Value) string {
-	const cent = fixed.One / 100
-	cents := v/cent + v%cent/(cent/2)
-	text := amount(cents / 100 * fixed.One)
-	if rest := int64(max(cents, -cents) % 100); rest != 0 {
-		text += fmt.Sprintf(".%02d", rest)
+func (u Units) price(v fixed.Value) string {
+	text := amount(v)
+	if _, decimals, _ := strings.Cut(text, "."); len(decimals) == 1 && u.smallestCoin(0) == cent {
+		text += "0"
 	}
 	return strings.TrimSpace(text + " " + u.Quote)
+}
+
+func (u Units) money(v fixed.Value) string {
+	unit := u.smallestCoin(v)
+	units := v/unit + v%unit/(unit/2)
+	if unit != cent {
+		most := math.MaxInt64 / unit
+		return u.price(max(-most, min(units, most)) * unit)
+	}
+	cents := max(units, -units)
+	text := amount(cents / 100 * fixed.One)
+	if v < 0 {
+		text = "-" + text
+	}
+	if cents%100 != 0 || cents == 0 && v != 0 { // a tiny sum must not pass for none
+		text += fmt.Sprintf(".%02d", int64(cents%100))
+	}
+	return strings.TrimSpace(text + " " + u.Quote)
+}
+
+const (
+	cent    = fixed.One / 100
+	satoshi = fixed.One / 100_000_000
+)
+
+// withCents lists the currencies that have cents, besides those named after the dollar or the euro.
+var withCents = strings.Fields("AED ARS AUD BRL CAD CHF COP CZK DAI GBP MXN NZD PLN RON TRY UAH ZAR")
+
+// smallestCoin returns what the sum v is rounded to. A currency that is not listed may be worth as
+// much as BTC. Without a currency, only the size of the sum can decide.
+func (u Units) smallestCoin(v fixed.Value) fixed.Value {
+	switch q := u.Quote; {
+	case q == "JPY", q == "KRW", q == "IDR":
+		return fixed.One
+	case strings.Contains(q, "USD"), strings.Contains(q, "EUR"), slices.Contains(withCents, q),
+		q == "" && max(v, -v) >= fixed.One:
+		return cent
+	}
+	return satoshi
 }
 
 // Share returns OfCapital in parentheses, as a clause to append.

@@ -104,7 +104,7 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 	a.Log = funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{})
 	a.Start()
 	a.Tick(1)
-	const want = "failed sources: s0 (scripted), s1 (scripted), s2 (scripted)"
+	const want = "The price request failed for s0 (scripted), s1 (scripted), s2 (scripted)"
 	if why := a.Report(v1alpha1.PhaseRunning).Decision; !strings.Contains(why, want) {
 		t.Errorf("expected %q, found %q", want, why)
 	}

@@ -145,11 +145,11 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 	}{
 		{
 			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }),
-			detail: "no fresh source: 0 of 3 sources agree, 2 needed",
+			detail: "0 of 3 price sources are fresh and agree, and it takes 2",
 			why: [3]string{
-				"published 1501 ms ago, at most 1500 expected",
-				"published 1501 ms ago, at most 1500 expected",
-				"published 1501 ms ago, at most 1500 expected",
+				"its price is 1.501 s old, and the limit is 1.5 s",
+				"its price is 1.501 s old, and the limit is 1.5 s",
+				"its price is 1.501 s old, and the limit is 1.5 s",
 			},
 		},
 		{
@@ -157,14 +157,14 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[0].status = 500
 				s[2].status = 404
 			},
-			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
+			detail: "1 of 3 price sources are fresh and agree, and it takes 2",
 			why:    [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
 		{
 			name:   "an outlier breaks a quorum of all",
 			oracle: "minQuorum: 3",
 			fault:  func(s *[3]feedState, _ int64) { s[1].price = "105" },
-			detail: "quorum too small: 2 of 3 sources agree, 3 needed",
+			detail: "2 of 3 price sources are fresh and agree, and it takes 3",
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
@@ -172,15 +172,15 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[0].frozenMS = nowMS
 				s[1].frozenMS = nowMS
 			},
-			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
+			detail: "1 of 3 price sources are fresh and agree, and it takes 2",
 			why: [3]string{
-				"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", "",
+				"its price is 2 s old, and the limit is 1.5 s", "its price is 2 s old, and the limit is 1.5 s", "",
 			},
 		},
 		{
 			name: "our clock is behind that of every source", oracle: "minQuorum: 2, maxSkew: 2s",
 			fault:  all(func(f *feedState) { f.aheadMS = 60_000 }),
-			detail: "no fresh source: 0 of 3 sources agree, 2 needed",
+			detail: "0 of 3 price sources are fresh and agree, and it takes 2",
 			why:    [3]string{"its clock is ", "its clock is ", "its clock is "},
 		},
 	} {
@@ -235,15 +235,15 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 	}{
 		"it is down": {func(f *feedState, _ int64) { f.status = 404 },
 			"status: expected 200, found 404"},
-		"it is stale": {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "published 60000 ms ago"},
+		"it is stale": {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "its price is 60 s old"},
 		"it lies in the future": {func(f *feedState, _ int64) { f.oldMS = -60_000 },
-			"published 60000 ms ahead of our clock"},
+			"its price is dated 60 s ahead of our clock"},
 		"its price is an outlier": {func(f *feedState, _ int64) { f.price = "150" }, ""},
 		"its price is none": {func(f *feedState, _ int64) { f.price = "-1" },
 			"price: expected above 0, found -1"},
-		"its clock is another": {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is -"},
+		"its clock is another": {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is "},
 		"its publish time is frozen": {func(f *feedState, nowMS int64) { f.frozenMS = nowMS - 60_000 },
-			"published "},
+			"its price is "},
 		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 }, "ratelimit: "},
 	} {
 		t.Run(name, func(t *testing.T) {

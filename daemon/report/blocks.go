@@ -18,13 +18,14 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 	explain.Pause: v1alpha1.BlockPause, explain.Limit: v1alpha1.BlockLimit, explain.Trade: v1alpha1.BlockTrade,
 }
 
-// blocks returns explain.Blocks for a report, which has the losses, and the findings of the preflight
+// blocks returns what blocks buys for a report, which has the losses, and the findings of the preflight
 // and the policy.
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
-	losses := wording.DescribeLosses(explain.UnitsOf(status.Boot.Symbol), report.Losses, report.Time().Time, "flatten")
-	blocks := explain.Blocks(r.last.decision, status.State, &obs)
+	units := explain.UnitsOf(status.Boot.Symbol)
+	losses := wording.DescribeLosses(units, report.Losses, report.Time().Time, "flatten")
+	blocks := units.Blocks(r.last.decision, status.State, &obs)
 	// A preflight that has yet to run waits for the end of a trade, or for a fault that is listed too.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
@@ -38,9 +39,9 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.PreflightNotPassed:
-			b.Message = withDetail(b.Message, report.PreflightFindings)
+			b.Message = explain.WithDetail(b.Message, report.PreflightFindings)
 		case reason.PolicyViolated, reason.PolicyUnreadable:
-			b.Message = withDetail(b.Message, cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
+			b.Message = explain.WithDetail(b.Message, cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
 		}
 		all = append(all, v1alpha1.Block{
 			Code:    string(b.Code),
@@ -50,13 +51,6 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		})
 	}
 	return all
-}
-
-func withDetail(message, detail string) string {
-	if detail == "" {
-		return message
-	}
-	return message + ": " + detail
 }
 
 // reportedSales is how many sales a report repeats. The operator may miss that many and lose none.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -53,7 +54,7 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 		return "", fmt.Errorf("nothing was approved: no buy waits as %q. It has lapsed or was used, "+
 			"or the ID is wrong: see kubectl tau status %s", id, name)
 	case request.Approved:
-		return request.String(), nil
+		return status.Request(explain.UnitsOf(string(td.Spec.Market)), request), nil
 	}
 	if err := p.annotate(ctx, td, v1alpha1.AnnotationApprove, strings.TrimSpace(id+" "+p.userName(ctx))); err != nil {
 		return "", err

@@ -171,7 +171,7 @@ func (r *run) plan(ctx context.Context) (string, error) {
 	cost := worth - below(worth, costs.FeeBpsBuy+costs.FeeBpsSell) + dust
 	return fmt.Sprintf("buy %s for at most %s, and sell it again. That costs about %s in fees and dust, "+
 		"plus the spread and any fall in price", r.coins(qty), r.money(most),
-		r.Units.MoneyOf(cost.String(), most.String())), nil
+		r.Units.Money(cost.String())), nil
 }
 
 func (r *run) buy(ctx context.Context) (string, error) {

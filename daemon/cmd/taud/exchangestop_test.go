@@ -128,7 +128,7 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 		}
 	}
 	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.Contains(stdout,
-		"\nafter tick 1: ordered an exchange stop for 1 at 1,940\n") {
+		"\nafter tick 1: Ordered an exchange stop for 1 at 1,940.\n") {
 		t.Errorf("expected taud why to explain the step after the buy, found %q", stdout)
 	}
 	if code, stdout, stderr := command(t, "replay", ledgerDir); code != 0 {

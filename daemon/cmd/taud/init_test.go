@@ -68,7 +68,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}
 	if code, out, stderr := command(t, "why", "--ledger", ledger); code != 0 ||
-		!strings.Contains(out, "the strategy wanted") {
+		!strings.Contains(out, "The strategy wanted") {
 		t.Errorf("why: %d, %s%s", code, out, stderr)
 	}
 	if code, _, stderr := command(t, "replay", ledger); code != 0 {

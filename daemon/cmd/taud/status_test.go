@@ -21,7 +21,7 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 
-	const why = "insufficient funds: the balance is 5"
+	const why = "the account's balance of 5"
 	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
 		// Until the first tick.

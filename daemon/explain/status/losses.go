@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,7 +51,8 @@ type LossText struct {
 	// Overcommitted is a warning that names the command flatten.
 	Overcommitted string
 
-	roomBack string // such as "at 14:05 UTC"
+	lostInDay, lostInTotal string // Day and Total as clauses
+	roomBack               string // such as "at 14:05 UTC"
 }
 
 // DescribeLosses returns r in words, as of now. r is nil if it is unknown. flatten is the command
@@ -67,21 +69,24 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 		return LossText{Left: fmt.Sprintf("%s in 24 hours and %s in total; what is lost of them is unknown",
 			u.Money(r.MaxLossPerDay), u.Money(r.MaxTotalLoss))}
 	}
-	var bare explain.Units
+	bare := func(sum string) string { return strings.TrimSuffix(u.Money(sum), " "+u.Quote) }
 	perDay := r.MaxLossPerDay
 	total := r.MaxTotalLoss
 	t := LossText{
-		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare.MoneyOf(r.LostInDay, perDay), u.Money(perDay)),
-		Total:    fmt.Sprintf("%s of %s lost in total", bare.MoneyOf(r.LostInTotal, total), u.Money(total)),
-		Left:     u.MoneyOf(r.Left, perDay) + " left",
+		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare(r.LostInDay), u.Money(perDay)),
+		Total:    fmt.Sprintf("%s of %s lost in total", bare(r.LostInTotal), u.Money(total)),
+		Left:     u.Money(r.Left) + " left",
 		roomBack: describeRoomBack(r.RoomBack.Time, now),
 	}
+	t.lostInDay = fmt.Sprintf("it has lost %s of its %s for the day", bare(r.LostInDay), u.Money(perDay))
+	t.lostInTotal = fmt.Sprintf("it has lost %s of its %s in total", bare(r.LostInTotal), u.Money(total))
 	if lost, _ := fixed.Parse(r.LostInTotal); lost < 0 {
 		t.Total = fmt.Sprintf("0 of %s lost in total, and a net gain of %s adds to that limit",
-			u.Money(total), u.MoneyOf((-lost).String(), total))
+			u.Money(total), u.Money((-lost).String()))
+		t.lostInTotal = explain.Reason(reason.MaxTotalLoss)
 	}
 	if r.Reserved != "0" {
-		t.Left = u.MoneyOf(r.Reserved, perDay) + " reserved for the position, " + t.Left
+		t.Left = u.Money(r.Reserved) + " reserved for the position, " + t.Left
 	}
 	if t.roomBack != "" {
 		t.Left += "; more room " + t.roomBack
@@ -123,11 +128,22 @@ func (t LossText) Lines() (lines []string) {
 func (t LossText) Block(code reason.Code) string {
 	switch {
 	case code == reason.MaxTotalLoss:
-		return t.Total
+		return t.lostInTotal
 	case code != reason.MaxDailyLoss:
 		return ""
 	case t.roomBack == "":
-		return t.Day
+		return t.lostInDay
 	}
-	return t.Day + "; buys can resume " + t.roomBack
+	return t.lostInDay + ", so buys can resume " + t.roomBack
+}
+
+// NotBuying is Block in whole sentences, which begin with "Not buying" and say until when.
+func (t LossText) NotBuying(code reason.Code) string {
+	if _, when, known := strings.Cut(t.roomBack, " "); known && code == reason.MaxDailyLoss {
+		return explain.Sentences("not buying until "+when, t.lostInDay)
+	}
+	if why := t.Block(code); why != "" {
+		return explain.Sentences("not buying", why)
+	}
+	return ""
 }

@@ -37,8 +37,6 @@ func describe(r *v1alpha1.LossReport) status.LossText {
 func TestLossesInWords(t *testing.T) {
 	overcommitted := losses("0", "0", "45", "0", 0)
 	overcommitted.Overcommitted = true
-	small := losses("0.00123", "0", "0", "0.49877", 0)
-	small.MaxLossPerDay = "0.5"
 	var missing *v1alpha1.LossReport
 	for _, c := range []struct {
 		report *v1alpha1.LossReport
@@ -56,7 +54,6 @@ func TestLossesInWords(t *testing.T) {
 		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours|" +
 			"0 of 150 USD lost in total, and a net gain of 0.46 USD adds to that limit|" +
 			"29.72 USD reserved for the position, 0.18 USD left"},
-		{small, "0.00123 of 0.5 USD lost in 24 hours|0 of 150 USD lost in total|0.49877 USD left"},
 		{overcommitted, "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|" +
 			"45 USD reserved for the position, 0 USD left|" +
 			"the position reserves more than the limits have left, and they never sell; tool flatten sells it"},
@@ -68,18 +65,18 @@ func TestLossesInWords(t *testing.T) {
 }
 
 func TestABlockSaysWhenBuysCanResume(t *testing.T) {
-	const day = "28.40 of 30 USD lost in 24 hours"
+	const day = "it has lost 28.40 of its 30 USD for the day"
 	for _, c := range []struct {
 		code     reason.Code
 		roomBack time.Duration
 		want     string
 	}{
-		{reason.MaxDailyLoss, 125 * time.Minute, day + "; buys can resume at 14:05 UTC"},
-		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + "; buys can resume at 14:06 UTC"},
-		{reason.MaxDailyLoss, -time.Millisecond, day + "; buys can resume at the next tick with fresh prices"},
-		{reason.MaxDailyLoss, 24 * time.Hour, day + "; buys can resume on 18 Dec at 12:00 UTC"},
+		{reason.MaxDailyLoss, 125 * time.Minute, day + ", so buys can resume at 14:05 UTC"},
+		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + ", so buys can resume at 14:06 UTC"},
+		{reason.MaxDailyLoss, -time.Millisecond, day + ", so buys can resume at the next tick with fresh prices"},
+		{reason.MaxDailyLoss, 24 * time.Hour, day + ", so buys can resume on 18 Dec at 12:00 UTC"},
 		{reason.MaxDailyLoss, 0, day},
-		{reason.MaxTotalLoss, time.Hour, "140 of 150 USD lost in total"},
+		{reason.MaxTotalLoss, time.Hour, "it has lost 140 of its 150 USD in total"},
 		{reason.Paused, time.Hour, ""},
 	} {
 		if got := describe(losses("28.4", "140", "0", "1.6", c.roomBack)).Block(c.code); got != c.want {

@@ -100,7 +100,7 @@ func (a *Agent) addArchive(t *table, now time.Time) {
 	}
 	t.add("archive", lag)
 	if r.Error != "" {
-		t.add("", "failing, so nothing is bought: "+r.Error)
+		t.add("", explain.WithDetail("failing, so nothing is bought", r.Error))
 	}
 }
 
@@ -110,12 +110,30 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 	}
 	t.add("last decision", a.Decision)
 	if r := a.BuyRequest.At(now); r != nil {
-		t.add("request", r.String())
+		u := explain.UnitsOf(a.Market)
+		t.add("request", Request(u, r), "That is "+u.Terms(r.Quantity, r.Price, r.WorstPrice)+".")
 		if !r.Approved {
-			t.add("", explain.UnitsOf(a.Market).Question(r.Quantity, r.Price)+" Run "+a.Command("approve", r.ID))
+			t.add("", "Run "+a.Command("approve", r.ID))
 		}
 		t.add("", explain.Quotation(r.Reason))
 	}
+}
+
+// Request returns what a buy waits for, and until when, in whole sentences.
+func Request(u explain.Units, r *v1alpha1.BuyRequest) string {
+	until := r.Expires.UTC().Format("2 Jan 15:04:05 UTC")
+	if r.Approved {
+		return "The buy is approved, and waits for the price to return to the band until " + until + "."
+	}
+	return u.Question(r.Quantity, r.Price) + " It waits for approval until " + until + "."
+}
+
+// Caveat returns the clause that the first line of a status needs if the position is unknown, or "".
+func (a *Agent) Caveat() string {
+	if a.Position.Quantity == "" || a.Position.Quantity == v1alpha1.QuantityUnknown {
+		return ", and its position is unknown"
+	}
+	return ""
 }
 
 func (a *Agent) addPosition(t *table, now time.Time) {

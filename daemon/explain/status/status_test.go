@@ -39,7 +39,7 @@ func TestRows(t *testing.T) {
 			Archive: &v1alpha1.ArchiveReport{PendingRecords: 3, PendingSince: metav1.NewTime(now.Add(-time.Minute))},
 		}, "archive        records waiting: 3, the oldest for 60 s", true},
 		{"an archive that fails", status.Agent{Archive: &v1alpha1.ArchiveReport{Error: "no such bucket"}},
-			"failing, so nothing is bought: no such bucket", true},
+			"failing, so nothing is bought (no such bucket)", true},
 		{"no pending exit", status.Agent{}, "exit pending", false},
 		{"equity", status.Agent{Capital: "1000", Position: position{PnL: "-4.2"}}, "equity         995.80 USD", true},
 		{"equity after a burn", status.Agent{Capital: "1000", Position: position{PnL: "12", Burned: "5"}},

@@ -139,8 +139,8 @@ var ownDetails = []string{string(reason.RiskLimit), string(reason.Quarantined)}
 func (s *status) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, b := range r.Blocks {
-		if summary, detail, ok := strings.Cut(b.Message, ": "); ok && !slices.Contains(ownDetails, b.Code) {
-			b.Message = summary + ": " + quote(detail)
+		if summary, detail, ok := strings.Cut(b.Message, " ("); ok && !slices.Contains(ownDetails, b.Code) {
+			b.Message = explain.WithDetail(summary, quote(strings.TrimSuffix(detail, ")")))
 		}
 		s.Blocks = append(s.Blocks, b)
 	}

@@ -1,0 +1,37 @@
+package explain
+
+import "strings"
+
+// Sentences makes a sentence of each clause that is not empty, and joins them with spaces. A command
+// or the name of a field keeps its case.
+func Sentences(clauses ...string) string {
+	var all []string
+	for _, text := range clauses {
+		if text == "" {
+			continue
+		}
+		if first, _, _ := strings.Cut(text, " "); isWord(first) {
+			text = strings.ToUpper(text[:1]) + text[1:]
+		}
+		if !strings.ContainsAny(text[len(text)-1:], ".?!") {
+			text += "."
+		}
+		all = append(all, text)
+	}
+	return strings.Join(all, " ")
+}
+
+// isWord reports whether s is an ordinary word in lower case, and nothing that the reader may type.
+func isWord(s string) bool {
+	s = strings.TrimRight(s, ".,:;")
+	return s != "taud" && s != "kubectl" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz'-") == ""
+}
+
+// WithDetail returns a clause followed by a detail, such as a raw error, in parentheses. detail may
+// be empty.
+func WithDetail(clause, detail string) string {
+	if detail == "" {
+		return clause
+	}
+	return clause + " (" + detail + ")"
+}
