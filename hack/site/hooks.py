@@ -1,7 +1,7 @@
 """MkDocs hooks that make a site of Markdown that was written to be read in the repository.
 
-The navigation is docs/README.md: a part for each "##" heading, and a page for each list item that
-begins with a link.
+The home page is README.md. The navigation is docs/README.md: a part for each "##" heading, and a
+page for each list item that begins with a link.
 
 A link may leave docs/. The repository has no public address, so the site gets a copy of the target
 below repository/: Markdown as a page, source code as a listing, and a folder as its README or a
@@ -18,6 +18,19 @@ from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parents[2]
 IMAGES = (".gif", ".jpg", ".png", ".svg", ".webp")
+MOVED = {"README.md": "index.md", "docs/README.md": "contents.md"}
+
+# What makes a browser ask another host: any tag but a link, or a style sheet.
+EXTERNAL = re.compile(
+    r"""(?:<(?!a\s)\w+[^<>]*?[\s:](?:src|srcset|href|data|poster)\s*=|url\(|@import)"""
+    r"""\s*["']?(?P<url>(?:https?:)?//[^\s"')>]+)""",
+    re.IGNORECASE,
+)
+
+BUTTONS = """<p>
+<a class="md-button md-button--primary" href="#try-it">Try it</a>
+<a class="md-button" href="promises.html">What is guaranteed</a>
+</p>"""
 
 # Code is matched too, so that what looks like a link in it is skipped.
 LINK = re.compile(
@@ -31,6 +44,8 @@ log = logging.getLogger("mkdocs.hooks")
 
 def site_path(path):
     """Returns where a file or folder of the repository is among the site's sources."""
+    if path in MOVED:
+        return MOVED[path]
     if path.startswith("docs/"):
         return path.removeprefix("docs/")
     # Web servers hide names that begin with a dot.
@@ -39,7 +54,7 @@ def site_path(path):
 
 
 def on_config(config):
-    config.nav = [{"Home": "README.md"}]
+    config.nav = [{"Home": "index.md"}]
     for part in (ROOT / "docs/README.md").read_text("utf-8").split("\n## ")[1:]:
         items = re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE)
         pages = [{title: site_path(posixpath.normpath("docs/" + path))} for title, path in items]
@@ -47,6 +62,7 @@ def on_config(config):
 
 
 def on_files(files, config):
+    files.remove(files.get_file_from_path("README.md"))  # see MOVED
     known = repository_paths()
     todo = sorted(path for path in known if path.endswith(".md") and "/testdata/" not in path)
     done = set()
@@ -62,6 +78,25 @@ def on_files(files, config):
         if path.endswith(".md"):
             file.content_string, targets = relink(path, known)
             todo += targets
+
+
+def on_page_content(html, page, **_):
+    """Lays out the README as a home page, with its first paragraph next to its first code block."""
+    if "```mermaid" in page.markdown:
+        log.warning("%s: expected an SVG file, found a Mermaid diagram, which needs a CDN", page.file.src_uri)
+    if not page.is_homepage:
+        return html
+    page.meta["hide"] = ["navigation", "toc"]
+    pitch, manifest, rest = re.split(r"(<div.*?</div>)", html, maxsplit=1, flags=re.DOTALL)
+    return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{manifest}</div>{rest}</div>'
+
+
+def on_post_build(config):
+    """Warns of each script, style, font or image of another host, which fails a strict build."""
+    for file in Path(config.site_dir).rglob("*"):
+        if file.suffix in (".css", ".html", ".svg"):
+            for match in EXTERNAL.finditer(file.read_text("utf-8")):
+                log.warning("%s: expected only files of the site, found %s", file, match["url"])
 
 
 def repository_paths():

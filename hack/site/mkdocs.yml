@@ -46,7 +46,4 @@ markdown_extensions:
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # GitHub's anchors
   - pymdownx.highlight
   - pymdownx.tasklist
-  - pymdownx.superfences:
-      custom_fences:
-        # The browser loads Mermaid from a CDN. Offline, it shows a diagram's source.
-        - {name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format }
+  - pymdownx.superfences
