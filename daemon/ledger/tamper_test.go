@@ -134,14 +134,15 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 			for f := 1; f < len(fieldNames); f++ {
 				from := m[2*f]
 				to := m[2*f+1]
-				what := fmt.Sprintf("%s: field %s of a %s record", at.where, fieldNames[f], kind)
+				what := at.where
+				how := "`" + kind + "." + fieldNames[f] + "`"
 				if last {
-					what = fmt.Sprintf("last record, after the checkpoint: field %s", fieldNames[f])
+					what = "last record, after the checkpoint"
 				}
-				if slices.ContainsFunc(all, func(x tampering) bool { return x.what == what }) {
+				if slices.ContainsFunc(all, func(x tampering) bool { return x.what == what && x.how == how }) {
 					continue
 				}
-				all = append(all, tampering{what, "changed", func(files map[string]string) {
+				all = append(all, tampering{what, how, func(files map[string]string) {
 					edited := slices.Clone(lines)
 					edited[i] = line[:from] + other(fieldNames[f], line[from:to]) + line[to:]
 					put(t, files, at.name, edited)
@@ -246,7 +247,8 @@ func TestEveryTamperingIsFound(t *testing.T) {
 		t.Fatalf("the ledger that nobody touched: %v", err)
 	}
 
-	var rows []string
+	type group struct{ what, marks string }
+	groups := map[group]map[string]error{} // the message of each tampering, by how it was done
 	by := map[string]int{}
 	for _, x := range tamperings(t, good, alien, older) {
 		files := maps.Clone(good)
@@ -284,11 +286,20 @@ func TestEveryTamperingIsFound(t *testing.T) {
 		default:
 			by["the start alone"]++
 		}
-		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s | %s | %s |",
-			x.what, x.how, mark(alone), mark(outside), mark(start), cell(message)))
+		g := group{x.what, mark(alone) + " | " + mark(outside) + " | " + mark(start)}
+		if groups[g] == nil {
+			groups[g] = map[string]error{}
+		}
+		groups[g][x.how] = message
+	}
+	var rows []string
+	for g, messages := range groups {
+		hows := slices.Sorted(maps.Keys(messages))
+		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s |",
+			g.what, strings.Join(hows, ", "), g.marks, cell(messages[hows[0]])))
 	}
 	slices.Sort(rows)
-	t.Logf("%d tamperings, each found: %v", len(rows), by)
+	t.Logf("tamperings, by what found them: %v", by)
 	checkTable(t, filepath.Join("..", "..", "docs", "tamper-matrix.md"), rows)
 }
 
@@ -312,12 +323,13 @@ It covers every field of every kind of record, every edit of lines, and every fi
 attacker controls the volume, and recompresses sealed segments after editing them, but cannot change
 the trusted values: the head in the TauDaemon's status, and the ledger's verifier key.
 
+- *How* lists the forgeries with the same result. A name such as tick.ms is a changed field.
 - *Verify alone* is ` + "`taud ledger verify`" + ` with only the folder.
 - *With head and key* adds ` + "`--known-size --head --root --key`" + `.
 - *Start* is what the daemon detects before it ticks, with the head from its Lease. It does
   not read the sealed segments before the newest snapshot; the scrubber and verify do.
 
-| What | How | Verify alone | With head and key | Start | Message |
+| What | How | Verify alone | With head and key | Start | Message of the first |
 |---|---|---|---|---|---|
 ` + strings.Join(rows, "\n") + "\n"
 	golden.Compare(t, path, page)
