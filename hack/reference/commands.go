@@ -11,31 +11,44 @@ import (
 
 const commandsIntro = `[taud](#taud) runs and inspects an agent on a host. [kubectl tau](#kubectl-tau) inspects and
 controls the agents of a cluster. A flag with a variable can also be set in the environment, and the
-flag wins. Both programs also have the commands help and completion.
+flag wins. Both programs also have the commands help and completion. A flag that several commands
+share links to its description. The connection flags of kubectl tau are those of kubectl.
 `
 
 // The lines of cobra's help.
 var (
 	sectionTitle = regexp.MustCompile(`(?m)^([A-Z][A-Za-z ]*):\n`)
 	commandLine  = regexp.MustCompile(`^  ([a-z][a-z-]*) +(.+)$`)
-	flagLine     = regexp.MustCompile(`^ +((?:-\w, )?--\S+(?: \S+)?)  +(.+)$`)
+	flagLine     = regexp.MustCompile(`^ +((?:-\w, )?(--\S+)(?: \S+)?)  +(.+)$`)
 	variable     = regexp.MustCompile(` \[\$(\w+)\]`)
+	indentedLine = regexp.MustCompile(`\n  .*`)
 )
+
+// descriptions maps each flag and paragraph to the first command that has it. Later ones link there.
+type descriptions map[string]string
+
+// first returns the first command with a text, which is name if the text is new.
+func (d descriptions) first(text, name string) string {
+	if d[text] == "" {
+		d[text] = name
+	}
+	return d[text]
+}
 
 // commandsPage returns the help of all commands. It asks the programs in a folder, because a main
 // package can't be imported.
 func commandsPage(folder string) (string, error) {
-	taud, err := command(filepath.Join(folder, "taud"), "taud")
+	taud, err := descriptions{}.command(filepath.Join(folder, "taud"), "taud")
 	if err != nil {
 		return "", err
 	}
-	plugin, err := command(filepath.Join(folder, "kubectl-tau"), "kubectl tau")
+	plugin, err := descriptions{}.command(filepath.Join(folder, "kubectl-tau"), "kubectl tau")
 	return head("Commands", "the programs' own help") + commandsIntro + taud + plugin, err
 }
 
 // command returns the section of a command, followed by those of its subcommands. name is what a
 // user types, and args are the words of it that follow the program.
-func command(program, name string, args ...string) (string, error) {
+func (d descriptions) command(program, name string, args ...string) (string, error) {
 	cmd := exec.CommandContext(context.Background(), program, append(args, "--help")...)
 	cmd.Env = []string{} // a variable must not show as a flag's default
 	out, err := cmd.Output()
@@ -51,7 +64,7 @@ func command(program, name string, args ...string) (string, error) {
 		level = "##"
 	}
 	var page, subcommands strings.Builder
-	fmt.Fprintf(&page, "\n%s %s\n%s", level, name, paragraphs(about))
+	fmt.Fprintf(&page, "\n%s %s\n%s", level, name, d.paragraphs(name, about))
 	bodies := sectionTitle.Split(rest, -1)[1:]
 	for i, match := range sectionTitle.FindAllStringSubmatch(rest, -1) {
 		title := match[1]
@@ -59,13 +72,15 @@ func command(program, name string, args ...string) (string, error) {
 		switch title {
 		case "Global Flags": // listed with the command that declares them
 		case "Usage":
-			if !strings.Contains(bodies[i], "[command]") {
+			if !strings.Contains(bodies[i], "[command]") && strings.TrimSpace(bodies[i]) != name+" [flags]" {
 				page.WriteString(block(lines))
 			}
 		case "Examples", "Aliases":
-			page.WriteString("\n" + title + ":\n" + block(lines))
+			if strings.TrimSpace(bodies[i]) != name {
+				page.WriteString("\n" + title + ":\n" + block(lines))
+			}
 		case "Flags":
-			table, err := flags(lines)
+			table, err := d.flags(name, lines, len(args) == 0)
 			if err != nil {
 				return "", fmt.Errorf("%s --help: %w", name, err)
 			}
@@ -81,11 +96,15 @@ func command(program, name string, args ...string) (string, error) {
 				if word == "help" || word == "completion" {
 					continue
 				}
-				section, err := command(program, name+" "+word, append(args, word)...)
+				section, err := d.command(program, name+" "+word, append(args, word)...)
 				if err != nil {
 					return "", err
 				}
-				fmt.Fprintf(&page, "- %s: %s\n", link(word, name+" "+word), escape(listed[2]))
+				page.WriteString("- " + link(word, name+" "+word))
+				if len(args) == 0 { // in a smaller group, the sections follow at once
+					page.WriteString(": " + escape(listed[2]))
+				}
+				page.WriteString("\n")
 				subcommands.WriteString(section)
 			}
 		}
@@ -94,13 +113,18 @@ func command(program, name string, args ...string) (string, error) {
 }
 
 // paragraphs returns a command's description. A paragraph with indented lines keeps its layout.
-func paragraphs(text string) string {
+// One that differs from an earlier command's only in those lines becomes a link.
+func (d descriptions) paragraphs(name, text string) string {
 	var out strings.Builder
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
-		if strings.Contains("\n"+paragraph, "\n  ") {
-			out.WriteString("\n```text\n" + paragraph + "\n```\n")
-		} else {
+		first := d.first(indentedLine.ReplaceAllString(paragraph, ""), name)
+		switch {
+		case !strings.Contains("\n"+paragraph, "\n  "):
 			out.WriteString("\n" + escape(strings.TrimSuffix(paragraph, ".")) + ".\n")
+		case first != name:
+			out.WriteString("\nThe notes on " + link(first, first) + " apply too.\n")
+		default:
+			out.WriteString("\n```text\n" + paragraph + "\n```\n")
 		}
 	}
 	return out.String()
@@ -111,25 +135,38 @@ func block(lines []string) string {
 	return "\n```text" + strings.ReplaceAll("\n"+strings.Join(lines, "\n"), "\n  ", "\n") + "\n```\n"
 }
 
-// flags returns a table of the flags other than --help, or "" if there are none.
-func flags(lines []string) (string, error) {
+// flags returns a table of a command's new flags other than --help, and links to the others. It only
+// names the flags of a program itself, which come from cobra and kubectl.
+func (d descriptions) flags(name string, lines []string, isProgram bool) (string, error) {
 	var rows strings.Builder
+	var shared []string
 	for _, line := range lines {
 		flag := flagLine.FindStringSubmatch(line)
 		if flag == nil {
 			return "", fmt.Errorf("expected a flag and its meaning, found %q", line)
 		}
-		if flag[1] == "-h, --help" {
-			continue
+		long := "`" + flag[2] + "`"
+		meaning := escape(variable.ReplaceAllString(strings.TrimSuffix(flag[3], " (default [])"), ""))
+		if env := variable.FindStringSubmatch(flag[3]); env != nil {
+			meaning += "; variable `" + env[1] + "`"
 		}
-		meaning := escape(variable.ReplaceAllString(strings.TrimSuffix(flag[2], " (default [])"), ""))
-		if name := variable.FindStringSubmatch(flag[2]); name != nil {
-			meaning += "; variable `" + name[1] + "`"
+		row := fmt.Sprintf("| `%s` | %s |\n", flag[1], meaning)
+		switch first := d.first(row, name); {
+		case flag[2] == "--help":
+		case isProgram:
+			shared = append(shared, long)
+		case first != name:
+			shared = append(shared, link(long, first))
+		default:
+			rows.WriteString(row)
 		}
-		fmt.Fprintf(&rows, "| `%s` | %s |\n", flag[1], meaning)
 	}
-	if rows.Len() == 0 {
-		return "", nil
+	text := ""
+	if rows.Len() > 0 {
+		text = "\n| flag | meaning |\n| --- | --- |\n" + rows.String()
 	}
-	return "\n| flag | meaning |\n| --- | --- |\n" + rows.String(), nil
+	if len(shared) > 0 {
+		text += "\nCommon flags: " + strings.Join(shared, ", ") + ".\n"
+	}
+	return text, nil
 }

@@ -16,6 +16,9 @@ import (
 const manifestIntro = `This page lists every field of a TauDaemon, the manifest of one agent. The same file serves a
 backtest, a host and a cluster. You write [spec](#spec), and in a cluster the operator writes
 [status](#status). For a first manifest, see the [quick start](quick-start.md).
+
+An *address* is 0x and 40 hex digits, in quotes. A *JSON path* begins with &#36;, such as
+&#36;.result.c[0], and has at most 256 characters.
 `
 
 const policyIntro = `This page lists every field of a RiskPolicy, which limits the agents of a namespace or a file.
@@ -45,10 +48,12 @@ var kubernetesTypes = map[string]string{
 var formats = map[string]string{
 	"must be a whole number, or a decimal number": "decimal",
 	"must be a duration in ms":                    "duration",
+	"must be an address in quotes":                "address",
+	"must be a path in the JSON document":         "JSON path",
 }
 
-// defaultSentence ends a description for kubectl explain. The page shows it with the type.
-var defaultSentence = regexp.MustCompile(` Default: \S+\.$`)
+// repeated matches the sentences for kubectl explain that the page shows with the type.
+var repeated = regexp.MustCompile(` Default: \S+\.$| A whole number, or a decimal in quotes: "0\.5"\.`)
 
 // crdPage returns the page of the CRD in a file: a section for each object, and in it a heading for
 // each field, so that the site's search finds the field.
@@ -92,6 +97,10 @@ func fields(path string, object schema) string {
 		field := object.Properties[name]
 		inner := path + "." + name
 		text := entry(name, field, slices.Contains(object.Required, name))
+		if inner == "status.effective" {
+			fmt.Fprintf(&plain, "\n#### %s\n%s\nFields: %s\n", inner, text, strings.Join(specLinks(field), ", "))
+			continue
+		}
 		if !hasSection(name, element(field)) {
 			fmt.Fprintf(&plain, "\n#### %s\n%s", inner, text)
 			continue
@@ -109,6 +118,17 @@ func fields(path string, object schema) string {
 	return "\nSections: " + strings.Join(links, " · ") + "\n" + plain.String() + sections.String()
 }
 
+// specLinks returns links to the fields of the spec that status.effective repeats.
+func specLinks(effective schema) (links []string) {
+	for section, object := range effective.Properties {
+		for name := range object.Properties {
+			links = append(links, link(section+"."+name, "spec."+section+"."+name))
+		}
+	}
+	slices.Sort(links)
+	return links
+}
+
 // entry returns a line with a field's type, default and valid values, and then its description.
 func entry(name string, field schema, required bool) string {
 	kind, valid := describe(name, field)
@@ -120,7 +140,7 @@ func entry(name string, field schema, required bool) string {
 	}
 	text := "\n" + escape(strings.Join(append(facts, valid...), " · ")) + "\n"
 
-	description := defaultSentence.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
+	description := repeated.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
 	if description == "" {
 		return text
 	}
