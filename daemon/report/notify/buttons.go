@@ -13,6 +13,7 @@ import (
 	"path"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/task"
 )
@@ -122,10 +123,10 @@ func answer(ctx context.Context, stateDir string, pressed command.Request) Notif
 	response, err := command.Ask(ctx, stateDir, pressed)
 	switch {
 	case err != nil:
-		response.Text = err.Error()
+		response.Text = "the agent did not confirm your answer (" + err.Error() + ")"
 	case !response.Done && pressed.Approve != "": // the cause may quote the strategy
-		response.Text = "this approval bought nothing; " + seeStatus
+		response.Text = explain.Sentences("your approval bought nothing", seeStatus)
 	}
 	id := cmp.Or(pressed.Approve, pressed.Deny)
-	return Notification{Event: Answered, Request: id, Text: "request " + id + ": " + response.Text}
+	return Notification{Event: Answered, Request: id, Text: explain.Sentences(response.Text)}
 }

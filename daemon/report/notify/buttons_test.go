@@ -57,10 +57,10 @@ func TestOnlyTheFirstPressOfAButtonCounts(t *testing.T) {
 		after               time.Duration
 		lines, queued, last string
 	}{
-		"approve":  {time.Minute, "\nApprove\nApprove\nDeny\n", "a1/", "request a1: done"},
-		"deny":     {time.Minute, "Deny\nApprove\n", "/a1", "request a1: done"},
-		"guesses":  {time.Minute, "\na1\napprove a1\n", "", "\nThe strategy's reason, unchecked: “court ruling”"},
-		"too late": {11 * time.Minute, "Approve\n", "", "”"},
+		"approve":  {time.Minute, "\nApprove\nApprove\nDeny\n", "a1/", "): Done."},
+		"deny":     {time.Minute, "Deny\nApprove\n", "/a1", "): Done."},
+		"guesses":  {time.Minute, "\na1\napprove a1\n", "", "taud approve a1"},
+		"too late": {11 * time.Minute, "Approve\n", "", "taud approve a1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			conf := configtest.New(t, config.Machine{}, "economics: {tradeQuantity: '1'}")

@@ -63,7 +63,7 @@ func (n *Notifier) Hung() {
 	if n != nil {
 		n.post(Notification{
 			Event: Problem, Reason: "Hung",
-			Text: "has stopped responding, and will not sell at its stop. Restart taud run.",
+			Text: "It has stopped responding, and will not sell at its stop. Restart taud run.",
 		})
 	}
 }
