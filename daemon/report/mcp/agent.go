@@ -81,8 +81,8 @@ func (a *agent) located(market string) (*agent, error) {
 	inbox := plainURL(o.InboxURL)
 	if inbox == nil || !slices.Contains(paths, inbox.Path) || !credential.Private(o.InboxURL) {
 		return nil, errors.New("--inbox-url must be an https URL, or an http URL of this machine such as " +
-			"http://127.0.0.1:8081, with no path other than /inbox/ or that of --status-url; " +
-			"the token belongs in --token-file")
+			"http://127.0.0.1:8081, with no path other than /inbox/ or that of --status-url. " +
+			"The token belongs in --token-file")
 	}
 	at.inboxHost = inbox.Host
 	return at, nil
@@ -138,12 +138,12 @@ func (a *agent) do(ctx context.Context, method, address string, header http.Head
 func (a *agent) get(ctx context.Context, path string, into any) error {
 	code, body, err := a.do(ctx, http.MethodGet, a.StatusURL+path, http.Header{}, nil)
 	if err != nil {
-		return fmt.Errorf("the agent is unreachable at %s (%w), so its position is unknown; "+
-			"ask the user to check that taud run, or kubectl port-forward, is running", a.StatusURL, err)
+		return fmt.Errorf("the agent is unreachable at %s (%w), so its position is unknown. "+
+			"Ask the user to check that taud run, or kubectl port-forward, is running", a.StatusURL, err)
 	}
 	if code != http.StatusOK || json.Unmarshal(body, into) != nil {
-		return fmt.Errorf("%s%s responded with HTTP %d and not with an agent's data, so the position is unknown; "+
-			"ask the user to check --status-url, and that the agent runs this version of taud", a.StatusURL, path, code)
+		return fmt.Errorf("%s%s responded with HTTP %d and not with an agent's data, so the position is unknown. "+
+			"Ask the user to check --status-url, and that the agent runs this version of taud", a.StatusURL, path, code)
 	}
 	return nil
 }
@@ -168,8 +168,8 @@ func (a *agent) current(ctx context.Context, query string) (*report.Status, *his
 		return nil, nil, err
 	}
 	if s.NotReady != "" || s.Report == nil {
-		return nil, nil, fmt.Errorf("the agent is not trading (%s), and may still hold a position; "+
-			"if it is starting, try again shortly; otherwise tell the user, because no tool can resume it", s.NotReady)
+		return nil, nil, fmt.Errorf("the agent is not trading (%s), and may still hold a position. "+
+			"If it is starting, try again shortly. Otherwise tell the user, because no tool can resume it", s.NotReady)
 	}
 	h, err := a.history(ctx, query)
 	if err != nil {
@@ -179,10 +179,10 @@ func (a *agent) current(ctx context.Context, query string) (*report.Status, *his
 	interval := millis(h.Agent.IntervalMillis)
 	switch {
 	case age > 2*interval+staleMargin:
-		return nil, nil, fmt.Errorf("the agent is stale: it ticks every %v, but its last tick was %v ago, "+
-			"so its position is unknown; ask the user to check its log", interval, age.Round(time.Second))
+		return nil, nil, fmt.Errorf("the agent is stale. It ticks every %v, but its last tick was %v ago, "+
+			"so its position is unknown. Ask the user to check its log", interval, age.Round(time.Second))
 	case len(h.Ticks) == 0:
-		return nil, nil, errors.New("the agent has no tick to show yet; try again shortly")
+		return nil, nil, errors.New("the agent has no tick to show yet. Try again shortly")
 	}
 	return s, h, nil
 }
@@ -198,13 +198,13 @@ type receipt struct {
 // refusals describes the inbox's errors. Its own text is not quoted, because another server at that
 // address might echo the token.
 var refusals = map[int]string{
-	http.StatusBadRequest:      "the inbox found it invalid; check size, stop and target",
-	http.StatusUnauthorized:    "the inbox rejected the token; do not retry, and ask the user to check --token-file",
-	http.StatusTooManyRequests: "too many proposals are queued; wait for the next tick",
+	http.StatusBadRequest:      "the inbox found it invalid. Check size, stop and target",
+	http.StatusUnauthorized:    "the inbox rejected the token. Do not retry, and ask the user to check --token-file",
+	http.StatusTooManyRequests: "too many proposals are queued. Wait for the next tick",
 }
 
-var errNoInbox = errors.New("nothing was proposed: the agent has no inbox; " +
-	"ask the user to check spec.strategy.inbox in its manifest")
+var errNoInbox = errors.New("nothing was proposed, because the agent has no inbox. " +
+	"Ask the user to check spec.strategy.inbox in its manifest")
 
 // push sends a proposal to the inbox.
 func (a *agent) push(ctx context.Context, p *proposeInput) (r receipt, err error) {
@@ -213,7 +213,7 @@ func (a *agent) push(ctx context.Context, p *proposeInput) (r receipt, err error
 	}
 	token, err := a.token()
 	if err != nil {
-		return r, fmt.Errorf("nothing was proposed; tell the user: %w", err)
+		return r, fmt.Errorf("nothing was proposed. Tell the user that the token is unreadable (%w)", err)
 	}
 	body, err := json.Marshal(p)
 	if err != nil {
@@ -222,16 +222,16 @@ func (a *agent) push(ctx context.Context, p *proposeInput) (r receipt, err error
 	header := http.Header{"Authorization": {"Bearer " + token.Reveal()}, "Content-Type": {"application/json"}}
 	code, body, err := a.do(ctx, http.MethodPost, a.InboxURL, header, body)
 	if err != nil {
-		return r, fmt.Errorf("the inbox at %s did not respond (%w), so it is unknown whether the proposal arrived; "+
-			"retry with the same id, and if that fails ask the user to check spec.strategy.inbox, "+
+		return r, fmt.Errorf("the inbox at %s did not respond (%w), so it is unknown whether the proposal arrived. "+
+			"Retry with the same id, and if that fails ask the user to check spec.strategy.inbox, "+
 			"--inbox-url and the port-forward", a.InboxURL, err)
 	}
 	if why, ok := refusals[code]; ok {
-		return r, errors.New("nothing was proposed: " + why)
+		return r, errors.New("nothing was proposed, because " + why)
 	}
 	if code != http.StatusAccepted || json.Unmarshal(body, &r) != nil {
 		return r, fmt.Errorf("%s responded with HTTP %d and no receipt, so it is unknown whether the proposal "+
-			"arrived; retry with the same id, and if that fails ask the user to check --inbox-url and the agent's log",
+			"arrived. Retry with the same id, and if that fails ask the user to check --inbox-url and the agent's log",
 			a.InboxURL, code)
 	}
 	return r, nil

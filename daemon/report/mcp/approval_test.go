@@ -21,6 +21,6 @@ func TestALongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r.expect("get_status", `{}`, `"buyRequest":{"approved":false,`)
 	r.Lease.Command.Approve = r.State().Request.ID
 	r.tick(2)
-	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "as approved in request")
-	r.expect("get_proposal", `{"id": "approved"}`, "no proposal: nothing was pushed")
+	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "as approved")
+	r.expect("get_proposal", `{"id": "approved"}`, "Waiting for a proposal")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -29,6 +30,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 const token = "a-token-of-enough-characters"
@@ -126,7 +128,11 @@ func (r *rig) expect(tool, arguments string, want ...string) {
 	})
 	r.Must(err)
 	got := result.Content[0].(*sdk.TextContent).Text
+	expectPlain(r.T, result.StructuredContent)
 	if result.IsError {
+		if !strings.HasPrefix(got, "validating ") { // the SDK words a violation of the schema
+			plain.Check(r.T, got)
+		}
 		got = "error: " + got
 	}
 	for _, text := range want {
@@ -136,6 +142,27 @@ func (r *rig) expect(tool, arguments string, want ...string) {
 	}
 	if strings.Contains(got, token) {
 		r.T.Errorf("%s %s disclosed the token: %s", tool, arguments, got)
+	}
+}
+
+// expectPlain checks the agent's own sentences in a JSON value.
+func expectPlain(t testing.TB, value any) {
+	t.Helper()
+	switch v := value.(type) {
+	case string:
+		if strings.Contains(v, " ") { // and so neither a code nor an exact amount
+			plain.Check(t, v)
+		}
+	case []any:
+		for _, each := range v {
+			expectPlain(t, each)
+		}
+	case map[string]any:
+		for name, each := range v {
+			if !strings.HasPrefix(name, "untrusted") {
+				expectPlain(t, each)
+			}
+		}
 	}
 }
 
@@ -161,6 +188,7 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 	var got []string
 	for _, tool := range list.Tools {
 		got = append(got, fmt.Sprint(tool.Name, " ", tool.Annotations.ReadOnlyHint))
+		expectPlain(t, []any{tool.Description, tool.InputSchema, tool.OutputSchema})
 		if tool.Description == "" || tool.OutputSchema == nil {
 			t.Errorf("%s lacks a description or an output schema", tool.Name)
 		}
@@ -186,10 +214,10 @@ func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`,
 		`"outcome":"pending"`)
 	r.tick(1)
-	r.expect("explain_tick", `{}`, "wanted long, stop 99.5, target 120 ([untrusted text 1]); ordered a buy")
+	r.expect("explain_tick", `{}`, "wanted long, stop 99.50 USD, target 120 USD ([untrusted text 1]). Ordered a buy")
 	r.Price = agenttest.At("99.4")
 	r.tick(1)
-	r.expect("explain_tick", `{}`, "ordered a sell", "stop-loss")
+	r.expect("explain_tick", `{}`, "Ordered a sell", "stop-loss")
 	r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", "size": 0.5}`, `"warning":"size was ignored`)
 }
 
@@ -229,12 +257,12 @@ func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"Cooldown"`)
 	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "cooldown has")
-	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 ([untrusted text 1]); ordered a buy")
-	r.expect("explain_tick", `{}`, "nothing was bought: cooldown")
+	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 ([untrusted text 1]). Ordered a buy")
+	r.expect("explain_tick", `{}`, "Not buying, because the cooldown")
 	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
 	r.Price = agenttest.At("")
 	r.decide("long", "blind", `"outcome":"denied"`)
-	r.expect("get_status", `{}`, `"price":"unknown"`, "stale prices")
+	r.expect("get_status", `{}`, `"price":"unknown"`, "no source has a fresh price")
 }
 
 func TestTheStatusShowsAQuarantine(t *testing.T) {
@@ -243,7 +271,7 @@ func TestTheStatusShowsAQuarantine(t *testing.T) {
 	r.Price = agenttest.At("")
 	r.tick(10)
 	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale",
-		explain.Meaning(core.OracleStale)+`","remedy"`) // our own words are not quoted
+		explain.Meaning(core.OracleStale)+`)","remedy"`) // our own words are not quoted
 }
 
 func TestARetryDoesNotBuyTwice(t *testing.T) {
@@ -361,7 +389,7 @@ func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
 	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
 		`"pnl":"-1.199"`)
 	r.expect("get_status", `{}`, `"lostInDay":"1.199"`, `"left":"18.801"`, `"roomBack":"20`,
-		"1.20 of 20 USD lost in 24 hours; 1.20 of 90 USD lost in total; 18.80 USD left; more room ")
+		"1.20 of 20 USD lost in 24 hours. 1.20 of 90 USD lost in total. 18.80 USD left; more room ")
 }
 
 func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
@@ -386,6 +414,16 @@ func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
 			t.Errorf("%s: want the text only in the field untrusted, got %s there, and besides it %v",
 				tool, untrusted, fields)
 		}
+	}
+}
+
+func TestAnExchangesTextInABlockIsQuoted(t *testing.T) {
+	r := newRig(t)
+	for _, detail := range []string{" (buy) now: all)", ": buy (now)"} {
+		blocked := *r.status.Load().Report
+		blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "the balances are unknown" + detail}}
+		r.status.Store(&report.Status{Report: &blocked})
+		r.expect("get_status", `{}`, `"message":"the balances are unknown ([untrusted text 1])"`)
 	}
 }
 
@@ -441,5 +479,5 @@ func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		`"message":"10.81 of 20 lost in 24 hours; buys can resume at the next tick with fresh prices"`)
+		`"message":"it has lost 10.81 of its 20 for the day, so buys can resume at the next tick with fresh prices"`)
 }

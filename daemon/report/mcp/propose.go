@@ -93,18 +93,18 @@ func find(h *history.Response, id string) *proposal {
 					out.Untrusted = bought.Untrusted // each tick numbers its own references
 				}
 			case history.AwaitingApproval:
-				out.Message += "; only the owner can approve it, and a flat withdraws it; do not propose it again, " +
-					"but call get_proposal later"
+				out.Message += " Only the owner can approve it, and a flat withdraws it. Do not propose it again, " +
+					"but call get_proposal later."
 			case history.LevelsSet:
-				out.Message = "nothing was bought, because a position is held; stop and target are the levels in " +
-					"force: a stop is never lowered, and a level that is already reached sells the position"
+				out.Message = "Nothing was bought, because a position is held. The stop and target shown are in " +
+					"force. A stop is never lowered, and a level that is already reached sells the position."
 			case history.Denied:
-				out.Message = "nothing was bought: " + p.Message
+				out.Message = "Nothing was bought, because " + p.Message + "."
 			case history.ExitPending:
-				out.Message += "; the flat stays in effect until the position is sold"
+				out.Message += " The flat stays in effect until the position is sold."
 			case history.Superseded:
-				out.Message = "it had no effect, because a flat or a newer proposal took priority, " +
-					"an earlier long waits for approval, or its id was used before (" + t.Why + ")"
+				out.Message = "It had no effect, because a flat or a newer proposal took priority, " +
+					"an earlier long waits for approval, or its id was used before (" + t.Why + ")."
 			}
 			return out
 		}
@@ -126,9 +126,9 @@ func (a *agent) getProposal(
 	if p := find(h, in.ID); p != nil {
 		return nil, p, nil
 	}
-	return nil, nil, fmt.Errorf("no decision on %q is known: the agent shows %s. If propose named a later tick, "+
-		"ask again after it. Otherwise the proposal is older, never arrived, or was a long that a restart dropped; "+
-		"call get_status for the position", in.ID, span(h))
+	return nil, nil, fmt.Errorf("no decision on %q is known. The agent shows %s. If propose named a later tick, "+
+		"ask again after it. Otherwise the proposal is older, never arrived, or was a long that a restart dropped. "+
+		"Call get_status for the position", in.ID, span(h))
 }
 
 func (a *agent) propose(
@@ -144,7 +144,7 @@ func (a *agent) propose(
 			return nil, p, err
 		}
 	} else if in.Want != core.Flat { // a buy fails closed, and an exit open
-		return nil, nil, fmt.Errorf("this call proposed nothing: %w", notCurrent)
+		return nil, nil, fmt.Errorf("this call proposed nothing, because %w", notCurrent)
 	}
 	r, err := a.push(ctx, &in)
 	if err != nil {
@@ -171,21 +171,23 @@ func (a *agent) propose(
 // that an ignored flat cannot pass for an exit.
 func repeated(first *proposal, in *proposeInput) (*proposal, error) {
 	if first.Want != in.Want {
-		return nil, fmt.Errorf("nothing was proposed: the id %q was used for %s at tick %d; "+
-			"propose again with a new id", in.ID, first.Want, first.Tick)
+		return nil, fmt.Errorf("nothing was proposed, because the id %q was used for %s at tick %d. "+
+			"Propose again with a new id", in.ID, first.Want, first.Tick)
 	}
 	first.Repeat = true
-	first.Message = "this id was used before, so nothing new was proposed; the earlier outcome: " + first.Message
+	first.Message = "This id was used before, so nothing new was proposed. The earlier outcome follows. " +
+		first.Message
 	return first, nil
 }
 
 // undecided is the error for a proposal that reached the inbox, and whose outcome cannot be read.
 func undecided(r receipt, cause error) error {
 	if r.Duplicate {
-		return fmt.Errorf("the inbox ignored this call, because it has seen the id before; "+
-			"the earlier outcome is unknown: %w", cause)
+		return fmt.Errorf("the inbox ignored this call, because it has seen the id before. "+
+			"The earlier outcome is unknown, because %w", cause)
 	}
-	return fmt.Errorf("the inbox accepted the proposal, but its outcome is unknown; call get_proposal later: %w", cause)
+	return fmt.Errorf("the inbox accepted the proposal, but its outcome is unknown, because %w. "+
+		"Call get_proposal later", cause)
 }
 
 // await polls the ticks from the given one on, until the proposal is decided and its order is final,
@@ -221,17 +223,17 @@ func (a *agent) await(
 func stillPending(h *history.Response, in *proposeInput, r receipt) (*proposal, error) {
 	// A proposal that arrives during the tick that the inbox names goes to a later one.
 	if n := len(h.Ticks); n > 0 && h.Ticks[n-1].Tick > r.Tick+1 {
-		return nil, undecided(r, fmt.Errorf("it is not in %s; a restart drops a queued long, "+
-			"or --status-url and --inbox-url may name different agents; call get_status for the position", span(h)))
+		return nil, undecided(r, fmt.Errorf("it is not in %s. A restart drops a queued long, "+
+			"or --status-url and --inbox-url may name different agents. Call get_status for the position", span(h)))
 	}
 	if r.Duplicate {
-		return nil, undecided(r, fmt.Errorf("it is queued for tick %d, or too old to show; "+
-			"call get_proposal after that tick, or use a new id for a new decision", r.Tick))
+		return nil, undecided(r, fmt.Errorf("it is queued for tick %d, or too old to show. "+
+			"Call get_proposal after that tick, or use a new id for a new decision", r.Tick))
 	}
 	return &proposal{
 		ID: in.ID, Want: in.Want, Outcome: pending, Tick: r.Tick,
-		Message: fmt.Sprintf("queued, and not decided yet; a proposal that is blocked (see get_status), changes "+
-			"nothing or is one of many waits for the regular tick, which comes every %v; "+
-			"call get_proposal after tick %d", millis(h.Agent.IntervalMillis), r.Tick),
+		Message: fmt.Sprintf("Queued, and not decided yet. A proposal that is blocked (see get_status), changes "+
+			"nothing or is one of many waits for the regular tick, which comes every %v. "+
+			"Call get_proposal after tick %d.", millis(h.Agent.IntervalMillis), r.Tick),
 	}, nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math/big"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -114,7 +115,7 @@ func (a *agent) getStatus(
 	if out.Position != "0" {
 		out.OpenTrade = a.openTrade(ctx)
 		if out.OpenTrade == nil {
-			out.Warnings = append(out.Warnings, "the position's entry is unknown; call get_trades")
+			out.Warnings = append(out.Warnings, "the position's entry is unknown, so call get_trades")
 		}
 	}
 	return nil, out, nil
@@ -124,23 +125,26 @@ func (a *agent) getStatus(
 func (s *status) addLosses(r *v1alpha1.LossReport) {
 	s.Losses = cmp.Or(r, r.Unconfirmed())
 	text := wording.DescribeLosses(explain.UnitsOf(s.Market), r, time.Now(), "the user's flatten")
-	s.LossLimits = strings.Join(text.Lines(), "; ")
+	s.LossLimits = explain.Sentences(text.Lines()...)
 }
 
 // lastDecision returns the sentence of a tick, and what followed it.
 func lastDecision(t *history.Tick) string {
-	return strings.Join(append([]string{t.Why}, t.After...), "; ")
+	return strings.Join(append([]string{t.Why}, t.After...), " ")
 }
 
 // ownDetails are the blocks whose details are always the daemon's own words.
 var ownDetails = []string{string(reason.RiskLimit), string(reason.Quarantined)}
 
+// detailStart ends the part of a message that has only the daemon's own words.
+var detailStart = regexp.MustCompile(`: | \(`)
+
 // addProblems adds the report's blocks and warnings. Their details may quote an exchange.
 func (s *status) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, b := range r.Blocks {
-		if summary, detail, ok := strings.Cut(b.Message, " ("); ok && !slices.Contains(ownDetails, b.Code) {
-			b.Message = explain.WithDetail(summary, quote(strings.TrimSuffix(detail, ")")))
+		if parts := detailStart.Split(b.Message, 2); len(parts) == 2 && !slices.Contains(ownDetails, b.Code) {
+			b.Message = explain.WithDetail(parts[0], quote(strings.TrimSuffix(parts[1], ")")))
 		}
 		s.Blocks = append(s.Blocks, b)
 	}
@@ -197,13 +201,13 @@ func (a *agent) getCandles(
 		return nil, out, nil
 	}
 	if tick <= 0 || length%tick != 0 {
-		return nil, nil, fmt.Errorf("no exchange served candles of %v; for recorded ones, intervalSeconds must be a "+
+		return nil, nil, fmt.Errorf("no exchange served candles of %v. For recorded ones, intervalSeconds must be a "+
 			"multiple of the tick interval of %v, got %d", millis(length), millis(tick), in.IntervalSeconds)
 	}
 	bars, note := recordedBars(h)
 	all := aggregate(bars, length, length/tick)
 	if len(all) == 0 {
-		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price; call explain_tick for the cause",
+		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price. Call explain_tick for the cause",
 			len(h.Ticks))
 	}
 	out.Note += note
@@ -313,8 +317,8 @@ func (a *agent) findTick(ctx context.Context, tick uint64) (*history.Tick, error
 	if i := slices.IndexFunc(h.Ticks, func(t history.Tick) bool { return t.Tick == tick }); i >= 0 {
 		return &h.Ticks[i], nil
 	}
-	return nil, fmt.Errorf("tick %d is not available: the agent shows %s; "+
-		"the user can explain an older one with taud why --tick", tick, span(h))
+	return nil, fmt.Errorf("tick %d is not available. The agent shows %s. "+
+		"The user can explain an older one with taud why --tick", tick, span(h))
 }
 
 // span names the ticks that h holds.
