@@ -26,7 +26,9 @@ func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	defer func() { stop(); <-ended }()
 	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
 
-	for path, expected := range map[string]string{"/": "<!DOCTYPE html>", "/events": "Halted, not trading: " + why} {
+	for path, expected := range map[string]string{
+		"/": "<!DOCTYPE html>", "/events": "Halted, so it neither buys nor sells (" + why,
+	} {
 		response, err := http.Get("http://" + d.server.Addr().String() + path)
 		if err != nil {
 			t.Fatal(err)

@@ -65,6 +65,11 @@ func Sum(markets []Market, chart bool) (*Summary, error) {
 // addTotals returns the amounts and counts of the markets together. idle is capital that had no run.
 func addTotals(markets []Market, idle fixed.Value) (*Summary, error) {
 	s := &Summary{Markets: markets, Period: markets[0].Period, EquityStart: idle, EquityEnd: idle}
+	if quote := markets[0].units.Quote; !slices.ContainsFunc(markets, func(m Market) bool {
+		return m.units.Quote != quote
+	}) {
+		s.units.Quote = quote
+	}
 	s.Data = DataSummary{Kind: Several, FirstMS: math.MaxInt64, LastMS: math.MinInt64, SpacingMS: math.MaxInt64}
 	s.Quarantines = []Quarantines{}
 	var m checked

@@ -30,6 +30,12 @@ func (u Units) Price(decimal string) string { return format(decimal, u.price) }
 // "0.00123 BTC". A whole sum has none, as in "30 USD".
 func (u Units) Money(decimal string) string { return format(decimal, u.money) }
 
+// Decimals returns the most decimals that Money shows.
+func (u Units) Decimals() int {
+	_, decimals, _ := strings.Cut(u.smallestCoin(0).String(), ".")
+	return len(decimals)
+}
+
 // PnL is Money with a sign, such as "+61.40 USD".
 func (u Units) PnL(decimal string) string {
 	if v, err := fixed.Parse(decimal); err == nil && v > 0 {

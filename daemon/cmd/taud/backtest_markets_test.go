@@ -90,8 +90,8 @@ func TestAJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 		code int
 		want string
 	}{
-		{bothMarkets + "--report r.html", 0, "total 2,000.00"},
-		{bothMarkets + "--set economics.capital=700", 0, "eth ETH/USD 700.00"},
+		{bothMarkets + "--report r.html", 0, "total 2,000 USD"},
+		{bothMarkets + "--set economics.capital=700", 0, "eth ETH/USD 700 USD"},
 		{bothMarkets + "--csv", 0, ",ETH,USD,"},
 		{bothMarkets + "--from 2024-01-10", 2, "btc: --from and --to"},
 		{bothMarkets + "--set market=SOL/USD", 2, "--set market"},
@@ -108,7 +108,7 @@ func TestAJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 			t.Errorf("%s: expected exit %d and %q, found %d, %s%s", tc.line, tc.code, tc.want, code, out, stderr)
 		}
 	}
-	if page := readText(t, "r.html"); !strings.Contains(page, "<td>total</td><td></td><td>2,000.00</td>") {
+	if page := readText(t, "r.html"); !strings.Contains(page, "<td>total</td><td></td><td>2,000 USD</td>") {
 		t.Error("expected the total in the report, found none")
 	}
 }

@@ -1,9 +1,17 @@
 "use strict";
+// money formats a sum in the quote currency of a chart.Units.
+const money = (v, units) => v === undefined ? "" :
+  `${v.toLocaleString("en", { minimumFractionDigits: Math.min(2, units.decimals), maximumFractionDigits: units.quote ? units.decimals : Math.abs(v) < 1 ? 8 : 2 })} ${units.quote}`.trim();
+// nameCurrency adds the quote currency to the headings of bare numbers.
+function nameCurrency({ quote }) {
+  for (const e of document.querySelectorAll("[data-currency]:empty")) e.textContent = quote && ` in ${quote}`;
+}
+
 // charts plots a chart.Chart into box with uPlot. The x axis counts candles, not time, so a closed
 // market leaves no hole. All plots share one zoom and one cursor.
 function charts(box) {
   const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
-  const guards = [["prices", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["anomaly", "warn"], ["quarantine", "warn"], ["holding", "held"]];
+  const guards = [["prices", "good"], ["in profit", "good"], ["cooled off", "good"], ["risk", "good"], ["anomaly", "warn"], ["quarantine", "warn"], ["holding", "held"]];
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
   const sum = !pane("price"), main = sum ? "equity" : "price"; // a sum of markets has no price, ticks or guards
   const color = name => theme.getPropertyValue("--" + name);
@@ -12,6 +20,8 @@ function charts(box) {
   let bars = [], reading = -1, tipTop = 40; // the visible candles, and the one that the tooltip shows
 
   const amount = v => v.toLocaleString("en", Math.abs(v) >= 1e4 ? { maximumFractionDigits: 2 } : { maximumSignificantDigits: 6 });
+  const price = v => `${amount(v).replace(/\.\d$/, "$&0")} ${run.units.quote}`.trim(), coins = v => `${amount(v)} ${run.units.base}`.trim();
+  const filled = o => o.side === "burn" ? `burned ${money(+o.qty, run.units)}` : `${o.side === "buy" ? "bought" : "sold"} ${coins(+o.qty)}` + (+o.price ? ` at ${price(+o.price)}` : "");
   const iso = ms => new Date(ms).toISOString().replace("T", " ");
   const moment = ms => iso(ms).slice(0, run.step >= 8e7 ? 10 : run.step >= 6e4 ? 16 : 19);
   const visible = () => zoom ? zoom.map(c => c - run.dropped) : [0, run.time.length];
@@ -142,9 +152,10 @@ function charts(box) {
     return padded(Math.min(low, ...near), Math.max(high, ...near), mostVolume ? .3 : .08);
   }
   const decimals = step => Math.min(9, (step.toFixed(9).replace(/0+$/, "").split(".")[1] || "").length);
+  const digits = (step, unit) => !unit && decimals(step) === 1 ? 2 : decimals(step); // money has cents, not dimes
   const labels = unit => (u, splits, axis, space, step) =>
     splits.map(v => v < 0 && u === plots?.price ? "" // the room for the volume
-      : (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
+      : (v || 0).toLocaleString("en", { minimumFractionDigits: digits(step, unit), maximumFractionDigits: digits(step, unit) }) + unit);
 
   // logSplits returns round values at about equal distances. uPlot's own leave a narrow range without any.
   function logSplits(u, axis, low, high) {
@@ -196,7 +207,7 @@ function charts(box) {
     plots ??= {
       ...!sum && { price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, marks] }) },
       equity: plot("equity", { series: [["hold"], ["equity"]], log, range: (u, low, high) => padded(low, high) }),
-      drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -.01, 0], axis: { values: labels(" %"), space: 24 } }),
+      drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -1, 0], axis: { values: labels(" %"), space: 24 } }),
       ...!sum && { guards: plot("guards", {
         series: [["held"]], range: () => [.5 - guards.length, .5], draw: [strips],
         axis: { splits: () => guards.map((g, row) => -row), values: () => guards.map(g => g[0]), grid: { show: false } },
@@ -229,10 +240,10 @@ function charts(box) {
     const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
     const rows = [
       [moment(run.time[bar.a]), sum ? "" : first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
-      ...(sum ? [run.hold && ["buy and hold", amount(bar.close)]] : bar.high === bar.low ? [["price", amount(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, amount(bar[k])])),
-      bar.volume && ["volume", amount(bar.volume)], bar.stop && ["stop", amount(bar.stop)], bar.takeProfit && ["take-profit", amount(bar.takeProfit)],
-      ["equity", amount(bar.equity)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", bar.quarantine],
-      ...bar.orders.slice(0, 4).map(o => [`${o.side} ${amount(+o.qty)}` + (+o.price ? ` at ${amount(+o.price)}` : ""), o.reason]),
+      ...(sum ? [run.hold && ["buy and hold", money(bar.close, run.units)]] : bar.high === bar.low ? [["price", price(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, price(bar[k])])),
+      bar.volume && ["volume", coins(bar.volume)], bar.stop && ["stop", price(bar.stop)], bar.takeProfit && ["take-profit", price(bar.takeProfit)],
+      ["equity", money(bar.equity, run.units)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", run.meanings[bar.quarantine]],
+      ...bar.orders.slice(0, 4).map(o => [filled(o), o.reason]),
       bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
     ].filter(Boolean).flat();
     if (tip.textContent !== rows.join("")) tip.replaceChildren(...rows.map(text => Object.assign(document.createElement("span"), { textContent: text })));
@@ -264,6 +275,7 @@ function charts(box) {
       for (const o of next.orders) next.ordersAt.set(o.column, [...next.ordersAt.get(o.column) ?? [], o]);
       if (zoom && (next.width !== run.width || zoom[0] < next.dropped || zoom[1] > next.dropped + next.time.length)) zoom = null;
       run = next;
+      nameCurrency(run.units);
       const has = { hold: run.hold, burn: run.orders.some(o => o.side === "burn") };
       for (const e of box.querySelectorAll("[data-if]")) e.hidden = !(e.dataset.if in has ? has[e.dataset.if] : run[e.dataset.if].some(Boolean));
       later();

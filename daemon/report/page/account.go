@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -71,6 +72,7 @@ type overview struct {
 	Trades    *tradeTable `json:"trades"`
 	// Curve has Unix seconds, and the summed equity at each.
 	Curve [2][]float64 `json:"curve"`
+	Units chart.Units  `json:"units"`
 }
 
 // link leads to an agent's page.
@@ -107,6 +109,7 @@ func (a *account) overview() *overview {
 	o := &overview{
 		Document: accountDocument().id,
 		Name:     "All markets, " + statuses[0].Mode,
+		Units:    chart.UnitsOf(explain.UnitsOf(statuses[0].Market)),
 		Total:    amountCells(explain.UnitsOf(statuses[0].Market), &summary.Total),
 	}
 	for i := range summary.Rows {
@@ -115,7 +118,7 @@ func (a *account) overview() *overview {
 	o.Level, o.State = o.headline()
 	if a.missing != nil {
 		o.Level = "bad"
-		o.State = "Not all agents run: " + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; "))
+		o.State = "Not all agents are running (" + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; ")) + ")."
 	}
 	a.addHistory(o, summary.Rows)
 	return o
@@ -155,7 +158,7 @@ func (o *overview) headline() (level, text string) {
 			return worst[0], worst[1] + strings.Join(names, ", ")
 		}
 	}
-	return "good", "All agents are trading"
+	return "good", "All agents are trading."
 }
 
 // addHistory adds what the agents' pages have read from their ledgers.
@@ -174,13 +177,13 @@ func (a *account) addHistory(o *overview, rows []report.Row) {
 		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)
 		}
-		warnings := []string{"its trades are not known here; see taud trades"}
+		warnings := []string{"its trades are not known here, so run taud trades"}
 		if list != nil {
 			lists = append(lists, list)
 			warnings = list.Warnings
 		}
 		for _, w := range warnings {
-			o.Trades.Warnings = append(o.Trades.Warnings, rows[i].Name+": "+w)
+			o.Trades.Warnings = append(o.Trades.Warnings, "For "+rows[i].Name+", "+w)
 		}
 	}
 	for _, p := range sumCurves(curves, until) {

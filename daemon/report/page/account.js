@@ -3,7 +3,7 @@
 (() => {
   const columns = [...at("agents").tHead.rows[0].cells].slice(1).map(th => th.textContent);
   const link = l => [Object.assign(make("a", l.text), { href: l.url }), make("small", l.small)];
-  let plot, agents = [];
+  let plot, units, agents = [];
 
   function amount(text, i) {
     const cell = make("td", text, { "+": "up", "-": "down" }[text[0]]);
@@ -35,8 +35,8 @@
     plot = new uPlot({
       ...size(), padding: [12, 32, 0, 0], tzDate: s => uPlot.tzDate(new Date(s * 1e3), "UTC"), cursor: { y: false, drag: { x: false } },
       axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: 72, values: (u, splits) => splits.map(number) }],
-      series: [{ value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
-        { label: "Equity", stroke: color("equity"), width: 1.5, points: { show: u => u.data[0].length === 1 }, value: (u, v) => number(v ?? u.data?.[1].at(-1)) }],
+      series: [{ label: "Time (UTC)", value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
+        { label: "Equity", stroke: color("equity"), width: 1.5, points: { show: u => u.data[0].length === 1 }, value: (u, v) => money(v ?? u.data?.[1].at(-1), units) }],
     }, data, box);
     new ResizeObserver(() => requestAnimationFrame(() => box.hidden || plot.setSize(size()))).observe(box);
   }
@@ -44,17 +44,19 @@
   // toAll sends a request to every agent. It is done only if each has done it.
   async function toAll(action) {
     const all = await Promise.all(agents.map(async a => ({ name: a.text, ...await control.send(a.url, action) })));
-    return { done: all.every(r => r.done), text: all.map(r => `\n${r.name}: ${r.text}`).join("") };
+    return { done: all.every(r => r.done), text: all.map(r => `${r.name} – ${r.text}`).join("\n") };
   }
   control.on("pause", () => toAll("pause"));
-  control.on("flatten", () => toAll("flatten"), () => `${at("name").textContent}: sell every position, and buy nothing until taud resume?`);
+  control.on("flatten", () => toAll("flatten"), () => `${at("name").textContent}\nSell every position now? Nothing is bought until you run taud resume.`);
 
   follow(() => "events", now => {
     agents = now.agents;
+    units = now.units;
+    nameCurrency(units);
     at("controls").hidden = !now.controls;
     list("requests", now.requests, r => group("li", ...link(r)));
     change("agents", agents, () => rows(at("rows")));
-    change("total", now.total, (e, total) => e.replaceChildren(group("tr", make("td", "Total", "l"), ...total.map(amount))));
+    change("total", now.total, (e, total) => e.replaceChildren(group("tr", make("td", "Total", "l"), ...total.map(amount), make("td", ""))));
     change("curve", now.curve, curve);
     change("trades", now.trades, trades);
   });

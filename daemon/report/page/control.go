@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/task"
@@ -58,11 +59,11 @@ func (t *Token) admit(r *http.Request) (int, error) {
 	nonce := r.Header.Get(nonceHeader)
 	switch {
 	case t == nil:
-		return http.StatusForbidden, errors.New("this page is read-only; only taud run on a terminal has controls")
+		return http.StatusForbidden, errors.New("this page is read-only. Only taud run on a terminal has controls")
 	case new(http.CrossOriginProtection).Check(r) != nil:
 		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
 	case subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+t.secret.Reveal())) != 1:
-		return http.StatusUnauthorized, errors.New("the token is missing or out of date; " +
+		return http.StatusUnauthorized, errors.New("your link is missing or out of date, so " +
 			"open the link that taud run printed at its last start")
 	case nonce == "":
 		return http.StatusBadRequest, errors.New("expected the header " + nonceHeader + ", found none")
@@ -87,11 +88,11 @@ func (p *Page) Control() http.Handler {
 
 func (p *Page) control(r *http.Request) (status int, _ command.Response) {
 	if status, err := p.Token.admit(r); err != nil {
-		return status, command.Response{Text: "nothing was done: " + err.Error()}
+		return status, command.Response{Text: explain.Sentences("nothing was done", err.Error())}
 	}
 	request, err := parseControl(r.Body)
 	if err != nil {
-		return http.StatusBadRequest, command.Response{Text: "nothing was done: " + err.Error()}
+		return http.StatusBadRequest, command.Response{Text: explain.Sentences("nothing was done", err.Error())}
 	}
 	response, err := command.Ask(r.Context(), p.StateDir, request)
 	if err != nil {

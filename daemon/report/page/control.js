@@ -28,7 +28,7 @@ const control = (() => {
       }
       return await response.json();
     } catch {
-      return { done: false, text: "no response, so the result is unknown: see taud status" };
+      return { done: false, text: "The agent did not respond, so the result is unknown. Check taud status." };
     }
   }
   // on makes a button run act, which returns a response, and shows that. question may ask first.
@@ -37,9 +37,9 @@ const control = (() => {
     button.addEventListener("click", async () => {
       if (button.ariaBusy || question && !confirm(question())) return;
       button.ariaBusy = "true";
-      Object.assign(result, { className: "", textContent: `${button.textContent}: waiting for the response` });
+      Object.assign(result, { className: "", textContent: "Waiting for the agent…" });
       const response = await act();
-      Object.assign(result, { className: response.done ? "" : "failed", textContent: `${button.textContent}: ${response.text}` });
+      Object.assign(result, { className: response.done ? "" : "failed", textContent: response.text });
       button.ariaBusy = null;
     });
   }

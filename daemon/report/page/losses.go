@@ -40,9 +40,6 @@ func lossesOf(u explain.Units, r *v1alpha1.Report) *losses {
 	add := func(code reason.Code, label, lost, limit string) {
 		b := bar{Text: label, Lost: percentOf(lost, limit), Reached: r.HasBlock(string(code))}
 		b.Reserved = min(percentOf(l.Reserved, limit), 100-b.Lost)
-		if b.Reached {
-			b.Text = text.Block(code)
-		}
 		out.Bars = append(out.Bars, b)
 	}
 	add(reason.MaxDailyLoss, text.Day, l.LostInDay, l.MaxLossPerDay)

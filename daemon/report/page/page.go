@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -64,6 +63,7 @@ type Page struct {
 	mu sync.Mutex
 	// next is the sequence number of the first record that was not shown yet.
 	next       uint64
+	recordMS   int64 // the time of the record before next
 	last       *core.Tick
 	plots      plots
 	equity     curve
@@ -188,6 +188,7 @@ func (p *Page) take(r record) {
 		return
 	}
 	p.next = r.seq + 1
+	p.recordMS = r.ms
 	_ = p.trades.Take(trades.Record{Seq: r.seq, Kind: r.kind, MS: r.ms, Body: r.body}) // the list says what it lacks
 	if r.seq < p.detailed {
 		return
@@ -248,25 +249,13 @@ func (p *Page) step(s *core.Step) {
 		kind = string(core.Sell)
 	}
 	_, text, _ := strings.Cut(p.units.Step(s), ": ") // the page shows the tick's number itself
-	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: "between ticks: " + text})
+	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: text})
 }
 
 func (p *Page) outcome(o *core.Outcome) {
 	if p.last == nil {
 		return
 	}
-	text := fmt.Sprintf("order to %s: %s", o.Side, o.Result)
-	if o.Stop {
-		text = fmt.Sprintf("exchange stop: %s", o.Result)
-	}
-	if o.Reason != "" {
-		text += ": " + o.Reason
-	}
-	for i, f := range o.Fills {
-		if i < 3 {
-			text += fmt.Sprintf(", %s at %s", p.units.Quantity(f.Qty.String()), p.units.Price(f.Price.String()))
-		}
-	}
 	p.plots.outcome(o)
-	p.addActivity(activity{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: text})
+	p.addActivity(activity{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: p.units.Outcome(o)})
 }

@@ -27,6 +27,7 @@
     requestID = r?.id;
     if (!r) return;
     for (const id of ["terms", "reason", "expiry"]) at(id).textContent = r[id];
+    at("request-id").textContent = r.approved ? "" : `To approve it on the command line, use the ID ${r.id}.`;
     // A strategy can replace its request just before a tap, so a new one can't be approved at once.
     at("approve").disabled = true;
     clearTimeout(arming);
@@ -34,7 +35,7 @@
   }
   for (const action of ["approve", "deny"]) control.on(action, () => control.send("", action, requestID));
   control.on("pause", () => control.send("", "pause"));
-  control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}: sell the position, and buy nothing until taud resume?`);
+  control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}\nSell the position now? Nothing is bought until you run taud resume.`);
 
   function show(now) {
     change("why", now.why, (e, why) => { e.textContent = why; });
@@ -44,11 +45,12 @@
     change("losses", now.losses, losses);
     list("cards", now.cards, fact);
     list("details", now.details, fact);
+    list("audit", now.audit, fact);
     change("trades", now.trades, trades);
     list("guards", now.guards, check);
     list("sources", now.sources, check);
     list("preflight", now.preflight, check);
-    list("activities", now.activities, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
+    list("activities", now.activities, s => Object.assign(group("li", group("b", s.since, make("small", s.from === s.to ? `tick ${s.to}` : `ticks ${s.from}–${s.to}`)), make("span", s.text)), { className: s.kind }));
     at("empty").hidden = now.chart.time.length > 0;
     at("charts").className = now.chart.time.length ? "" : "empty";
     view.show(now.chart);

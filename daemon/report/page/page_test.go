@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 // deadline of everything that a test waits for.
@@ -180,7 +182,7 @@ func (a *agent) trade() {
 // contents is what a browser gets.
 type contents struct {
 	Document, Name, Level, State, Why string
-	Cards, Details                    []struct{ Name, Value, Small string }
+	Cards, Audit                      []struct{ Name, Value, Small string }
 	Guards, Sources                   []struct {
 		Name string
 		OK   bool
@@ -204,6 +206,21 @@ type contents struct {
 		}
 		Quarantine []core.Code
 	}
+}
+
+// sentences returns a line for each text that is not for auditors.
+func (c *contents) sentences() string {
+	lines := []string{c.State, c.Why}
+	for _, card := range c.Cards {
+		lines = append(lines, card.Name, card.Value, card.Small)
+	}
+	for _, check := range slices.Concat(c.Guards, c.Sources) {
+		lines = append(lines, check.Name, check.Text)
+	}
+	for _, activity := range c.Activities {
+		lines = append(lines, activity.Text)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // until reads events until one is as expected.
@@ -235,6 +252,7 @@ func (a *agent) until(path string, as func(*contents) bool) *contents {
 			a.t.Fatal(err)
 		}
 		if last = text; as(c) {
+			plain.Check(a.t, c.sentences())
 			return c
 		}
 	}
@@ -252,7 +270,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, at(8))
 		before[i] = c
-		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading: long 1" ||
+		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading. Holding 1." ||
 			c.Why != a.why[7] {
 			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
 		}
@@ -280,7 +298,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			"8-8 idle: " + a.why[7],
 			"6-7 denied: " + a.why[6],
 			"4-5 idle: " + a.why[4],
-			"3-3 filled: order to buy: filled, 1 at 102.5",
+			"3-3 filled: The buy was filled. Bought 1 at 102.5.",
 			"3-3 buy: " + a.why[2],
 			"1-2 idle: " + a.why[1],
 		}
@@ -288,8 +306,8 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			t.Errorf("expected\n%s\nfound\n%s", strings.Join(want, "\n"), strings.Join(said, "\n"))
 		}
 		head := a.ledger.Head()
-		if len(c.Details) != 4 || c.Details[0].Value != "10" || c.Details[1].Value != head.Leaf.String() {
-			t.Errorf("expected 10 records and the head %s, found %+v", head.Leaf, c.Details)
+		if len(c.Audit) != 4 || c.Audit[0].Value != "10" || c.Audit[1].Value != head.Leaf.String() {
+			t.Errorf("expected 10 records and the head %s, found %+v", head.Leaf, c.Audit)
 		}
 	}
 	a.stop()
@@ -342,10 +360,10 @@ func TestEveryBlockIsShown(t *testing.T) {
 		}},
 	})
 	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) == 3 })
-	if want := "Paused: a flatten command is in effect"; c.State != want {
+	if want := "Not buying, because a flatten command is in effect."; c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
-	if c.Guards[0].OK || c.Guards[1].OK || c.Guards[1].Text != "stale prices; check" {
+	if c.Guards[0].OK || c.Guards[1].OK || c.Guards[1].Name != "stale prices" || c.Guards[1].Text != "check" {
 		t.Errorf("expected both blocks in the way, found %+v", c.Guards)
 	}
 	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != explain.Reason(reason.StoppedOut) {
@@ -366,8 +384,8 @@ func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.showSources("status\u202e 503")
-	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 is excluded: published 9000 ms ago, " +
-		"at most 3000 expected} {coinbase false status 503}]"
+	const want = "[{kraken true 100.5, 1.2 s old} {pyth false 99 is not used (published 9000 ms ago, " +
+		"at most 3000 expected)} {coinbase false status 503}]"
 	if found := fmt.Sprint(a.until("/events", at(1)).Sources); found != want {
 		t.Errorf("expected %s, found %s", want, found)
 	}
@@ -382,7 +400,7 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.SetFence(&leased{})
 	a.ticks(100, nil)
-	witness := a.until("/events", at(1)).Details[2].Value
+	witness := a.until("/events", at(1)).Audit[2].Value
 	if !strings.Contains(witness, "if it is running") || !strings.Contains(witness, "kubectl tau status") {
 		t.Errorf("expected no promise that an operator runs, and the command that knows; found %q", witness)
 	}
@@ -392,7 +410,7 @@ func TestAStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")
 	c := a.until("/events", func(*contents) bool { return true })
-	if c.Level != "wait" || c.State != "Starting: opening the ledger" {
+	if c.Level != "wait" || c.State != "Starting. Opening the ledger." {
 		t.Errorf("found %q", c.State)
 	}
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Message: "record 7 is damaged"}})

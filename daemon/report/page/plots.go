@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // latestTicks are shown one by one. All other ticks share the columns of the whole run.
@@ -25,7 +26,7 @@ type plots struct {
 	quarantine    core.Quarantine // at the last tick
 
 	// A tick's record has no stop levels, so the manifest's follow from the boot record and the fills.
-	// If the page has not seen either, it draws no level. The card "Mark" has the whole stop price.
+	// If the page has not seen either, it draws no level. The card "Mark price" has the whole stop.
 	limits          guard.RiskLimits
 	qty, cost, high fixed.Value
 }
@@ -95,7 +96,9 @@ func (p *plots) outcome(o *core.Outcome) {
 		order.Reason = "exchange stop"
 	} else if p.action.Side == o.Side {
 		order.Qty = p.action.Qty
-		order.Reason = explain.Exit(&p.action, &p.quarantine)
+		if o.Side == core.Sell {
+			order.Reason = trades.ExitLabel(explain.Exit(&p.action, &p.quarantine))
+		}
 	}
 	switch {
 	case len(o.Fills) > 0:

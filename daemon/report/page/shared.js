@@ -21,7 +21,8 @@ const state = (level, text) => change("state", [level, text], e => { e.className
 function trades(e, table) {
   e.hidden = !table;
   if (!table) return;
-  const row = (name, cells) => group("tr", ...cells.map(text => make(name, text)));
+  const pnl = table.rows[0].indexOf("PnL"); // it comes second, where a phone shows it without scrolling
+  const row = (name, cells) => group("tr", ...[cells[0], cells[pnl], ...cells.filter((_, i) => i && i !== pnl)].map(text => make(name, text)));
   e.querySelector("p").textContent = (table.warnings || []).join(". ");
   e.querySelector("thead").replaceChildren(row("th", table.rows[0]));
   e.querySelector("tbody").replaceChildren(...table.rows.slice(1).map(cells => row("td", cells)));
@@ -31,11 +32,11 @@ function trades(e, table) {
 // opens the stream again. A browser does that by itself after most errors, but not after all.
 function follow(url, show) {
   let source, silence, documentID;
-  const lost = () => state("bad", "No connection to the daemon: showing the last known state");
+  const lost = () => state("bad", "No connection. What you see may be out of date.");
   function take(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
     documentID = now.document;
-    document.title = `${now.name}: ${now.state}`;
+    document.title = `${now.name} – ${now.state}`;
     change("name", now.name, (e, name) => { e.textContent = name; });
     at("money").hidden = !now.realMoney;
     state(now.level, now.state);

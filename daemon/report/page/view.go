@@ -40,6 +40,7 @@ type contents struct {
 	Activities []activity   `json:"activities"`
 	Trades     *tradeTable  `json:"trades"`
 	Details    []fact       `json:"details"`
+	Audit      []fact       `json:"audit"`
 	Chart      *chart.Chart `json:"chart"`
 	Request    *request     `json:"request"`
 	// Controls is false if no token can unlock the buttons.
@@ -58,9 +59,9 @@ type request struct {
 func requestOf(u explain.Units, r *v1alpha1.BuyRequest) *request {
 	return &request{
 		ID:       r.ID,
-		Terms:    u.Terms(r.Quantity, r.Price, r.WorstPrice),
+		Terms:    "That is " + u.Terms(r.Quantity, r.Price, r.WorstPrice) + ".",
 		Reason:   explain.Quotation(r.Reason),
-		Expiry:   "Request " + r.ID + " lapses on " + r.Expires.UTC().Format("2 Jan at 15:04:05 UTC"),
+		Expiry:   r.Expires.UTC().Format("It lapses on 2 Jan at 15:04:05 UTC."),
 		Approved: r.Approved,
 	}
 }
@@ -82,6 +83,8 @@ type check struct {
 type activity struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
+	// Since is the time of the first record.
+	Since string `json:"since"`
 	// Kind is idle, denied, an order's side, or the venue's result.
 	Kind string `json:"kind"`
 	Text string `json:"text"`
@@ -90,6 +93,7 @@ type activity struct {
 // addActivity adds an activity. If the last one differs only in its numbers, it is extended.
 func (p *Page) addActivity(s activity) {
 	s.Text = plain(s.Text)
+	s.Since = time.UnixMilli(p.recordMS).UTC().Format("2 Jan 15:04")
 	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && wording(p.activities[0].Text) == wording(s.Text) {
 		p.activities[0].To = s.To
 		p.activities[0].Text = s.Text
@@ -113,7 +117,7 @@ type refusal struct {
 
 // addRefusal notes a tick's refusal, if any.
 func (p *Page) addRefusal(t *core.Tick) {
-	r := refusal{Text: plain(explain.Refusal(t)), Count: 1}
+	r := refusal{Text: plain(p.units.Refusal(t)), Count: 1}
 	if r.Text == "" {
 		return
 	}
@@ -141,7 +145,7 @@ func (p *Page) why(t *core.Tick) string {
 
 func wording(s string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsDigit(r) || r == '.' || r == '-' {
+		if unicode.IsDigit(r) || r == '.' || r == ',' || r == '-' {
 			return -1
 		}
 		return r
@@ -183,6 +187,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	if whole {
 		c.Chart = p.plots.whole
 	}
+	c.Chart.Units = chart.UnitsOf(p.units)
 	text, err := json.Marshal(c)
 	m.at = time.Now()
 	m.text = text
@@ -193,9 +198,9 @@ func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{
 		Document:   agentDocument.id,
 		Name:       p.Name,
-		Sources:    sources(s.Sources),
+		Sources:    sources(p.units, s.Sources),
 		Activities: p.activities,
-		Details:    ledgerFacts(s),
+		Audit:      ledgerFacts(s),
 	}
 	c.Level, c.State = state(p.units, s)
 	c.Refusals = p.refusals
@@ -208,19 +213,19 @@ func (p *Page) contents(s *report.Status) *contents {
 	if len(c.Losses.Bars) > 0 {
 		c.Details = append(c.Details, fact{
 			Name:  "Loss limits",
-			Value: "with a stop, they hold " + explain.Proviso + "; " + p.units.Gap(s.Report.Position.Value),
+			Value: explain.Sentences("with a stop, they hold "+explain.Proviso, p.units.Gap(s.Report.Position.Value)),
 		})
 	}
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {
-			row.Text = string(each.Verdict) + ": " + row.Text
+			row.Text = string(each.Verdict) + ". " + row.Text
 		}
 		c.Preflight = append(c.Preflight, row)
 	}
 	if t := p.last; t != nil {
 		c.Why = plain(p.why(t))
-		c.Guards = guards(t, s.Report)
+		c.Guards = guards(p.units, t, s.Report)
 		c.Cards = cards(p.units, t, s.Report)
 	}
 	if r := s.Report; r != nil && r.BuyRequest != nil {
@@ -231,56 +236,57 @@ func (p *Page) contents(s *report.Status) *contents {
 	return c
 }
 
-// state returns in one sentence what the agent does.
+// state returns what the agent does, in a sentence or two.
 func state(u explain.Units, s *report.Status) (level, text string) {
 	r := s.Report
 	switch {
 	case r == nil:
 		_, why, _ := strings.Cut(s.NotReady, ": ")
-		return "wait", strings.TrimSuffix("Starting: "+plain(why), ": ")
+		return "wait", explain.Sentences("starting", plain(why))
 	case r.Phase == v1alpha1.PhaseHalted:
-		return "bad", "Halted, not trading: " + plain(r.Message)
+		return "bad", explain.WithDetail("Halted, so it neither buys nor sells", plain(r.Message)) + "."
 	case r.Phase == v1alpha1.PhaseStopped:
-		return "wait", "Stopped cleanly"
+		return "wait", "Stopped."
 	case s.NotReady != "":
-		return "bad", "Not ready: " + plain(s.NotReady)
+		return "bad", explain.WithDetail("Not working", plain(s.NotReady)) + "."
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
-		return "bad", "Position unknown: a " + plain(r.UnresolvedOrder.Describe(time.Now()))
+		return "bad", "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + "."
 	case r.Position.ExitPending: // before the block that may have caused it
-		return "warn", "Exit pending: retrying the sell"
+		return "warn", "Selling. It keeps trying until the position is sold."
 	case r.Blocked().Code == string(reason.Quarantined) && r.Quarantine.Active:
-		return "warn", "Paused: quarantined, because " + explain.Meaning(core.Code(r.Quarantine.Reason))
-	case r.Blocked().Kind == v1alpha1.BlockPause:
-		return "warn", "Paused: " + plain(r.Blocked().Message)
+		return "warn", "In quarantine and not buying, because " + explain.Meaning(core.Code(r.Quarantine.Reason)) + "."
 	case r.Blocked().Code != "":
-		return "warn", "Not buying: " + plain(r.Blocked().Message)
+		b := r.Blocked()
+		atLimit := status.DescribeLosses(u, r.Losses, time.Now(), "flatten").NotBuying(reason.Code(b.Code))
+		return "warn", cmp.Or(atLimit, explain.Sentences("not buying, because "+plain(b.Message)))
 	case r.BuyRequest != nil && r.BuyRequest.Approved:
-		return "wait", "Approved: waiting for the price to return to the band"
+		return "wait", "Approved. The price has moved, so it buys only if the price comes back."
 	case r.BuyRequest != nil:
-		return "warn", "Waiting for you: " + u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
+		return "warn", u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
 	case r.StrategyDown != "":
-		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
+		missed, cause, _ := strings.Cut(r.StrategyDown, ": ")
+		return "warn", "The strategy is down. It " + explain.WithDetail(plain(missed), plain(cause)) + "."
 	case !r.Ticked():
-		return "wait", "Starting: waiting for the first tick"
+		return "wait", "Starting. Waiting for the first tick."
 	case r.OpenIntent:
-		return "good", "Trading: waiting for an order's status"
+		return "good", "Trading. Waiting for the result of an order."
 	case r.Position.Quantity != "0":
-		return "good", "Trading: long " + u.Quantity(r.Position.Quantity)
+		return "good", "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
 	}
-	return "good", "Trading: flat"
+	return "good", "Trading. No position."
 }
 
 func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	f := t.Facts
 	position := fact{Name: "Position", Value: t.Position.String(), Small: "flat"}
 	if t.Position > 0 {
-		position.Small = fmt.Sprintf("if sold now: %s after all costs", u.PnL(f.Profit.Profit.String()))
+		position.Small = fmt.Sprintf("%s if sold now, after all costs", u.PnL(f.Profit.Profit.String()))
 	}
 	switch {
 	case r == nil || r.Position.Quantity == "":
 	case r.KnownQuantity() == v1alpha1.QuantityUnknown:
 		position.Value = v1alpha1.QuantityUnknown
-		position.Small = r.Position.Quantity + " without the unresolved order"
+		position.Small = u.Quantity(r.Position.Quantity) + ", not counting the order whose result is unknown"
 	case r.Position.Quantity != position.Value: // a tick's record precedes its fills, and a stop between ticks
 		position.Value = r.Position.Quantity
 		position.Small = "changed since the last tick"
@@ -290,6 +296,9 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		Name:  "Equity",
 		Value: u.Money(f.Equity.String()),
 		Small: bps(f.Risk.DrawdownBps) + " below its peak",
+	}
+	if f.Risk.DrawdownBps == 0 {
+		equity.Small = "at its peak"
 	}
 	price := fact{
 		Name:  "Price",
@@ -304,7 +313,7 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 		m := &r.Mark
 		value, rest, _ := strings.Cut(u.Mark(m.Price, time.Since(m.Time.Time).Milliseconds(),
 			r.Position.StopPrice, m.IgnoredBid), ", ")
-		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
+		all = append(all, fact{Name: "Mark price", Value: value, Small: rest})
 	}
 	if r != nil && r.ExchangeStop != nil {
 		stop := fact{Name: "Exchange stop", Value: "none"}
@@ -321,7 +330,7 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	}
 	if r != nil && r.Position.PnLToday != "" {
 		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday),
-			Small: "since 00:00 UTC, also unrealized"})
+			Small: "since 00:00 UTC, with any open position"})
 	}
 	return all
 }
@@ -329,12 +338,12 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 
 // guards returns every block of a buy, followed by the strategy's verdict.
-func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
+func guards(u explain.Units, t *core.Tick, r *v1alpha1.Report) (all []check) {
 	if r == nil || r.Phase != v1alpha1.PhaseRunning {
 		return nil
 	}
 	for _, b := range r.Blocks {
-		all = append(all, check{Name: b.Code, Text: plain(strings.TrimSuffix(b.Message+"; "+b.Remedy, "; "))})
+		all = append(all, check{Name: plain(b.Message), Text: plain(b.Remedy)})
 	}
 	if r.BuyRequest != nil && !r.BuyRequest.Approved {
 		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})
@@ -347,23 +356,23 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 	}
 	return append(all, check{
 		Name: "Strategy",
-		Text: plain(cmp.Or(explain.InTick(t.Facts.WantWhy, t), "does not want to buy")),
+		Text: plain(cmp.Or(u.InTick(t.Facts.WantWhy, t), "does not want to buy")),
 	})
 }
 
 // sources returns each source's price at the last tick, and why the price is unusable, if it is.
-func sources(all []report.Source) []check {
+func sources(u explain.Units, all []report.Source) []check {
 	rows := make([]check, len(all))
 	for i, s := range all {
-		text := s.Price
+		text := u.Price(s.Price)
 		switch {
 		case s.Price == "":
 			text = s.Why
 		case !s.OK:
-			text += " is excluded: " + s.Why
+			text += " is not used (" + s.Why + ")"
 		case s.AgeMillis != nil:
 			// A price that was published during the tick has a negative age.
-			text += fmt.Sprintf(", %v old", time.Duration(max(*s.AgeMillis, 0))*time.Millisecond)
+			text += fmt.Sprintf(", %.1f s old", float64(max(*s.AgeMillis, 0))/1000)
 		}
 		rows[i] = check{Name: plain(s.Name), OK: s.OK, Text: plain(text)}
 	}

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -10,27 +11,49 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	words "github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 	held := v1alpha1.PositionReport{Quantity: "2"}
 	for want, r := range map[string]v1alpha1.Report{
-		"good Trading: long 2":                      {Healthy: true, Position: held},
-		"wait Starting: waiting for the first tick": {Tick: 7, Position: held},
-		"warn Waiting for you: Buy for 200?": {
+		"good Trading. Holding 2 ETH.":               {Healthy: true, Position: held},
+		"wait Starting. Waiting for the first tick.": {Tick: 7, Position: held},
+		"warn Buy 200 USD of ETH?": {
 			Healthy: true, BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101"},
 		},
-		"warn Paused: quarantined, because the drawdown limit is reached": {
+		"warn In quarantine and not buying, because the drawdown limit is reached.": {
 			Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "RiskHalted"},
 			Blocks:     []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}},
 		},
-		"warn Exit pending: retrying the sell": {
+		"good Trading. No position.": {
+			Healthy: true, Position: v1alpha1.PositionReport{Quantity: "0"},
+		},
+		"good Trading. Waiting for the result of an order.": {Healthy: true, OpenIntent: true},
+
+		"wait Stopped.": {Phase: v1alpha1.PhaseStopped},
+		"wait Approved. The price has moved, so it buys only if the price comes back.": {
+			BuyRequest: &v1alpha1.BuyRequest{Approved: true},
+		},
+		"bad Halted, so it neither buys nor sells (write: disk: full).": {
+			Phase: v1alpha1.PhaseHalted, Message: "write: disk: full",
+		},
+		"warn The strategy is down. It missed 3 responses (dial: refused).": {
+			StrategyDown: "missed 3 responses: dial: refused",
+		},
+		"warn Not buying. It has lost 28.40 of its 30 USD for the day.": {
+			Losses: &v1alpha1.LossReport{MaxLossPerDay: "30", LostInDay: "28.4"},
+			Blocks: []v1alpha1.Block{{Code: "MaxDailyLoss", Kind: v1alpha1.BlockLimit}},
+		},
+		"warn Selling. It keeps trying until the position is sold.": {
 			Healthy: true, Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true},
 			Blocks: []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}},
 		},
 	} {
-		r.Phase = v1alpha1.PhaseRunning
-		if level, text := state(explain.Units{}, &report.Status{Report: &r}); level+" "+text != want {
+		r.Phase = cmp.Or(r.Phase, v1alpha1.PhaseRunning)
+		level, text := state(explain.UnitsOf("ETH/USD"), &report.Status{Report: &r})
+		words.Check(t, text)
+		if level+" "+text != want {
 			t.Errorf("expected %q, found %s %q", want, level, text)
 		}
 	}
@@ -38,7 +61,7 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 
 func TestNoEntryCheckPassesBeforeTheFirstTick(t *testing.T) {
 	earlier := &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}} // read from the ledger
-	for _, c := range guards(earlier, &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 7}) {
+	for _, c := range guards(explain.Units{}, earlier, &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 7}) {
 		if c.OK {
 			t.Errorf("expected no check to pass, found %+v", c)
 		}
@@ -82,7 +105,7 @@ func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
 	const tooLittle = "too little is left of the day's loss limit"
 	want := []refusal{
 		{tooLittle, 2, "1 Jan 00:00:00 UTC", tooLittle},
-		{"rule two-losses fired at 1970-01-01 00:00", 1, "1 Jan 00:00:00 UTC", "two-losses"},
+		{"rule two-losses fired at 1970-01-01 00:00 UTC", 1, "1 Jan 00:00:00 UTC", "two-losses"},
 	}
 	if got := p.contents(&report.Status{}).Refusals; !slices.Equal(got, want) {
 		t.Errorf("expected %v, found %v", want, got)
@@ -98,7 +121,7 @@ func TestAPriceWithoutAQuorumIsUnknown(t *testing.T) {
 
 func TestABuyThatWaitsForApprovalIsBlocked(t *testing.T) {
 	r := &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c"}}
-	all := guards(&core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, r)
+	all := guards(explain.Units{}, &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, r)
 	if len(all) != 2 || all[0].Name != "Approval" || all[0].OK {
 		t.Errorf("expected the approval to block, and the strategy's verdict, found %+v", all)
 	}

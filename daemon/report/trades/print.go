@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -131,6 +132,17 @@ func (l *List) money() func(fixed.Value) string {
 	return func(v fixed.Value) string { return Decimal(float(v), 10*float(largest)) }
 }
 
+// ExitLabel returns a Trade's Reason for people. CSV and JSON keep the two that name a mechanism.
+func ExitLabel(exit string) string {
+	switch exit {
+	case explain.Reason(reason.FailureEcho):
+		return "anomaly"
+	case explain.Reason(reason.Kernel):
+		return "trading rules"
+	}
+	return exit
+}
+
 // Table returns the rows for people, with rounded amounts. The first one names the columns.
 func (l *List) Table() [][]string {
 	amount := orDash(rounded)
@@ -151,7 +163,7 @@ func (l *List) Table() [][]string {
 		if t.EntryTick > 0 {
 			entry = "tick " + tick(t.EntryTick) + quoted(t.EntryWhy)
 		}
-		why := t.Reason + quoted(t.ExitWhy)
+		why := ExitLabel(t.Reason) + quoted(t.ExitWhy)
 		if t.Note != "" {
 			why = strings.TrimSpace(why + " (" + t.Note + ")")
 		}
