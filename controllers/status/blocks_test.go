@@ -31,9 +31,9 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"none":       {nil, 0, allowed},
 		"a position": {[]v1alpha1.Block{position}, 0, allowed},
 		"a limit": {[]v1alpha1.Block{preflight, position}, 0,
-			"Running False PreflightFailed: PreflightNotPassed: fee: too low; correct it"},
+			"Running False PreflightFailed: fee: too low; correct it (PreflightNotPassed)"},
 		"a pause": {[]v1alpha1.Block{killSwitch, preflight}, 0,
-			"Paused False KillSwitch: KillSwitch\nPreflightNotPassed: fee: too low; correct it"},
+			"Paused False KillSwitch: KillSwitch\nfee: too low; correct it (PreflightNotPassed)"},
 		"stale": {nil, time.Minute,
 			"Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
 	} {
@@ -56,7 +56,7 @@ func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
 	s.Report.PreflightFindings = "fee: high"
 	o := s.Observed()
 	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionCanBuy)
-	const want = "True PassedWithWarnings: the preflight passed with warnings: fee: high"
+	const want = "True PassedWithWarnings: the preflight passed with warnings (fee: high)"
 	if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}

@@ -35,19 +35,19 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		given func(*scene)
 		done  Result
 	}{
-		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled,
+		"Pending WaitingForPod: in pod eth-usd-taud-0, container taud exited with code 137 (OOMKilled)": {oomKilled,
 			Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited": {after(119*time.Second, oomKilled),
+		"Pending WaitingForPod: in pod eth-usd-taud-0, container taud exited": {after(119*time.Second, oomKilled),
 			Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137": {after(2*time.Minute, oomKilled),
+		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 137": {after(2*time.Minute, oomKilled),
 			Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2": {after(2*time.Minute, exited),
+		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 2": {after(2*time.Minute, exited),
 			Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending": {after(9*time.Minute, pending),
 			Result{}},
 		"Stalled PodFailed: pod eth-usd-taud-0 is Pending": {after(10*time.Minute, pending),
 			Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0: container": {func(s *scene) { // an old pod's first crash
+		"Pending WaitingForPod: in pod eth-usd-taud-0, container": {func(s *scene) { // an old pod's first crash
 			oomKilled(s)
 			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
 		}, Result{}},

@@ -114,7 +114,7 @@ func saw(s v1alpha1.KillSwitch) *v1alpha1.PolicyReport {
 
 func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 	type report = v1alpha1.Report
-	const no = "NOT CONFIRMED: "
+	const no = "NOT CONFIRMED, as "
 	for name, c := range map[string]struct {
 		change         func(*report)
 		pause, flatten string
@@ -193,7 +193,7 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	unstarted.Status = v1alpha1.TauDaemonStatus{}
 	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), unstarted)
 	expect(t, p, "kill-switch Pause --wait=1ms", false, "new: has not started",
-		"eth: NOT CONFIRMED: its Lease has no report")
+		"eth: NOT CONFIRMED, as its Lease has no report")
 }
 
 func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
@@ -210,7 +210,7 @@ func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
 	flat := func(r *v1alpha1.Report) { r.Policy = saw(v1alpha1.KillSwitchFlatten) }
 	expect(t, clusterOf(t, interceptor.Funcs{}, policy, eth, sol, leaseOf(t, "eth", flat), leaseOf(t, "sol", flat)),
 		"kill-switch Flatten --wait=1ms", false, "eth: confirmed, flat",
-		"btc: NOT CONFIRMED: no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
+		"btc: NOT CONFIRMED, as no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
 }
 
 func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
@@ -248,7 +248,7 @@ func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
 		},
 	}, riskPolicy(), current, old)
 	expect(t, p, "kill-switch Pause --wait=1ms", false, "eth: confirmed, position 2",
-		"btc: NOT CONFIRMED: its status has no current report")
+		"btc: NOT CONFIRMED, as its status has no current report")
 }
 
 func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {

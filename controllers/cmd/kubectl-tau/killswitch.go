@@ -152,12 +152,12 @@ func (p *plugin) awaitConfirmations(
 				confirmed[td.Name] = true
 				out.Linef("%s: %s.", td.Name, terminal.Line(text))
 			} else if missing = append(missing, td.Name); last {
-				out.Linef("%s: NOT CONFIRMED: %s.", td.Name, terminal.Line(err.Error()))
+				out.Linef("%s: NOT CONFIRMED, as %s.", td.Name, terminal.Line(err.Error()))
 			}
 		}
 		for _, a := range abandoned(policy, agents) {
 			if missing = append(missing, a.Name); last {
-				out.Linef("%s: NOT CONFIRMED: no daemon can sell its position in %s, whose last exposure is %s.",
+				out.Linef("%s: NOT CONFIRMED, as no daemon can sell its position in %s, whose last exposure is %s.",
 					a.Name, terminal.Line(a.Market), terminal.Line(a.Exposure))
 			}
 		}
@@ -228,9 +228,9 @@ func (p *plugin) confirmation(
 	case expired(td, r.Time().Time, time.Now()):
 		return "", fmt.Errorf("its daemon has not reported for %v", time.Since(r.Time().Time).Round(time.Second))
 	case r.Policy == nil:
-		return "", errors.New("its daemon reports no policy: it is in mode Paper, and has seen no allocation yet")
+		return "", errors.New("its daemon reports no policy (it is in mode Paper, and has seen no allocation yet)")
 	case r.Policy.Verdict == v1alpha1.PolicyUnreadable:
-		return "", errors.New("its daemon can't read the policy, so it buys nothing: " + r.Policy.Message)
+		return "", errors.New("its daemon can't read the policy, so it buys nothing (" + r.Policy.Message + ")")
 	case !r.Policy.Saw(policy):
 		return "", errors.New("its daemon has not reported the change")
 	case r.Policy.KillSwitch != "" && r.Policy.KillSwitch != switchOf(policy):

@@ -71,7 +71,7 @@ func (v *view) stale(now time.Time) bool {
 // decision returns the last tick's, or why it is unknown, or "".
 func (v *view) decision() string {
 	if v.unread != nil {
-		return "unknown, because the agent's Lease can't be read: " + v.unread.Error()
+		return "unknown, because the agent's Lease can't be read (" + v.unread.Error() + ")"
 	}
 	return v.report.Decision
 }

@@ -87,7 +87,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFile(t *testing.T) {
 	}
 	shows("status", 0, `total +\S+ USD +200 USD`)
 	shows("run", 2, "btc, paper, BTC/USD is already running")
-	shows("why", 0, "btc, paper, BTC/USD: tick.*eth, paper, ETH/USD: tick")
+	shows("why", 0, "btc, paper, BTC/USD, tick.*eth, paper, ETH/USD, tick")
 	shows("resolve 1234 --not-executed", 2, "takes one.*--agent btc/paper-BTC-USD")
 	shows("resume --incident q1", 2, "belongs to one agent")
 	shows("halt --agent BTC/USD", 0, "^btc, [^\n]*\n$")

@@ -162,7 +162,9 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("exchange stop", "none: nothing guards the position while taud is down")
 	}
 	if o := a.UnresolvedOrder; o != nil {
-		t.add("unresolved", o.Describe(now),
+		rounded := *o
+		rounded.Quantity = u.Quantity(o.Quantity)
+		t.add("unresolved", rounded.Describe(now),
 			"if that lasts, look it up at the exchange, then run "+a.Command("resolve", o.ID))
 	}
 	if p.ExitPending {

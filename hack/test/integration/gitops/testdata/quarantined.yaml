@@ -6,8 +6,8 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'Quarantined: OracleStale since tick 5, incident i-1; it ends automatically
-      after 10 clean ticks'
+    message: the agent is quarantined since tick 5 (OracleStale); it ends automatically
+      after 10 clean ticks (Quarantined)
     observedGeneration: 3
     reason: Quarantined
     status: "False"

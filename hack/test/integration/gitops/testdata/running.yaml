@@ -12,7 +12,7 @@ status:
     status: "True"
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'all invariants hold, no anomaly; fresh: a quorum'
+    message: 'the last tick had no anomaly; fresh: a quorum'
     observedGeneration: 3
     reason: AsReported
     status: "True"

@@ -12,7 +12,7 @@ status:
     status: "True"
     type: CanBuy
   - lastTransitionTime: null
-    message: 'all invariants hold, no anomaly; fresh: a quorum'
+    message: 'the last tick had no anomaly; fresh: a quorum'
     observedGeneration: 3
     reason: AsReported
     status: "True"
