@@ -39,7 +39,8 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			Result{}},
 		"Pending WaitingForPod: in pod eth-usd-taud-0, container taud exited": {after(119*time.Second, oomKilled),
 			Result{}},
-		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 137": {after(2*time.Minute, oomKilled),
+		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 137": {
+			after(2*time.Minute, oomKilled),
 			Result{}},
 		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 2": {after(2*time.Minute, exited),
 			Result{}},

@@ -31,7 +31,8 @@ func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
 		core.Long: "The strategy wanted long. Not buying, because the agent is quarantined",
-		core.Flat: "The strategy wanted flat. Nothing is held. A buy would be blocked, because the agent is quarantined",
+		core.Flat: "The strategy wanted flat. Nothing is held. A buy would be blocked, " +
+			"because the agent is quarantined",
 	} {
 		obs := core.Observation{Proposal: &core.Proposal{Want: want}}
 		tick := core.Tick{Obs: &obs, Facts: &core.Facts{Want: want}, Blocked: reason.Quarantined}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -200,8 +201,15 @@ func TestABuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
 	if tick := l.calm(1); l.State().Kernel.Holding || tick.Act != nil {
 		t.Fatalf("expected the kernel to leave without an order, found %s", explain.Tick(&tick))
 	}
+	const unfilled = "The last buy ended unfilled. No seller was matched within its limit price."
+	if why := l.Report(v1alpha1.PhaseRunning).Decision; !strings.HasSuffix(why, unfilled) {
+		t.Errorf("expected %q, found %q", unfilled, why)
+	}
 	if l.calm(2); l.State().Position.Qty == 0 {
 		t.Fatalf("expected the next buy, found %s", explain.Tick(l.LastTick()))
+	}
+	if why := l.Report(v1alpha1.PhaseRunning).Decision; strings.Contains(why, unfilled) {
+		t.Errorf("expected no unfilled buy after a fill, found %q", why)
 	}
 	l.CheckReplay()
 }

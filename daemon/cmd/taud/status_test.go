@@ -53,7 +53,7 @@ func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 	waitFor(t, "a strategy that is down", func() bool {
 		_, out, _ := command(t, "status", "--config", config)
 		return strings.Contains(out, "the strategy is down: it missed") &&
-			strings.Contains(out, "in a row: the service could not be reached")
+			strings.Contains(out, "in a row (the service could not be reached")
 	})
 	const changed = "the manifest has changed since startup"
 	if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, changed) {
@@ -87,6 +87,7 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 	for _, want := range []string{
 		"  position       unknown: it was 2 ETH when last confirmed\n",
 		"  exit pending   ",
+		", and its position is unknown; tick",
 		"  equity         995 USD\n",
 		"taud resume --incident q7 --agent eth/live-ETH-USD ends it",
 	} {

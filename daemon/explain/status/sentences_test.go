@@ -138,6 +138,15 @@ func (l *list) addTicks() {
 	proposal := func(p core.Proposal) func(*core.Tick) {
 		return func(t *core.Tick) { t.Facts.Want = core.Keep; t.Obs.Proposal = &p }
 	}
+	overLimit := func(limit, first reason.Code) func(*core.Tick) {
+		return func(t *core.Tick) {
+			t.Facts.Want = core.Flat
+			t.Facts.WantWhy = reason.StoppedOut
+			t.Facts.Risk.NoEntry = limit
+			t.Blocked = first
+		}
+	}
+	spent := describe(losses("28.4", "140", "0", "1.6", 125*time.Minute))
 	l.add("\n# Ticks")
 	for _, edit := range []func(*core.Tick){
 		func(*core.Tick) {},
@@ -177,13 +186,16 @@ func (l *list) addTicks() {
 			t.Facts.Fresh = guard.FreshnessResult{Reason: reason.NoFreshSource}
 			t.Obs.Quotes = []guard.Quote{{Source: "kraken", Err: rawError}}
 		},
+		overLimit(reason.MaxDailyLoss, reason.Cooldown),
+		overLimit(reason.MaxTotalLoss, reason.MaxTotalLoss),
+		overLimit(reason.MaxDailyLoss, reason.LeaseAtRisk),
 		rule(rules.Verdict{Name: "two-losses", Since: ms, Until: ms + 3_600_000, Because: "lost"}),
 		rule(rules.Verdict{Name: "two-losses", Blind: true, Until: ms}),
 		rule(rules.Verdict{Name: "two-losses", Blind: true}),
 	} {
 		t := longTick()
 		edit(t)
-		l.add(eth.Tick(t))
+		l.add(eth.TickWithLosses(t, spent.NotBuying))
 	}
 	for _, s := range []core.Step{
 		{Act: &core.Action{Qty: quantity, Trigger: price}},
@@ -216,8 +228,7 @@ func (l *list) addOrders() {
 }
 
 func (l *list) addStatus() {
-	spent := losses("28.4", "140", "0", "1.6", 125*time.Minute)
-	l.add("\n# Status", describe(spent).NotBuying(reason.MaxDailyLoss), describe(spent).NotBuying(reason.MaxTotalLoss))
+	l.add("\n# Status")
 	qty := quantity.String()
 	at := price.String()
 	past := metav1.NewTime(noon.Add(-time.Minute))
