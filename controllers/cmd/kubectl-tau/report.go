@@ -214,5 +214,9 @@ func get(ctx context.Context, url string) ([]byte, error) {
 		return nil, err
 	}
 	defer response.Body.Close()
+	// A daemon that is not ready still describes itself.
+	if code := response.StatusCode; code != http.StatusOK && code != http.StatusServiceUnavailable {
+		return nil, fmt.Errorf("the daemon answered %s", response.Status)
+	}
 	return io.ReadAll(io.LimitReader(response.Body, 16<<20))
 }

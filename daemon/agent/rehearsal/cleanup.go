@@ -15,6 +15,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
+// Leftovers is the warning about an Unfinished rehearsal.
+const Leftovers = "a rehearsal did not finish, and may have left coins or a stop that no agent guards; " +
+	"to clean up, run taud check --venue --trade while the agent is flat and stopped"
+
 // Unfinished reports whether a rehearsal in the state folder may have left coins or an order.
 func Unfinished(dir string) bool {
 	_, err := os.Stat(JournalIn(dir))
@@ -40,7 +44,9 @@ func (r *run) resume(ctx context.Context) error {
 		return ErrDeclined
 	}
 	// The earlier process may have misread the last status, so it is read again.
-	r.last().Result = core.Ambiguous
+	r.open()
+	// Until the order has expired it may be in flight, and "not found" would mean nothing.
+	time.Sleep(min(max(time.Until(time.UnixMilli(r.last().Expires)), 0), orderLife) + venue.MaxSkew)
 	return fmt.Errorf("this run only cleaned up, so the rehearsal has yet to pass\n%s", r.cleanUp(ctx))
 }
 
@@ -57,7 +63,7 @@ func (r *run) cleanUp(ctx context.Context) string {
 	lines := []string{"CHECK THE ACCOUNT: coins or an order may be left, and no daemon guards them"}
 	for _, o := range r.Orders {
 		lines = append(lines, fmt.Sprintf("%s for %s is %s, with %s known to be filled",
-			&o, r.coins(o.Qty), o.Result, r.coins(o.Booked.Qty)))
+			&o, r.coins(o.Qty), inWords(o.Result), r.coins(o.Booked.Qty)))
 	}
 	return strings.Join(append(lines, errors.Join(problem, err, r.save()).Error(),
 		"run this command again, or cancel and sell at the exchange and then delete "+JournalIn(r.Dir)), "\n")
@@ -66,20 +72,20 @@ func (r *run) cleanUp(ctx context.Context) string {
 // flatten ends the last order, and then tries one sell.
 func (r *run) flatten(ctx context.Context) error {
 	o := r.last()
-	end := r.Exchange.Query
+	end := r.executor.Poll
 	want := core.Filled
 	if o.Trigger > 0 {
-		end = r.Exchange.Cancel
+		end = r.cancel
 		want = core.Cancelled
 		o.Abandon = true
 	}
-	if err := o.await(ctx, end, want); !o.Result.Final() {
+	if err := r.await(ctx, end, want); !o.Result.Final() {
 		return err
 	}
 	time.Sleep(venue.ListsLag) // the balance must show every fill
 	// If the list can't be read, the order's final status has to do. finish reports the list's error.
 	if open, _ := r.readOpenOrders(ctx); len(r.ours(open)) > 0 {
-		o.Result = core.Ambiguous
+		r.open()
 		return fmt.Errorf("the exchange reported the end of %s, but lists an open order", o)
 	}
 	a, err := r.readAccount(ctx, nil)

@@ -1,4 +1,4 @@
-// Package rehearsal makes one small, attended trade through the daemon's exchange client, so that a
+// Package rehearsal makes one small, attended trade through the daemon's order execution, so that a
 // surprise shows before an agent depends on that exchange. It also tries the streams and the candles.
 //
 // # Guarantees
@@ -10,6 +10,7 @@
 //
 // # Limitations
 //
+// The orders' sizes, prices and timeouts are the rehearsal's, not the manifest's.
 // The stop is never triggered. Nothing is sold while an order has an unknown status. The trade is in
 // no ledger, so no loss limit counts it.
 package rehearsal

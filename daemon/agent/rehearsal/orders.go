@@ -33,6 +33,8 @@ type journal struct {
 	Before core.Account `json:"before"`
 	Bid    fixed.Value  `json:"bid"`
 	Orders []order      `json:"orders"`
+	// Books begin with no cash and no position.
+	Books core.State `json:"books"`
 }
 
 type order struct {
@@ -67,15 +69,11 @@ func (j *journal) last() *order { return &j.Orders[len(j.Orders)-1] }
 
 // books returns by how much the fills have changed the two balances.
 func (j *journal) books() (coins, cash fixed.Value) {
+	cash = j.Books.Cash
 	for _, o := range j.Orders {
-		sign := fixed.Value(1)
-		if o.Side == core.Sell {
-			sign = -1
-		}
-		coins += sign*o.Booked.Qty - o.Booked.BaseFee
-		cash -= sign*o.Booked.Notional + o.Booked.Fee
+		cash += o.Booked.OtherFee // a third asset has paid it
 	}
-	return coins, cash
+	return j.Books.Position.Qty, cash
 }
 
 // gained returns how many more coins the account has than before the buy.
@@ -83,37 +81,23 @@ func (j *journal) gained(a *core.Account) fixed.Value {
 	return venue.AddBalances(a.Base, a.Held) - venue.AddBalances(j.Before.Base, j.Before.Held)
 }
 
-func (o *order) String() string {
+func (o *order) String() string { return o.kind() + " " + o.ID }
+
+func (o *order) kind() string {
 	if o.Trigger > 0 {
-		return "stop " + o.ID
+		return "stop"
 	}
-	return string(o.Side) + " " + o.ID
+	return string(o.Side)
 }
 
-// book adds a status to the order.
-func (o *order) book(s venue.OrderStatus) {
-	rounding := fixed.Floor
-	if o.Side == core.Buy {
-		rounding = fixed.Ceil
-	}
-	o.Result = s.Result
-	o.Detail = s.Reason
-	if s.Result == core.NotFound && time.Since(time.UnixMilli(o.Expires)) < venue.MaxSkew {
-		o.Result = core.Ambiguous // it may be in flight
-	}
-	for _, f := range s.Fills {
-		notional, err := f.Qty.Mul(f.Price, rounding)
-		if err != nil {
-			o.Result = core.Ambiguous
-			o.Detail = err.Error()
-			return
-		}
-		o.Booked.Qty += f.Qty
-		o.Booked.Notional += notional
-		o.Booked.Fee += f.Fee
-		o.Booked.BaseFee += f.BaseFee
-		o.Booked.OtherFee += f.OtherFee
-	}
+// inWords completes "the order is".
+func inWords(r core.Result) string {
+	return cmp.Or(map[core.Result]string{
+		core.Pending:   "open",
+		core.Partial:   "partly filled",
+		core.Ambiguous: "in an unknown state",
+		core.NotFound:  "unknown to the exchange",
+	}[r], string(r))
 }
 
 // expect returns an error unless the order has that result.
@@ -121,24 +105,34 @@ func (o *order) expect(want core.Result) error {
 	if o.Result == want {
 		return nil
 	}
-	return fmt.Errorf("expected %s to be %s, found %s (%s)", o, want, o.Result, cmp.Or(o.Detail, "no reason given"))
+	return fmt.Errorf("the %s should be %s, but is %s (%s)",
+		o.kind(), inWords(want), inWords(o.Result), cmp.Or(o.Detail, "no reason given"))
 }
 
-// request is the venue's Do, Query or Cancel.
-type request func(context.Context, venue.Order) venue.OrderStatus
-
-// await repeats a request until the order has the wanted result, or a final one.
-func (o *order) await(ctx context.Context, do request, want core.Result) error {
+// await repeats a request until the last order has the wanted result, or a final one.
+func (r *run) await(ctx context.Context, do request, want core.Result) error {
+	o := r.last()
+	r.Books.OutcomeAnomalies = nil
 	err := retry(ctx, func(ctx context.Context) error {
-		if !o.Result.Final() {
-			o.book(do(ctx, o.Order))
-		}
 		if o.Result.Final() {
 			return nil
 		}
+		r.unbooked = r.Books
+		if err := do(ctx); err != nil || o.Result.Final() {
+			return err
+		}
 		return o.expect(want)
 	})
-	return cmp.Or(err, o.expect(want))
+	if err := cmp.Or(err, o.expect(want)); err != nil {
+		return err
+	}
+	if found := r.Books.OutcomeAnomalies; len(found) > 0 {
+		return fmt.Errorf("the %s was for %s with a limit of %s, and its fill of %s for %s "+
+			"would quarantine an agent (%s)",
+			o.kind(), r.coins(o.Qty), r.price(o.Limit), r.coins(o.Booked.Qty), r.money(o.Booked.Notional),
+			found[0].Code)
+	}
+	return nil
 }
 
 // submit records, prints and submits an order, and waits for its result.
@@ -149,8 +143,8 @@ func (r *run) submit(ctx context.Context, a core.Action, want core.Result) error
 	var random [16]byte
 	_, _ = rand.Read(random[:]) // it never fails
 	id := venue.RehearsalPrefix + hex.EncodeToString(random[:])[len(venue.RehearsalPrefix):]
-	a.Expires = time.Now().Add(orderLife).UnixMilli()
-	r.Orders = append(r.Orders, order{Order: venue.Order{ID: id, Action: a, Urgent: true}, Result: core.Ambiguous})
+	a.Expires = r.executor.Expires(orderLife)
+	r.Orders = append(r.Orders, order{Order: venue.Order{ID: id, Action: a}, Result: core.Ambiguous})
 	if err := r.save(); err != nil {
 		if a.Side == core.Buy || a.Trigger > 0 {
 			r.Orders = r.Orders[:len(r.Orders)-1]
@@ -158,12 +152,15 @@ func (r *run) submit(ctx context.Context, a core.Action, want core.Result) error
 		}
 		r.row("warning", "journal", fmt.Sprintf("selling without a record: %v", err))
 	}
-	r.row("", "submitting", fmt.Sprintf("%s for %s", r.last(), r.coins(a.Qty)))
-	next := r.Exchange.Do
-	return r.last().await(ctx, func(ctx context.Context, o venue.Order) venue.OrderStatus {
-		status := next(ctx, o)
-		next = r.Exchange.Query
-		return status
+	r.row("", "submitting", fmt.Sprintf("a %s of %s (order %s)", r.last().kind(), r.coins(a.Qty), id))
+	r.open()
+	submitted := false
+	return r.await(ctx, func(ctx context.Context) error {
+		if submitted {
+			return r.executor.Poll(ctx)
+		}
+		submitted = true
+		return r.executor.Submit(r.executor.Clock.Boot()) //nolint:contextcheck // an order has a deadline of its own
 	}, want)
 }
 

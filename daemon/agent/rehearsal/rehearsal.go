@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
@@ -55,6 +57,9 @@ type Options struct {
 type run struct {
 	Options
 	journal
+	executor *execution.Executor
+	// unbooked is the books before the request in progress.
+	unbooked core.State
 	// entry is the buy that the user is asked about.
 	entry core.Action
 	// held is the quantity that both the fills and the balance have confirmed.
@@ -71,6 +76,7 @@ type step struct {
 // what is left. If an earlier run is Unfinished, it only cleans up, and returns an error too.
 func Run(ctx context.Context, o Options) error {
 	r := &run{Options: o, journal: journal{Account: o.Key}}
+	r.executor = r.newExecutor()
 	if Unfinished(o.Dir) {
 		return r.resume(ctx)
 	}
@@ -110,7 +116,7 @@ func (r *run) take(ctx context.Context, steps ...step) error {
 		took := time.Since(begun).Round(time.Millisecond)
 		if err != nil {
 			r.row(preflight.Fail, s.name, fmt.Sprintf("%v (%v)", err, took))
-			return fmt.Errorf("the rehearsal failed at the step %q: %w", s.name, err)
+			return fmt.Errorf("the rehearsal failed at the step %q\n%w", s.name, err)
 		}
 		r.row(preflight.Pass, s.name, fmt.Sprintf("%s (%v)", found, took))
 	}
@@ -122,6 +128,7 @@ func (r *run) row(v preflight.Verdict, name, text string) {
 }
 
 func (r *run) coins(v fixed.Value) string { return r.Units.Quantity(v.String()) }
+func (r *run) price(v fixed.Value) string { return r.Units.Price(v.String()) }
 func (r *run) money(v fixed.Value) string { return r.Units.Money(v.String()) }
 
 // readBaseline reads the account as it is before the buy.
@@ -178,6 +185,13 @@ func (r *run) buy(ctx context.Context) (string, error) {
 	if err := r.readBaseline(ctx); err != nil { // the question may have been open for long
 		return "", err
 	}
+	if err := r.readBid(ctx); err != nil {
+		return "", err
+	}
+	if r.Bid > r.entry.Limit || r.Bid < below(r.entry.Reference, limitBps) {
+		return "", fmt.Errorf("the price has moved from %s to %s since the question; run this command again",
+			r.price(r.entry.Reference), r.price(r.Bid))
+	}
 	return r.trade(ctx, r.entry)
 }
 
@@ -193,8 +207,15 @@ func (r *run) trade(ctx context.Context, a core.Action) (string, error) {
 		return "", err
 	}
 	b := r.last().Booked
-	return fmt.Sprintf("%s for %s, with fees of %s and %s",
-		r.coins(b.Qty), r.money(b.Notional), r.money(b.Fee+b.OtherFee), r.coins(b.BaseFee)), nil
+	var fees []string
+	if b.BaseFee > 0 {
+		fees = append(fees, r.coins(b.BaseFee))
+	}
+	if cash := b.Fee + b.OtherFee; cash > 0 || len(fees) == 0 {
+		fees = append(fees, r.money(cash))
+	}
+	return fmt.Sprintf("%s for %s, with a fee of %s",
+		r.coins(b.Qty), r.money(b.Notional), strings.Join(fees, " and ")), nil
 }
 
 // findCoins waits until the balance shows the buy.
@@ -221,7 +242,7 @@ func (r *run) compare(a *core.Account) error {
 	distance := func(a, b fixed.Value) fixed.Value { return max(a-b, b-a) }
 	if distance(r.gained(a), coins) > r.coinTolerance() || distance(paid, cash) > cashTolerance {
 		return fmt.Errorf("expected the fills to change the coins by %s and the cash by %s, found %s and %s",
-			coins, cash, r.gained(a), paid)
+			r.coins(coins), r.price(cash), r.coins(r.gained(a)), r.price(paid))
 	}
 	return nil
 }
@@ -240,11 +261,11 @@ func (r *run) placeStop(ctx context.Context) (string, error) {
 		Reference: trigger,
 		Limit:     below(trigger, limitBps),
 	}
-	return "it rests at " + explain.Amount(trigger.String()), r.submit(ctx, stop, core.Pending)
+	return "it rests at about " + r.price(trigger), r.submit(ctx, stop, core.Pending)
 }
 
 func (r *run) findStop(ctx context.Context) (string, error) {
-	if err := r.last().await(ctx, r.Exchange.Query, core.Pending); err != nil {
+	if err := r.await(ctx, r.executor.Poll, core.Pending); err != nil {
 		return "", err
 	}
 	if err := r.expectOpen(ctx, venue.OpenOrder{ID: r.last().ID, Stop: true}); err != nil {
@@ -269,10 +290,22 @@ func (r *run) expectOpen(ctx context.Context, want ...venue.OpenOrder) error {
 			return err
 		}
 		if open = r.ours(open); !slices.Equal(open, want) {
-			return fmt.Errorf("expected the open orders %+v, found %+v", want, open)
+			return fmt.Errorf("expected the open orders to show %s, found %s", describe(want), describe(open))
 		}
 		return nil
 	})
+}
+
+func describe(open []venue.OpenOrder) string {
+	var all []string
+	for _, o := range open {
+		kind := "the plain order "
+		if o.Stop {
+			kind = "the stop "
+		}
+		all = append(all, kind+o.ID)
+	}
+	return cmp.Or(strings.Join(all, " and "), "none of ours")
 }
 
 func (r *run) moveStop(ctx context.Context) (string, error) {
@@ -284,17 +317,21 @@ func (r *run) moveStop(ctx context.Context) (string, error) {
 
 // cancelStop also checks the open orders. Next to a stop that still rests, a sell takes the owner's coins.
 func (r *run) cancelStop(ctx context.Context) (string, error) {
-	if err := r.last().await(ctx, r.Exchange.Cancel, core.Cancelled); err != nil {
+	if err := r.await(ctx, r.cancel, core.Cancelled); err != nil {
 		return "", err
 	}
-	return "the exchange validated a sell of the locked coins, and cancelled the stop", r.expectOpen(ctx)
+	return "the stop is cancelled, and no longer among the open orders", r.expectOpen(ctx)
 }
 
 // history makes the reads of a daemon that has lost a response or a record.
 func (r *run) history(ctx context.Context) (string, error) {
 	for _, o := range r.Orders {
-		again := order{Order: venue.Order{ID: o.ID, Action: o.Action}, Result: core.Ambiguous}
-		if err := again.await(ctx, r.Exchange.Query, o.Result); err != nil {
+		err := retry(ctx, func(ctx context.Context) error {
+			status := r.Exchange.Query(ctx, venue.Order{ID: o.ID, Action: o.Action})
+			again := order{Order: o.Order, Result: status.Result, Detail: status.Reason}
+			return again.expect(o.Result)
+		})
+		if err != nil {
 			return "", err
 		}
 	}
@@ -307,7 +344,7 @@ func (r *run) history(ctx context.Context) (string, error) {
 			if !slices.ContainsFunc(listed, func(l venue.Listed) bool {
 				return l.ID == o.ID && l.Agent && l.State == venue.StateOf(false, o.Booked.Qty)
 			}) {
-				return fmt.Errorf("the order history does not show %s as %s", &o, o.Result)
+				return fmt.Errorf("the order history does not show %s as %s", &o, inWords(o.Result))
 			}
 		}
 		return nil

@@ -43,6 +43,13 @@ func TestARehearsalLeavesNothing(t *testing.T) {
 				s.Balances["BNB"] = fixed.One
 			})
 		}, "passed", 4},
+		{"the price falls during the question", func(r *rig) {
+			r.at = func(point string) {
+				if point == "buy" {
+					r.quote(val("1900"))
+				}
+			}
+		}, "the price has moved", 0},
 		{"the stop fills", func(r *rig) {
 			r.at = func(point string) {
 				if point == "move stop" {
@@ -61,6 +68,41 @@ func TestARehearsalLeavesNothing(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARehearsalReportsTheAssumptions(t *testing.T) {
+	plain := func(*rig) {}
+	noStop := func(r *rig) { r.stepBps = 0 }
+	for _, c := range []struct {
+		exchange string
+		change   func(*rig)
+		want     []string
+	}{
+		{"kraken", plain, []string{"ok Kraken shows the coins", "refused no call", "no fee in coins", "ok Kraken a"}},
+		{"kraken", noStop, []string{"unknown no balance was read", "unknown this run does not show"}},
+		{"kraken", func(r *rig) {
+			r.kraken.Change(func(rules *krakentest.Rules) { rules.FeeInCoins = true })
+			r.set(change{"plan", "Balance", `"hold_trade":"[^"]*"`, `"hold_trade":"0"`})
+		}, []string{"ok Kraken took a fee in coins", "warning what Kraken had on hold"}},
+		{"binance", plain, []string{"ok Binance lists a cancelled order"}},
+		{"binance", noStop, []string{"unknown this run does not show"}},
+	} {
+		on(t, c.exchange, c.want[0], func(r *rig) {
+			c.change(r)
+			r.expect(r.run(r.t.Context()), "passed")
+			for _, want := range c.want {
+				r.expect(r.output, want)
+			}
+		})
+	}
+}
+
+func TestAFillBeyondTheLimitFailsAsItWouldForAnAgent(t *testing.T) {
+	on(t, "binance", "buy", func(r *rig) {
+		r.set(change{"buy", "POST", `("price"|"cummulativeQuoteQty"):"`, `$1:"1`})
+		r.expect(r.run(r.t.Context()), "would quarantine an agent")
+		r.expectClean()
+	})
 }
 
 func TestAChangedResponseNamesTheStepAndWhatIsLeft(t *testing.T) {

@@ -27,6 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
 const (
@@ -173,6 +174,8 @@ func (r *rig) run(ctx context.Context) (result string) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
+	record := transcript.New()
+	exchange.(transcript.Recorder).Record(record)
 	defer func() {
 		if p := recover(); p != nil {
 			result = fmt.Sprint(p)
@@ -193,11 +196,15 @@ func (r *rig) run(ctx context.Context) (result string) {
 			r.mu.Lock()
 			r.changing = r.changing || name == r.change.from
 			r.mu.Unlock()
+			record.Step(name)
 			r.at(name)
 		},
 	})
 	if err != nil {
 		return err.Error()
+	}
+	for _, c := range rehearsal.Assumptions(record.File()) {
+		r.output += fmt.Sprintln(c.Verdict, c.Text)
 	}
 	return "passed"
 }

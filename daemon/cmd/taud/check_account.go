@@ -74,7 +74,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	))
 	var failed []error
 	for _, s := range setups {
-		if s.Config.Ledger.Archive == "" || a.manifestOnly {
+		if s.Config.Ledger.Archive == "" || a.manifestOnly || a.secrets != nil {
 			continue
 		}
 		if err := checkArchive(ctx, p, s.Config); err != nil {

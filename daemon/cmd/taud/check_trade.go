@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
@@ -28,6 +30,10 @@ func checkTrade(
 	if len(setups) != 1 {
 		return fmt.Errorf("--trade: expected one agent, found %d; choose one with --agent", len(setups))
 	}
+	// A closed terminal, or a tee that Ctrl-C has ended, must not kill the process while it has coins.
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGHUP)
+	defer stop()
+	signal.Ignore(syscall.SIGPIPE)
 	c := setups[0].Config
 	account, ok := c.Venue.Live.(*config.ExchangeVenue)
 	if !ok {
@@ -96,8 +102,9 @@ func checkTrade(
 	case errors.Is(err, rehearsal.ErrDeclined):
 		return err
 	case err != nil:
-		return wrongError{err}
+		return wrongError{fmt.Errorf("%w\nfor a bug report, attach %s", err, path)}
 	}
+	printChecks(p, rehearsal.Assumptions(record.File()))
 	p.Linef("the rehearsal passed")
 	return p.Err()
 }

@@ -60,3 +60,32 @@ func TestCheckTradesOnlyWithConsentAndAnIdleAgent(t *testing.T) {
 	stop()
 	trade("y\n", exitUnsaid, "holds a position")
 }
+
+func TestCheckReadsSecretsAndTheirLimitsFromItsInput(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	server := httptest.NewServer(binancetest.New(apiKey, apiSecret, time.Now))
+	defer server.Close()
+	n := newNewcomer(t)
+	n.write(configtest.Live,
+		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {url: %q, secretRef: {name: piped}}}", server.URL))
+	secret := func(name, data string) string {
+		return fmt.Sprintf("{kind: Secret, metadata: {name: %s}, data: {%s}, "+
+			"stringData: {api-key: %q, private-key: %q}}", name, data, apiKey, apiSecret)
+	}
+	const loopback = "allowed-hosts: MTI3LjAuMC4x"
+	for _, c := range []struct{ input, want string }{
+		{"{kind: List, items: [" + secret("piped", loopback) + "]}", "the preflight passed"},
+		{secret("piped", "allowed-hosts: YS50ZXN0"), "expected 127.0.0.1 in allowed-hosts"},
+		{secret("piped", ""), "which a cluster requires"},
+		{secret("other", loopback), "expected the Secret piped"},
+		{apiKey, "expected only Secrets"},
+	} {
+		check := taud(t, append(append([]string{"check", "--venue"}, n.flags()...), "--secrets-dir", "-")...)
+		check.Stdin = strings.NewReader(c.input)
+		_, stdout, stderr := exited(t, check)
+		if all := stdout + stderr; !strings.Contains(all, c.want) || strings.Contains(all, apiKey) {
+			t.Errorf("expected %q and no key, found:\n%s", c.want, all)
+		}
+	}
+}

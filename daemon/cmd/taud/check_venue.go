@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -44,7 +45,8 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblin
 	if err != nil {
 		return err
 	}
-	result = append(result, rehearsal.Feeds(ctx, s.Config)...)
+	feeds := rehearsal.Feeds(ctx, s.Config)
+	result = append(result, feeds...)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -52,7 +54,7 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblin
 		result = append(result, preflight.Check{
 			Name:    "rehearsal",
 			Verdict: preflight.Warn,
-			Text:    "one did not finish, and may have left coins or a stop; add --trade to clean up",
+			Text:    rehearsal.Leftovers,
 		})
 	}
 	_, strays := state.CheckStrays(s.Config)
@@ -63,14 +65,21 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblin
 			Text:    strings.ReplaceAll(err.Error(), "\n", "; "),
 		})
 	}
-	for _, c := range result {
-		p.Linef("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
-	}
+	printChecks(p, result)
 	if !result.Passed() {
 		return wrongError{errors.New("the preflight failed: the agent would not buy")}
 	}
 	p.Linef("the preflight passed; it traded nothing")
+	if slices.ContainsFunc(feeds, func(c preflight.Check) bool { return c.Verdict == preflight.Warn }) {
+		p.Linef("but a price stream does not work, so stops would react later")
+	}
 	return p.Err()
+}
+
+func printChecks(p *terminal.Printer, checks preflight.Result) {
+	for _, c := range checks {
+		p.Linef("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
+	}
 }
 
 // preflightOf runs the preflight, unless a Live daemon is running. A request with that daemon's key

@@ -117,7 +117,7 @@ func redact(calls []Call) []Call {
 // redacted returns the request as it is written. o is the order of its call, or nil.
 func (r Request) redacted(s secrets, o *venue.Order) Request {
 	in := r.raw.Reveal()
-	out := Request{Endpoint: r.Endpoint, Status: r.Status, Err: r.Err}
+	out := Request{Endpoint: r.Endpoint, Status: r.Status, Err: s.scrub(r.Err)}
 	params := url.Values{}
 	maps.Copy(params, in.params)
 	if strings.Contains(params.Get("txid"), ",") { // a shared key queries the orders of all markets

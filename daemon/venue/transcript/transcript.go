@@ -105,11 +105,17 @@ func (t *Transcript) Step(name string) {
 
 // WriteFile replaces the file at path with the redacted calls so far. Only its owner can read it.
 func (t *Transcript) WriteFile(path string) error {
+	f := t.File()
+	return f.write(path)
+}
+
+// File returns the redacted calls so far.
+func (t *Transcript) File() File {
 	t.mu.Lock()
 	f := File{Market: t.market, Calls: t.calls}
 	t.mu.Unlock()
 	f.Calls = redact(f.Calls)
-	return f.write(path)
+	return f
 }
 
 func (f *File) write(path string) error {

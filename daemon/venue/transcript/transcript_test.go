@@ -32,6 +32,10 @@ func TestATranscriptHasNoSecret(t *testing.T) {
 		`[{"symbol":"DOGEUSDT","origQty":"$AMOUNT"}]`,
 		`{"symbol":"DOGEUSDT","origQty":"$AMOUNT"}`,
 		`"$ID"`,
+		`{"error":[],"result":{"DOGE":{"balance":"$AMOUNT!"}},"balances":[{"asset":"DOGE","free":$AMOUNT}]}`,
+		`{"error":[],"result":{"DOGE":{"balance":[$AMOUNT]}},"balances":[{"asset":"DOGE","free":"$AMOUNT!"}]}`,
+		`{"error":[],"result":{"count":"$KEY"},"uid":$AMOUNT,"balances":[{"asset":"DOGE","free":"$AMOUNT`,
+		`[{"symbol":"DOGEUSDT","orderId":$AMOUNT}]`,
 	}
 	for name := range markets {
 		id := newRig(t, name, nil).AccountID(t.Context())
@@ -99,7 +103,11 @@ func TestOnlyAnUnreadResponseIsKeptAndItReplays(t *testing.T) {
 	for name := range markets {
 		dir := t.TempDir()
 		r := newRig(t, name, set("vol_exec|executedQty", `"plenty"`))
-		unread := transcript.NewUnread(dir, func(err error) { t.Error(err) })
+		unread := transcript.NewUnread(dir, func(err error) {
+			if err != nil {
+				t.Error(err)
+			}
+		})
 		r.Record(unread)
 		r.Account(t.Context())
 		r.Do(t.Context(), r.buy())
@@ -128,7 +136,11 @@ func TestTheLastEightProblemsSurviveRestarts(t *testing.T) {
 	dir := t.TempDir()
 	for _, letter := range "abcdefghij" {
 		r := newRig(t, "kraken", func(_, _ string) string { return `{"error":["ENew:Case ` + string(letter) + `"]}` })
-		unread := transcript.NewUnread(dir, func(err error) { t.Error(err) })
+		unread := transcript.NewUnread(dir, func(err error) {
+			if err != nil {
+				t.Error(err)
+			}
+		})
 		r.Record(unread)
 		r.Account(t.Context())
 		unread.Flush(time.Minute)

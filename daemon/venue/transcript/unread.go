@@ -44,8 +44,8 @@ type unread struct {
 }
 
 // NewUnread returns a Transcript that keeps only the last calls to which the exchange responded, but
-// that gave no clear result. It writes them to UnreadFile in dir. No call waits for that, and a
-// failure goes to report.
+// that gave no clear result. It writes them to UnreadFile in dir. No call waits for that.
+// report gets the result of each write, which is nil if it succeeded.
 func NewUnread(dir string, report func(error)) *Transcript {
 	u := &unread{
 		path:        filepath.Join(dir, UnreadFile),
@@ -119,9 +119,7 @@ func (u *unread) add(m Market, c Call) {
 		defer close(done)
 		defer func() { <-u.queued }()
 		<-previous
-		if err := appendCall(u.path, m, c); err != nil {
-			u.report(err)
-		}
+		u.report(appendCall(u.path, m, c))
 	})
 }
 

@@ -61,6 +61,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-report.tar.gz"))
 	for _, file := range []string{
 		"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt",
+		"unread-responses.json",
 	} {
 		if !strings.Contains(files, "/"+file) {
 			t.Errorf("expected %s in the report, found:\n%s", file, files)

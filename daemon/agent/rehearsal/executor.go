@@ -1,0 +1,102 @@
+package rehearsal
+
+import (
+	"context"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// newExecutor returns the daemon's Executor on the rehearsal's books. A rehearsal has no Lease, and
+// decides its orders itself, so it leaves out what only steps and startup reconciliation use.
+func (r *run) newExecutor() *execution.Executor {
+	begun := time.Now()
+	ample := func() time.Duration { return time.Hour }
+	return execution.New(execution.Deps{
+		State:     &r.Books,
+		Commit:    r.noteOutcome,
+		Margin:    ample,
+		BuyTime:   ample,
+		OnOutcome: func(venue.Order, *core.Outcome) {},
+		Venue:     observed{Venue: r.Exchange, journal: &r.journal},
+		Params:    r.Params,
+		Tick:      &config.Tick{Deadline: callTimeout},
+		Clock:     &execution.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(begun) }},
+		Log:       logr.Discard(),
+	})
+}
+
+// request is one call of the Executor about the last order.
+type request func(context.Context) error
+
+func (r *run) cancel(context.Context) error {
+	return r.executor.Cancel() //nolint:contextcheck // an order has a deadline of its own
+}
+
+// open makes the last order the open intent, with an unknown status.
+func (j *journal) open() {
+	o := j.last()
+	o.Result = core.Ambiguous
+	j.Books.Open = &core.Intent{Action: o.Action, ID: o.ID, Booked: o.Booked}
+	j.Books.Open.Qty -= o.Booked.Qty
+}
+
+// noteOutcome copies what the Executor has booked to the last order. It need not be durable, because
+// the next run reads that order's status again.
+func (r *run) noteOutcome(out *core.Outcome) (uint64, error) {
+	unfinished := *out
+	unfinished.Result = core.Pending // core keeps the totals only of an open order
+	s, err := core.ApplyOutcome(r.unbooked, &unfinished)
+	if err != nil {
+		return 0, err
+	}
+	r.last().Booked = s.Open.Booked
+	r.last().Result = out.Result
+	return uint64(len(r.Orders)), nil
+}
+
+// observed notes every status of the last order, also one that the Executor passes over. None comes
+// from a cache.
+type observed struct {
+	venue.Venue
+	journal *journal
+}
+
+// Do implements venue.Venue.
+func (v observed) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.note(v.Venue.Do(ctx, v.urgent(o)))
+}
+
+// Query implements venue.Venue.
+func (v observed) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.note(v.Venue.Query(ctx, v.urgent(o)))
+}
+
+// Cancel implements venue.Venue.
+func (v observed) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.note(v.Venue.Cancel(ctx, v.urgent(o)))
+}
+
+func (v observed) urgent(o venue.Order) venue.Order {
+	o.Urgent = true
+	o.Abandon = v.journal.last().Abandon
+	return o
+}
+
+func (v observed) note(s venue.OrderStatus) venue.OrderStatus {
+	o := v.journal.last()
+	o.Detail = s.Reason
+	o.Result = core.Ambiguous // only the Executor ends an order
+	if s.Result == core.Pending {
+		o.Result = core.Pending
+	}
+	if s.Result == core.Dust { // a write-off would hide coins that are still in the account
+		s.Result = core.Rejected
+	}
+	return s
+}
