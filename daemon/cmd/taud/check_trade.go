@@ -74,7 +74,8 @@ func checkTrade(
 	defer write()
 	p.Linef("%-15s %s", "transcript", path)
 	p.Linef("")
-	if !rehearsal.Unfinished(own.Dir) { // a failing preflight must not block the clean-up
+	cleansUp := rehearsal.Unfinished(own.Dir)
+	if !cleansUp { // a failing preflight must not block the clean-up
 		record.Step("preflight")
 		if err := checkVenue(ctx, p, setups[0], siblings); err != nil {
 			return err
@@ -101,6 +102,8 @@ func checkTrade(
 	switch {
 	case errors.Is(err, rehearsal.ErrDeclined):
 		return err
+	case err != nil && (ctx.Err() != nil || cleansUp):
+		return wrongError{err}
 	case err != nil:
 		return wrongError{fmt.Errorf("%w\nfor a bug report, attach %s", err, path)}
 	}
