@@ -57,10 +57,10 @@ func awaitQuote(ctx context.Context, s *config.Source) error {
 	switch {
 	case quoted:
 		return nil
-	case ended != nil:
+	case ended != nil && ctx.Err() == nil: // otherwise we have closed it
 		return ended
 	}
-	return context.DeadlineExceeded
+	return fmt.Errorf("none within %v", feedTimeout)
 }
 
 func readCandles(ctx context.Context, s *config.CandleSource, field string) preflight.Check {
