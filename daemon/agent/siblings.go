@@ -92,8 +92,11 @@ func (d *daemon) findSiblings(c *config.Config) preflight.Siblings {
 	}
 }
 
-// Siblings finds the agents that share a balance, for preflights outside a daemon. It writes nothing.
+// Siblings finds the agents that share a balance, for preflights outside a daemon.
 type Siblings struct {
+	// Clock is that of the venues. Only a simulation replaces it.
+	Clock loop.Clock
+
 	file     []*config.Config
 	keys     Keys
 	accounts map[*config.Config]string
@@ -104,7 +107,7 @@ type Siblings struct {
 
 // NewSiblings returns the Siblings among all agents of a file.
 func NewSiblings(file []*config.Config) *Siblings {
-	return &Siblings{file: file, keys: NewKeys(file), accounts: map[*config.Config]string{}}
+	return &Siblings{Clock: loop.SystemClock(), file: file, keys: NewKeys(file), accounts: map[*config.Config]string{}}
 }
 
 // Keep returns the agent's live venue, which its preflight then uses too. So one client counts all
@@ -128,11 +131,12 @@ func (s *Siblings) newVenue(c *config.Config) (venue.Venue, error) {
 			return nil, fmt.Errorf("the daemon of %s is using this key; restart it to run the preflight", other.Name)
 		}
 	}
-	live, err := newLiveVenue(c, loop.SystemClock())
+	live, err := newLiveVenue(c, s.Clock)
 	if err != nil {
 		return nil, err
 	}
 	s.keys.share(c, live)
+	keepCheckCount(c, live)
 	return live, nil
 }
 

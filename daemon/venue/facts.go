@@ -70,6 +70,8 @@ type Facts struct {
 	NeedsAllowlist bool
 	// Market is the market's status.
 	Market Fact[MarketStatus]
+	// Ask is the best ask of the order book. A pool has none.
+	Ask Fact[fixed.Value]
 	// Fee is the account's taker fee in this market.
 	Fee Fact[Fee]
 	// OpenOrders is as the result of StopOrders.OpenOrders.

@@ -5,6 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 	authenticationv1 "k8s.io/api/authentication/v1"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
 // resolveCommand runs taud resolve in the agent's pod, which validates the statement and responds.
@@ -17,6 +19,9 @@ func resolveCommand(p *plugin) *cobra.Command {
 			"The agent must be running.",
 		Args: cobra.ExactArgs(2), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := usage.NeedsOneOf(c, "quantity", "fee", "base-fee"); err != nil {
+				return err
+			}
 			review := &authenticationv1.SelfSubjectReview{}
 			if err := p.client.Create(c.Context(), review); err != nil {
 				return fmt.Errorf("look up your user name for the ledger: %w", err)
@@ -34,10 +39,12 @@ func resolveCommand(p *plugin) *cobra.Command {
 	c.Flags().Bool("not-executed", false, "nothing was filled, and the order is not open")
 	c.Flags().String("quantity", "", "the order's total filled quantity, in base units")
 	c.Flags().String("price", "", "the average price of its fills")
-	c.Flags().String("fee", "", "its total fees and gas, in quote units, apart from --base-fee")
+	c.Flags().String("fee", "",
+		"its total fees and gas, in quote units, apart from --base-fee; 0 if only that is given")
 	c.Flags().String("base-fee", "", "the fee that the venue took in coins, in base units")
 	c.MarkFlagsOneRequired("not-executed", "quantity")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
-	c.MarkFlagsRequiredTogether("quantity", "price", "fee")
+	c.MarkFlagsRequiredTogether("quantity", "price")
+	c.MarkFlagsMutuallyExclusive("not-executed", "fee")
 	return c
 }

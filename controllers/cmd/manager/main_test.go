@@ -119,3 +119,19 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 		})
 	}
 }
+
+func TestARotatedAgentCAFailsTheLivenessCheck(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "ca.crt")
+	check := unchanged(file, "old")
+	if err := check(nil); err != nil {
+		t.Errorf("without a file: expected no error, found %v", err)
+	}
+	for text, alive := range map[string]bool{"old": true, "new": false} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := check(nil); (err == nil) != alive {
+			t.Errorf("the %s CA: expected alive to be %t, found %v", text, alive, err)
+		}
+	}
+}

@@ -62,6 +62,8 @@ func (n *newcomer) check(want int, lines ...string) {
 	if code != want || slices.ContainsFunc(lines, func(line string) bool { return !strings.Contains(output, line) }) {
 		n.t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", want, lines, code, stdout, stderr)
 	}
+	// The fake has no rate limit, so the next command need not wait for room.
+	_ = os.Remove(filepath.Join(n.dir, "data", "calls_secret"))
 	_, preflight, _ := strings.Cut(stdout, "\n\n")
 	n.t.Log("\n" + preflight + stderr)
 }

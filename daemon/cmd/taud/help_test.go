@@ -73,12 +73,15 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"backtest --data":               "--data needs a value: files of candles",
 		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
 		"pause --wait 5":                `--wait: expected a duration in s, m or h, such as 30s or 24h, found "5"`,
-		"resolve a --quantity 1":        "missing --fee and --price; for example:",
+		"resolve a --quantity 1":        "missing --price; for example: taud resolve ORDER-ID --quantity",
 		"spec check gone.tau":           "gone.tau: no such file or directory",
 		"backtest -c FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",
 		"backtest -f FILE --data sp500-daily --from 2030-01-01": "--from and --to: " +
 			"expected a period within the data, which is from 2000-01-03",
-		"resolve a --quantity 1 --price 1 --fee 0 --not-executed": "use only one of --not-executed and --quantity",
+		"resolve a --quantity 1 --price 1":                "missing --fee or --base-fee; for example:",
+		"resolve a --fee 1 --not-executed":                "use only one of --fee and --not-executed",
+		"resolve a --quantity 0 --price 1 --base-fee 1":   "expected --not-executed or a --quantity above 0",
+		"resolve a --quantity 1 --price 1 --not-executed": "use only one of --not-executed and --quantity",
 	} {
 		code, stdout, stderr := command(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)
 		if code != 2 || stdout != "" || strings.Count(stderr, "\n") != 1 || !strings.HasPrefix(stderr, want) {

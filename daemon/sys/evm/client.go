@@ -237,7 +237,9 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Accept", "application/json")
 	req.Header.Set("User-Agent", "taud")
-	resp, err := c.http.Do(req)
+	ctx, end := httpx.Begin(ctx)
+	resp, err := c.http.Do(req.WithContext(ctx))
+	defer end(err == nil)
 	if err != nil {
 		return failure(err)
 	}

@@ -70,9 +70,11 @@ func (o *Once) Send(r *http.Request) (Reply, error) {
 	return reply, nil
 }
 
-func (o *Once) send(via http.RoundTripper, r *http.Request) (Reply, error) {
+func (o *Once) send(via http.RoundTripper, r *http.Request) (_ Reply, err error) {
 	var connected atomic.Bool
-	ctx, cancel := context.WithTimeout(r.Context(), orderTimeout)
+	ctx, end := Begin(r.Context())
+	defer func() { end(err == nil) }()
+	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
 	r = r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,8 +36,8 @@ type trust struct {
 var roots atomic.Pointer[trust]
 
 // SetRoots sets the root certificates of all clients: the machine's, and those in dir if it is not
-// empty. dir is read again when a certificate is not trusted. On a machine without any, such as our
-// image, the public ones that are embedded in the program stand in. Call it once.
+// empty. Both are read again when a certificate is not trusted. On a machine without any, such as
+// our image, the public ones that are embedded in the program stand in. Call it once.
 func SetRoots(dir string) error {
 	public := x509.NewCertPool()
 	for root := range bundle.Roots() {
@@ -51,7 +52,13 @@ func SetRoots(dir string) error {
 		}
 	}
 	x509.SetFallbackRoots(public)
+	return TrustFolder(dir)
+}
+
+// TrustFolder is SetRoots without the embedded certificates. It may be called again.
+func TrustFolder(dir string) error {
 	if dir == "" {
+		roots.Store(&trust{})
 		return nil
 	}
 	if err := extendRoots(dir); err != nil {
@@ -66,14 +73,39 @@ func extendRoots(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := addCertificates(pool, dir); err != nil {
-		return err
+	pool.AppendCertsFromPEM(machineBundle())
+	if dir != "" {
+		if err := addCertificates(pool, dir); err != nil {
+			return err
+		}
 	}
 	roots.Store(&trust{pool: pool, dir: dir, readAt: time.Now()})
 	return nil
 }
 
-// rereadRoots reads the folder again, because its CA may have been rotated.
+// machineBundle returns the machine's root certificates as they are now, or nil. On Linux, crypto/x509
+// reads them only once. macOS is asked at each verification.
+func machineBundle() []byte {
+	if runtime.GOOS != "linux" {
+		return nil
+	}
+	files := []string{
+		"/etc/ssl/certs/ca-certificates.crt", // Debian, Alpine, Arch
+		"/etc/pki/tls/certs/ca-bundle.crt",   // Red Hat
+		"/etc/ssl/ca-bundle.pem",             // SUSE
+	}
+	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
+		files = []string{file}
+	}
+	for _, file := range files {
+		if text, err := os.ReadFile(file); err == nil {
+			return text
+		}
+	}
+	return nil
+}
+
+// rereadRoots reads the certificates again, because a CA may have been rotated.
 func rereadRoots() {
 	last := roots.Load()
 	if last == nil || time.Since(last.readAt) < rereadPause {

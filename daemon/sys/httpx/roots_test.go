@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -104,6 +105,29 @@ func TestARotatedCAIsTrustedWithoutARestart(t *testing.T) {
 			if _, err := client.Send(request); !errors.Is(err, want) {
 				t.Errorf("%s, request %d: want %v, got %v", name, i, want, err)
 			}
+		}
+	}
+}
+
+func TestANewRootOfTheMachineIsTrustedWithoutARestart(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has its roots in a file")
+	}
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(server.Close)
+	t.Cleanup(func() { roots.Store(nil) })
+	_, errPool := x509.SystemCertPool() // its only read
+	file := filepath.Join(t.TempDir(), "bundle.crt")
+	t.Setenv("SSL_CERT_FILE", file)
+	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
+	if err := errors.Join(err, errPool, TrustFolder(""), os.WriteFile(file, text, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	client := NewOnce(100)
+	for i, want := range []error{ErrCertificate, nil} {
+		if _, err := client.Send(request); !errors.Is(err, want) {
+			t.Errorf("request %d: want %v, got %v", i, want, err)
 		}
 	}
 }

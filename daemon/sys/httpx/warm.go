@@ -3,9 +3,11 @@ package httpx
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"sync"
 	"time"
 
@@ -36,7 +38,8 @@ func (o *Once) Warm(server string) {
 	}
 	port := map[string]string{"http": "80", "https": "443"}[u.Scheme]
 	// After a failure of any kind, the next request connects and reports it.
-	task.Go(func(*task.PanicError) {}, func() {
+	report := func(p *task.PanicError) { fmt.Fprintf(os.Stderr, "%v\n%s", p, p.Stack) }
+	task.Go(report, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 		defer cancel()
 		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))

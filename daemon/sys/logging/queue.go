@@ -2,7 +2,9 @@ package logging
 
 import (
 	"bytes"
+	"fmt"
 	"io"
+	"os"
 	"sync"
 	"time"
 
@@ -32,8 +34,7 @@ type Queue struct {
 // NewQueue returns a Queue that writes to w until Close.
 func NewQueue(w io.Writer) *Queue {
 	q := &Queue{wake: make(chan struct{}, 1), ended: make(chan struct{})}
-	// After a panic there is nowhere to report it. The queue fills, and then counts lines as dropped.
-	task.Go(func(*task.PanicError) {}, func() { q.run(w) })
+	task.Go(task.Crash, func() { q.run(w) }) // run catches the panics of w
 	return q
 }
 
@@ -77,7 +78,11 @@ func (q *Queue) run(w io.Writer) {
 	defer close(q.ended)
 	for range q.wake {
 		for _, line := range q.take() {
-			_, err := w.Write(line)
+			var err error
+			if p := task.Catch(func() { _, err = w.Write(line) }); p != nil {
+				fmt.Fprintf(os.Stderr, "%v\n%s", p, p.Stack)
+				err = p
+			}
 			q.written(len(line), err)
 		}
 	}

@@ -46,3 +46,20 @@ func TestAQueueWithoutAReaderDropsAndCountsLines(t *testing.T) {
 		}
 	})
 }
+
+// fragile panics on an empty line.
+type fragile struct{ bytes.Buffer }
+
+func (f *fragile) Write(line []byte) (int, error) { return 1, f.WriteByte(line[0]) }
+
+func TestAPanicOfTheWriterCostsOneLine(t *testing.T) {
+	var out fragile
+	q := logging.NewQueue(&out)
+	for _, line := range []string{"a", "", "b"} {
+		_, _ = io.WriteString(q, line)
+	}
+	q.Close()
+	if out.String() != "ab" || q.Dropped() != 1 {
+		t.Errorf("want ab and 1 dropped, got %q and %d", &out, q.Dropped())
+	}
+}

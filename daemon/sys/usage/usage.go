@@ -88,9 +88,18 @@ func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, er
 	return fmt.Errorf("%s; usage: %s%s", problem, strings.TrimSuffix(c.UseLine(), " [flags]"), example(c))
 }
 
-// example returns the end of an error: the command's first example, or else where its help is.
+// example returns the end of an error: the first example with the most of the flags that were given,
+// or else where the command's help is.
 func example(c *cobra.Command) string {
-	first, _, _ := strings.Cut(c.Example, "\n")
+	given := func(line string) (n int) {
+		for word := range strings.FieldsSeq(line) {
+			if name, ok := strings.CutPrefix(word, "--"); ok && c.Flags().Changed(name) {
+				n++
+			}
+		}
+		return n
+	}
+	first := slices.MaxFunc(strings.Split(c.Example, "\n"), func(a, b string) int { return given(a) - given(b) })
 	first, _, _ = strings.Cut(first, " #")
 	if first = strings.TrimSpace(first); first == "" || first == c.CommandPath() {
 		return "; see " + c.CommandPath() + " --help"
@@ -121,6 +130,14 @@ func flagSetError(c *cobra.Command, err error) error {
 		}
 	}
 	return err
+}
+
+// NeedsOneOf returns an error if flag was given without any of the others.
+func NeedsOneOf(c *cobra.Command, flag string, others ...string) error {
+	if !c.Flags().Changed(flag) || slices.ContainsFunc(others, c.Flags().Changed) {
+		return nil
+	}
+	return fmt.Errorf("missing --%s%s", strings.Join(others, " or --"), example(c))
 }
 
 // Advice is the key of a command's annotation that follows each suggestion of that command.

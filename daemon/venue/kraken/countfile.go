@@ -13,16 +13,28 @@ import (
 type countFile struct {
 	path    string
 	writing *task.Future[error]
+	// inherited is true from taking over a count until the first wait for a buy's room.
+	inherited bool
 }
 
 // KeepCount continues the count of calls that an earlier process has left in a file, and keeps it
 // there. Call it before any request. If the file can't be read, the count starts at 0.
 func (v *Venue) KeepCount(path string) {
+	v.client.countFile.path = path
+	v.InheritCount(path)
+}
+
+// InheritCount is like KeepCount, but only reads the file.
+func (v *Venue) InheritCount(path string) {
 	c := v.client
-	c.countFile.path = path
-	if info, err := os.Stat(path); err == nil {
-		left := min(info.ModTime().Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
+	info, err := os.Stat(path)
+	if err != nil {
+		return
+	}
+	left := min(info.ModTime().Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
+	if left > 0 {
 		c.counter.add(c.now().Add(left), 0)
+		c.countFile.inherited = true
 	}
 }
 

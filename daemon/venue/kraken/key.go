@@ -93,9 +93,10 @@ var _ venue.Pacer = (*Venue)(nil)
 // AwaitRoom implements venue.Pacer. A buy reads its status, the balances and its stop's status.
 func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 	c := v.client
-	if !c.shared() {
-		return
+	if !c.shared() && !c.countFile.inherited {
+		return // The reserves alone leave room for one market's own calls.
 	}
+	c.countFile.inherited = c.countFile.inherited && preflight
 	calls := 3
 	if preflight || v.config.Budget().Daily() { // the first buy also lists the day's buys
 		calls = 6
@@ -159,7 +160,8 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 	patience := counterDecay
 	if c.need == flat {
 		keep = ordinary // another market may need an exit
-		patience = longestAwait
+		// Two reads in a row may wait, with no request between them to show progress.
+		patience = longestAwait / 2
 	}
 	if c.need == routine && c.givesWay() { // an exit can do without it
 		patience = 0

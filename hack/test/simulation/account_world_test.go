@@ -3,10 +3,12 @@ package simulation
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -83,6 +85,8 @@ func (k keying) secret(coin string) string {
 type accountWorld struct {
 	// detour is added to each round trip.
 	detour time.Duration
+	// rotated replaces the servers' certificate, and ends the connections that have the old one.
+	rotated atomic.Pointer[tls.Certificate]
 
 	keying
 	t       *testing.T
@@ -104,6 +108,9 @@ type accountWorld struct {
 	requests int
 }
 
+// certificateKey holds accountWorld.rotated as it was when a connection began.
+type certificateKey struct{}
+
 func runAccount(t *testing.T, k keying, play func(*accountWorld)) {
 	t.Setenv(lease.EnvPodUID, "")
 	runtime.GC() // twice: see runWith
@@ -123,6 +130,12 @@ func runAccount(t *testing.T, k keying, play func(*accountWorld)) {
 		a.buying.Store(true)
 		server := a.network.newServer()
 		server.Handler = a
+		server.TLSConfig.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+			return a.rotated.Load(), nil
+		}
+		server.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+			return context.WithValue(ctx, certificateKey{}, a.rotated.Load())
+		}
 		go func() { _ = server.ServeTLS(a.network.listener, "", "") }() // it ends with Close
 		defer func() {
 			a.kill()
@@ -193,8 +206,8 @@ func (a *accountWorld) stateDir(coin string) string {
 	return filepath.Join(a.dir, "data", strings.ToLower(coin), "live-"+coin+"-USDT")
 }
 
-// start writes the file of these coins, and runs it.
-func (a *accountWorld) start(coins ...string) {
+// prepare writes the file of these coins, and connects a new process.
+func (a *accountWorld) prepare(coins ...string) {
 	var documents []string
 	for _, coin := range coins {
 		text := configtest.Manifest(baseSpec, fmt.Sprintf(memberSpec, coin, a.venue, a.secret(coin)), a.spec)
@@ -203,10 +216,16 @@ func (a *accountWorld) start(coins ...string) {
 	a.write("agent.yaml", strings.Join(documents, "---\n"))
 	p := &process{world: a.network}
 	p.life, p.kill = context.WithCancel(context.Background())
-	ctx, terminate := context.WithCancel(p.life)
-	p.terminate = terminate
 	a.process = p
 	httpx.Dial = p.dial
+}
+
+// start runs a file of these coins.
+func (a *accountWorld) start(coins ...string) {
+	a.prepare(coins...)
+	p := a.process
+	ctx, terminate := context.WithCancel(p.life)
+	p.terminate = terminate
 	o := p.options()
 	o.Manifest = filepath.Join(a.dir, "agent.yaml")
 	o.Host.Log = a
@@ -306,6 +325,9 @@ func (a *accountWorld) expectLog(text string) {
 
 // ServeHTTP serves every host that the agents contact.
 func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+	if r.Context().Value(certificateKey{}) != a.rotated.Load() {
+		panic(http.ErrAbortHandler)
+	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return // the connection was cut

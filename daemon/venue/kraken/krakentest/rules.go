@@ -78,9 +78,11 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 		if !s.lists(query.Get("pair")) || len(s.bids) == 0 {
 			return nil, []string{"EQuery:Unknown asset pair"}
 		}
-		return map[string]any{
-			s.options.Pair: map[string]any{"b": []string{decimal(s.bids[0].Price, costDecimals), "1", "1.000"}},
-		}, nil
+		ticker := map[string]any{"b": []string{decimal(s.bids[0].Price, costDecimals), "1", "1.000"}}
+		if len(s.asks) > 0 {
+			ticker["a"] = []string{decimal(s.asks[0].Price, costDecimals), "1", "1.000"}
+		}
+		return map[string]any{s.options.Pair: ticker}, nil
 	case "AssetPairs":
 		if !s.lists(query.Get("pair")) {
 			return nil, []string{"EQuery:Unknown asset pair"}

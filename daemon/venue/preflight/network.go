@@ -1,0 +1,79 @@
+package preflight
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+const (
+	// exitRequests is about how many requests in a row lead from a fall to its sell on an exchange, and
+	// swapRequests how many more an exchange stop needs. The simulation compares them with real exits.
+	exitRequests = 5
+	swapRequests = 5
+	// slowRoundTrip is where the requests of a tick or a swap no longer fit well into the default deadline.
+	slowRoundTrip = 750 * time.Millisecond
+)
+
+// requests is what the preflight's requests have shown of the network.
+type requests struct {
+	mu sync.Mutex
+	// took has the duration of each that got a response.
+	took []time.Duration
+	// lastLost is true if the latest got none.
+	lastLost bool
+}
+
+// request is the preflight's httpx.Hook.
+func (r *run) request(ctx context.Context) (context.Context, func(bool)) {
+	ctx, cancel := r.Timeout(ctx)
+	begun := r.Boot()
+	return ctx, func(responded bool) {
+		cancel()
+		r.requests.mu.Lock()
+		defer r.requests.mu.Unlock()
+		r.requests.lastLost = !responded
+		if responded {
+			r.requests.took = append(r.requests.took, r.Boot()-begun)
+		}
+	}
+}
+
+// advice returns what to do about a call that has just failed. Without a response, the key is not
+// the cause.
+func (r *run) advice(ifRefused string) string {
+	if r.requests.lastLost {
+		return "check the network and any proxy, or raise spec.tick.deadline if they are slow"
+	}
+	return ifRefused
+}
+
+// latency reports the median round trip, which leaves out the handshake of the first request.
+func (r *run) latency() {
+	const name = "latency"
+	took := slices.Sorted(slices.Values(r.requests.took))
+	if len(took) == 0 {
+		return
+	}
+	trip := took[len(took)/2].Round(time.Millisecond)
+	if r.Params.Pool {
+		r.add(name, Pass, "a round trip to the node takes %d ms, and an exit also waits for a block",
+			trip.Milliseconds())
+		return
+	}
+	exit := core.ConfirmMS*time.Millisecond + exitRequests*trip
+	if r.Params.StopStepBps > 0 {
+		exit += swapRequests * trip
+	}
+	verdict := Pass
+	advice := ""
+	if trip > slowRoundTrip {
+		verdict = Warn
+		advice = "; run the agent closer to the venue, and raise spec.tick.deadline if requests time out"
+	}
+	r.add(name, verdict, "a round trip to the venue takes %d ms, so an exit takes about %.1f s%s",
+		trip.Milliseconds(), exit.Seconds(), advice)
+}

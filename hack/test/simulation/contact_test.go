@@ -1,0 +1,127 @@
+package simulation
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+)
+
+const hourlyTicks = "tick: {interval: 1h, deadline: null}"
+
+// checkVenue runs the preflight of taud check --venue for a lone agent.
+func (a *accountWorld) checkVenue() preflight.Result {
+	a.prepare("BTC")
+	defer a.process.kill()
+	s := must(agent.NewSetup(must(manifest.Load(filepath.Join(a.dir, "agent.yaml"), config.Machine{}))))
+	siblings := agent.NewSiblings([]*config.Config{s.Config})
+	siblings.Clock = *a.process.options().Host.Clock
+	return must(s.Preflight(a.t.Context(), &core.State{}, siblings))
+}
+
+func TestThePreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
+	for _, venue := range []string{"kraken", "binance"} {
+		for _, spec := range []string{"", "\nrisk: {exchangeStop: false}"} {
+			runAccount(t, keying{venue: venue}, func(a *accountWorld) {
+				a.spec = hourlyTicks + spec
+				a.detour = time.Second - accountRoundTrip
+				r := a.checkVenue()
+				_, text, _ := strings.Cut(r.Summary(), "takes 1000 ms, so an exit takes about ")
+				var predicted float64
+				if _, err := fmt.Sscan(text, &predicted); err != nil || !r.Passed() {
+					a.t.Fatalf("%s: expected a pass with the round trip, found %+v", venue, r)
+				}
+				a.start("BTC")
+				a.awaitHeld(1, 2*time.Minute)
+				time.Sleep(time.Minute)
+				a.setPrice(1800, "BTC")
+				took := a.awaitHeld(0, time.Minute).Seconds()
+				a.t.Log(venue, "predicted", predicted, "took", took)
+				if took < predicted*0.6 || took > predicted*1.4 {
+					a.t.Errorf("%s%s: expected an exit in about %v s, found %v", venue, spec, predicted, took)
+				}
+			})
+		}
+	}
+}
+
+func TestAPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T) {
+	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+		a.spec = hourlyTicks
+		var healed atomic.Bool
+		exchange := a.exchange
+		a.exchange = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			exchange.ServeHTTP(w, r)
+			if r.URL.Path == "/api/v3/myTrades" && !healed.Load() {
+				time.Sleep(6 * time.Second)
+			}
+		})
+		if text := a.checkVenue().Summary(); !strings.Contains(text, "timed out; check the network") {
+			a.t.Errorf("expected a timeout that points to the network, found %s", text)
+		}
+		a.start("BTC")
+		time.Sleep(time.Minute)
+		a.expectLog("the preflight failed")
+		healed.Store(true)
+		time.Sleep(70 * time.Second)
+		a.expectLog("the preflight passed")
+	})
+}
+
+// The world fails the test if Kraken refuses a request.
+func TestACheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
+	for _, checks := range []int{1, 3} {
+		runAccount(t, keying{venue: "kraken"}, func(a *accountWorld) {
+			a.spec = hourlyTicks
+			for range checks {
+				if r := a.checkVenue(); !r.Passed() {
+					a.t.Fatalf("expected a pass, found %s", r.Summary())
+				}
+			}
+			a.start("BTC")
+			a.t.Log("bought after", a.awaitHeld(1, time.Minute))
+			time.Sleep(2 * time.Second)
+			a.setPrice(1800, "BTC")
+			a.t.Log("sold after", a.awaitHeld(0, 10*time.Second))
+		})
+	}
+}
+
+func TestAHolderSellsAfterItsCAWasRotated(t *testing.T) {
+	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+		trust := func(der []byte) {
+			a.write("ca/ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
+		}
+		trust(certificate.Leaf.Raw)
+		check(httpx.TrustFolder(filepath.Join(a.dir, "ca")))
+		defer func() { check(httpx.TrustFolder("")) }()
+		a.spec = "risk: {exchangeStop: false}"
+		a.start("BTC")
+		a.awaitHeld(1, time.Minute)
+		time.Sleep(10 * time.Second)
+
+		public, key, err := ed25519.GenerateKey(nil)
+		check(err)
+		template := &x509.Certificate{DNSNames: certificate.Leaf.DNSNames, NotAfter: certificate.Leaf.NotAfter}
+		der := must(x509.CreateCertificate(rand.Reader, template, template, public, key))
+		trust(der)
+		a.rotated.Store(&tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
+		a.setPrice(1800, "BTC")
+		a.t.Log("sold after", a.awaitHeld(0, 15*time.Second))
+	})
+}
