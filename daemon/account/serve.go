@@ -30,7 +30,7 @@ func (p *plan) serve(
 	}
 	stopDashboard := serveOn(ctx, dashboard, p.mountDashboards(dashboard), log)
 	if dashboard.Err() == nil {
-		log.Info("a browser shows the account", "at", "http://"+dashboard.Addr().String()+"/")
+		o.Host.LogDashboard(log, "account", dashboard.Addr())
 		o.Token.PrintLink(dashboard.Addr())
 	}
 	if !slices.ContainsFunc(p.members, hasInbox) {

@@ -3,6 +3,7 @@ package agent
 import (
 	"io"
 	"log/slog"
+	"net"
 	"os"
 
 	"github.com/go-logr/logr"
@@ -33,13 +34,29 @@ func (h *Host) log() io.Writer {
 // NewLogQueue returns a queue in front of the log's output. The caller must close it.
 func (h *Host) NewLogQueue() *logging.Queue { return logging.NewQueue(terminal.NewWriter(h.log())) }
 
+// narrated lists the log messages that notify.NewNarrating replaces on a terminal. Every other message
+// is shown, so a new or renamed one can't get lost.
+var narrated = []string{
+	"ticking", "strategy started", "action", "outcome", "an exit began between ticks", "shut down gracefully",
+}
+
 // NewLogger returns a logger that writes to q: text for a terminal, because the user reads it, and
 // otherwise JSON.
 func (h *Host) NewLogger(q *logging.Queue, level slog.Leveler) logr.Logger {
 	if isTerminal(h.log()) {
-		return logging.NewText(q, level)
+		return logging.NewText(q, level, narrated...)
 	}
 	return logging.New(q, level)
+}
+
+// LogDashboard logs the address of the dashboard. subject is "agent" or "account".
+func (h *Host) LogDashboard(log logr.Logger, subject string, at net.Addr) {
+	url := "http://" + at.String() + "/"
+	if isTerminal(h.log()) {
+		log.Info("The dashboard is at " + url)
+		return
+	}
+	log.Info("a browser shows the "+subject, "at", url)
 }
 
 func (h *Host) clock() loop.Clock {

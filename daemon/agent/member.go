@@ -129,7 +129,11 @@ func (d *daemon) showHalt(ctx context.Context, halt *loop.HaltError) (err error)
 
 // startNotifier begins this run's notifications.
 func (d *daemon) startNotifier(ctx context.Context) {
-	d.notifier = notify.New(ctx, d.Config, d.log)
+	newNotifier := notify.New
+	if isTerminal(d.host.log()) {
+		newNotifier = notify.NewNarrating
+	}
+	d.notifier = newNotifier(ctx, d.Config, d.log)
 	d.closers.addStop(notifications, d.notifier.Close)
 	if d.member != nil {
 		d.notifier.Share(d.member.Heartbeats)

@@ -1,16 +1,20 @@
 package main
 
 import (
+	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
@@ -76,49 +80,49 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	}
 }
 
-// TestMakeTryTellsOfALimitThatStopsTheFirstAgent backtests the prices of the first minute of
-// make try at their pace, so within one UTC day, and gives the ledger to the narrator.
+// TestMakeTryTellsOfALimitThatStopsTheFirstAgent runs the markets of make try on a terminal, until the
+// story that the quick start quotes is told.
 func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 	tier.Long(t)
 	python := tier.Program(t, "python3")
 	t.Parallel()
 	dir := t.TempDir()
 	command(t, "init", dir)
-	recorded, err := series.Get(series.Sp500Daily)
-	if err != nil {
+	put(t, dir, "agent.yaml", readText(t, "../../../hack/try/markets.yaml"))
+	self := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--listen", "127.0.0.1:0")
+	ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer stop()
+	run := exec.CommandContext(ctx, python, append([]string{"../../../hack/try/terminal.py"}, self.Args...)...)
+	run.Env = self.Env
+	run.Cancel = func() error { return run.Process.Signal(os.Interrupt) }
+	out, err := run.StdoutPipe()
+	if err = errors.Join(err, run.Start()); err != nil {
 		t.Fatal(err)
 	}
-	csv := []byte("ts_ms,open,high,low,close,volume\n")
-	for tick := 1; tick <= 240; tick++ {
-		// A backtest fills at the next open. With the last close there, it fills as taud run does.
-		open := recorded.Rows[tick-1].Price
-		price := recorded.Rows[tick].Price
-		csv = fmt.Appendf(csv, "%d,%s,%s,%s,%s,0\n",
-			1_700_000_000_000+250*tick, open, max(open, price), min(open, price), price)
+	var screen strings.Builder
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		fmt.Fprintln(&screen, lines.Text())
+		if strings.Contains(lines.Text(), "sp500: The strategy wants to buy. Not buying until") {
+			stop()
+		}
 	}
-	put(t, dir, "minute.csv", string(csv))
-	ran := filepath.Join(dir, "ledger")
-	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
-		"--data", filepath.Join(dir, "minute.csv"), "--set", "risk.stopCheckInterval=0s", "--ledger", ran)
-	if code != 0 {
-		t.Fatal(stderr)
+	if err := run.Wait(); !errors.Is(err, context.Canceled) {
+		t.Errorf("expected a clean exit after the refusal, found %v", err)
 	}
-	_, records, _ := command(t, "ledger", "show", ran, "--json")
 
-	// The test's program is taud if a variable has the arguments.
-	self := taud(t)
-	asTaud := taudArgs + `=$(printf '%s\n' "$@") exec "$0"`
-	narrator := exec.CommandContext(t.Context(), python, "../../../hack/try/narrate.py", "sh", "-c", asTaud, self.Path,
-		"why", "--ledger", ran)
-	narrator.Env = self.Env
-	narrator.Stdin = strings.NewReader(records)
-	out, err := narrator.CombinedOutput()
-	story := string(out)
-	if err != nil || !strings.Contains(story, "A loss limit has stopped the strategy") {
-		t.Fatalf("expected a limit to stop the strategy, found %v:\n%s", err, story)
+	// A late tick changes the amounts, and the clock changes the date.
+	varying := regexp.MustCompile(`until .* UTC|\d([\d,.]*\d)?`)
+	story := varying.ReplaceAllString(screen.String(), "N")
+	_, quoted, _ := strings.Cut(readText(t, "../../../docs/quick-start.md"), "```text\n")
+	quoted, _, _ = strings.Cut(quoted, "\n```")
+	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on simulated prices", "sp500: Stopped.")
+	for _, want := range wanted {
+		if !strings.Contains(story, varying.ReplaceAllString(want, "N")) {
+			t.Errorf("expected %q, found:\n%s", want, &screen)
+		}
 	}
-	if !strings.Contains(readText(t, "../../../docs/quick-start.md"), "```text\n"+story+"```") {
-		t.Errorf("expected docs/quick-start.md to quote the story:\n%s", story)
+	if strings.Contains(story, "epoch") || strings.Contains(story, "#token=") {
+		t.Errorf("expected neither the routine log nor the token, found:\n%s", &screen)
 	}
 }
 

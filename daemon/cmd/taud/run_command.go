@@ -19,6 +19,8 @@ func runCommand() *cobra.Command {
 	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
 		Use: "run", Short: "Run the agents of a file until SIGTERM", Args: noProgram(cobra.NoArgs),
+		Long: "Run the agents of a file until Ctrl-C or SIGTERM.\n" +
+			"A terminal shows trades, refused buys and problems. Any other output gets a log in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)

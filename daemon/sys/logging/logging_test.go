@@ -119,6 +119,18 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 	}
 }
 
+func TestATerminalHidesRoutineButNoWarning(t *testing.T) {
+	var b bytes.Buffer
+	l := NewText(&b, slog.LevelInfo, "action").WithValues("agent", "eth")
+	l.Info("action", "n", 1)
+	Warn(l, "action", "n", 2)
+	NewText(&b, slog.LevelDebug, "action").Info("action", "n", 3)
+	got := regexp.MustCompile(`(?m)^.*Z `).ReplaceAllString(b.String(), "")
+	if want := "WARN eth: action  n=2\naction  n=3\n"; got != want {
+		t.Errorf("want\n%sgot\n%s", want, got)
+	}
+}
+
 func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
 	var b bytes.Buffer
 	l := NewText(&b, slog.LevelInfo)
@@ -126,7 +138,7 @@ func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
 	Warn(l.WithValues("source", "a"), "slow\n\x1b[2Jforged", "took", 1500*time.Millisecond, "detail", "x\ny")
 	l.V(1).Info("facts")
 	got := regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ `).ReplaceAllString(b.String(), "TIME ")
-	const want = "TIME INFO  ticking\n" + `TIME WARN  slow\n\u001b[2Jforged  source=a took=1.5s detail="x\ny"` + "\n"
+	const want = "TIME ticking\n" + `TIME WARN slow\n\u001b[2Jforged  source=a took=1.5s detail="x\ny"` + "\n"
 	if got != want {
 		t.Errorf("want\n%sgot\n%s", want, got)
 	}

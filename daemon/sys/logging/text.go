@@ -3,9 +3,9 @@ package logging
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 
@@ -15,15 +15,15 @@ import (
 )
 
 // NewText is New for a terminal. A message or value can neither control the terminal nor forge a
-// line. A line looks like this:
+// line. The messages in routine are shown only at level debug, unless they are warnings or errors. A
+// logger's value "agent" precedes the message:
 //
-//	2026-01-02 15:04:05Z WARN  quarantined  reason=MaxDrawdown tick=12
-func NewText(w io.Writer, level slog.Leveler) logr.Logger {
+//	2026-01-02 15:04:05Z eth: Started. No position.
+//	2026-01-02 15:04:08Z WARN eth: quarantined  reason=MaxDrawdown tick=12
+func NewText(w io.Writer, level slog.Leveler, routine ...string) logr.Logger {
 	out := &textOutput{w: w}
-	return logr.FromSlogHandler(textHandler{slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{
-		Level:       level,
-		ReplaceAttr: onlyAttrs,
-	}), out})
+	attrs := slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{Level: level, ReplaceAttr: onlyAttrs})
+	return logr.FromSlogHandler(textHandler{Handler: attrs, out: out, routine: routine})
 }
 
 // onlyAttrs drops what textHandler writes itself.
@@ -39,7 +39,9 @@ func onlyAttrs(_ []string, a slog.Attr) slog.Attr {
 // textHandler writes the time, the level and the message. The embedded handler formats the rest.
 type textHandler struct {
 	slog.Handler
-	out *textOutput
+	out     *textOutput
+	routine []string
+	prefix  string
 }
 
 // textOutput is shared by a handler and all that are derived from it.
@@ -50,7 +52,13 @@ type textOutput struct {
 }
 
 func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
-	head := fmt.Sprintf("%s %-5s %s", r.Time.UTC().Format("2006-01-02 15:04:05Z"), levelName(r.Level), r.Message)
+	head := r.Time.UTC().Format("2006-01-02 15:04:05Z ")
+	if r.Level != slog.LevelInfo {
+		head += levelName(r.Level) + " "
+	} else if slices.Contains(h.routine, r.Message) && !h.Enabled(ctx, slog.LevelDebug) {
+		return nil
+	}
+	head += h.prefix + r.Message
 	attrs := slog.Record{Level: r.Level}
 	r.Attrs(func(a slog.Attr) bool {
 		attrs.AddAttrs(a)
@@ -67,9 +75,17 @@ func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 }
 
 func (h textHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return textHandler{h.Handler.WithAttrs(attrs), h.out}
+	for _, a := range attrs {
+		if a.Key == "agent" {
+			h.prefix = a.Value.String() + ": "
+		} else {
+			h.Handler = h.Handler.WithAttrs([]slog.Attr{a})
+		}
+	}
+	return h
 }
 
 func (h textHandler) WithGroup(name string) slog.Handler {
-	return textHandler{h.Handler.WithGroup(name), h.out}
+	h.Handler = h.Handler.WithGroup(name)
+	return h
 }

@@ -13,16 +13,24 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
 )
 
-// refusedAt is a tick at which maxLossPerDay denies the first agent's strategy.
+// refusedAt is a tick at which maxLossPerDay denies the strategy of sp500.
 const refusedAt = "107"
 
 var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
 
-// takeTry takes the picture of the README. It runs the agent of make try for half a minute.
+// takeTry takes the picture of the README. It runs the markets of make try for half a minute, and
+// opens the page of the one that a limit has stopped.
 func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (err error) {
 	dir := filepath.Join(work, "try")
 	if printed, err := exec.CommandContext(ctx, taud, "init", dir).CombinedOutput(); err != nil {
 		return fmt.Errorf("taud init: %w: %s", err, printed)
+	}
+	markets, err := os.ReadFile("../../try/markets.yaml") // from the module's folder, as in make screenshots
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(dir, "agent.yaml"), markets, 0o600); err != nil {
+		return err
 	}
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
@@ -37,7 +45,7 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 		return err
 	}
 	defer func() { err = errors.Join(err, agent.Process.Signal(os.Interrupt), agent.Wait()) }()
-	for exec.CommandContext(ctx, taud, "why", config, "--tick", refusedAt).Run() != nil {
+	for exec.CommandContext(ctx, taud, "why", config, "--agent", "sp500", "--tick", refusedAt).Run() != nil {
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for tick %s: %w", refusedAt, ctx.Err())
 		}
@@ -47,7 +55,7 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	if err != nil {
 		return err
 	}
-	if err := b.Open(string(dashboardAddress.Find(logged)), 1280, 600, false); err != nil {
+	if err := b.Open(string(dashboardAddress.Find(logged))+"sp500/", 1280, 600, false); err != nil {
 		return err
 	}
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {

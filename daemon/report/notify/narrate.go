@@ -1,0 +1,116 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// narrator tells the user at a terminal every notification, and three things that are not worth a
+// message to a phone: the limits at the start, orders without a fill, and refused buys. A nil narrator
+// tells nothing.
+type narrator struct {
+	log   logr.Logger
+	units explain.Units
+	// told holds the causes of the refusals since the last fill.
+	told []reason.Code
+	// refusal is the last of them in words, until the tick's report supplies the amounts.
+	refusal string
+}
+
+// NewNarrating is New for a daemon on a terminal. It also logs each notification, even without
+// receivers. Writing to log must never wait.
+func NewNarrating(ctx context.Context, c *config.Config, log logr.Logger) *Notifier {
+	n := newNotifier(ctx, c, log)
+	n.narrator = &narrator{log: log, units: n.units}
+	return n
+}
+
+// Introduce narrates what is traded and what may be lost. p holds the limits in force.
+func (n *Notifier) Introduce(c *config.Config, p *core.Params) {
+	if n == nil {
+		return
+	}
+	text := strings.TrimSpace(n.about.Mode+" trading "+n.about.Market) + " with " + n.units.Money(p.Capital.String())
+	n.narrator.say(explain.Sentences(text+artificialPrices(c), lossLimits(n.units, p)))
+}
+
+// artificialPrices returns a clause to append if a price source is not a live market.
+func artificialPrices(c *config.Config) string {
+	clause := ""
+	for _, s := range c.Oracle.Sources {
+		switch {
+		case s.Simulated != nil:
+			return " on simulated prices"
+		case s.Replay != nil:
+			clause = " on recorded prices"
+		}
+	}
+	return clause
+}
+
+func lossLimits(u explain.Units, p *core.Params) string {
+	if !p.Budget.IsSet() {
+		return "it has no daily or total loss limit"
+	}
+	return fmt.Sprintf("its loss limits are %s in 24 hours and %s in all",
+		u.Money(p.Budget.PerDay.String()), u.Money(p.Budget.Total.String()))
+}
+
+func (n *narrator) say(text string) {
+	if n != nil {
+		n.log.Info(strings.ReplaceAll(text, "\n", " "))
+	}
+}
+
+// noteOutcome tells an outcome that is not announced as a trade. It leaves out the placing and
+// cancelling of the exchange stop, which a trailing stop repeats all day.
+func (n *narrator) noteOutcome(out *core.Outcome) {
+	movesStop := out.Stop && (out.Result == core.Pending || out.Result == core.Cancelled)
+	switch {
+	case n == nil:
+	case len(out.Fills) > 0:
+		n.told = nil
+	case !movesStop:
+		n.say(n.units.Outcome(out))
+	}
+}
+
+// noteTick keeps the first refusal of each cause since the last fill.
+func (n *narrator) noteTick(e *loop.TickEvent) {
+	if n == nil {
+		return
+	}
+	t := core.NewTick(e.Obs, &e.Verdicts, e.State, e.Decision)
+	code := cmp.Or(t.Blocked, t.Denied)
+	if t.Request != nil || slices.Contains(n.told, code) { // a request has its own notification
+		return
+	}
+	if why := n.units.Refusal(&t); why != "" {
+		n.told = append(n.told, code)
+		n.refusal = why
+	}
+}
+
+// tellRefusal tells the refusal that noteTick has kept.
+func (n *narrator) tellRefusal(r *v1alpha1.Report) {
+	if n == nil || n.refusal == "" || len(n.told) == 0 {
+		return
+	}
+	losses := status.DescribeLosses(n.units, r.Losses, r.Time().Time, "flatten")
+	why := cmp.Or(losses.NotBuying(n.told[len(n.told)-1]), "not buying, because "+n.refusal)
+	n.say(explain.Sentences("the strategy wants to buy", why))
+	n.refusal = ""
+}
