@@ -187,7 +187,7 @@ func TestAManualHaltInAPod(t *testing.T) {
 	stopped := make(chan error)
 	ctx, stop := context.WithCancel(t.Context())
 	go func() { stopped <- d.end(ctx, l, l.Run(ctx)) }()
-	if a, err := release.Wait(t.Context()); err != nil || a.Text != "the halt is ended: maintenance" {
+	if a, err := release.Wait(t.Context()); err != nil || a.Text != "the halt has ended (maintenance)" {
 		t.Fatalf("%+v %v", a, err)
 	}
 	stop()

@@ -134,7 +134,7 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r.Start()
 	unanswered(r, released) // its record is durable, and its tick not yet
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "the halt is ended: still down" {
+	if a := answered(r, released); !a.Done || a.Text != "the halt has ended (still down)" {
 		t.Errorf("%+v", a)
 	}
 	if n := len(r.Commands()); n != 3 {
@@ -222,9 +222,9 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true,
 			"incident q4 (BalanceLow) is released at tick 7", true},
 		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
-			"no incident released: expected q4 (BalanceLow), found q3", false},
+			"nothing was released, because the incident is q4 (BalanceLow), not q3", false},
 		"one, as if it were a halt": {command.Request{Verb: verb.Resume, Argument: "halt"}, false,
-			"no incident released: expected q4 (BalanceLow), found halt", false},
+			"nothing was released, because the incident is q4 (BalanceLow), not halt", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, data := ordering(t)
@@ -275,7 +275,7 @@ func TestAPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	}
 	given := request(r, data, command.Request{Verb: verb.Resume})
 	r.Tick(1)
-	want := "incident m1 is ended; the quarantine (RiskHalted) stays in effect: resume --incident " +
+	want := "the pause has ended; the quarantine (RiskHalted) stays in effect, and resume --incident " +
 		before.Quarantine.Incident + " ends it"
 	if a := answered(r, given); !a.Done || a.Text != want {
 		t.Errorf("expected %q, found %+v", want, a)
@@ -291,8 +291,8 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 	r.Start()
 	r.Tick(2)
 	for incident, want := range map[string]string{
-		"":   "nothing to resume: there is no pause, flatten, halt or quarantine",
-		"q1": "no incident released: the agent is not quarantined, so there is no incident q1",
+		"":   "nothing to resume, because there is no pause, flatten, halt or quarantine",
+		"q1": "the agent is not quarantined, so there is no incident q1",
 	} {
 		g := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
 		r.Tick(1)
@@ -325,7 +325,7 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	both := request(r, data, command.Request{Verb: verb.Resume, Argument: "m1," + incident})
 	r.Start()
 	r.Tick(1)
-	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt is ended: stop; incident "+incident) ||
+	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt has ended (stop); incident "+incident) ||
 		r.State().Quarantine.Active {
 		t.Errorf("%+v, quarantine %+v", a, r.State().Quarantine)
 	}
@@ -388,7 +388,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after a restart")
 	released := request(r, data, command.Request{Verb: verb.Resume})
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "incident m1 is ended" {
+	if a := answered(r, released); !a.Done || a.Text != "the flatten has ended" {
 		t.Fatalf("expected a release, found %+v", a)
 	}
 	r.Until("a buy after the release", 21, r.Holding)
@@ -407,8 +407,8 @@ func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 
 func TestAFlattenThatWillNotSellReportsWhy(t *testing.T) {
 	for want, next := range map[string]command.Request{
-		"a later verb has replaced":     {Verb: verb.Pause},
-		"a halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"},
+		"A later command has replaced":  {Verb: verb.Pause},
+		"A halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"},
 	} {
 		r, data := ordering(t)
 		r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})

@@ -107,12 +107,12 @@ func TestHelpAndVersion(t *testing.T) {
 func TestALimitInPercentGetsAWarning(t *testing.T) {
 	const costs = "economics: {capital: 1000, tradeQuantity: null, tradeShareBps: 5000}\n" // a round trip of 80.33 bps
 	for risk, want := range map[string]string{
-		"stopLossBps: 3": "spec.risk.stopLossBps: 3 bps is only 0.03 %, " +
-			"and a round trip costs up to 80.33 bps of the price; 3 % is 300",
-		"trailingStopBps: 40": "spec.risk.trailingStopBps: 40 bps",
-		"takeProfitBps: 5":    "spec.risk.takeProfitBps: 5 bps",
-		"maxDrawdownBps: 2": "spec.risk.maxDrawdownBps: 2 bps is only 0.02 %, " +
-			"and a round trip costs up to 40.00 bps of equity",
+		"stopLossBps: 3": "spec.risk.stopLossBps: 3 is only 0.03 %, " +
+			"and a round trip costs up to 0.8 % of the price. For 3 %, write 300",
+		"trailingStopBps: 40": "spec.risk.trailingStopBps: 40 is only",
+		"takeProfitBps: 5":    "spec.risk.takeProfitBps: 5 is only",
+		"maxDrawdownBps: 2": "spec.risk.maxDrawdownBps: 2 is only 0.02 %, " +
+			"and a round trip costs up to 0.4 % of equity",
 
 		"stopLossBps: 41, maxDrawdownBps: 21": "",
 		// A buy that is cut to 30 costs less.

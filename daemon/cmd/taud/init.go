@@ -151,7 +151,7 @@ func writeFolder(dir string, agent []byte, more ...newFile) error {
 	}, more...)
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))
+			return fmt.Errorf("%s exists already, so nothing was written", filepath.Join(dir, f.name))
 		}
 	}
 	ignore := filepath.Join(dir, ".gitignore")

@@ -18,7 +18,7 @@ func runCommand() *cobra.Command {
 	var a agentFlags
 	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
-		Use: "run", Short: "Run the agents of a file until SIGTERM", Args: noProgram(cobra.NoArgs),
+		Use: "run", Short: "Run the agents of a file until you stop them", Args: noProgram(cobra.NoArgs),
 		Long: "Run the agents of a file until Ctrl-C or SIGTERM.\n" +
 			"A terminal shows trades, refused buys and problems. Any other output gets a log in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -234,7 +234,7 @@ func TestEachCandidateHasItsOwnCandlesAndChecks(t *testing.T) {
 	for set, want := range map[string]string{
 		"tick.interval=1h,90m":   "expected candles of 90m for --set tick.interval",
 		"tick.interval=1h,30m":   "expected candles of 30m for --set tick.interval",
-		"risk.stopLossBps=300,3": "3 bps is only 0.03 %",
+		"risk.stopLossBps=300,3": "3 is only 0.03 %",
 		"risk.stopCheckInterval=10s,0s --set risk.stopLossBps=300": "allows no check within a candle",
 	} {
 		if _, _, stderr := command(t, strings.Fields(line+set)...); !strings.Contains(stderr, want) {

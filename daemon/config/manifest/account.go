@@ -54,7 +54,12 @@ func ReadAccount(path string, m config.Machine) (*Account, error) {
 	return a, nil
 }
 
-var accountForm = regexp.MustCompile(`(?m)^kind: *List\b|^items:|^kind: *TauDaemon\b(?s:.*)^kind: *TauDaemon\b`)
+// kindIs matches a key "kind" up to its value, in block style, flow style or JSON, outside a comment. A
+// parser is of no use here, because the file may have a syntax error.
+const kindIs = `^(?:[^#\n]*[{,])?[ \t]*["']?kind["']? *: *["']?`
+
+var accountForm = regexp.MustCompile(`(?m)^items:|` + kindIs + `List\b|` +
+	`^kind: *TauDaemon\b(?s:.*)^kind: *TauDaemon\b`)
 
 // LooksLikeAccount reports whether a file, which may be invalid, has a List or two TauDaemons.
 func LooksLikeAccount(path string) bool {

@@ -117,7 +117,7 @@ func Ask(ctx context.Context, stateDir string, o Request) (Response, error) {
 	defer cancel()
 	response, err := bounded.Do(given.path, AskTime, func() (Response, error) { return given.Wait(ctx) })
 	if err != nil {
-		return Response{}, errors.New("the agent has not responded, and the request stays queued: see its status")
+		return Response{}, errors.New("the agent has not responded, and the request stays queued. See its status")
 	}
 	return response, nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
@@ -26,6 +27,8 @@ type Deps struct {
 	// State and Params are only read.
 	State  *core.State
 	Params *core.Params
+	// Market is BASE/QUOTE, for the amounts in responses. It may be empty.
+	Market string
 	// Local delivers the requests from this machine. It may be nil.
 	Local *command.Inbox
 	// Commands returns what the operator has written on the Lease.
@@ -44,6 +47,8 @@ type Desk struct {
 	// Orders must be set before Take is called.
 	Orders *execution.Executor
 
+	units explain.Units
+
 	halt    string // why the tick in progress must halt
 	resumed string // the quarantine's incident that the next tick ends
 
@@ -54,7 +59,7 @@ type Desk struct {
 }
 
 // New returns a Desk without requests.
-func New(d Deps) *Desk { return &Desk{Deps: d} }
+func New(d Deps) *Desk { return &Desk{Deps: d, units: explain.UnitsOf(d.Market)} }
 
 // Tick is what a committed tick observed and decided.
 type Tick struct {
@@ -81,7 +86,7 @@ func (k *Desk) AfterHalt() {
 	for i := range k.responses {
 		if r := &k.responses[i]; r.releases {
 			r.Response = command.Response{
-				Text: "no incident released: a halt was ordered before the next tick; resume again after that",
+				Text: "nothing was released, because a halt was ordered before the next tick. Resume again",
 			}
 		}
 	}
@@ -154,7 +159,7 @@ func (k *Desk) Take(ms int64) error {
 			// It is recorded already. The response is sent after the tick's record.
 		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
 			k.reply(request, command.Response{
-				Text: "the annotation has delivered this verb, or a later one: see the status",
+				Text: "the annotation has delivered this verb, or a later one. See the status",
 			})
 		case ahead != nil:
 			k.reply(request, command.Response{Text: ahead.Error()})

@@ -30,6 +30,8 @@ type Result struct {
 	Followed []Range `json:"followed,omitempty"`
 	// Money is the result of the audit of the replayed records.
 	Money audit.Report `json:"money"`
+	// Symbol is BASE/QUOTE of the last boot record, or empty.
+	Symbol string `json:"-"`
 }
 
 // Range is a run of records with one rules version. First and Last are sequence numbers.
@@ -76,6 +78,9 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 				err = fmt.Errorf("replay of %s: expected a snapshot behind the pruned records, found none", dir)
 			}
 			a.result.Money = a.auditor.Report()
+			if boot := a.replayer.Boot; boot != nil {
+				a.result.Symbol = boot.Symbol
+			}
 			return a.result, err
 		}
 		a.result.Pruned += gap.To - gap.From

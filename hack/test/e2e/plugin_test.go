@@ -77,7 +77,7 @@ func TestThePluginForKubectl(t *testing.T) {
 			return false
 		}
 		response, _ = command("approve", name, request.ID).CombinedOutput() // the text decides
-		return strings.Contains(string(response), name+": approved, and bought 2 at ")
+		return strings.Contains(string(response), name+": approved, and bought 2 ")
 	}, func() string { return string(response) })
 	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--", "--kind", "command")
 	says(",2,", "trades", name, "--csv") // the quantity bought
@@ -88,7 +88,7 @@ func TestThePluginForKubectl(t *testing.T) {
 		return strings.HasPrefix(td.Status.Verb.Incident, "m2")
 	})
 	says("kubectl tau resume "+name, "status", name)
-	says("incident m2 is ended", "resume", name)
+	says("the flatten has ended", "resume", name)
 	says("restarted", "restart", name)
 	waitReady(t, name)
 	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // a checkpoint covers it
@@ -96,7 +96,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateHalted
 	})
-	says("the halt is ended", "resume", name)
+	says("the halt has ended", "resume", name)
 	eventually(t, name, 2*time.Minute, "Running", isRunning)
 	replayed(t, name)
 }

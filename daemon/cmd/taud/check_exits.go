@@ -1,0 +1,116 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// v35HoldTicks is the number of ticks after which the kernel specs.KernelV35 sells.
+const v35HoldTicks = 3
+
+// longestHold returns the most ticks for which the limits and the kernel keep a position.
+func longestHold(s *agent.Setup) uint64 {
+	ticks := s.Config.Params.Risk.MaxPositionTicks
+	v35, _ := specs.FS.ReadFile(specs.KernelV35) // it is embedded
+	if s.Specs.Info().SpecDigest == tau.Digest(v35) {
+		return min(ticks, v35HoldTicks)
+	}
+	return ticks
+}
+
+// noHoldingLimit is the maximum of risk.maxPositionTicks, and its default with a user's strategy.
+const noHoldingLimit = 1_000_000
+
+// holdingPeriod describes the longest time that a position is held.
+func holdingPeriod(ticks uint64, interval time.Duration) string {
+	if ticks == noHoldingLimit && inDays(ticks, interval) > 365 { // with fast ticks, a position can reach it
+		return "no limit"
+	}
+	return "at most " + ticksAndTime(ticks, interval)
+}
+
+// cooldown describes the pause after a sell.
+func cooldown(ticks uint64, interval time.Duration) string {
+	if ticks == 0 {
+		return "none"
+	}
+	return "no buy after a sell for " + ticksAndTime(ticks, interval)
+}
+
+// ticksAndTime returns a number of ticks with the time that they take.
+func ticksAndTime(ticks uint64, interval time.Duration) string {
+	text := explain.Ticks(ticks) + ", or "
+	if days := inDays(ticks, interval); days >= 2 {
+		return text + fmt.Sprintf("about %.0f days", days)
+	}
+	return text + (time.Duration(ticks) * interval).String()
+}
+
+// inDays returns the time that ticks take. A Duration could overflow.
+func inDays(ticks uint64, interval time.Duration) float64 {
+	return float64(ticks) * interval.Hours() / 24
+}
+
+// stops describes the prices at which the position is sold, regardless of the strategy's signal.
+func stops(r *guard.RiskLimits) string {
+	var all []string
+	trailing := "below the highest price since the entry"
+	if r.TrailingStartBps > 0 {
+		trailing += ", once that is " + percent(r.TrailingStartBps) + " above the entry price"
+	}
+	for _, stop := range []struct {
+		bps  int64
+		from string
+	}{
+		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, trailing},
+		{r.Stops.ProfitBps, "above the entry price"},
+		{r.MaxDrawdownBps, "below the highest equity, until a manual release"},
+	} {
+		if stop.bps > 0 {
+			all = append(all, percent(stop.bps)+" "+stop.from)
+		}
+	}
+	for _, row := range r.ProfitByAge {
+		all = append(all, percent(int64(row.Bps))+" above the entry price after "+explain.Ticks(uint64(row.Ticks)))
+	}
+	return "sell at " + strings.Join(all, "; ")
+}
+
+// stopCheck describes what guards a position between ticks.
+func stopCheck(s *agent.Setup) string {
+	tick := &s.Config.Tick
+	switch {
+	case slices.ContainsFunc(s.Sources, oracle.SteppedByTick):
+		return "only at ticks, because the sources advance by tick"
+	case tick.StopCheck > 0 && mostStream(s.Config):
+		return fmt.Sprintf("at each change of a streamed price, and every %v", min(tick.StopCheck, tick.Interval))
+	case tick.StopCheck == 0 || tick.StopCheck >= tick.Interval:
+		return "only at ticks"
+	}
+	return fmt.Sprintf("every %v", tick.StopCheck)
+}
+
+// mostStream reports whether enough sources have a stream for a stop check.
+func mostStream(c *config.Config) bool {
+	return len(c.Resource.Spec.Oracle.Exchanges) >= core.StreamsNeeded(&c.Params.Freshness)
+}
+
+// exchangeStop describes what guards a position while no daemon runs.
+func exchangeStop(p *core.Params) string {
+	if p.StopStepBps == 0 {
+		return "none: nothing sells while taud is down, without risk.exchangeStop"
+	}
+	return fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
+		"a gap through that stays unsold while taud is down", percent(p.EmergencySlippageBps))
+}

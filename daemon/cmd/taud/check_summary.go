@@ -1,0 +1,227 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+)
+
+// meaning describes what the configuration does, as pairs of a topic and a text. used follows the
+// loss limits.
+func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string {
+	c := s.Config
+	u := unitsOf(s.Config)
+	var sources []string
+	for _, source := range c.Oracle.Sources {
+		sources = append(sources, source.Name+" ("+source.Kind()+")")
+	}
+	strategy := "the built-in signal"
+	switch asked := &c.Strategy; asked.Kind() {
+	case "exec":
+		strategy = "the program " + strings.Join(asked.Exec, " ")
+	case "http":
+		strategy = "the service at " + asked.HTTP
+		if asked.Image != "" {
+			strategy = "the image " + asked.Image
+		}
+	case "inbox":
+		strategy = "proposals that are pushed to " + cmp.Or(asked.Inbox.Listen, "its inbox")
+	}
+	largest := "none besides the order size"
+	if limit := c.Params.Risk.MaxPositionQty; limit < fixed.Max {
+		largest = u.Quantity(limit.String())
+	}
+	lines := [][2]string{
+		{"agent", agentspec.IdentityOf(c.Resource).String()},
+		{"orders", whereOrdersGo(c)},
+		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
+		{"tick interval", c.Tick.Interval.String()},
+		{"strategy", strategy},
+		{"capital", u.Money(c.Params.Capital.String())},
+	}
+	full, known := fullWorth(ctx, s)
+	lines = append(lines, budgetLines(c, full, known)...)
+	lines = append(lines, used...)
+	lines = append(lines, [][2]string{
+		{"order size", orderSize(ctx, s) + cutClause(c, full, known)},
+		{"round trip", roundTrip(c)},
+		{"position limit", largest},
+		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
+		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
+		{"stops", stops(&c.Params.Risk)},
+		{"stop check", stopCheck(s)},
+		{"exchange stop", exchangeStop(&c.Params)},
+	}...)
+	if share := c.Params.BurnShareBps; share > 0 {
+		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})
+	}
+	if a := c.Params.Approval; a.Required() {
+		text := fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %s meanwhile; "+
+			"no sell waits", time.Duration(a.TimeoutMS)*time.Millisecond, percent(a.BandBps))
+		lines = append(lines, [2]string{"approval", text})
+	}
+	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
+		lines = slices.Insert(lines, 5, underTopic("series", seriesLines(c))...)
+		lines = slices.Insert(lines, 5, [2]string{"bars", bars(c)})
+	}
+	lines = append(lines, requestLines(agent.Loads(c), "a position")...)
+	if c.Hours != nil {
+		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
+	}
+	for i := range c.Params.OwnerRules {
+		lines = append(lines, ruleLines(c, i)...)
+	}
+	for _, r := range c.Notify.Receivers {
+		lines = append(lines, [2]string{"notifications", r.Field + ", in format " + string(r.Format)})
+	}
+	if h := c.Notify.Heartbeat; h != nil {
+		lines = append(lines, [2]string{"notifications", h.Field})
+	}
+	return lines
+}
+
+func whereOrdersGo(c *config.Config) string {
+	switch {
+	case c.Mode == config.ModePaper:
+		return "paper trading: orders are simulated"
+	case c.Venue.Sandbox != "":
+		return "on the " + c.Venue.Kind + " " + c.Venue.Sandbox + ", without real money"
+	}
+	return "on the " + c.Venue.Kind + " venue, with real money"
+}
+
+// requestLines describes the load on each exchange. held says what is held meanwhile.
+func requestLines(loads map[string]agent.Load, held string) (lines [][2]string) {
+	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
+		lines = append(lines, [2]string{
+			"requests",
+			fmt.Sprintf("%s: %s with %s, or %s while the streams are down",
+				exchange, rate(loads[exchange].Streaming), held, rate(loads[exchange].Polling)),
+		})
+	}
+	return lines
+}
+
+// credentialLines describes what the owner of each credential allows.
+func credentialLines(c *config.Config) (lines [][2]string) {
+	for _, each := range c.Credentials() {
+		if !each.Inbound && !each.Webhook && !each.OwnHost {
+			lines = append(lines, [2]string{
+				"credential",
+				fmt.Sprintf("%s: %s %s", each.Key, filepath.Base(string(each.File)),
+					each.File.Terms(each.Usual...)),
+			})
+		}
+	}
+	return lines
+}
+
+// bars describes the source of the strategy's bars.
+func bars(c *config.Config) string {
+	if s := c.Strategy.Candles; s != nil {
+		return "the closed candles of " + s.Symbol + " at " + s.Exchange
+	}
+	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
+}
+
+// seriesLines describes each of strategy.series.
+func seriesLines(c *config.Config) (lines []string) {
+	for _, s := range c.Strategy.Series {
+		line := fmt.Sprintf("%s: %d candles of %s of %s", s.Name, s.History, candle.IntervalName(s.Interval), s.Market)
+		if s.Source.Interval != s.Interval {
+			line += ", resampled from " + candle.IntervalName(s.Source.Interval)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func unitsOf(c *config.Config) explain.Units { return explain.UnitsOf(c.Venue.Symbol()) }
+
+// rate describes a number of requests a minute, in a unit of time in which it is at least 1.
+func rate(perMinute float64) string {
+	switch {
+	case perMinute == 0:
+		return "none"
+	case perMinute >= 1:
+		return fmt.Sprintf("%.0f a minute", perMinute)
+	case perMinute*60 >= 1:
+		return fmt.Sprintf("%.0f an hour", perMinute*60)
+	}
+	return fmt.Sprintf("%.0f a day", max(perMinute*60*24, 1))
+}
+
+// fullWorth returns the notional of the first buy before the loss limits cut it, and at most the
+// capital. For a fixed quantity, known is false if no price is known here, and worth is the capital.
+func fullWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, known bool) {
+	p := &s.Config.Params
+	if price, source := firstPrice(ctx, s); source != "" {
+		return min(fullWorthAt(p, price), p.Capital), true
+	}
+	return fullWorthAtAnyPrice(p), p.TradeShareBps > 0
+}
+
+// percent formats basis points, such as 50 as "0.5 %".
+func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).String() + " %" }
+
+// orderSize describes one buy before the loss limits cut it, and its notional if a price is known
+// here.
+func orderSize(ctx context.Context, s *agent.Setup) string {
+	u := unitsOf(s.Config)
+	text := u.Quantity(s.Config.Params.TradeQty.String())
+	if share := s.Config.Params.TradeShareBps; share > 0 {
+		text = percent(share) + " of equity"
+	}
+	if k, ok := s.Config.Venue.Live.(*config.ExchangeVenue); ok {
+		text += " on " + k.Pair
+	}
+	if price, source := firstPrice(ctx, s); source != "" {
+		worth := fullWorthAt(&s.Config.Params, price)
+		text += fmt.Sprintf(", worth %s at the first price of %s", u.Money(worth.String()), source)
+	}
+	return text
+}
+
+// firstPrice returns the first price of a source, and the name of that source. The name is empty if
+// no source has a price without a network.
+func firstPrice(ctx context.Context, s *agent.Setup) (price fixed.Value, source string) {
+	for i, configured := range s.Config.Oracle.Sources {
+		if configured.Replay == nil && configured.Simulated == nil {
+			continue
+		}
+		quote := oracle.Gather(ctx, s.Sources[i:i+1], 1, time.Now().UnixMilli())[0]
+		if quote.Err == "" {
+			return quote.Price, configured.Name
+		}
+	}
+	return 0, ""
+}
+
+// roundTrip describes the cost of a buy and a sell at the same price.
+func roundTrip(c *config.Config) string {
+	costs := c.Params.Costs
+	rise, err := solver.RoundTrip(costs)
+	if err != nil {
+		return "has no known cost: " + err.Error()
+	}
+	text := fmt.Sprintf("costs up to %s of the price: fees of %s and %s, slippage up to %s at either end",
+		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
+	if costs.Gas > 0 {
+		text += fmt.Sprintf("; and gas of %s an order", unitsOf(c).Money(costs.Gas.String()))
+	}
+	return text
+}

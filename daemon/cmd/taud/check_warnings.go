@@ -1,0 +1,74 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+)
+
+// Exchanges reject smaller orders, even of the most expensive coin and even if they are paid in it.
+const (
+	leastQuantity = fixed.Value(fixed.Scale / 100_000)
+	leastWorth    = fixed.Value(fixed.Scale / 10_000)
+)
+
+// warnings returns what the user should know before the daemon trades, one line each.
+func warnings(ctx context.Context, s *agent.Setup) []string {
+	c := s.Config
+	all := slices.Concat(c.Warnings, gitWarnings(ctx, c))
+	if err := c.CheckNotifications(); err != nil {
+		all = append(all, strings.Split(err.Error(), "\n")...)
+	}
+	for _, to := range c.Notify.Receivers {
+		if c.Params.Approval.Required() && to.Format == v1alpha1.FormatNtfy && !to.HasButtons() {
+			all = append(all, to.Field+".url: requests get no Approve and Deny buttons, because a strategy "+
+				"could read this URL and press them; put a new topic into a Secret, and set secretRef")
+		}
+	}
+	if err := s.Checkable(); err != nil {
+		all = append(all, fmt.Sprintf("mode Live buys nothing with these specs, which are %v", err))
+	}
+	field := "tradeQuantity"
+	tiny := c.Params.TradeQty < leastQuantity
+	if c.Params.TradeShareBps > 0 {
+		field = "tradeShareBps"
+		tiny = false
+	}
+	price, source := firstPrice(ctx, s)
+	full := fullWorthAt(&c.Params, price)
+	most, _ := fullWorth(ctx, s)
+	exposure := cutWorth(&c.Params, most)
+	all = append(all, tinyLimits(&c.Params, exposure)...)
+	switch {
+	case tiny || source != "" && full < leastWorth:
+		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange (%s)",
+			field, orderSize(ctx, s)))
+	case c.Params.Budget.IsSet() && exposure < leastWorth:
+		all = append(all, fmt.Sprintf("spec.%s: %s allows no buy; the smallest one reserves about %s",
+			tighterAmount(&c.Params), unitsOf(c).Price(c.Params.Budget.FullRoom().String()),
+			unitsOf(c).Price(c.Params.WorstCase(leastWorth, fixed.One, 0).String())))
+	case cutWorth(&c.Params, full) > c.Params.Capital:
+		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy of %s",
+			unitsOf(c).Money(c.Params.Capital.String()), orderSize(ctx, s)))
+	}
+	if program, ok := agent.NewStrategy(c, 0, logr.Discard()).(*strategy.Exec); ok {
+		all = append(all, program.Warnings(sandbox.Check())...)
+	}
+	rise, err := solver.RoundTrip(c.Params.Costs)
+	if err == nil && c.Strategy.Kind() == "" && 100*c.Params.Signal.TargetBps < rise {
+		all = append(all, fmt.Sprintf("spec.strategy.signal.targetBps: "+
+			"a target of %s does not cover a round trip, which costs up to %s, so it takes no profit there",
+			percent(c.Params.Signal.TargetBps), percent((rise+99)/100)))
+	}
+	return all
+}
