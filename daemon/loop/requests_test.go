@@ -218,7 +218,7 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 		released bool
 	}{
 		"without its name": {command.Request{Verb: verb.Resume}, false,
-			"the quarantine (BalanceLow) stays in effect: resume --incident q4 ends it", false},
+			"the quarantine (BalanceLow) stays in effect, and resume --incident q4 ends it", false},
 		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true,
 			"incident q4 (BalanceLow) is released at tick 7", true},
 		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
