@@ -121,7 +121,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
 			t.Errorf("expected %q, found:\n%s", want, &screen)
 		}
 	}
-	if strings.Contains(story, "epoch") || strings.Contains(story, "#token=") {
+	if regexp.MustCompile("epoch|shutting down|#token=").MatchString(story) {
 		t.Errorf("expected neither the routine log nor the token, found:\n%s", &screen)
 	}
 }

@@ -15,8 +15,8 @@ import (
 )
 
 // NewText is New for a terminal. A message or value can neither control the terminal nor forge a
-// line. The messages in routine are shown only at level debug, unless they are warnings or errors. A
-// logger's value "agent" precedes the message:
+// line. routine lists messages, with or without their values, that are shown only at level debug,
+// unless they are warnings or errors. A logger's value "agent" precedes the message:
 //
 //	2026-01-02 15:04:05Z eth: Started. No position.
 //	2026-01-02 15:04:08Z WARN eth: quarantined  reason=MaxDrawdown tick=12
@@ -52,13 +52,6 @@ type textOutput struct {
 }
 
 func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
-	head := r.Time.UTC().Format("2006-01-02 15:04:05Z ")
-	if r.Level != slog.LevelInfo {
-		head += levelName(r.Level) + " "
-	} else if slices.Contains(h.routine, r.Message) && !h.Enabled(ctx, slog.LevelDebug) {
-		return nil
-	}
-	head += h.prefix + r.Message
 	attrs := slog.Record{Level: r.Level}
 	r.Attrs(func(a slog.Attr) bool {
 		attrs.AddAttrs(a)
@@ -70,7 +63,15 @@ func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 	if err := h.Handler.Handle(ctx, attrs); err != nil {
 		return err
 	}
-	_, err := io.WriteString(h.out.w, terminal.Line(strings.TrimSpace(head+"  "+h.out.attrs.String()))+"\n")
+	head := r.Time.UTC().Format("2006-01-02 15:04:05Z ")
+	text := strings.TrimSpace(r.Message + "  " + h.out.attrs.String())
+	routine := slices.Contains(h.routine, r.Message) || slices.Contains(h.routine, text)
+	if r.Level != slog.LevelInfo {
+		head += levelName(r.Level) + " "
+	} else if routine && !h.Enabled(ctx, slog.LevelDebug) {
+		return nil
+	}
+	_, err := io.WriteString(h.out.w, terminal.Line(head+h.prefix+text)+"\n")
 	return err
 }
 
