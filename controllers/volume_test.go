@@ -172,7 +172,7 @@ func TestAnArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	if found := w.resource().Status.Archive; found == nil || *found != want {
 		t.Errorf("expected status.archive %+v, found %+v", want, found)
 	}
-	const event = "Warning ArchiveFailing nothing is bought until the ledger's archive works: the store is down"
+	const event = "Warning ArchiveFailing nothing is bought until the ledger's archive works (the store is down)"
 	if found := w.events(); !slices.Equal(found, []string{event}) {
 		t.Errorf("expected the one Event %q, found %q", event, found)
 	}

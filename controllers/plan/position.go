@@ -37,8 +37,8 @@ func (o *Observed) MayHold() string {
 		return r.ExchangeStop.String()
 	case r.UnresolvedOrder != nil:
 		u := r.UnresolvedOrder
-		return strings.TrimSuffix(fmt.Sprintf("the position is unknown, because %s %s has no final status: %s",
-			u.Side, u.ID, u.LastError), ": ")
+		return strings.TrimSuffix(fmt.Sprintf("the position is unknown, because %s %s has no final status (%s)",
+			u.Side, u.ID, u.LastError), " ()")
 	case r.OpenIntent:
 		return "the position is unknown, because an order has no final status"
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:

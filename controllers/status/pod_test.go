@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
@@ -52,10 +53,10 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			oomKilled(s)
 			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
 		}, Result{}},
-		"Stalled PodRejected: no pod runs, and the API server rejects the next one: quota": {
+		"Stalled PodRejected: no pod runs, and the API server rejects the next one (quota)": {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
 		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics,
-			Result{PodRejected: "quota"}},
+			Result{PodRejected: "forbidden: exceeded quota: cpu"}},
 		"Stalled ApplyRejected: no Service": {func(*scene) {}, Result{SpareRejected: "no Service"}},
 		"Halted Halted": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted },
 			Result{SpareRejected: "no Service"}},
@@ -65,6 +66,7 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		o := s.Observed()
 		status := Compute(o, plan.Decide(o), c.done)
 		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
+		plain.Check(t, ready.Message)
 		got := string(status.State) + " " + ready.Reason + ": " + ready.Message
 		if !strings.HasPrefix(got, want) || ready.Status != "False" {
 			t.Errorf("want Ready False with %q, got %s with %q", want, ready.Status, got)

@@ -47,15 +47,15 @@ func (f *SearchResult) Print(w io.Writer) error {
 		return err
 	}
 	if more := len(f.Tried) - printed; more > 0 {
-		fmt.Fprintf(&b, "and %d more: use --csv or --json for all results\n", more)
+		fmt.Fprintf(&b, "and %d more; use --csv or --json for all results\n", more)
 	}
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {
-		b.WriteString("* ended early by a quarantine that needs a manual release: use --release-after to continue\n")
+		b.WriteString("* ended early by a quarantine that needs a manual release; use --release-after to continue\n")
 	}
 	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
 		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n",
-			c.Period, describe(f.Keys, c.Values), signed(c.Net))
+			c.Period, describe(f.Keys, c.Values), f.gain(c.Net))
 	}
 	all := &f.WalkForward
 	if all.Markets != nil {
@@ -70,7 +70,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 		}
 	}
 	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n",
-		signed(all.Net), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps))
+		f.gain(all.Net), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps))
 	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
 	for _, warning := range f.Warnings {
 		fmt.Fprintln(&b, "WARNING", warning)
@@ -138,6 +138,14 @@ func describe(keys, values []string) string {
 		all[i] = key + "=" + values[i]
 	}
 	return strings.Join(all, " ")
+}
+
+// gain formats a net result for a sentence, with its currency if that is known.
+func (f *SearchResult) gain(v fixed.Value) string {
+	if f.units.Quote == "" {
+		return signed(v)
+	}
+	return f.units.PnL(v.String())
 }
 
 // signed formats a net result in cents, or with three digits if it is below 1.

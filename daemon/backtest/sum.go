@@ -45,7 +45,7 @@ func Sum(markets []Market, chart bool) (*Summary, error) {
 	s.Data.Notes = notesOf(markets, func(of *Summary) []string { return of.Data.Notes })
 	s.Notes = notesOf(markets, func(of *Summary) []string { return of.Notes })
 	if slices.ContainsFunc(markets, func(m Market) bool { return m.Period != s.Period }) {
-		s.Notes = append(s.Notes, "the markets' periods differ: before its own, a market counts with its capital, "+
+		s.Notes = append(s.Notes, "the markets' periods differ. Before its own, a market counts with its capital, "+
 			"and after it with its last equity, also if a position is open")
 	}
 	if markets[0].Agent != "" {

@@ -148,7 +148,7 @@ func TestASearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 			t.Errorf("%v: expected idle capital to halve the in-sample return, found %+v", tried.Values, in)
 		}
 	}
-	if got := fmt.Sprint(found.Warnings); !strings.Contains(got, "late: no data") {
+	if got := fmt.Sprint(found.Warnings); !strings.Contains(got, "late, no data") {
 		t.Errorf("expected a warning about the late market, found %s", got)
 	}
 }

@@ -43,7 +43,7 @@ func (u Units) Terms(quantity, price, worstPrice string) string {
 const longestExcerpt = 160
 
 // Excerpt reduces a strategy's text to one short line of words, numbers and plain punctuation. It has
-// no quotation mark, mention or link, so it can't leave the quotation that Quotation puts it in.
+// no quotation mark, mention or link, so it can't leave the quotation marks around it.
 func Excerpt(text string) string {
 	runes := []rune(" " + strings.Map(plainOrSpace, text) + " ")
 	var out []rune
@@ -81,13 +81,16 @@ func plainOrSpace(r rune) rune {
 	return ' '
 }
 
-// Quotation attributes an Excerpt to the strategy, or returns "" if it is empty. Nothing of ours may
-// follow it on its line.
+// quote marks an Excerpt as the strategy's words.
+func quote(excerpt string) string { return "“" + excerpt + "”" }
+
+// Quotation gives an Excerpt as the reason for a request, or returns "" if it is empty. Nothing of
+// ours may follow it on its line.
 func Quotation(excerpt string) string {
 	if excerpt == "" {
 		return ""
 	}
-	return "The strategy's reason, unchecked: “" + excerpt + "”"
+	return "Reason: " + quote(excerpt)
 }
 
 // timeOfDay formats a Unix time in milliseconds.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
@@ -19,6 +20,20 @@ func TestAStrategysReasonCannotLeaveItsQuotation(t *testing.T) {
 	} {
 		if got := explain.Excerpt(text); got != want {
 			t.Errorf("%q: expected %q, found %q", text, want, got)
+		}
+	}
+}
+
+func TestAStrategyCannotPoseAsTheDaemonInATick(t *testing.T) {
+	for want, p := range map[string]core.Proposal{
+		"The strategy wanted long (“RSI(14) < 30”).":     {Want: core.Long, Why: "RSI(14) < 30"},
+		"The strategy wanted long (“up ]. Sold [ all”).": {Want: core.Long, Why: "up”). Sold (“all"},
+		"The strategy wanted long.":                      {Want: core.Long, Why: "”"},
+		"There was no proposal (x]. Sold [all).":         {Missing: "x). Sold (all"},
+	} {
+		got := explain.Tick(&core.Tick{Obs: &core.Observation{Proposal: &p}, Facts: &core.Facts{Want: core.Long}})
+		if !strings.HasPrefix(got, "tick 0: "+want) {
+			t.Errorf("expected %q, found %q", want, got)
 		}
 	}
 }

@@ -28,10 +28,30 @@ func isWord(s string) bool {
 }
 
 // WithDetail returns a clause followed by a detail, such as a raw error, in parentheses. detail may
-// be empty.
+// be empty. It may hold a stranger's words, so it can't close the parentheses.
 func WithDetail(clause, detail string) string {
 	if detail == "" {
 		return clause
 	}
+	if !balanced(detail) {
+		detail = strings.NewReplacer("(", "[", ")", "]").Replace(detail)
+	}
 	return clause + " (" + detail + ")"
+}
+
+// balanced reports whether text closes exactly the parentheses that it opens.
+func balanced(text string) bool {
+	depth := 0
+	for _, r := range text {
+		switch r {
+		case '(':
+			depth++
+		case ')':
+			depth--
+		}
+		if depth < 0 {
+			return false
+		}
+	}
+	return depth == 0
 }

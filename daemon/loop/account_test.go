@@ -201,7 +201,7 @@ func TestABuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
 	if tick := l.calm(1); l.State().Kernel.Holding || tick.Act != nil {
 		t.Fatalf("expected the kernel to leave without an order, found %s", explain.Tick(&tick))
 	}
-	const unfilled = "The last buy ended unfilled. No seller was matched within its limit price."
+	const unfilled = "The last buy ended unfilled. No offer met its limit price in time."
 	if why := l.Report(v1alpha1.PhaseRunning).Decision; !strings.HasSuffix(why, unfilled) {
 		t.Errorf("expected %q, found %q", unfilled, why)
 	}

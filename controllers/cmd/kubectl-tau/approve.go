@@ -51,8 +51,8 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 	request, _ := p.approvals(ctx, td)
 	switch request = request.At(time.Now()); {
 	case request == nil || request.ID != id:
-		return "", fmt.Errorf("nothing was approved: no buy waits as %q. It has lapsed or was used, "+
-			"or the ID is wrong: see kubectl tau status %s", id, name)
+		return "", fmt.Errorf("nothing was approved, because no buy waits as %q. It has lapsed or was used, "+
+			"or the ID is wrong. See kubectl tau status %s", id, name)
 	case request.Approved:
 		return status.Request(explain.UnitsOf(string(td.Spec.Market)), request), nil
 	}
@@ -76,7 +76,7 @@ func (p *plugin) approve(ctx context.Context, name, id string, patience time.Dur
 	case err != nil:
 		return "", err
 	case last.ID != id:
-		return "", fmt.Errorf("the request has ended without a response to the approval: it lapsed first, "+
+		return "", fmt.Errorf("the request has ended without a response to the approval. It lapsed first, "+
 			"or the daemon stopped. See kubectl tau status %s", name)
 	case !last.Done:
 		return "", errors.New(terminal.Line(last.Response))

@@ -50,7 +50,7 @@ func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
 				return p.batch(c, do)
 			}
 			result, err := do(c.Context(), args[0], func(text string) {
-				fmt.Fprintf(c.ErrOrStderr(), "warning: %s: %s\n", args[0], text)
+				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", args[0], text)
 			})
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
@@ -84,17 +84,20 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 			result, err := do(c.Context(), name, func(text string) {
 				printing.Lock()
 				defer printing.Unlock()
-				fmt.Fprintf(c.ErrOrStderr(), "warning: %s: %s\n", name, text)
+				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", name, text)
 			})
+			label := name
 			if _, skipped := errors.AsType[skipError](err); skipped {
-				result = "skipped: " + err.Error()
+				label += " skipped"
+				result = err.Error()
 			} else if err != nil {
-				result = "FAILED: " + err.Error()
+				label += " FAILED"
+				result = err.Error()
 				failures[i] = true
 			}
 			printing.Lock()
 			defer printing.Unlock()
-			out.Linef("%s: %s.", name, strings.ReplaceAll(result, "\n", "; "))
+			out.Linef("%s: %s.", label, strings.ReplaceAll(result, "\n", "; "))
 		})
 	}
 	running.Wait()

@@ -22,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name, Namespace: "agents"} }
@@ -83,6 +84,7 @@ func expect(t *testing.T, p plugin, command string, succeeds bool, texts ...stri
 	root.SetArgs(strings.Fields(command))
 	err := root.ExecuteContext(t.Context())
 	all := fmt.Sprint(out.String(), err)
+	plain.Check(t, all)
 	if (err == nil) != succeeds {
 		t.Errorf("%s: expected success %t, found:\n%s", command, succeeds, all)
 	}
@@ -273,12 +275,12 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 			return c.Update(ctx, td)
 		},
 	}, agents...)
-	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: took flatten",
+	expect(t, p, "flatten -l desk=a", false, "ada FAILED: denied by a webhook", "btc: took flatten",
 		"eth: took flatten", "failed for 1 of 3 agents: ada")
 	if all := expect(t, p, "status -l desk=b", true, "sol ", "Running"); strings.Contains(all, "eth") {
 		t.Errorf("expected only sol, found:\n%s", all)
 	}
-	expect(t, p, "resume --all", true, "ada: skipped", "btc: took resume m1", "eth: took resume m1", "sol: skipped")
+	expect(t, p, "resume --all", true, "ada skipped: ", "btc: took resume m1", "eth: took resume m1", "sol skipped: ")
 	for _, command := range []string{
 		"flatten", "flatten eth --all", "halt --all -l desk=a", "pause eth btc", "pause --selector=",
 	} {
@@ -331,7 +333,7 @@ func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
 	expect(t, p, "flatten eth --wait=1ms", false, "eth has no pod",
 		"kubectl exec -n agents eth-taud-0 -- /taud flatten", "remains in effect")
 	expect(t, p, "halt eth --wait=0", true, "no operator is responding", "/taud halt")
-	expect(t, p, "resume eth", false, "has not taken the last verb")
+	expect(t, p, "resume eth", false, "has not taken the last command")
 }
 
 func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
@@ -347,7 +349,7 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 		deleted int
 		texts   []string
 	}{
-		{v1alpha1.PhaseRunning, 2, []string{"btc: restarted", "eth: restarted", "ada: skipped"}},
+		{v1alpha1.PhaseRunning, 2, []string{"btc: restarted", "eth: restarted", "ada skipped: "}},
 		{v1alpha1.PhaseHalted, 1, []string{"the new daemon is Halted", "not restarted, because"}},
 		{"", 1, []string{"no new daemon has reported", "not restarted, because"}},
 	} {
@@ -390,7 +392,7 @@ func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
 			{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"},
 		}
 		p := clusterOf(t, funcs, td, pod, setOf("eth"))
-		expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")
+		expect(t, p, "restart eth --wait=0", false, "no pod may follow (exceeded quota")
 		if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
 			t.Errorf("%s: expected the pod to stay, found %v", reason, err)
 		}

@@ -68,7 +68,7 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 		return "", err
 	}
 	if td.Spec.Suspend {
-		return "", errors.New("the agent is stopped by spec.suspend: set that to false in its manifest")
+		return "", errors.New("the agent is stopped by spec.suspend. Set that to false in its manifest")
 	}
 	claim, err := p.claim(ctx, name)
 	if claim == nil {
@@ -87,7 +87,7 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	case desired.LostLedger(td, claim):
 		return "", nil
 	case apierrors.IsForbidden(err):
-		return "", fmt.Errorf("can't check that the node is gone: %w. %s", err, byHand)
+		return "", fmt.Errorf("can't check that the node is gone (%w). %s", err, byHand)
 	case err != nil:
 		return "", err
 	case node != "":
@@ -127,7 +127,7 @@ func (p *plugin) awaitNewLedger(
 		return !lost && ticking(td) || time.Since(lastNotHalted) > cmp.Or(p.silence, responseTime), nil
 	})
 	if wait.Interrupted(err) {
-		return nil, fmt.Errorf("no daemon ticks on a new volume yet: see kubectl tau status %s, "+
+		return nil, fmt.Errorf("no daemon ticks on a new volume yet. See kubectl tau status %s, "+
 			"and run this command again", name)
 	}
 	return td, err

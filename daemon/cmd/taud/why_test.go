@@ -1,10 +1,15 @@
 package main
 
 import (
+	"context"
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
@@ -29,4 +34,25 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 			t.Errorf("tick %s: expected %q, found %s%s", tick, want, out, stderr)
 		}
 	}
+}
+
+// noOffers is a venue at which every order expires.
+type noOffers struct{ venue.Venue }
+
+func (noOffers) Do(context.Context, venue.Order) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Cancelled, Reason: "expired"}
+}
+
+func TestWhyExplainsABuyThatEndedUnfilled(t *testing.T) {
+	a := agenttest.New(t)
+	a.UseVenue(noOffers{a.UseMarket(paper.Config{})})
+	a.Start()
+	a.Until("a buy", 10, func() bool { return len(a.Outcomes()) > 0 })
+	a.Stop()
+	const want = "\nThe buy ended unfilled (expired). No offer met its limit price in time.\n"
+	_, out, stderr := command(t, "why", "--ledger", a.Dir)
+	if !strings.Contains(out, "Ordered a buy") || !strings.Contains(out, want) {
+		t.Errorf("expected a buy and %q, found %s%s", want, out, stderr)
+	}
+	plain.Check(t, out)
 }

@@ -32,7 +32,7 @@ func (q *Quotes) Add(from, text string) string {
 	if i := slices.IndexFunc(*q, func(u Untrusted) bool { return u.From == from && u.Text == text }); i >= 0 {
 		return (*q)[i].Ref
 	}
-	ref := fmt.Sprintf("[untrusted text %d]", len(*q)+1)
+	ref := fmt.Sprintf("untrusted_text_%d", len(*q)+1) // explain.Excerpt keeps this form intact
 	*q = append(*q, Untrusted{Ref: ref, From: from, Text: text})
 	return ref
 }

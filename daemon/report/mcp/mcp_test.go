@@ -214,7 +214,7 @@ func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`,
 		`"outcome":"pending"`)
 	r.tick(1)
-	r.expect("explain_tick", `{}`, "wanted long, stop 99.50 USD, target 120 USD ([untrusted text 1]). Ordered a buy")
+	r.expect("explain_tick", `{}`, "wanted long, stop 99.50 USD, target 120 USD (“untrusted_text_1”). Ordered a buy")
 	r.Price = agenttest.At("99.4")
 	r.tick(1)
 	r.expect("explain_tick", `{}`, "Ordered a sell", "stop-loss")
@@ -257,7 +257,7 @@ func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"Cooldown"`)
 	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "cooldown has")
-	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 ([untrusted text 1]). Ordered a buy")
+	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 (“untrusted_text_1”). Ordered a buy")
 	r.expect("explain_tick", `{}`, "Not buying, because the cooldown")
 	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
 	r.Price = agenttest.At("")
@@ -423,7 +423,7 @@ func TestAnExchangesTextInABlockIsQuoted(t *testing.T) {
 		blocked := *r.status.Load().Report
 		blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "the balances are unknown" + detail}}
 		r.status.Store(&report.Status{Report: &blocked})
-		r.expect("get_status", `{}`, `"message":"the balances are unknown ([untrusted text 1])"`)
+		r.expect("get_status", `{}`, `"message":"the balances are unknown (untrusted_text_1)"`)
 	}
 }
 
@@ -454,7 +454,7 @@ func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	})
 	r.Must(err)
 	got := result.Content[0].(*sdk.TextContent).Text
-	const note = "The request to Kraken failed: [untrusted text 1]. The closed candles of Binance."
+	const note = "The request to Kraken failed: untrusted_text_1. The closed candles of Binance."
 	if n := strings.Count(got, `"high":"4"`); n != 100 || !strings.Contains(got, note) {
 		t.Errorf("want 100 candles and the note %q, got %d in %s", note, n, got)
 	}

@@ -132,13 +132,15 @@ func (l *List) money() func(fixed.Value) string {
 	return func(v fixed.Value) string { return Decimal(float(v), 10*float(largest)) }
 }
 
-// ExitLabel returns a Trade's Reason for people. CSV and JSON keep the two that name a mechanism.
+// ExitLabel returns a Trade's Reason for people. CSV and JSON keep those that name a mechanism.
 func ExitLabel(exit string) string {
 	switch exit {
 	case explain.Reason(reason.FailureEcho):
 		return "anomaly"
 	case explain.Reason(reason.Kernel):
 		return "trading rules"
+	case explain.Reason(reason.KernelFault):
+		return "safety rule broken"
 	}
 	return exit
 }
