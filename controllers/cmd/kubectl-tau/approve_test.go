@@ -49,7 +49,7 @@ func TestApprovePrintsTheDaemonsResponse(t *testing.T) {
 		"not bought": {"3f9c", time.Hour, responds(v1alpha1.ApprovalReport{ID: "3f9c", Response: "stale prices"}),
 			false, "stale prices"},
 		"lapsed first": {"3f9c", time.Hour,
-			responds(v1alpha1.ApprovalReport{ID: "older", Response: "bought", Done: true}), false, "it lapsed first"},
+			responds(v1alpha1.ApprovalReport{ID: "older", Response: "bought", Done: true}), false, "It lapsed first"},
 		"no operator": {"3f9c", time.Hour, func(*v1alpha1.TauDaemonStatus) {}, false, "-- /taud approve 3f9c"},
 		"another ID":  {"3f9d", time.Hour, nil, false, "nothing was approved"},
 		"expired":     {"3f9c", 0, nil, false, "nothing was approved"},

@@ -211,7 +211,7 @@ func (p *plugin) confirmation(
 	r, err := p.leaseReport(ctx, td.Name)
 	if apierrors.IsForbidden(err) {
 		if r = statusReport(td); r == nil || stale(td, time.Now()) {
-			return "", fmt.Errorf("its status has no current report, and its Lease can't be read: %w", err)
+			return "", fmt.Errorf("its status has no current report, and its Lease can't be read (%w)", err)
 		}
 	} else if err != nil {
 		return "", err

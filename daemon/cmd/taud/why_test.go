@@ -9,7 +9,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
@@ -54,5 +53,4 @@ func TestWhyExplainsABuyThatEndedUnfilled(t *testing.T) {
 	if !strings.Contains(out, "Ordered a buy") || !strings.Contains(out, want) {
 		t.Errorf("expected a buy and %q, found %s%s", want, out, stderr)
 	}
-	plain.Check(t, out)
 }

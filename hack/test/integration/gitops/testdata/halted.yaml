@@ -6,32 +6,31 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
+    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
     observedGeneration: 3
     reason: Halted
     status: Unknown
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
+    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
     observedGeneration: 3
     reason: Halted
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all previously witnessed
-      heads
+    message: signed by the pinned key, and consistent with all heads seen before
     observedGeneration: 3
     reason: Witnessed
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
+    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
     observedGeneration: 3
     reason: Halted
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
+    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
     observedGeneration: 3
     reason: Halted
     status: "True"

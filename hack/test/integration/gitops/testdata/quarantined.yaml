@@ -19,8 +19,7 @@ status:
     status: "False"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all previously witnessed
-      heads
+    message: signed by the pinned key, and consistent with all heads seen before
     observedGeneration: 3
     reason: Witnessed
     status: "True"
