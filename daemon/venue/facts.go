@@ -78,6 +78,8 @@ type Facts struct {
 	OpenOrders Fact[[]OpenOrder]
 	// Rejection is why the venue would reject the probe, or "" if it would accept it.
 	Rejection Fact[string]
+	// Denial is why the limits of the key's owner allow no buy as large as the probe, or nil.
+	Denial error
 	// Reserves are what a round trip uses up besides the quote balance.
 	Reserves []Reserve
 }

@@ -46,6 +46,20 @@ func (b Budget) Allow(cost fixed.Value) error {
 	return err
 }
 
+// Fits returns an error if a buy of qty at a limit price would be denied even as the first of its day.
+// It records nothing.
+func (b Budget) Fits(qty, limit fixed.Value) error {
+	cost, err := qty.Mul(limit, fixed.Ceil)
+	if err != nil {
+		return fmt.Errorf("the cost of the buy: %w", err)
+	}
+	daily, err := b.allow(cost)
+	if err == nil && daily != unlimited && cost > daily {
+		return b.denied(MaxDailyBuys, cost)
+	}
+	return err
+}
+
 // Daily reports whether the owner limits a day's buys.
 func (b Budget) Daily() bool { return b.Key.has(MaxDailyBuys) }
 

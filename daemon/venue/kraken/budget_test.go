@@ -51,3 +51,20 @@ func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 	}
 	filled(core.Sell, "1", "1990")
 }
+
+func TestThePreflightLearnsOfALimitBelowItsBuy(t *testing.T) {
+	for _, limit := range []string{credential.MaxOrder, credential.MaxDailyBuys} {
+		for amount, denied := range map[string]bool{"200.19 USD": true, "200.2 USD": false} {
+			m := newMarket(t, nil)
+			secret := filepath.Dir(string(m.config.KeyFile))
+			put(t, filepath.Join(secret, credential.AllowedMarkets), "ETH/USD")
+			put(t, filepath.Join(secret, limit), amount)
+			m.config.Market = "ETH/USD"
+			m.restart()
+			m.venue.Account(t.Context())
+			if err := m.venue.Inspect(t.Context(), m.order(core.Buy, "0.1", "2002")).Denial; (err != nil) != denied {
+				t.Errorf("%s of %s: expected a denial to be %t, found %v", limit, amount, denied, err)
+			}
+		}
+	}
+}
