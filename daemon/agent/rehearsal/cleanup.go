@@ -66,7 +66,17 @@ func (r *run) cleanUp(ctx context.Context) string {
 			&o, r.coins(o.Qty), inWords(o.Result), r.coins(o.Booked.Qty)))
 	}
 	return strings.Join(append(lines, errors.Join(problem, err, r.save()).Error(),
-		"run this command again, or cancel and sell at the exchange and then delete "+JournalIn(r.Dir)), "\n")
+		r.remedy()+" and then delete "+JournalIn(r.Dir)), "\n")
+}
+
+// remedy returns what to do about the leftovers. A partial fill of so small a trade leaves too little to sell.
+func (r *run) remedy() string {
+	coins, _ := r.books()
+	if r.last().Result == core.Rejected && coins > 0 && !r.Before.Lot.MeetsMinimum(coins, r.Bid) {
+		return r.coins(coins) + " is below the market's minimum, so another run can't sell it; " +
+			"keep it or convert it at the exchange,"
+	}
+	return "run this command again, or cancel and sell at the exchange"
 }
 
 // flatten ends the last order, and then tries one sell.

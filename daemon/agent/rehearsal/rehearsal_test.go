@@ -233,3 +233,18 @@ func TestADeadStreamWarnsAndMissingCandlesFail(t *testing.T) {
 		t.Errorf("want a warning and a failure, got %s", got)
 	}
 }
+
+func TestCoinsBelowTheMinimumAreNotWorthAnotherRun(t *testing.T) {
+	for _, step := range []string{"buy", "sell"} {
+		on(t, "binance", step, func(r *rig) {
+			r.at = func(point string) {
+				if point == step {
+					r.binance.With(func(s *binancetest.State) { s.Depth = val("0.001") })
+				}
+			}
+			result := r.run(r.t.Context())
+			r.expect(result, alarm)
+			r.expect(result, "is below the market's minimum")
+		})
+	}
+}
