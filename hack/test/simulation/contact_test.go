@@ -14,10 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
@@ -80,6 +82,39 @@ func TestAPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T
 		healed.Store(true)
 		time.Sleep(70 * time.Second)
 		a.expectLog("the preflight passed")
+	})
+}
+
+func TestARepeatedPreflightGivesWayToACommand(t *testing.T) {
+	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+		a.spec = hourlyTicks
+		var slow, repeating atomic.Bool
+		exchange := a.exchange
+		a.exchange = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			exchange.ServeHTTP(w, r)
+			if r.URL.Path == "/api/v3/myTrades" {
+				time.Sleep(6 * time.Second)
+			} else if slow.Load() {
+				repeating.Store(true)
+				time.Sleep(3 * time.Second)
+			}
+		})
+		a.start("BTC")
+		time.Sleep(15 * time.Second)
+		a.expectLog("the preflight failed")
+		slow.Store(true)
+		for range 60 {
+			if !repeating.Load() {
+				time.Sleep(time.Second)
+			}
+		}
+		begun := time.Now()
+		must(must(command.Submit(a.stateDir("BTC"), command.Request{Verb: verb.Pause})).Wait(a.t.Context()))
+		if took := time.Since(begun); took > 15*time.Second || !repeating.Load() {
+			a.t.Errorf("expected a response within 15s during a preflight (%t), found %v", repeating.Load(), took)
+		}
+		slow.Store(false)
+		time.Sleep(time.Minute)
 	})
 }
 
