@@ -38,9 +38,10 @@ func TestAFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	}{
 		{"check", "", "", 0, []string{
 			"eth ETH/USD 300 USD 20 USD 70 USD 29.88 USD 3 % total 600 USD 40 USD 140 USD 59.76 USD",
-			"kraken: none with a position in each market, or 2 a minute", "it binds btc details", "does not bind eth",
+			"kraken gets about 2 a minute, and only while", "it binds btc details", "does not bind eth",
 		}},
 		{"check", "ETH/USD}", "ETH/USD, risk: {}}", 0, []string{"total 600 USD no limit no limit", "eth: none;"}},
+		{"check", "ETH/USD}", "ETH/USD, risk: {approval: {}}}", 0, []string{"approval eth: each buy waits"}},
 		{"check", "[{name: btc", "[{name: xbt", 0, []string{"without effect", "xbt, which is no agent"}},
 		{"check --agent ETH/USD", "", "", 0, []string{"agent eth", "round trip"}},
 		{"check --agent eth", "capital: 300", "capital: 301", 2, []string{"agent.yaml:12: " + violated}},

@@ -69,16 +69,12 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	if share := c.Params.BurnShareBps; share > 0 {
 		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})
 	}
-	if a := c.Params.Approval; a.Required() {
-		text := fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %s meanwhile; "+
-			"no sell waits", time.Duration(a.TimeoutMS)*time.Millisecond, percent(a.BandBps))
-		lines = append(lines, [2]string{"approval", text})
-	}
+	lines = append(lines, underTopic("approval", approvalTerms(c))...)
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
 		lines = slices.Insert(lines, 5, underTopic("series", seriesLines(c))...)
 		lines = slices.Insert(lines, 5, [2]string{"bars", bars(c)})
 	}
-	lines = append(lines, requestLines(agent.Loads(c), "a position")...)
+	lines = append(lines, requestLines(agent.Loads(c))...)
 	if c.Hours != nil {
 		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
 	}
@@ -94,6 +90,16 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	return lines
 }
 
+// approvalTerms describes risk.approval in one line, if it is set.
+func approvalTerms(c *config.Config) []string {
+	a := c.Params.Approval
+	if !a.Required() {
+		return nil
+	}
+	return []string{fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %s meanwhile; "+
+		"no sell waits", time.Duration(a.TimeoutMS)*time.Millisecond, percent(a.BandBps))}
+}
+
 func whereOrdersGo(c *config.Config) string {
 	switch {
 	case c.Mode == config.ModePaper:
@@ -104,28 +110,33 @@ func whereOrdersGo(c *config.Config) string {
 	return "on the " + c.Venue.Kind + " venue, with real money"
 }
 
-// requestLines describes the load on each exchange. held says what is held meanwhile.
-func requestLines(loads map[string]agent.Load, held string) (lines [][2]string) {
+// requestLines describes the load on each exchange while every agent holds a position.
+func requestLines(loads map[string]agent.Load) [][2]string {
+	var lines []string
 	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
-		lines = append(lines, [2]string{
-			"requests",
-			fmt.Sprintf("%s: %s with %s, or %s while the streams are down",
-				exchange, rate(loads[exchange].Streaming), held, rate(loads[exchange].Polling)),
-		})
+		load := loads[exchange]
+		text := fmt.Sprintf("%s gets about %s, and only while its price stream is down", exchange, rate(load.Polling))
+		if load.Streaming > 0 {
+			text = fmt.Sprintf("%s gets about %s, or %s while its price stream is down",
+				exchange, rate(load.Streaming), rate(load.Polling))
+		}
+		lines = append(lines, text)
 	}
-	return lines
+	return underTopic("requests", lines)
 }
 
 // credentialLines describes what the owner of each credential allows.
 func credentialLines(c *config.Config) (lines [][2]string) {
 	for _, each := range c.Credentials() {
-		if !each.Inbound && !each.Webhook && !each.OwnHost {
-			lines = append(lines, [2]string{
-				"credential",
-				fmt.Sprintf("%s: %s %s", each.Key, filepath.Base(string(each.File)),
-					each.File.Terms(each.Usual...)),
-			})
+		if each.Inbound || each.Webhook || each.OwnHost {
+			continue
 		}
+		name := filepath.Base(string(each.File))
+		terms := each.File.Terms(each.Usual...)
+		if strings.HasPrefix(each.Key, "spec.venue.") && (name == "private-key" || name == "key") {
+			terms = strings.Replace(terms, "may go to", "is never sent, and only signs for", 1)
+		}
+		lines = append(lines, [2]string{"credential", fmt.Sprintf("%s: %s %s", each.Key, name, terms)})
 	}
 	return lines
 }

@@ -69,7 +69,11 @@ func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblin
 	if !result.Passed() {
 		return wrongError{errors.New("the preflight failed: the agent would not buy")}
 	}
-	p.Linef("the preflight passed; it traded nothing")
+	verdict := "the preflight passed; it traded nothing"
+	if s.Config.Mode == config.ModePaper {
+		verdict = "the preflight passed on paper only; the key, the fee and the balance are checked with mode: Live"
+	}
+	p.Linef("%s", verdict)
 	if slices.ContainsFunc(feeds, func(c preflight.Check) bool { return c.Verdict == preflight.Warn }) {
 		p.Linef("but a price stream does not work, so stops would react later")
 	}

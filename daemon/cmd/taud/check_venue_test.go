@@ -117,7 +117,7 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	t.Parallel()
 	n := newNewcomer(t)
 	n.write()
-	n.check(exitGood, "unknown venue it is simulated", "ok prices 1 of 1 sources agree on 2,000")
+	n.check(exitGood, "unknown venue it is simulated", "on paper only", "ok prices 1 of 1 sources agree on 2,000")
 	n.run()()
 
 	binance := binancetest.New(apiKey, apiSecret, time.Now)

@@ -69,7 +69,7 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"flatten eth":         `unexpected argument "eth"; to name an agent, write --agent eth`,
 		"spec check": "an argument is missing; usage: taud spec check FILE...; for example: " +
 			"taud spec check kernel.tau",
-		"backtest":                      "missing --data; for example: taud backtest --data sp500-daily",
+		"backtest -c FILE":              "missing --data; run taud download in this folder first",
 		"backtest --data":               "--data needs a value: files of candles",
 		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
 		"pause --wait 5":                `--wait: expected a duration in s, m or h, such as 30s or 24h, found "5"`,

@@ -50,7 +50,7 @@ __pycache__/
 func initCommand() *cobra.Command {
 	var from string
 	var forMCP bool
-	var markets []string
+	var account accountFlags
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
 		Use:   "init [FOLDER]",
@@ -58,29 +58,35 @@ func initCommand() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Join(append(args, ".")...)
+			if err := account.parse(c); err != nil {
+				return err
+			}
 			template := firstManifest
-			if c.Flags().Changed("markets") {
-				if err := checkMarkets(markets); err != nil {
-					return err
-				}
+			if account.markets != nil {
 				template = marketManifest
-				freqtrade.Market = markets[0]
+			}
+			if forMCP {
+				template = mcpManifest
+			}
+			if account.markets != nil {
+				template = venueFor(account.markets[0]).setIn(template)
+				freqtrade.Market = account.markets[0]
 			}
 			if freqtrade.path != "" {
-				return freqtrade.write(c, dir, markets)
+				return freqtrade.write(c, dir, &account)
 			}
 			if err := freqtrade.checkUnused(c); err != nil {
 				return err
 			}
-			if forMCP {
-				return writeMCPAgent(c.OutOrStdout(), dir, markets)
-			}
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			text, err := forMarkets(template, markets)
+			text, err := account.manifestOf(template)
 			if err != nil {
 				return err
+			}
+			if forMCP {
+				return writeMCPAgent(c.OutOrStdout(), dir, text)
 			}
 			if err := writeAgent(dir, text, kustomizationOf("ema", "ema.py"),
 				newFile{"ema.py", strategies.EMA}); err != nil {
@@ -93,13 +99,14 @@ func initCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
-	c.Flags().StringSliceVar(&markets, "markets", nil,
-		"write an agent for each of these, such as BTC/USD,ETH/USD; they divide the capital and the loss limits")
+	account.register(c)
 	c.Flags().BoolVar(&forMCP, "mcp", false,
 		"write an agent for an AI model instead, with a token and the JSON for an MCP client")
 	freqtrade.register(c)
 	c.MarkFlagsMutuallyExclusive("markets", "market")
-	c.MarkFlagsMutuallyExclusive("markets", "from")
+	for _, name := range []string{"markets", "capital", "max-loss-per-day"} {
+		c.MarkFlagsMutuallyExclusive(name, "from")
+	}
 	c.MarkFlagsMutuallyExclusive("from", "freqtrade", "mcp")
 	return c
 }

@@ -53,7 +53,8 @@ func (f *freqtradeFlags) register(c *cobra.Command) {
 	c.Flags().StringVar(&f.Python, "python", "python3",
 		"with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
 	c.Flags().StringVar(&f.Market, "market", "BTC/USDT", "with --freqtrade: the pair to trade")
-	c.Flags().IntVar(&f.FeeBps, "fee-bps", 10, "with --freqtrade: the fee of a buy and of a sell, in basis points")
+	c.Flags().IntVar(&f.FeeBps, "fee-bps", 0,
+		"with --freqtrade: the fee of a buy and of a sell, in basis points (default: 10 on Binance, 80 on Kraken)")
 	c.Flags().BoolVar(&f.allowNetwork, "allow-network", false,
 		"with --freqtrade: let the strategy use the network while it is loaded")
 }
@@ -69,7 +70,12 @@ func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
 }
 
 // write writes the agent into dir, or nothing if the strategy is refused.
-func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) error {
+func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFlags) error {
+	venue := venueFor(f.Market)
+	if c.Flags().Changed("fee-bps") {
+		venue.feeBps = f.FeeBps
+	}
+	f.FeeBps = venue.feeBps
 	scratch, err := os.MkdirTemp("", "taud-init-")
 	if err != nil {
 		return err
@@ -78,7 +84,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	if err := f.locate(c.Context(), scratch); err != nil {
 		return err
 	}
-	class, err := f.describe(c.Context(), scratch, markets, c.ErrOrStderr())
+	class, err := f.describe(c.Context(), scratch, account.markets, c.ErrOrStderr())
 	if err != nil {
 		return fmt.Errorf("%s could not be loaded: %w", f.File, err)
 	}
@@ -92,7 +98,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, markets []string) e
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
-	agent.Manifest, err = forMarkets(agent.Manifest, markets)
+	agent.Manifest, err = account.manifestOf(venue.setIn(agent.Manifest))
 	if err != nil {
 		return err
 	}

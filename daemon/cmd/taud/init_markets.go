@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 )
 
 // marketManifest replaces firstManifest under --markets, because a recording is no market's price.
@@ -51,9 +51,9 @@ func checkMarkets(markets []string) error {
 }
 
 // forMarkets turns the manifest of one agent into a List with an agent for each market, named after
-// its coin. They share the capital and the loss limits equally, rounded down to cents. Later items
-// refer to the first, and repeat only the name, spec.market and its aliases. Without markets, it
-// returns the text.
+// its coin. Later items refer to the first, and repeat only the name, spec.market and its aliases,
+// and the Secret once a Kraken key has all the markets that it can serve. Without markets, it returns
+// the text.
 func forMarkets(text []byte, markets []string) ([]byte, error) {
 	if len(markets) == 0 {
 		return text, nil
@@ -65,11 +65,8 @@ func forMarkets(text []byte, markets []string) ([]byte, error) {
 	agent := document.Content[0]
 	name := fieldAt(agent, "metadata.name")
 	market := fieldAt(agent, "spec.market")
-	if name == nil || market == nil || fieldAt(agent, "spec.economics.capital") == nil {
-		return nil, errors.New("--markets: the template must set metadata.name, spec.market and its capital")
-	}
-	if err := divideAmounts(agent, len(markets)); err != nil {
-		return nil, err
+	if name == nil || market == nil {
+		return nil, errors.New("--markets: the template must set metadata.name and spec.market")
 	}
 	comment := strings.TrimSpace(document.HeadComment + "\n" + agent.Content[0].HeadComment)
 	agent.Content[0].HeadComment = ""
@@ -77,9 +74,13 @@ func forMarkets(text []byte, markets []string) ([]byte, error) {
 	name.Style = yaml.DoubleQuotedStyle // a coin may be called ON or NULL
 	market.Value = markets[0]
 	items := []*yaml.Node{agent}
+	secret := fieldAt(agent, "spec.venue.kraken.secretRef.name")
 	for _, other := range markets[1:] {
-		item := variant(agent, "agent", map[*yaml.Node]string{name: agentNameFor(other), market: other})
-		items = append(items, item)
+		own := map[*yaml.Node]string{name: agentNameFor(other), market: other}
+		if key := 1 + len(items)/kraken.MarketsPerKey; secret != nil && key > 1 {
+			own[secret] = fmt.Sprintf("%s-%d", secret.Value, key)
+		}
+		items = append(items, variant(agent, "agent", own))
 	}
 	out := bytes.NewBufferString(strings.TrimPrefix(comment+"\n", "\n") + listHeader + listComment)
 	e := yaml.NewEncoder(out)
@@ -99,27 +100,6 @@ func agentNameFor(market string) string {
 		return "coin-" + coin
 	}
 	return coin
-}
-
-// divideAmounts gives the agent one of n shares of each amount that it sets.
-func divideAmounts(agent *yaml.Node, n int) error {
-	const cent = fixed.One / 100
-	for _, path := range []string{"spec.economics.capital", "spec.risk.maxLossPerDay", "spec.risk.maxTotalLoss"} {
-		field := fieldAt(agent, path)
-		if field == nil {
-			continue
-		}
-		whole, err := fixed.Parse(field.Value)
-		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
-		}
-		share := whole / fixed.Value(n) / cent * cent
-		if share == 0 {
-			return fmt.Errorf("--markets: expected at least 0.01 of %s for each, found %s for %d", path, whole, n)
-		}
-		field.SetString(share.String())
-	}
-	return nil
 }
 
 // fieldAt returns the value at a path of keys, or nil.

@@ -1,4 +1,4 @@
-# Paper trading on real prices. The same file serves every command:
+# A Python strategy trades on real prices. The same file serves every command:
 #
 #   taud check          validate and summarize it
 #   taud download       fetch a year of candles for taud backtest
@@ -9,14 +9,16 @@ kind: TauDaemon
 metadata:
   name: btc
 spec:
+  mode: Paper # for real money, follow docs/live.md
   market: BTC/USD
+  venue: {kraken: {secretRef: {name: kraken}}} # no key is read on paper
   tick:
     interval: 1h # the time between two ticks, and the length of a candle
   economics:
     capital: "10000" # the money to trade with
     tradeShareBps: 5000 # a buy spends up to 50 % of the equity
-    feeBpsBuy: 40 # the venue's fees, in hundredths of a percent
-    feeBpsSell: 40
+    feeBpsBuy: 80 # the taker fee of the venue's lowest tier, in hundredths of a percent
+    feeBpsSell: 80
   oracle:
     exchanges: [Coinbase, Kraken, Bitstamp] # each must list the market; the first supplies the candles
   strategy:

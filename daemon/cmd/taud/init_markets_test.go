@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -51,6 +52,61 @@ func TestInitDividesTheAmountsAmongMarkets(t *testing.T) {
 		"coin-1inch 1INCH/EUR 3333.33 133.33 666.66 FAST=12 of 2")
 	if text := readText(t, dir+"/agent.yaml"); strings.Count(text, "stopLossBps") != 1 {
 		t.Errorf("expected each setting once, found\n%s", text)
+	}
+}
+
+func TestInitTakesTheAmountsOfTheWholeFile(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--markets A/USD,B/USD,C/USD --capital 2000 --max-loss-per-day 50": "total 1,999.98 USD 49.98 USD 249.99 USD",
+
+		"--mcp --markets A/USDT,B/USDT --capital 800": "total 800 USDT 24 USDT 120 USDT",
+		"--markets A/BTC,B/BTC --capital 0.05":        "total 0.05 BTC 0.002 BTC 0.01 BTC",
+		"--mcp --max-loss-per-day 300":                "300 USD in any 24 hours, and 1,000 USD in all",
+		"--capital 500":                               "20 USD in any 24 hours, and 100 USD in all",
+		"--capital 1,000":                             `such as 1000 or 12.50, found "1,000"`,
+		"--max-loss-per-day 0":                        "--max-loss-per-day: expected an amount above 0",
+		"--max-loss-per-day 0.009":                    "--max-loss-per-day: expected at least 0.01",
+		"--capital 10 --max-loss-per-day 11":          "at most the --capital of 10, found 11",
+		"--capital 10 --from a.toml":                  "use only one of",
+	} {
+		dir := t.TempDir()
+		code, out, stderr := command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		if code == 0 {
+			_, out, stderr = command(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+		}
+		if !strings.Contains(strings.Join(strings.Fields(out+stderr), " "), want) {
+			t.Errorf("%s: expected %q, found %s%s", flags, want, out, stderr)
+		}
+	}
+}
+
+func TestAFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--mcp":                             "kraken venue, with real money.*fees of 0.8 %",
+		"--mcp --markets BTC/USDT,ETH/USDT": "binance venue, with real money.*fees of 0.1 %",
+		"--markets BTC/USDC":                "binance venue, with real money.*fees of 0.1 %",
+
+		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "kraken venue.* a, b, c, d, e share one.* f, g share",
+	} {
+		dir := t.TempDir()
+		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		put(t, dir, "agent.yaml", strings.Replace(readText(t, dir+"/agent.yaml"), "mode: Paper", "mode: Live", 1))
+		code, out, stderr := command(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+		if code != 0 || !regexp.MustCompile("(?s)"+want).MatchString(out) {
+			t.Errorf("%s: expected %q, found exit %d, %s%s", flags, want, code, out, stderr)
+		}
+	}
+}
+
+func TestABacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
+	t.Chdir(t.TempDir())
+	command(t, "init", "--markets", "BTC/USD,ETH/USD")
+	for _, name := range []string{"coinbase-BTC", "bitstamp-BTC", "bitstamp-ETH"} {
+		put(t, ".", name+"-USD-1h.csv", "time,close\n")
+	}
+	const want = "using --data BTC/USD=bitstamp-BTC-USD-1h.csv --data ETH/USD=bitstamp-ETH-USD-1h.csv"
+	if _, _, stderr := command(t, "backtest"); !strings.Contains(stderr, want) {
+		t.Errorf("expected %q, found %s", want, stderr)
 	}
 }
 

@@ -15,11 +15,7 @@ var mcpManifest []byte
 
 // writeMCPAgent writes an agent for a language model, its inbox's token, and the configuration of an
 // MCP client. The token is not printed, because taud mcp finds it.
-func writeMCPAgent(out io.Writer, dir string, markets []string) error {
-	text, err := forMarkets(mcpManifest, markets)
-	if err != nil {
-		return err
-	}
+func writeMCPAgent(out io.Writer, dir string, text []byte) error {
 	path := filepath.Join(dir, defaultManifest)
 	client, err := mcpClientConfig(path)
 	if err != nil {

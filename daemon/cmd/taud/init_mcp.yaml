@@ -1,4 +1,4 @@
-# A language model paper trades on real prices, within limits that its tools can't change.
+# A language model trades on real prices, within limits that its tools can't change.
 #
 #   taud check   show the limits, and the worst case
 #   taud run     start the agent; mcp.json connects your MCP client to it
@@ -7,15 +7,16 @@ kind: TauDaemon
 metadata:
   name: btc
 spec:
-  mode: Paper
+  mode: Paper # for real money, follow docs/live.md
   market: BTC/USD
+  venue: {kraken: {secretRef: {name: kraken}}} # no key is read on paper
   tick:
     interval: 15s # a proposal that can trade does not wait for it
   economics:
     capital: "1000" # the money to trade with
     tradeShareBps: 2500 # a buy spends up to 25 % of the equity
-    feeBpsBuy: 40 # the venue's fees, in hundredths of a percent
-    feeBpsSell: 40
+    feeBpsBuy: 80 # the taker fee of the venue's lowest tier, in hundredths of a percent
+    feeBpsSell: 80
   oracle:
     exchanges: [Coinbase, Kraken, Bitstamp] # each must list the market
   strategy:

@@ -23,7 +23,7 @@ var given = map[string]string{
 	"docs/recovery.md":        firstAgent,
 	"docs/gitops.md":          "kubectl create configmap argocd-cm\n",
 	"docs/restricted.md":      "touch ca.crt\n",
-	"docs/binance.md":         "mkdir -p secrets/binance-demo\n",
+	"docs/binance.md":         "mkdir -p secrets/binance\n",
 	"docs/kraken.md":          "mkdir -p secrets/kraken\n",
 	"docs/uniswap.md":         "mkdir -p secrets/wallet\n",
 	"docs/stop-everything.md": firstAgent,

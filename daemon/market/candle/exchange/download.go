@@ -48,12 +48,17 @@ type File struct {
 	Notes []string
 }
 
+// FileName returns the name of the file that Download writes, such as kraken-ETH-USD-5m.csv.
+func (c *Client) FileName() string {
+	return fmt.Sprintf("%s-%s-%s.csv",
+		strings.ToLower(c.source.Exchange), strings.ReplaceAll(c.source.Market, "/", "-"), intervalName(c.step))
+}
+
 // Download writes closed candles to a CSV file, a page at a time. If the file exists, it continues
 // after the last complete line. The result is valid with an error too.
 func (c *Client) Download(ctx context.Context, d *Download) (file File, err error) {
 	s := &c.source
-	file.Path = filepath.Join(d.Dir, fmt.Sprintf("%s-%s-%s.csv",
-		strings.ToLower(s.Exchange), strings.ReplaceAll(s.Market, "/", "-"), intervalName(c.step)))
+	file.Path = filepath.Join(d.Dir, c.FileName())
 	out, err := os.OpenFile(file.Path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return file, err

@@ -28,18 +28,23 @@ for file in agent.yaml cross.py; do
   sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/strategies.md >$file
 done`
 
+// paperWithAKey runs the README's file, with a key as docs/kraken.md stores it.
+const paperWithAKey = `taud init --markets BTC/USD,ETH/USD --capital 2000 --max-loss-per-day 50 coins
+cd coins
+install -m 700 -d secrets secrets/kraken
+for file in api-key private-key; do echo a2V5 | install -m 600 /dev/stdin secrets/kraken/$file; done
+taud run`
+
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/binance.md":         "touch my_strategy.py",
-	"docs/kraken.md":          "touch my_strategy.py",
+	"docs/binance.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
 	"docs/uniswap.md":         "touch my_strategy.py",
 	"docs/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/backtest.md":        crossover,
 	"docs/data.md":            crossover,
 	"docs/search.md":          crossover,
 	"docs/recovery.md":        "taud init agent\ncd agent\ntaud run\nctrl_c",
-	"docs/live.md": "taud init eth\ncd eth\n" +
-		"cp ../config/samples/05-dry-run-then-live/1-dry-run.yaml eth-usd.yaml",
+	"docs/live.md":            paperWithAKey,
 	"docs/stop-everything.md": runningFlat,
 	"docs/trades.md":          "taud init agent\ncd agent",
 }

@@ -1,0 +1,157 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// accountFlags are the flags of taud init that apply to every template.
+type accountFlags struct {
+	markets []string
+	// capital and perDay are sums for the whole file, or 0 without their flag.
+	capital, perDay fixed.Value
+}
+
+func (a *accountFlags) register(c *cobra.Command) {
+	c.Flags().StringSliceVar(&a.markets, "markets", nil,
+		"write an agent for each of these, such as BTC/USD,ETH/USD; USDT and USDC are for Binance, others for Kraken")
+	c.Flags().String("capital", "", "the money to trade with, which the markets divide; the loss limits scale with it")
+	c.Flags().String("max-loss-per-day", "",
+		"the loss limit for any 24 hours, which the markets divide; the total limit is five times that, "+
+			"up to the capital")
+}
+
+// parse validates the flags, and reads the amounts.
+func (a *accountFlags) parse(c *cobra.Command) error {
+	var errs [3]error
+	if c.Flags().Changed("markets") {
+		errs[0] = checkMarkets(a.markets)
+	}
+	a.capital, errs[1] = positiveAmount(c, "capital")
+	a.perDay, errs[2] = positiveAmount(c, "max-loss-per-day")
+	return errors.Join(errs[:]...)
+}
+
+// positiveAmount returns the value of a flag, or 0 if it was not given.
+func positiveAmount(c *cobra.Command, name string) (fixed.Value, error) {
+	flag := c.Flag(name)
+	if !flag.Changed {
+		return 0, nil
+	}
+	amount, err := fixed.Parse(flag.Value.String())
+	if err != nil || amount <= 0 {
+		return 0, fmt.Errorf("--%s: expected an amount above 0, such as 1000 or 12.50, found %q", name, flag.Value)
+	}
+	return amount, nil
+}
+
+// startingVenue is the exchange that taud init chooses for a market.
+type startingVenue struct {
+	kind string
+	// sources are exchanges that have markets in the quote currency. Kraken is never the first,
+	// because it serves too few candles for a backtest.
+	sources string
+	// feeBps is the taker fee of the lowest tier.
+	feeBps int
+}
+
+func venueFor(market string) startingVenue {
+	switch _, quote, _ := strings.Cut(market, "/"); quote {
+	case "USDT":
+		return startingVenue{"binance", "[Binance, Kraken, Coinbase]", 10}
+	case "USDC":
+		return startingVenue{"binance", "[Binance, Kraken, Bitstamp]", 10}
+	}
+	return startingVenue{"kraken", "[Coinbase, Kraken, Bitstamp]", 80}
+}
+
+// setIn returns a template with this venue, its fees and its price sources.
+func (v startingVenue) setIn(text []byte) []byte {
+	text = withSetting(text, "venue", fmt.Sprintf("{%s: {secretRef: {name: %[1]s}}}", v.kind))
+	text = withSetting(text, "exchanges", v.sources)
+	text = withSetting(text, "feeBpsBuy", strconv.Itoa(v.feeBps))
+	return withSetting(text, "feeBpsSell", strconv.Itoa(v.feeBps))
+}
+
+// withSetting replaces the value on a key's line. Unlike a YAML encoder, it keeps the layout.
+func withSetting(text []byte, key, value string) []byte {
+	line := regexp.MustCompile(`(?m)^( +` + key + `: ).*?( +#.*)?$`)
+	return line.ReplaceAll(text, []byte("${1}"+value+"${2}"))
+}
+
+// manifestOf returns a template with the flags' markets, each with an equal share of the amounts.
+// Shares are rounded down, to cents unless the currency is a coin.
+func (a *accountFlags) manifestOf(text []byte) ([]byte, error) {
+	var template struct {
+		Spec struct {
+			Market    string
+			Economics struct{ Capital fixed.Value }
+			Risk      struct {
+				PerDay fixed.Value `yaml:"maxLossPerDay"`
+				Total  fixed.Value `yaml:"maxTotalLoss"`
+			}
+		}
+	}
+	if err := yaml.Unmarshal(text, &template); err != nil {
+		return nil, err
+	}
+	spec := template.Spec
+	sums, err := a.scaled(stakes{capital: spec.Economics.Capital, perDay: spec.Risk.PerDay, total: spec.Risk.Total})
+	if err != nil {
+		return nil, err
+	}
+	markets := a.markets
+	if markets == nil {
+		markets = []string{spec.Market}
+	}
+	step := fixed.One
+	for range explain.UnitsOf(markets[0]).Decimals() {
+		step /= 10
+	}
+	for _, amount := range []struct {
+		key, flag string
+		sum       fixed.Value
+	}{
+		{"capital", "capital", sums.capital},
+		{"maxLossPerDay", "max-loss-per-day", sums.perDay},
+		{"maxTotalLoss", "max-loss-per-day", sums.total},
+	} {
+		share := amount.sum / fixed.Value(len(markets)) / step * step
+		if share == 0 {
+			return nil, fmt.Errorf("--%s: expected at least %s for each market, found %s for %d",
+				amount.flag, step, amount.sum, len(markets))
+		}
+		text = withSetting(text, amount.key, strconv.Quote(share.String()))
+	}
+	return forMarkets(text, a.markets)
+}
+
+// scaled returns the file's amounts. One without a flag keeps the template's proportion.
+func (a *accountFlags) scaled(template stakes) (sums stakes, err error) {
+	sums.capital = cmp.Or(a.capital, template.capital)
+	sums.perDay, err = fixed.MulDiv(sums.capital, template.perDay, template.capital, fixed.Floor)
+	if err != nil {
+		return sums, fmt.Errorf("--capital: %s: %w", sums.capital, err)
+	}
+	sums.perDay = cmp.Or(a.perDay, sums.perDay)
+	if sums.perDay > sums.capital {
+		return sums, fmt.Errorf("--max-loss-per-day: expected at most the --capital of %s, found %s",
+			sums.capital, sums.perDay)
+	}
+	sums.total, err = fixed.MulDiv(sums.perDay, template.total, template.perDay, fixed.Floor)
+	if err != nil {
+		return sums, fmt.Errorf("--max-loss-per-day: %s: %w", sums.perDay, err)
+	}
+	sums.total = min(sums.total, sums.capital)
+	return sums, nil
+}
