@@ -38,6 +38,7 @@ func (h *Host) NewLogQueue() *logging.Queue { return logging.NewQueue(terminal.N
 // is shown, so a new or renamed one can't get lost.
 var narrated = []string{
 	"ticking", "strategy started", "action", "outcome", "an exit began between ticks", "shut down gracefully",
+	"manual request", "a buy is approved", "a buy is denied",
 	`the strategy is not running  logger=strategy why="the daemon is shutting down"`,
 }
 

@@ -120,3 +120,10 @@ func TestATickNamesItsWarnings(t *testing.T) {
 		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
 	}
 }
+
+func TestALongOnAnOldCandleIsARefusalThatNamesTheNextChance(t *testing.T) {
+	tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Want: core.Keep, WantWhy: reason.StaleCandle}}
+	if got := explain.Refusal(&tick); !strings.HasSuffix(got, "the next candle is the next chance") {
+		t.Errorf("want the next chance, got %q", got)
+	}
+}

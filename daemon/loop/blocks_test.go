@@ -112,3 +112,16 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 		t.Errorf("expected a warning that names the sources, found %s", got)
 	}
 }
+
+func TestAStopBetweenTicksIsReportedWithTheLimitThatItUsedUp(t *testing.T) {
+	t.Parallel()
+	for price, want := range map[string]string{"96.9": "", "91": "MaxDailyLoss"} {
+		g := startGuarded(t, "risk: {maxLossPerDay: 12, maxTotalLoss: 90}")
+		g.move(price)
+		g.Idle(time.Minute)
+		r := g.Report(v1alpha1.PhaseRunning)
+		if r.Tick != 1 || r.Blocked().Code != want || !strings.Contains(r.Decision, "Since then it has sold 1 at 9") {
+			t.Errorf("at %s: want the sale and the block %q, got %q and %v", price, want, r.Decision, r.Blocks)
+		}
+	}
+}

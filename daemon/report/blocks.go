@@ -25,7 +25,8 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	obs.Blocks = status.CurrentBlocks()
 	units := explain.UnitsOf(status.Boot.Symbol)
 	losses := wording.DescribeLosses(units, report.Losses, report.Time().Time, "flatten")
-	blocks := units.Blocks(r.last.decision, status.State, &obs)
+	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
+	blocks := units.Blocks(decision, status.State, &obs)
 	// A preflight that has yet to run waits for the end of a trade, or for a fault that is listed too.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
@@ -74,6 +75,7 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	}
 	kept := r.sales[max(0, len(r.sales)+1-reportedSales):]
 	r.sales = append(slices.Clip(kept), sale) // a copy, because published reports share the slice
+	r.soldSince = true
 	r.newSales = min(r.newSales+1, len(r.sales))
 }
 

@@ -10,7 +10,7 @@ items:
     market: SPX/USD
     oracle:                    # the recorded closes of the S&P 500, from January 2000
       sources: [{name: sp500, replay: {series: sp500-daily}}]
-    tick: {interval: 250ms}
+    tick: {interval: 250ms, deadline: 5s} # a busy machine can miss the default of 1s
     economics:
       capital: "10000"
       tradeShareBps: 5000      # a buy spends up to 50 % of the equity

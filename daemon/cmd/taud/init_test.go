@@ -165,7 +165,8 @@ func TestTheFilesOfInitGiveTheSameSignalsEverywhere(t *testing.T) {
 	edit := func(name string, pairs ...string) {
 		put(t, dir, name, strings.NewReplacer(pairs...).Replace(readText(t, filepath.Join(dir, name))))
 	}
-	edit("agent.yaml", `"12"`, `"2"`, `"48"`, `"5"`, "interval: 250ms", "interval: 50ms\n    deadline: 1m")
+	edit("agent.yaml", `"12"`, `"2"`, `"48"`, `"5"`, "interval: 250ms", "interval: 50ms",
+		"deadline: 5s", "deadline: 1m")
 	edit("ema.py", "import taud", "import taud\nfrom words import LONG", `"long" if`, "LONG if")
 	edit("kustomization.yaml", "taud.py]", "taud.py, words.py]")
 	put(t, dir, "words.py", `LONG = "long"`)

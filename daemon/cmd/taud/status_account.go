@@ -9,11 +9,15 @@ import (
 	"io"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 	"github.com/taudaemon/taudaemon/daemon/task"
@@ -30,7 +34,14 @@ func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent, asJSON
 	asked.Wait()
 	summary := report.Summarize(statuses)
 	var notReady error
-	for _, row := range summary.Rows {
+	stopped := 0
+	for i := range summary.Rows {
+		row := &summary.Rows[i]
+		if row.Why == errNotRunning.Error() {
+			stopped++
+			row.State = string(v1alpha1.PhaseStopped)
+			row.Why += ". " + lastHeld(agents[i])
+		}
 		if !row.Ready {
 			notReady = wrongError{errors.Join(notReady, fmt.Errorf("%s: %s", row.Name, row.Why))}
 		}
@@ -40,6 +51,10 @@ func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent, asJSON
 		return errors.Join(json.NewEncoder(out).Encode(summary), notReady)
 	}
 	p := terminal.NewPrinter(out)
+	if stopped == len(agents) { // every cell of the table would be unknown
+		p.Linef("%d markets, %s, all stopped. taud run starts them.", len(agents), agents[0].Mode)
+		return errors.Join(p.Err(), notReady)
+	}
 	p.Linef("%d markets, %s", len(agents), agents[0].Mode)
 	err := printSummary(out, &summary)
 	for i, row := range summary.Rows {
@@ -50,6 +65,30 @@ func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent, asJSON
 		}
 	}
 	return errors.Join(err, p.Err(), notReady)
+}
+
+// lastHeld returns a sentence on the position with which a stopped agent's ledger ends.
+func lastHeld(of *state.Agent) string {
+	if checkLedger(of) != nil {
+		return "It has no ledger here."
+	}
+	head, err := replay.Head(of.LedgerDir)
+	if err != nil {
+		return explain.Sentences(explain.WithDetail("what it last held is unknown", err.Error()))
+	}
+	s := &head.State
+	u := explain.UnitsOf(string(of.Market))
+	text := "Its ledger ends with no position"
+	if s.Position.Qty != 0 {
+		text = "Its ledger ends with " + u.Quantity(s.Position.Qty.String())
+	}
+	switch {
+	case s.Protected():
+		text += " and an exchange stop at " + u.Price(s.Stop().Trigger.String()) + ", which may have sold since"
+	case s.Open != nil:
+		text += " and an open order, which may have filled since"
+	}
+	return text + "."
 }
 
 // statusOf returns an agent's status, or one with only the reason that there is none.
@@ -85,8 +124,18 @@ func (a *agentFlags) notes(of *state.Agent, s *report.Status, blocked string) (a
 	if blocked != "" {
 		all = append(all, blocked)
 	}
-	if r := s.Report; r.BuyRequest != nil || r.UnresolvedOrder != nil || r.Position.ExitPending {
-		all = append(all, "an order is waiting; see taud status --agent "+of.Name)
+	if r := s.Report.BuyRequest.At(time.Now()); r != nil {
+		text := status.Request(explain.UnitsOf(string(of.Market)), r)
+		if !r.Approved {
+			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID)
+		}
+		all = append(all, text)
+	}
+	switch see := "; see taud status --agent " + of.Name; {
+	case s.Report.UnresolvedOrder != nil:
+		all = append(all, "an order has no final status yet"+see)
+	case s.Report.Position.ExitPending:
+		all = append(all, "it is trying to sell"+see)
 	}
 	return append(all, troubles(a.manifestOf(of), of, s.Report)...)
 }

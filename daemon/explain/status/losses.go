@@ -52,6 +52,7 @@ type LossText struct {
 	Overcommitted string
 
 	lostInDay, lostInTotal string // Day and Total as clauses
+	exceeded               string // how a loss can be above its limit, if one is
 	roomBack               string // such as "at 14:05 UTC"
 }
 
@@ -91,11 +92,20 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 	if t.roomBack != "" {
 		t.Left += "; more room " + t.roomBack
 	}
+	if exceeds(r.LostInDay, perDay) || exceeds(r.LostInTotal, total) {
+		t.exceeded = "a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"
+	}
 	if r.Overcommitted {
 		t.Overcommitted = "the position reserves more than the limits have left, and they never sell; " +
 			flatten + " sells it"
 	}
 	return t
+}
+
+func exceeds(lost, limit string) bool {
+	x, errLost := fixed.Parse(lost)
+	y, errLimit := fixed.Parse(limit)
+	return errLost == nil && errLimit == nil && x > y
 }
 
 // describeRoomBack rounds up to the minute, so that the room is never promised too early. It has a
@@ -116,7 +126,7 @@ func describeRoomBack(at, now time.Time) string {
 
 // Lines returns the parts that are not empty.
 func (t LossText) Lines() (lines []string) {
-	for _, line := range []string{t.Day, t.Total, t.Left, t.Overcommitted} {
+	for _, line := range []string{t.Day, t.Total, t.Left, t.exceeded, t.Overcommitted} {
 		if line != "" {
 			lines = append(lines, line)
 		}
@@ -140,10 +150,10 @@ func (t LossText) Block(code reason.Code) string {
 // NotBuying is Block in whole sentences, which begin with "Not buying" and say until when.
 func (t LossText) NotBuying(code reason.Code) string {
 	if _, when, known := strings.Cut(t.roomBack, " "); known && code == reason.MaxDailyLoss {
-		return explain.Sentences("not buying until "+when, t.lostInDay)
+		return explain.Sentences("not buying until "+when, t.lostInDay, t.exceeded)
 	}
 	if why := t.Block(code); why != "" {
-		return explain.Sentences("not buying", why)
+		return explain.Sentences("not buying", why, t.exceeded)
 	}
 	return ""
 }

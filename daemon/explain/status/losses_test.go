@@ -54,6 +54,8 @@ func TestLossesInWords(t *testing.T) {
 		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours|" +
 			"0 of 150 USD lost in total, and a net gain of 0.46 USD adds to that limit|" +
 			"29.72 USD reserved for the position, 0.18 USD left"},
+		{losses("31", "31", "0", "0", 0), "31 of 30 USD lost in 24 hours|31 of 150 USD lost in total|0 USD left|" +
+			"a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"},
 		{overcommitted, "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|" +
 			"45 USD reserved for the position, 0 USD left|" +
 			"the position reserves more than the limits have left, and they never sell; tool flatten sells it"},

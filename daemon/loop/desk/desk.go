@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
@@ -120,6 +121,8 @@ type response struct {
 	command.Response
 	request  command.Request
 	releases bool
+	// held and cash are those before a verb.
+	held, cash fixed.Value
 }
 
 // pending returns the manual requests, oldest first, and then what is new in the annotations. An

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // This file follows a pushed long that waits for approval. It stays in the tick that counted it, and
@@ -66,7 +65,7 @@ func (w *waiting) settle(ticks []Tick, orderTick uint64) {
 			p.OrderTick = orderTick
 		default:
 			p.Outcome = Denied
-			p.Reason = reason.AwaitingApproval
+			p.Reason = ""
 			p.Message = "its request for approval has lapsed"
 			if w.denied {
 				p.Message = "the owner has denied it"

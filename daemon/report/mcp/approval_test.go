@@ -14,7 +14,7 @@ func TestALongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 
 	r.decide("long", "expires", `"outcome":"awaiting_approval"`)
 	r.Idle(10 * time.Minute)
-	r.expect("get_proposal", `{"id": "expires"}`, `"outcome":"denied"`, "has lapsed")
+	r.expect("get_proposal", `{"id": "expires"}`, `"outcome":"denied","tick"`, "has lapsed") // no reason code
 
 	r.decide("long", "approved", `"outcome":"awaiting_approval"`)
 	r.decide("long", "impatient", `"outcome":"superseded"`)

@@ -202,7 +202,9 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 	}
 	r.propose("short", "a", "error: ", "enum")
 	r.expect("propose", `{"want": "long", "why": "no id"}`, "error: ", "id")
-	r.expect("propose", `{"want": "long", "id": "a", "why": "", "size": 2}`, "error: ", "size")
+	r.expect("propose", `{"want": "long", "id": "a", "why": "", "size": 2}`, "error: ",
+		"size must be at most 1, got 2")
+	r.expect("propose", `{"want": "long", "id": "a", "why": "", "stop": -0.1}`, "stop must be above 0, got -0.1")
 	r.expect("propose", `{"want": "long", "id": "a", "why": "", "quantity": 9}`, "error: ", "quantity")
 	if queued := r.Inbox.Take(); len(queued) > 0 {
 		t.Errorf("invalid proposals were queued: %v", queued)
@@ -450,7 +452,7 @@ func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	r.options.ExchangeURL = exchanges.URL
 	r.connect()
 	result, err := r.session.CallTool(t.Context(), &sdk.CallToolParams{
-		Name: "get_candles", Arguments: json.RawMessage(`{"count": 100, "intervalSeconds": 3600}`),
+		Name: "get_candles", Arguments: json.RawMessage(`{"count": 100}`),
 	})
 	r.Must(err)
 	got := result.Content[0].(*sdk.TextContent).Text
@@ -468,7 +470,7 @@ func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
 }
 
 func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
-	r := newRig(t, "risk: {maxLossPerDay: 20, maxTotalLoss: 90}")
+	r := newRig(t, "risk: {maxLossPerDay: 20, maxTotalLoss: 90, cooldownTicks: 20}")
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.expect("explain_tick", `{}`, "cut to 19.9", "fits the loss limits")
 	for _, price := range []string{"96", "92", "88", "84", "81", "78", "75", "72", "69", "66", "63", "60", "58", "56",
@@ -480,4 +482,13 @@ func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
 		`"message":"it has lost 10.81 of its 20 for the day, so buys can resume at the next tick with fresh prices"`)
+	r.decide("long", "again", `"reason":"MaxDailyLoss"`, "Not buying until", "10.81 of its 20 USD")
+}
+
+func TestAReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {
+	r := newRig(t, "risk: {stopLossBps: 300}")
+	r.decide("long", "buy")
+	r.expect("propose", `{"want": "long", "id": "low", "why": "a test", "stop": 50}`)
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "low"}`, "The stop that sells first is now 97 USD, not 50 USD.")
 }

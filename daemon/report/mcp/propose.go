@@ -4,12 +4,16 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
 
@@ -96,8 +100,8 @@ func find(h *history.Response, id string) *proposal {
 				out.Message += " Only the owner can approve it, and a flat withdraws it. Do not propose it again, " +
 					"but call get_proposal later."
 			case history.LevelsSet:
-				out.Message = "Nothing was bought, because a position is held. The stop and target shown are in " +
-					"force. A stop is never lowered, and a level that is already reached sells the position."
+				out.Message = "Nothing was bought, because a position is held. The levels shown apply besides the " +
+					"owner's. A stop is never lowered, and a level that is already reached sells the position."
 			case history.Denied:
 				out.Message = "Nothing was bought, because " + p.Message + "."
 			case history.ExitPending:
@@ -112,6 +116,35 @@ func find(h *history.Response, id string) *proposal {
 	return nil
 }
 
+// addOwnersLimits adds what a tick's record lacks: until when a loss limit denies buys, and the levels
+// that sell before the proposed ones. p is true without them, so an error is dropped.
+func (a *agent) addOwnersLimits(ctx context.Context, p *proposal) {
+	if p.Reason == "" && p.Stop == "" && p.Target == "" {
+		return
+	}
+	s, h, err := a.current(ctx, lastTick)
+	if err != nil || s.Report.Tick < int64(p.Tick) {
+		return
+	}
+	r := s.Report
+	u := explain.UnitsOf(h.Agent.Market)
+	var more []string
+	if slices.ContainsFunc(r.Blocks, func(b v1alpha1.Block) bool { return b.Code == string(p.Reason) }) {
+		more = append(more, wording.DescribeLosses(u, r.Losses, time.Now(), "").NotBuying(p.Reason))
+	}
+	level := func(name, proposed, effective string) {
+		if proposed != "" && effective != "" && proposed != effective {
+			more = append(more, fmt.Sprintf("the %s that sells first is now %s, not %s",
+				name, u.Price(effective), u.Price(proposed)))
+		}
+	}
+	if s.Limits != nil && r.Position.EntryTick <= int64(p.Tick) { // not a later position
+		level("stop", p.Stop, s.Limits.StopPrice)
+		level("target", p.Target, s.Limits.TargetPrice)
+	}
+	p.Message = strings.TrimSpace(p.Message + " " + explain.Sentences(more...))
+}
+
 type proposalInput struct {
 	ID string `json:"id"`
 }
@@ -124,6 +157,7 @@ func (a *agent) getProposal(
 		return nil, nil, err
 	}
 	if p := find(h, in.ID); p != nil {
+		a.addOwnersLimits(ctx, p)
 		return nil, p, nil
 	}
 	return nil, nil, fmt.Errorf("no decision on %q is known. The agent shows %s. If propose named a later tick, "+
@@ -161,6 +195,7 @@ func (a *agent) propose(
 	if err != nil {
 		return nil, nil, err
 	}
+	a.addOwnersLimits(ctx, p)
 	if in.Want == core.Flat && in.Size != nil {
 		p.Warning = "size was ignored, because a flat sells the whole position"
 	}

@@ -195,11 +195,13 @@ func (a *agent) getCandles(
 		return nil, nil, err
 	}
 	tick := h.Agent.IntervalMillis
-	length := cmp.Or(1000*in.IntervalSeconds, tick)
+	length := cmp.Or(1000*in.IntervalSeconds, time.Hour.Milliseconds())
 	out := &candles{Market: h.Agent.Market, Interval: millis(length).String()}
 	if a.fromExchange(ctx, &h.Agent, millis(length), in.Count, out) {
 		return nil, out, nil
 	}
+	length = cmp.Or(1000*in.IntervalSeconds, tick)
+	out.Interval = millis(length).String()
 	if tick <= 0 || length%tick != 0 {
 		return nil, nil, fmt.Errorf("no exchange served candles of %v. For recorded ones, intervalSeconds must be a "+
 			"multiple of the tick interval of %v, got %d", millis(length), millis(tick), in.IntervalSeconds)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math/big"
+	"regexp"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -33,6 +35,7 @@ func New(o Options) (*sdk.Server, error) {
 	}
 	s := sdk.NewServer(&sdk.Implementation{Name: "taud", Title: "TauDaemon", Version: o.Version},
 		&sdk.ServerOptions{Instructions: instructions})
+	s.AddReceivingMiddleware(plainBounds)
 	readOnly := &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
 	statusTool := &sdk.Tool{
 		Name: "get_status", Title: "Get the agent's status", Annotations: readOnly,
@@ -51,7 +54,7 @@ func New(o Options) (*sdk.Server, error) {
 		InputSchema: a.inMarket(`
 			"count": {"type": "integer", "minimum": 1, "maximum": 500, "default": 50, "description": "the most candles to return"},
 			"intervalSeconds": {"type": "integer", "minimum": 1, "maximum": 86400,
-				"description": "the length of a candle; by default the tick interval"}`),
+				"description": "the length of a candle; by default 3600, or the tick interval if no exchange responds"}`),
 	}, tool(a, (*agent).getCandles))
 	tradesTool := &sdk.Tool{
 		Name: "get_trades", Title: "List the agent's trades", Annotations: readOnly,
@@ -107,6 +110,34 @@ func New(o Options) (*sdk.Server, error) {
 			core.MaxProposalID), "want", "id", "why"),
 	}, tool(a, (*agent).propose))
 	return s, nil
+}
+
+// outOfBounds matches the SDK's error for a number outside its schema, such as
+// "validating /properties/size: maximum: 10/1 is greater than 1.000000".
+var outOfBounds = regexp.MustCompile(
+	`^validating .*/properties/(\w+): (minimum|maximum|exclusiveMinimum): (\S+) is [a-z ]+ (\d+)\.0+$`)
+
+// plainBounds rewords the errors that outOfBounds matches.
+func plainBounds(next sdk.MethodHandler) sdk.MethodHandler {
+	bounds := map[string]string{"minimum": "at least", "maximum": "at most", "exclusiveMinimum": "above"}
+	reword := func(text string) string {
+		m := outOfBounds.FindStringSubmatch(text)
+		var exact big.Rat
+		if m == nil || exact.UnmarshalText([]byte(m[3])) != nil {
+			return text
+		}
+		got, _ := exact.Float64()
+		return fmt.Sprintf("nothing was done, because %s must be %s %s, got %v", m[1], bounds[m[2]], m[4], got)
+	}
+	return func(ctx context.Context, name string, r sdk.Request) (sdk.Result, error) {
+		result, err := next(ctx, name, r)
+		if call, _ := result.(*sdk.CallToolResult); call != nil && call.IsError && len(call.Content) == 1 {
+			if content, ok := call.Content[0].(*sdk.TextContent); ok {
+				content.Text = reword(content.Text)
+			}
+		}
+		return result, err
+	}
 }
 
 // method is a tool for one agent.

@@ -94,7 +94,7 @@ func (n *narrator) noteTick(e *loop.TickEvent) {
 		return
 	}
 	t := core.NewTick(e.Obs, &e.Verdicts, e.State, e.Decision)
-	code := cmp.Or(t.Blocked, t.Denied)
+	code := explain.RefusalCode(&t)
 	if t.Request != nil || slices.Contains(n.told, code) { // a request has its own notification
 		return
 	}

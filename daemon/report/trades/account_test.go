@@ -40,7 +40,7 @@ func TestAStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
 			t.Errorf("want escaped text in the CSV, got %q", got)
 		}
 	}
-	const want = `strategy "=1\x1b[2J\n\t\""|tick 7 "=1\x1b[2J\n\t\""`
+	const want = `strategy "=1\x1b[2J\n\t\""|signal at tick 7 "=1\x1b[2J\n\t\""`
 	if got := strings.Join(list.Table()[1], "|"); !strings.HasSuffix(got, want) {
 		t.Errorf("want a row that ends with %s, got %s", want, got)
 	}

@@ -163,7 +163,7 @@ func (l *List) Table() [][]string {
 		t := &l.Rows[i]
 		entry := "-"
 		if t.EntryTick > 0 {
-			entry = "tick " + tick(t.EntryTick) + quoted(t.EntryWhy)
+			entry = "signal at tick " + tick(t.EntryTick) + quoted(t.EntryWhy)
 		}
 		why := ExitLabel(t.Reason) + quoted(t.ExitWhy)
 		if t.Note != "" {

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+func TestAStoppedPaperAccountShowsWhatItHeldWithoutAWarning(t *testing.T) {
+	held := agenttest.New(t)
+	held.Start()
+	held.Until("a position", 21, held.Holding)
+	t.Chdir(t.TempDir())
+	put(t, ".", "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
+	btc, stop := standIn(t, "agent.yaml", "btc/paper-BTC-USD")
+	stop()
+	held.Must(os.CopyFS(btc.LedgerDir, os.DirFS(held.Dir)))
+	code, stdout, stderr := command(t, "status")
+	const want = `2 markets, paper, all stopped. taud run starts them.
+btc: no daemon is running. Its ledger ends with 1 BTC.
+eth: no daemon is running. It has no ledger here.
+`
+	if got := stdout + stderr; code != 1 || got != want {
+		t.Errorf("want exit 1 and %q, got %d and %q", want, code, got)
+	}
+}
+
+func TestAnAccountsStatusHasTheCommandThatApproves(t *testing.T) {
+	t.Chdir(t.TempDir())
+	eth, stop := standIn(t, "agent.yaml", "eth/paper-ETH-USD")
+	defer stop()
+	r := v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "50", Expires: metav1.NewTime(time.Now().Add(time.Hour))}
+	got := new(agentFlags).notes(eth, &report.Status{Report: &v1alpha1.Report{BuyRequest: &r}}, "")[0]
+	if !strings.HasPrefix(got, "Buy 100 USD of ETH?") || !strings.Contains(got, "Run taud approve 3f9c --agent eth/") {
+		t.Errorf("want the question and its command, got %q", got)
+	}
+}
