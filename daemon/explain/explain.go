@@ -95,7 +95,7 @@ func Anomalies(all []core.Anomaly) []string {
 	return lines
 }
 
-// Meaning returns a clause that describes an anomaly code, such as "too few price sources agree".
+// Meaning returns a clause that describes an anomaly code, such as "too few price sources agreed".
 func Meaning(c core.Code) string { return cmp.Or(anomalies[c].meaning, string(c)) }
 
 // Source returns why price source i is excluded at nowMS, or "" if its price is fresh.

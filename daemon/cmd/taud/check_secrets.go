@@ -93,8 +93,8 @@ func (s pipedSecrets) provide(c *config.Config) error {
 			return fmt.Errorf("%s: expected the Secret %s on the standard input, found only others", each.Key, name)
 		}
 		if _, ok := s[name][credential.AllowedHosts]; !ok && len(each.Usual) > 0 {
-			return fmt.Errorf("%s: the Secret %s has no key %s, which a cluster requires",
-				each.Key, name, credential.AllowedHosts)
+			return fmt.Errorf("%s: the Secret %s has no key %s, which a cluster requires; set it to %s",
+				each.Key, name, credential.AllowedHosts, each.Usual[0])
 		}
 		if err := each.Check(); err != nil {
 			return fmt.Errorf("%s: %w", each.Key, err)

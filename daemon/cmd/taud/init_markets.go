@@ -118,7 +118,8 @@ func fieldAt(n *yaml.Node, path string) *yaml.Node {
 }
 
 // variant returns n with other values for some scalars and their aliases, or nil if it has none of
-// them. All else in the result refers to n, which gets the anchors for that.
+// them. All else in the result refers to n, which gets the anchors for that. It keeps n's style,
+// because kustomize fails on a flow mapping that merges a block with comments.
 func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -139,15 +140,12 @@ func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.No
 				own.Content[i] = aliasOf(n.Content[i], fmt.Sprint(anchor, i))
 			}
 		}
-		own.Style = yaml.FlowStyle
 		return own
 	}
-	nested := false
 	for pair := range slices.Chunk(n.Content, 2) {
 		key := pair[0].Value
 		if value := variant(pair[1], key, values); value != nil {
 			own.Content = append(own.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: key}, value)
-			nested = nested || value.Kind != yaml.ScalarNode
 		}
 	}
 	if len(own.Content) == 0 {
@@ -155,9 +153,6 @@ func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.No
 	}
 	if len(own.Content) < len(n.Content) {
 		own.Content = slices.Insert(own.Content, 0, &yaml.Node{Kind: yaml.ScalarNode, Value: "<<"}, aliasOf(n, anchor))
-	}
-	if !nested {
-		own.Style = yaml.FlowStyle
 	}
 	return own
 }

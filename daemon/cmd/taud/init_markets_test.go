@@ -152,3 +152,14 @@ func TestAFreqtradeClassGetsEachMarketAsItsPair(t *testing.T) {
 		t.Errorf("expected the generated ConfigMap in 3 agents, found it in %d:\n%s", n, agents)
 	}
 }
+
+func TestKustomizeReadsTheListThatInitWrites(t *testing.T) {
+	dir := t.TempDir()
+	if code, _, stderr := command(t, "init", dir, "--markets", "A/USD,B/USD,C/USD,D/USD,E/USD,F/USD"); code != 0 {
+		t.Fatal(stderr)
+	}
+	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
+	if n := strings.Count(text, "kind: TauDaemon"); err != nil || n != 6 {
+		t.Errorf("expected 6 agents, found %d: %v: %s", n, err, stderr)
+	}
+}
