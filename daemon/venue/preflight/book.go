@@ -20,11 +20,11 @@ func (r *run) book(ask venue.Fact[fixed.Value]) {
 	case !ask.Known || r.price == 0 || err != nil: // a pool has no book, and another check reports the price
 	case ask.Value > limit:
 		r.add(name, Warn, "a buy could not fill, because the venue asks %s and the agent would pay at most %s; %s",
-			amount(ask.Value), amount(limit), advice)
+			r.quoted(ask.Value), r.quoted(limit), advice)
 	case r.price-ask.Value > limit-r.ask: // the bid is lower still
 		r.add(name, Warn, "a sell may not fill, because the venue asks only %s while the market is at %s; %s",
-			amount(ask.Value), amount(r.price), advice)
+			r.quoted(ask.Value), r.quoted(r.price), advice)
 	default:
-		r.add(name, Pass, "the venue asks %s, within a buy's limit of %s", amount(ask.Value), amount(limit))
+		r.add(name, Pass, "the venue asks %s, within a buy's limit of %s", r.quoted(ask.Value), r.quoted(limit))
 	}
 }

@@ -57,12 +57,14 @@ func (r *run) siblings(all []Sibling, balance fixed.Value, fee venue.Fee) {
 	switch {
 	case fallsShort(balance, sum):
 		r.add(name, Fail, "%s is less than the %s in cash of the account's agents (%s); "+
-			"deposit %s, or lower spec.economics.capital", amount(balance), amount(sum), agents, amount(sum-balance))
+			"deposit %s, or lower spec.economics.capital",
+			r.money(balance), r.money(sum), agents, r.money(sum-balance))
 	case len(unknown) > 0:
 		r.add(name, Unknown, "the ledger of %s can't be read; make sure that the account has its cash too",
 			strings.Join(unknown, ", "))
 	default:
-		r.add(name, Pass, "%s covers the %s in cash of the account's agents (%s)", amount(balance), amount(sum), agents)
+		r.add(name, Pass, "%s covers the %s in cash of the account's agents (%s)",
+			r.money(balance), r.money(sum), agents)
 	}
 }
 
