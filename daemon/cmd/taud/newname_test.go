@@ -92,7 +92,7 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 		h.expect("check", 0, loss, flag)
 		h.expect("check --venue", 1, loss, flag)
 	}
-	if names, _ := filepath.Glob(filepath.Join(h.dir, "data", "*")); len(names) != 1 || lost() != first {
+	if names, _ := filepath.Glob(filepath.Join(h.dir, "data", "*", "*")); len(names) != 1 || lost() != first {
 		t.Fatalf("expected one agent and a loss of %s, found %v and %s", first, names, lost())
 	}
 
