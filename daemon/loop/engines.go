@@ -55,5 +55,5 @@ func (l *Loop) consult(ctx context.Context, obs *core.Observation, facts *core.F
 	}
 	l.noteAbsence(obs)
 	*facts = core.Assess(&l.boot.Params, &l.state, obs)
-	return l.Specs.Consult(context.WithoutCancel(ctx), &l.boot.Params, &l.state, obs, facts)
+	return l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
 }

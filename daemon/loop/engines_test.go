@@ -2,6 +2,7 @@ package loop_test
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"os"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -232,6 +234,27 @@ func longAgent(t *testing.T) *agenttest.Agent {
 	r.Strategy = &alwaysLong{}
 	r.Edit = func(c *config.Config) { c.Params.HoldIsProgress = false } // so 05 counts every tick of the position
 	return r
+}
+
+// On a busy machine, a tick's deadline can pass before its specs run.
+func TestAStallBeyondTheDeadlineSellsNothing(t *testing.T) {
+	r := longAgent(t)
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	stalled, expire := context.WithCancel(t.Context())
+	defer expire()
+	r.Loop.Clock.Within = func(context.Context, time.Duration) (context.Context, context.CancelFunc) {
+		return stalled, func() {}
+	}
+	gather := r.Loop.Gather
+	r.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+		defer expire()
+		return gather(ctx, tick, ms)
+	}
+	r.Tick(1)
+	if got := r.Anomalies(0); len(got) > 0 || !r.Holding() {
+		t.Errorf("want the position and no anomaly, got %t and %v", r.Holding(), got)
+	}
 }
 
 // The position's ticks move the specs' state. A binary that had missed one would record other words

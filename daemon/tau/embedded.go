@@ -45,12 +45,9 @@ func (e *Embedded) Info() Info { return e.info }
 // InitialRows returns the rows before the first input line, for callers that print a whole run.
 func (e *Embedded) InitialRows() [][]uint64 { return e.program.InitialRows() }
 
-// Step implements Engine. It fails if ctx is done, although it never blocks. So a caller whose
-// deadline has passed gets no verdict from any engine.
-func (e *Embedded) Step(ctx context.Context, in, out []uint64) error {
-	if err := ctx.Err(); err != nil {
-		return fmt.Errorf("%s: no verdict: %w", e.info.SpecName, err)
-	}
+// Step implements Engine. It never blocks, so it ignores the deadline: a missing verdict sells, and a
+// busy machine is no reason to.
+func (e *Embedded) Step(_ context.Context, in, out []uint64) error {
 	if err := e.machine.Step(in, out); err != nil {
 		return fmt.Errorf("%s: no verdict: %w", e.info.SpecName, err)
 	}

@@ -2,7 +2,6 @@ package tau_test
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -78,10 +77,7 @@ func TestAnEngineGoesOnFromASnapshotAsIfItNeverStopped(t *testing.T) {
 func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 	e := kernel(t)
 	before := e.Snapshot()
-	done, cancel := context.WithCancel(context.Background())
-	cancel()
 	for name, err := range map[string]error{
-		"context canceled": e.Step(done, make([]uint64, 5), make([]uint64, 18)),
 		"input iprice: expected 0 to 1 (sbf), found 7": e.Step(context.Background(), []uint64{7, 0, 0, 0, 0},
 			make([]uint64, 18)),
 		"expected 5 inputs, found 4": e.Step(context.Background(), make([]uint64, 4),
@@ -93,9 +89,6 @@ func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 	}
 	if !slices.Equal(e.Snapshot(), before) {
 		t.Error("expected the state to be unchanged")
-	}
-	if err := e.Step(done, make([]uint64, 5), make([]uint64, 18)); !errors.Is(err, context.Canceled) {
-		t.Errorf("expected the context's own error within, found %v", err)
 	}
 }
 
