@@ -21,6 +21,8 @@ func TestAmountsHaveTheirCurrencyIfItIsKnown(t *testing.T) {
 		{eth.Quantity("0.25"), "0.25 ETH"}, {eth.Quantity("unknown"), "unknown"}, {none.Money("5"), "5"},
 		{explain.Share("-11.599", "200"), " (5.8 % of the capital)"},
 		{explain.Share("0", "200"), ""}, {explain.Share("1", ""), ""},
+		{explain.Superseded(eth.Step(&core.Step{Position: stop.Act.Qty, Exit: "StopLoss"})),
+			"after tick 0: It must sell 1 ETH, because the stop-loss was hit."},
 		{eth.Step(&stop), "after tick 1: Ordered an exchange stop for 1 ETH at 1,920 USD."},
 		{eth.Money("-0.6"), "-0.60 USD"}, {eth.Money("0.183742"), "0.18 USD"}, {eth.Price("100.1"), "100.10 USD"},
 		{btc.Money("1.23456"), "1.23456 BTC"}, {btc.Money("-0.000012345"), "-0.00001235 BTC"},

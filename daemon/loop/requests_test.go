@@ -371,7 +371,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r.Until("a position", 21, r.Holding)
 	g := request(r, data, command.Request{Verb: verb.Flatten})
 	r.Tick(1)
-	if a := answered(r, g); !a.Done || !strings.HasPrefix(a.Text, "sold its 1") ||
+	if a := answered(r, g); !a.Done || !strings.HasPrefix(a.Text, "closed its position of 1") ||
 		!strings.Contains(a.Text, "nothing is bought until resume") {
 		t.Fatalf("expected the request to be carried out, found %+v", a)
 	}

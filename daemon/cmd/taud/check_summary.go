@@ -234,5 +234,8 @@ func roundTrip(c *config.Config) string {
 	if costs.Gas > 0 {
 		text += fmt.Sprintf("; and gas of %s an order", unitsOf(c).Money(costs.Gas.String()))
 	}
+	if c.Resource.Spec.Venue.Binance != nil {
+		text += "; on top, a fee in coins can leave dust that can't be sold, unless you pay fees in BNB"
+	}
 	return text
 }

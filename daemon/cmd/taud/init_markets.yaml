@@ -33,6 +33,7 @@ spec:
   risk: # no strategy can override these; to do without a stop, delete its line
     maxLossPerDay: "400" # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "2000" # in all
+    # approval: {} # uncomment to approve each buy yourself
     maxDrawdownBps: 2500 # 25 % below the highest equity: sell, and wait for your release
     stopLossBps: 500 # sell 5 % below the entry price
     trailingStopBps: 800 # sell 8 % below the highest price since then

@@ -25,6 +25,7 @@ spec:
   risk:
     maxLossPerDay: "30" # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "150" # in all
+    # approval: {} # uncomment to approve each buy yourself
     maxDrawdownBps: 2000 # 20 % below the highest equity: sell, and wait for your release
     stopLossBps: 300 # sell 3 % below the entry price
     maxTradesPerDay: 5

@@ -127,7 +127,7 @@ func (a *agentFlags) notes(of *state.Agent, s *report.Status, blocked string) (a
 	if r := s.Report.BuyRequest.At(time.Now()); r != nil {
 		text := status.Request(explain.UnitsOf(string(of.Market)), r)
 		if !r.Approved {
-			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID)
+			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID) + " (or deny in place of approve)"
 		}
 		all = append(all, text)
 	}

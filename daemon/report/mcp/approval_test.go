@@ -22,5 +22,5 @@ func TestALongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r.Lease.Command.Approve = r.State().Request.ID
 	r.tick(2)
 	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "as approved")
-	r.expect("get_proposal", `{"id": "approved"}`, "Waiting for a proposal")
+	r.expect("get_proposal", `{"id": "approved"}`, ": Ordered a buy")
 }
