@@ -98,7 +98,7 @@ func TestAnMCPClientTradesTwoMarkets(t *testing.T) {
 	await("propose", `{"market": "ETH/USD", "want": "flat", "id": "b", "why": "delayed"}`, filled)
 	await("get_trades", `{}`, `"open".*"untrustedExitWhy":"delayed".*"total":{"realizedPnl":"-?\d`)
 
-	want := regexp.MustCompile(`(?s)ETH/USD +closed.*strategy "delayed" +tick 2 "upgrade"\n` +
+	want := regexp.MustCompile(`(?s)ETH/USD +closed.*strategy "delayed" +signal at tick 2 "upgrade"\n` +
 		`BTC/USD +open.*tick 2 "support".*total +realized PnL`)
 	if code, out, stderr := exited(t, taud(t, "trades", "--config", config)); code != 0 || !want.MatchString(out) {
 		t.Errorf("trades: want %s, got exit %d, %s%s", want, code, out, stderr)
