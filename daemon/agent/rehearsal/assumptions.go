@@ -3,6 +3,7 @@ package rehearsal
 import (
 	"bytes"
 	"encoding/json"
+	"math/big"
 	"slices"
 	"strings"
 
@@ -81,7 +82,8 @@ func (e evidence) heldCoins() preflight.Check {
 		}
 		_ = json.Unmarshal(body, &balances) // what can't be read confirms nothing
 		for _, b := range balances.Result {
-			if held, err := b.Held.Float64(); err == nil && fixed.Value(held*float64(fixed.One)+0.5) == qty {
+			held, ok := new(big.Rat).SetString(b.Held.String()) // it may have more decimals than a Value
+			if ok && held.Cmp(big.NewRat(int64(qty), int64(fixed.One))) == 0 {
 				return assumption(preflight.Pass, "Kraken shows the coins of a stop as on hold")
 			}
 		}
