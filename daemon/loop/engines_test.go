@@ -238,10 +238,20 @@ func longAgent(t *testing.T) *agenttest.Agent {
 
 // On a busy machine, a tick's deadline can pass before its specs run.
 func TestAStallBeyondTheDeadlineSellsNothing(t *testing.T) {
-	r := longAgent(t)
+	t.Run("embedded", func(t *testing.T) { holdsThroughAStall(t, longAgent(t)) })
+	t.Run("binary", func(t *testing.T) {
+		tier.Long(t)
+		r := longAgent(t)
+		withDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute)
+		holdsThroughAStall(t, r)
+	})
+}
+
+func holdsThroughAStall(t *testing.T, r *agenttest.Agent) {
+	t.Helper()
 	r.Start()
 	r.Until("a position", 10, r.Holding)
-	stalled, expire := context.WithCancel(t.Context())
+	stalled, expire := context.WithTimeout(t.Context(), time.Minute)
 	defer expire()
 	r.Loop.Clock.Within = func(context.Context, time.Duration) (context.Context, context.CancelFunc) {
 		return stalled, func() {}

@@ -80,13 +80,14 @@ func (s *Set) Adopt() bool {
 
 // consultBinary runs a tick's specs in the Tau binary. The binary gets three quarters of the time
 // until the deadline, so that the tick can still finish if it hangs. It always gets at least
-// specsTime.
+// specsTime, even if a stall has used up the deadline.
 func (s *Set) consultBinary(
 	ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts,
 ) core.Verdicts {
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, max(time.Until(deadline)*3/4, s.binary.specsTime))
+		allowed := max(time.Until(deadline)*3/4, s.binary.specsTime)
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), allowed)
 		defer cancel()
 	}
 	s.ctx = ctx
