@@ -71,8 +71,8 @@ func TestEachSaleIsOneEvent(t *testing.T) {
 		{Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
 	}}
 	const (
-		first  = "sold 1 at 95: StopLoss (ledger record 9)"
-		second = "sold 2 at 110: TakeProfit (ledger record 19)"
+		first  = "sold 1 ETH at 95 USD: StopLoss (ledger record 9)"
+		second = "sold 2 ETH at 110 USD: TakeProfit (ledger record 19)"
 	)
 	for name, test := range map[string]struct {
 		before, after *v1alpha1.TauDaemonStatus
@@ -86,7 +86,7 @@ func TestEachSaleIsOneEvent(t *testing.T) {
 		"another ledger is not known": {at("p", 5), at("p", 50), nil},
 	} {
 		var got []string
-		for _, e := range Sales(test.before, test.after, report) {
+		for _, e := range Sales("ETH/USD", test.before, test.after, report) {
 			got = append(got, e.Message)
 		}
 		if !slices.Equal(got, test.want) {
