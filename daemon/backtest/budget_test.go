@@ -40,6 +40,8 @@ func TestABacktestCountsWhatTheLossLimitsDid(t *testing.T) {
 		{"maxLossPerDay: 11, maxTotalLoss: 100", backtest.BudgetUse{Buys: 2, Cut: 1}, "1"},
 		{"maxLossPerDay: '3.455', maxTotalLoss: 100", backtest.BudgetUse{Buys: 1, Cut: 1, DeniedByDay: 2}, "0.499"},
 		{"maxLossPerDay: 8, maxTotalLoss: 8", backtest.BudgetUse{Buys: 1, DeniedByTotal: 2}, "1"},
+		{"maxLossPerDay: 8, maxTotalLoss: 8, cooldownTicks: 9", backtest.BudgetUse{Buys: 1, DeniedByTotal: 2}, "1"},
+		{"maxLossPerDay: 100, maxTotalLoss: 100, cooldownTicks: 9", backtest.BudgetUse{Buys: 1}, "1"},
 	} {
 		risk := "risk: {stopLossBps: 500, " + c.amounts + "}"
 		s, _ := scripted(t, d, "L..FLLF", risk)
