@@ -356,7 +356,7 @@ func guards(u explain.Units, t *core.Tick, r *v1alpha1.Report) (all []check) {
 	}
 	return append(all, check{
 		Name: "Strategy",
-		Text: plain(cmp.Or(u.InTick(t.Facts.WantWhy, t), "does not want to buy")),
+		Text: plain(cmp.Or(u.InTick(t.Facts.WantWhy, t), "no buy signal at this tick")),
 	})
 }
 
