@@ -1,0 +1,157 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/clip"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+)
+
+// This file has the parts of a report that need no memory of earlier ticks.
+
+// preflightReport returns the state of the preflight and its findings, or nothing on paper.
+func preflightReport(checks preflight.Result, due bool) (state v1alpha1.PreflightState, findings string) {
+	switch {
+	case checks.Has(preflight.Fail):
+		state = v1alpha1.PreflightFailed
+	case due:
+		state = v1alpha1.PreflightPending
+	case checks.Has(preflight.Warn):
+		state = v1alpha1.PreflightWarning
+	case checks.Passed():
+		state = v1alpha1.PreflightPassed
+	default:
+		return "", ""
+	}
+	return state, clipped(checks.Summary())
+}
+
+// ExchangeStop returns the report of the exchange stop, or nil if none is open and none is due. A
+// position so small that no price would reach a limit gets none, nor does one that was sold by hand.
+func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
+	switch stop := s.Stop(); {
+	case stop != nil:
+		return &v1alpha1.ExchangeStopReport{
+			State:    v1alpha1.ExchangeStopState(stop.Stop.State),
+			Trigger:  stop.Trigger.String(),
+			Quantity: stop.Qty.String(),
+			OrderID:  stop.ID,
+		}
+	case p.StopStepBps > 0 && (s.Position.Qty == 0 || s.StopPrice(p) > 0 && !s.Foreign.SoldByHand):
+		return &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
+	}
+	return nil
+}
+
+// BuyRequest returns the report of the buy that waits for approval, or nil.
+func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
+	r := status.Request
+	if r == nil {
+		return nil
+	}
+	return &v1alpha1.BuyRequest{
+		ID:         r.ID,
+		Quantity:   r.Qty.String(),
+		Price:      r.Ask.Rounded().String(),
+		WorstPrice: r.WorstPrice(&status.Boot.Params).Rounded().String(),
+		Expires:    metav1.NewTime(time.UnixMilli(r.Expires)),
+		Approved:   r.Approved,
+		Reason:     explain.Excerpt(r.Why),
+	}
+}
+
+// freshSources lists the fresh sources, followed by each stale one with its reason.
+func freshSources(sources []Source) string {
+	var fresh []string
+	others := ""
+	for i := range sources {
+		if s := &sources[i]; s.OK {
+			fresh = append(fresh, s.Name)
+		} else {
+			others += fmt.Sprintf("%s%s (%s)", v1alpha1.SourceNotFresh, s.Name, s.Why)
+		}
+	}
+	return cmp.Or(strings.Join(fresh, ", "), "none") + others
+}
+
+func clipped(text string) string { return clip.Bytes(text, reportedText) }
+
+func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
+	if !q.Active {
+		return v1alpha1.QuarantineReport{}
+	}
+	release := v1alpha1.ReleaseAuto
+	if q.Manual {
+		release = v1alpha1.ReleaseManual
+	}
+	return v1alpha1.QuarantineReport{
+		Active:     true,
+		Incident:   q.Incident,
+		Reason:     string(q.Reason),
+		SinceTick:  int64(q.Since),
+		Release:    release,
+		CleanTicks: int64(q.Clean),
+	}
+}
+
+// Position returns the report of the position, without the amounts that need a tick.
+func Position(status loop.Status) v1alpha1.PositionReport {
+	s := status.State
+	p := v1alpha1.PositionReport{
+		Quantity:    s.Position.Qty.String(),
+		RealizedPnL: s.RealizedPnL.String(),
+		Burned:      s.Burned.String(),
+		ExitPending: s.Exit != "" && !s.Foreign.SoldByHand,
+	}
+	if s.Position.Qty > 0 {
+		p.Cost = s.Position.Cost.String()
+		p.EntryTick = int64(s.Position.EntryTick)
+	}
+	if s.Protected() && status.Boot.Params.StopWaitMS > 0 { // a simulated venue confirms nothing
+		p.StopConfirmTime = metav1.NewTime(status.StopConfirmed)
+	}
+	if stop := s.StopPrice(&status.Boot.Params); stop > 0 {
+		p.StopPrice = stop.String()
+	}
+	return p
+}
+
+// Mark returns the report of the position's mark.
+func Mark(status loop.Status) (m v1alpha1.MarkReport) {
+	if mark := status.Mark; mark.Price > 0 {
+		m.Price = mark.Price.String()
+		m.Time = metav1.NewTime(time.UnixMilli(mark.MS))
+	}
+	if bid := IgnoredBid(status); bid > 0 {
+		m.IgnoredBid = bid.String()
+	} else if status.BidUnknown {
+		m.IgnoredBid = v1alpha1.QuantityUnknown
+	}
+	return m
+}
+
+// LedgerHead returns the ledger's head in the form of a report, not signed yet. It returns nil if
+// there is no record.
+func LedgerHead(l Ledger) *v1alpha1.LedgerReport {
+	head := l.Head()
+	if head.Size == 0 {
+		return nil
+	}
+	leaf := head.Leaf.String()
+	return &v1alpha1.LedgerReport{
+		Origin:    l.Origin(),
+		Size:      int64(head.Size),
+		Head:      leaf,
+		ShortHead: leaf[:12],
+		Root:      head.Root.String(),
+	}
+}
