@@ -170,3 +170,13 @@ func TestAHangingWriterHoldsUpNoCall(t *testing.T) {
 		t.Errorf("want 8 writes that waited and failed, got %d", got)
 	}
 }
+
+func TestAFeeWithoutItsAssetBooksNoMoreCoinsThanArrived(t *testing.T) {
+	r := newRig(t, "binance", set("commissionAsset", "null"))
+	o := r.buy()
+	r.Do(t.Context(), o)
+	r.clock.Advance(time.Minute)
+	if got := r.Query(t.Context(), o); len(got.Fills) != 1 || got.Fills[0].BaseFee != val("0.0001") {
+		t.Errorf("want one fill with a fee of 0.0001 in coins, got %+v", got)
+	}
+}
