@@ -2,7 +2,6 @@ package binance
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 
 	sdk "github.com/adshao/go-binance/v2"
@@ -35,12 +34,36 @@ func decodable[T any](object []byte, needed ...string) []byte {
 	if json.Unmarshal(object, new(T)) == nil || json.Unmarshal(object, &members) != nil {
 		return object
 	}
-	maps.DeleteFunc(members, func(name string, value json.RawMessage) bool {
-		alone, _ := json.Marshal(map[string]json.RawMessage{name: value}) // it was decoded from JSON
-		return !slices.Contains(needed, name) && json.Unmarshal(alone, new(T)) != nil
-	})
+	fits := func(name string, value json.RawMessage) bool {
+		alone, _ := json.Marshal(map[string]json.RawMessage{name: value}) // it is valid JSON
+		return json.Unmarshal(alone, new(T)) == nil
+	}
+	for name, value := range members {
+		switch other := toggleQuotes(value); {
+		case fits(name, value):
+		case slices.Contains(numbers, name) && fits(name, other):
+			members[name] = other
+		case !slices.Contains(needed, name):
+			delete(members, name)
+		}
+	}
 	object, _ = json.Marshal(members)
 	return object
+}
+
+// numbers are the members that a fill needs, and that mean the same with and without quotes.
+var numbers = []string{"orderId", "origQty", "executedQty", "qty", "price", "commission"}
+
+// toggleQuotes returns 1 for "1", and "1" for 1. Any value that is no number stays as it is.
+func toggleQuotes(value json.RawMessage) json.RawMessage {
+	var number json.Number
+	switch {
+	case json.Unmarshal(value, &number) != nil || number == "":
+		return value
+	case value[0] == '"':
+		return json.RawMessage(number)
+	}
+	return json.RawMessage(`"` + number + `"`)
 }
 
 // eachDecodable applies decodable to each object of a list.

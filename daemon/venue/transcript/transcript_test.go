@@ -180,3 +180,20 @@ func TestAFeeWithoutItsAssetBooksNoMoreCoinsThanArrived(t *testing.T) {
 		t.Errorf("want one fill with a fee of 0.0001 in coins, got %+v", got)
 	}
 }
+
+func TestANumberMayGainOrLoseItsQuotes(t *testing.T) {
+	for name := range markets {
+		r := newRig(t, name, nil)
+		want := r.Do(t.Context(), r.buy()).Fills
+		for pattern, with := range map[string]string{
+			`("orderId"):(\d+)`:    `$1:"$2"`,
+			`("\w+"):"(\d+\.\d+)"`: `$1:$2`,
+		} {
+			number := regexp.MustCompile(pattern)
+			r := newRig(t, name, func(body, _ string) string { return number.ReplaceAllString(body, with) })
+			if got := r.Do(t.Context(), r.buy()); got.Result != core.Filled || !slices.Equal(got.Fills, want) {
+				t.Errorf("%s, %s: want the fills %+v, got %+v", name, pattern, want, got)
+			}
+		}
+	}
+}
