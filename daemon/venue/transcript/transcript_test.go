@@ -197,3 +197,17 @@ func TestANumberMayGainOrLoseItsQuotes(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnreadResponseOfKrakenIsDescribedPlainly(t *testing.T) {
+	for want, change := range map[string]func(body, signature string) string{
+		"expected a cost and a fee, found 200.1 and no amount": set("fee", "null"),
+		"the result does not have the documented format": func(_, _ string) string {
+			return `{"error":[],"result":1}`
+		},
+	} {
+		r := newRig(t, "kraken", change)
+		if got := r.Do(t.Context(), r.buy()).Reason; !strings.HasSuffix(got, want) {
+			t.Errorf("want a reason that ends with %q, got %q", want, got)
+		}
+	}
+}
