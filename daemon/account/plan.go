@@ -159,8 +159,7 @@ func (p *plan) refusal() error {
 	problems := p.missing
 	for _, m := range p.members {
 		if a := state.Of(m.Config); a.Running() {
-			return fmt.Errorf("%s is already running: process %d, started with %s, holds %s; stop it first",
-				a.Identity, a.Daemon.PID, a.Daemon.Manifest, a.Dir)
+			return a.InUse("stop it first")
 		}
 		if err := m.CheckStart(); err != nil {
 			problems = errors.Join(problems, fmt.Errorf("%s: %w", m.Config.Name, err))

@@ -68,3 +68,15 @@ func TestAnAgentKeepsItsAddressesAndOnlyOnLoopback(t *testing.T) {
 		}
 	}
 }
+
+func TestAFolderThatARehearsalHoldsNamesNoDaemon(t *testing.T) {
+	root := t.TempDir()
+	release, err := find(root, "eth").Hold()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer release()
+	if _, err := find(root, "eth").Hold(); err == nil || !strings.Contains(err.Error(), "rehearsal") {
+		t.Errorf("expected an error that mentions a rehearsal, found %v", err)
+	}
+}
