@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
@@ -74,5 +75,41 @@ func TestTheKeysExpiryIsReported(t *testing.T) {
 	m.server.Fail(krakentest.Fault{Method: "GetApiKeyInfo", Body: `{"error":[],"result":{"validUntil":"1900000000"}}`})
 	if got := m.venue.Inspect(t.Context(), m.order(core.Buy, "0", "0")).KeyExpires; got.Unix() != 1_900_000_000 {
 		t.Errorf("expected an expiry at 1900000000, found %v", got)
+	}
+}
+
+func TestAListThatIsNotUnderstoodProvesNoOrderAbsent(t *testing.T) {
+	const unnamed = `{"closed":{"O1":{"status":"closed","vol":"%s","descr":{"type":"%s"}}}}`
+	for _, c := range []struct {
+		method, result string
+		want           core.Result
+	}{
+		{"ClosedOrders", `{"closed":{}}`, core.NotFound},
+		{"ClosedOrders", `{"orders":{}}`, core.Ambiguous},
+		{"OpenOrders", `{"orders":{}}`, core.Ambiguous},
+		{"OpenOrders", `{"open":{"O1":{"vol":"0.1"}}}`, core.Ambiguous},
+		{"ClosedOrders", fmt.Sprintf(unnamed, "0.1", "buy"), core.Ambiguous},
+		{"ClosedOrders", fmt.Sprintf(unnamed, "many", "buy"), core.Ambiguous},
+		// An exchange that ignores the filter also lists the owner's orders.
+		{"ClosedOrders", fmt.Sprintf(unnamed, "0.2", "buy"), core.NotFound},
+		{"ClosedOrders", fmt.Sprintf(unnamed, "0.1", "sell"), core.NotFound},
+	} {
+		m := newMarket(t, nil)
+		o := m.order(core.Buy, "0.1", "2010")
+		m.clock.Advance(time.Hour)
+		m.server.Fail(krakentest.Fault{Method: c.method, Body: `{"error":[],"result":` + c.result + `}`})
+		if got := m.venue.Query(m.ctx(), o); got.Result != c.want {
+			t.Errorf("%s returns %s: expected %s, found %+v", c.method, c.result, c.want, got)
+		}
+	}
+}
+
+func TestAMissingListOfOrdersIsNotAnEmptyOne(t *testing.T) {
+	for _, method := range []string{"OpenOrders", "ClosedOrders"} {
+		m := newMarket(t, nil)
+		m.server.Fail(krakentest.Fault{Method: method, Body: `{"error":[],"result":{"orders":{}}}`})
+		if got, err := m.venue.OrdersSince(m.ctx(), 0); err == nil {
+			t.Errorf("%s: expected an error, found %v", method, got)
+		}
 	}
 }
