@@ -116,7 +116,10 @@ func requestLines(loads map[string]agent.Load) [][2]string {
 	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
 		load := loads[exchange]
 		text := fmt.Sprintf("%s gets about %s, and only while its price stream is down", exchange, rate(load.Polling))
-		if load.Streaming > 0 {
+		switch {
+		case rate(load.Streaming) == rate(load.Polling):
+			text = exchange + " gets about " + rate(load.Polling)
+		case load.Streaming > 0:
 			text = fmt.Sprintf("%s gets about %s, or %s while its price stream is down",
 				exchange, rate(load.Streaming), rate(load.Polling))
 		}

@@ -131,6 +131,18 @@ func TestATerminalHidesRoutineButNoWarning(t *testing.T) {
 	}
 }
 
+func TestATerminalShowsASentenceAlone(t *testing.T) {
+	var b bytes.Buffer
+	for _, level := range []slog.Level{slog.LevelInfo, slog.LevelDebug} {
+		Warn(NewText(&b, level).WithValues("agent", "eth"), "warning", "tick", 1, "detail", Sentence("No\nprice."))
+	}
+	got := regexp.MustCompile(`(?m)^.*Z `).ReplaceAllString(b.String(), "")
+	const want = `WARN eth: No\nprice.` + "\n" + `WARN eth: warning  tick=1 detail="No\nprice."` + "\n"
+	if got != want {
+		t.Errorf("want\n%sgot\n%s", want, got)
+	}
+}
+
 func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
 	var b bytes.Buffer
 	l := NewText(&b, slog.LevelInfo)

@@ -2,6 +2,7 @@ package logging
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"log/slog"
@@ -19,12 +20,16 @@ import (
 // unless they are warnings or errors. A logger's value "agent" precedes the message:
 //
 //	2026-01-02 15:04:05Z eth: Started. No position.
-//	2026-01-02 15:04:08Z WARN eth: quarantined  reason=MaxDrawdown tick=12
+//	2026-01-02 15:04:08Z WARN eth: slow  source=a took=1.5s
 func NewText(w io.Writer, level slog.Leveler, routine ...string) logr.Logger {
 	out := &textOutput{w: w}
 	attrs := slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{Level: level, ReplaceAttr: onlyAttrs})
 	return logr.FromSlogHandler(textHandler{Handler: attrs, out: out, routine: routine})
 }
+
+// Sentence is a value that tells a trader all that its line does. Above level debug, a terminal shows
+// it in place of the message and the other values.
+type Sentence string
 
 // onlyAttrs drops what textHandler writes itself.
 func onlyAttrs(_ []string, a slog.Attr) slog.Attr {
@@ -53,7 +58,11 @@ type textOutput struct {
 
 func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 	attrs := slog.Record{Level: r.Level}
+	var sentence Sentence
 	r.Attrs(func(a slog.Attr) bool {
+		if s, ok := a.Value.Any().(Sentence); ok && !h.Enabled(ctx, slog.LevelDebug) {
+			sentence = s
+		}
 		attrs.AddAttrs(a)
 		return true
 	})
@@ -71,7 +80,7 @@ func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 	} else if routine && !h.Enabled(ctx, slog.LevelDebug) {
 		return nil
 	}
-	_, err := io.WriteString(h.out.w, terminal.Line(head+h.prefix+text)+"\n")
+	_, err := io.WriteString(h.out.w, terminal.Line(head+h.prefix+cmp.Or(string(sentence), text))+"\n")
 	return err
 }
 
