@@ -39,4 +39,14 @@ func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 			t.Errorf("%s: expected %q, found %s, %q, %v", path, expected, response.Status, line, err)
 		}
 	}
+
+	response, err := http.Post("http://"+d.server.Addr().String()+"/control", "application/json", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	line, err := bufio.NewReader(response.Body).ReadString('\n')
+	if want := "page is read-only"; err != nil || !strings.Contains(line, want) {
+		t.Errorf("/control: want %q, got %s, %q, %v", want, response.Status, line, err)
+	}
 }

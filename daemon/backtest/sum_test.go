@@ -1,6 +1,9 @@
 package backtest_test
 
 import (
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -150,5 +153,25 @@ func TestASearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 	}
 	if got := fmt.Sprint(found.Warnings); !strings.Contains(got, "late, no data") {
 		t.Errorf("expected a warning about the late market, found %s", got)
+	}
+}
+
+func TestTheChartOfASumHasItsBenchmark(t *testing.T) {
+	one := summed(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 50)})
+	both := sumOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
+	var page strings.Builder
+	if err := backtest.Report(&page, "both", both); err != nil {
+		t.Fatal(err)
+	}
+	_, packed, _ := strings.Cut(page.String(), `data-chart="`)
+	packed, _, _ = strings.Cut(packed, `"`)
+	text, err := gzip.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(packed)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got struct{ Hold json.RawMessage }
+	const want = `{"capital":"0","qty":"1","entry":"0"}`
+	if err := json.NewDecoder(text).Decode(&got); err != nil || string(got.Hold) != want {
+		t.Errorf("want the benchmark %s, got %s, %v", want, got.Hold, err)
 	}
 }

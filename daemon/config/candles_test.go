@@ -1,6 +1,7 @@
 package config_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -39,5 +40,17 @@ func TestSourceOfCandles(t *testing.T) {
 		if config.Digest(td) != cfg.Digest {
 			t.Errorf("%+v: want the same digest with the effective value in the spec", c)
 		}
+	}
+}
+
+func TestASeriesWithATickOfZeroIsAnErrorAndNoPanic(t *testing.T) {
+	got := rejection(config.Machine{}, quantity, `
+market: ETH/USD
+tick: {interval: 0s}
+oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+strategy: {http: {url: "http://127.0.0.1:1/"}, candles: Kraken, series: [{name: daily, interval: 24h, history: 5}]}
+`)
+	if want := "tick.interval"; !strings.Contains(got, want) {
+		t.Errorf("want an error about %s, got %s", want, got)
 	}
 }

@@ -39,3 +39,25 @@ func TestASumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 		}
 	}
 }
+
+func TestARowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
+	running := func(blocks ...v1alpha1.Block) *v1alpha1.Report {
+		return &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, Blocks: blocks}
+	}
+	for _, c := range []struct {
+		status     report.Status
+		state, why string
+	}{
+		{report.Status{Report: running()}, "Running", ""},
+		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockTrade, Code: "Cooldown"})}, "Running", ""},
+		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockPause, Code: "Pause"})}, "Paused", "Pause"},
+		{report.Status{Report: running(), NotReady: "it hangs"}, "Not ready", "it hangs"},
+		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}}, "Starting", ""},
+		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}, NotReady: "disk"}, "Halted", "disk"},
+		{report.Status{NotReady: "no response"}, "Not ready", "no response"},
+	} {
+		if got := report.Summarize([]report.Status{c.status}).Rows[0]; got.State != c.state || got.Why != c.why {
+			t.Errorf("want the state %q with the reason %q, got %q with %q", c.state, c.why, got.State, got.Why)
+		}
+	}
+}

@@ -80,3 +80,21 @@ func TestAFolderThatARehearsalHoldsNamesNoDaemon(t *testing.T) {
 		t.Errorf("expected an error that mentions a rehearsal, found %v", err)
 	}
 }
+
+func TestALedgerIsAStrayOnlyWithoutItsDaemon(t *testing.T) {
+	root := t.TempDir()
+	a := find(root, "eth")
+	stop := start(t, a, state.Daemon{})
+	// A ledger that can't be read may hold a position.
+	if err := os.WriteFile(a.LedgerDir, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := state.Strays(root, ""); len(got) != 0 {
+		t.Errorf("want no stray while the daemon runs, got %v", got)
+	}
+	stop()
+	const want = "eth, live, ETH/USD may hold a position"
+	if got := state.Strays(root, ""); len(got) != 1 || !strings.HasPrefix(got[0].Text, want) {
+		t.Errorf("want one stray with %q, got %v", want, got)
+	}
+}

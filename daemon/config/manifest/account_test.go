@@ -1,6 +1,7 @@
 package manifest_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -79,6 +80,32 @@ func TestAMistakeInAnAccountIsReportedOnceWithItsLine(t *testing.T) {
 		_, err := configsOf(t, strings.Replace(twoMarkets, c.old, c.new, 1))
 		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q for %q: want one line with %q, got %v", c.new, c.old, c.want, err)
+		}
+	}
+}
+
+func TestAPolicyInTheFileWarnsOfItsKillSwitch(t *testing.T) {
+	const policy = `- apiVersion: taudaemon.io/v1alpha1
+  kind: RiskPolicy
+  metadata: {name: default, annotations: {%s}}
+  spec: {budget: 600, allocations: [{name: btc, market: BTC/USD, capital: "300"}]}
+`
+	for annotation, want := range map[string]string{
+		"":                                  "",
+		"taudaemon.io/kill-switch: Off 17":  "",
+		"taudaemon.io/kill-switch: Pause":   "the RiskPolicy's kill switch is Pause",
+		"taudaemon.io/kill-switch: Flatten": "the RiskPolicy's kill switch is Flatten",
+	} {
+		configs, err := configsOf(t, twoMarkets+fmt.Sprintf(policy, annotation))
+		if err != nil {
+			t.Fatal(err)
+		}
+		btc := configs[0]
+		if !btc.Bound() {
+			t.Errorf("%q: want a policy that binds btc, got %v, %v", annotation, btc.Policy, btc.BadPolicy)
+		}
+		if got, _, _ := strings.Cut(strings.Join(btc.PolicyWarnings(), "\n"), ","); got != want {
+			t.Errorf("%q: want the warning %q, got %q", annotation, want, got)
 		}
 	}
 }

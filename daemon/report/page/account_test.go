@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
@@ -37,15 +39,37 @@ func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 		{Name: "eth", Market: "ETH/USD", Equity: "250", Report: &v1alpha1.Report{
 			Phase: v1alpha1.PhaseRunning, BuyRequest: &v1alpha1.BuyRequest{Quantity: "2", Price: "50"},
 		}},
+		{Name: "sol", Market: "SOL/USD", Equity: "250", Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}},
 	} {
 		a.members = append(a.members,
 			Member{Path: "/" + s.Name, Status: func() report.Status { return s }, Page: func() *Page { return nil }})
 	}
 	o := a.overview()
-	if o.State != "Not working: btc" || o.Total[0] != "unknown" || len(o.Trades.Warnings) != 2 {
+	if o.State != "Not working: btc" || o.Total[0] != "unknown" || len(o.Trades.Warnings) != 3 {
 		t.Errorf("expected the halt, and an unknown total and trades, found %+v", o)
 	}
 	if len(o.Requests) != 1 || o.Requests[0].URL != "./eth/" || o.Requests[0].Text != "Buy 100 USD of ETH?" {
 		t.Errorf("expected a link to the request of eth, found %+v", o.Requests)
+	}
+}
+
+func TestACurveLeavesOutTicksWithAnUnknownEquity(t *testing.T) {
+	for name, row := range map[string]struct {
+		fresh            bool
+		position, equity fixed.Value
+		points           int
+	}{
+		"a position with a price":    {true, 1, 100, 1},
+		"a position without a price": {false, 1, 100, 0},
+		"cash without a price":       {false, 0, 100, 1},
+		"neither equity nor a price": {false, 0, 0, 0},
+	} {
+		tick := &core.Tick{Position: row.position, Obs: &core.Observation{}, Facts: &core.Facts{Equity: row.equity}}
+		tick.Facts.Fresh.OK = row.fresh
+		var c curve
+		c.tick(tick)
+		if len(c.points) != row.points {
+			t.Errorf("%s: want %d points, got %v", name, row.points, c.points)
+		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 )
 
@@ -99,5 +102,41 @@ func TestEveryReadOfAnExitIsTried(t *testing.T) {
 				t.Errorf("expected an error with %q, or none without, found %v", c.want, err)
 			}
 		})
+	}
+}
+
+func TestInspectReportsABuyThatTheKeysOwnerWouldDeny(t *testing.T) {
+	dir := t.TempDir()
+	m := testMarket(18, 6)
+	for name, text := range map[string]string{
+		credential.AllowedMarkets: m.base.Hex() + "/" + m.quote.Hex(),
+		credential.MaxOrder:       "3000 " + m.quote.Hex(),
+		credential.MaxDailyBuys:   "3500 " + m.quote.Hex(),
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	node := httptest.NewServer(provider{})
+	t.Cleanup(node.Close)
+	client, err := evm.Dial(node.URL, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := &Venue{
+		config: Config{KeyFile: credential.File(filepath.Join(dir, "key")), FeeBpsBuy: 30},
+		market: *m,
+		client: client,
+		pair:   &common.Address{5},
+		last:   &ticket{price: gwei},
+	}
+	for qty, want := range map[string]string{
+		"1.49": "<nil>",
+		"1.5":  "in max-order", // only with the fee
+	} {
+		got := v.Inspect(t.Context(), *order(m, core.Buy, qty, "2000")).Denial
+		if !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("%s at 2000: want the denial %q, got %v", qty, want, got)
+		}
 	}
 }
