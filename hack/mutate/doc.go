@@ -9,7 +9,8 @@
 // Each test first runs alone with every switch off, and records the mutants that would have changed
 // a value. A mutant then meets only those tests, fastest first, until one fails twice. The tests of
 // its own package come first, then those of its direct importers, and then all others. A test
-// package is built only if a mutant that it links is still alive.
+// package is built only if a mutant that it links is still alive. One that can start an API
+// server must also import the mutant's package directly, unless -tests names it.
 //
 // Only tests that pass under -short without a mutant count. A test that hangs with one has failed.
 // A program that a test builds for itself has no mutants.

@@ -39,7 +39,7 @@ func main() {
 	flag.StringVar(&o.since, "since", "", "mutate the lines changed since this `commit` (HEAD if nothing is named)")
 	words("at", "mutate these `lines`, each as file:line", &o.at)
 	words("packages", "mutate these `packages` (default all outside hack)", &o.packages)
-	words("tests", "use the tests of these `packages` (default all that need no API server)", &o.tests)
+	words("tests", "use the tests of these `packages` (default all)", &o.tests)
 	flag.StringVar(&o.run, "run", ".", "use only the tests that match this `regexp`")
 	flag.IntVar(&o.count, "count", 20, "number of mutants")
 	flag.Uint64Var(&o.seed, "seed", uint64(time.Now().Unix()%1e6), "seed of the sample")

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -92,6 +93,19 @@ mutate: 5 of 9 mutants survived (seed 1)
 	}
 	if text, _ := os.ReadFile(filepath.Join(o.root, "lib/lib.go")); string(text) != module["lib/lib.go"] {
 		t.Errorf("the working tree was edited:\n%s", text)
+	}
+}
+
+func TestAPackageThatCanStartAnAPIServerStillTestsItself(t *testing.T) {
+	o := newModule(t)
+	write(t, o.root, map[string]string{
+		"envtest/envtest.go": "package envtest\n",
+		"lib/server_test.go": "package lib\n\nimport _ \"example/envtest\"\n",
+	})
+	suites, err := (&runner{options: o}).findSuites(t.Context())
+	own := slices.IndexFunc(suites, func(s *suite) bool { return s.pkg.Name == "lib" })
+	if err != nil || own < 0 || !suites[own].slow {
+		t.Errorf("want the tests of lib as a slow suite, got %v, %v", suites, err)
 	}
 }
 

@@ -26,6 +26,7 @@ type suite struct {
 	pkg    *pkg
 	links  []string // the import paths of all that it contains
 	binary string   // empty until it is built
+	slow   bool     // it is not built for a mutant that it imports only indirectly
 }
 
 // test is one top-level test that passes without a mutant.
@@ -50,7 +51,7 @@ func (s *suite) round(m *mutant) int {
 		return ownPackage
 	case slices.Contains(slices.Concat(s.pkg.Imports, s.pkg.TestImports, s.pkg.XTestImports), path):
 		return directImporter
-	case slices.Contains(s.links, path):
+	case slices.Contains(s.links, path) && !s.slow:
 		return indirectImporter
 	}
 	return never
@@ -137,11 +138,10 @@ func (r *runner) findSuites(ctx context.Context) ([]*suite, error) {
 			path, _, _ := strings.Cut(dep, " ") // a package rebuilt for a test is "path [p.test]"
 			s.links = append(s.links, path)
 		}
-		// Each test runs in a process of its own, and would start an API server of its own.
+		// Each test runs in a process of its own, and may start an API server of its own.
 		needsServer := slices.ContainsFunc(s.links, func(path string) bool { return filepath.Base(path) == "envtest" })
-		if !needsServer || len(r.tests) > 0 {
-			suites = append(suites, s)
-		}
+		s.slow = needsServer && len(r.tests) == 0
+		suites = append(suites, s)
 	}
 	return suites, nil
 }
