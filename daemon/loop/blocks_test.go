@@ -108,7 +108,8 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 	if why := a.Report(v1alpha1.PhaseRunning).Decision; !strings.Contains(why, want) {
 		t.Errorf("expected %q, found %q", want, why)
 	}
-	if got := log.String(); !strings.Contains(got, `"code"="OracleStale"`) || !strings.Contains(got, "s2 (") {
+	got := log.String()
+	if !strings.Contains(got, `"code"="OracleStale"`) || !strings.Contains(got, "s2 is not used (scripted)") {
 		t.Errorf("expected a warning that names the sources, found %s", got)
 	}
 }
