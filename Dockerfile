@@ -2,7 +2,7 @@
 # demo-exchange is only for `make demo`.
 FROM golang:1.26 AS build
 WORKDIR /src
-ENV GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0
+ENV GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" CGO_ENABLED=0
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .

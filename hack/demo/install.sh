@@ -22,7 +22,7 @@ build_double() {
   local source=hack/test/harness/faketau tree=bin/faketau-root file files=()
   rm -rf $tree
   mkdir -p $tree/usr/{bin,lib/tau,libexec}
-  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" \
+  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" \
     -o $tree/usr/libexec/tau ./$source
   gcc -shared -fPIC -o $tree/usr/lib/tau/libfaketau.so $source/image/library.c
   gcc -o $tree/usr/bin/tau $source/image/launcher.c -L$tree/usr/lib/tau -lfaketau -Wl,-rpath,/usr/lib/tau

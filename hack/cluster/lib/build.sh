@@ -6,7 +6,7 @@
 # A link keeps a program next to the libraries that came with it.
 gather_parts() {
   local root=$here/../.. set folder program
-  local go=(env GOWORK=off GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB)
+  local go=(env GOWORK=off GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB)
   mkdir -p "$1"/{bin,images,tools}
   step_log=$1/build.log
   step "compiling hack/programs and the Kubernetes client" "${go[@]}" go build -C "$root" -ldflags=-w -o "$1/find" ./hack/programs/find
