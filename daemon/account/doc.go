@@ -1,10 +1,12 @@
 // Package account runs all agents of one file in one process, on a host. Each keeps its own loop,
-// ledger, capital and limits. They share two ports and the heartbeat.
+// ledger, capital and limits. They share two ports and the heartbeat. Every file is an account,
+// also one with a single agent.
 //
 //	plan.go   which agents run, and with which manifest
 //	check.go  what the agents of a file may not share
 //	run.go    the process
 //	serve.go  the two ports
+//	inbox.go  which agent gets a pushed proposal
 //
 // # Guarantees
 //

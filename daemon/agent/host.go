@@ -51,14 +51,14 @@ func (h *Host) NewLogger(q *logging.Queue, level slog.Leveler) logr.Logger {
 	return logging.New(q, level)
 }
 
-// LogDashboard logs the address of the dashboard. subject is "agent" or "account".
-func (h *Host) LogDashboard(log logr.Logger, subject string, at net.Addr) {
+// LogDashboard logs the address of the dashboard.
+func (h *Host) LogDashboard(log logr.Logger, at net.Addr) {
 	url := "http://" + at.String() + "/"
 	if isTerminal(h.log()) {
 		log.Info("The dashboard is at " + url)
 		return
 	}
-	log.Info("a browser shows the "+subject, "at", url)
+	log.Info("serving the dashboard", "at", url)
 }
 
 func (h *Host) clock() loop.Clock {

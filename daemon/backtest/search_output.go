@@ -58,7 +58,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 			c.Period, describe(f.Keys, c.Values), f.gain(c.Net))
 	}
 	all := &f.WalkForward
-	if all.Markets != nil {
+	if all.parts() != nil {
 		fmt.Fprintln(t, "\nwalk-forward\tnet\treturn\tsharpe\tdrawdown\ttrades\twon\t")
 		for _, m := range append(slices.Clone(all.Markets), MarketResult{"total", *all}) {
 			cells(m.Name, signed(m.Net)+endedMark(&m.Result), change(&m.Return), plain(m.Sharpe),
@@ -77,6 +77,14 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// parts returns the markets that a table shows besides their total. A single one would repeat it.
+func (r *Result) parts() []MarketResult {
+	if len(r.Markets) == 1 {
+		return nil
+	}
+	return r.Markets
 }
 
 func endedMark(r *Result) string {
@@ -104,7 +112,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		} {
 			header = append(header, part+name)
 		}
-		for _, m := range f.WalkForward.Markets {
+		for _, m := range f.WalkForward.parts() {
 			header = append(header, part+"net_"+m.Name)
 		}
 	}
@@ -115,7 +123,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 			row = append(row, r.Net.String(), field(&r.Hold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe),
 				field(r.Sortino), field(r.Calmar))
-			for i := range r.Markets {
+			for i := range r.parts() {
 				row = append(row, r.Markets[i].Net.String())
 			}
 		}

@@ -19,16 +19,13 @@ type Market struct {
 	*Summary
 }
 
-// Sum returns the result of an account. That of one market is its own summary. Several must be from
-// [FromLedger], or from [Run] with Options.Summed. With chart, the result can be given to [Report].
+// Sum returns the result of an account. Its markets must be from [FromLedger], or from [Run] with
+// Options.Summed. With chart, the result can be given to [Report].
 //
 // Agents share nothing, so the account's equity at any time is the sum of what each was last worth.
 // Before its period a market counts with its capital, and after it with its final equity. Drawdown
 // and ratios are those of that curve. Fields about one coin or one recording are left empty.
 func Sum(markets []Market, chart bool) (*Summary, error) {
-	if len(markets) == 1 {
-		return markets[0].Summary, nil
-	}
 	s, err := addTotals(markets, 0)
 	if err != nil {
 		return nil, err

@@ -35,7 +35,6 @@ func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func()
 	})
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(agentMetrics(servers))
-	registry.MustRegister(processMetrics()...)
 	mux.Handle("GET /metrics", metricsHandler(registry))
 }
 

@@ -98,7 +98,7 @@ func TestWhichAgentACommandNames(t *testing.T) {
 		"edited into the other": {
 			liveFile: manifestOf(paper),
 			args:     "--config live.yaml",
-			says:     "--agent eth/live-ETH-USD  (running)",
+			want:     live + " " + paper,
 		},
 		"none of two":           {says: "--agent eth/paper  (running)"},
 		"none of one that runs": {stopPaper: true, want: live},
@@ -298,8 +298,8 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("resume --config btc.yaml", 1, "test, paper, BTC/USD: nothing to resume")
 	put(t, h.dir, "live.yaml", "{")
 	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH since tick ",
-		"the manifest is invalid")
-	h.expect("pause --json --config live.yaml", 0, `{"name":"test","mode":"live","market":"ETH/USD","done":true`)
+		"the file is invalid")
+	h.expect("pause --json --config live.yaml", 0, `{"agents":[{"done":true,"market":"ETH/USD","mode":"live"`)
 	h.expect("pause --config eth.yaml --agent test/live-ETH-USD", 0, "test, live, ETH/USD: ")
 	if got := h.commands("live.yaml", "eth.yaml"); !slices.Equal(got, []int{2, 1}) {
 		t.Errorf("expected two commands in the live ledger and one on paper, found %v", got)
@@ -323,12 +323,12 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	}
 	_ = busy.Wait()
 
-	// A live position that an edit leaves behind is reported, and no new ledger is begun.
+	// A live position that another file leaves behind is reported, and no new ledger is begun.
 	stopLive()
 	const unguarded = "test, live, ETH/USD holds a position of 1, and no daemon guards it"
-	put(t, h.dir, "live.yaml", strings.Replace(live, "name: test\n", "name: renamed\n", 1))
-	h.expect("run --config live.yaml", 2, "no new ledger is begun", unguarded)
-	h.expect("check --venue --config live.yaml", 1, "no new ledger is begun", unguarded)
+	put(t, h.dir, "new.yaml", strings.Replace(live, "name: test\n", "name: renamed\n", 1))
+	h.expect("run --config new.yaml", 2, "no new ledger is begun", unguarded)
+	h.expect("check --venue --config new.yaml", 1, "no new ledger is begun", unguarded)
 	h.expect("status --all", 1, "test, live, ETH/USD: no daemon is running", "test, paper, ETH/USD: Paused", unguarded)
 	stopETH()
 
@@ -352,7 +352,7 @@ func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {
 	if err := os.MkdirAll(ledgerOf(t, "."), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, stdout, stderr := command(t, "replay", "--json"); stdout != "" ||
+	if _, stdout, stderr := command(t, "replay"); stdout != "" ||
 		!strings.HasPrefix(stderr, "test, paper:\n") {
 		t.Errorf("expected the agent's name on standard error only, found %q and %q", stdout, stderr)
 	}

@@ -106,7 +106,7 @@ func TestAnEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
 	for _, path := range []string{"btc/paper-BTC-USD", "eth/paper-ETH-USD"} {
 		id, _ := agentspec.ParseIdentity(path)
 		a := state.Find(&config.Machine{DataDir: filepath.Join(dir, "data")}, id)
-		a.Daemon = state.Daemon{Manifest: state.Canonical(file), Path: "/" + id.Name}
+		a.Daemon = state.Daemon{Manifest: state.Canonical(file)}
 		release, err := a.Hold()
 		if err := errors.Join(err, a.Record()); err != nil {
 			t.Fatal(err)

@@ -22,7 +22,7 @@ type tradeList interface {
 
 // readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
 func readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, error) {
-	var lists []*trades.List
+	lists := []*trades.List{} // JSON has a list, even if no ledger can be read.
 	var unread []string
 	var failed error
 	for _, each := range agents {

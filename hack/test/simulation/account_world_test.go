@@ -92,7 +92,8 @@ type accountWorld struct {
 	t       *testing.T
 	network *world // only its connections and its clock are used
 	dir     string
-	spec    string // added to each agent's
+	spec    string                   // added to each agent's
+	edit    func(text string) string // changes the whole file, unless it is nil
 	buying  atomic.Bool
 	process *process
 	running sync.WaitGroup
@@ -213,7 +214,11 @@ func (a *accountWorld) prepare(coins ...string) {
 		text := configtest.Manifest(baseSpec, fmt.Sprintf(memberSpec, coin, a.venue, a.secret(coin)), a.spec)
 		documents = append(documents, strings.Replace(text, "name: test", "name: "+strings.ToLower(coin), 1))
 	}
-	a.write("agent.yaml", strings.Join(documents, "---\n"))
+	text := strings.Join(documents, "---\n")
+	if a.edit != nil {
+		text = a.edit(text)
+	}
+	a.write("agent.yaml", text)
 	p := &process{world: a.network}
 	p.life, p.kill = context.WithCancel(context.Background())
 	a.process = p

@@ -233,7 +233,7 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 			if c.name != "a panic in a tick" {
 				tier.Long(t)
 			}
-			withSiblings(t, func(t *testing.T, s *siblings) {
+			withSiblings(t, fourSiblings, all, func(t *testing.T, s *siblings) {
 				c.fault(s)
 				time.Sleep(c.after)
 				if sold := s.heardOf("sold"); sold != "" {
@@ -258,8 +258,8 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 	}
 }
 
-// withSiblings calls test on virtual time, once all four agents hold a position.
-func withSiblings(t *testing.T, test func(*testing.T, *siblings)) {
+// withSiblings calls test on virtual time, once the named agents of a file hold a position.
+func withSiblings(t *testing.T, file, names string, test func(*testing.T, *siblings)) {
 	runtime.GC() // see runWith
 	runtime.GC()
 	synctest.Test(t, func(t *testing.T) {
@@ -272,10 +272,10 @@ func withSiblings(t *testing.T, test func(*testing.T, *siblings)) {
 			listener.accepted <- theirs
 			return ours, nil
 		}
-		s.start(fourSiblings)
+		s.start(file)
 		time.Sleep(15 * time.Second)
-		if bought := s.heardOf("bought"); bought != "ada btc eth sol" {
-			t.Errorf("want four buys, got those of %q, and %v", bought, s.stop())
+		if bought := s.heardOf("bought"); bought != names {
+			t.Errorf("want buys of %q, got those of %q, and %v", names, bought, s.stop())
 		} else {
 			test(t, s)
 		}

@@ -1,0 +1,72 @@
+package account
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	"golang.org/x/time/rate"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+// This file holds the rule for which agent gets a pushed proposal. Agents may share a token, so a
+// wrong guess would trade another market.
+//
+//  1. The path /NAME is that agent's.
+//  2. An agent whose inbox began alone in its process also has the path without a name. It keeps that
+//     when markets are added, and none of those inherits it.
+//  3. Any other request is denied. It is logged too, because many senders show no response.
+
+func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
+	mux := http.NewServeMux()
+	root := p.rootInbox()
+	for _, m := range p.members {
+		if hasInbox(m) {
+			m.Inbox = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
+			m.InboxAtRoot = m == root
+			mux.Handle(m.Inbox.Path, m.Inbox)
+			mux.Handle(m.Inbox.Path+"/", m.Inbox)
+		}
+	}
+	const expected = "expected the path /NAME or /NAME/TOKEN, with the name of an agent that has an inbox"
+	warning := rate.Sometimes{Interval: time.Minute}
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		if root != nil && !namesAgent(r) {
+			root.Inbox.AtRoot().ServeHTTP(w, r)
+			return
+		}
+		warning.Do(func() { logging.Warn(log, "a pushed proposal reached no agent: "+expected) })
+		http.Error(w, expected, http.StatusNotFound)
+	})
+	return mux
+}
+
+func hasInbox(m *agent.Member) bool { return m.Config.Strategy.Inbox != nil }
+
+// rootInbox returns the agent of rule 2, or nil. If the files of two such agents were merged, it is
+// neither, and both warn that their inbox has moved.
+func (p *plan) rootInbox() *agent.Member {
+	owners := slices.DeleteFunc(slices.Clone(p.members), func(m *agent.Member) bool {
+		last := state.Of(m.Config).Daemon
+		beginsWithOthers := last.InboxListen == "" && len(p.members) > 1
+		return !hasInbox(m) || last.InboxPath != "" || beginsWithOthers
+	})
+	if len(owners) != 1 {
+		return nil
+	}
+	return owners[0]
+}
+
+// namesAgent reports whether a request's path has more than the prefix /inbox and the token.
+func namesAgent(r *http.Request) bool {
+	rest := strings.Trim(strings.TrimPrefix(r.URL.Path+"/", "/inbox/"), "/")
+	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	// Without the header, the inbox takes the whole path for the token, so a name fails there.
+	return strings.EqualFold(scheme, "Bearer") && rest != "" && rest != token
+}
