@@ -80,7 +80,7 @@ func (w *world) expectStalled(reason, words string) {
 	}
 }
 
-func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
+func TestAPodIsKeptIfAdmissionRejectsItsSuccessorLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	for words, reject := range map[string]func(*world){
@@ -137,7 +137,7 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
 	}
 }
 
-func TestAPodThatCouldNotBeReplacedIsAWarning(t *testing.T) {
+func TestAPodThatCouldNotBeReplacedIsAWarningLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -173,7 +173,7 @@ func TestAPodThatCouldNotBeReplacedIsAWarning(t *testing.T) {
 	w.expectNo(v1alpha1.ConditionNextPodRejected)
 }
 
-func TestQuotaThatTheOldPodFreesDoesNotCount(t *testing.T) {
+func TestQuotaThatTheOldPodFreesDoesNotCountLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	for name, c := range map[corev1.ResourceName]struct{ used, hard string }{
@@ -191,7 +191,7 @@ func TestQuotaThatTheOldPodFreesDoesNotCount(t *testing.T) {
 	}
 }
 
-func TestTheStatusShowsWhyNoPodIsCreated(t *testing.T) {
+func TestTheStatusShowsWhyNoPodIsCreatedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -211,7 +211,7 @@ func TestTheStatusShowsWhyNoPodIsCreated(t *testing.T) {
 	w.expectNo(v1alpha1.ConditionStalled)
 }
 
-func TestNoFirstPodStartsWithoutItsNetworkPolicy(t *testing.T) {
+func TestNoFirstPodStartsWithoutItsNetworkPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -233,7 +233,7 @@ func TestNoFirstPodStartsWithoutItsNetworkPolicy(t *testing.T) {
 	}
 }
 
-func TestAnAgentWithoutItsNetworkPolicyOnlyGuards(t *testing.T) {
+func TestAnAgentWithoutItsNetworkPolicyOnlyGuardsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -257,7 +257,7 @@ func TestAnAgentWithoutItsNetworkPolicyOnlyGuards(t *testing.T) {
 	}
 }
 
-func TestARejectedServiceHoldsUpNoEdit(t *testing.T) {
+func TestARejectedServiceHoldsUpNoEditLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -278,7 +278,7 @@ func TestARejectedServiceHoldsUpNoEdit(t *testing.T) {
 	}
 }
 
-func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
+func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsItLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	newPort := func(s *v1alpha1.TauDaemonSpec) {
@@ -331,7 +331,7 @@ func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
 	}
 }
 
-func TestTheNetworkPolicyFollowsTheOperatorsSettings(t *testing.T) {
+func TestTheNetworkPolicyFollowsTheOperatorsSettingsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

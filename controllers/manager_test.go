@@ -243,8 +243,8 @@ func (f *fleet) leases(change func(*coordinationv1.Lease, *corev1.Pod)) {
 	}
 }
 
-// TestIdleCost measures 100 resources. Under the race detector figures mean little, and fewer do.
-func TestIdleCost(t *testing.T) {
+// TestIdleCostLong measures 100 resources. Under the race detector figures mean little, and fewer do.
+func TestIdleCostLong(t *testing.T) {
 	tier.Long(t)
 	resources := 100
 	if race.Enabled {

@@ -61,7 +61,7 @@ func (w *world) reportPolicy(seen v1alpha1.PolicyReport) {
 	w.settle()
 }
 
-func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
+func TestARunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -95,7 +95,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.expectReplaced("outside the policy already", false)
 }
 
-func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedger(t *testing.T) {
+func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -113,7 +113,7 @@ func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedger(t *testing.T) {
 	}
 }
 
-func TestALiveDaemonMayOnlyGetTheDefaultPolicy(t *testing.T) {
+func TestALiveDaemonMayOnlyGetTheDefaultPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -148,7 +148,7 @@ func TestALiveDaemonMayOnlyGetTheDefaultPolicy(t *testing.T) {
 	}
 }
 
-func TestAnOperatorWithoutThePolicysCRDServesAgents(t *testing.T) {
+func TestAnOperatorWithoutThePolicysCRDServesAgentsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -174,8 +174,8 @@ func TestAnOperatorWithoutThePolicysCRDServesAgents(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
 }
 
-// TestTheManagerFollowsAPolicy covers the watches between a policy and its agents.
-func TestTheManagerFollowsAPolicy(t *testing.T) {
+// TestTheManagerFollowsAPolicyLong covers the watches between a policy and its agents.
+func TestTheManagerFollowsAPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	f := newFleet(t, 0)
@@ -209,7 +209,7 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 }
 
 // The daemon's part is TestOnlyAnOffThatNamesItsIncidentLiftsTheKillSwitch.
-func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
+func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

@@ -43,7 +43,7 @@ func (w *world) expectStrategy(when, image string, replicas int32) {
 	w.settle()
 }
 
-func TestTheStrategysPodFollowsTheDaemons(t *testing.T) {
+func TestTheStrategysPodFollowsTheDaemonsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

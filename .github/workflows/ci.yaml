@@ -1,6 +1,6 @@
-# Runs .ci/run for each change, and `make test-full` and govulncheck nightly. The tests need root on
-# Debian 12 and start a Kubernetes of their own. So they run in a privileged container: on the
-# runner's cgroups, and with a /var/lib that is no overlay.
+# Runs each tier of .ci/run as a job for each change, and `make test-full` and govulncheck nightly.
+# The tests need root on Debian 12 and start a Kubernetes of their own. So they run in a privileged
+# container: on the runner's cgroups, and with a /var/lib that is no overlay.
 #
 # This file was checked with actionlint. It has not run on a hosted runner yet.
 name: ci
@@ -19,6 +19,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: ${{ fromJSON(github.event_name == 'schedule' && '["test-full"]' || '["test", "lint", "test-long", "e2e"]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -34,7 +38,7 @@ jobs:
       - name: .ci/run
         if: ${{ !cancelled() }}
         env:
-          TARGETS: ${{ github.event_name == 'schedule' && 'test-full' || '' }}
+          TARGETS: ${{ matrix.tier }}
         run: |
           sudo modprobe --all overlay br_netfilter nf_tables
           docker run --rm --privileged --cgroupns=host --shm-size=1g --volume /var/lib --env TARGETS \

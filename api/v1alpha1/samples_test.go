@@ -116,9 +116,9 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 	}
 }
 
-// TestAManifestMovesToServerSideApply takes the usual way into GitOps: a manifest is applied by hand,
+// TestAManifestMovesToServerSideApplyLong takes the usual way into GitOps: a manifest is applied by hand,
 // and then by a tool that takes over its fields. An empty object would become null there.
-func TestAManifestMovesToServerSideApply(t *testing.T) {
+func TestAManifestMovesToServerSideApplyLong(t *testing.T) {
 	tier.Long(t)
 	readme, err := os.ReadFile("../../README.md")
 	if err != nil {

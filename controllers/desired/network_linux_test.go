@@ -103,7 +103,6 @@ type link struct {
 // after its label desired.LabelName.
 func enforce(t *testing.T, built any, pod string, peers []string, links []link) {
 	t.Helper()
-	tier.Long(t)
 	tier.Root(t)
 	tier.Program(t, "nft")
 	tier.Program(t, "ip")
@@ -177,7 +176,8 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 	}
 }
 
-func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
+func TestThePolicyOpensWhatTheAgentNeedsAndNothingElseLong(t *testing.T) {
+	tier.Long(t)
 	td := liveModel(t)
 	agent := td.Name
 	strategy := strategyLabel(t, td)
@@ -200,7 +200,8 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 	})
 }
 
-func TestOnlyTheDaemonCallsItsStrategyWhichCallsNobody(t *testing.T) {
+func TestOnlyTheDaemonCallsItsStrategyWhichCallsNobodyLong(t *testing.T) {
+	tier.Long(t)
 	td := liveModel(t)
 	agent := td.Name
 	strategy := strategyLabel(t, td)

@@ -14,9 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestADaemonStartsOnlyOnALeaseThatIsCleared gives a Lease the clearance of another one, as a restore
+// TestADaemonStartsOnlyOnALeaseThatIsClearedLong gives a Lease the clearance of another one, as a restore
 // does.
-func TestADaemonStartsOnlyOnALeaseThatIsCleared(t *testing.T) {
+func TestADaemonStartsOnlyOnALeaseThatIsClearedLong(t *testing.T) {
 	tier.Long(t)
 	exchange := httptest.NewTLSServer(http.NotFoundHandler())
 	defer exchange.Close()

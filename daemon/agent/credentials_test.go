@@ -27,10 +27,12 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -124,6 +126,22 @@ func put(t *testing.T, dir, name, text string) {
 // all that it shows.
 func showAll(t *testing.T, dir string, ticks int) *shown {
 	t.Helper()
+	return showAllOn(t, Host{}, dir, ticks)
+}
+
+// silence returns a host, and what a fake calls to let that host's request time out at once.
+func silence(t *testing.T) (_ Host, neverRespond func()) {
+	var deadlines agenttest.Deadlines
+	clock := loop.SystemClock()
+	clock.Within = deadlines.Within
+	return Host{Clock: &clock}, func() {
+		deadlines.Expire()
+		<-t.Context().Done()
+	}
+}
+
+func showAllOn(t *testing.T, host Host, dir string, ticks int) *shown {
+	t.Helper()
 	out := &shown{}
 	s, err := load(dir)
 	if err != nil {
@@ -137,6 +155,7 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 		bootID:   "boot",
 		podUID:   "pod",
 		api:      api,
+		host:     host,
 	}
 	d.level.own.Set(slog.LevelDebug)
 	d.log = logging.New(out, &d.level)
@@ -246,13 +265,8 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 			`"result":"`},
 		"no JSON": {apiKey, 5, krakentest.Fault{Method: "BalanceEx", Times: -1, Body: text},
 			`"quote":"0","err":"`},
-		"a cut": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Cut: true}, `"result":"`},
-		"no answer in time": {apiKey, 4, krakentest.Fault{
-			Method: "AddOrder",
-			Times:  -1,
-			Before: func() { time.Sleep(4 * time.Second) },
-		},
-			`"result":"ambiguous"`},
+		"a cut":             {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Cut: true}, `"result":"`},
+		"no answer in time": {apiKey, 4, krakentest.Fault{Method: "AddOrder", Times: -1}, `"result":"ambiguous"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -270,6 +284,10 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 			})
 			exchange.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}},
 				[]krakentest.Level{{Price: price("2001"), Qty: price("50")}})
+			host, neverRespond := silence(t)
+			if name == "no answer in time" {
+				c.fault.Before = neverRespond
+			}
 			exchange.Fail(c.fault)
 			server := httptest.NewServer(exchange)
 			t.Cleanup(server.Close)
@@ -288,7 +306,7 @@ oracle:
 			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 			put(t, secretOf(dir), credential.Token, pythToken)
 			put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
-			out := showAll(t, dir, c.ticks)
+			out := showAllOn(t, host, dir, c.ticks)
 			out.holdsNone(t, append(secrets, c.key))
 			if !strings.Contains(out.text.String(), c.expect) {
 				t.Errorf("expected %s to show, found %.2000s", c.expect, out.text.String())
@@ -299,7 +317,7 @@ oracle:
 
 // chain is a node that knows a pair and the account's balances, and answers everything else, orders
 // above all, with what it must not repeat.
-func chain(t *testing.T, gossip string, silent string) string {
+func chain(t *testing.T, gossip, silent string, neverRespond func()) string {
 	t.Helper()
 	word := func(n *big.Int) string { return fmt.Sprintf("0x%064x", n) }
 	selector := func(signature string, outputs ...string) string {
@@ -360,7 +378,7 @@ func chain(t *testing.T, gossip string, silent string) string {
 		var answers []any
 		for _, q := range batch {
 			if q.Method == silent {
-				time.Sleep(4 * time.Second)
+				neverRespond()
 			}
 			a := map[string]any{"jsonrpc": "2.0", "id": q.ID}
 			if result := answer(q.Method, q.Params); result != nil {
@@ -405,7 +423,8 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			secrets := append(secrets[:len(secrets):len(secrets)], c.key)
-			node := chain(t, strings.Join(gossip(secrets), " "), c.silent)
+			host, neverRespond := silence(t)
+			node := chain(t, strings.Join(gossip(secrets), " "), c.silent, neverRespond)
 			dir := folder(t, configtest.Eager, configtest.Live, fmt.Sprintf(`
 tick: {interval: 5s, deadline: 3s}
 oracle:
@@ -434,7 +453,7 @@ venue:
 			put(t, secretOf(dir), credential.MaxOrder, "1000000 0x0000000000000000000000000000000000000030")
 			put(t, secretOf(dir), credential.AllowedMarkets,
 				"0x0000000000000000000000000000000000000020/0x0000000000000000000000000000000000000030")
-			out := showAll(t, dir, 5)
+			out := showAllOn(t, host, dir, 5)
 			out.holdsNone(t, secrets)
 			if !strings.Contains(out.text.String(), c.expect) {
 				t.Errorf("expected %s to show, found %.3000s", c.expect, out.text.String())

@@ -112,7 +112,7 @@ func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 
 // The ledger fails under a position, and the first attempt to reopen it fails too. A stray ledger must
 // not end the attempts.
-func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
+func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 	tier.Long(t)
 	dir := folder(t, configtest.Eager)
 	first := podDaemon(t, dir, nil)

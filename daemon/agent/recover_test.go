@@ -362,10 +362,13 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	if v := witness.Judge(witness.Case{Before: &known, Head: r.Ledger, Proof: r.Proof}); v.Outcome != witness.Accepted {
 		t.Errorf("%s: %s", v.Reason, v.Message())
 	}
-	select {
-	case err := <-ended:
-		t.Fatalf("ended while the order stands: %v", err)
-	case <-time.After(1500 * time.Millisecond):
+	// A later report shows that the daemon has read the order again, and has stayed halted.
+	for d.server.Status().Report.UnixMilli < r.UnixMilli+haltHeartbeat.Milliseconds()/2 {
+		select {
+		case err := <-ended:
+			t.Fatalf("ended while the order stands: %v", err)
+		case <-time.After(10 * time.Millisecond):
+		}
 	}
 	api.annotate(v1alpha1.AnnotationCommands, "")
 	if err := <-ended; !errors.Is(err, errRestart) {

@@ -92,11 +92,11 @@ func TestTheComparisonOfRunsSeesARedactedGuess(t *testing.T) {
 	}
 }
 
-// TestNoOutputDependsOnASecret runs a live agent twice, with different keys. Its strategy, a price
+// TestNoOutputDependsOnASecretLong runs a live agent twice, with different keys. Its strategy, a price
 // source, its venue and its Tau binary all send guesses that are right for the first keys only, and
 // the servers echo the credentials that they receive. The ledger, status, metrics, report, page and
 // log must be the same.
-func TestNoOutputDependsOnASecret(t *testing.T) {
+func TestNoOutputDependsOnASecretLong(t *testing.T) {
 	tier.Long(t)
 	binary := filepath.Join(t.TempDir(), "tau")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../hack/test/harness/faketau").

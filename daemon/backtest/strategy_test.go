@@ -85,9 +85,9 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	return s, dir
 }
 
-// TestAHostileStrategyBreaksNoDiscipline lets hostile.py trade for 100,000 ticks. Then it reads the
+// TestAHostileStrategyBreaksNoDisciplineLong lets hostile.py trade for 100,000 ticks. Then it reads the
 // ledger, and replays it without the strategy.
-func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
+func TestAHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	const ticks = 100_000

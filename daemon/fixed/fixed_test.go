@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // reference computes a*b/c with math/big, which shares no code with MulDiv.
@@ -70,11 +72,12 @@ func compareWithReference(t testing.TB, cases int) {
 }
 
 func TestMulDivAgreesWithArbitraryPrecision(t *testing.T) {
-	cases := 1_000_000
-	if testing.Short() {
-		cases = 100_000
-	}
-	compareWithReference(t, cases)
+	compareWithReference(t, tier.Size(t, 100_000, 1_000_000))
+}
+
+func TestMulDivAgreesWithArbitraryPrecisionLong(t *testing.T) {
+	tier.Long(t)
+	TestMulDivAgreesWithArbitraryPrecision(t)
 }
 
 // BenchmarkTenMillion compares ten million cases with math/big, once an iteration: go test

@@ -14,6 +14,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // TestNeverTwoMayAct runs three pods that boot, are cut off, hang, are killed and give the Lease
@@ -23,12 +24,13 @@ import (
 // At no time may two daemons act. With a ledger on a common volume, whose lock all pods share,
 // epochs only grow too.
 func TestNeverTwoMayAct(t *testing.T) {
-	rounds := 20
-	if testing.Short() {
-		rounds = 10
-	}
+	rounds := 0
 	tenures := 0
-	for seed := range uint64(rounds) {
+	for seed := range uint64(20) {
+		if !tier.Runs(t, seed < 4) {
+			continue
+		}
+		rounds++
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := &world{
@@ -47,6 +49,11 @@ func TestNeverTwoMayAct(t *testing.T) {
 		t.Errorf("only %d tenures in %d rounds: the test shows nothing", tenures, rounds)
 	}
 	t.Logf("%d tenures in %d rounds", tenures, rounds)
+}
+
+func TestNeverTwoMayActLong(t *testing.T) {
+	tier.Long(t)
+	TestNeverTwoMayAct(t)
 }
 
 // world is a cluster with three pods of one resource.

@@ -47,7 +47,7 @@ func sealAtOnce(t *testing.T, l *Ledger) {
 	}
 }
 
-// The environment of a child of TestFiftyThousandSegmentsFitInThePodsMemory.
+// The environment of a child of TestFiftyThousandSegmentsFitInThePodsMemoryLong.
 const (
 	memoryRole = "LEDGER_MEMORY_ROLE"
 	memoryDir  = "LEDGER_MEMORY_DIR"
@@ -57,7 +57,7 @@ const manySegments = 50_000
 
 // The writer and a reader share a container. Each runs in a process of its own, with the GOMEMLIMIT
 // that the operator sets, and their peaks together must be below the container's default limit.
-func TestFiftyThousandSegmentsFitInThePodsMemory(t *testing.T) {
+func TestFiftyThousandSegmentsFitInThePodsMemoryLong(t *testing.T) {
 	roles := map[string]func(*testing.T, string){"writer": openAndSeal, "reader": searchOldTick}
 	if role := roles[os.Getenv(memoryRole)]; role != nil {
 		role(t, os.Getenv(memoryDir))

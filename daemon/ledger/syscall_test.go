@@ -293,7 +293,7 @@ func callsOf(trace, dir string) map[string][]int {
 	return calls
 }
 
-func TestAFaultAtAnySystemCallLosesNothing(t *testing.T) {
+func TestAFaultAtAnySystemCallLosesNothingLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	strace := tier.Program(t, "strace")

@@ -26,7 +26,6 @@ type smallDisk struct {
 }
 
 func newSmallDisk(t *testing.T, bytes string) *smallDisk {
-	tier.Long(t)
 	path := t.TempDir()
 	if err := unix.Mount("taud-test", path, "tmpfs", 0, "size="+bytes); err != nil {
 		tier.Missing(t, "the right to mount a tmpfs: %v", err)
@@ -122,7 +121,8 @@ func lowTicks(r *agenttest.Agent, from uint64) (low, bought, sold int) {
 	return low, bought, sold
 }
 
-func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFits(t *testing.T) {
+func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFitsLong(t *testing.T) {
+	tier.Long(t)
 	r, d := filling(t)
 	if low, _, _ := lowTicks(r, 0); low > 0 {
 		t.Fatalf("%d ticks call an empty disk low", low)
@@ -159,9 +159,10 @@ func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFits(t *testing.T) {
 	goesOn(r, d)
 }
 
-// TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown: the disk is full from one tick to
+// TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong: the disk is full from one tick to
 // the next, while a position is held.
-func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown(t *testing.T) {
+func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong(t *testing.T) {
+	tier.Long(t)
 	r, d := filling(t)
 	untilHolding(r)
 	from := r.Ledger.Head().Size
@@ -175,8 +176,9 @@ func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown(t *testing.T) {
 	goesOn(r, d)
 }
 
-// TestADiskThatHasRoomAgainIsNotLow: the disk was full, so the ledger gave up its reserve.
-func TestADiskThatHasRoomAgainIsNotLow(t *testing.T) {
+// TestADiskThatHasRoomAgainIsNotLowLong: the disk was full, so the ledger gave up its reserve.
+func TestADiskThatHasRoomAgainIsNotLowLong(t *testing.T) {
+	tier.Long(t)
 	r, d := filling(t)
 	d.leave(0)
 	for n := 0; ; n++ {
@@ -200,9 +202,10 @@ func TestADiskThatHasRoomAgainIsNotLow(t *testing.T) {
 	r.Crash()
 }
 
-// TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing ticks on a full disk until no record
+// TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong ticks on a full disk until no record
 // fits any more. The ledger says so, and all committed records are there.
-func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing(t *testing.T) {
+func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong(t *testing.T) {
+	tier.Long(t)
 	r, d := filling(t)
 	untilHolding(r)
 	from := r.Ledger.Head().Size

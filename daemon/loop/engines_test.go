@@ -156,11 +156,7 @@ func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
 // type Tau the position is sold, and a quarantine begins. The agent trades again when the binary is
 // back.
 func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
-	faults := double.TickFaults
-	if testing.Short() {
-		faults = faults[:2]
-	}
-	for _, fault := range faults {
+	for _, fault := range tier.Share(t, 8, double.TickFaults) {
 		t.Run(string(fault), func(t *testing.T) {
 			r := agenttest.New(t)
 			order := string(fault) + "@3"
@@ -191,6 +187,11 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 	}
 }
 
+func TestEveryTrapOfTheBinaryIsNoVerdictLong(t *testing.T) {
+	tier.Long(t)
+	TestEveryTrapOfTheBinaryIsNoVerdict(t)
+}
+
 func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 	r := agenttest.New(t)
 	withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
@@ -209,7 +210,7 @@ func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 }
 
 // The binary is wrong in its first tick, which passes while it starts.
-func TestADisagreementWhileTheBinaryCatchesUpIsManual(t *testing.T) {
+func TestADisagreementWhileTheBinaryCatchesUpIsManualLong(t *testing.T) {
 	tier.Long(t)
 	r := agenttest.New(t)
 	withStartingDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
@@ -238,13 +239,14 @@ func longAgent(t *testing.T) *agenttest.Agent {
 
 // On a busy machine, a tick's deadline can pass before its specs run.
 func TestAStallBeyondTheDeadlineSellsNothing(t *testing.T) {
-	t.Run("embedded", func(t *testing.T) { holdsThroughAStall(t, longAgent(t)) })
-	t.Run("binary", func(t *testing.T) {
-		tier.Long(t)
-		r := longAgent(t)
-		withDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute)
-		holdsThroughAStall(t, r)
-	})
+	holdsThroughAStall(t, longAgent(t))
+}
+
+func TestStallBeyondTheDeadlineSellsNothingWithTheBinaryLong(t *testing.T) {
+	tier.Long(t)
+	r := longAgent(t)
+	withDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute)
+	holdsThroughAStall(t, r)
 }
 
 func holdsThroughAStall(t *testing.T, r *agenttest.Agent) {
@@ -269,7 +271,7 @@ func holdsThroughAStall(t *testing.T, r *agenttest.Agent) {
 
 // The position's ticks move the specs' state. A binary that had missed one would record other words
 // than the replay computes.
-func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
+func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStartedLong(t *testing.T) {
 	tier.Long(t)
 	r := longAgent(t)
 	r.Start()
@@ -293,7 +295,7 @@ func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
 
 // The first start times out while ticks pass. A retry from its state, or with its backlog, would
 // leave the binary with other words than the replay computes.
-func TestAStartThatTimedOutIsRetriedFromTheCurrentState(t *testing.T) {
+func TestAStartThatTimedOutIsRetriedFromTheCurrentStateLong(t *testing.T) {
 	tier.Long(t)
 	r := longAgent(t)
 	r.Start()
@@ -311,7 +313,7 @@ func TestAStartThatTimedOutIsRetriedFromTheCurrentState(t *testing.T) {
 }
 
 // The double fails in the tick that would buy, or in one that holds the position.
-func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
+func TestWithBothAFailedBinarySellsNothingAndBuysNothingLong(t *testing.T) {
 	tier.Long(t)
 	for order, held := range map[string]bool{"die@0": false, "hang@0": false, "die@2": true, "hang@2": true} {
 		t.Run(order, func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // TestALedgerThatFailsAtAnyCommit breaks the ledger at each commit of a run that trades. The failed
@@ -34,7 +35,10 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 
 	exits := 0
 	flat := 0
-	for at := booted + 1; at <= whole.Disk.Commits; at += stride() {
+	for at := booted + 1; at <= whole.Disk.Commits; at++ {
+		if !tier.Runs(t, (at-booted)%3 == 1) {
+			continue
+		}
 		for _, way := range []string{"lost", "kept", "torn"} {
 			for _, later := range []time.Duration{0, 10 * time.Second} {
 				when := fmt.Sprintf("commit %d %s, restarted %v later", at, way, later)
@@ -82,6 +86,11 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 		t.Fatalf("the test shows nothing: %d failures while holding, %d while flat", exits, flat)
 	}
 	t.Logf("%d failures while holding, %d while flat", exits, flat)
+}
+
+func TestALedgerThatFailsAtAnyCommitLong(t *testing.T) {
+	tier.Long(t)
+	TestALedgerThatFailsAtAnyCommit(t)
 }
 
 // untilItFails ticks until the ledger fails, and checks which orders left then. It returns what was

@@ -25,14 +25,6 @@ func logText(r *agenttest.Agent) string {
 	return all.String()
 }
 
-// stride returns the step of a test that tries every record. With -short it tries every third one.
-func stride() int {
-	if testing.Short() {
-		return 3
-	}
-	return 1
-}
-
 // ledgerFailed reports whether err is a failed ledger write.
 func ledgerFailed(err error) bool {
 	halt, ok := errors.AsType[*loop.HaltError](err)

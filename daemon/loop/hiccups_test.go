@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // hiccups returns the kinds of trouble that do not endanger a position.
@@ -52,16 +53,18 @@ func (l *life) hiccups() map[string]trouble {
 // TestNoHiccupSellsAPosition holds a position at a calm price, through restarts and every kind of
 // hiccup. Each ends before the last quorum is maxAgeHeld old.
 func TestNoHiccupSellsAPosition(t *testing.T) {
-	lives := 1000 / daysPerLife
-	if testing.Short() {
-		lives = 3
-	}
+	lives := tier.Size(t, 3, 1000/daysPerLife)
 	born := newLives(t)
 	seen := map[string]int{}
 	for seed := range lives {
 		born(seed).holdThroughHiccups(seen)
 	}
 	t.Logf("%d days: %v", lives*daysPerLife, seen)
+}
+
+func TestNoHiccupSellsAPositionLong(t *testing.T) {
+	tier.Long(t)
+	TestNoHiccupSellsAPosition(t)
 }
 
 func (l *life) holdThroughHiccups(seen map[string]int) {

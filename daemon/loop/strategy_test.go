@@ -246,9 +246,9 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 	}
 }
 
-// TestHostileSendersBreakNoDiscipline lets three senders who have the token do their worst, over
+// TestHostileSendersBreakNoDisciplineLong lets three senders who have the token do their worst, over
 // three runs of the daemon. Then it reads the ledger, and replays it without them.
-func TestHostileSendersBreakNoDiscipline(t *testing.T) {
+func TestHostileSendersBreakNoDisciplineLong(t *testing.T) {
 	tier.Long(t)
 	r := agenttest.New(t)
 	r.Spec += "risk: {cooldownTicks: 2}\n" + withInbox

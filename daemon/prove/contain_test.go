@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -14,14 +15,14 @@ import (
 // must stand for the new state. So nothing that the exploration leaves out matters.
 func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 	t.Parallel()
-	for _, c := range sample([]struct {
+	for _, c := range []struct {
 		name, kernel string
 		limits       Limits
 		exact        bool
 	}{
 		{"V35, limits as they are", specs.KernelV35, tiny, true},
 		{"long hold, the default limits cut", specs.KernelLongHold, defaults, false},
-	}) {
+	}[:tier.Size(t, 1, 2)] {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			x, err := newExplorer(bundled(t, c.kernel), c.limits, Coordinator{}, false)
@@ -39,12 +40,8 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 			rng := rand.New(rand.NewPCG(1, 2))
 			seen := map[uint32]bool{}
-			runs := 400
-			minStates := 2000
-			if testing.Short() {
-				runs = 20
-				minStates = 100
-			}
+			runs := tier.Size(t, 20, 400)
+			minStates := tier.Size(t, 100, 2000)
 			for range runs {
 				w := walk{
 					x:      x,
@@ -68,6 +65,11 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRandomRunsStayWithinWhatWasExploredLong(t *testing.T) {
+	tier.Long(t)
+	TestRandomRunsStayWithinWhatWasExplored(t)
 }
 
 // walk is a run of the coordinator, with the explored node for its state.

@@ -44,8 +44,8 @@ func TestAnEditedSpecOverNumbersIsNotChecked(t *testing.T) {
 	}
 }
 
-// TestEditedSpecsGetTheSameInputsFromMergedChoices is why reduce holds for any specs.
-func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
+// TestEditedSpecsGetTheSameInputsFromMergedChoicesLong is why reduce holds for any specs.
+func TestEditedSpecsGetTheSameInputsFromMergedChoicesLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	t.Parallel()
@@ -110,7 +110,7 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoices(t *testing.T) {
 
 func coin(rng *rand.Rand) uint8 { return uint8(rng.IntN(2)) }
 
-func TestAnEntryAdapterWithMemoryIsProven(t *testing.T) {
+func TestAnEntryAdapterWithMemoryIsProvenLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	t.Parallel()

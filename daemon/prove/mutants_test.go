@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -136,7 +137,17 @@ func formula(text string) string {
 
 func TestAFaultInTheKernelIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, kernelMutants) }
 
+func TestAFaultInTheKernelIsRefutedLong(t *testing.T) {
+	tier.Long(t)
+	TestAFaultInTheKernelIsRefuted(t)
+}
+
 func TestAFaultInAMonitorIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, monitorMutants) }
+
+func TestAFaultInAMonitorIsRefutedLong(t *testing.T) {
+	tier.Long(t)
+	TestAFaultInAMonitorIsRefuted(t)
+}
 
 func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 	refuteAll(t, specs.KernelLongHold, []mutant{
@@ -145,6 +156,11 @@ func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 		{"stays without freshness", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", Freshness},
 		{"stays when a stop is hit", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' &", "ostate[t-1] &", Stops},
 	})
+}
+
+func TestAFaultInTheLongHoldKernelIsRefutedLong(t *testing.T) {
+	tier.Long(t)
+	TestAFaultInTheLongHoldKernelIsRefuted(t)
 }
 
 // V35 learns of an age limit below its own three ticks only through 08.
@@ -169,7 +185,7 @@ func limitsFor(d Discipline) Limits {
 
 func refuteAll(t *testing.T, kernel string, list []mutant) {
 	t.Parallel()
-	for _, m := range sample(list) {
+	for _, m := range tier.Share(t, 8, list) {
 		t.Run(m.fault, func(t *testing.T) {
 			t.Parallel()
 			set := bundled(t, kernel)

@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -37,17 +38,6 @@ func bundled(t testing.TB, kernel string) (set [SpecCount]core.Spec) {
 		set[i] = spec(path.Base(name), string(src))
 	}
 	return set
-}
-
-// sample returns the list. With -short it returns only every eighth item.
-func sample[T any](list []T) (some []T) {
-	if !testing.Short() {
-		return list
-	}
-	for i := 0; i < len(list); i += 8 {
-		some = append(some, list[i])
-	}
-	return some
 }
 
 func spec(name, text string) core.Spec {
@@ -105,7 +95,7 @@ func TestTheBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
 
 func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 	t.Parallel()
-	for _, c := range sample([]struct {
+	for _, c := range tier.Share(t, 8, []struct {
 		name   string
 		kernel string
 		limits Limits
@@ -137,4 +127,9 @@ func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 			t.Logf("%d states, %d audits", r.States, r.Audited)
 		})
 	}
+}
+
+func TestEveryKernelIsProvenUnderEverySettingLong(t *testing.T) {
+	tier.Long(t)
+	TestEveryKernelIsProvenUnderEverySetting(t)
 }

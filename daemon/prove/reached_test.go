@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -17,7 +18,7 @@ var everything = []string{
 
 func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 	t.Parallel()
-	for _, c := range sample([]struct {
+	for _, c := range tier.Share(t, 8, []struct {
 		name, kernel string
 		changes      [2]string // old and new text
 		more         [2]string
@@ -77,4 +78,9 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
+	tier.Long(t)
+	TestTheReportSaysWhatAKernelNeverReaches(t)
 }

@@ -19,14 +19,16 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(envtest.Run(m)) }
 
-// TestLeaseOnARealAPIServer is the life of a Lease under the daemon's own rights: get, update and
+// TestLeaseOnARealAPIServerLong is the life of a Lease under the daemon's own rights: get, update and
 // watch of this one Lease. What a fake would let through (the watch's selector, validation,
 // resource versions) is the server's to judge here.
-func TestLeaseOnARealAPIServer(t *testing.T) {
+func TestLeaseOnARealAPIServerLong(t *testing.T) {
+	tier.Long(t)
 	cfg := envtest.Config(t)
 	admin := envtest.Client(t)
 	ns := envtest.Namespace(t)

@@ -18,6 +18,8 @@ import (
 	"testing"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func must(t *testing.T, err error) {
@@ -227,9 +229,10 @@ func TestFindFailsWithWhatToDo(t *testing.T) {
 	}
 }
 
-// TestEnvtestDownloadsAControlPlane serves launchers of this machine's control plane in the format
+// TestEnvtestDownloadsAControlPlaneLong serves launchers of this machine's control plane in the format
 // of envtest's releases, and lets envtest's own code download them.
-func TestEnvtestDownloadsAControlPlane(t *testing.T) {
+func TestEnvtestDownloadsAControlPlaneLong(t *testing.T) {
+	tier.Long(t)
 	ready, err := Envtest.Find(t.Context())
 	must(t, err)
 	launchers := map[string]string{}

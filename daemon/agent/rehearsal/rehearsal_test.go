@@ -105,7 +105,7 @@ func TestAFillBeyondTheLimitFailsAsItWouldForAnAgent(t *testing.T) {
 	})
 }
 
-func TestAChangedResponseNamesTheStepAndWhatIsLeft(t *testing.T) {
+func TestAChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 	tier.Long(t)
 	const all = `(?s).+`
 	for exchange, changes := range map[string][]change{
@@ -154,7 +154,7 @@ func TestAChangedResponseNamesTheStepAndWhatIsLeft(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedOrKilledRehearsalIsCleanedUp(t *testing.T) {
+func TestAnInterruptedOrKilledRehearsalIsCleanedUpLong(t *testing.T) {
 	tier.Long(t)
 	const points = 11 + 2*4 // steps and orders
 	for n := 1; n <= points; n++ {

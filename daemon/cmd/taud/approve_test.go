@@ -27,7 +27,7 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 	}
 }
 
-func TestAnAnswerFindsItsAgentByTheIDAndALogGetsNoToken(t *testing.T) {
+func TestAnAnswerFindsItsAgentByTheIDAndALogGetsNoTokenLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	var documents []string

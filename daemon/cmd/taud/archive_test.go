@@ -26,8 +26,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestArchiveOnARealStore runs real daemons, Live on a fake Kraken, with their archives on SeaweedFS.
-func TestArchiveOnARealStore(t *testing.T) {
+// TestArchiveOnARealStoreLong runs real daemons, Live on a fake Kraken, with their archives on SeaweedFS.
+func TestArchiveOnARealStoreLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	store := seaweed.Start(t)

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestCheckTradesOnlyWithConsentAndAnIdleAgent(t *testing.T) {
+func TestCheckTradesOnlyWithConsentAndAnIdleAgentLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	exchange := binancetest.New(apiKey, apiSecret, time.Now)
@@ -61,7 +61,7 @@ func TestCheckTradesOnlyWithConsentAndAnIdleAgent(t *testing.T) {
 	trade("y\n", exitUnsaid, "holds a position")
 }
 
-func TestCheckReadsSecretsAndTheirLimitsFromItsInput(t *testing.T) {
+func TestCheckReadsSecretsAndTheirLimitsFromItsInputLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	server := httptest.NewServer(binancetest.New(apiKey, apiSecret, time.Now))

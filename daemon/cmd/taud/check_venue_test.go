@@ -112,7 +112,7 @@ func (n *newcomer) get(path string) string {
 	return string(body)
 }
 
-func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
+func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	n := newNewcomer(t)

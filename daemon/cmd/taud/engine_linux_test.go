@@ -156,7 +156,7 @@ func starting(k core.Tick) bool {
 }
 
 // The binary may take two minutes to start, and no tick has seen that start fail.
-func TestExitsDoNotWaitForABinaryThatIsFrozenAtItsStart(t *testing.T) {
+func TestExitsDoNotWaitForABinaryThatIsFrozenAtItsStartLong(t *testing.T) {
 	tier.Long(t)
 	for name, exit := range map[string]func(*binaryAgent){
 		"flatten": func(a *binaryAgent) {
@@ -187,7 +187,7 @@ func TestExitsDoNotWaitForABinaryThatIsFrozenAtItsStart(t *testing.T) {
 }
 
 // On the real clock, a hung binary must not make the tick miss its deadline, which would sell.
-func TestWithBothAKilledOrHungBinaryKeepsThePosition(t *testing.T) {
+func TestWithBothAKilledOrHungBinaryKeepsThePositionLong(t *testing.T) {
 	tier.Long(t)
 	for _, fault := range []double.Fault{double.Die, double.Hang} {
 		t.Run(string(fault), func(t *testing.T) {
@@ -208,7 +208,7 @@ func TestWithBothAKilledOrHungBinaryKeepsThePosition(t *testing.T) {
 	}
 }
 
-func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
+func TestABinaryThatAlwaysHangsTrapsNoPositionLong(t *testing.T) {
 	tier.Long(t)
 	for name, agent := range map[string]func(*testing.T) *binaryAgent{
 		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "Kernel", 1000, onlyTau) },
@@ -249,7 +249,7 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 	}
 }
 
-func TestTenRestartsKeepThePosition(t *testing.T) {
+func TestTenRestartsKeepThePositionLong(t *testing.T) {
 	tier.Long(t)
 	a := newBinaryAgent(t, "Kernel", 1000, "")
 	a.run("a position", holding)
@@ -268,7 +268,7 @@ func TestTenRestartsKeepThePosition(t *testing.T) {
 	}
 }
 
-func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
+func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothingLong(t *testing.T) {
 	tier.Long(t)
 	for fault, cause := range map[double.Fault]string{
 		double.Crash: "the binary died", double.NeverStart: "initial row 0", double.NoVersion: "--version",
@@ -289,7 +289,7 @@ func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
 	}
 }
 
-func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
+func TestAnAgentTradesOnceItsMissingBinaryIsInstalledLong(t *testing.T) {
 	tier.Long(t)
 	a := newBinaryAgent(t, "All", 1000, "")
 	a.must(os.Remove(a.path("tau")))
@@ -323,7 +323,7 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 	a.replays()
 }
 
-func TestABinaryMissingFromItsImageIsReportedByTheResourcesFields(t *testing.T) {
+func TestABinaryMissingFromItsImageIsReportedByTheResourcesFieldsLong(t *testing.T) {
 	tier.Long(t)
 	a := newBinaryAgent(t, "All", 1000, onlyTau)
 	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}

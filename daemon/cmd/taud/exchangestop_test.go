@@ -23,9 +23,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestExchangeSellsWhileTheDaemonIsDead kills a real taud that holds a position, and lets the price
+// TestExchangeSellsWhileTheDaemonIsDeadLong kills a real taud that holds a position, and lets the price
 // fall through its exchange stop. The next process books that sale once, and buys again.
-func TestExchangeSellsWhileTheDaemonIsDead(t *testing.T) {
+func TestExchangeSellsWhileTheDaemonIsDeadLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	exchange := krakentest.New(krakentest.Options{

@@ -111,7 +111,7 @@ func firstSignals(t *testing.T, dir string, flags ...string) string {
 	return strings.Join(signalsIn(t, ledger)[:10], " ")
 }
 
-func TestAFreqtradeClassGivesItsSignals(t *testing.T) {
+func TestAFreqtradeClassGivesItsSignalsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	python := standInPython(t)
@@ -130,7 +130,7 @@ func TestAFreqtradeClassGivesItsSignals(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeClassTradesAsItExpects(t *testing.T) {
+func TestAFreqtradeClassTradesAsItExpectsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, `
@@ -176,7 +176,7 @@ func entriesAndExits(t *testing.T, dir string, flags ...string) string {
 	return fmt.Sprintf("%.0f", result.Trades)
 }
 
-func TestFreqtradeCallbacksDecideTheTrades(t *testing.T) {
+func TestFreqtradeCallbacksDecideTheTradesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	python := standInPython(t)
@@ -240,7 +240,7 @@ func TestFreqtradeCallbacksDecideTheTrades(t *testing.T) {
 	}
 }
 
-func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRest(t *testing.T) {
+func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRestLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, `
@@ -271,7 +271,7 @@ func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRest(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeStopTrailsBeforeItsOffset(t *testing.T) {
+func TestAFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, `
@@ -283,7 +283,7 @@ func TestAFreqtradeStopTrailsBeforeItsOffset(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeAgentDeploys(t *testing.T) {
+func TestAFreqtradeAgentDeploysLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, "")
@@ -308,7 +308,7 @@ func TestAFreqtradeAgentDeploys(t *testing.T) {
 	}
 }
 
-func TestInitNamesAllThatItCannotHonour(t *testing.T) {
+func TestInitNamesAllThatItCannotHonourLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	python := standInPython(t)
@@ -341,7 +341,7 @@ func TestInitNamesAllThatItCannotHonour(t *testing.T) {
 	}
 }
 
-func TestInitLoadsAFreqtradeClassInTheSandbox(t *testing.T) {
+func TestInitLoadsAFreqtradeClassInTheSandboxLong(t *testing.T) {
 	tier.Long(t)
 	if err := sandbox.Check(); errors.Is(err, sandbox.ErrUnsupported) {
 		tier.Missing(t, "a sandbox: %v", err)
@@ -355,7 +355,7 @@ func TestInitLoadsAFreqtradeClassInTheSandbox(t *testing.T) {
 	}
 }
 
-func TestInitSaysHowToInstallFreqtrade(t *testing.T) {
+func TestInitSaysHowToInstallFreqtradeLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	python := standInPython(t)
@@ -369,7 +369,7 @@ func TestInitSaysHowToInstallFreqtrade(t *testing.T) {
 	}
 }
 
-func TestAnEditedFreqtradeClassIsRefused(t *testing.T) {
+func TestAnEditedFreqtradeClassIsRefusedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, ""))

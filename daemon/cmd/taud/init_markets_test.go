@@ -126,7 +126,7 @@ func TestInitRefusesMarketsThatAreNoAccount(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeClassGetsEachMarketAsItsPair(t *testing.T) {
+func TestAFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()

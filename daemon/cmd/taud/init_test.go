@@ -80,9 +80,9 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	}
 }
 
-// TestMakeTryTellsOfALimitThatStopsTheFirstAgent runs the markets of make try on a terminal, until the
+// TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong runs the markets of make try on a terminal, until the
 // story that the quick start quotes is told.
-func TestMakeTryTellsOfALimitThatStopsTheFirstAgent(t *testing.T) {
+func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	tier.Long(t)
 	python := tier.Program(t, "python3")
 	t.Parallel()
@@ -151,9 +151,9 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 	}
 }
 
-// TestTheFilesOfInitGiveTheSameSignalsEverywhere edits the variables, and adds a module, so that the
+// TestTheFilesOfInitGiveTheSameSignalsEverywhereLong edits the variables, and adds a module, so that the
 // signals show whether each way to run the program has both.
-func TestTheFilesOfInitGiveTheSameSignalsEverywhere(t *testing.T) {
+func TestTheFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 	tier.Long(t)
 	tier.Program(t, "python3")
 	t.Parallel()

@@ -149,8 +149,8 @@ func TestAnUnusedDefaultManifestDoesNotHideTheAgentThatRuns(t *testing.T) {
 }
 
 // A daemon writes a command to its ledger only if it is queued in its state folder, so the daemons
-// here are stand-ins. TestThreeAgentsInOneFolder has real ones.
-func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
+// here are stand-ins. TestThreeAgentsInOneFolderLong has real ones.
+func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNamesLong(t *testing.T) {
 	tier.Long(t)
 	var paths []string
 	for _, name := range []string{"eth", "eth-live", "ledger"} {
@@ -249,7 +249,7 @@ func (h host) commands(files ...string) (counts []int) {
 	return counts
 }
 
-func TestThreeAgentsInOneFolder(t *testing.T) {
+func TestThreeAgentsInOneFolderLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	h := host{t, t.TempDir()}

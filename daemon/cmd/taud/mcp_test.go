@@ -16,9 +16,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestMCPNeedsOnlyTheURLsAndTheToken trades through a taud mcp process that has no manifest, no
+// TestMCPNeedsOnlyTheURLsAndTheTokenLong trades through a taud mcp process that has no manifest, no
 // ledger and no environment.
-func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
+func TestMCPNeedsOnlyTheURLsAndTheTokenLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const token = "a-token-of-enough-characters"

@@ -19,9 +19,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestANewNameBeginsNoNewBudgetOnTheSameKey lets a strategy churn at a constant price, under four
+// TestANewNameBeginsNoNewBudgetOnTheSameKeyLong lets a strategy churn at a constant price, under four
 // names. The exchange's balance shows what they lose together.
-func TestANewNameBeginsNoNewBudgetOnTheSameKey(t *testing.T) {
+func TestANewNameBeginsNoNewBudgetOnTheSameKeyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	h := host{t, t.TempDir()}

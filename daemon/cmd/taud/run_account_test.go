@@ -40,7 +40,7 @@ func TestAnAccountWithNothingToGuardDoesNotStartInPart(t *testing.T) {
 	}
 }
 
-func TestCommandsAndPortsServeAllAgentsOfAFile(t *testing.T) {
+func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 	tier.Long(t)
 	const token = "4f1d0c9b7a6e5d3c2b8a9f0e1d7c6b5a"
 	dir := t.TempDir()

@@ -156,9 +156,9 @@ func lines(t *testing.T, dir string) (all []string) {
 	return all
 }
 
-// TestTheLedgerOfAKilledDaemonReplaysToTheSameBytes runs in real time, with late fills. The
+// TestTheLedgerOfAKilledDaemonReplaysToTheSameBytesLong runs in real time, with late fills. The
 // simulation adds the faults of a venue.
-func TestTheLedgerOfAKilledDaemonReplaysToTheSameBytes(t *testing.T) {
+func TestTheLedgerOfAKilledDaemonReplaysToTheSameBytesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := folder(t, tradesAtOnce, slowVenue,

@@ -176,9 +176,10 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	s.end()
 }
 
-// TestTheServiceOfTheDockerfileTradesAndEndsInOrder runs the image's command as the first process
+// TestTheServiceOfTheDockerfileTradesAndEndsInOrderLong runs the image's command as the first process
 // of a container.
-func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
+func TestTheServiceOfTheDockerfileTradesAndEndsInOrderLong(t *testing.T) {
+	tier.Long(t)
 	text, err := os.ReadFile(filepath.Join(samples, "Dockerfile"))
 	if err != nil {
 		t.Fatal(err)
@@ -191,14 +192,14 @@ func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
 	serviceTradesAndEnds(t, command[0], filepath.Join(samples, command[1]))
 }
 
-func TestAScriptThatIsServedTradesAndEndsInOrder(t *testing.T) {
+func TestAScriptThatIsServedTradesAndEndsInOrderLong(t *testing.T) {
+	tier.Long(t)
 	serviceTradesAndEnds(t, "python3", filepath.Join(samples, "ema.py"), "2", "5")
 }
 
 // serviceTradesAndEnds runs a strategy's service until a daemon has bought by it.
 func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	t.Helper()
-	tier.Long(t)
 	t.Parallel()
 	tier.Program(t, python)
 	address := port.Free(t)

@@ -41,7 +41,7 @@ func proveIn(t *testing.T, dir string, more ...string) (code int, stdout, stderr
 	return command(t, append(append([]string{"spec", "prove", dir}, smallLimits...), more...)...)
 }
 
-func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T) {
+func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	code, stdout, stderr := proveIn(t, specsFolder(t))
@@ -68,7 +68,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 	}
 }
 
-func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
+func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	dir := specsFolder(t)
@@ -119,7 +119,7 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 	}
 }
 
-func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
+func TestSpecProveFailsForAKernelThatCannotTradeLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	dir := specsFolder(t)
@@ -148,7 +148,7 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 	}
 }
 
-func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
+func TestSpecProveTakesTheLimitsOfAConfigurationLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	file := write(t, "agent.yaml",

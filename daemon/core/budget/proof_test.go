@@ -151,7 +151,7 @@ func solve(t *testing.T, text string) []string {
 	return strings.Fields(string(out))
 }
 
-func TestZ3ProvesTheFourClaims(t *testing.T) {
+func TestZ3ProvesTheFourClaimsLong(t *testing.T) {
 	tier.Long(t)
 	s := proof()
 	if got := solve(t, s.String()); !slices.Equal(got, s.expected()) {
@@ -160,7 +160,7 @@ func TestZ3ProvesTheFourClaims(t *testing.T) {
 }
 
 // Each fault changes what a formula has printed.
-func TestZ3RefutesAFaultyFormula(t *testing.T) {
+func TestZ3RefutesAFaultyFormulaLong(t *testing.T) {
 	tier.Long(t)
 	for _, c := range []struct{ name, right, wrong, step string }{
 		{"no fee for the buy", "(+ (* 1000100000 unit) feeBuy)", "(* 1000100000 unit)", "lemma_coin"},

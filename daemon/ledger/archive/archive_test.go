@@ -278,7 +278,7 @@ func TestBasesThatFailForAnHourAreAnError(t *testing.T) {
 	})
 }
 
-func TestAWriterThatIsNeverIdleWritesABase(t *testing.T) {
+func TestAWriterThatIsNeverIdleWritesABaseLong(t *testing.T) {
 	tier.Long(t)
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang/langtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func drawInputs(t *rapid.T, info lang.Info, n int) (rows [][]uint64) {
@@ -85,7 +86,7 @@ func TestCompiledSpecsEqualTheReferenceEvaluator(t *testing.T) {
 		}
 	})
 	t.Logf("%d of %d random specs accepted and compared", accepted, all)
-	if accepted*4 < all && !testing.Short() { // under -short, rapid draws too few cases to tell
+	if accepted*4 < all && tier.DrawsEnough() {
 		t.Errorf("expected at least a quarter to be accepted, found %d of %d: the generator has lost its aim",
 			accepted, all)
 	}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // TestAReferenceIsDeadExactlyIfNoValueShowsIt compares the diagrams with a test of all values. It
@@ -28,7 +30,7 @@ func TestAReferenceIsDeadExactlyIfNoValueShowsIt(t *testing.T) {
 			}
 		}
 	})
-	if dead == 0 && !testing.Short() { // under -short, rapid draws too few cases to tell
+	if dead == 0 && tier.DrawsEnough() {
 		t.Error("expected some references to cancel, found none: the test shows nothing")
 	}
 }

@@ -11,21 +11,24 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
 func TestFileEqualsTheEmbeddedEngine(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolFile)
-	ticks := 20
-	if testing.Short() {
-		ticks = 2
-	}
+	ticks := tier.Size(t, 2, 20)
 	for _, name := range allSpecs(t) {
 		src := spec(t, name)
 		sameTicks(t, start(t, name, src, o), embedded(t, name, src), rand.New(rand.NewPCG(1, uint64(len(name)))), ticks)
 	}
 	requireEmpty(t, o.RunDir)
+}
+
+func TestFileEqualsTheEmbeddedEngineLong(t *testing.T) {
+	tier.Long(t)
+	TestFileEqualsTheEmbeddedEngine(t)
 }
 
 // fileTraps maps each fault of a tick to what File's error must say. The files are complete when
@@ -53,7 +56,7 @@ var fileTraps = map[double.Fault]string{
 
 func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 	src := spec(t, specs.KernelV35)
-	for _, fault := range someFaults(double.TickFaults) {
+	for _, fault := range tier.Share(t, 6, double.TickFaults) {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)
 			o := useDouble(t, ProtocolFile)
@@ -82,6 +85,11 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 			requireEmpty(t, o.RunDir)
 		})
 	}
+}
+
+func TestFileReportsAndSurvivesEveryFaultOfATickLong(t *testing.T) {
+	tier.Long(t)
+	TestFileReportsAndSurvivesEveryFaultOfATick(t)
 }
 
 func TestFileReportsWhyItCannotStart(t *testing.T) {

@@ -70,17 +70,6 @@ func embedded(t testing.TB, name string, src []byte) *tau.Embedded {
 	return e
 }
 
-// someFaults returns the faults. With -short it returns only every sixth one.
-func someFaults(all []double.Fault) (some []double.Fault) {
-	if !testing.Short() {
-		return all
-	}
-	for i := 0; i < len(all); i += 6 {
-		some = append(some, all[i])
-	}
-	return some
-}
-
 // healed makes sure that the double's fault does not happen again. On a busy machine the double may
 // be killed before it could note that itself.
 func healed(t *testing.T, once string) {

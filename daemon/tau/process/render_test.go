@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func parsed(t rapid.TB, name string, src []byte) (*lang.Spec, *tau.Embedded) {
@@ -231,7 +232,7 @@ func TestRandomSpecsKeepTheirMeaningWhenRendered(t *testing.T) {
 		requireRendered(t, r, model, rng)
 	})
 	t.Logf("%d specs rendered, %d with outputs held back", all, held)
-	if held == 0 && !testing.Short() { // under -short, rapid draws too few cases to tell
+	if held == 0 && tier.DrawsEnough() {
 		t.Error("expected some specs whose groups look back less far than the spec: the generator has lost its aim")
 	}
 }

@@ -30,13 +30,16 @@ func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
 			if name == specs.KernelV35 {
 				n = 5000
 			}
-			if testing.Short() {
-				n = 50
-			}
+			n = tier.Size(t, 50, n)
 			sameTicks(t, start(t, name, src, o), embedded(t, name, src), rand.New(rand.NewPCG(1, uint64(len(name)))), n)
 		})
 	}
 	requireEmpty(t, o.RunDir)
+}
+
+func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicksLong(t *testing.T) {
+	tier.Long(t)
+	TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t)
 }
 
 // recorded holds recorded runs of the real Tau binary. Its README describes them.
@@ -132,7 +135,7 @@ func TestSessionReportsEveryFaultOfATick(t *testing.T) {
 	if len(traps) != len(double.TickFaults) {
 		t.Errorf("expected an error for each of %d faults, found %d", len(double.TickFaults), len(traps))
 	}
-	for _, fault := range someFaults(double.TickFaults) {
+	for _, fault := range tier.Share(t, 6, double.TickFaults) {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)
 			o := useDouble(t, ProtocolSession, fmt.Sprintf("TAU_DOUBLE_FAULT=%s@3=1h", fault))
@@ -170,7 +173,12 @@ func TestSessionReportsEveryFaultOfATick(t *testing.T) {
 	}
 }
 
-func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
+func TestSessionReportsEveryFaultOfATickLong(t *testing.T) {
+	tier.Long(t)
+	TestSessionReportsEveryFaultOfATick(t)
+}
+
+func TestSessionReportsEveryFaultOfAStartLong(t *testing.T) {
 	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
 		double.NeverStart:   "start: initial row 0: output ostate: expected a line, found none",

@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/binance"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
@@ -178,4 +179,9 @@ func TestConformance(t *testing.T) {
 		venuetest.RoundedBalance: "balances have eight decimals, and no symbol's step is finer",
 		venuetest.SharedKey:      "requests have no nonce",
 	})
+}
+
+func TestConformanceLong(t *testing.T) {
+	tier.Long(t)
+	TestConformance(t)
 }

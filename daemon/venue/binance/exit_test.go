@@ -247,7 +247,7 @@ func TestStrategysStopMovesTheOrderOnlyIfTheBandAllowsItsLimit(t *testing.T) {
 
 // The ticks are the shortest allowed, and the limit is a fifth of Binance's, as if five agents
 // shared the address.
-func TestOutageExceedsNoRateLimit(t *testing.T) {
+func TestOutageExceedsNoRateLimitLong(t *testing.T) {
 	tier.Long(t)
 	for name, outage := range map[string]func(*state){
 		"no orders":      func(s *state) { s.Refuses.Orders = true },

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
@@ -32,6 +33,11 @@ func TestConformance(t *testing.T) {
 			Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); d.quote(price, val("5"), 0) },
 		}
 	}, nil)
+}
+
+func TestConformanceLong(t *testing.T) {
+	tier.Long(t)
+	TestConformance(t)
 }
 
 // reads are the methods that read the account or the market.

@@ -281,20 +281,25 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 }
 
 func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
-	for name, late := range map[string]func(*trader, chan struct{}) krakentest.Fault{
-		"on its way there: past its deadline, the exchange refuses it": func(
-			d *trader, gone chan struct{},
-		) krakentest.Fault {
-			return krakentest.Fault{Before: func() { d.Clock.Advance(10 * time.Second); <-gone }}
+	for name, late := range map[string]func(delay func()) krakentest.Fault{
+		"on its way there: past its deadline, the exchange refuses it": func(delay func()) krakentest.Fault {
+			return krakentest.Fault{Before: delay}
 		},
-		"on its way back: it was executed": func(d *trader, gone chan struct{}) krakentest.Fault {
-			return krakentest.Fault{After: func() { d.Clock.Advance(10 * time.Second); <-gone }}
+		"on its way back: it was executed": func(delay func()) krakentest.Fault {
+			return krakentest.Fault{After: delay}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := startTrader(t)
+			var deadlines agenttest.Deadlines
+			d := newTrader(t, nil)
+			d.Time.Within = deadlines.Within
+			d.Start()
 			gone := make(chan struct{})
-			fault := late(d, gone)
+			fault := late(func() {
+				d.Clock.Advance(10 * time.Second)
+				deadlines.Expire()
+				<-gone
+			})
 			fault.Method = "AddOrder"
 			d.server.Fail(fault)
 			d.untilAmbiguous()

@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
@@ -65,6 +66,11 @@ func TestConformance(t *testing.T) {
 		venuetest.MarketClosed:         noRules,
 		venuetest.Delisted:             noRules,
 	})
+}
+
+func TestConformanceLong(t *testing.T) {
+	tier.Long(t)
+	TestConformance(t)
 }
 
 // remote is the paper venue behind a connection that can fail.

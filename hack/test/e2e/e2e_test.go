@@ -357,7 +357,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 		patch(t, "rolled", p)
 		waitReady(t, "rolled")
 	}
-	time.Sleep(3 * time.Second)
+	eventually(t, "rolled", 30*time.Second, "more ticks", pastTick(t, lastReport(t, agent(t, "rolled")).Tick+3))
 	if p := pod(t, "rolled"); p == nil || p.UID != first.UID || p.DeletionTimestamp != nil {
 		t.Fatalf("expected the pod %s untouched, found %+v", first.UID, p)
 	}
@@ -379,7 +379,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 	if second.UID == first.UID {
 		t.Fatal("the pod was not replaced")
 	}
-	time.Sleep(10 * time.Second)
+	eventually(t, "rolled", 30*time.Second, "more ticks", pastTick(t, lastReport(t, agent(t, "rolled")).Tick+3))
 	if p := pod(t, "rolled"); p == nil || p.UID != second.UID || p.Status.ContainerStatuses[0].RestartCount != 0 {
 		t.Fatalf("expected one replacement, found %+v", p)
 	}

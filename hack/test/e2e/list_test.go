@@ -29,10 +29,10 @@ items:
   metadata: {name: btc}
   spec: &spec
     market: BTC/USD
-    tick: {interval: 1s, deadline: 1s}
+    tick: {interval: 1s, deadline: 5s}
     economics: {capital: 1000, tradeShareBps: 1000}
     ledger: {volume: {size: 64Mi}}
-    lease: {duration: 10s}
+    lease: {duration: 20s}
 - {<<: *agent, metadata: {name: eth}, spec: {<<: *spec, market: ETH/USD}}
 - {<<: *agent, metadata: {name: sol}, spec: {<<: *spec, market: SOL/USD}}
 `

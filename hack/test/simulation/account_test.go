@@ -68,10 +68,10 @@ func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
 	for _, k := range keyings {
 		for _, history := range accountHistories {
 			for _, exit := range accountExits {
+				if !tier.Runs(t, history.name == "killed" && exit.name == "gap") {
+					continue
+				}
 				t.Run(fmt.Sprintf("%s/%s/%s", k, history.name, exit.name), func(t *testing.T) {
-					if history.name != "killed" || exit.name != "gap" {
-						tier.Long(t)
-					}
 					hardest := history.name == "killed" || k == oneKrakenKey && exit.name == "gap"
 					if !hardest {
 						tier.Full(t)
@@ -83,7 +83,12 @@ func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
 	}
 }
 
-func TestAnAccountSellsAfterAKillWithOtherSettings(t *testing.T) {
+func TestAnAccountSellsAllMarketsWithin10sLong(t *testing.T) {
+	tier.Long(t)
+	TestAnAccountSellsAllMarketsWithin10s(t)
+}
+
+func TestAnAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 	tier.Long(t)
 	killed := accountHistories[2]
 	gaps := accountStep{"gaps", func(a *accountWorld) {
@@ -111,7 +116,7 @@ func TestAnAccountSellsAfterAKillWithOtherSettings(t *testing.T) {
 	}
 }
 
-func TestAnAccountBuysOnlyWithTheCashOfAllAgents(t *testing.T) {
+func TestAnAccountBuysOnlyWithTheCashOfAllAgentsLong(t *testing.T) {
 	tier.Long(t)
 	for _, k := range keyings {
 		t.Run(k.String(), func(t *testing.T) {
@@ -162,7 +167,7 @@ func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
 }
 
 // The searches for the orders in flight can't be shared, so this is the slowest case of one key.
-func TestKrakenSellsAfterAKillDuringTheExits(t *testing.T) {
+func TestKrakenSellsAfterAKillDuringTheExitsLong(t *testing.T) {
 	tier.Long(t)
 	limits := map[keying]time.Duration{{venue: "kraken"}: 30 * time.Second, oneKrakenKey: 90 * time.Second}
 	for k, limit := range limits {

@@ -276,7 +276,7 @@ func TestARunningDaemonLosesNoMoreThanADeadOne(t *testing.T) {
 	runFalls(t, from, to)
 }
 
-func TestMoreFalls(t *testing.T) {
+func TestMoreFallsLong(t *testing.T) {
 	tier.Long(t)
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")

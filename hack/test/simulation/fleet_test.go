@@ -173,9 +173,9 @@ func (c counted) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (
 	return c.Ledger.Commit(kind, ms, epoch, body)
 }
 
-// TestAHundredAgentsShareAnAddress starts four agents a second. Ten minutes later, every exchange closes
+// TestAHundredAgentsShareAnAddressLong starts four agents a second. Ten minutes later, every exchange closes
 // every connection. Any sooner, the 200 connections would exceed Kraken's limit.
-func TestAHundredAgentsShareAnAddress(t *testing.T) {
+func TestAHundredAgentsShareAnAddressLong(t *testing.T) {
 	tier.Long(t)
 	const agents = 100
 	t.Setenv(lease.EnvPodUID, "")

@@ -36,8 +36,8 @@ func (w *world) serveHook(r *http.Request, body []byte) {
 	}
 }
 
-// TestNotifications runs on a host and in a cluster. All invariants hold despite the deaf receiver.
-func TestNotifications(t *testing.T) {
+// TestNotificationsLong runs on a host and in a cluster. All invariants hold despite the deaf receiver.
+func TestNotificationsLong(t *testing.T) {
 	tier.Long(t)
 	for events, want := range map[string]string{
 		"hold want=flat wait=15s":                   "started bought:Kernel sold:StrategyFlat",

@@ -229,10 +229,10 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 		}, 15 * time.Second, "stopped", all, 1},
 		{"an invalid file", func(s *siblings) { s.restart("items: [") }, 5 * time.Second, "stopped", all, 0},
 	} {
+		if !tier.Runs(t, c.name == "a panic in a tick") {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
-			if c.name != "a panic in a tick" {
-				tier.Long(t)
-			}
 			withSiblings(t, fourSiblings, all, func(t *testing.T, s *siblings) {
 				c.fault(s)
 				time.Sleep(c.after)
@@ -256,6 +256,11 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOneAgentsTroubleLeavesTheOthersTheirGuardLong(t *testing.T) {
+	tier.Long(t)
+	TestOneAgentsTroubleLeavesTheOthersTheirGuard(t)
 }
 
 // withSiblings calls test on virtual time, once the named agents of a file hold a position.

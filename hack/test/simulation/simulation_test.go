@@ -65,7 +65,7 @@ func TestSimulation(t *testing.T) {
 	runSeeds(t, from, to)
 }
 
-func TestSimulationWithMoreSeeds(t *testing.T) {
+func TestSimulationWithMoreSeedsLong(t *testing.T) {
 	tier.Long(t)
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")

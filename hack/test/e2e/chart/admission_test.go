@@ -322,9 +322,9 @@ func onCallOnlyStops(d *desk) {
 	expect(d.policy, false, pause)
 }
 
-// TestTwoReleasesShareTheAdmissionPolicies also shows that the on-call role comes and goes with the
+// TestTwoReleasesShareTheAdmissionPoliciesLong also shows that the on-call role comes and goes with the
 // policy that confines it.
-func TestTwoReleasesShareTheAdmissionPolicies(t *testing.T) {
+func TestTwoReleasesShareTheAdmissionPoliciesLong(t *testing.T) {
 	tier.Long(t)
 	kubectl(t, "delete", "--ignore-not-found", "-k", "config/admission")
 	release := func(namespace string, args ...string) {

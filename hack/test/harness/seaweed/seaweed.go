@@ -34,10 +34,9 @@ type Store struct {
 	process *exec.Cmd
 }
 
-// Start starts a server that stops with the test. That takes 20 s, so it calls tier.Long.
+// Start starts a server that stops with the test. That takes 20 s, so it is for long tests.
 func Start(t testing.TB) *Store {
 	t.Helper()
-	tier.Long(t)
 	if _, err := programs.SeaweedFS.Find(t.Context()); err != nil {
 		tier.Missing(t, "SeaweedFS: %v", err)
 	}

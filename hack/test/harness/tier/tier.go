@@ -6,16 +6,52 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 )
 
-// Long moves a test from `make test`, which passes -short, to `make test-long`.
+// Long moves a test from `make test`, which passes -short, to `make test-long`. That selects its tests
+// by name, so Long fails unless it is called by a top-level test whose name ends in Long.
 func Long(t testing.TB) {
 	t.Helper()
+	if !isLong(t) || strings.Contains(t.Name(), "/") {
+		t.Fatalf("tier.Long: expected a top-level test whose name ends in Long, found %s", t.Name())
+	}
 	if testing.Short() {
 		t.Skip("runs in make test-long")
 	}
 }
+
+func isLong(t testing.TB) bool {
+	top, _, _ := strings.Cut(t.Name(), "/")
+	return strings.HasSuffix(top, "Long")
+}
+
+// Runs reports whether a case of an exhaustive test is t's. Such a test has two names: TestX runs the
+// cases that are in the sample, and TestXLong, which calls TestX, runs the others.
+func Runs(t testing.TB, inSample bool) bool { return inSample != isLong(t) }
+
+// Share returns the cases that t [Runs], where the sample is the first case and every nth after it.
+func Share[T any](t testing.TB, nth int, cases []T) (own []T) {
+	for i, c := range cases {
+		if Runs(t, i%nth == 0) {
+			own = append(own, c)
+		}
+	}
+	return own
+}
+
+// Size returns sample in TestX and full in TestXLong, for a test whose cases can't be divided.
+func Size(t testing.TB, sample, full int) int {
+	if isLong(t) {
+		return full
+	}
+	return sample
+}
+
+// DrawsEnough reports whether rapid draws enough cases to judge a generator by them. It draws a fifth
+// under -short, which `make test` makes up for with RAPID_CHECKS.
+func DrawsEnough() bool { return !testing.Short() || os.Getenv("RAPID_CHECKS") != "" }
 
 // Missing ends a test that needs something which this machine lacks, such as root or python3. It
 // skips the test, or fails it if TAUDAEMON_NO_SKIPS is set, as it is in CI.

@@ -46,6 +46,10 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 		v.Start()
 		return v
 	}
+	if !tier.Runs(t, true) {
+		runInterruptions(t, start)
+		return
+	}
 	t.Run("filled while no daemon runs", func(t *testing.T) { start(t).fillWhileDown() })
 	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
 	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
@@ -67,10 +71,13 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 			})
 		}
 	}
+}
+
+// runInterruptions interrupts a trade with an exchange stop at each of its records.
+func runInterruptions(t *testing.T, start func(*testing.T) *Venue) {
 	for _, end := range endings {
 		for _, fault := range interruptions {
 			t.Run(fault.name+"/"+end.name, func(t *testing.T) {
-				tier.Long(t)
 				t.Parallel()
 				for at, reached := end.from, true; reached; at++ {
 					for _, gap := range []bool{false, true} {

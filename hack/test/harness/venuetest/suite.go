@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // Fault is a failure that a venue's fake can simulate.
@@ -65,7 +66,8 @@ var cases = []struct {
 var buyAndSell = []core.Side{core.Buy, core.Sell}
 
 // Run runs every case as a subtest, each on a new venue from open. impossible gives the reason for
-// each fault that cannot occur at this venue; its cases are skipped.
+// each fault that cannot occur at this venue; its cases are skipped. A venue with stops must also call
+// it from a long test, which gets the slow cases: see tier.Runs.
 func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string) {
 	t.Run("exchange stop", func(t *testing.T) {
 		if why := impossible[StopTrigger]; why != "" {
@@ -73,6 +75,9 @@ func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string
 		}
 		runStops(t, open, impossible)
 	})
+	if !tier.Runs(t, true) {
+		return
+	}
 	runReports(t, open, impossible)
 	for _, c := range cases {
 		for _, side := range c.sides {

@@ -11,7 +11,7 @@
 // rule, some state is wrong, and the test prints a shortest trace to it. A few events are beyond
 // what the rules promise, and the tests name them. To read the traces:
 //
-//	go test -v -run TestEveryRuleIsNeeded ./hack/test/model/fencing
+//	go test -v -run TestEveryRuleIsNeededLong ./hack/test/model/fencing
 //
 // Time passes in steps, and a lease lasts two or three steps. Wrong clocks are modelled as one more
 // step in which the exchange may still accept an order. Once all is well again, everything that can

@@ -51,7 +51,6 @@ const (
 
 func run(t *testing.T, r rules, s scenario) result {
 	t.Helper()
-	tier.Long(t)
 	race.Skip(t)
 	m := &model{rules: r, scenario: s}
 	begun := time.Now()
@@ -68,8 +67,9 @@ func wantWrong(t *testing.T, found result, wrong string) {
 	}
 }
 
-// TestTheOldRulesFail finds the defects that chaos tests on a real cluster found in the old rules.
-func TestTheOldRulesFail(t *testing.T) {
+// TestTheOldRulesFailLong finds the defects that chaos tests on a real cluster found in the old rules.
+func TestTheOldRulesFailLong(t *testing.T) {
+	tier.Long(t)
 	for _, c := range []struct {
 		name  string
 		s     scenario
@@ -85,7 +85,8 @@ func TestTheOldRulesFail(t *testing.T) {
 	}
 }
 
-func TestTheRulesHoldInEveryState(t *testing.T) {
+func TestTheRulesHoldInEveryStateLong(t *testing.T) {
+	tier.Long(t)
 	for _, c := range []struct {
 		name string
 		big  bool
@@ -200,12 +201,14 @@ func TestTheRulesHoldInEveryState(t *testing.T) {
 	}
 }
 
-// TestTheBoundIsReached shows that the bound of the other tests is not too high.
-func TestTheBoundIsReached(t *testing.T) {
+// TestTheBoundIsReachedLong shows that the bound of the other tests is not too high.
+func TestTheBoundIsReachedLong(t *testing.T) {
+	tier.Long(t)
 	wantWrong(t, run(t, allRules, scenario{pods: twoPods, bound: shortWait - 1}), alone)
 }
 
-func TestEveryRuleIsNeeded(t *testing.T) {
+func TestEveryRuleIsNeededLong(t *testing.T) {
+	tier.Long(t)
 	for _, c := range []struct {
 		name  string
 		drop  func(*rules)
@@ -249,9 +252,10 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 	}
 }
 
-// TestAPositionIsSoldOnDeletion shows why the Lease says in advance that a position is to be sold.
+// TestAPositionIsSoldOnDeletionLong shows why the Lease says in advance that a position is to be sold.
 // The garbage collector may delete the pod before the operator can order the sale.
-func TestAPositionIsSoldOnDeletion(t *testing.T) {
+func TestAPositionIsSoldOnDeletionLong(t *testing.T) {
+	tier.Long(t)
 	for _, operator := range []bool{true, false} {
 		begin := flattening{lease: true, owned: true, left: 4, patience: 2, slow: 1, operator: operator}
 		if found := explore(flattenModel{inAdvance: true}, begin); found.wrong != "" {
@@ -263,9 +267,10 @@ func TestAPositionIsSoldOnDeletion(t *testing.T) {
 	}
 }
 
-// TestWhatTheRulesDoNotPromise names events that the rules cannot make safe. If one of these tests
+// TestWhatTheRulesDoNotPromiseLong names events that the rules cannot make safe. If one of these tests
 // fails, the rules have become better than their documentation.
-func TestWhatTheRulesDoNotPromise(t *testing.T) {
+func TestWhatTheRulesDoNotPromiseLong(t *testing.T) {
+	tier.Long(t)
 	for _, c := range []struct {
 		name string
 		big  bool
