@@ -139,7 +139,7 @@ sys.stdin.readline()
 func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	python := tier.Program(t, "python3")
 	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "the complete sandbox: %v", err)
+		tier.Missing(t, "a sandbox: %v", err)
 	}
 	for unconfined, want := range map[bool]string{true: "release ledger key store signing linked own", false: "own"} {
 		dir := t.TempDir()

@@ -1,7 +1,6 @@
 package strategy_test
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -26,7 +25,7 @@ import (
 func needSandbox(t *testing.T) {
 	t.Helper()
 	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "the complete sandbox: %v", err)
+		tier.Missing(t, "a sandbox: %v", err)
 	}
 }
 
@@ -252,7 +251,9 @@ sys.exit("worked: " + " ".join(worked) + ".")
 `
 
 func TestAProgramReachesEveryPortButTheDaemons(t *testing.T) {
-	needSandbox(t)
+	if !sandbox.ClosesPorts() {
+		tier.Missing(t, "Landlock of Linux 6.7")
+	}
 	command := []string{tier.Program(t, "python3"), "-c", caller}
 	var ports [2]uint16
 	for i := range ports {
@@ -307,10 +308,10 @@ func TestWhatTheSandboxCannotEnforceIsAWarning(t *testing.T) {
 		want    string
 	}{
 		{strategy.Program{}, nil, ""},
-		{strategy.Program{}, errors.New("no signals"), "is not fully confined: no signals"},
 		{strategy.Program{}, sandbox.ErrUnsupported, "is not confined, so it can use the network, read keys"},
 		{strategy.Program{Network: true}, sandbox.ErrUnsupported, "is not confined, so it can read keys"},
 		{strategy.Program{Unconfined: true}, nil, "can use the network, read keys"},
+		{strategy.Program{Unconfined: true}, nil, "remove the flag"},
 	} {
 		c.program.Command = []string{"sh"}
 		found := strings.Join(c.program.Warnings(c.lacks), "\n")

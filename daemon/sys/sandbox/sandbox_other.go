@@ -4,8 +4,7 @@ package sandbox
 
 import "os/exec"
 
-// Check returns ErrUnsupported.
-func Check() error { return ErrUnsupported }
+func landlockVersion() int { return 0 }
 
 // Start returns ErrUnsupported.
 func Start(*exec.Cmd, Rules) error { return ErrUnsupported }

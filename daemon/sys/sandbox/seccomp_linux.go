@@ -3,6 +3,7 @@
 package sandbox
 
 import (
+	"math"
 	"slices"
 	"unsafe"
 
@@ -25,69 +26,156 @@ var deniedCalls = []uint32{
 	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR,
 	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETPARAM, unix.SYS_SCHED_SETATTR,
 	unix.SYS_IOPRIO_SET, unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
+	unix.SYS_OPEN_BY_HANDLE_AT,
 	unix.SYS_IO_URING_SETUP, // its operations bypass this filter
 }
 
-// filterCalls installs the seccomp filter on the calling thread.
-func filterCalls(landlock int, network bool) error {
-	load := func(offset uint32) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
-	}
-	// equal skips yes instructions if the loaded word is value, and otherwise no.
-	equal := func(value uint32, yes, no uint8) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: value, Jt: yes, Jf: no}
-	}
-	deny := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)}
-	allow := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
+// filter is a part of a seccomp program. A call that it does not deny goes on to the next part.
+type filter = []unix.SockFilter
 
-	const x32 = 1 << 30 // this ABI, like another architecture's, numbers its calls differently
-	program := []unix.SockFilter{
-		load(archOffset), equal(auditArch, 1, 0), deny,
-		load(callOffset), {Code: unix.BPF_JMP | unix.BPF_JGE | unix.BPF_K, K: x32, Jf: 1}, deny,
+func load(offset uint32) unix.SockFilter {
+	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
+}
+
+// equal skips yes instructions if the loaded word is value, and otherwise no.
+func equal(value uint32, yes, no int) unix.SockFilter {
+	return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: value, Jt: uint8(yes), Jf: uint8(no)}
+}
+
+func fail(errno unix.Errno) unix.SockFilter {
+	return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(errno)}
+}
+
+// onCall runs body only for that call.
+func onCall(call uint32, body ...unix.SockFilter) filter {
+	return append(filter{load(callOffset), equal(call, 0, len(body))}, body...)
+}
+
+// deny denies calls whatever their arguments are.
+func deny(calls ...uint32) (f filter) {
+	for _, call := range calls {
+		f = append(f, onCall(call, fail(unix.EPERM))...)
 	}
-	denied := slices.Concat(deniedCalls, legacyCalls)
-	if landlock < 3 {
-		denied = append(denied, unix.SYS_TRUNCATE)
+	return f
+}
+
+// denyBits denies a call if the bits of mask in an argument equal value.
+func denyBits(call, arg, mask, value uint32) filter {
+	and := unix.SockFilter{Code: unix.BPF_ALU | unix.BPF_AND | unix.BPF_K, K: mask}
+	return onCall(call, load(argsOffset+8*arg), and, equal(value, 0, 1), fail(unix.EPERM))
+}
+
+func denyValue(call, arg, value uint32) filter { return denyBits(call, arg, math.MaxUint32, value) }
+
+func denyFlag(call, arg, flag uint32) filter { return denyBits(call, arg, flag, flag) }
+
+// allowOnly denies a call unless its first argument is one of values.
+func allowOnly(call uint32, values ...uint32) filter {
+	body := filter{load(argsOffset)}
+	for i, value := range values {
+		body = append(body, equal(value, len(values)-i, 0))
 	}
-	if !network {
-		// Landlock covers only TCP, and only since Linux 6.7.
-		denied = append(denied, unix.SYS_SOCKET)
+	return onCall(call, append(body, fail(unix.EPERM))...)
+}
+
+// abiFilter denies the calls of other ABIs, which have other numbers.
+func abiFilter() filter {
+	const x32 = 1 << 30
+	return filter{
+		load(archOffset), equal(auditArch, 1, 0), fail(unix.EPERM),
+		load(callOffset), {Code: unix.BPF_JMP | unix.BPF_JGE | unix.BPF_K, K: x32, Jf: 1}, fail(unix.EPERM),
 	}
-	for _, call := range denied {
-		program = append(program, equal(call, 0, 1), deny)
+}
+
+// fileFilter denies the ways to change a file without opening it for writing.
+func fileFilter(version int) filter {
+	// A filter cannot read the flags of openat2. After this error, its callers use openat.
+	f := onCall(unix.SYS_OPENAT2, fail(unix.ENOSYS))
+	for call, flags := range openCalls {
+		f = slices.Concat(f,
+			// This mode neither reads nor writes, so Landlock allows it for every file. It is enough to
+			// truncate the ledger, or to make the daemon's terminal send signals.
+			denyFlag(call, flags, unix.O_ACCMODE),
+			denyBits(call, flags, unix.O_ACCMODE|unix.O_TRUNC, unix.O_RDONLY|unix.O_TRUNC),
+		)
 	}
-	for _, rule := range []struct{ call, arg, value uint32 }{
+	if version < sinceTruncate {
+		f = append(f, deny(unix.SYS_TRUNCATE)...)
+	}
+	return f
+}
+
+// socketFilter denies Unix sockets, and the ways around Landlock's TCP rules.
+func socketFilter(r Rules, version int) filter {
+	f := slices.Concat(
 		// The user's service manager and Docker start any program for whoever reaches their sockets.
-		{unix.SYS_SOCKET, 0, unix.AF_UNIX},
+		denyValue(unix.SYS_SOCKET, 0, unix.AF_UNIX),
 		// These protocols fall back to TCP, and Landlock's TCP rules do not apply to them.
-		{unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP}, {unix.SYS_SOCKET, 2, unix.IPPROTO_SMC},
-		{unix.SYS_SOCKET, 0, unix.AF_SMC},
-	} {
-		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg),
-			equal(rule.value, 0, 1), deny)
-	}
-	for _, rule := range []struct{ call, arg, bit uint32 }{
-		// One end of a datagram pair can send to any socket's path.
-		// SOCK_RAW has the same bit and effect.
-		{unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM},
+		denyValue(unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP),
+		denyValue(unix.SYS_SOCKET, 2, unix.IPPROTO_SMC),
+		denyValue(unix.SYS_SOCKET, 0, unix.AF_SMC),
+		// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
+		denyFlag(unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM),
+		// A pair of another family, such as TIPC, can reach other machines.
+		allowOnly(unix.SYS_SOCKETPAIR, unix.AF_UNIX),
 		// TCP Fast Open connects without the call that Landlock checks.
-		{unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN}, {unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN},
-		{unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN},
-	} {
-		set := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: rule.bit, Jf: 1}
-		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), set, deny)
+		denyFlag(unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN),
+		denyFlag(unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN),
+		denyFlag(unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN),
+	)
+	if !r.Network {
+		f = append(f, deny(unix.SYS_SOCKET)...) // Landlock covers only TCP
 	}
-	// A pair of another family, such as TIPC, can reach other machines.
-	program = append(program,
-		load(callOffset), equal(unix.SYS_SOCKETPAIR, 0, 3), load(argsOffset), equal(unix.AF_UNIX, 1, 0), deny)
-	// A process may change only its own limits and CPUs, which it names as process 0.
-	for _, call := range []uint32{unix.SYS_PRLIMIT64, unix.SYS_SCHED_SETAFFINITY} {
-		program = append(program, load(callOffset), equal(call, 0, 3), load(argsOffset), equal(0, 1, 0), deny)
+	if r.ExceptPort != 0 && version < sincePorts {
+		// A page that is served on the dashboard's port could take the token from the user's browser.
+		f = append(f, deny(unix.SYS_LISTEN)...)
 	}
-	program = append(program, allow)
-	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
+	return f
+}
+
+// signalFilter replaces Landlock's scope for signals where the kernel has none. A filter cannot tell
+// a child's ID from that of a thread of the daemon. So it allows signals only to the program's first
+// process, which is the calling one, and to its own or the sender's process group.
+func signalFilter(version int) filter {
+	if version >= sinceSignals {
+		return nil
+	}
+	const fioSetOwn = 0x8901 // FIOSETOWN
+	self := uint32(unix.Getpid())
+	return slices.Concat(
+		allowOnly(unix.SYS_KILL, self, -self, 0),
+		allowOnly(unix.SYS_TKILL, self),
+		allowOnly(unix.SYS_TGKILL, self),
+		allowOnly(unix.SYS_RT_SIGQUEUEINFO, self),
+		allowOnly(unix.SYS_RT_TGSIGQUEUEINFO, self),
+		deny(unix.SYS_PIDFD_SEND_SIGNAL),
+		// While a child is left in the session, the kernel cannot reuse self for a thread of the daemon.
+		deny(unix.SYS_SETSID),
+		// A descriptor's owner gets a signal when it is ready.
+		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN),
+		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN_EX),
+		denyValue(unix.SYS_IOCTL, 1, fioSetOwn),
+		denyValue(unix.SYS_IOCTL, 1, unix.SIOCSPGRP),
+	)
+}
+
+// filterCalls installs the seccomp filter for a version of Landlock on the calling thread.
+func filterCalls(r Rules, version int) error {
+	program := slices.Concat(
+		abiFilter(),
+		deny(deniedCalls...),
+		deny(legacyCalls...),
+		fileFilter(version),
+		socketFilter(r, version),
+		signalFilter(version),
+		// A process may change only its own limits and CPUs, which it names as process 0.
+		allowOnly(unix.SYS_PRLIMIT64, 0),
+		allowOnly(unix.SYS_SCHED_SETAFFINITY, 0),
+		filter{{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}},
+	)
+	header := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
 	_, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER,
-		uintptr(unsafe.Pointer(&filter)))
+		uintptr(unsafe.Pointer(&header)))
 	if errno != 0 {
 		return errno
 	}

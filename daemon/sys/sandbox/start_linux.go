@@ -31,6 +31,7 @@ const (
 // line, and because variables such as LD_PRELOAD and GODEBUG would act on the unconfined launcher.
 type launch struct {
 	Rules     Rules
+	Version   int // of Landlock
 	Path, Dir string
 	Args, Env []string
 	// DeathSignal is set again, because executing a taud with file capabilities clears it.
@@ -39,21 +40,25 @@ type launch struct {
 
 // Start is like cmd.Start, but confines the program. It returns nil once the program runs, and the
 // program never runs unconfined. The program inherits only its three standard descriptors. Start
-// overwrites the fields of cmd that describe the program.
+// overwrites the fields of cmd that describe the program, which leads a new session.
 //
 // The child is first a launcher: this same executable, which confines itself and then executes the
 // program. A thread of the caller must never do that in its place. The program could reach that
 // thread through /proc, and with it all of the caller's descriptors.
 func Start(cmd *exec.Cmd, r Rules) error {
-	if landlockVersion() == 0 {
-		return ErrUnsupported
+	if err := Check(); err != nil {
+		return err
 	}
 	if cmd.Err != nil {
 		return cmd.Err
 	}
-	l := launch{Rules: r, Path: cmd.Path, Dir: cmd.Dir, Args: cmd.Args, Env: cmd.Environ()}
-	if cmd.SysProcAttr != nil {
-		l.DeathSignal = cmd.SysProcAttr.Pdeathsig
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &unix.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Setsid = true // it shares neither a process group nor a terminal with the daemon
+	l := launch{
+		Rules: r, Version: Version(), Path: cmd.Path, Dir: cmd.Dir, Args: cmd.Args, Env: cmd.Environ(),
+		DeathSignal: cmd.SysProcAttr.Pdeathsig,
 	}
 	launchIn, launchOut, err := os.Pipe()
 	if err != nil {
@@ -119,7 +124,7 @@ func execute(from io.Reader, report io.Writer) error {
 			return fmt.Errorf("sandbox: %w", err)
 		}
 	}
-	if err := confine(l.Rules); err != nil {
+	if err := confine(l.Rules, l.Version); err != nil {
 		return fmt.Errorf("sandbox: %w", err)
 	}
 	if l.Dir != "" {
