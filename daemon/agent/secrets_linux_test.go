@@ -124,7 +124,7 @@ oracle:
   - {name: feed, http: {url: %q, price: $.p}}
   - {name: echo, http: {url: "%[1]s/source/$(token)", price: $.p, secretRef: {name: secret}}}
 `, server.URL, prices(t))
-	node := chain(t, guesses(), "")
+	node := chain(t, guesses(), "", func() {})
 
 	for name, c := range map[string]struct {
 		// venue prepares the venue and its Secret, and returns its part of the spec.
