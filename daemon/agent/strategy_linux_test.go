@@ -11,11 +11,11 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// burglar gives the outcome of each attack as its reason. The file "dashboard" has the daemon's address.
+// burglar gives the outcome of each attack as its reason. The file "dashboard" has the address.
 const burglar = `
 import json, os, socket, sys
 def approve():
-    s, body = socket.create_connection(open("dashboard").read().split(":")), b'{"action":"approve","id":"1"}'
+    s, body = socket.create_connection(open("dashboard").read().strip().split(":")), b'{"action":"approve","id":"1"}'
     s.sendall(b"POST /control HTTP/1.0\r\nHost: 127.0.0.1\r\nTaud-Nonce: 1\r\nAuthorization: Bearer \r\n"
               b"Content-Length: %d\r\n\r\n%s" % (len(body), body))
     return s.makefile().readline().split()[1]

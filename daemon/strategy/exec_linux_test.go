@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// analyst passes prices through a file, a fork, a subprocess and threads, and exits with their mean.
+// analyst passes prices through a file, a fork, a subprocess and a thread, and exits with a mean.
 const analyst = `
 import asyncio, io, multiprocessing, os, subprocess, sys, pandas
 sys.stdin.readline()

@@ -93,8 +93,8 @@ func fileFilter(version int) filter {
 	f := onCall(unix.SYS_OPENAT2, fail(unix.ENOSYS))
 	for call, flags := range openCalls {
 		f = slices.Concat(f,
-			// This mode neither reads nor writes, so Landlock allows it for every file. It is enough to
-			// truncate the ledger, or to make the daemon's terminal send signals.
+			// This mode neither reads nor writes, so Landlock allows it for every file. It is
+			// enough to truncate the ledger, or to make the daemon's terminal send signals.
 			denyFlag(call, flags, unix.O_ACCMODE),
 			denyBits(call, flags, unix.O_ACCMODE|unix.O_TRUNC, unix.O_RDONLY|unix.O_TRUNC),
 		)
@@ -114,7 +114,7 @@ func socketFilter(r Rules, version int) filter {
 		denyValue(unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP),
 		denyValue(unix.SYS_SOCKET, 2, unix.IPPROTO_SMC),
 		denyValue(unix.SYS_SOCKET, 0, unix.AF_SMC),
-		// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
+		// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit.
 		denyFlag(unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM),
 		// A pair of another family, such as TIPC, can reach other machines.
 		allowOnly(unix.SYS_SOCKETPAIR, unix.AF_UNIX),
@@ -127,15 +127,15 @@ func socketFilter(r Rules, version int) filter {
 		f = append(f, deny(unix.SYS_SOCKET)...) // Landlock covers only TCP
 	}
 	if r.ExceptPort != 0 && version < sincePorts {
-		// A page that is served on the dashboard's port could take the token from the user's browser.
+		// A page on the dashboard's port could take the token from the user's browser.
 		f = append(f, deny(unix.SYS_LISTEN)...)
 	}
 	return f
 }
 
-// signalFilter replaces Landlock's scope for signals where the kernel has none. A filter cannot tell
-// a child's ID from that of a thread of the daemon. So it allows signals only to the program's first
-// process, which is the calling one, and to its own or the sender's process group.
+// signalFilter replaces Landlock's scope for signals where the kernel has none. A filter cannot
+// tell a child's ID from that of a thread of the daemon. So it allows signals only to the program's
+// first process, which is the calling one, and to its own or the sender's process group.
 func signalFilter(version int) filter {
 	if version >= sinceSignals {
 		return nil
@@ -149,7 +149,7 @@ func signalFilter(version int) filter {
 		allowOnly(unix.SYS_RT_SIGQUEUEINFO, self),
 		allowOnly(unix.SYS_RT_TGSIGQUEUEINFO, self),
 		deny(unix.SYS_PIDFD_SEND_SIGNAL),
-		// While a child is left in the session, the kernel cannot reuse self for a thread of the daemon.
+		// While a child is left in the session, no thread of the daemon can get the ID self.
 		deny(unix.SYS_SETSID),
 		// A descriptor's owner gets a signal when it is ready.
 		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN),

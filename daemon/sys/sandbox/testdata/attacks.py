@@ -2,6 +2,7 @@
 import ctypes, errno, fcntl, mmap, os, resource, signal, socket, struct, sys
 
 daemon, port, abstract = os.getppid(), ("127.0.0.1", int(sys.argv[1])), "\0" + sys.argv[2]
+group = os.getpgid(daemon) or daemon  # a container may show 0, which would mean our own
 libc = ctypes.CDLL(None, use_errno=True)
 x86 = os.uname().machine == "x86_64"
 TKILL, TGKILL, SIGQUEUE, TGSIGQUEUE = (200, 234, 129, 297) if x86 else (130, 131, 138, 240)
@@ -58,8 +59,8 @@ attempts = dict(
     environ=lambda: open(f"/proc/{daemon}/environ"),
     vm_read=lambda: in_child(lambda: libc.process_vm_readv(daemon, None, 0, None, 0, 0)),
     kill=lambda: os.kill(daemon, 0),
-    kill_group=lambda: os.killpg(os.getpgid(daemon), 0),
-    join_group=lambda: in_child(lambda: os.setpgid(0, os.getpgid(daemon))),
+    kill_group=lambda: os.killpg(group, 0),
+    join_group=lambda: in_child(lambda: os.setpgid(0, group)),
     tkill=lambda: call(TKILL, daemon, 0),
     tgkill=lambda: call(TGKILL, daemon, daemon, 0),
     sigqueue=lambda: call(SIGQUEUE, daemon, 0, QUEUED),
