@@ -49,7 +49,7 @@ func TestTheNewestFiguresComeFromTheLease(t *testing.T) {
 			r.Decision = lastDecision
 			r.Position = v1alpha1.PositionReport{Quantity: c.quantity, PnLToday: "12.34"}
 		}))
-		for _, command := range []string{"status eth", "status", "top -A", "why eth"} {
+		for _, command := range []string{"status eth", "status", "status -A", "why eth"} {
 			if out := expect(t, p, command, true); strings.Contains(out, lastDecision) != c.decision {
 				t.Errorf("%s, %s: expected the decision: %t, found:\n%s", name, command, c.decision, out)
 			}

@@ -45,7 +45,7 @@ func TestThePluginForKubectl(t *testing.T) {
 
 	says(name+": Running", "status", name)
 	says("LAST DECISION", "status")
-	says(name+" ", "top")
+	says(name+" ", "status")
 	says("tick ", "why", name)
 	says(`"why": "tick 7`, "why", name, "--tick", "7", "-o", "json")
 	says("tick 7", "why", name, "--tick", "7")
