@@ -90,8 +90,7 @@
 // Files in .tmp were left half-written by a crash, and the next Open removes them. Other names that
 // look like segments are rejected; all remaining files are ignored.
 //
-// A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data. An export
-// ([Export]) is C2SP tlog-tiles, which can hold only records of up to 65,535 bytes.
+// A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data.
 //
 // # Guarantees
 //

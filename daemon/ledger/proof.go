@@ -32,7 +32,8 @@ func Prove(dir string, seq uint64) (*Proof, error) {
 
 func (f *folder) prove(seq uint64) (*Proof, error) {
 	if f.checkpoint == nil {
-		return nil, errNoCheckpoint("prove")
+		return nil, errors.New("prove: no checkpoint yet; the daemon writes one with each snapshot record and " +
+			"when it closes the ledger")
 	}
 	if seq >= f.checkpoint.Size {
 		return nil, fmt.Errorf("prove: expected a sequence number below %d, "+
@@ -56,11 +57,6 @@ func (f *folder) prove(seq uint64) (*Proof, error) {
 			Expected: "a path to the root of the checkpoint", Found: err.Error()}
 	}
 	return p, nil
-}
-
-func errNoCheckpoint(task string) error {
-	return fmt.Errorf("%s: no checkpoint yet; the daemon writes one with each snapshot record and when it "+
-		"closes the ledger", task)
 }
 
 // hashesTo returns a reader of the tree of the first size records. The unsealed records have no

@@ -29,8 +29,6 @@ type VerifyOptions struct {
 	// then takes their hashes from the tree files, which the signed checkpoint binds. 0 skips
 	// nothing.
 	SinceMS int64
-	// Workers is how many segments are checked in parallel. 0 means one per CPU.
-	Workers int
 	// Progress is called after each segment with the bytes of lines checked so far, and the total.
 	// It may be nil.
 	Progress Progress
@@ -258,10 +256,6 @@ func (f *folder) founderBefore(n int, h *hashes) (Hash, error) {
 // runParts checks parts in parallel and joins them in order. It returns the first damage in the
 // ledger's order.
 func runParts(parts []*part, o *VerifyOptions, j *joiner, result *VerifyResult) error {
-	workers := o.Workers
-	if workers <= 0 {
-		workers = runtime.GOMAXPROCS(0)
-	}
 	var total, done int64
 	for _, p := range parts {
 		if p.plain != nil {
@@ -277,7 +271,7 @@ func runParts(parts []*part, o *VerifyOptions, j *joiner, result *VerifyResult) 
 	}
 	jobs := make(chan int)
 	var running task.Group
-	for range min(workers, len(parts)) {
+	for range min(runtime.GOMAXPROCS(0), len(parts)) {
 		running.Go(func() {
 			for i := range jobs {
 				if p := task.Catch(func() { results[i] <- parts[i].check() }); p != nil {
