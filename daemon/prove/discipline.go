@@ -17,7 +17,6 @@ const (
 	Agreement
 	Watch
 	Stops
-	Controls
 
 	disciplines
 )
@@ -83,11 +82,6 @@ var statements = [disciplines]struct {
 			"after a stop, the strategy buys only on a new signal; its stop never falls; an " +
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,
-	},
-	Controls: {
-		"limits and gates", "whatever the specs return, each limit, stop, command, policy, approval and signal " +
-			"blocks the buy or orders the exit that it must, and no other; checked at one point on each side",
-		always,
 	},
 }
 

@@ -98,8 +98,8 @@
 // detect a violation. Both are therefore also explored in isolation, with every input row.
 //
 // The graph has no loss amounts, trade limit, RiskPolicy, approval or owner's rule. Core enforces
-// those whatever the specs say, so the discipline Controls checks them on single ticks: see package
-// controls.
+// those whatever the specs say. No proof covers that: the tests in the folder controls try them on
+// single ticks.
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
@@ -121,9 +121,9 @@
 //     tests of loop and the venue conformance suite cover them.
 //   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
 //     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
-//     Package controls checks on single ticks and steps when the wait ends.
-//   - A sale by hand. The account in the graph holds no coins of its owner. Package controls checks
-//     that no order follows one, and the tests of core how it is detected.
+//     The tests in controls check on single ticks and steps when the wait ends.
+//   - A sale by hand. The account in the graph holds no coins of its owner. The tests in controls
+//     check that no order follows one, and the tests of core how it is detected.
 //   - That a restart or a venue's response keeps a strategy's levels.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.

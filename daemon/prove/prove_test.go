@@ -133,3 +133,13 @@ func TestEveryKernelIsProvenUnderEverySettingLong(t *testing.T) {
 	tier.Long(t)
 	TestEveryKernelIsProvenUnderEverySetting(t)
 }
+
+func TestProveRefusesALimitOutOfRange(t *testing.T) {
+	limits := tiny
+	limits.FailHoldTicks = 1
+	_, err := Prove(t.Context(), bundled(t, specs.KernelV35), limits, Options{})
+	const want = "failHoldTicks: expected 2 to 63, found 1"
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("expected %q, found %v", want, err)
+	}
+}

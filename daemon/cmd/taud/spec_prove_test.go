@@ -14,7 +14,7 @@ import (
 )
 
 // smallLimits keep the exploration short.
-var smallLimits = []string{"--clear-ticks", "1", "--cooldown-ticks", "0", "--max-position-ticks", "1"}
+const smallLimits = "quarantine: {clearTicks: 1}\nrisk: {cooldownTicks: 0, maxPositionTicks: 1}"
 
 // specsFolder writes the bundled specs to a new folder.
 func specsFolder(t *testing.T) string {
@@ -38,7 +38,8 @@ func specsFolder(t *testing.T) string {
 
 func proveIn(t *testing.T, dir string, more ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	return command(t, append(append([]string{"spec", "prove", dir}, smallLimits...), more...)...)
+	file := write(t, "agent.yaml", configtest.Manifest(fastSpec, smallLimits))
+	return command(t, append([]string{"spec", "prove", dir, "--config", file}, more...)...)
 }
 
 func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testing.T) {
@@ -56,8 +57,8 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testi
 		"proven    timeout ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
-		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "checked   limits and gates ",
-		"combined  up to 3 of ", "not proven: recovery (Observation.Reconciled, ",
+		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ",
+		"The proof leaves out the loss and trade limits, ",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
@@ -110,7 +111,7 @@ func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &p); err != nil {
 		t.Fatalf("expected JSON: %v\n%s", err, stdout)
 	}
-	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 13 {
+	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 12 {
 		t.Errorf("expected exit 1, a time, thousands of states and 12 verdicts, found exit %d, %+v", code, p)
 	}
 	v := p.Verdicts[0]
@@ -153,8 +154,8 @@ func TestSpecProveTakesTheLimitsOfAConfigurationLong(t *testing.T) {
 	race.Skip(t)
 	file := write(t, "agent.yaml",
 		configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
-			"risk: {cooldownTicks: 0, maxPositionTicks: 2}"))
-	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file, "--max-position-ticks", "1")
+			"risk: {cooldownTicks: 0, maxPositionTicks: 1}"))
+	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file)
 	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual\n"; code != 0 ||
 		!strings.Contains(stdout, want) {
 		t.Errorf("expected exit 0 and %q, found exit %d, %s %s", want, code, stdout, stderr)
@@ -165,6 +166,7 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 	dir := specsFolder(t)
 	bad := write(t, "bad.tau", "i1 : sbf := in console.\no1 : sbf := out console.\nalways (o1[t] = i1[t]).\n")
 	witness := write(t, specs.FreshnessWitness, strings.ReplaceAll(specs.Bundled()[specs.FreshnessWitness], ">=", "="))
+	brief := write(t, "brief.yaml", configtest.Manifest(fastSpec, "quarantine: {failHoldTicks: 1}"))
 	signal := write(t, "signal.yaml", configtest.Manifest(fastSpec, "risk: {maxPositionTicks: 1020}"))
 	for _, c := range []struct {
 		name string
@@ -178,8 +180,7 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 			"kernel.tau:1:"},
 		{"a kernel that is not there", []string{dir, "--kernel", bad + ".gone"}, "bad.tau.gone: no such file"},
 		{"a kernel that is none", []string{dir, "--kernel", bad}, "does not have the streams that the daemon needs"},
-		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"},
-			"failHoldTicks: expected 2 to 63, found 1"},
+		{"a limit out of its range", []string{dir, "--config", brief}, "spec.quarantine.failHoldTicks"},
 		{"a limit that 05 cannot count to",
 			[]string{dir, "--kernel", filepath.Join(dir, specs.KernelLongHold), "--config", signal},
 			"maxPositionTicks: expected at most 1019"},

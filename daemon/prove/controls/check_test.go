@@ -11,28 +11,28 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// Report is the result of Check.
-type Report struct {
+// report is the result of check.
+type report struct {
 	// Causes is the number of known causes, and Depth the most that were combined in one tick.
-	Causes int `json:"causes"`
-	Depth  int `json:"depth"`
+	Causes int
+	Depth  int
 	// Ticks counts the ticks and steps that core ran.
-	Ticks uint64 `json:"ticks"`
+	Ticks uint64
 	// Breach is a counterexample with the fewest causes, or nil.
-	Breach *Breach `json:"breach,omitempty"`
+	Breach *breach
 }
 
-// Breach is a tick or a step at which core did not do what the table of causes expects.
-type Breach struct {
-	Holding bool     `json:"holding"`
-	Causes  []string `json:"causes"`
+// breach is a tick or a step at which core did not do what the table of causes expects.
+type breach struct {
+	Holding bool
+	Causes  []string
 	// Move names the specs' outputs at the tick, or the step between ticks. Why is what went wrong.
-	Move string `json:"move"`
-	Why  string `json:"why"`
+	Move string
+	Why  string
 }
 
 // Given describes the tick or step of the breach.
-func (b *Breach) Given() string {
+func (b *breach) Given() string {
 	position := "no position"
 	if b.Holding {
 		position = "a position"
@@ -40,16 +40,16 @@ func (b *Breach) Given() string {
 	return fmt.Sprintf("%s; %s; %s", position, cmp.Or(strings.Join(b.Causes, "; "), "no cause"), b.Move)
 }
 
-// Check tries every set of at most depth causes, flat and holding, until it finds a breach.
-func Check(depth int) Report {
-	c := &checker{Report: Report{Causes: len(causes), Depth: depth}, parts: partMasks()}
+// check tries every set of at most depth causes, flat and holding, until it finds a breach.
+func check(depth int) report {
+	c := &checker{report: report{Causes: len(causes), Depth: depth}, parts: partMasks()}
 	for size := range depth + 1 {
 		for _, held := range []bool{false, true} {
 			c.held = held
 			c.extend(0, size, 0)
 		}
 	}
-	return c.Report
+	return c.report
 }
 
 // partMasks returns cause.parts of each cause as a bit mask, with one bit for each distinct name.
@@ -136,9 +136,9 @@ func bits(on bool) contract.Bits {
 	return 0
 }
 
-// checker is the state of a call to Check.
+// checker is the state of a call to check.
 type checker struct {
-	Report
+	report
 	parts []uint64
 	// The case that is being tried, the joint effect of its causes, and its current move.
 	held          bool
@@ -178,7 +178,7 @@ func (c *checker) expect(ok bool, why string) {
 }
 
 func (c *checker) fail(why string) {
-	c.Breach = &Breach{Holding: c.held, Move: c.move, Why: why}
+	c.Breach = &breach{Holding: c.held, Move: c.move, Why: why}
 	for _, each := range c.set {
 		c.Breach.Causes = append(c.Breach.Causes, each.name)
 	}

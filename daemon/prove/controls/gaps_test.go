@@ -1,16 +1,16 @@
 package controls
 
-// Gap is a list of settings, inputs and reason codes that no cause covers.
-type Gap struct {
+// gap is a list of settings, inputs and reason codes that no cause covers.
+type gap struct {
 	// Kind explains why they have no cause, or where they are checked instead.
-	Kind string `json:"kind"`
+	Kind string
 	// Names are fields of core.Params, core.Observation and core.Policy, or reason codes.
-	Names []string `json:"names"`
+	Names []string
 }
 
-// Gaps returns the settings, inputs and reason codes that Check does not cover.
-func Gaps() []Gap {
-	return []Gap{
+// gaps returns the settings, inputs and reason codes that check does not cover.
+func gaps() []gap {
+	return []gap{
 		{"not proven: amounts and prices of orders", []string{
 			"Params.Capital", "Params.MinProfit", "Params.BurnShareBps",
 			"Params.MostGainBps", "Params.Signal.TargetBps", "Observation.LastMark", "Observation.Account.BaseUnit",
