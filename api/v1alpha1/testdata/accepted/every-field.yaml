@@ -79,7 +79,6 @@ oracle:
     replay:
       offset: 0
       series: sp500-daily
-      times: Stepped
   - name: walk
     simulated:
       seed: 0

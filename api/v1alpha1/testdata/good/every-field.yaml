@@ -35,7 +35,7 @@ spec:
     - name: pool
       uniswapV2: {rpcURL: $(rpc-url), secretRef: {name: node}, chainID: 1, pair: "0xB4e16d0168e52d35CaCD2c6185b44281Ec28C9Dc",
                   base: "0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2", minReserve: "1000000"}
-    - {name: recorded, replay: {series: sp500-daily, times: Stepped, offset: 0}}
+    - {name: recorded, replay: {series: sp500-daily, offset: 0}}
     - {name: walk, simulated: {seed: 0, start: "100", stepBps: 20}}
   risk:
     maxPositionQuantity: "0.02"

@@ -1,4 +1,4 @@
-// Package moment parses the timestamp formats of price sources and recordings.
+// Package moment parses the timestamp formats of price sources.
 package moment
 
 import (
