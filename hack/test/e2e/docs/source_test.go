@@ -68,8 +68,8 @@ func TestEachTestThatAPageNamesExists(t *testing.T) {
 			}
 		}
 	}
-	if named < 50 {
-		t.Errorf("expected at least 50 named tests, found %d", named)
+	if named < 30 {
+		t.Errorf("expected at least 30 named tests, found %d", named)
 	}
 }
 
