@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"k8s.io/utils/ptr"
 
@@ -37,8 +36,11 @@ func (o *Observed) MayHold() string {
 		return r.ExchangeStop.String()
 	case r.UnresolvedOrder != nil:
 		u := r.UnresolvedOrder
-		return strings.TrimSuffix(fmt.Sprintf("the position is unknown, because %s %s has no final status (%s)",
-			u.Side, u.ID, u.LastError), " ()")
+		text := fmt.Sprintf("the position is unknown, because %s %s has no final status", u.Side, u.ID)
+		if u.LastError != "" {
+			text += " (" + u.LastError + ")"
+		}
+		return text
 	case r.OpenIntent:
 		return "the position is unknown, because an order has no final status"
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:

@@ -64,6 +64,7 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 		c.Message = withoutNumbers(c.Message)
 		// It lists the fresh sources. One that is slow or rate-limited comes and goes with each tick.
 		if c.Type == v1alpha1.ConditionHealthy && c.Status == metav1.ConditionTrue {
+			c.Reason = ""
 			c.Message = ""
 		}
 	}

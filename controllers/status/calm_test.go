@@ -80,12 +80,12 @@ func TestOnlyAHeadThatWaitsForItsProofIsAFigure(t *testing.T) {
 }
 
 func TestTheSourcesOfAHealthyAgentAreFigures(t *testing.T) {
-	healthy := func(message string) *v1alpha1.TauDaemonStatus {
+	healthy := func(reason, message string) *v1alpha1.TauDaemonStatus {
 		return &v1alpha1.TauDaemonStatus{Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue, Message: message},
+			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue, Reason: reason, Message: message},
 		}}
 	}
-	if !SameState(healthy("fresh: a, b, c"), healthy("fresh: a, b; not c (deadline)")) {
+	if !SameState(healthy("AsReported", "fresh: a, b, c"), healthy("SourceExcluded", "fresh: a, b; not c (deadline)")) {
 		t.Error("expected a late source to wait while the quorum holds, found a change of state")
 	}
 }

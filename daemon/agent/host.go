@@ -34,19 +34,11 @@ func (h *Host) log() io.Writer {
 // NewLogQueue returns a queue in front of the log's output. The caller must close it.
 func (h *Host) NewLogQueue() *logging.Queue { return logging.NewQueue(terminal.NewWriter(h.log())) }
 
-// narrated lists the log messages that notify.NewNarrating replaces on a terminal. Every other message
-// is shown, so a new or renamed one can't get lost.
-var narrated = []string{
-	"ticking", "strategy started", "action", "outcome", "an exit began between ticks", "shut down gracefully",
-	"manual request", "a buy is approved", "a buy is denied",
-	`the strategy is not running  logger=strategy why="the daemon is shutting down"`,
-}
-
 // NewLogger returns a logger that writes to q: text for a terminal, because the user reads it, and
 // otherwise JSON.
 func (h *Host) NewLogger(q *logging.Queue, level slog.Leveler) logr.Logger {
 	if isTerminal(h.log()) {
-		return logging.NewText(q, level, narrated...)
+		return logging.NewText(q, level)
 	}
 	return logging.New(q, level)
 }

@@ -14,7 +14,7 @@ func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
 	tick := &core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Rules: fired}, Blocked: reason.OwnerRule}
 	const want = "not buying, because rule two-losses fired at 2000-02-24 00:00 UTC (lost) " +
 		"and lasts until 2000-03-05 00:00 UTC"
-	if got := new(Units).result(tick); got != want {
+	if got := new(Units).result(tick).text; got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }

@@ -33,10 +33,15 @@ func WithDetail(clause, detail string) string {
 	if detail == "" {
 		return clause
 	}
-	if !balanced(detail) {
-		detail = strings.NewReplacer("(", "[", ")", "]").Replace(detail)
+	return clause + " (" + Enclosed(detail) + ")"
+}
+
+// Enclosed returns a detail in a form that can't close the parentheses around it.
+func Enclosed(detail string) string {
+	if balanced(detail) {
+		return detail
 	}
-	return clause + " (" + detail + ")"
+	return strings.NewReplacer("(", "[", ")", "]").Replace(detail)
 }
 
 // balanced reports whether text closes exactly the parentheses that it opens.

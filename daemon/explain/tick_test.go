@@ -52,7 +52,7 @@ func TestABuyThatWasCutSaysToWhat(t *testing.T) {
 		true:  ordered + ", cut to 460 USD so that its worst case of 29.99 USD fits the loss limits",
 	} {
 		tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Cut: cut}, Act: &buy}
-		if got := explain.UnitsOf("ETH/USD").Tick(&tick); !strings.HasSuffix(got, want+".") {
+		if got := explain.UnitsOf("ETH/USD").Tick(&tick).Text(); !strings.HasSuffix(got, want+".") {
 			t.Errorf("expected a sentence that ends in %q, found %q", want, got)
 		}
 	}
@@ -125,5 +125,40 @@ func TestALongOnAnOldCandleIsARefusalThatNamesTheNextChance(t *testing.T) {
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Want: core.Keep, WantWhy: reason.StaleCandle}}
 	if got := explain.Refusal(&tick); !strings.HasSuffix(got, "the next candle is the next chance") {
 		t.Errorf("want the next chance, got %q", got)
+	}
+}
+
+// MCP explains an outcome without its reason, which is untrusted.
+func TestUnsentBuyIsNotBlamedOnItsLimitPrice(t *testing.T) {
+	got := explain.Units{}.Outcome(&core.Outcome{Side: core.Buy, Result: core.Cancelled, NotSent: true})
+	if want := "The buy ended unfilled."; got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestTickCodeIgnoresAmountsButNotCauses(t *testing.T) {
+	code := func(change func(*core.Tick)) string {
+		tick := &core.Tick{
+			Obs:     &core.Observation{Proposal: &core.Proposal{Want: core.Long, Why: "rsi 30"}},
+			Facts:   &core.Facts{Want: core.Long, CooldownLeft: 2},
+			Blocked: "Cooldown",
+		}
+		change(tick)
+		return explain.Units{}.Tick(tick).Code
+	}
+	first := code(func(*core.Tick) {})
+	for name, c := range map[string]struct {
+		change func(*core.Tick)
+		same   bool
+	}{
+		"a singular":     {func(k *core.Tick) { k.Facts.CooldownLeft = 1 }, true},
+		"another figure": {func(k *core.Tick) { k.Obs.Proposal.Why = "rsi 29.5" }, true},
+		"another reason": {func(k *core.Tick) { k.Obs.Proposal.Why = "news" }, false},
+		"another block":  {func(k *core.Tick) { k.Blocked = "Paused" }, false},
+		"a warning":      {func(k *core.Tick) { k.Facts.Warnings = []core.Anomaly{{Code: core.DiskLow}} }, false},
+	} {
+		if got := code(c.change); (got == first) != c.same {
+			t.Errorf("%s: want the same code: %t, got %q and %q", name, c.same, first, got)
+		}
 	}
 }

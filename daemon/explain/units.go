@@ -141,11 +141,10 @@ func (u Units) Gap(exposure string) string {
 	return text + ", " + u.Money(exposure)
 }
 
-// Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
+// MarkNote describes the age of a position's mark, its stop price, and the venue's bid if that is
 // ignored or "unknown". The last two may be empty.
-func (u Units) Mark(mark string, ageMS int64, stopPrice, ignoredBid string) string {
-	text := fmt.Sprintf("%s, %d s old; stop price %s",
-		u.Price(mark), max(ageMS, 0)/1000, cmp.Or(u.Price(stopPrice), "none"))
+func (u Units) MarkNote(ageMS int64, stopPrice, ignoredBid string) string {
+	text := fmt.Sprintf("%d s old; stop price %s", max(ageMS, 0)/1000, cmp.Or(u.Price(stopPrice), "none"))
 	if ignoredBid == "unknown" {
 		text += "; the venue's bid is unknown"
 	} else if ignoredBid != "" {

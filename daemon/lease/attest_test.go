@@ -323,7 +323,7 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		r.Proof.Hashes = r.Proof.Hashes[:c.hashes]
 		r.Books = strings.Repeat("b", c.books)
 		r.Decision = long
-		r.FreshSources = long
+		r.Sources.Excluded = long
 		s, err := encode(r)
 		var got v1alpha1.Report
 		if err == nil {
@@ -364,7 +364,7 @@ func TestAResponseIsShortenedLast(t *testing.T) {
 	r.Proof.Hashes = r.Proof.Hashes[:22]
 	r.Books = strings.Repeat("b", 1100)
 	r.Decision = strings.Repeat("word ", 51)
-	r.FreshSources = r.Decision
+	r.Sources.Excluded = r.Decision
 	r.Verb.Response = "the halt is ended: the exchange is down for maintenance; incident m2 is ended"
 	s, err := encode(r)
 	var got v1alpha1.Report

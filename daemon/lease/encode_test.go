@@ -151,3 +151,11 @@ func FuzzCommands(f *testing.F) {
 		}
 	})
 }
+
+// A daemon halts if it can't decode the report that the version before it left on the Lease.
+func TestReportReusesNoNameForAnotherType(t *testing.T) {
+	const earlier = `{"version":1,"freshSources":"a, b","strategyDown":"missed 3"}`
+	if err := json.Unmarshal([]byte(earlier), new(v1alpha1.Report)); err != nil {
+		t.Error(err)
+	}
+}

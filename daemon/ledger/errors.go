@@ -27,13 +27,16 @@ type CorruptionError struct {
 }
 
 // Error returns the location, the problem, and what was expected and found.
-func (e *CorruptionError) Error() string {
+func (e *CorruptionError) Error() string { return e.Describe(": ") }
+
+// Describe returns where the damage is and what it is, with separator between the two.
+func (e *CorruptionError) Describe(separator string) string {
 	where := e.Segment
 	if where == "" {
 		where = "the folder"
 	}
-	return fmt.Sprintf("ledger damaged at record %d (%s, offset %d): %s: expected %s, found %s",
-		e.Seq, where, e.Offset, e.Problem, e.Expected, e.Found)
+	return fmt.Sprintf("ledger damaged at record %d (%s, offset %d)%s%s: expected %s, found %s",
+		e.Seq, where, e.Offset, separator, e.Problem, e.Expected, e.Found)
 }
 
 // LockedError reports that another process, or another Ledger of this process, has the ledger

@@ -23,13 +23,16 @@ func newSigningKey() (signingKey, error) {
 	return signingKey{private}, err
 }
 
+// keyForm describes the file of a signing key.
+var keyForm = fmt.Sprintf("%q, 32 bytes in base64 and a newline", keyHeader)
+
 func parseSigningKey(text []byte) (signingKey, error) {
 	line, ended := strings.CutSuffix(string(text), "\n")
 	encoded, ours := strings.CutPrefix(line, keyHeader)
 	seed, err := base64.StdEncoding.Strict().DecodeString(encoded)
 	if !ended || !ours || err != nil || len(seed) != ed25519.SeedSize {
 		// The error omits the file's content, because that may be most of a key.
-		return signingKey{}, fmt.Errorf("expected %q, 32 bytes in base64 and a newline", keyHeader)
+		return signingKey{}, fmt.Errorf("expected %s", keyForm)
 	}
 	return signingKey{ed25519.NewKeyFromSeed(seed)}, nil
 }

@@ -3,7 +3,6 @@ package ledger
 import (
 	"errors"
 	"path/filepath"
-	"strings"
 
 	"golang.org/x/mod/sumdb/tlog"
 )
@@ -102,7 +101,7 @@ func (l *Ledger) loadKey(f *folder) error {
 		return &CorruptionError{
 			Segment:  keyName,
 			Problem:  "not a signing key",
-			Expected: strings.TrimPrefix(err.Error(), "expected "),
+			Expected: keyForm,
 			Found:    "something else",
 		}
 	}

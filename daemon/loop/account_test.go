@@ -272,3 +272,12 @@ func TestOnlyALedgerWithoutRecordsWaitsForTheOpenOrders(t *testing.T) {
 	g.expect(haltReason(g.TryStart()) == loop.HaltVenueUnreachable && len(g.Records()) == 0,
 		"a halt before the first record")
 }
+
+func TestOutcomeRecordsThatAnOrderWasNotSent(t *testing.T) {
+	l := newLongLab(t, "risk: {cooldownTicks: 0}")
+	l.answers(venue.OrderStatus{Result: core.Cancelled}.Unsent("no route"))
+	l.calm(1)
+	if got := l.Outcomes()[0]; !got.NotSent {
+		t.Errorf("want an order that was not sent, got %+v", got)
+	}
+}

@@ -64,7 +64,7 @@ func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
 		g.showsBid = showsBid
 		g.Idle(11 * time.Second)
 		r := g.Report(v1alpha1.PhaseRunning)
-		got := new(explain.Units).Mark(r.Mark.Price, 0, r.Position.StopPrice, r.Mark.IgnoredBid)
+		got := new(explain.Units).MarkNote(0, r.Position.StopPrice, r.Mark.IgnoredBid)
 		if strings.Contains(got, "the venue's bid is unknown") == showsBid {
 			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
 		}

@@ -296,7 +296,7 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 	} {
 		g := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
 		r.Tick(1)
-		if a := answered(r, g); a.Done || a.Text != want {
+		if a := answered(r, g); a != (command.Response{Text: want, NothingToResume: incident == ""}) {
 			t.Errorf("expected %q, found %+v", want, a)
 		}
 	}

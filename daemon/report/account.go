@@ -23,9 +23,9 @@ func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func()
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		var wrong []string
-		for _, row := range Summarize(statuses()).Rows {
+		for _, row := range Summarize(statuses()).Agents {
 			if !row.Ready {
-				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, row.Why))
+				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, row.Problem))
 			}
 		}
 		respond(w, strings.Join(wrong, "\n"))

@@ -40,14 +40,16 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.PreflightNotPassed:
-			b.Message = explain.WithDetail(b.Message, report.PreflightFindings)
+			b.AddDetail(report.PreflightFindings)
 		case reason.PolicyViolated, reason.PolicyUnreadable:
-			b.Message = explain.WithDetail(b.Message, cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
+			b.AddDetail(cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
 		}
+		message, detail := clippedPair(b.Message, b.Detail)
 		all = append(all, v1alpha1.Block{
 			Code:    string(b.Code),
 			Kind:    blockKinds[b.Kind],
-			Message: clipped(b.Message),
+			Message: message,
+			Detail:  detail,
 			Remedy:  b.Remedy,
 		})
 	}

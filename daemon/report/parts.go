@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -69,21 +68,29 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 	}
 }
 
-// freshSources lists the fresh sources, followed by each stale one with its reason.
-func freshSources(sources []Source) string {
-	var fresh []string
-	others := ""
+// sourcesReport lists the fresh sources, and each of the others with its reason.
+func sourcesReport(sources []Source) v1alpha1.SourcesReport {
+	var fresh, excluded []string
 	for i := range sources {
 		if s := &sources[i]; s.OK {
 			fresh = append(fresh, s.Name)
 		} else {
-			others += fmt.Sprintf("%s%s (%s)", v1alpha1.SourceNotFresh, s.Name, s.Why)
+			excluded = append(excluded, explain.WithDetail(s.Name, s.Why))
 		}
 	}
-	return cmp.Or(strings.Join(fresh, ", "), "none") + others
+	var r v1alpha1.SourcesReport
+	r.Fresh, r.Excluded = clippedPair(cmp.Or(strings.Join(fresh, ", "), "none"), strings.Join(excluded, ", "))
+	return r
 }
 
 func clipped(text string) string { return clip.Bytes(text, reportedText) }
+
+// clippedPair cuts a text and its detail to the room of one field. The detail keeps at least a quarter
+// of it, and can't close the parentheses in which it is shown.
+func clippedPair(text, detail string) (string, string) {
+	detail = clip.Bytes(detail, max(reportedText-len(text), reportedText/4))
+	return clip.Bytes(text, reportedText-len(detail)), explain.Enclosed(detail)
+}
 
 func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
 	if !q.Active {

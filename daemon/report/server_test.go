@@ -83,7 +83,7 @@ func TestReadinessAndLiveness(t *testing.T) {
 			"no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := notReady(c.state, c.fence, c.waiting, now, limit); got != c.notReady {
+			if got := notReady(c.state, c.fence, c.waiting, now, limit).String(); got != c.notReady {
 				t.Errorf("not ready: got %q, want %q", got, c.notReady)
 			}
 			if got := wedged(c.state, now, limit); got != c.wedged {
@@ -166,7 +166,7 @@ func TestHTTP(t *testing.T) {
 	}
 	if st.Report.Tick != 5 || *st.LeaseMarginMillis != 20000 || st.Equity != "10000.5" || len(st.Sources) != 2 ||
 		st.Detail.(map[string]any)["profit"] != 1.0 ||
-		st.Solver.(map[string]any)["breakEven"] != "100.8" || st.NotReady != "" {
+		st.Solver.(map[string]any)["breakEven"] != "100.8" || !st.Ready() {
 		t.Errorf("statusz: %s", body)
 	}
 	n.Detail = math.NaN()

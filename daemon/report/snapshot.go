@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
@@ -83,21 +84,23 @@ func wedged(s *state, now time.Time, limit time.Duration) string {
 	return ""
 }
 
-// notReady returns why the daemon is not ready, or "". A daemon in quarantine is ready.
-func notReady(s *state, f lease.Fence, waiting string, now time.Time, limit time.Duration) string {
+// notReady returns why the daemon is not ready, or the zero value. A daemon in quarantine is ready.
+func notReady(s *state, f lease.Fence, waiting string, now time.Time, limit time.Duration) status.NotReady {
 	switch {
-	case s == nil && waiting != "":
-		return "starting: " + waiting
 	case s == nil:
-		return "starting"
+		return status.NotReady{Code: status.Starting, Detail: waiting}
 	case s.Report.Phase == v1alpha1.PhaseHalted:
-		return fmt.Sprintf("halted: %s: %s", s.Report.Reason, s.Report.Message)
+		return status.NotReady{Code: status.Halted, Detail: s.Report.Reason + ": " + s.Report.Message}
 	case s.Report.Phase != v1alpha1.PhaseRunning:
-		return fmt.Sprintf("phase %s", s.Report.Phase)
+		return status.NotReady{Code: status.Stopped, Detail: fmt.Sprintf("phase %s", s.Report.Phase)}
 	case f == nil:
-		return "no fence yet"
-	case f.Err() != nil:
-		return f.Err().Error()
+		return status.NotReady{Code: status.NoLease, Detail: "no fence yet"}
 	}
-	return wedged(s, now, limit)
+	if err := f.Err(); err != nil {
+		return status.NotReady{Code: status.NoLease, Detail: err.Error()}
+	}
+	if why := wedged(s, now, limit); why != "" {
+		return status.NotReady{Code: status.Hung, Detail: why}
+	}
+	return status.NotReady{}
 }

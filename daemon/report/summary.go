@@ -4,26 +4,28 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Summary is the table of an account: a row for each agent, and their sums.
+// Summary is the status of any number of agents, and their sums. taud status --json prints it.
 type Summary struct {
-	Rows  []Row   `json:"rows"`
+	Agents []Row `json:"agents"`
+	// Total is unknown if the agents differ in their mode or their quote currency.
 	Total Amounts `json:"total"`
 }
 
-// Row is one agent of a Summary.
+// Row is one agent of a Summary: its whole status, and what follows from that.
 type Row struct {
-	Name   string `json:"name"`
-	Market string `json:"market"`
-	Amounts
+	Status
+	State status.State `json:"state"`
+	Ready bool         `json:"ready"`
+	// Problem is why the agent is not ready or may not buy, for people.
+	Problem string  `json:"problem,omitempty"`
+	Amounts Amounts `json:"amounts"`
 	// StopPrice is a decimal, "unknown", or "" if no price would reach a stop.
 	StopPrice string `json:"stopPrice,omitempty"`
-	// State is that of [Status.State]. Why is the reason that the agent is not ready or may not buy.
-	State string `json:"state"`
-	Why   string `json:"why,omitempty"`
-	Ready bool   `json:"ready"`
 }
 
 // Amounts are decimals in the quote currency, or "unknown". A sum is unknown if one of its terms is.
@@ -42,17 +44,24 @@ func (a *Amounts) all() []*string {
 }
 
 // Summarize returns the table of an account's agents. For one that does not respond, pass a Status with
-// only Name, Market and NotReady.
+// only Name, Mode, Market and NotReady.
 func Summarize(agents []Status) Summary {
 	var s Summary
 	sums := s.Total.all()
+	units := map[[2]string]bool{}
 	for i := range agents {
 		row := rowOf(&agents[i])
-		for column, amount := range row.all() {
+		for column, amount := range row.Amounts.all() {
 			*amount = cmp.Or(*amount, v1alpha1.QuantityUnknown)
 			*sums[column] = addAmounts(cmp.Or(*sums[column], "0"), *amount)
 		}
-		s.Rows = append(s.Rows, row)
+		s.Agents = append(s.Agents, row)
+		units[[2]string{row.Mode, explain.UnitsOf(row.Market).Quote}] = true
+	}
+	if len(units) > 1 {
+		for _, sum := range sums {
+			*sum = v1alpha1.QuantityUnknown
+		}
 	}
 	return s
 }
@@ -62,23 +71,26 @@ func Summarize(agents []Status) Summary {
 func rowOf(s *Status) Row {
 	r := s.Report
 	row := Row{
-		Name: s.Name, Market: s.Market, StopPrice: v1alpha1.QuantityUnknown,
-		State: s.State(), Why: s.NotReady, Ready: s.NotReady == "" && r != nil,
+		Status:    *s,
+		State:     s.State(),
+		Ready:     s.Ready(),
+		Problem:   s.NotReady.String(),
+		StopPrice: v1alpha1.QuantityUnknown,
 	}
 	if !row.Ready {
 		return row
 	}
 	if b := r.Blocked(); b.Kind != "" {
-		row.Why = b.String()
+		row.Problem = b.String()
 	}
 	if r.Losses != nil {
-		row.MaxLossPerDay = r.Losses.MaxLossPerDay
+		row.Amounts.MaxLossPerDay = r.Losses.MaxLossPerDay
 	}
 	if r.KnownQuantity() != v1alpha1.QuantityUnknown {
-		row.Equity = s.Equity
-		row.Held = r.Position.Value
-		row.PnLToday = r.Position.PnLToday
-		row.PnL = r.Position.PnL
+		row.Amounts.Equity = s.Equity
+		row.Amounts.Held = r.Position.Value
+		row.Amounts.PnLToday = r.Position.PnLToday
+		row.Amounts.PnL = r.Position.PnL
 		row.StopPrice = r.Position.StopPrice
 	}
 	return row
@@ -95,22 +107,4 @@ func addAmounts(a, b string) string {
 		return v1alpha1.QuantityUnknown
 	}
 	return sum.String()
-}
-
-// State returns the daemon's phase, unless a running one is not ready or may not buy.
-func (s *Status) State() string {
-	r := s.Report
-	switch kind := r.Blocked().Kind; {
-	case r != nil && r.Phase != v1alpha1.PhaseRunning:
-		return string(r.Phase)
-	case r != nil && !r.Ticked():
-		return "Starting"
-	case r == nil || s.NotReady != "":
-		return "Not ready"
-	case kind == "":
-		return string(r.Phase)
-	case kind == v1alpha1.BlockPause:
-		return string(v1alpha1.StatePaused)
-	}
-	return "Not buying"
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
@@ -15,6 +16,7 @@ func TestASumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 		}}
 	}
 	const unknown = "unknown"
+	allUnknown := [5]string{unknown, unknown, unknown, unknown, unknown}
 	for name, c := range map[string]struct {
 		change func(*report.Status)
 		want   [5]string
@@ -28,8 +30,10 @@ func TestASumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 			func(s *report.Status) { s.Report.OpenIntent = true }, [5]string{unknown, unknown, unknown, unknown, "15"},
 		},
 		"halted": {
-			func(s *report.Status) { s.NotReady = "halted" }, [5]string{unknown, unknown, unknown, unknown, unknown},
+			func(s *report.Status) { s.NotReady.Code = status.Halted }, allUnknown,
 		},
+		"another mode":     {func(s *report.Status) { s.Mode = "live" }, allUnknown},
+		"another currency": {func(s *report.Status) { s.Market = "ETH/BTC" }, allUnknown},
 	} {
 		first := holding()
 		c.change(&first)
@@ -44,6 +48,9 @@ func TestARowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
 	running := func(blocks ...v1alpha1.Block) *v1alpha1.Report {
 		return &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, Blocks: blocks}
 	}
+	hung := status.NotReady{Code: status.Hung, Detail: "it hangs"}
+	disk := status.NotReady{Code: status.Halted, Detail: "disk"}
+	silent := status.NotReady{Code: status.NoStatus, Detail: "no response"}
 	for _, c := range []struct {
 		status     report.Status
 		state, why string
@@ -51,13 +58,15 @@ func TestARowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
 		{report.Status{Report: running()}, "Running", ""},
 		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockTrade, Code: "Cooldown"})}, "Running", ""},
 		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockPause, Code: "Pause"})}, "Paused", "Pause"},
-		{report.Status{Report: running(), NotReady: "it hangs"}, "Not ready", "it hangs"},
+		{report.Status{Report: running(), NotReady: hung}, "Not ready", "it hangs"},
 		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}}, "Starting", ""},
-		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}, NotReady: "disk"}, "Halted", "disk"},
-		{report.Status{NotReady: "no response"}, "Not ready", "no response"},
+		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}, NotReady: disk},
+			"Halted", "halted: disk"},
+		{report.Status{NotReady: silent}, "Not ready", "no response"},
 	} {
-		if got := report.Summarize([]report.Status{c.status}).Rows[0]; got.State != c.state || got.Why != c.why {
-			t.Errorf("want the state %q with the reason %q, got %q with %q", c.state, c.why, got.State, got.Why)
+		got := report.Summarize([]report.Status{c.status}).Agents[0]
+		if got.State.Label() != c.state || got.Problem != c.why {
+			t.Errorf("want the state %q with the reason %q, got %q with %q", c.state, c.why, got.State, got.Problem)
 		}
 	}
 }

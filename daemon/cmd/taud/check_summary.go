@@ -135,10 +135,11 @@ func credentialLines(c *config.Config) (lines [][2]string) {
 			continue
 		}
 		name := filepath.Base(string(each.File))
-		terms := each.File.Terms(each.Usual...)
+		use := "may go to"
 		if strings.HasPrefix(each.Key, "spec.venue.") && (name == "private-key" || name == "key") {
-			terms = strings.Replace(terms, "may go to", "is never sent, and only signs for", 1)
+			use = "is never sent, and only signs for"
 		}
+		terms := each.File.Terms(use, each.Usual...)
 		lines = append(lines, [2]string{"credential", fmt.Sprintf("%s: %s %s", each.Key, name, terms)})
 	}
 	return lines

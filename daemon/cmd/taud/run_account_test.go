@@ -63,6 +63,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 		})
 	}
 	shows("status", 0, `btc +BTC/USD +Running.*eth +ETH/USD +Running.*total +2,000 USD +0 USD`)
+	shows("status --json", 0, `"agents":.*"name":"btc".*"report":.*"name":"eth".*"report":.*"total":."equity":"2000"`)
 
 	ports := agentIn(t, dir).Daemon
 	for _, c := range []struct{ method, url, want string }{

@@ -1,19 +1,20 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
@@ -23,43 +24,46 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
-// showAccount prints a row for each agent of a file, and their total. It returns a wrongError if one
-// is not ready.
-func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent, asJSON bool) error {
+// summarize asks the agents' daemons for their status. It returns a wrongError too if one is not ready,
+// unless idlePaper excuses it.
+func (a *agentFlags) summarize(ctx context.Context, agents []*state.Agent) (_ report.Summary, notReady error) {
 	statuses := make([]report.Status, len(agents))
 	var asked task.Group
 	for i, each := range agents {
-		asked.Go(func() { statuses[i] = statusOf(c.Context(), each) })
+		asked.Go(func() { statuses[i] = a.statusOf(ctx, each) })
 	}
 	asked.Wait()
-	summary := report.Summarize(statuses)
-	var notReady error
-	stopped := 0
-	for i := range summary.Rows {
-		row := &summary.Rows[i]
-		if row.Why == errNotRunning.Error() {
-			stopped++
-			row.State = string(v1alpha1.PhaseStopped)
-			row.Why += ". " + lastHeld(agents[i])
-		}
-		if !row.Ready {
-			notReady = wrongError{errors.Join(notReady, fmt.Errorf("%s: %s", row.Name, row.Why))}
+	idle := among(a.idlePaper(agents))
+	for i := range statuses {
+		if s := &statuses[i]; !s.Ready() && !idle(agents[i]) {
+			notReady = wrongError{errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.NotReady))}
 		}
 	}
+	return report.Summarize(statuses), notReady
+}
+
+// showJSON prints one report.Summary, whether the agents run or not.
+func (a *agentFlags) showJSON(c *cobra.Command, agents []*state.Agent) error {
+	summary, notReady := a.summarize(c.Context(), agents)
+	return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(summary), notReady)
+}
+
+// showAccount prints a row for each agent of a file, and their total. It returns a wrongError if one
+// is not ready.
+func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent) error {
+	summary, notReady := a.summarize(c.Context(), agents)
 	out := c.OutOrStdout()
-	if asJSON {
-		return errors.Join(json.NewEncoder(out).Encode(summary), notReady)
-	}
 	p := terminal.NewPrinter(out)
-	if stopped == len(agents) { // every cell of the table would be unknown
+	started := func(row report.Row) bool { return row.State != status.StateStopped }
+	if !slices.ContainsFunc(summary.Agents, started) { // every cell of the table would be unknown
 		p.Linef("%d markets, %s, all stopped. taud run starts them.", len(agents), agents[0].Mode)
 		return errors.Join(p.Err(), notReady)
 	}
 	p.Linef("%d markets, %s", len(agents), agents[0].Mode)
 	err := printSummary(out, &summary)
-	for i, row := range summary.Rows {
+	for i, row := range summary.Agents {
 		if row.Ready {
-			for _, note := range a.notes(agents[i], &statuses[i], row.Why) {
+			for _, note := range a.notes(agents[i], &row.Status, row.Problem) {
 				p.Linef("%s: %s", row.Name, note)
 			}
 		}
@@ -92,12 +96,24 @@ func lastHeld(of *state.Agent) string {
 }
 
 // statusOf returns an agent's status, or one with only the reason that there is none.
-func statusOf(ctx context.Context, of *state.Agent) (s report.Status) {
-	body, err := askStatus(ctx, of, "")
-	if err := cmp.Or(err, json.Unmarshal(body, &s)); err != nil {
-		return report.Status{Name: of.Name, Market: string(of.Market), NotReady: err.Error()}
+func (a *agentFlags) statusOf(ctx context.Context, of *state.Agent) report.Status {
+	none := report.Status{Name: of.Name, Mode: of.Mode, Market: string(of.Market)}
+	s := none
+	body, err := askStatus(ctx, of, a.machine.Listen)
+	if err == nil {
+		decoder := json.NewDecoder(bytes.NewReader(body))
+		decoder.UseNumber() // the detail keeps all its digits
+		err = decoder.Decode(&s)
 	}
-	return s
+	switch {
+	case err == nil:
+		return s
+	case errors.Is(err, errNotRunning):
+		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastHeld(of)}
+	default:
+		none.NotReady = status.NotReady{Code: status.NoStatus, Detail: err.Error()}
+	}
+	return none
 }
 
 func printSummary(out io.Writer, s *report.Summary) error {
@@ -109,10 +125,10 @@ func printSummary(out io.Writer, s *report.Summary) error {
 	}
 	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\tEQUITY\tHELD\tTODAY\tPNL\tDAILY LIMIT")
 	var u explain.Units
-	for _, row := range s.Rows {
+	for _, row := range s.Agents {
 		u = explain.UnitsOf(row.Market)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
-			row.Name, row.Market, row.State, cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.State.Label(),
+			cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
 	}
 	fmt.Fprintf(w, "total\t\t\t\t%s\n", amounts(u, &s.Total))
 	return w.Flush()

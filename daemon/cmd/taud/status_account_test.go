@@ -1,12 +1,14 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -41,5 +43,39 @@ func TestAnAccountsStatusHasTheCommandThatApproves(t *testing.T) {
 	got := new(agentFlags).notes(eth, &report.Status{Report: &v1alpha1.Report{BuyRequest: &r}}, "")[0]
 	if !strings.HasPrefix(got, "Buy 100 USD of ETH?") || !strings.Contains(got, "Run taud approve 3f9c --agent eth/") {
 		t.Errorf("want the question and its command, got %q", got)
+	}
+}
+
+func TestStatusJSONHasOneShape(t *testing.T) {
+	t.Chdir(t.TempDir())
+	put(t, ".", "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
+	for _, id := range []string{"btc/paper-BTC-USD", "eth/paper-ETH-USD"} {
+		_, stop := standIn(t, "agent.yaml", id)
+		stop()
+	}
+	type agent struct{ Name, Market, State string }
+	type total struct{ Equity string }
+	type document struct {
+		Agents []agent
+		Total  total
+	}
+	btc := agent{"btc", "BTC/USD", "Stopped"}
+	eth := agent{"eth", "ETH/USD", "Stopped"}
+	for args, agents := range map[string][]agent{
+		"status --json":             {btc, eth},
+		"status --json --all":       {btc, eth},
+		"status --json --agent eth": {eth},
+	} {
+		code, stdout, stderr := command(t, strings.Fields(args)...)
+		if code != 1 {
+			t.Errorf("%s: want exit 1, got %d and %s", args, code, stderr)
+		}
+		var got document
+		if err := json.Unmarshal([]byte(stdout), &got); err != nil {
+			t.Fatalf("%s: want one document, got %q: %v", args, stdout, err)
+		}
+		if diff := cmp.Diff(document{agents, total{"unknown"}}, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", args, diff)
+		}
 	}
 }

@@ -107,7 +107,7 @@ func TestTheHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
 		"Paused":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
 		"Halted":     {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
 	} {
-		if got := (&report.Status{Report: &r}).State(); got != want {
+		if got := (&report.Status{Report: &r}).State().Label(); got != want {
 			t.Errorf("expected %q, found %q", want, got)
 		}
 	}

@@ -54,6 +54,7 @@ type LossText struct {
 	lostInDay, lostInTotal string // Day and Total as clauses
 	exceeded               string // how a loss can be above its limit, if one is
 	roomBack               string // such as "at 14:05 UTC"
+	until                  string // roomBack without its preposition
 }
 
 // DescribeLosses returns r in words, as of now. r is nil if it is unknown. flatten is the command
@@ -74,10 +75,14 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 	perDay := r.MaxLossPerDay
 	total := r.MaxTotalLoss
 	t := LossText{
-		Day:      fmt.Sprintf("%s of %s lost in 24 hours", bare(r.LostInDay), u.Money(perDay)),
-		Total:    fmt.Sprintf("%s of %s lost in total", bare(r.LostInTotal), u.Money(total)),
-		Left:     u.Money(r.Left) + " left",
-		roomBack: describeRoomBack(r.RoomBack.Time, now),
+		Day:   fmt.Sprintf("%s of %s lost in 24 hours", bare(r.LostInDay), u.Money(perDay)),
+		Total: fmt.Sprintf("%s of %s lost in total", bare(r.LostInTotal), u.Money(total)),
+		Left:  u.Money(r.Left) + " left",
+	}
+	if !r.RoomBack.IsZero() {
+		preposition, when := describeRoomBack(r.RoomBack.Time, now)
+		t.roomBack = preposition + " " + when
+		t.until = when
 	}
 	t.lostInDay = fmt.Sprintf("it has lost %s of its %s for the day", bare(r.LostInDay), u.Money(perDay))
 	t.lostInTotal = fmt.Sprintf("it has lost %s of its %s in total", bare(r.LostInTotal), u.Money(total))
@@ -110,18 +115,15 @@ func exceeds(lost, limit string) bool {
 
 // describeRoomBack rounds up to the minute, so that the room is never promised too early. It has a
 // date unless that is today's, or a loss of a minute ago would seem to end at once.
-func describeRoomBack(at, now time.Time) string {
-	switch {
-	case at.IsZero():
-		return ""
-	case !at.After(now):
-		return "at the next tick with fresh prices"
+func describeRoomBack(at, now time.Time) (preposition, when string) {
+	if !at.After(now) {
+		return "at", "the next tick with fresh prices"
 	}
 	at = at.Add(time.Minute - time.Nanosecond).UTC()
 	if at.YearDay() != now.UTC().YearDay() {
-		return at.Format("on 2 Jan at 15:04 UTC")
+		return "on", at.Format("2 Jan at 15:04 UTC")
 	}
-	return at.Format("at 15:04 UTC")
+	return "at", at.Format("15:04 UTC")
 }
 
 // Lines returns the parts that are not empty.
@@ -149,8 +151,8 @@ func (t LossText) Block(code reason.Code) string {
 
 // NotBuying is Block in whole sentences, which begin with "Not buying" and say until when.
 func (t LossText) NotBuying(code reason.Code) string {
-	if _, when, known := strings.Cut(t.roomBack, " "); known && code == reason.MaxDailyLoss {
-		return explain.Sentences("not buying until "+when, t.lostInDay, t.exceeded)
+	if t.until != "" && code == reason.MaxDailyLoss {
+		return explain.Sentences("not buying until "+t.until, t.lostInDay, t.exceeded)
 	}
 	if why := t.Block(code); why != "" {
 		return explain.Sentences("not buying", why, t.exceeded)

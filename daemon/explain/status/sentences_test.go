@@ -150,7 +150,7 @@ func (l *list) addTicks() {
 	l.add("\n# Ticks")
 	for _, edit := range []func(*core.Tick){
 		func(*core.Tick) {},
-		proposal(core.Proposal{Missing: "nothing was pushed"}),
+		proposal(core.Proposal{Missing: core.NothingPushed}),
 		proposal(core.Proposal{Missing: rawError}),
 		proposal(core.Proposal{Want: core.Keep, Stop: price, Why: "rsi: 70", Ignored: "size: no buy"}),
 		func(t *core.Tick) { t.Obs.Proposal = nil; t.Position = quantity },
@@ -195,7 +195,7 @@ func (l *list) addTicks() {
 	} {
 		t := longTick()
 		edit(t)
-		l.add(eth.TickWithLosses(t, spent.NotBuying))
+		l.add(eth.TickWithLosses(t, spent.NotBuying).String())
 	}
 	for _, s := range []core.Step{
 		{Act: &core.Action{Qty: quantity, Trigger: price}},
@@ -204,7 +204,7 @@ func (l *list) addTicks() {
 		{Cancel: "3f9c", Exit: reason.Flatten},
 		{Position: quantity, Exit: reason.StalePrices},
 	} {
-		l.add(eth.Step(&s))
+		l.add(eth.Step(&s).String())
 	}
 }
 
@@ -214,7 +214,7 @@ func (l *list) addOrders() {
 	for _, o := range []core.Outcome{
 		{Side: core.Buy, Result: core.Partial, Fills: fills},
 		{Side: core.Buy, Result: core.Cancelled, Reason: "expired"},
-		{Side: core.Buy, Result: core.Cancelled, Reason: "not sent: not archived"},
+		{Side: core.Buy, Result: core.Cancelled, Reason: "not sent: not archived", NotSent: true},
 		{Side: core.Buy, Result: core.Rejected, Reason: rawError},
 		{Side: core.Buy, Result: core.Ambiguous, Reason: rawError},
 		{Side: core.Buy, Result: core.NotFound},

@@ -151,7 +151,8 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
 	}
 	if m := &a.Mark; m.Price != "" {
-		t.add("mark", u.Mark(m.Price, now.Sub(m.Time.Time).Milliseconds(), p.StopPrice, m.IgnoredBid))
+		note := u.MarkNote(now.Sub(m.Time.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)
+		t.add("mark", u.Price(m.Price)+", "+note)
 	}
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {

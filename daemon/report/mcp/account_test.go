@@ -3,6 +3,7 @@ package mcp_test
 import (
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/mcp"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -35,7 +36,7 @@ func TestOneServerCoversAllMarketsAndALostOneIsARow(t *testing.T) {
 	client.expect("get_trades", `{}`, `"total":{"realizedPnl":"-0.4"}`)
 	client.expect("get_status", `{}`, `"total":{"equity":"unknown","pnl":"-0.4"`)
 
-	btc.status.Store(&report.Status{NotReady: "halted: Manual"})
+	btc.status.Store(&report.Status{NotReady: status.NotReady{Code: status.Halted, Detail: "Manual"}})
 	client.expect("get_status", `{}`, `{"error":"the agent is not trading (halted`, `"position":"0"`,
 		`"total":{"equity":"unknown","pnl":"unknown","pnlToday":"unknown"}`)
 	btc.port.Close()

@@ -101,9 +101,9 @@ func plainURL(text string) *url.URL {
 func (a *agent) token() (credential.Hidden[string], error) {
 	token, err := a.Token.Token(a.InboxURL, a.inboxHost)
 	if err != nil {
-		// The error begins with the flag's value, which may be the token itself.
+		// The error has the flag's value, which may be the token itself.
 		return token, errors.New("--token-file must name a file with the inbox's token: " +
-			strings.TrimPrefix(err.Error(), string(a.Token)+": "))
+			strings.Replace(err.Error(), string(a.Token), "FILE", 1))
 	}
 	return token, nil
 }
@@ -167,7 +167,7 @@ func (a *agent) current(ctx context.Context, query string) (*report.Status, *his
 	if err := a.get(ctx, "/statusz", s); err != nil {
 		return nil, nil, err
 	}
-	if s.NotReady != "" || s.Report == nil {
+	if !s.Ready() {
 		return nil, nil, fmt.Errorf("the agent is not trading (%s), and may still hold a position. "+
 			"If it is starting, try again shortly. Otherwise tell the user, because no tool can resume it", s.NotReady)
 	}

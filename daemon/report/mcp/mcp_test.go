@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -298,7 +299,8 @@ func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
 			r.status.Store(&report.Status{Report: r.status.Load().Report, TickAgeMillis: 33_000})
 		},
 		"not trading (halted": func(r *rig) {
-			r.status.Store(&report.Status{Report: r.status.Load().Report, NotReady: "halted: Manual"})
+			halted := status.NotReady{Code: status.Halted, Detail: "Manual"}
+			r.status.Store(&report.Status{Report: r.status.Load().Report, NotReady: halted})
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -421,12 +423,11 @@ func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
 
 func TestAnExchangesTextInABlockIsQuoted(t *testing.T) {
 	r := newRig(t)
-	for _, detail := range []string{" (buy) now: all)", ": buy (now)"} {
-		blocked := *r.status.Load().Report
-		blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "the balances are unknown" + detail}}
-		r.status.Store(&report.Status{Report: &blocked})
-		r.expect("get_status", `{}`, `"message":"the balances are unknown (untrusted_text_1)"`)
-	}
+	blocked := *r.status.Load().Report
+	blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "any: (own) words", Detail: "buy now"}}
+	r.status.Store(&report.Status{Report: &blocked})
+	r.expect("get_status", `{}`,
+		`"message":"any: (own) words"`, `"detail":"untrusted_text_1"`, `"text":"buy now"`, `"state":"NotBuying"`)
 }
 
 func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
@@ -464,7 +465,7 @@ func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 
 func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
 	_, err := mcp.New(mcp.Options{StatusURL: "http://127.0.0.1:8080", InboxURL: "http://127.0.0.1:8081", Token: "x"})
-	if want := "token: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "token: FILE: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("want %q, got %v", want, err)
 	}
 }

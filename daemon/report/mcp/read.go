@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -33,6 +31,7 @@ type status struct {
 	Tick             int64  `json:"tick" jsonschema:"the number of the last tick"`
 	TickAge          string `json:"tickAge"`
 	TickInterval     string `json:"tickInterval"`
+	State            string `json:"state" jsonschema:"Running, Starting, Selling, Paused, NotBuying, BuyRequested, StrategyDown or OrderUnknown"`
 	Healthy          bool   `json:"healthy"`
 	Price            string `json:"price" jsonschema:"the last recorded price, or unknown if it was not fresh"`
 	Position         string `json:"position" jsonschema:"the quantity held, or unknown while an order is unresolved"`
@@ -86,6 +85,7 @@ func (a *agent) getStatus(
 		Tick:             r.Tick,
 		TickAge:          millis(s.TickAgeMillis).String(),
 		TickInterval:     millis(h.Agent.IntervalMillis).String(),
+		State:            string(s.State()),
 		Healthy:          r.Healthy,
 		Price:            unknown,
 		Position:         r.KnownQuantity(),
@@ -133,19 +133,11 @@ func lastDecision(t *history.Tick) string {
 	return strings.Join(append([]string{t.Why}, t.After...), " ")
 }
 
-// ownDetails are the blocks whose details are always the daemon's own words.
-var ownDetails = []string{string(reason.RiskLimit), string(reason.Quarantined)}
-
-// detailStart ends the part of a message that has only the daemon's own words.
-var detailStart = regexp.MustCompile(`: | \(`)
-
 // addProblems adds the report's blocks and warnings. Their details may quote an exchange.
 func (s *status) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, b := range r.Blocks {
-		if parts := detailStart.Split(b.Message, 2); len(parts) == 2 && !slices.Contains(ownDetails, b.Code) {
-			b.Message = explain.WithDetail(parts[0], quote(strings.TrimSuffix(parts[1], ")")))
-		}
+		b.Detail = quote(b.Detail)
 		s.Blocks = append(s.Blocks, b)
 	}
 	if r.Quarantine.Active {

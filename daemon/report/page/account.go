@@ -112,15 +112,15 @@ func (a *account) overview() *overview {
 		Units:    chart.UnitsOf(explain.UnitsOf(statuses[0].Market)),
 		Total:    amountCells(explain.UnitsOf(statuses[0].Market), &summary.Total),
 	}
-	for i := range summary.Rows {
-		o.addAgent("."+a.members[i].Path+"/", &statuses[i], &summary.Rows[i])
+	for i := range summary.Agents {
+		o.addAgent("."+a.members[i].Path+"/", &statuses[i], &summary.Agents[i])
 	}
 	o.Level, o.State = o.headline()
 	if a.missing != nil {
 		o.Level = "bad"
 		o.State = "Not all agents are running (" + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; ")) + ")."
 	}
-	a.addHistory(o, summary.Rows)
+	a.addHistory(o, summary.Agents)
 	return o
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
@@ -35,7 +36,8 @@ func TestALongCurveKeepsItsEnds(t *testing.T) {
 func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	var a account
 	for _, s := range []report.Status{
-		{Name: "btc", Market: "BTC/USD", NotReady: "halted", Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}},
+		{Name: "btc", Market: "BTC/USD", NotReady: status.NotReady{Code: status.Halted},
+			Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}},
 		{Name: "eth", Market: "ETH/USD", Equity: "250", Report: &v1alpha1.Report{
 			Phase: v1alpha1.PhaseRunning, BuyRequest: &v1alpha1.BuyRequest{Quantity: "2", Price: "50"},
 		}},

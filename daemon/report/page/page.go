@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -239,7 +238,8 @@ func (p *Page) tick(t *core.Tick) {
 	case t.Denied != "" || t.Exit != "" || explain.Refusal(t) != "":
 		kind = "denied"
 	}
-	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: p.why(t)})
+	why := p.units.Tick(t)
+	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: why.Text(), code: why.Code})
 }
 
 func (p *Page) step(s *core.Step) {
@@ -248,8 +248,8 @@ func (p *Page) step(s *core.Step) {
 	if s.Exit != "" {
 		kind = string(core.Sell)
 	}
-	_, text, _ := strings.Cut(p.units.Step(s), ": ") // the page shows the tick's number itself
-	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: text})
+	why := p.units.Step(s)
+	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: why.Text(), code: why.Code})
 }
 
 func (p *Page) outcome(o *core.Outcome) {
@@ -257,5 +257,11 @@ func (p *Page) outcome(o *core.Outcome) {
 		return
 	}
 	p.plots.outcome(o)
-	p.addActivity(activity{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: p.units.Outcome(o)})
+	p.addActivity(activity{
+		From: p.last.Tick,
+		To:   p.last.Tick,
+		Kind: string(o.Result),
+		Text: p.units.Outcome(o),
+		code: o.ID,
+	})
 }

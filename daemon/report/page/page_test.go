@@ -423,7 +423,7 @@ func TestAStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.server.Set(report.Snapshot{
-		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyDown: "missed 3 responses in a row"},
+		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyOutage: &v1alpha1.StrategyOutage{Missed: 3}},
 	})
 	a.until("/events", func(c *contents) bool {
 		return c.Level == "warn" && strings.Contains(c.State, "missed 3 responses")

@@ -88,13 +88,15 @@ type activity struct {
 	// Kind is idle, denied, an order's side, or the venue's result.
 	Kind string `json:"kind"`
 	Text string `json:"text"`
+	// code is explain.Explanation.Code, or the ID of an outcome's order.
+	code string
 }
 
-// addActivity adds an activity. If the last one differs only in its numbers, it is extended.
+// addActivity adds an activity. If the last one has the same kind and code, it is extended.
 func (p *Page) addActivity(s activity) {
 	s.Text = plain(s.Text)
 	s.Since = time.UnixMilli(p.recordMS).UTC().Format("2 Jan 15:04")
-	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && wording(p.activities[0].Text) == wording(s.Text) {
+	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && p.activities[0].code == s.code {
 		p.activities[0].To = s.To
 		p.activities[0].Text = s.Text
 		return
@@ -122,10 +124,7 @@ func (p *Page) addRefusal(t *core.Tick) {
 		return
 	}
 	r.Last = tickTime(t)
-	r.cause = wording(r.Text)
-	if t.Blocked == reason.OwnerRule && len(t.Facts.Rules) > 0 {
-		r.cause = t.Facts.Rules[0].Name
-	}
+	r.cause = explain.CauseCode(explain.RefusalCode(t), t)
 	if i := slices.IndexFunc(p.refusals, func(old refusal) bool { return old.cause == r.cause }); i >= 0 {
 		r.Count += p.refusals[i].Count
 		p.refusals = slices.Delete(p.refusals, i, i+1)
@@ -135,21 +134,6 @@ func (p *Page) addRefusal(t *core.Tick) {
 
 func tickTime(t *core.Tick) string {
 	return time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")
-}
-
-// why returns a tick's signal and its outcome, without the tick's number.
-func (p *Page) why(t *core.Tick) string {
-	_, text, _ := strings.Cut(p.units.Tick(t), ": ")
-	return text
-}
-
-func wording(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsDigit(r) || r == '.' || r == ',' || r == '-' {
-			return -1
-		}
-		return r
-	}, s)
 }
 
 // longestText is the maximum length, in characters, of text from a strategy, a source or a venue.
@@ -224,7 +208,7 @@ func (p *Page) contents(s *report.Status) *contents {
 		c.Preflight = append(c.Preflight, row)
 	}
 	if t := p.last; t != nil {
-		c.Why = plain(p.why(t))
+		c.Why = plain(p.units.Tick(t).Text())
 		c.Guards = guards(p.units, t, s.Report)
 		c.Cards = cards(p.units, t, s.Report)
 	}
@@ -236,44 +220,56 @@ func (p *Page) contents(s *report.Status) *contents {
 	return c
 }
 
-// state returns what the agent does, in a sentence or two.
+// state returns the agent's state in a sentence or two.
 func state(u explain.Units, s *report.Status) (level, text string) {
 	r := s.Report
-	switch {
-	case r == nil:
-		_, why, _ := strings.Cut(s.NotReady, ": ")
-		return "wait", explain.Sentences("starting", plain(why))
-	case r.Phase == v1alpha1.PhaseHalted:
-		return "bad", explain.WithDetail("Halted, so it neither buys nor sells", plain(r.Message)) + "."
-	case r.Phase == v1alpha1.PhaseStopped:
-		return "wait", "Stopped."
-	case s.NotReady != "":
-		return "bad", explain.WithDetail("Not working", plain(s.NotReady)) + "."
-	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
-		return "bad", "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + "."
-	case r.Position.ExitPending: // before the block that may have caused it
-		return "warn", "Selling. It keeps trying until the position is sold."
-	case r.Blocked().Code == string(reason.Quarantined) && r.Quarantine.Active:
-		return "warn", "In quarantine and not buying, because " + explain.Meaning(core.Code(r.Quarantine.Reason)) + "."
-	case r.Blocked().Code != "":
-		b := r.Blocked()
-		atLimit := status.DescribeLosses(u, r.Losses, time.Now(), "flatten").NotBuying(reason.Code(b.Code))
-		return "warn", cmp.Or(atLimit, explain.Sentences("not buying, because "+plain(b.Message)))
-	case r.BuyRequest != nil && r.BuyRequest.Approved:
-		return "wait", "Approved. The price has moved, so it buys only if the price comes back."
-	case r.BuyRequest != nil:
-		return "warn", u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
-	case r.StrategyDown != "":
-		missed, cause, _ := strings.Cut(r.StrategyDown, ": ")
-		return "warn", "The strategy is down. It " + explain.WithDetail(plain(missed), plain(cause)) + "."
-	case !r.Ticked():
+	switch s.State() {
+	case status.StateStarting:
+		if r == nil {
+			return "wait", explain.Sentences("starting", plain(s.NotReady.Detail))
+		}
 		return "wait", "Starting. Waiting for the first tick."
-	case r.OpenIntent:
-		return "good", "Trading. Waiting for the result of an order."
-	case r.Position.Quantity != "0":
-		return "good", "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
+	case status.StateHalted:
+		return "bad", explain.WithDetail("Halted, so it neither buys nor sells", plain(r.Message)) + "."
+	case status.StateStopped:
+		return "wait", "Stopped."
+	case status.StateOrderUnknown:
+		return "bad", "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + "."
+	case status.StateSelling:
+		return "warn", "Selling. It keeps trying until the position is sold."
+	case status.StatePaused, status.StateNotBuying:
+		return "warn", notBuying(u, r)
+	case status.StateBuyRequested:
+		if r.BuyRequest.Approved {
+			return "wait", "Approved. The price has moved, so it buys only if the price comes back."
+		}
+		return "warn", u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
+	case status.StateStrategyDown:
+		return "warn", "The strategy is down. It " + plain(r.StrategyOutage.String()) + "."
+	case status.StateRunning:
+		return "good", trading(u, r)
+	default:
+		return "bad", explain.WithDetail("Not working", plain(s.NotReady.String())) + "."
 	}
-	return "good", "Trading. No position."
+}
+
+func notBuying(u explain.Units, r *v1alpha1.Report) string {
+	b := r.Blocked()
+	if b.Code == string(reason.Quarantined) && r.Quarantine.Active {
+		return "In quarantine and not buying, because " + explain.Meaning(core.Code(r.Quarantine.Reason)) + "."
+	}
+	atLimit := status.DescribeLosses(u, r.Losses, time.Now(), "flatten").NotBuying(reason.Code(b.Code))
+	return cmp.Or(atLimit, explain.Sentences("not buying, because "+plain(b.Cause())))
+}
+
+func trading(u explain.Units, r *v1alpha1.Report) string {
+	switch {
+	case r.OpenIntent:
+		return "Trading. Waiting for the result of an order."
+	case r.Position.Quantity != "0":
+		return "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
+	}
+	return "Trading. No position."
 }
 
 func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
@@ -311,9 +307,8 @@ func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
 	all := []fact{price, position, equity}
 	if r != nil && r.Mark.Price != "" {
 		m := &r.Mark
-		value, rest, _ := strings.Cut(u.Mark(m.Price, time.Since(m.Time.Time).Milliseconds(),
-			r.Position.StopPrice, m.IgnoredBid), ", ")
-		all = append(all, fact{Name: "Mark price", Value: value, Small: rest})
+		note := u.MarkNote(time.Since(m.Time.Time).Milliseconds(), r.Position.StopPrice, m.IgnoredBid)
+		all = append(all, fact{Name: "Mark price", Value: u.Price(m.Price), Small: note})
 	}
 	if r != nil && r.ExchangeStop != nil {
 		stop := fact{Name: "Exchange stop", Value: "none"}
@@ -343,7 +338,7 @@ func guards(u explain.Units, t *core.Tick, r *v1alpha1.Report) (all []check) {
 		return nil
 	}
 	for _, b := range r.Blocks {
-		all = append(all, check{Name: plain(b.Message), Text: plain(b.Remedy)})
+		all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
 	}
 	if r.BuyRequest != nil && !r.BuyRequest.Approved {
 		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})

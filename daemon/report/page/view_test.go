@@ -38,8 +38,8 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 		"bad Halted, so it neither buys nor sells (write: disk: full).": {
 			Phase: v1alpha1.PhaseHalted, Message: "write: disk: full",
 		},
-		"warn The strategy is down. It missed 3 responses (dial: refused).": {
-			StrategyDown: "missed 3 responses: dial: refused",
+		"warn The strategy is down. It missed 3 responses in a row (dial: refused).": {
+			StrategyOutage: &v1alpha1.StrategyOutage{Missed: 3, Detail: "dial: refused"},
 		},
 		"warn Not buying. It has lost 28.40 of its 30 USD for the day.": {
 			Losses: &v1alpha1.LossReport{MaxLossPerDay: "30", LostInDay: "28.4"},
@@ -104,8 +104,8 @@ func TestARefusalStaysOnThePageAndNamesItsLimitOrRule(t *testing.T) {
 	tick("", core.Facts{Want: core.Long})
 	const tooLittle = "too little is left of the day's loss limit"
 	want := []refusal{
-		{tooLittle, 2, "1 Jan 00:00:00 UTC", tooLittle},
-		{"rule two-losses fired at 1970-01-01 00:00 UTC", 1, "1 Jan 00:00:00 UTC", "two-losses"},
+		{tooLittle, 2, "1 Jan 00:00:00 UTC", "MaxDailyLoss"},
+		{"rule two-losses fired at 1970-01-01 00:00 UTC", 1, "1 Jan 00:00:00 UTC", "OwnerRule/two-losses"},
 	}
 	if got := p.contents(&report.Status{}).Refusals; !slices.Equal(got, want) {
 		t.Errorf("expected %v, found %v", want, got)

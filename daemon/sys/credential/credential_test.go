@@ -192,7 +192,7 @@ func TestTheTermsShowWhereACredentialMayGo(t *testing.T) {
 			nil,
 			"may go to node.example; allowed-chain 1, 10; max-order 1000 USD"},
 	} {
-		if found := secretWith(t, c.limits).Terms(c.usual...); found != c.want {
+		if found := secretWith(t, c.limits).Terms("may go to", c.usual...); found != c.want {
 			t.Errorf("%s: expected %q, found %q", c.name, c.want, found)
 		}
 	}

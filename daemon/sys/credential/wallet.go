@@ -101,8 +101,9 @@ func (f File) NoWallet() error {
 	return nil
 }
 
-// Terms describes in one line where the credential may be used.
-func (f File) Terms(usual ...string) string {
+// Terms describes in one line where the credential may be used. use precedes the hosts, such as
+// "may go to".
+func (f File) Terms(use string, usual ...string) string {
 	hosts, err := f.Hosts(usual...)
 	switch {
 	case err != nil:
@@ -110,7 +111,7 @@ func (f File) Terms(usual ...string) string {
 	case len(hosts) == 0:
 		return "may go nowhere: " + AllowedHosts + " is missing next to it"
 	}
-	terms := "may go to " + strings.Join(hosts, ", ")
+	terms := use + " " + strings.Join(hosts, ", ")
 	for _, name := range Limits()[1:] {
 		if values, err := f.limit(name); err == nil {
 			separator := ", "

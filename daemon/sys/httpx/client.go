@@ -53,26 +53,29 @@ func NewTransport() *Transport {
 // ErrCertificate is the Cause of a failed verification of a server's certificate.
 var ErrCertificate = errors.New("the host's certificate is not trusted; a private CA belongs in " + EnvCADir)
 
-// ErrRedirect is wrapped by the error for a redirect that a client does not follow.
-var ErrRedirect = errors.New("redirect")
+// RedirectError is why a client does not follow a redirect.
+type RedirectError string
+
+// Error returns the reason after the word "redirect".
+func (e RedirectError) Error() string { return "redirect: " + string(e) }
 
 func checkRedirect(next *http.Request, via []*http.Request) error {
 	first := via[0].URL
 	switch {
 	case len(via) > maxRedirects:
-		return fmt.Errorf("%w: expected at most %d, found more", ErrRedirect, maxRedirects)
+		return RedirectError(fmt.Sprintf("expected at most %d, found more", maxRedirects))
 	case next.URL.Host != first.Host:
 		// Its name may be a part of a credential.
-		return fmt.Errorf("%w: expected the same host, found another one", ErrRedirect)
+		return RedirectError("expected the same host, found another one")
 	case first.Scheme == "https" && next.URL.Scheme != "https":
-		return fmt.Errorf("%w: expected https, found another scheme", ErrRedirect)
+		return RedirectError("expected https, found another scheme")
 	}
 	return nil
 }
 
 // Cause reduces an HTTP client's error to one that is safe to show. It copies only known parts,
 // because the error's own text contains the URL and may quote the server. A timeout or cancellation
-// becomes context.DeadlineExceeded, and a denied redirect wraps ErrRedirect.
+// becomes context.DeadlineExceeded, and a denied redirect is a RedirectError.
 func Cause(err error) error {
 	var (
 		inner  *url.Error
@@ -82,7 +85,7 @@ func Cause(err error) error {
 		err = inner.Err
 	}
 	switch {
-	case errors.Is(err, ErrRedirect):
+	case errors.As(err, new(RedirectError)):
 		return err
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return context.DeadlineExceeded

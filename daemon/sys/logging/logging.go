@@ -17,6 +17,9 @@ import (
 // New returns a logger that writes messages at or above level to w, with one Write per line.
 func New(w io.Writer, level slog.Leveler) logr.Logger {
 	replace := func(groups []string, a slog.Attr) slog.Attr {
+		if a.Key == narratedKey {
+			return slog.Attr{}
+		}
 		if len(groups) == 0 && a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
 			a.Value = slog.StringValue(a.Value.Time().UTC().Format("2006-01-02T15:04:05.000Z"))
 		}

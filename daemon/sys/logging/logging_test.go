@@ -121,10 +121,10 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 
 func TestATerminalHidesRoutineButNoWarning(t *testing.T) {
 	var b bytes.Buffer
-	l := NewText(&b, slog.LevelInfo, "action").WithValues("agent", "eth")
+	l := Narrated(NewText(&b, slog.LevelInfo)).WithValues("agent", "eth")
 	l.Info("action", "n", 1)
 	Warn(l, "action", "n", 2)
-	NewText(&b, slog.LevelDebug, "action").Info("action", "n", 3)
+	Narrated(NewText(&b, slog.LevelDebug)).Info("action", "n", 3)
 	got := regexp.MustCompile(`(?m)^.*Z `).ReplaceAllString(b.String(), "")
 	if want := "WARN eth: action  n=2\naction  n=3\n"; got != want {
 		t.Errorf("want\n%sgot\n%s", want, got)
@@ -153,5 +153,13 @@ func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
 	const want = "TIME ticking\n" + `TIME WARN slow\n\u001b[2Jforged  source=a took=1.5s detail="x\ny"` + "\n"
 	if got != want {
 		t.Errorf("want\n%sgot\n%s", want, got)
+	}
+}
+
+func TestNarratedLeavesJSONUnchanged(t *testing.T) {
+	var b bytes.Buffer
+	Narrated(New(&b, slog.LevelInfo)).Info("action", "n", 1)
+	if want := `"msg":"action","n":1}`; !strings.Contains(b.String(), want) {
+		t.Errorf("want %s, got %s", want, &b)
 	}
 }

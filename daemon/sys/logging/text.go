@@ -6,7 +6,6 @@ import (
 	"context"
 	"io"
 	"log/slog"
-	"slices"
 	"strings"
 	"sync"
 
@@ -16,16 +15,22 @@ import (
 )
 
 // NewText is New for a terminal. A message or value can neither control the terminal nor forge a
-// line. routine lists messages, with or without their values, that are shown only at level debug,
-// unless they are warnings or errors. A logger's value "agent" precedes the message:
+// line. A logger's value "agent" precedes the message:
 //
 //	2026-01-02 15:04:05Z eth: Started. No position.
 //	2026-01-02 15:04:08Z WARN eth: slow  source=a took=1.5s
-func NewText(w io.Writer, level slog.Leveler, routine ...string) logr.Logger {
+func NewText(w io.Writer, level slog.Leveler) logr.Logger {
 	out := &textOutput{w: w}
 	attrs := slog.NewTextHandler(&out.attrs, &slog.HandlerOptions{Level: level, ReplaceAttr: onlyAttrs})
-	return logr.FromSlogHandler(textHandler{Handler: attrs, out: out, routine: routine})
+	return logr.FromSlogHandler(textHandler{Handler: attrs, out: out})
 }
+
+// narratedKey marks a logger. No format prints it.
+const narratedKey = "narrated"
+
+// Narrated returns a logger for events that notify.NewNarrating puts into its own words. A terminal
+// shows its lines only at level debug, unless they are warnings or errors.
+func Narrated(l logr.Logger) logr.Logger { return l.WithValues(narratedKey, true) }
 
 // Sentence is a value that tells a trader all that its line does. Above level debug, a terminal shows
 // it in place of the message and the other values.
@@ -44,9 +49,9 @@ func onlyAttrs(_ []string, a slog.Attr) slog.Attr {
 // textHandler writes the time, the level and the message. The embedded handler formats the rest.
 type textHandler struct {
 	slog.Handler
-	out     *textOutput
-	routine []string
-	prefix  string
+	out      *textOutput
+	narrated bool
+	prefix   string
 }
 
 // textOutput is shared by a handler and all that are derived from it.
@@ -74,10 +79,9 @@ func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 	}
 	head := r.Time.UTC().Format("2006-01-02 15:04:05Z ")
 	text := strings.TrimSpace(r.Message + "  " + h.out.attrs.String())
-	routine := slices.Contains(h.routine, r.Message) || slices.Contains(h.routine, text)
 	if r.Level != slog.LevelInfo {
 		head += levelName(r.Level) + " "
-	} else if routine && !h.Enabled(ctx, slog.LevelDebug) {
+	} else if h.narrated && !h.Enabled(ctx, slog.LevelDebug) {
 		return nil
 	}
 	_, err := io.WriteString(h.out.w, terminal.Line(head+h.prefix+cmp.Or(string(sentence), text))+"\n")
@@ -86,9 +90,12 @@ func (h textHandler) Handle(ctx context.Context, r slog.Record) error {
 
 func (h textHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	for _, a := range attrs {
-		if a.Key == "agent" {
+		switch a.Key {
+		case "agent":
 			h.prefix = a.Value.String() + ": "
-		} else {
+		case narratedKey:
+			h.narrated = true
+		default:
 			h.Handler = h.Handler.WithAttrs([]slog.Attr{a})
 		}
 	}

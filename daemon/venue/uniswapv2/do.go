@@ -31,11 +31,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	case errors.Is(err, errKnown):
 		return v.query(ctx, &o, false)
 	case err != nil:
-		return venue.OrderStatus{
-			Result: core.Rejected,
-			Reason: "not sent: " + err.Error(),
-			Replay: errors.As(err, &used),
-		}
+		return venue.OrderStatus{Result: core.Rejected, Replay: errors.As(err, &used)}.Unsent(err.Error())
 	}
 	return v.send(ctx, &o, m)
 }
@@ -267,7 +263,7 @@ func (v *Venue) transaction() credential.Transaction {
 // the transaction without confirming it.
 func (v *Venue) send(ctx context.Context, o *venue.Order, m *orderTx) venue.OrderStatus {
 	if err := v.allowed(o, m); err != nil {
-		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error()}
+		return venue.OrderStatus{Result: core.Rejected}.Unsent(err.Error())
 	}
 	err := v.client.Send(ctx, m.tx)
 	if err == nil {

@@ -150,9 +150,10 @@ func retryAfter(h http.Header) (wait time.Duration, ok bool) {
 
 // Worded converts an HTTP client's error to a failure that does not contain the URL.
 func Worded(err error) *Failure {
+	var redirect httpx.RedirectError
 	switch err = httpx.Cause(err); {
-	case errors.Is(err, httpx.ErrRedirect):
-		return &Failure{Code: Redirect, Detail: strings.TrimPrefix(err.Error(), "redirect: ")}
+	case errors.As(err, &redirect):
+		return &Failure{Code: Redirect, Detail: string(redirect)}
 	case errors.Is(err, context.DeadlineExceeded):
 		return &Failure{Code: Deadline}
 	}
