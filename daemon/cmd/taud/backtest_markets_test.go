@@ -69,7 +69,7 @@ func TestEachMarketOfAJointBacktestTradesAsOnItsOwn(t *testing.T) {
 	joint := summaryOfCommand(t, bothMarkets)
 	btc := summaryOfCommand(t, bothMarkets+"--agent BTC/USD")
 	eth := summaryOfCommand(t, "backtest --agent eth --data eth.csv")
-	for i, own := range []*backtest.Summary{btc, eth} {
+	for i, own := range []*backtest.Summary{btc.Markets[0].Summary, eth.Markets[0].Summary} {
 		got := joint.Markets[i]
 		got.Took = own.Took
 		if len(own.Trades) < 3 || !reflect.DeepEqual(got.Summary, own) {
