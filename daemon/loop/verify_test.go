@@ -2,6 +2,7 @@ package loop_test
 
 import (
 	"crypto/sha256"
+	"runtime"
 	"testing"
 	"time"
 
@@ -24,9 +25,11 @@ func BenchmarkVerifyAgainstSHA256(b *testing.B) {
 			block := make([]byte, 1<<20)
 			var one, two, hashing best
 			var bytes int64
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0)) // Verify starts a worker for each processor
 			for b.Loop() {
+				runtime.GOMAXPROCS(1)
 				begun := spending(b)
-				result, err := ledger.Verify(dir, ledger.VerifyOptions{Workers: 1})
+				result, err := ledger.Verify(dir, ledger.VerifyOptions{})
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -36,8 +39,9 @@ func BenchmarkVerifyAgainstSHA256(b *testing.B) {
 					sha256.Sum256(block)
 				}
 				hashing.add(b, begun)
+				runtime.GOMAXPROCS(2)
 				begun = spending(b)
-				if _, err := ledger.Verify(dir, ledger.VerifyOptions{Workers: 2}); err != nil {
+				if _, err := ledger.Verify(dir, ledger.VerifyOptions{}); err != nil {
 					b.Fatal(err)
 				}
 				two.add(b, begun)
