@@ -98,6 +98,9 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 			}
 		},
 	} {
+		if !tier.Runs(t, tool == "kubectl") {
+			continue
+		}
 		t.Run(tool, func(t *testing.T) {
 			for step, text := range samples(t, samplesDir) {
 				if len(ourResources(t, text)) == 0 {
@@ -114,6 +117,11 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAppliedTwiceIsAppliedOnceLong(t *testing.T) {
+	tier.Long(t)
+	TestAppliedTwiceIsAppliedOnce(t)
 }
 
 // TestAManifestMovesToServerSideApplyLong takes the usual way into GitOps: a manifest is applied by hand,

@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestTheShippedSeriesAsCandles runs the daily closes of the S&P 500 as candles of one day each.
-func TestTheShippedSeriesAsCandles(t *testing.T) {
+// TestTheShippedSeriesAsCandlesLong runs the daily closes of the S&P 500 as candles of one day each.
+func TestTheShippedSeriesAsCandlesLong(t *testing.T) {
+	tier.Long(t)
 	recorded, err := series.Get("sp500-daily")
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"golang.org/x/mod/sumdb/note"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // opened checks an attestation's signature as any reader of notes would, and returns its text.
@@ -117,9 +119,10 @@ func TestOnlyALedgerThatNobodyHasOpenGetsAnotherKey(t *testing.T) {
 	}
 }
 
-// TestARotationThatIsCutShortIsEndedByTheNext lets each step fail in turn, cuts the power, and
+// TestARotationThatIsCutShortIsEndedByTheNextLong lets each step fail in turn, cuts the power, and
 // opens what the disk then holds.
-func TestARotationThatIsCutShortIsEndedByTheNext(t *testing.T) {
+func TestARotationThatIsCutShortIsEndedByTheNextLong(t *testing.T) {
+	tier.Long(t)
 	whole := t.TempDir()
 	buildSealed(t, whole, 20, 2000)
 	old, err := FolderKey(whole)

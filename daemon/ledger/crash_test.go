@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // crashDir names the environment variable that makes a test binary a writer. Its value is the
@@ -52,7 +53,7 @@ func crashChild(dir string) {
 
 func TestAKilledWriterLosesNothingItAcknowledged(t *testing.T) {
 	race.Skip(t)
-	const rounds = 50
+	rounds := tier.Size(t, 8, 50)
 	dir := fastDir(t)
 	self, err := os.Executable()
 	if err != nil {
@@ -116,11 +117,16 @@ func TestAKilledWriterLosesNothingItAcknowledged(t *testing.T) {
 	}
 	l, recovery := open(t, dir, Options{})
 	l.Close()
-	if recovery.HighestEpoch != rounds {
+	if recovery.HighestEpoch != uint64(rounds) {
 		t.Errorf("expected %d epochs, found %d", rounds, recovery.HighestEpoch)
 	}
 	t.Logf("%d rounds, %d records acknowledged, %d in the ledger, %d torn tails, %d segments",
 		rounds, len(acked), recovery.Head.Size, torn, recovery.Segments)
+}
+
+func TestAKilledWriterLosesNothingItAcknowledgedLong(t *testing.T) {
+	tier.Long(t)
+	TestAKilledWriterLosesNothingItAcknowledged(t)
 }
 
 // An error of the real disk reaches Commit. Here, the test closes the ledger's file.

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // contents returns every file of a folder but the lock and the spare inodes.
@@ -243,6 +244,9 @@ func TestEveryFlippedBitIsFound(t *testing.T) {
 		lastLine := bytes.LastIndexByte(good[:len(good)-1], '\n') + 1
 		for at := range good {
 			for bit := range 8 {
+				if !tier.Runs(t, bit == at%8) {
+					continue
+				}
 				known := Head{}
 				if i == len(names)-1 && at >= lastLine {
 					known = head
@@ -261,6 +265,11 @@ func TestEveryFlippedBitIsFound(t *testing.T) {
 		t.Fatalf("after the last flip back: %v", err)
 	}
 	t.Logf("%d flips, each found", flips)
+}
+
+func TestEveryFlippedBitIsFoundLong(t *testing.T) {
+	tier.Long(t)
+	TestEveryFlippedBitIsFound(t)
 }
 
 // TestAnyEditOfLinesIsFound deletes, doubles, swaps or alters lines of random ledgers.

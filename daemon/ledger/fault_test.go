@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // run is one life of a ledger on a disk: the acknowledged records, in order.
@@ -150,6 +151,9 @@ func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
 		t.Run(start.name, func(t *testing.T) {
 			failures := map[string]int{}
 			for at := 1; ; at++ {
+				if !tier.Runs(t, at%7 == 0) {
+					continue
+				}
 				dir := fastDir(t)
 				r := start.make(t, dir)
 				d := newModelDisk(t, dir)
@@ -190,6 +194,11 @@ func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
 	}
 }
 
+func TestAFailureAtAnyStepPoisonsAndLosesNothingLong(t *testing.T) {
+	tier.Long(t)
+	TestAFailureAtAnyStepPoisonsAndLosesNothing(t)
+}
+
 func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
@@ -210,6 +219,9 @@ func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 								continue
 							}
 							tried[state] = true
+							if !tier.Runs(t, len(tried)%7 == 0) {
+								continue
+							}
 							left := place(t, files)
 							r.check(t, left, fmt.Sprintf("power loss after step %d, tear %v, new names %v",
 								d.steps, tear, newNames), durability)
@@ -228,6 +240,11 @@ func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 	}
 }
 
+func TestAPowerLossAfterAnyStepLosesNothingLong(t *testing.T) {
+	tier.Long(t)
+	TestAPowerLossAfterAnyStepLosesNothing(t)
+}
+
 func TestATornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
@@ -237,6 +254,9 @@ func TestATornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
 	names := segmentNames(t, origin)
 	last := names[len(names)-1]
 	for length := range len(good[last]) + 1 {
+		if !tier.Runs(t, length%7 == 0) {
+			continue
+		}
 		files := map[string]string{}
 		for name, content := range good {
 			files[name] = content
@@ -267,6 +287,11 @@ func TestATornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
 			t.Fatalf("cut to %d bytes: after repair %+v, %v", length, result.Head, err)
 		}
 	}
+}
+
+func TestATornTailIsCutKeptAndReportedAtEveryLengthLong(t *testing.T) {
+	tier.Long(t)
+	TestATornTailIsCutKeptAndReportedAtEveryLength(t)
 }
 
 func wholeLines(s string) int {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // grown writes 1,400 records in segments that begin in the middle of subtrees. It returns the
@@ -52,6 +54,9 @@ func TestEveryWrongStoredHashIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for at := 0; at < len(good); at += 13 * tlog.HashSize {
+			if !tier.Runs(t, at%7 == 0) {
+				continue
+			}
 			good[at+5] ^= 1
 			if err := os.WriteFile(path, good, 0o600); err != nil {
 				t.Fatal(err)
@@ -70,4 +75,9 @@ func TestEveryWrongStoredHashIsNamed(t *testing.T) {
 	if _, err := Verify(dir, VerifyOptions{}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestEveryWrongStoredHashIsNamedLong(t *testing.T) {
+	tier.Long(t)
+	TestEveryWrongStoredHashIsNamed(t)
 }

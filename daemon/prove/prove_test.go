@@ -93,9 +93,10 @@ func TestTheBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
 	t.Logf("%d states, %d transitions, %d ticks run, %d of them audits", r.States, r.Transitions, r.Ticks, r.Audited)
 }
 
-func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
+func TestEveryKernelIsProvenUnderEverySettingLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
-	for _, c := range tier.Share(t, 8, []struct {
+	for _, c := range []struct {
 		name   string
 		kernel string
 		limits Limits
@@ -119,7 +120,7 @@ func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 1}},
 		{"a quarantine shorter than the echo", specs.KernelV35,
 			Limits{FailHoldTicks: 4, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 2}},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := prove(t, bundled(t, c.kernel), c.limits, Options{Audit: 0.1, Exact: true})
@@ -127,11 +128,6 @@ func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 			t.Logf("%d states, %d audits", r.States, r.Audited)
 		})
 	}
-}
-
-func TestEveryKernelIsProvenUnderEverySettingLong(t *testing.T) {
-	tier.Long(t)
-	TestEveryKernelIsProvenUnderEverySetting(t)
 }
 
 func TestProveRefusesALimitOutOfRange(t *testing.T) {

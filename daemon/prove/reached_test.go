@@ -16,9 +16,10 @@ var everything = []string{
 	"an Auto quarantine", "a Manual quarantine", "a quarantine by drawdown",
 }
 
-func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
+func TestTheReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
-	for _, c := range tier.Share(t, 8, []struct {
+	for _, c := range []struct {
 		name, kernel string
 		changes      [2]string // old and new text
 		more         [2]string
@@ -50,7 +51,7 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			never:   []string{"a sale at the target", "a sale by a stop", "a burn"},
 			trivial: []Discipline{Profit, Burned},
 		},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			set := bundled(t, c.kernel)
@@ -78,9 +79,4 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestTheReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
-	tier.Long(t)
-	TestTheReportSaysWhatAKernelNeverReaches(t)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // testAPI is the environment variable that names a file with the way to a test's API server.
@@ -41,10 +42,11 @@ func useTestAPI(file string) {
 	}
 }
 
-// TestADaemonThatHungStartsOverInItsProcess runs taud against a real API server. The process is
+// TestADaemonThatHungStartsOverInItsProcessLong runs taud against a real API server. The process is
 // stopped for longer than its Lease lasts, while another pod waits for the same volume. Then one of
 // both goes on with a new epoch, and no process has ended.
-func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
+func TestADaemonThatHungStartsOverInItsProcessLong(t *testing.T) {
+	tier.Long(t)
 	cfg := envtest.Config(t)
 	admin := envtest.Client(t)
 	ns := envtest.Namespace(t)

@@ -11,10 +11,12 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted runs taud as systemd would.
-func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
+// TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong runs taud as systemd would.
+func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	var halts atomic.Int32
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -40,10 +40,11 @@ func walk(trades int) string {
 	return csv.String()
 }
 
-// TestABacktestGivesTheSameBytesInEveryProcess runs with one processor and with eight, and with the
+// TestABacktestGivesTheSameBytesInEveryProcessLong runs with one processor and with eight, and with the
 // race detector if this test has it. It compares the ledger's folder, without the ledger's random
 // key and the signatures made with it.
-func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
+func TestABacktestGivesTheSameBytesInEveryProcessLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	dir := folder(t, "tick: {interval: 250ms}", tradesAtOnce, slowVenue)
 	data := filepath.Join(dir, "trades.csv")

@@ -62,7 +62,7 @@ const (
 // encode returns an object with the header h, whose Bytes and SHA256 it fills in.
 func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
 	if len(content) > largestObject/2 {
-		return nil, fmt.Errorf("%s: expected at most %d MiB, found %d: lower --segment-bytes",
+		return nil, fmt.Errorf("%s: expected at most %d MiB, found %d",
 			h.Name, largestObject/2>>20, len(content)>>20)
 	}
 	// An encoder is not kept, because an idle daemon would hold its memory for one object a minute.

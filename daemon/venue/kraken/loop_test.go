@@ -27,6 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
@@ -240,6 +241,9 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 	} {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
 			for _, restart := range []bool{false, true} {
+				if !tier.Runs(t, side == core.Sell && restart) {
+					continue
+				}
 				t.Run(fmt.Sprintf("%s, %s, restart %t", name, side, restart), func(t *testing.T) {
 					t.Parallel() // most of it is waiting for what the exchange shows a moment later
 					d := startTrader(t)
@@ -278,6 +282,11 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLostLong(t *testing.T) {
+	tier.Long(t)
+	TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t)
 }
 
 func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
