@@ -60,7 +60,7 @@ var varying = regexp.MustCompile(`(?m)` + strings.Join([]string{
 	`^(go_|process_|taud_\w+_seconds).*$`,
 	`(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+)?Z?`, `\b1\d{9}(\d{3})?\b`, `\b[\d.]+ ?(ns|µs|ms|s)\b`,
 	`"(\w*_ms|\w*Ms|\w*Millis|\w*Seconds|signature|key|ticket|shortHead|pid|at)": ?("[^"]*"|[-\d.]+)`,
-	`/tau-\w+-\d+`, `\bvenue=[0-9a-f]{16}\b`,
+	`"proof":\{[^}]*\}`, `/tau-\w+-\d+`, `\bvenue=[0-9a-f]{16}\b`,
 	`\b(0x)?[0-9a-fA-F]{32,}\b`, `\+[0-9a-f]{8}\+\S{44}`, `— \S+ \S+`, `taudaemon ledger key v1 \S+`, `^\S{43}=$`,
 }, "|"))
 
