@@ -170,7 +170,7 @@ func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
 
 func withTauImage(s *v1alpha1.TauDaemonSpec) {
 	s.Engine.Type = v1alpha1.EngineBoth
-	s.Engine.Tau = &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1"}
+	s.Engine.Tau = &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1", Runs: v1alpha1.RunsAll}
 }
 
 func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {

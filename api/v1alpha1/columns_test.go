@@ -71,7 +71,9 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			Head:      "0123456789abcdef",
 			ShortHead: "0123456789ab",
 		},
+		Quarantine: &v1alpha1.QuarantineStatus{Incident: "q7", Reason: "NoVerdict", Release: "Auto", SinceTick: 7},
 		Daemon: &v1alpha1.DaemonStatus{
+			Engine:     "embedded",
 			Epoch:      3,
 			Node:       "node-1",
 			ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)},
@@ -109,13 +111,14 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
 		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "LOST-24H", "MAX-24H",
-			"LOST-TOTAL", "MAX-TOTAL", "RESERVED", "LEFT", "ROOM-BACK", "EXPOSURE", "EPOCH", "NODE", "REPORTED")
+			"LOST-TOTAL", "MAX-TOTAL", "RESERVED", "LEFT", "ROOM-BACK", "EXPOSURE", "EPOCH", "NODE", "REPORTED",
+			"QUARANTINE", "ENGINE")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}
 		found := rows[1][len(headings):]
 		expect := []string{"True", "3.1", "1000", "-12.4", "12", "30", "41", "150", "6.5", "11.5",
-			"2026-12-17T14:05:00Z", "752.1", "3", "node-1", "30d"}
+			"2026-12-17T14:05:00Z", "752.1", "3", "node-1", "30d", "NoVerdict", "embedded"}
 		if !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}

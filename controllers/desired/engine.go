@@ -22,10 +22,11 @@ const (
 // Memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process used 71 to
 // 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/tau-binary.md). The request
 // covers all of that, so a node under memory pressure does not evict this pod first. The limits add
-// some headroom. The binary's peak usage was not measured, so pod.resources may have to be higher.
+// room for each process to grow by 24 MiB, and for one successor: see daemon/loop/engine/renew.go.
+// The binary's peak usage was not measured, so pod.resources may have to be higher.
 const (
 	processMemory     = 112 << 20
-	onlyProcessAtMost = 192 << 20
+	onlyProcessAtMost = 288 << 20
 	eachOfNineAtMost  = 160 << 20
 	allSpecs          = int64(contract.Supporting) + 1 // and the kernel
 )

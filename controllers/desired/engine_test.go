@@ -79,7 +79,7 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 		"embedded": {func(s *v1alpha1.TauDaemonSpec) { s.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineEmbedded} },
 			"64Mi", "128Mi"},
 		"the kernel only": {func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau.Runs = v1alpha1.RunsKernel },
-			"176Mi", "320Mi"},
+			"176Mi", "416Mi"},
 		"all nine": {func(*v1alpha1.TauDaemonSpec) {}, "1072Mi", "1568Mi"},
 		"named": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}

@@ -109,7 +109,8 @@ func ticked(r *agenttest.Agent) (bodies []string) {
 	return bodies
 }
 
-func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
+func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicksLong(t *testing.T) {
+	tier.Long(t)
 	want := agenttest.New(t)
 	want.Price = agenttest.Wave
 	// The same deadline as below: it determines the expiry in each record.
@@ -126,7 +127,6 @@ func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
 		"the kernel alone, over pipes":  {config.Engine{Type: config.EngineTau, KernelOnly: true}, 60},
 		"the kernel alone, a file a tick": {config.Engine{Type: config.EngineTau, KernelOnly: true, FileProtocol: true},
 			15},
-		"the binary is there, so auto": {config.Engine{Type: config.EngineAuto, KernelOnly: true}, 15},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := agenttest.New(t)

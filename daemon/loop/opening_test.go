@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // reportBooks keeps the present books for every later process, as the Lease does, and returns them.
@@ -129,7 +130,8 @@ func TestAPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
 	}
 }
 
-func TestTheBinaryTakesOverThePositionOfALostLedger(t *testing.T) {
+func TestTheBinaryTakesOverThePositionOfALostLedgerLong(t *testing.T) {
+	tier.Long(t)
 	g := startGuarded(t)
 	g.reportBooks()
 	withStartingDouble(g.Agent, config.Engine{Type: config.EngineBoth}, 20*time.Second)

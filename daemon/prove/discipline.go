@@ -10,6 +10,7 @@ const (
 	Echo
 	Nonce
 	Timeout
+	Health
 	Exclusivity
 	Burned
 	Trapped
@@ -49,6 +50,10 @@ var statements = [disciplines]struct {
 	Timeout: {
 		"timeout", "the kernel sells and resets when its time is up; a position above its age limit is sold",
 		TimeoutSale,
+	},
+	Health: {
+		"health aggregation", "a missing verdict, a failed monitor or any other anomaly makes its tick unhealthy, " +
+			"and leaves it in quarantine; nothing else begins one", always,
 	},
 	Exclusivity: {
 		"exclusivity", "the kernel never buys and sells at once, and never sells what it did not buy", BuyOrder,

@@ -9,7 +9,7 @@ metadata: {name: from-claim}
 spec:
   engine:
     type: Both
-    tau: {claimName: tau, runs: Kernel}
+    tau: {claimName: tau}
     specs: {configMapRef: {name: my-specs}}
   tick: {interval: 5s}
   economics: {tradeQuantity: "10", feeBpsBuy: 5, feeBpsSell: 5}

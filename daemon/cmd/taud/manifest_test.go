@@ -207,11 +207,18 @@ func TestTheMissionsFileRunsAndConverts(t *testing.T) {
 	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
 		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)
 	}
-	end := running(t, file, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+	end := running(t, file, filepath.Join(dir, "ledger", strings.Repeat("0", 20)+".log"))
 	if code, out, stderr := command(t, "halt", "--config", file); code != 0 {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}
-	if code, log := end(); code != 0 || !strings.Contains(log, `"ticking"`) {
+	code, log := end()
+	if code != 0 || !strings.Contains(log, `"ticking"`) {
 		t.Errorf("run: exit %d, %s", code, log)
+	}
+	_, _, warnings := command(t, "check", "--config", file)
+	for _, text := range []string{log, warnings} {
+		if strings.Count(text, "/bin/tau, so the embedded engine runs the specs") != 1 {
+			t.Errorf("want one warning of the missing binary, got %s", text)
+		}
 	}
 }

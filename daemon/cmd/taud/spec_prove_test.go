@@ -54,7 +54,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testi
 		// With one tick, the time is always up as well.
 		"never     a sale at the target, a sale by a failure, a sale by a stop\n",
 		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ",
-		"proven    timeout ",
+		"proven    timeout ", "proven    health aggregation ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
 		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ",

@@ -79,11 +79,21 @@ risk = {max_position_ticks = 12, max_drawdown_bps = 200}
 
 // parseTOML converts the mission's file. Its paths start at dir, and flags override them.
 func (f *File) parseTOML(text []byte, dir string) error {
-	var t mission
-	must(toml.Unmarshal([]byte(missionDefaults), &t))
-	if err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(&t); err != nil {
+	t, err := decodeTOML(text)
+	if err != nil {
 		return f.tomlError(err)
 	}
+	return f.convert(t, dir)
+}
+
+// decodeTOML reads the mission's file. After a *toml.StrictMissingError, the known keys are set.
+func decodeTOML(text []byte) (*mission, error) {
+	var t mission
+	must(toml.Unmarshal([]byte(missionDefaults), &t))
+	return &t, toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(&t)
+}
+
+func (f *File) convert(t *mission, dir string) error {
 	spec, err := t.spec()
 	if err != nil {
 		return &agentspec.Error{File: f.origin.File, Message: err.Error()}
@@ -100,6 +110,9 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	}
 	t.preferBundledSpecs(dir)
 	m := &f.Machine
+	if m.TauBin == "" {
+		m.TauBinKey = "paths.tau_bin"
+	}
 	for flag, path := range map[*string]string{
 		&m.TauBin: t.Paths.TauBin, &m.Kernel: t.Paths.KernelSpec, &m.SpecsDir: t.Paths.SpecsRoot,
 		&m.DataDir: t.Paths.DataDir, &m.LedgerDir: t.Paths.LedgerDir,
@@ -110,8 +123,28 @@ func (f *File) parseTOML(text []byte, dir string) error {
 		*flag = cmp.Or(*flag, path)
 	}
 	m.Admitted = false
-	m.TauIfPresent = m.TauBin != ""
+	f.chooseEngine(spec)
 	return nil
+}
+
+// chooseEngine gives the kernel to the Tau binary if that exists, and lets the embedded engine check it.
+// All nine specs would not fit into the mission's tick.
+func (f *File) chooseEngine(spec map[string]any) {
+	m := &f.Machine
+	if m.TauBin == "" {
+		return
+	}
+	if _, err := os.Lstat(m.TauBin); m.TauRoot == "" && errors.Is(err, fs.ErrNotExist) {
+		f.warnings = append(f.warnings, fmt.Sprintf("%s: found no Tau binary at %s, so the embedded engine runs the specs",
+			cmp.Or(m.TauBinKey, "--tau-bin"), m.TauBin))
+		m.TauBin = ""
+		return
+	}
+	// The resource requires a claim or an image, which only a cluster uses.
+	spec["engine"] = map[string]any{
+		"type": string(v1alpha1.EngineBoth),
+		"tau":  map[string]any{"claimName": "tau", "runs": string(v1alpha1.RunsKernel)},
+	}
 }
 
 // preferBundledSpecs clears the paths that the mission gives for the kernel and the supporting specs, if
@@ -142,8 +175,8 @@ func (f *File) tomlError(err error) error {
 			problems = append(problems, &agentspec.Error{
 				Line: line,
 				Path: strings.Join(e.Key(), "."),
-				Message: "unknown key: TOML has only the mission's keys; " +
-					"use a manifest for everything else (taud init --from converts this file)",
+				Message: "unknown key: TOML has only the original daemon's keys; " +
+					"use a manifest for everything else (taud init --from converts the known keys)",
 			})
 		}
 	case errors.As(err, &syntax):
@@ -217,15 +250,24 @@ func (t *mission) spec() (map[string]any, error) {
 	}, nil
 }
 
-// FromTOML returns the mission's file at path as a manifest. Its paths become flags, which a
-// comment lists.
+// FromTOML returns the mission's file at path as a manifest. Comments list its paths, which become
+// flags, and the keys that were not converted.
 func FromTOML(path string) ([]byte, error) {
 	text, err := readFile(path)
 	if err != nil {
 		return nil, err
 	}
 	f := &File{origin: agentspec.Origin{File: path}}
-	if err := f.parseTOML(text, filepath.Dir(path)); err != nil {
+	var out []byte
+	t, err := decodeTOML(text)
+	if unknown, ok := errors.AsType[*toml.StrictMissingError](err); ok {
+		for _, e := range unknown.Errors {
+			out = fmt.Appendf(out, "# Not converted: the unknown key %q\n", strings.Join(e.Key(), "."))
+		}
+	} else if err != nil {
+		return nil, f.tomlError(err)
+	}
+	if err := f.convert(t, filepath.Dir(path)); err != nil {
 		return nil, err
 	}
 	m := f.Machine
@@ -233,8 +275,9 @@ func FromTOML(path string) ([]byte, error) {
 	if _, err := f.Config(); err != nil {
 		return nil, err
 	}
-	var out []byte
-	for _, flag := range [][2]string{{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}} {
+	for _, flag := range [][2]string{
+		{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}, {"tau-bin", m.TauBin},
+	} {
 		if flag[1] != "" {
 			out = fmt.Appendf(out, "# Run with --%s %q\n", flag[0], flag[1])
 		}
@@ -243,8 +286,8 @@ func FromTOML(path string) ([]byte, error) {
 		out = fmt.Appendf(out, "# To continue the ledger %q, move it to taud/paper/ledger in the data folder\n",
 			m.LedgerDir)
 	}
-	if m.TauBin != "" {
-		out = fmt.Appendf(out, "# To use the Tau binary, set spec.engine and run with --tau-bin %q\n", m.TauBin)
+	for _, warning := range f.warnings {
+		out = fmt.Appendf(out, "# %s\n", strings.ReplaceAll(warning, "\n", " "))
 	}
 	manifest, err := yaml.Marshal(f.object)
 	return append(out, manifest...), err

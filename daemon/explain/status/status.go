@@ -43,6 +43,8 @@ type Agent struct {
 	Incident string
 	// Archive is nil if the ledger has none.
 	Archive *v1alpha1.ArchiveReport
+	// Engine runs the specs now, such as "embedded". It is "" if that is unknown.
+	Engine string
 	// Command returns the command line that runs a subcommand, such as resume, on this agent.
 	Command func(name string, args ...string) string
 }
@@ -67,7 +69,7 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Rows returns the agent's decision, position, orders, money, quarantine and archive, as of now.
+// Rows returns the agent's decision, position, orders, money, quarantine, archive and engine, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	a.addDecision(&t, now)
@@ -83,6 +85,7 @@ func Rows(a *Agent, now time.Time) []Row {
 		t.add("incident", a.Incident+"; "+a.Command("resume")+" ends it")
 	}
 	a.addArchive(&t, now)
+	t.add("engine", a.Engine)
 	return t
 }
 

@@ -21,31 +21,40 @@ import (
 //
 // Each attempt to start it begins at the specs' current state. The binary then catches up on the
 // ticks that have passed meanwhile, and takes over between two ticks. A failed attempt's state and
-// inputs are dropped, because they may be what made it fail.
+// inputs are dropped, because they may be what made it fail. An attempt that has not caught up by the
+// start deadline has failed.
 
-// maxBacklog is how many ticks the binary may be behind. It leaves ample room for a slow start: at
-// the shortest tick interval, 600 ticks pass within the longest start deadline.
-const maxBacklog = 2000
-
-var errBehind = fmt.Errorf("it is more than %d ticks behind", maxBacklog)
+// maxSlowTicks is after how many slow ticks in a row a binary that is running is reported.
+const maxSlowTicks = 8
 
 // Away reports whether the Tau binary is unavailable, so that the embedded engine runs the specs in
 // its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns why the Tau binary is unavailable. It returns nil if the binary is running, or is
-// still on its first start.
+// Failure returns why the Tau binary is unavailable, or that it delays every tick. It returns nil if
+// the binary works, is ready to take over, or is still on its first start.
 func (s *Set) Failure() error {
-	if !s.Away() {
+	if s.slowTicks >= maxSlowTicks {
+		return fmt.Errorf("the Tau binary is slower than tick.interval, %v, so ticks are late", s.binary.interval)
+	}
+	if !s.Away() || s.launch.ready() {
 		return nil
 	}
-	s.launch.mu.Lock()
-	defer s.launch.mu.Unlock()
-	if s.launch.failure == nil {
-		return nil
+	if err := s.launch.lastFailure(); err != nil {
+		return fmt.Errorf("the Tau binary is not running: %w", err)
 	}
-	return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure)
+	return nil
 }
+
+// Unavailable returns why a tick that began now would run without the Tau binary, or nil.
+func (s *Set) Unavailable() error {
+	if !s.Away() || s.launch.ready() {
+		return nil
+	}
+	return cmp.Or(s.Failure(), errStarting)
+}
+
+var errStarting = errors.New("the Tau binary is starting")
 
 // Absence returns what a tick must record while the Tau binary is unavailable: the cause, and its
 // anomalies. A disagreement is returned once. Any other failure is an anomaly only with engine type
@@ -56,7 +65,7 @@ func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 	}
 	failure := s.Failure()
 	if failure == nil {
-		return "the Tau binary is starting", anomalies
+		return errStarting.Error(), anomalies
 	}
 	if !s.binary.both {
 		anomalies = append(anomalies, core.Anomaly{Code: core.NoVerdict, Detail: failure.Error()})
@@ -65,12 +74,14 @@ func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 }
 
 // Adopt switches to the Tau binary if it has caught up, and reports whether it did. Info changes
-// then, and the caller must record that before the next Consult.
+// then, and the caller must record that before the next Consult. Adopt also replaces a process that has
+// grown: see renew.go.
 func (s *Set) Adopt() bool {
 	if !s.Away() {
+		s.renew()
 		return false
 	}
-	started, ok := s.launch.take()
+	started, ok := s.launch.take(engines{})
 	if ok {
 		s.engines = started
 		s.launch = nil
@@ -78,35 +89,53 @@ func (s *Set) Adopt() bool {
 	return ok
 }
 
-// consultBinary runs a tick's specs in the Tau binary. The binary gets three quarters of the time
-// until the deadline, so that the tick can still finish if it hangs. It always gets at least
-// specsTime, even if a stall has used up the deadline.
+// consultBinary runs a tick's specs in the Tau binary.
 func (s *Set) consultBinary(
 	ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts,
 ) core.Verdicts {
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
-		allowed := max(time.Until(deadline)*3/4, s.binary.specsTime)
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), allowed)
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), s.binary.tickTime(time.Until(deadline)))
 		defer cancel()
 	}
 	s.ctx = ctx
+	begun := time.Now()
 	v := core.Consult(p, st, o, f, s)
-	if v.Err == "" {
-		s.failures = 0
+	if v.Err != "" {
+		//nolint:contextcheck // the restart outlives the tick
+		if err := s.restart(st.Words, errors.New(v.Err), v.Disagreement); err != nil {
+			v.Err += fmt.Sprintf("; and the embedded engine could not take over: %v", err)
+		}
 		return v
 	}
-	failed := s.engines
-	s.engines = s.binary.embedded
-	if err := s.restoreAll(st.Words); err != nil {
-		v.Err += fmt.Sprintf("; and the embedded engine could not take over: %v", err)
+	s.failures = 0
+	s.slowTicks++
+	if time.Since(begun) <= s.binary.interval {
+		s.slowTicks = 0
 	}
-	s.failures++
-	s.launch = newLaunch(s.binary, s.Words())
-	s.launch.failures = s.failures
-	s.launch.fail(errors.New(v.Err), v.Disagreement)
-	s.launch.begin(failed) //nolint:contextcheck // it outlives the tick
+	if s.renewal != nil {
+		s.renewal.record(&s.in, v.Words)
+	}
 	return v
+}
+
+// restart hands the specs to the embedded engine in the state words, and starts the binary again.
+// failure is nil if the binary has done nothing wrong.
+func (s *Set) restart(words core.Words, failure error, disagreement bool) error {
+	old := s.engines
+	s.engines = s.binary.embedded
+	err := s.restoreAll(words)
+	s.slowTicks = 0
+	s.launch = newLaunch(s.binary, s.Words())
+	s.launch.after = s.renewal
+	s.renewal = nil
+	if failure != nil {
+		s.failures++
+		s.launch.failures = s.failures
+		s.launch.fail(failure, disagreement)
+	}
+	s.launch.begin(old)
+	return err
 }
 
 // inputs holds one tick's input values for each spec.
@@ -115,7 +144,13 @@ type inputs = [contract.Count][]uint64
 // launch starts the Tau binary in the background, and retries with backoff until it is ready to
 // take over from the embedded engine.
 type launch struct {
-	binary   *binary
+	binary *binary
+	// start starts the processes of an attempt.
+	start func(context.Context, core.Words) (running, error)
+	// meanwhile is what a failure means for the user.
+	meanwhile string
+	// after is a launch that must end before this one starts a process, or nil.
+	after    *launch
 	failures int // failures counts failed starts, for the backoff. After begin, only run uses it.
 	cancel   context.CancelFunc
 	done     chan struct{} // done is closed when the background goroutine has returned.
@@ -126,19 +161,20 @@ type launch struct {
 	words core.Words // words is the specs' current internal state.
 	// backlog holds the ticks that the starting Tau binary must still catch up on.
 	backlog []inputs
-	// abort cancels the current attempt to start the Tau binary. It is nil between attempts.
-	abort context.CancelCauseFunc
-	// started holds the current attempt's engines. It is nil until they have started.
+	// attempting is false between two attempts.
+	attempting bool
+	// started holds the current attempt's engines. It is nil until they have started, and once taken.
 	started *running
-	// taken is set once the Set has taken over the started engines, and must close them.
-	taken   bool
 	failure error // failure is why the Tau binary last failed.
 	// disagreement is a difference between the engines' outputs that no tick has recorded yet.
 	disagreement error
 }
 
 func newLaunch(b *binary, words core.Words) *launch {
-	return &launch{binary: b, words: words, done: make(chan struct{}), recorded: make(chan struct{}, 1)}
+	return &launch{
+		start: b.startAll, meanwhile: "the embedded engine runs the specs until it is back, and buys are denied",
+		binary: b, words: words, done: make(chan struct{}), recorded: make(chan struct{}, 1),
+	}
 }
 
 // begin closes the engines of a binary that has failed and starts the next, in the background.
@@ -148,6 +184,9 @@ func (l *launch) begin(failed engines) {
 	task.Go(func(p *task.PanicError) { l.fail(p, false) }, func() {
 		defer close(l.done)
 		l.stop(failed)
+		if l.after != nil {
+			l.after.abandon()
+		}
 		l.run(ctx)
 	})
 }
@@ -178,34 +217,32 @@ func backoff(failures int) time.Duration {
 // attempt starts the binary from the current state and keeps it up to date, until that fails or ctx
 // is done.
 func (l *launch) attempt(ctx context.Context) error {
-	ctx, abort := context.WithCancelCause(ctx)
-	defer abort(nil)
+	deadline := time.Now().Add(l.binary.options.StartDeadline)
 	l.mu.Lock()
 	words := l.words
-	l.abort = abort
+	l.attempting = true
 	l.mu.Unlock()
 
-	started, err := l.binary.startAll(ctx, words)
+	started, err := l.start(ctx, words)
 	if err == nil {
-		err = l.catchUp(ctx, &started)
+		err = l.catchUp(ctx, &started, deadline)
 	}
 
 	l.mu.Lock()
-	taken := l.taken
-	l.abort = nil
+	l.attempting = false
 	l.started = nil
 	l.backlog = nil
 	l.mu.Unlock()
-	if !taken {
-		l.stop(started.deciding)
-	}
-	return cmp.Or(context.Cause(ctx), err)
+	l.stop(started.deciding) // After take, these are the engines that were replaced.
+	return err
 }
 
 // catchUp runs each tick of the backlog in the binary, until that fails or ctx is done. A tick
 // leaves the backlog only after it has succeeded, so an empty backlog means that the engines are
 // idle and have the current state.
-func (l *launch) catchUp(ctx context.Context, started *running) error {
+func (l *launch) catchUp(ctx context.Context, started *running, deadline time.Time) error {
+	inTime, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
 	l.mu.Lock()
 	l.started = started
 	l.mu.Unlock()
@@ -220,10 +257,12 @@ func (l *launch) catchUp(ctx context.Context, started *running) error {
 				return ctx.Err()
 			}
 		}
-		for i, e := range started.shadowed {
-			if err := e.Step(ctx, tick[i], make([]uint64, len(e.Info().Outputs))); err != nil {
+		if err := started.compare(inTime, &tick); err != nil {
+			if time.Now().Before(deadline) || errors.As(err, new(*shadow.DisagreementError)) {
 				return err
 			}
+			return fmt.Errorf("it is too slow for tick.interval, %v, and has not caught up within %v",
+				l.binary.interval, l.binary.options.StartDeadline)
 		}
 		l.mu.Lock()
 		l.backlog = l.backlog[1:]
@@ -240,12 +279,12 @@ func (l *launch) oldest() (tick inputs, ok bool) {
 	return l.backlog[0], true
 }
 
-// record notes a tick that the embedded engine has run, and the state after it.
+// record notes a tick that has run without the starting processes, and the state after it.
 func (l *launch) record(in *inputs, after core.Words) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.words = after
-	if l.abort == nil {
+	if !l.attempting {
 		return
 	}
 	var tick inputs
@@ -253,31 +292,47 @@ func (l *launch) record(in *inputs, after core.Words) {
 		tick[i] = slices.Clone(in[i])
 	}
 	l.backlog = append(l.backlog, tick)
-	if len(l.backlog) > maxBacklog {
-		l.abort(errBehind) // The aborted attempt discards its backlog of ticks when it ends.
-	}
 	select {
 	case l.recorded <- struct{}{}:
 	default:
 	}
 }
 
-// take hands over the Tau binary's engines and stops the background work. It does so only if they
-// have caught up, and no disagreement between the engines still has to be recorded.
-func (l *launch) take() (started engines, ok bool) {
+// ready reports whether the started engines have caught up, and no disagreement between the engines
+// still has to be recorded. They then stay ready until the next record or take.
+func (l *launch) ready() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.started == nil || len(l.backlog) > 0 || l.disagreement != nil {
-		return started, false
+	return l.started != nil && len(l.backlog) == 0 && l.disagreement == nil
+}
+
+// take returns the engines current with the started ones in their places, if those are ready. The
+// background work then closes the replaced engines, and ends.
+func (l *launch) take(current engines) (_ engines, ok bool) {
+	if !l.ready() {
+		return current, false
 	}
-	l.taken = true
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	started := &l.started.deciding
+	for i := range started {
+		if started[i] != nil {
+			current[i], started[i] = started[i], current[i]
+		}
+	}
+	l.started = nil
 	l.cancel()
-	return l.started.deciding, true
+	return current, true
+}
+
+func (l *launch) lastFailure() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.failure
 }
 
 func (l *launch) fail(err error, disagreement bool) {
-	l.binary.options.Log.Warn("the Tau binary has failed: the embedded engine runs the specs until it is back, "+
-		"and buys are denied", "error", err)
+	l.binary.options.Log.Warn("the Tau binary has failed: "+l.meanwhile, "error", err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failure = err

@@ -1,9 +1,11 @@
 package engine
 
 import (
-	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -22,20 +24,25 @@ func TestAPaperAgentsBinaryNeedsTheSandboxInAPod(t *testing.T) {
 	}
 }
 
-func TestAnAttemptThatFallsTooFarBehindIsAborted(t *testing.T) {
-	l := newLaunch(&binary{}, core.Words{})
-	ctx, abort := context.WithCancelCause(t.Context())
-	defer abort(nil)
-	l.abort = abort
-	for range maxBacklog {
-		l.record(&inputs{}, core.Words{})
-	}
-	if err := context.Cause(ctx); err != nil {
-		t.Fatalf("want room for %d ticks, got %v", maxBacklog, err)
-	}
-	l.record(&inputs{}, core.Words{})
-	if err := context.Cause(ctx); !errors.Is(err, errBehind) {
-		t.Errorf("want %v, got %v", errBehind, err)
+func TestTrialFailsForABinaryThatCannotKeepUp(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		interval, start, tick time.Duration
+		want                  string
+	}{
+		{250 * ms, 0, 249 * ms, "<nil>"},
+		{250 * ms, 0, 250 * ms, "tick.interval is 250ms"},
+		{time.Hour, 0, 750 * ms, "<nil>"},
+		{time.Hour, 0, 751 * ms, "tick.deadline leaves it 750ms"},
+		{250 * ms, 12_000 * ms, 200 * ms, "<nil>"},
+		{250 * ms, 12_001 * ms, 200 * ms, "48s to catch up"},
+	} {
+		b := &binary{interval: c.interval}
+		b.options.StepDeadline = time.Second
+		b.options.StartDeadline = time.Minute
+		if got := fmt.Sprint(b.keepsUp(Trial{Start: c.start, Tick: c.tick})); !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %s", c, got)
+		}
 	}
 }
 
@@ -44,13 +51,13 @@ func TestALaterAttemptDoesNotHideADisagreement(t *testing.T) {
 	l.cancel = func() {}
 	l.started = &running{}
 	l.disagreement = errors.New("engines disagree")
-	if _, ok := l.take(); ok {
+	if _, ok := l.take(engines{}); ok {
 		t.Error("the binary took over before a tick recorded the disagreement")
 	}
 	if l.takeDisagreement() == nil {
 		t.Error("want the disagreement, got none")
 	}
-	if _, ok := l.take(); !ok {
+	if _, ok := l.take(engines{}); !ok {
 		t.Error("the binary did not take over after that")
 	}
 }

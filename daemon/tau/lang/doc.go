@@ -1,20 +1,7 @@
 // Package lang implements the subset of Tau that both engines run alike. It has a parser, a
 // checker, a compiler and an evaluator.
 //
-//	spec   = { decl "." } "always" clause { "&&" clause } [ "." ]
-//	decl   = name ":" type ":=" ("in"|"out") ( "file" "(" '"' path '"' ")" | "console" )
-//	type   = "sbf" | "bv" "[" N "]"                          1 <= N <= 64
-//	clause = assign | init | cond ? body : body              any of them in parentheses
-//	body   = clause { "&&" clause }                          every output in both branches, no init
-//	assign = oname "[t]" "=" term
-//	init   = oname "[" Q "]" "=" const                       0 <= Q < look-back
-//	cond   = term ("="|"!="|"<"|"<="|">"|">=") term          unsigned; joined by && and ||
-//	term   = 0 | 1 | {5}:bv[8] | ref | term' | term (& ^ | + -) term
-//	ref    = name "[t]" | oname "[t-" J "]"                  1 <= J <= MaxLookback
-//
-// The operators bind in this order, the tightest first: ' & ^ | (+ -) (= != < <= > >=) && || ?:
-// Each of the three parts of a conditional needs its own parentheses. A # starts a comment that
-// ends with its line.
+// docs/own-specs.md has the grammar.
 //
 // # Rows
 //

@@ -45,6 +45,7 @@ type parser struct {
 	lexer
 	tok   token
 	depth int
+	decls []Decl
 	begun bool // whether the text is known to be a spec
 }
 
@@ -65,22 +66,27 @@ func (p *parser) spec() (spec *Spec, err error) {
 		}
 	}()
 	p.advanceToken()
-	spec = &Spec{src: p.src}
-	for p.tok.kind == tName && p.tok.text != "always" {
-		spec.Decls = append(spec.Decls, p.decl())
+	for p.tok.kind == tName {
+		if p.skipDefinition() {
+			continue
+		}
+		if p.atFormula() {
+			break
+		}
+		p.decls = append(p.decls, p.decl())
 	}
-	p.begun = p.begun || p.tok.text == "always"
-	if p.tok.text != "always" || p.tok.kind != tName {
+	if !p.atFormula() {
 		if p.tok.kind == "/" {
 			p.failf("expected # at the start of a comment, found '/'")
 		}
 		p.fail(`a declaration (name : type := in file("...").) or "always"`)
 	}
-	p.advanceToken()
-	spec.Formula = p.formula()
+	p.skipKeywords()
+	spec = &Spec{src: p.src, Decls: p.decls, Formula: p.formula()}
 	if p.tok.kind == "." {
 		p.advanceToken()
 		if p.tok.kind == tName {
+			p.rejectWord()
 			p.failf("a spec has declarations first and then ONE always formula; expected end of file, found %v", p.tok)
 		}
 		if p.tok.kind != tEOF {
@@ -94,6 +100,7 @@ func (p *parser) spec() (spec *Spec, err error) {
 }
 
 func (p *parser) decl() Decl {
+	p.rejectWord()
 	d := Decl{Pos: p.tok.pos}
 	d.Name = p.expect(tName, "a stream's name").text
 	if p.tok.kind == "[" {
@@ -101,12 +108,12 @@ func (p *parser) decl() Decl {
 			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name))
 	}
 	p.expect(":", "':' and the stream's type")
-	p.begun = p.begun || p.tok.text == "sbf" || p.tok.text == "bv"
+	p.begun = p.begun || isType(p.tok)
 	d.Bits = p.typ()
-	if p.tok.kind == "=" {
-		p.failf("expected ':=', found '=' (the form of Tau releases before 0.7)")
+	if p.tok.kind != ":=" && p.tok.kind != "=" { // Tau before 0.7 has "=".
+		p.fail("':='")
 	}
-	p.expect(":=", "':='")
+	p.advanceToken()
 	switch dir := p.expect(tName, `"in" or "out"`); dir.text {
 	case "in":
 		d.Dir = In
@@ -245,6 +252,9 @@ func (p *parser) operand() *Node {
 			p.failf("expected 0, 1 or a constant such as {%s}:bv[8], found the bare number %s", t.text, t.text)
 		}
 		p.advanceToken()
+		if p.atType() {
+			p.failf("a type on a bare %s is not supported: remove it, or write a constant such as {1}:bv[8]", t.text)
+		}
 		return &Node{Op: OpConst, Pos: t.pos, Value: uint64(t.text[0] - '0')}
 	case tConst:
 		return p.constant()
@@ -258,8 +268,10 @@ func (p *parser) operand() *Node {
 }
 
 func (p *parser) ref() *Node {
+	p.rejectWord()
 	n := &Node{Op: OpRef, Pos: p.tok.pos, Name: p.tok.text}
 	p.advanceToken()
+	p.rejectCall(n)
 	if p.tok.kind != "[" {
 		p.failf("expected '[' after %s (a stream is read at a time, as in %s[t]), found %v", n.Name, n.Name, p.tok)
 	}
@@ -285,6 +297,8 @@ func (p *parser) ref() *Node {
 		p.fail("t, t-1 and so on, or a row number")
 	}
 	p.expect("]", "']'")
+	p.rejectCall(n)
+	p.skipType(n)
 	return n
 }
 
@@ -348,6 +362,7 @@ func (p *parser) failAfterOperand(t token) {
 	if why, ok := outside[t.kind]; ok {
 		p.failf("%v is outside the subset: %s", t, why)
 	}
+	p.rejectWord()
 	p.fail("an operator, '.' or end of file")
 }
 

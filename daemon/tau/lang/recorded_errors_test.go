@@ -20,6 +20,7 @@ var beyond = map[string]string{
 	"initial_conditions/start_does_not_end":                   "the binary never starts, its rule is not known",
 	"mode/bv8_counter_spec_file":                              "bit-vectors need the binary's other mode",
 	"spec_syntax/multi_line_formula_repl":                     "the other mode wants one line: a matter of rendering",
+	"spec_syntax/eq_instead_of_coloneq":                       "the binary gets :=, a matter of rendering",
 	"missing_file/input_missing":                              "not about the spec",
 	"missing_file/one_of_two_inputs_missing":                  "not about the spec",
 	"missing_file/output_folder_missing":                      "not about the spec",

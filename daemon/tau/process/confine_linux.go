@@ -3,15 +3,13 @@ package process
 import (
 	"errors"
 	"os/exec"
-	"path/filepath"
-	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // The binary is third-party code that runs as the daemon's user, next to mounted credentials. It is
-// therefore sandboxed with Landlock, which needs no privileges, and can access only itself, the
-// system libraries and the directory of its pipes. It cannot reach credentials, the Lease's token,
+// therefore sandboxed with Landlock, which needs no privileges, and can access only itself, its
+// libraries, the system's folders and that of its pipes. It cannot reach credentials, the Lease's token,
 // the ledger or its signing key, nor the daemon's memory and environment under /proc, other
 // processes, or the network.
 
@@ -23,7 +21,8 @@ func (o *Options) startConfined(cmd *exec.Cmd) error {
 	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
 	own := []string{o.Root}
 	if o.Root == "" {
-		own = []string{o.Binary, ownFolder(o.Binary)}
+		linked, _ := o.linkedFiles()
+		own = append(linked, o.Binary)
 	}
 	err := sandbox.Start(cmd, sandbox.Rules{Read: append(own, sandbox.System()...), Write: []string{o.RunDir}})
 	if errors.Is(err, sandbox.ErrUnsupported) && !o.Guard {
@@ -31,14 +30,4 @@ func (o *Options) startConfined(cmd *exec.Cmd) error {
 		return cmd.Start()
 	}
 	return err
-}
-
-// ownFolder returns the folder /opt/NAME of a binary below it, where a package keeps its libraries.
-// Elsewhere it returns the binary: other files next to it may be credentials.
-func ownFolder(binary string) string {
-	parts := strings.SplitN(filepath.Clean(binary), "/", 5)
-	if len(parts) > 3 && parts[0] == "" && parts[1] == "opt" {
-		return "/opt/" + parts[2]
-	}
-	return binary
 }

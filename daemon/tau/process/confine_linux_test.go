@@ -7,7 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -51,16 +53,26 @@ func TestTheBinaryCannotReadCredentials(t *testing.T) {
 	}
 }
 
-func TestOnlyTheBinarysOwnFolderIsOpened(t *testing.T) {
-	for binary, want := range map[string]string{
-		"/opt/tau/usr/bin/tau": "/opt/tau",
-		"/opt/tau/tau":         "/opt/tau",
-		"/opt/tau":             "/opt/tau",
-		"/home/me/tau":         "/home/me/tau",
-		"/opt/../home/me/tau":  "/opt/../home/me/tau",
-	} {
-		if found := ownFolder(binary); found != want {
-			t.Errorf("%s: expected %s, found %s", binary, want, found)
-		}
+// The layout is that of Tau's package, in a folder of the user's. The program prints how many of the
+// files next to its libraries it can read.
+func TestSandboxAllowsTheBinarysLibrariesAndNoFileNextToThem(t *testing.T) {
+	tier.Program(t, "gcc")
+	dir := t.TempDir()
+	sh(t, dir, `mkdir -p bin lib/tau solver; echo secret >lib/tau/key
+echo 'int access_ok(const char *p) { int open(const char *, int); return open(p, 0) >= 0; }' |
+  gcc -xc -shared -fPIC -o solver/libinner.so -
+echo 'int access_ok(const char *); int readable(const char *p) { return access_ok(p); }' |
+  gcc -xc -shared -fPIC -o lib/tau/libouter.so - -Lsolver -linner
+cp solver/libinner.so lib/tau/libunused.so
+echo 'int readable(const char *), printf(const char *, ...);
+int main() { printf("read %d", readable(LIB "key") + readable(LIB "libunused.so")); }' |
+  gcc -xc -DLIB="\"$PWD/lib/tau/\"" -o bin/tau - -Llib/tau -louter '-Wl,-rpath,$ORIGIN/../lib/tau,-rpath-link,solver'`)
+	t.Setenv("LD_LIBRARY_PATH", filepath.Join(dir, "solver"))
+	if got := sh(t, dir, "bin/tau"); got != "read 2" {
+		t.Fatalf("without a sandbox: want read 2, got %q", got)
+	}
+	o := Options{Binary: filepath.Join(dir, "bin", "tau"), RunDir: t.TempDir(), Guard: true}
+	if got, err := Version(t.Context(), o, time.Minute); got != "read 0" {
+		t.Errorf("want read 0, got %q and %v", got, err)
 	}
 }

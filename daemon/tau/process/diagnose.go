@@ -2,7 +2,6 @@ package process
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -62,21 +61,7 @@ func (o *Options) startError(err error, stderr string) error {
 // missingLibrary names a library that the ELF headers require and our own search does not find, or
 // returns "". stderr only selects among those, because a loader provides some names itself.
 func (o *Options) missingLibrary(stderr string) string {
-	at := *o
-	if at.Root == "" {
-		at.Root = "/"
-		at.Binary, _ = filepath.Abs(o.Binary) // "" is no ELF file
-	}
-	root, err := at.openRoot()
-	if err != nil {
-		return ""
-	}
-	defer root.Close()
-	program, err := root.object(at.Binary)
-	if err != nil {
-		return ""
-	}
-	_, missing := root.libraries(program, root.libraryFolders(program))
+	_, missing := o.linkedFiles()
 	i := slices.IndexFunc(missing, func(name string) bool { return strings.Contains(stderr, " "+name+":") })
 	if i >= 0 {
 		return fmt.Sprintf(": %q", missing[i])

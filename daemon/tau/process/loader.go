@@ -4,6 +4,7 @@ import (
 	"debug/elf"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -72,6 +73,34 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 		}
 	}
 	return []string{loader.path, "--library-path", strings.Join(search, ":"), filepath.Join(o.Root, program.path)}, nil
+}
+
+// linkedFiles returns the paths in Root, or on the host, of the binary's loader and libraries, and the
+// names of the libraries that were not found. All are ELF files, so a binary can't name a credential.
+func (o *Options) linkedFiles() (files, missing []string) {
+	at := *o
+	if at.Root == "" {
+		at.Root = "/"
+		at.Binary, _ = filepath.Abs(o.Binary) // "" is no ELF file
+	}
+	root, err := at.openRoot()
+	if err != nil {
+		return nil, nil
+	}
+	defer root.Close()
+	program, err := root.object(at.Binary)
+	if err != nil || program.loader == "" {
+		return nil, nil
+	}
+	folders := root.libraryFolders(program)
+	if o.Root == "" {
+		folders = append(root.folders(filepath.SplitList(os.Getenv("LD_LIBRARY_PATH"))), folders...)
+	}
+	found, missing := root.libraries(program, folders)
+	if loader, err := root.object(program.loader); err == nil {
+		files = append(files, loader.path)
+	}
+	return slices.AppendSeq(files, maps.Values(found)), missing
 }
 
 // systemHas reports whether the daemon's own file system has a loader. The default agent image has

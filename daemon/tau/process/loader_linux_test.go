@@ -198,7 +198,8 @@ func TestCheckReportsAMissingLoaderAndAHugeBinary(t *testing.T) {
 		{"truncate -s 2G usr/bin/tau", "expected at most"},
 	} {
 		sh(t, o.Root, step[0])
-		if err := Check(o); !strings.Contains(fmt.Sprint(err), step[1]) {
+		_, err := newEngine(t.Context(), specs.KernelV35, spec(t, specs.KernelV35), o)
+		if !strings.Contains(fmt.Sprint(err), step[1]) {
 			t.Errorf("after %q: expected %s, found %v", step[0], step[1], err)
 		}
 	}

@@ -121,24 +121,6 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 	return s, nil
 }
 
-// Check returns an error if the binary or its loader is missing. It starts nothing, so a missing
-// library shows only at a start.
-func Check(o Options) error {
-	o, err := o.withDefaults()
-	if err == nil {
-		_, err = identify(&o)
-	}
-	if err != nil {
-		return err
-	}
-	dir, err := os.MkdirTemp("", "tau-check-*")
-	if err != nil {
-		return err
-	}
-	_, err = o.commandLine(dir)
-	return errors.Join(err, os.RemoveAll(dir))
-}
-
 // engine is what both protocols share: the spec, the state and the identity of the binary.
 type engine struct {
 	Options

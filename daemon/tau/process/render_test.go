@@ -95,7 +95,8 @@ func requireRendered(t rapid.TB, r *rendering, model *tau.Embedded, rng *rand.Ra
 	}
 }
 
-func TestRenderedSpecsContinueFromAnyState(t *testing.T) {
+func TestRenderedSpecsContinueFromAnyStateLong(t *testing.T) {
+	tier.Long(t)
 	dirs := slices.Concat(corpus(t, recorded), corpus(t, "../lang/testdata/cases"))
 	sources := map[string][]byte{}
 	for _, name := range allSpecs(t) {

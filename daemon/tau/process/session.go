@@ -22,10 +22,11 @@ import (
 // to end.
 type Session struct {
 	*engine
-	link  *link
-	shown *rendering // what the process got
-	row   []uint64
-	end   func() error // link.end, once
+	link   *link
+	shown  *rendering // what the process got
+	row    []uint64
+	end    func() error // link.end, once
+	memory memoryWatch
 }
 
 var _ tau.Engine = (*Session)(nil)
@@ -62,8 +63,12 @@ func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 	}
 	copy(out, s.row)
 	s.advance(out)
+	s.memory.tick(s.link.pid)
 	return nil
 }
+
+// Growth implements tau.Growing.
+func (s *Session) Growth() int64 { return s.memory.latest - s.memory.first }
 
 // ask runs one tick in the running process.
 func (s *Session) ask(ctx context.Context, in []uint64) error {

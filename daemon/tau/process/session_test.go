@@ -59,11 +59,16 @@ func TestRecordedRuns(t *testing.T) {
 			if len(cases) < c.atLeast {
 				t.Fatalf("expected at least %d cases, found %d", c.atLeast, len(cases))
 			}
-			for _, dir := range cases {
+			for _, dir := range tier.Share(t, 6, cases) {
 				t.Run(filepath.Base(dir), func(t *testing.T) { replay(t, dir) })
 			}
 		})
 	}
+}
+
+func TestRecordedRunsLong(t *testing.T) {
+	tier.Long(t)
+	TestRecordedRuns(t)
 }
 
 func replay(t *testing.T, dir string) {

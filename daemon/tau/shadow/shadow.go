@@ -114,6 +114,9 @@ func (e *Engine) compare(out []uint64) error {
 	return found
 }
 
+// Growth implements tau.Growing.
+func (e *Engine) Growth() int64 { return tau.Growth(e.real) }
+
 // Snapshot implements tau.Engine.
 func (e *Engine) Snapshot() []uint64 { return e.shadow.Snapshot() }
 

@@ -28,7 +28,7 @@ import (
 // embedded engine shadows the binary. The image holds hack/test/harness/faketau, a stand-in for
 // the Tau binary, which may not be shipped. So the test shows everything around the binary.
 var withTheDouble = []string{
-	"spec:\n", "spec:\n  engine: {type: Both, tau: {image: \"registry.example/tau:0.7\"}}\n",
+	"spec:\n", "spec:\n  engine: {type: Both, tau: {image: \"registry.example/tau:0.7\", runs: All}}\n",
 	"interval: 500ms", "interval: 1s", // the shortest for nine specs
 }
 

@@ -37,6 +37,7 @@
 //	TAU_DOUBLE_FAULT=KIND[@TICK][=DURATION]  the fault (see Fault) and its tick, counted from 0
 //	TAU_DOUBLE_ONCE=FILE     fail only if FILE is missing, and make it: the next process works
 //	TAU_DOUBLE_START=DURATION, TAU_DOUBLE_STEP=DURATION  time before the first row, and in each tick
+//	TAU_DOUBLE_GROW=BYTES    memory that each tick takes and never frees
 //	TAU_DOUBLE_REPLAY=DIR    respond with the rows of DIR/inputs.csv and DIR/outputs.csv
 //	TAU_DOUBLE_READ=FILE:...  try to read these files, and print "Error" where that succeeds
 //	TAU_DOUBLE_TIMES=FILE    append the nanoseconds of each tick, from last input to last output

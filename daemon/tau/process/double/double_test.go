@@ -321,6 +321,7 @@ func TestRecordedErrors(t *testing.T) {
 		_, err := lang.Validate("spec", []byte(r.spec))
 		if err != nil && r.category != "lazy_reading" || hasSymbols(r.in, r.out) ||
 			strings.Contains(r.code, "stopped") ||
+			r.name == "eq_instead_of_coloneq" || // package lang accepts it, and renders :=
 			strings.Contains(r.spec, "console") ||
 			r.category == "initial_conditions" && strings.Contains(r.spec, "bv[") {
 			continue

@@ -1,6 +1,7 @@
 package double
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
@@ -63,6 +64,8 @@ type plan struct {
 
 	start, step   time.Duration
 	replay, times string
+	grow          int
+	kept          [][]byte // what the ticks have taken
 }
 
 func readPlan() (p plan, err error) {
@@ -78,6 +81,10 @@ func readPlan() (p plan, err error) {
 	p.step, err = duration("TAU_DOUBLE_STEP", os.Getenv("TAU_DOUBLE_STEP"))
 	if err != nil {
 		return p, err
+	}
+	p.grow, err = strconv.Atoi(cmp.Or(os.Getenv("TAU_DOUBLE_GROW"), "0"))
+	if err != nil {
+		return p, fmt.Errorf("TAU_DOUBLE_GROW: %w", err)
 	}
 	order, arg, _ := strings.Cut(os.Getenv("TAU_DOUBLE_FAULT"), "=")
 	p.arg, err = duration("TAU_DOUBLE_FAULT", arg)

@@ -1,6 +1,7 @@
 package double
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -229,6 +230,9 @@ func (r *runner) tick(tick int) error {
 		}
 	}
 	time.Sleep(r.step)
+	if r.grow > 0 {
+		r.kept = append(r.kept, bytes.Repeat([]byte{1}, r.grow))
+	}
 	if done, err := r.faultyRow(tick, out); done || err != nil {
 		return err
 	}

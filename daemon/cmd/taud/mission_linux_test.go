@@ -1,0 +1,65 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// missionWithBinary returns a folder with the mission's file, unchanged, and the double at bin/tau.
+func missionWithBinary(t *testing.T, start, step string) host {
+	h := host{t, t.TempDir()}
+	put(t, h.dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))
+	(&binaryAgent{t: t, dir: h.dir + "/bin"}).install()
+	t.Setenv("TAUD_CONFIG", "taud.toml")
+	t.Setenv("TAU_DOUBLE_START", start)
+	t.Setenv("TAU_DOUBLE_STEP", step)
+	t.Chdir(h.dir)
+	return h
+}
+
+// runUntil runs the daemon until a command prints a text, and returns all that it has printed then.
+func (h host) runUntil(line, text string) (printed string) {
+	h.Helper()
+	daemon := taud(h.T, "run")
+	if err := daemon.Start(); err != nil {
+		h.Fatal(err)
+	}
+	waitFor(h.T, text, func() bool {
+		_, printed, _ = command(h.T, strings.Fields(line)...)
+		return strings.Contains(printed, text)
+	})
+	_ = daemon.Process.Signal(os.Interrupt) // Wait reports an early end.
+	if err := daemon.Wait(); err != nil {
+		h.Fatal(err)
+	}
+	return printed
+}
+
+// The times are those of an unoptimized build of Tau on a busy machine.
+func TestMissionsFileTradesWithItsBinaryLong(t *testing.T) {
+	tier.Long(t)
+	h := missionWithBinary(t, "1.8s", "50ms")
+	h.expect("check", 0, double.Version+" starts in ", "agreed with the embedded engine in ")
+	h.runUntil("ledger show --kind outcome --json", `"side":"sell"`)
+	h.expect("ledger show --kind boot --json", 0, "tau+embedded "+double.Version)
+	h.expect("replay", 0, "every verdict, decision and byte is the same")
+
+	t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3")
+	h.expect("check", 2, "engines disagree in step 4")
+	h.expect("check --manifest-only", 0, "not tried")
+}
+
+func TestMissionsFileReportsABinaryThatIsTooSlowLong(t *testing.T) {
+	tier.Long(t)
+	h := missionWithBinary(t, "1s", "400ms")
+	h.expect("check", 2, "but tick.interval is 250ms")
+	t.Setenv("TAUD_TAU_START_DEADLINE", "4s")
+	status := h.runUntil("status --json", "too slow for tick.interval, 250ms, and has not caught up within 4s")
+	if strings.Contains(strings.ReplaceAll(status, " ", ""), `"healthy":true`) {
+		t.Errorf("want an unhealthy agent, got %s", status)
+	}
+}
