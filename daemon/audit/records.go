@@ -137,7 +137,7 @@ type tickRecord struct {
 	Facts struct {
 		Fresh           struct{ OK bool }
 		Price, Rounding number
-		Carried, Cut    bool
+		Cut             bool
 	}
 	Exit  string
 	Act   *order

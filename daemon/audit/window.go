@@ -117,6 +117,6 @@ func (t *tickRecord) isConfirmed() bool {
 			off++
 		}
 	}
-	responded := t.Facts.Fresh.OK && !t.Facts.Carried && t.Obs.Account.Err == ""
+	responded := t.Facts.Fresh.OK && t.Obs.Account.Err == ""
 	return responded && 2*off <= known && !t.Obs.Account.isOff(clockToleranceMS)
 }

@@ -39,7 +39,7 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 // noteAbsence blocks the tick's buy because the Tau binary is not running. It puts the binary's
 // anomalies ahead of the others, because the report names only the first.
 func (l *Loop) noteAbsence(obs *core.Observation) {
-	cause, anomalies := l.Specs.Absence()
+	cause, anomalies := l.Specs.Absence(l.state.OutlastsOutage(&l.boot.Params))
 	obs.Blocks = append(obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: cause})
 	obs.Events = slices.Concat(anomalies, obs.Events)
 	obs.Clip()

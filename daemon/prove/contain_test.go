@@ -133,7 +133,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 	o.lease = pick(3)
 	o.verdict = pick(3)
 	o.hindrance = pick(hindranceKinds)
-	freshness := []uint8{fresh, belowQuorum, noSource, carried}[pick(4)]
+	freshness := []uint8{fresh, belowQuorum, noSource, inGrace}[pick(4)]
 	o.flatten = rng.IntN(30) == 0
 	o.released = rng.IntN(6) == 0
 	o.noFunds = rng.IntN(30) == 0

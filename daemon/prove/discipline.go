@@ -29,8 +29,8 @@ var statements = [disciplines]struct {
 	about Event
 }{
 	Freshness: {
-		"freshness", "the kernel wants a position, and a buy is submitted, only on fresh prices; " +
-			"stale prices order the exit in the same tick", BuyOrder,
+		"freshness", "a buy needs fresh prices; stale prices order the exit in the same tick, " +
+			"unless the agent has a grace that is not over, or may rely on its resting exchange stop", BuyOrder,
 	},
 	Profit: {
 		"profit", "a burn needs a sale, a profit, fresh prices and no failure; " +

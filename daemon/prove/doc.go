@@ -24,9 +24,10 @@
 //
 // The environment is nondeterministic, at every step and in every combination:
 //
-//   - Prices are fresh, one source short of a quorum, or absent, and the last quorum is valid or
-//     not. The price is low or not, and above the target or not. The same goes for trend, volume
-//     and profit.
+//   - Prices are fresh, one source short of a quorum, or absent. The rule for an outage is the strict
+//     one, a grace that is over or not, or the hold under a working exchange stop. Any tick may have
+//     any of them, so one proof covers all, and an outage of any length. The price is low or not, and
+//     above the target or not. The same goes for trend, volume and profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may
 //     have either, so one proof covers both. Any tick may be the unlock tick, which asks no
 //     strategy. The nonce discipline shows that it never buys after a sale.
@@ -122,6 +123,8 @@
 //   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
 //     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
 //     The tests in controls check on single ticks and steps when the wait ends.
+//   - That an extra tick neither ages a position nor shortens a cooldown. Every tick in the graph is a
+//     regular one, and its bounds count those. The tests of core cover the difference.
 //   - A sale by hand. The account in the graph holds no coins of its owner. The tests in controls
 //     check that no order follows one, and the tests of core how it is detected.
 //   - That a restart or a venue's response keeps a strategy's levels.

@@ -328,7 +328,7 @@ func breached(s *core.State) bool {
 	return s.Position.High > 2*price || s.Strategy.Stop == price || s.Strategy.Target == price
 }
 
-// seesIgnoredInput is sees for a tick that ignores the last quorum, a hindrance, a level or a keep.
+// seesIgnoredInput is sees for a tick that ignores the rule for an outage, a hindrance, a level or a keep.
 func seesIgnoredInput(d Discipline, k *replayedTick) bool {
 	r := k.record
 	obs := k.record.Obs
@@ -337,7 +337,8 @@ func seesIgnoredInput(d Discipline, k *replayedTick) bool {
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	switch d {
 	case Freshness:
-		return k.before.Holds() && len(obs.LastQuorum) > 0 && obs.LastQuorum[0].Published == nowMS && !r.Facts.Fresh.OK
+		kept := obs.StaleMS == graceMS-1 || obs.StaleMS == graceMS && k.before.Protected()
+		return k.before.Holds() && kept != r.Facts.HeldStale
 	case Echo:
 		return buys && (len(obs.Events) > 0 || obs.Account.MarketStatus != "")
 	case Stops:

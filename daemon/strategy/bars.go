@@ -49,11 +49,23 @@ type Bars struct {
 	room        []Bar  // empty; its capacity is the memory of last
 	// unsent is the number of candles at the end of last that were in no request yet.
 	unsent int
+	// priced is true if there was a price at the last regular tick, or since.
+	priced bool
 }
 
 // NewBars returns an aggregator with bars of the given number of ticks. It keeps as many bars as
 // the first request needs for its history.
 func NewBars(every, history int64) *Bars { return &Bars{every: every, keep: history + 1} }
+
+// Sampled returns the price to Add for a tick, which is 0 for none. An extra tick only supplies the
+// price that the last regular one lacked. Call it once for each tick.
+func (b *Bars) Sampled(price fixed.Value, extra bool) fixed.Value {
+	if extra && b.priced {
+		return 0
+	}
+	b.priced = price != 0
+	return price
+}
 
 // Add adds the price and volume of a tick at the Unix time ms. A price of 0 means that there was
 // none.

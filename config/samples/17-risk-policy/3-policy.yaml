@@ -12,4 +12,5 @@ spec:
     slippageBpsLimit: 20
     emergencySlippageBps: 200
     maxPriceAge: 5m
+    requireExchangeStop: true
     exchanges: [Kraken, Coinbase, Bitstamp]

@@ -58,8 +58,9 @@ var errStarting = errors.New("the Tau binary is starting")
 
 // Absence returns what a tick must record while the Tau binary is unavailable: the cause, and its
 // anomalies. A disagreement is returned once. Any other failure is an anomaly only with engine type
-// Tau, where the user trusts only the binary's verdicts.
-func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
+// Tau, where the user trusts only the binary's verdicts, and unless an exchange stop guards the
+// position, which protected says.
+func (s *Set) Absence(protected bool) (cause string, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
 	}
@@ -67,7 +68,7 @@ func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 	if failure == nil {
 		return errStarting.Error(), anomalies
 	}
-	if !s.binary.both {
+	if !s.binary.both && !protected {
 		anomalies = append(anomalies, core.Anomaly{Code: core.NoVerdict, Detail: failure.Error()})
 	}
 	return failure.Error(), anomalies

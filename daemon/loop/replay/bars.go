@@ -46,6 +46,7 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 		var t struct {
 			Tick  uint64
 			MS    int64
+			Obs   struct{ Extra bool }
 			Facts struct {
 				Fresh struct {
 					OK  bool
@@ -61,7 +62,7 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 		if !t.Facts.Fresh.OK {
 			t.Facts.Price = 0
 		}
-		bars.Add(t.Tick, t.MS, t.Facts.Price, t.Facts.Fresh.Vol)
+		bars.Add(t.Tick, t.MS, bars.Sampled(t.Facts.Price, t.Obs.Extra), t.Facts.Fresh.Vol)
 	}
 	return nil
 }

@@ -66,10 +66,23 @@ func (f *Feed) Run(ctx context.Context) {
 		if f.retry == 0 { // the next poll is due at a close, however long this one took
 			pause -= time.Since(begun)
 		}
-		if f.client.Sleep(ctx, pause) != nil {
+		if f.sleep(ctx, pause) != nil {
 			return
 		}
 	}
+}
+
+// sleep waits until the pause is over by a timer or by the wall clock. Timers stand still while the
+// machine sleeps.
+func (f *Feed) sleep(ctx context.Context, pause time.Duration) error {
+	end := time.Now().Round(0).Add(pause)
+	for pause > maxRetry {
+		if err := f.client.Sleep(ctx, maxRetry); err != nil {
+			return err
+		}
+		pause = min(pause-maxRetry, time.Until(end))
+	}
+	return f.client.Sleep(ctx, pause)
 }
 
 // Poll fetches the candles that have closed by the Unix time ms, and returns the pause before the

@@ -1,0 +1,52 @@
+package core
+
+// This file holds the complete rule for an extra tick, which runs between the regular ones: see
+// Observation.Extra. It decides as any tick does, and counts towards the end of a failure echo and of
+// a quarantine. But it takes none of the time that the owner has set in ticks:
+//
+//   - The position does not age.
+//   - The cooldown does not end sooner. Its guard and spec 06 count every tick, so State.CooldownRest
+//     blocks buys until as many regular ticks have passed.
+//   - An empty inbox is no missed response, and the built-in signal's windows do not move.
+
+// Age returns the number of regular ticks since the position's first fill.
+func (s *State) Age() uint64 { return s.Tick - s.Position.EntryTick - s.Position.ExtraTicks }
+
+// elapsed returns how many regular ticks pass with this one.
+func (o *Observation) elapsed() uint64 {
+	if o.Extra {
+		return 0
+	}
+	return 1
+}
+
+// cooldownRest returns State.CooldownRest after that many regular ticks.
+func (s *State) cooldownRest(elapsed uint64) uint64 {
+	return s.CooldownRest - min(elapsed, s.CooldownRest)
+}
+
+// CooldownLeft returns at how many of the next regular ticks the cooldown blocks buys.
+func (s *State) CooldownLeft() uint64 { return max(s.Cooldown.Left, s.cooldownRest(1)) }
+
+// cooledDown reports whether the cooldown is over, by its guard and in regular ticks.
+func (f *Facts) cooledDown() bool { return f.Cooldown && f.CooldownLeft == 0 }
+
+// countTick advances what counts only regular ticks.
+func (t *tickContext) countTick() {
+	next := t.next
+	switch {
+	case !t.o.Extra:
+		next.RegularMS = t.o.MS
+		next.Signal = t.Facts.signal
+	case next.Position.Qty > 0:
+		next.Position.ExtraTicks++
+	}
+	next.CooldownRest = next.cooldownRest(t.o.elapsed())
+	if !t.hasVerdict() || !t.v.Out.Sell || t.p.CooldownTicks == 0 {
+		return
+	}
+	next.CooldownRest = t.p.CooldownTicks + 1
+	if t.o.Extra && t.before.StoppedOut.Reason != "" { // Its cooldown begins at the next regular tick.
+		next.CooldownRest++
+	}
+}

@@ -1,0 +1,48 @@
+package core
+
+// This file holds the complete rule for a tick without a quorum of prices:
+//
+//  1. Nothing is bought, and the kernel orders no burn.
+//  2. A position whose exchange stop rests is kept for any time, if OutageParams.Hold allows that. A
+//     RiskPolicy with maxPriceAge and without requireExchangeStop forbids it.
+//  3. Any other position is kept until the outage has lasted OutageParams.GraceMS. Then OracleStale
+//     sells it. With a grace of 0, the first such tick does.
+//
+// The venue's bid still marks a position that is kept, and every other exit still applies. Specs 02
+// and 08 get the true freshness. Specs 04 and 07 get Facts.MayHold.
+
+// OutageParams says for how long a position is kept without a quorum.
+type OutageParams struct {
+	// GraceMS bounds Observation.StaleMS, in milliseconds.
+	GraceMS int64      `json:"grace_ms,omitzero"`
+	Hold    OutageHold `json:"hold,omitempty"`
+}
+
+// OutageHold says which positions are kept after the grace. The zero value keeps none.
+type OutageHold string
+
+const (
+	// HoldWithStop keeps a position while its exchange stop is working.
+	HoldWithStop OutageHold = "stop"
+	// HoldOnPaper keeps every position of a Paper agent whose Live form would have an exchange stop.
+	HoldOnPaper OutageHold = "paper"
+)
+
+// OutlastsOutage reports whether the position is kept for any time without a quorum.
+func (s *State) OutlastsOutage(p *Params) bool {
+	if s.Policy != nil && s.Policy.Limits.BoundOutages() {
+		return false
+	}
+	return p.Outage.Hold == HoldWithStop && s.Protected() || p.Outage.Hold == HoldOnPaper && s.Holds()
+}
+
+// BoundOutages reports whether the limits end every position after the grace.
+func (l *PolicyLimits) BoundOutages() bool { return l.MaxPriceAgeMS > 0 && !l.RequireExchangeStop }
+
+// keptWithoutQuorum reports whether a tick without a quorum keeps a position.
+func (s *State) keptWithoutQuorum(p *Params, o *Observation) bool {
+	return s.Holds() && (o.StaleMS < p.Outage.GraceMS || s.OutlastsOutage(p))
+}
+
+// MayHold reports whether the prices allow a position to be kept.
+func (f *Facts) MayHold() bool { return f.Fresh.OK || f.HeldStale }

@@ -1,0 +1,75 @@
+package loop
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/watch"
+)
+
+// This file times an outage of the prices while a position is held. core/outage.go says when it sells.
+//
+//   - The time runs from the first reading without a quorum. Sleep and downtime do not count.
+//   - An extra tick runs when the position must be sold.
+//   - During the grace, a tick records the time at least every outageStep, if the agent rechecks. So
+//     the status shows the outage, and a restart continues from there.
+
+const outageStep = 30 * time.Second
+
+// newOutage returns the stopwatch of a process that starts in the state s.
+func newOutage(p *Parts, s *core.State) watch.Outage {
+	tick := &p.Config.Tick
+	pause := tick.Interval
+	if p.Check != nil {
+		pause = min(pause, outageStep)
+	}
+	o := watch.Outage{LongestGap: watch.Time(pause + p.Config.ReportLife())}
+	if s.StaleMS > 0 {
+		// Allow for the time after the last record, or a crash loop would never sell.
+		unrecorded := min(pause, time.Duration(p.Config.Params.Outage.GraceMS)*time.Millisecond/10)
+		o.Lasted = watch.Time(time.Duration(s.StaleMS)*time.Millisecond + unrecorded)
+	}
+	return o
+}
+
+// assess computes the facts of the tick that began at that time.
+func (l *Loop) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
+	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	l.outage.Note(watch.Time(begun), facts.Fresh.OK)
+	if !facts.Fresh.OK && l.state.Holds() {
+		obs.StaleMS = l.outage.MS()
+		obs.LastMark = l.watch.Mark().Price
+		*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	}
+}
+
+// outageTickMS returns how long an outage must have lasted to need an extra tick, if it ever does.
+func (l *Loop) outageTickMS() (ms int64, needed bool) {
+	p := &l.boot.Params
+	if recorded := l.state.StaleMS; recorded < p.Outage.GraceMS && l.rechecks() {
+		return min(recorded+outageStep.Milliseconds(), p.Outage.GraceMS), true
+	}
+	return p.Outage.GraceMS, !l.state.OutlastsOutage(p)
+}
+
+// outageAt returns when timeOutage is due, or Never.
+func (l *Loop) outageAt() time.Duration {
+	ms, needed := l.outageTickMS()
+	if l.Check != nil {
+		ms = min(ms, l.outage.MS()+outageStep.Milliseconds())
+	}
+	return when(needed, time.Duration(l.outage.Reaches(ms)))
+}
+
+// timeOutage reads the prices once more, and runs the extra tick if the outage has lasted long enough.
+func (l *Loop) timeOutage(ctx context.Context) error {
+	if l.Check == nil {
+		return l.extraTick(ctx)
+	}
+	_, found := l.read(ctx)
+	if ms, _ := l.outageTickMS(); found.Fresh.OK || l.outage.MS() < ms {
+		return nil
+	}
+	return l.extraTick(ctx)
+}
