@@ -33,6 +33,10 @@ type Trial struct {
 // Try starts the configured Tau binary as a daemon does, and compares it with the embedded engine on
 // random inputs. It returns an error if the binary fails, disagrees, or is too slow for a daemon.
 func Try(ctx context.Context, c *config.Config, set [contract.Count]core.Spec) (t Trial, err error) {
+	initial, err := Embedded(set)
+	if err != nil {
+		return t, err
+	}
 	dir, err := os.MkdirTemp("", "tau-check-*")
 	if err != nil {
 		return t, err
@@ -40,7 +44,7 @@ func Try(ctx context.Context, c *config.Config, set [contract.Count]core.Spec) (
 	b := newBinary(c, set, dir)
 	b.both = false // The deciding engine then has the binary's own version.
 	begun := time.Now()
-	started, err := b.startAll(ctx, core.Words{})
+	started, err := b.startAll(ctx, initial.Words())
 	defer func() { err = errors.Join(err, closeAll(started.deciding), os.RemoveAll(dir)) }()
 	if err != nil {
 		return t, err
