@@ -57,7 +57,6 @@ func TestOneReadingBeginsAnExitOnlyWithTwoWitnesses(t *testing.T) {
 			w := holder(t, p)
 			p.Freshness.MinQuorum = len(c.sources)/2 + 1
 			p.Freshness.MaxAgeMS = slices.Repeat([]int64{5000}, len(c.sources))
-			p.HeldMaxAgeMS = nil
 			r := core.Reading{MS: w.observe("100").MS, Bid: fixed.MustParse(c.bid)}
 			for _, price := range c.sources {
 				r.Quotes = append(r.Quotes, guard.Quote{Price: fixed.MustParse(price), Published: r.MS, Received: r.MS})

@@ -163,13 +163,13 @@ func TestASlideOnTheVenueAloneIsSoldAtTheStop(t *testing.T) {
 }
 
 // The agent ticks every five minutes, and checks its stops every 10 s.
-func TestWhenTheLastQuorumExpiresATickRunsAtOnce(t *testing.T) {
+func TestGraceRunsFromTheFirstFailedReadingAndEndsInATick(t *testing.T) {
 	g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
 	g.Idle(20 * time.Second)
 	g.Price = agenttest.At("")
-	g.Idle(45 * time.Second)
+	g.Idle(54_990 * time.Millisecond)
 	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
-	g.Idle(10 * time.Millisecond)
+	g.Idle(20 * time.Millisecond)
 	g.expect(g.Ticks()[1].Exit == reason.StalePrices, "a tick that sells")
 	g.expectSold()
 }
@@ -212,25 +212,15 @@ func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 	}
 }
 
-// The mission's file has ticks of 250 ms, and prices that are stale after 1500 ms.
-func TestTheMissionsPricesExpireWithinATick(t *testing.T) {
-	g := startGuarded(t, "tick: {interval: 250ms, deadline: 250ms}", "oracle: {maxAge: 1500ms, maxAgeHeld: 1500ms}")
+func TestGraceOfZeroSellsAtTheFirstTickWithoutAQuorum(t *testing.T) {
+	g := startGuarded(t, "oracle: {maxAgeHeld: 0s}")
 	g.Price = agenttest.At("")
-	for _, ms := range []int{250, 250, 250, 250, 250, 247} {
-		g.Clock.Advance(time.Duration(ms) * time.Millisecond)
-		g.Tick(1)
-	}
-	if !g.Holding() {
-		t.Fatalf("want the position kept at an age of 1497 ms, got %+v", g.LastTick().Act)
-	}
-	g.Clock.Advance(250 * time.Millisecond)
 	g.Tick(1)
-	if act := g.LastTick().Act; g.Holding() || act.Reason != reason.StalePrices {
-		t.Fatalf("want a sale for stale prices at the next tick, got %+v", act)
-	}
+	g.expect(g.LastTick().Exit == reason.StalePrices, "an exit for stale prices")
+	g.expectSold()
 }
 
-func TestAStepOfTheClockDoesNotMoveTheExpiryOfTheLastQuorum(t *testing.T) {
+func TestGraceIgnoresAStepOfTheClock(t *testing.T) {
 	for _, step := range []time.Duration{time.Hour, -time.Hour} {
 		g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
 		var offset time.Duration
@@ -240,7 +230,7 @@ func TestAStepOfTheClockDoesNotMoveTheExpiryOfTheLastQuorum(t *testing.T) {
 		g.Tick(1)
 		g.Price = agenttest.At("")
 		offset = step
-		g.Idle(44 * time.Second)
+		g.Idle(54 * time.Second)
 		g.expect(g.Holding(), "the position")
 		g.Idle(2 * time.Second)
 		g.expectSold()

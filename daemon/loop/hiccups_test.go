@@ -51,7 +51,7 @@ func (l *life) hiccups() map[string]trouble {
 }
 
 // TestNoHiccupSellsAPosition holds a position at a calm price, through restarts and every kind of
-// hiccup. Each ends before the last quorum is maxAgeHeld old.
+// hiccup. Each ends within maxAgeHeld.
 func TestNoHiccupSellsAPosition(t *testing.T) {
 	lives := tier.Size(t, 3, 1000/daysPerLife)
 	born := newLives(t)
@@ -77,7 +77,7 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 	l.temper = 4
 	l.base = foreignCoins
 	l.quote = 1000 * fixed.One
-	p.HeldMaxAgeMS = slices.Repeat([]int64{(maxAgeHeld * slot).Milliseconds()}, 3)
+	p.Outage.GraceMS = (maxAgeHeld * slot).Milliseconds()
 	p.MaxMoveBps = 500
 	p.Freshness.MaxSkewMS = 2000
 	p.Risk.Stops.LossBps = 300

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -113,4 +114,21 @@ func exchangeStop(p *core.Params) string {
 	}
 	return fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
 		"a gap through that stays unsold while taud is down", percent(p.EmergencySlippageBps))
+}
+
+// outageRule describes what happens to a position while the prices have no quorum.
+func outageRule(c *config.Config) string {
+	rule := c.Params.Outage
+	sold := fmt.Sprintf("sold after %v", time.Duration(rule.GraceMS)*time.Millisecond)
+	switch {
+	case rule.GraceMS == 0:
+		return "a position is sold at once"
+	case rule.Hold == "":
+		return "a position is " + sold
+	case c.Policy != nil && c.Bound() && policy.BoundsOutages(c.Policy):
+		return "a position is " + sold + ", because the risk policy has maxPriceAge without requireExchangeStop"
+	case rule.Hold == core.HoldOnPaper:
+		return "a position is kept, as it would be in mode Live while its exchange stop rests"
+	}
+	return "a position is kept while its exchange stop rests, and otherwise " + sold
 }

@@ -65,6 +65,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
+		{"without prices", outageRule(c)},
 	}...)
 	if share := c.Params.BurnShareBps; share > 0 {
 		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})

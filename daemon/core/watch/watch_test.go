@@ -163,18 +163,27 @@ func TestNoPollBeginsJustBeforeATick(t *testing.T) {
 	}
 }
 
-func TestAStepOfTheWallClockDoesNotAgeTheLastQuorum(t *testing.T) {
-	for stepMS, want := range map[int64]watch.Time{
-		0: 5001 * millisecond, 1000: 4001 * millisecond, 1001: 5001 * millisecond, -3_600_000: 5001 * millisecond,
+func TestOutageCountsOnlyWhileTheDaemonRuns(t *testing.T) {
+	o := watch.Outage{LongestGap: 60 * second, Lasted: 7 * second}
+	for _, c := range []struct {
+		name      string
+		at        watch.Time
+		hasQuorum bool
+		wantMS    int64
+		wantEnd   watch.Time // of a grace of 100 s
+	}{
+		{"the first reading after a restart", 5 * second, false, 7000, 98 * second},
+		{"the longest gap", 65 * second, false, 67_000, 98 * second},
+		{"sleep", 126 * second, false, 67_000, 159 * second},
+		{"a quorum", 130 * second, true, 0, watch.Never},
+		{"the next failure", 140 * second, false, 1, 240*second - millisecond},
 	} {
-		h := newHolder()
-		h.NoteQuorum(0, reading(".....", 0, false), true)
-		if h.QuorumExpires() != watch.Never {
-			t.Fatalf("want a current quorum not to expire, got %d", h.QuorumExpires())
+		o.Note(c.at, c.hasQuorum)
+		if got := o.MS(); got != c.wantMS {
+			t.Errorf("%s: want %d ms, got %d", c.name, c.wantMS, got)
 		}
-		h.NoteQuorum(2*second, reading("xxxxx", 2000+stepMS, false), false)
-		if got := h.QuorumExpires(); got != want {
-			t.Errorf("a step of %d ms: want the expiry at %d ns, got %d", stepMS, want, got)
+		if got := o.Reaches(100_000); got != c.wantEnd {
+			t.Errorf("%s: want the end at %d ns, got %d", c.name, c.wantEnd, got)
 		}
 	}
 }

@@ -346,15 +346,11 @@ var causes = []cause{
 		},
 	},
 
-	// Stale prices, and the longer maximum age that applies while a position is held.
+	// Stale prices, and the grace of a position.
 	{
-		name: "a price too old for a buy", parts: "prices", blocks: reason.StalePrices,
-		set: func(w *world) { w.o.Quotes[0].Published = now - 5001 },
-	},
-	{
-		name: "a price too old for a position", parts: "prices",
+		name: "a price that is too old", parts: "prices",
 		blocks: reason.StalePrices, exits: reason.StalePrices, traits: unpriced,
-		set: func(w *world) { w.o.Quotes[0].Published = now - 9001 },
+		set: func(w *world) { w.o.Quotes[0].Published = now - 5001 },
 	},
 	{
 		name: "an outage within the grace", parts: "prices", blocks: reason.StalePrices, traits: unpriced,

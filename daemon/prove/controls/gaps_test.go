@@ -17,22 +17,24 @@ func gaps() []gap {
 			"Policy.Limits.SlippageBps", "Policy.Limits.EmergencySlippageBps", "Policy.Untrusted",
 		}},
 		{"not proven: other values than the calm tick's", []string{
-			"Params.Freshness.ToleranceBps", "Params.Freshness.MaxAgeMS", "Params.HeldMaxAgeMS",
+			"Params.Freshness.ToleranceBps", "Params.Freshness.MaxAgeMS",
 		}},
 		{"not proven: the time of an owner's rules", []string{
 			"Observation.ClockStepMS", "Observation.ZoneOffsets",
+		}},
+		{"not proven: extra ticks, and a policy's bound on an outage", []string{
+			"Observation.Extra", "Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
 		}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",
 		}},
 		{"not proven: enforced outside core", []string{
-			"Observation.Expires", "Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
-			"Policy.Limits.Exchanges", "Policy.Allocation.Market", "Policy.Allocation.Secret",
+			"Observation.Expires", "Policy.Limits.Exchanges", "Policy.Allocation.Market", "Policy.Allocation.Secret",
 		}},
 		{"left to the graph", []string{
 			"Params.FailHoldTicks", "Params.ClearTicks", "Params.ManualRelease",
-			"Params.CooldownTicks", "Params.HoldIsProgress",
+			"Params.CooldownTicks", "Params.HoldIsProgress", "Params.Outage.Hold",
 			"Observation.MS", "Observation.Account.Base", "Observation.Account.SellsRejected",
 			"Observation.Account.Lot.Step", "Observation.Account.Lot.MinQty",
 			"PriceTarget", "KernelTimeout", "NoExchangeStop", "RealizedProfit",

@@ -53,9 +53,8 @@ func calm(held bool) *world {
 		p: core.Params{
 			FailHoldTicks: 2, ClearTicks: 1, TradeQty: qty, BurnShareBps: 1000,
 			Costs: guard.Costs{SlippageBps: 100}, EmergencySlippageBps: 200, MostGainBps: 1000,
-			Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{5000, 5000}},
-			HeldMaxAgeMS: []int64{9000, 9000},
-			Strategy:     core.StrategyParams{Kind: "own"},
+			Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{5000, 5000}},
+			Strategy:  core.StrategyParams{Kind: "own"},
 			Risk: guard.RiskLimits{
 				MaxPositionTicks: 10,
 				MaxPositionQty:   qty,
@@ -188,11 +187,11 @@ func (w *world) quote(first, second fixed.Value) {
 	w.o.Quotes[1].Price = second
 }
 
-// outage makes both price sources fail, and sets the age of their last quorum.
-func (w *world) outage(ageMS int64) {
-	last := guard.Carried{Price: price, Published: now - ageMS}
+// outage makes both price sources fail, as they have for ms milliseconds.
+func (w *world) outage(ms int64) {
 	w.o.Quotes = []guard.Quote{{Err: "down"}, {Err: "down"}}
-	w.o.LastQuorum = []guard.Carried{last, last}
+	w.o.StaleMS = ms
+	w.p.Outage.GraceMS = 9001
 }
 
 // command applies commands. The loop reports a flatten to each later tick.
@@ -232,7 +231,7 @@ var (
 func firing(exit bool) func() []rules.Rule {
 	return sync.OnceValue(func() []rules.Rule {
 		// Compile would refuse it, because it blocks forever. The text is valid.
-		r, _, _ := (&rules.Source{Name: "any", When: "spread >= 0%", Exit: exit}).Translate()
+		r, _, _ := (&rules.Source{Name: "any", When: "spread >= 0% or gain > -99%", Exit: exit}).Translate()
 		return []rules.Rule{r}
 	})
 }

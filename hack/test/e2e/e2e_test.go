@@ -214,26 +214,26 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	replayed(t, "stale")
 }
 
-// exitOrdered checks that the position was held on its last quorum before tick since, the first
-// without fresh prices, and that this tick ordered the exit.
+// exitOrdered checks that the position was kept without a quorum before tick since, and
+// that this tick ordered the exit.
 func exitOrdered(t *testing.T, recs []*ledger.Record, since uint64, seen time.Time) {
 	t.Helper()
-	carried := false
+	kept := false
 	for _, rec := range recs {
 		if rec.Kind != ledger.KindTick {
 			continue
 		}
 		tick := body[core.Tick](t, rec)
 		if tick.Tick != since {
-			carried = tick.Facts.Carried
+			kept = tick.Facts.HeldStale
 			continue
 		}
 		t.Logf("the status showed the quarantine at most %.1f s after the tick that began it (target 2 s)",
 			seen.Sub(time.UnixMilli(rec.UnixMilli)).Seconds())
 		sells := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced
-		if !carried || tick.Facts.Fresh.OK || !sells {
-			t.Fatalf("expected a carried quorum, and then a stale tick %d with a forced sell; found carried %t and %s",
-				since, carried, rec.Body())
+		if !kept || tick.Facts.Fresh.OK || !sells {
+			t.Fatalf("expected a grace, and then a stale tick %d with a forced sell; found kept %t and %s",
+				since, kept, rec.Body())
 		}
 		return
 	}
