@@ -3,6 +3,7 @@
 //
 // events.go lists the events, problems.go decides when a problem begins and ends, format.go has the
 // body that each service expects, and sender.go delivers it. buttons.go has ntfy's Approve and Deny.
+// outage.go makes one problem of all that an outage causes in the agents of a process.
 //
 // # Guarantees
 //

@@ -40,10 +40,11 @@ func (h *Heartbeats) take(to *config.Endpoint) bool {
 	return true
 }
 
-// Share makes the agent one of several that have the Heartbeats h.
-func (n *Notifier) Share(h *Heartbeats) {
+// Share makes the agent one of several that have h and o in common.
+func (n *Notifier) Share(h *Heartbeats, o *Outages) {
 	if n != nil {
 		n.heartbeats = h
+		n.outages = o
 	}
 }
 

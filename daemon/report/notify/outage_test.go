@@ -1,0 +1,129 @@
+package notify
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// show gives the Notifier a tick and a report that have these problems.
+func (r recorder) show(codes []string, now time.Time) {
+	report := v1alpha1.Report{UnixMilli: now.UnixMilli(), Preflight: v1alpha1.PreflightPassed}
+	tick := loop.TickEvent{Decision: &core.Decision{}, Obs: &core.Observation{Proposal: &core.Proposal{}}}
+	for _, code := range codes {
+		switch code {
+		case "StopUnconfirmed":
+			report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
+		case "ExitPending":
+			report.Position.ExitPending = true
+		case "LateCandle":
+			report.StrategyOutage = &v1alpha1.StrategyOutage{}
+		case "StrategyDown":
+			report.StrategyOutage = &v1alpha1.StrategyOutage{}
+			tick.Obs.Candles = &core.Candles{}
+		case "ClockStep", "VenueUnreachable", "DiskLow":
+			tick.Decision.Facts.Warnings = append(tick.Decision.Facts.Warnings, core.Anomaly{Code: core.Code(code)})
+			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: "Warning"})
+		default:
+			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: code})
+		}
+	}
+	r.Observer().Tick(&tick)
+	r.announceProblems(&report, now)
+}
+
+func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
+	// Agents a and b share a destination, and c has its own. Times are in seconds.
+	type fault struct {
+		agents, codes string
+		from, to      int64
+	}
+	for name, c := range map[string]struct {
+		faults []fault
+		want   []string
+	}{
+		"maintenance": {
+			[]fault{{"abc", "BalancesUnknown VenueUnreachable", 0, 360}, {"ab", "StopUnconfirmed", 15, 365},
+				{"b", "MarketClosed", 360, 400}},
+			[]string{"30 a problem BalancesUnknown", "30 c problem BalancesUnknown",
+				"360 c resolved BalancesUnknown", "400 a resolved BalancesUnknown"},
+		},
+		"long candles": {
+			[]fault{{"b", "StopUnconfirmed", 0, 900}, {"b", "StalePrices", 300, 900}, {"a", "LateCandle", 600, 910}},
+			[]string{"20 b problem StopUnconfirmed", "910 b resolved StopUnconfirmed"},
+		},
+		"a wake": {[]fault{{"ab", "ClockStep", 0, 900}, {"ab", "StalePrices", 0, 25}}, nil},
+		"two in a row": {
+			[]fault{{"ab", "StalePrices", 0, 60}, {"ab", "StalePrices", 120, 180}},
+			[]string{"30 a problem StalePrices", "60 a resolved StalePrices",
+				"150 a problem StalePrices", "180 a resolved StalePrices"},
+		},
+		"side effects": {
+			[]fault{{"ab", "Reconciling", 0, 60}, {"a", "PreflightNotPassed", 0, 120}, {"b", "StrategyDown", 0, 999}},
+			[]string{"30 a problem Reconciling", "60 a resolved Reconciling", "145 b problem StrategyDown"},
+		},
+		"graver problems": {
+			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
+				{"ab", "StopUnconfirmed", 200, 999}, {"b", "ExitPending", 300, 999}},
+			[]string{"30 a problem Warning", "80 b problem Quarantined", "100 b problem Warning",
+				"220 a problem StopUnconfirmed", "330 b problem ExitPending"},
+		},
+		"no all-clear during an exit": {
+			[]fault{{"ab", "StopUnconfirmed", 0, 100}, {"a", "ExitPending", 100, 120}},
+			[]string{"20 a problem StopUnconfirmed", "120 a resolved StopUnconfirmed"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			agents := []recorder{newRecorder(t), newRecorder(t), newRecorder(t)}
+			agents[2].receivers[0].File = "other"
+			for i, r := range agents {
+				r.about.Agent = "abc"[i : i+1]
+				r.usesCandles = true
+				r.Share(nil, agents[0].outages)
+			}
+			var got []string
+			for second := int64(0); second < 999; second += 5 {
+				for _, r := range agents {
+					var codes []string
+					for _, f := range c.faults {
+						if strings.Contains(f.agents, r.about.Agent) && f.from <= second && second < f.to {
+							codes = append(codes, strings.Fields(f.codes)...)
+						}
+					}
+					r.show(codes, time.Unix(second, 0))
+				}
+				for _, r := range agents {
+					for queue := r.receivers[0].queue; len(queue) > 0; {
+						m := <-queue
+						got = append(got, fmt.Sprintf("%d %s %s %s", second, m.Agent, m.Event, m.Reason))
+					}
+				}
+			}
+			if diff := cmp.Diff(c.want, got); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+func TestOutageOutlivesTheAgentThatAnnouncedIt(t *testing.T) {
+	first := newRecorder(t)
+	first.cancel = func() {}
+	second := newRecorder(t)
+	second.Share(nil, first.outages)
+	for _, at := range []int64{0, 30} {
+		first.show([]string{"StopUnconfirmed"}, time.Unix(at, 0))
+		second.show([]string{"StalePrices"}, time.Unix(at, 0))
+	}
+	first.Close()
+	second.show(nil, time.Unix(60, 0))
+	second.expect("An earlier problem is over. " +
+		"It was “The exchange does not confirm that the stop order is still in place.”")
+}
