@@ -89,3 +89,45 @@ func TestALateSeriesVoidsALongAndDelaysNoExit(t *testing.T) {
 	a.Stop()
 	a.CheckReplay()
 }
+
+func TestEmptySeriesDefersTheStrategyAfterAStart(t *testing.T) {
+	a := newCandleAgent(t, core.Long, "strategy: {series: [{name: btc, market: BTC/USD}]}")
+	server := httptest.NewServer(&candletest.Exchange{Now: a.Clock.Now, At: candletest.Wave})
+	t.Cleanup(server.Close)
+	var feeds *candles.Feeds
+	own := a.NewCandles
+	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
+		own(c, s)
+		c.Strategy.Series[0].Source.URL = server.URL
+		feeds = candles.NewFeeds(&c.Strategy, s.Strategy.CandleMS, logr.Discard())
+		a.feed = feeds.Feed
+		return feeds
+	}
+	pollAndTick := func(ctx context.Context) {
+		feeds.Series[0].Poll(ctx, a.Clock.Now().UnixMilli())
+		a.tickNow()
+	}
+	a.Restart()
+	a.Wait()
+	pollAndTick(t.Context())
+
+	a.want = func(*strategy.Request) core.Want { return core.Flat }
+	a.Restart()
+	a.Wait()
+	a.tickNow()
+	if !a.Holding() || feeds.Ready() {
+		t.Fatal("want the position kept, and no tick due, while the series is empty")
+	}
+	failing, cancel := context.WithCancel(t.Context())
+	cancel()
+	pollAndTick(failing)
+	if got := a.LastTick().Obs.Proposal; got == nil || !strings.Contains(got.Missing, "series btc") {
+		t.Errorf("want a missing response that names the series, got %+v", got)
+	}
+	pollAndTick(t.Context())
+	if a.Holding() {
+		t.Error("want the flat for the same candle to sell once the series has arrived")
+	}
+	a.Stop()
+	a.CheckReplay()
+}

@@ -1,7 +1,9 @@
 package exchange
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -45,6 +47,42 @@ func (all *Feeds) Run(ctx context.Context) {
 		task.Go(task.Supervisor(ctx), func() { f.Run(ctx) })
 	}
 	all.Feed.Run(ctx)
+}
+
+// Ready reports whether Closed has a new candle.
+func (all *Feeds) Ready() bool { return all.emptySeries() == nil && all.Feed.Ready() }
+
+// Closed is [Feed.Closed], but holds the candles back until every series has its warm-up. A strategy
+// would take an empty series for a reason to sell. A candle that is held back counts as overdue.
+func (all *Feeds) Closed(ms int64) (closed []candle.Candle, stale bool, err error) {
+	empty := all.emptySeries()
+	if empty == nil {
+		return all.Feed.Closed(ms)
+	}
+	empty.mu.Lock()
+	polled := empty.started != 0
+	cause := cmp.Or(empty.failure, errors.New("the exchange has none"))
+	empty.mu.Unlock()
+
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	due := all.ready() || all.overdue(ms)
+	interval := all.shifted(ms) / all.client.step
+	if !polled || !due || all.reported == interval {
+		return nil, false, nil
+	}
+	all.reported = interval
+	return nil, false, fmt.Errorf("the series %s has no candles yet: %w", empty.series.Name, cause)
+}
+
+// emptySeries returns the first series without candles, or nil.
+func (all *Feeds) emptySeries() *Feed {
+	for i, f := range all.Series {
+		if candles, _ := all.SeriesCandles(i); len(candles) == 0 {
+			return f
+		}
+	}
+	return nil
 }
 
 // SeriesCandles returns the recent closed candles of a series, and the error of its last poll.
