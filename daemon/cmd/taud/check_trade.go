@@ -105,7 +105,8 @@ func checkTrade(
 	case err != nil && (ctx.Err() != nil || cleansUp):
 		return wrongError{err}
 	case err != nil:
-		return wrongError{fmt.Errorf("%w\nfor a bug report, attach %s", err, path)}
+		const private = "it shows the account's whole balance of both assets, so read it first"
+		return wrongError{fmt.Errorf("%w\nfor a bug report, attach %s (%s)", err, path, private)}
 	}
 	printChecks(p, rehearsal.Assumptions(record.File()))
 	p.Linef("the rehearsal passed")

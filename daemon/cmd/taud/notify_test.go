@@ -4,9 +4,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
@@ -62,5 +65,43 @@ func TestAMissingURLOnlyWarns(t *testing.T) {
 	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != 0 || !strings.Contains(out+stderr, "spec.notifications.heartbeat.secretRef: expected a readable file") {
 		t.Errorf("expected exit 0 and a warning, found exit %d, %s%s", code, out, stderr)
+	}
+}
+
+func TestClosedTerminalStopsTheDaemonCleanly(t *testing.T) {
+	t.Parallel()
+	// Under nohup, the child would inherit that the signal is ignored.
+	if signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
+	started := make(chan struct{})
+	var stopped atomic.Bool
+	service := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var n notify.Notification
+		_ = json.NewDecoder(r.Body).Decode(&n) // then it has no event
+		if n.Event == notify.Started {
+			close(started)
+		}
+		stopped.Store(n.Event == notify.Stopped)
+	}))
+	defer service.Close()
+	dir := folder(t, "notifications: {receivers: [{format: JSON, secretRef: {name: secret}}]}")
+	put(t, secretOf(dir), credential.NotifyURL, service.URL)
+	c := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
+	screen, err := c.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Stderr = c.Stdout
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	go func() {
+		<-started
+		_ = screen.Close()
+		_ = c.Process.Signal(syscall.SIGHUP)
+	}()
+	if err := c.Wait(); err != nil || !stopped.Load() {
+		t.Errorf("want exit 0 and a notification, got %v and %t", err, stopped.Load())
 	}
 }

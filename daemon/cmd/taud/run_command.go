@@ -19,14 +19,20 @@ func runCommand() *cobra.Command {
 	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
 		Use: "run", Short: "Run the agents of a file until you stop them", Args: noProgram(cobra.NoArgs),
-		Long: "Run the agents of a file until Ctrl-C or SIGTERM.\n" +
+		Long: "Run the agents of a file until Ctrl-C, SIGTERM or a closed terminal.\n" +
 			"A terminal shows trades, refused buys and problems. Any other output gets a log in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+			ctx := c.Context()
+			if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
+				var stop func()
+				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+				defer stop()
+			}
 			o.Manifest = a.file
 			o.Token = pageToken()
-			err := account.Run(c.Context(), a.machine, o)
+			err := account.Run(ctx, a.machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return found(err)
 			}
