@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
@@ -109,4 +110,43 @@ func TestATopicThatAStrategyCanReadGetsNoButtons(t *testing.T) {
 	if len(server.actions) > 0 || !strings.Contains(server.last, "taud approve a1") {
 		t.Errorf("expected a request without buttons, found %q with %v", server.last, server.actions)
 	}
+}
+
+func TestButtonOfAWithdrawnRequestAnnouncesTheOpenOne(t *testing.T) {
+	conf := configtest.New(t, config.Machine{}, "economics: {tradeQuantity: '1'}")
+	conf.Paths.StateDir = t.TempDir()
+	file := filepath.Join(t.TempDir(), credential.NotifyURL)
+	if err := os.WriteFile(file, []byte("https://ntfy.example/topic"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	conf.Notify.Receivers = []config.Endpoint{{Format: v1alpha1.FormatNtfy, File: credential.File(file)}}
+	inbox, err := command.Open(conf.Paths.StateDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	boot := &core.Boot{Params: core.Params{Approval: core.ApprovalParams{TimeoutMS: 600_000}}}
+	synctest.Test(t, func(t *testing.T) {
+		server := &ntfy{}
+		n := New(t.Context(), conf, logr.Discard())
+		n.receivers[0].client.Transport = server
+		see := func(id string) {
+			request := &core.BuyRequest{ID: id, Expires: 600_000}
+			n.Observe(loop.Status{State: &core.State{}, Boot: boot, Request: request}, &v1alpha1.Report{})
+			time.Sleep(resubscribeAfter)
+		}
+		see("a1")
+		server.publish("Approve\n")
+		for range 5 {
+			see("b2")
+			pending, _ := inbox.Pending()
+			for _, r := range pending {
+				_ = inbox.Done(r, command.Response{Text: "lapsed"})
+			}
+		}
+		see("c3") // b2 has no answer yet
+		n.Close()
+		if !strings.HasSuffix(server.last, "taud approve b2") {
+			t.Errorf("want the request b2 last, got %q", server.last)
+		}
+	})
 }
