@@ -24,6 +24,13 @@ type StopValidator interface {
 	ValidateStop(ctx context.Context, stop Order) Fact[string]
 }
 
+// SellValidator is a venue that can tell whether its key may still sell.
+type SellValidator interface {
+	// ValidateSell returns why the key or the account may not sell, or "". It places no order. The
+	// sell's size and price and the balance do not count, and a closed market gives no result.
+	ValidateSell(ctx context.Context, sell Order) Fact[string]
+}
+
 // ExitReader is a venue that can try the reads that an exit depends on.
 type ExitReader interface {
 	// TryExitReads makes each read that a sell, the query of its status and the reconciliation after a

@@ -532,6 +532,10 @@ var causes = []cause{
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ReduceOnly}} },
 	},
 	{
+		name: "sell not permitted", parts: "blocks", blocks: reason.SellNotPermitted,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.SellNotPermitted}} },
+	},
+	{
 		name: "not archived", parts: "blocks", blocks: reason.NotArchived,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.NotArchived}} },
 	},

@@ -186,3 +186,30 @@ func TestFakeEnforcesItsRateLimits(t *testing.T) {
 		})
 	}
 }
+
+func TestStopThatAClosedMarketRejectedIsRetriedAfterItReopens(t *testing.T) {
+	m := newMarket(t)
+	m.fail(fault{Request: newOrder, Status: 400, Body: apiError(-2010, "Market is closed.")})
+	if got := m.do(m.stop(), core.Rejected); !got.Transient {
+		t.Errorf("want a transient rejection, got %+v", got)
+	}
+}
+
+func TestValidateSellJudgesOnlyTheKey(t *testing.T) {
+	for name, c := range map[string]struct {
+		change          func(*state)
+		known, rejected bool
+	}{
+		"a good key":      {func(*state) {}, true, false},
+		"a read-only key": {func(s *state) { s.MayTrade = false }, true, true},
+		"too small":       {func(s *state) { s.MinQty = val("2") }, true, false},
+		"a closed market": {func(s *state) { s.Status = "HALT" }, false, false},
+		"an overload":     {func(s *state) { s.Refuses.Validations = true }, false, false},
+	} {
+		m := newMarket(t)
+		m.With(c.change)
+		if got := m.ValidateSell(t.Context(), m.sell()); got.Known != c.known || (got.Value != "") != c.rejected {
+			t.Errorf("%s: want known %t and rejected %t, got %+v", name, c.known, c.rejected, got)
+		}
+	}
+}

@@ -132,3 +132,25 @@ func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheNextOrder(t *testing.T) {
 		})
 	}
 }
+
+func TestKeyThatMayNoLongerTradeBlocksBuysAndSellsNothing(t *testing.T) {
+	d := startProtected(t)
+	for _, step := range []struct {
+		right   string
+		after   time.Duration
+		blocked bool
+	}{
+		{"modify-trades", time.Hour, false},
+		{"close-trades", 50 * time.Minute, false},
+		{"close-trades", 10 * time.Minute, true},
+		{"modify-trades", time.Minute, false},
+	} {
+		d.server.SetPermissions("query-funds", "query-open-trades", "query-closed-trades", step.right)
+		d.Clock.Advance(step.after)
+		d.Idle(time.Second)
+		blocks := d.Loop.Status().CurrentBlocks()
+		if (len(blocks) > 0) != step.blocked || !d.Protected() || len(d.server.Orders()) != 2 {
+			t.Fatalf("want %+v with only the buy and its stop, got %v and %+v", step, blocks, d.server.Orders())
+		}
+	}
+}

@@ -373,3 +373,18 @@ func TestAStopThatWasRejectedForAnEarlierTickSizeIsTriedAgain(t *testing.T) {
 		t.Errorf("expected a transient rejection, found %+v", got)
 	}
 }
+
+func TestStopThatAClosedMarketRejectedIsRetriedAfterItReopens(t *testing.T) {
+	m := newMarket(t, nil)
+	m.server.SetStatus("cancel_only")
+	m.venue.Account(m.ctx())
+	m.server.Fail(krakentest.Fault{
+		Method: "AddOrder", Unexecuted: true, Errors: []string{"ETrade:Invalid request"},
+		After: func() { m.server.SetStatus("online") },
+	})
+	stop := m.order(core.Sell, "0.1", "1800")
+	stop.Trigger = val("1900")
+	if got := m.do(stop); got.Result != core.Rejected || !got.Transient {
+		t.Errorf("want a transient rejection, got %+v", got)
+	}
+}

@@ -33,7 +33,8 @@ func TestAHungSeriesHoldsUpNoOtherFeed(t *testing.T) {
 				{Interval: 3 * time.Hour, History: 20, Source: source("BTC")},
 			}}, 0, logr.Discard())
 			go feeds.Run(t.Context())
-			for got, _ := feeds.SeriesCandles(1); len(got) < 20 || !feeds.Feed.Ready(); got, _ = feeds.SeriesCandles(1) {
+			own := feeds.Feed
+			for got, _ := feeds.SeriesCandles(1); len(got) < 20 || !own.Ready(); got, _ = feeds.SeriesCandles(1) {
 				select {
 				case <-feeds.Arrived():
 				case <-time.After(time.Minute):

@@ -1,0 +1,65 @@
+package loop
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the rule for a key that loses its right to trade, but still reads. The venue
+// validates a sell once an hour while a position is held. A rejection blocks buys until a validation
+// passes, which notifies the owner. It never causes or prevents a sell.
+
+const (
+	validationInterval = time.Hour
+	// validationRetry follows a validation that was rejected, or had no result.
+	validationRetry = time.Minute
+)
+
+// sellValidation is the state of that rule.
+type sellValidation struct {
+	// at is when the next one is due, on Clock.Boot. It is 0 before the first tick.
+	at time.Duration
+	// sell is kept, because a rejection may outlast the position.
+	sell      core.Action
+	rejection string
+}
+
+// ticked starts the hour at the first tick, and at each that began without a position.
+func (v *sellValidation) ticked(now time.Duration, held bool) {
+	if v.at == 0 || !held && v.rejection == "" {
+		v.at = now + validationInterval
+	}
+}
+
+// validationAt returns when a sell is validated next, or Never. No pending exit or order waits for it.
+func (l *Loop) validationAt() time.Duration {
+	_, able := l.Executor.Venue.(venue.SellValidator)
+	wanted := guards(&l.state) || l.idle() && l.validation.rejection != ""
+	return when(able && wanted && l.Executor.Resolved(), l.validation.at)
+}
+
+func (l *Loop) validateSell(ctx context.Context) {
+	v := &l.validation
+	v.at = l.Clock.Boot() + validationRetry
+	validator, able := l.Executor.Venue.(venue.SellValidator)
+	if !able {
+		return
+	}
+	if held := &l.state.Position; held.Qty > 0 {
+		v.sell = core.Action{Side: core.Sell, Qty: held.Qty, Limit: held.Entry, Reference: held.Entry}
+	}
+	ctx, cancel := l.Clock.WithTimeout(ctx, readingTime)
+	defer cancel()
+	rejection := validator.ValidateSell(ctx, venue.Order{Action: v.sell})
+	if !rejection.Known {
+		return
+	}
+	v.rejection = core.Clip(rejection.Value)
+	if v.rejection == "" {
+		v.at = l.Clock.Boot() + validationInterval
+	}
+	l.heartbeat()
+}
