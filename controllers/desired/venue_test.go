@@ -231,13 +231,13 @@ func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 
 func TestWhatIsLeftOutIsDerived(t *testing.T) {
 	for name, test := range map[string]struct{ spec, want string }{
-		"nothing but the quantity": {"", "deadline 5s, lease 30s, quorum 1, age 60s, position 2 for 12, drawdown 200"},
+		"nothing but the quantity": {"", "deadline 5s, lease 30s, quorum 1, age 0s, position 2 for 12, drawdown 200"},
 		"a quick tick": {"tick: {interval: 500ms}",
-			"deadline 1s, lease 30s, quorum 1, age 60s, position 2 for 12, drawdown 200"},
+			"deadline 1s, lease 30s, quorum 1, age 0s, position 2 for 12, drawdown 200"},
 		"kraken": {"market: ETH/USD, tick: {interval: 1s}, venue: {kraken: {}}, oracle: {exchanges: [Kraken, " +
-			"Coinbase, Bitstamp]}", "deadline 5s, lease 30s, quorum 2, age 60s, position 2 for 12, drawdown 200"},
+			"Coinbase, Bitstamp]}", "deadline 5s, lease 30s, quorum 2, age 0s, position 2 for 12, drawdown 200"},
 		"an EVM chain": {`venue: {uniswapV2: {rpcURL: "https://n.test", chainID: 1, base: "0x1", quote: "0x2"}}`,
-			"deadline 30s, lease 2m, quorum 1, age 60s, position 2 for 12, drawdown 200"},
+			"deadline 30s, lease 2m, quorum 1, age 0s, position 2 for 12, drawdown 200"},
 		"a strategy of one's own": {"strategy: {program: {image: a}}, oracle: {maxAge: 90s}",
 			"deadline 5s, lease 30s, quorum 1, age 7m30s, position 2 for 1000000, drawdown 1000"},
 		"all said": {`tick: {deadline: 3s}, lease: {duration: 12s}, oracle: {minQuorum: 3, maxAgeHeld: 7s}, risk: {maxPositionQuantity: "9", ` +

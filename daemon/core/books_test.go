@@ -16,7 +16,7 @@ import (
 // from the boot record. docs/drains.md names what a user can notice.
 var notInTheBooks = []string{
 	"SellTried", "Resolved", "Foreign", "StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
-	"DeniedUntil",
+	"DeniedUntil", "RegularMS", "StaleMS",
 	"Journal", // replay/follow.go carries it over from the snapshots and the books
 }
 

@@ -8,8 +8,9 @@ package core
 //  3. Any other position is kept until the outage has lasted OutageParams.GraceMS. Then OracleStale
 //     sells it. With a grace of 0, the first such tick does.
 //
-// The venue's bid still marks a position that is kept, and every other exit still applies. Specs 02
-// and 08 get the true freshness. Specs 04 and 07 get Facts.MayHold.
+// The venue's bid still marks a position that is kept, and every other exit still applies. A missing
+// response does not count as silence. Specs 02 and 08 get the true freshness, and specs 04 and 07 get
+// Facts.MayHold.
 
 // OutageParams says for how long a position is kept without a quorum.
 type OutageParams struct {

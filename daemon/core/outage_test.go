@@ -58,3 +58,17 @@ func TestExtraTicksCountNoSilenceOfAnInbox(t *testing.T) {
 		t.Errorf("want 1 missed response, got %d", got)
 	}
 }
+
+func TestOutageCountsNoSilence(t *testing.T) {
+	p := ownStrategy()
+	p.Strategy.SilentTicks = 1
+	p.Outage.Hold = core.HoldOnPaper
+	for price, wantSell := range map[string]bool{"": false, "100": true} {
+		w := holder(t, p)
+		o := w.observe(price)
+		o.Proposal = &core.Proposal{Missing: "the candle is late"}
+		if got := w.tick(o).Action; (got != nil) != wantSell {
+			t.Errorf("at the price %q: want a sell: %t, got %+v", price, wantSell, got)
+		}
+	}
+}

@@ -8,6 +8,7 @@
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
 // Between ticks, the loop polls orders, checks the stops and retries a pending exit: see schedule.go.
+// It runs extra ticks during an outage and after passing trouble: see outage.go and recheck.go.
 //
 // # Guarantees
 //

@@ -95,7 +95,7 @@ func (l *Loop) recheckAt() time.Duration {
 	if !l.rechecks() || l.trouble == 0 && !l.recovers() {
 		return Never
 	}
-	anomalyLasts := l.trouble&recovering != 0 && len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
+	anomalyLasts := len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
 	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts {
 		return l.due.checked + remotePause
 	}

@@ -20,7 +20,6 @@ spec:
   mode: Paper
   oracle:
     maxAge: 1.5s
-    maxAgeHeld: 1.5s
     maxMoveBps: 300
     maxSkew: 2s
     minQuorum: 2

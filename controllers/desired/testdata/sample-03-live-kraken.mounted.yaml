@@ -25,7 +25,6 @@ spec:
     - Coinbase
     - Bitstamp
     maxAge: 1m
-    maxAgeHeld: 5m
     maxSkew: 0s
     minQuorum: 2
     toleranceBps: 50

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: f76d78cddcf1d8a54326cd669d45730349261f9941db96711ac3dc17548c7192
+    taudaemon.io/template-digest: 2b8b2566b5abdef1883fe4e5e5620e3ce272e1f82ca1381626c7675da76d7cb6
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -130,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-0f3898e119
+      name: eth-usd-taud-9ffec20dc2
     name: config
   - name: data
     persistentVolumeClaim:

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 2c342ca07856adb17edcd72dd5652d156612a8f53a5c202884e8ec1ef8048103
+    taudaemon.io/template-digest: 5dd2b7bfdfa19ea7a9352dbb090e041c5063ef55e86fe6c8d921f3042e39378b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -130,7 +130,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-3a800539c9
+      name: eth-usdc-taud-ff53a9c224
     name: config
   - name: data
     persistentVolumeClaim:

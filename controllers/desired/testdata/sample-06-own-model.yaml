@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 5cd55c1f124cd1a617a737746147b7d6db020e2f69440a8d61cece4a6daec28c
+    taudaemon.io/template-digest: dddda46d358a308cf91d1c59d34265e76f0625476f544741e9011f502dddd42e
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-7d38862b9a
+      name: eth-model-taud-2a4c280b36
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 67700413fb56a7ef431e906fc4da0fd24cad96e6150c41a2580886f42cece191
+    taudaemon.io/template-digest: 43fdcba225b04042d941ab770b537658417f7d95c11d20037726cbf58923c3c9
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-d684641f4f
+      name: eth-alerts-taud-b4b9c5c540
     name: config
   - name: data
     persistentVolumeClaim:

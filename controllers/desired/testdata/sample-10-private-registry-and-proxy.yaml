@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: a07fd7004a22405f385d91652bf3a2129c25849fe0aa9a446eeb697fbb451a68
+    taudaemon.io/template-digest: 710c33f310c5a051482965973d7137446298d0d30fa2ec23a60b30a534b4a059
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-8fd02d0605
+      name: eth-usd-taud-b6d7af96f3
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 898e5b5e25793dae7ef4b4c4a41b4368a9d02f14eaf39997310ac40fe3a23c5c
+    taudaemon.io/template-digest: 8bf4649d66c6277a38bf2e2ba771753258c8b58f67aa4cd8d492b3696b275ae2
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -138,7 +138,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-e6c2e087cd
+      name: eth-usd-taud-04cd9e062d
     name: config
   - name: data
     persistentVolumeClaim:
