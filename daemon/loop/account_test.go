@@ -89,7 +89,7 @@ func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 			quotes[i].Err = "down"
 		}
 	}
-	l.calm(7) // maxAgeHeld is 7.5 s
+	l.calm(8) // maxAgeHeld is 7.5 s
 	if tick := l.step(); !sold(tick) || tick.Act.Reason != reason.StalePrices {
 		t.Fatalf("expected a sell for stale prices, found %s", explain.Tick(&tick))
 	}

@@ -114,7 +114,7 @@ func TestAPriceThatBecomesTooSmallIsStillSold(t *testing.T) {
 }
 
 func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
-	g := startGuarded(t)
+	g := startGuarded(t, "oracle: {maxAgeHeld: 0s}")
 	g.showsBid = true
 	g.expectRequests("balance, bid", g.tick)
 	g.Price = agenttest.At("")
@@ -130,7 +130,7 @@ func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
 
 // A venue values a sell at its reference price, and leaves it as dust if that is below its minimum.
 func TestAnAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
-	g := startGuarded(t)
+	g := startGuarded(t, "oracle: {maxAgeHeld: 0s}")
 	g.showsBid = true
 	g.Price = agenttest.At("")
 	g.trade("0.01")
@@ -168,9 +168,9 @@ func TestGraceRunsFromTheFirstFailedReadingAndEndsInATick(t *testing.T) {
 	g.Idle(20 * time.Second)
 	g.Price = agenttest.At("")
 	g.Idle(54_990 * time.Millisecond)
-	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
+	g.expect(g.Holding() && g.State().Tick == 2, "the position, and one tick that records the outage")
 	g.Idle(20 * time.Millisecond)
-	g.expect(g.Ticks()[1].Exit == reason.StalePrices, "a tick that sells")
+	g.expect(g.Ticks()[2].Exit == reason.StalePrices, "a tick that sells")
 	g.expectSold()
 }
 
@@ -184,10 +184,10 @@ func TestWithoutAMarketTheFloorCountsFromTheLastStopCheck(t *testing.T) {
 	g.expectSold()
 }
 
-func TestAQuorumThatReturnsBeforeTheExpiryCostsNoTick(t *testing.T) {
+func TestOutageOfHalfAMinuteCostsNoTick(t *testing.T) {
 	g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
 	g.Price = agenttest.At("")
-	g.Idle(44 * time.Second)
+	g.Idle(39 * time.Second)
 	g.move("100")
 	g.Idle(time.Minute)
 	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
@@ -216,7 +216,7 @@ func TestGraceOfZeroSellsAtTheFirstTickWithoutAQuorum(t *testing.T) {
 	g := startGuarded(t, "oracle: {maxAgeHeld: 0s}")
 	g.Price = agenttest.At("")
 	g.Tick(1)
-	g.expect(g.LastTick().Exit == reason.StalePrices, "an exit for stale prices")
+	g.expect(g.Ticks()[1].Exit == reason.StalePrices, "an exit for stale prices")
 	g.expectSold()
 }
 

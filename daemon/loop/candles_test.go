@@ -265,8 +265,9 @@ func TestLateCandlesDoNotShortenTheCooldown(t *testing.T) {
 	a.Must(a.Loop.Tick(t.Context()))
 	a.Clock.Advance(10 * time.Second)
 	a.poll()
-	if got := a.Loop.NextTick() - a.Clock.Elapsed(); !a.feed.Ready() || got != 20*time.Second {
-		t.Errorf("want the late candle to wait 20 s for the next close's tick, got %v", got)
+	a.Must(a.Loop.Tick(t.Context()))
+	if got := a.State().CooldownLeft(); got != 4 {
+		t.Errorf("want 4 ticks of cooldown left after two for one candle, got %d", got)
 	}
 }
 

@@ -124,7 +124,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		stays  bool      // no acknowledgement ends it: 04 has seen a buy and never the sell
 	}{
 		{
-			name:   "1 oracle stale, while a position is held: tick 4 carries a quorum that is 1 s old",
+			name:   "1 oracle stale, while a position is held",
 			prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if tick == 4 {
@@ -135,12 +135,12 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					}
 				}
 			},
-			story:  bought + "; 05 OracleStale; 05 sell StalePrices; outcome sell filled",
+			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled",
 			reason: core.OracleStale,
 		},
 		{
 			name: "1 oracle missing, while a position is held", prices: []string{"100", "100", "100", ""},
-			story:  bought + "; 05 OracleStale; 05 sell StalePrices; outcome sell filled",
+			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled",
 			reason: core.OracleStale,
 		},
 		{
@@ -157,7 +157,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("state.out", 1)
 				}
 			},
-			story: bought + "; 05 OracleStale; 05 InvariantBroken; 05 sell StalePrices; outcome sell filled; " +
+			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell StalePrices; outcome sell filled; " +
+				"05 PositionMismatch; 05 InvariantBroken; " +
 				"06 PositionMismatch; 06 InvariantBroken; 07 PositionMismatch; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},

@@ -196,7 +196,7 @@ func TestAnOrderAfterTheLastReportHalts(t *testing.T) {
 }
 
 func TestTheResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
-	g := startGuarded(t, "quarantine: {release: Manual}")
+	g := startGuarded(t, "quarantine: {release: Manual}", "oracle: {maxAgeHeld: 0s}")
 	g.move("100")
 	g.Price = func(uint64) string { return "" }
 	g.Clock.Advance(time.Minute)

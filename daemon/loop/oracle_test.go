@@ -194,7 +194,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				}
 				well := *state
 				c.fault(state, r.Time.Wall().UnixMilli())
-				r.Tick(2) // the last quorum is then more than 1500 ms old
+				r.Until("a tick without a quorum", 2, func() bool { return !lastTick(r).Facts.Fresh.OK })
 				tick := lastTick(r)
 				if held && (!has(tick, core.OracleStale) || explain.Anomaly(&tick.Anomalies[0]) != c.detail) {
 					t.Fatalf("expected OracleStale: %s, found %v", c.detail, tick.Anomalies)

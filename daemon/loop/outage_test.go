@@ -16,13 +16,13 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// hourlyTicks has a grace of five minutes.
-const hourlyTicks = "tick: {interval: 1h}\noracle: {maxAge: 60s}"
+// hourlyWithGrace has a grace of five minutes.
+const hourlyWithGrace = "tick: {interval: 1h}\noracle: {maxAge: 60s}"
 
 func healthy(a *agenttest.Agent) bool { return a.Report(v1alpha1.PhaseRunning).Healthy }
 
 func TestOutageSellsNothingWhileTheStopRests(t *testing.T) {
-	g := startGuarded(t, hourlyTicks, "risk: {exchangeStop: true, maxPositionTicks: 3}")
+	g := startGuarded(t, hourlyWithGrace, "risk: {exchangeStop: true, maxPositionTicks: 3}")
 	g.Price = agenttest.At("")
 	g.Idle(45 * time.Second)
 	g.expect(!healthy(g.Agent), "an unhealthy agent")
@@ -42,7 +42,7 @@ func TestOutageSellsNothingWhileTheStopRests(t *testing.T) {
 }
 
 func TestGraceCountsNeitherSleepNorDowntime(t *testing.T) {
-	g := startGuarded(t, hourlyTicks)
+	g := startGuarded(t, hourlyWithGrace)
 	g.Price = agenttest.At("")
 	for range 3 {
 		g.Idle(50 * time.Second)
@@ -59,7 +59,7 @@ func TestGraceCountsNeitherSleepNorDowntime(t *testing.T) {
 }
 
 func TestGraceEndsInALoopOfRestarts(t *testing.T) {
-	g := startGuarded(t, hourlyTicks)
+	g := startGuarded(t, hourlyWithGrace)
 	g.Price = agenttest.At("")
 	for range 11 {
 		g.expect(g.Holding(), "the position")
@@ -105,6 +105,7 @@ func TestBadMinuteKeepsTheCandleForTheEntry(t *testing.T) {
 				a.Price = agenttest.At("")
 			}
 			a.Start()
+			a.poll()
 			a.Tick(1)
 			a.Idle(25 * time.Second)
 			if a.Loop.NextTick() < a.Clock.Elapsed() {
@@ -127,7 +128,7 @@ func TestBadMinuteKeepsTheCandleForTheEntry(t *testing.T) {
 }
 
 func TestAutoQuarantineEndsWithinAMinuteAndShortensNoCooldown(t *testing.T) {
-	g := newGuarded(t, hourlyTicks, "quarantine: {clearTicks: 10}", "risk: {cooldownTicks: 3}")
+	g := newGuarded(t, hourlyWithGrace, "quarantine: {clearTicks: 10}", "risk: {cooldownTicks: 3}")
 	g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
 		return venue.OrderStatus{Result: core.Rejected}
 	}
@@ -150,7 +151,7 @@ func TestAutoQuarantineEndsWithinAMinuteAndShortensNoCooldown(t *testing.T) {
 }
 
 func TestCooldownAfterAStopBeginsAtTheNextRegularTick(t *testing.T) {
-	g := startGuarded(t, hourlyTicks, "risk: {cooldownTicks: 3}")
+	g := startGuarded(t, hourlyWithGrace, "risk: {cooldownTicks: 3}")
 	g.Price = agenttest.At("")
 	g.Idle(45 * time.Second)
 	g.move("96")

@@ -93,8 +93,9 @@ func TestAFloodOfPushesGetsFewTicksAndDelaysNoExit(t *testing.T) {
 func TestAFloodOfPushesShortensNoQuarantine(t *testing.T) {
 	pushedHourly(t, func(r *agenttest.Agent, push func(string, time.Duration)) {
 		synctest.Wait()
+		r.Loop.Rechecks = false // They would end the quarantine before the flood.
 		r.Price = func(tick uint64) string {
-			if tick == 3 {
+			if tick == 3 || tick == 4 {
 				return ""
 			}
 			return "100"

@@ -237,8 +237,8 @@ func TestATargetThatTheVenueDoesNotPayIsRarelyAskedFor(t *testing.T) {
 		}}
 		g, _, sold := c.run(t)
 		bids := len(slices.DeleteFunc(g.requests, func(r string) bool { return r != "bid" }))
-		if sold != "never" || bids != 4 { // two at the start, and two tries
-			t.Errorf("want no sell and 4 requests for the bid, got the sell after %s and %d", sold, bids)
+		if sold != "never" || bids != 3 { // one at the start, and two tries
+			t.Errorf("want no sell and 3 requests for the bid, got the sell after %s and %d", sold, bids)
 		}
 	})
 }

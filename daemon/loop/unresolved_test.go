@@ -301,12 +301,12 @@ func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	for name, cause := range map[string]func(*agenttest.Agent){
 		"a stop":       func(a *agenttest.Agent) { a.Price = agenttest.At("97") },
-		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At(""); a.Clock.Advance(time.Minute) },
+		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At("") },
 		"an anomaly":   func(a *agenttest.Agent) { a.Loop.Damage() <- errors.New("a bit is another") },
 		"a flatten":    func(a *agenttest.Agent) { a.Lease.Command.Flatten = true },
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
+			a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}", "oracle: {maxAgeHeld: 0s}")
 			s := &alwaysLong{}
 			a.Strategy = s
 			a.Start()
@@ -323,7 +323,7 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 }
 
 func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
-	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
+	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}", "oracle: {maxAgeHeld: 0s}")
 	s := &keeper{}
 	a.Strategy = &longOnce{keeper: s}
 	a.Start()
