@@ -56,6 +56,11 @@ func Sum(markets []Market, chart bool) (*Summary, error) {
 		s.Notes = append(s.Notes, "a ledger is long, so the account's drawdown takes its equity once a minute")
 	}
 	s.Measure()
+	if len(markets) == 1 { // It keeps the figures that have no sum.
+		s.Data = markets[0].Data
+		s.Hold = markets[0].Hold
+		s.Statistics = markets[0].Statistics
+	}
 	return s, nil
 }
 

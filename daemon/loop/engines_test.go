@@ -333,7 +333,7 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothingLong(t *testing.T) {
 			}
 			report := r.Report(v1alpha1.PhaseRunning)
 			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" ||
-				!strings.Contains(report.Decision, "is not running: kernel") {
+				!strings.Contains(report.Decision, "has failed: kernel") {
 				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
 			}
 

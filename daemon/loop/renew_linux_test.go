@@ -78,6 +78,10 @@ func TestGrownProcessWithoutASuccessorRunsUntilItHasGrownTwiceAsMuchLong(t *test
 	tier.Long(t)
 	r := growingAgent(t, true, 256<<10)
 	t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
+	tickUntil(r, "an unhealthy agent", func() bool { return !r.Report(v1alpha1.PhaseRunning).Healthy })
+	if got := absence(r); got != "" {
+		t.Errorf("want that warning while the binary still runs, got %q", got)
+	}
 	tickUntil(r, "a restart", func() bool { return absence(r) != "" })
 	if got := r.State().Tick; got < 160 {
 		t.Errorf("want about 200 ticks of 256 KiB before it, got %d", got)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,7 +60,33 @@ func TestMissionsFileReportsABinaryThatIsTooSlowLong(t *testing.T) {
 	h.expect("check", 2, "but tick.interval is 250ms")
 	t.Setenv("TAUD_TAU_START_DEADLINE", "4s")
 	status := h.runUntil("status --json", "too slow for tick.interval, 250ms, and has not caught up within 4s")
-	if strings.Contains(strings.ReplaceAll(status, " ", ""), `"healthy":true`) {
+	if !strings.Contains(status, `"healthy":false`) {
 		t.Errorf("want an unhealthy agent, got %s", status)
+	}
+}
+
+func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
+	tier.Long(t)
+	h := host{t, t.TempDir()}
+	good := strings.NewReplacer(`"data"`, `"state"`, "interval_ms = 250", "interval_ms = 50").
+		Replace(readText(t, "../../config/testdata/mission.toml"))
+	t.Setenv("TAUD_CONFIG", "taud.toml")
+	t.Chdir(h.dir)
+	put(t, h.dir, "taud.toml", good)
+	h.runUntil("ledger show --kind outcome --json", `"side":"buy"`)
+	// The kernel holds for three ticks only, so the ledger is cut after the buy.
+	segment := strings.Repeat("0", 20) + ".log"
+	records := strings.SplitAfter(readText(t, "ledger/"+segment), "\n")
+	bought := slices.IndexFunc(records, func(line string) bool { return strings.Contains(line, `"kind":"outcome"`) })
+	for _, typo := range [][2]string{
+		{"min_quorum", "min_qorum"}, {"[tick]", "[tick"}, {`"specs"`, `"spcs"`}, {`"ledger"`, `"ledgr"`},
+	} {
+		t.Log(typo[1])
+		if err := os.RemoveAll("ledger"); err != nil {
+			t.Fatal(err)
+		}
+		put(t, h.dir+"/ledger", segment, strings.Join(records[:bought+1], ""))
+		put(t, h.dir, "taud.toml", strings.Replace(good, typo[0], typo[1], 1))
+		h.runUntil("ledger show ./ledger --kind outcome --json", `"side":"sell"`)
 	}
 }

@@ -127,6 +127,23 @@ func (f *File) convert(t *mission, dir string) error {
 	return nil
 }
 
+// tomlDataDir returns paths.data_dir of an invalid file in the folder dir, or "". It decodes each line
+// alone, so that a mistake in another one hides no position.
+func tomlDataDir(path, dir string) string {
+	if filepath.Ext(path) != ".toml" {
+		return ""
+	}
+	text, _ := os.ReadFile(path) // The caller reports that.
+	var t mission
+	for line := range bytes.Lines(text) {
+		_ = toml.Unmarshal(line, &t.Paths)
+	}
+	if t.Paths.DataDir == "" || filepath.IsAbs(t.Paths.DataDir) {
+		return t.Paths.DataDir
+	}
+	return filepath.Join(dir, t.Paths.DataDir)
+}
+
 // chooseEngine gives the kernel to the Tau binary if that exists, and lets the embedded engine check it.
 // All nine specs would not fit into the mission's tick.
 func (f *File) chooseEngine(spec map[string]any) {

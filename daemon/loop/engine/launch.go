@@ -31,17 +31,21 @@ const maxSlowTicks = 8
 // its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns why the Tau binary is unavailable, or that it delays every tick. It returns nil if
-// the binary works, is ready to take over, or is still on its first start.
+// Failure returns why the Tau binary is unavailable, that it delays every tick, or that a process
+// can't be replaced. It returns nil if the binary works, is ready to take over, or is still on its first
+// start.
 func (s *Set) Failure() error {
 	if s.slowTicks >= maxSlowTicks {
 		return fmt.Errorf("the Tau binary is slower than tick.interval, %v, so ticks are late", s.binary.interval)
+	}
+	if s.renewal != nil && s.renewal.lastFailure() != nil {
+		return fmt.Errorf("a process of the Tau binary has grown, and its replacement fails: %w", s.renewal.lastFailure())
 	}
 	if !s.Away() || s.launch.ready() {
 		return nil
 	}
 	if err := s.launch.lastFailure(); err != nil {
-		return fmt.Errorf("the Tau binary is not running: %w", err)
+		return fmt.Errorf("the Tau binary has failed: %w", err)
 	}
 	return nil
 }

@@ -108,6 +108,10 @@ func (c *checker) declarations() {
 		}
 	}
 	start := Pos{1, 1}
+	if len(c.streams) == 0 {
+		c.errorf(start, "undeclared streams are not supported: %s", noTypeFirst)
+		return
+	}
 	if len(c.inputs) == 0 {
 		c.errorf(start,
 			"expected at least one input stream, found none: without one the binary waits for a key at every step")

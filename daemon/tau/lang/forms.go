@@ -1,6 +1,9 @@
 package lang
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // This file holds the other ways in which people write a spec. One that means the same as the plain
 // form leaves no trace in the Spec, so the binary never sees it. The others are rejected by name.
@@ -19,6 +22,7 @@ var unsupported = map[string]string{
 	"set": noCommands, "defs": noCommands, "normalize": noCommands, "n": noCommands, "sat": noCommands,
 	"solve": noCommands, "quit": noCommands, "q": noCommands,
 	"sbf": noTypeFirst, "bv": noTypeFirst, "tau": noTypeFirst,
+	"G":         "write always",
 	"sometimes": "a spec must define its outputs at every tick, with always",
 	"always":    "a spec has ONE always formula, so join the clauses with &&",
 }
@@ -40,6 +44,17 @@ func (p *parser) rejectWord() {
 func (p *parser) rejectCall(n *Node) {
 	if p.tok.kind == "(" {
 		panic(p.src.errorf(n.Pos, "%s is called, but definitions are not supported: write its body in its place", n.Name))
+	}
+}
+
+// rejectSuffix fails if the value n, which was just read, has a type or another value after it.
+func (p *parser) rejectSuffix(n *Node) {
+	switch {
+	case !n.isTerm():
+	case p.atType():
+		p.failf("a type on an expression is not supported: remove it")
+	case p.tok.kind == tName && strings.HasPrefix(p.text, "["):
+		p.failf("an implicit conjunction is not supported: write & between values, and && between clauses")
 	}
 }
 

@@ -23,6 +23,7 @@ func TestOtherFormsGiveTheRowsOfThePlainForm(t *testing.T) {
 	for name, edits := range map[string][]string{
 		"the older =":            {":=", "="},
 		"r":                      {"always", "r (", "0)).", "0)))"},
+		"a byte order mark":      {"i1 :", "\uFEFFi1 :"},
 		"run":                    {"always", "run"},
 		"run always":             {"always", "run always"},
 		"types on streams":       {"1[t]", "1[t]:sbf", "[t-1]", "[t-1]:sbf", "i2[t]", "i2[t] : bv[8]"},
@@ -63,6 +64,12 @@ func TestUnsupportedFormsAreRejectedByName(t *testing.T) {
 		{"i1 : sbf", "i1 : tau", "expected a type, sbf or bv[N], found 'tau'"},
 		{"i1 :", "f(a) := a\ni1 :", "'.' at the end of a definition"},
 		{plainForm, "f(a) := a", "'.' at the end of a definition"},
+		{"i1[t] &", "i1[t]", "an implicit conjunction is not supported"},
+		{"i1[t] &", "(i1[t]):sbf &", "a type on an expression is not supported"},
+		{"&&", "&& \\\n", "a line continuation is not supported"},
+		{"always", "G", "write always"},
+		{plainForm, "always o1[t]:sbf = i1[t]:sbf.", "undeclared streams are not supported: declare"},
+		{plainForm, "o1[t] = i1[t].", `"always" before the formula`},
 		{plainForm, "r/SECRET", "not a Tau spec"},
 		{plainForm, "q+SECRET", "'q' is not supported"},
 	} {

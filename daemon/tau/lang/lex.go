@@ -82,6 +82,9 @@ func (l *lexer) next() (token, *Error) {
 	if r == '’' || r == '‘' || r == '′' {
 		return t, l.src.errorf(l.pos, "expected ' (the plain apostrophe) for the complement, found %q", r)
 	}
+	if r == '\\' {
+		return t, l.src.errorf(l.pos, "a line continuation is not supported: remove it, since a formula may span lines")
+	}
 	return t, l.src.errorf(l.pos, "expected Tau text, found the character %q", r)
 }
 

@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strconv"
@@ -18,6 +19,7 @@ const (
 
 // Parse reads a spec. Findings returns the positions of its errors.
 func Parse(file string, src []byte) (*Spec, error) {
+	src = bytes.TrimPrefix(src, []byte("\uFEFF")) // Some editors write a byte order mark.
 	s := newSource(file, src)
 	if len(src) > MaxSource {
 		return nil, &Error{
@@ -104,6 +106,7 @@ func (p *parser) decl() Decl {
 	d := Decl{Pos: p.tok.pos}
 	d.Name = p.expect(tName, "a stream's name").text
 	if p.tok.kind == "[" {
+		p.begun = p.begun || strings.HasPrefix(p.text, "t]")
 		panic(p.src.errorf(d.Pos,
 			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name))
 	}
@@ -230,6 +233,7 @@ func (p *parser) postfix() *Node {
 		n = &Node{Op: OpNot, Pos: p.tok.pos, A: n}
 		p.advanceToken()
 	}
+	p.rejectSuffix(n)
 	return n
 }
 

@@ -62,6 +62,9 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 		return nil, err
 	}
 	for name, file := range libraries {
+		if strings.Contains(name, "/") { // A loader does not search for it, and its link could be anywhere.
+			continue
+		}
 		if err := os.Symlink(filepath.Join(o.Root, file), filepath.Join(dir, libraryLinks, name)); err != nil {
 			return nil, err
 		}
@@ -237,10 +240,14 @@ func (r *rootFS) libraries(program object, folders []string) (found map[string]s
 	for queue := []object{program}; len(queue) > 0 && r.spend(); queue = queue[1:] {
 		search := append(r.folders(queue[0].searchPath()), folders...)
 		for _, name := range queue[0].needed {
-			if found[name] != "" || strings.Contains(name, "/") {
+			if found[name] != "" {
 				continue
 			}
-			for _, folder := range search {
+			within := search
+			if path.IsAbs(name) {
+				within = []string{""}
+			}
+			for _, folder := range within {
 				library, err := r.object(folder + "/" + name)
 				if err != nil || library.machine != program.machine {
 					continue
