@@ -76,7 +76,7 @@ func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
 	h.runUntil("ledger show --kind outcome --json", `"side":"buy"`)
 	// The kernel holds for three ticks only, so the ledger is cut after the buy.
 	segment := strings.Repeat("0", 20) + ".log"
-	records := strings.SplitAfter(readText(t, "ledger/"+segment), "\n")
+	records := strings.Split(readText(t, "ledger/"+segment), "\n")
 	bought := slices.IndexFunc(records, func(line string) bool { return strings.Contains(line, `"kind":"outcome"`) })
 	for _, typo := range [][2]string{
 		{"min_quorum", "min_qorum"}, {"[tick]", "[tick"}, {`"specs"`, `"spcs"`}, {`"ledger"`, `"ledgr"`},
@@ -85,7 +85,7 @@ func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
 		if err := os.RemoveAll("ledger"); err != nil {
 			t.Fatal(err)
 		}
-		put(t, h.dir+"/ledger", segment, strings.Join(records[:bought+1], ""))
+		put(t, h.dir+"/ledger", segment, strings.Join(records[:bought+1], "\n"))
 		put(t, h.dir, "taud.toml", strings.Replace(good, typo[0], typo[1], 1))
 		h.runUntil("ledger show ./ledger --kind outcome --json", `"side":"sell"`)
 	}
