@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -161,5 +162,24 @@ func TestKustomizeReadsTheListThatInitWrites(t *testing.T) {
 	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
 	if n := strings.Count(text, "kind: TauDaemon"); err != nil || n != 6 {
 		t.Errorf("expected 6 agents, found %d: %v: %s", n, err, stderr)
+	}
+}
+
+// The simulation can't import this package, so it keeps copies.
+func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
+	for name, flags := range map[string]string{
+		"kraken-one":  "--markets ETH/USD",
+		"kraken-two":  "--markets ETH/USD,SOL/USD",
+		"kraken-mcp":  "--markets ETH/USD --mcp",
+		"binance-one": "--markets ETH/USDT",
+		"binance-two": "--markets ETH/USDT,SOL/USDT",
+		"binance-mcp": "--markets ETH/USDT --mcp",
+	} {
+		dir := t.TempDir()
+		if code, _, stderr := command(t, append([]string{"init", dir}, strings.Fields(flags)...)...); code != 0 {
+			t.Fatal(stderr)
+		}
+		text := regexp.MustCompile(`(?m)^ *#.*\n| +#.*`).ReplaceAllString(readText(t, dir+"/agent.yaml"), "")
+		golden.Compare(t, "../../../hack/test/simulation/testdata/"+name+".yaml", text)
 	}
 }

@@ -13,6 +13,9 @@ import (
 // listenPause is the time between two attempts to bind an address.
 const listenPause = time.Second
 
+// Bind opens the port of each Listener. Only a simulation replaces it, as it does Dial.
+var Bind = new(net.ListenConfig).Listen
+
 // Listener is a TCP listener whose address may be unavailable at first. Accept then keeps trying to
 // bind it. Another process that occupies a port therefore cannot keep the daemon from running.
 type Listener struct {
@@ -36,9 +39,9 @@ func Listen(address string, log logr.Logger, fallbacks ...string) (*Listener, er
 		return nil, err
 	}
 	l := &Listener{address: address, log: log, closed: make(chan struct{})}
-	l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", address)
+	l.bound, l.err = Bind(context.Background(), "tcp", address)
 	for i := 0; l.err != nil && i < len(fallbacks); i++ {
-		l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", fallbacks[i])
+		l.bound, l.err = Bind(context.Background(), "tcp", fallbacks[i])
 	}
 	if l.err != nil {
 		log.Error(l.err,
@@ -73,7 +76,7 @@ func (l *Listener) bind() net.Listener {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.bound == nil && !errors.Is(l.err, net.ErrClosed) {
-		l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", l.address)
+		l.bound, l.err = Bind(context.Background(), "tcp", l.address)
 		if l.err == nil {
 			l.log.Info("listening", "address", l.bound.Addr().String())
 		}

@@ -111,7 +111,7 @@ func newExchange(w *world) exchange {
 			o.Calls = 15
 			o.CallsPerSecond = 0.33
 		}
-		return kraken{krakentest.New(o), foreign}
+		return kraken{Server: krakentest.New(o), foreign: foreign}
 	case "binance":
 		b := binance{binancetest.New(apiKey, apiSecret, time.Now), foreign}
 		b.With(func(s *binancetest.State) {
@@ -129,6 +129,8 @@ func newExchange(w *world) exchange {
 type kraken struct {
 	*krakentest.Server
 	foreign fixed.Value
+	// pair, if set, keeps the orders of the account's other markets out of the books.
+	pair string
 }
 
 func (k kraken) quote(bid, depth fixed.Value, status string) {
@@ -160,7 +162,7 @@ func (k kraken) placeBid() {
 func (k kraken) books() books {
 	b := books{coins: k.Balance("XETH") - k.foreign, cash: k.Balance("ZUSD") - deposit}
 	for _, o := range k.Orders() {
-		if o.Foreign {
+		if o.Foreign || k.pair != "" && o.Pair != k.pair {
 			continue
 		}
 		b.orders = append(b.orders, order{

@@ -170,7 +170,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.serve(r.Context(), conn)
 }
 
-func (s *Server) serve(ctx context.Context, conn *websocket.Conn) {
+// serve responds to the requests that were already read, and then to those of conn.
+func (s *Server) serve(ctx context.Context, conn *websocket.Conn, read ...[]byte) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer func() { _ = conn.CloseNow() }()
@@ -186,6 +187,9 @@ func (s *Server) serve(ctx context.Context, conn *websocket.Conn) {
 			s.heartbeat(c)
 		}
 	})
+	for _, request := range read {
+		s.locked(func() { s.dialect.respond(s, c, request) })
+	}
 	for {
 		_, request, err := conn.Read(ctx)
 		if err != nil {

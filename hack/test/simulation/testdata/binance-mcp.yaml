@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: List
+items:
+- apiVersion: taudaemon.io/v1alpha1
+  kind: TauDaemon
+  metadata:
+    name: "eth"
+  spec:
+    mode: Paper
+    market: ETH/USDT
+    venue: {binance: {secretRef: {name: binance}}}
+    tick:
+      interval: 15s
+    economics:
+      capital: "1000"
+      tradeShareBps: 2500
+      feeBpsBuy: 10
+      feeBpsSell: 10
+    oracle:
+      exchanges: [Binance, Kraken, Coinbase]
+    strategy:
+      inbox:
+        secretRef: {name: inbox}
+    risk:
+      maxLossPerDay: "30"
+      maxTotalLoss: "150"
+      maxDrawdownBps: 2000
+      stopLossBps: 300
+      maxTradesPerDay: 5
+      cooldownTicks: 20
+      maxPositionTicks: 40320

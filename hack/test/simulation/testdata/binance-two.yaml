@@ -1,0 +1,43 @@
+apiVersion: v1
+kind: List
+items:
+- &agent
+  apiVersion: taudaemon.io/v1alpha1
+  kind: TauDaemon
+  metadata:
+    name: "eth"
+  spec: &spec
+    mode: Paper
+    market: ETH/USDT
+    venue: {binance: {secretRef: {name: binance}}}
+    tick:
+      interval: 1h
+    economics:
+      capital: "5000"
+      tradeShareBps: 5000
+      feeBpsBuy: 10
+      feeBpsSell: 10
+    oracle:
+      exchanges: [Binance, Kraken, Coinbase]
+    strategy:
+      program:
+        command: [python3, ema.py]
+        env:
+        - {name: FAST, value: "12"}
+        - {name: SLOW, value: "48"}
+        image: python:3.13-slim
+        configMapRef: {name: ema}
+      history: 300
+    risk:
+      maxLossPerDay: "200"
+      maxTotalLoss: "1000"
+      maxDrawdownBps: 2500
+      stopLossBps: 500
+      trailingStopBps: 800
+      cooldownTicks: 5
+- <<: *agent
+  metadata:
+    name: "sol"
+  spec:
+    <<: *spec
+    market: SOL/USDT

@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: List
+items:
+- apiVersion: taudaemon.io/v1alpha1
+  kind: TauDaemon
+  metadata:
+    name: "eth"
+  spec:
+    mode: Paper
+    market: ETH/USD
+    venue: {kraken: {secretRef: {name: kraken}}}
+    tick:
+      interval: 15s
+    economics:
+      capital: "1000"
+      tradeShareBps: 2500
+      feeBpsBuy: 80
+      feeBpsSell: 80
+    oracle:
+      exchanges: [Coinbase, Kraken, Bitstamp]
+    strategy:
+      inbox:
+        secretRef: {name: inbox}
+    risk:
+      maxLossPerDay: "30"
+      maxTotalLoss: "150"
+      maxDrawdownBps: 2000
+      stopLossBps: 300
+      maxTradesPerDay: 5
+      cooldownTicks: 20
+      maxPositionTicks: 40320

@@ -1,0 +1,36 @@
+apiVersion: v1
+kind: List
+items:
+- apiVersion: taudaemon.io/v1alpha1
+  kind: TauDaemon
+  metadata:
+    name: "eth"
+  spec:
+    mode: Paper
+    market: ETH/USD
+    venue: {kraken: {secretRef: {name: kraken}}}
+    tick:
+      interval: 1h
+    economics:
+      capital: "10000"
+      tradeShareBps: 5000
+      feeBpsBuy: 80
+      feeBpsSell: 80
+    oracle:
+      exchanges: [Coinbase, Kraken, Bitstamp]
+    strategy:
+      program:
+        command: [python3, ema.py]
+        env:
+        - {name: FAST, value: "12"}
+        - {name: SLOW, value: "48"}
+        image: python:3.13-slim
+        configMapRef: {name: ema}
+      history: 300
+    risk:
+      maxLossPerDay: "400"
+      maxTotalLoss: "2000"
+      maxDrawdownBps: 2500
+      stopLossBps: 500
+      trailingStopBps: 800
+      cooldownTicks: 5

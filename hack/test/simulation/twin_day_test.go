@@ -1,0 +1,260 @@
+package simulation
+
+import (
+	"cmp"
+	"embed"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// initFiles are kept current by TestInitWritesTheFilesOfTheTwinRuns.
+//
+//go:embed testdata/*.yaml
+var initFiles embed.FS
+
+// firstClose is the origin of a twin run's times. The second hourly close is also a daily one.
+var firstClose = time.Date(2026, time.March, 1, 23, 0, 0, 0, time.UTC)
+
+const (
+	dayBegins = -8 * time.Minute
+	lastClose = 3 * time.Hour
+	// recoveryTime is how long an event may show after its end.
+	recoveryTime = time.Minute
+)
+
+// story is what the strategy and the price of one market do.
+type story struct {
+	// The strategy is long from entry to exit.
+	entry, exit time.Duration
+	// fallBps, if set, is how far below the stop the price falls at exit, which is then no close.
+	fallBps int64
+}
+
+var stories = []story{
+	{entry: 0, exit: 2 * time.Hour},
+	{entry: time.Hour, exit: lastClose},
+	{entry: time.Hour, exit: 2*time.Hour + 5*time.Minute, fallBps: 100}, // the exchange stop fills
+	{entry: time.Hour, exit: 2*time.Hour + 5*time.Minute, fallBps: 500}, // a gap passes its limit
+}
+
+func (s story) want(at time.Duration) core.Want {
+	switch {
+	case at >= s.entry && at < s.exit:
+		return core.Long
+	case at >= s.exit && s.fallBps > 0: // only the stop may sell
+		return core.Keep
+	}
+	return core.Flat
+}
+
+// setUp is all that determines the twin that is left alone.
+type setUp struct {
+	venue, file string
+	daily       bool
+	story       int // that of the first market; the second has the next
+}
+
+// setUps lack their venue. Each serves four seeds in a row, so the first five serve the fixed ones.
+var setUps = []setUp{
+	{file: "one", story: 3},
+	{file: "one", story: 0},
+	{file: "two", story: 1},
+	{file: "mcp", story: 3},
+	{file: "one", story: 2, daily: true},
+	{file: "one", story: 1},
+	{file: "mcp", story: 0},
+	{file: "two", story: 2, daily: true},
+	{file: "one", story: 2},
+	{file: "one", story: 3, daily: true},
+	{file: "two", story: 0},
+}
+
+func (s setUp) pushed() bool { return s.file == "mcp" }
+
+func (s setUp) coins() []string {
+	if s.file == "two" {
+		return []string{"ETH", "SOL"}
+	}
+	return []string{"ETH"}
+}
+
+func (s setUp) storyOf(market int) story { return stories[(s.story+market)%len(stories)] }
+
+func (s setUp) candle() time.Duration {
+	if s.daily {
+		return 24 * time.Hour
+	}
+	return time.Hour
+}
+
+// price changes at half past, so a trade that is minutes late still has the price of its twin.
+func (s setUp) price(market int, at time.Duration) fixed.Value {
+	bps := 15 * int64(max(at+30*time.Minute, 0)/time.Hour%3)
+	if story := s.storyOf(market); story.fallBps > 0 && at >= story.exit {
+		bps = -story.fallBps - map[string]int64{"one": 500, "two": 500, "mcp": 300}[s.file] // stopLossBps
+	}
+	return scale([]fixed.Value{2000 * fixed.One, 1000 * fixed.One}[market], bps)
+}
+
+// manifest returns the file of taud init with the edits of docs/live.md. A service replaces the
+// program, because a child process has no virtual time.
+func (s setUp) manifest() string {
+	text := string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
+	text = regexp.MustCompile(`(?s)program:.*?\{name: ema\}`).
+		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
+	text = strings.Replace(text, "interval: 1h", fmt.Sprintf("interval: %.0fh", s.candle().Hours()), 1)
+	return strings.Replace(text, "mode: Paper", `mode: Live
+    notifications:
+      receivers: [{format: JSON, url: "https://hook.example/events"}]
+      heartbeat: {url: "https://hook.example/heartbeat"}`, 1)
+}
+
+// trouble is one thing that an ordinary day brings.
+type trouble string
+
+const (
+	offline      trouble = "no network"
+	packetsLost  trouble = "lost packets" // the connections of before stay silent
+	noDNS        trouble = "no DNS"       // open connections still work
+	sourceDown   trouble = "one source down"
+	sourcesDown  trouble = "both other sources down"
+	maintenance  trouble = "maintenance" // the venue responds with 503
+	cancelOnly   trouble = "closed market"
+	strategyAway trouble = "strategy restarts"
+	asleep       trouble = "sleep"
+	clockBehind  trouble = "clock behind"
+	restart      trouble = "restart"
+	powerCut     trouble = "power cut"
+	hangUp       trouble = "closed terminal"
+	upgrade      trouble = "upgrade"
+	edit         trouble = "edit"
+)
+
+var (
+	remoteTroubles = []trouble{offline, packetsLost, noDNS, sourceDown, sourcesDown, maintenance, cancelOnly}
+	// downtimes end the process. A new one starts when they are over.
+	downtimes = []trouble{restart, powerCut, hangUp, upgrade, edit}
+)
+
+// spell is a trouble, and when it lasts.
+type spell struct {
+	trouble  trouble
+	from, to time.Duration
+}
+
+func (s spell) String() string { return fmt.Sprintf("%s from %v to %v", s.trouble, s.from, s.to) }
+
+// incident is an ordinary event, or two at once.
+type incident struct {
+	from, to time.Duration
+	spells   []spell
+	events   int
+}
+
+func (i *incident) add(t trouble, from, to time.Duration) {
+	i.spells = append(i.spells, spell{t, from, to})
+	i.to = max(i.to, to)
+}
+
+func (i *incident) restarts() bool { return slices.Contains(downtimes, i.spells[0].trouble) }
+
+// day is all that determines a twin run.
+type day struct {
+	setUp
+	streams   bool
+	incidents []incident
+}
+
+func seconds(r *rand.Rand, from, to int) time.Duration {
+	return time.Duration(from+r.IntN(to-from+1)) * time.Second
+}
+
+// drawDay puts an event on every close, and more after it. A long one fills the rest of each hour,
+// because a daemon that works takes far more of the test's time than one that sleeps.
+func drawDay(seed uint64) day {
+	r := rand.New(rand.NewPCG(seed, 2))
+	d := day{setUp: setUps[seed/4%uint64(len(setUps))], streams: seed%7 == 1}
+	d.venue = []string{"kraken", "binance"}[seed%2]
+	free := dayBegins + 30*time.Second
+	add := func(t trouble, from, to time.Duration) {
+		i := drawIncident(r, t, from, to)
+		d.incidents = append(d.incidents, i)
+		free = i.to + recoveryTime + seconds(r, 2, 12)
+	}
+	short := slices.Concat(remoteTroubles, remoteTroubles, downtimes, []trouble{strategyAway, asleep, asleep})
+	addShort := func() {
+		add(pick(r, short...), free, free+pick(r, seconds(r, 2, 15), seconds(r, 2, 15), seconds(r, 15, 90)))
+	}
+	addShort()
+	overslept := time.Duration(1+r.IntN(10)) * time.Hour // the close that a long event covers, if any
+	for at := time.Duration(0); at <= lastClose; at += time.Hour {
+		if free < at {
+			add(pick(r, short...), at+seconds(r, -20, 6), at+seconds(r, 10, 150))
+		}
+		addShort()
+		addShort()
+		if at == time.Hour { // longer than oracle.maxAgeHeld
+			add(pick(r, remoteTroubles...), free, free+seconds(r, 310, 400))
+		}
+		end := at + time.Hour - 3*time.Minute
+		if at+time.Hour == overslept {
+			end = overslept + seconds(r, 600, 1900)
+		}
+		if at < lastClose {
+			add(pick(r, asleep, asleep, asleep, asleep, asleep, powerCut, hangUp, offline), free, end)
+		}
+	}
+	add(pick(r, asleep, powerCut), free, lastClose+seconds(r, 3600, 3*3600))
+	for d.events() < 20 {
+		addShort()
+	}
+	return d
+}
+
+// drawIncident returns a trouble with what may come with it, which ends up to 50 s later.
+func drawIncident(r *rand.Rand, t trouble, from, to time.Duration) incident {
+	i := incident{from: from, events: 1}
+	if t == asleep && to-from > 2*time.Minute && r.IntN(2) == 0 {
+		nap := ((to - from) / 4).Truncate(time.Second)
+		for range 3 { // short wakes without a network
+			i.add(asleep, from, from+nap-seconds(r, 3, 25))
+			from += nap
+		}
+	}
+	i.add(t, from, to)
+	switch {
+	case t == asleep:
+		i.add(offline, i.from, to+seconds(r, 0, 15))
+	case t == restart || t == powerCut:
+		i.add(pick(r, offline, offline, noDNS, clockBehind), to, to+seconds(r, 0, 50))
+	case r.IntN(5) == 0:
+		i.add(pick(r, remoteTroubles...), to-min(to-from, seconds(r, 1, 60)), to+seconds(r, 0, 50))
+		i.events++
+	}
+	return i
+}
+
+func (d *day) events() (n int) {
+	for _, i := range d.incidents {
+		n += i.events
+	}
+	return n
+}
+
+// incidentAt returns the last incident that has begun by a time, or an empty one.
+func (d *day) incidentAt(at time.Duration) incident {
+	n, _ := slices.BinarySearchFunc(d.incidents, at+1, func(i incident, t time.Duration) int {
+		return cmp.Compare(i.from, t)
+	})
+	if n == 0 {
+		return incident{}
+	}
+	return d.incidents[n-1]
+}

@@ -1,0 +1,444 @@
+package simulation
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/account"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
+)
+
+const (
+	statusAddress = "127.0.0.1:8080"
+	inboxAddress  = "127.0.0.1:8081"
+	inboxToken    = "q7Lw2Zr9Xk4Vb8Nt3Hy6Jc5Md1Pf0Gs"
+	strategyHost  = "strategy.example"
+	twinDeposit   = 10_000 * fixed.One
+)
+
+// twin is everything around one account.Run on an ordinary day.
+type twin struct {
+	day
+	network *world // only its connections and its trace are used
+	dir     string
+	text    string // of the file
+	version int
+	process *process
+	running sync.WaitGroup
+
+	exchange http.Handler
+	markets  []exchange
+	sources  map[string]streamtest.Exchange
+	ports    sync.Map // the daemon's listeners, by address
+	beat     atomic.Int64
+	// trades are those of each market. booked has what they include of each order.
+	trades [][]twinTrade
+	booked map[string]fixed.Value
+
+	mu sync.Mutex // guards all that follows
+	// routes has the connections to each host, as a process whose death cuts them.
+	routes   map[string]*process
+	messages []notify.Notification
+	findings []finding
+}
+
+func dayTime() time.Duration { return time.Since(firstClose) }
+
+// runTwin runs a day. trace may be nil.
+func runTwin(t *testing.T, d day, trace io.Writer) *twin {
+	watchdog := time.AfterFunc(5*time.Minute, func() { panic(fmt.Sprintf("virtual time stands still: %+v", d)) })
+	defer watchdog.Stop()
+	t.Setenv(lease.EnvPodUID, "")
+	t.Setenv("GODEBUG", "tlsmlkem=0") // the server does not take that key share
+	w := &twin{
+		day: d, dir: must(os.MkdirTemp("", "twin")), text: d.manifest(), booked: map[string]fixed.Value{},
+		trades: make([][]twinTrade, len(d.coins())), routes: map[string]*process{},
+	}
+	defer os.RemoveAll(w.dir)
+	bind := httpx.Bind
+	defer func() { httpx.Bind = bind }()
+	httpx.Bind = w.bind
+	w.write("secrets/"+d.venue+"/api-key", apiKey)
+	w.write("secrets/"+d.venue+"/private-key", apiSecret)
+	w.write("secrets/inbox/token", inboxToken)
+	runtime.GC() // twice: see runWith
+	runtime.GC()
+	synctest.Test(t, func(*testing.T) {
+		time.Sleep(time.Until(firstClose.Add(dayBegins)))
+		w.network = &world{listener: newListener(), begun: firstClose, trace: trace}
+		w.openMarkets()
+		server := w.network.newServer()
+		server.Handler = w
+		go func() { _ = server.ServeTLS(w.network.listener, "", "") }() // it ends with Close
+		w.play()
+		w.process.kill()
+		w.running.Wait()
+		check(server.Close())
+		time.Sleep(time.Hour) // for the requests that are still on their way
+	})
+	return w
+}
+
+func (w *twin) write(name, text string) { (&accountWorld{dir: w.dir}).write(name, text) }
+
+func (w *twin) openMarkets() {
+	quote := "USD"
+	if w.venue == "kraken" {
+		w.openKraken()
+	} else {
+		quote = "USDT"
+		w.openBinance()
+	}
+	w.sources = map[string]streamtest.Exchange{}
+	for _, name := range []string{"kraken", "binance", "coinbase", "bitstamp"} {
+		for _, coin := range w.coins() {
+			s := streamtest.New(name, coin+"/"+quote, 0, 0)
+			s.Levels = 1
+			w.sources[name] = append(w.sources[name], s)
+		}
+	}
+}
+
+func (w *twin) openKraken() {
+	var all krakentest.Exchange
+	for i, coin := range w.coins() {
+		o := krakentest.Options{
+			Key: apiKey, Secret: apiSecret, Pair: coin + "USD", Base: coin, Quote: "ZUSD",
+			LotDecimals: 8, PairDecimals: 2, FeeBps: 80, Calls: 15, CallsPerSecond: 0.33,
+		}
+		if i > 0 {
+			o.SameAccount = all[0]
+		}
+		all = append(all, krakentest.New(o))
+		w.markets = append(w.markets, kraken{Server: all[i], pair: o.Pair})
+	}
+	all[0].Add("ZUSD", twinDeposit)
+	w.exchange = all
+}
+
+func (w *twin) openBinance() {
+	all := binancetest.Exchange{binancetest.New(apiKey, apiSecret, time.Now)}
+	all[0].With(func(s *binancetest.State) { s.Balances["USDT"] = twinDeposit })
+	for _, coin := range w.coins()[1:] {
+		all = append(all, all[0].Market(coin, apiKey))
+	}
+	for _, s := range all {
+		w.markets = append(w.markets, binance{Server: s})
+	}
+	w.exchange = all
+}
+
+// play runs the day second by second.
+func (w *twin) play() {
+	end := max(w.storyOf(0).exit, w.storyOf(len(w.markets)-1).exit) + 3*time.Minute
+	if n := len(w.incidents); n > 0 {
+		end = max(end, w.incidents[n-1].to+recoveryTime)
+	}
+	w.quote()
+	w.start()
+	for at := dayBegins; at <= end; at += time.Second {
+		time.Sleep(at - dayTime())
+		i := w.incidentAt(at)
+		for _, s := range i.spells {
+			if s.from == at {
+				w.begin(s)
+			}
+		}
+		if at%(2*time.Second) == 0 { // a stream may be silent for three seconds
+			w.quote()
+			w.book()
+		}
+		down := w.during(downtimes...)
+		if !down && w.process.dead() {
+			w.start()
+		}
+		if w.pushed() && !down && !w.during(asleep, strategyAway) && at%(10*time.Second) == 0 {
+			w.push()
+		}
+		if i.events > 0 && at == i.to+recoveryTime || w.incidents == nil && at%(20*time.Minute) == 2*time.Minute {
+			w.inspect()
+		}
+	}
+}
+
+// left returns how long one of the troubles will still last, or 0.
+func (w *twin) left(troubles ...trouble) time.Duration {
+	now := dayTime()
+	for _, s := range w.incidentAt(now).spells {
+		if s.from <= now && now < s.to && slices.Contains(troubles, s.trouble) {
+			return s.to - now
+		}
+	}
+	return 0
+}
+
+func (w *twin) during(troubles ...trouble) bool { return w.left(troubles...) > 0 }
+
+// begin does what happens once, at the start of a spell.
+func (w *twin) begin(s spell) {
+	w.network.logf("EVENT %s", s)
+	if s.trouble == upgrade {
+		w.version++
+	}
+	if s.trouble == edit {
+		w.text = strings.Replace(w.text, "cooldownTicks: 5", "cooldownTicks: 4", 1)
+		w.text = strings.Replace(w.text, "maxTradesPerDay: 5", "maxTradesPerDay: 6", 1)
+	}
+	if s.trouble == powerCut {
+		w.process.kill()
+	}
+	if slices.Contains(downtimes, s.trouble) {
+		w.process.terminate()
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for host, route := range w.routes {
+		switch {
+		case s.trouble == packetsLost && host != strategyHost:
+			(&world{process: route}).silence()
+			time.AfterFunc(s.to-s.from+2*recoveryTime, route.kill)
+			delete(w.routes, host)
+		case w.unreachable(host) || w.inMaintenance(host):
+			route.kill()
+		}
+	}
+}
+
+func (w *twin) quote() {
+	status := "online"
+	if w.during(cancelOnly) {
+		status = "cancel_only"
+	}
+	for i, market := range w.markets {
+		price := w.price(i, dayTime())
+		market.quote(price, 100*fixed.One, status)
+		for name, source := range w.sources {
+			own := price
+			if name != w.venue {
+				own = scale(price, int64(name[0]%3)-1)
+			}
+			source[i].Set(own, own+spread)
+		}
+	}
+}
+
+// start starts a process. It sleeps by standing still wherever it reads its clock or dials.
+func (w *twin) start() {
+	w.running.Wait()
+	w.network.logf("START")
+	w.write("agent.yaml", w.text)
+	p := &process{world: w.network}
+	p.life, p.kill = context.WithCancel(context.Background())
+	ctx, terminate := context.WithCancel(p.life)
+	p.terminate = terminate
+	w.process = p
+	httpx.Dial = func(ctx context.Context, _, address string) (net.Conn, error) { return w.dial(ctx, p, address) }
+	o := p.options()
+	o.Version = fmt.Sprint("v1.0.", w.version)
+	o.Manifest = filepath.Join(w.dir, "agent.yaml")
+	o.Host.Log = w
+	o.Host.WrapLedger = func(l loop.Ledger) loop.Ledger { return mortalLedger{l, p} }
+	booted := time.Now().Add(-time.Minute)
+	o.Host.Clock = &loop.Clock{Wall: w.wall, Boot: func() time.Duration {
+		time.Sleep(w.left(asleep))
+		return time.Since(booted)
+	}}
+	w.running.Go(func() {
+		defer p.kill()
+		err := account.Run(ctx, config.Machine{Listen: statusAddress, InboxListen: inboxAddress}, o)
+		if ctx.Err() == nil {
+			w.find(manualSteps, dayTime(), "the daemon has exited: %v", err)
+			time.Sleep(recoveryTime / 2)
+		}
+	})
+}
+
+// wall is the daemon's clock. Without a battery, it continues from the time of the shutdown.
+func (w *twin) wall() time.Time {
+	time.Sleep(w.left(asleep))
+	if w.during(clockBehind) {
+		down := w.incidentAt(dayTime()).spells[0]
+		return time.Now().Add(down.from - down.to)
+	}
+	return time.Now()
+}
+
+// Write takes the daemon's log.
+func (w *twin) Write(line []byte) (int, error) {
+	if w.during(hangUp) {
+		return 0, syscall.EIO
+	}
+	w.network.logf("log %s", line)
+	return len(line), nil
+}
+
+func (w *twin) unreachable(host string) bool {
+	if host == strategyHost { // it is on the daemon's machine
+		return w.during(strategyAway)
+	}
+	source := streamtest.Hosts[host]
+	if source != "" && source != w.venue && w.during(sourcesDown) {
+		return true
+	}
+	return w.during(offline) || source == "coinbase" && w.during(sourceDown)
+}
+
+func (w *twin) inMaintenance(host string) bool {
+	return streamtest.Hosts[host] == w.venue && w.during(maintenance)
+}
+
+//nolint:contextcheck // a route lasts as long as its process
+func (w *twin) dial(ctx context.Context, p *process, address string) (net.Conn, error) {
+	time.Sleep(w.left(asleep))
+	host, _, _ := strings.Cut(address, ":")
+	isStream := strings.HasPrefix(host, "ws") || strings.HasPrefix(host, "stream.")
+	switch {
+	case p.dead() || w.unreachable(host) || isStream && !w.streams:
+		return nil, syscall.ECONNREFUSED
+	case host == strategyHost:
+	case w.during(noDNS):
+		return nil, &net.DNSError{Err: "server misbehaving", Name: host, IsTemporary: true}
+	case w.during(packetsLost):
+		time.Sleep(5 * time.Second)
+		return nil, os.ErrDeadlineExceeded
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	route := w.routes[host]
+	if route == nil || route.dead() {
+		route = &process{world: w.network}
+		route.life, route.kill = context.WithCancel(p.life)
+		w.routes[host] = route
+	}
+	return route.dial(ctx, "", address)
+}
+
+func (w *twin) bind(_ context.Context, _, address string) (net.Listener, error) {
+	l := newListener() //nolint:contextcheck // it lasts until it is closed
+	w.ports.Store(address, l)
+	return l, nil
+}
+
+// call sends a request to a port of the daemon, and returns the response's body.
+func (w *twin) call(method, url, body string) ([]byte, error) {
+	dial := func(_ context.Context, _, address string) (net.Conn, error) {
+		l, ok := w.ports.Load(address)
+		if !ok || l.(*listener).open.Err() != nil {
+			return nil, syscall.ECONNREFUSED
+		}
+		client, server := net.Pipe()
+		l.(*listener).accepted <- server
+		return client, nil
+	}
+	client := http.Client{Timeout: time.Second / 2, Transport: &http.Transport{DialContext: dial}}
+	defer client.CloseIdleConnections()
+	request := must(http.NewRequestWithContext(context.Background(), method, "http://"+url, strings.NewReader(body)))
+	response, err := client.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	return io.ReadAll(response.Body)
+}
+
+// push repeats the signal until it has its trade, because a pushed signal stands for only one tick.
+func (w *twin) push() {
+	want := w.storyOf(0).want(dayTime())
+	if want == core.Long && len(w.trades[0]) == 0 || want == core.Flat && w.holds(0) {
+		response, err := w.call(http.MethodPost, inboxAddress+"/"+inboxToken, fmt.Sprintf(`{"want": %q}`, want))
+		w.network.logf("PUSH %s: %s %v", want, response, err)
+	}
+}
+
+// ServeHTTP serves every host that the agents contact.
+func (w *twin) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return // the connection was cut
+	}
+	time.Sleep(2 * latency)
+	r = r.WithContext(r.Context())
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	inPath := func(part string) bool { return strings.Contains(r.URL.Path, part) }
+	switch source := streamtest.Hosts[r.Host]; {
+	case r.Host == strategyHost:
+		w.serveStrategy(rw, body)
+	case inPath("/heartbeat"):
+		w.beat.Store(time.Now().UnixNano())
+	case inPath("/events"):
+		w.receive(body)
+	case w.inMaintenance(r.Host):
+		rw.WriteHeader(http.StatusServiceUnavailable)
+	case inPath("/candles") || inPath("/klines"):
+		w.serveCandles(rw, r)
+	case source == w.venue && !streamtest.IsHandshake(r):
+		w.network.logf("%s %s %.160s", r.Method, r.URL.Path, body)
+		w.exchange.ServeHTTP(rw, r)
+	default:
+		w.sources[source].ServeHTTP(rw, r)
+	}
+}
+
+// serveCandles puts the market's number into the volume, from which the strategy reads it.
+func (w *twin) serveCandles(rw http.ResponseWriter, r *http.Request) {
+	market := slices.IndexFunc(w.coins(), func(coin string) bool { return strings.Contains(r.URL.String(), coin) })
+	volume := candle.Volume(fmt.Sprint(market + 1))
+	e := candletest.Exchange{Now: time.Now, At: func(ms int64) (candle.Candle, bool) {
+		price := w.price(market, w.closeOf(ms))
+		return candle.Candle{MS: ms, Open: price, High: price, Low: price, Close: price, Volume: volume}, true
+	}}
+	e.ServeHTTP(rw, r)
+}
+
+func (w *twin) closeOf(openMS int64) time.Duration {
+	return time.UnixMilli(openMS).Sub(firstClose) + w.candle()
+}
+
+func (w *twin) serveStrategy(rw http.ResponseWriter, body []byte) {
+	var request struct {
+		Tick uint64
+		Bar  struct{ Time, Volume int64 }
+	}
+	check(json.Unmarshal(body, &request))
+	want := w.storyOf(int(request.Bar.Volume) - 1).want(w.closeOf(request.Bar.Time))
+	w.network.logf("STRATEGY %s at tick %d", want, request.Tick)
+	fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, want)
+}
+
+func (w *twin) receive(body []byte) {
+	var n notify.Notification
+	check(json.Unmarshal(body, &n))
+	w.network.logf("NOTIFIED %s", n.Text)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.Contains(w.messages, n) { // one whose response is lost arrives twice
+		w.messages = append(w.messages, n)
+	}
+}

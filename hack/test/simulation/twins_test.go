@@ -1,0 +1,313 @@
+package simulation
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+var traceFlag = flag.Bool("trace", false, "trace each twin that meets events")
+
+// The fixed twin runs are those of the seeds below these numbers.
+const (
+	shortTwins = 2
+	longTwins  = 20
+)
+
+// harm is a kind of cost that an ordinary day must not have.
+type harm string
+
+const (
+	needlessOrders harm = "needless orders"
+	missedOrders   harm = "missed orders"
+	manualSteps    harm = "manual steps"
+	falseStatuses  harm = "false statuses"
+	extraMessages  harm = "extra messages"
+	otherTrades    harm = "trades of another size or price"
+)
+
+type finding struct {
+	harm harm
+	text string
+}
+
+func (w *twin) find(h harm, at time.Duration, format string, args ...any) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	text := fmt.Sprintf("at %v, after %v: %s", at, w.incidentAt(at).spells, fmt.Sprintf(format, args...))
+	w.findings = append(w.findings, finding{h, text})
+}
+
+// twinTrade is a fill in the exchange's books.
+type twinTrade struct {
+	at         time.Duration
+	side       core.Side
+	qty, price fixed.Value
+}
+
+func (t twinTrade) String() string {
+	return fmt.Sprintf("%s %s for %s at %v", t.side, t.qty, t.price, t.at)
+}
+
+// book adds the exchange's new fills to the trades.
+func (w *twin) book() {
+	for i, market := range w.markets {
+		for _, o := range market.books().orders {
+			if qty := o.total.Qty - w.booked[o.id]; qty > 0 {
+				w.booked[o.id] = o.total.Qty
+				w.trades[i] = append(w.trades[i], twinTrade{dayTime(), o.side, qty, o.price()})
+			}
+		}
+	}
+}
+
+func (w *twin) lastTrade(market int) twinTrade {
+	if n := len(w.trades[market]); n > 0 {
+		return w.trades[market][n-1]
+	}
+	return twinTrade{at: dayBegins}
+}
+
+func (w *twin) holds(market int) bool { return w.lastTrade(market).side == core.Buy }
+
+// inspect looks at the status and the heartbeat, as the owner would. It counts once for the account.
+func (w *twin) inspect() {
+	w.book()
+	var wrong []string
+	if silence := time.Since(time.Unix(0, w.beat.Load())); silence > recoveryTime {
+		wrong = append(wrong, "no heartbeat")
+	}
+	for i, coin := range w.coins() {
+		var s report.Status
+		body, err := w.call(http.MethodGet, statusAddress+"/"+strings.ToLower(coin)+"/statusz", "")
+		if err != nil || json.Unmarshal(body, &s) != nil || s.Report == nil {
+			wrong = append(wrong, fmt.Sprintf("%s has no report: %v %v", coin, s.NotReady, err))
+			continue
+		}
+		if r := s.Report; r.Phase == v1alpha1.PhaseHalted || r.Quarantine.Release == v1alpha1.ReleaseManual {
+			w.find(manualSteps, dayTime(), "%s waits for a command: %s%s", coin, r.Reason, r.Quarantine.Reason)
+		}
+		for _, complaint := range w.complaints(i, &s) {
+			wrong = append(wrong, coin+" "+complaint)
+		}
+	}
+	if wrong != nil {
+		w.find(falseStatuses, dayTime(), "%s", strings.Join(wrong, "; "))
+	}
+}
+
+// complaints returns what a market's status shows, although nothing is wrong.
+func (w *twin) complaints(market int, s *report.Status) (all []string) {
+	note := func(wrong bool, format string, args ...any) {
+		if wrong {
+			all = append(all, fmt.Sprintf(format, args...))
+		}
+	}
+	r := s.Report
+	note(!s.Ready(), "is not ready: %v", s.NotReady)
+	note(!r.Healthy, "is not healthy: %v", r.Anomaly)
+	note(!r.OracleFresh, "has no prices")
+	note(r.Sources.Excluded != "", "excludes %s", r.Sources.Excluded)
+	note(r.StrategyOutage != nil, "has no strategy")
+	note(r.Quarantine.Active, "is in quarantine for %s", r.Quarantine.Reason)
+	story := w.storyOf(market)
+	for _, changed := range []time.Duration{story.entry, story.exit} {
+		if since := dayTime() - changed; since >= 0 && since < 30*time.Second {
+			return all // a trade is under way
+		}
+	}
+	for _, b := range r.Blocks {
+		note(b.Kind != v1alpha1.BlockTrade && !w.followsFromALoss(b.Code, dayTime()), "is blocked by %s", b.Code)
+	}
+	held := w.holds(market)
+	note(r.Position.ExitPending, "is selling")
+	note(held != (r.Position.Cost != ""), "shows a position of %s after %v", r.Position.Quantity, w.lastTrade(market))
+	note(held != (len(w.markets[market].books().open()) == 1), "lacks its stop at the exchange, or has left an order")
+	note(held && !r.ExchangeStop.Working(), "shows no working stop")
+	return all
+}
+
+// followsFromALoss reports whether a code is that of the daily loss limit, after a fall of the price.
+func (w *twin) followsFromALoss(code string, at time.Duration) bool {
+	for market := range w.markets {
+		if s := w.storyOf(market); s.fallBps > 0 && at >= s.exit {
+			return strings.Contains(code, "DailyLoss")
+		}
+	}
+	return false
+}
+
+// judgeMessages allows one problem and one all-clear for each event. An all-clear counts for the event
+// of its problem, because that of a recurring problem is sent late.
+func (w *twin) judgeMessages() {
+	type key struct {
+		incident time.Duration
+		allClear bool
+	}
+	sent := map[key][]string{}
+	announced := map[string]time.Duration{}
+	for _, n := range w.messages {
+		at := n.Time.Sub(firstClose)
+		isProblem := n.Event == notify.Problem || n.Event == notify.Halted
+		if !isProblem && n.Event != notify.Resolved || w.followsFromALoss(n.Reason, at) {
+			continue
+		}
+		if n.Reason == "Hung" && slices.ContainsFunc(w.incidentAt(at).spells, func(s spell) bool {
+			return s.trouble == asleep && s.from <= at && at <= s.to
+		}) {
+			continue // on a real machine, the watchdog sleeps too
+		}
+		subject := n.Agent + " " + n.Reason
+		if isProblem {
+			announced[subject] = at
+		} else if begun, ok := announced[subject]; ok {
+			at = begun
+			delete(announced, subject)
+		}
+		i := w.incidentAt(at)
+		k := key{i.from, !isProblem}
+		sent[k] = append(sent[k], subject)
+		if len(sent[k]) > i.events {
+			w.find(extraMessages, at, "%s: %q", n.Event, sent[k])
+		}
+	}
+}
+
+// deadline returns by when the twin with events must have made a trade of the other one.
+func (d *day) deadline(t twinTrade) time.Duration {
+	const tradeTime = 15 * time.Second // a stop check and an order
+	due := t.at
+	for _, i := range d.incidents {
+		if i.from > due+tradeTime || i.to+recoveryTime < due {
+			continue
+		}
+		due = max(due, i.to)
+		// docs/protocol.md: for a process that starts after the close, a long counts for a tenth of a candle.
+		closed := due.Truncate(time.Hour)
+		if t.side == core.Buy && !d.pushed() && i.restarts() && due-closed > d.candle()/10 {
+			due = closed + time.Hour
+		}
+	}
+	return due + recoveryTime + 2*time.Second // the books are read that often
+}
+
+// judgeTrades compares the trades of a market with those of the twin that was left alone. It reports
+// whether they had to be identical, because no event has put one off until the price has changed.
+func (w *twin) judgeTrades(market int, alone []twinTrade) (identical bool) {
+	story := w.storyOf(market)
+	causes := map[core.Side]time.Duration{core.Buy: story.entry, core.Sell: story.exit}
+	made := map[core.Side]twinTrade{}
+	for _, t := range w.trades[market] {
+		_, again := made[t.side]
+		if again || t.at < causes[t.side] || t.side == core.Buy && t.at > story.exit+2*time.Second {
+			w.find(needlessOrders, t.at, "%s: %v", w.coins()[market], t)
+			continue
+		}
+		made[t.side] = t
+	}
+	identical = true
+	for _, want := range alone {
+		deadline := w.deadline(want)
+		identical = identical && w.price(market, deadline) == w.price(market, want.at)
+		got, ok := made[want.side]
+		switch {
+		case !ok && want.side == core.Sell && !w.holds(market): // the missed buy or needless sale is counted
+		case !ok || got.at > deadline:
+			w.find(missedOrders, deadline, "%s: expected %v, found %v", w.coins()[market], want, w.trades[market])
+		case identical && (!isNear(want.qty, got.qty) || !isNear(want.price, got.price)):
+			w.find(otherTrades, got.at, "%s: expected %v, found %v", w.coins()[market], want, got)
+		}
+	}
+	return identical
+}
+
+// isNear allows 5 basis points, because the median moves when a source is missing.
+func isNear(a, b fixed.Value) bool { return max(a-b, b-a) <= a/2000 }
+
+// leftAlone has the trades of each twin without events, which many seeds share.
+var leftAlone = map[setUp][][]twinTrade{}
+
+func tradesAlone(t *testing.T, s setUp) [][]twinTrade {
+	if leftAlone[s] == nil {
+		w := runTwin(t, day{setUp: s}, nil)
+		w.judgeMessages()
+		for market, trades := range w.trades {
+			w.judgeTrades(market, nil)
+			if len(trades) != 2 || w.findings != nil {
+				t.Fatalf("%+v without events: expected a buy and a sale, found %v and %v", s, trades, w.findings)
+			}
+		}
+		leftAlone[s] = w.trades
+	}
+	return leftAlone[s]
+}
+
+// compareTwins returns what a day's events have cost, and whether both twins had to trade identically.
+func compareTwins(t *testing.T, d day) (_ []finding, identical bool) {
+	var trace io.Writer
+	if *traceFlag {
+		trace = os.Stdout
+	}
+	w := runTwin(t, d, trace)
+	identical = true
+	for market, alone := range tradesAlone(t, d.setUp) {
+		identical = w.judgeTrades(market, alone) && identical
+	}
+	w.judgeMessages()
+	return w.findings, identical
+}
+
+func TestTwins(t *testing.T) {
+	from, to := seedRange(t, shortTwins)
+	runTwins(t, from, to)
+}
+
+func TestTwinsWithMoreSeedsLong(t *testing.T) {
+	tier.Long(t)
+	if *seedsFlag != "" {
+		t.Skip("-seeds replaces the fixed seeds")
+	}
+	runTwins(t, shortTwins, longTwins)
+}
+
+func runTwins(t *testing.T, from, to uint64) {
+	counts := map[harm]int{}
+	var events, alike, failed int
+	for seed := from; seed < to; seed++ {
+		d := drawDay(seed)
+		events += d.events()
+		findings, identical := compareTwins(t, d)
+		if identical {
+			alike++
+		}
+		for _, f := range findings {
+			counts[f.harm]++
+			t.Errorf("seed %d %v: %s: %s", seed, d.setUp, f.harm, f.text)
+		}
+		if findings != nil {
+			failed++
+			t.Logf("go test ./hack/test/simulation -run 'Twins$' -trace -seeds %d-%d", seed, seed+1)
+		}
+	}
+	t.Logf("%d seeds with %d events, %d fail; in %d both twins must trade identically", to-from, events, failed, alike)
+	for _, h := range []harm{needlessOrders, missedOrders, manualSteps, falseStatuses, extraMessages, otherTrades} {
+		t.Logf("%d %s", counts[h], h)
+	}
+	if to-from >= 10 && uint64(alike) <= (to-from)/2 {
+		t.Errorf("expected identical trades in most of the %d seeds, found them required in %d", to-from, alike)
+	}
+}
