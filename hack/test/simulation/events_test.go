@@ -174,6 +174,13 @@ var kinds = []kind{
 	{name: string(dead), undrawn: true, apply: (*world).stayDead},
 	{name: "loosen", undrawn: true, apply: (*world).loosen},
 
+	// Neither the exchange nor a source can be reached.
+	{name: string(blackout), undrawn: true, apply: func(w *world, d string) {
+		for _, c := range []condition{blackout, noQuorum, outage} {
+			w.until[c] = time.Now().Add(duration(d))
+		}
+	}},
+
 	// A fall, and what goes wrong in it: see drawFall.
 	{name: "fork", undrawn: true, apply: (*world).fork},
 	{name: "slide", undrawn: true, apply: (*world).slideFor},
@@ -226,6 +233,7 @@ type condition string
 
 const (
 	noQuorum   condition = "noquorum"   // sources b and c are down
+	blackout   condition = "blackout"   // so are source a and the exchange
 	noStrategy condition = "nostrategy" // the strategy does not respond
 	outage     condition = "outage"     // the exchange refuses connections, and resets those it has
 	noQueries  condition = "noqueries"  // the exchange fails every query of orders

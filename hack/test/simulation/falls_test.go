@@ -94,6 +94,10 @@ func drawFall(seed uint64) script {
 	add(15, "want", "flat")
 	add(30, "level", "stop/90000", "stop/10", "stop/-1", "stop/-100", "stop/-9990", "target/-9990", "target/1")
 	add(70, "wait", pause(11))
+	if seed/2%2 == 1 {
+		add(100, pick(r, "blackout", "blackout", "noquorum", "outage"), "20s", "70s", "3m")
+		add(40, "wait", "1m") // longer than maxAgeHeld
+	}
 	if r.IntN(2) == 0 {
 		add(100, "slide", "10/25s", "25/10s", "60/4s") // nearly to the stop
 		overload(30)
@@ -205,10 +209,20 @@ func validatesFirst(w *world, s *submission) error {
 	return err
 }
 
-// settle waits for the end of the overload and of the exit, and values the account.
+// sellsAfterAnOutage bounds the exit of a fall, if an outage of the exchange was the last thing in its way.
+func sellsAfterAnOutage(w *world, _ books) error {
+	back := w.until[outage]
+	if w.fall.stake == 0 || w.exitDue.IsZero() || w.exitDue.After(back) || w.hindered.After(back) {
+		return nil
+	}
+	return expect(time.Since(back) <= reactionTime,
+		"expected a sale within %v of the outage's end, found %s still held", reactionTime, w.exitQty)
+}
+
+// settle waits for the end of the faults and of the exit, and values the account.
 func (w *world) settle() {
 	if !w.fall.diesAtFork {
-		w.await(time.Minute, func() bool { return !w.overloaded() })
+		w.await(3*time.Minute, func() bool { return !w.overloaded() && !w.during(outage) && !w.during(noQuorum) })
 		w.requestFaults = nil
 		w.await(protectTime, func() bool { return !w.unprotected() })
 		w.fail("protects its position again",
@@ -324,6 +338,10 @@ func TestFalls(t *testing.T) {
 		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", failedSwap},
 		{"a gap, and back", "gap=600 wait=12s slide=-25/10s", recoveredGap},
 		{"a gap between two limits", "rise=150 wait=9s gap=600 busy=query/15s slide=10/30s", raisedStop},
+		{"an outage before a rise", "blackout=70s wait=90s slide=-25/5s", ""},
+		{"a gap in an outage", "blackout=100s gap=1000 wait=2m", ""},
+		{"a gap, and only the venue is back", "blackout=70s noquorum=3m gap=1000 wait=90s", ""},
+		{"a gap while only the venue is away", "outage=70s gap=1000 wait=90s", ""},
 		{"flat before a rise", "want=flat wait=6s slide=-25/5s", earlySale},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {

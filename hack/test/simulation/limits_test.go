@@ -36,6 +36,12 @@ func (s *script) addLimits(r *rand.Rand) {
 	for _, e := range added { // early, because many faults end the buys of a run
 		s.events = slices.Insert(s.events, 1+r.IntN(min(len(s.events), 12)), e)
 	}
+	// An outage begins while a position is held, and may hide a fall.
+	s.events = slices.Insert(s.events, 1+r.IntN(4),
+		event{"wait", "2s"},
+		event{pick(r, "blackout", "blackout", "noquorum"), pick(r, "20s", "70s")},
+		event{"fall", pick(r, "0", "0", "350", "450")},
+		event{"wait", pick(r, "10s", "80s")})
 }
 
 // lose lets the agent buy, and the price fall by bps until it has sold.

@@ -83,7 +83,7 @@ func (w *world) wick(bps int64) {
 func (w *world) source(n int64) (price fixed.Value, state string) {
 	price = scale(w.price, (3+w.apart)*(n-1))
 	state = "ok"
-	if n == 0 {
+	if n == 0 && !w.during(blackout) {
 		state = cmp.Or(w.firstSource, "ok")
 	} else if w.during(noQuorum) {
 		state = "down"

@@ -13,7 +13,7 @@ import (
 const sellsForACause = "sells only for a cause"
 
 // cause is a reason to sell, as the world sees it. docs/stops.md and docs/troubleshooting.md list
-// them. A restart, a short outage or a wrong source is none.
+// them. A restart, a wrong source or a short outage is none. While a stop rests, no outage is.
 type cause string
 
 const (
@@ -23,7 +23,6 @@ const (
 	commanded     cause = "command"
 	outsidePolicy cause = "policy"
 	stalePrices   cause = "stale prices"
-	blindStart    cause = "start without prices"
 	ledgerFailed  cause = "failed ledger"
 	orderRejected cause = "rejected order"
 	orderUnknown  cause = "unknown order"
@@ -37,8 +36,6 @@ const (
 	reactionTime = checkInterval + 5*time.Second
 	// ambiguousAfter is how long an order's status may be unknown: its life of 5 s, and maxAge.
 	ambiguousAfter = 15 * time.Second
-	// firstQuorumTime is how long a new process waits for a quorum, unless a command waits too.
-	firstQuorumTime = 10 * time.Second
 )
 
 // saleEvidence is what the world knows of the reasons to sell the current position. A buy clears it.
@@ -104,13 +101,18 @@ func (w *world) noteCauses(b books) {
 		w.allowSale(outsidePolicy, reactionTime)
 	case w.during(diskBroken):
 		w.allowSale(ledgerFailed, reactionTime)
-	case blind && now.Sub(w.quorumSeen) > maxAgeHeld-checkInterval:
+	case blind && now.Sub(w.quorumSeen) > maxAgeHeld-checkInterval && !w.stopRests(b):
 		w.allowSale(stalePrices, reactionTime)
-	case blind && !w.booted.IsZero() && (now.Sub(w.booted) >= firstQuorumTime || w.commandWaits):
-		w.allowSale(blindStart, reactionTime)
 	case now.Sub(w.settled) >= ambiguousAfter:
 		w.allowSale(orderUnknown, nextTick)
 	}
+}
+
+// stopRests reports whether the exchange has a stop that the manifest wants, and has confirmed it.
+func (w *world) stopRests(b books) bool {
+	wanted := w.process == nil || w.process.config.Params.StopStepBps > 0
+	open := b.open()
+	return wanted && !w.unsettled && len(open) == 1 && open[0].stop
 }
 
 // stopIsReached reports whether the market or the exchange's quote is at a stop, or a wick has sold
@@ -152,12 +154,14 @@ func hasAReasonToSell(w *world, s *submission) error {
 // TestASaleIsJudgedByItsOwnCause submits a sell that the daemon has not decided.
 func TestASaleIsJudgedByItsOwnCause(t *testing.T) {
 	for events, allowed := range map[string]bool{
-		"restart wait=5s noquorum=20s wait=10s": false,
-		"fall=350 wait=15s hold hold":           false, // that fall was the last position's
-		"halt wait=6s fall=350":                 true,
-		"outage=90s fall=350 wait=20s rise=250": true, // the exit is held up
-		"wait=90s flatten release wait=10s":     true,
-		"wait=90s flatten release wait=16s":     false,
+		"restart wait=5s noquorum=20s wait=10s":      false,
+		"fall=350 wait=15s hold hold":                false, // that fall was the last position's
+		"halt wait=6s noquorum=2m wait=90s":          true,
+		"edit=stop100 wait=20s noquorum=2m wait=90s": false, // its stop rests
+		"halt wait=6s fall=350":                      true,
+		"outage=90s fall=350 wait=20s rise=250":      true, // the exit is held up
+		"wait=90s flatten release wait=10s":          true,
+		"wait=90s flatten release wait=16s":          false,
 	} {
 		r := runWith(t, must(parse("binance 5s: hold wait=2s "+events)), nil, func(w *world) {
 			w.judgeSubmission(&submission{id: "needless", side: core.Sell})
