@@ -159,7 +159,7 @@ func (w *twin) openBinance() {
 func (w *twin) play() {
 	end := max(w.storyOf(0).exit, w.storyOf(len(w.markets)-1).exit) + 3*time.Minute
 	if n := len(w.incidents); n > 0 {
-		end = max(end, w.incidents[n-1].to+recoveryTime)
+		end = w.incidents[n-1].to + recoveryTime
 	}
 	w.quote()
 	w.start()

@@ -157,6 +157,8 @@ func (w *twin) judgeMessages() {
 	type key struct {
 		incident time.Duration
 		allClear bool
+		// seller is the agent whose sale the event holds up. The owner must hear of that too.
+		seller string
 	}
 	sent := map[key][]string{}
 	announced := map[string]time.Duration{}
@@ -179,12 +181,20 @@ func (w *twin) judgeMessages() {
 			delete(announced, subject)
 		}
 		i := w.incidentAt(at)
-		k := key{i.from, !isProblem}
+		k := key{incident: i.from, allClear: !isProblem}
+		if n.Reason == "ExitPending" && w.saleIsDue(slices.Index(w.coins(), strings.ToUpper(n.Agent)), at) {
+			k.seller = n.Agent
+		}
 		sent[k] = append(sent[k], subject)
 		if len(sent[k]) > i.events {
 			w.find(extraMessages, at, "%s: %q", n.Event, sent[k])
 		}
 	}
+}
+
+// saleIsDue reports whether a market's story has ended by a time, and its position was not yet sold.
+func (w *twin) saleIsDue(market int, at time.Duration) bool {
+	return at >= w.storyOf(market).exit && (w.holds(market) || at <= w.lastTrade(market).at)
 }
 
 // deadline returns by when the twin with events must have made a trade of the other one.
@@ -282,6 +292,30 @@ func TestTwinsWithMoreSeedsLong(t *testing.T) {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
 	runTwins(t, shortTwins, longTwins)
+}
+
+// ordinaryDay returns a day on Kraken with a buy at the first close, and one event.
+func ordinaryDay(spells ...spell) day {
+	i := incident{from: spells[0].from, events: 1}
+	for _, s := range spells {
+		i.add(s.trouble, s.from, s.to)
+	}
+	return day{setUp: setUp{venue: "kraken", file: "one"}, incidents: []incident{i}}
+}
+
+// TestTwinRegressions runs only until the event is over. The position must have been bought by then.
+func TestTwinRegressions(t *testing.T) {
+	const s = time.Second
+	for _, spells := range [][]spell{
+		{{maintenance, 0, 60 * s}},
+		{{powerCut, 60 * s, 70 * s}, {offline, 70 * s, 95 * s}},
+	} {
+		w := runTwin(t, ordinaryDay(spells...), nil)
+		w.judgeMessages()
+		if len(w.trades[0]) != 1 || w.findings != nil {
+			t.Errorf("%v: expected one buy and no harm, found %v and %v", spells, w.trades, w.findings)
+		}
+	}
 }
 
 func runTwins(t *testing.T, from, to uint64) {
