@@ -2,6 +2,7 @@ package loop
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -26,9 +27,10 @@ const (
 	clockStepped
 	notReady   // A gate, the Lease, the Tau binary or startup reconciliation blocks buys.
 	recovering // Only clean ticks end the effects of an anomaly.
+	sourceDown // It blocks no buy, but the status shows it.
 
 	// Only a request can show that these are over.
-	needsPrices  = noQuorum | clockSkewed
+	needsPrices  = noQuorum | clockSkewed | sourceDown
 	needsAccount = venueDown | clockSkewed
 )
 
@@ -62,6 +64,7 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	limits := l.boot.Params.Freshness
 	fresh, _ := guard.Freshness(limits, o.Quotes, o.MS) // An overflow is no quorum.
 	note(noQuorum, !fresh.OK)
+	note(sourceDown, slices.ContainsFunc(o.Quotes, func(q guard.Quote) bool { return q.Err != "" }))
 	note(venueDown, o.Account.Err != "" || o.Account.MarketStatus != "")
 	note(clockSkewed, limits.MaxSkewMS > 0 && !guard.Skew(limits.MaxSkewMS, o.Quotes, o.Account.Clock()).OK)
 	note(clockStepped, o.ClockStepMS != 0)
@@ -88,7 +91,9 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 }
 
 // candlesWait reports whether new candles wait for the end of the last tick's trouble.
-func (l *Loop) candlesWait() bool { return l.trouble != 0 && !l.Executor.Exposed() && l.rechecks() }
+func (l *Loop) candlesWait() bool {
+	return l.trouble&^sourceDown != 0 && !l.Executor.Exposed() && l.rechecks()
+}
 
 // recheckAt returns when recheck is due, or Never.
 func (l *Loop) recheckAt() time.Duration {

@@ -309,6 +309,7 @@ func TestTwinRegressions(t *testing.T) {
 	for _, spells := range [][]spell{
 		{{maintenance, 0, 60 * s}},
 		{{powerCut, 60 * s, 70 * s}, {offline, 70 * s, 95 * s}},
+		{{restart, 60 * s, 70 * s}, {sourceDown, 60 * s, 90 * s}},
 	} {
 		w := runTwin(t, ordinaryDay(spells...), nil)
 		w.judgeMessages()
