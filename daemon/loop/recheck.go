@@ -16,6 +16,7 @@ import (
 //  2. A flat agent gets the clean ticks that end a failure echo or an Auto quarantine as extra ticks.
 //  3. A flat agent leaves its candle for the first tick without trouble, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
+//  4. Extra ticks repeat the request for a candle that a restart of the strategy has lost.
 
 // trouble is a set of things that block buys, and pass without the user.
 type trouble uint8
@@ -80,6 +81,9 @@ func (l *Loop) recovers() bool {
 	return afterAnomaly && !s.Quarantine.Manual && l.idle()
 }
 
+// needsTicks reports whether there is trouble that only a tick can end.
+func (l *Loop) needsTicks() bool { return l.recovers() || l.proposals.Repeats() }
+
 // takeCandles notes the tick's trouble, and gives it the new candles unless they wait for a later one.
 func (l *Loop) takeCandles(obs *core.Observation) {
 	if l.Rechecks {
@@ -97,11 +101,11 @@ func (l *Loop) candlesWait() bool {
 
 // recheckAt returns when recheck is due, or Never.
 func (l *Loop) recheckAt() time.Duration {
-	if !l.rechecks() || l.trouble == 0 && !l.recovers() {
+	if !l.rechecks() || l.trouble == 0 && !l.needsTicks() {
 		return Never
 	}
 	anomalyLasts := len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
-	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts {
+	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts || l.proposals.Repeats() {
 		return l.due.checked + remotePause
 	}
 	return l.due.checked + recheckPause
@@ -110,7 +114,7 @@ func (l *Loop) recheckAt() time.Duration {
 // recheck reads again what the last tick lacked, and runs an extra tick if that would get further.
 func (l *Loop) recheck(running context.Context) error {
 	l.due.checked = l.Clock.Boot()
-	if !l.recovers() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
+	if !l.needsTicks() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
 		return nil
 	}
 	l.prepareGates(running)

@@ -310,6 +310,7 @@ func TestTwinRegressions(t *testing.T) {
 		{{maintenance, 0, 60 * s}},
 		{{powerCut, 60 * s, 70 * s}, {offline, 70 * s, 95 * s}},
 		{{restart, 60 * s, 70 * s}, {sourceDown, 60 * s, 90 * s}},
+		{{strategyAway, 0, 45 * s}},
 	} {
 		w := runTwin(t, ordinaryDay(spells...), nil)
 		w.judgeMessages()
