@@ -2,7 +2,6 @@ package loop
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -65,7 +64,9 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	limits := l.boot.Params.Freshness
 	fresh, _ := guard.Freshness(limits, o.Quotes, o.MS) // An overflow is no quorum.
 	note(noQuorum, !fresh.OK)
-	note(sourceDown, slices.ContainsFunc(o.Quotes, func(q guard.Quote) bool { return q.Err != "" }))
+	for i := range o.Quotes {
+		note(sourceDown, limits.WhyStale(i, &o.Quotes[i], o.MS) != "")
+	}
 	note(venueDown, o.Account.Err != "" || o.Account.MarketStatus != "")
 	note(clockSkewed, limits.MaxSkewMS > 0 && !guard.Skew(limits.MaxSkewMS, o.Quotes, o.Account.Clock()).OK)
 	note(clockStepped, o.ClockStepMS != 0)

@@ -311,6 +311,7 @@ func TestTwinRegressions(t *testing.T) {
 		{{powerCut, 60 * s, 70 * s}, {offline, 70 * s, 95 * s}},
 		{{restart, 60 * s, 70 * s}, {sourceDown, 60 * s, 90 * s}},
 		{{strategyAway, 0, 45 * s}},
+		{{restart, 60 * s, 150 * s}, {clockBehind, 150 * s, 160 * s}},
 	} {
 		w := runTwin(t, ordinaryDay(spells...), nil)
 		w.judgeMessages()
