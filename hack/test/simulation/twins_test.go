@@ -321,6 +321,14 @@ func TestTwinRegressions(t *testing.T) {
 	}
 }
 
+func TestExitThatWaitsForTheVenueIsNoStall(t *testing.T) {
+	s := must(parse("kraken 5s stop: hold wait=5s outage=1m want=flat wait=55s"))
+	var q core.Quarantine
+	if f := runWith(t, s, nil, func(w *world) { q = w.quarantine }).failure; f != nil || q.Active {
+		t.Errorf("expected no quarantine, found %+v and %v", q, f)
+	}
+}
+
 func runTwins(t *testing.T, from, to uint64) {
 	counts := map[harm]int{}
 	var events, alike, failed int
