@@ -329,6 +329,19 @@ func TestExitThatWaitsForTheVenueIsNoStall(t *testing.T) {
 	}
 }
 
+func TestEditOfTheCooldownAfterASaleNeedsNoCommand(t *testing.T) {
+	s := must(parse("binance 1m: hold want=flat"))
+	r := runWith(t, s, nil, func(w *world) {
+		w.await(2*w.interval, func() bool { return !w.holding() })
+		w.manifest = append(w.manifest, "risk: {cooldownTicks: 3}")
+		w.stop()
+		w.pass(10 * time.Second)
+	})
+	if r.failure != nil {
+		t.Error(r.failure)
+	}
+}
+
 func runTwins(t *testing.T, from, to uint64) {
 	counts := map[harm]int{}
 	var events, alike, failed int
