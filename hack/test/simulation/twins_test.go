@@ -342,6 +342,17 @@ func TestEditOfTheCooldownAfterASaleNeedsNoCommand(t *testing.T) {
 	}
 }
 
+func TestWrongClockSendsOneMessageForTheAccount(t *testing.T) {
+	d := ordinaryDay(spell{powerCut, -7 * time.Minute, -4 * time.Minute},
+		spell{clockBehind, -4 * time.Minute, -3 * time.Minute})
+	d.setUp = setUp{venue: "binance", file: "two"}
+	w := runTwin(t, d, nil)
+	w.judgeMessages()
+	if w.findings != nil {
+		t.Errorf("expected no harm, found %v", w.findings)
+	}
+}
+
 func runTwins(t *testing.T, from, to uint64) {
 	counts := map[harm]int{}
 	var events, alike, failed int
