@@ -23,6 +23,7 @@
 // was archived.
 //
 // Each exit needs a cause that is in force, or has just ended: see sales_test.go.
+// Stale prices are none while an exchange stop rests.
 // A fault can extend that time, but does not begin it. The built-in signal's sells are not judged.
 //
 // # Falls
@@ -32,9 +33,34 @@
 // exchange's books, the running daemon may lose a tenth of a percent of the position more. Four
 // exceptions are counted: a swap that fails after its validation, a gap that recovers, a gap that
 // passes only the stop that the running daemon has raised, and a sale after which the price rises
-// without having reached the dead daemon's stop.
+// without having reached the dead daemon's stop. Half of the falls have an outage, and so has every
+// seed with limits. A fall that it hid must be sold within 15 s of the exchange's return.
 //
 //	go test ./hack/test/simulation -v -run DeadOne -seeds 0-2000 -timeout 1h
+//
+// # Twin runs
+//
+// A seed also draws an ordinary day for a file of taud init, Live, with at least 20 events: outages,
+// sleep, restarts and edits. One meets each hourly close. The exchange's fills are compared with those
+// of a twin that is left alone, and polls its prices. Each of these counts must be 0:
+//
+//	needless orders  a fill that neither the signal nor the price explains
+//	missed orders    a trade of the other twin is still missing a minute after the event
+//	manual steps     the daemon has exited, or waits for a command
+//	false statuses   a minute after the event, /statusz or the heartbeat still shows it
+//	extra messages   more than one problem and one all-clear for an event
+//
+// Sizes and prices must agree too, unless an event puts a trade off until the price has changed. Two
+// things are allowed: a sale that is held up has a message of its own, and a process that starts more
+// than a tenth of a candle after its close buys at the next one.
+//
+//	go test ./hack/test/simulation -v -run 'Twins$' -seeds 0-500 -timeout 1h
+//
+// A day has one trade in each market, so cooldowns are not judged. The strategy is a service. Timers
+// keep running in sleep, as after SIGSTOP, and a closed terminal is a stop whose log fails.
+//
+// Some seeds fail, such as 15: a buy that meets the very start of an event is rejected, which costs a
+// quarantine and a cooldown.
 //
 // # Failures
 //
@@ -50,8 +76,8 @@
 // # Limitations
 //
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
-// it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and the
-// daemon's HTTP server never gets its port. A crash loses no write that was not synced: see
+// it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and only
+// in twin runs does the daemon get its ports. A crash loses no write that was not synced: see
 // hack/test/integration/crash for that. The rate limit is judged only until the first restart.
 //
 // A script does not fix the jitter of a source's retries, nor the order of things that are due at

@@ -61,7 +61,7 @@ type setUp struct {
 	story       int // that of the first market; the second has the next
 }
 
-// setUps lack their venue. Each serves four seeds in a row, so the first five serve the fixed ones.
+// setUps lack their venue. Each serves four seeds in a row.
 var setUps = []setUp{
 	{file: "one", story: 3},
 	{file: "one", story: 0},

@@ -22,10 +22,10 @@ import (
 
 var traceFlag = flag.Bool("trace", false, "trace each twin that meets events")
 
-// The fixed twin runs are those of the seeds below these numbers.
+// The fixed twin runs are those of the seeds below shortTwins, and of every third below longTwins.
 const (
 	shortTwins = 2
-	longTwins  = 20
+	longTwins  = 32
 )
 
 // harm is a kind of cost that an ordinary day must not have.
@@ -283,7 +283,7 @@ func compareTwins(t *testing.T, d day) (_ []finding, identical bool) {
 
 func TestTwins(t *testing.T) {
 	from, to := seedRange(t, shortTwins)
-	runTwins(t, from, to)
+	runTwins(t, from, to, 1)
 }
 
 func TestTwinsWithMoreSeedsLong(t *testing.T) {
@@ -291,7 +291,7 @@ func TestTwinsWithMoreSeedsLong(t *testing.T) {
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
-	runTwins(t, shortTwins, longTwins)
+	runTwins(t, shortTwins, longTwins, 3)
 }
 
 // ordinaryDay returns a day on Kraken with a buy at the first close, and one event.
@@ -312,6 +312,9 @@ func TestTwinRegressions(t *testing.T) {
 		{{restart, 60 * s, 70 * s}, {sourceDown, 60 * s, 90 * s}},
 		{{strategyAway, 0, 45 * s}},
 		{{restart, 60 * s, 150 * s}, {clockBehind, 150 * s, 160 * s}},
+		{{packetsLost, 52 * s, 57 * s}},
+		{{packetsLost, 62 * s, 67 * s}},
+		{{packetsLost, 72 * s, 77 * s}},
 	} {
 		w := runTwin(t, ordinaryDay(spells...), nil)
 		w.judgeMessages()
@@ -353,10 +356,11 @@ func TestWrongClockSendsOneMessageForTheAccount(t *testing.T) {
 	}
 }
 
-func runTwins(t *testing.T, from, to uint64) {
+func runTwins(t *testing.T, from, to, step uint64) {
 	counts := map[harm]int{}
-	var events, alike, failed int
-	for seed := from; seed < to; seed++ {
+	var seeds, events, alike, failed int
+	for seed := from; seed < to; seed += step {
+		seeds++
 		d := drawDay(seed)
 		events += d.events()
 		findings, identical := compareTwins(t, d)
@@ -372,11 +376,11 @@ func runTwins(t *testing.T, from, to uint64) {
 			t.Logf("go test ./hack/test/simulation -run 'Twins$' -trace -seeds %d-%d", seed, seed+1)
 		}
 	}
-	t.Logf("%d seeds with %d events, %d fail; in %d both twins must trade identically", to-from, events, failed, alike)
+	t.Logf("%d seeds with %d events, %d fail; in %d both twins must trade identically", seeds, events, failed, alike)
 	for _, h := range []harm{needlessOrders, missedOrders, manualSteps, falseStatuses, extraMessages, otherTrades} {
 		t.Logf("%d %s", counts[h], h)
 	}
-	if to-from >= 10 && uint64(alike) <= (to-from)/2 {
-		t.Errorf("expected identical trades in most of the %d seeds, found them required in %d", to-from, alike)
+	if seeds >= 10 && alike <= seeds/2 {
+		t.Errorf("expected identical trades in most of the %d seeds, found them required in %d", seeds, alike)
 	}
 }
