@@ -15,6 +15,7 @@ import (
 //  2. A flat agent gets the clean ticks that end a failure echo or an Auto quarantine as extra ticks.
 //  3. A flat agent leaves its candle for the first tick without trouble, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
+//  4. Extra ticks repeat the request for a candle that a restart of the strategy has lost.
 
 // trouble is a set of things that block buys, and pass without the user.
 type trouble uint8
@@ -26,9 +27,10 @@ const (
 	clockStepped
 	notReady   // A gate, the Lease, the Tau binary or startup reconciliation blocks buys.
 	recovering // Only clean ticks end the effects of an anomaly.
+	sourceDown // It blocks no buy, but the status shows it.
 
 	// Only a request can show that these are over.
-	needsPrices  = noQuorum | clockSkewed
+	needsPrices  = noQuorum | clockSkewed | sourceDown
 	needsAccount = venueDown | clockSkewed
 )
 
@@ -62,6 +64,9 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	limits := l.boot.Params.Freshness
 	fresh, _ := guard.Freshness(limits, o.Quotes, o.MS) // An overflow is no quorum.
 	note(noQuorum, !fresh.OK)
+	for i := range o.Quotes {
+		note(sourceDown, limits.WhyStale(i, &o.Quotes[i], o.MS) != "")
+	}
 	note(venueDown, o.Account.Err != "" || o.Account.MarketStatus != "")
 	note(clockSkewed, limits.MaxSkewMS > 0 && !guard.Skew(limits.MaxSkewMS, o.Quotes, o.Account.Clock()).OK)
 	note(clockStepped, o.ClockStepMS != 0)
@@ -77,6 +82,9 @@ func (l *Loop) recovers() bool {
 	return afterAnomaly && !s.Quarantine.Manual && l.idle()
 }
 
+// needsTicks reports whether there is trouble that only a tick can end.
+func (l *Loop) needsTicks() bool { return l.recovers() || l.proposals.Repeats() }
+
 // takeCandles notes the tick's trouble, and gives it the new candles unless they wait for a later one.
 func (l *Loop) takeCandles(obs *core.Observation) {
 	if l.Rechecks {
@@ -88,15 +96,17 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 }
 
 // candlesWait reports whether new candles wait for the end of the last tick's trouble.
-func (l *Loop) candlesWait() bool { return l.trouble != 0 && !l.Executor.Exposed() && l.rechecks() }
+func (l *Loop) candlesWait() bool {
+	return l.trouble&^sourceDown != 0 && !l.Executor.Exposed() && l.rechecks()
+}
 
 // recheckAt returns when recheck is due, or Never.
 func (l *Loop) recheckAt() time.Duration {
-	if !l.rechecks() || l.trouble == 0 && !l.recovers() {
+	if !l.rechecks() || l.trouble == 0 && !l.needsTicks() {
 		return Never
 	}
 	anomalyLasts := len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
-	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts {
+	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts || l.proposals.Repeats() {
 		return l.due.checked + remotePause
 	}
 	return l.due.checked + recheckPause
@@ -105,7 +115,7 @@ func (l *Loop) recheckAt() time.Duration {
 // recheck reads again what the last tick lacked, and runs an extra tick if that would get further.
 func (l *Loop) recheck(running context.Context) error {
 	l.due.checked = l.Clock.Boot()
-	if !l.recovers() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
+	if !l.needsTicks() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
 		return nil
 	}
 	l.prepareGates(running)
