@@ -158,7 +158,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no quorum of fresh prices for 5 minutes'
-        description: 'Buys are blocked. A position is sold after `oracle.maxAgeHeld`.'
+        description: 'Buys are blocked. A position without an exchange stop is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
       # In mode Live without an exchange stop, every first start waits 332 s.
