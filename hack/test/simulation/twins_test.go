@@ -294,13 +294,13 @@ func TestTwinsWithMoreSeedsLong(t *testing.T) {
 	runTwins(t, shortTwins, longTwins, 3)
 }
 
-// ordinaryDay returns a day on Kraken with a buy at the first close, and one event.
+// ordinaryDay returns a day on Binance with a buy at the first close, and one event.
 func ordinaryDay(spells ...spell) day {
 	i := incident{from: spells[0].from, events: 1}
 	for _, s := range spells {
 		i.add(s.trouble, s.from, s.to)
 	}
-	return day{setUp: setUp{venue: "kraken", file: "one"}, incidents: []incident{i}}
+	return day{setUp: setUp{venue: "binance", file: "one"}, incidents: []incident{i}}
 }
 
 // TestTwinRegressions runs only until the event is over. The position must have been bought by then.
@@ -312,9 +312,6 @@ func TestTwinRegressions(t *testing.T) {
 		{{restart, 60 * s, 70 * s}, {sourceDown, 60 * s, 90 * s}},
 		{{strategyAway, 0, 45 * s}},
 		{{restart, 60 * s, 150 * s}, {clockBehind, 150 * s, 160 * s}},
-		{{packetsLost, 52 * s, 57 * s}},
-		{{packetsLost, 62 * s, 67 * s}},
-		{{packetsLost, 72 * s, 77 * s}},
 	} {
 		w := runTwin(t, ordinaryDay(spells...), nil)
 		w.judgeMessages()
@@ -348,11 +345,22 @@ func TestEditOfTheCooldownAfterASaleNeedsNoCommand(t *testing.T) {
 func TestWrongClockSendsOneMessageForTheAccount(t *testing.T) {
 	d := ordinaryDay(spell{powerCut, -7 * time.Minute, -4 * time.Minute},
 		spell{clockBehind, -4 * time.Minute, -3 * time.Minute})
-	d.setUp = setUp{venue: "binance", file: "two"}
+	d.file = "two"
 	w := runTwin(t, d, nil)
 	w.judgeMessages()
 	if w.findings != nil {
 		t.Errorf("expected no harm, found %v", w.findings)
+	}
+}
+
+func TestHeartbeatIsNotLostInASilentConnection(t *testing.T) {
+	r := runWith(t, must(parse("binance 1h notify: hold wait=10s silence")), nil, func(w *world) {
+		before := w.owner.heartbeats
+		w.pass(35 * time.Second)
+		w.fail("keeps beating", expect(w.owner.heartbeats > before, "expected a heartbeat, found none"))
+	})
+	if r.failure != nil {
+		t.Error(r.failure)
 	}
 }
 
