@@ -206,7 +206,7 @@ func (d *day) deadline(t twinTrade) time.Duration {
 			continue
 		}
 		due = max(due, i.to)
-		// docs/protocol.md: for a process that starts after the close, a long counts for a tenth of a candle.
+		// After a later start, a long counts for a tenth of a candle: see docs/protocol.md.
 		closed := due.Truncate(time.Hour)
 		if t.side == core.Buy && !d.pushed() && i.restarts() && due-closed > d.candle()/10 {
 			due = closed + time.Hour
