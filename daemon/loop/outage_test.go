@@ -161,3 +161,17 @@ func TestCooldownAfterAStopBeginsAtTheNextRegularTick(t *testing.T) {
 		t.Errorf("want 4 regular ticks without a buy, got %d", got)
 	}
 }
+
+func TestBuyThatMeetsAnOutageIsAnAnomalyOnlyUnderTheStrictRule(t *testing.T) {
+	for grace, want := range map[string]bool{"0s": true, "1ms": false} {
+		g := newGuarded(t, "oracle: {maxAgeHeld: "+grace+"}")
+		g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
+			return venue.OrderStatus{Result: core.Rejected, Transient: true}
+		}
+		g.Start()
+		g.Tick(2)
+		if got := g.State().Quarantine.Active; got != want {
+			t.Errorf("maxAgeHeld %s: want a quarantine: %t, got %t", grace, want, got)
+		}
+	}
+}

@@ -322,7 +322,7 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 }
 
 func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
-	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}", "oracle: {maxAgeHeld: 0s}")
+	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
 	s := &keeper{}
 	a.Strategy = &longOnce{keeper: s}
 	a.Start()

@@ -677,7 +677,8 @@ var causes = []cause{
 		},
 	},
 	{
-		name: "no response for too long", parts: "signal", blocks: reason.NotWanted, exits: reason.StrategyFlat,
+		// An outage would excuse it.
+		name: "no response for too long", parts: "signal prices", blocks: reason.NotWanted, exits: reason.StrategyFlat,
 		set: func(w *world) {
 			w.p.Strategy.SilentTicks = 1
 			w.o.Proposal = &core.Proposal{Missing: "timeout"}
