@@ -47,7 +47,7 @@ var sampleLines = map[string]int{
 	"17-risk-policy/1-capital.yaml":                  12,
 	"17-risk-policy/2-one-account-btc.yaml":          12,
 	"17-risk-policy/2-one-account-eth.yaml":          12,
-	"17-risk-policy/3-policy.yaml":                   14,
+	"17-risk-policy/3-policy.yaml":                   15,
 	"17-risk-policy/3-roles.yaml":                    11,
 	"17-risk-policy/5-another-market.yaml":           12,
 	"17-risk-policy/5-another-name.yaml":             12,
