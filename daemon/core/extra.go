@@ -6,7 +6,8 @@ package core
 //
 //   - The position does not age.
 //   - The cooldown does not end sooner. Its guard and spec 06 count every tick, so State.CooldownRest
-//     blocks buys until as many regular ticks have passed.
+//     blocks buys until as many regular ticks have passed. A buy that ended unfilled was no trade, so
+//     extra ticks do end the wait after it.
 //   - An empty inbox is no missed response, and the built-in signal's windows do not move.
 
 // Age returns the number of regular ticks since the position's first fill.
@@ -28,6 +29,12 @@ func (s *State) cooldownRest(elapsed uint64) uint64 {
 // CooldownLeft returns at how many of the next regular ticks the cooldown blocks buys.
 func (s *State) CooldownLeft() uint64 { return max(s.Cooldown.Left, s.cooldownRest(1)) }
 
+// ResetsAfterUnfilledBuy reports whether the kernel or the cooldown's guard still treats a buy that ended
+// unfilled as a trade.
+func (s *State) ResetsAfterUnfilledBuy() bool {
+	return s.BuyUnfilled || s.Cooldown.Left > 0 && s.CooldownRest == 0
+}
+
 // cooledDown reports whether the cooldown is over, by its guard and in regular ticks.
 func (f *Facts) cooledDown() bool { return f.Cooldown && f.CooldownLeft == 0 }
 
@@ -42,7 +49,8 @@ func (t *tickContext) countTick() {
 		next.Position.ExtraTicks++
 	}
 	next.CooldownRest = next.cooldownRest(t.o.elapsed())
-	if !t.hasVerdict() || !t.v.Out.Sell || t.p.CooldownTicks == 0 {
+	sold := t.hasVerdict() && t.v.Out.Sell && !t.before.BuyUnfilled
+	if !sold || t.p.CooldownTicks == 0 {
 		return
 	}
 	next.CooldownRest = t.p.CooldownTicks + 1

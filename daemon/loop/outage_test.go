@@ -175,3 +175,18 @@ func TestBuyThatMeetsAnOutageIsAnAnomalyOnlyUnderTheStrictRule(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfilledBuyCostsNoCooldownOnLongTicks(t *testing.T) {
+	g := newGuarded(t, hourlyWithGrace, "risk: {cooldownTicks: 5}")
+	g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
+		return venue.OrderStatus{Result: core.Cancelled}
+	}
+	g.Start()
+	g.Tick(1)
+	g.fault = nil
+	g.Idle(time.Minute)
+	g.Tick(1)
+	g.expect(g.Holding(), "a buy")
+	g.Crash()
+	g.CheckReplay()
+}

@@ -12,7 +12,7 @@ import (
 //
 //  1. If a tick meets trouble that can pass, the loop keeps checking for it. As soon as a part of it is
 //     over, an extra tick runs: see core/extra.go.
-//  2. A flat agent gets the clean ticks that end a failure echo or an Auto quarantine as extra ticks.
+//  2. A flat agent gets the clean ticks that it needs after an anomaly or an unfilled buy as extra ticks.
 //  3. A flat agent leaves its candle for the first tick without trouble, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
 //  4. Extra ticks repeat the request for a candle that a restart of the strategy has lost.
@@ -26,7 +26,7 @@ const (
 	clockSkewed         // Our clock differs from the others.
 	clockStepped
 	notReady   // A gate, the Lease, the Tau binary or startup reconciliation blocks buys.
-	recovering // Only clean ticks end the effects of an anomaly.
+	recovering // Only clean ticks end the effects of an anomaly or an unfilled buy.
 	sourceDown // It blocks no buy, but the status shows it.
 
 	// Only a request can show that these are over.
@@ -79,7 +79,7 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 func (l *Loop) recovers() bool {
 	s := &l.state
 	afterAnomaly := s.Quarantine.Active || s.Echo.Left > 0 || len(s.OutcomeAnomalies) > 0
-	return afterAnomaly && !s.Quarantine.Manual && l.idle()
+	return (afterAnomaly || s.ResetsAfterUnfilledBuy()) && !s.Quarantine.Manual && l.idle()
 }
 
 // needsTicks reports whether there is trouble that only a tick can end.

@@ -21,6 +21,8 @@ func (r recorder) show(codes []string, now time.Time) {
 		switch code {
 		case "StopUnconfirmed":
 			report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
+		case "BelowMinimum":
+			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: code, Kind: v1alpha1.BlockLimit})
 		case "ExitPending":
 			report.Position.ExitPending = true
 		case "LateCandle":
@@ -65,9 +67,13 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 			[]string{"30 a problem StalePrices", "60 a resolved StalePrices",
 				"150 a problem StalePrices", "180 a resolved StalePrices"},
 		},
+		"a limit that the outage hides": {
+			[]fault{{"a", "BelowMinimum", 0, 100}, {"a", "StalePrices", 100, 200}, {"a", "BelowMinimum", 200, 999}},
+			[]string{"30 a problem BelowMinimum", "130 a problem StalePrices", "200 a resolved StalePrices"},
+		},
 		"side effects": {
 			[]fault{{"ab", "Reconciling", 0, 60}, {"a", "PreflightNotPassed", 0, 120}, {"b", "StrategyDown", 0, 999}},
-			[]string{"30 a problem Reconciling", "60 a resolved Reconciling", "145 b problem StrategyDown"},
+			[]string{"30 a problem Reconciling", "60 a resolved Reconciling", "150 b problem StrategyDown"},
 		},
 		"graver problems": {
 			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
