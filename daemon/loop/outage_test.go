@@ -190,3 +190,19 @@ func TestUnfilledBuyCostsNoCooldownOnLongTicks(t *testing.T) {
 	g.Crash()
 	g.CheckReplay()
 }
+
+func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {
+	g := newGuarded(t)
+	g.fault = func(_ string, o venue.Order, _ func() venue.OrderStatus) venue.OrderStatus {
+		return venue.OrderStatus{Result: core.Pending, Fills: []core.Fill{{Qty: o.Qty / 2, Price: o.Reference}}}
+	}
+	g.Start()
+	g.Tick(1)
+	g.Crash()
+	g.NewVenue = agenttest.New(t).NewVenue
+	g.Clock.Advance(time.Hour)
+	g.Start()
+	g.Tick(1)
+	g.expect(g.State().Open == nil && g.Holding(), "the position, and no order")
+	g.expect(len(g.Anomalies(0)) == 0, "no anomaly")
+}
