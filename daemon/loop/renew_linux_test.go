@@ -24,8 +24,9 @@ func children() map[string]int {
 	all := map[string]int{}
 	files, _ := filepath.Glob("/proc/[0-9]*/stat")
 	for _, file := range files {
-		text, _ := os.ReadFile(file)   // It may have ended.
-		const parent, resident = 3, 23 // see proc_pid_stat(5)
+		text, _ := os.ReadFile(file) // It may have ended.
+		const parent = 3             // see proc_pid_stat(5)
+		const resident = 23
 		if fields := strings.Fields(string(text)); len(fields) > resident && fields[parent] == fmt.Sprint(os.Getpid()) {
 			var pages int
 			_, _ = fmt.Sscan(fields[resident], &pages)

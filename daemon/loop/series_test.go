@@ -105,7 +105,7 @@ func TestEmptySeriesDefersTheStrategyAfterAStart(t *testing.T) {
 	}
 	pollAndTick := func(ctx context.Context) {
 		feeds.Series[0].Poll(ctx, a.Clock.Now().UnixMilli())
-		a.tickNow()
+		a.tickNow() //nolint:contextcheck // ctx fails only the series
 	}
 	a.Restart()
 	a.Wait()

@@ -109,6 +109,7 @@ func (a *agentFlags) statusOf(ctx context.Context, of *state.Agent) report.Statu
 	case err == nil:
 		return s
 	case errors.Is(err, errNotRunning):
+		//nolint:contextcheck // it reads only local files
 		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastHeld(of)}
 	default:
 		none.NotReady = status.NotReady{Code: status.NoStatus, Detail: err.Error()}

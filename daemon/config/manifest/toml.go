@@ -152,7 +152,8 @@ func (f *File) chooseEngine(spec map[string]any) {
 		return
 	}
 	if _, err := os.Lstat(m.TauBin); m.TauRoot == "" && errors.Is(err, fs.ErrNotExist) {
-		f.warnings = append(f.warnings, fmt.Sprintf("%s: found no Tau binary at %s, so the embedded engine runs the specs",
+		f.warnings = append(f.warnings, fmt.Sprintf(
+			"%s: found no Tau binary at %s, so the embedded engine runs the specs",
 			cmp.Or(m.TauBinKey, "--tau-bin"), m.TauBin))
 		m.TauBin = ""
 		return

@@ -39,7 +39,8 @@ func (s *Set) Failure() error {
 		return fmt.Errorf("the Tau binary is slower than tick.interval, %v, so ticks are late", s.binary.interval)
 	}
 	if s.renewal != nil && s.renewal.lastFailure() != nil {
-		return fmt.Errorf("a process of the Tau binary has grown, and its replacement fails: %w", s.renewal.lastFailure())
+		return fmt.Errorf("a process of the Tau binary has grown, and its replacement fails: %w",
+			s.renewal.lastFailure())
 	}
 	if !s.Away() || s.launch.ready() {
 		return nil

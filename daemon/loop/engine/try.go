@@ -88,7 +88,8 @@ func (b *binary) keepsUp(t Trial) error {
 		return fmt.Errorf("a tick takes %v, but tick.deadline leaves it %v; raise that", t.Tick, allowed)
 	}
 	// It begins Start behind, and each tick that it runs gains the rest of an interval.
-	catchUp := t.Start / (b.interval - t.Tick) * t.Tick
+	ticks := int64(t.Start / (b.interval - t.Tick))
+	catchUp := time.Duration(ticks) * t.Tick
 	if t.Start+catchUp > b.options.StartDeadline {
 		return fmt.Errorf("it needs %v to start and %v to catch up, but --tau-start-deadline is %v; "+
 			"raise that or tick.interval", t.Start, catchUp, b.options.StartDeadline)

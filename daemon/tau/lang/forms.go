@@ -43,7 +43,8 @@ func (p *parser) rejectWord() {
 // rejectCall fails if the name n, which was just read, has arguments.
 func (p *parser) rejectCall(n *Node) {
 	if p.tok.kind == "(" {
-		panic(p.src.errorf(n.Pos, "%s is called, but definitions are not supported: write its body in its place", n.Name))
+		panic(p.src.errorf(n.Pos,
+			"%s is called, but definitions are not supported: write its body in its place", n.Name))
 	}
 }
 

@@ -314,7 +314,6 @@ func (w *twin) inMaintenance(host string) bool {
 	return streamtest.Hosts[host] == w.venue && w.during(maintenance)
 }
 
-//nolint:contextcheck // a route lasts as long as its process
 func (w *twin) dial(ctx context.Context, p *process, address string) (net.Conn, error) {
 	time.Sleep(w.left(asleep))
 	host, _, _ := strings.Cut(address, ":")
@@ -341,7 +340,7 @@ func (w *twin) dial(ctx context.Context, p *process, address string) (net.Conn, 
 }
 
 func (w *twin) bind(_ context.Context, _, address string) (net.Listener, error) {
-	l := newListener() //nolint:contextcheck // it lasts until it is closed
+	l := newListener()
 	w.ports.Store(address, l)
 	return l, nil
 }
