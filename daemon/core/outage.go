@@ -23,7 +23,8 @@ type OutageParams struct {
 type OutageHold string
 
 const (
-	// HoldWithStop keeps a position while its exchange stop is working.
+	// HoldWithStop keeps a position until its exchange stop is known to be gone. No sell could be
+	// submitted while that order's status is unknown anyway.
 	HoldWithStop OutageHold = "stop"
 	// HoldOnPaper keeps every position of a Paper agent whose Live form would have an exchange stop.
 	HoldOnPaper OutageHold = "paper"
@@ -34,7 +35,7 @@ func (s *State) OutlastsOutage(p *Params) bool {
 	if s.Policy != nil && s.Policy.Limits.BoundOutages() {
 		return false
 	}
-	return p.Outage.Hold == HoldWithStop && s.Protected() || p.Outage.Hold == HoldOnPaper && s.Holds()
+	return p.Outage.Hold == HoldWithStop && s.Stop() != nil || p.Outage.Hold == HoldOnPaper && s.Holds()
 }
 
 // BoundOutages reports whether the limits end every position after the grace.

@@ -22,8 +22,8 @@ func TestOutageKeepsAPositionByItsGraceOrItsStop(t *testing.T) {
 		{name: "the owner's own maxAgeHeld", staleMS: 3000, stop: core.StopWorking},
 		{name: "a working stop", staleMS: 1 << 40, hold: core.HoldWithStop, stop: core.StopWorking, want: true},
 		{name: "no stop", staleMS: 3000, hold: core.HoldWithStop},
-		{name: "an unconfirmed stop", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingNew},
-		{name: "a cancelled stop", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingCancel},
+		{name: "an unconfirmed stop", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingNew, want: true},
+		{name: "a lost cancel", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingCancel, want: true},
 		{name: "paper", staleMS: 3000, hold: core.HoldOnPaper, want: true},
 		{name: "maxPriceAge", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopWorking, limits: bounded},
 		{name: "maxPriceAge within the grace", staleMS: 2999, limits: bounded, want: true},
@@ -37,7 +37,7 @@ func TestOutageKeepsAPositionByItsGraceOrItsStop(t *testing.T) {
 		w := holder(t, p)
 		w.state.Policy = &core.Policy{Verdict: core.PolicyCompliant, Limits: c.limits}
 		if c.stop != "" {
-			w.state.Open = &core.Intent{Stop: core.StopStatus{State: c.stop}}
+			w.state.Open = &core.Intent{Action: core.Action{Trigger: 1}, Stop: core.StopStatus{State: c.stop}}
 		}
 		o := core.Observation{Quotes: w.observe("").Quotes, StaleMS: c.staleMS}
 		if f := core.Assess(&p, &w.state, &o); f.MayHold() != c.want {

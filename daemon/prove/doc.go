@@ -25,7 +25,7 @@
 // The environment is nondeterministic, at every step and in every combination:
 //
 //   - Prices are fresh, one source short of a quorum, or absent. The rule for an outage is the strict
-//     one, a grace that is over or not, or the hold under a working exchange stop. Any tick may have
+//     one, a grace that is over or not, or the hold under an open exchange stop. Any tick may have
 //     any of them, so one proof covers all, and an outage of any length. The price is low or not, and
 //     above the target or not. The same goes for trend, volume and profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may

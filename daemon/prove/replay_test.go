@@ -337,7 +337,7 @@ func seesIgnoredInput(d Discipline, k *replayedTick) bool {
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	switch d {
 	case Freshness:
-		kept := obs.StaleMS == graceMS-1 || obs.StaleMS == graceMS && k.before.Protected()
+		kept := obs.StaleMS == graceMS-1 || obs.StaleMS == graceMS && k.before.Stop() != nil
 		return k.before.Holds() && kept != r.Facts.HeldStale
 	case Echo:
 		return buys && (len(obs.Events) > 0 || obs.Account.MarketStatus != "")

@@ -55,12 +55,13 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	for line := range strings.SplitSeq(table, "\n") {
 		p.Linef("%s", strings.TrimRight(line, " "))
 	}
-	var orders, limits, costs, approvals findings
+	var orders, limits, costs, outages, approvals findings
 	loads := map[string]agent.Load{}
 	for _, s := range setups {
 		orders.add(s.Config, whereOrdersGo(s.Config))
 		limits.add(s.Config, whenLimitsHold(s.Config))
 		costs.add(s.Config, roundTrip(s.Config))
+		outages.add(s.Config, outageRule(s.Config))
 		approvals.add(s.Config, approvalTerms(s.Config)...)
 		for exchange, load := range agent.Loads(s.Config) {
 			load.Streaming += loads[exchange].Streaming
@@ -72,6 +73,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 		underTopic("orders", orders.lines(len(setups))),
 		underTopic("loss limits", limits.lines(len(setups))),
 		underTopic("round trip", costs.lines(len(setups))),
+		underTopic("without prices", outages.lines(len(setups))),
 		underTopic("approval", approvals.lines(len(setups))),
 		requestLines(loads),
 		policyLines(setups...),

@@ -167,6 +167,7 @@ func (l *list) addTicks() {
 			t.Anomalies = []core.Anomaly{*anomaly(core.BalanceLow, "")}
 		},
 		func(t *core.Tick) { t.Act = order(core.Burn, "") },
+		func(t *core.Tick) { t.Cancel = "3f9c" },
 		func(t *core.Tick) { t.Cancel = "3f9c"; t.Exit = reason.TakeProfit },
 		func(t *core.Tick) { t.Position = quantity; t.Exit = reason.StopLoss; t.Denied = reason.BidTooLow },
 		func(t *core.Tick) { t.Position = quantity; t.Obs.Account.Err = rawError },
