@@ -306,7 +306,8 @@ func TestAStartThatTimedOutIsRetriedFromTheCurrentStateLong(t *testing.T) {
 	r.Start()
 	tickUntil(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
 	t.Setenv("TAU_DOUBLE_FAULT", "")
-	tickUntil(r, "the binary's start", func() bool { return absence(r) == "" })
+	r.Tick(3)
+	await(r, "the binary's start", func() bool { return r.Loop.Specs.Unavailable() == nil })
 	r.Tick(12) // beyond a snapshot
 	r.Crash()
 	r.CheckReplay()

@@ -176,6 +176,11 @@ func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Ste
 	t.Helper()
 	p := w.settings(s.Given.Tight, s.Tick.Facts.Want != "")
 	obs := *s.Tick.Obs
+	for _, outage := range outages {
+		if outage.lastedMS == obs.StaleMS {
+			p.Outage = outage.params
+		}
+	}
 	if obs.Resume != "" {
 		obs.Resume = r.state.Quarantine.Incident
 	}
@@ -259,7 +264,10 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	}
 	switch d {
 	case Freshness:
-		return !fresh && (buys || held && !exitPending || hasVerdict && (out.State || out.Buy || age > 0 && !out.Sell))
+		return !fresh && (buys || hasVerdict && out.Buy) ||
+			!r.Facts.MayHold() && (held && !exitPending || hasVerdict && (out.State || age > 0 && !out.Sell))
+	case Health:
+		return anomalous(0) && (r.Healthy || !r.Quarantine.Active)
 	case Profit:
 		burns := r.Act != nil && r.Act.Side == core.Burn
 		return burns && (last.before.TradePnL <= 0 || held || last.before.Open != nil) ||

@@ -111,8 +111,8 @@ func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &p); err != nil {
 		t.Fatalf("expected JSON: %v\n%s", err, stdout)
 	}
-	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 12 {
-		t.Errorf("expected exit 1, a time, thousands of states and 12 verdicts, found exit %d, %+v", code, p)
+	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 13 {
+		t.Errorf("expected exit 1, a time, thousands of states and 13 verdicts, found exit %d, %+v", code, p)
 	}
 	v := p.Verdicts[0]
 	if v.Discipline != "freshness" || v.Proven || len(v.Trace.Steps) < 3 || v.Trace.Steps[1].Move != "tick" {
