@@ -126,7 +126,7 @@ func enter(r *agenttest.Agent) {
 }
 
 // TestEachFaultOfTheOracle breaks real sources behind a running loop. While a position is held, the
-// exit is ordered once the last quorum has expired. While nothing is held, the entry is only
+// exit is ordered at the first tick without a quorum. While nothing is held, the entry is only
 // blocked. When the sources are well again, the agent trades again.
 func TestEachFaultOfTheOracle(t *testing.T) {
 	all := func(change func(*feedState)) func(*[3]feedState, int64) {

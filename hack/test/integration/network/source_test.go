@@ -12,7 +12,7 @@ import (
 )
 
 // TestWhateverTheNetworkDoesToTheSources first breaks one of three sources, which the other two
-// outvote. Then it breaks all three while the agent holds a position. Once its last quorum has
+// outvote. Then it breaks all three while the agent holds a position. Once its prices have
 // expired, the agent must sell without a fresh price and buy nothing. When the network works again,
 // all three must count.
 func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
@@ -69,7 +69,7 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 						c.do(d.sources[name])
 					}
 				}
-				time.Sleep(maxAge) // the last quorum would outlast the kernel's three ticks
+				time.Sleep(maxAge) // so that no earlier price is still fresh
 				d.Until("the exit", patience, func() bool {
 					return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat()
 				})
