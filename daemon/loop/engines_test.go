@@ -55,10 +55,16 @@ func await(r *agenttest.Agent, what string, done func() bool) {
 	}
 }
 
-// tickUntil is await with a tick before each look.
+// tickUntil is await with a tick before each look. The ticks slow down while the binary starts, or it
+// would never catch up with them on a busy machine.
 func tickUntil(r *agenttest.Agent, what string, done func() bool) {
 	r.T.Helper()
+	var pause time.Duration
 	await(r, what, func() bool {
+		if r.Loop.Specs.Unavailable() != nil {
+			pause += 10 * time.Millisecond
+			time.Sleep(pause)
+		}
 		r.Tick(1)
 		return done()
 	})

@@ -65,6 +65,9 @@ func TestGrownProcessIsReplacedWithoutMissingATick(t *testing.T) {
 			t.Fatalf("want every verdict from the binary, got %q", got)
 		}
 		now := children()
+		if len(now) > 1 { // The successor must start before the process has grown twice as much.
+			time.Sleep(200 * time.Millisecond)
+		}
 		for pid, mib := range now {
 			if mib >= 24 { // The one that prints the version stays smaller.
 				seen[pid] = true
