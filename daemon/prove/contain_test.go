@@ -15,14 +15,14 @@ import (
 // must stand for the new state. So nothing that the exploration leaves out matters.
 func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
+	for _, c := range tier.Share(t, 2, []struct {
 		name, kernel string
 		limits       Limits
 		exact        bool
 	}{
 		{"V35, limits as they are", specs.KernelV35, tiny, true},
 		{"long hold, the default limits cut", specs.KernelLongHold, defaults, false},
-	}[:tier.Size(t, 1, 2)] {
+	}) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			x, err := newExplorer(bundled(t, c.kernel), c.limits, Coordinator{}, false)
@@ -40,8 +40,8 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 			rng := rand.New(rand.NewPCG(1, 2))
 			seen := map[uint32]bool{}
-			runs := tier.Size(t, 20, 400)
-			minStates := tier.Size(t, 100, 2000)
+			const runs = 400
+			const minStates = 2000
 			for range runs {
 				w := walk{
 					x:      x,

@@ -13,6 +13,10 @@ type Coordinator struct {
 	ApplyOutcome func(s core.State, out *core.Outcome) (core.State, error)
 	Execute      func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step)
 	ApplyBoot    func(s core.State, b *core.Boot) core.State
+
+	// decideInto is Decide without its copies.
+	decideInto func(
+		*core.State, *core.Decision, *core.Params, *core.State, *core.Observation, *core.Facts, *core.Verdicts)
 }
 
 // withCore returns c with each nil function set to its counterpart in package core.
@@ -23,8 +27,10 @@ func (c Coordinator) withCore() Coordinator {
 	if c.Consult == nil {
 		c.Consult = core.Consult
 	}
+	c.decideInto = c.decideByCopy
 	if c.Decide == nil {
 		c.Decide = core.Decide
+		c.decideInto = core.DecideInto
 	}
 	if c.ApplyOutcome == nil {
 		c.ApplyOutcome = core.ApplyOutcome
@@ -36,4 +42,11 @@ func (c Coordinator) withCore() Coordinator {
 		c.ApplyBoot = core.ApplyBoot
 	}
 	return c
+}
+
+func (c Coordinator) decideByCopy(
+	next *core.State, d *core.Decision, p *core.Params, s *core.State, o *core.Observation, f *core.Facts,
+	v *core.Verdicts,
+) {
+	*next, *d = c.Decide(p, *s, o, *f, v)
 }

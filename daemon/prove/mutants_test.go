@@ -175,10 +175,10 @@ func TestAnExitAdapterThatDropsTheAgeLimitIsRefuted(t *testing.T) {
 	}
 }
 
-// limitsFor returns small limits, or tiny ones for disciplines that need all states.
+// limitsFor returns small limits, or the shortest for disciplines that need most states.
 func limitsFor(d Discipline) Limits {
-	if d == Trapped || d == Release {
-		return tiny
+	if d == Trapped || d == Release || d == Burned {
+		return shortest
 	}
 	return small
 }

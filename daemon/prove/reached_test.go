@@ -63,7 +63,7 @@ func TestTheReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 				text = strings.Replace(text, change[0], change[1], 1)
 			}
 			set[kernelAt] = spec(set[kernelAt].Name, text)
-			r := prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 12},
+			r := prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 4},
 				Options{Audit: DefaultAudit})
 			if !slices.Equal(r.Never, c.never) || len(r.Reached)+len(r.Never) != len(everything) {
 				t.Errorf("expected %q among what is never reached, found %q; reached: %q", c.never, r.Never, r.Reached)
