@@ -1,14 +1,21 @@
 package core
 
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+)
+
 // This file holds the complete rule for an extra tick, which runs between the regular ones: see
 // Observation.Extra. It decides as any tick does, and counts towards the end of a failure echo and of
 // a quarantine. But it takes none of the time that the owner has set in ticks:
 //
 //   - The position does not age.
 //   - The cooldown does not end sooner. Its guard and spec 06 count every tick, so State.CooldownRest
-//     blocks buys until as many regular ticks have passed. A buy that ended unfilled was no trade, so
-//     extra ticks do end the wait after it.
+//     blocks buys until as many regular ticks have passed.
 //   - An empty inbox is no missed response, and the built-in signal's windows do not move.
+//
+// Regular ticks can also fail to run, as in sleep. They count towards the cooldown only: see
+// Observation.CooldownSkipped.
 
 // Age returns the number of regular ticks since the position's first fill.
 func (s *State) Age() uint64 { return s.Tick - s.Position.EntryTick - s.Position.ExtraTicks }
@@ -21,13 +28,28 @@ func (o *Observation) elapsed() uint64 {
 	return 1
 }
 
-// cooldownRest returns State.CooldownRest after that many regular ticks.
-func (s *State) cooldownRest(elapsed uint64) uint64 {
-	return s.CooldownRest - min(elapsed, s.CooldownRest)
+// cooldownRest returns State.CooldownRest after a tick that does not sell.
+func (s *State) cooldownRest(o *Observation) uint64 {
+	return countDown(s.CooldownRest, o.elapsed()+o.CooldownSkipped)
+}
+
+func countDown(left, ticks uint64) uint64 { return left - min(ticks, left) }
+
+// cooldownAt returns the guard's countdown as a tick finds it.
+func (s *State) cooldownAt(o *Observation) guard.Cooldown {
+	return guard.Cooldown{Left: countDown(s.Cooldown.Left, o.CooldownSkipped)}
+}
+
+// cooldownInputs returns the inputs of spec 06. It can't skip ticks, so it starts again with the rest.
+func (s *State) cooldownInputs(p *Params, o *Observation) contract.CooldownInputs {
+	if o.CooldownSkipped > 0 {
+		return contract.CooldownInputs{Sold: true, Ticks: s.cooldownAt(o).Left}
+	}
+	return contract.CooldownInputs{Sold: s.Kernel.Sell, Ticks: p.CooldownTicks}
 }
 
 // CooldownLeft returns at how many of the next regular ticks the cooldown blocks buys.
-func (s *State) CooldownLeft() uint64 { return max(s.Cooldown.Left, s.cooldownRest(1)) }
+func (s *State) CooldownLeft() uint64 { return max(s.Cooldown.Left, countDown(s.CooldownRest, 1)) }
 
 // ResetsAfterUnfilledBuy reports whether the kernel or the cooldown's guard still treats a buy that ended
 // unfilled as a trade.
@@ -41,6 +63,7 @@ func (f *Facts) cooledDown() bool { return f.Cooldown && f.CooldownLeft == 0 }
 // countTick advances what counts only regular ticks.
 func (t *tickContext) countTick() {
 	next := t.next
+	next.RegularMS += max(t.o.ClockStepMS, 0) // A jump of the clock skips no ticks.
 	switch {
 	case !t.o.Extra:
 		next.RegularMS = t.o.MS
@@ -48,7 +71,7 @@ func (t *tickContext) countTick() {
 	case next.Position.Qty > 0:
 		next.Position.ExtraTicks++
 	}
-	next.CooldownRest = next.cooldownRest(t.o.elapsed())
+	next.CooldownRest = next.cooldownRest(t.o)
 	sold := t.hasVerdict() && t.v.Out.Sell && !t.before.BuyUnfilled
 	if !sold || t.p.CooldownTicks == 0 {
 		return

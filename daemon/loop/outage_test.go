@@ -8,9 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -176,19 +181,117 @@ func TestBuyThatMeetsAnOutageIsAnAnomalyOnlyUnderTheStrictRule(t *testing.T) {
 	}
 }
 
-func TestUnfilledBuyCostsNoCooldownOnLongTicks(t *testing.T) {
-	g := newGuarded(t, hourlyWithGrace, "risk: {cooldownTicks: 5}")
-	g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
-		return venue.OrderStatus{Result: core.Cancelled}
-	}
+func neverFills(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Cancelled}
+}
+
+func TestUnfilledBuyCostsNoCooldown(t *testing.T) {
+	g := newGuarded(t, "tick: {interval: 15s}", "risk: {cooldownTicks: 20}")
+	g.fault = neverFills
 	g.Start()
 	g.Tick(1)
 	g.fault = nil
-	g.Idle(time.Minute)
-	g.Tick(1)
-	g.expect(g.Holding(), "a buy")
+	g.Tick(3) // The kernel needs two to reset.
+	g.expect(g.Holding() && len(g.Anomalies(0)) == 0, "a buy, and no anomaly")
 	g.Crash()
 	g.CheckReplay()
+}
+
+func TestLongOfAnUnfilledBuyCountsOnceMore(t *testing.T) {
+	for cooldown, ticks := range map[string]int{"0": 6, "5": 7} {
+		a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: "+cooldown+"}")
+		a.Stop()
+		a.UseVenue(&exchange{Market: a.UseMarket(paper.Config{}), fault: neverFills})
+		a.Start()
+		a.poll()
+		a.Tick(1)
+		a.Idle(55 * time.Second)
+		type result struct{ Ticks, Requests, Buys int }
+		got := result{len(a.Ticks()), len(a.asked), len(a.Outcomes())}
+		if diff := cmp.Diff(result{Ticks: ticks, Requests: 1, Buys: 2}, got); diff != "" {
+			t.Errorf("cooldownTicks %s: -want +got:\n%s", cooldown, diff)
+		}
+		a.Crash()
+		a.CheckReplay()
+	}
+}
+
+func TestSleepAndDowntimeCountTowardsACooldown(t *testing.T) {
+	for name, c := range map[string]struct {
+		gap, jump time.Duration
+		restart   bool
+		left      uint64
+	}{
+		"a late tick":         {gap: 2*time.Minute - 2001*time.Millisecond, left: 4},
+		"one tick missed":     {gap: 2*time.Minute - 2*time.Second, left: 3},
+		"downtime":            {gap: 4 * time.Minute, restart: true, left: 1},
+		"a night":             {gap: 8 * time.Hour, left: 0},
+		"a jump of the clock": {gap: time.Minute, jump: time.Hour, left: 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 5}")
+			a.poll()
+			a.Until("a position", 2, a.Holding)
+			a.want = func(*strategy.Request) core.Want { return core.Flat }
+			a.Tick(1)
+			a.Clock.Advance(c.gap)
+			if c.restart {
+				a.Stop()
+				a.Start()
+			}
+			a.Loop.Clock.Wall = func() time.Time { return a.Clock.Now().Add(c.jump) }
+			a.tickNow()
+			if got := a.State().CooldownLeft(); got != c.left {
+				t.Errorf("want %d ticks left, got %d", c.left, got)
+			}
+			a.Tick(6)
+			if got := a.Anomalies(0); len(got) > 0 {
+				t.Errorf("want spec 06 to agree, got %v", got)
+			}
+			a.Crash()
+			a.CheckReplay()
+		})
+	}
+}
+
+func TestMaintenanceCountsNoLateCandleAsSilence(t *testing.T) {
+	a := newCandleAgent(t, core.Long, "strategy: {silentTicks: 2}")
+	a.Stop()
+	market := &closable{Market: a.UseMarket(paper.Config{})}
+	a.UseVenue(market)
+	a.Start()
+	a.poll()
+	a.Until("a position", 2, a.Holding)
+	a.down.Store(true)
+	market.account = &core.Account{Err: "503"}
+	a.Tick(4)
+	if !a.Holding() || a.State().Exit != "" {
+		t.Fatalf("want the position without an exit, got %t and %q", a.Holding(), a.State().Exit)
+	}
+	market.account = nil
+	a.Until("the sale for candles that stay away", 2, func() bool { return !a.Holding() })
+}
+
+func TestMissionsFileSellsAtTheFirstTickWithoutAQuorum(t *testing.T) {
+	a := agenttest.New(t)
+	mission, err := manifest.Load("../config/testdata/mission.toml", config.Machine{})
+	a.Must(err)
+	a.Edit = func(c *config.Config) { *c = *mission }
+	sources, err := oracle.New(mission.Oracle.Sources)
+	a.Must(err)
+	a.Sources = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+		quotes := oracle.Gather(ctx, sources, tick, ms)
+		if a.Holding() {
+			quotes[0] = guard.Quote{Source: quotes[0].Source, Err: "down"}
+		}
+		return quotes
+	}
+	a.Start()
+	a.Until("a position", 1000, a.Holding)
+	a.Tick(1)
+	if got := a.State().Quarantine.Reason; a.Holding() || got != core.OracleStale {
+		t.Errorf("want no position and OracleStale, got %t and %q", a.Holding(), got)
+	}
 }
 
 func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {

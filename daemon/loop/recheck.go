@@ -15,7 +15,10 @@ import (
 //  2. A flat agent gets the clean ticks that it needs after an anomaly or an unfilled buy as extra ticks.
 //  3. A flat agent leaves its candle for the first tick without trouble, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
-//  4. Extra ticks repeat the request for a candle that a restart of the strategy has lost.
+//  4. Extra ticks repeat the request for a candle that a restart of the strategy has lost. A candle's
+//     long whose buy ended unfilled counts once more, at the first tick without trouble.
+//  5. With a user strategy, sleep and downtime count towards a cooldown, and none follows an unfilled
+//     buy.
 
 // trouble is a set of things that block buys, and pass without the user.
 type trouble uint8
@@ -67,7 +70,7 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	for i := range o.Quotes {
 		note(sourceDown, limits.WhyStale(i, &o.Quotes[i], o.MS) != "")
 	}
-	note(venueDown, o.Account.Err != "" || o.Account.MarketStatus != "")
+	note(venueDown, !o.Account.Open())
 	note(clockSkewed, limits.MaxSkewMS > 0 && !guard.Skew(limits.MaxSkewMS, o.Quotes, o.Account.Clock()).OK)
 	note(clockStepped, o.ClockStepMS != 0)
 	note(notReady, len(o.Blocks) > 0 || o.Lease != core.LeaseHeld || o.Reconciling != "")
@@ -83,7 +86,9 @@ func (l *Loop) recovers() bool {
 }
 
 // needsTicks reports whether there is trouble that only a tick can end.
-func (l *Loop) needsTicks() bool { return l.recovers() || l.proposals.Repeats() }
+func (l *Loop) needsTicks() bool {
+	return l.recovers() || l.proposals.Repeats() || l.proposals.Retries() && !l.candlesWait()
+}
 
 // takeCandles notes the tick's trouble, and gives it the new candles unless they wait for a later one.
 func (l *Loop) takeCandles(obs *core.Observation) {
@@ -154,4 +159,23 @@ func (l *Loop) isExtra(ms int64, why occasion) bool {
 	}
 	interval := l.Config.Tick.Interval.Milliseconds()
 	return ms/interval == l.state.RegularMS/interval
+}
+
+// cooldownSkipped returns Observation.CooldownSkipped.
+func (l *Loop) cooldownSkipped(o *core.Observation) uint64 {
+	s := &l.state
+	switch {
+	case !l.Rechecks || l.boot.Params.Strategy.Kind == "":
+		return 0
+	case s.CooldownRest == 0: // The guard counts for an unfilled buy, if at all.
+		return s.Cooldown.Left
+	case o.Extra || s.RegularMS == 0:
+		return 0
+	}
+	interval := l.Config.Tick.Interval.Milliseconds()
+	last := s.RegularMS
+	if _, live := l.Candles.(LiveCandles); live {
+		last -= last % interval
+	}
+	return uint64(max((o.MS-o.ClockStepMS-last)/interval-1, 0))
 }

@@ -123,8 +123,9 @@
 //   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
 //     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
 //     The tests in controls check on single ticks and steps when the wait ends.
-//   - That an extra tick neither ages a position nor shortens a cooldown. Every tick in the graph is a
-//     regular one, and its bounds count those. The tests of core cover the difference.
+//   - That an extra tick neither ages a position nor shortens a cooldown, and that a skipped tick does
+//     shorten one. Every tick in the graph is a regular one that runs, and its bounds count those. The
+//     tests of core and loop cover the difference.
 //   - A sale by hand. The account in the graph holds no coins of its owner. The tests in controls
 //     check that no order follows one, and the tests of core how it is detected.
 //   - That a restart or a venue's response keeps a strategy's levels.

@@ -20,13 +20,16 @@ type Candles interface {
 }
 
 // TakeCandles passes the candles since the last tick to the strategy's bars, and records the new
-// ones in obs. An overdue candle counts as a missing response.
+// ones in obs. An overdue candle counts as a missing response, unless the venue is down too.
 func (c *Collector) TakeCandles(obs *core.Observation) {
 	if c.Candles == nil || obs.Unlock {
 		return
 	}
 	closed, stale, err := c.Candles.Closed(obs.MS)
-	if err != nil {
+	if len(closed) == 0 {
+		c.retryLong(obs)
+	}
+	if err != nil && obs.Account.Open() {
 		obs.Proposal = &core.Proposal{Missing: core.Clip(err.Error())}
 	}
 	if len(closed) == 0 {
@@ -53,6 +56,27 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 	c.takeSeries(obs.Candles)
 	for _, bar := range closed[missed:newest] {
 		obs.Candles.Missed = append(obs.Candles.Missed, recorded(bar))
+	}
+}
+
+// retry says whether the current candle's long may count a second time.
+type retry uint8
+
+const (
+	noRetry retry = iota
+	retryIfUnfilled
+	retryDue
+)
+
+// Retries reports whether the long of an unfilled buy waits for an extra tick.
+func (c *Collector) Retries() bool { return c.retry == retryDue }
+
+// retryLong gives the tick that long, once the kernel can buy again. The strategy is not asked, because
+// it must see each candle once.
+func (c *Collector) retryLong(obs *core.Observation) {
+	if c.Retries() && obs.Extra && !c.State.Kernel.Sell {
+		obs.Proposal = &c.proposal
+		c.retry = noRetry
 	}
 }
 

@@ -59,9 +59,6 @@
 // A day has one trade in each market, so cooldowns are not judged. The strategy is a service. Timers
 // keep running in sleep, as after SIGSTOP, and a closed terminal is a stop whose log fails.
 //
-// Some seeds fail, such as 15: a buy that meets the very start of an event is rejected, which on short
-// ticks costs a cooldown.
-//
 // # Failures
 //
 // A failing script is printed as the command that repeats it with a trace. Unless it is a fall, it

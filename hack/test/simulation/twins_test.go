@@ -192,9 +192,10 @@ func (w *twin) judgeMessages() {
 	}
 }
 
-// saleIsDue reports whether a market's story has ended by a time, and its position was not yet sold.
+// saleIsDue reports whether a market's story has ended by a time, and its position was not sold before
+// the event. During that, the daemon can't know whether the exchange stop has filled.
 func (w *twin) saleIsDue(market int, at time.Duration) bool {
-	return at >= w.storyOf(market).exit && (w.holds(market) || at <= w.lastTrade(market).at)
+	return at >= w.storyOf(market).exit && (w.holds(market) || w.incidentAt(at).from <= w.lastTrade(market).at)
 }
 
 // deadline returns by when the twin with events must have made a trade of the other one.
