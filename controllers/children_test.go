@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
@@ -190,8 +191,9 @@ func TestOnDeleteDeleteMakesTheClaimTheResources(t *testing.T) {
 	}
 }
 
-// TestAVolumeThatCannotGrowIsNoTrap: the edit can be taken back, and what comes after it arrives.
-func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
+// TestAVolumeThatCannotGrowIsNoTrapLong: the edit can be taken back, and what comes after it arrives.
+func TestAVolumeThatCannotGrowIsNoTrapLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		expandable bool

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // twoOperators returns a running agent of an operator in the agent's own namespace, that operator's
@@ -35,7 +36,8 @@ func twoOperators(t *testing.T) (first, second *world, leader *coordinationv1.Le
 	return first, second, leader
 }
 
-func TestASecondOperatorLeavesAnAgentAlone(t *testing.T) {
+func TestASecondOperatorLeavesAnAgentAloneLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	first, second, leader := twoOperators(t)
 	generation := first.set().Generation
@@ -57,7 +59,8 @@ func TestASecondOperatorLeavesAnAgentAlone(t *testing.T) {
 	}
 }
 
-func TestWhenASecondOperatorTakesOver(t *testing.T) {
+func TestWhenASecondOperatorTakesOverLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	unreadable := func(w *world) {
 		w.r.Live = interceptor.NewClient(nil, interceptor.Funcs{

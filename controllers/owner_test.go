@@ -25,6 +25,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // remake deletes the resource but leaves its children, with those owners, and makes the resource
@@ -55,7 +56,8 @@ func (w *world) children() []client.Object {
 	return all
 }
 
-func TestChildrenThatLostTheirResourceAreTakenOver(t *testing.T) {
+func TestChildrenThatLostTheirResourceAreTakenOverLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	for name, owners := range map[string][]metav1.OwnerReference{
 		"deleted with --cascade=orphan": nil,
@@ -368,7 +370,8 @@ func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 	return quota
 }
 
-func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T) {
+func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuyingLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
 	said := w.goodReport(w.running(nil))
@@ -425,7 +428,8 @@ func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
 	}
 }
 
-func TestAgentsWhoseNewPodIsRefusedKeepNoTurn(t *testing.T) {
+func TestAgentsWhoseNewPodIsRefusedKeepNoTurnLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	expectOthersGetTheirTurn(t, func(w *world) {
 		w.refuseConfigMaps()

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // restoreIn copies the resource and its children to the other world, as a backup tool does: without
@@ -97,7 +98,8 @@ func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	}
 }
 
-func TestARestoredCopyNeverTradesNextToItsOriginal(t *testing.T) {
+func TestARestoredCopyNeverTradesNextToItsOriginalLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	original := newWorld(t)
 	original.running(plantest.OnKraken("kraken"))
@@ -125,7 +127,8 @@ func TestARestoredCopyNeverTradesNextToItsOriginal(t *testing.T) {
 	restored.expectKey(nil)
 }
 
-func TestAForgedDigestStallsOnlyItsForger(t *testing.T) {
+func TestAForgedDigestStallsOnlyItsForgerLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	forger := newWorld(t)
 	forger.running(plantest.OnKraken("kraken"))

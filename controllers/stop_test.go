@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
@@ -73,9 +74,10 @@ func TestInvalidConfigurationKeepsTheApprovedPodAndStillObeysSuspend(t *testing.
 	}
 }
 
-// TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping: the schema of the resource accepts more
+// TestAPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong: the schema of the resource accepts more
 // than that of a pod.
-func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
+func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func archivedIn(secret string) func(*v1alpha1.TauDaemonSpec) {
@@ -66,7 +67,8 @@ func (w *world) strand() {
 	w.must(w.c.Create(w.ctx, next))
 }
 
-func TestOnlyTheArchivedClaimOfADeletedNodeIsReplaced(t *testing.T) {
+func TestOnlyTheArchivedClaimOfADeletedNodeIsReplacedLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	const command = "kubectl tau recover " + agentName
 	for _, c := range []struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const hourMS = 3_600_000
@@ -53,7 +54,8 @@ func trade(t *testing.T, s proposal.Strategy, bars []strategy.Bar, series []stra
 	return out.String()
 }
 
-func TestAReviewIsTheSameLiveAndInColumns(t *testing.T) {
+func TestAReviewIsTheSameLiveAndInColumnsLong(t *testing.T) {
+	tier.Long(t)
 	const script = `
 import itertools, taud
 calls = itertools.count()
@@ -108,7 +110,8 @@ taud.run(wants, window=2, review=lambda c, i, s, p: REVIEW)
 	}
 }
 
-func TestLookAheadThroughASeriesOrAReviewIsRefused(t *testing.T) {
+func TestLookAheadThroughASeriesOrAReviewIsRefusedLong(t *testing.T) {
+	tier.Long(t)
 	const script = `
 import taud
 def wants(c):

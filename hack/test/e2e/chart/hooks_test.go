@@ -12,15 +12,17 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 //nolint:lll // a raw string can't be wrapped
 const stuck = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: stuck, finalizers: [taudaemon.io/flatten]}, spec: {
   onStop: Flatten, economics: {tradeQuantity: "1"}, oracle: {minQuorum: 1, sources: [{name: walk, simulated: {}}]}, venue: {paper: {}}}}`
 
-// TestTheLastJobLetsTauDaemonsGo does what the Job does that Helm runs after the operator is gone.
+// TestTheLastJobLetsTauDaemonsGoLong does what the Job does that Helm runs after the operator is gone.
 // It has the rights that the chart gives to the Job, and no more.
-func TestTheLastJobLetsTauDaemonsGo(t *testing.T) {
+func TestTheLastJobLetsTauDaemonsGoLong(t *testing.T) {
+	tier.Long(t)
 	for name, limit := range map[string]string{"for the whole cluster": "[]", "for one team": `["NAMESPACE"]`} {
 		t.Run(name, func(t *testing.T) {
 			namespace := envtest.Namespace(t)
