@@ -139,7 +139,7 @@ func TestAFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 5",
 		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 5",
 		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 5")
-	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
+	text, stderr, err := envtest.Kustomize(t, dir)
 	if err != nil {
 		t.Fatalf("kubectl kustomize: %v: %s", err, stderr)
 	}
@@ -159,7 +159,7 @@ func TestKustomizeReadsTheListThatInitWrites(t *testing.T) {
 	if code, _, stderr := command(t, "init", dir, "--markets", "A/USD,B/USD,C/USD,D/USD,E/USD,F/USD"); code != 0 {
 		t.Fatal(stderr)
 	}
-	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
+	text, stderr, err := envtest.Kustomize(t, dir)
 	if n := strings.Count(text, "kind: TauDaemon"); err != nil || n != 6 {
 		t.Errorf("expected 6 agents, found %d: %v: %s", n, err, stderr)
 	}

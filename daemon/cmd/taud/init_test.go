@@ -222,7 +222,7 @@ func TestTheFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 // kustomized returns what kubectl apply -k creates from a folder of taud init.
 func kustomized(t *testing.T, dir string) (*v1alpha1.TauDaemon, *corev1.ConfigMap) {
 	t.Helper()
-	text, stderr, err := envtest.Kubectl(t, "kustomize", dir)
+	text, stderr, err := envtest.Kustomize(t, dir)
 	if err != nil || stderr != "" {
 		t.Fatalf("kubectl kustomize: %v: %s", err, stderr)
 	}
