@@ -175,6 +175,7 @@ func TestBuyThatMeetsAnOutageIsAnAnomalyOnlyUnderTheStrictRule(t *testing.T) {
 		}
 		g.Start()
 		g.Tick(2)
+		g.expect(g.Outcomes()[0].Transient != want, "a record that tells an outage from a missed price")
 		if got := g.State().Quarantine.Active; got != want {
 			t.Errorf("maxAgeHeld %s: want a quarantine: %t, got %t", grace, want, got)
 		}
@@ -250,6 +251,26 @@ func TestSleepAndDowntimeCountTowardsACooldown(t *testing.T) {
 			}
 			a.Crash()
 			a.CheckReplay()
+		})
+	}
+}
+
+func TestSleepBeforeASaleCountsTowardsNoCooldown(t *testing.T) {
+	for name, wake := range map[string]func(*guarded){
+		"the tick sells":      func(*guarded) {},
+		"a retry sells first": func(g *guarded) { g.Idle(time.Second) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := startGuarded(t, "tick: {interval: 15s}", "risk: {cooldownTicks: 5, maxPositionTicks: 1}")
+			g.fault = neverFills
+			g.Until("a pending exit", 2, func() bool { return g.State().Exit != "" })
+			g.Clock.Advance(time.Hour)
+			g.fault = nil
+			wake(g)
+			g.Tick(1)
+			if got := g.State().CooldownLeft(); g.Holding() || got != 4 {
+				t.Errorf("want no position and 4 ticks left, got %t and %d", g.Holding(), got)
+			}
 		})
 	}
 }

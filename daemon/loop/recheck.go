@@ -169,11 +169,14 @@ func (l *Loop) cooldownSkipped(o *core.Observation) uint64 {
 		return 0
 	case s.CooldownRest == 0: // The guard counts for an unfilled buy, if at all.
 		return s.Cooldown.Left
-	case o.Extra || s.RegularMS == 0:
+	case o.Extra || s.RegularMS == 0 || s.Holds():
 		return 0
 	}
 	interval := l.Config.Tick.Interval.Milliseconds()
 	last := s.RegularMS
+	if events := s.Journal.Events; len(events) > 0 { // No time before the sale counts.
+		last = max(last, events[len(events)-1].MS)
+	}
 	if _, live := l.Candles.(LiveCandles); live {
 		last -= last % interval
 	}
