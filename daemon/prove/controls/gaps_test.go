@@ -22,8 +22,9 @@ func gaps() []gap {
 		{"not proven: the time of an owner's rules", []string{
 			"Observation.ClockStepMS", "Observation.ZoneOffsets",
 		}},
-		{"not proven: extra ticks, and a policy's bound on an outage", []string{
-			"Observation.Extra", "Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
+		{"not proven: extra and skipped ticks, and a policy's bound on an outage", []string{
+			"Observation.Extra", "Observation.CooldownSkipped",
+			"Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
 		}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
