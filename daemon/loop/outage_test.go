@@ -217,6 +217,43 @@ func TestLongOfAnUnfilledBuyCountsOnceMore(t *testing.T) {
 	}
 }
 
+func TestLongOfAnUnfilledBuyEndsWithItsCandle(t *testing.T) {
+	a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 5}")
+	a.Stop()
+	a.UseVenue(&exchange{Market: a.UseMarket(paper.Config{}), fault: neverFills})
+	var block core.Block
+	a.Gates = []loop.Gate{loop.GateFunc(func() core.Block { return block })}
+	a.Start()
+	a.poll()
+	a.Tick(1)
+	block.Code = reason.NotArchived
+	a.Idle(55 * time.Second)
+	block = core.Block{}
+	a.down.Store(true)
+	a.Tick(1)
+	a.Idle(20 * time.Second)
+	type result struct{ Ticks, Buys int }
+	got := result{len(a.Ticks()), len(a.Outcomes())}
+	if diff := cmp.Diff(result{Ticks: 5, Buys: 1}, got); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestSleepCountsOnceIfAnExtraTickComesFirst(t *testing.T) {
+	g := startGuarded(t, hourlyWithGrace, "risk: {cooldownTicks: 9, maxPositionTicks: 1}")
+	g.Until("a sale", 2, func() bool { return !g.Holding() })
+	g.Price = agenttest.At("")
+	g.Tick(1)
+	g.Clock.Advance(3 * time.Hour)
+	g.move("100")
+	g.Idle(time.Second)
+	g.expect(g.LastTick().Obs.Extra, "an extra tick")
+	g.Tick(1)
+	if got := g.State().CooldownLeft(); got != 5 {
+		t.Errorf("want 5 ticks left, got %d", got)
+	}
+}
+
 func TestSleepAndDowntimeCountTowardsACooldown(t *testing.T) {
 	for name, c := range map[string]struct {
 		gap, jump time.Duration
