@@ -191,8 +191,8 @@ func TestOnDeleteDeleteMakesTheClaimTheResources(t *testing.T) {
 	}
 }
 
-// TestAVolumeThatCannotGrowIsNoTrapLong: the edit can be taken back, and what comes after it arrives.
-func TestAVolumeThatCannotGrowIsNoTrapLong(t *testing.T) {
+// TestVolumeThatCannotGrowIsNoTrapLong: the edit can be taken back, and what comes after it arrives.
+func TestVolumeThatCannotGrowIsNoTrapLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	for name, test := range map[string]struct {

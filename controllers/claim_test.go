@@ -36,7 +36,7 @@ func twoOperators(t *testing.T) (first, second *world, leader *coordinationv1.Le
 	return first, second, leader
 }
 
-func TestASecondOperatorLeavesAnAgentAloneLong(t *testing.T) {
+func TestSecondOperatorLeavesAnAgentAloneLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	first, second, leader := twoOperators(t)

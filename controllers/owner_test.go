@@ -370,7 +370,7 @@ func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 	return quota
 }
 
-func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuyingLong(t *testing.T) {
+func TestEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuyingLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

@@ -98,7 +98,7 @@ func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	}
 }
 
-func TestARestoredCopyNeverTradesNextToItsOriginalLong(t *testing.T) {
+func TestRestoredCopyNeverTradesNextToItsOriginalLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	original := newWorld(t)
@@ -127,7 +127,7 @@ func TestARestoredCopyNeverTradesNextToItsOriginalLong(t *testing.T) {
 	restored.expectKey(nil)
 }
 
-func TestAForgedDigestStallsOnlyItsForgerLong(t *testing.T) {
+func TestForgedDigestStallsOnlyItsForgerLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	forger := newWorld(t)

@@ -74,9 +74,9 @@ func TestInvalidConfigurationKeepsTheApprovedPodAndStillObeysSuspend(t *testing.
 	}
 }
 
-// TestAPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong: the schema of the resource accepts more
+// TestPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong: the schema of the resource accepts more
 // than that of a pod.
-func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong(t *testing.T) {
+func TestPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

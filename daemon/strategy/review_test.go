@@ -54,7 +54,7 @@ func trade(t *testing.T, s proposal.Strategy, bars []strategy.Bar, series []stra
 	return out.String()
 }
 
-func TestAReviewIsTheSameLiveAndInColumnsLong(t *testing.T) {
+func TestReviewIsTheSameLiveAndInColumnsLong(t *testing.T) {
 	tier.Long(t)
 	const script = `
 import itertools, taud

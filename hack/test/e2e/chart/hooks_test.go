@@ -19,9 +19,9 @@ import (
 const stuck = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: stuck, finalizers: [taudaemon.io/flatten]}, spec: {
   onStop: Flatten, economics: {tradeQuantity: "1"}, oracle: {minQuorum: 1, sources: [{name: walk, simulated: {}}]}, venue: {paper: {}}}}`
 
-// TestTheLastJobLetsTauDaemonsGoLong does what the Job does that Helm runs after the operator is gone.
+// TestLastJobLetsTauDaemonsGoLong does what the Job does that Helm runs after the operator is gone.
 // It has the rights that the chart gives to the Job, and no more.
-func TestTheLastJobLetsTauDaemonsGoLong(t *testing.T) {
+func TestLastJobLetsTauDaemonsGoLong(t *testing.T) {
 	tier.Long(t)
 	for name, limit := range map[string]string{"for the whole cluster": "[]", "for one team": `["NAMESPACE"]`} {
 		t.Run(name, func(t *testing.T) {
