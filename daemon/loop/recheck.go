@@ -161,7 +161,7 @@ func (l *Loop) isExtra(ms int64, why occasion) bool {
 	return ms/interval == l.state.RegularMS/interval
 }
 
-// cooldownSkipped returns Observation.CooldownSkipped.
+// cooldownSkipped returns by how many ticks rule 5 shortens the cooldown at this tick.
 func (l *Loop) cooldownSkipped(o *core.Observation) uint64 {
 	s := &l.state
 	switch {
