@@ -88,7 +88,10 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 	}
 
 	daemon := start()
-	waitFor(t, "a stop order", func() bool { return len(exchange.Stops()) > 0 })
+	// Without its outcome the stop's status would be unknown for some ticks, which is a stall.
+	waitFor(t, "a stop order in the ledger", func() bool {
+		return slices.ContainsFunc(outcomes(t, ledgerDir), func(out core.Outcome) bool { return out.Stop })
+	})
 	stop := exchange.Stops()[0]
 	if err := daemon.Process.Kill(); err != nil {
 		t.Fatal(err)

@@ -28,10 +28,12 @@ func Check(t testing.TB, dir string) (found Found) {
 	pending := 0     // ticks in a row with a position that must be sold
 	reconciling := 0 // such ticks since the last boot that waited for the venue
 	seen := map[string]bool{}
+	var since []string // the records since the position had to be sold
 	for rec, err := range ledger.Scan(dir, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		since = append(since, string(rec.Line))
 		if rec.Kind == ledger.KindBoot {
 			reconciling = 0
 		}
@@ -57,17 +59,19 @@ func Check(t testing.TB, dir string) (found Found) {
 		if f.Risk.Stop != "" {
 			found.Stops++
 		}
-		must := k.Position > 0 && (f.Risk.Stop != "" || !f.Fresh.OK || f.Want == core.Flat || k.Exit != "")
+		must := k.Position > 0 && (f.Risk.Stop != "" || !f.MayHold() || f.Want == core.Flat || k.Exit != "")
 		switch {
 		case !must:
 			pending = 0
+			since = nil
 		case k.Obs.Reconciling != "": // after a crash, no sell is submitted until the fallback exit's status is known
 			reconciling++
 		default:
 			pending++
 		}
 		if pending > 3 || reconciling > 3 {
-			t.Fatalf("a position that must be sold is held for %d ticks: %s", pending+reconciling, explain.Tick(&k))
+			t.Fatalf("a position that must be sold is held for %d ticks:\n%s", pending+reconciling,
+				strings.Join(since, "\n"))
 		}
 		if v := k.Monitors; len(v) > 0 && strings.Contains(v[contract.InvariantMonitor], "0") {
 			t.Fatalf("tick %d: the kernel broke an invariant: %s", k.Tick, v[contract.InvariantMonitor])
