@@ -82,11 +82,12 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	}
 	goLive := func(as client.Client) error { return as.Create(context.Background(), live(), client.DryRunAll) }
 	// There is no pod, so a request that passes admission ends with NotFound.
+	pod := "a-taud-0"
 	exec := func(user, command string) error {
 		config := envtest.Config(t)
 		config.Impersonate = rest.ImpersonationConfig{UserName: user}
 		request := typedcore.NewForConfigOrDie(config).RESTClient().Post().Namespace(ns).Resource("pods").
-			Name("a-taud-0").SubResource("exec")
+			Name(pod).SubResource("exec")
 		for word := range strings.FieldsSeq(command) {
 			request.Param("command", word)
 		}
@@ -112,6 +113,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	if err := editor.Create(context.Background(), minimal(ns), client.DryRunAll); err != nil {
 		t.Errorf("expected the editor allowed on paper, found %v", err)
 	}
+	pod = "a-taud-12-0" // after a failover
 	for command, gated := range map[string]bool{
 		"/taud resolve 1 --not-executed": true,
 		"/taud ledger restore a b":       true,

@@ -18,7 +18,7 @@ type StrategySpec struct {
 	// +optional
 	HTTP *HTTPStrategy `json:"http,omitempty"`
 
-	// program runs your own program. In a cluster its pod is NAME-strategy-0, which only the daemon
+	// program runs your own program. In a cluster its pod is NAME-strategy-N, which only the daemon
 	// may call. The pod gets no Secret and no token, and may open no connection.
 	// +optional
 	Program *ProgramStrategy `json:"program,omitempty"`

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -32,12 +33,22 @@ func (d *daemon) keyDigest() string {
 }
 
 // needsClearance reports whether the Lease has a venue account, and the operator has yet to confirm
-// that no other agent uses its API key.
-func needsClearance(l *coordinationv1.Lease) bool {
+// that no other agent uses its API key. With an empty keyDigest, the confirmation of any key will do.
+func needsClearance(l *coordinationv1.Lease, keyDigest string) bool {
 	var c v1alpha1.Commands
 	// Commands that are missing or malformed count as no confirmation.
 	_ = json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationCommands]), &c)
-	return l.Labels[v1alpha1.LabelAccount] != "" && c.ClearedLease != string(l.UID)
+	return l.Labels[v1alpha1.LabelAccount] != "" &&
+		!strings.HasPrefix(c.ClearedLease, v1alpha1.Clearance(l.UID, keyDigest))
+}
+
+// keyToClear returns the digest of the key if the daemon needs a confirmation of that very key, or else
+// "". A new agent that has restored a ledger may be a namesake, which got that ledger's key since.
+func (d *daemon) keyToClear() string {
+	if d.api != nil && d.restoring() && !d.known.hasHead() {
+		return d.keyDigest()
+	}
+	return ""
 }
 
 // awaitClearance publishes the API key's digest, and waits until the operator confirms that no
@@ -45,7 +56,7 @@ func needsClearance(l *coordinationv1.Lease) bool {
 // the original. The confirmation stays on the Lease, so later restarts do not need the operator.
 func (d *daemon) awaitClearance(ctx context.Context) error {
 	_, exchange := d.Config.Venue.Live.(*config.ExchangeVenue)
-	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared {
+	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared && d.keyToClear() == "" {
 		return nil
 	}
 	for {
@@ -75,7 +86,7 @@ func (d *daemon) requestClearance(ctx context.Context) (cleared bool, err error)
 		return false, err
 	case len(l.OwnerReferences) == 0:
 		return false, errors.New("it has no owner")
-	case !needsClearance(l):
+	case !needsClearance(l, d.keyToClear()):
 		return true, nil
 	}
 	if digest := d.keyDigest(); digest != "" && digest != l.Annotations[v1alpha1.AnnotationKeyDigest] {

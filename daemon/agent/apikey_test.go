@@ -29,7 +29,7 @@ func TestADaemonStartsOnlyOnALeaseThatIsClearedLong(t *testing.T) {
 	} {
 		put(t, secretOf(dir), name, text)
 	}
-	api := newLease(map[string]string{v1alpha1.AnnotationCommands: `{"clearedLease":"original"}`})
+	api := newLease(map[string]string{v1alpha1.AnnotationCommands: `{"clearedLease":"original/key"}`})
 	api.lease.UID = "copy"
 	api.lease.Labels = map[string]string{v1alpha1.LabelAccount: "account"}
 	d := podDaemon(t, dir, api)
@@ -55,7 +55,7 @@ func TestADaemonStartsOnlyOnALeaseThatIsClearedLong(t *testing.T) {
 	if held || strings.Contains(digest, "key") {
 		t.Errorf("want a digest and a Lease that is not held, got %q and held %t", digest, held)
 	}
-	api.annotate(v1alpha1.AnnotationCommands, `{"clearedLease":"copy"}`)
+	api.annotate(v1alpha1.AnnotationCommands, `{"clearedLease":"copy/key"}`)
 	waitFor(t, "the daemon to take the Lease", func() bool { return anotherDigest() && held })
 	stop()
 	if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {

@@ -20,7 +20,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/task"
-	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // This file holds the complete rule for a ledger with an archive:
@@ -34,20 +33,33 @@ import (
 //     waits, because it can't tell a lost ledger from a new agent.
 //  4. Lost sells are booked from the venue's list of orders: see package execution.
 //  5. The newest writer wins. A daemon that finds a successor's object sends nothing more, not even an
-//     exit, and halts until its folder is deleted.
+//     exit, and halts until its folder is deleted. But a successor with the same Lease may have been a
+//     spare that has died since, so after that one the folder is restored, like a damaged one.
 //  6. Only archived heads are reported, and never one below the last report. So a restore is no
 //     rollback.
+//  7. A restored ledger takes over only on its own account, and only if the agent has not moved: see
+//     checkAccount and checkNotMoved.
+//  8. Two pods with their own volumes may share the Lease. One that can't continue the ledger leaves
+//     the Lease to the other: see givesWay. If the other led meanwhile, it reopens its ledger, and
+//     looks for lost sells as after a restore: it may not reach the store that has them.
 
 const (
 	// A start waits this long to learn of a successor, so that it does not sell that daemon's position.
 	// Without a position it can afford to wait longer, and its first tick may then buy.
 	firstAttemptHolding = time.Second
 	firstAttemptFlat    = 5 * time.Second
+	// takeoverTime is how long a restored ledger waits with the Lease, for the venue or the store. The
+	// original may be back, and it needs neither this node's network nor the store.
+	takeoverTime = 20 * time.Second
+	// keyChangeTime is how long a start waits to learn whether the archive accepts a new ledger-key.
+	keyChangeTime = 5 * time.Second
 	// flushTime is how long the end of a run waits for its last records to be archived.
 	flushTime = 2 * time.Second
 	// supersededName marks a folder whose daemon has found a successor. It keeps the halt in force
 	// while the store is down.
 	supersededName = "SUPERSEDED"
+	// overtakenName is that mark for a successor with the same Lease. A restore removes it.
+	overtakenName = "OVERTAKEN"
 )
 
 // archiving is a run's use of the archive.
@@ -57,8 +69,8 @@ type archiving struct {
 	begun  time.Time
 	// reported is the highest head that was reported. Only the loop's goroutine uses it.
 	reported ledger.Head
-	// provisional is set from a restore until the archive has this run's boot record.
-	provisional atomic.Bool
+	// held is nil until the daemon has the Lease.
+	held atomic.Pointer[lease.Held]
 }
 
 func agentPath(c *config.Config) string { return agentspec.IdentityOf(c.Resource).Path() }
@@ -75,11 +87,7 @@ func (d *daemon) openOrRestoreLedger(ctx context.Context) (openedLedger, error) 
 		return openedLedger{}, supersededHalt(dir, archive.ErrSuperseded)
 	}
 	if d.Config.Ledger.Archive == "" {
-		opened, err := d.openLedger()
-		if err == nil {
-			err = asUnreadable(ledger.Confirm(dir)) // or a later archive would replace what this run writes
-		}
-		return opened, err
+		return d.openLedger()
 	}
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return d.openLedger() // It explains the error.
@@ -90,9 +98,9 @@ func (d *daemon) openOrRestoreLedger(ctx context.Context) (openedLedger, error) 
 		if err != nil && !isNew {
 			return openedLedger{}, restoreError(err)
 		}
-		return d.openSignedLedger()
+		return d.openSignedLedger(ctx)
 	}
-	opened, damage := d.openSignedLedger()
+	opened, damage := d.openSignedLedger(ctx)
 	if halt, ok := errors.AsType[*loop.HaltError](damage); !ok || halt.Reason != loop.HaltLedgerDamaged {
 		return opened, damage
 	}
@@ -104,15 +112,20 @@ func (d *daemon) openOrRestoreLedger(ctx context.Context) (openedLedger, error) 
 		return openedLedger{}, restoreError(fmt.Errorf("%w; the folder needs it: %w", err, errors.Unwrap(damage)))
 	}
 	d.log.Error(damage, "the ledger was damaged", "kept", filepath.Join(dir, keepIn))
-	return d.openSignedLedger()
+	return d.openSignedLedger(ctx)
 }
 
 // openSignedLedger is openLedger with the archive's key. Without that key it still opens the ledger,
 // which may have a position to guard. The writer then reports the problem, and so blocks buys.
-func (d *daemon) openSignedLedger() (openedLedger, error) {
+func (d *daemon) openSignedLedger(ctx context.Context) (openedLedger, error) {
+	if _, err := os.Stat(filepath.Join(d.Config.Paths.LedgerDir, overtakenName)); err == nil {
+		return openedLedger{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: archive.ErrOvertaken}
+	}
+	ctx, cancel := context.WithTimeout(ctx, keyChangeTime)
+	defer cancel()
 	if a, err := OpenArchive(d.Config); err == nil {
 		defer a.Close()
-		if err := a.SignLedger(d.Config.Paths.LedgerDir); err != nil {
+		if err := a.SignLedger(ctx, d.Config.Paths.LedgerDir); err != nil {
 			d.log.Info("the ledger keeps its signing key", "why", err.Error())
 		}
 	}
@@ -136,6 +149,9 @@ func (d *daemon) restore(ctx context.Context, keepIn string) error {
 		return err
 	}
 	defer a.Close()
+	if err := d.checkNotMoved(ctx, a, known); err != nil {
+		return err
+	}
 	begun := time.Now()
 	err = a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known, proveFrom)
 	if err == nil {
@@ -149,7 +165,9 @@ var errArchiveDown = errors.New("the ledger must be restored, and its archive ca
 
 // restoreError returns the halt for a failed restore, or an error that waitForLedger waits out.
 func restoreError(err error) error {
-	switch {
+	switch halt, is := errors.AsType[*loop.HaltError](err); {
+	case is && halt.Reason == loop.HaltSuperseded:
+		return halt
 	case errors.Is(err, archive.ErrEmpty):
 		err = fmt.Errorf("%w, but this agent has had a ledger: correct the url in the archive's Secret, "+
 			"or remove spec.ledger.archive to recover without it", err)
@@ -184,7 +202,13 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 	a := &archiving{
 		Writer: archive.NewWriter(c.Ledger.Archive, agentPath(c), d.ledger, d.log), ledger: d.ledger, begun: time.Now(),
 	}
-	a.provisional.Store(ledger.Provisional(c.Paths.LedgerDir))
+	first := d.known.uid
+	a.Lease = func() string {
+		if held := a.held.Load(); held != nil {
+			return held.UID()
+		}
+		return first
+	}
 	if known, origin, _ := d.known.head(); origin == d.ledger.Origin() { // openLedger has checked it
 		a.reported = known
 	}
@@ -192,10 +216,14 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 	done := make(chan struct{})
 	task.Go(task.Supervisor(ctx), func() {
 		defer close(done)
-		if a.Run(ctx) == nil || a.provisional.Load() {
+		if a.Run(ctx) == nil || d.restoring() {
 			return
 		}
-		if err := os.WriteFile(filepath.Join(c.Paths.LedgerDir, supersededName), nil, 0o600); err != nil {
+		mark := supersededName
+		if a.overtaken() {
+			mark = overtakenName
+		}
+		if err := os.WriteFile(filepath.Join(c.Paths.LedgerDir, mark), nil, 0o600); err != nil {
 			d.log.Error(err, "the folder was not marked as superseded")
 		}
 	})
@@ -209,69 +237,20 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 	return a
 }
 
-// awaitArchive precedes the boot record. After a restore it waits for the venue: a copy that can't
-// reach it, as in a drill, must not supersede the daemon that can. v is nil on paper.
-func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
-	a := d.archive
-	if a == nil {
-		return nil
-	}
-	for v != nil && a.provisional.Load() {
-		read, cancel := context.WithTimeout(ctx, d.Config.Tick.Deadline)
-		why := v.Account(read).Err
-		cancel()
-		if why == "" {
-			break
-		}
-		d.waitingFor("the restored ledger takes over once the venue responds: " + why)
-		d.leadership.Progress()
-		if !pause(ctx) {
-			return ctx.Err()
-		}
-	}
-	wait := firstAttemptHolding
-	if s := &d.replayed.State; s.Position.Qty == 0 && s.Open == nil {
-		wait = firstAttemptFlat
-	}
-	ctx, cancel := context.WithDeadline(ctx, a.begun.Add(wait))
-	defer cancel()
-	a.AwaitFirstAttempt(ctx)
-	return a.superseded()
-}
-
-// claimArchive makes a restored ledger the archive's only writer. The boot record must be committed.
-func (d *daemon) claimArchive(ctx context.Context) error {
-	a := d.archive
-	if a == nil || !a.provisional.Load() {
-		return nil
-	}
-	for {
-		attempt, cancel := context.WithTimeout(ctx, time.Second)
-		err := a.Await(attempt, d.ledger.Head().Size)
-		cancel()
-		if err == nil {
-			break
-		}
-		if ctx.Err() != nil || a.superseded() != nil {
-			return errors.Join(ctx.Err(), a.superseded())
-		}
-		d.waitingFor("the restored ledger takes over once the archive has its boot record: " + err.Error())
-		d.leadership.Progress()
-	}
-	a.provisional.Store(false)
-	return asUnreadable(ledger.Confirm(d.Config.Paths.LedgerDir))
-}
-
 // endArchive archives a run's last records. It returns err, unless a successor has ended the run.
 func (d *daemon) endArchive(ctx context.Context, err error) error {
 	a := d.archive
 	switch {
 	case a == nil:
-	case a.superseded() != nil && a.provisional.Load():
-		d.log.Info("the archive has grown since the restore: starting over")
+	case a.superseded() != nil && d.restoring(), a.overtaken():
+		d.log.Info("the archive has records that this ledger lacks: starting over")
+		d.yield(ctx, d.leadership)
 		return errRestart
 	case a.superseded() != nil:
 		return supersededHalt(d.Config.Paths.LedgerDir, a.superseded())
+	case d.givesWay(err), d.restoring() && ctx.Err() != nil:
+		// A boot record that is archived later would supersede the next holder of the Lease.
+		d.closers.close(d.log, ledgerArchive, ledgerArchive)
 	case a.Err() == nil:
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTime)
 		defer cancel()
@@ -282,14 +261,14 @@ func (d *daemon) endArchive(ctx context.Context, err error) error {
 	return err
 }
 
-// connect makes a loop use the archive.
-func (a *archiving) connect(p *loop.Parts, r *report.Reporter) {
+// connect makes a loop use the archive. last is the highest epoch in the ledger, or 0.
+func (a *archiving) connect(p *loop.Parts, r *report.Reporter, last int64) {
 	p.Archive = a
 	p.Ledger = archivedLedger{p.Ledger, a.Writer}
 	p.Leadership = archiveFence{p.Leadership, a}
 	p.ReportedBooks = "" // The archive is more complete, and signed.
 	p.Boot.Archive = filepath.Base(string(p.Config.Ledger.Archive))
-	p.Boot.Restored = a.provisional.Load()
+	p.Boot.Restored = p.Boot.Restored || last > 0 && p.Leadership.Epoch() > last+1
 	r.Archive = a.report
 }
 
@@ -329,6 +308,8 @@ func (a *archiving) superseded() error {
 	}
 	return nil
 }
+
+func (a *archiving) overtaken() bool { return errors.Is(a.Err(), archive.ErrOvertaken) }
 
 // reportedLedger returns the ledger whose head is reported.
 func (d *daemon) reportedLedger() report.Ledger {

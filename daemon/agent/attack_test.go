@@ -125,6 +125,7 @@ for name, path, mode in [
     ("store", "secrets/archive/secret-access-key", "r"),
     ("signing", "secrets/archive/ledger-key", "r"),
     ("linked", "keys/key", "r"),
+    ("role", "role/token", "r"),
     ("own", "main.py", "r"),
 ]:
     try: open(sys.argv[1] + "/" + path, mode)
@@ -141,12 +142,14 @@ func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	if err := sandbox.Check(); err != nil {
 		tier.Missing(t, "a sandbox: %v", err)
 	}
-	for unconfined, want := range map[bool]string{true: "release ledger key store signing linked own", false: "own"} {
+	for unconfined, want := range map[bool]string{
+		true: "release ledger key store signing linked role own", false: "own",
+	} {
 		dir := t.TempDir()
 		in := func(path string) string { return filepath.Join(dir, path) }
 		for _, file := range []string{
 			"main.py", "data/commands/0", "data/ledger/ledger.key", "secrets/secret/key", "keys/key",
-			"secrets/archive/secret-access-key", "secrets/archive/ledger-key",
+			"secrets/archive/secret-access-key", "secrets/archive/ledger-key", "role/token",
 		} {
 			put(t, filepath.Dir(in(file)), filepath.Base(file), intruder)
 		}
@@ -154,7 +157,8 @@ func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		program := configtest.Program(python, "main.py", dir, in("data"), in("secrets"), in("keys"),
-			in("secrets/archive"), in("secrets/archive/ledger-key"))
+			in("secrets/archive"), in("secrets/archive/ledger-key"), in("role/token"))
+		t.Setenv(credential.EnvWebIdentityToken, in("role/token"))
 		s := NewStrategy(configtest.New(t, config.Machine{
 			Dir: dir, DataDir: in("data"), SecretsDir: in("secrets"), UnconfinedStrategy: unconfined,
 		}, configtest.Simulated, program), time.Minute, logr.Discard())

@@ -33,7 +33,7 @@ type halted struct {
 	// Leadership is set if the daemon already holds the Lease.
 	Leadership lease.Leadership
 	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
-	// reported to the operator. Acquire is nil outside Kubernetes.
+	// reported to the operator. Acquire is nil outside Kubernetes, and if the daemon gives way.
 	Acquire func(context.Context) (lease.Leadership, error)
 	Log     logr.Logger
 }
@@ -54,8 +54,6 @@ const (
 // An ordered halt ends when the command is withdrawn, and any other when Released returns true.
 // stayHalted then returns true, and the daemon must start over.
 func stayHalted(ctx context.Context, h halted) (again bool) {
-	h.Report.Phase = v1alpha1.PhaseHalted
-	h.Report.Healthy = false
 	h.show()
 	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call",
 		"reason", h.Report.Reason)
@@ -98,19 +96,26 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 			h.Leadership = t
 		}
 	}
+	h.release(ctx)
+	return again
+}
+
+// release releases the Lease with the report, if the daemon holds it.
+func (h *halted) release(ctx context.Context) {
 	if h.Leadership == nil {
-		return again
+		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTime)
 	defer cancel()
 	if err := h.Leadership.Release(ctx, h.show()); err != nil {
 		h.Log.Error(err, "the Lease was not released")
 	}
-	return again
 }
 
-// show timestamps the report, passes it to the HTTP server, and returns it.
+// show completes the report, passes it to the HTTP server, and returns it.
 func (h *halted) show() v1alpha1.Report {
+	h.Report.Phase = v1alpha1.PhaseHalted
+	h.Report.Healthy = false
 	h.Report.UnixMilli = time.Now().UnixMilli()
 	h.Server.Set(report.Snapshot{Report: h.Report})
 	return h.Report

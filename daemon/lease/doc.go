@@ -18,7 +18,7 @@
 //   - Any other Lease must first stay unchanged for W = 1.1 L + 2 s. L is the longest known lease
 //     duration: the daemon's own, the one in the ledger's last boot record, and the one on the
 //     Lease, capped at 10 minutes. If the configuration or the ledger cannot be read, L is 10
-//     minutes.
+//     minutes. A command is no change, nor is the report of an [Announcer].
 //   - Each term of leadership has an epoch higher than all earlier ones, which is the fencing
 //     token. It is stored in the annotation taudaemon.io/epoch. The field leaseTransitions mirrors
 //     it, but saturates at 2147483647.

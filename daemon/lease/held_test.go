@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -573,6 +574,62 @@ func TestADaemonThatOnlyReportsGivesWay(t *testing.T) {
 				acts.Margin(), reports.Err())
 		}
 	})
+}
+
+func TestAnnouncerDisturbsNeitherACandidateNorAHolder(t *testing.T) {
+	bubble(t, func(t *testing.T, ctx context.Context) {
+		cl := newCluster()
+		cl.edit(heldBy("dead/b", 6, 60))
+		start := time.Now()
+		written := make(chan int, 100)
+		a := Announcer{API: &link{cluster: cl}, PodUID: "spare", Quiet: 30 * time.Second}
+		a.Notice = func(*coordinationv1.Lease) *v1alpha1.Report {
+			written <- int(time.Since(start).Seconds())
+			return &v1alpha1.Report{PodUID: "spare", Phase: v1alpha1.PhaseHalted, UnixMilli: time.Now().UnixMilli()}
+		}
+		go func() {
+			defer close(written)
+			for range 200 {
+				if err := a.Poll(ctx); err != nil {
+					t.Error(err)
+				}
+				time.Sleep(time.Second)
+			}
+		}()
+		h := acquire(t, options(&link{cluster: cl}, "pod"))
+		defer crash(h)
+		if took := time.Since(start); took != 68*time.Second {
+			t.Errorf("expected the usual wait of 68s, took %v", took)
+		}
+		go beat(ctx, h)
+		var got []int
+		for second := range written {
+			got = append(got, second)
+		}
+		if diff := cmp.Diff([]int{30, 40, 50, 60}, got); diff != "" {
+			t.Errorf("the seconds with a notice (-want +got):\n%s", diff)
+		}
+	})
+}
+
+func TestCommandDelaysNoTakeover(t *testing.T) {
+	for annotation, want := range map[string]time.Duration{
+		v1alpha1.AnnotationCommands: 68 * time.Second,
+		"another":                   98 * time.Second,
+	} {
+		bubble(t, func(t *testing.T, _ context.Context) {
+			cl := newCluster()
+			cl.edit(heldBy("dead/b", 6, 60))
+			start := time.Now()
+			time.AfterFunc(30*time.Second-time.Millisecond, func() {
+				cl.edit(func(l *coordinationv1.Lease) { l.Annotations[annotation] = `{"flatten":true}` })
+			})
+			crash(acquire(t, options(&link{cluster: cl}, "pod")))
+			if took := time.Since(start); took != want {
+				t.Errorf("after a change of %s: expected a wait of %v, found %v", annotation, want, took)
+			}
+		})
+	}
 }
 
 func TestReportOnceChangesNothingButTheReport(t *testing.T) {

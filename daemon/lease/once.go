@@ -2,17 +2,85 @@ package lease
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// ReportOnce writes a report to the Lease without acquiring it, so that the operator learns why a
-// daemon cannot start. r must identify the pod and the boot.
-//
-// Any change to a Lease resets the wait of every candidate, so call ReportOnce once per reason,
-// never periodically.
+// This file holds the notices. A notice is a Halted report of a daemon that does not hold the Lease.
+// It changes nothing else on the Lease, and restarts no candidate's wait.
+
+// Announcer repeats a pod's notice, and never replaces the report of a daemon that still reports.
+type Announcer struct {
+	API    API
+	PodUID string
+	// Quiet is how long the Lease must stay unchanged before another daemon's report is replaced.
+	Quiet time.Duration
+	// Notice returns the report for this version of the Lease, or nil to write none.
+	Notice func(*coordinationv1.Lease) *v1alpha1.Report
+
+	version       string
+	seen, written time.Time
+}
+
+// Poll reads the Lease and writes the notice, if one is due and allowed. Call it every second.
+func (a *Announcer) Poll(ctx context.Context) error {
+	if time.Since(a.written) < min(a.Quiet/3, v1alpha1.LongestRenewal) {
+		return nil
+	}
+	return writeNotice(ctx, a.API, func(l *coordinationv1.Lease) *v1alpha1.Report {
+		if l.ResourceVersion != a.version {
+			a.version = l.ResourceVersion
+			a.seen = time.Now()
+		}
+		if a.anotherReports(l) && time.Since(a.seen) < a.Quiet {
+			return nil
+		}
+		a.written = time.Now()
+		return a.Notice(l)
+	})
+}
+
+// anotherReports reports whether the last daemon that wrote to l is another one, and has not left.
+func (a *Announcer) anotherReports(l *coordinationv1.Lease) bool {
+	if r := noticeOn(l); r != nil && r.Epoch == epochOf(l) {
+		return r.PodUID != a.PodUID
+	}
+	return deref(l.Spec.HolderIdentity) != ""
+}
+
+// noticeOn returns the report on l if it is a notice, and otherwise nil.
+func noticeOn(l *coordinationv1.Lease) *v1alpha1.Report {
+	var r v1alpha1.Report
+	err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &r)
+	if err != nil || r.Phase != v1alpha1.PhaseHalted || deref(l.Spec.HolderIdentity) == r.PodUID+"/"+r.BootID {
+		return nil
+	}
+	return &r
+}
+
+// onlyNewMessage reports whether after has a new notice or new commands, and no renewal since before.
+// Each renewal changes the spec's renewTime. A version without either may be an old copy that an editor
+// has put back over a renewal.
+func onlyNewMessage(before, after *coordinationv1.Lease) bool {
+	changed := func(annotation string) bool { return before.Annotations[annotation] != after.Annotations[annotation] }
+	sameTerm := before.UID == after.UID && equality.Semantic.DeepEqual(before.Spec, after.Spec)
+	newNotice := changed(v1alpha1.AnnotationReport) && noticeOn(after) != nil
+	return sameTerm && (newNotice || changed(v1alpha1.AnnotationCommands))
+}
+
+// ReportOnce writes a notice at once, so that the operator learns why a daemon cannot start. r must
+// identify the pod and the boot. It replaces any report, so only an [Announcer] may repeat it.
 func ReportOnce(ctx context.Context, api API, r v1alpha1.Report) error {
+	return writeNotice(ctx, api, func(*coordinationv1.Lease) *v1alpha1.Report { return &r })
+}
+
+func writeNotice(ctx context.Context, api API, notice func(*coordinationv1.Lease) *v1alpha1.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout(MaxDuration))
 	defer cancel()
 	l, err := api.Get(ctx)
@@ -22,9 +90,13 @@ func ReportOnce(ctx context.Context, api API, r v1alpha1.Report) error {
 	if len(l.OwnerReferences) == 0 {
 		return nil // no operator reads it
 	}
+	r := notice(l)
+	if r == nil {
+		return nil
+	}
 	r.Version = 1
 	r.Epoch = epochOf(l)
-	text, err := encode(r)
+	text, err := encode(*r)
 	if err != nil {
 		return err
 	}

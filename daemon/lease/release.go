@@ -13,14 +13,20 @@ import (
 
 // Release implements Leadership. It retries until ctx is done or the deadline has passed.
 func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
+	return h.release(ctx, new(h.stamp(last)))
+}
+
+// Yield is Release for a daemon that has done nothing. The last daemon's report stays.
+func (h *Held) Yield(ctx context.Context) error { return h.release(ctx, nil) }
+
+func (h *Held) release(ctx context.Context, last *v1alpha1.Report) error {
 	h.end(ErrReleased)
 	h.done.Wait()
 	if err := h.Err(); errors.Is(err, ErrLost) {
 		return err
 	}
-	last = h.stamp(last)
 	for {
-		err := h.markReleased(ctx, &last)
+		err := h.markReleased(ctx, last)
 		if err == nil || errors.Is(err, ErrLost) {
 			return err
 		}

@@ -122,14 +122,14 @@ func (l *Ledger) HasPruned() bool { return collapsedRecords(l.sealed().entries) 
 func (l *Ledger) SignsWith(private ed25519.PrivateKey) bool { return l.key.private.Equal(private) }
 
 // UseKey makes private the signing key of the ledger in dir, which must not be open. If the ledger
-// has another key, that is a rotation, as by [RotateKey].
-func UseKey(dir string, private ed25519.PrivateKey) error {
+// has another key, that is a rotation, as by [RotateKey]. An error of mayRotate prevents a new one.
+func UseKey(dir string, private ed25519.PrivateKey, mayRotate func() error) error {
 	k := signingKey{private}
 	rotates, err := writeFirstKey(dir, k)
 	if err != nil || !rotates {
 		return err
 	}
-	_, _, err = rotateKeyTo(dir, osDisk{}, func() (signingKey, error) { return k, nil })
+	_, _, err = rotateKeyTo(dir, osDisk{}, func() (signingKey, error) { return k, mayRotate() })
 	return err
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Summary is the status of any number of agents, and their sums. taud status --json prints it.
@@ -53,7 +52,7 @@ func Summarize(agents []Status) Summary {
 		row := rowOf(&agents[i])
 		for column, amount := range row.Amounts.all() {
 			*amount = cmp.Or(*amount, v1alpha1.QuantityUnknown)
-			*sums[column] = addAmounts(cmp.Or(*sums[column], "0"), *amount)
+			*sums[column] = status.AddAmounts(cmp.Or(*sums[column], "0"), *amount)
 		}
 		s.Agents = append(s.Agents, row)
 		units[[2]string{row.Mode, explain.UnitsOf(row.Market).Quote}] = true
@@ -94,17 +93,4 @@ func rowOf(s *Status) Row {
 		row.StopPrice = r.Position.StopPrice
 	}
 	return row
-}
-
-func addAmounts(a, b string) string {
-	if a == v1alpha1.Unlimited || b == v1alpha1.Unlimited {
-		return v1alpha1.Unlimited
-	}
-	x, errA := fixed.Parse(a)
-	y, errB := fixed.Parse(b)
-	sum, overflow := x.Add(y)
-	if cmp.Or(errA, errB, overflow) != nil {
-		return v1alpha1.QuantityUnknown
-	}
-	return sum.String()
 }

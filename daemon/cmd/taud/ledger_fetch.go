@@ -19,8 +19,8 @@ func fetchCommand() *cobra.Command {
 		Long: "Copy every record from a ledger's archive to a new folder, and verify the copy.\n" +
 			"URL is the url of the archive's Secret and the agent's path, such as " +
 			"https://HOST/BUCKET/PREFIX/eth/live-ETH-USD.\n" +
-			"It needs only the right to list and read. The keys are in AWS_ACCESS_KEY_ID and " +
-			"AWS_SECRET_ACCESS_KEY, and the region is in AWS_REGION.",
+			"It needs only the right to list and read. The keys are in AWS_ACCESS_KEY_ID, " +
+			"AWS_SECRET_ACCESS_KEY and, if temporary, AWS_SESSION_TOKEN, and the region is in AWS_REGION.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			a, err := archive.OpenToRead(credential.Archive{
@@ -28,6 +28,7 @@ func fetchCommand() *cobra.Command {
 				Region:          cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
 				AccessKeyID:     os.Getenv("AWS_ACCESS_KEY_ID"),
 				SecretAccessKey: os.Getenv("AWS_SECRET_ACCESS_KEY"),
+				SessionToken:    os.Getenv("AWS_SESSION_TOKEN"),
 			})
 			if err != nil {
 				return err

@@ -18,6 +18,9 @@ import (
 // ErrEmpty reports that the archive has no record.
 var ErrEmpty = errors.New("the archive has no records")
 
+var errAnotherKey = errors.New("expected the signature of this agent's ledger-key, found another: " +
+	"if the Secret's ledger-key has changed, set it back")
+
 // Archive is one agent's part of a store. Close it when done.
 type Archive struct {
 	store  *store
@@ -63,8 +66,14 @@ func OpenToRead(at credential.Archive) (*Archive, error) {
 // Close closes the connections to the store.
 func (a *Archive) Close() { a.store.transport.CloseIdleConnections() }
 
-// SignLedger makes the archive's key that of the ledger in dir: see [ledger.UseKey].
-func (a *Archive) SignLedger(dir string) error { return ledger.UseKey(dir, a.key) }
+// SignLedger makes the archive's key that of the ledger in dir: see [ledger.UseKey]. It replaces
+// another key only if the archive is empty or signed by this one. Only that check makes requests.
+func (a *Archive) SignLedger(ctx context.Context, dir string) error {
+	return ledger.UseKey(dir, a.key, func() error {
+		_, err := a.Check(ctx)
+		return err
+	})
+}
 
 // Check tries the store and the newest object, and returns the number of archived records.
 func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
@@ -73,6 +82,13 @@ func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
 		return 0, err
 	}
 	return newest.Head.Size, nil
+}
+
+// ContinuedElsewhere reports whether the archive has more than size records, and its last writer did not
+// have the Lease with that UID.
+func (a *Archive) ContinuedElsewhere(ctx context.Context, size uint64, lease string) (bool, error) {
+	newest, _, err := a.newest(ctx)
+	return newest != nil && newest.Head.Size > size && newest.Lease != lease, err
 }
 
 // newest checks the store. It returns the newest object, or nil, and the number of objects after the

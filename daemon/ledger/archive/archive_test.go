@@ -37,6 +37,8 @@ type world struct {
 	*testing.T
 	store  archivetest.Store
 	secret credential.Dir
+	// handler gets every request. It is the store, unless a test replaces it before the first.
+	handler http.Handler
 }
 
 // pipes is a listener whose connections are in memory.
@@ -61,7 +63,9 @@ func inWorld(t *testing.T, test func(*world)) {
 		w := &world{T: t, secret: credential.Dir(t.TempDir())}
 		w.must(archivetest.WriteSecret(string(w.secret), address))
 		listener := make(pipes)
-		server := &http.Server{Handler: &w.store, ReadHeaderTimeout: time.Minute}
+		w.handler = &w.store
+		serve := func(response http.ResponseWriter, r *http.Request) { w.handler.ServeHTTP(response, r) }
+		server := &http.Server{Handler: http.HandlerFunc(serve), ReadHeaderTimeout: time.Minute}
 		go server.Serve(listener)
 		dial := httpx.Dial
 		httpx.Dial = func(context.Context, string, string) (net.Conn, error) {
@@ -106,7 +110,7 @@ type daemon struct {
 }
 
 func (w *world) start(dir string) *daemon {
-	w.must(w.open().SignLedger(dir))
+	w.must(w.open().SignLedger(w.Context(), dir))
 	d := w.startWithout(dir)
 	d.attach()
 	return d
@@ -375,6 +379,35 @@ func TestAWriterCatchesUpAfterAFault(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLedgerKeyChangesOnlyWithANewPrefix(t *testing.T) {
+	inWorld(t, func(w *world) {
+		const newKey = "0b5c97a2e41f68d3c70a9e25b8146fd3"
+		d := w.start(w.TempDir())
+		d.commit(ledger.KindBoot)
+		_, err := d.ledger.Checkpoint()
+		w.must(errors.Join(err, d.await()))
+		d.close()
+
+		w.setSecret(credential.LedgerKey, newKey)
+		if err := w.open().SignLedger(w.Context(), d.dir); err == nil {
+			w.Error("expected the ledger to keep its key, found a rotation")
+		}
+		d = w.startWithout(d.dir)
+		d.attach()
+		d.commit(ledger.KindBoot)
+		if err := d.await(); !strings.Contains(fmt.Sprint(err), "set it back, or also give the url a new prefix") {
+			w.Errorf("expected both remedies, found %v", err)
+		}
+		w.must(archivetest.WriteSecret(string(w.secret), address))
+		w.must(d.await())
+		d.close()
+
+		w.setSecret(credential.LedgerKey, newKey)
+		w.setSecret(credential.ArchiveURL, address+"/"+archivetest.Bucket+"/next")
+		w.must(w.start(d.dir).await())
+	})
 }
 
 func TestACorrectedSecretNeedsNoRestart(t *testing.T) {

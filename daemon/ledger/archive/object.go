@@ -48,6 +48,8 @@ type header struct {
 	Origin string       `json:"origin"`
 	Head   ledger.Head  `json:"head"`
 	Files  ledger.Files `json:"files"`
+	// Lease is the UID of the writer's Lease, if it has one.
+	Lease string `json:"lease,omitempty"`
 }
 
 const (
@@ -106,7 +108,7 @@ func decode(key ed25519.PrivateKey, name string, r io.Reader) (*object, error) {
 	}
 	text := b[headerAt:end]
 	if key != nil && !ed25519.Verify(key.Public().(ed25519.PublicKey), text, b[signatureAt:headerAt]) {
-		return nil, refused("%s: expected the signature of this agent's ledger-key, found another", name)
+		return nil, refused("%s: %w", name, errAnotherKey)
 	}
 	o := &object{}
 	switch {

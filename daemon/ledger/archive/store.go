@@ -13,8 +13,8 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
-	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -80,21 +80,35 @@ func (b boundedPages) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, err
 }
 
-// newStore returns the folder below the Secret's URL. Without an access key, requests are anonymous.
+// virtualHost matches a host of AWS that begins with a bucket, and captures that and the endpoint.
+var virtualHost = regexp.MustCompile(
+	`^(.+)\.(s3(?:-fips)?(?:\.dualstack)?(?:[.-][a-z]{2}-[a-z-]+\d+)?\.amazonaws\.com(?:\.cn)?(?::443)?)$`)
+
+// newStore returns the folder below the Secret's URL. Without an access key or a role, requests are
+// anonymous.
 func newStore(secret credential.Archive, folder string) (*store, error) {
-	malformed := refused("the archive's url: expected https://HOST/BUCKET/PREFIX (http on this machine only), " +
-		"found another text")
-	u, err := url.Parse(secret.URL)
-	if err != nil || !credential.Private(secret.URL) || u.User != nil || u.RawQuery != "" {
+	malformed := refused("the archive's url: %w", credential.ErrArchiveURL)
+	u, err := credential.ParseArchiveURL(secret.URL)
+	if err != nil {
 		return nil, malformed
 	}
+	if parts := virtualHost.FindStringSubmatch(u.Host); parts != nil {
+		u.Path = parts[1] + u.Path
+		u.Host = parts[2]
+	}
 	bucket, prefix, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
+	keys := credentials.NewStaticV4(secret.AccessKeyID, secret.SecretAccessKey, secret.SessionToken)
+	if secret.UseRole {
+		if keys, err = newRole(s3utils.GetRegionFromURL(*u)); err != nil {
+			return nil, err
+		}
+	}
 	transport := httpx.NewTransport()
 	transport.Settings.MaxIdleConns = parallel
 	transport.Settings.MaxIdleConnsPerHost = parallel
 	transport.Settings.DisableCompression = true
 	client, err := minio.NewCore(u.Host, &minio.Options{
-		Creds:      credentials.NewStaticV4(secret.AccessKeyID, secret.SecretAccessKey, ""),
+		Creds:      keys,
 		Secure:     u.Scheme == "https",
 		Transport:  boundedPages{transport},
 		Region:     cmp.Or(secret.Region, s3utils.GetRegionFromURL(*u), "us-east-1"),
@@ -198,11 +212,12 @@ func (s *store) check(ctx context.Context) error {
 // remedies explain the error codes of S3 that the user can act on.
 var remedies = map[string]string{
 	minio.NoSuchBucket:             "the bucket does not exist: create it, or correct the url",
-	minio.AccessDenied:             "access is denied: the key must be able to list, read and create objects",
+	minio.AccessDenied:             "access is denied: the key or role must be able to list, read and create objects",
 	minio.InvalidAccessKeyID:       "the store does not know the access-key-id",
 	minio.SignatureDoesNotMatch:    "the secret-access-key is wrong",
 	"AuthorizationHeaderMalformed": "the region is wrong",
-	"PermanentRedirect":            "the bucket is on another host: correct the url",
+	"PermanentRedirect":            "the bucket is on another host: correct the url or the region",
+	"InvalidToken":                 "the session-token is wrong",
 	"RequestTimeTooSkewed":         "this machine's clock is wrong",
 }
 
@@ -213,6 +228,8 @@ func explain(doing string, err error) error {
 	}
 	response, ok := errors.AsType[minio.ErrorResponse](err)
 	switch status := response.StatusCode; {
+	case errors.Is(err, errNoKeys):
+		return fmt.Errorf("%s: %w", doing, err)
 	case !ok && errors.Is(httpx.Cause(err), context.DeadlineExceeded):
 		return fmt.Errorf("%s: the store did not respond in time", doing)
 	case errors.As(err, new(*http.MaxBytesError)):
@@ -223,6 +240,8 @@ func explain(doing string, err error) error {
 		return fs.ErrExist
 	case response.Code == minio.NoSuchKey:
 		return fmt.Errorf("%s: %w", doing, fs.ErrNotExist)
+	case response.Code == "ExpiredToken": // not refused, because the next keys may be on their way
+		return fmt.Errorf("%s: the temporary access key has expired", doing)
 	case remedies[response.Code] != "":
 		return refused("%s: %s", doing, remedies[response.Code])
 	}

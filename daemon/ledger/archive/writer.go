@@ -30,6 +30,9 @@ const (
 // ErrSuperseded reports that another holder of the key has continued the archive.
 var ErrSuperseded = errors.New("another daemon has continued this ledger's archive")
 
+// ErrOvertaken is an ErrSuperseded by a daemon with the same Lease, as in a failover.
+var ErrOvertaken = fmt.Errorf("%w under the same Lease", ErrSuperseded)
+
 var errNotReached = errors.New("the store has not responded yet")
 
 // Status is how far a Writer has come.
@@ -46,6 +49,9 @@ type Status struct {
 // Writer copies an open ledger to its archive. Its methods may be called from several goroutines,
 // and only Run and the two that take a context wait.
 type Writer struct {
+	// Lease returns the current UID of the daemon's Lease. The default returns "". Set it before Run.
+	Lease func() string
+
 	secret credential.Dir
 	agent  string
 	ledger *ledger.Ledger
@@ -72,6 +78,7 @@ type Writer struct {
 // before each attempt, so a corrected one needs no restart.
 func NewWriter(secret credential.Dir, agent string, l *ledger.Ledger, log logr.Logger) *Writer {
 	return &Writer{
+		Lease:  func() string { return "" },
 		secret: secret, agent: agent, ledger: l, log: log, wake: make(chan struct{}, 1),
 		status: Status{Err: errNotReached, Since: time.Now()}, urgent: l.Head().Size, changed: make(chan struct{}),
 	}
@@ -243,13 +250,15 @@ func (w *Writer) locate(ctx context.Context) error {
 	if w.located {
 		return nil
 	}
-	if !w.ledger.SignsWith(w.archive.key) {
-		return errors.New("the ledger is signed by another key than the Secret's ledger-key: " +
-			"set that back, or restart the daemon to change to it")
-	}
 	newest, objects, err := w.archive.newest(ctx)
-	if err != nil {
+	switch {
+	case errors.Is(err, errAnotherKey):
+		return fmt.Errorf("%w, or also give the url a new prefix. Until then no restore works", err)
+	case err != nil:
 		return err
+	case !w.ledger.SignsWith(w.archive.key):
+		return errors.New("the ledger is signed by another key than the Secret's ledger-key: " +
+			"restart the daemon to change to it")
 	}
 	w.located = true
 	w.objects = objects
@@ -276,6 +285,9 @@ func (w *Writer) recognize(o *object) error {
 		return refused("%s: expected this ledger, found %s: give this one another prefix in the url", o.Name, o.Origin)
 	}
 	superseded := fmt.Errorf("%w, in %s", ErrSuperseded, o.Name)
+	if o.Lease != "" && o.Lease == w.Lease() {
+		superseded = fmt.Errorf("%w, in %s", ErrOvertaken, o.Name)
+	}
 	if o.Head.Size > w.ledger.Head().Size {
 		return superseded
 	}
@@ -371,6 +383,7 @@ func (w *Writer) base(size uint64) ([]byte, error) {
 
 // create signs and writes an object that ends after size records, and returns that head.
 func (w *Writer) create(ctx context.Context, h header, size uint64, content []byte) (_ ledger.Head, err error) {
+	h.Lease = w.Lease()
 	h.Origin = w.ledger.Origin()
 	h.Head, h.Files, err = w.ledger.Signed(size)
 	if err != nil {

@@ -79,6 +79,14 @@ func (l *List) market() string {
 	return line(l.Base + "/" + l.Quote)
 }
 
+// label returns an agent's market, with its name if another agent has that market too.
+func (a *Account) label(l *List) string {
+	if slices.ContainsFunc(a.Agents, func(other *List) bool { return other != l && other.market() == l.market() }) {
+		return l.market() + " (" + line(l.Name) + ")"
+	}
+	return l.market()
+}
+
 func (a *Account) heading() string {
 	var text strings.Builder
 	for _, l := range a.Agents {
@@ -93,7 +101,7 @@ func (a *Account) Table() [][]string {
 	table := all.Table()
 	table[0] = slices.Insert(table[0], 0, "market")
 	for i, l := range of {
-		table[i+1] = slices.Insert(table[i+1], 0, l.market())
+		table[i+1] = slices.Insert(table[i+1], 0, a.label(l))
 	}
 	return table
 }
@@ -109,7 +117,7 @@ func (a *Account) Print(out io.Writer) error {
 	all, _ := a.merged()
 	money := all.money()
 	for _, l := range a.Agents {
-		fmt.Fprintf(w, "%s\t%s\n", l.market(), l.sums(money))
+		fmt.Fprintf(w, "%s\t%s\n", a.label(l), l.sums(money))
 	}
 	for _, name := range a.Unread {
 		fmt.Fprintf(w, "%s\tunknown\n", line(name))

@@ -2,17 +2,40 @@ package credential
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+)
+
+// The variables of a cloud role. The environment is the administrator's: an editor can't set that of
+// a pod with a Secret.
+const (
+	// EnvRoleURL grants the role to the archives at or below a URL. A list of hosts would not do,
+	// because an editor's own bucket is on the same host.
+	EnvRoleURL = "TAUD_ARCHIVE_ROLE_URL"
+	// EnvWebIdentityToken and EnvPodIdentityToken name the file of the token that obtains the role.
+	EnvWebIdentityToken = "AWS_WEB_IDENTITY_TOKEN_FILE"
+	EnvPodIdentityToken = "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"
+	// EnvSTSURL replaces AWS's token service for a web identity.
+	EnvSTSURL = "AWS_ENDPOINT_URL_STS"
 )
 
 // Archive is the content of an archive's Secret. The Secret itself names the host, so it needs no
 // allowed-hosts. That list would not protect it anyway: an editor's own bucket is on the same host.
 type Archive struct {
-	URL, Region, AccessKeyID, SecretAccessKey, LedgerKey string
+	URL, Region, AccessKeyID, SecretAccessKey, SessionToken, LedgerKey string
+	// UseRole reports that the Secret has no access key, and that the role is granted for URL.
+	UseRole bool
 }
 
-// ArchiveKeys are the keys of an archive's Secret. Only ArchiveRegion may be missing.
-var ArchiveKeys = []string{ArchiveURL, ArchiveRegion, AccessKeyID, SecretAccessKey, LedgerKey}
+// ArchiveKeys are the keys of an archive's Secret.
+var ArchiveKeys = []string{ArchiveURL, ArchiveRegion, AccessKeyID, SecretAccessKey, SessionToken, LedgerKey}
+
+// OptionalInArchive reports whether some archives do without that one of ArchiveKeys.
+func OptionalInArchive(key string) bool { return key != ArchiveURL && key != LedgerKey }
 
 // Archive reads an archive's Secret. The error is that of the first unusable key.
 func (d Dir) Archive() (Hidden[Archive], error) {
@@ -24,24 +47,77 @@ func (d Dir) Archive() (Hidden[Archive], error) {
 		}
 		values[key] = value.Reveal()
 	}
-	return Hide(Archive{
+	a := Archive{
 		URL: values[ArchiveURL], Region: values[ArchiveRegion], AccessKeyID: values[AccessKeyID],
-		SecretAccessKey: values[SecretAccessKey], LedgerKey: values[LedgerKey],
-	}), nil
+		SecretAccessKey: values[SecretAccessKey], SessionToken: values[SessionToken], LedgerKey: values[LedgerKey],
+	}
+	a.UseRole = a.AccessKeyID == "" && a.SecretAccessKey == "" && a.SessionToken == ""
+	var err error
+	switch {
+	case a.UseRole:
+		err = allowRole(a.URL)
+	case a.AccessKeyID == "" || a.SecretAccessKey == "":
+		err = fmt.Errorf("expected both %s and %s, found only a part of the access key", AccessKeyID, SecretAccessKey)
+	}
+	if err != nil {
+		return Hidden[Archive]{}, fmt.Errorf("%s: %w", d, err)
+	}
+	return Hide(a), nil
 }
 
-// ArchiveKey returns the value of one of ArchiveKeys.
+// allowRole returns an error unless the administrator has granted the role for an address that
+// ParseArchiveURL accepts.
+func allowRole(address string) error {
+	granted := strings.TrimSuffix(os.Getenv(EnvRoleURL), "/")
+	if granted == "" {
+		return fmt.Errorf("expected %s and %s, or a cloud role, found neither. Only the administrator can grant "+
+			"a role, by the chart's archiveRoles or by %s", AccessKeyID, SecretAccessKey, EnvRoleURL)
+	}
+	if _, err := ParseArchiveURL(granted); err != nil {
+		return fmt.Errorf("%s: %w", EnvRoleURL, err)
+	}
+	if !strings.HasPrefix(address+"/", granted+"/") {
+		return fmt.Errorf("expected an access key, or a url at or below %s, for which the administrator has "+
+			"granted the role; found another url", granted)
+	}
+	return nil
+}
+
+// ArchiveKey returns the value of one of ArchiveKeys, or "" if an optional one is missing.
 func (d Dir) ArchiveKey(key string) (Hidden[string], error) {
 	f := d.File(key)
-	switch key {
-	case ArchiveURL:
-		return f.Webhook()
-	case LedgerKey:
+	if key == LedgerKey {
 		return f.Expected()
 	}
 	text, err := f.line()
-	if key == ArchiveRegion && errors.Is(err, fs.ErrNotExist) {
+	if OptionalInArchive(key) && errors.Is(err, fs.ErrNotExist) {
 		return Hide(""), nil
 	}
+	if key == ArchiveURL && err == nil {
+		if _, err := ParseArchiveURL(text); err != nil {
+			return Hidden[string]{}, fmt.Errorf("%s: %w", f, err)
+		}
+	}
 	return Hide(text), err
+}
+
+// ErrArchiveURL reports an unusable URL of an archive.
+var ErrArchiveURL = errors.New("expected s3://BUCKET/PREFIX or https://HOST/BUCKET/PREFIX " +
+	"(http on this machine only), found another text")
+
+// ParseArchiveURL parses the URL of an archive. It turns an s3 URL into the https URL at AWS. The
+// error is ErrArchiveURL.
+func ParseArchiveURL(address string) (*url.URL, error) {
+	if rest, ok := strings.CutPrefix(address, "s3://"); ok && rest != "" {
+		address = "https://s3.amazonaws.com/" + rest
+	}
+	u, err := url.Parse(address)
+	if err != nil || u.Hostname() == "" || !Private(address) {
+		return nil, ErrArchiveURL
+	}
+	// With "..", a URL could begin like the granted one and lead elsewhere.
+	if u.User != nil || u.RawQuery != "" || slices.Contains(strings.Split(u.Path, "/"), "..") {
+		return nil, ErrArchiveURL
+	}
+	return u, nil
 }

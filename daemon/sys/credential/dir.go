@@ -30,6 +30,7 @@ const (
 	ArchiveRegion   = "region"            // of that store; optional
 	AccessKeyID     = "access-key-id"     // of that store
 	SecretAccessKey = "secret-access-key" // of that store; it signs requests
+	SessionToken    = "session-token"     // of that store, if the access key is temporary
 	LedgerKey       = "ledger-key"        // from which the signing key of an archived ledger is derived
 )
 

@@ -382,24 +382,12 @@ func TestOfTwoDaemonsOnOneArchiveOneBuys(t *testing.T) {
 		s := must(parse("binance 5s archive foreign: want=flat " + events))
 		r := runWith(t, s, nil, func(w *world) {
 			w.finished = true // neither daemon is started again
-			defer w.connectOutsider()()
-			home := filepath.Join(w.dir, "second")
-			w.writeSecrets(home, otherStoreHost)
-			options := (&process{world: w, config: w.configure(home)}).options()
-			options.Host.Log = io.Discard
-			options.Host.WrapLedger = func(l loop.Ledger) loop.Ledger { return counted{l, new(fleet)} }
-			ctx, stop := context.WithCancel(context.Background())
-			done := make(chan struct{})
-			go func() {
-				defer close(done)
-				if err := agent.Run(ctx, options); err != nil {
-					t.Errorf("%s: the second daemon: %v", events, err)
-				}
-			}()
+			stop := w.startSpare(nil)
 			w.want = core.Long
 			w.sleep(90 * time.Second)
-			stop()
-			w.wait(done)
+			if halt := stop(); halt != "" {
+				t.Errorf("%s: expected the second daemon to run, found %s", events, halt)
+			}
 			if len(w.halts) != 1 || w.halts[0].Reason != loop.HaltSuperseded {
 				t.Errorf("%s: expected the first daemon to be superseded, found %v", events, w.halts)
 			}

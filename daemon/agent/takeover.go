@@ -1,0 +1,163 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the steps by which a restored ledger takes over. archive.go has the rules.
+
+// restoring reports whether the ledger is restored or about to be, and has not taken over yet.
+func (d *daemon) restoring() bool { return d.provisional.Load() }
+
+// needsRestore reports whether a start would have to fill the ledger's folder from the archive.
+func needsRestore(c *config.Config) bool {
+	dir := c.Paths.LedgerDir
+	_, err := os.Stat(dir)
+	return c.Ledger.Archive != "" && (errors.Is(err, os.ErrNotExist) || hasNoRecords(dir) || ledger.Provisional(dir))
+}
+
+// checkNotMoved halts if another cluster or host has continued the archive since the last report on this
+// Lease. Only the user takes such a ledger back, by deleting the folder after this halt.
+func (d *daemon) checkNotMoved(ctx context.Context, a *archive.Archive, known ledger.Head) error {
+	if last := d.known.report; d.api == nil || last.Ledger == nil || last.Reason == string(loop.HaltSuperseded) {
+		return nil
+	}
+	moved, err := a.ContinuedElsewhere(ctx, known.Size, d.known.uid)
+	if !moved {
+		return err
+	}
+	dir := d.Config.Paths.LedgerDir
+	if err := os.WriteFile(filepath.Join(dir, supersededName), nil, 0o600); err != nil {
+		return err
+	}
+	return supersededHalt(dir, archive.ErrSuperseded)
+}
+
+// givesWay reports whether err is a halt that leaves the Lease and the archive to another pod. An
+// ordered halt holds for every pod, and the command that ends it reaches only the Lease's holder.
+func (d *daemon) givesWay(err error) bool {
+	halt, ok := errors.AsType[*loop.HaltError](err)
+	if !ok || halt.Reason == loop.HaltOrdered {
+		return false
+	}
+	return d.restoring() || halt.Reason == loop.HaltSuperseded || halt.Reason == loop.HaltArchiveUnusable
+}
+
+// errTakeoverLate marks the halt after takeoverTime.
+var errTakeoverLate = errors.New("the restored ledger can't take over yet")
+
+// retryTakeover repeats a step of a takeover until it succeeds, halts or is superseded. In a pod it
+// halts with reason after takeoverTime.
+func (d *daemon) retryTakeover(ctx context.Context, reason loop.HaltReason, awaited string, step func() error) error {
+	for late := after(takeoverTime); ; {
+		err := step()
+		if err == nil || errors.As(err, new(*loop.HaltError)) || errors.Is(err, archive.ErrSuperseded) {
+			return err
+		}
+		err = fmt.Errorf("%w, and waits for %s: %w", errTakeoverLate, awaited, err)
+		if d.api != nil && late() {
+			return &loop.HaltError{Reason: reason, Err: err}
+		}
+		d.waitingFor(err.Error())
+		d.leadership.Progress()
+		if !pause(ctx) {
+			return ctx.Err()
+		}
+	}
+}
+
+// checkAccount returns a *loop.HaltError unless the restored ledger belongs to the venue's account.
+// Any other error means that the venue has not responded.
+//
+// An exchange account is the ledger's if the API key is that of the last boot, or if it has the
+// last filled order or the open one. A flat agent may change its account, but only a head on its
+// Lease shows that it is no namesake. A wallet is part of the market, which loop.New compares.
+func (d *daemon) checkAccount(ctx context.Context, v venue.Venue) error {
+	read, cancel := context.WithTimeout(ctx, d.Config.Tick.Deadline)
+	defer cancel()
+	if why := v.Account(read).Err; why != "" {
+		return errors.New(why)
+	}
+	r := d.replayed
+	exchange, isExchange := v.(venue.OrderFinder)
+	sameKey := r.lastBoot.KeyDigest != "" && r.lastBoot.KeyDigest == d.keyDigest()
+	mayChange := r.State.Position.Qty == 0 && r.State.Open == nil && d.known.hasHead()
+	if !isExchange || sameKey || mayChange {
+		return nil
+	}
+	ctx, cancel = context.WithTimeout(ctx, 2*d.Config.Tick.Deadline)
+	defer cancel()
+	for _, id := range []string{r.LastFilled, cmp.Or(r.State.Open, &core.Intent{}).ID} {
+		if id == "" {
+			continue
+		}
+		if found, err := exchange.HasOrder(ctx, id); found || err != nil {
+			return err
+		}
+	}
+	return &loop.HaltError{Reason: loop.HaltAnotherAccount, Err: fmt.Errorf("the archived ledger was written "+
+		"with another API key, and no order of it was found on this account. If this is a new agent, give the "+
+		"archive's url another prefix, and delete %s (in a cluster, the volume claim and the pod). If it "+
+		"continues that ledger, use a key of the ledger's account", d.Config.Paths.LedgerDir)}
+}
+
+// awaitArchive precedes the boot record. After a restore it waits for the venue: a copy that can't
+// reach it, as in a drill, must not supersede the daemon that can. v is nil on paper.
+func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
+	if v != nil && d.restoring() {
+		if d.member != nil {
+			d.member.Keys.share(d.Config, v)
+		}
+		err := d.retryTakeover(ctx, loop.HaltVenueUnreachable, "the venue", func() error {
+			return d.checkAccount(ctx, v)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	a := d.archive
+	if a == nil {
+		return nil
+	}
+	wait := firstAttemptHolding
+	if s := &d.replayed.State; s.Position.Qty == 0 && s.Open == nil {
+		wait = firstAttemptFlat
+	}
+	ctx, cancel := context.WithDeadline(ctx, a.begun.Add(wait))
+	defer cancel()
+	a.AwaitFirstAttempt(ctx)
+	return a.superseded()
+}
+
+// claimArchive makes a restored ledger the archive's only writer. The boot record must be committed.
+func (d *daemon) claimArchive(ctx context.Context) error {
+	if !d.restoring() {
+		return nil
+	}
+	err := d.retryTakeover(ctx, loop.HaltArchiveUnusable, "the archive to store its boot record", func() error {
+		if d.archive == nil { // it was removed from the spec after the restore
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		return d.archive.Await(ctx, d.ledger.Head().Size)
+	})
+	if err != nil {
+		return err
+	}
+	d.provisional.Store(false)
+	return asUnreadable(ledger.Confirm(d.Config.Paths.LedgerDir))
+}
