@@ -35,8 +35,8 @@
 //   - A venue account belongs to the oldest resource that names it. The operator creates a Lease
 //     for a Live resource only while no other resource has a Lease for the same account, in any
 //     namespace that the operator serves.
-//   - The operator never causes the deletion of a volume claim that has held a live ledger, unless
-//     its node was deleted and the ledger is archived: see plan/volume.go.
+//   - The operator never causes the deletion of a volume claim on which a live daemon may have written
+//     a record: see plan/failover.go.
 //
 // # Cost of witnessing a ledger head
 //

@@ -11,17 +11,17 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// spareIf applies a child. spare means that the next pod can do without the change. Its rejection then
+// optionalIf applies a child. optional means that the next pod can do without the change. Its rejection then
 // shows in the status, but holds up nothing, such as an edit of the risk limits.
-func (a *applier) spareIf(spare bool, apply func() error) {
+func (a *applier) optionalIf(optional bool, apply func() error) {
 	wrote := a.done.Wrote
 	err := apply()
-	if !spare || !rejected(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+	if !optional || !rejected(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		a.do(err)
 		return
 	}
 	a.done.Wrote = wrote
-	a.done.SpareRejected = strings.TrimPrefix(a.done.SpareRejected+"; "+err.Error(), "; ")
+	a.done.OptionalRejected = strings.TrimPrefix(a.done.OptionalRejected+"; "+err.Error(), "; ")
 }
 
 func (a *applier) service(ctx context.Context) error {
@@ -29,7 +29,7 @@ func (a *applier) service(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return applyChild(ctx, a, a.o.Service, desired.BuildService(a.o.TauDaemon, before))
+	return applyChild(ctx, a, a.o.Service, desired.BuildService(a.o.TauDaemon, a.o.InstanceName(), before))
 }
 
 // networkPolicy applies the daemon's NetworkPolicy. The successor of a running pod needs the change
@@ -41,8 +41,8 @@ func (a *applier) networkPolicy(ctx context.Context, running bool) {
 		a.do(err)
 		return
 	}
-	spare := running && (before == nil || o.Wanted == nil || desired.Admits(before, o.TauDaemon, o.Wanted.Addresses()))
-	a.spareIf(spare, func() error {
+	admitted := before == nil || o.Wanted == nil || desired.Admits(before, o.TauDaemon, o.Wanted.Addresses())
+	a.optionalIf(running && admitted, func() error {
 		switch {
 		case a.Network.Disabled:
 			return a.remove(ctx, o.NetworkPolicy)

@@ -104,7 +104,7 @@ func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 	if wrote := strings.Join(w.pass(), ", "); strings.Contains(wrote, "apply") || strings.Contains(wrote, "create") {
 		t.Errorf("expected no child, found %s", wrote)
 	}
-	claim := desired.BuildVolumeClaim(w.resource(), nil) // as a deleted agent leaves it
+	claim := desired.BuildVolumeClaim(w.resource(), desired.ChildName(agentName), nil) // as a deleted agent leaves it
 	w.must(w.c.Apply(w.ctx, claim, client.FieldOwner(FieldOwner)))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)

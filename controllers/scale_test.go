@@ -77,7 +77,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	s.Shows(plantest.LedgerBook(), 20)
 	o := s.Observed()
 	s.TD.Status = *status.Compute(o, plan.Decide(o), status.Result{})
-	set, err := desired.BuildStatefulSet(s.TD, o.Wanted.Template, 1)
+	set, err := desired.BuildStatefulSet(s.TD, desired.ChildName(s.TD.Name), o.Wanted.Template, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,8 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	lease.Name = desired.ChildName(agentName)
 	lease.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
-	claim := desired.BuildVolumeClaim(s.TD, nil).WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
+	claim := desired.BuildVolumeClaim(s.TD, desired.ChildName(s.TD.Name), nil).
+		WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
 	for _, object := range []struct {
 		content any
 		kind    func() client.Object
@@ -104,7 +105,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 		{desired.BuildServiceAccount(s.TD), func() client.Object { return &corev1.ServiceAccount{} }},
 		{desired.BuildRole(s.TD), func() client.Object { return &rbacv1.Role{} }},
 		{desired.BuildRoleBinding(s.TD), func() client.Object { return &rbacv1.RoleBinding{} }},
-		{desired.BuildService(s.TD, nil), func() client.Object { return &corev1.Service{} }},
+		{desired.BuildService(s.TD, *set.Name, nil), func() client.Object { return &corev1.Service{} }},
 		{desired.BuildNetworkPolicy(s.TD, o.Wanted.Addresses(), desired.Network{}, nil),
 			func() client.Object { return &networkingv1.NetworkPolicy{} }},
 		{o.Wanted.ConfigMap, func() client.Object { return &corev1.ConfigMap{} }},

@@ -48,7 +48,7 @@ func TestTheStrategysPodFollowsTheDaemonsLong(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(withModel("model:1"))
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonStrategyDown)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonWaitingForStrategy)
 	pod := bootPod(t, w.ctx, w.c, w.strategySet())
 	w.expectStrategy("at the start", "model:1", 1)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
@@ -116,5 +116,44 @@ func TestAForeignServiceIsNeitherCalledAsAStrategyNorDeleted(t *testing.T) {
 		w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the pod to stay because of %s, found %+v",
 			strategyName, w.condition(v1alpha1.ConditionStalled))
+	}
+}
+
+func TestRejectedStrategyPodStallsUntilAnEditFixesIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	daemon := w.running(withModel("model:1"))
+	w.quota(corev1.ResourceLimitsMemory, "128Mi", "400Mi")
+	w.awaitAdmission(probePod(), true)
+	w.clock.SetTime(w.clock.Now().Add(plan.PodOverdue))
+	w.report(w.goodReport(daemon))
+	w.settle()
+	w.expectStalled(v1alpha1.ReasonStrategyDown, "exceeded quota")
+	w.expectCondition(v1alpha1.ConditionCanBuy, metav1.ConditionFalse, v1alpha1.ReasonStrategyDown)
+	if w.pod().DeletionTimestamp != nil || *w.set().Spec.Replicas != 1 {
+		t.Error("expected the daemon to keep guarding, found it stopping")
+	}
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) {
+		withModel("model:2")(s)
+		s.Strategy.Program.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("64Mi")}
+	})
+	w.expectStrategy("after the fix", "model:2", 1)
+	w.expectNo(v1alpha1.ConditionStalled)
+}
+
+func TestRecheckCoversTheStrategysPod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(withModel("model:1"))
+	bootPod(t, w.ctx, w.c, w.strategySet())
+	w.must(w.c.Create(w.ctx, &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "small"},
+		Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer,
+			Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("400Mi")}}}}}))
+	w.awaitAdmission(probePod(), true)
+	w.clock.SetTime(w.clock.Now().Add(2 * plan.RecheckInterval))
+	w.settle()
+	if c := w.condition(v1alpha1.ConditionNextPodRejected); !strings.Contains(c.Message, "leave no strategy") {
+		t.Errorf("expected a warning about the strategy's next pod, found %+v", c)
 	}
 }

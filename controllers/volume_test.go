@@ -67,7 +67,7 @@ func (w *world) strand() {
 	w.must(w.c.Create(w.ctx, next))
 }
 
-func TestOnlyTheArchivedClaimOfADeletedNodeIsReplacedLong(t *testing.T) {
+func TestDeletedNodeStallsOnlyAnAgentWithoutASpareLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const command = "kubectl tau recover " + agentName
@@ -76,18 +76,17 @@ func TestOnlyTheArchivedClaimOfADeletedNodeIsReplacedLong(t *testing.T) {
 		witnessed bool
 		then      func(*world)
 		state     v1alpha1.State
-		replaced  bool
 	}{
-		{"archived", true, func(*world) {}, v1alpha1.StatePending, true},
-		{"no head was archived", false, func(*world) {}, v1alpha1.StateStalled, false},
-		{"the archive was removed", true, func(w *world) { w.edit(archivedIn("")) }, v1alpha1.StateStalled, false},
-		{"another archive", true, func(w *world) { w.edit(archivedIn("other")) }, v1alpha1.StateStalled, false},
-		{"the node exists", true, func(w *world) {
+		{"archived", true, func(*world) {}, v1alpha1.StatePending},
+		{"no head was archived", false, func(*world) {}, v1alpha1.StateStalled},
+		{"the archive was removed", true, func(w *world) { w.edit(archivedIn("")) }, v1alpha1.StateStalled},
+		{"another archive", true, func(w *world) { w.edit(archivedIn("other")) }, v1alpha1.StateStalled},
+		{"the node exists", false, func(w *world) {
 			w.must(w.c.Create(w.ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}))
-		}, v1alpha1.StatePending, false},
-		{"nodes may not be read", true, func(w *world) {
+		}, v1alpha1.StatePending},
+		{"nodes may not be read", false, func(w *world) {
 			w.r.Live = interceptor.NewClient(w.r.Live.(client.WithWatch), interceptor.Funcs{Get: forbidNodes})
-		}, v1alpha1.StatePending, false},
+		}, v1alpha1.StatePending},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -101,20 +100,13 @@ func TestOnlyTheArchivedClaimOfADeletedNodeIsReplacedLong(t *testing.T) {
 			c.then(w)
 			w.pass()
 			if w.claim().DeletionTimestamp != nil {
-				t.Fatal("expected the claim to stay until status has its anchors, found it deleted")
+				t.Fatal("expected the claim to stay, found it deleted")
 			}
 			ready := w.condition(v1alpha1.ConditionReady)
 			state := w.resource().Status.State
-			if state != c.state || strings.Contains(ready.Message, command) == c.replaced {
-				t.Errorf("expected %s, and the command unless it is replaced, found %s: %s",
-					c.state, state, ready.Message)
-			}
-			w.settle()
-			if deleted := w.claim().DeletionTimestamp != nil; deleted != c.replaced {
-				t.Fatalf("expected the claim deleted: %t, found %t", c.replaced, deleted)
-			}
-			if c.replaced {
-				w.expectAnchorsCarriedOver()
+			stalled := c.state == v1alpha1.StateStalled
+			if state != c.state || strings.Contains(ready.Message, command) != stalled {
+				t.Errorf("expected %s, and the command only if Stalled, found %s: %s", c.state, state, ready.Message)
 			}
 		})
 	}
@@ -129,9 +121,15 @@ func forbidNodes(
 	return c.Get(ctx, key, obj, opts...)
 }
 
-// expectAnchorsCarriedOver lets a deleted claim go, and restarts the operator before each pass.
-func (w *world) expectAnchorsCarriedOver() {
-	w.t.Helper()
+func TestAnchorsOutliveTheClaimOfADeletedNodeLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.running(nil)
+	w.strand()
+	w.settle()
+	w.must(w.c.Delete(w.ctx, w.claim())) // as kubectl tau recover does
+	w.settle()
 	w.expectCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, plan.ReasonNodeDeleted)
 	old := w.claim()
 	old.Finalizers = nil

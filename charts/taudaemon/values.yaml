@@ -1,7 +1,7 @@
 # The comments become the README of the chart: go test ./hack/test/e2e/chart -update
 
 image:
-  # The operator's image. `make image` builds it.
+  # The operator's image. It is the Dockerfile's target `operator`.
   repository: localhost/taudaemon
   # The tag of the operator's image.
   tag: dev
@@ -11,7 +11,8 @@ image:
   pullPolicy: ""
 
 agentImage:
-  # The image of the agents' pods, unless spec.pod.image names another one. `make image` builds it.
+  # The image of the agents' pods, unless spec.pod.image names another one. It is the Dockerfile's
+  # target `taud`.
   repository: localhost/taud
   # The tag of the agents' image.
   tag: dev
@@ -40,6 +41,10 @@ allowedTolerations: []
 
 # Labels allowed in spec.pod.labels, as KEY for any value or as KEY=VALUE.
 allowedPodLabels: []
+
+# Labels for every pod of an agent, also its strategy's and its proof's: KEY=VALUE, or KEY for its
+# value in spec.pod.labels. A change reaches the agents like a new version of the daemon.
+agentPodLabels: []
 
 # Annotations allowed in spec.pod.annotations, as KEY for any value or as KEY=VALUE.
 allowedPodAnnotations: []
@@ -103,6 +108,11 @@ env: []
 # the public ones. The operator reads it when it starts.
 agentCA: ""
 
+# Cloud roles for the ledgers' archives, by namespace: {trading: {url: "s3://ledgers/trading",
+# roleARN: "arn:..."}}. A role is used only at or below its url. Without roleARN, EKS Pod Identity
+# supplies it. stsURL names a token service other than AWS's.
+archiveRoles: {}
+
 # Additional arguments for the operator. `manager --help` lists them.
 extraArgs: []
 
@@ -123,7 +133,8 @@ priorityClassName: ""
 # Nodes on which the operator may run.
 nodeSelector: {}
 
-# Taints that the operator's pods tolerate.
+# Taints that the operator's pods tolerate. They leave an unreachable node after 10 s, unless you name
+# that taint here, because a failover needs the operator.
 tolerations: []
 
 # Affinity of the operator's pods.

@@ -52,7 +52,7 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods/exec], operations: [CONNECT]}
   matchConditions:
-  - {name: agent, expression: "request.name.endsWith('-taud-0')"}
+  - {name: agent, expression: "request.name.matches('-taud(-[0-9]+)?-0$')"}
   variables:
   - {name: command, expression: "object.?command.orValue([])"}
   validations:

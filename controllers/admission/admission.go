@@ -23,6 +23,9 @@ func DryRunPod(
 	next := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	next.Namespace = set.Namespace
 	next.Name = set.Name + "-0"
+	if set.Spec.Ordinals != nil { // a strategy has left a dead node
+		next.Name = fmt.Sprintf("%s-%d", set.Name, set.Spec.Ordinals.Start)
+	}
 	next.OwnerReferences = []metav1.OwnerReference{
 		{APIVersion: "apps/v1", Kind: "StatefulSet", Name: set.Name, UID: set.UID, Controller: new(true)},
 	}

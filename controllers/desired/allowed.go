@@ -27,7 +27,7 @@ type Allowed struct {
 }
 
 // Check returns an error with one line for each field of the spec that the lists don't allow.
-func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
+func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	var errs []error
 	check := func(field, entry, flag string, list []string) {
 		if entry != "" && !slices.Contains(list, entry) {
@@ -44,11 +44,11 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
 	}
 	s := &td.Spec
 	p := &td.Spec.Pod
-	if p.Image != defaultImage {
+	if p.Image != settings.Image {
 		check("pod.image", p.Image, "allowed-images", a.Images)
 	}
 	// Render rejects a spec whose Secrets cannot be determined.
-	if secrets, _ := secretsOf(s); len(secrets) > 0 && s.Engine.Tau != nil {
+	if secrets, _ := secretsOf(s); hasCredentials(td, settings, secrets) && s.Engine.Tau != nil {
 		check("engine.tau.image", s.Engine.Tau.Image, "allowed-tau-images", a.TauImages)
 		if claim := s.Engine.Tau.ClaimName; claim != "" {
 			check("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims)

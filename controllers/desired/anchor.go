@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -48,11 +47,13 @@ func DecodeAnchors(annotations map[string]string) (Anchors, error) {
 }
 
 // BuildClaimAnchors returns the apply configuration that sets the anchors and our labels on the
-// claim with that UID. The operator applies it with a separate field manager, so claim and anchors
+// claim. The operator applies it with a separate field manager, so claim and anchors
 // change independently. The UID prevents the request from creating a claim if the old one is gone.
 func BuildClaimAnchors(
-	td *v1alpha1.TauDaemon, claim types.UID, encoded string,
+	td *v1alpha1.TauDaemon, claim metav1.Object, encoded string,
 ) *applycore.PersistentVolumeClaimApplyConfiguration {
-	return applycore.PersistentVolumeClaim(ChildName(td.Name), td.Namespace).WithUID(claim).WithLabels(Labels(td.Name)).
+	return applycore.PersistentVolumeClaim(claim.GetName(), td.Namespace).
+		WithUID(claim.GetUID()).
+		WithLabels(Labels(td.Name)).
 		WithAnnotations(map[string]string{AnnotationAnchors: encoded})
 }

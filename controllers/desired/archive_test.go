@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestThePodGetsFiveOptionalKeysOfTheArchivesSecret(t *testing.T) {
+func TestPodGetsTheArchivesKeysAsOptional(t *testing.T) {
 	s := &v1alpha1.TauDaemonSpec{}
 	s.Ledger.Archive.SecretRef.Name = "s3"
 	secrets, err := secretsOf(s)
@@ -22,7 +22,8 @@ func TestThePodGetsFiveOptionalKeysOfTheArchivesSecret(t *testing.T) {
 		}
 	}
 	want := []string{
-		"s3/access-key-id true", "s3/ledger-key true", "s3/region true", "s3/secret-access-key true", "s3/url true",
+		"s3/access-key-id true", "s3/ledger-key true", "s3/region true", "s3/secret-access-key true",
+		"s3/session-token true", "s3/url true",
 	}
 	if !slices.Equal(found, want) {
 		t.Errorf("expected the optional files %q, found %q", want, found)

@@ -24,6 +24,8 @@ type Agent struct {
 	Template  *Template
 	// Strategy is the pod of spec.strategy.program, or nil.
 	Strategy *applycore.PodSpecApplyConfiguration
+	// podLabels are the administrator's labels for that pod.
+	podLabels map[string]string
 }
 
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to
@@ -42,7 +44,7 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) 
 	if err != nil {
 		return nil, err
 	}
-	if err := checkPod(td, secrets); err != nil {
+	if err := checkPod(td, hasCredentials(td, &settings, secrets)); err != nil {
 		return nil, err
 	}
 	data := specsOf(td, specs)
@@ -65,7 +67,12 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) 
 	if err != nil {
 		return nil, err
 	}
-	return &Agent{ConfigMap: configMap, Template: template, Strategy: strategy}, nil
+	return &Agent{
+		ConfigMap: configMap,
+		Template:  template,
+		Strategy:  strategy,
+		podLabels: settings.PodLabels.of(td),
+	}, nil
 }
 
 // buildConfigMap returns an immutable ConfigMap that is named by a digest of its content, so the

@@ -65,11 +65,12 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 		WithSecurityContext(podSecurity(settings)).
 		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernel)...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
+	mountRole(spec, td, settings)
 	if err := schedule(spec, p); err != nil {
 		return nil, err
 	}
 
-	labels := map[string]string{}
+	labels := settings.PodLabels.of(td)
 	annotations := map[string]string{}
 	maps.Copy(labels, p.Labels)
 	maps.Copy(labels, Labels(td.Name))
@@ -77,7 +78,11 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 	delete(annotations, AnnotationTemplateDigest)
 	annotations[AnnotationLedger] = LedgerFolder(td)
 	if strategy != nil {
-		digest, err := Digest(strategy)
+		var whole any = strategy
+		if shared := settings.PodLabels.of(td); len(shared) > 0 {
+			whole = []any{strategy, shared}
+		}
+		digest, err := Digest(whole)
 		if err != nil {
 			return nil, err
 		}

@@ -18,8 +18,12 @@ import (
 type Settings struct {
 	// Image of the daemon, if the spec names none.
 	Image string
+	// PodLabels are for every pod of an agent.
+	PodLabels PodLabels
 	// Proxy has the operator's own proxy variables, such as HTTPS_PROXY.
 	Proxy []v1alpha1.EnvVar
+	// ArchiveRoles are the cloud roles of the archives.
+	ArchiveRoles ArchiveRoles
 	// CABundle holds PEM certificates that agents trust in addition to the public roots.
 	CABundle string
 	// PlatformUser: the cluster assigns the user and groups of a pod, as OpenShift does.
@@ -41,17 +45,17 @@ const (
 
 // errOpenPod: with their own proxy or CA, an editor of a TauDaemon could intercept requests that
 // carry the pod's credentials.
-var errOpenPod = errors.New("expected none in a pod with a Secret, " +
+var errOpenPod = errors.New("expected none in a pod with a Secret or a cloud role, " +
 	"since an editor could read with it what the Secret is sent for: set proxy and certificates at the operator")
 
 // checkPod returns an error if the spec sets the environment or the CA bundle of a pod with
-// Secrets, or sets one of taud's flags through the environment.
-func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
+// credentials, or sets one of taud's flags through the environment.
+func checkPod(td *v1alpha1.TauDaemon, credentials bool) error {
 	var errs []error
-	if len(secrets) > 0 && len(td.Spec.Pod.Env) > 0 {
+	if credentials && len(td.Spec.Pod.Env) > 0 {
 		errs = append(errs, fieldError("pod.env", errOpenPod))
 	}
-	if len(secrets) > 0 && td.Spec.Pod.CABundleRef != nil {
+	if credentials && td.Spec.Pod.CABundleRef != nil {
 		errs = append(errs, fieldError("pod.caBundleRef", errOpenPod))
 	}
 	for _, v := range td.Spec.Pod.Env {

@@ -51,8 +51,8 @@ const (
 // StrategyName returns the name of the strategy's StatefulSet, Service and NetworkPolicy.
 func StrategyName(name string) string { return agentspec.StrategyName(name) }
 
-// StrategyPodName returns the name of the pod of spec.strategy.program.
-func StrategyPodName(name string) string { return StrategyName(name) + "-0" }
+// StrategyLabel returns the value of LabelName on the pod of spec.strategy.program.
+func StrategyLabel(name string) string { return name + strategyLabelSuffix }
 
 // ResourceName returns the name of the TauDaemon that an object with these labels belongs to.
 func ResourceName(labels map[string]string) string {
@@ -66,7 +66,7 @@ func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
 
 // strategyPod returns the spec of the strategy's pod. It has no token and no Secret. Of spec.pod it
 // takes only what selects a node and pulls an image: labels, annotations and a priority could give
-// it the daemon's privileges.
+// it the daemon's privileges. Only the administrator can share a label: see PodLabels.
 func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
 	c := td.Spec.Strategy.Program
 	p := &td.Spec.Pod
@@ -152,7 +152,7 @@ func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequire
 }
 
 func strategySelector(td *v1alpha1.TauDaemon) map[string]string {
-	return map[string]string{LabelName: td.Name + strategyLabelSuffix}
+	return map[string]string{LabelName: StrategyLabel(td.Name)}
 }
 
 func (a *Agent) revision() map[string]string {
@@ -176,6 +176,7 @@ func BuildStrategyStatefulSet(
 			WithUpdateStrategy(applyapps.StatefulSetUpdateStrategy().WithType(appsv1.OnDeleteStatefulSetStrategyType)).
 			WithSelector(applymeta.LabelSelector().WithMatchLabels(strategySelector(td))).
 			WithTemplate(applycore.PodTemplateSpec().
+				WithLabels(a.podLabels).
 				WithLabels(map[string]string{labelApp: appName + "-strategy"}).
 				WithLabels(strategySelector(td)).
 				WithLabels(a.revision()).

@@ -147,7 +147,7 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 	} {
 		td := configtest.Resource(`{metadata: {name: a, namespace: trading}, spec: {economics: {tradeQuantity: "1"}, ` +
 			spec + `}}`)
-		err := lists.Check(td, settings.Image)
+		err := lists.Check(td, &settings)
 		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: expected the error %q, found %v", spec, want, err)
 		}

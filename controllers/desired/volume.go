@@ -14,7 +14,7 @@ import (
 // gets an owner, and is deleted with the resource, only with onDelete: Delete and only if it never
 // held a live ledger.
 func BuildVolumeClaim(
-	td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim,
+	td *v1alpha1.TauDaemon, instance string, live *corev1.PersistentVolumeClaim,
 ) *applycore.PersistentVolumeClaimApplyConfiguration {
 	v := td.Spec.Ledger.Volume
 	size := v.Size
@@ -34,7 +34,7 @@ func BuildVolumeClaim(
 	if v.StorageClassName != nil {
 		spec.WithStorageClassName(*v.StorageClassName)
 	}
-	ac := applycore.PersistentVolumeClaim(ChildName(td.Name), td.Namespace).
+	ac := applycore.PersistentVolumeClaim(instance, td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithSpec(spec)
 	if td.Status.Ledger != nil && live == nil || LostLedger(td, live) {

@@ -20,8 +20,9 @@ import (
 //  3. Any other user of the key is Stalled. If its daemon already runs, it is ordered to halt.
 //
 // The clearance names the Lease's UID. So it outlasts the pod and the operator, and a restored copy
-// of the Lease is not cleared. Only the operator writes status, so a digest that is forged on a Lease
-// can't take a key from the agent that has it.
+// of the Lease is not cleared. It names the key too, because a daemon that would take over an archived
+// ledger needs a clearance of that very key. Only the operator writes status, so a digest that is forged
+// on a Lease can't take a key from the agent that has it.
 
 // APIKey is what the operator knows about the agent's API key.
 type APIKey struct {
@@ -63,6 +64,6 @@ func decideAPIKey(o *Observed, p *Plan) {
 		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
 			"If it is a restored copy, delete it or its original. Otherwise put an API key of its own into its Secret"}
 	case o.APIKey.ID != "" && o.Lease != nil:
-		p.Commands.ClearedLease = string(o.Lease.UID)
+		p.Commands.ClearedLease = v1alpha1.Clearance(o.Lease.UID, o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])
 	}
 }

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"k8s.io/utils/ptr"
 
@@ -108,7 +109,10 @@ func (o *Observed) lastReportIsFinal() bool {
 	if r == nil || r.Position.Quantity == "" || r.Epoch < desired.Epoch(o.TauDaemon) {
 		return false
 	}
-	return o.provesFlat(r) || r.Phase != v1alpha1.PhaseRunning && !o.leaseTakenAfter(r.Epoch)
+	// A spare that waits repeats the last report as its own, while the holder may still sell.
+	holder := ptr.Deref(o.Lease.Spec.HolderIdentity, "")
+	last := holder == "" || strings.HasPrefix(holder, r.PodUID+"/")
+	return o.provesFlat(r) || r.Phase != v1alpha1.PhaseRunning && last && !o.leaseTakenAfter(r.Epoch)
 }
 
 // LastHeld returns the quantity last reported for a position in status, or "" if that was 0 or there

@@ -10,6 +10,12 @@ const (
 	ReasonVolumeLost = "VolumeLost"
 	// ReasonNodeDeleted: the only node that could mount the volume was deleted.
 	ReasonNodeDeleted = "NodeDeleted"
+	// ReasonFailingOver: the daemon is silent, and a spare competes for the Lease.
+	ReasonFailingOver = "FailingOver"
+	// ReasonFailedOver: a spare has taken over, or may have.
+	ReasonFailedOver = "FailedOver"
+	// ReasonFailoverLimit: the daemon is silent, and too many recent failovers prevent a spare.
+	ReasonFailoverLimit = "FailoverLimit"
 	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
 	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.

@@ -14,11 +14,8 @@ import (
 // replaces its pods, and the next one finds no node. Only then does the operator ask package volume
 // whether the claim's node is gone.
 //
-// If the archive has the ledger, the operator deletes the claim, and the waiting pod starts on a new
-// one. Otherwise the agent is Stalled until the user runs kubectl tau recover.
-//
-// The claim's anchors wait in status.lostVolume meanwhile. The claim is deleted only after a reconcile
-// has read them back from there, so a crash of the operator at any step loses none.
+// This concerns only an agent that gets no spare (failover.go). It is Stalled until the user runs
+// kubectl tau recover, which deletes the claim. Its anchors wait in status.lostVolume for the next one.
 
 // NodePoll is how often the operator looks for the node of a pod's volume while that pod has no node.
 // It may not watch nodes.
@@ -106,25 +103,15 @@ func (o *Observed) anchors() (desired.Anchors, error) {
 	return desired.DecodeAnchors(claim.Annotations)
 }
 
-// nodeProblem returns the stall of an agent whose node is gone and whose ledger has no archive, or nil.
+// nodeProblem returns the stall of an agent whose node is gone, or nil.
 func nodeProblem(o *Observed) *Problem {
-	if o.DeletedNode == "" || o.Restorable() {
+	if o.DeletedNode == "" {
 		return nil
 	}
 	message := fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive is known to have the "+
-		"ledger. To continue on a new volume, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)
-	if o.TauDaemon.Status.Books == nil {
+		"whole ledger. To continue on a new volume, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)
+	if o.TauDaemon.Status.Books == nil && !o.Restorable() {
 		message += ". It has reported no books, so it then needs a backup. Without one, delete it and its claim"
 	}
 	return &Problem{ReasonNodeDeleted, message}
-}
-
-// decideClaim deletes the claim of a deleted node, once status has its anchors.
-func decideClaim(o *Observed, p *Plan) {
-	if o.DeletedNode == "" || !o.Restorable() || p.Anchors != nil {
-		return
-	}
-	if saved := o.TauDaemon.Status.LostVolume; saved != nil && *saved == *o.LostVolume() {
-		p.DeleteClaim = o.Claim.UID
-	}
 }

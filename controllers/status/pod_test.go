@@ -57,9 +57,16 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
 		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics,
 			Result{PodRejected: "forbidden: exceeded quota: cpu"}},
-		"Stalled ApplyRejected: no Service": {func(*scene) {}, Result{SpareRejected: "no Service"}},
+		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending (the cluster has no default storage class": {
+			func(s *scene) {
+				pending(s)
+				s.Claim = &corev1.PersistentVolumeClaim{}
+				s.Claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod}
+				s.Claim.Status.Phase = corev1.ClaimPending
+			}, Result{}},
+		"Stalled ApplyRejected: no Service": {func(*scene) {}, Result{OptionalRejected: "no Service"}},
 		"Halted Halted": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted },
-			Result{SpareRejected: "no Service"}},
+			Result{OptionalRejected: "no Service"}},
 	} {
 		s := plantest.New(t)
 		c.given(s)

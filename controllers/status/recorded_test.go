@@ -48,7 +48,9 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 			s.Report.Phase = v1alpha1.PhaseHalted
 			s.Report.Reason = "LedgerDamaged"
 		}, Result{}},
-		"report-too-old": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, Result{}},
+		"strategy-starts": {strategyWaits("ContainerCreating"), Result{}},
+		"strategy-down":   {strategyWaits("CrashLoopBackOff"), Result{}},
+		"report-too-old":  {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, Result{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := plantest.New(t)

@@ -1,5 +1,5 @@
 // Package volume finds out whether a ledger's volume went with its node. The operator and
-// kubectl tau recover share this rule, and delete no claim that fails it.
+// kubectl tau recover share this rule.
 package volume
 
 import (

@@ -41,9 +41,8 @@ priorityClassName: {{ . }}
 {{- with .Values.nodeSelector }}
 nodeSelector: {{ toJson . }}
 {{- end }}
-{{- with .Values.tolerations }}
-tolerations: {{ toJson . }}
-{{- end }}
+{{- $unreachable := dict "key" "node.kubernetes.io/unreachable" "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 10 }}
+tolerations: {{ append (default list .Values.tolerations) $unreachable | toJson }}
 {{- with .Values.affinity }}
 affinity: {{ toJson . }}
 {{- end }}

@@ -46,6 +46,9 @@ spec:
         {{- with .Values.allowedTolerations }}
         - --allowed-tolerations={{ join "," . }}
         {{- end }}
+        {{- with .Values.agentPodLabels }}
+        - --agent-pod-labels={{ join "," . }}
+        {{- end }}
         {{- with .Values.allowedPodLabels }}
         - --allowed-pod-labels={{ join "," . }}
         {{- end }}
@@ -72,6 +75,9 @@ spec:
         {{- end }}
         {{- if .Values.agentCA }}
         - --agent-ca-file=/etc/agent-ca/ca.crt
+        {{- end }}
+        {{- with .Values.archiveRoles }}
+        - {{ print "--archive-roles=" (toJson .) | toJson }}
         {{- end }}
         {{- range .Values.extraArgs }}
         - {{ toJson . }}

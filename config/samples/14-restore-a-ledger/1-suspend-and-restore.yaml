@@ -22,5 +22,5 @@ spec:
     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
     volumeMounts: [{name: data, mountPath: /var/lib/taud}, {name: backup, mountPath: /backup, readOnly: true}]
   volumes:
-  - {name: data, persistentVolumeClaim: {claimName: eth-usd-taud}}
+  - {name: data, persistentVolumeClaim: {claimName: eth-usd-taud}} # status.daemon.pod without -0
   - {name: backup, persistentVolumeClaim: {claimName: backups}}

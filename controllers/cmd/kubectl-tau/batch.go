@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -12,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// action runs a command for one agent, and returns its result as a sentence. It calls warn with
-// what the user must know before the command ends.
-type action func(ctx context.Context, name string, warn func(string)) (string, error)
+// action runs a command for one agent in p's namespace, and returns its result as a sentence. It
+// calls warn with what the user must know before the command ends.
+type action func(ctx context.Context, p *plugin, name string, warn func(string)) (string, error)
 
 // skipError is the reason why a command does not apply to an agent. With --all and --selector, it
 // is not a failure.
@@ -27,13 +28,26 @@ func (p *plugin) selectorFlag(c *cobra.Command) {
 	c.Flags().StringVarP(&p.selector, "selector", "l", "", "only the agents with these labels, such as desk=crypto")
 }
 
+// nameOrSelector checks the arguments of a command for one agent, the selected ones, or all.
+func (p *plugin) nameOrSelector(c *cobra.Command, args []string) error {
+	if len(args) > 0 && p.selector != "" {
+		return errors.New("expected NAME or -l SELECTOR, found both")
+	}
+	return cobra.MaximumNArgs(1)(c, args)
+}
+
+var errNameEverywhere = errors.New("expected NAME or -A, found both")
+
 // batchCommand returns a command that runs do for the agent that is named, or concurrently for all
 // that --all or --selector select. A failure for one agent does not affect the others.
 func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
-	var all bool
+	var all, everywhere bool
 	c := &cobra.Command{
 		Use: use + " (NAME | --all | -l SELECTOR)", Short: short, ValidArgsFunction: p.names,
 		Args: func(_ *cobra.Command, args []string) error {
+			if everywhere && len(args) > 0 {
+				return errNameEverywhere
+			}
 			given := len(args)
 			for _, set := range []bool{all, strings.TrimSpace(p.selector) != ""} {
 				if set {
@@ -47,9 +61,9 @@ func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return p.batch(c, do)
+				return p.batch(c, everywhere, do)
 			}
-			result, err := do(c.Context(), args[0], func(text string) {
+			result, err := do(c.Context(), p, args[0], func(text string) {
 				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", args[0], text)
 			})
 			if err != nil {
@@ -60,32 +74,36 @@ func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "all agents of the namespace")
+	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "with --all or -l, the agents of all namespaces")
 	p.selectorFlag(c)
 	return c
 }
 
 // batch runs do for the selected agents, and prints each result as it arrives.
-func (p *plugin) batch(c *cobra.Command, do action) error {
-	agents, err := p.agents(c.Context(), false)
+func (p *plugin) batch(c *cobra.Command, everywhere bool, do action) error {
+	agents, err := p.selected(c.Context(), everywhere)
 	if err != nil {
 		return err
-	}
-	if len(agents) == 0 {
-		return fmt.Errorf("no TauDaemon is selected in namespace %q; "+
-			"list them with kubectl get taudaemons --show-labels", p.namespace)
 	}
 	var printing sync.Mutex
 	var running sync.WaitGroup
 	out := terminal.NewPrinter(c.OutOrStdout())
-	failures := make([]bool, len(agents))
+	var failed []string
 	for i := range agents {
 		name := agents[i].Name
+		there := *p
+		there.namespace = agents[i].Namespace
+		if everywhere {
+			name = there.namespace + "/" + name
+		}
 		running.Go(func() {
-			result, err := do(c.Context(), name, func(text string) {
+			result, err := do(c.Context(), &there, agents[i].Name, func(text string) {
 				printing.Lock()
 				defer printing.Unlock()
 				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", name, text)
 			})
+			printing.Lock()
+			defer printing.Unlock()
 			label := name
 			if _, skipped := errors.AsType[skipError](err); skipped {
 				label += " skipped"
@@ -93,20 +111,13 @@ func (p *plugin) batch(c *cobra.Command, do action) error {
 			} else if err != nil {
 				label += " FAILED"
 				result = err.Error()
-				failures[i] = true
+				failed = append(failed, name)
 			}
-			printing.Lock()
-			defer printing.Unlock()
 			out.Linef("%s: %s.", label, strings.ReplaceAll(result, "\n", "; "))
 		})
 	}
 	running.Wait()
-	var failed []string
-	for i := range agents {
-		if failures[i] {
-			failed = append(failed, agents[i].Name)
-		}
-	}
+	slices.Sort(failed)
 	if len(failed) > 0 {
 		return fmt.Errorf("%s failed for %d of %d agents: %s",
 			c.Name(), len(failed), len(agents), strings.Join(failed, ", "))

@@ -53,7 +53,7 @@ func staleness(td *v1alpha1.TauDaemon, now time.Time) string {
 // inPod returns the command line that runs taud in the agent's pod. The pod's environment has the
 // flags.
 func inPod(td *v1alpha1.TauDaemon, command string) string {
-	return fmt.Sprintf("kubectl exec -n %s %s -- /taud %s", td.Namespace, desired.PodName(td.Name), command)
+	return fmt.Sprintf("kubectl exec -n %s %s -- /taud %s", td.Namespace, podKey(td).Name, command)
 }
 
 // leaseReport reads the daemon's report from the agent's Lease, which needs no operator. It returns
@@ -76,4 +76,13 @@ func (p *plugin) leaseReport(ctx context.Context, name string) (*v1alpha1.Report
 		return nil, fmt.Errorf("the holder of Lease %s has not reported yet", lease.Name)
 	}
 	return r, nil
+}
+
+// delivered reports whether the agent's Lease is known to have the verb. Any daemon finds it there.
+func (p *plugin) delivered(ctx context.Context, name string, given v1alpha1.VerbRequest) bool {
+	lease := &coordinationv1.Lease{}
+	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, lease)
+	var commands v1alpha1.Commands
+	return err == nil && json.Unmarshal([]byte(lease.Annotations[v1alpha1.AnnotationCommands]), &commands) == nil &&
+		commands.Verb == given.String()
 }

@@ -53,6 +53,10 @@ func TestTheOnCallRoleStopsAgentsWithThePlugin(t *testing.T) {
 			t.Fatalf("expected a refused label, found %q", stderr)
 		}
 	}
+	_, stderr, err := envtest.Kubectl(t, "get", "events,events.events.k8s.io", "--as=ada", "--namespace", namespace)
+	if err != nil {
+		t.Errorf("expected the Events, found %v: %s", err, stderr)
+	}
 	for _, c := range []struct {
 		command string
 		allowed bool

@@ -51,9 +51,9 @@ func recoverCommand(p *plugin) *cobra.Command {
 }
 
 // claim returns the agent's volume claim, or nil if it has none or that is being deleted.
-func (p *plugin) claim(ctx context.Context, name string) (found *corev1.PersistentVolumeClaim, err error) {
+func (p *plugin) claim(ctx context.Context, td *v1alpha1.TauDaemon) (found *corev1.PersistentVolumeClaim, err error) {
 	claim := &corev1.PersistentVolumeClaim{}
-	err = p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, claim)
+	err = p.client.Get(ctx, setKey(td), claim)
 	if err == nil && claim.DeletionTimestamp == nil {
 		found = claim
 	}
@@ -70,7 +70,7 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	if td.Spec.Suspend {
 		return "", errors.New("the agent is stopped by spec.suspend. Set that to false in its manifest")
 	}
-	claim, err := p.claim(ctx, name)
+	claim, err := p.claim(ctx, td)
 	if claim == nil {
 		return "", err
 	}
@@ -104,11 +104,11 @@ func (p *plugin) awaitNewLedger(
 ) (td *v1alpha1.TauDaemon, err error) {
 	lastNotHalted := time.Now()
 	err = wait.PollUntilContextTimeout(ctx, time.Second/2, patience, true, func(ctx context.Context) (bool, error) {
-		claim, err := p.claim(ctx, name)
-		if claim == nil || claim.UID == old {
+		if td, err = p.agent(ctx, name); err != nil {
 			return false, err
 		}
-		if td, err = p.agent(ctx, name); err != nil {
+		claim, err := p.claim(ctx, td)
+		if claim == nil || claim.UID == old {
 			return false, err
 		}
 		lost := desired.LostLedger(td, claim)

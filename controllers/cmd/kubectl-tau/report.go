@@ -66,7 +66,7 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 		return nil, err
 	}
 	pod := &corev1.Pod{}
-	noPod := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.PodName(name)}, pod)
+	noPod := p.client.Get(ctx, podKey(td), pod)
 	hide := redactor(td, pod)
 	packed := gzip.NewWriter(out)
 	archive := tar.NewWriter(packed)
@@ -91,14 +91,11 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	}
 
 	object("taudaemon.yaml", td, nil)
-	child := client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}
-	for file, o := range map[string]client.Object{
-		"statefulset.yaml": &appsv1.StatefulSet{},
-		"lease.yaml":       &coordinationv1.Lease{},
-		"volumeclaim.yaml": &corev1.PersistentVolumeClaim{},
-	} {
-		object(file, o, p.client.Get(ctx, child, o))
-	}
+	child := func(file string, key client.ObjectKey, o client.Object) { object(file, o, p.client.Get(ctx, key, o)) }
+	child("statefulset.yaml", setKey(td), &appsv1.StatefulSet{})
+	child("volumeclaim.yaml", setKey(td), &corev1.PersistentVolumeClaim{})
+	lease := client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}
+	child("lease.yaml", lease, &coordinationv1.Lease{})
 	object("pod.yaml", pod, noPod)
 	events, problem := p.events(ctx, name)
 	add("events.txt", events, problem)
@@ -169,15 +166,11 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	if err := p.client.List(ctx, list, client.InNamespace(p.namespace)); err != nil {
 		return nil, err
 	}
-	of := map[string]bool{
-		name:                          true,
-		desired.ChildName(name):       true,
-		desired.PodName(name):         true,
-		desired.StrategyPodName(name): true,
-	}
+	// Those from before a failover are included.
+	ours := regexp.MustCompile("^" + regexp.QuoteMeta(name) + `(-(taud|strategy)(-\d+)*)?$`)
 	var text bytes.Buffer
 	for i := range list.Items {
-		if e := &list.Items[i]; of[e.InvolvedObject.Name] {
+		if e := &list.Items[i]; ours.MatchString(e.InvolvedObject.Name) {
 			at := e.LastTimestamp.Time
 			if at.IsZero() {
 				at = e.EventTime.Time

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,6 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
@@ -133,5 +136,15 @@ func TestARotatedAgentCAFailsTheLivenessCheck(t *testing.T) {
 		if err := check(nil); (err == nil) != alive {
 			t.Errorf("the %s CA: expected alive to be %t, found %v", text, alive, err)
 		}
+	}
+}
+
+func TestLogNamesAnEventSource(t *testing.T) {
+	var out strings.Builder
+	log := slog.New(slog.NewJSONHandler(&out, &slog.HandlerOptions{ReplaceAttr: encodable}))
+	watch := source.Kind(nil, &v1alpha1.RiskPolicy{}, handler.TypedFuncs[*v1alpha1.RiskPolicy, ctrl.Request]{})
+	log.Info("starting", "source", watch, "ports", []int{1})
+	if want := `"source":"kind source: *v1alpha1.RiskPolicy","ports":[1]`; !strings.Contains(out.String(), want) {
+		t.Errorf("expected %s, found %s", want, out.String())
 	}
 }

@@ -22,4 +22,5 @@ spec:
     protocol: TCP
   publishNotReadyAddresses: true
   selector:
+    statefulset.kubernetes.io/pod-name: eth-usd-taud-0
     taudaemon.io/name: eth-usd

@@ -26,18 +26,20 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 	flux := fluxsEvaluator(t, "TauDaemon")
 	script := argoCDsScript(t, "TauDaemon")
 	for state, want := range map[string]status.Status{
-		"no-operator":    status.InProgressStatus,
-		"unseen-edit":    status.InProgressStatus,
-		"pending":        status.InProgressStatus,
-		"running":        status.CurrentStatus,
-		"quarantined":    status.CurrentStatus,
-		"suspended":      status.CurrentStatus,
-		"update-held":    status.CurrentStatus,
-		"apply-failed":   status.InProgressStatus,
-		"live-to-paper":  status.InProgressStatus,
-		"stalled":        status.FailedStatus,
-		"halted":         status.FailedStatus,
-		"report-too-old": status.InProgressStatus,
+		"no-operator":     status.InProgressStatus,
+		"unseen-edit":     status.InProgressStatus,
+		"pending":         status.InProgressStatus,
+		"running":         status.CurrentStatus,
+		"quarantined":     status.CurrentStatus,
+		"suspended":       status.CurrentStatus,
+		"update-held":     status.CurrentStatus,
+		"apply-failed":    status.InProgressStatus,
+		"live-to-paper":   status.InProgressStatus,
+		"stalled":         status.FailedStatus,
+		"halted":          status.FailedStatus,
+		"strategy-starts": status.InProgressStatus,
+		"strategy-down":   status.FailedStatus,
+		"report-too-old":  status.InProgressStatus,
 	} {
 		t.Run(state, func(t *testing.T) {
 			td := &unstructured.Unstructured{}

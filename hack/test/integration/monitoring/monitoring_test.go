@@ -49,6 +49,7 @@ func alerts(t *testing.T) []alert {
 // The labels that the recording has.
 const (
 	agent    = `namespace="default",pod="eth-taud-0"`
+	deadPod  = `namespace="default",pod="eth-taud-1-0"`
 	operator = `name="eth",namespace="default",pod="taudaemon-manager"`
 	leader   = `name="taudaemon-operator",namespace="taudaemon-system",pod="taudaemon-manager"`
 )
@@ -137,6 +138,12 @@ var cases = []struct {
 		[]string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
 	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false,
 		[]string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
+	{"the pod on a dead node is no longer scraped", ".+", false, []string{
+		`taud_last_tick_timestamp_seconds{` + deadPod + `} 0 stale`,
+		`taud_tick_interval_seconds{` + deadPod + `} 1 stale`,
+		`taud_lease_margin_seconds{` + deadPod + `} 0 stale`,
+		`up{` + deadPod + `} 1 0x60`,
+	}},
 	{"a first start waits 332 s", "TauDaemonLeaseThin", false,
 		[]string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
 	{"a pod runs for a moment between crashes", "TauDaemonStalled", true,

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+func TestStatusTotalsEachModeAndCurrency(t *testing.T) {
+	agent := func(name string, market v1alpha1.Market, age time.Duration) *v1alpha1.TauDaemon {
+		td := live(name, age)
+		td.Spec.Market = market
+		td.Status.Position = &v1alpha1.PositionReport{Quantity: "1", Value: "60", PnLToday: "-4", RealizedPnL: "3"}
+		td.Status.Losses = &v1alpha1.LossReport{MaxLossPerDay: "30"}
+		return td
+	}
+	paper := agent("paper", "ETH/USD", 0)
+	paper.Status.Mode = v1alpha1.ModePaper
+	unsure := agent("unsure", "ETH/GBP", 0)
+	unsure.Status.Position.Quantity = v1alpha1.QuantityUnknown
+	suspended := agent("btc", "BTC/USD", time.Hour)
+	suspended.Status.Conditions = nil
+	p := clusterOf(t, interceptor.Funcs{}, suspended, agent("eth", "ETH/USD", 0), paper, unsure,
+		agent("ada", "ADA/EUR", 0), agent("stale", "SOL/EUR", time.Hour))
+	out, err := execute(t, p, "status")
+	const want = `TOTAL      HELD     TODAY    PNL      DAILY LIMIT
+Live EUR   unknown  unknown  unknown  unknown
+Live GBP   unknown  unknown  unknown  30 GBP
+Live USD   120 USD  -8 USD   +6 USD   60 USD
+Paper USD  60 USD   -4 USD   +3 USD   30 USD
+`
+	_, got, _ := strings.Cut(out, "\n\n")
+	if diff := cmp.Diff(want, got); diff != "" || err != nil {
+		t.Error(diff, err)
+	}
+}
+
+func TestTradesAndOpenTakeAllAgents(t *testing.T) {
+	p := withPod(t, live("eth", 0), func(string) string {
+		return `{"mode":"live","base":"ETH","quote":"USD","realized_pnl":"3.25"}`
+	})
+	create := func(o client.Object) {
+		if err := p.client.Create(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	create(live("slow", 0))
+	expect(t, *p, "trades", false, "3.25", "total    unknown", "the trades of slow are missing")
+	expect(t, *p, "open --port=1", false, "expected one agent with --port, found 2")
+	if out, _ := execute(t, *p, "open"); !strings.Contains(out, "slow FAILED: slow has no pod") {
+		t.Errorf("expected a line for each agent, found %s", out)
+	}
+	create(&corev1.Pod{ObjectMeta: named("slow-taud-0")})
+	expect(t, *p, "trades", true, "ETH/USD (eth)", "ETH/USD (slow)", "6.50")
+	expect(t, *p, "trades eth -l a=b", false, "found both")
+}
+
+func TestFlattenReachesAllNamespaces(t *testing.T) {
+	other := live("eth", 0)
+	other.Namespace = "other"
+	p := clusterOf(t, interceptor.Funcs{}, live("eth", 0), other)
+	expect(t, p, "flatten eth -A", false, "expected NAME or -A")
+	expect(t, p, "flatten --all -A --wait=0", true, "agents/eth: command submitted", "other/eth: command submitted")
+	err := p.client.Get(t.Context(), client.ObjectKeyFromObject(other), other)
+	if got := other.Annotations[v1alpha1.AnnotationVerb]; err != nil || !strings.HasSuffix(got, " flatten") {
+		t.Errorf("expected a flatten in the other namespace, found %q, %v", got, err)
+	}
+}

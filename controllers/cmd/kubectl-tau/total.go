@@ -1,0 +1,62 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+)
+
+// amounts are decimals in the quote currency. Anything else counts as unknown.
+type amounts struct{ held, today, realized, dailyLimit string }
+
+// amountsOf knows nothing of an agent whose status no operator updates. In any other status, a position
+// that may have changed since its report is marked as unknown.
+func amountsOf(v *view, now time.Time) (a amounts) {
+	if v.stale(now) {
+		return a
+	}
+	if l := v.Status.Losses; l != nil {
+		a.dailyLimit = l.MaxLossPerDay
+	}
+	if p := agentStatus(v).Position; p.Quantity != v1alpha1.QuantityUnknown {
+		a.held = p.Value
+		a.today = p.PnLToday
+		a.realized = p.RealizedPnL
+	}
+	return a
+}
+
+// printTotals prints the agents' sums, with a row for each mode and quote currency.
+func printTotals(out io.Writer, agents []*view, now time.Time) error {
+	accounts := map[string][]*view{}
+	for _, v := range agents {
+		mode := cmp.Or(v.Status.Environment, string(v.Status.Mode), string(v.Spec.Mode))
+		name := strings.TrimSpace(mode + " " + explain.UnitsOf(string(v.Spec.Market)).Quote)
+		accounts[name] = append(accounts[name], v)
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "\nTOTAL\tHELD\tTODAY\tPNL\tDAILY LIMIT")
+	for _, name := range slices.Sorted(maps.Keys(accounts)) {
+		sum := amounts{"0", "0", "0", "0"}
+		for _, v := range accounts[name] {
+			a := amountsOf(v, now)
+			sum.held = status.AddAmounts(sum.held, a.held)
+			sum.today = status.AddAmounts(sum.today, a.today)
+			sum.realized = status.AddAmounts(sum.realized, a.realized)
+			sum.dailyLimit = status.AddAmounts(sum.dailyLimit, a.dailyLimit)
+		}
+		u := explain.UnitsOf(string(accounts[name][0].Spec.Market))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", name,
+			u.Money(sum.held), u.PnL(sum.today), u.PnL(sum.realized), u.Money(sum.dailyLimit))
+	}
+	return w.Flush()
+}

@@ -1,0 +1,75 @@
+package desired
+
+import (
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	applycore "k8s.io/client-go/applyconfigurations/core/v1"
+)
+
+// An instance is a StatefulSet and a volume claim of the same name. An agent begins as instance 0, and
+// each failover moves it to a higher one.
+
+// AnnotationSpareAt holds, on a spare's claim, the Lease's UID and epoch before that claim existed, as
+// UID/EPOCH.
+const AnnotationSpareAt = "taudaemon.io/spare-at"
+
+// AnnotationSuccessor names, on a kept claim, the instance that took over. That claim may show a position
+// that was sold since, so it must not become the agent's again when its successor is deleted.
+const AnnotationSuccessor = "taudaemon.io/successor"
+
+// unreachableSeconds is how long a spare's pod stays on a node that does not respond. Kubernetes'
+// default is 300.
+const unreachableSeconds = 10
+
+// InstanceName returns the name of an agent's instance: NAME-taud for 0, and otherwise NAME-taud-N.
+func InstanceName(name string, n int) string {
+	if n == 0 {
+		return ChildName(name)
+	}
+	return ChildName(name) + "-" + strconv.Itoa(n)
+}
+
+// InstanceOf is the inverse of InstanceName. It returns 0 and false for any other name.
+func InstanceOf(name, child string) (n int, is bool) {
+	n, _ = strconv.Atoi(strings.TrimPrefix(child, ChildName(name)+"-")) // the comparison finds any error
+	if n < 0 || child != InstanceName(name, n) {
+		return 0, false
+	}
+	return n, true
+}
+
+// PlaceSpare keeps a spare's pod off the silent node, which the scheduler may still take for alive.
+// If the spare's own node dies, an early eviction is all that shows it. The pod keeps both settings
+// after a takeover, until it is replaced.
+func PlaceSpare(pod *applycore.PodSpecApplyConfiguration, silentNode string) {
+	pod.WithTolerations(applycore.Toleration().
+		WithKey(corev1.TaintNodeUnreachable).
+		WithOperator(corev1.TolerationOpExists).
+		WithEffect(corev1.TaintEffectNoExecute).
+		WithTolerationSeconds(unreachableSeconds))
+	if silentNode == "" {
+		return
+	}
+	affinity := ensure(&ensure(&pod.Affinity).NodeAffinity)
+	required := ensure(&affinity.RequiredDuringSchedulingIgnoredDuringExecution)
+	if len(required.NodeSelectorTerms) == 0 {
+		required.WithNodeSelectorTerms(applycore.NodeSelectorTerm())
+	}
+	for i := range required.NodeSelectorTerms {
+		required.NodeSelectorTerms[i].WithMatchFields(applycore.NodeSelectorRequirement().
+			WithKey(metav1.ObjectNameField).
+			WithOperator(corev1.NodeSelectorOpNotIn).
+			WithValues(silentNode))
+	}
+}
+
+// ensure returns *p, which it first allocates if it is nil.
+func ensure[T any](p **T) *T {
+	if *p == nil {
+		*p = new(T)
+	}
+	return *p
+}

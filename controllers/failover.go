@@ -1,0 +1,222 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+// This file observes and applies a failover. plan/failover.go has the rules.
+//
+// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=delete
+
+// The operator creates sparesAtOnce spares, and then one in each spareInterval. A fault that silences a
+// whole fleet must not overload the storage too.
+const (
+	sparesAtOnce  = 10
+	spareInterval = 2 * time.Second
+)
+
+// spareLimiter is the token bucket for new spares. Its zero value is full.
+type spareLimiter struct {
+	once   sync.Once
+	bucket *rate.Limiter
+}
+
+// limit calls create if a token is left. Only a call that has created a volume claim takes the token, so
+// an agent whose spare is rejected holds up no other.
+func (l *spareLimiter) limit(now time.Time, create func() (created bool, err error)) error {
+	l.once.Do(func() { l.bucket = rate.NewLimiter(rate.Every(spareInterval), sparesAtOnce) })
+	if l.bucket.TokensAt(now) < 1 {
+		return nil
+	}
+	created, err := create()
+	if created {
+		l.bucket.ReserveN(now, 1) // a debt, if another worker has taken the token meanwhile
+	}
+	return err
+}
+
+// observeInstances sets o.Instance and o.Others. The agent is the highest instance whose claim has
+// anchors, that a kept claim names, or whose pod is in status.
+func (r *Reconciler) observeInstances(ctx context.Context, o *plan.Observed) error {
+	td := o.TauDaemon
+	claims := &corev1.PersistentVolumeClaimList{}
+	sets := &appsv1.StatefulSetList{}
+	own := []client.ListOption{client.InNamespace(td.Namespace), client.MatchingLabels{desired.LabelName: td.Name}}
+	if err := errors.Join(r.Client.List(ctx, claims, own...), r.Client.List(ctx, sets, own...)); err != nil {
+		return fmt.Errorf("list volume claims and StatefulSets: %w", err)
+	}
+	if d := td.Status.Daemon; d != nil {
+		o.Instance, _ = desired.InstanceOf(td.Name, strings.TrimSuffix(d.Pod, "-0"))
+	}
+	o.Others = map[int]plan.Instance{}
+	for _, claim := range claims.Items {
+		if n, is := desired.InstanceOf(td.Name, claim.Name); is && ownership(td, &claim) == ours {
+			o.Others[n] = plan.Instance{Claim: &claim}
+			successor, _ := desired.InstanceOf(td.Name, claim.Annotations[desired.AnnotationSuccessor])
+			o.Instance = max(o.Instance, successor)
+			if claim.Annotations[desired.AnnotationAnchors] != "" {
+				o.Instance = max(o.Instance, n)
+			}
+		}
+	}
+	for _, set := range sets.Items {
+		if n, is := desired.InstanceOf(td.Name, set.Name); is {
+			o.Others[n] = plan.Instance{Claim: o.Others[n].Claim, Set: &set}
+		}
+	}
+	delete(o.Others, o.Instance)
+	for n, i := range o.Others {
+		if err := r.observeOther(ctx, o, desired.InstanceName(td.Name, n), &i); err != nil {
+			return err
+		}
+		o.Others[n] = i
+	}
+	return nil
+}
+
+// observeOther drops an instance's StatefulSet unless it is ours, and finds its pod, which may outlive it.
+func (r *Reconciler) observeOther(ctx context.Context, o *plan.Observed, name string, i *plan.Instance) error {
+	if i.Set != nil {
+		seen := &plan.Observed{TauDaemon: o.TauDaemon} // a foreign StatefulSet must not stall the agent
+		if err := find(ctx, r, seen, name, &i.Set); err != nil {
+			return err
+		}
+	}
+	pod := &corev1.Pod{}
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: name + "-0"}, pod)
+	if err == nil {
+		i.Pod = pod
+	}
+	return client.IgnoreNotFound(err)
+}
+
+// failover applies p.Failover.
+func (a *applier) failover(ctx context.Context) {
+	f := a.p.Failover
+	for _, n := range f.Stop {
+		a.do(a.stopInstance(ctx, a.o.Others[n]))
+	}
+	for _, n := range f.Unused {
+		a.do(a.deleteUnused(ctx, a.o.Others[n].Claim))
+	}
+	switch spare := a.o.Others[f.Spare]; {
+	case f.Spare == 0:
+	case spare.Set == nil || spare.Claim == nil:
+		err := a.spares.limit(a.Clock.Now(), func() (bool, error) { return a.createSpare(ctx, f.Spare) })
+		if podRejected(err) { // as an error, it would be retried ever more slowly
+			a.done.SpareRejected = err.Error()
+		} else {
+			a.do(err)
+		}
+	case f.Won:
+		a.do(a.promote(ctx, spare))
+	}
+}
+
+// stopInstance deletes a StatefulSet. If that was the agent's, its claim first gets the successor's name.
+func (a *applier) stopInstance(ctx context.Context, i plan.Instance) error {
+	if i.Claim != nil && i.Claim.Annotations[desired.AnnotationAnchors] != "" {
+		marked := i.Claim.DeepCopy()
+		marked.Annotations[desired.AnnotationSuccessor] = a.o.InstanceName()
+		if err := a.Client.Patch(ctx, marked, client.MergeFrom(i.Claim), client.FieldOwner(AnchorOwner)); err != nil {
+			return fmt.Errorf("mark PersistentVolumeClaim %s as kept: %w", marked.Name, err)
+		}
+	}
+	return a.remove(ctx, i.Set)
+}
+
+// leaseIsCurrent reports whether the Lease has not changed since the cache saw it.
+func (a *applier) leaseIsCurrent(ctx context.Context) (bool, error) {
+	live := &coordinationv1.Lease{}
+	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(a.o.Lease), live); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("get Lease %s: %w", a.o.Lease.Name, err)
+	}
+	return live.ResourceVersion == a.o.Lease.ResourceVersion, nil
+}
+
+// deleteUnused deletes the claim of a spare that never led. The cache may lack that spare's last
+// moments, so the API server must confirm that its pod is gone, and after that the Lease.
+func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	err := a.Live.Get(ctx, client.ObjectKey{Namespace: claim.Namespace, Name: claim.Name + "-0"}, &corev1.Pod{})
+	if !apierrors.IsNotFound(err) {
+		return err
+	}
+	if current, err := a.leaseIsCurrent(ctx); !current {
+		return err
+	}
+	a.done.Wrote = true
+	err = a.Client.Delete(ctx, claim, client.Preconditions{ResourceVersion: &claim.ResourceVersion},
+		client.DisableReadYourWritesConsistency)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete the unused PersistentVolumeClaim %s: %w", claim.Name, err)
+	}
+	return nil
+}
+
+// createSpare creates what the spare n lacks, unless the silence is only that of the operator's cache.
+// It reports whether it has created the claim.
+func (a *applier) createSpare(ctx context.Context, n int) (bool, error) {
+	o := a.o
+	name := desired.InstanceName(o.TauDaemon.Name, n)
+	if current, err := a.leaseIsCurrent(ctx); !current {
+		return false, err
+	}
+	seen := &plan.Observed{TauDaemon: o.TauDaemon}
+	set := &appsv1.StatefulSet{}
+	claim := &corev1.PersistentVolumeClaim{}
+	err := errors.Join(find(ctx, a.Reconciler, seen, name, &set), find(ctx, a.Reconciler, seen, name, &claim))
+	if err != nil {
+		return false, err
+	}
+	if taken := slices.Concat(seen.Taken, seen.Leaving); len(taken) > 0 {
+		return false, fmt.Errorf("%s already exists and is not owned by this resource: delete it", taken[0])
+	}
+	if set == nil {
+		want, err := a.statefulSet(ctx, name, o.Approved(), 1)
+		if err != nil {
+			return false, err
+		}
+		desired.PlaceSpare(want.Spec.Template.Spec, o.Node())
+		if err := applyChild(ctx, a, nil, want); err != nil {
+			return false, err
+		}
+	}
+	if claim != nil {
+		return false, nil
+	}
+	err = applyChild(ctx, a, nil, desired.BuildVolumeClaim(o.TauDaemon, name, o.Claim).
+		WithAnnotations(map[string]string{desired.AnnotationSpareAt: o.SpareAt(0)}))
+	return err == nil, err
+}
+
+// promote makes a spare the agent, in one write.
+func (a *applier) promote(ctx context.Context, spare plan.Instance) error {
+	if err := a.writeAnchors(ctx, spare.Claim, a.o.AnchorsToMove()); err != nil {
+		return err
+	}
+	a.done.Events = append(a.done.Events, status.Event{
+		Type:   corev1.EventTypeWarning,
+		Reason: plan.ReasonFailedOver,
+		Action: "FailOver",
+		Message: fmt.Sprintf("pod %s on node %s has taken over from node %s. PersistentVolumeClaim %s is kept",
+			spare.Pod.Name, spare.Pod.Spec.NodeName, a.o.Node(), a.o.InstanceName()),
+	})
+	return nil
+}

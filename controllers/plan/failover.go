@@ -1,0 +1,252 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds all the rules for a failover. The operator can't know whether a node is dead, or
+// whether the archive will respond, so it takes nothing away until a successor runs.
+//
+//  1. An agent with a witnessed archive that misses two reports gets a spare: a second instance, on
+//     another node. Only silence that this operator has watched counts.
+//  2. The Lease decides. If the original reports again, the spare stops. If the spare reports Running,
+//     its claim gets the anchors, which makes it the agent, and the original stops.
+//  3. No claim is deleted whose daemon may have held the Lease, and no pod is force-deleted.
+//  4. A spare is replaced if no kubelet has it in time, or if the template changes.
+//  5. KeptPerDay kept claims that are younger than a day stop further spares.
+
+const (
+	// spareStart is how long the first spare may wait for a kubelet. Its node may be dead too.
+	spareStart = time.Minute
+	// sparePoll is how often a failover is reconciled without a watch event.
+	sparePoll = 2 * time.Second
+	// KeptPerDay bounds the claims that a fault leaves behind if it follows the agent.
+	KeptPerDay = 5
+	// terminationSlack is how long a kubelet may need to remove a pod after its grace period.
+	terminationSlack = 30 * time.Second
+	// haltSuperseded is the reason of a daemon whose ledger has moved to another cluster or host.
+	haltSuperseded = "Superseded"
+	// haltOrdered is the reason of a daemon that waits for the user's or the operator's command.
+	haltOrdered = "HaltOrdered"
+)
+
+// Instance is a StatefulSet, its pod and its claim. Each may be nil.
+type Instance struct {
+	Set   *appsv1.StatefulSet
+	Pod   *corev1.Pod
+	Claim *corev1.PersistentVolumeClaim
+}
+
+// Failover is the plan for Observed.Others, by their numbers.
+type Failover struct {
+	// Spare is the instance that must exist as a spare, or 0. If it has Won, it becomes the agent.
+	Spare int
+	Won   bool
+	// Limited is true if only KeptPerDay prevents a spare.
+	Limited bool
+	// Stop lose their StatefulSet, and Unused their claim. Only the user deletes the claims of Kept.
+	Stop, Unused, Kept []int
+}
+
+func decideFailover(o *Observed, p *Plan) (f Failover) {
+	back := o.ReportState.LeaseHeld && o.Now.Sub(o.Memory.ReportSeen) < o.patience()
+	own := o.ReportState.Report
+	moved := own != nil && own.Reason == haltSuperseded // a spare would take the ledger back
+	wanted := p.Replicas > 0 && o.Approved() != nil && o.Lease != nil && !back && !moved
+	recent := 0
+	for _, n := range slices.Sorted(maps.Keys(o.Others)) {
+		i := o.Others[n]
+		spare := i.Set != nil && n > o.Instance
+		switch {
+		case spare && tookOver(o.ReportOf(i.Pod), p):
+			f.Spare = n
+			f.Won = true
+		case spare && f.Spare == 0 && wanted && o.mayStillWin(i):
+			f.Spare = n
+		case i.Set != nil:
+			f.Stop = append(f.Stop, n)
+		}
+		switch {
+		case n == f.Spare && spare || i.Claim == nil || i.Claim.DeletionTimestamp != nil:
+		case !o.neverLed(i.Claim) || o.Stranded(i.Pod):
+			f.Kept = append(f.Kept, n)
+			if o.Now.Sub(i.Claim.CreationTimestamp.Time) < 24*time.Hour {
+				recent++
+			}
+		case i.Set == nil && i.Pod == nil:
+			f.Unused = append(f.Unused, n)
+		}
+	}
+	if f.Spare == 0 && wanted && o.MayFailOver() && o.Silence() >= o.patience() {
+		f.Limited = recent >= KeptPerDay
+		if !f.Limited {
+			f.Spare = o.freeInstance()
+		}
+	}
+	return f
+}
+
+// tookOver reports whether a spare's report, which may be nil, shows that it continues the ledger. A
+// manual halt is a part of that ledger.
+func tookOver(r *v1alpha1.Report, p *Plan) bool {
+	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == haltOrdered && p.Commands.Halt == "")
+}
+
+// InstanceName returns the name of the agent's StatefulSet and claim.
+func (o *Observed) InstanceName() string { return desired.InstanceName(o.TauDaemon.Name, o.Instance) }
+
+func (o *Observed) freeInstance() int {
+	for n := o.Instance + 1; ; n++ {
+		if _, used := o.Others[n]; !used {
+			return n
+		}
+	}
+}
+
+// ReportOf returns the report on the Lease if that pod made it, or nil. pod may be nil.
+func (o *Observed) ReportOf(pod *corev1.Pod) *v1alpha1.Report {
+	if r := o.ReportState.Last; r != nil && pod != nil && r.PodUID == string(pod.UID) {
+		return r
+	}
+	return nil
+}
+
+// MayFailOver reports whether a restored ledger may take over, and would learn of every sale. Uniswap
+// lists no orders, so there the last daemon must have stopped with all its records archived.
+func (o *Observed) MayFailOver() bool {
+	last := o.ReportState.Last
+	if !o.Restorable() || last != nil && last.Reason == haltSuperseded {
+		return false
+	}
+	if o.mode() != v1alpha1.ModeLive || o.TauDaemon.Spec.Venue.UniswapV2 == nil {
+		return true
+	}
+	return last != nil && last.Phase == v1alpha1.PhaseStopped && last.Archive != nil &&
+		last.Archive.PendingRecords == 0 && !o.leaseTakenAfter(last.Epoch)
+}
+
+// patience returns the time of two reports.
+func (o *Observed) patience() time.Duration { return 2 * reportInterval(o.TauDaemon, o.Lease) }
+
+// Silence returns for how long the agent's own pod has owed a report.
+func (o *Observed) Silence() time.Duration {
+	if o.Memory.silentSince.IsZero() {
+		return 0
+	}
+	return o.Now.Sub(o.Memory.silentSince)
+}
+
+// observeSilence starts or restarts the clock of Silence.
+func (o *Observed) observeSilence() {
+	m := &o.Memory
+	switch {
+	case o.LiveReplicas() == 0 || o.silenceExplained():
+		m.silentSince = time.Time{}
+	case m.silentSince.IsZero():
+		m.silentSince = o.Now
+	case o.ReportState.Report != nil && m.ReportSeen.After(m.silentSince):
+		m.silentSince = m.ReportSeen
+	}
+}
+
+// silenceExplained reports whether the pod has a reason not to report that another node would not cure.
+func (o *Observed) silenceExplained() bool {
+	pod := o.Pod
+	if pod == nil || o.Stranded(pod) {
+		return false
+	}
+	recent := func(t time.Time) bool { return o.Now.Sub(t) < LongestFailure }
+	if pod.Spec.NodeName == "" { // after an edit, an autoscaler may have to add a node
+		return recent(pod.CreationTimestamp.Time) && !slices.ContainsFunc(pod.Status.Conditions, blamesVolume)
+	}
+	restarting := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		last := c.LastTerminationState.Terminated
+		return !c.Ready && last != nil && c.State.Running != nil && recent(c.State.Running.StartedAt.Time)
+	})
+	r := o.ReportState.Report
+	starting := r == nil && recent(pod.CreationTimestamp.Time)
+	halted := r != nil && r.Phase == v1alpha1.PhaseHalted && !r.Retrying && !o.ReportState.LeaseHeld
+	stopping := r != nil && r.Phase == v1alpha1.PhaseStopped && pod.DeletionTimestamp != nil
+	return starting || stopping || restarting || halted || failsToRun(pod) || exited(pod) || o.LostToken()
+}
+
+// blamesVolume reports whether the scheduler names a volume as a reason why the pod has no node. It
+// has no code for that, and the wording differs between versions.
+func blamesVolume(c corev1.PodCondition) bool {
+	return c.Type == corev1.PodScheduled && strings.Contains(strings.ToLower(c.Message), "volume")
+}
+
+// Stranded reports whether a pod's node has stopped responding, without reading that node. Kubernetes
+// then marks the pod as not ready although its container was, and a deletion never ends. pod may be nil.
+func (o *Observed) Stranded(pod *corev1.Pod) bool {
+	if pod == nil {
+		return false
+	}
+	if end := pod.DeletionTimestamp; end != nil && o.Now.Sub(end.Time) >= terminationSlack {
+		return true
+	}
+	return slices.ContainsFunc(pod.Status.Conditions, markedNotReady)
+}
+
+// markedNotReady reports whether the node lifecycle controller set c. A kubelet gives a reason of its own.
+func markedNotReady(c corev1.PodCondition) bool {
+	return c.Type == corev1.PodReady && c.Status == corev1.ConditionFalse &&
+		(c.Reason == "" || c.Reason == "NodeNotReady")
+}
+
+// mayStillWin reports whether a spare has the approved template, and a kubelet or time to get one. That
+// time doubles with each spare, so that slow storage succeeds and a full cluster wastes few volumes.
+func (o *Observed) mayStillWin(spare Instance) bool {
+	template, err := desired.ApprovedTemplate(spare.Set)
+	if err != nil || template.Digest != o.Applied.Digest || spare.Pod != nil && spare.Pod.DeletionTimestamp != nil {
+		return false
+	}
+	accepted := spare.Pod != nil && len(spare.Pod.Status.ContainerStatuses) > 0
+	return accepted || o.Now.Sub(spare.Set.CreationTimestamp.Time) < max(spareStart, o.Silence()/2)
+}
+
+// AnchorsToMove returns the anchors for a spare that has won. Only the running ledger has moved. An
+// earlier Live one must be found again before it continues, but a Paper one may start afresh.
+func (o *Observed) AnchorsToMove() desired.Anchors {
+	moved := desired.Anchors{}
+	for folder, anchor := range o.HeadState.Anchors {
+		if folder == o.ledger() || desired.ModeOf(folder) == v1alpha1.ModeLive {
+			moved[folder] = anchor
+		}
+	}
+	return moved
+}
+
+// SpareAt returns the value of desired.AnnotationSpareAt for a claim that was created so many epochs ago.
+func (o *Observed) SpareAt(epochsAgo int32) string {
+	return fmt.Sprintf("%s/%d", o.Lease.UID, ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)-epochsAgo)
+}
+
+// neverLed reports whether nothing can have been recorded on a spare's claim: it has no volume, or only
+// the agent's daemon has acquired the Lease since the claim was created.
+func (o *Observed) neverLed(claim *corev1.PersistentVolumeClaim) bool {
+	at := claim.Annotations[desired.AnnotationSpareAt]
+	if at == "" || claim.Annotations[desired.AnnotationAnchors] != "" || o.Lease == nil {
+		return false
+	}
+	return claim.Spec.VolumeName == "" || at == o.SpareAt(0) || at == o.SpareAt(1) && o.ReportState.LeaseHeld
+}
+
+// Node returns the node of the agent's pod, or else of its last report, or "".
+func (o *Observed) Node() string {
+	if o.Pod != nil && o.Pod.Spec.NodeName != "" {
+		return o.Pod.Spec.NodeName
+	}
+	return ptr.Deref(o.TauDaemon.Status.Daemon, v1alpha1.DaemonStatus{}).Node
+}

@@ -1,0 +1,76 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	applyapps "k8s.io/client-go/applyconfigurations/apps/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// whole returns the template with its Apply field set. The cache holds only outlines of the
+// recorded templates.
+func (r *Reconciler) whole(ctx context.Context, o *plan.Observed, t *desired.Template) (*desired.Template, error) {
+	if t.Apply != nil {
+		return t, nil
+	}
+	set := &appsv1.StatefulSet{}
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(o.StatefulSet), set); err != nil {
+		return nil, fmt.Errorf("get StatefulSet %s: %w", o.StatefulSet.Name, err)
+	}
+	return desired.ApprovedTemplate(set)
+}
+
+// statefulSet returns the StatefulSet of the instance with that name.
+func (a *applier) statefulSet(
+	ctx context.Context, name string, t *desired.Template, replicas int32,
+) (*applyapps.StatefulSetApplyConfiguration, error) {
+	t, err := a.whole(ctx, a.o, t)
+	if err != nil {
+		return nil, err
+	}
+	set, err := desired.BuildStatefulSet(a.o.TauDaemon, name, t, replicas)
+	if err != nil {
+		return nil, err
+	}
+	return set.WithAnnotations(map[string]string{desired.AnnotationInputs: a.o.InputsToRecord(t).String()}), nil
+}
+
+// stop scales the StatefulSets to zero if the plan requires it, and changes nothing else. Another
+// finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
+// --cascade=orphan the children are left as they are, for the next resource to adopt.
+func (a *applier) stop(ctx context.Context) error {
+	if a.p.Replicas > 0 || slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents) {
+		return nil
+	}
+	return errors.Join(a.scale(ctx, a.o.StatefulSet, 0), a.scale(ctx, a.o.Strategy.StatefulSet, 0))
+}
+
+// scale sets the replicas of a StatefulSet, unless it is nil.
+func (a *applier) scale(ctx context.Context, live *appsv1.StatefulSet, replicas int32) error {
+	if live == nil || plan.Replicas(live) == replicas {
+		return nil
+	}
+	return a.patchSpec(ctx, live, fmt.Sprintf(`{"replicas":%d}`, replicas))
+}
+
+// patchSpec merges JSON into a StatefulSet's spec. Unlike an apply, it cannot recreate an object that the
+// garbage collector has deleted.
+func (a *applier) patchSpec(ctx context.Context, live *appsv1.StatefulSet, spec string) error {
+	a.done.Wrote = true
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: live.Namespace, Name: live.Name}}
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":%s}`, spec))
+	err := a.Client.Patch(ctx, set, patch, client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("patch StatefulSet %s with %s: %w", set.Name, spec, err)
+	}
+	return nil
+}

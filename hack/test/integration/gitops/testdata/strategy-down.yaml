@@ -1,0 +1,49 @@
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  generation: 3
+  name: eth-usd
+status:
+  conditions:
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
+      See kubectl describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: StrategyDown
+    status: "False"
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
+      See kubectl describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: StrategyDown
+    status: "False"
+    type: Healthy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: signed by the pinned key, and consistent with all heads seen before
+    observedGeneration: 3
+    reason: Witnessed
+    status: "True"
+    type: LedgerConsistent
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
+      See kubectl describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: StrategyDown
+    status: "False"
+    type: Ready
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
+      See kubectl describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: StrategyDown
+    status: "True"
+    type: Stalled
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the pod runs generation 3
+    observedGeneration: 3
+    reason: UpToDate
+    status: "True"
+    type: UpToDate
+  observedGeneration: 3
+  state: Stalled

@@ -1,0 +1,48 @@
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  generation: 3
+  name: eth-usd
+status:
+  conditions:
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's pod is not ready. See kubectl
+      describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: WaitingForStrategy
+    status: "False"
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: 'the last tick had no anomaly; fresh: a quorum'
+    observedGeneration: 3
+    reason: AsReported
+    status: "True"
+    type: Healthy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: signed by the pinned key, and consistent with all heads seen before
+    observedGeneration: 3
+    reason: Witnessed
+    status: "True"
+    type: LedgerConsistent
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's pod is not ready. See kubectl
+      describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: WaitingForStrategy
+    status: "False"
+    type: Ready
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the daemon is running, but its strategy's pod is not ready. See kubectl
+      describe pod eth-usd-strategy-0
+    observedGeneration: 3
+    reason: WaitingForStrategy
+    status: "True"
+    type: Reconciling
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the pod runs generation 3
+    observedGeneration: 3
+    reason: UpToDate
+    status: "True"
+    type: UpToDate
+  observedGeneration: 3
+  state: Pending
