@@ -52,6 +52,7 @@ spec:
     metadata: {labels: {k8s-app: kube-dns}}
     spec:
       serviceAccountName: coredns
+      nodeSelector: {kubernetes.io/hostname: node-1} # the only replica must outlive a fault of another node
       containers:
       - name: coredns
         image: localhost/coredns:v1

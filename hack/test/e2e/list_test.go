@@ -62,6 +62,9 @@ func TestTheFileOfAnAccountRunsInACluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if out := d.run(plugin + " trades"); !strings.Contains(out, "\ntotal ") {
+		t.Errorf("expected the trades of all agents with a total, found %s", out)
+	}
 	out := d.run(plugin + " kill-switch Flatten")
 	if strings.Count(out, ": confirmed, flat") != 2 || strings.Contains(out, "sol:") {
 		t.Errorf("expected only btc and eth to confirm, found %s", out)

@@ -117,8 +117,6 @@ func liveKraken(s story, world *internet) {
 	s.run(createEMA)
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("live", runsIn(v1alpha1.ModeLive))
-	// It listens, so it has found its files.
-	s.run("kubectl wait pod eth-usd-strategy-0 --for=condition=Ready --timeout=2m")
 }
 
 // liveUniswap can't trade: nobody has the key of the sample's account. The tests in

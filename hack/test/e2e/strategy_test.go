@@ -3,8 +3,12 @@
 package e2e
 
 import (
+	"os"
+	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -44,10 +48,49 @@ const glutton = `strategy:
                 self.wfile.write(json.dumps({"tick": tick, "want": "keep"}).encode())
         http.server.HTTPServer((os.environ["HOST"], int(os.environ["PORT"])), Glutton).serve_forever()`
 
+// withStrategy returns the manifest of agent.yaml with another strategy.
+func withStrategy(t *testing.T, name, strategy string) string {
+	t.Helper()
+	const signal = "strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
+	return strings.NewReplacer("NAME", name, signal, strategy).Replace(mustRead(t, "agent.yaml"))
+}
+
+func TestHelmFailsForAStrategyThatCannotStart(t *testing.T) {
+	t.Parallel()
+	const name = "no-pandas"
+	manifest := withStrategy(t, name, `strategy: {program: {image: "registry.example/eth-model:1.4", `+
+		`command: [/usr/bin/python3, -c, "import no_such_module"]}}`)
+	chart := t.TempDir()
+	if err := os.CopyFS(chart, fstest.MapFS{
+		"Chart.yaml":           {Data: []byte("{apiVersion: v2, name: agent, version: 1.0.0}")},
+		"templates/agent.yaml": {Data: []byte(manifest)},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	fails := func(command, timeout string) {
+		out, err := exec.Command("helm", command, name, chart, "--namespace", namespace, "--wait",
+			"--timeout", timeout).CombinedOutput()
+		if err == nil || !regexp.MustCompile("not ready|deadline exceeded").Match(out) {
+			t.Fatalf("helm %s: expected it to wait in vain, found %v: %s", command, err, out)
+		}
+	}
+	t.Cleanup(func() { helm(t, "uninstall", name, "--namespace", namespace) })
+	fails("install", "15s")
+	down, _ := eventually(t, name, 2*time.Minute, "a failed strategy", func(td v1alpha1.TauDaemon) bool {
+		return condition(td, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonStrategyDown &&
+			condition(td, v1alpha1.ConditionCanBuy).Reason == v1alpha1.ReasonStrategyDown
+	})
+	tick := lastReport(t, down).Tick
+	fails("upgrade", "3s") // a slow daemon could have failed the install, but now it runs
+	eventually(t, name, time.Minute, "more ticks", pastTick(t, tick))
+}
+
 func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 	t.Parallel()
 	const name = "glutton"
-	create(t, name, "strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}", glutton)
+	apply(t, withStrategy(t, name, glutton)) // it may crash before it is ever Ready
+	t.Cleanup(func() { remove(t, name) })
+	eventually(t, name, time.Minute, "a daemon", func(td v1alpha1.TauDaemon) bool { return epoch(td) > 0 })
 	daemon := pod(t, name)
 	down, _ := eventually(t, name, 2*time.Minute, "a strategy that ran out of memory",
 		func(td v1alpha1.TauDaemon) bool {

@@ -42,6 +42,7 @@ type agent struct {
 	volume    volume
 	account   *account
 	patient   bool   // its strategy keeps a position until the price falls
+	python    bool   // that strategy is strategy.py
 	soleGuard bool   // it has no exchange stop
 	rival     *agent // another agent on the same account
 
@@ -95,6 +96,12 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 	strategy := "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
 	if a.patient {
 		strategy = fmt.Sprintf("{http: {url: %q}}", a.account.service+"/strategy")
+	}
+	if a.python {
+		strategy = "{program: {image: 'python:3.13-slim', command: [python3, strategy.py], configMapRef: {name: long}}}"
+		if err := a.createStrategy(ctx); err != nil {
+			return err
+		}
 	}
 	exchange, err := url.Parse(a.account.url)
 	if err != nil {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	_ "embed"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -16,9 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -49,11 +46,21 @@ func (c *cluster) openArchive(ctx context.Context, secret, certFile, keyFile str
 		return err
 	}
 	// This proxy keeps the header Host, which the requests' signatures cover.
-	server := &http.Server{Handler: httputil.NewSingleHostReverseProxy(target), ReadHeaderTimeout: 10 * time.Second}
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		for name, down := range c.storeDown.Range {
+			if down.(bool) && strings.Contains(r.RequestURI, name.(string)) {
+				panic(http.ErrAbortHandler) // closes the connection without a response
+			}
+		}
+		proxy.ServeHTTP(w, r)
+	}
+	c.storePort = listener.Addr().(*net.TCPAddr).Port
+	server := &http.Server{Handler: http.HandlerFunc(serve), ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = server.ServeTLS(listener, certFile, keyFile) }()
 	return c.apply(ctx, strings.NewReplacer(
 		"NAME", secret, "URL", "https://"+listener.Addr().String()+"/"+seaweed.Bucket+"/chaos",
-		"PORT", strconv.Itoa(listener.Addr().(*net.TCPAddr).Port),
+		"PORT", strconv.Itoa(c.storePort),
 		"KEY_ID", seaweed.AccessKeyID, "SECRET", seaweed.SecretAccessKey).Replace(archiveManifest))
 }
 
@@ -79,24 +86,9 @@ func (a *agent) archived(ctx context.Context) error {
 	})
 }
 
-// disk returns the folder of this machine that holds the agent's current volume.
-func (a *agent) disk(ctx context.Context) (string, error) {
-	if a.volume != nodeLocal {
-		return a.folder(2), nil
-	}
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: a.meta("-taud")}
-	if err := a.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
-		return "", err
-	}
-	return filepath.Join(a.dir, "pv", claim.Spec.VolumeName), nil
-}
-
 // loseVolume takes every file off the volume. The judge still gets them.
 func (a *agent) loseVolume(ctx context.Context) error {
-	disk, err := a.disk(ctx)
-	if err != nil {
-		return err
-	}
+	disk := a.folder(2)
 	lost := filepath.Join(a.dir, "lost-"+a.name)
 	a.otherDisks = append(a.otherDisks, lost)
 	if err := command(ctx, "", "cp", "-a", disk, lost); err != nil {
@@ -110,13 +102,8 @@ func emptyVolume(a *agent, ctx context.Context) error {
 	return all(send(syscall.SIGSTOP), (*agent).loseVolume, send(syscall.SIGKILL))(a, ctx)
 }
 
-// deleteNode deletes node 2, which must be off. It returns with its next start.
-func deleteNode(a *agent, ctx context.Context) error {
-	return client.IgnoreNotFound(a.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-2"}}))
-}
-
 // restoresItself waits until a later daemon ticks, and the operator has witnessed that it continues
-// the same ledger. A patient agent must have its position and its exchange stop. It logs the time
+// the same ledger. A patient agent must have any position and its exchange stop. It logs the time
 // that this took.
 func restoresItself(a *agent, ctx context.Context) error {
 	var s *v1alpha1.TauDaemonStatus
@@ -126,18 +113,17 @@ func restoresItself(a *agent, ctx context.Context) error {
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionHealthy)
 		guards := s.Position != nil && s.Position.Quantity == positionLimit.String() &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProtected)
-		return ticks && (guards || !a.patient) &&
+		flat := s.Position != nil && s.Position.Quantity == "0" && a.account.held() == 0
+		return ticks && (guards || flat || !a.patient) &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
 	})
 	if err != nil {
 		return fmt.Errorf("%w; its conditions: %+v", err, s.Conditions)
 	}
-	fmt.Fprintf(os.Stderr, "chaos: %s guards again on %s, %.1f s after its volume was lost\n",
+	fmt.Fprintf(os.Stderr, "chaos: %s guards again on %s, %.1f s after the fault\n",
 		a.name, s.Daemon.Node, time.Since(a.fault).Seconds())
-	disk, err := a.disk(ctx)
-	a.otherDisks = append(a.otherDisks, disk)
 	if want := a.before.Ledger.Origin; s.Ledger.Origin != want {
-		return errors.Join(err, fmt.Errorf("expected the origin %s, found %s", want, s.Ledger.Origin))
+		return fmt.Errorf("expected the origin %s, found %s", want, s.Ledger.Origin)
 	}
-	return err
+	return nil
 }

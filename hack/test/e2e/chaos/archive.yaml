@@ -14,6 +14,6 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: NAME, namespace: chaos}
 spec:
-  podSelector: {}
+  podSelector: {matchLabels: {app.kubernetes.io/name: taudaemon}}
   policyTypes: [Egress]
   egress: [{ports: [{port: PORT}]}]

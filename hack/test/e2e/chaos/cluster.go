@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -46,7 +47,9 @@ type cluster struct {
 
 	dir string // the cluster's folder on this machine
 
-	store *seaweed.Store // nil until a round needs an archive
+	store     *seaweed.Store // nil until a round needs an archive
+	storePort int
+	storeDown sync.Map // whether the store is down, by an agent's name
 }
 
 func connect(kubeconfig string) (*cluster, error) {

@@ -61,6 +61,8 @@ const (
 	halts
 	// keeps: as resumes, and no order is submitted after the fault began.
 	keeps
+	// books: as keeps, after a sale that the archive lacks, and that must not be repeated.
+	books
 )
 
 // times of a round: when the fault began, when all was well again, and when the round ended.
@@ -98,7 +100,7 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		if o.id == "" {
 			continue
 		}
-		if end == keeps && !o.at.Before(t.fault) {
+		if (end == keeps || end == books) && !o.at.Before(t.fault) {
 			v.needless++
 		}
 		sender, known := e.sender[o.id]
@@ -118,6 +120,7 @@ func judge(e evidence, t times, end ending) (v verdict) {
 	}
 	// A position that is held through a long fault needs an order too, and a deletion ends in a sale.
 	v.due = v.due || stateAt(e.orders, t.fault).held > 0 && (end == sold || t.well.Sub(t.fault) > 4*tickInterval)
+	v.due = v.due || len(e.orders) > 0 && end == books
 	v.oversold = e.oversold
 	v.unbooked = unbooked(e)
 	if end == sold {

@@ -72,6 +72,7 @@ func run(ctx context.Context, args []string) (code int, err error) {
 				account: account,
 			}
 			a.patient = r.patient
+			a.python = r.python
 			a.soleGuard = r.noStop
 			if r.archives {
 				a.archive = "archive-" + run
@@ -153,6 +154,7 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 		return err
 	}
 	say("all agents trade")
+	each(trials, func(t *trial) error { return all(t.first)(t.agent, ctx) })
 	if g.begin != nil {
 		if err := g.begin(ctx, c); err != nil {
 			return err
@@ -176,6 +178,9 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 	}
 	say("all is well again")
 	each(trials, func(t *trial) error {
+		if err := all(t.last, findDisks)(t.agent, ctx); err != nil {
+			return err
+		}
 		t.settle(ctx)
 		if t.falls {
 			if err := t.buysAgain(ctx); err != nil {

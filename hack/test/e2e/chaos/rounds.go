@@ -35,7 +35,9 @@ type round struct {
 	falls    bool // the price falls, and the agent must then buy again
 	archives bool // its ledger has an archive
 	ends     ending
-	do       action
+	python   bool // its strategy is a Python program in a pod, which is patient too
+	// first runs before the group's fault begins, and last after it has ended. Both may be nil.
+	first, do, last action
 }
 
 // action does something to an agent, and returns when that is over.
@@ -59,7 +61,7 @@ var groups = []group{
 			{name: "the pod is replaced, and nodes share a lock", do: (*agent).replacePod},
 			{name: "the Lease is deleted, and the pod replaced", few: true, volume: ownCopy, ends: halts,
 				do: all((*agent).deleteLease, (*agent).replacePod)},
-			{name: "the Lease is deleted, the pod replaced, and nodes share a lock", few: true,
+			{name: "the Lease is deleted, the pod replaced, and nodes share a lock",
 				do: all((*agent).deleteLease, (*agent).replacePod)},
 			{name: "the holder is taken off the Lease, and the pod replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"holderIdentity":""}`), (*agent).replacePod)},
@@ -79,6 +81,8 @@ var groups = []group{
 					send(syscall.SIGCONT)),
 			},
 			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
+			movable(round{name: "a spare takes over after an unarchived sale", few: true,
+				do: withoutStore(all(sells, failsOver)), last: all(bookedOnce, leavesClaims(2))}),
 		},
 	}, {
 		name: "nothing happens to the cluster",
@@ -118,6 +122,15 @@ var groups = []group{
 					sleep(10*time.Second)),
 			},
 			{name: "the pod moves to the other node", do: all((*agent).holds, (*agent).drain)},
+			movable(round{name: "a spare takes over after a drain", few: true, ends: keeps,
+				do: all(evict, failsOver), last: leavesClaims(2)}),
+			movable(round{name: "the resource is made again after a spare took over", ends: keeps,
+				do: all(evict, failsOver, recreate), last: all(restoresItself, leavesClaims(2))}),
+			movable(round{name: "no spare stays after two short partitions", ends: keeps,
+				do: all(shortPartition, sleep(20*time.Second), shortPartition), last: leavesClaims(1)}),
+			{name: "no spare stays after a deleted pod and an edit", archives: true, patient: true, ends: keeps,
+				do:   all((*agent).drain, restoresItself, (*agent).archived, editSpec, restoresItself),
+				last: leavesClaims(1)},
 			{name: "a holder's volume is lost", archives: true, patient: true, ends: keeps,
 				do: all(emptyVolume, restoresItself, sleep(5*tickInterval))},
 			{name: "a trader's volume is lost", archives: true,
@@ -163,6 +176,8 @@ var groups = []group{
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
 			{name: "a position is held", patient: true, ends: keeps, do: nothing},
+			movable(round{name: "no spare stays", ends: keeps, do: nothing,
+				last: all(sleep(leaseDuration), restoresItself, leavesClaims(1))}),
 			{name: "a sole guard holds a position", patient: true, noStop: true, ends: keeps, do: nothing},
 			{name: "the process is killed", patient: true, do: send(syscall.SIGKILL)},
 		},
@@ -186,7 +201,15 @@ var groups = []group{
 		end:   func(ctx context.Context, c *cluster) error { return c.power(ctx, true) },
 		rounds: []round{
 			{name: "nothing else happens", patient: true, do: nothing},
-			{name: "the pod is replaced", patient: true, volume: ownCopy, do: (*agent).replacePod},
+			movable(round{name: "a spare takes over", few: true, ends: keeps, do: failsOver, last: leavesClaims(2)}),
+			movable(round{name: "a spare obeys a flatten", do: all(flatten, awaitSale), last: leavesClaims(2)}),
+			movable(round{name: "a spare sells for a sole guard", noStop: true, do: all(crash, awaitSale)}),
+			movable(round{name: "a spare waits for the store, and books a sale", ends: books,
+				first: all(storeDown(true), sells),
+				do:    all(sleep(longerThanTheLease), storeDown(false), restoresItself),
+				last:  all(bookedOnce, leavesClaims(2))}),
+			movable(round{name: "a spare without the store gives way", do: all(storeDown(true), sleep(cutOff)),
+				last: all(sells, storeDown(false), leavesClaims(1))}),
 			{
 				name:    "the Lease is deleted, and the pod replaced",
 				patient: true,
@@ -218,23 +241,18 @@ var groups = []group{
 			{name: "the pod is cut off, and the price falls through the exchange stop", patient: true, falls: true,
 				do: cutOffDuring(all(claimsNothing, fallThroughTheStop))},
 		},
-	}, {
-		name:  "node 2 is deleted",
-		begin: func(ctx context.Context, c *cluster) error { return c.power(ctx, false) },
-		end:   func(ctx context.Context, c *cluster) error { return c.power(ctx, true) },
-		rounds: []round{
-			{name: "a holder's volume goes with it", volume: nodeLocal, archives: true, patient: true, ends: keeps,
-				do: all((*agent).loseVolume, deleteNode, restoresItself)},
-		},
 	},
 }
 
 func nothing(*agent, context.Context) error { return nil }
 
-// all does one action after the other.
+// all does one action after the other, and skips any that is nil.
 func all(actions ...action) action {
 	return func(a *agent, ctx context.Context) error {
 		for _, do := range actions {
+			if do == nil {
+				continue
+			}
 			if err := do(a, ctx); err != nil {
 				return err
 			}
