@@ -235,7 +235,7 @@ func TestDrainedLiveAgentGetsASpareOfItsApprovedTemplate(t *testing.T) {
 	s := plantest.Silent(t)
 	s.Live()
 	s.Pod.Spec.NodeName = ""
-	s.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Message: "volume node affinity conflict"}}
+	s.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Message: "volume node affinity"}}
 	s.TD.Status.Daemon.Node = "drained"
 	o := s.Observed()
 	if spare := plan.Decide(o).Failover.Spare; spare != 1 || o.Node() != "drained" {

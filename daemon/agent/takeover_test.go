@@ -10,19 +10,24 @@ import (
 )
 
 func TestOnlyAFolderWithoutRecordsNeedsARestore(t *testing.T) {
-	used := t.TempDir()
-	if err := os.WriteFile(filepath.Join(used, "0.log"), nil, 0o600); err != nil {
-		t.Fatal(err)
+	withSegment := func(content string) string {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "0.log"), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return dir
 	}
+	used := withSegment("{}\n")
 	for name, c := range map[string]struct {
 		archive credential.Dir
 		dir     string
 		want    bool
 	}{
-		"missing":    {"archive", filepath.Join(used, "missing"), true},
-		"empty":      {"archive", t.TempDir(), true},
-		"used":       {"archive", used, false},
-		"no archive": {"", t.TempDir(), false},
+		"missing":      {"archive", filepath.Join(used, "missing"), true},
+		"empty":        {"archive", t.TempDir(), true},
+		"never booted": {"archive", withSegment(""), true},
+		"used":         {"archive", used, false},
+		"no archive":   {"", t.TempDir(), false},
 	} {
 		var settings config.Config
 		settings.Ledger.Archive = c.archive

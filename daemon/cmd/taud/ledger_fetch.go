@@ -39,8 +39,11 @@ func fetchCommand() *cobra.Command {
 				return fmt.Errorf("FOLDER: expected the name of a new folder: %w", err)
 			}
 			result, err := a.Fetch(c.Context(), dir)
-			if errors.Is(err, archive.ErrEmpty) {
-				err = fmt.Errorf("%w: the URL must end with the agent's path, such as /eth/live-ETH-USD", err)
+			switch {
+			case errors.Is(err, archive.ErrEmpty):
+				err = fmt.Errorf("%w: the URL must end with /NAME/MODE-MARKET, such as /eth/paper-ETH-USD", err)
+			case err != nil && os.Getenv("AWS_ACCESS_KEY_ID") == "":
+				err = fmt.Errorf("%w (no key was sent, because AWS_ACCESS_KEY_ID is not set)", err)
 			}
 			if err != nil {
 				// A part of a ledger must not pass for the whole.

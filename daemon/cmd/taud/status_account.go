@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -73,12 +74,14 @@ func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent) error 
 
 // lastHeld returns a sentence on the position with which a stopped agent's ledger ends.
 func lastHeld(of *state.Agent) string {
-	if checkLedger(of) != nil {
-		return "It has no ledger here."
-	}
 	head, err := replay.Head(of.LedgerDir)
-	if err != nil {
+	switch {
+	case err != nil:
 		return explain.Sentences(explain.WithDetail("what it last held is unknown", err.Error()))
+	case head.Boot == nil:
+		return "It has no ledger here."
+	case ledger.Provisional(of.LedgerDir):
+		return "Its restored ledger has not taken over, and may be another account's."
 	}
 	s := &head.State
 	u := explain.UnitsOf(string(of.Market))

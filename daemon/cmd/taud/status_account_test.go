@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -32,6 +34,23 @@ eth: no daemon is running. It has no ledger here.
 `
 	if got := stdout + stderr; code != 1 || got != want {
 		t.Errorf("want exit 1 and %q, got %d and %q", want, code, got)
+	}
+}
+
+func TestStatusClaimsNoPositionOfALedgerThatHasNotTakenOver(t *testing.T) {
+	held := agenttest.New(t)
+	held.Start()
+	held.Until("a position", 21, held.Holding)
+	restored := &state.Agent{LedgerDir: t.TempDir()}
+	empty := lastHeld(restored)
+	held.Must(ledger.Refill(restored.LedgerDir, "", func(dir string) error { return os.CopyFS(dir, os.DirFS(held.Dir)) }))
+	want := []string{
+		"It has no ledger here.",
+		"Its restored ledger has not taken over, and may be another account's.",
+		"may hold a position, if its restored ledger is of this account",
+	}
+	if diff := cmp.Diff(want, []string{empty, lastHeld(restored), restored.Holding()}); diff != "" {
+		t.Errorf("before the restore, after it, and as a stray (-want +got):\n%s", diff)
 	}
 }
 
