@@ -78,12 +78,16 @@ func TestRoleReachesOnlyTheDaemonOfAGrantedArchive(t *testing.T) {
 	}
 }
 
-func TestPodIdentityRestrictsAPodWithoutSecrets(t *testing.T) {
-	s, _ := granted(t, podIdentity)
+func TestOnlyPodIdentityRestrictsAPodWithoutSecrets(t *testing.T) {
 	td := configtest.Resource(`
 metadata: {name: eth, namespace: trading}
 spec: {economics: {tradeQuantity: "1"}, engine: {type: Both, tau: {image: "mine:1"}}}
 `)
+	s, _ := granted(t, webIdentity)
+	if err := new(desired.Allowed).Check(td, &s); err != nil {
+		t.Errorf("expected no restriction of a pod that gets no token, found %v", err)
+	}
+	s, _ = granted(t, podIdentity)
 	if err := new(desired.Allowed).Check(td, &s); !strings.Contains(fmt.Sprint(err), "allowed-tau-images") {
 		t.Errorf("expected an editor's Tau binary to be refused, found %v", err)
 	}
@@ -97,6 +101,7 @@ func TestArchiveRolesRefuseAMalformedGrant(t *testing.T) {
 	for text, want := range map[string]string{
 		`a: {roleARN: x}`:                                            "a.url: expected s3://",
 		`a: {url: "http://minio:9000/ledgers"}`:                      "a.url: expected s3://",
+		`a: {url: "https://user@host/ledgers"}`:                      "a.url: expected s3://",
 		`a: {url: "s3://"}`:                                          "a.url: expected s3://",
 		`a: {url: "s3://ledgers", role: x}`:                          `unknown field "role"`,
 		`"*": {url: "s3://ledgers"}`:                                 "expected the name of a namespace",

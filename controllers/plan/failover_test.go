@@ -259,3 +259,29 @@ func TestOnlyTheNodeControllersMarkStrandsAPod(t *testing.T) {
 		}
 	}
 }
+
+func TestSilenceEndsOnceItIsExplained(t *testing.T) {
+	o := plantest.Silent(t).Observed()
+	o.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{
+		Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"},
+	}
+	before := o.Silence()
+	if o.ObserveReport(); before != 20*time.Second || o.Silence() != 0 {
+		t.Errorf("expected a silence of 20s and then none, found %s and %s", before, o.Silence())
+	}
+}
+
+func TestLastReportOfAHolderStandsOnlyUntilTheNextEpoch(t *testing.T) {
+	for epoch, want := range map[int32]string{4: "2", 5: v1alpha1.QuantityUnknown} {
+		s := plantest.Silent(t)
+		s.NoPod = true
+		s.Holder = ""
+		s.Report.Phase = v1alpha1.PhaseStopped
+		s.Report.Position.Quantity = "2"
+		o := s.Observed()
+		o.Lease.Spec.LeaseTransitions = &epoch
+		if got := o.Position(&s.Report.Position).Quantity; got != want {
+			t.Errorf("in epoch %d: expected the position %s, found %s", epoch, want, got)
+		}
+	}
+}

@@ -32,6 +32,10 @@ func TestStatusOfADeadNodeSaysWhatComesNext(t *testing.T) {
 		o.ReportState.Last.Phase = v1alpha1.PhaseHalted
 		o.ReportState.Last.Reason = "ArchiveUnusable"
 	}
+	retries := func(o *plan.Observed) {
+		halts(o)
+		o.ReportState.Last.Retrying = true
+	}
 	for text, c := range map[string]struct {
 		change func(*plan.Observed)
 		want   v1alpha1.State
@@ -39,6 +43,7 @@ func TestStatusOfADeadNodeSaysWhatComesNext(t *testing.T) {
 		"worker-1 is silent. The spare pod eth-usd-taud-5":   {keeps(4, time.Hour), v1alpha1.StatePending},
 		"pod eth-usd-taud-6-0 is about to be created":        {keeps(5, 24*time.Hour), v1alpha1.StatePending},
 		"pvc --wait=false -n trading eth-usd-taud eth-usd-t": {keeps(5, 23*time.Hour), v1alpha1.StateStalled},
+		"pod eth-usd-taud-1-0 is halted":                     {retries, v1alpha1.StatePending},
 		"is halted (ArchiveUnusable)":                        {halts, v1alpha1.StateStalled},
 		"pod eth-usd-taud-1-0 ": {
 			func(o *plan.Observed) { o.Now = o.Now.Add(9 * time.Minute) }, v1alpha1.StateStalled,

@@ -59,6 +59,7 @@ func TestReadyCoversTheStrategysPod(t *testing.T) {
 		{"backing off", changes{backOff, crashed}, down, "code 137"},
 		{"restarted", changes{strategyRuns(0, false), crashed}, down, "code 137"},
 		{"listening between crashes", changes{strategyRuns(59*time.Second, true), crashed}, down, "code 137"},
+		{"silent after a crash", changes{strategyRuns(time.Minute, false), crashed}, down, "code 137"},
 		{"recovered", changes{strategyRuns(time.Minute, true), crashed, old}, up, "running as specified"},
 		{"dead node", changes{strategyRuns(0, true), old, lacks(corev1.PodReady)}, down, "not ready"},
 		{"quarantined too", changes{backOff, unhealthy, func(s *scene) { s.Report.Blocks = inQuarantine }}, down, ""},

@@ -632,6 +632,24 @@ func TestCommandDelaysNoTakeover(t *testing.T) {
 	}
 }
 
+func TestCommandHidesNoRenewal(t *testing.T) {
+	bubble(t, func(t *testing.T, _ context.Context) {
+		cl := newCluster()
+		cl.edit(heldBy("alive/b", 6, 60))
+		start := time.Now()
+		time.AfterFunc(30*time.Second-time.Millisecond, func() {
+			cl.edit(func(l *coordinationv1.Lease) {
+				l.Annotations[v1alpha1.AnnotationCommands] = `{"flatten":true}`
+				l.Spec.RenewTime = new(metav1.NowMicro())
+			})
+		})
+		crash(acquire(t, options(&link{cluster: cl}, "pod")))
+		if took := time.Since(start); took != 98*time.Second {
+			t.Errorf("expected a wait of 98s, found %v", took)
+		}
+	})
+}
+
 func TestReportOnceChangesNothingButTheReport(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -379,6 +380,24 @@ func TestAWriterCatchesUpAfterAFault(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOnlyMoreRecordsOfAnotherLeaseCountAsAMove(t *testing.T) {
+	inWorld(t, func(w *world) {
+		moved := func(size uint64, lease string) bool {
+			is, err := w.open().ContinuedElsewhere(w.Context(), size, lease)
+			w.must(err)
+			return is
+		}
+		empty := moved(0, "here")
+		d := w.start(w.TempDir())
+		d.commit(ledger.KindBoot)
+		w.must(d.await())
+		got := []bool{empty, moved(0, "here"), moved(1, "here"), moved(0, "")}
+		if want := []bool{false, true, false, false}; !slices.Equal(got, want) {
+			w.Errorf("empty, continued, not continued, and by the same Lease: expected %v, found %v", want, got)
+		}
+	})
 }
 
 func TestLedgerKeyChangesOnlyWithANewPrefix(t *testing.T) {
