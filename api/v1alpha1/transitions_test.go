@@ -119,7 +119,7 @@ func TestVolumeCannotBecomeAnother(t *testing.T) {
 		{"a storage class cannot change", withClass, `{"storageClassName": "slow"}`,
 			"spec.ledger.volume.storageClassName: Invalid value: is immutable"},
 		{"the refusal of another class names the way out", withClass, `{"storageClassName": "slow"}`,
-			"delete this TauDaemon and its PersistentVolumeClaim"},
+			"delete this TauDaemon and the PersistentVolumeClaim of its pod"},
 		{"a storage class cannot appear", nil, `{"storageClassName": "fast"}`,
 			"spec.ledger.volume.storageClassName: Invalid value: is immutable, even if unset"},
 		{"a storage class cannot go away", withClass, `{"storageClassName": null}`,
