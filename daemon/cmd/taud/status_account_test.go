@@ -43,7 +43,8 @@ func TestStatusClaimsNoPositionOfALedgerThatHasNotTakenOver(t *testing.T) {
 	held.Until("a position", 21, held.Holding)
 	restored := &state.Agent{LedgerDir: t.TempDir()}
 	empty := lastHeld(restored)
-	held.Must(ledger.Refill(restored.LedgerDir, "", func(dir string) error { return os.CopyFS(dir, os.DirFS(held.Dir)) }))
+	fill := func(dir string) error { return os.CopyFS(dir, os.DirFS(held.Dir)) }
+	held.Must(ledger.Refill(restored.LedgerDir, "", fill))
 	want := []string{
 		"It has no ledger here.",
 		"Its restored ledger has not taken over, and may be another account's.",
