@@ -45,6 +45,15 @@ type BuyRequest struct {
 	Price string `json:"price"`
 	// worstPrice is price plus the band and the slippage limit.
 	WorstPrice string `json:"worstPrice"`
+	// stopPrice is where a fall would sell the position. It is absent without a stop.
+	// +optional
+	StopPrice string `json:"stopPrice,omitempty"`
+	// targetPrice is where a rise would sell the position. It is absent without a target.
+	// +optional
+	TargetPrice string `json:"targetPrice,omitempty"`
+	// worstLoss is the most that the buy reserves, in quote units. A gap through the stop can cost more.
+	// +optional
+	WorstLoss string `json:"worstLoss,omitempty"`
 	// reason is an excerpt of the strategy's own text. It may be false.
 	// +optional
 	Reason string `json:"reason,omitempty"`

@@ -45,6 +45,7 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	if p := s.Position; p != nil {
 		dropAmounts(&p.Value, &p.PnL, &p.PnLToday, &p.StopPrice)
 		p.StopConfirmTime = metav1.Time{}
+		p.MarkTime = metav1.Time{}
 	}
 	if l := s.Losses; l != nil {
 		dropAmounts(&l.LostInDay, &l.LostInTotal, &l.Reserved, &l.Left)

@@ -5,7 +5,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
-	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 // Point is one candle of a run, and the account at its close. In a recording of trades it is one
@@ -18,10 +17,9 @@ type Point struct {
 	// Stop is the higher of the stop-loss and the trailing stop during the candle, and Target is the
 	// take-profit. Each is 0 if it is not set, or without a position.
 	Stop, Target fixed.Value
-	// Tick is the tick at the close. Flags has its guards, and Quarantine the reason of an active one.
+	// Tick is the tick at the close. Quarantine is the reason of an active one.
 	Tick       uint64
 	Quarantine core.Code
-	Flags      chart.Flags
 	// Held is true if a position was open at any time in the candle.
 	Held bool
 }

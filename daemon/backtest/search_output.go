@@ -10,16 +10,23 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // printed is how many candidates Print shows. WriteCSV and JSON have all.
-const printed = 30
+const printed = 10
 
 // Print writes a human-readable table.
 func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
+	b.WriteString(f.headline() + "\n")
+	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
+	for _, warning := range f.Warnings {
+		fmt.Fprintln(&b, "WARNING", warning)
+	}
+	b.WriteString("\n")
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	cells := func(all ...string) { fmt.Fprint(t, strings.Join(all, "\t")+"\t") }
 	// The figure that ranks comes first, and is the only one of the in-sample part.
@@ -50,7 +57,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 		fmt.Fprintf(&b, "and %d more; use --csv or --json for all results\n", more)
 	}
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {
-		b.WriteString("* ended early by a quarantine that needs a manual release; use --release-after to continue\n")
+		b.WriteString("* a limit ended a run early; after the drawdown limit, --release-after continues\n")
 	}
 	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
@@ -69,14 +76,21 @@ func (f *SearchResult) Print(w io.Writer) error {
 			return err
 		}
 	}
-	fmt.Fprintf(&b, "\nWalk-forward result: %s (return %s, Sharpe %s, drawdown %s).\n",
-		f.gain(all.Net), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps))
-	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
-	for _, warning := range f.Warnings {
-		fmt.Fprintln(&b, "WARNING", warning)
-	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// headline returns the walk-forward result in two sentences.
+func (f *SearchResult) headline() string {
+	all := &f.WalkForward
+	money := func(v fixed.Value) string { return strings.TrimPrefix(f.gain(v), "+") }
+	result := fmt.Sprintf("the walk-forward choice %s (return %s, Sharpe %s, drawdown %s), after %s in fees",
+		outcome(all.Net, money), change(&all.Return), plain(all.Sharpe), percent(all.MaxDrawdownBps), money(all.Fees))
+	if all.Ended == 0 {
+		return explain.Sentences(result)
+	}
+	return explain.Sentences(result,
+		fmt.Sprintf("a limit ended %d of its %d runs", all.Ended, len(all.Markets)*len(f.Chosen)))
 }
 
 // parts returns the markets that a table shows besides their total. A single one would repeat it.

@@ -3,6 +3,7 @@ package backtest_test
 import (
 	"encoding/json"
 	"math"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -102,8 +103,13 @@ func TestAnUndefinedStatisticIsNeitherZeroNorInfinite(t *testing.T) {
 			}
 		}
 		for _, why := range c.why {
-			if text := printed(t, c.s); !strings.Contains(text, why) {
-				t.Errorf("%s: expected %q, found %s", name, why, text)
+			var page strings.Builder
+			if err := backtest.Report(&page, name, c.s); err != nil {
+				t.Fatal(err)
+			}
+			text := regexp.MustCompile(`</dt><dd[^>]*>`).ReplaceAllString(page.String(), " ")
+			if !strings.Contains(printed(t, c.s)+text, why) {
+				t.Errorf("%s: expected %q in the output or the report", name, why)
 			}
 		}
 	}

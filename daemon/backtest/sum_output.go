@@ -16,13 +16,13 @@ func (s *Summary) marketTable() [][]string {
 		return nil
 	}
 	table := [][]string{{
-		"agent", "market", "capital", "net", "return", "buy and hold", "drawdown", "worst 24 hours", "trades", "won",
+		"agent", "market", "capital", "net", "fees", "return", "buy and hold", "drawdown", "trades", "stopped",
 	}}
 	for _, m := range append(slices.Clone(s.Markets), Market{Name: "total", Summary: s}) {
 		table = append(table, []string{
-			m.Name, m.Market, s.money(m.EquityStart), s.gain(m.PnL.Net), change(m.Statistics.Return),
-			change(m.Statistics.HoldReturn), percent(m.MaxDrawdownBps), s.gain(-m.WorstDay),
-			strconv.Itoa(len(m.Trades)), strconv.Itoa(m.Won),
+			m.Name, m.Market, s.money(m.EquityStart), s.gain(m.PnL.Net), s.money(m.PnL.Fees),
+			change(m.Statistics.Return), change(m.Statistics.HoldReturn), percent(m.MaxDrawdownBps),
+			strconv.Itoa(len(m.Trades)), m.Stopped.date(),
 		})
 	}
 	return table
@@ -34,17 +34,23 @@ func (s *Summary) printMarkets(w io.Writer) {
 	}
 }
 
-// describeMarkets returns the facts of each market that have no sum.
-func (s *Summary) describeMarkets() (lines []string) {
+// describeMarkets returns the facts of each market that have no sum. One that they share is said once.
+func (s *Summary) describeMarkets() []string {
+	lines := notesOf(s.Markets, func(m *Summary) []string {
+		return []string{m.describeData() + "; measured from " + m.describePeriod()}
+	})
+	var open []string
 	for _, m := range s.Markets {
-		lines = append(lines, m.Name+": "+m.describeData()+"; measured from "+m.describePeriod())
 		if m.OpenQty > 0 {
-			lines = append(lines, m.Name+": open position of "+m.describePosition())
+			open = append(open, m.Name)
 		}
 		if m.Ledger != nil {
 			lines = append(lines, fmt.Sprintf("%s: ledger of %d records, head %s",
 				m.Name, m.Ledger.Records, m.Ledger.Head))
 		}
+	}
+	if len(open) > 0 {
+		lines = append(lines, strings.Join(open, ", ")+": the open position is valued at the last price of the period")
 	}
 	return lines
 }

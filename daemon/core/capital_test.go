@@ -56,7 +56,7 @@ func (w *world) setCapital(capital fixed.Value) {
 
 func (w *world) pnl() core.PnL {
 	w.t.Helper()
-	pnl, err := w.state.PnL()
+	pnl, err := w.state.PnL(w.state.LastPrice)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -111,16 +111,27 @@ func TestAnExitAdapterThatIgnoresLimitsSwitchesNoStopOff(t *testing.T) {
 	wantAction(t, d, core.Sell, true, reason.StopLoss)
 }
 
-func TestPnLTodayCountsFromTheHigherEquityAroundMidnight(t *testing.T) {
-	for _, c := range []struct{ first, second, want string }{{"89", "89", "-11"}, {"120", "109", "-11"}} {
+// The last tick of the day before was at a price of 100.
+func TestPnLTodayCountsFromTheTickAtMidnightOrElseTheOneBefore(t *testing.T) {
+	const minute = 60_000
+	for _, c := range []struct {
+		afterMidnight       int64
+		first, second, want string
+	}{
+		{0, "89", "89", "0"},
+		{5*minute - 2000, "120", "109", "-11"},
+		{5 * minute, "120", "109", "9"},
+		{600 * minute, "89", "89", "-11"},
+	} {
 		w := holder(t, ownStrategy())
 		w.ms += day
 		w.long("100")
-		w.ms += day
+		w.ms += day - w.ms%day + c.afterMidnight
 		w.long(c.first)
 		w.long(c.second)
 		if got := w.pnl().Today.String(); got != c.want {
-			t.Errorf("at %s and then %s: want %s, got %s", c.first, c.second, c.want, got)
+			t.Errorf("%d ms after midnight, at %s and then %s: want %s, got %s",
+				c.afterMidnight, c.first, c.second, c.want, got)
 		}
 	}
 }

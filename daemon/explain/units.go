@@ -123,6 +123,24 @@ func OfCapital(part, capital string) string {
 	return percent(int64(halves-halves/2)) + " of the capital"
 }
 
+// Change returns a gain or a loss as a share of what it was made on, such as "-4.8 %". It is empty if
+// either decimal is unknown.
+func Change(part, whole string) string {
+	p, errPart := fixed.Parse(part)
+	w, errWhole := fixed.Parse(whole)
+	halves, err := fixed.MulDiv(max(p, -p), 2*fixed.BpsScale, w, fixed.Floor)
+	switch size := percent(int64(halves - halves/2)); {
+	case cmp.Or(errPart, errWhole, err) != nil:
+		return ""
+	case halves == 0:
+		return size
+	case p < 0:
+		return "-" + size
+	default:
+		return "+" + size
+	}
+}
+
 // Burned returns a clause to append about the burned amount. It is empty for 0, because most venues
 // cannot burn.
 func (u Units) Burned(decimal string) string {

@@ -57,14 +57,19 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 	if r == nil {
 		return nil
 	}
+	p := &status.Boot.Params
+	stop, target := r.Levels(p)
 	return &v1alpha1.BuyRequest{
-		ID:         r.ID,
-		Quantity:   r.Qty.String(),
-		Price:      r.Ask.Rounded().String(),
-		WorstPrice: r.WorstPrice(&status.Boot.Params).Rounded().String(),
-		Expires:    metav1.NewTime(time.UnixMilli(r.Expires)),
-		Approved:   r.Approved,
-		Reason:     explain.Excerpt(r.Why),
+		ID:          r.ID,
+		StopPrice:   ifSet(stop.Rounded()),
+		TargetPrice: ifSet(target.Rounded()),
+		WorstLoss:   r.WorstLoss(p, status.State).Rounded().String(),
+		Quantity:    r.Qty.String(),
+		Price:       r.Ask.Rounded().String(),
+		WorstPrice:  r.WorstPrice(p).Rounded().String(),
+		Expires:     metav1.NewTime(time.UnixMilli(r.Expires)),
+		Approved:    r.Approved,
+		Reason:      explain.Excerpt(r.Why),
 	}
 }
 
@@ -124,6 +129,9 @@ func Position(status loop.Status) v1alpha1.PositionReport {
 		p.Cost = s.Position.Cost.String()
 		p.EntryTick = int64(s.Position.EntryTick)
 	}
+	if status.Mark.Price > 0 {
+		p.MarkTime = metav1.NewTime(time.UnixMilli(status.Mark.MS))
+	}
 	if s.Protected() && status.Boot.Params.StopWaitMS > 0 { // a simulated venue confirms nothing
 		p.StopConfirmTime = metav1.NewTime(status.StopConfirmed)
 	}
@@ -137,7 +145,6 @@ func Position(status loop.Status) v1alpha1.PositionReport {
 func Mark(status loop.Status) (m v1alpha1.MarkReport) {
 	if mark := status.Mark; mark.Price > 0 {
 		m.Price = mark.Price.String()
-		m.Time = metav1.NewTime(time.UnixMilli(mark.MS))
 	}
 	if bid := IgnoredBid(status); bid > 0 {
 		m.IgnoredBid = bid.String()

@@ -15,8 +15,12 @@ import (
 type Snapshot struct {
 	// Report is the one that is published.
 	Report v1alpha1.Report
-	// Equity is cash and position at the median price, a decimal in quote units. "" if unknown.
+	// Price is the latest price, and Equity is cash and position at it, a decimal in quote units. Each
+	// is zero if it is unknown.
+	Price  Price
 	Equity string
+	// NextCandle is loop.Status.NextCandle.
+	NextCandle time.Time
 	// Limits is nil before the first tick.
 	Limits *Limits
 	// Sources are the price sources at the last tick.
@@ -34,6 +38,12 @@ type Snapshot struct {
 	Solver any
 	// Detail is shown as JSON by /statusz: the last guards, anomalies, verdicts.
 	Detail any
+}
+
+// Price is a decimal in quote units, and when it was read. While a position is held, it is the mark.
+type Price struct {
+	Value string    `json:"value"`
+	Time  time.Time `json:"time"`
 }
 
 // Source is one price source at the last tick.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -38,7 +39,7 @@ func OtherOf(name, market string, s *core.State, now time.Time) Other {
 	o.RealizedPnL = s.RealizedPnL.String()
 	o.PnLToday = "0"
 	ranToday := s.DayStart.Day == now.Unix()/(24*60*60)
-	if pnl, err := s.PnL(); err == nil && ranToday && s.Position.Qty == 0 {
+	if pnl, err := s.PnL(s.LastPrice); err == nil && ranToday && s.Position.Qty == 0 {
 		o.PnLToday = pnl.Today.String()
 	}
 	return o
@@ -75,8 +76,9 @@ type Row struct {
 // Amounts are decimals in the quote currency, or "unknown". A sum is unknown if one of its terms is.
 type Amounts struct {
 	Equity string `json:"equity"`
-	// Held is the position's value.
+	// Held is the position's value, and OpenPnL is that less its cost.
 	Held     string `json:"held"`
+	OpenPnL  string `json:"openPnl"`
 	PnLToday string `json:"pnlToday"`
 	PnL      string `json:"pnl"`
 	// MaxLossPerDay may also be "unlimited".
@@ -84,7 +86,7 @@ type Amounts struct {
 }
 
 func (a *Amounts) all() []*string {
-	return []*string{&a.Equity, &a.Held, &a.PnLToday, &a.PnL, &a.MaxLossPerDay}
+	return []*string{&a.Equity, &a.Held, &a.OpenPnL, &a.PnLToday, &a.PnL, &a.MaxLossPerDay}
 }
 
 // Summarize returns the table of an account's agents. For one that does not respond, pass a Status with
@@ -136,9 +138,23 @@ func rowOf(s *Status) Row {
 	if r.KnownQuantity() != v1alpha1.QuantityUnknown {
 		row.Amounts.Equity = s.Equity
 		row.Amounts.Held = r.Position.Value
+		row.Amounts.OpenPnL = status.Unrealized(&r.Position)
+		if r.Position.Value == "0" && r.Position.Cost == "" {
+			row.Amounts.OpenPnL = "0"
+		}
 		row.Amounts.PnLToday = r.Position.PnLToday
 		row.Amounts.PnL = r.Position.PnL
 		row.StopPrice = r.Position.StopPrice
 	}
 	return row
+}
+
+// OpenResult returns the result of the position for a list of trades, or "" if there is none or it is
+// unknown.
+func (s *Status) OpenResult(now time.Time) string {
+	if !s.Ready() || s.Report.KnownQuantity() == v1alpha1.QuantityUnknown {
+		return ""
+	}
+	p := &s.Report.Position
+	return strings.TrimSpace(status.OpenResult(explain.UnitsOf(s.Market), p) + " " + status.OldPrice(p, now))
 }

@@ -91,6 +91,12 @@ def on_page_content(html, page, **_):
     return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{manifest}</div>{rest}</div>'
 
 
+def on_post_page(html, **_):
+    """Adds what the theme lacks: a name for its search dialog, and code that a keyboard can scroll."""
+    html = html.replace('data-md-component="search" role="dialog"', 'data-md-component="search" role="dialog" aria-label="Search"')
+    return html.replace("<span></span><code>", '<span></span><code tabindex="0">')
+
+
 def on_post_build(config):
     """Warns of each script, style, font or image of another host, which fails a strict build."""
     for file in Path(config.site_dir).rglob("*"):

@@ -13,6 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
+// StreamCheck is the name of the check of a price stream.
+const StreamCheck = "stream"
+
 // feedTimeout bounds the check of one stream, or of one source of candles.
 const feedTimeout = 10 * time.Second
 
@@ -23,7 +26,7 @@ func Feeds(ctx context.Context, c *config.Config) (result preflight.Result) {
 		if source.Stream == nil {
 			continue
 		}
-		check := preflight.Check{Name: "stream", Verdict: preflight.Pass, Text: source.Name + " sent a price"}
+		check := preflight.Check{Name: StreamCheck, Verdict: preflight.Pass, Text: source.Name + " sent a price"}
 		if err := awaitQuote(ctx, &source); err != nil {
 			check.Verdict = preflight.Warn
 			check.Text = fmt.Sprintf("%s sent no price (%v), so it would be polled and stops would react later; "+

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -48,7 +49,7 @@ func (f *findings) lines(all int) (lines []string) {
 
 // describeAccount prints a row for each agent and what they add up to, and tries their archives.
 func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
-	table, err := amountsTable(ctx, setups)
+	table, total, err := amountsTable(ctx, setups)
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,8 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	for _, s := range setups {
 		orders.add(s.Config, whereOrdersGo(s.Config))
 		limits.add(s.Config, whenLimitsHold(s.Config))
-		costs.add(s.Config, roundTrip(s.Config))
+		full, _ := fullWorth(ctx, s)
+		costs.add(s.Config, roundTrip(s.Config, full)...)
 		outages.add(s.Config, outageRule(s.Config))
 		approvals.add(s.Config, approvalTerms(s.Config)...)
 		for exchange, load := range agent.Loads(s.Config) {
@@ -72,6 +74,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	printTopics(p, slices.Concat(
 		underTopic("orders", orders.lines(len(setups))),
 		underTopic("loss limits", limits.lines(len(setups))),
+		total.exposureLines(unitsOf(setups[0].Config)),
 		underTopic("round trip", costs.lines(len(setups))),
 		underTopic("without prices", outages.lines(len(setups))),
 		underTopic("approval", approvals.lines(len(setups))),
@@ -87,7 +90,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
 		}
 	}
-	p.Linef("%-15s add --agent %s to see one agent in full", "details", setups[0].Config.Resource.Name)
+	p.Linef("%-15s taud check --agent %s shows one agent in full", "details", setups[0].Config.Resource.Name)
 	return errors.Join(failed...)
 }
 
@@ -98,14 +101,41 @@ func whenLimitsHold(c *config.Config) string {
 	case c.Params.SizingStopBps() == 0:
 		return "hold however far and fast the price falls"
 	}
-	return "hold " + explain.Proviso + "; a gap can cost the whole position"
+	return "hold " + explain.Proviso
 }
 
 // stakes are the amounts of one agent or of several, in the quote currency.
 type stakes struct {
 	capital, perDay, total, buy fixed.Value
-	// unlimited: an agent has no loss limits. unpriced: buy is only an upper bound.
-	unlimited, unpriced bool
+	// unlimited: an agent has no loss limits. unpriced: buy is only an upper bound. cut: the loss limits
+	// size a buy. stopped: they rely on a stop.
+	unlimited, unpriced, cut, stopped bool
+}
+
+// stakesOf returns the stakes of one agent. full and known are as from fullWorth.
+func stakesOf(p *core.Params, full fixed.Value, known bool) stakes {
+	buy := cutWorth(p, full)
+	return stakes{
+		capital: p.Capital, perDay: p.Budget.PerDay, total: p.Budget.Total, buy: buy,
+		unlimited: !p.Budget.IsSet(), unpriced: !known, cut: buy < full, stopped: p.SizingStopBps() > 0,
+	}
+}
+
+// exposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
+func (s *stakes) exposureLines(u explain.Units) [][2]string {
+	buy := u.Money(s.buy.String())
+	atWork := "up to " + buy + explain.Share(s.buy.String(), s.capital.String())
+	if s.cut {
+		atWork += ", because the loss limits size each buy"
+	}
+	gap := "a fall to 0 can cost all " + buy
+	if s.stopped {
+		gap = "a price that jumps past the stop can cost up to all " + buy
+	}
+	if s.stopped && !s.unlimited && s.buy > s.perDay {
+		gap += ", in spite of the daily limit of " + u.Money(s.perDay.String())
+	}
+	return [][2]string{{"at work", atWork}, {"gap", gap}}
 }
 
 func (s *stakes) add(other stakes) error {
@@ -116,6 +146,8 @@ func (s *stakes) add(other stakes) error {
 	s.buy, errs[3] = s.buy.Add(other.buy)
 	s.unlimited = s.unlimited || other.unlimited
 	s.unpriced = s.unpriced || other.unpriced
+	s.cut = s.cut || other.cut
+	s.stopped = s.stopped || other.stopped
 	return cmp.Or(errs[:]...)
 }
 
@@ -133,21 +165,17 @@ func (s *stakes) cells(u explain.Units) string {
 }
 
 // amountsTable returns the stakes of each agent, and their total.
-func amountsTable(ctx context.Context, setups []*agent.Setup) (string, error) {
+func amountsTable(ctx context.Context, setups []*agent.Setup) (_ string, total stakes, _ error) {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "AGENT\tMARKET\tCAPITAL\tMAX LOSS A DAY\tMAX TOTAL LOSS\tLARGEST BUY\tSTOP")
 	u := unitsOf(setups[0].Config) // a file has one quote currency
-	var total stakes
 	for _, s := range setups {
 		p := &s.Config.Params
 		full, known := fullWorth(ctx, s)
-		own := stakes{
-			capital: p.Capital, perDay: p.Budget.PerDay, total: p.Budget.Total, buy: cutWorth(p, full),
-			unlimited: !p.Budget.IsSet(), unpriced: !known,
-		}
+		own := stakesOf(p, full, known)
 		if err := total.add(own); err != nil {
-			return "", fmt.Errorf("expected the agents' amounts to sum to at most %s: %w", fixed.Max, err)
+			return "", total, fmt.Errorf("expected the agents' amounts to sum to at most %s: %w", fixed.Max, err)
 		}
 		stop := "none"
 		if bps := p.SizingStopBps(); bps > 0 {
@@ -157,7 +185,7 @@ func amountsTable(ctx context.Context, setups []*agent.Setup) (string, error) {
 	}
 	fmt.Fprintf(w, "total\t\t%s\t\n", total.cells(u))
 	err := w.Flush()
-	return text.String(), err
+	return text.String(), total, err
 }
 
 // policyLines says which of these agents the file's RiskPolicy binds, if it has one.

@@ -20,20 +20,18 @@ const exampleStopBps = 300
 func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 	p := &c.Params
 	u := unitsOf(c)
-	exposure := cutWorth(p, full).String()
+	exposure := new(stakesOf(p, full, known)).exposureLines(u)
 	if !p.Budget.IsSet() {
-		return [][2]string{
-			{"loss limits", "none; mode Live needs risk.maxLossPerDay and risk.maxTotalLoss"},
-			{"", "one trade can cost up to the position's value, " + u.Money(exposure) + " at entry"},
-		}
+		return append([][2]string{{"loss limits", whenLimitsHold(c)}}, exposure...)
 	}
 	lines := [][2]string{{"loss limits", fmt.Sprintf("%s in any 24 hours, and %s in all,",
 		u.Money(p.Budget.PerDay.String()), u.Money(p.Budget.Total.String()))}}
 	if p.SizingStopBps() == 0 {
 		lines = append(lines, [2]string{"", "however far and fast the price falls"})
 	} else {
-		lines = append(lines, [2]string{"", explain.Proviso + ";"}, [2]string{"", u.Gap(exposure) + " at entry"})
+		lines = append(lines, [2]string{"", explain.Proviso})
 	}
+	lines = append(lines, exposure...)
 	lines = append(lines, underTopic("largest buy", largestBuy(c, full, known))...)
 	return append(lines, [2]string{"drawdown", drawdownOrTotal(c)})
 }

@@ -56,9 +56,9 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	full, known := fullWorth(ctx, s)
 	lines = append(lines, budgetLines(c, full, known)...)
 	lines = append(lines, used...)
+	lines = append(lines, [2]string{"order size", orderSize(ctx, s) + cutClause(c, full, known)})
+	lines = append(lines, underTopic("round trip", roundTrip(c, full))...)
 	lines = append(lines, [][2]string{
-		{"order size", orderSize(ctx, s) + cutClause(c, full, known)},
-		{"round trip", roundTrip(c)},
 		{"position limit", largest},
 		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
 		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
@@ -230,17 +230,24 @@ func firstPrice(ctx context.Context, s *agent.Setup) (price fixed.Value, source 
 	return 0, ""
 }
 
-// roundTrip describes the cost of a buy and a sell at the same price.
-func roundTrip(c *config.Config) string {
+// roundTrip describes the cost of a buy and a sell at the same price, and how many of them the total
+// loss limit pays for. full is as from fullWorth.
+func roundTrip(c *config.Config, full fixed.Value) []string {
 	costs := c.Params.Costs
 	rise, err := solver.RoundTrip(costs)
 	if err != nil {
-		return "has no known cost: " + err.Error()
+		return []string{"has no known cost: " + err.Error()}
 	}
 	text := fmt.Sprintf("costs up to %s of the price: fees of %s and %s, slippage up to %s at either end",
 		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
 	if costs.Gas > 0 {
 		text += fmt.Sprintf("; and gas of %s an order", unitsOf(c).Money(costs.Gas.String()))
 	}
-	return text
+	fees, _ := cutWorth(&c.Params, full).MulBps(costs.FeeBpsBuy+costs.FeeBpsSell, fixed.Ceil) // at most 100 %
+	fees += 2 * costs.Gas
+	if fees <= 0 || !c.Params.Budget.IsSet() {
+		return []string{text}
+	}
+	return []string{text, fmt.Sprintf("the total limit pays the fees of %d round trips, at %s each",
+		int64(c.Params.Budget.Total/fees), unitsOf(c).Money(fees.String()))}
 }

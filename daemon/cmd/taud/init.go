@@ -16,7 +16,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/config/crd"
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 //go:embed init.yaml
@@ -74,6 +76,9 @@ func initCommand() *cobra.Command {
 					return err
 				}
 				template = venue.setIn(template)
+				if !forMCP {
+					template = venue.pace(template)
+				}
 				freqtrade.Market = account.markets[0]
 			}
 			if freqtrade.path != "" {
@@ -96,10 +101,10 @@ func initCommand() *cobra.Command {
 				newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(),
-				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n"+
-					"next: taud run --config %[1]s\n", filepath.Join(dir, defaultManifest))
-			return err
+			path := filepath.Join(dir, defaultManifest)
+			fmt.Fprintf(c.OutOrStdout(),
+				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n", path)
+			return printNextStep(c.OutOrStdout(), path, "run")
 		},
 	}
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
@@ -113,6 +118,30 @@ func initCommand() *cobra.Command {
 	}
 	c.MarkFlagsMutuallyExclusive("from", "freqtrade", "mcp")
 	return c
+}
+
+// printNextStep prints what a new manifest puts at stake, and the command to run next.
+func printNextStep(out io.Writer, path, command string) error {
+	file, err := manifest.ReadAccount(path, config.Machine{})
+	if err != nil {
+		return err
+	}
+	configs, err := file.Configs()
+	if err != nil {
+		return err
+	}
+	var total stakes
+	for _, c := range configs {
+		if err := total.add(stakesOf(&c.Params, fullWorthAtAnyPrice(&c.Params), true)); err != nil {
+			return err
+		}
+	}
+	p := terminal.NewPrinter(out)
+	for _, line := range total.exposureLines(unitsOf(configs[0])) {
+		p.Linef("%s: %s", line[0], line[1])
+	}
+	p.Linef("next: taud %s --config %s", command, path)
+	return p.Err()
 }
 
 func printConverted(out io.Writer, file string, args []string) error {

@@ -115,6 +115,22 @@ func (v startingVenue) setIn(text []byte) []byte {
 	return withSetting(text, "feeBpsSell", strconv.Itoa(v.feeBps))
 }
 
+// pace returns the template of the example strategy with candles that its fees allow. It makes a round
+// trip in about 90 candles. Each interval is the shortest at which a year of those costs less than a
+// third of the total loss limit.
+func (v startingVenue) pace(text []byte) []byte {
+	switch {
+	case v.feeBps <= 5:
+		return withSetting(text, "interval", "1h")
+	case v.feeBps <= 20:
+		return withSetting(text, "interval", "4h")
+	}
+	// Coins often move 5 % in a day, so the template's stops would end nearly every trade.
+	text = withSetting(text, "stopLossBps", "1000")
+	text = withSetting(text, "trailingStopBps", "1500")
+	return withSetting(text, "interval", "24h")
+}
+
 // withSetting replaces the value on a key's line. Unlike a YAML encoder, it keeps the layout.
 func withSetting(text []byte, key, value string) []byte {
 	line := regexp.MustCompile(`(?m)^( +` + key + `: ).*?( +#.*)?$`)

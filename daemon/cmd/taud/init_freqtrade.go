@@ -130,8 +130,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	size := largestBuy(cfg, fullWorthAtAnyPrice(&cfg.Params), true)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
 	// With several markets or series, that prints the flags for their backtest.
-	_, err = fmt.Fprintf(out, "next: taud download --config %s\n", filepath.Join(dir, defaultManifest))
-	return err
+	return printNextStep(out, filepath.Join(dir, defaultManifest), "download")
 }
 
 // adapterFiles returns the adapter's modules and their names.

@@ -216,6 +216,9 @@ func TestFreqtradeCallbacksDecideTheTradesLong(t *testing.T) {
     use_custom_stoploss = True
     def custom_stoploss(self, current_profit, **_): return 0.15 if current_profit > 0.19 else None
     use_exit_signal = False`, "[{100 102}]"},
+		"a rise hits no trailing stop": {`
+    use_custom_stoploss, use_exit_signal = True, False
+    def custom_stoploss(self, **_): return 0.08`, "[{100 110}]"},
 		"the trade and the analyzed frame": {`
     def populate_entry_trend(self, frame, metadata):
         frame["enter_long"], frame["enter_tag"] = frame["volume"], [f"at {c:.0f}" for c in frame["close"]]

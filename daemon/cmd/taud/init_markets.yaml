@@ -13,10 +13,10 @@ spec:
   market: BTC/USD
   venue: {kraken: {secretRef: {name: kraken}}} # no key is read on paper
   tick:
-    interval: 1h # the time between two ticks, and the length of a candle
+    interval: 1h # the length of a candle; a higher fee needs a longer one, which trades less often
   economics:
     capital: "10000" # the money to trade with
-    tradeShareBps: 5000 # a buy spends up to 50 % of the equity
+    tradeShareBps: 9000 # at most 90 % of the equity; within that, the loss limit and the stop size a buy
     feeBpsBuy: 80 # the taker fee of the venue's lowest tier, in hundredths of a percent
     feeBpsSell: 80
   oracle:
@@ -35,6 +35,6 @@ spec:
     maxTotalLoss: "2000" # in all
     # approval: {} # uncomment to approve each buy yourself
     maxDrawdownBps: 2500 # 25 % below the highest equity: sell, and wait for your release
-    stopLossBps: 500 # sell 5 % below the entry price
-    trailingStopBps: 800 # sell 8 % below the highest price since then
+    stopLossBps: 500 # sell this far below the entry price; 100 is 1 %
+    trailingStopBps: 800 # sell this far below the highest price since then
     cooldownTicks: 5 # no new entry for this long after a sell

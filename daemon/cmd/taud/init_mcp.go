@@ -25,9 +25,9 @@ func writeMCPAgent(out io.Writer, dir string, text []byte) error {
 	if err := writeFolder(dir, text, token, newFile{"mcp.json", client}); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "wrote %s with its schema, the token %s, mcp.json and .gitignore\n"+
-		"add this to your MCP client:\n%snext: taud run --config %[1]s\n", path, token.name, client)
-	return err
+	fmt.Fprintf(out, "wrote %s with its schema, the token %s, mcp.json and .gitignore\n"+
+		"add this to your MCP client:\n%s", path, token.name, client)
+	return printNextStep(out, path, "run")
 }
 
 // mcpClientConfig returns the JSON that most MCP clients take. Its paths are absolute, because a

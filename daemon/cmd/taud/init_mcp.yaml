@@ -14,7 +14,7 @@ spec:
     interval: 15s # a proposal that can trade does not wait for it
   economics:
     capital: "1000" # the money to trade with
-    tradeShareBps: 2500 # a buy spends up to 25 % of the equity
+    tradeShareBps: 9000 # at most 90 % of the equity; within that, the loss limit and the stop size a buy
     feeBpsBuy: 80 # the taker fee of the venue's lowest tier, in hundredths of a percent
     feeBpsSell: 80
   oracle:
@@ -27,7 +27,7 @@ spec:
     maxTotalLoss: "150" # in all
     # approval: {} # uncomment to approve each buy yourself
     maxDrawdownBps: 2000 # 20 % below the highest equity: sell, and wait for your release
-    stopLossBps: 300 # sell 3 % below the entry price
+    stopLossBps: 500 # sell 5 % below the entry price
     maxTradesPerDay: 5
     cooldownTicks: 20 # no new entry for 5 minutes after a sell
     maxPositionTicks: 40320 # sell after 7 days, in case the model never comes back

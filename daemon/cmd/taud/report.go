@@ -39,7 +39,7 @@ func reportCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
 	jsonFlag(c, &asJSON)
-	return onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+	return new(agentFlags).onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
 		s, err := sumLedgers(c.Context(), named, others, html != "")
 		if err != nil {
 			return found(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))

@@ -133,10 +133,11 @@ func printSummary(out io.Writer, s *report.Summary) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	amounts := func(u explain.Units, a *report.Amounts) string {
 		return strings.Join([]string{
-			u.Money(a.Equity), u.Money(a.Held), u.PnL(a.PnLToday), u.PnL(a.PnL), u.Money(a.MaxLossPerDay),
+			u.Money(a.Equity), u.Money(a.Held), u.PnL(a.OpenPnL), u.PnL(a.PnLToday), u.PnL(a.PnL),
+			u.Money(a.MaxLossPerDay),
 		}, "\t")
 	}
-	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\tEQUITY\tHELD\tTODAY\tPNL\tDAILY LIMIT")
+	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\tEQUITY\tHELD\tOPEN PNL\tTODAY\tPNL\tDAILY LIMIT")
 	var u explain.Units
 	for _, row := range s.Agents {
 		u = explain.UnitsOf(row.Market)
@@ -145,7 +146,7 @@ func printSummary(out io.Writer, s *report.Summary) error {
 	}
 	for _, o := range s.Others {
 		its := explain.UnitsOf(o.Market)
-		fmt.Fprintf(w, "%s\t%s\tnot in the file\t-\t-\t-\t%s\t%s\t-\n",
+		fmt.Fprintf(w, "%s\t%s\tnot in the file\t-\t-\t-\t-\t%s\t%s\t-\n",
 			o.Name, o.Market, its.PnL(o.PnLToday), its.PnL(o.RealizedPnL))
 	}
 	fmt.Fprintf(w, "total\t\t\t\t%s\n", amounts(u, &s.Total))
@@ -164,6 +165,9 @@ func (a *agentFlags) notes(of *state.Agent, s *report.Status, blocked string) (a
 			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID) + " (or deny in place of approve)"
 		}
 		all = append(all, text)
+	}
+	if old := status.OldPrice(&s.Report.Position, time.Now()); old != "" {
+		all = append(all, "its amounts are "+old)
 	}
 	if left := s.Report.Position.Remainder; left != "" {
 		all = append(all, "a remainder of "+explain.UnitsOf(s.Market).Quantity(left)+" is "+status.RemainderNote)

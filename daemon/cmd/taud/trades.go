@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,13 +22,29 @@ type tradeList interface {
 	WriteCSV(out, warn io.Writer) error
 }
 
+// tradesIn returns the trades of a ledger. If it is that of a running agent, an open one has its result.
+func (a *agentFlags) tradesIn(ctx context.Context, ledgerDir string) (*trades.List, error) {
+	list, err := trades.Read(ctx, ledgerDir)
+	if err != nil || list.Held == 0 {
+		return list, err
+	}
+	agents, _ := a.agents() // the ledger may be any folder
+	for _, each := range agents {
+		if each.LedgerDir == ledgerDir {
+			status := a.statusOf(ctx, each)
+			list.ShowOpenResult(status.OpenResult(time.Now()))
+		}
+	}
+	return list, nil
+}
+
 // readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
-func readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, error) {
+func (a *agentFlags) readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, error) {
 	lists := []*trades.List{} // JSON has a list, even if no ledger can be read.
 	var unread []string
 	var failed error
 	for _, each := range agents {
-		list, err := trades.Read(ctx, each.LedgerDir)
+		list, err := a.tradesIn(ctx, each.LedgerDir)
 		if err != nil {
 			unread = append(unread, cmp.Or(string(each.Market), each.Name))
 			failed = errors.Join(failed, cmp.Or(checkLedger(each), fmt.Errorf("%s: %w", each.Identity, err)))
@@ -39,6 +56,7 @@ func readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, er
 }
 
 func tradesCommand() *cobra.Command {
+	var a agentFlags
 	var asCSV, asJSON bool
 	show := func(c *cobra.Command, list tradeList) error {
 		switch {
@@ -52,7 +70,7 @@ func tradesCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "trades LEDGER", Short: "List the agent's trades, or those of any ledger",
 		RunE: func(c *cobra.Command, args []string) error {
-			list, err := trades.Read(c.Context(), args[0])
+			list, err := a.tradesIn(c.Context(), args[0])
 			if err != nil {
 				return found(err)
 			}
@@ -62,8 +80,8 @@ func tradesCommand() *cobra.Command {
 	c.Flags().BoolVar(&asCSV, "csv", false, "print CSV with exact amounts, for a spreadsheet or a tax tool")
 	jsonFlag(c, &asJSON)
 	c.MarkFlagsMutuallyExclusive("csv", "json")
-	return onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
-		all, err := readTrades(c.Context(), slices.Concat(named, others))
+	return a.onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+		all, err := a.readTrades(c.Context(), slices.Concat(named, others))
 		return found(errors.Join(show(c, all), err))
 	})
 }

@@ -25,8 +25,9 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 	for tick, want := range map[string]string{
 		"2": "0 of 200 lost in 24 hours; 0 of 500 lost in total; 200 left\n",
 		"3": "0 of 200 lost in 24 hours; 0 of 500 lost in total; 100 reserved for the position, 100 left\n",
-		"6": "2 of 200 lost in 24 hours; 2 of 500 lost in total; 198 left; more room on ",
-		"7": "2 of 150 lost in 24 hours; 2 of 500 lost in total; ",
+		"6": "2 of 200 lost in 24 hours, from the best result in that time; " +
+			"2 of 500 lost in total; 198 left; more room on ",
+		"7": "2 of 150 lost in 24 hours, from the best result in that time; 2 of 500 lost in total; ",
 	} {
 		_, out, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick)
 		if !strings.Contains(out, "\nloss limits: "+want) {

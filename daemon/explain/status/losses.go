@@ -52,6 +52,7 @@ type LossText struct {
 	Overcommitted string
 
 	lostInDay, lostInTotal string // Day and Total as clauses
+	dayRule                string // why lostInDay denies a buy
 	exceeded               string // how a loss can be above its limit, if one is
 	roomBack               string // such as "at 14:05 UTC"
 	until                  string // roomBack without its preposition
@@ -84,8 +85,16 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 		t.roomBack = preposition + " " + when
 		t.until = when
 	}
-	t.lostInDay = fmt.Sprintf("it has lost %s of its %s for the day", bare(r.LostInDay), u.Money(perDay))
-	t.lostInTotal = fmt.Sprintf("it has lost %s of its %s in total", bare(r.LostInTotal), u.Money(total))
+	if r.LostInDay != "0" { // it may stand beside a gain for the day
+		t.Day += ", from the best result in that time"
+	}
+	t.lostInDay = "its closed trades are " + u.Money(r.LostInDay) + " below their best of the last 24 hours"
+	t.dayRule = "too little of the " + u.Money(perDay) + " is free for a buy"
+	if exceeds(AddAmounts(r.LostInDay, r.LostInDay), perDay) && !exceeds(perDay, total) {
+		t.dayRule = "a buy needs half of the " + u.Money(perDay) + " to be free"
+	}
+	t.lostInTotal = fmt.Sprintf("it has lost %s of its %s in total, which leaves too little for a buy",
+		bare(r.LostInTotal), u.Money(total))
 	if lost, _ := fixed.Parse(r.LostInTotal); lost < 0 {
 		t.Total = fmt.Sprintf("0 of %s lost in total, and a net gain of %s adds to that limit",
 			u.Money(total), u.Money((-lost).String()))
@@ -144,15 +153,15 @@ func (t LossText) Block(code reason.Code) string {
 	case code != reason.MaxDailyLoss:
 		return ""
 	case t.roomBack == "":
-		return t.lostInDay
+		return t.lostInDay + ", and " + t.dayRule
 	}
-	return t.lostInDay + ", so buys can resume " + t.roomBack
+	return t.lostInDay + ", and " + t.dayRule + ", so buys can resume " + t.roomBack
 }
 
 // NotBuying is Block in whole sentences, which begin with "Not buying" and say until when.
 func (t LossText) NotBuying(code reason.Code) string {
 	if t.until != "" && code == reason.MaxDailyLoss {
-		return explain.Sentences("not buying until "+t.until, t.lostInDay, t.exceeded)
+		return explain.Sentences("not buying until "+t.until, t.lostInDay, t.dayRule, t.exceeded)
 	}
 	if why := t.Block(code); why != "" {
 		return explain.Sentences("not buying", why, t.exceeded)

@@ -35,6 +35,7 @@ func describe(r *v1alpha1.LossReport) status.LossText {
 }
 
 func TestLossesInWords(t *testing.T) {
+	const fromBest = ", from the best result in that time|"
 	overcommitted := losses("0", "0", "45", "0", 0)
 	overcommitted.Overcommitted = true
 	var missing *v1alpha1.LossReport
@@ -48,13 +49,14 @@ func TestLossesInWords(t *testing.T) {
 		{losses("1", "1", "0", "29", 0).Unconfirmed(),
 			"30 USD in 24 hours and 150 USD in total; what is lost of them is unknown"},
 		{losses("0", "0", "0", "30", 0), "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|30 USD left"},
-		{losses("10", "-80", "6.52", "13.48", time.Hour), "10 of 30 USD lost in 24 hours|" +
+		{losses("10", "-80", "6.52", "13.48", time.Hour), "10 of 30 USD lost in 24 hours" + fromBest +
 			"0 of 150 USD lost in total, and a net gain of 80 USD adds to that limit|" +
 			"6.52 USD reserved for the position, 13.48 USD left; more room at 13:00 UTC"},
-		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours|" +
+		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours" + fromBest +
 			"0 of 150 USD lost in total, and a net gain of 0.46 USD adds to that limit|" +
 			"29.72 USD reserved for the position, 0.18 USD left"},
-		{losses("31", "31", "0", "0", 0), "31 of 30 USD lost in 24 hours|31 of 150 USD lost in total|0 USD left|" +
+		{losses("31", "31", "0", "0", 0), "31 of 30 USD lost in 24 hours" + fromBest +
+			"31 of 150 USD lost in total|0 USD left|" +
 			"a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"},
 		{overcommitted, "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|" +
 			"45 USD reserved for the position, 0 USD left|" +
@@ -67,7 +69,8 @@ func TestLossesInWords(t *testing.T) {
 }
 
 func TestABlockSaysWhenBuysCanResume(t *testing.T) {
-	const day = "it has lost 28.40 of its 30 USD for the day"
+	const day = "its closed trades are 28.40 USD below their best of the last 24 hours, " +
+		"and a buy needs half of the 30 USD to be free"
 	for _, c := range []struct {
 		code     reason.Code
 		roomBack time.Duration
@@ -78,11 +81,20 @@ func TestABlockSaysWhenBuysCanResume(t *testing.T) {
 		{reason.MaxDailyLoss, -time.Millisecond, day + ", so buys can resume at the next tick with fresh prices"},
 		{reason.MaxDailyLoss, 24 * time.Hour, day + ", so buys can resume on 18 Dec at 12:00 UTC"},
 		{reason.MaxDailyLoss, 0, day},
-		{reason.MaxTotalLoss, time.Hour, "it has lost 140 of its 150 USD in total"},
+		{reason.MaxTotalLoss, time.Hour, "it has lost 140 of its 150 USD in total, which leaves too little for a buy"},
 		{reason.Paused, time.Hour, ""},
 	} {
 		if got := describe(losses("28.4", "140", "0", "1.6", c.roomBack)).Block(c.code); got != c.want {
 			t.Errorf("expected %q, found %q", c.want, got)
+		}
+	}
+}
+
+func TestDailyLimitBlamesTheHalfOnlyIfThatIsUsed(t *testing.T) {
+	for lost, want := range map[string]string{"15": "too little of the 30 USD is free", "15.01": "needs half of the 30"} {
+		text := status.DescribeLosses(explain.UnitsOf("ETH/USD"), losses(lost, lost, "0", "15", 0), noon, "flatten")
+		if got := text.Block(reason.MaxDailyLoss); !strings.Contains(got, want) {
+			t.Errorf("%s lost: want %q, got %q", lost, want, got)
 		}
 	}
 }

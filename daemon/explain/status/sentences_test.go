@@ -238,9 +238,9 @@ func (l *list) addStatus() {
 		{
 			Position: v1alpha1.PositionReport{
 				Quantity: qty, Cost: "5444.0078", Value: "5443.4", StopPrice: at, ExitPending: true,
-				PnL: "-0.6", PnLToday: "-0.6", RealizedPnL: "0.183742",
+				PnL: "-0.6", PnLToday: "-0.6", RealizedPnL: "0.183742", MarkTime: past,
 			},
-			Mark: v1alpha1.MarkReport{Price: at, Time: past, IgnoredBid: "390"},
+			Mark: v1alpha1.MarkReport{Price: at, IgnoredBid: "390"},
 			ExchangeStop: &v1alpha1.ExchangeStopReport{
 				State: v1alpha1.ExchangeStopWorking, Quantity: qty, Trigger: at, OrderID: "3f9c",
 			},

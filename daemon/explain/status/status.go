@@ -74,7 +74,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
-	a.addMoney(&t)
+	a.addMoney(&t, now)
 	a.addLosses(&t, now)
 	if q := a.Quarantine; q != nil {
 		cause := fmt.Sprintf("since tick %d, because %s (%s)",
@@ -114,7 +114,7 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 	t.add("last decision", a.Decision)
 	if r := a.BuyRequest.At(now); r != nil {
 		u := explain.UnitsOf(a.Market)
-		t.add("request", Request(u, r), "That is "+u.Terms(r.Quantity, r.Price, r.WorstPrice)+".")
+		t.add("request", Request(u, r), Terms(u, r))
 		if !r.Approved {
 			t.add("", "Run "+a.Command("approve", r.ID))
 		}
@@ -155,19 +155,18 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	default:
 		cost := cmp.Or(u.Money(p.Cost), "-")
 		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
+		t.add("open PnL", OpenResult(u, p))
 	}
 	if p.Remainder != "" {
 		t.add("remainder", u.Quantity(p.Remainder)+", "+RemainderNote)
 	}
 	if m := &a.Mark; m.Price != "" {
-		note := u.MarkNote(now.Sub(m.Time.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)
+		note := u.MarkNote(now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)
 		t.add("mark", u.Price(m.Price)+", "+note)
 	}
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
-		t.add("exchange stop", fmt.Sprintf("%s: sells %s at %s, order %s",
-			stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)+
-			Confirmed(p.StopConfirmTime.Time, now))
+		t.add("exchange stop", Stop(u, stop, p, now))
 	} else if stop != nil && holds {
 		t.add("exchange stop", "none: nothing guards the position while taud is down")
 	}
@@ -182,14 +181,14 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	}
 }
 
-func (a *Agent) addMoney(t *table) {
+func (a *Agent) addMoney(t *table, now time.Time) {
 	p := &a.Position
 	u := explain.UnitsOf(a.Market)
 	if p.RealizedPnL != "" {
 		t.add("realized PnL", u.PnL(p.RealizedPnL)+", after all costs"+u.Burned(p.Burned))
 	}
 	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
-	t.add("equity", u.Money(a.equity()))
+	t.add("equity", explain.WithDetail(u.Money(a.equity()), OldPrice(p, now)))
 	t.add("capital", u.Money(a.Capital))
 }
 
@@ -234,11 +233,12 @@ func (a *Agent) QuarantineEnd() string {
 	}
 }
 
-// Confirmed returns the clause that says when the exchange last confirmed the exchange stop, or "" for
-// the zero time.
-func Confirmed(at, now time.Time) string {
-	if at.IsZero() {
-		return ""
+// Stop describes the open exchange stop of a position, and when the exchange last confirmed it.
+func Stop(u explain.Units, stop *v1alpha1.ExchangeStopReport, p *v1alpha1.PositionReport, now time.Time) string {
+	text := fmt.Sprintf("%s: sells %s at %s, order %s",
+		stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)
+	if at := p.StopConfirmTime.Time; !at.IsZero() {
+		text += fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
 	}
-	return fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
+	return text
 }

@@ -21,3 +21,32 @@ func AddAmounts(a, b string) string {
 	}
 	return sum.String()
 }
+
+// CanStillLose returns how far equity can fall from the latest mark within the daily and the total
+// limit. The limits count closed trades, so the position's result so far is taken into account. Each
+// is a decimal, "unlimited" or "unknown". l may be nil.
+func CanStillLose(l *v1alpha1.LossReport, p *v1alpha1.PositionReport) (inDay, inTotal string) {
+	l = cmp.Or(l, l.Unconfirmed())
+	if l.Left == v1alpha1.Unlimited {
+		return l.Left, l.Left
+	}
+	result := "0"
+	if p.Cost != "" {
+		result = Unrealized(p)
+	}
+	var failed error
+	parse := func(decimal string) fixed.Value {
+		v, err := fixed.Parse(decimal)
+		failed = cmp.Or(failed, err)
+		return v
+	}
+	total, errTotal := parse(l.MaxTotalLoss).Sub(parse(l.LostInTotal))
+	day := min(total, parse(l.MaxLossPerDay)-parse(l.LostInDay)) // neither is negative
+	// A position may reserve more than is left, because the limits never sell.
+	day, errDay := max(day, parse(l.Reserved)).Add(parse(result))
+	total, errSum := max(total, parse(l.Reserved)).Add(parse(result))
+	if cmp.Or(failed, errTotal, errDay, errSum) != nil {
+		return v1alpha1.QuantityUnknown, v1alpha1.QuantityUnknown
+	}
+	return max(day, 0).String(), max(total, 0).String()
+}

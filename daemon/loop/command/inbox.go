@@ -38,7 +38,8 @@ func Open(stateDir string) (*Inbox, error) {
 	}
 	for _, e := range entries {
 		info, err := e.Info()
-		permanent := strings.HasSuffix(e.Name(), requestEnd) || strings.HasSuffix(e.Name(), spareEnd)
+		permanent := strings.HasSuffix(e.Name(), requestEnd) || strings.HasSuffix(e.Name(), spareEnd) ||
+			e.Name() == grantFile
 		if err != nil || !info.Mode().IsRegular() || permanent || time.Since(info.ModTime()) < abandonedAfter {
 			continue
 		}

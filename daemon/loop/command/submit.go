@@ -34,9 +34,6 @@ func Submit(stateDir string, o Request) (*Submitted, error) {
 	} else if !info.IsDir() {
 		return nil, fmt.Errorf("the daemon's state folder is a file: %s", stateDir)
 	}
-	if err := makeFolder(stateDir); err != nil {
-		return nil, err
-	}
 	b, err := json.Marshal(o)
 	if err != nil {
 		return nil, err
@@ -45,21 +42,32 @@ func Submit(stateDir string, o Request) (*Submitted, error) {
 	if _, err := rand.Read(random[:]); err != nil {
 		return nil, err
 	}
+	name := fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:]))
+	if err := place(stateDir, name, name+requestEnd, b); err != nil {
+		return nil, err
+	}
+	return &Submitted{filepath.Join(stateDir, folder, name)}, nil
+}
+
+// place writes a file into the commands folder atomically. unique names its temporary file.
+func place(stateDir, unique, name string, content []byte) error {
+	if err := makeFolder(stateDir); err != nil {
+		return err
+	}
 	dir := filepath.Join(stateDir, folder)
-	g := &Submitted{filepath.Join(dir, fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:])))}
-	temp := g.path + tempEnd
-	if err := create(temp, b); err != nil {
-		return nil, fmt.Errorf("commands: %w", err)
+	temp := filepath.Join(dir, unique+tempEnd)
+	if err := create(temp, content); err != nil {
+		return fmt.Errorf("commands: %w", err)
 	}
 	for _, path := range []string{dir, temp} {
 		if err := chownToOwner(path, stateDir); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := os.Rename(temp, g.path+requestEnd); err != nil {
-		return nil, fmt.Errorf("commands: %w", err)
+	if err := os.Rename(temp, filepath.Join(dir, name)); err != nil {
+		return fmt.Errorf("commands: %w", err)
 	}
-	return g, nil
+	return nil
 }
 
 // chownToOwner chowns path to the owner of the state folder when running as root, so that the daemon

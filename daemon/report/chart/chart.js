@@ -11,9 +11,8 @@ function nameCurrency({ quote }) {
 // market leaves no hole. All plots share one zoom and one cursor.
 function charts(box) {
   const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
-  const guards = [["prices", "good"], ["in profit", "good"], ["cooled off", "good"], ["risk", "good"], ["anomaly", "warn"], ["quarantine", "warn"], ["holding", "held"]];
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
-  const sum = !pane("price"), main = sum ? "equity" : "price"; // a sum of markets has no price, ticks or guards
+  const sum = !pane("price"), main = sum ? "equity" : "price"; // a sum of markets has no price or ticks
   const color = name => theme.getPropertyValue("--" + name);
   let run, plots, frame = 0, width = 0, log = false;
   let zoom = null; // [from, to) in columns since the run began, so it stays put while a rolling chart moves on
@@ -28,7 +27,7 @@ function charts(box) {
 
   // merge returns the columns from a up to b as one candle.
   function merge(a, b) {
-    const bar = { a, b, open: run.open[a], high: 0, low: Infinity, close: run.close[b - 1], equity: run.equity[b - 1], volume: 0, drawdown: 0, any: 0, always: ~0, orders: [] };
+    const bar = { a, b, open: run.open[a], high: 0, low: Infinity, close: run.close[b - 1], equity: run.equity[b - 1], ticked: !!(run.tick[b - 1] || run.equity[b - 1]), volume: 0, drawdown: 0, orders: [] };
     for (let c = a; c < b; c++) {
       bar.high = Math.max(bar.high, run.high[c]);
       bar.low = Math.min(bar.low, run.low[c]);
@@ -37,8 +36,6 @@ function charts(box) {
       bar.stop = run.stop[c] || bar.stop;
       bar.takeProfit = run.takeProfit[c] || bar.takeProfit;
       bar.quarantine ||= run.quarantine[c];
-      bar.any |= run.any[c];
-      bar.always &= run.always[c];
       if (run.ordersAt.has(c)) bar.orders.push(...run.ordersAt.get(c));
     }
     return bar;
@@ -131,11 +128,26 @@ function charts(box) {
       ctx.fill(path);
     }
   });
-  const strips = paint((bar, { ctx, left, w, y, fill }) => guards.forEach(([, name], row) => {
-    fill(bar.any >> row & 1 ? name : "grid");
-    ctx.globalAlpha = (bar.any ^ bar.always) >> row & 1 ? .5 : 1; // set during a part of the candle
-    ctx.fillRect(left, y(-row + .36), w, y(-row - .36) - y(-row + .36));
-  }));
+  // The open position's levels. A target that would flatten the candles is left out.
+  const levels = () => [["entry", "entry"], ["stop", "fall"], ["target", "buy"]]
+    .map(([name, tone]) => ({ name, tone, value: +run.levels?.[name] })).filter(l => l.value > 0 && l.value < 2 * run.levels.entry);
+  function levelLines(u) {
+    const { ctx, bbox } = u, px = uPlot.pxRatio;
+    let free = bbox.top; // labels don't cover each other
+    ctx.save();
+    Object.assign(ctx, { font: `600 ${12 * px}px system-ui, sans-serif`, textAlign: "left", textBaseline: "top" });
+    for (const l of levels().filter(l => l.value >= u.scales.y.min && l.value <= u.scales.y.max).sort((a, b) => b.value - a.value)) {
+      const y = Math.round(u.valToPos(l.value, "y", true)), label = `${l.name} ${price(l.value)}`;
+      const top = Math.max(free, l.name === "stop" ? y + 2 * px : y - 16 * px);
+      ctx.fillStyle = color("card");
+      ctx.fillRect(bbox.left, top, ctx.measureText(label).width + 8 * px, 15 * px);
+      ctx.fillStyle = color(l.tone);
+      for (let x = 0; x < bbox.width; x += 8 * px) ctx.fillRect(bbox.left + x, y, 5 * px, px);
+      ctx.fillText(label, bbox.left + 4 * px, top + 2 * px);
+      free = top + 15 * px;
+    }
+    ctx.restore();
+  }
 
   // padded leaves a share of the range free below it, and a little above.
   function padded(low, high, below = .08) {
@@ -149,6 +161,7 @@ function charts(box) {
     const high = fills.reduce((a, b) => Math.max(a, b), Math.max(...bars.map(bar => bar.high)));
     // A distant stop would flatten the candles. The tooltip still shows it.
     const near = bars.flatMap(bar => [bar.stop, bar.takeProfit]).filter(v => v > Math.max(0, 2 * low - high) && v < 2 * high - low);
+    if (visible()[1] === run.time.length) near.push(...levels().map(l => l.value));
     return padded(Math.min(low, ...near), Math.max(high, ...near), mostVolume ? .3 : .08);
   }
   const decimals = step => Math.min(9, (step.toFixed(9).replace(/0+$/, "").split(".")[1] || "").length);
@@ -171,7 +184,7 @@ function charts(box) {
       width, height: pane(name).clientHeight, padding: [8, 2, 0, 0], legend: { show: false },
       scales: { x: { time: false, range: () => [-.5, bars.length - .5] }, y: { range, distr: log ? 3 : 1 } },
       axes: [{ ...style, size: 26, splits: timeSplits, values: (u, splits) => splits.map(timeLabel) }, { ...style, size: gutter, space: 30, values: labels(""), ...axis }],
-      series: [{}, ...series.map(([stroke, more]) => ({ stroke: () => color(stroke), width: 1.5, points: { show: bars.length === 1 }, ...more }))],
+      series: [{}, ...series.map(([stroke, more]) => ({ stroke: () => color(stroke), width: 1.5, points: { show: (u, i) => u.data[i].filter(v => v !== null).length === 1 }, ...more }))],
       cursor: { y: false, points: { show: false }, drag: { setScale: false, dist: 6 }, bind: { dblclick: () => actions.all } },
       hooks: {
         draw,
@@ -205,27 +218,22 @@ function charts(box) {
     markSize = bars.filter(bar => bar.orders.length).length > bars.length / 3 && size > 1 ? 3.5 : 5.5;
     mostVolume = Math.max(...bars.map(bar => bar.volume));
     plots ??= {
-      ...!sum && { price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, marks] }) },
+      ...!sum && { price: plot("price", { series: [["price"]], range: priceRange, log, draw: [volumes, candles, levelLines, marks] }) },
       equity: plot("equity", { series: [["hold"], ["equity"]], log, range: (u, low, high) => padded(low, high) }),
       drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -1, 0], axis: { values: labels(" %"), space: 24 } }),
-      ...!sum && { guards: plot("guards", {
-        series: [["held"]], range: () => [.5 - guards.length, .5], draw: [strips],
-        axis: { splits: () => guards.map((g, row) => -row), values: () => guards.map(g => g[0]), grid: { show: false } },
-      }) },
     };
     const shown = v => log && v <= 0 ? null : v;
     const line = flat(), hold = run.hold, data = {
       price: [bar => line ? bar.close : null],
-      equity: [bar => hold ? shown(+hold.capital + hold.qty * (bar.close - hold.entry)) : null, bar => shown(bar.equity)],
-      drawdown: [bar => -bar.drawdown],
-      guards: [() => null],
+      equity: [bar => hold ? shown(+hold.capital + hold.qty * (bar.close - hold.entry)) : null, bar => bar.ticked ? shown(bar.equity) : null],
+      drawdown: [bar => bar.ticked ? -bar.drawdown : null],
     };
     for (const [name, u] of Object.entries(plots)) u.batch(() => {
       u.setSize({ width, height: pane(name).clientHeight });
       u.setData([bars.map((bar, i) => i), ...data[name].map(of => bars.map(of))]);
     });
     const merged = size * run.width;
-    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 && !sum ? `, ${merged} ticks per candle` : "");
+    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 && !sum ? `, ${merged} merged into each candle` : "");
     for (const b of box.querySelectorAll("button")) b.disabled = !zoom && !["in", "log"].includes(b.dataset.do);
     if (reading >= 0) read(Math.min(reading, bars.length - 1));
   }
@@ -239,10 +247,10 @@ function charts(box) {
     if (tip.hidden = !bar) return;
     const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
     const rows = [
-      [moment(run.time[bar.a]), sum ? "" : first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
+      [moment(run.time[bar.a]), sum || !first ? "" : first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
       ...(sum ? [run.hold && ["buy and hold", money(bar.close, run.units)]] : bar.high === bar.low ? [["price", price(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, price(bar[k])])),
       bar.volume && ["volume", coins(bar.volume)], bar.stop && ["stop", price(bar.stop)], bar.takeProfit && ["take-profit", price(bar.takeProfit)],
-      ["equity", money(bar.equity, run.units)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", run.meanings[bar.quarantine]],
+      bar.ticked && ["equity", money(bar.equity, run.units)], bar.ticked && ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", run.meanings[bar.quarantine]],
       ...bar.orders.slice(0, 4).map(o => [filled(o), o.reason]),
       bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
     ].filter(Boolean).flat();

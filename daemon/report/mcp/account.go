@@ -27,7 +27,7 @@ type accountStatus struct {
 		Equity   string `json:"equity"`
 		PnL      string `json:"pnl"`
 		PnLToday string `json:"pnlToday"`
-	} `json:"total" jsonschema:"the sums over all markets; a sum is unknown if one term is"`
+	} `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
 }
 
 type accountTrades struct {
@@ -35,12 +35,13 @@ type accountTrades struct {
 	Others  []report.Other   `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
 	Total   struct {
 		RealizedPnL string `json:"realizedPnl"`
-	} `json:"total" jsonschema:"the sum over all markets; it is unknown if one term is"`
+	} `json:"total" jsonschema:"the sum over the rows; it is unknown if one term is"`
 }
 
 func (a *agent) getAccountStatus(
-	ctx context.Context, _ *sdk.CallToolRequest, in struct{},
+	ctx context.Context, r *sdk.CallToolRequest, in struct{},
 ) (*sdk.CallToolResult, *accountStatus, error) {
+	a = a.selected(marketOf(r))
 	out := &accountStatus{Markets: eachMarket(ctx, a, (*agent).getStatus, in)}
 	out.Total.Equity = sum(out.Markets, func(s *status) (string, string) { return s.Equity, s.unit() })
 	var total report.Amounts
@@ -53,8 +54,9 @@ func (a *agent) getAccountStatus(
 }
 
 func (a *agent) getAccountTrades(
-	ctx context.Context, _ *sdk.CallToolRequest, in tradesInput,
+	ctx context.Context, r *sdk.CallToolRequest, in tradesInput,
 ) (*sdk.CallToolResult, *accountTrades, error) {
+	a = a.selected(marketOf(r))
 	out := &accountTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
 	var total report.Amounts
 	total.PnL = sum(out.Markets, func(l *tradeList) (string, string) {
@@ -63,6 +65,17 @@ func (a *agent) getAccountTrades(
 	out.Others = a.addOthers(&total)
 	out.Total.RealizedPnL = total.PnL
 	return nil, out, nil
+}
+
+// selected returns a with only that market, or all of a for "".
+func (a *agent) selected(market string) *agent {
+	if market == "" {
+		return a
+	}
+	one := *a
+	one.Markets = []string{market}
+	one.Others = nil
+	return &one
 }
 
 // addOthers adds the rest of the account's history to total, and returns it.

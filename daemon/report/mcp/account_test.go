@@ -33,6 +33,7 @@ func TestOneServerCoversAllMarketsAndALostOneIsARow(t *testing.T) {
 	if !btc.Flat() || eth.Flat() {
 		t.Fatalf("want only ETH bought, got %+v and %+v", btc.State().Position, eth.State().Position)
 	}
+	client.expect("get_status", `{"market": "BTC/USD"}`, `"position":"0"`, `"pnl":"0","pnlToday":"0"}}`)
 	btc.decide("long", "a")
 	btc.decide("flat", "b")
 	eth.decide("flat", "b")

@@ -39,7 +39,7 @@ type Options struct {
 	// start before the agent. Its error is the tool's result.
 	// market is one of Markets, or "" without them. InboxURL stays empty for an agent without an inbox.
 	Find func(market string, o *Options) error
-	// Markets names the agents of a server for several, and needs Find. It is nil for one agent.
+	// Markets names the agents of a server for an account, and needs Find. It is nil for a single agent.
 	Markets []string
 	// Others, if set, returns the rest of the history of Markets.
 	Others func() []report.Other

@@ -111,13 +111,19 @@ func (r *rig) tick(n int) {
 			t.Obs.MS = rec.UnixMilli
 			r.history.Tick(rec.Seq, t)
 		}
+		if rec.Kind == ledger.KindStep {
+			var s core.Step
+			r.Must(json.Unmarshal(rec.Body(), &s))
+			r.history.Step(rec.Seq, &s)
+		}
 		if rec.Kind == ledger.KindOutcome {
 			var o core.Outcome
 			r.Must(json.Unmarshal(rec.Body(), &o))
 			r.history.Outcome(&o)
 		}
 	}
-	r.status.Store(&report.Status{Report: r.Server.Status().Report, Limits: r.Server.Status().Limits})
+	s := r.Server.Status()
+	r.status.Store(&report.Status{Market: "ETH/USD", Report: s.Report, Limits: s.Limits, Price: s.Price})
 }
 
 // expect calls a tool, and checks that its result has each text. An error begins with "error: ".
@@ -212,7 +218,7 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 	}
 }
 
-func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
+func TestProposedStopSells(t *testing.T) {
 	r := newRig(t)
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`,
 		`"outcome":"pending"`)
@@ -221,7 +227,42 @@ func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
 	r.Price = agenttest.At("99.4")
 	r.tick(1)
 	r.expect("explain_tick", `{}`, "Ordered a sell", "stop-loss")
-	r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", "size": 0.5}`, `"warning":"size was ignored`)
+}
+
+func TestFlatSellsOnlyIfItAsksForEverythingAtOnce(t *testing.T) {
+	r := newRig(t)
+	r.decide("long", "buy")
+	for _, part := range []string{`"size": 0.5`, `"size": 0.999`, `"target": 120`, `"stop": 90`} {
+		r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", `+part+`}`,
+			"error: nothing was proposed", "To sell everything now, propose flat without")
+	}
+	r.tick(1)
+	if !r.Holding() {
+		t.Fatal("want the position kept, got a sale")
+	}
+	r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", "size": 1}`, `"outcome":"pending"`)
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "sell"}`, `"status":"filled"`)
+}
+
+func TestFlatReturnsTheFillThatFollowsTheCancelOfTheStop(t *testing.T) {
+	r := newRig(t, "risk: {stopLossBps: 300, exchangeStop: true}")
+	r.decide("long", "buy")
+	if !r.Protected() {
+		t.Fatal("want an exchange stop, got none")
+	}
+	r.decide("flat", "sell", `"outcome":"ordered"`, `"side":"sell"`, `"status":"filled"`, `"fills":[{`)
+}
+
+func TestMarketMayBeNamedToASingleAgent(t *testing.T) {
+	r := newRig(t)
+	r.expect("get_status", `{"market": "ETH/USD"}`, `"canBuy":true`)
+	r.expect("get_trades", `{"market": "ETH/USD"}`, `"trades":[]`)
+	r.expect("propose", `{"market": "BTC/USD", "want": "long", "id": "a", "why": "a test"}`,
+		`error: nothing was done, because market must be ETH/USD, got "BTC/USD"`)
+	if queued := r.Inbox.Take(); len(queued) > 0 {
+		t.Errorf("want no proposal for another market queued, got %v", queued)
+	}
 }
 
 func TestAReplyNamesTheLevelsInForce(t *testing.T) {
@@ -393,7 +434,8 @@ func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
 	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
 		`"pnl":"-1.199"`)
 	r.expect("get_status", `{}`, `"lostInDay":"1.199"`, `"left":"18.801"`, `"roomBack":"20`,
-		"1.20 of 20 USD lost in 24 hours. 1.20 of 90 USD lost in total. 18.80 USD left; more room ")
+		"1.20 of 20 USD lost in 24 hours, from the best result in that time. ",
+		"1.20 of 90 USD lost in total. 18.80 USD left; more room ")
 }
 
 func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
@@ -482,14 +524,15 @@ func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		`"message":"it has lost 10.81 of its 20 for the day, so buys can resume at the next tick with fresh prices"`)
-	r.decide("long", "again", `"reason":"MaxDailyLoss"`, "Not buying until", "10.81 of its 20 USD")
+		`"message":"its closed trades are 10.81 below their best of the last 24 hours, and a buy needs half`,
+		"so buys can resume at the next tick with fresh prices")
+	r.decide("long", "again", `"reason":"MaxDailyLoss"`, "Not buying until", "10.81 USD below their best")
 }
 
 func TestAReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {
 	r := newRig(t, "risk: {stopLossBps: 300}")
-	r.decide("long", "buy")
+	r.decide("long", "buy", `"stop":"97"`)
 	r.expect("propose", `{"want": "long", "id": "low", "why": "a test", "stop": 50}`)
 	r.tick(1)
-	r.expect("get_proposal", `{"id": "low"}`, "The stop that sells first is now 97 USD, not 50 USD.")
+	r.expect("get_proposal", `{"id": "low"}`, `"stop":"97"`, "The stop that sells first is now 97 USD, not 50 USD.")
 }

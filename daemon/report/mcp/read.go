@@ -33,9 +33,11 @@ type status struct {
 	TickInterval     string `json:"tickInterval"`
 	State            string `json:"state" jsonschema:"Running, Starting, Selling, Paused, NotBuying, BuyRequested, StrategyDown or OrderUnknown"`
 	Healthy          bool   `json:"healthy"`
-	Price            string `json:"price" jsonschema:"the last recorded price, or unknown if it was not fresh"`
+	Price            string `json:"price" jsonschema:"the latest price, which values the position; unknown while flat without a fresh one"`
+	PriceAge         string `json:"priceAge,omitempty" jsonschema:"present if the price, and so each amount below, is older than a minute"`
 	Position         string `json:"position" jsonschema:"the quantity held, or unknown while an order is unresolved"`
 	PositionCost     string `json:"positionCost,omitempty" jsonschema:"what the position cost, with fees"`
+	OpenPnL          string `json:"openPnl,omitempty" jsonschema:"the position's value at the price, less its cost"`
 	ExitPending      bool   `json:"exitPending" jsonschema:"the agent is selling, and retries until it is flat"`
 	Equity           string `json:"equity"`
 	PnL              string `json:"pnl" jsonschema:"realized and unrealized, net of all costs"`
@@ -90,6 +92,7 @@ func (a *agent) getStatus(
 		Price:            unknown,
 		Position:         r.KnownQuantity(),
 		PositionCost:     r.Position.Cost,
+		OpenPnL:          wording.Unrealized(&r.Position),
 		ExitPending:      r.Position.ExitPending,
 		Equity:           cmp.Or(s.Equity, unknown),
 		PnL:              cmp.Or(r.Position.PnL, unknown),
@@ -99,8 +102,9 @@ func (a *agent) getStatus(
 		Limits:           s.Limits,
 		Untrusted:        h.Ticks[0].Untrusted,
 	}
-	if price := h.Ticks[0].Price; price > 0 && r.OracleFresh {
-		out.Price = price.String()
+	if holds := r.Position.Cost != ""; holds || r.OracleFresh {
+		out.Price = cmp.Or(s.Price.Value, unknown)
+		out.PriceAge = wording.Age(s.Price.Time, time.Now())
 	}
 	if b := r.BuyRequest; b != nil {
 		out.BuyRequest = &buyRequest{

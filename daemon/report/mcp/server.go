@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -43,6 +44,7 @@ func New(o Options) (*sdk.Server, error) {
 			"was opened, equity, PnL, " +
 			"any quarantine, the last decision, and the limits that bind you: fees, stop price, trades and loss left " +
 			"today. Call it before you propose.",
+		InputSchema: object(a.marketProperty()),
 	}
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_candles", Title: "Get recent candles",
@@ -60,14 +62,16 @@ func New(o Options) (*sdk.Server, error) {
 		Name: "get_trades", Title: "List the agent's trades", Annotations: readOnly,
 		Description: "Returns the latest trades, with prices, fees, PnL and the reasons of entry and exit. " +
 			"It also works for a halted agent, and says nothing about the present. Call get_status for that.",
-		InputSchema: object(`"count": {"type": "integer", "minimum": 1, "maximum": 100, "default": 20, "description": "the most rows of a market"}`),
+		InputSchema: object(a.marketProperty() + `, "count": {"type": "integer", "minimum": 1, "maximum": 100,
+			"default": 20, "description": "the most rows of a market"}`),
 	}
 	if len(o.Markets) == 0 {
 		statusTool.Description += " It fails if the agent is unreachable, halted or stale."
 		sdk.AddTool(s, statusTool, tool(a, (*agent).getStatus))
 		sdk.AddTool(s, tradesTool, tool(a, (*agent).getTrades))
 	} else {
-		const all = " It has a row for each market, and their total. A market whose state is unknown has an error."
+		const all = " Without market, it has a row for each, and their total. " +
+			"A market whose state is unknown has an error."
 		statusTool.Description += all
 		tradesTool.Description += all
 		sdk.AddTool(s, statusTool, a.getAccountStatus)
@@ -93,7 +97,8 @@ func New(o Options) (*sdk.Server, error) {
 		Annotations: &sdk.ToolAnnotations{DestructiveHint: new(true), IdempotentHint: true, OpenWorldHint: new(true)},
 		Description: "Proposes a target position, which may make the agent trade real money. long opens a position " +
 			"of the configured size, if every risk check passes, and never adds to one; with a position it only " +
-			"updates stop and target. flat sells the whole position. The agent usually decides at once. " +
+			"updates stop and target. flat sells the whole position at once. No part of a position can be sold, so " +
+			"tell the user if they ask for that. The agent usually decides at once. " +
 			"The result is that decision, or pending if the tick has not come yet. A denied long returns its reason " +
 			"code, and is not retried. Only order.status tells whether an order filled.",
 		//nolint:lll // a raw string can't be wrapped
@@ -146,13 +151,16 @@ type method[In, Out any] = func(*agent, context.Context, *sdk.CallToolRequest, I
 // tool returns a handler that locates the agent of the call's market, and calls m on it.
 func tool[In, Out any](a *agent, m method[In, Out]) sdk.ToolHandlerFor[In, *Out] {
 	return func(ctx context.Context, r *sdk.CallToolRequest, in In) (*sdk.CallToolResult, *Out, error) {
-		var named struct{ Market string }
-		if len(a.Markets) > 0 {
-			if err := json.Unmarshal(r.Params.Arguments, &named); err != nil {
+		market := marketOf(r)
+		if len(a.Markets) == 0 {
+			if err := a.checkOnlyMarket(ctx, market); err != nil {
 				return nil, nil, err
 			}
+			market = ""
+		} else {
+			market = cmp.Or(market, a.Markets[0]) // with several, the schema requires it
 		}
-		at, err := a.located(named.Market)
+		at, err := a.located(market)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -160,14 +168,44 @@ func tool[In, Out any](a *agent, m method[In, Out]) sdk.ToolHandlerFor[In, *Out]
 	}
 }
 
-// inMarket is object for a tool that takes one agent. With several, it requires market.
-func (a *agent) inMarket(properties string, required ...string) json.RawMessage {
+// marketOf returns the argument market of a call, or "".
+func marketOf(r *sdk.CallToolRequest) string {
+	var named struct{ Market string }
+	_ = json.Unmarshal(r.Params.Arguments, &named) // the SDK has validated the arguments, if there are any
+	return named.Market
+}
+
+// checkOnlyMarket fails if a call to a server for one agent names another market.
+func (a *agent) checkOnlyMarket(ctx context.Context, market string) error {
+	if market == "" {
+		return nil
+	}
+	at, err := a.located("")
+	if err != nil {
+		return err
+	}
+	h, err := at.history(ctx, lastTick)
+	if err == nil && h.Agent.Market != market {
+		err = fmt.Errorf("nothing was done, because market must be %s, got %q", h.Agent.Market, market)
+	}
+	return err
+}
+
+// marketProperty returns the schema of the argument market, which every tool accepts.
+func (a *agent) marketProperty() string {
 	if len(a.Markets) == 0 {
-		return object(properties, required...)
+		return `"market": {"type": "string", "description": "optional, because the agent has only one"}`
 	}
 	markets, _ := json.Marshal(a.Markets) // strings never fail
-	return object(fmt.Sprintf(`"market": {"type": "string", "enum": %s}, %s`, markets, properties),
-		append(required, "market")...)
+	return fmt.Sprintf(`"market": {"type": "string", "enum": %s}`, markets)
+}
+
+// inMarket is object for a tool that takes one agent. With several, it requires market.
+func (a *agent) inMarket(properties string, required ...string) json.RawMessage {
+	if len(a.Markets) > 1 {
+		required = append(required, "market")
+	}
+	return object(a.marketProperty()+", "+properties, required...)
 }
 
 // object returns the JSON Schema of an object with these properties and no others. Struct tags

@@ -18,9 +18,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-// narrator tells the user at a terminal every notification, and three things that are not worth a
-// message to a phone: the limits at the start, orders without a fill, and refused buys. A nil narrator
-// tells nothing.
+// narrator tells the user at a terminal every notification, and four things that are not worth a
+// message to a phone: the limits at the start, the first signal on candles, orders without a fill, and
+// refused buys. A nil narrator tells nothing.
 type narrator struct {
 	log   logr.Logger
 	units explain.Units
@@ -28,6 +28,8 @@ type narrator struct {
 	told []reason.Code
 	// refusal is the last of them in words, until the tick's report supplies the amounts.
 	refusal string
+	// toldSignal is set once the first signal has been told.
+	toldSignal bool
 }
 
 // NewNarrating is New for a daemon on a terminal. It also logs each notification, even without
@@ -95,6 +97,9 @@ func (n *narrator) noteTick(e *loop.TickEvent) {
 	}
 	t := core.NewTick(e.Obs, &e.Verdicts, e.State, e.Decision)
 	code := explain.RefusalCode(&t)
+	if n.tellFirstSignal(e, &t) && code == reason.StaleCandle {
+		return
+	}
 	if t.Request != nil || slices.Contains(n.told, code) { // a request has its own notification
 		return
 	}
@@ -102,6 +107,25 @@ func (n *narrator) noteTick(e *loop.TickEvent) {
 		n.told = append(n.told, code)
 		n.refusal = why
 	}
+}
+
+// tellFirstSignal shows that an agent works, although its next candle may be a day away. It reports
+// whether t had that signal.
+func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
+	signal := t.Obs.Proposal
+	answered := signal != nil && signal.Missing == "" && t.Facts.Fresh.OK
+	if n.toldSignal || !answered || e.NextCandle().IsZero() {
+		return false
+	}
+	n.toldSignal = true
+	next := status.NextCandle(e.NextCandle())
+	if !e.State.Holds() && t.Request == nil {
+		next += ", and it can buy no earlier"
+	}
+	price := fmt.Sprintf("%d of %d sources agree on %s",
+		t.Facts.Fresh.Quorum, len(t.Obs.Quotes), n.units.Price(t.Facts.Price.String()))
+	n.say(explain.Sentences(price, n.units.Signal(t), next))
+	return true
 }
 
 // tellRefusal tells the refusal that noteTick has kept.

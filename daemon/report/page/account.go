@@ -61,17 +61,16 @@ type account struct {
 
 // overview is what the script of the account's page shows. Its fields are as in contents.
 type overview struct {
-	Document  string      `json:"document"`
-	Name      string      `json:"name"`
-	RealMoney bool        `json:"realMoney"`
-	Controls  bool        `json:"controls"`
-	Level     string      `json:"level"`
-	State     string      `json:"state"`
-	Requests  []link      `json:"requests"`
-	Agents    []agentRow  `json:"agents"`
-	Total     []string    `json:"total"`
-	Others    []string    `json:"others"`
-	Trades    *tradeTable `json:"trades"`
+	Document  string `json:"document"`
+	Name      string `json:"name"`
+	RealMoney bool   `json:"realMoney"`
+	Controls  bool   `json:"controls"`
+	verdict
+	Money    *money      `json:"money"`
+	Requests []link      `json:"requests"`
+	Agents   []agentRow  `json:"agents"`
+	Others   []string    `json:"others"`
+	Trades   *tradeTable `json:"trades"`
 	// Curve has Unix seconds, and the summed equity at each.
 	Curve [2][]float64 `json:"curve"`
 	Units chart.Units  `json:"units"`
@@ -86,9 +85,10 @@ type link struct {
 
 type agentRow struct {
 	link
-	Cells []string `json:"cells"`
-	Level string   `json:"level"`
-	State string   `json:"state"`
+	verdict
+	Cells []fact `json:"cells"`
+	// Bars are those of the agent's own limits.
+	Bars []bar `json:"bars"`
 }
 
 // text returns the overview as JSON, rendered at most once a second for all clients.
@@ -96,13 +96,13 @@ func (a *account) text(bool) (_ []byte, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.made == nil || time.Since(a.madeAt) >= renewed {
-		a.made, err = json.Marshal(a.overview())
+		a.made, err = json.Marshal(a.overview(time.Now()))
 		a.madeAt = time.Now()
 	}
 	return a.made, err
 }
 
-func (a *account) overview() *overview {
+func (a *account) overview(now time.Time) *overview {
 	var statuses []report.Status
 	for _, m := range a.members {
 		statuses = append(statuses, m.Status())
@@ -112,35 +112,42 @@ func (a *account) overview() *overview {
 		Document: accountDocument().id,
 		Name:     "All markets, " + statuses[0].Mode,
 		Units:    chart.UnitsOf(explain.UnitsOf(statuses[0].Market)),
-		Total:    amountCells(explain.UnitsOf(statuses[0].Market), &summary.Total),
+		Money:    moneyOf(&summary, now),
+		Others:   othersNotes(summary.Others),
 	}
+	u := explain.UnitsOf(statuses[0].Market)
+	o.Money.Facts = append(o.Money.Facts,
+		fact{Name: "Open trades", Value: u.PnL(summary.Total.OpenPnL)},
+		fact{Name: "Held in coins", Value: u.Money(summary.Total.Held)})
 	for i := range summary.Agents {
-		o.addAgent("."+a.members[i].Path+"/", &statuses[i], &summary.Agents[i])
+		o.addAgent("."+a.members[i].Path+"/", &summary.Agents[i], now)
 	}
-	for _, other := range summary.Others {
-		o.Others = append(o.Others, other.String()+" Run taud trades for its trades.")
-	}
-	o.Level, o.State = o.headline()
+	o.verdict = verdictOfAll(o.Agents)
 	if a.missing != nil {
-		o.Level = "bad"
+		o.Level = bad
+		o.Todo = "Run taud check."
 		o.State = "Not all agents are running (" + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; ")) + ")."
 	}
-	a.addHistory(o, summary.Agents)
+	a.addHistory(o, summary.Agents, now)
 	return o
 }
 
-func amountCells(u explain.Units, a *report.Amounts) []string {
-	return []string{u.Money(a.Equity), u.Money(a.Held), u.PnL(a.PnLToday), u.PnL(a.PnL), u.Money(a.MaxLossPerDay)}
-}
-
-func (o *overview) addAgent(url string, s *report.Status, row *report.Row) {
+func (o *overview) addAgent(url string, row *report.Row, now time.Time) {
 	u := explain.UnitsOf(row.Market)
-	shown := agentRow{
-		link:  link{URL: url, Text: row.Name, Small: row.Market},
-		Cells: append(amountCells(u, &row.Amounts), u.Price(cmp.Or(row.StopPrice, "none"))),
-	}
-	shown.Level, shown.State = state(u, s)
-	o.Agents = append(o.Agents, shown)
+	s := &row.Status
+	o.Agents = append(o.Agents, agentRow{
+		link:    link{URL: url, Text: row.Name, Small: row.Market},
+		verdict: verdictOf(u, s),
+		Cells: []fact{
+			priceFact(u, s, now),
+			positionFact(u, row),
+			{Name: "Stop", Value: u.Price(cmp.Or(row.StopPrice, "none"))},
+			{Name: "Today", Value: u.PnL(row.Amounts.PnLToday)},
+			{Name: "In total", Value: u.PnL(row.Amounts.PnL)},
+			{Name: "Equity", Value: u.Money(row.Amounts.Equity)},
+		},
+		Bars: moneyOf(new(report.Summarize([]report.Status{*s})), now).Bars,
+	})
 	if !row.Ready {
 		return
 	}
@@ -150,24 +157,8 @@ func (o *overview) addAgent(url string, s *report.Status, row *report.Row) {
 	}
 }
 
-// headline names the agents of the worst level.
-func (o *overview) headline() (level, text string) {
-	for _, worst := range [][2]string{{"bad", "Not working: "}, {"warn", "Needs attention: "}, {"wait", "Waiting: "}} {
-		var names []string
-		for _, row := range o.Agents {
-			if row.Level == worst[0] {
-				names = append(names, row.Text)
-			}
-		}
-		if len(names) > 0 {
-			return worst[0], worst[1] + strings.Join(names, ", ")
-		}
-	}
-	return "good", "All agents are trading."
-}
-
 // addHistory adds what the agents' pages have read from their ledgers.
-func (a *account) addHistory(o *overview, rows []report.Row) {
+func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
 	o.Trades = &tradeTable{}
 	curves := make([][]point, len(rows))
 	until := int64(math.MaxInt64)
@@ -182,8 +173,10 @@ func (a *account) addHistory(o *overview, rows []report.Row) {
 		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)
 		}
+		curves[i] = withLatest(curves[i], &rows[i])
 		warnings := []string{"its trades are not known here, so run taud trades"}
 		if list != nil {
+			list.ShowOpenResult(rows[i].OpenResult(now))
 			lists = append(lists, list)
 			warnings = list.Warnings
 		}
@@ -198,6 +191,15 @@ func (a *account) addHistory(o *overview, rows []report.Row) {
 	table := trades.Merge(lists).Table()
 	slices.Reverse(table[1:])
 	o.Trades.Rows = table[:min(len(table), 1+len(rows)+latestTrades)] // each agent may have an open one
+}
+
+// withLatest returns an agent's curve with its equity at the latest price, if both are known.
+func withLatest(points []point, row *report.Row) []point {
+	equity, err := fixed.Parse(row.Amounts.Equity)
+	if err != nil || len(points) == 0 {
+		return points
+	}
+	return append(points, point{max(row.Price.Time.UnixMilli(), points[len(points)-1].ms), equity})
 }
 
 // past returns copies of the equity curve and the trades, or nil if no tick was read yet.

@@ -1,23 +1,19 @@
 
 // The page of an account. An approval is given on the agent's own page, which has its terms.
 (() => {
-  const columns = [...at("agents").tHead.rows[0].cells].slice(1).map(th => th.textContent);
   const link = l => [Object.assign(make("a", l.text), { href: l.url }), make("small", l.small)];
   let plot, units, agents = [];
 
-  function amount(text, i) {
-    const cell = make("td", text, { "+": "up", "-": "down" }[text[0]]);
-    cell.dataset.name = columns[i];
-    return cell;
-  }
   // A row keeps its link while its amounts change, so that neither a tap nor the focus is lost.
-  function rows(body) {
-    change("rows", agents.map(a => [a.url, a.small]), () =>
-      body.replaceChildren(...agents.map(a => group("tr", Object.assign(group("td", ...link(a)), { className: "l" })))));
+  function rows(e) {
+    if (e.children.length !== agents.length || agents.some((a, i) => e.children[i].querySelector("a").textContent !== a.text)) {
+      e.replaceChildren(...agents.map(a => group("li", Object.assign(group("p", ...link(a)), { className: "market" }))));
+    }
     agents.forEach((a, i) => {
-      const row = body.rows[i];
-      while (row.cells.length > 1) row.deleteCell(1);
-      row.append(...a.cells.map(amount), make("td", a.state, `l state ${a.level}`));
+      const row = e.children[i], part = (name, of, parts) => Object.assign(group(name, ...parts), { className: of });
+      while (row.children.length > 1) row.lastChild.remove();
+      row.append(make("p", a.todo === "Nothing to do." ? a.state : `${a.state} ${a.todo}`, `state ${a.level}`),
+        part("dl", "cells", a.cells.map(fact)), part("div", "bars", (a.bars ?? []).map(bar)));
     });
   }
 
@@ -53,11 +49,8 @@
     agents = now.agents;
     units = now.units;
     nameCurrency(units);
-    at("controls").hidden = !now.controls;
     list("requests", now.requests, r => group("li", ...link(r)));
-    change("agents", agents, () => rows(at("rows")));
-    change("total", now.total, (e, total) => e.replaceChildren(group("tr", make("td", "Total", "l"), ...total.map(amount), make("td", ""))));
-    change("others", now.others ?? [], (e, all) => e.replaceChildren(...all.map(text => make("p", text))));
+    change("agents", agents, rows);
     change("curve", now.curve, curve);
     change("trades", now.trades, trades);
   });

@@ -2,7 +2,9 @@ package page
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -46,8 +48,9 @@ func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 		a.members = append(a.members,
 			Member{Path: "/" + s.Name, Status: func() report.Status { return s }, Page: func() *Page { return nil }})
 	}
-	o := a.overview()
-	if o.State != "Not working: btc" || o.Total[0] != "unknown" || len(o.Trades.Warnings) != 3 {
+	o := a.overview(noon)
+	if o.State != "Not working: btc" || !strings.HasPrefix(o.Todo, "btc – Correct the cause") ||
+		o.Money.Equity != "unknown" || len(o.Trades.Warnings) != 3 {
 		t.Errorf("expected the halt, and an unknown total and trades, found %+v", o)
 	}
 	if len(o.Others) != 1 {
@@ -55,6 +58,24 @@ func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	}
 	if len(o.Requests) != 1 || o.Requests[0].URL != "./eth/" || o.Requests[0].Text != "Buy 100 USD of ETH?" {
 		t.Errorf("expected a link to the request of eth, found %+v", o.Requests)
+	}
+}
+
+func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
+	a := account{others: func() []report.Other { return nil }}
+	for _, age := range []time.Duration{2 * time.Minute, 3 * time.Hour, 0} {
+		status := func() report.Status { return holding(age) }
+		a.members = append(a.members, Member{Status: status, Page: func() *Page { return nil }})
+	}
+	o := a.overview(noon)
+	m := o.Money
+	got := []string{o.State, o.Todo, m.Equity, m.Old, m.Facts[2].Value, m.Risk, m.Bars[1].Text, o.Agents[0].Cells[1].Value}
+	want := []string{
+		"All agents are working.", nothingToDo, "1,464 USD", "Valued at a price that is 3 h old.", "-21 USD", "33 USD",
+		"15 of 300 USD lost in total", "-7 USD (-4.73 %)",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }
 

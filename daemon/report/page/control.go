@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,7 +25,7 @@ import (
 const nonceHeader = "Taud-Nonce"
 
 // Token unlocks the controls of all pages of a process. It is kept in memory, and written only to
-// the user's terminal. With a nil Token, a page is read-only.
+// the user's terminal. A page also takes the token of command.Grant. With a nil Token, it is read-only.
 type Token struct {
 	secret   credential.Hidden[string]
 	terminal io.Writer
@@ -32,7 +33,7 @@ type Token struct {
 	nonces sync.Map
 }
 
-// NewToken returns a random Token, which PrintLink writes to terminal.
+// NewToken returns a random Token, which PrintLink writes to terminal, unless that is nil.
 func NewToken(terminal io.Writer) *Token {
 	return &Token{secret: credential.Hide(rand.Text()), terminal: terminal}
 }
@@ -41,30 +42,42 @@ func NewToken(terminal io.Writer) *Token {
 // The token is in its fragment, which a browser sends to no server or proxy. It does not wait,
 // because a terminal can be stopped.
 func (t *Token) PrintLink(addr net.Addr) {
-	if t == nil {
+	if t == nil || t.terminal == nil {
 		return
 	}
 	if tcp, ok := addr.(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
 		addr = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: tcp.Port}
 	}
 	task.Go(task.Crash, func() {
-		fmt.Fprintf(t.terminal, "\nTo approve, pause or flatten in a browser, open this link. Keep it secret.\n"+
-			"    http://%s/#token=%s\n\n", addr, t.secret.Reveal())
+		fmt.Fprintf(t.terminal, "\n%s\n", Link("http://"+addr.String(), t.secret.Reveal()))
 	})
+}
+
+// Link returns the lines that give the user the link to the dashboard at a URL, with a token.
+func Link(url, token string) string {
+	return "To approve, pause or flatten in a browser, open this link. Keep it secret.\n" +
+		"    " + url + "/#token=" + token + "\n"
+}
+
+// unlocks reports whether a request has this token, or the one that is granted in stateDir.
+func (t *Token) unlocks(r *http.Request, stateDir string) bool {
+	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	own := subtle.ConstantTimeCompare([]byte(given), []byte(t.secret.Reveal())) == 1
+	return ok && (own || command.Granted(stateDir, given))
 }
 
 // admit returns an error and its HTTP status unless r has the token, is not from another origin, and
 // is new. The token is no cookie, which a browser would also send to a strategy's port on this host.
-func (t *Token) admit(r *http.Request) (int, error) {
+func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 	nonce := r.Header.Get(nonceHeader)
 	switch {
 	case t == nil:
-		return http.StatusForbidden, errors.New("this page is read-only. Only taud run on a terminal has controls")
+		return http.StatusForbidden, errors.New("this page is read-only, because in a cluster Kubernetes decides who may act")
 	case new(http.CrossOriginProtection).Check(r) != nil:
 		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
-	case subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+t.secret.Reveal())) != 1:
+	case !t.unlocks(r, stateDir):
 		return http.StatusUnauthorized, errors.New("your link is missing or out of date, so " +
-			"open the link that taud run printed at its last start")
+			"run taud dashboard for a new one")
 	case nonce == "":
 		return http.StatusBadRequest, errors.New("expected the header " + nonceHeader + ", found none")
 	}
@@ -87,7 +100,7 @@ func (p *Page) Control() http.Handler {
 }
 
 func (p *Page) control(r *http.Request) (status int, _ command.Response) {
-	if status, err := p.Token.admit(r); err != nil {
+	if status, err := p.Token.admit(r, p.StateDir); err != nil {
 		return status, command.Response{Text: explain.Sentences("nothing was done", err.Error())}
 	}
 	request, err := parseControl(r.Body)

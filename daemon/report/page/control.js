@@ -1,5 +1,5 @@
 
-// control keeps the token of the link that taud run printed, for all pages of this origin, and sends
+// control keeps the token of the link from taud run or taud dashboard, for all pages of this origin, and sends
 // the requests of the buttons. The class "unlocked" of the body shows that there is a token.
 const control = (() => {
   let store = {};
@@ -40,6 +40,7 @@ const control = (() => {
       Object.assign(result, { className: "", textContent: "Waiting for the agent…" });
       const response = await act();
       Object.assign(result, { className: response.done ? "" : "failed", textContent: response.text });
+      result.scrollIntoView({ block: "nearest" });
       button.ariaBusy = null;
     });
   }

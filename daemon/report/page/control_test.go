@@ -2,6 +2,7 @@ package page_test
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
@@ -34,18 +36,21 @@ func TestAControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 		// queued is what reaches the agent.
 		queued string
 	}{
-		"flatten":        {body: flatten, queued: "flatten//"},
-		"pause":          {body: `{"action":"pause"}`, queued: "pause//"},
-		"approve":        {body: `{"action":"approve","id":"a1"}`, queued: "/a1/"},
-		"deny":           {body: `{"action":"deny","id":"a1"}`, queued: "//a1"},
-		"resume":         {body: `{"action":"resume"}`},
-		"no ID":          {body: `{"action":"approve"}`},
-		"no token":       {body: flatten, header: "Authorization"},
-		"another token":  {body: flatten, header: "Authorization", value: "Bearer x"},
-		"no nonce":       {body: flatten, header: "Taud-Nonce"},
-		"another origin": {body: flatten, header: "Origin", value: "http://example.com:81"},
-		"the same site":  {body: flatten, header: "Sec-Fetch-Site", value: "same-site"},
-		"read-only":      {body: flatten, readOnly: true, header: "Authorization", value: "Bearer "},
+		"flatten":            {body: flatten, queued: "flatten//"},
+		"pause":              {body: `{"action":"pause"}`, queued: "pause//"},
+		"approve":            {body: `{"action":"approve","id":"a1"}`, queued: "/a1/"},
+		"deny":               {body: `{"action":"deny","id":"a1"}`, queued: "//a1"},
+		"resume":             {body: `{"action":"resume"}`},
+		"no ID":              {body: `{"action":"approve"}`},
+		"no token":           {body: flatten, header: "Authorization"},
+		"another token":      {body: flatten, header: "Authorization", value: "Bearer x"},
+		"a granted token":    {body: flatten, header: "Authorization", value: "Bearer new", queued: "flatten//"},
+		"a replaced token":   {body: flatten, header: "Authorization", value: "Bearer old"},
+		"read-only, granted": {body: flatten, readOnly: true, header: "Authorization", value: "Bearer new"},
+		"no nonce":           {body: flatten, header: "Taud-Nonce"},
+		"another origin":     {body: flatten, header: "Origin", value: "http://example.com:81"},
+		"the same site":      {body: flatten, header: "Sec-Fetch-Site", value: "same-site"},
+		"read-only":          {body: flatten, readOnly: true, header: "Authorization", value: "Bearer "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -54,8 +59,10 @@ func TestAControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 					token = nil
 				}
 				dir := t.TempDir()
+				granted := errors.Join(command.Grant(dir, "old"), command.Grant(dir, "new"))
+				time.Sleep(100 * 365 * 24 * time.Hour) // past the file's real time: a start removes old files
 				inbox, err := command.Open(dir)
-				if err != nil {
+				if err := errors.Join(granted, err); err != nil {
 					t.Fatal(err)
 				}
 				for range 2 { // the replay goes to another page of the process

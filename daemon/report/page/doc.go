@@ -1,6 +1,6 @@
-// Package page serves the status page of a running agent: one HTML page on the daemon's port. The
-// page shows what the agent is doing, and why it is not trading. It draws candles, orders,
-// stops, quarantines, equity, guards and sources.
+// Package page serves the dashboard of a running agent, and that of an account: one HTML page each. Its
+// first screen says whether the user must act (verdict.go), what they have, and what they can still
+// lose (money.go). Below it are the chart, the trades and the sources.
 //
 //	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
@@ -13,7 +13,8 @@
 // # Guarantees
 //
 // All that the page shows of ticks and orders comes from the ledger's records. So it shows the same
-// after a restart, as far back as it reads the ledger.
+// after a restart, as far back as it reads the ledger. Money comes only from the status, which is at the
+// latest mark.
 //
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all
@@ -22,7 +23,7 @@
 // Texts of strategies and venues are data, never markup: the script sets them as text. The page's
 // Content Security Policy allows its own script and style by their hashes, and nothing else.
 //
-// A control request does nothing without the [Token], from another origin, or a second time.
+// A control request does nothing without a token, from another origin, or a second time: see [Token].
 //
 // # Limitations
 //

@@ -11,7 +11,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
@@ -30,8 +32,6 @@ const (
 	waitingRecords = 256
 	// maxActivities is how many proposals, denials and fills are kept.
 	maxActivities = 24
-	// maxRefusals is how many different reasons for refusing a buy are kept.
-	maxRefusals = 3
 )
 
 // Options configure New.
@@ -41,6 +41,12 @@ type Options struct {
 	// Market is BASE/QUOTE, or "". RealMoney is false on paper, a demo or a testnet.
 	Market    string
 	RealMoney bool
+	// Candle is the length of the exchange's candles that the agent ticks on, or 0.
+	Candle time.Duration
+	// InAccount is set if the parent of the page's path is the page of an account.
+	InAccount bool
+	// Others, if set, returns the ledgers of the account that no agent of this process has.
+	Others func() []report.Other
 	// LedgerDir is the ledger's folder. It is needed only with Wrap.
 	LedgerDir string
 	// Status returns the HTTP server's current status.
@@ -58,6 +64,8 @@ type Page struct {
 	units   explain.Units
 	records chan record
 	missed  atomic.Uint64 // records before this one did not fit into the queue
+	// warmUp has the strategy's first candles, which no record lists.
+	warmUp atomic.Pointer[[]chart.Point]
 
 	mu sync.Mutex
 	// next is the sequence number of the first record that was not shown yet.
@@ -69,7 +77,6 @@ type Page struct {
 	trades     trades.Reader
 	detailed   uint64     // records before this one count only for the trades
 	activities []activity // the newest first
-	refusals   []refusal  // the newest first
 
 	made [2]struct { // the contents of latest and whole, as JSON
 		sync.Mutex
@@ -98,8 +105,25 @@ func New(o Options) *Page {
 		records: make(chan record, waitingRecords),
 		trades:  newTrades(),
 	}
+	p.plots.candleMS = o.Candle.Milliseconds()
 	p.plots.reset()
 	return p
+}
+
+// Observer returns an observer of the loop, from which the chart gets the strategy's history.
+func (p *Page) Observer() loop.Observer {
+	return loop.Observer{Tick: func(e *loop.TickEvent) {
+		if p.Candle == 0 || p.warmUp.Load() != nil {
+			return
+		}
+		var points []chart.Point
+		for _, bar := range e.History() {
+			points = append(points, chart.Point{MS: bar.MS, Open: bar.Open, High: bar.High, Low: bar.Low, Close: bar.Close})
+		}
+		if len(points) > 0 {
+			p.warmUp.Store(&points)
+		}
+	}}
 }
 
 // Ledger is a ledger whose new records a page shows.
@@ -204,7 +228,7 @@ func (p *Page) take(r record) {
 		var s core.Step
 		if json.Unmarshal(r.body, &s) == nil {
 			p.step(&s)
-			p.History.Step(&s)
+			p.History.Step(r.seq, &s)
 		}
 	case ledger.KindOutcome:
 		var o core.Outcome
@@ -212,17 +236,12 @@ func (p *Page) take(r record) {
 			p.outcome(&o)
 			p.History.Outcome(&o)
 		}
-	case ledger.KindBoot:
-		var b core.Boot
-		if json.Unmarshal(r.body, &b) == nil {
-			p.plots.limits = b.Params.Risk
-		}
 	case ledger.KindCommand:
 		var c core.Command
 		if json.Unmarshal(r.body, &c) == nil {
 			p.History.Command(&c)
 		}
-	case ledger.KindSnapshot, ledger.KindShutdown:
+	case ledger.KindBoot, ledger.KindSnapshot, ledger.KindShutdown:
 	}
 }
 
@@ -230,7 +249,6 @@ func (p *Page) tick(t *core.Tick) {
 	p.plots.tick(t)
 	p.equity.tick(t)
 	p.last = t
-	p.addRefusal(t)
 	kind := "idle"
 	switch {
 	case t.Act != nil:
@@ -256,7 +274,7 @@ func (p *Page) outcome(o *core.Outcome) {
 	if p.last == nil {
 		return
 	}
-	p.plots.outcome(o)
+	p.plots.outcome(p.recordMS, o)
 	p.addActivity(activity{
 		From: p.last.Tick,
 		To:   p.last.Tick,

@@ -4,24 +4,7 @@
   const view = charts(at("charts"));
   let requestID, arming;
 
-  const fact = f => {
-    const value = make("dd", f.value, { "+": "up", "-": "down" }[f.value[0]]);
-    if (f.small) value.append(make("small", f.small));
-    return group("div", make("dt", f.name), value);
-  };
   const check = c => Object.assign(group("li", make("b", c.name), make("span", c.text)), { className: c.ok ? "" : "no" });
-  // A bar repeats its text, so a screen reader skips it.
-  const bar = b => {
-    const part = (percent, of) => { const e = make("i", "", of); e.style.width = `${percent}%`; return e; };
-    const track = Object.assign(group("div", part(b.lost, "lost"), part(b.reserved, "reserved")), { className: "track", ariaHidden: "true" });
-    return Object.assign(group("div", make("b", b.text), track), { className: b.reached ? "reached" : "" });
-  };
-  function losses(e, l) {
-    e.hidden = false;
-    at("bars").replaceChildren(...(l.bars || []).map(bar));
-    at("left").textContent = l.left;
-    at("overcommitted").textContent = l.warning;
-  }
   function request(e, r) {
     e.hidden = !r;
     requestID = r?.id;
@@ -38,16 +21,14 @@
   control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}\nSell the position now? Nothing is bought until you run taud resume.`);
 
   function show(now) {
-    change("why", now.why, (e, why) => { e.textContent = why; });
+    write("why", now.why);
+    at("account").hidden = !now.inAccount;
     change("request", now.request, request);
-    for (const id of ["controls", "answers"]) at(id).hidden = !now.controls;
-    list("refusals", now.refusals, r => group("li", make("span", r.text), make("small", r.count > 1 ? `${r.count} times, last on ${r.last}` : `once, on ${r.last}`)));
-    change("losses", now.losses, losses);
-    list("cards", now.cards, fact);
+    at("answers").hidden = !now.controls;
     list("details", now.details, fact);
     list("audit", now.audit, fact);
     change("trades", now.trades, trades);
-    list("guards", now.guards, check);
+    list("blocks", now.blocks, check);
     list("sources", now.sources, check);
     list("preflight", now.preflight, check);
     list("activities", now.activities, s => Object.assign(group("li", group("b", s.since, make("small", s.from === s.to ? `tick ${s.to}` : `ticks ${s.from}–${s.to}`)), make("span", s.text)), { className: s.kind }));

@@ -2,6 +2,7 @@ package page_test
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -26,6 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
@@ -45,7 +47,8 @@ type agent struct {
 }
 
 // start starts an agent on the ledger in dir. With reading false, nothing takes up the records.
-func start(t *testing.T, dir string, reading bool) *agent {
+// It ticks on candles if their length is given.
+func start(t *testing.T, dir string, reading bool, candle ...time.Duration) *agent {
 	t.Helper()
 	led, _, err := ledger.Open(dir, ledger.Options{})
 	if err != nil {
@@ -55,7 +58,8 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := page.New(page.Options{Name: "sp500, paper", LedgerDir: dir, Status: server.Status})
+	p := page.New(page.Options{Name: "sp500, paper", LedgerDir: dir, Status: server.Status,
+		Candle: cmp.Or(candle...)})
 	server.Handle("GET /{$}", p.Document())
 	server.Handle("GET /events", p.Events())
 	server.SetFence(lease.NewUnfenced(1))
@@ -82,12 +86,7 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	}
 	t.Cleanup(a.stop)
 	if led.Head().Size == 0 {
-		a.commit(ledger.KindBoot, core.Boot{
-			Name:  "sp500",
-			Rules: core.Rules,
-			Params: core.Params{Risk: guard.RiskLimits{
-				Stops: guard.StopLimits{LossBps: 200, TrailingBps: 400, ProfitBps: 1000}}},
-		})
+		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Rules: core.Rules})
 	}
 	return a
 }
@@ -182,8 +181,8 @@ func (a *agent) trade() {
 // contents is what a browser gets.
 type contents struct {
 	Document, Name, Level, State, Why string
-	Cards, Audit                      []struct{ Name, Value, Small string }
-	Guards, Sources                   []struct {
+	Audit                             []struct{ Name, Value, Small string }
+	Blocks, Sources                   []struct {
 		Name string
 		OK   bool
 		Text string
@@ -197,10 +196,11 @@ type contents struct {
 		Warnings []string
 	}
 	Chart struct {
-		Last                  uint64
-		Tick                  []int64
-		Low, Stop, TakeProfit []float64
-		Orders                []struct {
+		Last        uint64
+		Tick        []int64
+		Low, Equity []float64
+		Levels      *chart.Levels
+		Orders      []struct {
 			Column      int
 			Side, Price string
 		}
@@ -211,10 +211,7 @@ type contents struct {
 // sentences returns a line for each text that is not for auditors.
 func (c *contents) sentences() string {
 	lines := []string{c.State, c.Why}
-	for _, card := range c.Cards {
-		lines = append(lines, card.Name, card.Value, card.Small)
-	}
-	for _, check := range slices.Concat(c.Guards, c.Sources) {
+	for _, check := range slices.Concat(c.Blocks, c.Sources) {
 		lines = append(lines, check.Name, check.Text)
 	}
 	for _, activity := range c.Activities {
@@ -271,7 +268,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		c := a.until(path, at(8))
 		before[i] = c
 		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading. Holding 1." ||
-			c.Why != a.why[7] {
+			c.Why != "The strategy requested no change." {
 			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
 		}
 		p := c.Chart
@@ -283,12 +280,6 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		}
 		if !reflect.DeepEqual(p.Quarantine, []core.Code{5: core.OracleStale, 6: core.OracleStale, 7: ""}) {
 			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantine)
-		}
-		// The trailing stop passes the stop-loss at a high of 105.
-		if !reflect.DeepEqual(p.Stop, []float64{0, 0, 0, 100.45, 100.45, 100.8, 101.76, 102.72}) ||
-			p.TakeProfit[7] != 112.75 {
-			t.Errorf("expected the stops and the take-profit of an entry at 102.5, found %v and %v",
-				p.Stop, p.TakeProfit)
 		}
 		var said []string
 		for _, s := range c.Activities {
@@ -315,8 +306,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	a = start(t, dir, true)
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, func(c *contents) bool { return c.Chart.Last == 8 })
-		if !reflect.DeepEqual(c.Chart, before[i].Chart) || !reflect.DeepEqual(c.Activities, before[i].Activities) ||
-			c.Why != before[i].Why {
+		if !reflect.DeepEqual(c.Chart, before[i].Chart) || !reflect.DeepEqual(c.Activities, before[i].Activities) {
 			t.Errorf("%s after a restart: expected\n%+v\nfound\n%+v", path, before[i], c)
 		}
 	}
@@ -335,22 +325,30 @@ func TestTheChartShowsRecordedCandlesButNoUnlockTick(t *testing.T) {
 	}
 }
 
-func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
-	a := start(t, t.TempDir(), true)
-	a.ticks(100, func(t *core.Tick) { t.Position = 7 * fixed.One })
+func TestChartOnCandlesEndsWithTheMarkAndHasEachFillInItsCandle(t *testing.T) {
+	a := start(t, t.TempDir(), true, time.Second)
+	closed := func(t *core.Tick) {
+		open := 1_700_000_000_000 + int64(t.Tick-1)*1000
+		t.Obs.Candles = &core.Candles{Candle: core.Candle{MS: open, Low: t.Facts.Price, Close: t.Facts.Price}}
+	}
+	buy := core.Outcome{Side: core.Buy, Result: core.Filled, Fills: []core.Fill{{Qty: fixed.One, Price: fixed.One}}}
+	a.ticks(90, nil) // without a network
+	a.ticks(100, closed)
+	a.commit(ledger.KindOutcome, buy)
+	a.ticks(101, closed)
+	a.commit(ledger.KindOutcome, buy)
 	a.server.Set(report.Snapshot{
-		Report: v1alpha1.Report{
-			Phase:    v1alpha1.PhaseRunning,
-			Tick:     1,
-			Position: v1alpha1.PositionReport{Quantity: "0"},
-		},
+		Report: *a.server.Status().Report, Price: report.Price{Value: "97"}, Equity: "996",
+		Limits: &report.Limits{EntryPrice: "101", StopPrice: "95", TargetPrice: "120"},
 	})
-	a.until("/events", func(c *contents) bool {
-		return strings.Contains(fmt.Sprint(c.Cards), "{Position 0 changed since the last tick}")
-	})
+	got := a.until("/events", func(c *contents) bool { return len(c.Chart.Orders) == 2 && c.Chart.Levels != nil }).Chart
+	const want = "[100 101 97] [1000 1000 996] [{1 buy 1} {2 buy 1}] &{101 95 120}"
+	if text := fmt.Sprint(got.Low, got.Equity, got.Orders, got.Levels); text != want {
+		t.Errorf("want the lows, equities, orders and levels %s, got %s", want, text)
+	}
 }
 
-func TestEveryBlockIsShown(t *testing.T) {
+func TestEveryBlockIsShownOnce(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Facts.WantWhy = reason.StoppedOut })
 	a.server.Set(report.Snapshot{
@@ -359,15 +357,12 @@ func TestEveryBlockIsShown(t *testing.T) {
 			{Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "stale prices", Remedy: "check"},
 		}},
 	})
-	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) == 3 })
+	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" })
 	if want := "Not buying, because a flatten command is in effect."; c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
-	if c.Guards[0].OK || c.Guards[1].OK || c.Guards[1].Name != "stale prices" || c.Guards[1].Text != "check" {
-		t.Errorf("expected both blocks in the way, found %+v", c.Guards)
-	}
-	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != explain.Reason(reason.StoppedOut) {
-		t.Errorf("expected a strategy that does not count in the way, found %+v", last)
+	if got, want := fmt.Sprint(c.Blocks), "[{stale prices false check}]"; got != want {
+		t.Errorf("expected only the block that the headline lacks, %s, found %s", want, got)
 	}
 }
 

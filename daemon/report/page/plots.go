@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
@@ -18,25 +18,30 @@ const (
 	wholeColumns = 600
 )
 
-// plots turns records into the page's two charts.
+// plots turns records into the page's two charts. They have a column for each candle, or for each
+// tick of an agent without candles.
 type plots struct {
+	candleMS      int64 // 0 without candles
 	latest, whole *chart.Chart
 	last          uint64 // tick
 	action        core.Action
 	quarantine    core.Quarantine // at the last tick
 
-	// A tick's record has no stop levels, so the manifest's follow from the boot record and the fills.
-	// If the page has not seen either, it draws no level. The card "Mark price" has the whole stop.
-	limits          guard.RiskLimits
-	qty, cost, high fixed.Value
+	newest chart.Point
+	// forming has the fills whose candle has not closed yet.
+	forming []fill
+}
+
+type fill struct {
+	ms int64
+	chart.Order
 }
 
 func (p *plots) reset() {
-	*p = plots{latest: chart.NewRolling(latestTicks), whole: chart.New(wholeColumns), limits: p.limits}
+	*p = plots{candleMS: p.candleMS, latest: chart.NewRolling(latestTicks), whole: chart.New(wholeColumns)}
 }
 
-// tick adds the tick's candles, or its price if it has none. After a gap in the ticks' numbers the
-// charts start over.
+// tick adds the tick's candles, or its price. After a gap in the ticks' numbers the charts start over.
 func (p *plots) tick(t *core.Tick) {
 	if t.Tick != p.last+1 {
 		p.reset()
@@ -44,42 +49,36 @@ func (p *plots) tick(t *core.Tick) {
 	p.last = t.Tick
 	p.quarantine = t.Quarantine
 	p.intent(t.Act)
-	if t.Obs.Unlock { // it repeats the previous observation
-		return
-	}
 	f := t.Facts
-	point := chart.Point{
-		Tick:     t.Tick,
-		Equity:   f.Equity,
-		Drawdown: 100 * f.Risk.DrawdownBps,
-		Flags:    chart.FlagsOf(f, &t.Quarantine, t.Position > 0),
-	}
-	if t.Quarantine.Active {
-		point.Quarantine = t.Quarantine.Reason
-	}
-	if t.Position == 0 {
-		p.qty = 0
-		p.cost = 0
-		p.high = 0
-	} else if entry, err := p.cost.Div(p.qty, fixed.Ceil); err == nil {
-		p.high = max(p.high, f.Price)
-		stops := p.limits.StopsAt(f.TicksHeld, entry, p.high)
-		point.Stop = guard.HighestStop(stops, entry, p.high)
-		point.TakeProfit, _ = guard.Target(stops, entry) // 0 if it overflows
-	}
 	candles := []core.Candle{{MS: t.Obs.MS, Open: f.Price, High: f.Price, Low: f.Price, Close: f.Price}}
 	if c := t.Obs.Candles; c != nil {
 		candles = append(slices.Clone(c.Missed), c.Candle)
+	} else if t.Obs.Unlock || p.candleMS > 0 { // an unlock tick repeats the previous observation
+		return
 	}
 	for _, c := range candles {
-		point.MS = c.MS
-		point.Open = c.Open
-		point.High = c.High
-		point.Low = c.Low
-		point.Close = c.Close
-		p.latest.Add(&point)
-		p.whole.Add(&point)
+		p.newest = chart.Point{
+			Tick: t.Tick, MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close,
+			Equity: f.Equity, Drawdown: 100 * f.Risk.DrawdownBps, Quarantine: p.quarantineReason(),
+		}
+		p.latest.Add(&p.newest)
+		p.whole.Add(&p.newest)
 	}
+	for ; len(p.forming) > 0 && p.forming[0].ms < p.newest.MS+p.candleMS; p.forming = p.forming[1:] {
+		p.mark(p.forming[0])
+	}
+}
+
+func (p *plots) quarantineReason() core.Code {
+	if !p.quarantine.Active {
+		return ""
+	}
+	return p.quarantine.Reason
+}
+
+func (p *plots) mark(f fill) {
+	p.latest.Mark(f.ms, f.Order)
+	p.whole.Mark(f.ms, f.Order)
 }
 
 // intent remembers an order, whose reason its outcome lacks.
@@ -89,8 +88,8 @@ func (p *plots) intent(a *core.Action) {
 	}
 }
 
-// outcome marks an order's first fill, or a burn, at the last tick.
-func (p *plots) outcome(o *core.Outcome) {
+// outcome marks an order's first fill, or a burn. ms is the time of its record.
+func (p *plots) outcome(ms int64, o *core.Outcome) {
 	order := chart.Order{Side: o.Side}
 	if o.Stop {
 		order.Reason = "exchange stop"
@@ -107,13 +106,46 @@ func (p *plots) outcome(o *core.Outcome) {
 	case o.Side != core.Burn || o.Result != core.Filled:
 		return
 	}
-	p.latest.Mark(math.MaxInt64, order)
-	p.whole.Mark(math.MaxInt64, order)
-	for _, f := range o.Fills {
-		if cost, err := f.Qty.Mul(f.Price, fixed.Ceil); err == nil && o.Side == core.Buy {
-			// The core has booked both without overflow.
-			p.qty += f.Qty
-			p.cost += cost
-		}
+	if p.candleMS == 0 {
+		p.mark(fill{math.MaxInt64, order})
+	} else if len(p.forming) < latestTicks {
+		p.forming = append(p.forming, fill{ms, order})
+	}
+}
+
+// current returns the latest chart, after the strategy's history, or the whole one. It ends with the
+// price and the equity of s, and has the levels of its position.
+func (p *plots) current(whole bool, history []chart.Point, s *report.Status) *chart.Chart {
+	c := p.latest.After(history)
+	if whole {
+		c = p.whole.After(nil)
+	}
+	price, errPrice := fixed.Parse(s.Price.Value)
+	equity, errEquity := fixed.Parse(s.Equity)
+	if errPrice == nil && errEquity == nil && s.Ready() && p.newest.Close > 0 {
+		c.Add(p.pointAt(s.Price.Time.UnixMilli(), price, equity))
+	}
+	for _, f := range p.forming {
+		c.Mark(math.MaxInt64, f.Order)
+	}
+	if l := s.Limits; l != nil && l.EntryPrice != "" && s.Ready() {
+		c.Levels = &chart.Levels{Entry: l.EntryPrice, Stop: l.StopPrice, Target: l.TargetPrice}
+	}
+	return c
+}
+
+// pointAt returns the column that follows the newest one: the forming candle, or the latest price.
+func (p *plots) pointAt(ms int64, price, equity fixed.Value) *chart.Point {
+	before := &p.newest
+	open := price
+	if p.candleMS > 0 {
+		open = before.Close
+		ms = before.MS + p.candleMS
+	}
+	const million = 1e6
+	ofPeak := float64(equity) / float64(max(before.Equity, 1)) * (million - float64(before.Drawdown))
+	return &chart.Point{
+		Tick: p.last, MS: max(ms, before.MS), Open: open, High: max(open, price), Low: min(open, price), Close: price,
+		Equity: equity, Drawdown: int64(max(million-ofPeak, 0)), Quarantine: p.quarantineReason(),
 	}
 }

@@ -15,6 +15,8 @@ import (
 var (
 	//go:embed page.html
 	layout string
+	//go:embed money.html
+	moneyLayout string
 	//go:embed page.css
 	style string
 	//go:embed page.js
@@ -39,7 +41,8 @@ var agentDocument = assemble(layout, "", script)
 func assemble(layout, ownStyle, ownScript string) *document {
 	css := chart.Style(controlStyle + style + ownStyle)
 	js := chart.Script(controlScript + sharedScript + ownScript)
-	text := []byte(strings.NewReplacer("{{style}}", css, "{{script}}", js, "{{charts}}", chart.HTML).Replace(layout))
+	parts := strings.NewReplacer("{{style}}", css, "{{script}}", js, "{{charts}}", chart.HTML, "{{money}}", moneyLayout)
+	text := []byte(parts.Replace(layout))
 	sum := sha256.Sum256(text)
 	return &document{
 		text:   text,

@@ -17,7 +17,31 @@ const list = (id, data, row) => change(id, data || [], (e, all) => {
   e.replaceChildren(...all.map(row));
   e.closest("section")?.toggleAttribute("hidden", !all.length);
 });
-const state = (level, text) => change("state", [level, text], e => { e.className = level; e.textContent = text; });
+const write = (id, text) => change(id, text ?? "", (e, text) => { e.textContent = text; });
+function state(level, text, todo) {
+  change("state", [level, text], e => {
+    const [, lead, rest] = text.match(/^(.*?(?:\.(?= )|(?= \()|$))(.*)$/s); // the explanation is set smaller
+    e.className = level;
+    e.replaceChildren(group("span", lead, make("small", rest)));
+  });
+  write("todo", todo);
+}
+function fact(f) {
+  const value = make("dd", f.value, { "+": "up", "-": "down" }[f.value[0]]);
+  if (f.small) value.append(make("small", f.small));
+  return group("div", make("dt", f.name), value);
+}
+// A bar repeats its text, so a screen reader skips it.
+function bar(b) {
+  const part = (percent, of) => { const e = make("i", "", of); e.style.width = `${percent}%`; return e; };
+  const track = Object.assign(group("div", part(b.lost, "lost"), part(b.reserved, "reserved")), { className: "track", ariaHidden: "true" });
+  return group("div", make("span", b.text), track);
+}
+function showMoney(m) {
+  for (const id of ["equity", "old", "risk", "riskNote", "gap", "warning"]) write(id, m[id]);
+  change("figures", m.facts, (e, all) => e.replaceChildren(...all.map(fact)));
+  change("bars", m.bars ?? [], (e, all) => e.replaceChildren(...all.map(bar)));
+}
 function trades(e, table) {
   e.hidden = !table;
   if (!table) return;
@@ -32,14 +56,19 @@ function trades(e, table) {
 // opens the stream again. A browser does that by itself after most errors, but not after all.
 function follow(url, show) {
   let source, silence, documentID;
-  const lost = () => state("bad", "No connection. What you see may be out of date.");
+  let heard;
+  const lost = () => state("bad", `No connection. ${heard ? `What you see is from ${heard.toUTCString().slice(5, 22)} UTC.` : ""}`, "Check that the daemon runs, and your network.");
   function take(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
     documentID = now.document;
     document.title = `${now.name} – ${now.state}`;
-    change("name", now.name, (e, name) => { e.textContent = name; });
-    at("money").hidden = !now.realMoney;
-    state(now.level, now.state);
+    write("name", now.name);
+    heard = new Date();
+    at("real").hidden = !now.realMoney;
+    at("controls").hidden = !now.controls;
+    state(now.level, now.state, now.todo);
+    showMoney(now.money);
+    change("others", now.others ?? [], (e, all) => e.replaceChildren(...all.map(text => make("p", text))));
     show(now);
   }
   function listen() {

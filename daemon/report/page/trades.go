@@ -15,9 +15,11 @@ type tradeTable struct {
 	Warnings []string   `json:"warnings"`
 }
 
-// tradeTable returns nil while there is nothing to show. The caller holds p.mu.
-func (p *Page) tradeTable() *tradeTable {
+// tradeTable returns nil while there is nothing to show. open is the result of an open trade. The
+// caller holds p.mu.
+func (p *Page) tradeTable(open string) *tradeTable {
 	list := p.trades.List()
+	list.ShowOpenResult(open)
 	if len(list.Rows) == 0 {
 		return nil
 	}

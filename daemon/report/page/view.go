@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/clip"
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
@@ -27,14 +25,15 @@ type contents struct {
 	Name     string `json:"name"`
 	// RealMoney is false on paper, a demo or a testnet.
 	RealMoney bool `json:"realMoney"`
-	// Level classifies the state: good, warn, bad or wait.
-	Level      string       `json:"level"`
-	State      string       `json:"state"`
-	Why        string       `json:"why"`
-	Refusals   []refusal    `json:"refusals"`
-	Losses     *losses      `json:"losses"`
-	Cards      []fact       `json:"cards"`
-	Guards     []check      `json:"guards"`
+	verdict
+	// InAccount is Options.InAccount.
+	InAccount bool `json:"inAccount"`
+	// Why is what the strategy says, and when it is asked next.
+	Why    string   `json:"why"`
+	Money  *money   `json:"money"`
+	Others []string `json:"others"`
+	// Blocks are those that the verdict does not name.
+	Blocks     []check      `json:"blocks"`
 	Sources    []check      `json:"sources"`
 	Preflight  []check      `json:"preflight"`
 	Activities []activity   `json:"activities"`
@@ -59,7 +58,7 @@ type request struct {
 func requestOf(u explain.Units, r *v1alpha1.BuyRequest) *request {
 	return &request{
 		ID:       r.ID,
-		Terms:    "That is " + u.Terms(r.Quantity, r.Price, r.WorstPrice) + ".",
+		Terms:    status.Terms(u, r),
 		Reason:   explain.Quotation(r.Reason),
 		Expiry:   r.Expires.UTC().Format("It lapses on 2 Jan at 15:04:05 UTC."),
 		Approved: r.Approved,
@@ -72,7 +71,7 @@ type fact struct {
 	Small string `json:"small,omitempty"`
 }
 
-// check is a guard's verdict on a buy, or whether a source's price is usable.
+// check is a block of a buy, a line of the preflight, or whether a source's price is usable.
 type check struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
@@ -107,35 +106,6 @@ func (p *Page) addActivity(s activity) {
 	p.activities = append([]activity{s}, p.activities...)
 }
 
-// refusal is a reason for which buys were refused. It stays on the page after its cause has ended.
-type refusal struct {
-	Text string `json:"text"`
-	// Count is the number of ticks at which it refused a buy, and Last the time of the last one.
-	Count int    `json:"count"`
-	Last  string `json:"last"`
-	// cause is equal for refusals that differ only in their amounts and times.
-	cause string
-}
-
-// addRefusal notes a tick's refusal, if any.
-func (p *Page) addRefusal(t *core.Tick) {
-	r := refusal{Text: plain(p.units.Refusal(t)), Count: 1}
-	if r.Text == "" {
-		return
-	}
-	r.Last = tickTime(t)
-	r.cause = explain.CauseCode(explain.RefusalCode(t), t)
-	if i := slices.IndexFunc(p.refusals, func(old refusal) bool { return old.cause == r.cause }); i >= 0 {
-		r.Count += p.refusals[i].Count
-		p.refusals = slices.Delete(p.refusals, i, i+1)
-	}
-	p.refusals = slices.Insert(p.refusals[:min(len(p.refusals), maxRefusals-1)], 0, r)
-}
-
-func tickTime(t *core.Tick) string {
-	return time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")
-}
-
 // longestText is the maximum length, in characters, of text from a strategy, a source or a venue.
 const longestText = 400
 
@@ -164,13 +134,15 @@ func (p *Page) text(whole bool) ([]byte, error) {
 		return m.text, nil
 	}
 	status := p.Status()
+	var others []report.Other
+	if p.Others != nil { // it may read ledgers
+		others = p.Others()
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := p.contents(&status)
-	c.Chart = p.plots.latest
-	if whole {
-		c.Chart = p.plots.whole
-	}
+	c := p.contents(&status, time.Now())
+	c.Others = othersNotes(others)
+	c.Chart = p.plots.current(whole, *cmp.Or(p.warmUp.Load(), new([]chart.Point)), &status)
 	c.Chart.Units = chart.UnitsOf(p.units)
 	text, err := json.Marshal(c)
 	m.at = time.Now()
@@ -178,28 +150,26 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	return text, err
 }
 
-func (p *Page) contents(s *report.Status) *contents {
+func (p *Page) contents(s *report.Status, now time.Time) *contents {
+	s.Market = p.Market
+	summary := report.Summarize([]report.Status{*s})
 	c := &contents{
 		Document:   agentDocument.id,
 		Name:       p.Name,
+		RealMoney:  p.RealMoney,
+		verdict:    verdictOf(p.units, s),
+		InAccount:  p.InAccount,
+		Why:        p.why(s),
+		Money:      moneyOf(&summary, now),
+		Blocks:     furtherBlocks(s),
 		Sources:    sources(p.units, s.Sources),
 		Activities: p.activities,
+		Trades:     p.tradeTable(s.OpenResult(now)),
+		Details:    details(p.units, s.Report, now),
 		Audit:      ledgerFacts(s),
+		Controls:   p.Token != nil,
 	}
-	c.Level, c.State = state(p.units, s)
-	c.Refusals = p.refusals
-	c.RealMoney = p.RealMoney
-	c.Trades = p.tradeTable()
-	c.Losses = lossesOf(p.units, s.Report)
-	if r := s.Report; r != nil && r.Capital != "" {
-		c.Details = append(c.Details, fact{Name: "Capital", Value: p.units.Money(r.Capital)})
-	}
-	if len(c.Losses.Bars) > 0 {
-		c.Details = append(c.Details, fact{
-			Name:  "Loss limits",
-			Value: explain.Sentences("with a stop, they hold "+explain.Proviso, p.units.Gap(s.Report.Position.Value)),
-		})
-	}
+	c.Money.Facts = append(c.Money.Facts, positionFact(p.units, &summary.Agents[0]), priceFact(p.units, s, now))
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {
@@ -207,155 +177,39 @@ func (p *Page) contents(s *report.Status) *contents {
 		}
 		c.Preflight = append(c.Preflight, row)
 	}
-	if t := p.last; t != nil {
-		c.Why = plain(p.units.Tick(t).Text())
-		c.Guards = guards(p.units, t, s.Report)
-		c.Cards = cards(p.units, t, s.Report)
-	}
 	if r := s.Report; r != nil && r.BuyRequest != nil {
 		c.Request = requestOf(p.units, r.BuyRequest)
-		c.Why = "" // the request has the reason, which a later tick lacks
 	}
-	c.Controls = p.Token != nil
 	return c
 }
 
-// state returns the agent's state in a sentence or two.
-func state(u explain.Units, s *report.Status) (level, text string) {
-	r := s.Report
-	switch s.State() {
-	case status.StateStarting:
-		if r == nil {
-			return "wait", explain.Sentences("starting", plain(s.NotReady.Detail))
-		}
-		return "wait", "Starting. Waiting for the first tick."
-	case status.StateHalted:
-		return "bad", explain.WithDetail("Halted, so it neither buys nor sells", plain(r.Message)) + "."
-	case status.StateStopped:
-		return "wait", "Stopped."
-	case status.StateOrderUnknown:
-		return "bad", "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + "."
-	case status.StateSelling:
-		return "warn", "Selling. It keeps trying until the position is sold."
-	case status.StatePaused, status.StateNotBuying:
-		return "warn", notBuying(u, r)
-	case status.StateBuyRequested:
-		if r.BuyRequest.Approved {
-			return "wait", "Approved. The price has moved, so it buys only if the price comes back."
-		}
-		return "warn", u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price)
-	case status.StateStrategyDown:
-		return "warn", "The strategy is down. It " + plain(r.StrategyOutage.String()) + "."
-	case status.StateRunning:
-		return "good", trading(u, r)
-	default:
-		return "bad", explain.WithDetail("Not working", plain(s.NotReady.String())) + "."
-	}
-}
-
-func notBuying(u explain.Units, r *v1alpha1.Report) string {
-	b := r.Blocked()
-	if b.Code == string(reason.Quarantined) && r.Quarantine.Active {
-		return "In quarantine and not buying, because " + explain.Meaning(core.Code(r.Quarantine.Reason)) + "."
-	}
-	atLimit := status.DescribeLosses(u, r.Losses, time.Now(), "flatten").NotBuying(reason.Code(b.Code))
-	return cmp.Or(atLimit, explain.Sentences("not buying, because "+plain(b.Cause())))
-}
-
-func trading(u explain.Units, r *v1alpha1.Report) string {
+// why returns what the strategy said at the last tick, and when it is asked next. It leaves a block to
+// the verdict.
+func (p *Page) why(s *report.Status) string {
+	var last string
 	switch {
-	case r.OpenIntent:
-		return "Trading. Waiting for the result of an order."
-	case r.Position.Quantity != "0":
-		return "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
+	case p.last == nil, s.State() == status.StateBuyRequested: // a request has its own reason
+		return ""
+	case s.State() == status.StateRunning && p.last.Act == nil && p.last.Position == 0:
+		last = p.units.Tick(p.last).Text()
+	default: // its order is out of date
+		last = p.units.Signal(p.last)
 	}
-	return "Trading. No position."
+	return explain.Sentences(plain(last), status.NextCandle(s.NextCandle))
 }
 
-func cards(u explain.Units, t *core.Tick, r *v1alpha1.Report) []fact {
-	f := t.Facts
-	position := fact{Name: "Position", Value: t.Position.String(), Small: "flat"}
-	if t.Position > 0 {
-		position.Small = fmt.Sprintf("%s if sold now, after all costs", u.PnL(f.Profit.Profit.String()))
-	}
-	switch {
-	case r == nil || r.Position.Quantity == "":
-	case r.KnownQuantity() == v1alpha1.QuantityUnknown:
-		position.Value = v1alpha1.QuantityUnknown
-		position.Small = u.Quantity(r.Position.Quantity) + ", not counting the order whose result is unknown"
-	case r.Position.Quantity != position.Value: // a tick's record precedes its fills, and a stop between ticks
-		position.Value = r.Position.Quantity
-		position.Small = "changed since the last tick"
-	}
-	position.Value = u.Quantity(position.Value)
-	equity := fact{
-		Name:  "Equity",
-		Value: u.Money(f.Equity.String()),
-		Small: bps(f.Risk.DrawdownBps) + " below its peak",
-	}
-	if f.Risk.DrawdownBps == 0 {
-		equity.Small = "at its peak"
-	}
-	price := fact{
-		Name:  "Price",
-		Value: u.Price(f.Price.String()),
-		Small: fmt.Sprintf("tick %d, %s", t.Tick, tickTime(t)),
-	}
-	if !f.Fresh.OK {
-		price.Value = v1alpha1.QuantityUnknown
-	}
-	all := []fact{price, position, equity}
-	if r != nil && r.Mark.Price != "" {
-		m := &r.Mark
-		note := u.MarkNote(time.Since(m.Time.Time).Milliseconds(), r.Position.StopPrice, m.IgnoredBid)
-		all = append(all, fact{Name: "Mark price", Value: u.Price(m.Price), Small: note})
-	}
-	if r != nil && r.ExchangeStop != nil {
-		stop := fact{Name: "Exchange stop", Value: "none"}
-		if s := r.ExchangeStop; s.Open() {
-			stop.Value = u.Price(s.Trigger)
-			stop.Small = fmt.Sprintf("%s, for %s", s.State, u.Quantity(s.Quantity)) +
-				status.Confirmed(r.Position.StopConfirmTime.Time, time.Now())
-		}
-		all = append(all, stop)
-	}
-	if r != nil && r.Position.Remainder != "" {
-		all = append(all, fact{Name: "Remainder", Value: u.Quantity(r.Position.Remainder), Small: status.RemainderNote})
-	}
-	if r != nil && r.Position.RealizedPnL != "" {
-		all = append(all, fact{Name: "Realized PnL", Value: u.PnL(r.Position.RealizedPnL),
-			Small: "after all costs" + u.Burned(r.Position.Burned)})
-	}
-	if r != nil && r.Position.PnLToday != "" {
-		all = append(all, fact{Name: "PnL today", Value: u.PnL(r.Position.PnLToday),
-			Small: "since 00:00 UTC, with any open position"})
-	}
-	return all
-}
-
-func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
-
-// guards returns every block of a buy, followed by the strategy's verdict.
-func guards(u explain.Units, t *core.Tick, r *v1alpha1.Report) (all []check) {
-	if r == nil || r.Phase != v1alpha1.PhaseRunning {
+// furtherBlocks returns the blocks of a buy that neither the verdict nor the position explains.
+func furtherBlocks(s *report.Status) (all []check) {
+	if !s.Ready() {
 		return nil
 	}
-	for _, b := range r.Blocks {
-		all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
+	named := s.State() == status.StatePaused || s.State() == status.StateNotBuying
+	for i, b := range s.Report.Blocks {
+		if (i > 0 || !named) && b.Code != string(reason.PositionOpen) {
+			all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
+		}
 	}
-	if r.BuyRequest != nil && !r.BuyRequest.Approved {
-		all = append(all, check{Name: "Approval", Text: "a buy waits for your approval"})
-	}
-	if all == nil && r.Ticked() {
-		all = append(all, check{Name: "Limits and rules", OK: true, Text: "nothing blocks a buy"})
-	}
-	if m := &t.Facts.Market; m.BelowBand && m.TrendUp && m.VolumeHigh {
-		return append(all, check{Name: "Strategy", OK: true, Text: "wants to buy"})
-	}
-	return append(all, check{
-		Name: "Strategy",
-		Text: plain(cmp.Or(u.InTick(t.Facts.WantWhy, t), "no buy signal at this tick")),
-	})
+	return all
 }
 
 // sources returns each source's price at the last tick, and why the price is unusable, if it is.

@@ -169,9 +169,13 @@ func (l *List) Table() [][]string {
 		if t.Note != "" {
 			why = strings.TrimSpace(why + " (" + t.Note + ")")
 		}
+		pnl := cmp.Or(t.unrealized, money(t.Net))
+		if t.unrealized != "" && t.Net != 0 {
+			pnl += ", and " + money(t.Net) + " realized"
+		}
 		table = append(table, []string{
 			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit),
-			money(t.Fees), money(t.Net), cmp.Or(line(why), "-"), line(entry),
+			money(t.Fees), pnl, cmp.Or(line(why), "-"), line(entry),
 		})
 	}
 	return table

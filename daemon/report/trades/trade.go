@@ -78,6 +78,8 @@ type Trade struct {
 	Note string `json:"note,omitempty"`
 	// Warning has the codes of a backtest's warnings that touch the trade, separated by commas.
 	Warning string `json:"warning,omitempty"`
+	// unrealized is what a table shows as the PnL of an open trade: see List.ShowOpenResult.
+	unrealized string
 }
 
 // Costs are the trading costs. A positive value is a loss.

@@ -2,16 +2,20 @@ package simulation
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/csv"
+	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -136,4 +140,27 @@ func exportedSums(dir string) func(column string) fixed.Value {
 		}
 		return sum
 	}
+}
+
+// wrongMoney returns the amounts of a market's status that are not those of the exchange's books at the
+// latest price. The mark may be a stop check old, and a source may be a basis point below the venue.
+func (w *twin) wrongMoney(market int, s *report.Status) (all []string) {
+	m := w.markets[market]
+	if !m.holds() || s.Report.Position.Cost == "" {
+		return nil
+	}
+	w.markChecks++
+	mark := fixed.MustParse(cmp.Or(s.Report.Mark.Price, "0"))
+	near := func(at time.Duration) bool { return distance(mark, w.price(market, at)) <= mark/5000 }
+	if !near(dayTime()) && !near(dayTime()-15*time.Second) {
+		all = append(all, fmt.Sprintf("%s has the mark %s at a price of %s", m.coin, mark, w.price(market, dayTime())))
+	}
+	cash, _ := m.flows()
+	pnl := cash + must(m.agents().Mul(mark, fixed.Floor))
+	equity := fixed.MustParse(s.Report.Capital) + pnl
+	if distance(fixed.MustParse(s.Report.Position.PnL), pnl) >= cent || distance(fixed.MustParse(s.Equity), equity) >= cent {
+		all = append(all, fmt.Sprintf("%s shows a PnL of %s and an equity of %s, but the books give %s and %s",
+			m.coin, s.Report.Position.PnL, s.Equity, pnl, equity))
+	}
+	return all
 }

@@ -119,21 +119,30 @@ func (s setUp) candle() time.Duration {
 func (s setUp) price(market int, at time.Duration) fixed.Value {
 	bps := 15 * int64(max(at+30*time.Minute, 0)/time.Hour%3)
 	if s.trails(market) && at >= s.storyAt(market, at).rally() {
-		bps += rallyBps
+		bps += s.stopLossBps() + rallyBps
 	}
 	if story := s.storyAt(market, at); story.fallBps > 0 && at >= story.exit {
-		bps = -story.fallBps - map[string]int64{"one": 500, "two": 500, "mcp": 300}[s.file] // stopLossBps
+		bps = -story.fallBps - s.stopLossBps()
 	}
 	return scale([]fixed.Value{2000 * fixed.One, 1000 * fixed.One}[market], bps)
 }
 
+// stopLossBps returns that of the file.
+func (s setUp) stopLossBps() int64 {
+	if s.venue == "kraken" && !s.pushed() {
+		return 1000
+	}
+	return 500
+}
+
 // manifest returns the file of taud init with the edits of docs/live.md. A service replaces the
-// program, because a child process has no virtual time.
+// program, because a child process has no virtual time. A run is too short for candles of 4h, and has
+// daily ones only if its story fits them.
 func (s setUp) manifest() string {
 	text := string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
 	text = regexp.MustCompile(`(?s)program:.*?\{name: ema\}`).
 		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
-	text = strings.Replace(text, "interval: 1h", fmt.Sprintf("interval: %.0fh", s.candle().Hours()), 1)
+	text = regexp.MustCompile(`interval: \d+h`).ReplaceAllString(text, fmt.Sprintf("interval: %.0fh", s.candle().Hours()))
 	if s.twice {
 		text = regexp.MustCompile(`cooldownTicks: \d+`).ReplaceAllString(text, "cooldownTicks: 0")
 	}

@@ -39,8 +39,9 @@ var (
 const (
 	// holdTime is how long after a cancel coinsHeld frees the coins.
 	holdTime = 3 * time.Second
-	// rallyBps lifts the trailing stop more than a step above the fixed one.
-	rallyBps = 600
+	// rallyBps, on top of the distance of the fixed stop, lifts the trailing stop more than a step above
+	// that one.
+	rallyBps = 100
 )
 
 // trails reports whether a market has a rally. One that falls has none, so that it ends in a loss.

@@ -63,10 +63,10 @@ type twin struct {
 	// trades are those of each market. booked has what they include of each order.
 	trades [][]twinTrade
 	booked map[string]fixed.Value
-	// done names the owner's acts. flatChecks counts the comparisons of PnL after a trade, and
-	// joins the buys that found a remainder.
-	done              []string
-	flatChecks, joins int
+	// done names the owner's acts. flatChecks counts the comparisons of PnL after a trade,
+	// markChecks those during one, and joins the buys that found a remainder.
+	done                          []string
+	flatChecks, markChecks, joins int
 
 	mu sync.Mutex // guards all that follows
 	// routes has the connections to each host, as a process whose death cuts them.

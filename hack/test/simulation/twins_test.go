@@ -130,6 +130,7 @@ func (w *twin) inspect() {
 		}
 		if !w.isTrading(i) {
 			w.inspectBooks(w.markets[i], s.Report.Position.RealizedPnL)
+			wrong = append(wrong, w.wrongMoney(i, &s)...)
 		}
 		for _, complaint := range w.complaints(i, &s) {
 			wrong = append(wrong, coin+" "+complaint)
@@ -423,7 +424,7 @@ func runTwins(t *testing.T, from, to, step uint64) {
 	counts := map[harm]int{}
 	swaps := swapTally{}
 	acts := actTally{namedLimitation: {}}
-	var seeds, events, alike, failed, flatChecks, joins int
+	var seeds, events, alike, failed, flatChecks, markChecks, joins int
 	for seed := from; seed < to; seed += step {
 		seeds++
 		d := drawDay(seed)
@@ -432,6 +433,7 @@ func runTwins(t *testing.T, from, to, step uint64) {
 		swaps.add(w)
 		acts.add(w)
 		flatChecks += w.flatChecks
+		markChecks += w.markChecks
 		joins += w.joins
 		if identical {
 			alike++
@@ -451,7 +453,8 @@ func runTwins(t *testing.T, from, to, step uint64) {
 		t.Logf("%s: met %d of %d times; at most %v without a stop", name, row.met, row.drawn, row.longestGap)
 	}
 	acts.log(t)
-	t.Logf("PnL was compared with the cash flow %d times; %d buys found a remainder", flatChecks, joins)
+	t.Logf("PnL was compared with the books %d times after a trade, and %d during one; %d buys found a remainder",
+		flatChecks, markChecks, joins)
 	for _, h := range []harm{
 		needlessOrders, missedOrders, manualSteps, falseStatuses, extraMessages, longStopGaps, otherTrades,
 		wrongBooks, ownCoinsSold,

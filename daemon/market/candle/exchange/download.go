@@ -24,6 +24,9 @@ const (
 	maxAttempts = 6
 )
 
+// ErrUnreachable means that an exchange has not responded to the first request of a download.
+var ErrUnreachable = errors.New("check the network")
+
 // Download is a request for past candles.
 type Download struct {
 	// Dir is the folder of the file, which is named after the exchange, market and interval. So a
@@ -107,8 +110,10 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Writer, file *File) (first int64, _ error) {
 	begin := from
 	to := d.To.UnixMilli()
+	responded := false
 	for attempt := 1; ; attempt++ {
 		err := c.read(ctx, from, to, func(closed []candle.Candle, next int64) error {
+			responded = true
 			var lines []byte
 			for i := range closed {
 				lines = closed[i].AppendCSV(lines)
@@ -133,6 +138,11 @@ func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Write
 		if err != nil && ctx.Err() != nil {
 			return first, ctx.Err()
 		}
+		// Without a first response the network is probably down, and the user should not wait for that.
+		if errors.As(err, &failure) && !responded && (failure.Code == remote.Connect || failure.Code == remote.Deadline) {
+			return first, fmt.Errorf("%w; %w", err, ErrUnreachable)
+		}
+		responded = true
 		if !errors.As(err, &failure) || attempt == maxAttempts ||
 			!failure.Passing && failure.Code != remote.RateLimit && failure.Code != remote.Deadline {
 			return first, err

@@ -90,6 +90,18 @@ func (b *Browser) Eval(script string) error {
 	return chromedp.Do(b.tab, chromedp.Evaluate[chromedp.Void](script))
 }
 
+// Await runs JavaScript that returns a promise of a string, and returns that.
+func (b *Browser) Await(script string) (string, error) {
+	keep := `window.awaited = null; void (` + script + `).then(String, String).then(v => window.awaited = [v])`
+	if err := b.Eval(keep); err != nil {
+		return "", err
+	}
+	if err := b.Until(`window.awaited`); err != nil {
+		return "", err
+	}
+	return chromedp.Run(b.tab, chromedp.Evaluate[string](`window.awaited[0]`))
+}
+
 // Until waits until a JavaScript expression is truthy, or the context of Start is done.
 func (b *Browser) Until(expression string) error {
 	if err := chromedp.Do(b.tab, chromedp.Poll[chromedp.Void](expression, chromedp.WithPollingTimeout(0))); err != nil {

@@ -13,7 +13,7 @@ items:
       interval: 15s
     economics:
       capital: "1000"
-      tradeShareBps: 2500
+      tradeShareBps: 9000
       feeBpsBuy: 10
       feeBpsSell: 10
     oracle:
@@ -25,7 +25,7 @@ items:
       maxLossPerDay: "30"
       maxTotalLoss: "150"
       maxDrawdownBps: 2000
-      stopLossBps: 300
+      stopLossBps: 500
       maxTradesPerDay: 5
       cooldownTicks: 20
       maxPositionTicks: 40320

@@ -11,10 +11,10 @@ items:
     market: ETH/USDT
     venue: {binance: {secretRef: {name: binance}}}
     tick:
-      interval: 1h
+      interval: 4h
     economics:
       capital: "5000"
-      tradeShareBps: 5000
+      tradeShareBps: 9000
       feeBpsBuy: 10
       feeBpsSell: 10
     oracle:

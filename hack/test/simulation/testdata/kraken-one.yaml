@@ -10,10 +10,10 @@ items:
     market: ETH/USD
     venue: {kraken: {secretRef: {name: kraken}}}
     tick:
-      interval: 1h
+      interval: 24h
     economics:
       capital: "10000"
-      tradeShareBps: 5000
+      tradeShareBps: 9000
       feeBpsBuy: 80
       feeBpsSell: 80
     oracle:
@@ -31,6 +31,6 @@ items:
       maxLossPerDay: "400"
       maxTotalLoss: "2000"
       maxDrawdownBps: 2500
-      stopLossBps: 500
-      trailingStopBps: 800
+      stopLossBps: 1000
+      trailingStopBps: 1500
       cooldownTicks: 5

@@ -11,10 +11,10 @@ items:
     market: ETH/USD
     venue: {kraken: {secretRef: {name: kraken}}}
     tick:
-      interval: 1h
+      interval: 24h
     economics:
       capital: "5000"
-      tradeShareBps: 5000
+      tradeShareBps: 9000
       feeBpsBuy: 80
       feeBpsSell: 80
     oracle:
@@ -32,8 +32,8 @@ items:
       maxLossPerDay: "200"
       maxTotalLoss: "1000"
       maxDrawdownBps: 2500
-      stopLossBps: 500
-      trailingStopBps: 800
+      stopLossBps: 1000
+      trailingStopBps: 1500
       cooldownTicks: 5
 - <<: *agent
   metadata:

@@ -49,7 +49,7 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for tick %s: %w", refusedAt, ctx.Err())
 		}
-		time.Sleep(interval * time.Millisecond)
+		time.Sleep(250 * time.Millisecond)
 	}
 	logged, err := os.ReadFile(log.Name())
 	if err != nil {

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
+)
+
+func dashboardCommand() *cobra.Command {
+	var a agentFlags
+	c := &cobra.Command{
+		Use: "dashboard", Short: "Print a link that unlocks the dashboard's buttons", Args: cobra.NoArgs,
+		Long: "Print a link that unlocks the buttons on the dashboard of the file's agents. It needs the rights " +
+			"of taud approve.\nThe link survives restarts, and works until you run this command again. " +
+			"Only its hash is stored.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			if inPod() {
+				return errors.New("in a cluster the dashboard has no buttons; use kubectl tau")
+			}
+			agents, err := a.agents()
+			if err != nil {
+				return err
+			}
+			return a.printLink(c, agents)
+		},
+	}
+	a.addTo(c, selectionFlags)
+	return c
+}
+
+// printLink grants a new token for the running agents, and prints its link.
+func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
+	agents = filter(agents, (*state.Agent).Running)
+	if len(agents) == 0 {
+		return wrongError{fmt.Errorf("%w; start one with taud run", errNotRunning)}
+	}
+	// Whatever else listens on the address could read the token, so the daemon must respond there.
+	if _, err := askStatus(c.Context(), agents[0], a.machine.Listen); err != nil {
+		return wrongError{fmt.Errorf("%s: %w", agents[0].Identity, err)}
+	}
+	token := rand.Text()
+	for _, each := range agents {
+		if err := requests.Grant(each.Dir, token); err != nil {
+			return fmt.Errorf("%s: %w", each.Identity, err)
+		}
+	}
+	_, err := io.WriteString(c.OutOrStdout(), page.Link(localURL(agents[0].Daemon.Listen), token))
+	return err
+}
+
+// pageToken returns the token of the dashboard's controls. Without a terminal it is never printed,
+// because others may read a log. A pod has none: there, Kubernetes decides who may act.
+func pageToken() *page.Token {
+	if inPod() {
+		return nil
+	}
+	for _, out := range []*os.File{os.Stderr, os.Stdout} {
+		if term.IsTerminal(int(out.Fd())) {
+			return page.NewToken(out)
+		}
+	}
+	return page.NewToken(nil)
+}

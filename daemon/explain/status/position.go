@@ -1,0 +1,87 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds what every screen says about the money in a position, and about its age.
+
+// Age returns how old a price of that time is, such as "5 min old". It is empty up to a minute.
+func Age(at, now time.Time) string {
+	switch age := now.Sub(at); {
+	case at.IsZero():
+		return "from before the daemon's start"
+	case age <= time.Minute:
+		return ""
+	case age < 2*time.Hour:
+		return fmt.Sprintf("%d min old", age/time.Minute)
+	case age < 48*time.Hour:
+		return fmt.Sprintf("%d h old", age/time.Hour)
+	default:
+		return fmt.Sprintf("%d days old", age/(24*time.Hour))
+	}
+}
+
+// OldPrice returns a clause such as "at a price that is 5 min old" if that is true of the position's
+// value, and so of the equity and the PnL. Otherwise it returns "".
+func OldPrice(p *v1alpha1.PositionReport, now time.Time) string {
+	age := Age(p.MarkTime.Time, now)
+	if Unrealized(p) == "" || age == "" {
+		return ""
+	}
+	return "at a price that is " + age
+}
+
+// Unrealized returns the position's value less its cost, which includes the fee of the buy. It is ""
+// while flat, and if either is unknown.
+func Unrealized(p *v1alpha1.PositionReport) string {
+	value, errValue := fixed.Parse(p.Value)
+	cost, errCost := fixed.Parse(p.Cost)
+	if cmp.Or(errValue, errCost) != nil {
+		return ""
+	}
+	return (value - cost).String() // neither is negative
+}
+
+// OpenResult returns Unrealized for people, with its share of the cost, as in "-7.09 USD (-4.8 %)".
+func OpenResult(u explain.Units, p *v1alpha1.PositionReport) string {
+	result := Unrealized(p)
+	return explain.WithDetail(u.PnL(result), explain.Change(result, p.Cost))
+}
+
+// Terms describes in whole sentences what the approval of a buy permits, and what it can lose.
+func Terms(u explain.Units, r *v1alpha1.BuyRequest) string {
+	terms := "that is " + u.Terms(r.Quantity, r.Price, r.WorstPrice)
+	var levels, loss string
+	switch {
+	case r.StopPrice != "" && r.TargetPrice != "":
+		levels = "its stop is " + u.Price(r.StopPrice) + ", and its target " + u.Price(r.TargetPrice)
+	case r.StopPrice != "":
+		levels = "its stop is " + u.Price(r.StopPrice)
+	case r.TargetPrice != "":
+		levels = "it has no stop, and its target is " + u.Price(r.TargetPrice)
+	default:
+		levels = "it has no stop"
+	}
+	if r.WorstLoss != "" {
+		loss = "it can lose up to " + u.Money(r.WorstLoss)
+	}
+	if loss != "" && r.StopPrice != "" {
+		loss += ", or all of it if the price gaps through the stop"
+	}
+	return explain.Sentences(terms, levels, loss)
+}
+
+// NextCandle returns a clause on when the strategy decides again, or "" for the zero time.
+func NextCandle(closes time.Time) string {
+	if closes.IsZero() {
+		return ""
+	}
+	return "the next candle closes on " + closes.UTC().Format("2 Jan at 15:04 UTC")
+}

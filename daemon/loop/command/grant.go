@@ -1,0 +1,33 @@
+package command
+
+import (
+	"crypto/sha256"
+	"crypto/subtle"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+)
+
+// grantFile holds the SHA-256 of the dashboard's token. It is in the folder of the requests, so only
+// a user who can make one can write it. Reading it reveals nothing.
+const grantFile = "dashboard.sha256"
+
+// Grant lets the holder of a random token make requests through the dashboard of the daemon that uses
+// stateDir. That lasts until the next Grant, also across restarts.
+func Grant(stateDir, token string) error {
+	digest := sha256.Sum256([]byte(token))
+	if err := place(stateDir, fmt.Sprintf("%x", digest[:4]), grantFile, digest[:]); err != nil {
+		return fmt.Errorf("expected the rights of the user who runs the daemon: %w", err)
+	}
+	return nil
+}
+
+// Granted reports whether token is that of the last Grant.
+func Granted(stateDir, token string) bool {
+	path := filepath.Join(stateDir, folder, grantFile)
+	granted, err := bounded.Do(path, bounded.FileTime, func() ([]byte, error) { return os.ReadFile(path) })
+	digest := sha256.Sum256([]byte(token))
+	return err == nil && subtle.ConstantTimeCompare(granted, digest[:]) == 1
+}

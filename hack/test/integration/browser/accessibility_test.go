@@ -1,0 +1,130 @@
+package browser_test
+
+import (
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
+)
+
+var pictures = flag.String("pictures", "", "a folder for a picture of each page that axe-core checks")
+
+// firstScreen is the height that a phone of 390 by 844 px leaves to a page.
+const firstScreen = 720
+
+// auditor checks pages with axe-core, at both widths and in both color schemes.
+type auditor struct {
+	*browser.Browser
+	t   *testing.T
+	axe string
+}
+
+func newAuditor(t *testing.T) *auditor {
+	tier.Program(t, "npm")
+	b, _ := start(t)
+	a := &auditor{Browser: b, t: t}
+	dir := t.TempDir()
+	for _, name := range []string{"package.json", "package-lock.json"} {
+		text, err := os.ReadFile(name)
+		a.must(err)
+		a.must(os.WriteFile(filepath.Join(dir, name), text, 0o600))
+	}
+	install := exec.CommandContext(t.Context(), "npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit")
+	install.Dir = dir
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Fatalf("npm ci: %v: %s", err, out)
+	}
+	script, err := os.ReadFile(filepath.Join(dir, "node_modules", "axe-core", "axe.min.js"))
+	a.must(err)
+	a.axe = string(script) + "; undefined"
+	return a
+}
+
+func (a *auditor) must(err error) {
+	a.t.Helper()
+	if err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+const violations = `axe.run({ preload: false, resultTypes: ["violations"] }).then(r => r.violations
+	.filter(v => ["serious", "critical"].includes(v.impact) || v.id === "page-has-heading-one")
+	.map(v => v.id + ": " + v.nodes.slice(0, 3).map(n => n.target + " " + n.failureSummary)).join("\n"))`
+
+// audit opens a page, waits until the expression ready is true, and checks it. The element top, if one is
+// named, must end within the first screen.
+func (a *auditor) audit(name, url, ready, top string) {
+	a.t.Helper()
+	for _, width := range []int64{390, 1280} {
+		for scheme, dark := range map[string]bool{"light": false, "dark": true} {
+			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
+			a.must(a.Open(url, width, firstScreen, dark))
+			a.must(a.Until(ready))
+			a.must(a.Eval(a.axe))
+			a.expectNone(view, violations)
+			a.expectNone(view, fmt.Sprintf(
+				`Promise.resolve(document.documentElement.scrollWidth > %d ? "it scrolls sideways" : "")`, width))
+			if top != "" {
+				a.expectNone(view, fmt.Sprintf(`Promise.resolve(document.querySelector(%q).getBoundingClientRect())`+
+					`.then(r => r.bottom + scrollY > %d ? %[1]q + " ends at " + r.bottom : "")`, top, firstScreen))
+			}
+			if *pictures != "" {
+				a.must(a.Screenshot(filepath.Join(*pictures, view+".png")))
+			}
+		}
+	}
+	a.must(a.Open("about:blank", 390, firstScreen, false)) // which ends its stream of events
+}
+
+func (a *auditor) expectNone(view, faults string) {
+	a.t.Helper()
+	found, err := a.Await(faults)
+	a.must(err)
+	if found != "" {
+		a.t.Errorf("%s: %s", view, found)
+	}
+}
+
+func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
+	a := newAuditor(t)
+	url := serveScenes(t)
+	const connected = `document.getElementById("state").textContent !== "Connecting…"`
+	const drawn = connected + ` && document.querySelector("canvas")`
+	a.must(a.Open(url+"/#token=unlocks-the-buttons", 390, firstScreen, false))
+	a.audit("account", url+"/", drawn, "#risk")
+	for _, s := range scenes {
+		ready := drawn
+		top := "#money"
+		switch s.name {
+		case "starting":
+			ready = connected
+		case "request": // it comes first
+			top = "#risk"
+		}
+		a.audit(s.name, url+"/"+s.name+"/", ready, top)
+	}
+}
+
+func TestReportIsAccessible(t *testing.T) {
+	newAuditor(t).audit("report", longReport(t, 20_000), `document.querySelector("canvas")`, "#headline")
+}
+
+func TestDocsSiteIsAccessible(t *testing.T) {
+	const root = "../../../.."
+	if out, err := exec.CommandContext(t.Context(), root+"/hack/site/build").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	site := httptest.NewServer(http.FileServer(http.Dir(root + "/bin/site")))
+	defer site.Close()
+	a := newAuditor(t)
+	for _, page := range []string{"index", "backtest"} {
+		a.audit("docs-"+page, site.URL+"/"+page+".html", `document.querySelector(".md-code__button, .md-clipboard")`, "")
+	}
+}

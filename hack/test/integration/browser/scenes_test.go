@@ -1,0 +1,161 @@
+package browser_test
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
+)
+
+// scenes are the states of the dashboard. Each edits the status of an agent without a position.
+var scenes = []struct {
+	name string
+	edit func(*report.Status)
+}{
+	{"holding", hold},
+	{"limit", func(s *report.Status) {
+		s.Report.Losses.LostInDay = "10.4"
+		s.Report.Losses.RoomBack = metav1.NewTime(time.Now().Add(20 * time.Hour))
+		s.Report.Blocks = []v1alpha1.Block{{Code: "MaxDailyLoss", Kind: v1alpha1.BlockLimit}}
+	}},
+	{"request", func(s *report.Status) {
+		s.Report.BuyRequest = &v1alpha1.BuyRequest{
+			ID: "3f9c", Quantity: "0.0625", Price: "2256", WorstPrice: "2272", StopPrice: "2143.2", TargetPrice: "2500",
+			WorstLoss: "12.5", Reason: "it broke out of its range", Expires: metav1.NewTime(time.Now().Add(time.Hour)),
+		}
+	}},
+	{"outage", func(s *report.Status) {
+		hold(s)
+		s.Price.Time = s.Price.Time.Add(-7 * time.Minute)
+		s.Report.Position.MarkTime = metav1.NewTime(s.Price.Time)
+		s.Report.Blocks = []v1alpha1.Block{{
+			Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "no source has a fresh price",
+			Detail: "the request failed for " + strings.Repeat("kraken (the host's name is not resolved), ", 4),
+			Remedy: "check the network and spec.oracle",
+		}}
+	}},
+	{"paused", func(s *report.Status) {
+		s.Report.Blocks = []v1alpha1.Block{
+			{Code: "Paused", Kind: v1alpha1.BlockPause, Message: "it is paused", Remedy: "run resume to trade again"},
+			{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "the cooldown has 2 ticks left", Remedy: "it ends"},
+		}
+	}},
+	{"quarantined", func(s *report.Status) {
+		s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Reason: "RiskHalted"}
+		s.Report.Blocks = []v1alpha1.Block{
+			{Code: "Quarantined", Kind: v1alpha1.BlockPause, Remedy: "review its cause, then run resume --incident q6"},
+		}
+	}},
+	{"halted", func(s *report.Status) {
+		s.NotReady.Code = status.Halted
+		s.Report.Phase = v1alpha1.PhaseHalted
+		s.Report.Message = "halted manually to change the strategy"
+	}},
+	{"starting", func(s *report.Status) {
+		*s = report.Status{Name: s.Name, Mode: s.Mode, Market: s.Market, NotReady: status.NotReady{Code: status.Starting}}
+	}},
+}
+
+func flat(name string) report.Status {
+	return report.Status{
+		Name: name, Mode: "Live", Market: "ETH/USD", Equity: "512.3",
+		Price:      report.Price{Value: "2256", Time: time.Now()},
+		NextCandle: time.Now().Truncate(time.Hour).Add(time.Hour),
+		Sources:    []report.Source{{Name: "kraken", OK: true, Price: "2256"}, {Name: "coinbase", Why: "status 503"}},
+		Report: &v1alpha1.Report{
+			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500",
+			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1", RealizedPnL: "12.3"},
+			Losses: &v1alpha1.LossReport{
+				MaxLossPerDay: "12.5", MaxTotalLoss: "62.5", LostInDay: "0", LostInTotal: "-12.3", Reserved: "0", Left: "12.5",
+			},
+		},
+	}
+}
+
+func hold(s *report.Status) {
+	s.Equity = "505.21"
+	s.Limits = &report.Limits{EntryPrice: "2350", StopPrice: "2232.5", TargetPrice: "2500"}
+	s.Report.Losses.Reserved = "12.5"
+	s.Report.Position = v1alpha1.PositionReport{
+		Quantity: "0.0625", Cost: "148.09", Value: "141", PnL: "5.21", PnLToday: "-3.99", RealizedPnL: "12.3",
+		StopPrice: "2232.5", MarkTime: metav1.Now(),
+	}
+}
+
+// serveScenes serves the page of each scene at /NAME/, and an account of the first four at /.
+func serveScenes(t *testing.T) (url string) {
+	mux := http.NewServeMux()
+	var members []page.Member
+	for _, s := range scenes {
+		current := func() report.Status {
+			now := flat(s.name)
+			s.edit(&now)
+			return now
+		}
+		dir := t.TempDir()
+		p := page.New(page.Options{
+			Name: s.name + ", live, ETH/USD", Market: "ETH/USD", RealMoney: true, Candle: time.Hour, InAccount: true,
+			LedgerDir: dir, Status: current, Token: page.NewToken(nil),
+		})
+		go p.Run(t.Context())
+		if s.name != "starting" {
+			recordCandles(t, p, dir)
+		}
+		mux.Handle("GET /"+s.name+"/{$}", p.Document())
+		mux.Handle("GET /"+s.name+"/events", p.Events())
+		members = append(members, page.Member{Path: "/" + s.name, Status: current, Page: func() *page.Page { return p }})
+	}
+	page.HandleAccount(mux, members[:4], func() []report.Other { return nil }, nil)
+	server := httptest.NewServer(mux)
+	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
+	return server.URL
+}
+
+// recordCandles commits 60 hourly ticks that end at about the price of flat.
+func recordCandles(t *testing.T, p *page.Page, dir string) {
+	led, _, err := ledger.Open(dir, ledger.Options{Durability: ledger.AtSeal})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = led.Close() })
+	to := p.Wrap(led)
+	last := 2200 * fixed.One
+	for n := range int64(60) {
+		closed := time.Now().Truncate(time.Hour).Add(time.Duration(n-59) * time.Hour)
+		price := fixed.Value(2200+2*n+n*n%47) * fixed.One
+		tick := core.Tick{Tick: uint64(n + 1), Facts: &core.Facts{Price: price, Equity: 512 * fixed.One, Want: core.Keep}}
+		tick.Facts.Fresh.OK = true
+		tick.Facts.Risk.OK = true
+		tick.Facts.Affordable = true
+		tick.Obs = &core.Observation{Proposal: &core.Proposal{Want: core.Keep}, Candles: &core.Candles{Candle: core.Candle{
+			MS: closed.Add(-time.Hour).UnixMilli(), Open: last, Close: price,
+			High: max(last, price) + 5*fixed.One, Low: min(last, price) - 5*fixed.One,
+		}}}
+		last = price
+		kind := ledger.KindTick
+		text, err := json.Marshal(tick)
+		if n == 0 {
+			kind = ledger.KindBoot
+			text, err = json.Marshal(core.Boot{Name: "eth", Rules: core.Rules})
+		}
+		if err == nil {
+			_, err = to.Commit(kind, closed.UnixMilli(), 1, text)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
