@@ -1,6 +1,7 @@
 package backtest_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -59,6 +60,30 @@ func TestABacktestSaysThatAGapExceededTheDailyAmount(t *testing.T) {
 		var text strings.Builder
 		if err := s.Print(&text); err != nil || strings.Contains(text.String(), "above maxLossPerDay") != want {
 			t.Errorf("a gap to %s: expected the remark to be %t, found %v and\n%s", open, want, err, &text)
+		}
+	}
+}
+
+func TestHeadlineNamesTheLimitThatStoppedTheAgent(t *testing.T) {
+	const quiet = "100,100,100,100"
+	d := hourly(t, quiet, quiet, "100,100,90,100", quiet, quiet, quiet, quiet, quiet)
+	var markets []backtest.Market
+	for _, c := range []struct{ risk, alone string }{
+		{"maxLossPerDay: 8, maxTotalLoss: 8", "The total limit stopped it on "},
+		{"maxLossPerDay: 8, maxTotalLoss: 100", "No limit ended it."},
+		{"maxDrawdownBps: 1", "The drawdown limit stopped it on "},
+	} {
+		s, _ := scripted(t, d, "L..FLLF", "risk: {stopLossBps: 500, "+c.risk+"}")
+		if got := printed(t, s); !strings.Contains(got, " in fees. "+c.alone) {
+			t.Errorf("%s: want %q, got %s", c.risk, c.alone, got)
+		}
+		markets = append(markets, backtest.Market{Name: fmt.Sprint("m", len(markets)), Summary: s})
+	}
+	for n, want := range map[int]string{2: "The total limit stopped m0 on ", 3: "Limits stopped 2 of 3 markets"} {
+		sum := *markets[0].Summary
+		sum.Markets = markets[:n]
+		if got := printed(t, &sum); !strings.Contains(got, want) {
+			t.Errorf("%d markets: want %q, got %s", n, want, got)
 		}
 	}
 }

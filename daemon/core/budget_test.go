@@ -2,6 +2,7 @@ package core_test
 
 import (
 	"cmp"
+	"fmt"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -312,5 +313,30 @@ func TestNoBuyCountsAsCutWhileAPositionIsHeld(t *testing.T) {
 	w.settle(core.Filled, bought.Act.Qty)
 	if held := w.long("100"); !bought.Facts.Cut || held.Facts.Cut {
 		t.Errorf("want only the buy's tick to count as cut, got %t and %t", bought.Facts.Cut, held.Facts.Cut)
+	}
+}
+
+// The formula of the worst case allows a cent for rounding.
+func TestRequestNamesItsLevelsAndItsWorstLoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		stopBps, profitBps  int64
+		stop, target, limit fixed.Value
+		want                string
+	}{
+		"nothing":            {want: "0 0 100.01"},
+		"the manifest's":     {stopBps: 500, profitBps: 1000, want: "95 110 5.01"},
+		"tighter own levels": {stopBps: 500, profitBps: 1000, stop: 97 * one, target: 105 * one, want: "97 105 5.01"},
+		"wider own levels":   {stopBps: 500, profitBps: 1000, stop: 90 * one, target: 120 * one, want: "95 110 5.01"},
+		"only own levels":    {stop: 97 * one, target: 105 * one, want: "97 105 100.01"},
+		"a lower loss limit": {stopBps: 500, limit: 4 * one, want: "95 0 4"},
+	} {
+		p := core.Params{Budget: core.Amounts{PerDay: c.limit, Total: 5 * c.limit}}
+		p.Risk.Stops.LossBps = c.stopBps
+		p.Risk.Stops.ProfitBps = c.profitBps
+		r := core.BuyRequest{Qty: one, Ask: 100 * one, Stop: c.stop, Target: c.target}
+		stop, target := r.Levels(&p)
+		if got := fmt.Sprint(stop, target, r.WorstLoss(&p, &core.State{}).Rounded()); got != c.want {
+			t.Errorf("%s: want the stop, target and loss %s, got %s", name, c.want, got)
+		}
 	}
 }

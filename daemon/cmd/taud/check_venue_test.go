@@ -62,6 +62,9 @@ func (n *newcomer) check(want int, lines ...string) {
 	if code != want || slices.ContainsFunc(lines, func(line string) bool { return !strings.Contains(output, line) }) {
 		n.t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", want, lines, code, stdout, stderr)
 	}
+	if lines := strings.Count(stdout+stderr, "\n"); code == 0 && lines > 40 {
+		n.t.Errorf("expected a passed check in at most 40 lines, found %d", lines)
+	}
 	// The fake has no rate limit, so the next command need not wait for room.
 	_ = os.Remove(filepath.Join(n.dir, "data", "calls_secret"))
 	_, preflight, _ := strings.Cut(stdout, "\n\n")
@@ -181,9 +184,9 @@ func TestCheckAddsUpTheCashOfOneExchangeAccount(t *testing.T) {
 		subaccount                       bool
 		code                             int
 	}{
-		{"one key", "500", "eth", "one", "1,000 USDT covers the 1,000 USDT in cash", false, 0},
+		{"one key", "500", "eth", "one", "test order, shared balance, exit reads", false, 0},
 		{"two keys", "600", "btc", "two", "1,000 USDT is less than the 1,200 USDT in cash", false, 0},
-		{"two subaccounts", "600", "btc", "two", "traded nothing ok exit reads", true, 0}, // no shared balance
+		{"two subaccounts", "600", "btc", "two", "test order, exit reads", true, 0}, // no shared balance
 		{"one key in two Secrets", "500", "btc", "one", "have the same key, but in two Secrets", false, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {

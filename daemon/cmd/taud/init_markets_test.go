@@ -126,9 +126,9 @@ func TestABacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
 	t.Chdir(t.TempDir())
 	command(t, "init", "--markets", "BTC/USD,ETH/USD")
 	for _, name := range []string{"coinbase-BTC", "bitstamp-BTC", "bitstamp-ETH"} {
-		put(t, ".", name+"-USD-1h.csv", "time,close\n")
+		put(t, ".", name+"-USD-1d.csv", "time,close\n")
 	}
-	const want = "using --data BTC/USD=bitstamp-BTC-USD-1h.csv --data ETH/USD=bitstamp-ETH-USD-1h.csv"
+	const want = "using --data BTC/USD=bitstamp-BTC-USD-1d.csv --data ETH/USD=bitstamp-ETH-USD-1d.csv"
 	if _, _, stderr := command(t, "backtest"); !strings.Contains(stderr, want) {
 		t.Errorf("expected %q, found %s", want, stderr)
 	}
@@ -204,5 +204,43 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 		}
 		text := regexp.MustCompile(`(?m)^ *#.*\n| +#.*`).ReplaceAllString(readText(t, dir+"/agent.yaml"), "")
 		golden.Compare(t, "../../../hack/test/simulation/testdata/"+name+".yaml", text)
+	}
+}
+
+func TestInitChoosesTheIntervalByTheFeeAndNamesTheGap(t *testing.T) {
+	for flags, want := range map[string][2]string{
+		"--markets BTC/USD,ETH/USD":                    {"interval: 24h", "all 375.12 USD, in spite of the daily limit of 50"},
+		"--markets BTC/USDT,ETH/USDT":                  {"interval: 4h", "all 703.2"},
+		"--markets BTC/USD,ETH/USD --venue binance-us": {"interval: 1h", "all 718.85"},
+		"--markets BTC/USDT,ETH/USDT --mcp":            {"interval: 15s", "all 703.2"},
+	} {
+		dir := t.TempDir()
+		_, out, stderr := command(t,
+			append([]string{"init", dir, "--capital", "2000", "--max-loss-per-day", "50"}, strings.Fields(flags)...)...)
+		if !strings.Contains(readText(t, dir+"/agent.yaml"), want[0]) || !strings.Contains(out, want[1]) {
+			t.Errorf("%s: want %q, got %s%s", flags, want, out, stderr)
+		}
+	}
+}
+
+func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	tier.Program(t, "python3")
+	dir := t.TempDir()
+	command(t, "init", "--markets", "A/USD,B/USD,C/USD,D/USD", "--max-loss-per-day", "20", dir)
+	flags := []string{"backtest", "--config", dir + "/agent.yaml", "--to", "2006-01-01"}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		flags = append(flags, "--data", name+"=sp500-daily")
+	}
+	for more, first := range map[string]string{
+		"--set risk.maxTotalLoss=5": `^Lost [\d.]+ USD \(-[\d.]+ %\), after [\d.]+ USD in fees. ` +
+			`The total limit stopped the last market on \d+ \w+ 200\d.\n`,
+		"--folds 3 --set risk.stopLossBps=100..1200/100": `^The walk-forward choice \w+ .* USD in fees.`,
+	} {
+		_, out, stderr := command(t, append(flags, strings.Fields(more)...)...)
+		if !regexp.MustCompile(first).MatchString(out) || strings.Count(out+stderr, "\n") > 40 {
+			t.Errorf("%s: want at most 40 lines that begin with %s, got\n%s%s", more, first, stderr, out)
+		}
 	}
 }

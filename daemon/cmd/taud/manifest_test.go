@@ -168,7 +168,7 @@ func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 	put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
 	put(t, dir, "candles.csv", "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1")
 	if code, out, stderr := command(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
-		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25"); code != 0 ||
+		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25", "--json"); code != 0 ||
 		!strings.Contains(out, "0.25") {
 		t.Errorf("backtest: exit %d, %s%s", code, out, stderr)
 	}

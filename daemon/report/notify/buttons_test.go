@@ -80,7 +80,7 @@ func TestOnlyTheFirstPressOfAButtonCounts(t *testing.T) {
 				n := New(t.Context(), conf, logr.Discard())
 				n.receivers[0].client.Transport = server
 				request := &core.BuyRequest{ID: "a1", Why: "court”\nruling", Expires: 600_000}
-				n.post(n.describeRequest(request, &v1alpha1.Report{BuyRequest: &v1alpha1.BuyRequest{}}, &core.Boot{}))
+				n.post(n.describeRequest(asking(request), 0))
 				time.Sleep(c.after)
 				server.publish(c.lines)
 				var queued []string
@@ -105,8 +105,7 @@ func TestATopicThatAStrategyCanReadGetsNoButtons(t *testing.T) {
 	server := &ntfy{}
 	n, _ := connect(t, &service{})
 	n.receivers[0].client.Transport = server
-	n.post(n.describeRequest(&core.BuyRequest{ID: "a1", Expires: 600_000},
-		&v1alpha1.Report{BuyRequest: &v1alpha1.BuyRequest{}}, &core.Boot{}))
+	n.post(n.describeRequest(asking(&core.BuyRequest{ID: "a1", Expires: 600_000}), 0))
 	n.Close()
 	if len(server.actions) > 0 || !strings.Contains(server.last, "taud approve a1") {
 		t.Errorf("expected a request without buttons, found %q with %v", server.last, server.actions)

@@ -285,6 +285,22 @@ func TestDownloadGivesUp(t *testing.T) {
 	}
 }
 
+func TestDownloadRetriesALostConnectionOnlyAfterAResponse(t *testing.T) {
+	for lostFrom, pauses := range map[int]int{1: 0, 2: 6} { // one pause is that between two pages
+		m := newMarket(t, "Binance")
+		m.fail = func(http.ResponseWriter) bool {
+			if m.requests >= lostFrom {
+				panic(http.ErrAbortHandler)
+			}
+			return false
+		}
+		_, err := m.download(t.Context(), t.TempDir(), 2500)
+		if errors.Is(err, exchange.ErrUnreachable) != (lostFrom == 1) || len(m.slept) != pauses {
+			t.Errorf("lost from request %d: want %d pauses, got %v and %v", lostFrom, pauses, m.slept, err)
+		}
+	}
+}
+
 func TestDownloadLeavesAForeignFileAlone(t *testing.T) {
 	dir := t.TempDir()
 	const text = "Date,Close\n2024-01-01,1"
