@@ -316,7 +316,7 @@ func TestNoBuyCountsAsCutWhileAPositionIsHeld(t *testing.T) {
 	}
 }
 
-// The formula of the worst case allows a cent for rounding.
+// The formula of the worst case adds a ten-thousandth for rounding.
 func TestRequestNamesItsLevelsAndItsWorstLoss(t *testing.T) {
 	for name, c := range map[string]struct {
 		stopBps, profitBps  int64

@@ -26,10 +26,11 @@ func TestFirstTickShowsTheSignalTheNextChanceAndTheHistory(t *testing.T) {
 	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec), logging.NewText(&screen, nil))
 	defer narrator.Close()
 	dashboard := page.New(page.Options{Candle: time.Minute, Status: func() report.Status { return a.Server.Status() }})
-	a.Observers = []loop.Observer{narrator.Observer(), dashboard.Observer()}
-	a.Wait = func() { a.feed.Poll(t.Context(), a.Clock.Now()) }
-	a.Start()
-	a.Tick(2)
+	a.Observers = []loop.Observer{narrator.Observer()}
+	a.Restart()
+	a.feed.OnWarmUp = dashboard.ShowHistory
+	a.tickNow()
+	a.tickNow()
 
 	const next = "The next candle closes on 14 Nov at 22:14 UTC"
 	const want = "3 of 3 sources agree on 100 USD. The strategy wanted long. " + next + ", and it can buy no earlier.\n"

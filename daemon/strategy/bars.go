@@ -99,9 +99,6 @@ func (b *Bars) push(bar Bar) {
 	b.last = b.last[max(0, len(b.last)-max(int(b.keep), b.unsent)):]
 }
 
-// All returns a copy of the complete bars, oldest first.
-func (b *Bars) All() []Bar { return slices.Clone(b.last) }
-
 // Due reports whether the strategy should be called at a tick that was added.
 func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
 

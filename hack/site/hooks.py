@@ -92,9 +92,8 @@ def on_page_content(html, page, **_):
 
 
 def on_post_page(html, **_):
-    """Adds what the theme lacks: a name for its search dialog, and code that a keyboard can scroll."""
-    html = html.replace('data-md-component="search" role="dialog"', 'data-md-component="search" role="dialog" aria-label="Search"')
-    return html.replace("<span></span><code>", '<span></span><code tabindex="0">')
+    """Adds what the theme lacks: a name for its search dialog."""
+    return html.replace('data-md-component="search" role="dialog"', 'data-md-component="search" role="dialog" aria-label="Search"')
 
 
 def on_post_build(config):

@@ -19,8 +19,8 @@ func dashboardCommand() *cobra.Command {
 	var a agentFlags
 	c := &cobra.Command{
 		Use: "dashboard", Short: "Print a link that unlocks the dashboard's buttons", Args: cobra.NoArgs,
-		Long: "Print a link that unlocks the buttons on the dashboard of the file's agents. It needs the rights " +
-			"of taud approve.\nThe link survives restarts, and works until you run this command again. " +
+		Long: "Print a link that unlocks the buttons on the running daemon's dashboard. It needs the rights " +
+			"of taud approve.\nThe link works until the daemon restarts, or you run this command again. " +
 			"Only its hash is stored.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if inPod() {
@@ -37,7 +37,7 @@ func dashboardCommand() *cobra.Command {
 	return c
 }
 
-// printLink grants a new token for the running agents, and prints its link.
+// printLink grants a new token for the daemon of these agents, and prints its link.
 func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
 	agents = filter(agents, (*state.Agent).Running)
 	if len(agents) == 0 {
@@ -47,13 +47,20 @@ func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
 	if _, err := askStatus(c.Context(), agents[0], a.machine.Listen); err != nil {
 		return wrongError{fmt.Errorf("%s: %w", agents[0].Identity, err)}
 	}
+	all, err := state.List(a.dataDir())
+	if err != nil {
+		return err
+	}
 	token := rand.Text()
-	for _, each := range agents {
+	for _, each := range all { // a browser keeps one token for all agents at an address
+		if each.Daemon.Listen != agents[0].Daemon.Listen || !each.Running() {
+			continue
+		}
 		if err := requests.Grant(each.Dir, token); err != nil {
 			return fmt.Errorf("%s: %w", each.Identity, err)
 		}
 	}
-	_, err := io.WriteString(c.OutOrStdout(), page.Link(localURL(agents[0].Daemon.Listen), token))
+	_, err = io.WriteString(c.OutOrStdout(), page.Link(localURL(agents[0].Daemon.Listen), token))
 	return err
 }
 

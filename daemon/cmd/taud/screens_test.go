@@ -58,6 +58,17 @@ risk: {maxLossPerDay: "20", maxTotalLoss: "100", stopLossBps: 500, exchangeStop:
 	put(t, secretOf(s.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(s.dir), credential.AllowedHosts, "127.0.0.1")
 	put(t, filepath.Join(s.dir, "secrets", "inbox"), "token", "a-token-of-enough-characters")
+	s.start()
+	var err error
+	s.model, err = sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(),
+		&sdk.CommandTransport{Command: taud(t, "mcp", "--config", filepath.Join(s.dir, "agent.yaml"))}, nil)
+	s.must(err)
+	t.Cleanup(func() { _ = s.model.Close() })
+	return s
+}
+
+func (s *screens) start() {
+	t := s.t
 	daemon := taud(t, append([]string{"run", "--inbox-listen", port.Free(t)}, s.flags()...)...)
 	daemon.Stdout = &s.log
 	daemon.Stderr = &s.log
@@ -66,13 +77,7 @@ risk: {maxLossPerDay: "20", maxTotalLoss: "100", stopLossBps: 500, exchangeStop:
 		s.must(daemon.Process.Signal(syscall.SIGTERM))
 		s.must(daemon.Wait())
 	}
-	waitFor(t, "a passed preflight", func() bool { return strings.Contains(s.get("/events"), "Trading. No position.") })
-	var err error
-	s.model, err = sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(),
-		&sdk.CommandTransport{Command: taud(t, "mcp", "--config", filepath.Join(s.dir, "agent.yaml"))}, nil)
-	s.must(err)
-	t.Cleanup(func() { _ = s.model.Close() })
-	return s
+	waitFor(t, "a first tick", func() bool { return strings.Contains(s.get("/events"), `"equity":"500 USD"`) })
 }
 
 func (s *screens) must(err error) {
@@ -164,6 +169,11 @@ func TestDashboardLinkUnlocksTheButtonsAndIsStoredNowhereLong(t *testing.T) {
 		t.Fatalf("want only the newer of %q and %q to pause, got %v", old, token, got)
 	}
 	shown := s.command("status", "--json") + s.get("/events") + s.get("/ticks") + s.tool("get_status", `{}`)
+	s.stop()
+	s.start()
+	if got := s.pause(token); got != http.StatusUnauthorized {
+		t.Errorf("want a restart to end the link, got the status %d", got)
+	}
 	s.stop()
 	s.must(filepath.WalkDir(s.dir, func(path string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

@@ -187,8 +187,12 @@ func (a *Agent) addMoney(t *table, now time.Time) {
 	if p.RealizedPnL != "" {
 		t.add("realized PnL", u.PnL(p.RealizedPnL)+", after all costs"+u.Burned(p.Burned))
 	}
+	if p.Quantity == v1alpha1.QuantityUnknown { // and so is all that includes its value
+		p = &v1alpha1.PositionReport{}
+		t.add("equity", v1alpha1.QuantityUnknown)
+	}
 	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
-	t.add("equity", explain.WithDetail(u.Money(a.equity()), OldPrice(p, now)))
+	t.add("equity", explain.WithDetail(u.Money(equity(a.Capital, p)), OldPrice(p, now)))
 	t.add("capital", u.Money(a.Capital))
 }
 
@@ -203,16 +207,16 @@ func (a *Agent) addLosses(t *table, now time.Time) {
 
 // equity returns the capital plus the PnL, less what was burned, or "" if that is unknown. It is the
 // inverse of core.State.PnL.
-func (a *Agent) equity() string {
-	capital, errCapital := fixed.Parse(a.Capital)
-	pnl, errPnL := fixed.Parse(a.Position.PnL)
-	burned, errBurned := fixed.Parse(cmp.Or(a.Position.Burned, "0"))
+func equity(capitalText string, p *v1alpha1.PositionReport) string {
+	capital, errCapital := fixed.Parse(capitalText)
+	pnl, errPnL := fixed.Parse(p.PnL)
+	burned, errBurned := fixed.Parse(cmp.Or(p.Burned, "0"))
 	beforeBurns, errSum := capital.Add(pnl)
-	equity, errRest := beforeBurns.Sub(burned)
+	rest, errRest := beforeBurns.Sub(burned)
 	if cmp.Or(errCapital, errPnL, errBurned, errSum, errRest) != nil {
 		return ""
 	}
-	return equity.String()
+	return rest.String()
 }
 
 // QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.

@@ -361,3 +361,13 @@ func FuzzOrder(f *testing.F) {
 		}
 	})
 }
+
+func TestRequestFollowsNoLinkInPlaceOfItsFolder(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Symlink(t.TempDir(), filepath.Join(dir, folder)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Submit(dir, Request{Verb: verb.Pause}); err == nil || !strings.Contains(err.Error(), "found a link") {
+		t.Errorf("want the link refused, got %v", err)
+	}
+}

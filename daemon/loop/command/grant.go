@@ -15,13 +15,21 @@ import (
 const grantFile = "dashboard.sha256"
 
 // Grant lets the holder of a random token make requests through the dashboard of the daemon that uses
-// stateDir. That lasts until the next Grant, also across restarts.
+// stateDir. That lasts until the next Grant or Revoke.
 func Grant(stateDir, token string) error {
 	digest := sha256.Sum256([]byte(token))
 	if err := place(stateDir, fmt.Sprintf("%x", digest[:4]), grantFile, digest[:]); err != nil {
 		return fmt.Errorf("expected the rights of the user who runs the daemon: %w", err)
 	}
 	return nil
+}
+
+// Revoke ends the last Grant. A daemon calls it before it serves its dashboard, because another program
+// may have had its address meanwhile, and read the token from the browser.
+func Revoke(stateDir string) {
+	path := filepath.Join(stateDir, folder, grantFile)
+	// If the folder can't be changed, no request can be queued in it either.
+	_ = bounded.Run(path, bounded.FileTime, func() error { return os.Remove(path) })
 }
 
 // Granted reports whether token is that of the last Grant.

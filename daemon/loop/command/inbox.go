@@ -57,6 +57,10 @@ func makeFolder(stateDir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("commands folder: %w", err)
 	}
+	// Root may be the caller, and must not change what a link of the daemon's user points to.
+	if info, err := os.Lstat(dir); err == nil && !info.IsDir() {
+		return fmt.Errorf("commands folder: expected a folder at %s, found a link", dir)
+	}
 	if err := os.Chmod(dir, 0o700); err != nil {
 		return fmt.Errorf("commands folder: %w", err)
 	}

@@ -229,12 +229,17 @@ func TestProposedStopSells(t *testing.T) {
 	r.expect("explain_tick", `{}`, "Ordered a sell", "stop-loss")
 }
 
-func TestFlatSellsOnlyIfItAsksForEverythingAtOnce(t *testing.T) {
+func TestProposalSellsOnlyIfItAsksForEverythingAtOnce(t *testing.T) {
 	r := newRig(t)
 	r.decide("long", "buy")
 	for _, part := range []string{`"size": 0.5`, `"size": 0.999`, `"target": 120`, `"stop": 90`} {
 		r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", `+part+`}`,
 			"error: nothing was proposed", "To sell everything now, propose flat without")
+	}
+	for part, why := range map[string]string{
+		`"size": 0.5`: "can't be resized", `"stop": 100`: "at once", `"target": 100`: "at once",
+	} {
+		r.expect("propose", `{"want": "long", "id": "sell", "why": "a test", `+part+`}`, "error: nothing was", why)
 	}
 	r.tick(1)
 	if !r.Holding() {
@@ -274,7 +279,6 @@ func TestAReplyNamesTheLevelsInForce(t *testing.T) {
 		{`"stop": 95`, []string{`"outcome":"ordered"`, `"stop":"95"`}},
 		{`"stop": 90, "target": 120`, []string{`"outcome":"levels_set"`, `"stop":"95"`, `"target":"120"`}},
 		{`"size": 1`, []string{`"outcome":"denied"`, `"stop":"95"`, `"target":"120"`}},
-		{`"stop": 19500`, []string{`"outcome":"levels_set"`, `"stop":"19500"`, "already reached sells"}},
 	} {
 		r.expect("propose", fmt.Sprintf(`{"want": "long", "id": "p%d", "why": "a test", %s}`, i, c.levels), "pending")
 		r.tick(1)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -52,6 +53,26 @@ func (in *proposeInput) check() error {
 	case in.Size != nil && in.Size != 1.0:
 		return fmt.Errorf("nothing was proposed, because a part of a position can't be sold, and size is %v. "+
 			sellAll+"size", in.Size)
+	}
+	return nil
+}
+
+// checkHeld refuses a long that would do something else to the position than it says.
+func (in *proposeInput) checkHeld(s *report.Status) error {
+	if in.Want != core.Long || s.Report.Position.Cost == "" {
+		return nil
+	}
+	price, _ := strconv.ParseFloat(s.Price.Value, 64) // 0 if it is unknown
+	stop, _ := in.Stop.(float64)
+	target, _ := in.Target.(float64)
+	switch {
+	case in.Size != nil && in.Size != 1.0:
+		return fmt.Errorf("nothing was proposed, because a position can't be resized, and size is %v. "+
+			"To change only its stop or target, leave size out", in.Size)
+	case price > 0 && (stop >= price || target > 0 && target <= price):
+		return fmt.Errorf("nothing was proposed, because the price of %s has reached that stop or target, which "+
+			"would sell the position at once. To sell everything now, propose flat",
+			explain.UnitsOf(s.Market).Price(s.Price.Value))
 	}
 	return nil
 }
@@ -119,8 +140,7 @@ func find(h *history.Response, id string) *proposal {
 				out.Message += " Only the owner can approve it, and a flat withdraws it. Do not propose it again, " +
 					"but call get_proposal later."
 			case history.LevelsSet:
-				out.Message = "Nothing was bought or sold, because a position is held. A stop is never lowered, " +
-					"and a level that is already reached sells the position."
+				out.Message = "Nothing was bought, because a position is held. A stop is never lowered."
 			case history.Denied:
 				out.Message = "Nothing was bought, because " + p.Message + "."
 			case history.ExitPending:
@@ -217,6 +237,9 @@ func (a *agent) propose(
 			a.addOwnersLimits(ctx, p)
 			p, err := repeated(p, &in)
 			return nil, p, err
+		}
+		if err := in.checkHeld(s); err != nil {
+			return nil, nil, err
 		}
 	} else if in.Want != core.Flat { // a buy fails closed, and an exit open
 		return nil, nil, fmt.Errorf("this call proposed nothing, because %w", notCurrent)

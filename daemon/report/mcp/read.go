@@ -37,7 +37,7 @@ type status struct {
 	PriceAge         string `json:"priceAge,omitempty" jsonschema:"present if the price, and so each amount below, is older than a minute"`
 	Position         string `json:"position" jsonschema:"the quantity held, or unknown while an order is unresolved"`
 	PositionCost     string `json:"positionCost,omitempty" jsonschema:"what the position cost, with fees"`
-	OpenPnL          string `json:"openPnl,omitempty" jsonschema:"the position's value at the price, less its cost"`
+	OpenPnL          string `json:"openPnl" jsonschema:"the position's value at the price, less its cost"`
 	ExitPending      bool   `json:"exitPending" jsonschema:"the agent is selling, and retries until it is flat"`
 	Equity           string `json:"equity"`
 	PnL              string `json:"pnl" jsonschema:"realized and unrealized, net of all costs"`
@@ -78,6 +78,7 @@ func (a *agent) getStatus(
 		return nil, nil, err
 	}
 	r := s.Report
+	amounts := report.Summarize([]report.Status{*s}).Total
 	out := &status{
 		Name:             h.Agent.Name,
 		Market:           h.Agent.Market,
@@ -92,11 +93,11 @@ func (a *agent) getStatus(
 		Price:            unknown,
 		Position:         r.KnownQuantity(),
 		PositionCost:     r.Position.Cost,
-		OpenPnL:          wording.Unrealized(&r.Position),
+		OpenPnL:          amounts.OpenPnL,
 		ExitPending:      r.Position.ExitPending,
-		Equity:           cmp.Or(s.Equity, unknown),
-		PnL:              cmp.Or(r.Position.PnL, unknown),
-		PnLToday:         cmp.Or(r.Position.PnLToday, unknown),
+		Equity:           amounts.Equity,
+		PnL:              amounts.PnL,
+		PnLToday:         amounts.PnLToday,
 		LastDecision:     lastDecision(&h.Ticks[0]),
 		CanBuy:           r.Ticked() && len(r.Blocks) == 0,
 		Limits:           s.Limits,

@@ -19,7 +19,7 @@ import (
 )
 
 // narrator tells the user at a terminal every notification, and four things that are not worth a
-// message to a phone: the limits at the start, the first signal on candles, orders without a fill, and
+// message to a phone: the limits at the start, the first signal, orders without a fill, and
 // refused buys. A nil narrator tells nothing.
 type narrator struct {
 	log   logr.Logger
@@ -109,22 +109,28 @@ func (n *narrator) noteTick(e *loop.TickEvent) {
 	}
 }
 
-// tellFirstSignal shows that an agent works, although its next candle may be a day away. It reports
-// whether t had that signal.
+// tellFirstSignal shows that an agent works, although its next candle or proposal may be a day away.
+// It reports whether t was the tick for that.
 func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
-	signal := t.Obs.Proposal
-	answered := signal != nil && signal.Missing == "" && t.Facts.Fresh.OK
-	if n.toldSignal || !answered || e.NextCandle().IsZero() {
+	if n.toldSignal || !t.Facts.Fresh.OK {
 		return false
 	}
-	n.toldSignal = true
+	signal := n.units.Signal(t)
 	next := status.NextCandle(e.NextCandle())
-	if !e.State.Holds() && t.Request == nil {
+	switch got := t.Obs.Proposal; {
+	case e.Boot.Params.Strategy.Kind == "inbox":
+	case e.NextCandle().UnixMilli() <= t.Obs.MS, got != nil && got.Missing != "": // the signal is yet to come
+		return false
+	case got == nil:
+		signal = "the strategy saw the last candle before this start"
+	}
+	n.toldSignal = true
+	if next != "" && !e.State.Holds() && t.Request == nil {
 		next += ", and it can buy no earlier"
 	}
 	price := fmt.Sprintf("%d of %d sources agree on %s",
 		t.Facts.Fresh.Quorum, len(t.Obs.Quotes), n.units.Price(t.Facts.Price.String()))
-	n.say(explain.Sentences(price, n.units.Signal(t), next))
+	n.say(explain.Sentences(price, signal, next))
 	return true
 }
 

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	_ "embed"
 	"encoding/json"
 	"math"
@@ -86,6 +85,7 @@ type link struct {
 type agentRow struct {
 	link
 	verdict
+	Why   string `json:"why"`
 	Cells []fact `json:"cells"`
 	// Bars are those of the agent's own limits.
 	Bars []bar `json:"bars"`
@@ -141,7 +141,6 @@ func (o *overview) addAgent(url string, row *report.Row, now time.Time) {
 		Cells: []fact{
 			priceFact(u, s, now),
 			positionFact(u, row),
-			{Name: "Stop", Value: u.Price(cmp.Or(row.StopPrice, "none"))},
 			{Name: "Today", Value: u.PnL(row.Amounts.PnLToday)},
 			{Name: "In total", Value: u.PnL(row.Amounts.PnL)},
 			{Name: "Equity", Value: u.Money(row.Amounts.Equity)},
@@ -168,7 +167,7 @@ func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
 		if p := m.Page(); p != nil {
 			o.RealMoney = o.RealMoney || p.RealMoney
 			o.Controls = o.Controls || p.Token != nil
-			curves[i], list = p.past()
+			curves[i], list, o.Agents[i].Why = p.past(&rows[i].Status)
 		}
 		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)
@@ -202,12 +201,13 @@ func withLatest(points []point, row *report.Row) []point {
 	return append(points, point{max(row.Price.Time.UnixMilli(), points[len(points)-1].ms), equity})
 }
 
-// past returns copies of the equity curve and the trades, or nil if no tick was read yet.
-func (p *Page) past() ([]point, *trades.List) {
+// past returns copies of the equity curve and the trades, and what the strategy said. They are empty
+// if no tick was read yet.
+func (p *Page) past(s *report.Status) (_ []point, _ *trades.List, why string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.last == nil {
-		return nil, nil
+		return nil, nil, ""
 	}
-	return slices.Clone(p.equity.points), p.trades.List()
+	return slices.Clone(p.equity.points), p.trades.List(), p.why(s)
 }

@@ -12,7 +12,9 @@
     agents.forEach((a, i) => {
       const row = e.children[i], part = (name, of, parts) => Object.assign(group(name, ...parts), { className: of });
       while (row.children.length > 1) row.lastChild.remove();
-      row.append(make("p", a.todo === "Nothing to do." ? a.state : `${a.state} ${a.todo}`, `state ${a.level}`),
+      const state = make("p", a.todo === "Nothing to do." ? a.state : `${a.state} ${a.todo}`, `state ${a.level}`);
+      state.append(make("small", a.why));
+      row.append(state,
         part("dl", "cells", a.cells.map(fact)), part("div", "bars", (a.bars ?? []).map(bar)));
     });
   }
@@ -26,13 +28,14 @@
     const color = name => () => getComputedStyle(box).getPropertyValue("--" + name);
     const axis = { stroke: color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: color("grid"), width: 1 } };
     const iso = seconds => new Date(seconds * 1e3).toISOString().replace("T", " ");
-    const times = (u, splits, i, space, step) => splits.map(s => iso(s).slice(...step >= 86400 ? [0, 10] : step >= 60 ? [5, 16] : [11, step < 1 ? 21 : 19]));
+    const times = (u, splits, i, space, step) => splits.map(s => iso(s).slice(...step >= 86400 ? [0, 10] : [5, 16]));
     const number = v => v?.toLocaleString("en", { maximumFractionDigits: v < 10 ? 6 : 2 }) ?? "";
     plot = new uPlot({
       ...size(), padding: [12, 32, 0, 0], tzDate: s => uPlot.tzDate(new Date(s * 1e3), "UTC"), cursor: { y: false, drag: { x: false } },
+      scales: { x: { range: (u, from, to) => [Math.min(from, to - 600), to] }, y: { range: (u, low, high) => uPlot.rangeNum(low - low / 1e3, high + high / 1e3, .1, true) } },
       axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: 72, values: (u, splits) => splits.map(number) }],
       series: [{ label: "Time (UTC)", value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
-        { label: "Equity", stroke: color("equity"), width: 1.5, points: { show: u => u.data[0].length === 1 }, value: (u, v) => money(v ?? u.data?.[1].at(-1), units) }],
+        { label: "Equity", stroke: color("equity"), width: 1.5, points: { show: u => u.data[0].at(-1) - u.data[0][0] < 60 }, value: (u, v) => money(v ?? u.data?.[1].at(-1), units) }],
     }, data, box);
     new ResizeObserver(() => requestAnimationFrame(() => box.hidden || plot.setSize(size()))).observe(box);
   }

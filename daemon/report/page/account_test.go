@@ -49,7 +49,7 @@ func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 			Member{Path: "/" + s.Name, Status: func() report.Status { return s }, Page: func() *Page { return nil }})
 	}
 	o := a.overview(noon)
-	if o.State != "Not working: btc" || !strings.HasPrefix(o.Todo, "btc – Correct the cause") ||
+	if o.State != "Not working: btc" || !strings.HasPrefix(o.Todo, "Correct the cause") ||
 		o.Money.Equity != "unknown" || len(o.Trades.Warnings) != 3 {
 		t.Errorf("expected the halt, and an unknown total and trades, found %+v", o)
 	}

@@ -77,18 +77,19 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 		barOf(text.Total, losses.LostInTotal, losses.Reserved, losses.MaxTotalLoss),
 	}
 	if total.Held != "0" {
-		m.Gap = u.Money(losses.Reserved) + " is reserved (hatched). If the price gaps, all " + u.Money(total.Held) +
-			" that is held can be lost."
+		m.Gap = "What is open reserves " + u.Money(losses.Reserved) + " (hatched), and stands at " +
+			u.PnL(total.OpenPnL) + ". If the price gaps, all " + u.Money(total.Held) + " can be lost."
 	}
 	return m
 }
 
 // lossesOf returns an agent's losses and position. They are unknown unless it is ready.
 func lossesOf(row *report.Row) (*v1alpha1.LossReport, *v1alpha1.PositionReport) {
-	if row.Amounts.Equity == v1alpha1.QuantityUnknown || row.Report.Losses == nil {
-		return (*v1alpha1.LossReport)(nil).Unconfirmed(), &v1alpha1.PositionReport{}
+	r := cmp.Or(row.Report, &v1alpha1.Report{})
+	if row.Amounts.Equity == v1alpha1.QuantityUnknown || r.Losses == nil {
+		return r.Losses.Unconfirmed(), &v1alpha1.PositionReport{}
 	}
-	return row.Report.Losses, &row.Report.Position
+	return r.Losses, &r.Position
 }
 
 func barOf(text, lost, reserved, limit string) bar {
@@ -112,11 +113,17 @@ func positionFact(u explain.Units, row *report.Row) fact {
 	f := fact{Name: "Open trade", Value: "none"}
 	switch row.Amounts.Held {
 	case "0":
+		if left := row.Report.Position.Remainder; left != "" {
+			f.Small = u.Quantity(left) + " is " + status.RemainderNote
+		}
 	case v1alpha1.QuantityUnknown:
 		f.Value = v1alpha1.QuantityUnknown
 	default:
 		f.Value = status.OpenResult(u, &row.Report.Position)
 		f.Small = u.Quantity(row.Report.Position.Quantity) + ", worth " + u.Money(row.Amounts.Held)
+		if row.StopPrice != "" {
+			f.Small += ", stop " + u.Price(row.StopPrice)
+		}
 	}
 	return f
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
@@ -72,6 +72,7 @@ type Page struct {
 	next       uint64
 	recordMS   int64 // the time of the record before next
 	last       *core.Tick
+	signal     *core.Tick // the last one with a signal, because a restart does not ask about a candle again
 	plots      plots
 	equity     curve
 	trades     trades.Reader
@@ -110,20 +111,13 @@ func New(o Options) *Page {
 	return p
 }
 
-// Observer returns an observer of the loop, from which the chart gets the strategy's history.
-func (p *Page) Observer() loop.Observer {
-	return loop.Observer{Tick: func(e *loop.TickEvent) {
-		if p.Candle == 0 || p.warmUp.Load() != nil {
-			return
-		}
-		var points []chart.Point
-		for _, bar := range e.History() {
-			points = append(points, chart.Point{MS: bar.MS, Open: bar.Open, High: bar.High, Low: bar.Low, Close: bar.Close})
-		}
-		if len(points) > 0 {
-			p.warmUp.Store(&points)
-		}
-	}}
+// ShowHistory lets the chart begin with the strategy's warm-up, oldest first. Any goroutine may call it.
+func (p *Page) ShowHistory(candles []candle.Candle) {
+	var points []chart.Point
+	for _, c := range candles {
+		points = append(points, chart.Point{MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close})
+	}
+	p.warmUp.Store(&points)
 }
 
 // Ledger is a ledger whose new records a page shows.
@@ -249,6 +243,9 @@ func (p *Page) tick(t *core.Tick) {
 	p.plots.tick(t)
 	p.equity.tick(t)
 	p.last = t
+	if p.Candle == 0 || t.Obs.Proposal != nil {
+		p.signal = t
+	}
 	kind := "idle"
 	switch {
 	case t.Act != nil:

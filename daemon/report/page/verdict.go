@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
+
+// This file holds the rule for whether the user must act. A fault is an alarm. A limit that works is
+// none, and nor is a pause that the user has ordered.
 
 // level classifies a verdict. Only bad and warn are alarms.
 type level string
@@ -25,7 +29,10 @@ const (
 	good   level = "good"
 )
 
-const nothingToDo = "Nothing to do."
+const (
+	nothingToDo = "Nothing to do."
+	seeLog      = "See the daemon's log."
+)
 
 // verdict is a state in a sentence or two, and what the user must do about it.
 type verdict struct {
@@ -36,7 +43,6 @@ type verdict struct {
 
 // verdictOf returns the verdict on an agent.
 func verdictOf(u explain.Units, s *report.Status) verdict {
-	const seeLog = "See the daemon's log."
 	r := s.Report
 	switch s.State() {
 	case status.StateStarting:
@@ -47,34 +53,63 @@ func verdictOf(u explain.Units, s *report.Status) verdict {
 	case status.StateHalted:
 		return verdict{
 			bad, explain.WithDetail("Halted, so it neither buys nor sells", plain(r.Message)) + ".",
-			"Correct the cause. If you halted it, run resume.",
+			"Correct the cause. If you halted it, run " + commandLine(s, "resume") + ".",
 		}
 	case status.StateStopped:
 		return verdict{parked, "Stopped.", "Start the daemon to trade again."}
 	case status.StateOrderUnknown:
+		if stop := r.ExchangeStop; stop.Open() && stop.OrderID == r.UnresolvedOrder.ID {
+			return verdict{
+				warn, "The exchange does not confirm the stop order, so the position is unknown.",
+				"If that lasts, check the network, and look the order up at the exchange.",
+			}
+		}
 		return verdict{
 			bad, "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + ".",
-			"If that lasts, look the order up at the exchange, then run resolve.",
+			"If that lasts, look the order up at the exchange, then run " + commandLine(s, "resolve") + ".",
 		}
 	case status.StateSelling:
-		return verdict{warn, "Selling. It keeps trying until the position is sold.", "If that lasts, run status."}
+		return verdict{
+			warn, "Selling. It keeps trying until the position is sold.",
+			"If that lasts, run " + commandLine(s, "status") + ".",
+		}
 	case status.StatePaused, status.StateNotBuying:
-		return notBuying(u, r)
+		return withConcerns(notBuying(u, s), u, r)
 	case status.StateBuyRequested:
 		if r.BuyRequest.Approved {
 			return verdict{wait, "Approved. The price has moved, so it buys only if the price comes back.", nothingToDo}
 		}
 		return verdict{warn, u.Question(r.BuyRequest.Quantity, r.BuyRequest.Price), "Approve or deny the buy."}
 	case status.StateStrategyDown:
-		return verdict{warn, "The strategy is down. It " + plain(r.StrategyOutage.String()) + ".", seeLog}
+		return withConcerns(verdict{}, u, r)
 	case status.StateRunning:
-		return trading(u, r)
+		return withConcerns(verdict{good, trading(u, r), nothingToDo}, u, r)
 	default:
 		return verdict{bad, explain.WithDetail("Not working", plain(s.NotReady.String())) + ".", seeLog}
 	}
 }
 
-func notBuying(u explain.Units, r *v1alpha1.Report) verdict {
+// commandLine returns the command for a verb. Only a daemon in a cluster has a Lease.
+func commandLine(s *report.Status, verb string) string {
+	if s.LeaseMarginMillis != nil {
+		return "kubectl tau " + verb + " " + s.Name
+	}
+	return "taud " + verb
+}
+
+// remedy returns how a block ends, in a sentence.
+func remedy(s *report.Status, b *v1alpha1.Block) string {
+	switch q := &s.Report.Quarantine; {
+	case b.Code == string(reason.Paused), b.Code == string(reason.Flatten):
+		return "To trade again, run " + commandLine(s, "resume") + "."
+	case b.Code == string(reason.Quarantined) && q.Release == v1alpha1.ReleaseManual:
+		return "Review its cause, then run " + commandLine(s, "resume") + " --incident " + q.Incident + "."
+	}
+	return explain.Sentences(plain(b.Remedy))
+}
+
+func notBuying(u explain.Units, s *report.Status) verdict {
+	r := s.Report
 	b := r.Blocked()
 	code := reason.Code(b.Code)
 	atLimit := status.DescribeLosses(u, r.Losses, time.Now(), "flatten").NotBuying(code)
@@ -90,29 +125,40 @@ func notBuying(u explain.Units, r *v1alpha1.Report) verdict {
 		case code == reason.Paused, code == reason.Flatten, code == reason.KillSwitch, code == reason.MaxTotalLoss:
 			if v.Level == good {
 				v.Level = parked
-				v.Todo = explain.Sentences(plain(each.Remedy))
+				v.Todo = remedy(s, &each)
 			}
 		case each == b:
-			return verdict{warn, v.State, explain.Sentences(plain(each.Remedy))}
+			return verdict{warn, v.State, remedy(s, &each)}
 		default:
-			return verdict{warn, v.State, explain.Sentences("also, "+plain(each.Message), plain(each.Remedy))}
+			return verdict{warn, v.State, explain.Sentences("also, "+plain(each.Message), remedy(s, &each))}
 		}
 	}
 	return v
 }
 
-func trading(u explain.Units, r *v1alpha1.Report) verdict {
-	v := verdict{good, "Trading. No position.", nothingToDo}
-	switch holds := r.Position.Quantity != "0"; {
+func trading(u explain.Units, r *v1alpha1.Report) string {
+	switch {
 	case r.OpenIntent:
-		v.State = "Trading. Waiting for the result of an order."
-	case holds && r.ExchangeStop != nil && !r.ExchangeStop.Open():
-		return verdict{warn, "Holding " + u.Quantity(r.Position.Quantity) + " without a stop at the exchange.",
-			"Keep the daemon running, because only it guards the position now."}
-	case holds:
-		v.State = "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
+		return "Trading. Waiting for the result of an order."
+	case r.Position.Quantity != "0":
+		return "Trading. Holding " + u.Quantity(r.Position.Quantity) + "."
 	}
-	if r.Preflight == v1alpha1.PreflightWarning {
+	return "Trading. No position."
+}
+
+// withConcerns returns v, unless that is no alarm and r shows a fault that blocks no buy.
+func withConcerns(v verdict, u explain.Units, r *v1alpha1.Report) verdict {
+	lacksStop := r.ExchangeStop != nil && !r.ExchangeStop.Open() && !r.OpenIntent
+	switch {
+	case v.Level == warn:
+	case r.StrategyOutage != nil:
+		return verdict{warn, "The strategy is down. It " + plain(r.StrategyOutage.String()) + ".", seeLog}
+	case r.Position.Quantity != "0" && lacksStop:
+		return verdict{
+			warn, "Holding " + u.Quantity(r.Position.Quantity) + " without a stop at the exchange.",
+			"Keep the daemon running, because only it guards the position now.",
+		}
+	case v.Level == good && r.Preflight == v1alpha1.PreflightWarning:
 		v.Todo = "Read the warnings under “Checks before live trading”."
 	}
 	return v
@@ -140,16 +186,16 @@ func verdictOfAll(agents []agentRow) verdict {
 	return verdict{good, "All agents are working.", firstTodo(agents, good)}
 }
 
+// firstTodo returns what to do about the agents of a level. It names one unless they all need the same.
 func firstTodo(agents []agentRow, of level) string {
-	todo := ""
+	agents = slices.DeleteFunc(slices.Clone(agents), func(row agentRow) bool { return row.Level != of })
+	if !slices.ContainsFunc(agents, func(row agentRow) bool { return row.Todo != agents[0].Todo }) {
+		return agents[0].Todo
+	}
 	for _, row := range agents {
-		switch {
-		case row.Level != of || row.Todo == "":
-		case row.Todo == nothingToDo:
-			todo = nothingToDo
-		default:
+		if row.Todo != "" && row.Todo != nothingToDo {
 			return row.Text + " – " + row.Todo
 		}
 	}
-	return todo
+	return ""
 }

@@ -140,8 +140,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := p.contents(&status, time.Now())
-	c.Others = othersNotes(others)
+	c := p.contents(&status, time.Now(), others...)
 	c.Chart = p.plots.current(whole, *cmp.Or(p.warmUp.Load(), new([]chart.Point)), &status)
 	c.Chart.Units = chart.UnitsOf(p.units)
 	text, err := json.Marshal(c)
@@ -150,9 +149,9 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	return text, err
 }
 
-func (p *Page) contents(s *report.Status, now time.Time) *contents {
+func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other) *contents {
 	s.Market = p.Market
-	summary := report.Summarize([]report.Status{*s})
+	summary := report.Summarize([]report.Status{*s}, others...)
 	c := &contents{
 		Document:   agentDocument.id,
 		Name:       p.Name,
@@ -161,6 +160,7 @@ func (p *Page) contents(s *report.Status, now time.Time) *contents {
 		InAccount:  p.InAccount,
 		Why:        p.why(s),
 		Money:      moneyOf(&summary, now),
+		Others:     othersNotes(others),
 		Blocks:     furtherBlocks(s),
 		Sources:    sources(p.units, s.Sources),
 		Activities: p.activities,
@@ -183,17 +183,18 @@ func (p *Page) contents(s *report.Status, now time.Time) *contents {
 	return c
 }
 
-// why returns what the strategy said at the last tick, and when it is asked next. It leaves a block to
-// the verdict.
+// why returns what the strategy said last, and when it is asked next. It leaves a block to the verdict.
+// The caller holds p.mu.
 func (p *Page) why(s *report.Status) string {
 	var last string
 	switch {
-	case p.last == nil, s.State() == status.StateBuyRequested: // a request has its own reason
+	case s.State() == status.StateBuyRequested: // a request has its own reason
 		return ""
-	case s.State() == status.StateRunning && p.last.Act == nil && p.last.Position == 0:
+	case p.signal == nil:
+	case s.State() == status.StateRunning && p.signal == p.last && p.last.Act == nil && p.last.Position == 0:
 		last = p.units.Tick(p.last).Text()
-	default: // its order is out of date
-		last = p.units.Signal(p.last)
+	default: // the rest of that tick is out of date
+		last = p.units.Signal(p.signal)
 	}
 	return explain.Sentences(plain(last), status.NextCandle(s.NextCandle))
 }

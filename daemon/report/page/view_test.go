@@ -43,16 +43,27 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			"Keep the daemon running, because only it guards the position now."}: {
 			Healthy: true, Position: held, ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
 		},
+		{parked, "Not buying, because it is paused.", "To trade again, run taud resume."}: {
+			Blocks: []v1alpha1.Block{{Code: "Paused", Kind: v1alpha1.BlockPause, Message: "it is paused"}},
+		},
 		{parked, "Stopped.", "Start the daemon to trade again."}: {Phase: v1alpha1.PhaseStopped},
 		{wait, "Approved. The price has moved, so it buys only if the price comes back.", nothingToDo}: {
 			BuyRequest: &v1alpha1.BuyRequest{Approved: true},
 		},
 		{bad, "Halted, so it neither buys nor sells (write: disk: full).",
-			"Correct the cause. If you halted it, run resume."}: {
+			"Correct the cause. If you halted it, run taud resume."}: {
 			Phase: v1alpha1.PhaseHalted, Message: "write: disk: full",
 		},
 		{warn, "The strategy is down. It missed 3 responses in a row (dial: refused).", "See the daemon's log."}: {
 			StrategyOutage: &v1alpha1.StrategyOutage{Missed: 3, Detail: "dial: refused"},
+		},
+		{warn, "The strategy is down. It missed 4 responses in a row (exit 1).", seeLog}: {
+			StrategyOutage: &v1alpha1.StrategyOutage{Missed: 4, Detail: "exit 1"}, Blocks: []v1alpha1.Block{daily},
+		},
+		{warn, "The exchange does not confirm the stop order, so the position is unknown.",
+			"If that lasts, check the network, and look the order up at the exchange."}: {
+			ExchangeStop:    &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c"},
+			UnresolvedOrder: &v1alpha1.UnresolvedOrder{ID: "3f9c", LastError: "status 503"},
 		},
 		{good, atDailyLimit, nothingToDo}:                 {Losses: losses, Blocks: []v1alpha1.Block{daily}},
 		{warn, atDailyLimit, "Also, no price. Check it."}: {Losses: losses, Blocks: []v1alpha1.Block{daily, stale}},
@@ -61,7 +72,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			Losses: losses,
 			Blocks: []v1alpha1.Block{{Code: "MaxTotalLoss", Kind: v1alpha1.BlockLimit, Remedy: "raise it"}},
 		},
-		{warn, "Selling. It keeps trying until the position is sold.", "If that lasts, run status."}: {
+		{warn, "Selling. It keeps trying until the position is sold.", "If that lasts, run taud status."}: {
 			Healthy: true, Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true},
 			Blocks: []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}},
 		},
@@ -108,7 +119,7 @@ func TestMoneyIsAtTheMarkAndNamesItsAge(t *testing.T) {
 			{"2 of 20 USD lost in 24 hours, from the best result in that time", 10, 60},
 			{"5 of 100 USD lost in total", 5, 12},
 		},
-		Gap: "12 USD is reserved (hatched). If the price gaps, all 141 USD that is held can be lost.",
+		Gap: "What is open reserves 12 USD (hatched), and stands at -7 USD. If the price gaps, all 141 USD can be lost.",
 	}
 	p := New(Options{Market: "ETH/USD"})
 	if diff := gocmp.Diff(want, p.contents(new(holding(5*time.Minute)), noon).Money); diff != "" {

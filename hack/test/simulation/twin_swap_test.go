@@ -200,8 +200,9 @@ func (w *twin) inspectSwap() {
 	if limit := stopGaps[s.trouble] + time.Second; gap > limit {
 		w.find(longStopGaps, dayTime(), "expected at most %v without a stop, found %v", limit, gap)
 	}
+	trailing := map[int64]int64{500: 800, 1000: 1500}[w.stopLossBps()] // trailingStopBps
 	for i, market := range w.markets {
-		lowest := scale(w.price(i, dayTime()), -800-150) // trailingStopBps, and a step
+		lowest := scale(w.price(i, dayTime()), -trailing-150) // and a step
 		for _, o := range market.books().open() {
 			if w.trails(i) && o.trigger < lowest {
 				w.find(missedOrders, dayTime(), "expected the stop to have moved to %s, found %s", lowest, o.trigger)

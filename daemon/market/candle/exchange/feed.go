@@ -29,6 +29,9 @@ const (
 // Feed follows a market's candles. Only Run waits for the exchange, so that a slow one never delays
 // a tick or a stop check. It implements loop.LiveCandles.
 type Feed struct {
+	// OnWarmUp, if set, is called with the first candles that are fetched, and must not keep the slice.
+	OnWarmUp func([]candle.Candle)
+
 	client  *Client
 	history int64
 	log     logr.Logger
@@ -89,6 +92,9 @@ func (f *Feed) sleep(ctx context.Context, pause time.Duration) error {
 // next poll. Calls must not overlap.
 func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 	closed, err := f.fetch(ctx, ms)
+	if f.OnWarmUp != nil && f.newest == 0 && len(closed) > 0 {
+		f.OnWarmUp(closed)
+	}
 	var recent []candle.Candle
 	if f.series != nil && len(closed) > 0 {
 		recent = f.extendSeries(closed)
