@@ -1,0 +1,169 @@
+package backtest
+
+import (
+	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// This file omits the ticks that would repeat the last one, in a run that records nothing. It decides
+// no trade. A tick is omitted only if all of this holds:
+//
+//   - The specs are the bundled ones, and every setting is listed in omissible.
+//   - The last tick that ran was idle, and changed the state only as [elapse] does.
+//   - The signal is the same, and so is the UTC day.
+//   - Its price changes no guard's result, and the candle after it reaches no limit.
+
+// omissible lists the settings whose effects on a tick this file knows. A name stands for all below it.
+// Any other setting makes every tick run, so a new one costs speed until it is listed here and drawn in
+// TestOmittedTicksChangeNoResult.
+var omissible = strings.Fields(`
+	engine lease ledger logLevel market mode notifications onStop pod suspend tick.deadline tick.interval
+	economics.burnShareBps economics.capital economics.feeBpsBuy economics.feeBpsSell economics.gasUnitCost
+	economics.minProfit economics.slippageBpsLimit economics.tradeQuantity economics.tradeShareBps
+	oracle.exchanges oracle.maxAge oracle.maxAgeHeld oracle.maxMoveBps oracle.maxSkew oracle.minQuorum
+	oracle.sources oracle.toleranceBps
+	quarantine.clearTicks quarantine.failHoldTicks quarantine.release
+	risk.approval risk.cooldownTicks risk.emergencySlippageBps risk.exchangeStop risk.maxDrawdownBps
+	risk.maxLossPerDay risk.maxPositionQuantity risk.maxPositionTicks risk.maxTotalLoss risk.maxTradesPerDay
+	risk.stopCheckInterval risk.stopLossBps risk.takeProfitAfter risk.takeProfitBps risk.trailingStartBps
+	risk.trailingStopBps
+	strategy.candles strategy.every strategy.history strategy.program strategy.series strategy.silentTicks
+	strategy.timeout
+	venue.binance venue.kraken venue.paper.latency venue.paper.slippageBps`)
+
+// repeater is a strategy whose signals are known in advance: see strategy.Signals.Repeats.
+type repeater interface {
+	Repeats(ms int64, held bool) bool
+}
+
+// omitter omits the ticks of one run.
+type omitter struct {
+	feed    *candleFeed
+	signals repeater
+	params  *core.Params
+
+	// before is the state at the start of the last candle whose tick ran, and last is that tick. last is
+	// nil if an order had an outcome since.
+	before core.State
+	last   *loop.TickEvent
+}
+
+// newOmitter returns nil if every tick of the run must run.
+func newOmitter(o *Options, f feed, p *core.Params) *omitter {
+	candles, byCandle := f.(*candleFeed)
+	signals, known := o.Strategy.(repeater)
+	if o.Dir != "" || !byCandle || !candles.atOpen || !known || !isBundled(o.Specs[:]) {
+		return nil
+	}
+	var settings map[string]any
+	text, err := json.Marshal(&o.Config.Resource.Spec)
+	if err != nil || json.Unmarshal(text, &settings) != nil || !isOmissible(settings, "") {
+		return nil
+	}
+	return &omitter{feed: candles, signals: signals, params: p}
+}
+
+func isBundled(set []core.Spec) bool {
+	texts := slices.Collect(maps.Values(specs.Bundled()))
+	return !slices.ContainsFunc(set, func(s core.Spec) bool { return !slices.Contains(texts, s.Text) })
+}
+
+// isOmissible reports whether all settings are listed. prefix is their path.
+func isOmissible(settings map[string]any, prefix string) bool {
+	for name, value := range settings {
+		if slices.Contains(omissible, prefix+name) {
+			continue
+		}
+		if group, ok := value.(map[string]any); !ok || !isOmissible(group, prefix+name+".") {
+			return false
+		}
+	}
+	return true
+}
+
+// omit is called when a tick is due. It passes over that tick and the following ones for as long as
+// they would repeat the last, and books them with their candles.
+func (o *omitter) omit(s *core.State) {
+	f := o.feed
+	for settled := o.repeats(s) && o.wasIdle(s); settled; settled = o.repeats(s) {
+		elapse(s, f.now, f.data.Candles[f.closed-1].MS, f.price)
+		f.book.tick(o.last.Obs, o.last.Decision, s)
+		f.book.begin(&f.data.Candles[f.closed], s)
+		f.close(s)
+	}
+	o.before = *s
+}
+
+// elapse does to s what an idle tick at the Unix time ms does. candleMS is the open time of its candle.
+func elapse(s *core.State, ms, candleMS int64, price fixed.Value) {
+	s.Tick++
+	s.RegularMS = ms
+	s.Journal.MS = ms
+	s.Strategy.CandleMS = candleMS
+	s.LastPrice = price
+	s.DayStart.Last, _ = s.Equity(price) // repeats has ruled out an overflow
+}
+
+// wasIdle reports whether the last tick had nothing to do or to wait for. s is the state after it.
+func (o *omitter) wasIdle(s *core.State) bool {
+	obs := o.last.Obs
+	d := o.last.Decision
+	wantsBuy := s.Position.Qty == 0 && d.Facts.WantsEntry() || d.Facts.WantWhy != ""
+	healthy := d.Healthy && !s.Quarantine.Active && len(d.Facts.Warnings) == 0 && len(obs.Blocks) == 0
+	if wantsBuy || !healthy || s.Open != nil || s.NeedsStep(o.params) || obs.Proposal == nil {
+		return false
+	}
+	elapse(&o.before, obs.MS, s.Strategy.CandleMS, d.Facts.Price)
+	return reflect.DeepEqual(&o.before, s)
+}
+
+// repeats reports whether the tick that is due has the same inputs as the last, but for its time and a
+// price that changes nothing. The last tick of the recording always runs.
+func (o *omitter) repeats(s *core.State) bool {
+	f := o.feed
+	if o.last == nil || f.closed == len(f.data.Candles) || day(f.now) != day(s.RegularMS) {
+		return false
+	}
+	held := s.Position.Qty > 0
+	lossExpires := s.Losses[0].Amount > 0 && f.now-s.Losses[0].MS >= dayMS
+	if lossExpires || !o.signals.Repeats(f.data.Candles[f.closed-1].MS, held) {
+		return false
+	}
+	if held {
+		return o.keepsPosition(s)
+	}
+	p := o.params
+	// With less left of the total limit, the price decides whether that limit has ended the run.
+	farFromTotal := !p.Budget.IsSet() || p.Budget.Total+s.RealizedPnL-s.Burned > p.Budget.PerDay
+	return farFromTotal && (p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, f.price).OK)
+}
+
+// keepsPosition reports whether the tick's price sets no new high and leaves the profit guard as it was,
+// and the candle after it reaches no limit.
+func (o *omitter) keepsPosition(s *core.State) bool {
+	p := o.params
+	price := o.feed.price
+	held := &s.Position
+	equity, err := s.Equity(price)
+	if err != nil || equity > s.Peak || p.Risk.Stops.TrailingBps > 0 && price > held.High {
+		return false
+	}
+	profit, err := guard.Profit(p.Costs, held.Qty, held.Cost, price, p.MinProfit)
+	if err != nil || profit.OK != o.last.Decision.Facts.Profit.OK {
+		return false
+	}
+	next := &o.feed.data.Candles[o.feed.closed]
+	s.Tick++ // limits depend on the position's age
+	breached := s.Breaches(p, next.Low) || s.Breaches(p, next.High)
+	s.Tick--
+	return !breached
+}

@@ -1,0 +1,285 @@
+package backtest_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+var omitCases = flag.Int("omit-cases", 0, "the number of cases of TestOmittedTicksChangeNoResult")
+
+// randomSignals is a strategy whose argument seeds its signals. They last for some candles, and depend
+// only on the candle's time.
+const randomSignals = `
+import os, random, taud
+
+def signal(draw):
+    each = {"want": draw.choice(["long", "long", "flat", "keep"])}
+    if each["want"] == "long" and draw.random() < 0.3:
+        each["size"] = 0.5
+    if each["want"] != "flat":
+        for key, low, high in (("stop", 85, 101), ("target", 99, 115)):
+            if draw.random() < 0.2:
+                each[key] = draw.randint(low, high)
+    if each["want"] == "keep" and draw.random() < 0.2:
+        each["flat_above"] = draw.randint(0, 9)
+    if each["want"] == "long" and draw.random() < 0.2:
+        each["entry_only"] = True
+    return each
+
+def wants(candles, seed, length):
+    spans = [time // length for time in candles["time"]]
+    signals = {span: signal(random.Random(seed * 1000003 + span)) for span in set(spans)}
+    return [signals[span] for span in spans]
+
+def review(candles, i, signal, position):
+    return "flat" if position and position["ticks"] > 9 else None
+
+taud.run(wants, window=1, review=review if "REVIEW" in os.environ else None)
+`
+
+// counted counts the ticks that ran.
+type counted struct {
+	*strategy.Signals
+	requests uint64
+}
+
+func (c *counted) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
+	c.requests++
+	return c.Signals.Ask(ctx, q)
+}
+
+// omitRig runs randomSignals on one recording.
+type omitRig struct {
+	data    *backtest.Data
+	batch   *strategy.Batch
+	dir     string
+	env     []string
+	spacing time.Duration
+}
+
+// newOmitRig draws 400 candles around 100, with calm and wild stretches, jumps and gaps.
+func newOmitRig(t *testing.T, draw *rand.Rand) *omitRig {
+	t.Helper()
+	r := &omitRig{dir: t.TempDir(), spacing: pick(draw, 5*time.Minute, 15*time.Minute, time.Hour, 4*time.Hour)}
+	if err := os.WriteFile(filepath.Join(r.dir, "random_signals.py"), []byte(randomSignals), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var csv strings.Builder
+	csv.WriteString("time,open,high,low,close,volume\n")
+	at := time.Date(2026, 3, 1, 20, 0, 0, 0, time.UTC)
+	last := 100.0
+	step := 0.004
+	for range 400 {
+		open := last
+		switch draw.IntN(100) {
+		case 0, 1:
+			step = pick(draw, 0, 0.001, 0.004, 0.015)
+		case 2:
+			open *= math.Exp(draw.NormFloat64() * 0.05)
+		case 3:
+			at = at.Add(r.spacing * time.Duration(draw.IntN(30)))
+		}
+		last = open * math.Exp(step*(draw.NormFloat64()+math.Log(100/open)))
+		high := max(open, last) * (1 + draw.Float64()*step)
+		low := min(open, last) * (1 - draw.Float64()*step)
+		fmt.Fprintf(&csv, "%d,%.2f,%.2f,%.2f,%.2f,5\n", at.UnixMilli(), open, high, low, last)
+		at = at.Add(r.spacing)
+	}
+	r.data = read(t, csv.String())
+	r.batch = &strategy.Batch{Candles: r.data.Candles, Warn: func(text string) { t.Error(text) }}
+	t.Cleanup(func() { _ = r.batch.Close() })
+	return r
+}
+
+// run returns the summary without what a ledger changes, and the number of omitted ticks.
+func (r *omitRig) run(t *testing.T, o backtest.Options, seed int) (*backtest.Summary, uint64) {
+	t.Helper()
+	length := r.spacing.Milliseconds() * int64(3+seed%37)
+	signals, err := r.batch.Signals(t.Context(), strategy.Program{
+		Command: []string{tier.Program(t, "python3"), "random_signals.py", strconv.Itoa(seed), fmt.Sprint(length)},
+		Dir:     r.dir,
+		Env:     r.env,
+		Timeout: time.Minute,
+		Stderr:  t.Output(),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer signals.Close()
+	asked := &counted{Signals: signals}
+	o.Strategy = asked
+	o.Data = r.data
+	s, err := backtest.Run(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Took = 0
+	s.Ledger = nil
+	return s, s.Ticks - min(asked.requests, s.Ticks)
+}
+
+func pick[T any](draw *rand.Rand, from ...T) T { return from[draw.IntN(len(from))] }
+
+// drawSettings sets each setting that a backtest reads, or leaves it out.
+func drawSettings(draw *rand.Rand, spacing time.Duration) string {
+	spec := map[string]map[string]any{"economics": {"capital": "10000"}, "risk": {}}
+	maybe := func(oneIn int, group, name string, values ...any) bool {
+		if draw.IntN(oneIn) > 0 {
+			return false
+		}
+		if spec[group] == nil {
+			spec[group] = map[string]any{}
+		}
+		spec[group][name] = pick(draw, values...)
+		return true
+	}
+	if !maybe(2, "economics", "tradeShareBps", 1000, 5000, 9900) {
+		maybe(1, "economics", "tradeQuantity", "10", "60", "98")
+	}
+	maybe(2, "economics", "feeBpsBuy", 0, 10, 40)
+	maybe(2, "economics", "feeBpsSell", 0, 10, 40)
+	maybe(3, "economics", "gasUnitCost", "0.5")
+	maybe(3, "economics", "minProfit", "5", "50")
+	maybe(4, "economics", "burnShareBps", 2000, 10000)
+	maybe(3, "economics", "slippageBpsLimit", 30, 100)
+	maybe(3, "oracle", "maxMoveBps", 100, 400)
+	maybe(5, "oracle", "maxSkew", "5s")
+	maybe(3, "quarantine", "clearTicks", 1, 20)
+	maybe(3, "quarantine", "failHoldTicks", 5)
+	maybe(4, "quarantine", "release", "Manual")
+	maybe(2, "risk", "cooldownTicks", 0, 1, 20)
+	maybe(3, "risk", "emergencySlippageBps", 150, 500)
+	maybe(3, "risk", "maxDrawdownBps", 300, 1000, 10000)
+	maybe(4, "risk", "maxPositionQuantity", "98", "200")
+	maybe(3, "risk", "maxPositionTicks", 6, 15, 40)
+	maybe(4, "risk", "maxTradesPerDay", 1, 3)
+	maybe(4, "risk", "stopCheckInterval", "0s", "1m")
+	maybe(3, "risk", "takeProfitBps", 150, 500)
+	maybe(4, "risk", "takeProfitAfter", []map[string]any{{"ticks": 5, "bps": 100}, {"ticks": 12, "bps": 20}})
+	if maybe(2, "risk", "stopLossBps", 200, 500) {
+		maybe(2, "risk", "exchangeStop", true, false)
+	}
+	if maybe(3, "risk", "trailingStopBps", 200, 500) {
+		maybe(2, "risk", "trailingStartBps", 100, 300)
+	}
+	if maybe(2, "risk", "maxLossPerDay", "100", "300") {
+		maybe(1, "risk", "maxTotalLoss", "300", "500", "5000")
+	}
+	maybe(3, "strategy", "history", 20)
+	maybe(5, "strategy", "silentTicks", 2)
+	maybe(3, "venue", "paper", map[string]any{"slippageBps": 5}, map[string]any{"latency": "3s"},
+		map[string]any{"latency": (2 * spacing).String()})
+	text, _ := json.Marshal(spec)
+	return string(text)
+}
+
+// programOptions returns the options for a program with these settings, with the kernel that taud picks.
+func programOptions(t *testing.T, settings string) backtest.Options {
+	t.Helper()
+	var lines []string
+	var groups map[string]json.RawMessage
+	if err := json.Unmarshal([]byte(settings), &groups); err != nil {
+		t.Fatal(err)
+	}
+	for name, group := range groups {
+		lines = append(lines, name+": "+string(group))
+	}
+	c := configtest.New(t, config.Machine{}, append(lines, configtest.Program("python3"))...)
+	set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelLongHold)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return backtest.Options{Config: c, Specs: set}
+}
+
+// TestOmittedTicksChangeNoResult compares with runs that keep a ledger, and so omit nothing.
+func TestOmittedTicksChangeNoResult(t *testing.T) {
+	t.Parallel()
+	const perRecording = 10
+	cases := max(*omitCases, tier.Size(t, 30, 200))
+	everything := cmp.Exporter(func(reflect.Type) bool { return true })
+	var ticks, omitted uint64
+	var trades int
+	for first := 0; first < cases; first += perRecording {
+		t.Run(strconv.Itoa(first), func(t *testing.T) {
+			draw := rand.New(rand.NewPCG(uint64(first), uint64(cases)))
+			r := newOmitRig(t, draw)
+			if draw.IntN(8) == 0 {
+				r.env = []string{"REVIEW=1"}
+			}
+			r.data.LeadIn = pick(draw, 0, 0, 50)
+			for seed := first; seed < first+perRecording; seed++ {
+				settings := drawSettings(draw, r.spacing)
+				o := programOptions(t, settings)
+				o.ReleaseAfter = pick(draw, 0, 10*r.spacing)
+				o.DailyCurve = draw.IntN(3) == 0
+				o.Chart = draw.IntN(2) == 0
+				o.Summed = draw.IntN(2) == 0
+				got, n := r.run(t, o, seed)
+				o.Dir = t.TempDir()
+				want, unasked := r.run(t, o, seed)
+				if !reflect.DeepEqual(want, got) {
+					t.Errorf("case %d, %s (-with a ledger +without):\n%.3000s", seed, settings, cmp.Diff(want, got, everything))
+				}
+				ticks += want.Ticks
+				omitted += n - unasked
+				trades += len(want.Trades)
+			}
+		})
+	}
+	t.Logf("%d cases with %d trades; %d of %d ticks were omitted", cases, trades, omitted, ticks)
+	if omitted < ticks/5 || trades < cases {
+		t.Error("expected a trade in each case on average, and that a fifth of the ticks is omitted")
+	}
+}
+
+func TestOmittedTicksChangeNoResultLong(t *testing.T) {
+	tier.Long(t)
+	TestOmittedTicksChangeNoResult(t)
+}
+
+func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
+	t.Parallel()
+	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
+	const economics = `"economics": {"capital": "10000", "tradeQuantity": "1"}`
+	for name, c := range map[string]struct {
+		risk, comment string
+		want          bool
+	}{
+		"listed":        {risk: `"stopLossBps": 5000`, want: true},
+		"trading hours": {risk: `"tradingHours": {"from": "00:00", "to": "23:59"}`},
+		"own spec":      {comment: "# edited\n"},
+	} {
+		o := programOptions(t, `{`+economics+`, "risk": {`+c.risk+`}}`)
+		o.Specs[0].Text += c.comment
+		o.Specs[0].Digest = tau.Digest([]byte(o.Specs[0].Text))
+		_, n := r.run(t, o, 30)
+		o.Dir = t.TempDir()
+		if _, unasked := r.run(t, o, 30); n > unasked != c.want {
+			t.Errorf("%s: %d ticks were omitted, want any: %v", name, n-unasked, c.want)
+		}
+	}
+}
