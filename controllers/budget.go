@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // This file keeps the PodDisruptionBudget. plan/soleguard.go has the rule.
@@ -17,7 +18,7 @@ import (
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 
 // budget creates or deletes the PodDisruptionBudget.
-func (a *applier) budget(ctx context.Context) error {
+func (a *applier) budget(ctx context.Context) status.Result {
 	td := a.o.TauDaemon
 	wanted := a.p.Budget
 	name := desired.ChildName(td.Name)
@@ -25,23 +26,17 @@ func (a *applier) budget(ctx context.Context) error {
 	// The cache is enough while nothing changes. find would query the API server at every report.
 	err := a.Client.Get(ctx, client.ObjectKey{Namespace: td.Namespace, Name: name}, live)
 	if !wanted && apierrors.IsNotFound(err) || wanted && err == nil && ownership(td, live) == ours {
-		return nil
+		return status.Result{}
 	}
 	seen := &plan.Observed{TauDaemon: td} // a foreign budget must not stall the agent, as other names do
 	switch err := find(ctx, a.Reconciler, seen, name, &live); {
 	case err != nil:
-		return err
+		return failed(err)
 	case wanted && len(seen.Taken)+len(seen.Leaving) > 0:
-		return fmt.Errorf("PodDisruptionBudget %s already exists and is not owned by this resource: delete it", name)
+		return failed(fmt.Errorf("PodDisruptionBudget %s already exists and is not owned by this resource: delete it",
+			name))
 	case wanted:
 		return applyChild(ctx, a, live, desired.BuildDisruptionBudget(td))
-	case live == nil:
-		return nil
 	}
-	a.done.Wrote = true
-	err = a.Client.Delete(ctx, live, client.Preconditions{UID: &live.UID}, client.DisableReadYourWritesConsistency)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete PodDisruptionBudget %s: %w", name, err)
-	}
-	return nil
+	return a.remove(ctx, live)
 }

@@ -40,16 +40,11 @@ type spareLimiter struct {
 
 // limit calls create if a token is left. Only a call that has created a volume claim takes the token, so
 // an agent whose spare is rejected holds up no other.
-func (l *spareLimiter) limit(now time.Time, create func() (created bool, err error)) error {
+func (l *spareLimiter) limit(now time.Time, create func() (created bool)) {
 	l.once.Do(func() { l.bucket = rate.NewLimiter(rate.Every(spareInterval), sparesAtOnce) })
-	if l.bucket.TokensAt(now) < 1 {
-		return nil
-	}
-	created, err := create()
-	if created {
+	if l.bucket.TokensAt(now) >= 1 && create() {
 		l.bucket.ReserveN(now, 1) // a debt, if another worker has taken the token meanwhile
 	}
-	return err
 }
 
 // observeInstances sets o.Instance and o.Others. The agent is the highest instance whose claim has
@@ -108,38 +103,43 @@ func (r *Reconciler) observeOther(ctx context.Context, o *plan.Observed, name st
 }
 
 // failover applies p.Failover.
-func (a *applier) failover(ctx context.Context) {
+func (a *applier) failover(ctx context.Context) (done status.Result) {
 	f := a.p.Failover
 	for _, n := range f.Stop {
-		a.do(a.stopInstance(ctx, a.o.Others[n]))
+		done = status.Join(done, a.stopInstance(ctx, a.o.Others[n]))
 	}
 	for _, n := range f.Unused {
-		a.do(a.deleteUnused(ctx, a.o.Others[n].Claim))
+		done = status.Join(done, a.deleteUnused(ctx, a.o.Others[n].Claim))
 	}
+	var next status.Result
 	switch spare := a.o.Others[f.Spare]; {
 	case f.Spare == 0:
 	case spare.Set == nil || spare.Claim == nil:
-		err := a.spares.limit(a.Clock.Now(), func() (bool, error) { return a.createSpare(ctx, f.Spare) })
-		if podRejected(err) { // as an error, it would be retried ever more slowly
-			a.done.SpareRejected = err.Error()
-		} else {
-			a.do(err)
+		a.spares.limit(a.Clock.Now(), func() (created bool) {
+			next, created = a.createSpare(ctx, f.Spare)
+			return created
+		})
+		if podRejected(next.Err) { // as an error, it would be retried ever more slowly
+			next = status.Result{Wrote: next.Wrote, SpareRejected: next.Err.Error()}
 		}
 	case f.Won:
-		a.do(a.promote(ctx, spare))
+		next = a.promote(ctx, spare)
 	}
+	return status.Join(done, next)
 }
 
 // stopInstance deletes a StatefulSet. If that was the agent's, its claim first gets the successor's name.
-func (a *applier) stopInstance(ctx context.Context, i plan.Instance) error {
+func (a *applier) stopInstance(ctx context.Context, i plan.Instance) (done status.Result) {
 	if i.Claim != nil && i.Claim.Annotations[desired.AnnotationAnchors] != "" {
 		marked := i.Claim.DeepCopy()
 		marked.Annotations[desired.AnnotationSuccessor] = a.o.InstanceName()
-		if err := a.Client.Patch(ctx, marked, client.MergeFrom(i.Claim), client.FieldOwner(AnchorOwner)); err != nil {
-			return fmt.Errorf("mark PersistentVolumeClaim %s as kept: %w", marked.Name, err)
+		err := a.Client.Patch(ctx, marked, client.MergeFrom(i.Claim), client.FieldOwner(AnchorOwner))
+		done = wrote(err, "mark PersistentVolumeClaim %s as kept", marked.Name)
+		if err != nil {
+			return done
 		}
 	}
-	return a.remove(ctx, i.Set)
+	return status.Join(done, a.remove(ctx, i.Set))
 }
 
 // leaseIsCurrent reports whether the Lease has not changed since the cache saw it.
@@ -153,70 +153,65 @@ func (a *applier) leaseIsCurrent(ctx context.Context) (bool, error) {
 
 // deleteUnused deletes the claim of a spare that never led. The cache may lack that spare's last
 // moments, so the API server must confirm that its pod is gone, and after that the Lease.
-func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolumeClaim) status.Result {
 	err := a.Live.Get(ctx, client.ObjectKey{Namespace: claim.Namespace, Name: claim.Name + "-0"}, &corev1.Pod{})
 	if !apierrors.IsNotFound(err) {
-		return err
+		return failed(err)
 	}
 	if current, err := a.leaseIsCurrent(ctx); !current {
-		return err
+		return failed(err)
 	}
-	a.done.Wrote = true
 	err = a.Client.Delete(ctx, claim, client.Preconditions{ResourceVersion: &claim.ResourceVersion},
 		client.DisableReadYourWritesConsistency)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete the unused PersistentVolumeClaim %s: %w", claim.Name, err)
-	}
-	return nil
+	return wrote(client.IgnoreNotFound(err), "delete the unused PersistentVolumeClaim %s", claim.Name)
 }
 
 // createSpare creates what the spare n lacks, unless the silence is only that of the operator's cache.
-// It reports whether it has created the claim.
-func (a *applier) createSpare(ctx context.Context, n int) (bool, error) {
+// created is true if it has created the claim.
+func (a *applier) createSpare(ctx context.Context, n int) (done status.Result, created bool) {
 	o := a.o
 	name := desired.InstanceName(o.TauDaemon.Name, n)
 	if current, err := a.leaseIsCurrent(ctx); !current {
-		return false, err
+		return failed(err), false
 	}
 	seen := &plan.Observed{TauDaemon: o.TauDaemon}
 	set := &appsv1.StatefulSet{}
 	claim := &corev1.PersistentVolumeClaim{}
 	err := errors.Join(find(ctx, a.Reconciler, seen, name, &set), find(ctx, a.Reconciler, seen, name, &claim))
 	if err != nil {
-		return false, err
+		return failed(err), false
 	}
 	if taken := slices.Concat(seen.Taken, seen.Leaving); len(taken) > 0 {
-		return false, fmt.Errorf("%s already exists and is not owned by this resource: delete it", taken[0])
+		return failed(fmt.Errorf("%s already exists and is not owned by this resource: delete it", taken[0])), false
 	}
 	if set == nil {
 		want, err := a.statefulSet(ctx, name, o.Approved(), 1)
 		if err != nil {
-			return false, err
+			return failed(err), false
 		}
 		desired.PlaceSpare(want.Spec.Template.Spec, o.Node())
-		if err := applyChild(ctx, a, nil, want); err != nil {
-			return false, err
-		}
+		done = applyChild(ctx, a, nil, want)
 	}
-	if claim != nil {
-		return false, nil
+	if done.Err != nil || claim != nil {
+		return done, false
 	}
-	err = applyChild(ctx, a, nil, desired.BuildVolumeClaim(o.TauDaemon, name, o.Claim).
-		WithAnnotations(map[string]string{desired.AnnotationSpareAt: o.SpareAt(0)}))
-	return err == nil, err
+	done = status.Join(done, applyChild(ctx, a, nil, desired.BuildVolumeClaim(o.TauDaemon, name, o.Claim).
+		WithAnnotations(map[string]string{desired.AnnotationSpareAt: o.SpareAt(0)})))
+	return done, done.Err == nil
 }
 
 // promote makes a spare the agent, in one write.
-func (a *applier) promote(ctx context.Context, spare plan.Instance) error {
-	if err := a.writeAnchors(ctx, spare.Claim, a.o.AnchorsToMove()); err != nil {
-		return err
+func (a *applier) promote(ctx context.Context, spare plan.Instance) status.Result {
+	done := a.writeAnchors(ctx, spare.Claim, a.o.AnchorsToMove())
+	if done.Err != nil {
+		return done
 	}
-	a.done.Events = append(a.done.Events, status.Event{
+	done.Events = []status.Event{{
 		Type:   corev1.EventTypeWarning,
 		Reason: plan.ReasonFailedOver,
 		Action: "FailOver",
 		Message: fmt.Sprintf("pod %s on node %s has taken over from node %s. PersistentVolumeClaim %s is kept",
 			spare.Pod.Name, spare.Pod.Spec.NodeName, a.o.Node(), a.o.InstanceName()),
-	})
-	return nil
+	}}
+	return done
 }

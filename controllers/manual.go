@@ -20,19 +20,19 @@ const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 // manualChanges records an Event for a kubectl scale or a kubectl rollout restart of the agent's
 // StatefulSet. Both report success, and neither does what the user wants. It must run before the
 // StatefulSet is applied, which reverts the scale.
-func (a *applier) manualChanges(ctx context.Context) error {
+func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 	cached := a.o.StatefulSet
 	name := a.o.TauDaemon.Name
 	if cached == nil ||
 		a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
-		return nil
+		return done
 	}
 	set := &appsv1.StatefulSet{}
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), set); err != nil {
-		return client.IgnoreNotFound(err)
+		return failed(client.IgnoreNotFound(err))
 	}
 	warn := func(reason, action, format string) {
-		a.done.Events = append(a.done.Events, status.Event{
+		done.Events = append(done.Events, status.Event{
 			Type:    corev1.EventTypeWarning,
 			Reason:  reason,
 			Action:  action,
@@ -44,22 +44,21 @@ func (a *applier) manualChanges(ctx context.Context) error {
 			"kubectl tau pause %s, or kubectl tau flatten %[2]s to sell; to remove the pod, set spec.suspend")
 	}
 	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
-		return nil
+		return done
 	}
 	if t, err := desired.ApprovedTemplate(set); err == nil && t.Apply.Annotations[annotationRestartedAt] != "" {
-		return nil // it is one of spec.pod.annotations
+		return done // it is one of spec.pod.annotations
 	}
 	// Removing the annotation limits the Event to one for each restart.
-	a.done.Wrote = true
 	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}`, annotationRestartedAt)
 	err := a.Client.Patch(ctx, set.DeepCopy(), client.RawPatch(types.MergePatchType, patch),
 		client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("remove annotation %s from StatefulSet %s: %w", annotationRestartedAt, set.Name, err)
+	err = client.IgnoreNotFound(err)
+	if err == nil {
+		warn("RestartIgnored", "Restart",
+			"kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
 	}
-	warn("RestartIgnored", "Restart",
-		"kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
-	return nil
+	return status.Join(done, wrote(err, "remove annotation %s from StatefulSet %s", annotationRestartedAt, set.Name))
 }
 
 // scaledManually reports whether the operator manages the StatefulSet, but has lost the ownership of

@@ -2,56 +2,40 @@ package controllers
 
 import (
 	"context"
-	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// optionalIf applies a child. optional means that the next pod can do without the change. Its rejection then
-// shows in the status, but holds up nothing, such as an edit of the risk limits.
-func (a *applier) optionalIf(optional bool, apply func() error) {
-	wrote := a.done.Wrote
-	err := apply()
-	if !optional || !rejected(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
-		a.do(err)
-		return
-	}
-	a.done.Wrote = wrote
-	a.done.OptionalRejected = strings.TrimPrefix(a.done.OptionalRejected+"; "+err.Error(), "; ")
-}
-
-func (a *applier) service(ctx context.Context) error {
+func (a *applier) service(ctx context.Context) status.Result {
 	before, err := ofOldPod(ctx, a, a.o.Service)
 	if err != nil {
-		return err
+		return optionalIf(true, failed(err))
 	}
-	return applyChild(ctx, a, a.o.Service, desired.BuildService(a.o.TauDaemon, a.o.InstanceName(), before))
+	want := desired.BuildService(a.o.TauDaemon, a.o.InstanceName(), before)
+	return optionalIf(true, applyChild(ctx, a, a.o.Service, want))
 }
 
 // networkPolicy applies the daemon's NetworkPolicy. The successor of a running pod needs the change
 // only if the existing policy would block it: without its connections, it might be unable to sell.
-func (a *applier) networkPolicy(ctx context.Context, running bool) {
+func (a *applier) networkPolicy(ctx context.Context) status.Result {
 	o := a.o
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
 	if err != nil {
-		a.do(err)
-		return
+		return failed(err)
 	}
 	admitted := before == nil || o.Wanted == nil || desired.Admits(before, o.TauDaemon, o.Wanted.Addresses())
-	a.optionalIf(running && admitted, func() error {
-		switch {
-		case a.Network.Disabled:
-			return a.remove(ctx, o.NetworkPolicy)
-		case o.Wanted == nil:
-			return nil
-		}
-		return applyChild(ctx, a, o.NetworkPolicy,
-			desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before))
-	})
+	optional := o.LiveReplicas() > 0 && admitted
+	switch {
+	case a.Network.Disabled:
+		return optionalIf(optional, a.remove(ctx, o.NetworkPolicy))
+	case o.Wanted == nil:
+		return status.Result{}
+	}
+	want := desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before)
+	return optionalIf(optional, applyChild(ctx, a, o.NetworkPolicy, want))
 }
 
 // ofOldPod returns a child with all its fields while the pod still runs another configuration, else

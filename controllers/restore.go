@@ -11,15 +11,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // reclaimFields prepares the adoption of a child that was restored without its managed fields. The
 // backup tool then manages every field, and the operator's apply could never remove one.
 //
 // Most of a Lease belongs to the daemon, so only the operator's old commands are removed from it.
-func (a *applier) reclaimFields(ctx context.Context, live client.Object) error {
+func (a *applier) reclaimFields(ctx context.Context, live client.Object) status.Result {
 	if ownership(a.o.TauDaemon, live) == ours || managedByUs(live) {
-		return nil
+		return status.Result{}
 	}
 	managers := sets.New[string]()
 	for _, f := range live.GetManagedFields() {
@@ -28,7 +29,7 @@ func (a *applier) reclaimFields(ctx context.Context, live client.Object) error {
 	patchType := types.JSONPatchType
 	patch, err := csaupgrade.UpgradeManagedFieldsPatch(live, managers, FieldOwner)
 	if err != nil {
-		return fmt.Errorf("read the managed fields of %s %s: %w", kindOf(live), live.GetName(), err)
+		return failed(fmt.Errorf("read the managed fields of %s %s: %w", kindOf(live), live.GetName(), err))
 	}
 	if _, is := live.(*coordinationv1.Lease); is {
 		patchType = types.MergePatchType
@@ -36,12 +37,9 @@ func (a *applier) reclaimFields(ctx context.Context, live client.Object) error {
 			v1alpha1.AnnotationWitnessed)
 	}
 	if patch == nil {
-		return nil
+		return status.Result{}
 	}
-	a.done.Wrote = true
-	if err := a.Client.Patch(ctx, live, client.RawPatch(patchType, patch), client.FieldOwner(FieldOwner),
-		client.DisableReadYourWritesConsistency); err != nil {
-		return fmt.Errorf("take over the fields of %s %s: %w", kindOf(live), live.GetName(), err)
-	}
-	return nil
+	err = a.Client.Patch(ctx, live, client.RawPatch(patchType, patch), client.FieldOwner(FieldOwner),
+		client.DisableReadYourWritesConsistency)
+	return wrote(err, "take over the fields of %s %s", kindOf(live), live.GetName())
 }

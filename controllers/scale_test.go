@@ -3,9 +3,9 @@ package controllers
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"runtime"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -21,16 +21,21 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/controllers/status"
+	"github.com/taudaemon/taudaemon/controllers/witness"
 )
 
-// TestAnAgentTakesLittleOfTheOperatorsMemory measures all that the operator keeps of each agent:
+// TestAgentTakesLittleOfTheOperatorsMemory measures all that the operator keeps of each agent:
 // the objects in its cache, and what it remembers.
-func TestAnAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
+func TestAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 	const (
 		agents = 500
 		most   = 30 << 10
 	)
 	encoded := cachedObjects(t)
+	w := withUnwrittenHead(t)
+	remembered := w.r.memories.get(w.key(agentName), w.resource().UID)
+	unwritten, err := json.Marshal(remembered.Unwritten)
+	w.must(err)
 	kept := make([]any, 0, agents*len(encoded))
 	r := &Reconciler{}
 	before := heap()
@@ -52,7 +57,15 @@ func TestAnAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 			kept = append(kept, cached)
 		}
 		key := types.NamespacedName{Namespace: fmt.Sprint("team-", i), Name: agentName}
-		r.memories.put(key, plan.Memory{ReportSeen: time.Now()})
+		m := remembered // what a real reconcile has left, with copies of all that it points to
+		m.Compared = maps.Clone(m.Compared)
+		m.Unwritten = nil
+		w.must(json.Unmarshal(unwritten, &m.Unwritten))
+		r.memories.put(key, m)
+		r.trails.of.Store(key, make(witness.Trail, 32))
+	}
+	if remembered.Rendered.Apply != nil || remembered.Specs.Own != 0 {
+		t.Error("the memory has a whole template or specs, which this test does not copy")
 	}
 	each := (heap() - before) / agents
 	runtime.KeepAlive(kept)

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // whole returns the template with its Apply field set. The cache holds only outlines of the
@@ -47,30 +47,26 @@ func (a *applier) statefulSet(
 // stop scales the StatefulSets to zero if the plan requires it, and changes nothing else. Another
 // finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
 // --cascade=orphan the children are left as they are, for the next resource to adopt.
-func (a *applier) stop(ctx context.Context) error {
+func (a *applier) stop(ctx context.Context) status.Result {
 	if a.p.Replicas > 0 || slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents) {
-		return nil
+		return status.Result{}
 	}
-	return errors.Join(a.scale(ctx, a.o.StatefulSet, 0), a.scale(ctx, a.o.Strategy.StatefulSet, 0))
+	return status.Join(a.scale(ctx, a.o.StatefulSet, 0), a.scale(ctx, a.o.Strategy.StatefulSet, 0))
 }
 
 // scale sets the replicas of a StatefulSet, unless it is nil.
-func (a *applier) scale(ctx context.Context, live *appsv1.StatefulSet, replicas int32) error {
+func (a *applier) scale(ctx context.Context, live *appsv1.StatefulSet, replicas int32) status.Result {
 	if live == nil || plan.Replicas(live) == replicas {
-		return nil
+		return status.Result{}
 	}
 	return a.patchSpec(ctx, live, fmt.Sprintf(`{"replicas":%d}`, replicas))
 }
 
 // patchSpec merges JSON into a StatefulSet's spec. Unlike an apply, it cannot recreate an object that the
 // garbage collector has deleted.
-func (a *applier) patchSpec(ctx context.Context, live *appsv1.StatefulSet, spec string) error {
-	a.done.Wrote = true
+func (a *applier) patchSpec(ctx context.Context, live *appsv1.StatefulSet, spec string) status.Result {
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: live.Namespace, Name: live.Name}}
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":%s}`, spec))
 	err := a.Client.Patch(ctx, set, patch, client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("patch StatefulSet %s with %s: %w", set.Name, spec, err)
-	}
-	return nil
+	return wrote(client.IgnoreNotFound(err), "patch StatefulSet %s with %s", set.Name, spec)
 }

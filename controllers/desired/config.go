@@ -28,6 +28,9 @@ type Agent struct {
 	podLabels map[string]string
 }
 
+// IsOutline reports whether a has only its Template, and that without Apply.
+func (a *Agent) IsOutline() bool { return a.ConfigMap == nil }
+
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to
 // mount, by file name. The result has passed the checks that the daemon makes at startup, except for
 // CheckRules. An error lists the spec's problems, one per line; no part of that spec may

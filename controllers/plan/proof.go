@@ -17,7 +17,7 @@ const ProofPoll = 3 * time.Second
 
 // ProofState is what is known of the proof of the wanted specs.
 type ProofState struct {
-	// Request is nil if the spec is invalid.
+	// Request is nil if the spec is invalid, or if Wanted is an outline.
 	Request *proof.Request
 	// Status is the next status.proof. It is nil if the specs need no proof.
 	Status *v1alpha1.ProofStatus

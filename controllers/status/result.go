@@ -1,18 +1,22 @@
 package status
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// Result is the outcome of applying a plan.
+// Result is the outcome of applying a plan, or of one step of that.
 type Result struct {
 	// Wrote: at least one write request was sent.
 	Wrote bool
+	// Setback says which part of the plan could not be carried out.
+	Setback plan.Setback
 	// Rejected is a permanent rejection by the API server, or nil.
 	Rejected *plan.Problem
 	// PodRejected is why the API server rejected the next pod in a dry run, or "".
@@ -32,6 +36,29 @@ type Result struct {
 	Events []Event
 	// Err joins all errors.
 	Err error
+}
+
+// Join returns the result of several steps. Of the reasons that only one step gives, it keeps the first.
+func Join(results ...Result) (all Result) {
+	for i := range results {
+		r := &results[i]
+		all.Wrote = all.Wrote || r.Wrote
+		all.Setback = all.Setback.Or(r.Setback)
+		all.Rejected = cmp.Or(all.Rejected, r.Rejected)
+		all.PodRejected = cmp.Or(all.PodRejected, r.PodRejected)
+		all.StrategyRejected = cmp.Or(all.StrategyRejected, r.StrategyRejected)
+		all.SpareRejected = cmp.Or(all.SpareRejected, r.SpareRejected)
+		all.NextPodWarning = cmp.Or(all.NextPodWarning, r.NextPodWarning)
+		all.ResizeError = cmp.Or(all.ResizeError, r.ResizeError)
+		all.Events = append(all.Events, r.Events...)
+		if r.OptionalRejected != "" {
+			all.OptionalRejected = strings.TrimPrefix(all.OptionalRejected+"; "+r.OptionalRejected, "; ")
+		}
+		if r.Err != nil {
+			all.Err = errors.Join(all.Err, r.Err)
+		}
+	}
+	return all
 }
 
 // IsConflict reports whether err consists only of write conflicts (Conflict or AlreadyExists).

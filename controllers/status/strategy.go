@@ -39,7 +39,7 @@ func strategyTrouble(v view) (trouble string, failed bool) {
 	pod := o.Strategy.Pod
 	runsWanted := o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest
 	switch {
-	case !runsWanted && o.Strategy.StatefulSet == nil, runsWanted && o.Wanted.Strategy == nil:
+	case !runsWanted && o.Strategy.StatefulSet == nil, runsWanted && !desired.HasStrategyPod(o.TauDaemon):
 		return "", false
 	case v.done.StrategyRejected != "":
 		return "pod is rejected by the API server (" + v.done.StrategyRejected + ")", true

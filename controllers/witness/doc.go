@@ -14,7 +14,8 @@
 // The signature is an Ed25519 signature in C2SP signed-note format. The head must also come with an
 // RFC 6962 consistency proof from the last witnessed size, which shows that the ledger begins with
 // exactly the witnessed records. So within one origin nobody can retract a witnessed record, not
-// even the key holder. A first head needs only its signature, and its key is pinned.
+// even the key holder. The proof may also start at a later head of the [Trail]. A first head needs
+// only its signature, and its key is pinned.
 //
 // A head without a signature or proof, or with a proof from another size, is Unproven. The previous
 // head remains, and the daemon is sent the size to prove from (v1alpha1.Witnessed). After

@@ -42,6 +42,8 @@ func parse(r *v1alpha1.LedgerReport) (*parsed, *mismatch) {
 	return p, nil
 }
 
+func (p *parsed) tree() tlog.Tree { return tlog.Tree{N: p.size, Hash: p.root} }
+
 // checkpoint returns the text that the key signed.
 func (p *parsed) checkpoint() string {
 	return fmt.Sprintf("%s\n%d\n%s\nleaf %x\n", p.Origin, p.size, p.root, p.leaf[:])

@@ -33,6 +33,13 @@ var Envtest = &Set{
 	},
 }
 
+// Etcd is the version that Kubernetes 1.34 is shipped with, for the fleet's benchmark. With an etcd before
+// 3.4.31 or 3.5.13, the API server can't serve a consistent list from its cache.
+var Etcd = &Set{
+	name: "etcd", programs: []string{"etcd"}, versionFlag: "--version", oldest: "v3.6",
+	build: build{module: "hack/test/e2e/scale/etcd", minutes: 2, packages: []string{"go.etcd.io/etcd/server/v3"}},
+}
+
 var kubernetesPrograms = []string{
 	"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl",
 }
@@ -93,7 +100,7 @@ var Z3 = &Set{
 var SeaweedFS = &Set{name: "seaweedfs", programs: []string{"weed"}, conda: []string{"seaweedfs=4.18"}}
 
 // All lists every set.
-var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, {
+var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",

@@ -88,7 +88,7 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 		"  position       unknown: it was 2 ETH when last confirmed\n",
 		"  exit pending   ",
 		", and its position is unknown; tick",
-		"  equity         995 USD\n",
+		"  equity         unknown\n",
 		"taud resume --incident q7 --agent eth/live-ETH-USD ends it",
 	} {
 		if !strings.Contains(out.String(), want) {

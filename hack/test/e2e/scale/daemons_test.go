@@ -15,11 +15,15 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
+	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
@@ -30,39 +34,32 @@ const cadence = 10 * time.Second
 // reports counts those of all daemons.
 var reports atomic.Int64
 
-// runDaemons gives each StatefulSet a running pod and a simulated daemon, until the test ends.
-func runDaemons(t *testing.T, own client.Reader) {
+// runPods does the work of the StatefulSet controller and a kubelet until the test ends, and counts the
+// pods.
+func runPods(t *testing.T) *atomic.Int64 {
 	t.Helper()
 	c := envtest.Client(t)
-	sets := &appsv1.StatefulSetList{}
-	must(t, own.List(t.Context(), sets))
-	var daemons []*daemon
-	for i := range sets.Items {
-		set := &sets.Items[i]
-		daemons = append(daemons, &daemon{
-			client: c,
-			key:    client.ObjectKeyFromObject(set),
-			pod:    runPod(t, c, set),
-			book:   witnesstest.New(string(set.UID)).Grow(100),
-		})
-	}
+	var count atomic.Int64
+	informers, err := cache.New(envtest.Config(t), cache.Options{})
+	must(t, err)
+	sets, err := informers.GetInformer(t.Context(), &appsv1.StatefulSet{})
+	must(t, err)
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
-	for i, d := range daemons {
+	_, err = sets.AddEventHandler(toolscache.ResourceEventHandlerFuncs{AddFunc: func(set any) {
 		running.Go(func() {
-			time.Sleep(cadence * time.Duration(i) / time.Duration(len(daemons)))
-			for due := time.Tick(cadence); t.Context().Err() == nil; <-due {
-				if err := d.report(t.Context()); err != nil && t.Context().Err() == nil {
-					t.Errorf("report of %s: %v", d.key, err)
-				}
+			if err := runPod(t.Context(), c, set.(*appsv1.StatefulSet).DeepCopy()); err != nil {
+				t.Error(err)
 			}
+			count.Add(1)
 		})
-	}
+	}})
+	must(t, err)
+	running.Go(func() { _ = informers.Start(t.Context()) })
+	return &count
 }
 
-// runPod does the work of the StatefulSet controller and a kubelet, and returns the pod's UID.
-func runPod(t *testing.T, c client.Client, set *appsv1.StatefulSet) string {
-	t.Helper()
+func runPod(ctx context.Context, c client.Client, set *appsv1.StatefulSet) error {
 	pod := &corev1.Pod{ObjectMeta: set.Spec.Template.ObjectMeta, Spec: set.Spec.Template.Spec}
 	pod.Namespace = set.Namespace
 	pod.Name = set.Name + "-0"
@@ -70,33 +67,97 @@ func runPod(t *testing.T, c client.Client, set *appsv1.StatefulSet) string {
 	pod.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet")),
 	}
-	must(t, c.Create(t.Context(), pod))
+	if err := c.Create(ctx, pod); err != nil {
+		return err
+	}
 	pod.Status.Phase = corev1.PodRunning
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name:  desired.ContainerName,
 		Ready: true,
 		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}},
 	}}
-	must(t, c.Status().Update(t.Context(), pod))
-	return string(pod.UID)
+	return c.Status().Update(ctx, pod)
+}
+
+// runDaemons runs a simulated daemon in each pod, until the test ends.
+func runDaemons(t *testing.T) (daemons []*daemon) {
+	t.Helper()
+	for _, pod := range items(t, &corev1.PodList{}) {
+		api, err := lease.NewClient(envtest.Config(t), pod.GetNamespace(), metav1.GetControllerOf(pod).Name)
+		must(t, err)
+		daemons = append(daemons, &daemon{
+			api:        api,
+			agent:      client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[desired.LabelName]},
+			pod:        string(pod.GetUID()),
+			book:       witnesstest.New(string(pod.GetUID())).Grow(100),
+			quarantine: make(chan struct{}),
+		})
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	for i, d := range daemons {
+		running.Go(func() {
+			time.Sleep(cadence * time.Duration(i) / time.Duration(len(daemons)))
+			running.Go(func() { wait.UntilWithContext(t.Context(), d.watch, time.Second) })
+			running.Go(func() { wait.NonSlidingUntilWithContext(t.Context(), d.poll, policy.Interval) })
+			if err := d.run(t.Context()); t.Context().Err() == nil {
+				t.Errorf("report of %s: %v", d.agent, err)
+			}
+		})
+	}
+	return daemons
 }
 
 // daemon simulates a flat Live daemon that ticks once a second.
 type daemon struct {
-	client client.Client
-	key    client.ObjectKey
-	pod    string
-	book   *witnesstest.Book
+	api   lease.API
+	agent client.ObjectKey
+	pod   string
+	book  *witnesstest.Book
 	// lease is as last written, or nil if it must be read.
 	lease *coordinationv1.Lease
+	// A value on quarantine begins one, which is reported at once.
+	quarantine  chan struct{}
+	quarantined v1alpha1.QuarantineReport
+}
+
+// run reports until that fails.
+func (d *daemon) run(ctx context.Context) error {
+	for due := time.Tick(cadence); ; {
+		if err := d.report(ctx); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+		case <-due:
+		case <-d.quarantine:
+			d.quarantined = v1alpha1.QuarantineReport{
+				Active: true, Incident: "q1", Release: v1alpha1.ReleaseManual, SinceTick: d.book.Size() + 1,
+			}
+		}
+	}
+}
+
+// watch only causes the load of a watch.
+func (d *daemon) watch(ctx context.Context) {
+	if w, err := d.api.Watch(ctx); err == nil {
+		for range w.ResultChan() { //nolint:revive // it drains the channel
+		}
+	}
+}
+
+func (d *daemon) poll(ctx context.Context) {
+	if _, err := d.api.RiskPolicy(ctx); err != nil && ctx.Err() == nil {
+		fmt.Printf("poll of %s: %v\n", d.agent, err)
+	}
 }
 
 // report renews the Lease with a new signed head. It proves that from the size that the operator
 // asks for, or else from its last report.
 func (d *daemon) report(ctx context.Context) error {
 	if d.lease == nil {
-		read := &coordinationv1.Lease{}
-		if err := d.client.Get(ctx, d.key, read); err != nil {
+		read, err := d.api.Get(ctx)
+		if err != nil {
 			return err
 		}
 		d.lease = read
@@ -128,7 +189,8 @@ func (d *daemon) report(ctx context.Context) error {
 			PnLToday:    "0",
 			Burned:      "0",
 		},
-		Capital: "1000",
+		Capital:    "1000",
+		Quarantine: d.quarantined,
 		Losses: &v1alpha1.LossReport{
 			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: "0", LostInTotal: "0", Reserved: "0", Left: "30",
 		},
@@ -149,7 +211,8 @@ func (d *daemon) report(ctx context.Context) error {
 	l.Annotations[v1alpha1.AnnotationKeyDigest] = d.pod
 	l.Spec.HolderIdentity = new(d.pod + "/boot")
 	l.Spec.RenewTime = new(metav1.NowMicro())
-	switch err := d.client.Update(ctx, l); {
+	d.lease, err = d.api.Update(ctx, l)
+	switch {
 	case apierrors.IsConflict(err): // the operator has written its commands
 		d.lease = nil
 		return d.report(ctx)
@@ -162,22 +225,45 @@ func (d *daemon) report(ctx context.Context) error {
 }
 
 // expectWitnessed checks that the operator kept up, without which its figures would mean nothing.
-func expectWitnessed(t *testing.T, own client.Reader) {
+func expectWitnessed(t *testing.T) {
 	t.Helper()
 	all := &v1alpha1.TauDaemonList{}
 	begun := time.Now()
-	must(t, own.List(t.Context(), all))
+	must(t, envtest.Client(t).List(t.Context(), all))
 	var behind []*v1alpha1.TauDaemonStatus
 	for i := range all.Items {
 		s := &all.Items[i].Status
-		witnessed := s.State == v1alpha1.StateRunning &&
+		witnessed := (s.State == v1alpha1.StateRunning || s.Quarantine != nil) &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionLedgerConsistent)
 		if !witnessed || begun.Sub(s.Daemon.ReportTime.Time) > v1alpha1.FigureInterval+3*cadence {
 			behind = append(behind, s)
 		}
 	}
+	fmt.Printf("%d of %d agents have a recently witnessed head\n", len(all.Items)-len(behind), len(all.Items))
 	if len(behind) > 0 {
 		t.Errorf("expected every agent to run with a recently witnessed head, found %d that do not, such as %+v",
 			len(behind), behind[0])
 	}
+}
+
+// timeQuarantines prints the longest of ten times from a quarantine to its status, which must have the
+// head of that report.
+func timeQuarantines(t *testing.T, daemons []*daemon) {
+	t.Helper()
+	c := envtest.Client(t)
+	var longest time.Duration
+	for i := range 10 {
+		d := daemons[i*len(daemons)/10]
+		begun := time.Now()
+		d.quarantine <- struct{}{}
+		td := &v1alpha1.TauDaemon{}
+		for ; td.Status.Quarantine == nil; time.Sleep(20 * time.Millisecond) {
+			must(t, c.Get(t.Context(), d.agent, td))
+		}
+		longest = max(longest, time.Since(begun))
+		if s := &td.Status; s.Ledger.Size < s.Quarantine.SinceTick {
+			t.Errorf("%s: expected a head after tick %d, found %d", d.agent, s.Quarantine.SinceTick, s.Ledger.Size)
+		}
+	}
+	fmt.Printf("a quarantine reached the status within %v\n", longest.Round(10*time.Millisecond))
 }

@@ -1,6 +1,7 @@
-// Package scale compares the operator with the StatefulSet controller of Kubernetes: how long a
-// number of resources takes, and how much processor and memory. `make bench-scale` runs it.
+// Package scale measures what a fleet costs the operator and the control plane. `make bench-scale` runs it.
 //
-// Both programs run against an API server without kubelets. Then a simulated daemon for each agent
-// renews its Lease and reports signed heads, and the operator is measured at rest.
+// The operator runs against an API server without kubelets. Each StatefulSet gets a pod, and a simulated
+// daemon that watches and renews its Lease, reports signed heads and polls its RiskPolicy. The daemons are
+// administrators, so their authorization is not measured. Two floors are measured too: an informer that
+// only watches the Leases, and a plain client that creates the same objects.
 package scale

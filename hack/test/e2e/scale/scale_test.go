@@ -1,19 +1,15 @@
 package scale
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"fmt"
-	"io"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
-	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -25,276 +21,293 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 var (
-	resources = flag.Int("resources", 0, "how many resources each program gets")
-	operator  = flag.String("operator", "", "an operator's binary to measure, instead of this tree's")
+	agents       = flag.Int("agents", 0, "the size of the fleet")
+	perNamespace = flag.Int("per-namespace", 100, "the number of agents under one RiskPolicy, at most 100")
+	starve       = flag.Duration("starve", 0, "for how long the operator gets a tenth of the CPU that it needs")
+	onlyWatch    = flag.Bool("only-watch", false, "be the informer that only watches the Leases")
 )
 
 const (
-	// watched is how long the operator is watched at rest. Each status is written twice in that time.
-	watched = 2 * (v1alpha1.FigureInterval + cadence/2)
-	// perNamespace is the most allocations that a RiskPolicy can have.
-	perNamespace = 100
+	// watched is how long the fleet is watched at rest. Each status is written once in that time.
+	watched = v1alpha1.FigureInterval + cadence/2
+	// memoryLimit is that of the operator's chart.
+	memoryLimit = 256 << 20
 )
 
 func TestMain(m *testing.M) {
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
+	if *onlyWatch {
+		fmt.Println(watchLeases(context.Background()))
+		os.Exit(1)
+	}
 	os.Exit(envtest.Run(m))
 }
 
-func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
-	if *resources == 0 {
+// watchLeases is the floor at rest.
+func watchLeases(ctx context.Context) error {
+	informers, err := cache.New(ctrl.GetConfigOrDie(), cache.Options{DefaultTransform: cache.TransformStripManagedFields()})
+	if err != nil {
+		return err
+	}
+	if _, err := informers.GetInformer(ctx, &coordinationv1.Lease{}); err != nil {
+		return err
+	}
+	return informers.Start(ctx)
+}
+
+func TestFleetCost(t *testing.T) {
+	if *agents == 0 {
 		t.Skip("takes minutes: run make bench-scale")
 	}
-	manager := cmp.Or(*operator, filepath.Join(t.TempDir(), "manager"))
-	if *operator == "" {
-		root, err := programs.Root()
-		must(t, err)
-		build := exec.CommandContext(t.Context(), "go", "build", "-o", manager, "./controllers/cmd/manager")
-		build.Dir = root
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("build the operator: %v: %s", err, out)
+	useEtcd(t)
+	t.Setenv("KUBECONFIG", envtest.KubeConfig(t)) // for the programs
+	o := buildOperator(t)
+	fill(t)
+	pods := runPods(t)
+
+	o.start()
+	m := newMeter(t, map[string]int{"operator": o.cmd.Process.Pid})
+	await(t, "a pod for each agent", func() bool { return pods.Load() >= int64(*agents) })
+	o.awaitIdle()
+	m.end("creating an agent", *agents)
+
+	t.Run("with daemons", func(t *testing.T) {
+		daemons := runDaemons(t)
+		informer, _ := start(t, os.Args[0], "-only-watch")
+		// Each first report causes a status, an anchor, commands and Events.
+		await(t, "three reports of each daemon", func() bool { return reports.Load() >= 3*int64(*agents) })
+		o.awaitIdle()
+		millicores := atRest(t, o, informer)
+		expectWitnessed(t)
+		timeQuarantines(t, daemons)
+		if *starve > 0 {
+			o.starve(millicores / 10)
+			time.Sleep(2 * time.Minute)
+			expectWitnessed(t)
 		}
-	}
-	kubeconfig := envtest.KubeConfig(t)
-	t.Setenv("KUBECONFIG", kubeconfig) // for the operator
-
-	// The StatefulSet controller runs first and alone. Otherwise it would also serve the operator's sets.
-	sets := create(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t),
-		"--kubeconfig="+kubeconfig, "--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0",
-		"--kube-api-qps=500", "--kube-api-burst=500")
-	must(t, sets.cmd.Process.Kill())
-
-	metrics := port.Free(t)
-	args := []string{
-		"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
-		"--health-probe-bind-address=0",
-	}
-	agents := create(t, "operator", desk, &appsv1.StatefulSetList{}, manager, args...)
-	fmt.Printf("CPU for each object written, operator to StatefulSet controller: %.2f\n",
-		float64(agents.perObject)/float64(sets.perObject))
-
-	must(t, agents.cmd.Process.Signal(os.Interrupt)) // so that it releases its leadership
-	_ = agents.cmd.Wait()                            // it was interrupted
-	restarted, log := start(t, manager, args)
-	time.Sleep(15 * time.Second)
-	if after := settled(t, agents.reader); !maps.Equal(after, agents.versions) {
-		t.Error("restart of the operator: expected no write, found changed objects")
-	}
-
-	runDaemons(t, agents.reader)
-	time.Sleep(12 * cadence) // each first report causes a status, an anchor, commands and Events
-	before := count(t, restarted, metrics)
-	time.Sleep(watched)
-	after := count(t, restarted, metrics)
-	seconds := after.at.Sub(before.at).Seconds()
-	fmt.Printf("operator at rest: %.0f millicores, %d MiB, heap %d MiB; a second: %.1f reports, "+
-		"%.1f API requests, %.1f status writes\n", float64((after.cpu-before.cpu).Milliseconds())/seconds,
-		after.memory>>20, liveHeap(t, log), (after.reports-before.reports)/seconds,
-		(after.requests-before.requests)/seconds, (after.statusWrites-before.statusWrites)/seconds)
-	expectWitnessed(t, agents.reader)
+		o.stop()
+	})
+	comparePolls(t)
+	createPlainly(t, pods)
 }
 
-// created is a program that has created its children.
-type created struct {
-	cmd *exec.Cmd
-	// reader reads its namespaces, and versions are those of all their objects.
-	reader   client.Reader
-	versions map[string]string
-	// perObject is its processor time for each object that it created or changed.
-	perObject time.Duration
+// useEtcd makes the control plane use the benchmark's etcd.
+func useEtcd(t *testing.T) {
+	t.Helper()
+	found, err := programs.Etcd.Find(t.Context())
+	must(t, err)
+	etcd := filepath.Join(found.Dir, "etcd")
+	t.Setenv("TEST_ASSET_ETCD", etcd)
+	version, err := exec.CommandContext(t.Context(), etcd, "--version").Output()
+	must(t, err)
+	fmt.Printf("%.20s", version)
 }
 
-// create has a program handle the resources of several namespaces, and waits until there is a child
-// for each and nothing changes any more.
-func create(
-	t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList,
-	program string, args ...string,
-) (done created) {
+// fill creates the agents and their policies.
+func fill(t *testing.T) {
 	t.Helper()
 	c := envtest.Client(t)
-	var scope controllers.Scope
-	for left := *resources; left > 0; left -= perNamespace {
-		ns := envtest.Namespace(t)
-		scope.Namespaces = append(scope.Namespaces, ns)
-		for _, object := range objects(ns, min(left, perNamespace)) {
-			must(t, c.Create(t.Context(), object))
-		}
+	for left := *agents; left > 0; left -= *perNamespace {
+		all := desk(envtest.Namespace(t), min(left, *perNamespace))
+		inParallel(t, len(all), func(i int) error { return c.Create(t.Context(), all[i]) })
 	}
-	done.reader = scope.Reader(c)
-	done.cmd, _ = start(t, program, args)
+}
+
+// atRest measures the fleet, and returns the operator's millicores.
+func atRest(t *testing.T, o *operator, informer *exec.Cmd) float64 {
+	t.Helper()
+	const reconciles = `controller_runtime_reconcile_total\{controller="taudaemon"`
+	before := o.metric(reconciles)
+	m := newMeter(t, map[string]int{
+		"operator": o.cmd.Process.Pid, "bare informer": informer.Process.Pid, "the daemons": os.Getpid(),
+	})
+	sent := reports.Load()
+	time.Sleep(watched)
+	millicores := m.end("at rest, a report", int(reports.Load()-sent))
+	const statuses = "PATCH taudaemons/status"
+	seconds := time.Since(m.at).Seconds()
+	fmt.Printf("  the operator: a heap of %d MiB, and %.1f reconciles and %.1f status writes a second\n",
+		liveHeap(t, o.log), (o.metric(reconciles)-before)/seconds, (requests(t)[statuses]-m.requests[statuses])/seconds)
+	fmt.Printf("  the control plane: %.2f millicores an agent\n",
+		(millicores["kube-apiserver"]+millicores["etcd"])/float64(*agents))
+	return millicores["operator"]
+}
+
+// comparePolls measures a daemon's poll of an unchanged policy, and a get of that.
+func comparePolls(t *testing.T) {
+	t.Helper()
+	const polls = 200
+	c := envtest.Client(t)
+	policy := items(t, &v1alpha1.RiskPolicyList{})[0]
+	api, err := lease.NewClient(envtest.Config(t), policy.GetNamespace(), "unused")
+	must(t, err)
+	m := newMeter(t, nil)
+	inParallel(t, polls, func(int) error {
+		return c.Get(t.Context(), client.ObjectKeyFromObject(policy), &v1alpha1.RiskPolicy{})
+	})
+	m.end("a get of a policy", polls)
+	_, err = api.RiskPolicy(t.Context())
+	must(t, err)
+	m = newMeter(t, nil)
+	inParallel(t, polls, func(int) error {
+		_, err := api.RiskPolicy(t.Context())
+		return err
+	})
+	m.end("a daemon's poll of it", polls)
+}
+
+// createPlainly is the floor of creation: one request for each child, and one for the status.
+func createPlainly(t *testing.T, pods *atomic.Int64) {
+	t.Helper()
+	c := envtest.Client(t)
+	n := min(*agents, 100)
+	var all []client.Object
+	for _, list := range []client.ObjectList{
+		&corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}, &corev1.ServiceList{},
+		&networkingv1.NetworkPolicyList{}, &coordinationv1.LeaseList{}, &corev1.PersistentVolumeClaimList{},
+		&corev1.ConfigMapList{}, &appsv1.StatefulSetList{},
+	} {
+		all = append(all, items(t, list, client.HasLabels{desired.LabelName})[:n]...)
+	}
+	all = append(all, items(t, &v1alpha1.TauDaemonList{})[:n]...)
+	m := newMeter(t, nil)
+	inParallel(t, len(all), func(i int) error {
+		o := all[i]
+		if td, is := o.(*v1alpha1.TauDaemon); is {
+			td.Status.Operator = "plain"
+			return c.Status().Update(t.Context(), td)
+		}
+		o.SetName(o.GetName() + "-copy")
+		o.SetResourceVersion("")
+		o.SetUID("")
+		o.SetManagedFields(nil)
+		return c.Create(t.Context(), o)
+	})
+	await(t, "the pods of the copies", func() bool { return pods.Load() >= int64(*agents+n) })
+	m.end("creating an agent's objects with a plain client", n)
+}
+
+// operator is the operator's process.
+type operator struct {
+	t                     *testing.T
+	program, metrics, log string
+	cmd                   *exec.Cmd
+}
+
+func buildOperator(t *testing.T) *operator {
+	t.Helper()
+	o := &operator{t: t, program: filepath.Join(t.TempDir(), "manager"), metrics: port.Free(t)}
+	root, err := programs.Root()
+	must(t, err)
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", o.program, "./controllers/cmd/manager")
+	build.Dir = root
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the operator: %v: %s", err, out)
+	}
+	return o
+}
+
+func (o *operator) start() {
+	o.cmd, o.log = start(o.t, o.program, "--taud-image=registry.test/taud:1", "--leader-election-namespace=default",
+		"--metrics-bind-address="+o.metrics, "--health-probe-bind-address=0")
+}
+
+func (o *operator) stop() {
+	must(o.t, o.cmd.Process.Kill())
+	_ = o.cmd.Wait() // it was killed
+}
+
+func (o *operator) metric(pattern string) float64 {
+	return sum(o.t, get(http.DefaultClient, "http://"+o.metrics+"/metrics"), pattern)
+}
+
+// awaitIdle waits until the operator has worked off its queue.
+func (o *operator) awaitIdle() {
+	await(o.t, "an empty queue", func() bool { return o.metric(`workqueue_depth\{`) < 5 })
+}
+
+// starve stops the operator whenever it has used more than its millicores, as a CPU limit does.
+func (o *operator) starve(millicores float64) {
+	process := o.cmd.Process
+	first, most := used(o.t, process.Pid)
 	begun := time.Now()
-	// One namespace at a time, because listing them all would take processor time from the program.
-	for i, ns := range scope.Namespaces {
-		want := min(*resources-i*perNamespace, perNamespace)
-		if err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Minute, true,
-			func(ctx context.Context) (bool, error) {
-				err := c.List(ctx, children, client.InNamespace(ns))
-				return meta.LenList(children) == want, err
-			}); err != nil {
-			t.Fatalf("%s: expected %d children in namespace %s, found %d: %v",
-				name, want, ns, meta.LenList(children), err)
+	for ; time.Since(begun) < *starve; time.Sleep(5 * time.Millisecond) {
+		cpu, memory := used(o.t, process.Pid)
+		most = max(most, memory)
+		signal := syscall.SIGCONT
+		if float64((cpu - first).Milliseconds()) > millicores*time.Since(begun).Seconds() {
+			signal = syscall.SIGSTOP
+		}
+		must(o.t, process.Signal(signal))
+		if memory == 0 {
+			log, _ := os.ReadFile(o.log)
+			o.t.Fatalf("the operator has exited after %v: %s", time.Since(begun), log[max(len(log)-2000, 0):])
 		}
 	}
-	took := time.Since(begun)
-	done.versions = settled(t, done.reader) // the program has created each of them, or written its status
-	cpu, memory := used(t, done.cmd.Process.Pid)
-	done.perObject = cpu / time.Duration(len(done.versions))
-	fmt.Printf("%s: %d resources in %s, with %s of CPU and %d MiB; %d objects written, at %s each\n", name, *resources,
-		took.Round(time.Second), cpu, memory>>20, len(done.versions), done.perObject.Round(10*time.Microsecond))
-	return done
-}
-
-// counters are totals at one time. cpu, memory and requests are the operator's.
-type counters struct {
-	at                              time.Time
-	cpu                             time.Duration
-	memory                          int64
-	reports, requests, statusWrites float64
-}
-
-func count(t *testing.T, operator *exec.Cmd, metrics string) (c counters) {
-	t.Helper()
-	server, stderr, err := envtest.Kubectl(t, "get", "--raw", "/metrics")
-	if err != nil {
-		t.Fatalf("read the API server's metrics: %v: %s", err, stderr)
+	must(o.t, process.Signal(syscall.SIGCONT))
+	fmt.Printf("with %.0f millicores for %v, the operator took at most %d MiB\n", millicores, *starve, most>>20)
+	if most > memoryLimit {
+		o.t.Errorf("expected at most %d MiB", memoryLimit>>20)
 	}
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+metrics+"/metrics", nil)
-	must(t, err)
-	response, err := http.DefaultClient.Do(request)
-	must(t, err)
-	defer response.Body.Close()
-	own, err := io.ReadAll(response.Body)
-	must(t, err)
-	c.at = time.Now()
-	c.reports = float64(reports.Load())
-	c.cpu, c.memory = used(t, operator.Process.Pid)
-	c.requests = sum(t, string(own), `rest_client_requests_total\{`)
-	c.statusWrites = sum(t, server, `apiserver_request_total\{.*group="taudaemon.io".*subresource="status"`)
-	return c
-}
-
-// sum adds the samples whose lines begin with the pattern.
-func sum(t *testing.T, metrics, pattern string) (total float64) {
-	t.Helper()
-	for _, sample := range regexp.MustCompile(`(?m)^`+pattern+`.* (\S+)$`).FindAllStringSubmatch(metrics, -1) {
-		value, err := strconv.ParseFloat(sample[1], 64)
-		must(t, err)
-		total += value
-	}
-	return total
 }
 
 // start starts a program, and returns the path of its log.
-func start(t *testing.T, program string, args []string) (*exec.Cmd, string) {
+func start(t *testing.T, program string, args ...string) (*exec.Cmd, string) {
 	t.Helper()
-	cmd := exec.Command(program, args...)
+	cmd := exec.CommandContext(t.Context(), program, args...)
 	log, err := os.Create(filepath.Join(t.TempDir(), filepath.Base(program)+".log"))
 	must(t, err)
 	cmd.Stdout = log
 	cmd.Stderr = log
 	cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1", "GOGC=100")
 	must(t, cmd.Start())
-	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	return cmd, log.Name()
 }
 
-// liveHeap returns the size of the heap after the last garbage collection in a program's log.
-func liveHeap(t *testing.T, log string) int {
+func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	text, err := os.ReadFile(log)
-	must(t, err)
-	sizes := regexp.MustCompile(`\d+->\d+->(\d+) MB`).FindAllSubmatch(text, -1)
-	if len(sizes) == 0 {
-		t.Fatalf("expected a garbage collection in %s, found none", log)
+	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 15*time.Minute, false,
+		func(context.Context) (bool, error) { return done(), nil })
+	if err != nil {
+		t.Fatalf("waiting for %s: %v", what, err)
 	}
-	size, err := strconv.Atoi(string(sizes[len(sizes)-1][1]))
-	must(t, err)
-	return size
 }
 
-// settled waits until no object changes for ten seconds, and returns their versions.
-func settled(t *testing.T, c client.Reader) map[string]string {
+// inParallel calls do for 0 to n-1, four at a time.
+func inParallel(t *testing.T, n int, do func(int) error) {
 	t.Helper()
-	var last map[string]string
-	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Second, time.Hour, true,
-		func(ctx context.Context) (bool, error) {
-			now := map[string]string{}
-			for _, list := range []client.ObjectList{
-				&v1alpha1.TauDaemonList{}, &appsv1.StatefulSetList{}, &corev1.PodList{},
-				&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
-				&v1alpha1.RiskPolicyList{}, &corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},
-				&networkingv1.NetworkPolicyList{}, &coordinationv1.LeaseList{}, &appsv1.ControllerRevisionList{},
-			} {
-				if err := c.List(ctx, list); err != nil {
-					return false, err
-				}
-				for name, version := range versions(t, list) {
-					now[fmt.Sprintf("%T %s", list, name)] = version
-				}
-			}
-			same := len(now) == len(last)
-			for object, version := range now {
-				same = same && last[object] == version
-			}
-			last = now
-			return same, nil
-		})
-	must(t, err)
-	return last
+	workqueue.ParallelizeUntil(t.Context(), 4, n, func(i int) {
+		if err := do(i); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
-// versions returns the resource versions of a list's objects, by namespace and name.
-func versions(t *testing.T, list client.ObjectList) map[string]string {
+func items(t *testing.T, list client.ObjectList, options ...client.ListOption) (all []client.Object) {
 	t.Helper()
-	all := map[string]string{}
-	must(t, meta.EachListItem(list, func(o runtime.Object) error {
-		object := o.(client.Object)
-		all[client.ObjectKeyFromObject(object).String()] = object.GetResourceVersion()
-		return nil
-	}))
+	must(t, envtest.Client(t).List(t.Context(), list, options...))
+	objects, err := meta.ExtractList(list)
+	must(t, err)
+	for _, o := range objects {
+		all = append(all, o.(client.Object))
+	}
 	return all
-}
-
-// used returns the processor time and the memory of a process.
-func used(t *testing.T, pid int) (cpu time.Duration, memory int64) {
-	t.Helper()
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	must(t, err)
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	const (
-		utime = 11
-		stime = 12
-		rss   = 21
-		ticks = 100
-	)
-	number := func(i int) int64 {
-		n, err := strconv.ParseInt(fields[i], 10, 64)
-		must(t, err)
-		return n
-	}
-	return time.Duration(number(utime)+number(stime)) * time.Second / ticks, number(rss) * int64(os.Getpagesize())
-}
-
-// controllerManager returns the program that hack/cluster built.
-func controllerManager(t *testing.T) string {
-	t.Helper()
-	found, err := programs.Kubernetes.Find(t.Context())
-	must(t, err)
-	return filepath.Join(found.Dir, "kube-controller-manager")
 }
 
 // desk returns n Live agents, and a RiskPolicy that allows them.
@@ -325,25 +338,6 @@ func desk(ns string, n int) (all []client.Object) {
 		})
 	}
 	return append(all, policy)
-}
-
-func statefulSets(ns string, n int) (all []client.Object) {
-	for i := range n {
-		all = append(all, statefulSet(ns, i))
-	}
-	return all
-}
-
-func statefulSet(ns string, i int) client.Object {
-	labels := map[string]string{"app": fmt.Sprint("set-", i)}
-	return &appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: labels["app"]},
-		Spec: appsv1.StatefulSetSpec{
-			Selector: &metav1.LabelSelector{MatchLabels: labels},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels},
-				Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "registry.test/c:1"}}}},
-		},
-	}
 }
 
 func must(t *testing.T, err error) {

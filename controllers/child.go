@@ -1,0 +1,162 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+// This file applies or removes one child.
+
+// notOurs reports whether the object with that kind and name is foreign, or belongs to an earlier
+// resource and is being deleted.
+func (a *applier) notOurs(kind, name string) bool {
+	object := kind + " " + name
+	return slices.Contains(a.o.Taken, object) || slices.Contains(a.o.Leaving, object)
+}
+
+// disown removes an earlier resource's owner reference from a child, so that this resource can
+// adopt it. The garbage collector does not delete an object whose owners have changed in the
+// meantime.
+func (a *applier) disown(ctx context.Context, live client.Object) status.Result {
+	controller := metav1.GetControllerOf(live)
+	if controller == nil || controller.UID == a.o.TauDaemon.UID {
+		return status.Result{}
+	}
+	patch := fmt.Sprintf(`{"metadata":{"ownerReferences":null,"resourceVersion":%q}}`, live.GetResourceVersion())
+	err := a.Client.Patch(ctx, live, client.RawPatch(types.MergePatchType, []byte(patch)),
+		client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
+	return wrote(err, "take over %s %s", kindOf(live), live.GetName())
+}
+
+// content returns the object with all its fields. The cache holds Leases and claims in full, but
+// only metadata of the other kinds. configMap has already fetched the full ConfigMap.
+func (a *applier) content(ctx context.Context, cached client.Object) (client.Object, error) {
+	switch cached.(type) {
+	case *coordinationv1.Lease, *corev1.PersistentVolumeClaim, *corev1.ConfigMap:
+		return cached, nil
+	}
+	whole := reflect.New(reflect.TypeOf(cached).Elem()).Interface().(client.Object)
+	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), whole); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("get %s %s: %w", kindOf(cached), cached.GetName(), err)
+	}
+	return whole, nil
+}
+
+// applyConfiguration is what the generated apply configurations have in common.
+type applyConfiguration[T any] interface {
+	runtime.ApplyConfiguration
+	WithAnnotations(map[string]string) T
+	GetKind() *string
+	GetName() *string
+}
+
+// applyChild applies one child if the live object lacks a wanted field, or still has a field that
+// was applied before and is no longer wanted. It never touches an object that is not ours.
+func applyChild[T applyConfiguration[T]](
+	ctx context.Context, a *applier, live client.Object, want T,
+) (done status.Result) {
+	kind := *want.GetKind()
+	name := *want.GetName()
+	if a.notOurs(kind, name) {
+		return done
+	}
+	digest, err := desired.Digest(want)
+	if err != nil {
+		return failed(err)
+	}
+	want.WithAnnotations(map[string]string{desired.AnnotationApplied: digest})
+	wanted := digest
+	if kind == "ConfigMap" {
+		wanted = name // it is a digest of the content, and configMap knows it without computing one
+	}
+	if !isNil(live) {
+		if a.compared(kind, live, wanted) {
+			return done
+		}
+		done = a.adopt(ctx, live)
+		if done.Err != nil {
+			return done
+		}
+	}
+	if !isNil(live) && live.GetAnnotations()[desired.AnnotationApplied] == digest {
+		same := false
+		whole, err := a.content(ctx, live)
+		if err == nil {
+			same, err = covers(whole, want)
+		}
+		if err != nil {
+			return status.Join(done, failed(err))
+		}
+		if same {
+			a.noteCompared(kind, name, version(whole), wanted)
+			return done
+		}
+	}
+	err = a.Client.Apply(ctx, want, client.FieldOwner(FieldOwner), client.ForceOwnership)
+	// The response has replaced want. Apply configurations have no getter for their resource version.
+	if applied := reflect.ValueOf(want).Elem().FieldByName("ResourceVersion"); err == nil && !applied.IsNil() {
+		a.noteCompared(kind, name, applied.Elem().String(), wanted)
+	}
+	return wrote(err, "apply %s %s", kind, name)
+}
+
+// adopt makes the operator the manager of a child's fields, and frees it of an earlier owner.
+func (a *applier) adopt(ctx context.Context, live client.Object) status.Result {
+	done := a.reclaimFields(ctx, live)
+	if done.Err != nil {
+		return done
+	}
+	return status.Join(done, a.disown(ctx, live))
+}
+
+// remove deletes an object, unless it is nil, terminating, or has been replaced.
+func (a *applier) remove(ctx context.Context, obj client.Object) status.Result {
+	if isNil(obj) || obj.GetDeletionTimestamp() != nil {
+		return status.Result{}
+	}
+	err := a.Client.Delete(ctx, obj, client.Preconditions{UID: new(obj.GetUID())},
+		client.DisableReadYourWritesConsistency)
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		err = nil
+	}
+	return wrote(err, "delete %s %s", kindOf(obj), obj.GetName())
+}
+
+// compared reports whether a child was as wanted at its current version. It then needs neither a
+// request nor a comparison.
+func (a *applier) compared(kind string, live client.Object, wanted string) bool {
+	return a.o.Memory.Compared[plan.Hash(kind, live.GetName())] == plan.Hash(version(live), wanted)
+}
+
+func (a *applier) noteCompared(kind, name, version, wanted string) {
+	if a.o.Memory.Compared == nil {
+		a.o.Memory.Compared = map[uint64]uint64{}
+	}
+	a.o.Memory.Compared[plan.Hash(kind, name)] = plan.Hash(version, wanted)
+}
+
+// version returns a text that changes with everything that the operator applies to a child. A Lease's
+// resource version also changes with each renewal.
+func version(child client.Object) string {
+	l, is := child.(*coordinationv1.Lease)
+	if !is {
+		return child.GetResourceVersion()
+	}
+	return fmt.Sprint(plan.HashJSON([]any{l.UID, l.Labels, l.OwnerReferences, l.Annotations[desired.AnnotationApplied],
+		l.Annotations[v1alpha1.AnnotationCommands], l.Annotations[v1alpha1.AnnotationWitnessed]}))
+}

@@ -1,0 +1,250 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+// children compares and applies the children in dependency order, unless an earlier reconcile found
+// them up to date and nothing has changed since. Most reconciles follow a report, and skip them.
+func (a *applier) children(ctx context.Context) status.Result {
+	m := &a.o.Memory
+	seen := a.fingerprint()
+	if seen == m.InPlace && !a.o.NeedsDryRun(a.p) && a.p.DeletePod == "" {
+		return status.Result{ResizeError: m.ResizeError}
+	}
+	if err := a.completeWanted(a.o); err != nil {
+		return failed(err)
+	}
+	manual := a.manualChanges(ctx) // it is joined last, because an earlier error would hold up a rollout
+	done := a.run(ctx, []step{
+		(*applier).identity,
+		(*applier).service,
+		(*applier).networkPolicy,
+		(*applier).lease,
+		(*applier).createClaim,
+		(*applier).checkNextPod,
+		(*applier).prepareTemplate,
+		(*applier).newLedger,
+		(*applier).checkStart,
+		(*applier).daemon,
+		(*applier).roll,
+		(*applier).prune,
+		(*applier).strategy,
+		(*applier).growClaim,
+	})
+	done = status.Join(done, manual)
+	m.Retry = done.PodRejected != "" || done.OptionalRejected != ""
+	m.InPlace = 0
+	if all := status.Join(a.before, done); !all.Wrote && all.Err == nil && !m.Retry {
+		m.InPlace = seen
+	}
+	return done
+}
+
+// fingerprint returns a hash of the children's resource versions and of everything they depend on.
+func (a *applier) fingerprint() uint64 {
+	o := a.o
+	p := a.p
+	all := []string{
+		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease(),
+			o.StrategyMayUpdate(p)),
+		o.Inputs.String(),
+		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, strings.Join(o.Taken, ","),
+		strings.Join(o.Leaving, ","),
+	}
+	if p.Template != nil {
+		all = append(all, p.Template.Digest)
+	}
+	for _, child := range []client.Object{
+		o.ServiceAccount, o.Role, o.RoleBinding, o.Service, o.NetworkPolicy, o.Claim, o.StatefulSet,
+		o.Strategy.StatefulSet, o.Strategy.Service, o.Strategy.NetworkPolicy, o.Strategy.Pod,
+	} {
+		version := "none"
+		if !isNil(child) {
+			version = child.GetResourceVersion()
+		}
+		all = append(all, version)
+	}
+	for i := range o.ConfigMaps {
+		all = append(all, o.ConfigMaps[i].Name, o.ConfigMaps[i].ResourceVersion)
+	}
+	return plan.Hash(all...)
+}
+
+// identity applies the ServiceAccount and its rights. A running pod shows that existing ones are enough.
+func (a *applier) identity(ctx context.Context) status.Result {
+	o := a.o
+	td := o.TauDaemon
+	running := o.LiveReplicas() > 0
+	account := applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td))
+	role := applyChild(ctx, a, o.Role, desired.BuildRole(td))
+	binding := applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td))
+	return status.Join(
+		optionalIf(running && o.ServiceAccount != nil, account),
+		optionalIf(running && o.Role != nil, role),
+		optionalIf(running && o.RoleBinding != nil, binding),
+	)
+}
+
+// optionalIf returns the result of applying a child. optional means that the next pod can do without the
+// change. Its rejection then shows in the status, but holds up nothing, such as an edit of the risk limits.
+func optionalIf(optional bool, done status.Result) status.Result {
+	if optional && podRejected(done.Err) {
+		return status.Result{OptionalRejected: done.Err.Error()}
+	}
+	return done
+}
+
+func (a *applier) createClaim(ctx context.Context) status.Result {
+	if a.o.Claim != nil {
+		return status.Result{}
+	}
+	return applyChild(ctx, a, nil, desired.BuildVolumeClaim(a.o.TauDaemon, a.o.InstanceName(), nil))
+}
+
+// prepareTemplate provides what a pod of the wanted template could not start without.
+func (a *applier) prepareTemplate(ctx context.Context) status.Result {
+	if a.o.Wanted == nil || a.p.Template != a.o.Wanted.Template {
+		return status.Result{}
+	}
+	done := status.Join(failed(a.checkStrategy(ctx)), a.configMap(ctx))
+	done.Setback.Template = done.Err != nil
+	return done
+}
+
+// configMap creates the ConfigMap of the wanted template. Its name is a digest of its content, so
+// an existing one with different content is forged and is replaced.
+func (a *applier) configMap(ctx context.Context) status.Result {
+	want := a.o.Wanted.ConfigMap
+	cached := a.o.ConfigMap(*want.Name)
+	if cached == nil {
+		return applyChild(ctx, a, cached, want)
+	}
+	if a.compared("ConfigMap", cached, cached.Name) {
+		return status.Result{}
+	}
+	live := &corev1.ConfigMap{}
+	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), live); err != nil {
+		return failed(fmt.Errorf("get ConfigMap %s: %w", cached.Name, err))
+	}
+	if maps.Equal(live.Data, want.Data) && len(live.BinaryData) == 0 {
+		return applyChild(ctx, a, live, want)
+	}
+	err := a.Client.Delete(ctx, live, client.Preconditions{UID: &live.UID}, client.DisableReadYourWritesConsistency)
+	deleted := wrote(err, "delete ConfigMap %s, whose content does not match the hash in its name", live.Name)
+	if err != nil {
+		return deleted
+	}
+	return status.Join(deleted, applyChild(ctx, a, nil, want))
+}
+
+// checkStart notes whether a child has failed that the pod may need.
+func (a *applier) checkStart(context.Context) status.Result {
+	return status.Result{Setback: plan.Setback{Children: a.before.Err != nil}}
+}
+
+// daemon applies the StatefulSet.
+func (a *applier) daemon(ctx context.Context) status.Result {
+	if a.p.Template == nil {
+		return status.Result{}
+	}
+	set, err := a.statefulSet(ctx, a.o.InstanceName(), a.p.Template, a.p.Replicas)
+	done := failed(err)
+	if err == nil {
+		done = applyChild(ctx, a, a.o.StatefulSet, set)
+	}
+	if !rejected(done.Err) {
+		return done
+	}
+	done.Setback.Template = true
+	return status.Join(done, a.stop(ctx)) // the agent must still stop on request
+}
+
+// roll deletes the outdated pod, with its own grace period. The UID precondition prevents deleting
+// its successor. The StatefulSet creates the next pod when the old one is gone.
+func (a *applier) roll(ctx context.Context) status.Result {
+	if a.p.DeletePod == "" || a.p.Template == nil || a.before.Err != nil {
+		return status.Result{}
+	}
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.o.Pod.Namespace, Name: a.o.Pod.Name}}
+	err := a.Client.Delete(ctx, pod, client.Preconditions{UID: &a.p.DeletePod})
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		return status.Result{Wrote: true} // that pod is gone
+	}
+	if err != nil {
+		return wrote(err, "delete Pod %s", pod.Name)
+	}
+	why := "to run configuration " + a.p.Template.ConfigMap
+	if a.o.LostToken() {
+		why = "because it is older than its ServiceAccount, and its token is no longer valid"
+	}
+	return status.Result{Wrote: true, Events: []status.Event{{
+		Type:    corev1.EventTypeNormal,
+		Reason:  "Rolled",
+		Action:  "Roll",
+		Message: fmt.Sprintf("replacing pod %s %s", pod.Name, why),
+	}}}
+}
+
+// prune deletes the ConfigMaps that no recorded template and no pod uses. It waits for a reconcile
+// that finds everything up to date, because until then a pod may still be created from the previous
+// template.
+func (a *applier) prune(ctx context.Context) (done status.Result) {
+	if a.p.Template == nil || a.before.Wrote || a.before.Err != nil {
+		return done
+	}
+	if inPlace := a.o.PodDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0; !inPlace {
+		return done
+	}
+	for i := range a.o.ConfigMaps {
+		if cm := &a.o.ConfigMaps[i]; cm.Name != a.p.Template.ConfigMap {
+			done = status.Join(done, a.remove(ctx, cm))
+		}
+	}
+	return done
+}
+
+// growClaim applies the claim. Its storage class or a quota may forbid expansion. That must not
+// block anything else, such as an edit of the risk limits, so it is reported in the reason of
+// UpToDate and not as an error. Expansion is retried when the resource or the claim changes.
+//
+// The rest of the claim is then applied without the new size. Otherwise a live ledger could be
+// garbage collected with its resource.
+func (a *applier) growClaim(ctx context.Context) status.Result {
+	claim := a.o.Claim
+	if claim == nil {
+		return status.Result{}
+	}
+	m := &a.o.Memory
+	at := fmt.Sprint(a.o.TauDaemon.Generation, claim.ResourceVersion)
+	if m.ResizeError != "" && m.ResizeAttempt == at {
+		return status.Result{ResizeError: m.ResizeError}
+	}
+	done := applyChild(ctx, a, claim, desired.BuildVolumeClaim(a.o.TauDaemon, claim.Name, claim))
+	if rejected(done.Err) {
+		same := a.o.TauDaemon.DeepCopy()
+		same.Spec.Ledger.Volume.Size = claim.Spec.Resources.Requests[corev1.ResourceStorage]
+		rest := applyChild(ctx, a, claim, desired.BuildVolumeClaim(same, claim.Name, claim))
+		if rest.Err != nil && !rejected(rest.Err) {
+			return rest
+		}
+		done = status.Result{Wrote: true, ResizeError: done.Err.Error()}
+	}
+	if done.Err == nil {
+		m.ResizeError = done.ResizeError
+		m.ResizeAttempt = at
+	}
+	return done
+}

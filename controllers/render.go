@@ -1,0 +1,59 @@
+package controllers
+
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// render is desired.Render. Most reconciles only follow a report. So if the StatefulSet already has the
+// result, render returns only an outline of the template, which is all that a plan needs.
+func (r *Reconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.Agent, error) {
+	m := &o.Memory
+	if m.RenderedFrom == r.renderInputs(o) && o.Applied != nil && o.Applied.Digest == m.Rendered.Digest {
+		return &desired.Agent{Template: new(m.Rendered)}, nil
+	}
+	return desired.Render(td, r.Settings, m.Specs.Set)
+}
+
+func (r *Reconciler) renderInputs(o *plan.Observed) uint64 {
+	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), r.Settings})
+}
+
+// rememberRendered keeps the outline. It does not with a user's specs, whose proof changes the template.
+func (r *Reconciler) rememberRendered(o *plan.Observed) {
+	if o.Wanted != nil && o.TauDaemon.Spec.Engine.Specs == nil {
+		o.Memory.Rendered = *o.Wanted.Template
+		o.Memory.Rendered.Apply = nil
+		o.Memory.RenderedFrom = r.renderInputs(o)
+	}
+}
+
+// completeWanted renders the rest of o.Wanted, if that is an outline.
+func (r *Reconciler) completeWanted(o *plan.Observed) error {
+	if o.Wanted == nil || !o.Wanted.IsOutline() {
+		return nil
+	}
+	td := toRender(o)
+	whole, err := desired.Render(td, r.Settings, o.Memory.Specs.Set)
+	if err == nil && o.Wanted.Template.Proven {
+		err = whole.Template.MarkProven(whole.ProofRequest(&td.Spec).Digest())
+	}
+	if err != nil {
+		return err
+	}
+	*o.Wanted.Template = *whole.Template // the plan points to it
+	whole.Template = o.Wanted.Template
+	o.Wanted = whole
+	return nil
+}
+
+// toRender returns the resource as its pod must run it.
+func toRender(o *plan.Observed) *v1alpha1.TauDaemon {
+	if !o.LostLive() {
+		return o.TauDaemon
+	}
+	td := o.TauDaemon.DeepCopy()
+	td.Spec.Mode = v1alpha1.ModeLive
+	return td
+}
