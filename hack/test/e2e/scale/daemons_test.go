@@ -31,8 +31,8 @@ import (
 // cadence is the default interval of a daemon's renewals and reports, which share one request.
 const cadence = 10 * time.Second
 
-// reports counts those of all daemons.
-var reports atomic.Int64
+// reports and failedPolls count those of all daemons.
+var reports, failedPolls atomic.Int64
 
 // runPods does the work of the StatefulSet controller and a kubelet until the test ends, and counts the
 // pods.
@@ -147,8 +147,10 @@ func (d *daemon) watch(ctx context.Context) {
 }
 
 func (d *daemon) poll(ctx context.Context) {
-	if _, err := d.api.RiskPolicy(ctx); err != nil && ctx.Err() == nil {
-		fmt.Printf("poll of %s: %v\n", d.agent, err)
+	ctx, cancel := context.WithTimeout(ctx, policy.Interval)
+	defer cancel()
+	if _, err := d.api.RiskPolicy(ctx); err != nil {
+		failedPolls.Add(1)
 	}
 }
 

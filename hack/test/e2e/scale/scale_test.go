@@ -138,6 +138,7 @@ func atRest(t *testing.T, o *operator, informer *exec.Cmd) float64 {
 		"operator": o.cmd.Process.Pid, "bare informer": informer.Process.Pid, "the daemons": os.Getpid(),
 	})
 	sent := reports.Load()
+	failed := failedPolls.Swap(0)
 	time.Sleep(watched)
 	millicores := m.end("at rest, a report", int(reports.Load()-sent))
 	const statuses = "PATCH taudaemons/status"
@@ -146,6 +147,7 @@ func atRest(t *testing.T, o *operator, informer *exec.Cmd) float64 {
 		liveHeap(t, o.log), (o.metric(reconciles)-before)/seconds, (requests(t)[statuses]-m.requests[statuses])/seconds)
 	fmt.Printf("  the control plane: %.2f millicores an agent\n",
 		(millicores["kube-apiserver"]+millicores["etcd"])/float64(*agents))
+	fmt.Printf("  failed polls: %d, and %d while all daemons started at once\n", failedPolls.Load(), failed)
 	return millicores["operator"]
 }
 
