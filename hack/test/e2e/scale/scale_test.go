@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,11 +48,14 @@ const (
 	watched = v1alpha1.FigureInterval + cadence/2
 	// memoryLimit is that of the operator's chart.
 	memoryLimit = 256 << 20
+	// unlimited is more millicores than the operator can use.
+	unlimited = 16_000
 )
 
 func TestMain(m *testing.M) {
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
+	klog.SetLogger(logr.Discard())
 	if *onlyWatch {
 		fmt.Println(watchLeases(context.Background()))
 		os.Exit(1)
@@ -97,8 +101,8 @@ func TestFleetCost(t *testing.T) {
 		expectWitnessed(t)
 		timeQuarantines(t, daemons)
 		if *starve > 0 {
-			o.starve(millicores / 10)
-			time.Sleep(2 * time.Minute)
+			o.limit(millicores/10, *starve)
+			o.limit(unlimited, 2*time.Minute)
 			expectWitnessed(t)
 		}
 		o.stop()
@@ -244,26 +248,32 @@ func (o *operator) awaitIdle() {
 	await(o.t, "an empty queue", func() bool { return o.metric(`workqueue_depth\{`) < 5 })
 }
 
-// starve stops the operator whenever it has used more than its millicores, as a CPU limit does.
-func (o *operator) starve(millicores float64) {
-	process := o.cmd.Process
-	first, most := used(o.t, process.Pid)
-	begun := time.Now()
-	for ; time.Since(begun) < *starve; time.Sleep(5 * time.Millisecond) {
-		cpu, memory := used(o.t, process.Pid)
+// limit stops the operator whenever it has used more than its millicores, as a CPU limit does. It restarts
+// an operator that has lost its leadership and exited, as a kubelet does.
+func (o *operator) limit(millicores float64, period time.Duration) {
+	counted, most := used(o.t, o.cmd.Process.Pid)
+	var spent time.Duration
+	restarts := 0
+	for begun := time.Now(); time.Since(begun) < period; time.Sleep(5 * time.Millisecond) {
+		cpu, memory := used(o.t, o.cmd.Process.Pid)
+		spent += cpu - counted
+		counted = cpu
 		most = max(most, memory)
+		if memory == 0 {
+			_ = o.cmd.Wait() // it has failed
+			o.start()
+			counted = 0
+			restarts++
+		}
 		signal := syscall.SIGCONT
-		if float64((cpu - first).Milliseconds()) > millicores*time.Since(begun).Seconds() {
+		if float64(spent.Milliseconds()) > millicores*time.Since(begun).Seconds() {
 			signal = syscall.SIGSTOP
 		}
-		must(o.t, process.Signal(signal))
-		if memory == 0 {
-			log, _ := os.ReadFile(o.log)
-			o.t.Fatalf("the operator has exited after %v: %s", time.Since(begun), log[max(len(log)-2000, 0):])
-		}
+		must(o.t, o.cmd.Process.Signal(signal))
 	}
-	must(o.t, process.Signal(syscall.SIGCONT))
-	fmt.Printf("with %.0f millicores for %v, the operator took at most %d MiB\n", millicores, *starve, most>>20)
+	must(o.t, o.cmd.Process.Signal(syscall.SIGCONT))
+	fmt.Printf("with %.0f millicores for %v, the operator took at most %d MiB, and restarted %d times\n",
+		millicores, period, most>>20, restarts)
 	if most > memoryLimit {
 		o.t.Errorf("expected at most %d MiB", memoryLimit>>20)
 	}
