@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestTheBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
+func TestBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

@@ -73,7 +73,7 @@ func (w *world) expectEvictable(when string, want bool) {
 	}
 }
 
-func TestADrainSellsNothing(t *testing.T) {
+func TestDrainSellsNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	node, r := w.holdingOnANode(plantest.OnKraken("kraken"))

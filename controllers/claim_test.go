@@ -59,7 +59,7 @@ func TestSecondOperatorLeavesAnAgentAloneLong(t *testing.T) {
 	}
 }
 
-func TestWhenASecondOperatorTakesOverLong(t *testing.T) {
+func TestSecondOperatorTakesOverLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	unreadable := func(w *world) {
@@ -95,7 +95,7 @@ func TestWhenASecondOperatorTakesOverLong(t *testing.T) {
 }
 
 // The first operator's Lease stays renewed after it has stopped watching the agent's namespace.
-func TestTheEventsCommandHandsAnAgentOver(t *testing.T) {
+func TestEventsCommandHandsAnAgentOver(t *testing.T) {
 	t.Parallel()
 	_, second, _ := twoOperators(t)
 	second.pass()

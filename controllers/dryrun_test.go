@@ -80,7 +80,7 @@ func (w *world) expectStalled(reason, words string) {
 	}
 }
 
-func TestAPodIsKeptIfAdmissionRejectsItsSuccessorLong(t *testing.T) {
+func TestPodIsKeptIfAdmissionRejectsItsSuccessorLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	for words, reject := range map[string]func(*world){
@@ -137,7 +137,7 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessorLong(t *testing.T) {
 	}
 }
 
-func TestAPodThatCouldNotBeReplacedIsAWarningLong(t *testing.T) {
+func TestPodThatCouldNotBeReplacedIsAWarningLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -191,7 +191,7 @@ func TestQuotaThatTheOldPodFreesDoesNotCountLong(t *testing.T) {
 	}
 }
 
-func TestTheStatusShowsWhyNoPodIsCreatedLong(t *testing.T) {
+func TestStatusShowsWhyNoPodIsCreatedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -233,7 +233,7 @@ func TestNoFirstPodStartsWithoutItsNetworkPolicyLong(t *testing.T) {
 	}
 }
 
-func TestAnAgentWithoutItsNetworkPolicyOnlyGuardsLong(t *testing.T) {
+func TestAgentWithoutItsNetworkPolicyOnlyGuardsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -257,7 +257,7 @@ func TestAnAgentWithoutItsNetworkPolicyOnlyGuardsLong(t *testing.T) {
 	}
 }
 
-func TestARejectedServiceHoldsUpNoEditLong(t *testing.T) {
+func TestRejectedServiceHoldsUpNoEditLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -278,7 +278,7 @@ func TestARejectedServiceHoldsUpNoEditLong(t *testing.T) {
 	}
 }
 
-func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsItLong(t *testing.T) {
+func TestRejectedUpdateHoldsUpOnlyAnEditThatNeedsItLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	newPort := func(s *v1alpha1.TauDaemonSpec) {
@@ -331,7 +331,7 @@ func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsItLong(t *testing.T) {
 	}
 }
 
-func TestTheNetworkPolicyFollowsTheOperatorsSettingsLong(t *testing.T) {
+func TestNetworkPolicyFollowsTheOperatorsSettingsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)

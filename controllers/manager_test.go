@@ -352,9 +352,9 @@ func TestManagerSeesAForeignChildThatItsCacheDoesNotHold(t *testing.T) {
 	}
 }
 
-// TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp: the client may wait for a deletion only if
+// TestConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp: the client may wait for a deletion only if
 // its cache shows it.
-func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
+func TestConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, 2)
 	startManager(t, f)

@@ -69,7 +69,7 @@ taudaemon_state{name="eth",namespace="b",state="Running"} 1
 	}
 }
 
-func TestAPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
+func TestPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))

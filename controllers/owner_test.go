@@ -95,9 +95,9 @@ func TestChildrenThatLostTheirResourceAreTakenOverLong(t *testing.T) {
 	}
 }
 
-// TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper: the pass must end, and the Lease must say that
+// TestLiveAgentTakesOverTheLeaseOfAnAgentOnPaper: the pass must end, and the Lease must say that
 // the live daemon has to wait for others of its account.
-func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
+func TestLiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
@@ -158,7 +158,7 @@ func TestSuspendAndEditsWorkWhileTheNameOfTheServiceIsTaken(t *testing.T) {
 	}
 }
 
-func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
+func TestTemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
@@ -189,7 +189,7 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 	}
 }
 
-func TestAForgedConfigMapIsReplaced(t *testing.T) {
+func TestForgedConfigMapIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
@@ -233,7 +233,7 @@ func TestOnlyAllowedImagesRun(t *testing.T) {
 	}
 }
 
-func TestAClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
+func TestClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
@@ -246,7 +246,7 @@ func TestAClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
 	}
 }
 
-func TestTheCacheHoldsLittleOfWhatStrangersLabel(t *testing.T) {
+func TestCacheHoldsLittleOfWhatStrangersLabel(t *testing.T) {
 	large := strings.Repeat("x", 1_000_000)
 	meta := metav1.ObjectMeta{
 		Name:        "x",
@@ -298,8 +298,8 @@ func TestTwoOperatorsAreNoErrors(t *testing.T) {
 	}
 }
 
-// TestAPassThatHangsFailsTheHealthCheck: no deadline ends a deadlock, but a restart does.
-func TestAPassThatHangsFailsTheHealthCheck(t *testing.T) {
+// TestPassThatHangsFailsTheHealthCheck: no deadline ends a deadlock, but a restart does.
+func TestPassThatHangsFailsTheHealthCheck(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	clock := clocktesting.NewFakePassiveClock(now)
 	stuck := stuckReader{entered: make(chan struct{}), leave: make(chan struct{})}
@@ -413,7 +413,7 @@ func (c keepsPods) Delete(ctx context.Context, obj client.Object, opts ...client
 	return c.Client.Delete(ctx, obj, opts...)
 }
 
-func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
+func TestAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
@@ -437,7 +437,7 @@ func TestAgentsWhoseNewPodIsRefusedKeepNoTurnLong(t *testing.T) {
 	})
 }
 
-func TestAStatefulSetThatADeletedNamespaceRefusesIsNoError(t *testing.T) {
+func TestStatefulSetThatADeletedNamespaceRefusesIsNoError(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)

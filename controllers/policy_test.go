@@ -61,7 +61,7 @@ func (w *world) reportPolicy(seen v1alpha1.PolicyReport) {
 	w.settle()
 }
 
-func TestARunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
+func TestRunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -95,7 +95,7 @@ func TestARunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
 	w.expectReplaced("outside the policy already", false)
 }
 
-func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
+func TestAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -113,7 +113,7 @@ func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 	}
 }
 
-func TestALiveDaemonMayOnlyGetTheDefaultPolicyLong(t *testing.T) {
+func TestLiveDaemonMayOnlyGetTheDefaultPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -148,7 +148,7 @@ func TestALiveDaemonMayOnlyGetTheDefaultPolicyLong(t *testing.T) {
 	}
 }
 
-func TestAnOperatorWithoutThePolicysCRDServesAgentsLong(t *testing.T) {
+func TestOperatorWithoutThePolicysCRDServesAgentsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -174,8 +174,8 @@ func TestAnOperatorWithoutThePolicysCRDServesAgentsLong(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
 }
 
-// TestTheManagerFollowsAPolicyLong covers the watches between a policy and its agents.
-func TestTheManagerFollowsAPolicyLong(t *testing.T) {
+// TestManagerFollowsAPolicyLong covers the watches between a policy and its agents.
+func TestManagerFollowsAPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	f := newFleet(t, 0)
@@ -209,7 +209,7 @@ func TestTheManagerFollowsAPolicyLong(t *testing.T) {
 }
 
 // The daemon's part is TestOnlyAnOffThatNamesItsIncidentLiftsTheKillSwitch.
-func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicyLong(t *testing.T) {
+func TestKillSwitchSurvivesAnApplyAPruneAndANewPolicyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -251,7 +251,7 @@ func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicyLong(t *testing.T) {
 	expectSwitch("a prune and a new policy")
 }
 
-func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {
+func TestUnchangedPolicyIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	td := w.manifest()

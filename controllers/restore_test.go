@@ -57,7 +57,7 @@ func (w *world) expectKey(usedBy *world) {
 	}
 }
 
-func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
+func TestRestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	t.Parallel()
 	original := newWorld(t)
 	original.create(func(s *v1alpha1.TauDaemonSpec) {

@@ -76,7 +76,7 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 	}
 }
 
-func TestWhatNeverRollsDoesNot(t *testing.T) {
+func TestRolloutIgnoresLiveSettings(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		change func(*v1alpha1.TauDaemonSpec)

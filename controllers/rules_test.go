@@ -18,7 +18,7 @@ func withRule(when string) func(*v1alpha1.TauDaemonSpec) {
 	}
 }
 
-func TestARefutedRuleNeverReachesAPod(t *testing.T) {
+func TestRefutedRuleNeverReachesAPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(withRule("lost and count(lost, since(won)) >= 2"))
@@ -49,7 +49,7 @@ func TestRulesMustFitTheLedgerBesideTheSpecs(t *testing.T) {
 	}
 }
 
-func TestTheSameRulesAreProvenOnce(t *testing.T) {
+func TestSameRulesAreProvenOnce(t *testing.T) {
 	var td v1alpha1.TauDaemon
 	var m plan.Memory
 	withRule("lots")(&td.Spec)

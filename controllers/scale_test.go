@@ -136,7 +136,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	return all
 }
 
-func TestTheCacheKeepsTheAgeOfAServiceAccount(t *testing.T) {
+func TestCacheKeepsTheAgeOfAServiceAccount(t *testing.T) {
 	td := plantest.New(t).TD
 	account := &corev1.ServiceAccount{
 		ObjectMeta: metav1.ObjectMeta{

@@ -178,7 +178,7 @@ func TestDeletionWithoutFlattenNeedsNoOperator(t *testing.T) {
 	}
 }
 
-func TestAResourceThatWaitsForAnotherFinalizerDoesNotTradeOn(t *testing.T) {
+func TestResourceThatWaitsForAnotherFinalizerDoesNotTradeOn(t *testing.T) {
 	t.Parallel()
 	for policy, want := range map[v1alpha1.StopPolicy]int32{v1alpha1.StopKeep: 0, v1alpha1.StopFlatten: 1} {
 		t.Run(string(policy), func(t *testing.T) {
@@ -204,7 +204,7 @@ func TestAResourceThatWaitsForAnotherFinalizerDoesNotTradeOn(t *testing.T) {
 	}
 }
 
-func TestADeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
+func TestDeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
@@ -215,7 +215,7 @@ func TestADeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
 	}
 }
 
-func TestTheRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
+func TestRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
@@ -230,8 +230,8 @@ func TestTheRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 	}
 }
 
-// TestAResourceWhoseOperatorIsGoneCanBeDeleted follows docs/recovery.md.
-func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
+// TestResourceWhoseOperatorIsGoneCanBeDeleted follows docs/recovery.md.
+func TestResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
@@ -246,7 +246,7 @@ func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 	}
 }
 
-func TestAFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
+func TestFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))

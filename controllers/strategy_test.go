@@ -43,7 +43,7 @@ func (w *world) expectStrategy(when, image string, replicas int32) {
 	w.settle()
 }
 
-func TestTheStrategysPodFollowsTheDaemonsLong(t *testing.T) {
+func TestStrategysPodFollowsTheDaemonsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -81,7 +81,7 @@ func TestTheStrategysPodFollowsTheDaemonsLong(t *testing.T) {
 	}
 }
 
-func TestARejectedStrategyKeepsBothPods(t *testing.T) {
+func TestRejectedStrategyKeepsBothPods(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(withModel("model:1"))
@@ -101,7 +101,7 @@ func TestARejectedStrategyKeepsBothPods(t *testing.T) {
 	}
 }
 
-func TestAForeignServiceIsNeitherCalledAsAStrategyNorDeleted(t *testing.T) {
+func TestForeignServiceIsNeitherCalledAsAStrategyNorDeleted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	foreign := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: strategyName},

@@ -147,7 +147,7 @@ func TestAnchorsOutliveTheClaimOfADeletedNodeLong(t *testing.T) {
 	}
 }
 
-func TestAnArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
+func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	r := w.archiving()

@@ -10,7 +10,7 @@ import (
 )
 
 // A bare goroutine's panic would end every agent of the process.
-func TestAnAgentStartsGoroutinesOnlyThroughPackageTask(t *testing.T) {
+func TestAgentStartsGoroutinesOnlyThroughPackageTask(t *testing.T) {
 	bare := regexp.MustCompile(`(?m)^\s*go \S+\(|sync\.WaitGroup|errgroup\.`)
 	// These never run beside another agent: commands of their own, a pod's Lease, and fakes.
 	exempt := regexp.MustCompile(`^(task|cmd|backtest|prove|lease|report/mcp|tau/process/double)/|test/|_test\.go$`)

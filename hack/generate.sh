@@ -53,7 +53,7 @@ go build -ldflags '-s -w' -o "$work/" ./hack/reference ./daemon/cmd/taud ./contr
 "$work/reference" "$work" "$work/tree"
 # The wording of the reason codes is private to its package, so a test there writes their page.
 go test -c -vet=off -o "$work/explain.test" ./daemon/explain
-(cd "$work/tree/daemon/explain" && "$work/explain.test" -test.run TestTheReferencePageIsUpToDate -update) >"$work/log" ||
+(cd "$work/tree/daemon/explain" && "$work/explain.test" -test.run TestReferencePageIsUpToDate -update) >"$work/log" ||
 	{ cat "$work/log" >&2 && exit 1; }
 go run ./hack/crdschema <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/config/crd/taudaemon.schema.json"
 files=$work/tree/charts/taudaemon/files

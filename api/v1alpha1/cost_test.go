@@ -17,10 +17,10 @@ import (
 // overBudget is what the API server says of rules that cost too much together.
 var overBudget = regexp.MustCompile(`for entire OpenAPIv3 schema exceeds budget by factor of ([0-9.]+)x`)
 
-// TestTheRulesCostLittleOfTheBudget: the API server refuses a CRD whose rules could cost too much,
+// TestRulesCostLittleOfTheBudget: the API server refuses a CRD whose rules could cost too much,
 // and tells by what factor. So the test asks for a resource that holds so many TauDaemons that it
 // is refused.
-func TestTheRulesCostLittleOfTheBudget(t *testing.T) {
+func TestRulesCostLittleOfTheBudget(t *testing.T) {
 	// In percent.
 	const (
 		copies = 90

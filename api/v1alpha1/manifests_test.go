@@ -148,7 +148,7 @@ func TestAcceptedManifestsGetTheirDefaults(t *testing.T) {
 	}
 }
 
-func TestALiveResourceGetsNoDefaultsOfThePaperVenue(t *testing.T) {
+func TestLiveResourceGetsNoDefaultsOfThePaperVenue(t *testing.T) {
 	data, err := os.ReadFile("testdata/good/uniswap.yaml")
 	if err != nil {
 		t.Fatal(err)

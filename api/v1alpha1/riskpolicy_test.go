@@ -18,9 +18,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
-// TestAWrongPolicyIsRefusedWithWhatToDo creates each policy of testdata/refused-policies.txt, and
+// TestWrongPolicyIsRefusedWithWhatToDo creates each policy of testdata/refused-policies.txt, and
 // compares the API server's messages with the lines below it.
-func TestAWrongPolicyIsRefusedWithWhatToDo(t *testing.T) {
+func TestWrongPolicyIsRefusedWithWhatToDo(t *testing.T) {
 	const file = "testdata/refused-policies.txt"
 	c := envtest.Client(t)
 	ns := envtest.Namespace(t)
@@ -70,7 +70,7 @@ func policyWith(ns string, budget v1alpha1.Decimal, capitals ...v1alpha1.Decimal
 	return p
 }
 
-func TestTheBudgetIsExact(t *testing.T) {
+func TestBudgetIsExact(t *testing.T) {
 	c := envtest.Client(t)
 	ns := envtest.Namespace(t)
 	const largest = "999999999.999999999"
@@ -181,7 +181,7 @@ func FuzzParseVerb(f *testing.F) {
 	})
 }
 
-func TestAPolicyMayHaveWholeNumbers(t *testing.T) {
+func TestPolicyMayHaveWholeNumbers(t *testing.T) {
 	c := envtest.Client(t)
 	ns := envtest.Namespace(t)
 	obj := &unstructured.Unstructured{}

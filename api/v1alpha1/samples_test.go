@@ -55,9 +55,9 @@ var sampleLines = map[string]int{
 	"18-freqtrade-protections/agent.yaml":            26,
 }
 
-// TestTheSamplesAreAccepted applies every sample to the API server, as its reader would. It counts
+// TestSamplesAreAccepted applies every sample to the API server, as its reader would. It counts
 // their lines, so that a field that everybody needs does not come back unseen.
-func TestTheSamplesAreAccepted(t *testing.T) {
+func TestSamplesAreAccepted(t *testing.T) {
 	steps := samples(t, samplesDir)
 	for step, text := range steps {
 		t.Run(step, func(t *testing.T) {
@@ -124,9 +124,9 @@ func TestAppliedTwiceIsAppliedOnceLong(t *testing.T) {
 	TestAppliedTwiceIsAppliedOnce(t)
 }
 
-// TestAManifestMovesToServerSideApplyLong takes the usual way into GitOps: a manifest is applied by hand,
+// TestManifestMovesToServerSideApplyLong takes the usual way into GitOps: a manifest is applied by hand,
 // and then by a tool that takes over its fields. An empty object would become null there.
-func TestAManifestMovesToServerSideApplyLong(t *testing.T) {
+func TestManifestMovesToServerSideApplyLong(t *testing.T) {
 	tier.Long(t)
 	readme, err := os.ReadFile("../../README.md")
 	if err != nil {

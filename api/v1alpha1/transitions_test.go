@@ -148,9 +148,9 @@ func TestVolumeCannotBecomeAnother(t *testing.T) {
 	}
 }
 
-// TestALivePositionStaysWhereItIs: nobody can edit away the market, venue or account that a live
+// TestLivePositionStaysWhereItIs: nobody can edit away the market, venue or account that a live
 // position is held on, nor have a burn sent elsewhere. On paper all of that may change.
-func TestALivePositionStaysWhereItIs(t *testing.T) {
+func TestLivePositionStaysWhereItIs(t *testing.T) {
 	address := func(digit string) v1alpha1.Address { return v1alpha1.Address("0x" + strings.Repeat(digit, 40)) }
 	secret := &v1alpha1.SecretReference{Name: "account"}
 	kraken := v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: secret}}

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-func TestAQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
+func TestQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
 	limited := func(cpu string) corev1.Container {
 		return corev1.Container{
 			Resources: corev1.ResourceRequirements{

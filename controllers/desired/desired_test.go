@@ -91,7 +91,7 @@ func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 	}
 }
 
-func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
+func TestLiveSettingsReachNeitherConfigMapNorTemplate(t *testing.T) {
 	before := render(t, sample())
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
 		"suspend":   func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
@@ -121,7 +121,7 @@ func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
+func TestMountedManifestOmitsTheOperatorsSettings(t *testing.T) {
 	mounted := func(td *v1alpha1.TauDaemon) string { return render(t, td).ConfigMap.Data["agent.yaml"] }
 	dryRun := func() *v1alpha1.TauDaemon {
 		td := fromSample(t, onKraken)
@@ -146,7 +146,7 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	}
 }
 
-func TestWhatTheDaemonOrThePodDependsOnChangesTheTemplate(t *testing.T) {
+func TestTemplateChangesWithDaemonAndPodSettings(t *testing.T) {
 	before := render(t, sample())
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
 		"economics":   func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) },
@@ -169,7 +169,7 @@ func TestWhatTheDaemonOrThePodDependsOnChangesTheTemplate(t *testing.T) {
 	}
 }
 
-func TestAnAnnotationOfTheUsersCannotPoseAsTheTemplateDigest(t *testing.T) {
+func TestAnnotationOfTheUsersCannotPoseAsTheTemplateDigest(t *testing.T) {
 	td := sample()
 	td.Spec.Pod.Annotations = map[string]string{desired.AnnotationTemplateDigest: "forged"}
 	got := render(t, td).Template.Apply.Annotations[desired.AnnotationTemplateDigest]
@@ -303,7 +303,7 @@ func TestRecreatedLeaseGoesOnFromTheEpochInStatus(t *testing.T) {
 	}
 }
 
-func TestAClaimThatHeldALiveLedgerNeverGetsAnOwner(t *testing.T) {
+func TestClaimThatHeldALiveLedgerNeverGetsAnOwner(t *testing.T) {
 	td := sample()
 	td.Spec.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete
 	td.Spec.Mode = v1alpha1.ModeLive

@@ -118,7 +118,7 @@ func memory(list *corev1.ResourceList) string {
 	return list.Memory().String()
 }
 
-func TestWhatTheEngineDependsOnChangesTheTemplate(t *testing.T) {
+func TestTemplateChangesWithEngineSettings(t *testing.T) {
 	before := render(t, withBinary())
 	for name, change := range map[string]func(*v1alpha1.EngineSpec){
 		"type":  func(e *v1alpha1.EngineSpec) { e.Type = v1alpha1.EngineTau },

@@ -176,7 +176,7 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 	}
 }
 
-func TestThePolicyOpensWhatTheAgentNeedsAndNothingElseLong(t *testing.T) {
+func TestPolicyOpensWhatTheAgentNeedsAndNothingElseLong(t *testing.T) {
 	tier.Long(t)
 	td := liveModel(t)
 	agent := td.Name

@@ -34,7 +34,7 @@ func openTo(
 	return policy, ports, namespaces
 }
 
-func TestThePolicyOpensThePortOfEachURL(t *testing.T) {
+func TestPolicyOpensThePortOfEachURL(t *testing.T) {
 	for url, test := range map[string]struct {
 		ports      []int
 		namespaces []string
@@ -60,7 +60,7 @@ func TestThePolicyOpensThePortOfEachURL(t *testing.T) {
 	}
 }
 
-func TestAnOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
+func TestOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
 	before, _, _ := openTo(t, `"http://feed.feeds.svc:8545"`, nil)
 	during, ports, namespaces := openTo(t, `"http://feed.test:9000"`, before)
 	want := []int{53, 443, 5353, 8545, 9000}
@@ -72,7 +72,7 @@ func TestAnOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAnExtraRuleIsNotWidenedWhileAPodIsReplaced(t *testing.T) {
+func TestExtraRuleIsNotWidenedWhileAPodIsReplaced(t *testing.T) {
 	n := desired.Network{}
 	if err := n.Extra.AddEgress("[{to: [{namespaceSelector: {matchLabels: {mesh: control}}}], ports: " +
 		"[{port: 15012}]}]"); err != nil {
@@ -88,7 +88,7 @@ func TestAnExtraRuleIsNotWidenedWhileAPodIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAnInvalidExtraRuleIsRefused(t *testing.T) {
+func TestInvalidExtraRuleIsRefused(t *testing.T) {
 	for rules, want := range map[string]string{
 		"{ports: []}":                                                    "expected a list",
 		"[{from: [{podSelector: {}}]}]":                                  `unknown field "from"`,

@@ -158,7 +158,7 @@ func keys(set map[string]string) string {
 	return strings.Join(list, " ")
 }
 
-func TestASpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
+func TestSpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
 	var deep strings.Builder
 	deep.WriteString("i1 : sbf := in file(\"i\").\n")
 	equations := make([]string, 1000)

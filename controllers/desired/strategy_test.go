@@ -23,7 +23,7 @@ func liveModel(t *testing.T) *v1alpha1.TauDaemon {
 	return td
 }
 
-func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
+func TestStrategySharesNothingWithTheDaemon(t *testing.T) {
 	td := liveModel(t)
 	td.Spec.Pod = v1alpha1.PodSpec{
 		Labels:            map[string]string{"trusted": "yes"},
@@ -59,7 +59,7 @@ func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
 	}
 }
 
-func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
+func TestStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 	memory := func(q string) corev1.ResourceList {
 		return corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(q)}
 	}
@@ -83,7 +83,7 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 	}
 }
 
-func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
+func TestSecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 	source := func(text string) string { return `oracle: {sources: [{name: a, ` + text + `}]}` }
 	for spec, want := range map[string]string{
 		`strategy: {inbox: {secretRef: {name: other}}}`:                                      "allowed-inbox token",
@@ -100,7 +100,7 @@ func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 	}
 }
 
-func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
+func TestPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
 	td := configtest.Resource(
 		`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, notifications: {
   receivers: [{format: Slack, secretRef: {name: other}}], heartbeat: {secretRef: {name: other}}}}}`)
@@ -116,7 +116,7 @@ func TestAPodStartsWithoutTheSecretOfItsNotifications(t *testing.T) {
 	}
 }
 
-func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
+func TestPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 	lists := desired.Allowed{
 		Images:          []string{"taud:2"},
 		TauImages:       []string{"tau:1"},
@@ -154,7 +154,7 @@ func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 	}
 }
 
-func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
+func TestStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	for want, s := range map[string]v1alpha1.StrategySpec{
 		"spec.strategy: must set exactly one of": {},
 		"spec.strategy.program.image: is required in a cluster,": {
@@ -170,7 +170,7 @@ func TestAStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	}
 }
 
-func TestTheKubeletExpandsNothingInAProgram(t *testing.T) {
+func TestKubeletExpandsNothingInAProgram(t *testing.T) {
 	td := liveModel(t)
 	td.Spec.Strategy.Program.Command = []string{"echo", "$(PORT)"}
 	td.Spec.Strategy.Program.Env = []v1alpha1.EnvVar{{Name: "A", Value: "a$$b"}}

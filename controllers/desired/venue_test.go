@@ -81,7 +81,7 @@ func TestEverySampleBecomesAPod(t *testing.T) {
 	}
 }
 
-func TestALiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
+func TestLiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 	for file, keys := range map[string]string{
 		onKraken:  "/secrets/kraken: allowed-hosts api-key private-key",
 		onUniswap: "/secrets/wallet: allowed-chain allowed-hosts infura key",
@@ -134,7 +134,7 @@ func secretFiles(t *testing.T, agent *desired.Agent) string {
 	return strings.Join(all, ", ")
 }
 
-func TestTheOwnersLimitsComeWithEachSecret(t *testing.T) {
+func TestOwnersLimitsComeWithEachSecret(t *testing.T) {
 	encoded, err := yaml.Marshal(render(t, fromSample(t, onKraken)).Template.Apply.Spec.Volumes)
 	if err != nil {
 		t.Fatal(err)
@@ -180,7 +180,7 @@ func TestEachEnvironmentHasItsOwnLedgerAndAccount(t *testing.T) {
 	}
 }
 
-func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
+func TestAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 	account := func(file string, changes ...func(*v1alpha1.TauDaemon)) string {
 		td := fromSample(t, file)
 		for _, change := range changes {
@@ -229,7 +229,7 @@ func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 	}
 }
 
-func TestWhatIsLeftOutIsDerived(t *testing.T) {
+func TestOmittedSettingsAreDerived(t *testing.T) {
 	for name, test := range map[string]struct{ spec, want string }{
 		"nothing but the quantity": {"", "deadline 5s, lease 30s, quorum 1, age 0s, position 2 for 12, drawdown 200"},
 		"a quick tick": {"tick: {interval: 500ms}",
@@ -255,7 +255,7 @@ func TestWhatIsLeftOutIsDerived(t *testing.T) {
 	}
 }
 
-func TestThePlatformMayChooseTheUser(t *testing.T) {
+func TestPlatformMayChooseTheUser(t *testing.T) {
 	agent, err := desired.Render(sample(), desired.Settings{Image: "a", PlatformUser: true}, tauSpecs)
 	if err != nil {
 		t.Fatal(err)
@@ -266,7 +266,7 @@ func TestThePlatformMayChooseTheUser(t *testing.T) {
 	}
 }
 
-func TestTheOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
+func TestOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
 	operators := desired.Settings{Image: "a", CABundle: "-----BEGIN",
 		Proxy: []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}}
 	agent, err := desired.Render(fromSample(t, onKraken), operators, tauSpecs)

@@ -68,7 +68,7 @@ func leaseReportAt(encoded string, at time.Time) leaseReport {
 	return leaseReport{encoded: encoded, report: &v1alpha1.Report{UnixMilli: at.UnixMilli()}}
 }
 
-func TestTheWaitOfALiveDaemonForItsLeaseShows(t *testing.T) {
+func TestWaitOfALiveDaemonForItsLeaseShows(t *testing.T) {
 	td := &v1alpha1.TauDaemon{}
 	for released, expected := range map[bool]string{
 		true: "no report on the Lease yet",

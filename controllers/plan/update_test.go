@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestALedgerOfAnEarlierResourceMayHoldAPosition(t *testing.T) {
+func TestLedgerOfAnEarlierResourceMayHoldAPosition(t *testing.T) {
 	o := &Observed{
 		TauDaemon: &v1alpha1.TauDaemon{},
 		Lease:     &coordinationv1.Lease{},

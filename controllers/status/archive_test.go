@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-func TestAnArchiveThatIsNotReachedYetIsNoEvent(t *testing.T) {
+func TestArchiveThatIsNotReachedYetIsNoEvent(t *testing.T) {
 	start := metav1.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for waited, want := range map[time.Duration]int{9 * time.Second: 0, 10 * time.Second: 1} {
 		after := &v1alpha1.TauDaemonStatus{

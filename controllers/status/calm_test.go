@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestWhatIsAFigureAndWhatIsState(t *testing.T) {
+func TestStatusDividesIntoFiguresAndState(t *testing.T) {
 	type status = v1alpha1.TauDaemonStatus
 	before := &status{
 		Conditions:      []metav1.Condition{{Reason: "AsReported", Message: "fresh: a; not b (999.5 is 9 s old)"}},
@@ -79,7 +79,7 @@ func TestOnlyAHeadThatWaitsForItsProofIsAFigure(t *testing.T) {
 	}
 }
 
-func TestTheSourcesOfAHealthyAgentAreFigures(t *testing.T) {
+func TestSourcesOfAHealthyAgentAreFigures(t *testing.T) {
 	healthy := func(reason, message string) *v1alpha1.TauDaemonStatus {
 		return &v1alpha1.TauDaemonStatus{Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue, Reason: reason, Message: message},

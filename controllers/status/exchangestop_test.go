@@ -98,7 +98,7 @@ func TestPaperStopIsNotLeftAnywhere(t *testing.T) {
 	}
 }
 
-func TestADeletionNamesThePositionAndItsStop(t *testing.T) {
+func TestDeletionNamesThePositionAndItsStop(t *testing.T) {
 	stop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
 	for _, c := range []struct {
 		quantity string

@@ -70,7 +70,7 @@ func silence(td *v1alpha1.TauDaemon, state v1alpha1.State) {
 	td.Status.Conditions[0].Status = metav1.ConditionUnknown
 }
 
-func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
+func TestPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 	const (
 		eth = 0
 		btc = 1
@@ -185,7 +185,7 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 	}
 }
 
-func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
+func TestPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 	d := newDesk()
 	for _, step := range []struct {
 		annotation string
@@ -221,7 +221,7 @@ func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 	}
 }
 
-func TestAnOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
+func TestOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
 	d := newDesk()
 	d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "Pause 6"}
 	for i := range d.own {
@@ -236,7 +236,7 @@ func TestAnOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
 	}
 }
 
-func TestAPolicySumsTheLossesOfItsAgents(t *testing.T) {
+func TestPolicySumsTheLossesOfItsAgents(t *testing.T) {
 	d := newDesk()
 	early := metav1.NewTime(d.now.Add(time.Minute))
 	d.own[0].Status.Losses.RoomBack = metav1.NewTime(d.now.Add(time.Hour))

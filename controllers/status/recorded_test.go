@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
-// TestTheStatusOfEachStateIsRecorded records the conditions that the operator writes. With
+// TestStatusOfEachStateIsRecorded records the conditions that the operator writes. With
 // these files hack/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
-func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
+func TestStatusOfEachStateIsRecorded(t *testing.T) {
 	for name, test := range map[string]struct {
 		given func(*scene)
 		done  Result

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
 
-func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
+func TestHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Case)
 		want   Outcome
@@ -194,7 +194,7 @@ func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 	}
 }
 
-func TestTheRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
+func TestRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
 	for name, test := range map[string]struct {
 		book *witnesstest.Book
 		size int64
@@ -248,7 +248,7 @@ func TestTwoCopiesNeverBothPassAsTheOriginal(t *testing.T) {
 	}
 }
 
-func TestARefusalStandsUntilALaterBootOrAnAcceptedOrigin(t *testing.T) {
+func TestRefusalStandsUntilALaterBootOrAnAcceptedOrigin(t *testing.T) {
 	rollback := &v1alpha1.RejectedHead{Origin: "o", Epoch: 4, Reason: ReasonRollback}
 	origin := &v1alpha1.RejectedHead{Origin: "p", Epoch: 4, Reason: ReasonNewOrigin}
 	for name, test := range map[string]struct {

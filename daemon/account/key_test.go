@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-func TestWhichMarketsMayShareAKey(t *testing.T) {
+func TestKeySharingBetweenMarkets(t *testing.T) {
 	for _, c := range []struct {
 		venue   string
 		markets int

@@ -14,9 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestADaemonStartsOnlyOnALeaseThatIsClearedLong gives a Lease the clearance of another one, as a restore
+// TestDaemonStartsOnlyOnALeaseThatIsClearedLong gives a Lease the clearance of another one, as a restore
 // does.
-func TestADaemonStartsOnlyOnALeaseThatIsClearedLong(t *testing.T) {
+func TestDaemonStartsOnlyOnALeaseThatIsClearedLong(t *testing.T) {
 	tier.Long(t)
 	exchange := httptest.NewTLSServer(http.NotFoundHandler())
 	defer exchange.Close()

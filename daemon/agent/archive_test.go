@@ -40,7 +40,7 @@ func runArchived(t *testing.T, dir string, api *oneLease, until func(*daemon) bo
 	return api.report(t), pruned
 }
 
-func TestTheWitnessAcceptsARestoreFromABaseLong(t *testing.T) {
+func TestWitnessAcceptsARestoreFromABaseLong(t *testing.T) {
 	tier.Long(t) // A base is written after 5 s.
 	store := &archivetest.Store{}
 	server := httptest.NewServer(store)

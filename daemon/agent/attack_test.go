@@ -73,7 +73,7 @@ func call(t *testing.T, method, url, body string) (status int, _ string) {
 	return response.StatusCode, string(text)
 }
 
-func TestADaemonWhoseInboxPortIsTakenStillTicks(t *testing.T) {
+func TestDaemonWhoseInboxPortIsTakenStillTicks(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestADaemonWhoseInboxPortIsTakenStillTicks(t *testing.T) {
 	}
 }
 
-func TestAWrongTokenShowsInTheMetrics(t *testing.T) {
+func TestWrongTokenShowsInTheMetrics(t *testing.T) {
 	d, _ := runWithInbox(t, "127.0.0.1:0")
 	// A guess with another method must count too.
 	for _, method := range []string{http.MethodPost, http.MethodGet} {
@@ -100,7 +100,7 @@ func TestAWrongTokenShowsInTheMetrics(t *testing.T) {
 	}
 }
 
-func TestAWebhookSenderLearnsNothingFromItsOwnText(t *testing.T) {
+func TestWebhookSenderLearnsNothingFromItsOwnText(t *testing.T) {
 	d, dir := runWithInbox(t, "127.0.0.1:0")
 	guess := "guess-" + inboxToken[:20] + "-" + hex.EncodeToString([]byte(inboxToken[:6]))
 	url := "http://" + d.pushes.Listener().Addr().String() + "/" + inboxToken
@@ -137,7 +137,7 @@ sys.stdin.readline()
 
 // The program's command line names the private folders, which would otherwise make them readable.
 // One Secret is a link to a folder elsewhere.
-func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
+func TestLocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	python := tier.Program(t, "python3")
 	if err := sandbox.Check(); err != nil {
 		tier.Missing(t, "a sandbox: %v", err)

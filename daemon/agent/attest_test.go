@@ -11,7 +11,7 @@ import (
 
 // The operator may ask for a proof from the size of another ledger, when the user accepts a new
 // origin. Without a signature it could never accept the head.
-func TestAHeadIsSignedWithoutAProofFromAPrunedSize(t *testing.T) {
+func TestHeadIsSignedWithoutAProofFromAPrunedSize(t *testing.T) {
 	dir := t.TempDir()
 	options := ledger.Options{SegmentBytes: 40_000, Durability: ledger.AtSeal}
 	l, _, err := ledger.Open(dir, options)

@@ -462,9 +462,9 @@ venue:
 	}
 }
 
-// TestAStrategyLearnsNothingFromItsOwnText: a strategy chooses its reason and can read it back, so
+// TestStrategyLearnsNothingFromItsOwnText: a strategy chooses its reason and can read it back, so
 // what is shown must be the same whether or not the reason contains a part of a key.
-func TestAStrategyLearnsNothingFromItsOwnText(t *testing.T) {
+func TestStrategyLearnsNothingFromItsOwnText(t *testing.T) {
 	guess := "guess " + nodeToken[:20] + " " + hex.EncodeToString([]byte(nodeToken[:6]))
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Tick uint64 }

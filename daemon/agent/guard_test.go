@@ -55,7 +55,7 @@ func countRecords(dir, text string) (n int) {
 
 const soldRecord = `"side":"sell","result":"filled"`
 
-func TestADaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
+func TestDaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestADaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
 	}
 }
 
-func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
+func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 	for _, c := range []struct {
 		reason   loop.HaltReason
 		quantity string
@@ -112,7 +112,7 @@ func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 
 // The ledger fails under a position, and the first attempt to reopen it fails too. A stray ledger must
 // not end the attempts.
-func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
+func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 	tier.Long(t)
 	dir := folder(t, configtest.Eager)
 	first := podDaemon(t, dir, nil)

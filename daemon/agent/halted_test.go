@@ -41,7 +41,7 @@ func newFence() *fence {
 	}
 }
 
-func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
+func TestHaltReportsAndServesUntilItsEnd(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		give func(*halted, *fence)
@@ -82,7 +82,7 @@ func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 	}
 }
 
-func TestAHaltServesWithoutALease(t *testing.T) {
+func TestHaltServesWithoutALease(t *testing.T) {
 	for name, acquire := range map[string]func(context.Context) (lease.Leadership, error){
 		"outside Kubernetes": nil,
 		"when there is none": func(context.Context) (lease.Leadership, error) {
@@ -130,7 +130,7 @@ type ordered struct {
 
 func (f *ordered) Commands() v1alpha1.Commands { return *f.commands.Load() }
 
-func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
+func TestHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 	for name, test := range map[string]struct {
 		ordered bool
 		ends    bool
@@ -163,7 +163,7 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 	}
 }
 
-func TestAVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
+func TestVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
 	f := &ordered{fence: newFence()}
 	h := halted{Leadership: f, Delivers: func(c v1alpha1.Commands) bool { return c.Verb != "" }}
 	for verb, want := range map[string]bool{"": false, "7 flatten": true} {
@@ -174,8 +174,8 @@ func TestAVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
 	}
 }
 
-// TestAHaltGetsItsLeaseBack: the API was away for longer than the Lease lasts.
-func TestAHaltGetsItsLeaseBack(t *testing.T) {
+// TestHaltGetsItsLeaseBack: the API was away for longer than the Lease lasts.
+func TestHaltGetsItsLeaseBack(t *testing.T) {
 	s := start(t)
 	lost := newFence()
 	next := newFence()
@@ -189,8 +189,8 @@ func TestAHaltGetsItsLeaseBack(t *testing.T) {
 	<-next.released
 }
 
-// TestAHaltCanBeReleasedWhileItWaitsForItsLease: the wait may take eleven minutes.
-func TestAHaltCanBeReleasedWhileItWaitsForItsLease(t *testing.T) {
+// TestHaltCanBeReleasedWhileItWaitsForItsLease: the wait may take eleven minutes.
+func TestHaltCanBeReleasedWhileItWaitsForItsLease(t *testing.T) {
 	again := stayHalted(t.Context(), halted{
 		Report: damaged(), Server: start(t), Released: func() bool { return true },
 		Acquire: func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
@@ -200,7 +200,7 @@ func TestAHaltCanBeReleasedWhileItWaitsForItsLease(t *testing.T) {
 	}
 }
 
-func TestAManualHaltEndsWhenItIsReleased(t *testing.T) {
+func TestManualHaltEndsWhenItIsReleased(t *testing.T) {
 	s := start(t)
 	f := newFence()
 	var released atomic.Bool

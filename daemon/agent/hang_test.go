@@ -53,7 +53,7 @@ func (h *holder) sells() int {
 	return strings.Count(strings.Join(h.exchange.Log(), "\n"), "type=sell")
 }
 
-func TestALogThatNobodyReadsHoldsUpNoExit(t *testing.T) {
+func TestLogThatNobodyReadsHoldsUpNoExit(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t)
 	reader, pipe := io.Pipe()
@@ -80,7 +80,7 @@ func (l hangingLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []b
 	return ledger.Receipt{}, ledger.ErrClosed
 }
 
-func TestACommitThatHangsIsFollowedByTheFallbackExit(t *testing.T) {
+func TestCommitThatHangsIsFollowedByTheFallbackExit(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t)
 	disk := hangingLedger{released: make(chan struct{}), hung: new(atomic.Bool)}
@@ -93,7 +93,7 @@ func TestACommitThatHangsIsFollowedByTheFallbackExit(t *testing.T) {
 	}
 }
 
-func TestASecretThatHangsHoldsUpNoExit(t *testing.T) {
+func TestSecretThatHangsHoldsUpNoExit(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t)
 	key := filepath.Join(secretOf(h.dir), credential.APIKey)

@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestTheOperatorsLogLevelCountsBeforeTheDaemonsOwn(t *testing.T) {
+func TestOperatorsLogLevelCountsBeforeTheDaemonsOwn(t *testing.T) {
 	dir, _ := ticked(t, 12)
 	d := podDaemon(t, dir, newLease(map[string]string{v1alpha1.AnnotationCommands: `{"logLevel":"debug"}`}))
 	defer d.stopBackground()

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
+func TestPageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	d := &daemon{load: loader(t.TempDir()), bootID: "boot", podUID: "pod"}
 	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)

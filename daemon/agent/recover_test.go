@@ -197,7 +197,7 @@ func witnessedJSON(t *testing.T, h *v1alpha1.LedgerReport, accept string) string
 	return string(b)
 }
 
-func TestTheHighestHeadKnownOutsideTheLedger(t *testing.T) {
+func TestHighestHeadKnownOutsideTheLedger(t *testing.T) {
 	hash := strings.Repeat("ab", 32)
 	report := func(origin string, size int64) string {
 		return fmt.Sprintf(`{"ledger":{"origin":%q,"size":%d,"head":%q,"root":%q}}`, origin, size, hash, hash)
@@ -261,7 +261,7 @@ func TestTheHighestHeadKnownOutsideTheLedger(t *testing.T) {
 	}
 }
 
-func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
+func TestLedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	_, original := headOf(t, ledgerDir)
 	backup := filepath.Join(t.TempDir(), "backup")
@@ -324,9 +324,9 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 	}
 }
 
-// TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder: the operator rejected a head, the user
+// TestOrderedHaltShowsThePresentHeadAndEndsWithTheOrder: the operator rejected a head, the user
 // brought the right volume back, and nothing is written to it before the operator has seen that.
-func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
+func TestOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	before, head := headOf(t, ledgerDir)
 	known := *head
@@ -379,9 +379,9 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	}
 }
 
-// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon reports that,
+// TestDaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon reports that,
 // and starts when the ledger is closed.
-func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
+func TestDaemonWaitsForTheLedgersLock(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	other, _, err := ledger.Open(ledgerDir, ledger.Options{})
 	if err != nil {
@@ -422,7 +422,7 @@ func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	}
 }
 
-func TestAStartSignsACheckpoint(t *testing.T) {
+func TestStartSignsACheckpoint(t *testing.T) {
 	dir := folder(t)
 	s, err := load(dir)
 	if err != nil {

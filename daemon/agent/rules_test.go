@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-func TestAPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
+func TestPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t, `risk: {rules: [{name: winner, when: "gain > 90%", then: Exit}]}`)
 	text, err := os.ReadFile(filepath.Join(h.dir, "agent.yaml"))

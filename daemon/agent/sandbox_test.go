@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
-func TestAProgramIsDeniedThePortOfListen(t *testing.T) {
+func TestProgramIsDeniedThePortOfListen(t *testing.T) {
 	for listen, want := range map[string]uint16{"127.0.0.1:8080": 8080, "[::1]:9000": 9000, ":0": 0} {
 		c := config.Config{Strategy: config.Strategy{Exec: []string{"python3"}}}
 		c.Report.Listen = listen

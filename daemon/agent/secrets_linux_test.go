@@ -84,7 +84,7 @@ func difference(a, b string) (differ []string) {
 	return differ
 }
 
-func TestTheComparisonOfRunsSeesARedactedGuess(t *testing.T) {
+func TestComparisonOfRunsSeesARedactedGuess(t *testing.T) {
 	for _, guess := range strings.Fields(guesses()) {
 		if difference(guesses(), strings.Replace(guesses(), guess, "***", 1)) == nil {
 			t.Errorf("%s is redacted in one run: want a difference, got none", guess)

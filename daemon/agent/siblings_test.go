@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-func TestThePreflightUsesTheVenueThatWasKept(t *testing.T) {
+func TestPreflightUsesTheVenueThatWasKept(t *testing.T) {
 	dir := folder(t, fmt.Sprintf(krakenVenue, "https://api.kraken.com"),
 		"oracle: {sources: [{name: feed, http: {url: 'https://feed.example/', price: $.p}}]}")
 	put(t, secretOf(dir), credential.APIKey, "key")

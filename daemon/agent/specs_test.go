@@ -18,7 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-func TestAPositionEndsUnderItsSpecsAndThenTheNewOnesRun(t *testing.T) {
+func TestPositionEndsUnderItsSpecsAndThenTheNewOnesRun(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t)
 	kernel, err := fs.ReadFile(specs.FS, specs.KernelV35)
@@ -48,7 +48,7 @@ func TestAPositionEndsUnderItsSpecsAndThenTheNewOnesRun(t *testing.T) {
 }
 
 // The built-in signal's target is reached, and so is its default holding period.
-func TestTheBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
+func TestBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
 	t.Parallel()
 	long := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Tick int }

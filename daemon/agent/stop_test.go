@@ -20,9 +20,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// TestAHaltForACredentialEndsWhenItsSecretChanges: a Secret is often made without the hosts at
+// TestHaltForACredentialEndsWhenItsSecretChanges: a Secret is often made without the hosts at
 // first. Nobody should have to delete the pod after that is fixed.
-func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
+func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	dir := folder(t,
 		`oracle: {sources: [{name: a, http: {url: "https://api.example/$(token)", price: $.p, secretRef: {name: secret}}}]}`)
 	secret := secretOf(dir)
@@ -48,7 +48,7 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	}
 }
 
-func TestAWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
+func TestWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
 	dir := folder(t, "tick: {interval: 5s, deadline: 5s}",
 		`oracle: {sources: [{name: a, http: {url: "https://api.example", price: $.p}}]}`,
 		fmt.Sprintf(krakenVenue, "https://api.kraken.com"))
@@ -70,9 +70,9 @@ func TestAWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
 	}
 }
 
-// TestAHaltBeforeTheFirstTickReportsTheLedgersPosition: without a position in the report, the
+// TestHaltBeforeTheFirstTickReportsTheLedgersPosition: without a position in the report, the
 // operator would let the agent leave its market.
-func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
+func TestHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 	dir := folder(t, configtest.Eager)
 	before := podDaemon(t, dir, newLease(nil))
 	l, err := before.start(t.Context())
@@ -101,7 +101,7 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 	}
 }
 
-func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.T) {
+func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.T) {
 	for before, want := range map[string]string{
 		`{"epoch":9,"phase":"Running","position":{"quantity":"0"}}`:                   "",
 		`{"epoch":9,"phase":"Running","position":{"quantity":"2"}}`:                   "2",
@@ -123,7 +123,7 @@ func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing
 	}
 }
 
-func TestAFirstBootRetriesAnUnreachableVenue(t *testing.T) {
+func TestFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &daemon{podUID: "pod"}
 		h := d.halted(nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
@@ -137,9 +137,9 @@ func TestAFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	})
 }
 
-// TestAManualHaltInAPod keeps the process, which reports it, until a release waits; the next boot
+// TestManualHaltInAPod keeps the process, which reports it, until a release waits; the next boot
 // takes that up.
-func TestAManualHaltInAPod(t *testing.T) {
+func TestManualHaltInAPod(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
 	order := func(o command.Request) *command.Submitted {

@@ -22,7 +22,7 @@ func TestOrdersOfALiveAgentAreNeverSimulated(t *testing.T) {
 	}
 }
 
-func TestTheDaemonKeepsAResponseThatItCannotRead(t *testing.T) {
+func TestDaemonKeepsAResponseThatItCannotRead(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	dir := credential.Dir(t.TempDir())

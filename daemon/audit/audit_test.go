@@ -45,7 +45,7 @@ func run(records []*ledger.Record) (audit.Report, error) {
 	return a.Report(), nil
 }
 
-func TestAnExcessNamesTheConditionThatFailed(t *testing.T) {
+func TestExcessNamesTheConditionThatFailed(t *testing.T) {
 	for _, c := range []struct {
 		name, price string
 		feeBps      int64
@@ -89,7 +89,7 @@ func edited(t *testing.T, records []*ledger.Record, pattern, replacement string)
 }
 
 // Each edit makes a record that a faulty core could have written.
-func TestAWrongRecordFailsTheAudit(t *testing.T) {
+func TestWrongRecordFailsTheAudit(t *testing.T) {
 	a := trade(t, 10, "96")
 	a.Tick(1) // dates the loss
 	records := a.Records()
@@ -125,14 +125,14 @@ func TestAWrongRecordFailsTheAudit(t *testing.T) {
 	}
 }
 
-func TestASellAfterAGapKeepsTheEmergencySlippage(t *testing.T) {
+func TestSellAfterAGapKeepsTheEmergencySlippage(t *testing.T) {
 	records := edited(t, trade(t, 10, "90").Records(), `"limit":"88.2"`, `"limit":"88.199999999"`)
 	if _, err := run(records); err == nil || !strings.Contains(err.Error(), "less the slippage, which is 88.2") {
 		t.Errorf("expected an error for the limit, found %v", err)
 	}
 }
 
-func TestAnExchangeStopKeepsTheFloor(t *testing.T) {
+func TestExchangeStopKeepsTheFloor(t *testing.T) {
 	a := agenttest.New(t, spec, "risk: {exchangeStop: true}")
 	a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	a.Start()
@@ -162,7 +162,7 @@ func TestOnlyAConfirmedTickMayForgetALoss(t *testing.T) {
 	}
 }
 
-func TestABurnIsAtMostItsShare(t *testing.T) {
+func TestBurnIsAtMostItsShare(t *testing.T) {
 	a := trade(t, 10, "110")
 	a.Until("a burn", 5, func() bool { return a.State().Burned > 0 })
 	if got, err := run(a.Records()); err != nil || got.LostInAll != "-35.244" || got.WorstDay != "0" {
@@ -174,7 +174,7 @@ func TestABurnIsAtMostItsShare(t *testing.T) {
 	}
 }
 
-func TestTheBooksOfAnotherRulesVersionAreTrusted(t *testing.T) {
+func TestBooksOfAnotherRulesVersionAreTrusted(t *testing.T) {
 	a := trade(t, 10, "96")
 	a.Restart()
 	a.Tick(1)

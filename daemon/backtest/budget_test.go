@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 )
 
-func TestTheWorst24HoursAreTheLargestNetLossWithinThem(t *testing.T) {
+func TestWorst24HoursAreTheLargestNetLossWithinThem(t *testing.T) {
 	// trade is two hourly candles: a buy at 100, and a sale at the price.
 	trade := func(price string) string { return "100,100,100,100 " + strings.Repeat(price+",", 3) + price + " " }
 	idle := func(hours int) string { return strings.Repeat("100,100,100,100 ", hours) }
@@ -28,7 +28,7 @@ func TestTheWorst24HoursAreTheLargestNetLossWithinThem(t *testing.T) {
 	}
 }
 
-func TestABacktestCountsWhatTheLossLimitsDid(t *testing.T) {
+func TestBacktestCountsWhatTheLossLimitsDid(t *testing.T) {
 	// The first buy loses 5 % at its stop, and reserves 6.9 %. Then the strategy wants two more.
 	const quiet = "100,100,100,100"
 	d := hourly(t, quiet, quiet, "100,100,90,100", quiet, quiet, quiet, quiet, quiet)
@@ -53,7 +53,7 @@ func TestABacktestCountsWhatTheLossLimitsDid(t *testing.T) {
 	}
 }
 
-func TestABacktestSaysThatAGapExceededTheDailyAmount(t *testing.T) {
+func TestBacktestSaysThatAGapExceededTheDailyAmount(t *testing.T) {
 	for open, want := range map[string]bool{"92": false, "91.99": true} {
 		d := hourly(t, "100,100,100,100", "100,100,100,100", open+",100,90,100", "100,100,100,100")
 		s, _ := scripted(t, d, "L", "risk: {stopLossBps: 500, maxLossPerDay: 8, maxTotalLoss: 100}")

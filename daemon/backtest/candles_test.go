@@ -196,7 +196,7 @@ func TestExitsWithinACandle(t *testing.T) {
 	}
 }
 
-func TestTheStrategyDoesNotSeeTheNextOpen(t *testing.T) {
+func TestStrategyDoesNotSeeTheNextOpen(t *testing.T) {
 	s, asked := scripted(t, hourly(t, "100,100,100,100", "100,102,100,101", "105,105,104,104"), "L",
 		"risk: {stopLossBps: 500, takeProfitBps: 900}", "economics: {slippageBpsLimit: 0}")
 	if q := asked[1]; q.Price != strategy.Number(val("101")) || q.Position.Profit != strategy.Number(val("1")) {
@@ -208,7 +208,7 @@ func TestTheStrategyDoesNotSeeTheNextOpen(t *testing.T) {
 	}
 }
 
-func TestTheBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
+func TestBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
 	d := hourly(t, "100,100,100,100", "110,110,100,100", "101,105,101,105", "104,104,104,104", "104,104,104,104")
 	got := story(run(t, buyer(t), d, t.TempDir()))
 	want := "2@101 to 3@104 target"
@@ -217,7 +217,7 @@ func TestTheBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
 	}
 }
 
-func TestAnUnfilledBuyIsAMissedEntry(t *testing.T) {
+func TestUnfilledBuyIsAMissedEntry(t *testing.T) {
 	s, _ := scripted(t, readFile(t, "testdata/reentry.csv"), "L", "economics: {slippageBpsLimit: 5}",
 		"venue: {paper: {slippageBps: 10}}")
 	got := story(s)
@@ -228,7 +228,7 @@ func TestAnUnfilledBuyIsAMissedEntry(t *testing.T) {
 }
 
 // The sell is decided at 101, and arrives a candle later.
-func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
+func TestCandleOfAPendingExitIsNotMerged(t *testing.T) {
 	for _, every := range []string{"candles", "trades"} {
 		csv := "ts_ms,open,high,low,close,volume\n"
 		row := "%d,%[2]d,%[2]d,%[2]d,%[2]d,1\n"
@@ -260,7 +260,7 @@ func TestSlowFillIsPolledUntilItArrives(t *testing.T) {
 	}
 }
 
-func TestTheUnlockTick(t *testing.T) {
+func TestUnlockTick(t *testing.T) {
 	const late = "venue: {paper: {latency: 500ms}}\n" // the fill is polled after 1 s
 	for name, c := range map[string]struct {
 		spec, why string

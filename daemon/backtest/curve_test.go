@@ -28,7 +28,7 @@ func zigzag(n int, interval time.Duration) string {
 	return csv.String()
 }
 
-func TestADailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
+func TestDailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
 	all := read(t, zigzag(200, time.Hour))
 	for from, points := range map[time.Time]int{{}: 10, time.Date(2024, 1, 30, 7, 0, 0, 0, time.UTC): 8} {
 		d, err := all.Between(from, time.Time{})

@@ -69,7 +69,7 @@ func TestLevelsAndReentryWithinCandles(t *testing.T) {
 	}
 }
 
-func TestAnUnknownKeyIsRefused(t *testing.T) {
+func TestUnknownKeyIsRefused(t *testing.T) {
 	for _, signals := range []string{".3", ".4"} {
 		_, err := runLevels(t, "", signals, flatCandle+flatCandle)
 		if want := `at tick 2: unknown key "sise"`; err == nil || !strings.Contains(err.Error(), want) {
@@ -78,7 +78,7 @@ func TestAnUnknownKeyIsRefused(t *testing.T) {
 	}
 }
 
-func TestTheResultShowsLevelsTheirSettingsAndAnIgnoredSize(t *testing.T) {
+func TestResultShowsLevelsTheirSettingsAndAnIgnoredSize(t *testing.T) {
 	const risk = "takeProfitAfter: [{ticks: 2, bps: 200}], trailingStopBps: 100, trailingStartBps: 500"
 	s, err := runLevels(t, risk, "01.5", strings.Repeat(flatCandle, 4))
 	if err != nil {

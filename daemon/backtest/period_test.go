@@ -15,7 +15,7 @@ func hour(n int) time.Time {
 	return time.Date(2024, 1, 1, n, 0, 0, 0, time.UTC)
 }
 
-func TestTheStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
+func TestStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
 	all := hourly(t, "100,100,100,100", "100,101,100,101", "101,102,101,102", "102,103,102,103", "103,103,98,98",
 		"98,98,97,97", "97,97,96,96", "96,96,95,95")
 	for name, c := range map[string]struct {
@@ -50,7 +50,7 @@ func TestTheStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
 	}
 }
 
-func TestAPeriodOutsideTheDataIsRefused(t *testing.T) {
+func TestPeriodOutsideTheDataIsRefused(t *testing.T) {
 	d := hourly(t, "1,1,1,1", "1,1,1,1", "1,1,1,1")
 	for _, c := range [][2]int{{3, -1}, {-1, 0}, {2, 1}} {
 		_, err := d.Between(hour(c[0]), hour(c[1]))
@@ -75,7 +75,7 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 	}
 }
 
-func TestABenchmarkBeyondTheRangeOfMoneyDoesNotFailTheRun(t *testing.T) {
+func TestBenchmarkBeyondTheRangeOfMoneyDoesNotFailTheRun(t *testing.T) {
 	s, _ := scripted(t, hourly(t, "5,5,5,5", "5,50000,5,50000"), "F",
 		`economics: {capital: "1000000", tradeQuantity: "200000"}`)
 	if s.Hold.Net != 9_999_000_000 {

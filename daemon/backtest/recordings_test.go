@@ -12,8 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestTheShippedSeriesAsCandlesLong runs the daily closes of the S&P 500 as candles of one day each.
-func TestTheShippedSeriesAsCandlesLong(t *testing.T) {
+// TestShippedSeriesAsCandlesLong runs the daily closes of the S&P 500 as candles of one day each.
+func TestShippedSeriesAsCandlesLong(t *testing.T) {
 	tier.Long(t)
 	recorded, err := series.Get("sp500-daily")
 	if err != nil {

@@ -80,7 +80,7 @@ func TestStatisticsOfAMarketWithAWeekend(t *testing.T) {
 	}
 }
 
-func TestAnUndefinedStatisticIsNeitherZeroNorInfinite(t *testing.T) {
+func TestUndefinedStatisticIsNeitherZeroNorInfinite(t *testing.T) {
 	for name, c := range map[string]struct {
 		s         *backtest.Summary
 		null, why []string

@@ -26,7 +26,7 @@ func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 	return core.Proposal{Want: core.Keep}
 }
 
-func TestTheFirstMissingResponseEndsTheRun(t *testing.T) {
+func TestFirstMissingResponseEndsTheRun(t *testing.T) {
 	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	own := &forgetful{}
 	_, err := backtest.Run(t.Context(), backtest.Options{

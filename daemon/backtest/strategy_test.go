@@ -85,9 +85,9 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	return s, dir
 }
 
-// TestAHostileStrategyBreaksNoDisciplineLong lets hostile.py trade for 100,000 ticks. Then it reads the
+// TestHostileStrategyBreaksNoDisciplineLong lets hostile.py trade for 100,000 ticks. Then it reads the
 // ledger, and replays it without the strategy.
-func TestAHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
+func TestHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	const ticks = 100_000
@@ -103,7 +103,7 @@ func TestAHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
 	t.Logf("%d ticks, %d buys, %d ticks at a stop: no discipline broke", found.Ticks, seen.Buys, seen.Stops)
 }
 
-func TestTheSampleStrategyTrades(t *testing.T) {
+func TestSampleStrategyTrades(t *testing.T) {
 	s, dir := traded(t, "ema.py", 3_000, time.Minute)
 	if seen := invariants.Check(t, dir); seen.Buys == 0 || len(s.Trades) == 0 {
 		t.Errorf("expected trades, found %d buys, %d trades", seen.Buys, len(s.Trades))

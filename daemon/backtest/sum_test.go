@@ -107,7 +107,7 @@ func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
 	}
 }
 
-func TestASearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
+func TestSearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 	long := daily(t, 300)
 	late := daily(t, 90) // other prices, on the last 90 days
 	for i := range late.Rows {
@@ -156,7 +156,7 @@ func TestASearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 	}
 }
 
-func TestTheChartOfASumHasItsBenchmark(t *testing.T) {
+func TestChartOfASumHasItsBenchmark(t *testing.T) {
 	one := summed(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 50)})
 	both := sumOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
 	var page strings.Builder

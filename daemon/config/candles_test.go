@@ -43,7 +43,7 @@ func TestSourceOfCandles(t *testing.T) {
 	}
 }
 
-func TestASeriesWithATickOfZeroIsAnErrorAndNoPanic(t *testing.T) {
+func TestSeriesWithATickOfZeroIsAnErrorAndNoPanic(t *testing.T) {
 	got := rejection(config.Machine{}, quantity, `
 market: ETH/USD
 tick: {interval: 0s}

@@ -23,7 +23,7 @@ func TestNotificationsAreNoChangeOfSettings(t *testing.T) {
 	}
 }
 
-func TestAnEditorGetsNoCredentialThroughNotifications(t *testing.T) {
+func TestEditorGetsNoCredentialThroughNotifications(t *testing.T) {
 	const source = "oracle: {sources: [{name: a, http: {price: $.p, secretRef: {name: hook}, url: " +
 		"'https://ntfy.sh/mine/publish?m=$(Notify-URL)'}}]}"
 	for spec, want := range map[string]string{
@@ -40,7 +40,7 @@ func TestAnEditorGetsNoCredentialThroughNotifications(t *testing.T) {
 	}
 }
 
-func TestASecretHoldsAWholePrivateURL(t *testing.T) {
+func TestSecretHoldsAWholePrivateURL(t *testing.T) {
 	dir := t.TempDir()
 	c := configtest.New(t, config.Machine{SecretsDir: dir}, quantity, slack)
 	if err := os.Mkdir(filepath.Join(dir, "hook"), 0o700); err != nil {

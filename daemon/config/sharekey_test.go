@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-func TestWhichLedgersMayShareAKey(t *testing.T) {
+func TestKeySharingBetweenLedgers(t *testing.T) {
 	secrets := t.TempDir()
 	keyFile := func(secret string) string { return filepath.Join(secrets, secret, credential.APIKey) }
 	for secret, key := range map[string]string{"own": "key-1", "copy": "key-1\n", "other": "key-2"} {

@@ -37,7 +37,7 @@ venue:
 func kraken(fields string) string  { return onKraken + "venue: {kraken: {" + fields + "}}\n" }
 func uniswap(fields string) string { return onUniswap + "venue: {uniswapV2: {" + fields + "}}\n" }
 
-func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
+func TestLiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	const dir = "/agent/secrets/account"
 	pair := config.UniswapV2Venue{
 		RPCURL:          "https://node.example",
@@ -84,8 +84,8 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	}
 }
 
-// TestTheNameOfAMarketNeverChanges: ledgers hold this name. With another, their daemons would halt.
-func TestTheNameOfAMarketNeverChanges(t *testing.T) {
+// TestNameOfAMarketNeverChanges: ledgers hold this name. With another, their daemons would halt.
+func TestNameOfAMarketNeverChanges(t *testing.T) {
 	for spec, expected := range map[string]string{
 		configtest.Simulated:                     "",
 		configtest.Simulated + "market: ETH/USD": "paper ETH/USD", // or another coin's price would value the position
@@ -97,8 +97,8 @@ func TestTheNameOfAMarketNeverChanges(t *testing.T) {
 	}
 }
 
-// TestAnUnsafeLiveAgentIsRejectedInGo: a pod does not evaluate the CRD's rules.
-func TestAnUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
+// TestUnsafeLiveAgentIsRejectedInGo: a pod does not evaluate the CRD's rules.
+func TestUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
 	const (
 		needsVenue  = "spec.mode: Live needs either an exchange"
 		needsOrigin = "spec.venue.kraken.url: must be https:// and a host without a path, got "
@@ -171,8 +171,8 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 	}
 }
 
-// TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart, by taud check and in a pod.
-func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *testing.T) {
+// TestCredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart, by taud check and in a pod.
+func TestCredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *testing.T) {
 	wallet := map[string]string{
 		"allowed-hosts":        "node.example",
 		"allowed-chain":        "1",

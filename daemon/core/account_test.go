@@ -32,7 +32,7 @@ func TestFeesInCoinsAndInAnotherAssetAreBooked(t *testing.T) {
 	}
 }
 
-func TestAnImpossibleFeeIsRefused(t *testing.T) {
+func TestImpossibleFeeIsRefused(t *testing.T) {
 	for _, f := range []core.Fill{{Qty: 5, BaseFee: 5}, {Qty: 5, BaseFee: -1}, {Qty: 5, OtherFee: -1}} {
 		_, err := core.ApplyOutcome(open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Partial, "0", f))
 		if err == nil {

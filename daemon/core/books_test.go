@@ -69,7 +69,7 @@ func keys(t *testing.T, v any) []string {
 
 // A key may be added to the file. Removing one breaks a downgrade, unless the earlier versions can do
 // without it.
-func TestTheKeysOfTheBooksArePinned(t *testing.T) {
+func TestKeysOfTheBooksArePinned(t *testing.T) {
 	s := inflate[core.State]("")
 	pinned, err := os.ReadFile("testdata/books-keys.txt")
 	if got := strings.Join(keys(t, s.Books()), "\n") + "\n"; err != nil || got != string(pinned) {

@@ -83,7 +83,7 @@ func TestLockedNeedsEachOfItsConditions(t *testing.T) {
 	}
 }
 
-func TestTheBoundsOfAStatementAboutAPartlyBookedSell(t *testing.T) {
+func TestBoundsOfAStatementAboutAPartlyBookedSell(t *testing.T) {
 	// A sell of 2 with a limit of 40. One is booked at 100, with a fee of 0.1.
 	order := &core.Intent{
 		Action: core.Action{Side: core.Sell, Qty: one, Limit: 40 * one, Reference: 100 * one, Best: 110 * one},

@@ -33,7 +33,7 @@ func (w *world) lose(inDay, before string) {
 	w.state.Cash -= all
 }
 
-func TestABuyIsCutToItsWorstCase(t *testing.T) {
+func TestBuyIsCutToItsWorstCase(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit          func(*core.Params)
 		inDay, before string
@@ -112,7 +112,7 @@ func TestABuyIsCutToItsWorstCase(t *testing.T) {
 	}
 }
 
-func TestThePreTradeCheckDeniesABuyThatWasSizedWrongly(t *testing.T) {
+func TestPreTradeCheckDeniesABuyThatWasSizedWrongly(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*core.Params)
 		qty  string
@@ -171,7 +171,7 @@ func TestOnlyAConfirmedTickGivesRoomBack(t *testing.T) {
 	}
 }
 
-func TestAStartWithAWrongClockBeginsNoNewDay(t *testing.T) {
+func TestStartWithAWrongClockBeginsNoNewDay(t *testing.T) {
 	for _, wrong := range []int64{day, -day} {
 		w := budgeted(t, func(p *core.Params) { p.Risk.MaxTradesPerDay = 1 })
 		w.trade("100", core.Buy)
@@ -211,7 +211,7 @@ func TestNoSellGoesBelowTheReservedFloorWhileTheMarkIsAboveIt(t *testing.T) {
 	}
 }
 
-func TestAnEditOnlyTightensAPositionsStopAndSlippage(t *testing.T) {
+func TestEditOnlyTightensAPositionsStopAndSlippage(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit        func(*core.Params)
 		stop, limit string // the limit is that of a sell at 90
@@ -234,7 +234,7 @@ func TestAnEditOnlyTightensAPositionsStopAndSlippage(t *testing.T) {
 	}
 }
 
-func TestTheAmountsNeverSell(t *testing.T) {
+func TestAmountsNeverSell(t *testing.T) {
 	w := budgeted(t)
 	w.trade("100", core.Buy)
 	w.params.Budget = core.Amounts{PerDay: one, Total: one}
@@ -244,7 +244,7 @@ func TestTheAmountsNeverSell(t *testing.T) {
 	}
 }
 
-func TestTheBudgetStatus(t *testing.T) {
+func TestBudgetStatus(t *testing.T) {
 	const (
 		hour = day / 24
 		now  = 100 * hour

@@ -23,7 +23,7 @@ func allowed() buyCheck {
 	}
 }
 
-func TestABuyThatPassesEveryCheckIsAllowed(t *testing.T) {
+func TestBuyThatPassesEveryCheckIsAllowed(t *testing.T) {
 	if why := preTradeCheck(allowed()); why != "" {
 		t.Fatal(why)
 	}
@@ -63,7 +63,7 @@ func TestEachCheckAloneDeniesABuy(t *testing.T) {
 	}
 }
 
-func TestTheFailureEchoIsReportedButLeftToTheSpecs(t *testing.T) {
+func TestFailureEchoIsReportedButLeftToTheSpecs(t *testing.T) {
 	c := allowed()
 	c.Echo = true
 	hint := c.blocked()
@@ -79,7 +79,7 @@ func TestNothingMeansNoBuy(t *testing.T) {
 	}
 }
 
-func TestHowMuchASellOffers(t *testing.T) {
+func TestSellQuantity(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		account *Account

@@ -79,7 +79,7 @@ func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
 	}
 }
 
-func TestAReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.T) {
+func TestReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.T) {
 	w := funded(t)
 	w.trade("100", core.Buy)
 	w.setCapital(500 * one)
@@ -118,7 +118,7 @@ func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
 	}
 }
 
-func TestTheSizeOfABuy(t *testing.T) {
+func TestSizeOfABuy(t *testing.T) {
 	fixedQty := func(*core.Params) {}
 	cent := one / 100
 	for name, c := range map[string]struct {
@@ -182,7 +182,7 @@ func TestTheSizeOfABuy(t *testing.T) {
 	}
 }
 
-func TestAShareCompoundsAndNeverAddsToAPosition(t *testing.T) {
+func TestShareCompoundsAndNeverAddsToAPosition(t *testing.T) {
 	w := funded(t, share(10_000), func(p *core.Params) {
 		p.Costs = guard.Costs{}
 		p.Risk.Stops.ProfitBps = 5000
@@ -201,7 +201,7 @@ func TestAShareCompoundsAndNeverAddsToAPosition(t *testing.T) {
 	}
 }
 
-func TestTheWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
+func TestWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(name string, least, most fixed.Value) fixed.Value {
 			return fixed.Value(rapid.Int64Range(int64(least), int64(most)).Draw(t, name))

@@ -98,7 +98,7 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 }
 
 // The kernel is the bundled one, but spec 08 never tells it of a breached limit.
-func TestAnExitAdapterThatIgnoresLimitsSwitchesNoStopOff(t *testing.T) {
+func TestExitAdapterThatIgnoresLimitsSwitchesNoStopOff(t *testing.T) {
 	p := ownStrategy()
 	p.Risk.Stops.LossBps = 300
 	w := newEditedWorld(t, p, []string{"| irisk_breached[t])", "| irisk_breached[t] & iposition[t]')"})

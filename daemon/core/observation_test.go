@@ -6,7 +6,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-func TestACloneOfAnObservationOutlivesTheNextTick(t *testing.T) {
+func TestCloneOfAnObservationOutlivesTheNextTick(t *testing.T) {
 	o := core.Observation{Proposal: &core.Proposal{Want: core.Long}, Candles: &core.Candles{Stale: true}}
 	clone := o.Clone()
 	*o.Proposal = core.Proposal{}

@@ -10,8 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// TestTheMoveLimit runs prices, one a tick, through a limit of 500 bps a tick.
-func TestTheMoveLimit(t *testing.T) {
+// TestMoveLimit runs prices, one a tick, through a limit of 500 bps a tick.
+func TestMoveLimit(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		limit   int64
@@ -43,7 +43,7 @@ func TestTheMoveLimit(t *testing.T) {
 	}
 }
 
-func TestAMoveBeyondTheLimitNeitherSellsNorHidesAStop(t *testing.T) {
+func TestMoveBeyondTheLimitNeitherSellsNorHidesAStop(t *testing.T) {
 	p := ownStrategy()
 	p.MaxMoveBps = 500
 	p.Risk.Stops.LossBps = 1000
@@ -58,8 +58,8 @@ func TestAMoveBeyondTheLimitNeitherSellsNorHidesAStop(t *testing.T) {
 	}
 }
 
-// TestTheClockSkewGate has three sources and a venue. Each may state its clock. The limit is 2 s.
-func TestTheClockSkewGate(t *testing.T) {
+// TestClockSkewGate has three sources and a venue. Each may state its clock. The limit is 2 s.
+func TestClockSkewGate(t *testing.T) {
 	const none = int64(-1 << 40)
 	for _, c := range []struct {
 		name           string

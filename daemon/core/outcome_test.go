@@ -56,7 +56,7 @@ func moneyOf(s core.State) money {
 	}
 }
 
-func TestWhatAnOutcomeMoves(t *testing.T) {
+func TestOutcomeMovesTheBooks(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		state   core.State
@@ -116,7 +116,7 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 	}
 }
 
-func TestANewPositionBeginsANewTrade(t *testing.T) {
+func TestNewPositionBeginsANewTrade(t *testing.T) {
 	s := open(core.Buy, "1", "100")
 	s.TradePnL = val("9")
 	s.RealizedPnL = val("9")
@@ -126,7 +126,7 @@ func TestANewPositionBeginsANewTrade(t *testing.T) {
 	}
 }
 
-func TestABurnIsNoLossButItsGasIs(t *testing.T) {
+func TestBurnIsNoLossButItsGasIs(t *testing.T) {
 	before := open(core.Burn, "3", "0")
 	before.DayStart = core.DayStart{Equity: val("1000"), Last: val("1010")}
 	got, err := core.ApplyOutcome(before, outcomeOf(core.Burn, core.Filled, "0.5"))
@@ -142,7 +142,7 @@ func TestABurnIsNoLossButItsGasIs(t *testing.T) {
 	}
 }
 
-func TestAnIntentWithoutAFinalOutcomeStaysOpenForTheRest(t *testing.T) {
+func TestIntentWithoutAFinalOutcomeStaysOpenForTheRest(t *testing.T) {
 	for _, c := range []struct {
 		result    core.Result
 		ambiguous bool
@@ -162,7 +162,7 @@ func TestAnIntentWithoutAFinalOutcomeStaysOpenForTheRest(t *testing.T) {
 	}
 }
 
-func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
+func TestImplausibleOutcomeIsBookedAndReported(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		state   core.State
@@ -195,7 +195,7 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 	}
 }
 
-func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T) {
+func TestOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T) {
 	tooRich := open(core.Buy, "1", "100")
 	tooRich.Position = core.Position{Qty: 1, Cost: fixed.Max, Entry: 1}
 	tooRich.Cash = 0
@@ -329,9 +329,9 @@ func TestBooksBalance(t *testing.T) {
 	})
 }
 
-// TestALyingVenueCannotHaveTheBalanceBurned: the venue alone reports what a sell brought. What is
+// TestLyingVenueCannotHaveTheBalanceBurned: the venue alone reports what a sell brought. What is
 // booked, and so what is burned, is bounded by the price at which the tick decided.
-func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
+func TestLyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
@@ -364,7 +364,7 @@ func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	}
 }
 
-func TestAFillIsBookedAtNoBetterThanTheBestPrice(t *testing.T) {
+func TestFillIsBookedAtNoBetterThanTheBestPrice(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		side        core.Side

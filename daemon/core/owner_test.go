@@ -18,7 +18,7 @@ var someRules, _ = rules.Compile([]rules.Source{
 	{Name: "old", When: "held >= 3s", Exit: true},
 }, &rules.Agent{TickMS: 1000})
 
-func TestARuleOrdersAnExitAndIsNamed(t *testing.T) {
+func TestRuleOrdersAnExitAndIsNamed(t *testing.T) {
 	p := testParams()
 	p.OwnerRules = someRules[:2]
 	w := newWorld(t, p)
@@ -66,7 +66,7 @@ func TestNoRuleDelaysAnExit(t *testing.T) {
 	})
 }
 
-func TestTheJournalHasOneEventForEachEndOfATrade(t *testing.T) {
+func TestJournalHasOneEventForEachEndOfATrade(t *testing.T) {
 	s := open(core.Buy, "2", "100")
 	book := func(ms int64, side core.Side, result core.Result, f core.Fill) {
 		out := outcomeOf(side, result, "0", f)

@@ -25,10 +25,10 @@ var decides = []string{
 	"clip",
 }
 
-// TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a
+// TestDecidingCodeIsPure reads the source of the packages that decide. It can't see a write to a
 // package's variable through a copy of a slice, map or pointer in it. The architecture test checks
 // what these packages import.
-func TestWhatDecidesIsPure(t *testing.T) {
+func TestDecidingCodeIsPure(t *testing.T) {
 	var paths []string
 	for _, name := range decides {
 		paths = append(paths, "github.com/taudaemon/taudaemon/daemon/"+name)

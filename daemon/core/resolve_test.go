@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
+func TestResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 	n := fixed.MustParse
 	buy := core.Intent{
 		Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Reference: n("100"), Best: n("90")},
@@ -63,7 +63,7 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 }
 
 // The account held 50 foreign coins before an order for 2. Before the sell, the position was 2.
-func TestAResolutionMustFitTheBalance(t *testing.T) {
+func TestResolutionMustFitTheBalance(t *testing.T) {
 	n := fixed.MustParse
 	for _, c := range []struct {
 		side                  core.Side
@@ -99,7 +99,7 @@ func TestAResolutionMustFitTheBalance(t *testing.T) {
 }
 
 // The books hold a sell of 1 for 100.
-func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
+func TestVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
 	for _, c := range []struct{ qty, notional, gain fixed.Value }{{1, 101, 1}, {1, 98, -2}, {2, 200, 0}, {0, 0, -100}} {
 		w := newWorld(t, ownStrategy())
 		w.state.Resolved = []core.ResolvedOrder{{
@@ -116,7 +116,7 @@ func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
 	}
 }
 
-func TestAWriteOffCancelsTheBurn(t *testing.T) {
+func TestWriteOffCancelsTheBurn(t *testing.T) {
 	s := core.State{Position: core.Position{Qty: one, Cost: one}, BurnArmed: true}
 	if s = core.ApplyCommand(s, &core.Command{WriteOff: core.Fill{Qty: one, Price: 2 * one}}); s.Position.Qty != 0 ||
 		s.BurnArmed {

@@ -24,7 +24,7 @@ func wants(w core.Want) *core.Proposal { return &core.Proposal{Want: w} }
 // pushed returns a proposal that was pushed under an ID.
 func pushed(w core.Want, id string) *core.Proposal { return &core.Proposal{Want: w, ID: id} }
 
-func TestWhatAProposalCountsAs(t *testing.T) {
+func TestProposalBecomesATargetPosition(t *testing.T) {
 	silence := &core.Proposal{Missing: "no response within 1s"}
 	type step struct {
 		proposal *core.Proposal // with an ID it was pushed
@@ -89,7 +89,7 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 	}
 }
 
-func TestALongBuysAndAFlatSells(t *testing.T) {
+func TestLongBuysAndAFlatSells(t *testing.T) {
 	w := newWorld(t, ownStrategy())
 	propose := func(p *core.Proposal) core.Decision {
 		o := w.observe("100")
@@ -211,8 +211,8 @@ func TestEachTickIsExplained(t *testing.T) {
 	}
 }
 
-// TestWhichOfSeveralPushedProposalsCounts gives the core what came between two ticks.
-func TestWhichOfSeveralPushedProposalsCounts(t *testing.T) {
+// TestPushedProposalsHaveOneWinner gives the core what came between two ticks.
+func TestPushedProposalsHaveOneWinner(t *testing.T) {
 	for name, c := range map[string]struct {
 		pushed  []core.Proposal
 		want    core.Want
@@ -247,8 +247,8 @@ func TestWhichOfSeveralPushedProposalsCounts(t *testing.T) {
 	}
 }
 
-// TestAFlatThatComesWhileAnOrderIsOpenIsNotLost: an alert comes once.
-func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
+// TestFlatThatComesWhileAnOrderIsOpenIsNotLost: an alert comes once.
+func TestFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 	w := newWorld(t, ownStrategy())
 	push := func(all ...core.Proposal) core.Decision {
 		o := w.observe("100")

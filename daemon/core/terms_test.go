@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestANotionalIsRoundedAgainstTheAgent(t *testing.T) {
+func TestNotionalIsRoundedAgainstTheAgent(t *testing.T) {
 	for side, want := range map[Side]fixed.Value{Buy: 2, Sell: 1} {
 		got, err := Booked{}.with(side, []Fill{{Qty: 3, Price: fixed.One / 2}})
 		if err != nil || got.Notional != want {
@@ -18,7 +18,7 @@ func TestANotionalIsRoundedAgainstTheAgent(t *testing.T) {
 	}
 }
 
-func TestAnEntryNeedsEachPartOfTheSignal(t *testing.T) {
+func TestEntryNeedsEachPartOfTheSignal(t *testing.T) {
 	for _, c := range []struct{ belowBand, trendUp, volumeHigh, want bool }{
 		{true, true, true, true},
 		{false, true, true, false},
@@ -35,7 +35,7 @@ func TestAnEntryNeedsEachPartOfTheSignal(t *testing.T) {
 	}
 }
 
-func TestTheBoundsOfAVenuesTermsForAStop(t *testing.T) {
+func TestBoundsOfAVenuesTermsForAStop(t *testing.T) {
 	// The market is at 100. The band is 10 %, and the minimum is 1.5 in steps of 1.
 	terms := StopTerms{Lot: Lot{Step: fixed.One, MinQty: 3 * fixed.One / 2}, BandBps: 1000}
 	for _, c := range []struct {
@@ -54,7 +54,7 @@ func TestTheBoundsOfAVenuesTermsForAStop(t *testing.T) {
 	}
 }
 
-func TestAnExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
+func TestExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
 	for _, c := range []struct {
 		name         string
 		stepBps      int64
@@ -79,7 +79,7 @@ func TestAnExchangeStopBlocksOnlyABuyThatWouldGetOne(t *testing.T) {
 	}
 }
 
-func TestABreachThatEndsWithThePositionIsNotListedAsABlock(t *testing.T) {
+func TestBreachThatEndsWithThePositionIsNotListedAsABlock(t *testing.T) {
 	blocks := func(risk guard.RiskResult) []reason.Code {
 		d := Decision{Facts: Facts{Risk: risk}}
 		return d.Blocks(&State{}, &Observation{})
@@ -117,7 +117,7 @@ func TestOnlyAStepOfAnExitMovesTheLastPrice(t *testing.T) {
 	}
 }
 
-func TestWhenAnExchangeStopIsReplaced(t *testing.T) {
+func TestExchangeStopReplacement(t *testing.T) {
 	// The position is 1, and its stop would now get a trigger of 90.
 	for _, c := range []struct {
 		qty, trigger string

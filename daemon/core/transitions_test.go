@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestWhatAnOutcomeMeansForAnExchangeStop(t *testing.T) {
+func TestExchangeStopTransitionsOnEachOutcome(t *testing.T) {
 	for _, c := range []struct {
 		out   Outcome
 		works bool
@@ -51,7 +51,7 @@ func TestOnlyAShortfallBelowOneUnitWithoutAnOrderIsRounding(t *testing.T) {
 	}
 }
 
-func TestABuyThatIsTooDearNamesWhatIsShort(t *testing.T) {
+func TestBuyThatIsTooDearNamesWhatIsShort(t *testing.T) {
 	for cashIsLower, want := range map[bool]reason.Code{
 		true:  reason.InsufficientCapital,
 		false: reason.InsufficientFunds,
@@ -65,7 +65,7 @@ func TestABuyThatIsTooDearNamesWhatIsShort(t *testing.T) {
 	}
 }
 
-func TestALoweredCapitalIsRememberedAcrossARestart(t *testing.T) {
+func TestLoweredCapitalIsRememberedAcrossARestart(t *testing.T) {
 	for _, c := range []struct {
 		boots []fixed.Value
 		want  bool
@@ -84,7 +84,7 @@ func TestALoweredCapitalIsRememberedAcrossARestart(t *testing.T) {
 	}
 }
 
-func TestAStatementIsCheckedAgainstWhatItsOrderCouldHaveLeft(t *testing.T) {
+func TestStatementIsCheckedAgainstWhatItsOrderCouldHaveLeft(t *testing.T) {
 	// The position is 1000, and the order is for 400.
 	for _, c := range []struct {
 		side            Side
@@ -110,7 +110,7 @@ func TestAStatementIsCheckedAgainstWhatItsOrderCouldHaveLeft(t *testing.T) {
 	}
 }
 
-func TestAResolutionAddsOnlyWhatIsNotBookedYet(t *testing.T) {
+func TestResolutionAddsOnlyWhatIsNotBookedYet(t *testing.T) {
 	order := &Intent{
 		Action: Action{Side: Buy, Qty: 100, Limit: fixed.One, Reference: fixed.One},
 		Booked: Booked{Qty: 100, Notional: 100, Fee: 1, BaseFee: 2},

@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
-func TestAStrategysReasonCannotLeaveItsQuotation(t *testing.T) {
+func TestStrategysReasonCannotLeaveItsQuotation(t *testing.T) {
 	for text, want := range map[string]string{
 		"RSI < 30.5, ETH/USD isn’t up (-2 %)": "RSI < 30.5, ETH/USD isn't up (-2 %)",
 		"明天 Gebühr":                           "明天 Gebühr",
@@ -24,7 +24,7 @@ func TestAStrategysReasonCannotLeaveItsQuotation(t *testing.T) {
 	}
 }
 
-func TestAStrategyCannotPoseAsTheDaemonInATick(t *testing.T) {
+func TestStrategyCannotPoseAsTheDaemonInATick(t *testing.T) {
 	for want, p := range map[string]core.Proposal{
 		"The strategy wanted long (“RSI(14) < 30”).":     {Want: core.Long, Why: "RSI(14) < 30"},
 		"The strategy wanted long (“up ]. Sold [ all”).": {Want: core.Long, Why: "up”). Sold (“all"},

@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 )
 
-func TestATickNamesTheRuleAndItsEnd(t *testing.T) {
+func TestTickNamesTheRuleAndItsEnd(t *testing.T) {
 	fired := []rules.Verdict{{Name: "two-losses", Since: 951350400000, Until: 952214400000, Because: "lost"}}
 	tick := &core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Rules: fired}, Blocked: reason.OwnerRule}
 	const want = "not buying, because rule two-losses fired at 2000-02-24 00:00 UTC (lost) " +

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
+func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
 		core.Long: "tick 0: The strategy wanted long. Not buying, because too little is left of the day's loss limit.",
 		core.Flat: "tick 0: The strategy wanted flat. Nothing is held.",
@@ -28,7 +28,7 @@ func TestALossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	}
 }
 
-func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
+func TestQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
 		core.Long: "The strategy wanted long. Not buying, because the agent is quarantined",
 		core.Flat: "The strategy wanted flat. Nothing is held. A buy would be blocked, " +
@@ -43,7 +43,7 @@ func TestAQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	}
 }
 
-func TestABuyThatWasCutSaysToWhat(t *testing.T) {
+func TestBuyThatWasCutSaysToWhat(t *testing.T) {
 	buy := core.Action{Side: core.Buy, Qty: fixed.MustParse("0.23"), Limit: 2000 * fixed.One}
 	buy.Reserve.Amount = fixed.MustParse("29.99")
 	const ordered = "Ordered a buy of 0.23 ETH at up to 2,000 USD"
@@ -103,7 +103,7 @@ func TestAmountsAreRoundedForDisplay(t *testing.T) {
 	}
 }
 
-func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
+func TestUnknownCodeIsShownAsItIs(t *testing.T) {
 	r := explain.Reason("New")
 	m := explain.Meaning("New")
 	if r != "New" || m != "New" {
@@ -111,7 +111,7 @@ func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
 	}
 }
 
-func TestATickNamesItsWarnings(t *testing.T) {
+func TestTickNamesItsWarnings(t *testing.T) {
 	facts := core.Facts{Want: core.Keep, Warnings: []core.Anomaly{{Code: core.DiskLow, Detail: "3 MiB free"}}}
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Position: fixed.One}
 	why := explain.Tick(&tick)
@@ -121,7 +121,7 @@ func TestATickNamesItsWarnings(t *testing.T) {
 	}
 }
 
-func TestALongOnAnOldCandleIsARefusalThatNamesTheNextChance(t *testing.T) {
+func TestLongOnAnOldCandleIsARefusalThatNamesTheNextChance(t *testing.T) {
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Want: core.Keep, WantWhy: reason.StaleCandle}}
 	if got := explain.Refusal(&tick); !strings.HasSuffix(got, "the next candle is the next chance") {
 		t.Errorf("want the next chance, got %q", got)

@@ -86,7 +86,7 @@ Every anomaly starts a quarantine. Some always require a manual release.
 | --- | --- | --- | --- |
 `
 
-func TestTheReferencePageIsUpToDate(t *testing.T) {
+func TestReferencePageIsUpToDate(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(pageIntro)
 	for _, c := range core.Codes() {

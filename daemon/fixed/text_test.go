@@ -84,7 +84,7 @@ func TestTextIsReadExactlyOrRefused(t *testing.T) {
 	}
 }
 
-func TestAnErrorDoesNotShowTheText(t *testing.T) {
+func TestErrorDoesNotShowTheText(t *testing.T) {
 	_, err := Parse("1.5 USD")
 	if want := `expected a decimal number with at most 9 digits after the point: not a decimal number`; err == nil ||
 		err.Error() != want {

@@ -89,7 +89,7 @@ func sentReports(t *testing.T, cl *cluster) (pairs [][2]int64) {
 	return pairs
 }
 
-func TestAReportIsProvenFromTheOneThatItReplaces(t *testing.T) {
+func TestReportIsProvenFromTheOneThatItReplaces(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		first := reporting(t, ctx, cl, "pod", 5, marked)
@@ -110,7 +110,7 @@ func TestAReportIsProvenFromTheOneThatItReplaces(t *testing.T) {
 	})
 }
 
-func TestAReportIsProvenFromWhatTheOperatorAsksFor(t *testing.T) {
+func TestReportIsProvenFromWhatTheOperatorAsksFor(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		h := reporting(t, ctx, cl, "pod", 5, marked)
@@ -146,9 +146,9 @@ func TestAReportIsProvenFromWhatTheOperatorAsksFor(t *testing.T) {
 	})
 }
 
-// TestAnAnswerNeverMissesItsQuestion: the operator asks while a report is on its way. Whatever is
+// TestAnswerNeverMissesItsQuestion: the operator asks while a report is on its way. Whatever is
 // stored after the question answers it.
-func TestAnAnswerNeverMissesItsQuestion(t *testing.T) {
+func TestAnswerNeverMissesItsQuestion(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		h := reporting(t, ctx, cl, "pod", 5, marked)
@@ -185,7 +185,7 @@ func TestAnAnswerNeverMissesItsQuestion(t *testing.T) {
 	})
 }
 
-func TestASignatureThatDoesNotComeCostsOnlyItself(t *testing.T) {
+func TestSignatureThatDoesNotComeCostsOnlyItself(t *testing.T) {
 	for name, attest := range map[string]func(ctx context.Context, r *v1alpha1.Report) error{
 		"it fails": func(context.Context, *v1alpha1.Report) error { return errors.New("the disk") },
 		"it hangs": func(ctx context.Context, r *v1alpha1.Report) error {
@@ -220,7 +220,7 @@ func TestASignatureThatDoesNotComeCostsOnlyItself(t *testing.T) {
 	}
 }
 
-func TestTheLastReportIsSignedToo(t *testing.T) {
+func TestLastReportIsSignedToo(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		h := reporting(t, ctx, cl, "pod", 5, marked)
@@ -286,7 +286,7 @@ func longest() v1alpha1.Report {
 	return r
 }
 
-func TestTheLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
+func TestLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
 	r := longest()
 	bare, err := marshal(r)
 	if err != nil {
@@ -308,7 +308,7 @@ func TestTheLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
 	}
 }
 
-func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
+func TestBooksNeverCrowdOutTheProof(t *testing.T) {
 	long := strings.Repeat("t", 256)
 	for _, c := range []struct {
 		hashes, books int
@@ -359,7 +359,7 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 	}
 }
 
-func TestAResponseIsShortenedLast(t *testing.T) {
+func TestResponseIsShortenedLast(t *testing.T) {
 	r := longest()
 	r.Proof.Hashes = r.Proof.Hashes[:22]
 	r.Books = strings.Repeat("b", 1100)
@@ -376,7 +376,7 @@ func TestAResponseIsShortenedLast(t *testing.T) {
 	}
 }
 
-func TestWhereAProofDoesNotFitItIsLeftOutWhole(t *testing.T) {
+func TestProofThatDoesNotFitIsLeftOutWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := longest()
 		in.Proof.Hashes = slices.Repeat(in.Proof.Hashes,

@@ -331,7 +331,7 @@ func TestOneSignOfLifeIsGoodForTriesUntilOneSucceeds(t *testing.T) {
 	})
 }
 
-func TestAWatchThatLagsChangesNothing(t *testing.T) {
+func TestWatchThatLagsChangesNothing(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		h := acquire(t, options(&link{cluster: cl}, "pod"))
@@ -390,9 +390,9 @@ var edits = map[string]func(*cluster){
 	"it is deleted and recreated": func(cl *cluster) { cl.delete(); cl.create(1) },
 }
 
-// TestTheHolderKeepsItsLeaseWhateverIsDoneToIt edits the Lease every 3 s for ten minutes. The
+// TestHolderKeepsItsLeaseWhateverIsDoneToIt edits the Lease every 3 s for ten minutes. The
 // holder may act all the time, and a daemon that waits never takes the Lease.
-func TestTheHolderKeepsItsLeaseWhateverIsDoneToIt(t *testing.T) {
+func TestHolderKeepsItsLeaseWhateverIsDoneToIt(t *testing.T) {
 	for name, edit := range edits {
 		for _, watching := range []bool{true, false} {
 			t.Run(name+map[bool]string{true: "", false: ", without a watch"}[watching], func(t *testing.T) {
@@ -437,9 +437,9 @@ func TestTheHolderKeepsItsLeaseWhateverIsDoneToIt(t *testing.T) {
 	}
 }
 
-// TestARecreatedLeaseIsNotTakenWhileADaemonActs: a daemon is cut off from the API and still may
+// TestRecreatedLeaseIsNotTakenWhileADaemonActs: a daemon is cut off from the API and still may
 // act. The user deletes its Lease, and the operator makes a new one.
-func TestARecreatedLeaseIsNotTakenWhileADaemonActs(t *testing.T) {
+func TestRecreatedLeaseIsNotTakenWhileADaemonActs(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		away := &link{cluster: cl}
@@ -456,8 +456,8 @@ func TestARecreatedLeaseIsNotTakenWhileADaemonActs(t *testing.T) {
 	})
 }
 
-// TestALeaseWithoutAnOwnerRunsOut: the resource is deleted, and its children are kept.
-func TestALeaseWithoutAnOwnerRunsOut(t *testing.T) {
+// TestLeaseWithoutAnOwnerRunsOut: the resource is deleted, and its children are kept.
+func TestLeaseWithoutAnOwnerRunsOut(t *testing.T) {
 	for _, flatten := range []bool{true, false} {
 		t.Run(map[bool]string{true: "with time to sell the position", false: "with the position kept"}[flatten],
 			func(t *testing.T) {
@@ -520,8 +520,8 @@ func TestDeletedTellsWhetherTheResourceGoesToo(t *testing.T) {
 	}
 }
 
-// TestARefusedAccessMeansADeletion: the garbage collector deleted the daemon's Role first.
-func TestARefusedAccessMeansADeletion(t *testing.T) {
+// TestRefusedAccessMeansADeletion: the garbage collector deleted the daemon's Role first.
+func TestRefusedAccessMeansADeletion(t *testing.T) {
 	refused := apierrors.NewForbidden(leases, "eth-usd-taud", nil)
 	for name, c := range map[string]struct {
 		first, then error
@@ -552,9 +552,9 @@ func TestARefusedAccessMeansADeletion(t *testing.T) {
 	}
 }
 
-// TestADaemonThatOnlyReportsGivesWay: it took a Lease that the user had marked as released by
+// TestDaemonThatOnlyReportsGivesWay: it took a Lease that the user had marked as released by
 // mistake.
-func TestADaemonThatOnlyReportsGivesWay(t *testing.T) {
+func TestDaemonThatOnlyReportsGivesWay(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		acts := acquire(t, options(&link{cluster: cl}, "pod"))

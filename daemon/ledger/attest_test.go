@@ -24,7 +24,7 @@ func opened(t testing.TB, origin, key, text, signature string) string {
 	return n.Text
 }
 
-func TestAnAttestationIsOfAnyDurableSizeAndProvesItFromAnyBefore(t *testing.T) {
+func TestAttestationIsOfAnyDurableSizeAndProvesItFromAnyBefore(t *testing.T) {
 	dir := t.TempDir()
 	buildSealed(t, dir, 60, 2000) // some in tree files
 	l, _ := open(t, dir, Options{SegmentBytes: 2000, sealing: sealInLine})
@@ -66,7 +66,7 @@ func TestNothingIsAttestedThatAPowerLossCouldTakeAway(t *testing.T) {
 	}
 }
 
-func TestAKeyIsRotatedByTheWordOfTheOldOne(t *testing.T) {
+func TestKeyIsRotatedByTheWordOfTheOldOne(t *testing.T) {
 	dir := t.TempDir()
 	buildSealed(t, dir, 60, 2000)
 	before, after, err := RotateKey(dir)
@@ -119,9 +119,9 @@ func TestOnlyALedgerThatNobodyHasOpenGetsAnotherKey(t *testing.T) {
 	}
 }
 
-// TestARotationThatIsCutShortIsEndedByTheNextLong lets each step fail in turn, cuts the power, and
+// TestRotationThatIsCutShortIsEndedByTheNextLong lets each step fail in turn, cuts the power, and
 // opens what the disk then holds.
-func TestARotationThatIsCutShortIsEndedByTheNextLong(t *testing.T) {
+func TestRotationThatIsCutShortIsEndedByTheNextLong(t *testing.T) {
 	tier.Long(t)
 	whole := t.TempDir()
 	buildSealed(t, whole, 20, 2000)

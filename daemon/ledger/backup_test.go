@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestABackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T) {
+func TestBackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{SegmentBytes: 10_000})
 	fill(t, l, 40)
@@ -90,7 +90,7 @@ func TestABackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T)
 	}
 }
 
-func TestARestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
+func TestRestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
 	from := t.TempDir()
 	volume := filepath.Join(t.TempDir(), "fresh")
 	dir := filepath.Join(volume, "ledger")

@@ -51,7 +51,7 @@ func crashChild(dir string) {
 	}
 }
 
-func TestAKilledWriterLosesNothingItAcknowledged(t *testing.T) {
+func TestKilledWriterLosesNothingItAcknowledged(t *testing.T) {
 	race.Skip(t)
 	rounds := tier.Size(t, 8, 50)
 	dir := fastDir(t)
@@ -124,13 +124,13 @@ func TestAKilledWriterLosesNothingItAcknowledged(t *testing.T) {
 		rounds, len(acked), recovery.Head.Size, torn, recovery.Segments)
 }
 
-func TestAKilledWriterLosesNothingItAcknowledgedLong(t *testing.T) {
+func TestKilledWriterLosesNothingItAcknowledgedLong(t *testing.T) {
 	tier.Long(t)
-	TestAKilledWriterLosesNothingItAcknowledged(t)
+	TestKilledWriterLosesNothingItAcknowledged(t)
 }
 
 // An error of the real disk reaches Commit. Here, the test closes the ledger's file.
-func TestAnErrorOfTheRealDiskPoisons(t *testing.T) {
+func TestErrorOfTheRealDiskPoisons(t *testing.T) {
 	for _, durability := range []Durability{Always, AtSeal} {
 		l, _ := open(t, t.TempDir(), Options{Durability: durability})
 		commit(t, l, KindBoot, 1, ``)

@@ -188,7 +188,7 @@ func TestDamageIsFoundAndNamed(t *testing.T) {
 	}
 }
 
-func TestASegmentThatIsNoFileIsRefused(t *testing.T) {
+func TestSegmentThatIsNoFileIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	build(t, dir, 3, 0)
 	if err := os.Rename(filepath.Join(dir, segmentName(0)), filepath.Join(dir, "away")); err != nil {
@@ -203,7 +203,7 @@ func TestASegmentThatIsNoFileIsRefused(t *testing.T) {
 	}
 }
 
-func TestAKnownRootAloneIsCompared(t *testing.T) {
+func TestKnownRootAloneIsCompared(t *testing.T) {
 	dir := t.TempDir()
 	head := build(t, dir, 9, 0)
 	head.Leaf = Hash{}

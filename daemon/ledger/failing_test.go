@@ -17,7 +17,7 @@ func withHole(segment string, n int) string {
 	return strings.Join(lines, "")
 }
 
-func TestWhichHolesAStartSurvives(t *testing.T) {
+func TestRecoverySurvivesOnlySomeHoles(t *testing.T) {
 	good, _ := tamperLedger(t, "ours", 1) // 44 records, and a checkpoint of 42
 	alien, _ := tamperLedger(t, "else", 2)
 	tail := segmentName(36)
@@ -59,7 +59,7 @@ func TestWhichHolesAStartSurvives(t *testing.T) {
 	}
 }
 
-func TestAnEmptyCheckpointHidesNoLossOfAllRecords(t *testing.T) {
+func TestEmptyCheckpointHidesNoLossOfAllRecords(t *testing.T) {
 	good, _ := tamperLedger(t, "ours", 1)
 	dir := place(t, map[string]string{checkpointName: "", keyName: good[keyName], publicName: good[publicName]})
 	if _, _, err := Open(dir, Options{}); !errors.As(err, new(*CorruptionError)) {
@@ -67,7 +67,7 @@ func TestAnEmptyCheckpointHidesNoLossOfAllRecords(t *testing.T) {
 	}
 }
 
-func TestACommittedRecordIsInTheFolder(t *testing.T) {
+func TestCommittedRecordIsInTheFolder(t *testing.T) {
 	replaced := func(path string) error {
 		content, err := os.ReadFile(path)
 		return errors.Join(err, os.Remove(path), os.WriteFile(path, content, 0o600))

@@ -144,7 +144,7 @@ var starts = []struct {
 		func(t testing.TB, dir string) run { return run{acked: tornLedger(t, dir), tail: tornTail} }},
 }
 
-func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
+func TestFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
 	for _, start := range starts {
@@ -194,12 +194,12 @@ func TestAFailureAtAnyStepPoisonsAndLosesNothing(t *testing.T) {
 	}
 }
 
-func TestAFailureAtAnyStepPoisonsAndLosesNothingLong(t *testing.T) {
+func TestFailureAtAnyStepPoisonsAndLosesNothingLong(t *testing.T) {
 	tier.Long(t)
-	TestAFailureAtAnyStepPoisonsAndLosesNothing(t)
+	TestFailureAtAnyStepPoisonsAndLosesNothing(t)
 }
 
-func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
+func TestPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
 	for _, durability := range []Durability{Always, AtSeal} {
@@ -240,12 +240,12 @@ func TestAPowerLossAfterAnyStepLosesNothing(t *testing.T) {
 	}
 }
 
-func TestAPowerLossAfterAnyStepLosesNothingLong(t *testing.T) {
+func TestPowerLossAfterAnyStepLosesNothingLong(t *testing.T) {
 	tier.Long(t)
-	TestAPowerLossAfterAnyStepLosesNothing(t)
+	TestPowerLossAfterAnyStepLosesNothing(t)
 }
 
-func TestATornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
+func TestTornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
 	origin := t.TempDir()
@@ -289,9 +289,9 @@ func TestATornTailIsCutKeptAndReportedAtEveryLength(t *testing.T) {
 	}
 }
 
-func TestATornTailIsCutKeptAndReportedAtEveryLengthLong(t *testing.T) {
+func TestTornTailIsCutKeptAndReportedAtEveryLengthLong(t *testing.T) {
 	tier.Long(t)
-	TestATornTailIsCutKeptAndReportedAtEveryLength(t)
+	TestTornTailIsCutKeptAndReportedAtEveryLength(t)
 }
 
 func wholeLines(s string) int {
@@ -303,9 +303,9 @@ func wholeLines(s string) int {
 	return 0
 }
 
-// TestASecondTornTailAtTheSamePlaceDoesNotReplaceTheFirst crashes twice at one place, with other
+// TestSecondTornTailAtTheSamePlaceDoesNotReplaceTheFirst crashes twice at one place, with other
 // bytes: both tails are kept.
-func TestASecondTornTailAtTheSamePlaceDoesNotReplaceTheFirst(t *testing.T) {
+func TestSecondTornTailAtTheSamePlaceDoesNotReplaceTheFirst(t *testing.T) {
 	dir := t.TempDir()
 	build(t, dir, 2, 0)
 	path := filepath.Join(dir, segmentName(0))

@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-// TestAGatheredLedgerHasTheBytesOfAnyOther compares a plain ledger, which writes many records at
+// TestGatheredLedgerHasTheBytesOfAnyOther compares a plain ledger, which writes many records at
 // once, with one that writes each. The segments must have the same bytes, also after a Close in
 // between.
-func TestAGatheredLedgerHasTheBytesOfAnyOther(t *testing.T) {
+func TestGatheredLedgerHasTheBytesOfAnyOther(t *testing.T) {
 	segments := func(dir string) (all string) {
 		names, err := filepath.Glob(filepath.Join(dir, "*"+segmentSuffix))
 		if err != nil {

@@ -140,9 +140,9 @@ func TestCommittedRecordsAreReadBackAndContinued(t *testing.T) {
 	}
 }
 
-// TestTheFormatIsTheOneInTheDocs fixes the format, because auditors and existing ledgers depend
+// TestFormatIsTheOneInTheDocs fixes the format, because auditors and existing ledgers depend
 // on it. These lines may never change. The prev was computed with sha256sum.
-func TestTheFormatIsTheOneInTheDocs(t *testing.T) {
+func TestFormatIsTheOneInTheDocs(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{})
 	commit(t, l, KindBoot, 1, `{"origin":"x"}`)
@@ -275,7 +275,7 @@ func manyMembers(n int) string {
 	return "{" + b.String()[1:] + "}"
 }
 
-func TestASecondOpenerIsRefusedUntilTheFirstCloses(t *testing.T) {
+func TestSecondOpenerIsRefusedUntilTheFirstCloses(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{})
 	var locked *LockedError

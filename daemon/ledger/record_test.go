@@ -84,7 +84,7 @@ func genBody() *rapid.Generator[[]byte] {
 	})
 }
 
-func TestWhatIsEncodedDecodesToTheSame(t *testing.T) {
+func TestRecordEncodingRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		seq := rapid.Uint64Range(0, maxNumber).Draw(t, "seq")
 		prev := Hash(rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "prev"))
@@ -217,7 +217,7 @@ func TestHashHasOneSpelling(t *testing.T) {
 	}
 }
 
-func TestABodyIsAcceptedExactlyInItsOneForm(t *testing.T) {
+func TestBodyIsAcceptedExactlyInItsOneForm(t *testing.T) {
 	for _, body := range []string{
 		`"a":1}`,
 		`"a":-0.5,"b":[],"c":{},"d":[1,[2,{"x":null}],true,false],"e":"","f":"twelve chars"}`,

@@ -98,7 +98,7 @@ func TestSealedSegmentsAreReadVerifiedProvenAndContinued(t *testing.T) {
 	}
 }
 
-func TestAMissingTreeFileIsMadeAgain(t *testing.T) {
+func TestMissingTreeFileIsMadeAgain(t *testing.T) {
 	dir := t.TempDir()
 	head := buildSealed(t, dir, 60, 2000)
 	want := contents(t, dir)

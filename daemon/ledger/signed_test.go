@@ -25,9 +25,9 @@ func verifierKey(t testing.TB, k signingKey, origin string) string {
 	return key
 }
 
-// TestASignatureIsTheOneOfSumdb checks that sumdb's own verifier accepts the ledger's signatures.
+// TestSignatureIsTheOneOfSumdb checks that sumdb's own verifier accepts the ledger's signatures.
 // So any reader of notes can check them.
-func TestASignatureIsTheOneOfSumdb(t *testing.T) {
+func TestSignatureIsTheOneOfSumdb(t *testing.T) {
 	origin := Origin(Hash{1})
 	k := testKey(1)
 	verifier, err := note.NewVerifier(verifierKey(t, k, origin))

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestAFullDiskIsMetWithTheReserveLong fills a disk. The ledger must say stop, and go on for one more
+// TestFullDiskIsMetWithTheReserveLong fills a disk. The ledger must say stop, and go on for one more
 // segment with its reserve.
-func TestAFullDiskIsMetWithTheReserveLong(t *testing.T) {
+func TestFullDiskIsMetWithTheReserveLong(t *testing.T) {
 	tier.Long(t)
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=6m"); err != nil {
@@ -66,7 +66,7 @@ func TestAFullDiskIsMetWithTheReserveLong(t *testing.T) {
 	t.Logf("warned at %d, stopped at %d, full at %d records", warned, stopped, end)
 }
 
-func TestADiskWithoutInodesStopsBuysAndStillOpensLong(t *testing.T) {
+func TestDiskWithoutInodesStopsBuysAndStillOpensLong(t *testing.T) {
 	tier.Long(t)
 	disk := t.TempDir()
 	if err := unix.Mount("tmpfs", disk, "tmpfs", 0, "nr_inodes=100"); err != nil {

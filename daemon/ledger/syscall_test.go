@@ -293,7 +293,7 @@ func callsOf(trace, dir string) map[string][]int {
 	return calls
 }
 
-func TestAFaultAtAnySystemCallLosesNothingLong(t *testing.T) {
+func TestFaultAtAnySystemCallLosesNothingLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	strace := tier.Program(t, "strace")

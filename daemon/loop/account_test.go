@@ -50,7 +50,7 @@ func (l *lab) calm(ticks int) (last core.Tick) {
 
 func noBalances(a *core.Account) { *a = core.Account{Err: "status 502"} }
 
-func TestAFailedReadIsRepeatedWithinTheTick(t *testing.T) {
+func TestFailedReadIsRepeatedWithinTheTick(t *testing.T) {
 	l := holding(t)
 	reads := 0
 	l.account = func(a *core.Account) {
@@ -67,7 +67,7 @@ func TestAFailedReadIsRepeatedWithinTheTick(t *testing.T) {
 	}
 }
 
-func TestAFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
+func TestFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
 	l := newLab(t)
 	l.Tick(2)
 	l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
@@ -95,7 +95,7 @@ func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 	}
 }
 
-func TestTheAccountBlocksBuysWithoutAnAnomaly(t *testing.T) {
+func TestAccountBlocksBuysWithoutAnAnomaly(t *testing.T) {
 	for why, change := range map[reason.Code]func(*core.Account){
 		reason.BalancesUnknown: noBalances,
 		reason.MarketClosed:    func(a *core.Account) { a.MarketStatus = "cancel_only" },
@@ -116,7 +116,7 @@ func TestTheAccountBlocksBuysWithoutAnAnomaly(t *testing.T) {
 	}
 }
 
-func TestAShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
+func TestShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 	unit := fixed.MustParse("0.0001")
 	lacks := func(qty fixed.Value) func(*core.Account) {
 		return func(a *core.Account) {
@@ -139,7 +139,7 @@ func TestAShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 	}
 }
 
-func TestALowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
+func TestLowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
 	l := holding(t)
 	l.account = func(a *core.Account) { a.Base, a.Held = 0, a.Base }
 	tick := l.step()
@@ -150,7 +150,7 @@ func TestALowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
 }
 
 // The venue takes 0.00123 of the coins as its fee, keeps 4 decimals, and trades in steps of 0.01.
-func TestAFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
+func TestFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
 	l := newLab(t, "risk: {stopLossBps: 500, exchangeStop: true}")
 	step := fixed.MustParse("0.01")
 	credited := fixed.MustParse("0.9987")
@@ -183,7 +183,7 @@ func TestAFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
 	l.CheckReplay()
 }
 
-func TestASellIsSubmittedAlthoughTheBalanceShowsNothing(t *testing.T) {
+func TestSellIsSubmittedAlthoughTheBalanceShowsNothing(t *testing.T) {
 	l := holding(t)
 	l.account = func(a *core.Account) { a.Base = 0 }
 	if tick := l.step(); !sold(tick) || l.State().Position.Qty != 0 || l.Market.Held() != 0 {
@@ -191,7 +191,7 @@ func TestASellIsSubmittedAlthoughTheBalanceShowsNothing(t *testing.T) {
 	}
 }
 
-func TestABuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
+func TestBuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
 	l := newLongLab(t, "risk: {cooldownTicks: 0}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled})
 	if tick := l.calm(1); !bought(tick) {
@@ -214,7 +214,7 @@ func TestABuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
 	l.CheckReplay()
 }
 
-func TestAMissedSellIsAnAnomaly(t *testing.T) {
+func TestMissedSellIsAnAnomaly(t *testing.T) {
 	l := holding(t, "risk: {stopLossBps: 100, stopCheckInterval: 0s}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled})
 	l.Price = agenttest.At("98.5")
@@ -226,7 +226,7 @@ func TestAMissedSellIsAnAnomaly(t *testing.T) {
 	}
 }
 
-func TestAUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
+func TestUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
 	for status, wait := range map[string]time.Duration{core.Delisted: time.Minute, "cancel_only": time.Hour} {
 		t.Run(status, func(t *testing.T) {
 			l := holding(t)

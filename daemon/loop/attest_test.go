@@ -94,7 +94,7 @@ func startOn(r *agenttest.Agent, dir string) *agenttest.Agent {
 	return other
 }
 
-func TestTheOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
+func TestOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
 	r := durableAgent(t)
 	o := &operator{}
 	for boot := range 4 {
@@ -125,7 +125,7 @@ func TestTheOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
 	r.Crash()
 }
 
-func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
+func TestOperatorRefusesEveryOtherLedger(t *testing.T) {
 	r := durableAgent(t)
 	o := &operator{}
 	r.Start()
@@ -224,10 +224,10 @@ func TestOnlyTheLedgersOwnHeadIsSigned(t *testing.T) {
 }
 
 // childFolder names the environment variable that makes a test process run
-// TestADaemonThatIsToBeKilled.
+// TestDaemonThatIsToBeKilled.
 const childFolder = "TAUD_TEST_KILLED_IN"
 
-func TestADaemonThatIsToBeKilled(t *testing.T) {
+func TestDaemonThatIsToBeKilled(t *testing.T) {
 	dir := os.Getenv(childFolder)
 	if dir == "" {
 		t.Skip("runs in a process that another test kills")
@@ -247,14 +247,14 @@ func TestADaemonThatIsToBeKilled(t *testing.T) {
 	}
 }
 
-// TestAKilledDaemonIsAcceptedAgain kills a process several times while it commits. The next process
+// TestKilledDaemonIsAcceptedAgain kills a process several times while it commits. The next process
 // must prove that its ledger begins with every head that was shown before.
-func TestAKilledDaemonIsAcceptedAgain(t *testing.T) {
+func TestKilledDaemonIsAcceptedAgain(t *testing.T) {
 	dir := t.TempDir()
 	o := &operator{}
 	total := 0
 	for kill := range 4 {
-		c := exec.Command(os.Args[0], "-test.run", "^TestADaemonThatIsToBeKilled$", "-test.v")
+		c := exec.Command(os.Args[0], "-test.run", "^TestDaemonThatIsToBeKilled$", "-test.v")
 		from := int64(0)
 		if o.known != nil {
 			from = o.known.Size

@@ -37,7 +37,7 @@ func TestTradingIsNoTrouble(t *testing.T) {
 	}
 }
 
-func TestASaleIsReportedWithItsCauseAndRecord(t *testing.T) {
+func TestSaleIsReportedWithItsCauseAndRecord(t *testing.T) {
 	t.Parallel()
 	g := startGuarded(t, "", "economics: {capital: '1000'}")
 	g.move("96.9")
@@ -57,7 +57,7 @@ func TestASaleIsReportedWithItsCauseAndRecord(t *testing.T) {
 	}
 }
 
-func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
+func TestUnknownBidIsShownAsUnknown(t *testing.T) {
 	t.Parallel()
 	g := startGuarded(t)
 	for _, showsBid := range []bool{false, true} {
@@ -114,7 +114,7 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 	}
 }
 
-func TestAStopBetweenTicksIsReportedWithTheLimitThatItUsedUp(t *testing.T) {
+func TestStopBetweenTicksIsReportedWithTheLimitThatItUsedUp(t *testing.T) {
 	t.Parallel()
 	for price, want := range map[string]string{"96.9": "", "91": "MaxDailyLoss"} {
 		g := startGuarded(t, "risk: {maxLossPerDay: 12, maxTotalLoss: 90}")

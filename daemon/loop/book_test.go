@@ -82,7 +82,7 @@ func TestOneBadBookChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAnUnfitMarketIsNotBought(t *testing.T) {
+func TestUnfitMarketIsNotBought(t *testing.T) {
 	const slippage = "economics: {slippageBpsLimit: 20}"
 	for _, c := range []struct {
 		spec, book string
@@ -104,7 +104,7 @@ func TestAnUnfitMarketIsNotBought(t *testing.T) {
 	}
 }
 
-func TestAPriceThatBecomesTooSmallIsStillSold(t *testing.T) {
+func TestPriceThatBecomesTooSmallIsStillSold(t *testing.T) {
 	a := startOnBooks(t, "risk: {stopLossBps: 300}", "0.00001/0.00001")
 	held := a.Holding()
 	showBooks(a, "0.0000001/0.0000001")
@@ -129,7 +129,7 @@ func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
 }
 
 // A venue values a sell at its reference price, and leaves it as dust if that is below its minimum.
-func TestAnAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
+func TestAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
 	g := startGuarded(t, "oracle: {maxAgeHeld: 0s}")
 	g.showsBid = true
 	g.Price = agenttest.At("")
@@ -141,7 +141,7 @@ func TestAnAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
 	}
 }
 
-func TestAWickOnTheVenueIsReportedAndNotSold(t *testing.T) {
+func TestWickOnTheVenueIsReportedAndNotSold(t *testing.T) {
 	g := startGuarded(t)
 	g.showsBid = true
 	g.trade("13")
@@ -154,7 +154,7 @@ func TestAWickOnTheVenueIsReportedAndNotSold(t *testing.T) {
 	g.CheckReplay()
 }
 
-func TestASlideOnTheVenueAloneIsSoldAtTheStop(t *testing.T) {
+func TestSlideOnTheVenueAloneIsSoldAtTheStop(t *testing.T) {
 	g := startGuarded(t)
 	g.showsBid = true
 	g.trade("96.9")
@@ -193,7 +193,7 @@ func TestOutageOfHalfAMinuteCostsNoTick(t *testing.T) {
 	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
 }
 
-func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
+func TestVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 	for age, sold := range map[int64]bool{0: true, 2000: false} {
 		g := newGuarded(t, "oracle: {minQuorum: 2}")
 		g.Edit = func(c *config.Config) { c.Oracle.VenueSource = "s0" }
@@ -248,7 +248,7 @@ func TestEachFallOfFreeSpaceIsReportedOnce(t *testing.T) {
 	}
 }
 
-func TestTheFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
+func TestFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
 	g := startGuarded(t, "risk: {exchangeStop: true}")
 	g.exchange.Market.Cancel(t.Context(), g.Sent[1])
 	g.respondWith(venue.OrderStatus{
@@ -262,7 +262,7 @@ func TestTheFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
 	}
 }
 
-func TestAPartlyFilledOrderIsShownWithItsWholeQuantity(t *testing.T) {
+func TestPartlyFilledOrderIsShownWithItsWholeQuantity(t *testing.T) {
 	g := newGuarded(t)
 	g.respondWith(venue.OrderStatus{
 		Result: core.Pending,

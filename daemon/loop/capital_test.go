@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// TestAPaperAgentFollowsAChangeOfCapital lowers it so far that the paper account is overdrawn.
-func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
+// TestPaperAgentFollowsAChangeOfCapital lowers it so far that the paper account is overdrawn.
+func TestPaperAgentFollowsAChangeOfCapital(t *testing.T) {
 	a := agenttest.New(t,
 		"economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}")
 	expect := func(capital, exposure, today string) {

@@ -109,10 +109,10 @@ func (l *lab) staysOut() {
 	}
 }
 
-// TestTheFiveFaultClasses lets each class of faults happen through the loop: from outside, and from
+// TestFiveFaultClasses lets each class of faults happen through the loop: from outside, and from
 // a kernel that lies about it. The records must tell the expected story, and must replay. The
 // quarantine ends as it must, and the agent trades again, unless the kernel goes on lying.
-func TestTheFiveFaultClasses(t *testing.T) {
+func TestFiveFaultClasses(t *testing.T) {
 	const bought = "03 buy Kernel; outcome buy filled"
 	for _, c := range []struct {
 		name   string

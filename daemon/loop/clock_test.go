@@ -19,7 +19,7 @@ func setClock(a *agenttest.Agent, ahead time.Duration) {
 	}
 }
 
-func TestAClockThatIsSetBackDoesNotProlongStartupReconciliation(t *testing.T) {
+func TestClockThatIsSetBackDoesNotProlongStartupReconciliation(t *testing.T) {
 	t.Parallel()
 	a := agenttest.New(t)
 	m := a.UseMarket(paper.Config{})
@@ -32,7 +32,7 @@ func TestAClockThatIsSetBackDoesNotProlongStartupReconciliation(t *testing.T) {
 	m.CheckBooks()
 }
 
-func TestAnExpiryOfAClockThatWasAheadIsCappedAtAMinute(t *testing.T) {
+func TestExpiryOfAClockThatWasAheadIsCappedAtAMinute(t *testing.T) {
 	t.Parallel()
 	a := agenttest.New(t)
 	m := a.UseMarket(paper.Config{})
@@ -52,7 +52,7 @@ func (lossy) Do(context.Context, venue.Order) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: "timeout"}
 }
 
-func TestAStepOfTheClockNeitherEndsNorProlongsAnOrdersFlight(t *testing.T) {
+func TestStepOfTheClockNeitherEndsNorProlongsAnOrdersFlight(t *testing.T) {
 	t.Parallel()
 	for _, step := range []time.Duration{time.Hour, -time.Hour} {
 		a := agenttest.New(t)
@@ -79,7 +79,7 @@ func (l listing) OrdersSince(context.Context, int64) (ids []venue.Listed, _ erro
 }
 
 // After a clock step, the venue's list may begin before the last snapshot.
-func TestAnOrderFromBeforeTheSnapshotIsNotTakenForAnUnrecordedOne(t *testing.T) {
+func TestOrderFromBeforeTheSnapshotIsNotTakenForAnUnrecordedOne(t *testing.T) {
 	t.Parallel()
 	a := agenttest.New(t)
 	a.UseVenue(listing{a.UseMarket(paper.Config{})})

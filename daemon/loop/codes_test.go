@@ -317,8 +317,8 @@ func TestEveryCodeHasItsFault(t *testing.T) {
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
 	known[core.OrderUnrecorded] = true
 	known[core.ResolutionContradicted] = true
-	known[core.BidBelowFloor] = true    // TestAWickOnTheVenueIsReportedAndNotSold
-	known[core.PositionMismatch] = true // TestAMissedSellIsAnAnomaly
+	known[core.BidBelowFloor] = true    // TestWickOnTheVenueIsReportedAndNotSold
+	known[core.PositionMismatch] = true // TestMissedSellIsAnAnomaly
 	for _, f := range slices.Concat(faults, warnings, orderFaults) {
 		known[f.code] = true
 	}
@@ -329,9 +329,9 @@ func TestEveryCodeHasItsFault(t *testing.T) {
 	}
 }
 
-// TestAnAnomalyAtATickThatHoldsAPosition: the failure echo is set at ticks n+1 and n+2, and the
+// TestAnomalyAtATickThatHoldsAPosition: the failure echo is set at ticks n+1 and n+2, and the
 // exit is ordered by n+1. The quarantine has the anomaly's reason, and ends as it must.
-func TestAnAnomalyAtATickThatHoldsAPosition(t *testing.T) {
+func TestAnomalyAtATickThatHoldsAPosition(t *testing.T) {
 	for _, f := range faults {
 		t.Run(string(f.code)+"/"+f.name, func(t *testing.T) {
 			l := newLab(t, f.edit...)
@@ -353,8 +353,8 @@ func TestAnAnomalyAtATickThatHoldsAPosition(t *testing.T) {
 	}
 }
 
-// TestAnAnomalyAtATickThatWouldBuy: the tick does not buy.
-func TestAnAnomalyAtATickThatWouldBuy(t *testing.T) {
+// TestAnomalyAtATickThatWouldBuy: the tick does not buy.
+func TestAnomalyAtATickThatWouldBuy(t *testing.T) {
 	for _, f := range faults {
 		if f.held {
 			continue
@@ -376,7 +376,7 @@ func TestAnAnomalyAtATickThatWouldBuy(t *testing.T) {
 	}
 }
 
-func TestAWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
+func TestWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
 	for _, f := range warnings {
 		t.Run(string(f.code), func(t *testing.T) {
 			l := newLab(t, f.edit...)
@@ -403,8 +403,8 @@ func TestAWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
 	}
 }
 
-// TestAnOrderThatFails: the tick after the order takes the anomaly up. Here that is tick n.
-func TestAnOrderThatFails(t *testing.T) {
+// TestOrderThatFails: the tick after the order takes the anomaly up. Here that is tick n.
+func TestOrderThatFails(t *testing.T) {
 	for _, f := range orderFaults {
 		t.Run(string(f.code)+"/"+f.name, func(t *testing.T) {
 			l := newLab(t, f.edit...)
@@ -462,7 +462,7 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l.CheckReplay()
 }
 
-func TestWhatThePreTradeCheckDenies(t *testing.T) {
+func TestPreTradeCheckDenials(t *testing.T) {
 	l := newLab(t)
 	l.Crash()
 	// A configuration file with such a limit is refused, so the pre-trade check is a backstop.

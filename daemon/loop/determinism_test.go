@@ -28,11 +28,11 @@ func folderOf(r *agenttest.Agent) map[string]string {
 	return files
 }
 
-// TestALiveRunWithEveryFaultGivesTheSameFolder runs with one processor and with eight. Venue and
+// TestLiveRunWithEveryFaultGivesTheSameFolder runs with one processor and with eight. Venue and
 // sources are asked at the same time. The venue is late, fills in parts, refuses and loses replies.
 // The user releases a quarantine, the daemon restarts, and segments are compressed during the
 // ticks. The ledger's bytes must be the same.
-func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
+func TestLiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 	const key = "taudaemon ledger key v1 AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n"
 	before := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(before)

@@ -121,7 +121,7 @@ func lowTicks(r *agenttest.Agent, from uint64) (low, bought, sold int) {
 	return low, bought, sold
 }
 
-func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFitsLong(t *testing.T) {
+func TestDiskThatFillsWarnsThenBlocksBuysAndTheExitStillFitsLong(t *testing.T) {
 	tier.Long(t)
 	r, d := filling(t)
 	if low, _, _ := lowTicks(r, 0); low > 0 {
@@ -159,9 +159,9 @@ func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFitsLong(t *testing.T) 
 	goesOn(r, d)
 }
 
-// TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong: the disk is full from one tick to
+// TestDiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong: the disk is full from one tick to
 // the next, while a position is held.
-func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong(t *testing.T) {
+func TestDiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong(t *testing.T) {
 	tier.Long(t)
 	r, d := filling(t)
 	untilHolding(r)
@@ -176,8 +176,8 @@ func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdownLong(t *testing.
 	goesOn(r, d)
 }
 
-// TestADiskThatHasRoomAgainIsNotLowLong: the disk was full, so the ledger gave up its reserve.
-func TestADiskThatHasRoomAgainIsNotLowLong(t *testing.T) {
+// TestDiskThatHasRoomAgainIsNotLowLong: the disk was full, so the ledger gave up its reserve.
+func TestDiskThatHasRoomAgainIsNotLowLong(t *testing.T) {
 	tier.Long(t)
 	r, d := filling(t)
 	d.leave(0)
@@ -202,9 +202,9 @@ func TestADiskThatHasRoomAgainIsNotLowLong(t *testing.T) {
 	r.Crash()
 }
 
-// TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong ticks on a full disk until no record
+// TestDiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong ticks on a full disk until no record
 // fits any more. The ledger says so, and all committed records are there.
-func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong(t *testing.T) {
+func TestDiskThatStaysFullEndsTheTickingInOrderAndLosesNothingLong(t *testing.T) {
 	tier.Long(t)
 	r, d := filling(t)
 	untilHolding(r)

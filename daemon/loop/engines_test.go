@@ -115,7 +115,7 @@ func ticked(r *agenttest.Agent) (bodies []string) {
 	return bodies
 }
 
-func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicksLong(t *testing.T) {
+func TestBinaryAndTheEmbeddedEngineGiveTheSameTicksLong(t *testing.T) {
 	tier.Long(t)
 	want := agenttest.New(t)
 	want.Price = agenttest.Wave
@@ -198,7 +198,7 @@ func TestEveryTrapOfTheBinaryIsNoVerdictLong(t *testing.T) {
 	TestEveryTrapOfTheBinaryIsNoVerdict(t)
 }
 
-func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
+func TestDisagreementOfTheEnginesIsManual(t *testing.T) {
 	r := agenttest.New(t)
 	withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
 		"TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3")
@@ -216,7 +216,7 @@ func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 }
 
 // The binary is wrong in its first tick, which passes while it starts.
-func TestADisagreementWhileTheBinaryCatchesUpIsManualLong(t *testing.T) {
+func TestDisagreementWhileTheBinaryCatchesUpIsManualLong(t *testing.T) {
 	tier.Long(t)
 	r := agenttest.New(t)
 	withStartingDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
@@ -244,7 +244,7 @@ func longAgent(t *testing.T) *agenttest.Agent {
 }
 
 // On a busy machine, a tick's deadline can pass before its specs run.
-func TestAStallBeyondTheDeadlineSellsNothing(t *testing.T) {
+func TestStallBeyondTheDeadlineSellsNothing(t *testing.T) {
 	holdsThroughAStall(t, longAgent(t))
 }
 
@@ -277,7 +277,7 @@ func holdsThroughAStall(t *testing.T, r *agenttest.Agent) {
 
 // The position's ticks move the specs' state. A binary that had missed one would record other words
 // than the replay computes.
-func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStartedLong(t *testing.T) {
+func TestBinaryTakesOverAPositionThatWasCarriedWhileItStartedLong(t *testing.T) {
 	tier.Long(t)
 	r := longAgent(t)
 	r.Start()
@@ -301,7 +301,7 @@ func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStartedLong(t *testing.
 
 // The first start times out while ticks pass. A retry from its state, or with its backlog, would
 // leave the binary with other words than the replay computes.
-func TestAStartThatTimedOutIsRetriedFromTheCurrentStateLong(t *testing.T) {
+func TestStartThatTimedOutIsRetriedFromTheCurrentStateLong(t *testing.T) {
 	tier.Long(t)
 	r := longAgent(t)
 	r.Start()

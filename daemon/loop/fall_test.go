@@ -71,7 +71,7 @@ func (g *guarded) fillInPart() {
 	}
 }
 
-func TestAFallThroughTheTriggerNeedsNoRequest(t *testing.T) {
+func TestFallThroughTheTriggerNeedsNoRequest(t *testing.T) {
 	for name, refused := range map[string][]string{
 		"no fault":   nil,
 		"no orders":  {"sell", "stop", "cancel"},
@@ -93,7 +93,7 @@ func TestAFallThroughTheTriggerNeedsNoRequest(t *testing.T) {
 	}
 }
 
-func TestAnExitIsLeftToTheStopOnlyWhileItIsAboutToFill(t *testing.T) {
+func TestExitIsLeftToTheStopOnlyWhileItIsAboutToFill(t *testing.T) {
 	for _, c := range []struct {
 		name, sources, venue string
 		// sent is the time of the sell. The exit begins after 11 s.
@@ -116,7 +116,7 @@ func TestAnExitIsLeftToTheStopOnlyWhileItIsAboutToFill(t *testing.T) {
 	}
 }
 
-func TestAWorkingStopIsQueriedEveryTenSeconds(t *testing.T) {
+func TestWorkingStopIsQueriedEveryTenSeconds(t *testing.T) {
 	g := startLive(t, hourlyTicks)
 	records := len(g.Records())
 	g.expectRequests("", g.idle(9999*time.Millisecond))
@@ -129,7 +129,7 @@ func TestAWorkingStopIsQueriedEveryTenSeconds(t *testing.T) {
 	g.expect(len(g.Records()) == records, "no record")
 }
 
-func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
+func TestStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 	for _, checks := range []string{"10s", "0s"} {
 		t.Run("stop checks of "+checks, func(t *testing.T) {
 			g := startLive(t, hourlyTicks, "risk: {stopCheckInterval: "+checks+"}")
@@ -156,7 +156,7 @@ func TestAStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 	})
 }
 
-func TestAFillIsBookedWithinTenSeconds(t *testing.T) {
+func TestFillIsBookedWithinTenSeconds(t *testing.T) {
 	g := startLive(t, hourlyTicks)
 	g.Idle(10 * time.Minute)
 	g.trade("96.9") // the sources never show it
@@ -166,7 +166,7 @@ func TestAFillIsBookedWithinTenSeconds(t *testing.T) {
 	g.expectRequests("", g.idle(time.Minute))
 }
 
-func TestAFillOfTheStopCountsAsAStopLoss(t *testing.T) {
+func TestFillOfTheStopCountsAsAStopLoss(t *testing.T) {
 	const spec = `risk: {cooldownTicks: 3, maxLossPerDay: "30", maxTotalLoss: "150"}`
 	const rule = "risk: {rules: [{name: pause, when: stopped, for: 1h}]}"
 	for _, c := range []struct {
@@ -272,7 +272,7 @@ func TestAfterASaleByHandTheOwnersCoinsAreNotSold(t *testing.T) {
 	}
 }
 
-func TestASaleByHandIsNoticedWithinTenSecondsAtHourlyTicks(t *testing.T) {
+func TestSaleByHandIsNoticedWithinTenSecondsAtHourlyTicks(t *testing.T) {
 	// After 10 s the agent has placed another stop, which the sale leaves on the owner's coins.
 	for _, untilSale := range []time.Duration{0, 10 * time.Second, 10 * time.Minute} {
 		t.Run(untilSale.String(), func(t *testing.T) {
@@ -294,7 +294,7 @@ func TestASaleByHandIsNoticedWithinTenSecondsAtHourlyTicks(t *testing.T) {
 	}
 }
 
-func TestACancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
+func TestCancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
 	g := startLive(t)
 	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
 		if request == "cancel" {
@@ -314,7 +314,7 @@ func TestACancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
 	g.CheckReplay()
 }
 
-func TestTheFallbackExitSellsNothingAfterASaleByHand(t *testing.T) {
+func TestFallbackExitSellsNothingAfterASaleByHand(t *testing.T) {
 	for name, before := range map[string]func(*guarded){
 		"the cancel is not recorded yet": func(*guarded) {},
 		"the cancel is recorded":         func(g *guarded) { g.Idle(10 * time.Second) },
@@ -348,7 +348,7 @@ func (v lagging) Account(ctx context.Context) core.Account {
 	return account
 }
 
-func TestABalanceThatLagsABuyByUnderTenSecondsSellsNothing(t *testing.T) {
+func TestBalanceThatLagsABuyByUnderTenSecondsSellsNothing(t *testing.T) {
 	for delay, want := range map[time.Duration]core.Code{10 * time.Second: "", 11 * time.Second: core.BalanceLow} {
 		t.Run(delay.String(), func(t *testing.T) {
 			g := newGuarded(t, "tick: {interval: 2s}", "risk: {stopCheckInterval: 1s}")
@@ -364,7 +364,7 @@ func TestABalanceThatLagsABuyByUnderTenSecondsSellsNothing(t *testing.T) {
 	}
 }
 
-func TestARestartWithAnOpenStopDoesNotWait(t *testing.T) {
+func TestRestartWithAnOpenStopDoesNotWait(t *testing.T) {
 	g := startLive(t)
 	g.Crash()
 	g.move("94") // a gap: the stop is triggered, and rests at its limit
@@ -379,7 +379,7 @@ type frozen struct{ *exchange }
 
 func (frozen) Bid(context.Context, fixed.Value) (fixed.Value, error) { return 100 * fixed.One, nil }
 
-func TestAFrozenQuoteBlocksNoSell(t *testing.T) {
+func TestFrozenQuoteBlocksNoSell(t *testing.T) {
 	for name, create := range map[string]func(*testing.T, ...string) *guarded{
 		"without an exchange stop": newGuarded,
 		"with one, and a gap":      newLive,

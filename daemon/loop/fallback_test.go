@@ -21,10 +21,10 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestALedgerThatFailsAtAnyCommit breaks the ledger at each commit of a run that trades. The failed
+// TestLedgerThatFailsAtAnyCommit breaks the ledger at each commit of a run that trades. The failed
 // record is missing on the disk, or complete, or torn. Whatever is held then is sold by the
 // fallback exit, and the daemon halts. After a restart, at once or later, ledger and venue agree.
-func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
+func TestLedgerThatFailsAtAnyCommit(t *testing.T) {
 	whole := agenttest.New(t)
 	whole.Price = agenttest.Wave
 	whole.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
@@ -88,9 +88,9 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 	t.Logf("%d failures while holding, %d while flat", exits, flat)
 }
 
-func TestALedgerThatFailsAtAnyCommitLong(t *testing.T) {
+func TestLedgerThatFailsAtAnyCommitLong(t *testing.T) {
 	tier.Long(t)
-	TestALedgerThatFailsAtAnyCommit(t)
+	TestLedgerThatFailsAtAnyCommit(t)
 }
 
 // untilItFails ticks until the ledger fails, and checks which orders left then. It returns what was
@@ -144,10 +144,10 @@ func holdingAgent(t *testing.T) *agenttest.Agent {
 	return r
 }
 
-// TestWhatAnExitsOutcomeAuthorisesLeavesOnce: the ledger fails, and the fallback exit is filled in
+// TestFallbackAuthorizedByAnExitIsSubmittedOnce: the ledger fails, and the fallback exit is filled in
 // part. The ledger fails again when the next process records that. The outcome authorised another
 // exit, and the third process must know of it in time.
-func TestWhatAnExitsOutcomeAuthorisesLeavesOnce(t *testing.T) {
+func TestFallbackAuthorizedByAnExitIsSubmittedOnce(t *testing.T) {
 	r := agenttest.New(t)
 	m := r.UseMarket(paper.Config{Seed: 1, PartialBps: 10_000, Latency: 300 * time.Millisecond})
 	r.Start()
@@ -184,7 +184,7 @@ func (filledWhenCancelled) Cancel(_ context.Context, o venue.Order) venue.OrderS
 	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: o.Qty, Price: 100 * fixed.One}}}
 }
 
-func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
+func TestAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*agenttest.Agent)
 		says    string
@@ -225,7 +225,7 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 	}
 }
 
-func TestTheAuthorisedExitSellsAtMostWhatTheVenueHolds(t *testing.T) {
+func TestAuthorisedExitSellsAtMostWhatTheVenueHolds(t *testing.T) {
 	// With an empty balance the whole position is offered, and the venue decides.
 	for balance, offered := range map[string]string{"0.25": "0.25", "0": "1"} {
 		r := holdingAgent(t)
@@ -257,7 +257,7 @@ func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return v.Venue.Do(ctx, o)
 }
 
-func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
+func TestBalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	r := holdingAgent(t)
 	r.Loop.Executor.Venue = slowBalance{r.Loop.Executor.Venue}
 	r.Loop.Clock.Within = nil
@@ -272,9 +272,9 @@ func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	})
 }
 
-// TestAnOrderlyStopKeepsThePosition: a stop in order keeps the position, also if the ledger fails
+// TestOrderlyStopKeepsThePosition: a stop in order keeps the position, also if the ledger fails
 // during the shutdown.
-func TestAnOrderlyStopKeepsThePosition(t *testing.T) {
+func TestOrderlyStopKeepsThePosition(t *testing.T) {
 	r := holdingAgent(t)
 	sent := len(r.Market.Sent)
 	if err := r.Shutdown(); !ledgerFailed(err) || len(r.Market.Sent) != sent {
@@ -313,10 +313,10 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 	}
 }
 
-// TestAnOrderlyStopForgetsNoExit: the ledger fails at the buy's outcome, and the fallback exit
+// TestOrderlyStopForgetsNoExit: the ledger fails at the buy's outcome, and the fallback exit
 // sells what was bought. The next process gets no word on the buy, and stops in order. The third
 // one must still learn of the exit.
-func TestAnOrderlyStopForgetsNoExit(t *testing.T) {
+func TestOrderlyStopForgetsNoExit(t *testing.T) {
 	r := agenttest.New(t)
 	m := r.UseMarket(paper.Config{})
 	r.Start()
@@ -430,7 +430,7 @@ func TestOneExitIDForEachOrder(t *testing.T) {
 	}
 }
 
-func TestAFallbackExitThatSoldMoreThanThePositionIsNotBooked(t *testing.T) {
+func TestFallbackExitThatSoldMoreThanThePositionIsNotBooked(t *testing.T) {
 	g := startGuarded(t)
 	g.Restart()
 	twice := core.Fill{Qty: 2 * fixed.One, Price: g.price}

@@ -11,9 +11,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// TestAPositionAtTheEndOfTradingHoursIsKeptOrSold: the operator's onStop decides, or at_end. The
+// TestPositionAtTheEndOfTradingHoursIsKeptOrSold: the operator's onStop decides, or at_end. The
 // agent's clock begins at 22:13:20 in UTC.
-func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
+func TestPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 	for name, c := range map[string]struct {
 		atEnd    string
 		commands v1alpha1.Commands

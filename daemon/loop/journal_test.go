@@ -24,7 +24,7 @@ func TestAnotherVersionFindsTheSameJournalAfterACrash(t *testing.T) {
 	}
 }
 
-func TestTheJournalOfAnotherVersionIsCompleteOrSaysFromWhen(t *testing.T) {
+func TestJournalOfAnotherVersionIsCompleteOrSaysFromWhen(t *testing.T) {
 	a, _ := goldenAgent(t)
 	a.Must(os.CopyFS(a.Dir, os.DirFS(goldenDir(6)))) // it has no snapshot
 	r, err := replay.Head(a.Dir)

@@ -57,7 +57,7 @@ func TestSlowSpecsDoNotShortenAnExitsLifeAndTheLeaseBoundsIt(t *testing.T) {
 	}
 }
 
-func TestADiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
+func TestDiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
 	l := holdingLab(t)
 	l.Disk.BeforeCommit = func() { l.Clock.Advance(3 * time.Second) }
 	l.Price = func(uint64) string { return "" }
@@ -68,7 +68,7 @@ func TestADiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
 }
 
 // Kraken accepts this deadline, and rejects an order that has less than 2.5 s to live.
-func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
+func TestFallbackExitLivesLongEnoughForKraken(t *testing.T) {
 	l := holdingLab(t)
 	l.Loop.Config.Tick = config.Tick{Interval: 5 * time.Second, Deadline: 2500 * time.Millisecond}
 	l.Disk = agenttest.Disk{FailAt: 1}
@@ -82,7 +82,7 @@ func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
 	}
 }
 
-func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
+func TestHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
 	for _, c := range []struct {
 		engine         config.Engine
 		deadline, need time.Duration

@@ -50,7 +50,7 @@ func (g *guarded) reopen() (data string) {
 	return data
 }
 
-func TestANewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
+func TestNewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
 	for _, kind := range []string{"new", "restored"} {
 		t.Run(kind, func(t *testing.T) {
 			g := newGuarded(t, withStop)
@@ -91,7 +91,7 @@ func TestANewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
 	}
 }
 
-func TestAnOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
+func TestOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
 	for want, cause := range map[reason.Code]func(g *guarded, data string){
 		reason.StopLoss: func(g *guarded, _ string) { g.move("96.5") },
 		reason.Flatten:  func(g *guarded, data string) { request(g.Agent, data, command.Request{Verb: verb.Flatten}) },
@@ -109,7 +109,7 @@ func TestAnOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
 	}
 }
 
-func TestAPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
+func TestPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
 	for name, edit := range map[string]func(*core.Opening){
 		"too large":   func(o *core.Opening) { o.Specs.Words[0] = make([]uint64, v1alpha1.MaxBooksBytes) },
 		"other specs": func(o *core.Opening) { o.Specs.Digest = "other" },
@@ -130,7 +130,7 @@ func TestAPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
 	}
 }
 
-func TestTheBinaryTakesOverThePositionOfALostLedgerLong(t *testing.T) {
+func TestBinaryTakesOverThePositionOfALostLedgerLong(t *testing.T) {
 	tier.Long(t)
 	g := startGuarded(t)
 	g.reportBooks()
@@ -141,7 +141,7 @@ func TestTheBinaryTakesOverThePositionOfALostLedgerLong(t *testing.T) {
 	g.expect(g.Holding() && !g.State().Quarantine.Active, "the position, and engines that agree")
 }
 
-func TestALostVolumeEndsNoPauseOfARule(t *testing.T) {
+func TestLostVolumeEndsNoPauseOfARule(t *testing.T) {
 	g := startGuarded(t, "risk: {rules: [{name: rest, when: sold, for: 1h}]}")
 	g.reportBooks()
 	request(g.Agent, g.reopen(), command.Request{Verb: verb.Flatten})
@@ -157,7 +157,7 @@ func TestALostVolumeEndsNoPauseOfARule(t *testing.T) {
 	g.CheckReplay()
 }
 
-func TestAHaltOutlivesTheVolume(t *testing.T) {
+func TestHaltOutlivesTheVolume(t *testing.T) {
 	g := startProtected(t)
 	g.reportBooks(func(o *core.Opening) { o.Halted = "maintenance" })
 	g.loseVolume(t.TempDir())
@@ -166,7 +166,7 @@ func TestAHaltOutlivesTheVolume(t *testing.T) {
 	g.expect(r.KnownQuantity() == v1alpha1.QuantityUnknown, "a report that does not vouch for the position")
 }
 
-func TestAStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
+func TestStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
 	g := startProtected(t)
 	g.reportBooks()
 	g.loseVolume(t.TempDir())
@@ -179,7 +179,7 @@ func TestAStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
 	g.CheckReplay()
 }
 
-func TestAnOrderAfterTheLastReportHalts(t *testing.T) {
+func TestOrderAfterTheLastReportHalts(t *testing.T) {
 	g := startProtected(t)
 	g.reportBooks()
 	g.cancelByHand()
@@ -195,7 +195,7 @@ func TestAnOrderAfterTheLastReportHalts(t *testing.T) {
 	}
 }
 
-func TestTheResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
+func TestResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
 	g := startGuarded(t, "quarantine: {release: Manual}", "oracle: {maxAgeHeld: 0s}")
 	g.move("100")
 	g.Price = func(uint64) string { return "" }

@@ -226,9 +226,9 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 	}
 }
 
-// TestAFaultThatTheRestOutvotesIsNoAnomaly: with a quorum of two, one of three sources may fail in
+// TestFaultThatTheRestOutvotesIsNoAnomaly: with a quorum of two, one of three sources may fail in
 // any way.
-func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
+func TestFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 	for name, c := range map[string]struct {
 		fault func(f *feedState, nowMS int64)
 		why   string // where the source does not count at all; an outlier is fresh, and outvoted

@@ -20,7 +20,7 @@ func (s tagsItsEntry) Ask(ctx context.Context, q *strategy.Request) core.Proposa
 	return core.Proposal{Want: core.Long, Why: "dip", Stop: fixed.One}
 }
 
-func TestAStrategyIsToldOfItsEntryAfterARestart(t *testing.T) {
+func TestStrategyIsToldOfItsEntryAfterARestart(t *testing.T) {
 	a := newCandleAgent(t, core.Long)
 	a.Strategy = tagsItsEntry{a}
 	a.Restart()

@@ -40,7 +40,7 @@ func pushedHourly(t *testing.T, f func(r *agenttest.Agent, push func(body string
 	})
 }
 
-func TestAPushStartsATickAndAFloodShortensNoCooldown(t *testing.T) {
+func TestPushStartsATickAndAFloodShortensNoCooldown(t *testing.T) {
 	pushedHourly(t, func(r *agenttest.Agent, push func(string, time.Duration)) {
 		if push("want=long", 2*time.Second); r.Flat() {
 			t.Error("want a buy within 2s, got none")
@@ -61,7 +61,7 @@ func TestAPushStartsATickAndAFloodShortensNoCooldown(t *testing.T) {
 	})
 }
 
-func TestAFloodOfPushesGetsFewTicksAndDelaysNoExit(t *testing.T) {
+func TestFloodOfPushesGetsFewTicksAndDelaysNoExit(t *testing.T) {
 	for _, c := range []struct {
 		first, flood string
 		ticks        uint64
@@ -90,7 +90,7 @@ func TestAFloodOfPushesGetsFewTicksAndDelaysNoExit(t *testing.T) {
 	}
 }
 
-func TestAFloodOfPushesShortensNoQuarantine(t *testing.T) {
+func TestFloodOfPushesShortensNoQuarantine(t *testing.T) {
 	pushedHourly(t, func(r *agenttest.Agent, push func(string, time.Duration)) {
 		synctest.Wait()
 		r.Loop.Rechecks = false // They would end the quarantine before the flood.

@@ -66,8 +66,8 @@ func haltOrderedBy(t *testing.T, err error, why string) {
 	}
 }
 
-// TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until the user releases it.
-func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
+// TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until the user releases it.
+func TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r, data := ordering(t)
 	m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	r.Start()
@@ -157,9 +157,9 @@ func kindsOf(recs []*ledger.Record) string {
 	return strings.Join(kinds, " ")
 }
 
-// TestAHaltIsNotLostWhereverTheProcessEnds: the ledger fails or the process dies at each commit on
+// TestHaltIsNotLostWhereverTheProcessEnds: the ledger fails or the process dies at each commit on
 // the way. A later process answers the request.
-func TestAHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
+func TestHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
 	for at := 1; at <= 3; at++ {
 		for _, kept := range []bool{false, true} {
 			r, data := ordering(t)
@@ -185,9 +185,9 @@ func TestAHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
 	}
 }
 
-// TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt: the ledger fails at each record that the
+// TestManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt: the ledger fails at each record that the
 // halt writes.
-func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
+func TestManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	for at := 1; at <= 3; at++ {
 		r, data := ordering(t)
 		m := r.UseMarket(paper.Config{})
@@ -210,7 +210,7 @@ func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	}
 }
 
-func TestAReleaseOfAnIncident(t *testing.T) {
+func TestReleaseOfAnIncident(t *testing.T) {
 	for name, c := range map[string]struct {
 		order    command.Request
 		done     bool
@@ -261,7 +261,7 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 	}
 }
 
-func TestAPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
+func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	r, data := ordering(t)
 	r.Spec += "risk: {maxDrawdownBps: 1}\n" // the fees breach it
 	r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
@@ -286,7 +286,7 @@ func TestAPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	}
 }
 
-func TestAReleaseOfNothingSaysSo(t *testing.T) {
+func TestReleaseOfNothingSaysSo(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	r.Tick(2)
@@ -303,9 +303,9 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 	r.CheckReplay()
 }
 
-// TestAReleaseThatAHaltOvertakesSaysThatItDidNothing: a halt comes before the tick that would have
+// TestReleaseThatAHaltOvertakesSaysThatItDidNothing: a halt comes before the tick that would have
 // released the incident.
-func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
+func TestReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	r.Tick(2)
@@ -332,8 +332,8 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r.CheckReplay()
 }
 
-// TestAHaltAsksForTheOpenOrderOnce: after the release, the daemon resumes polling.
-func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
+// TestHaltAsksForTheOpenOrderOnce: after the release, the daemon resumes polling.
+func TestHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	r, data := ordering(t)
 	m := r.UseMarket(paper.Config{Latency: 3 * time.Second})
 	r.Start()
@@ -355,9 +355,9 @@ func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	r.CheckReplay()
 }
 
-// TestAFolderOfOrdersThatIsGoneEndsNothing: the ticking goes on, and the operator's commands still
+// TestFolderOfOrdersThatIsGoneEndsNothing: the ticking goes on, and the operator's commands still
 // work.
-func TestAFolderOfOrdersThatIsGoneEndsNothing(t *testing.T) {
+func TestFolderOfOrdersThatIsGoneEndsNothing(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	r.Must(os.RemoveAll(filepath.Join(data, "commands")))
@@ -396,7 +396,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r.CheckReplay()
 }
 
-func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
+func TestRequestWithASerialFarAheadIsDenied(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	g := request(r, data, command.Request{Verb: verb.Pause, Serial: 1<<63 - 1})
@@ -406,7 +406,7 @@ func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 	}
 }
 
-func TestAFlattenThatWillNotSellReportsWhy(t *testing.T) {
+func TestFlattenThatWillNotSellReportsWhy(t *testing.T) {
 	for want, next := range map[string]command.Request{
 		"A later command has replaced":  {Verb: verb.Pause},
 		"A halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"},

@@ -54,10 +54,10 @@ func restore(r *agenttest.Agent, backup string) (dir string) {
 	return dir
 }
 
-// TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop makes backups at several
+// TestBackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop makes backups at several
 // moments, until one had a position and one had none. The machine decides how many ticks pass
 // during a backup.
-func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *testing.T) {
+func TestBackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *testing.T) {
 	held := map[bool]bool{}
 	for after := 25; after < 29 || len(held) < 2 && after < 60; after++ {
 		t.Run(fmt.Sprint(after, " ticks"), func(t *testing.T) {
@@ -119,7 +119,7 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 	}
 }
 
-func TestAPrunedLedgerIsBackedUpRestoredAndReplayed(t *testing.T) {
+func TestPrunedLedgerIsBackedUpRestoredAndReplayed(t *testing.T) {
 	r, c := aged(t)
 	c.order(anchored(r, time.Hour))
 	r.Tick(10)

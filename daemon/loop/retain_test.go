@@ -219,7 +219,7 @@ func TestOutsideAPodOnlyArchivedRecordsArePruned(t *testing.T) {
 	r.Crash()
 }
 
-func TestADamagedSegmentIsNotPrunedButAnIncident(t *testing.T) {
+func TestDamagedSegmentIsNotPrunedButAnIncident(t *testing.T) {
 	r, c := aged(t)
 	names, err := filepath.Glob(filepath.Join(r.Dir, "*.zst"))
 	r.Must(err)

@@ -20,7 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
 )
 
-func TestALateSeriesVoidsALongAndDelaysNoExit(t *testing.T) {
+func TestLateSeriesVoidsALongAndDelaysNoExit(t *testing.T) {
 	a := newCandleAgent(t, core.Long, "strategy: {series: [{name: btc, market: BTC/USD}]}")
 	var down, hung atomic.Bool
 	hanging := make(chan struct{})

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-func TestAnExitBetweenTicksCancelsAPartlyFilledBuy(t *testing.T) {
+func TestExitBetweenTicksCancelsAPartlyFilledBuy(t *testing.T) {
 	g := newGuarded(t)
 	half := g.exchange.Market.Do(context.Background(), venue.Order{
 		ID: "half", Action: core.Action{Side: core.Buy, Qty: fixed.One / 2, Limit: g.price, Reference: g.price},
@@ -74,7 +74,7 @@ func TestEachStepIsProgress(t *testing.T) {
 	g.expectRequests("balance, cancel, sell", g.idle(11*time.Second))
 }
 
-func TestAStepsOrderOutlivesASlowCommit(t *testing.T) {
+func TestStepsOrderOutlivesASlowCommit(t *testing.T) {
 	g := startGuarded(t)
 	g.Disk.BeforeCommit = func() { g.Clock.Advance(3 * time.Second) }
 	g.tick()
@@ -83,7 +83,7 @@ func TestAStepsOrderOutlivesASlowCommit(t *testing.T) {
 	g.expect(g.Flat() && len(g.Steps()) == 1, "a sale at the first try")
 }
 
-func TestAStepAsksForABidThatItsReadingLacks(t *testing.T) {
+func TestStepAsksForABidThatItsReadingLacks(t *testing.T) {
 	g := startGuarded(t)
 	g.move("96")
 	g.onAccount = func() { g.showsBid = true }
@@ -94,7 +94,7 @@ func TestAStepAsksForABidThatItsReadingLacks(t *testing.T) {
 }
 
 // Without the flatten, the floor would be 95.06.
-func TestAFlattenAlsoLowersTheFloorBetweenTicks(t *testing.T) {
+func TestFlattenAlsoLowersTheFloorBetweenTicks(t *testing.T) {
 	g := startGuarded(t)
 	g.showsBid = true
 	g.trade("50")

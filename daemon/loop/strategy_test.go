@@ -36,9 +36,9 @@ func (k *keeper) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	return core.Proposal{Want: core.Keep}
 }
 
-// TestTheFirstQuestionHasTheBarsFromBeforeTheRestart asks every third tick. A new process must know
+// TestFirstQuestionHasTheBarsFromBeforeTheRestart asks every third tick. A new process must know
 // the same bars as the one before it.
-func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
+func TestFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	r := agenttest.New(t)
 	r.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, every: 3, history: 10}\n"
 	r.Price = func(tick uint64) string { return fmt.Sprint(100 + float64(tick%7)/10) }
@@ -72,7 +72,7 @@ func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 }
 
 // The loop reuses a tick's memory, while a request for /statusz may still be encoding it.
-func TestAPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
+func TestPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
 	r := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	r.Strategy = numbered{}
 	r.Price = agenttest.Wave
@@ -125,9 +125,9 @@ func openInbox(r *agenttest.Agent) (push func(body string) string) {
 	}
 }
 
-// TestAProposalCountsOnceAlsoAfterACrash: the sender got no answer before the crash, and tries
+// TestProposalCountsOnceAlsoAfterACrash: the sender got no answer before the crash, and tries
 // again.
-func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
+func TestProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 	r := agenttest.New(t)
 	r.Spec += withInbox
 	push := openInbox(r)
@@ -158,9 +158,9 @@ func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 	r.Crash()
 }
 
-// TestAFlatThatWasAcceptedCountsAlsoAfterARestart: its sender was told 202, and never says it
+// TestFlatThatWasAcceptedCountsAlsoAfterARestart: its sender was told 202, and never says it
 // again. The process ends before the next tick.
-func TestAFlatThatWasAcceptedCountsAlsoAfterARestart(t *testing.T) {
+func TestFlatThatWasAcceptedCountsAlsoAfterARestart(t *testing.T) {
 	for _, orderly := range []bool{true, false} {
 		t.Run(fmt.Sprint("orderly ", orderly), func(t *testing.T) {
 			r := agenttest.New(t)

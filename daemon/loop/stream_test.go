@@ -133,7 +133,7 @@ func (c *streamCase) run(t *testing.T) (g *guarded, f *feeds, sold string) {
 	return g, f, sold
 }
 
-func TestAStreamedBreachIsSoldOnceItIsConfirmed(t *testing.T) {
+func TestStreamedBreachIsSoldOnceItIsConfirmed(t *testing.T) {
 	fall := func(f *feeds) { f.show("96", "96", "100", 0) }
 	venueFalls := func(f *feeds) { f.show("96", "100", "100", 0) }
 	wick := func(f *feeds) {
@@ -228,7 +228,7 @@ func TestBusyStreamsCostNoRequestAndNoRecord(t *testing.T) {
 	}
 }
 
-func TestATargetThatTheVenueDoesNotPayIsRarelyAskedFor(t *testing.T) {
+func TestTargetThatTheVenueDoesNotPayIsRarelyAskedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := streamCase{spec: "risk: {takeProfitBps: 500}", noVenueSource: true, play: func(f *feeds) {
 			for range 190 {
@@ -251,7 +251,7 @@ type warmed struct {
 
 func (w *warmed) Warm() { w.calls++ }
 
-func TestTheConnectionIsKeptWarmOnlyForAPosition(t *testing.T) {
+func TestConnectionIsKeptWarmOnlyForAPosition(t *testing.T) {
 	for price, want := range map[string]bool{"100": true, "": false} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newGuarded(t)

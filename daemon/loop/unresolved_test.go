@@ -107,7 +107,7 @@ func stated(id, qty, price string) command.Request {
 	}
 }
 
-func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
+func TestOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, true)
 	a.Restart()
 	a.Acknowledge()
@@ -134,7 +134,7 @@ func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
 	a.CheckReplay()
 }
 
-func TestAnOrderThatTheVenueSettlesNeedsNoRelease(t *testing.T) {
+func TestOrderThatTheVenueSettlesNeedsNoRelease(t *testing.T) {
 	a, _ := loseOrder(t, core.Buy, true)
 	a.CheckQuarantine(core.OrderAmbiguous)
 	a.venue.denies = false
@@ -142,7 +142,7 @@ func TestAnOrderThatTheVenueSettlesNeedsNoRelease(t *testing.T) {
 	a.Market.CheckBooks()
 }
 
-func TestAUserResolvesAnOrderOnceAndTheExitFollows(t *testing.T) {
+func TestUserResolvesAnOrderOnceAndTheExitFollows(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, true)
 	a.request(stated("other", "1", "100"), false, "expected order "+id)
 	a.request(stated(id, "2", "100"), false, "quantity must be")
@@ -163,7 +163,7 @@ func TestAUserResolvesAnOrderOnceAndTheExitFollows(t *testing.T) {
 	a.CheckReplay()
 }
 
-func TestAnOrderThatMayStillArriveCannotBeResolved(t *testing.T) {
+func TestOrderThatMayStillArriveCannotBeResolved(t *testing.T) {
 	a := newDenyingAgent(t)
 	a.venue.loses = core.Buy
 	a.Start()
@@ -189,7 +189,7 @@ func TestResolvingALostSellAndTheFallbackExitUnblocksTheExit(t *testing.T) {
 	a.CheckReplay()
 }
 
-func TestAVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
+func TestVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, true)
 	a.Lease.Command.ReduceOnly = true
 	a.request(stated(id, "1", "95"), true, "is resolved")
@@ -210,14 +210,14 @@ func TestAVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
 	a.CheckReplay()
 }
 
-func TestAnOrderThatTheVenueReportsCannotBeResolved(t *testing.T) {
+func TestOrderThatTheVenueReportsCannotBeResolved(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, false)
 	a.venue.pending = true
 	a.request(stated(id, "0", "0"), false, "the venue reports the order as pending")
 }
 
 // The account holds foreign coins, which a false buy would sell.
-func TestAStatementNeitherInventsNorHidesCoins(t *testing.T) {
+func TestStatementNeitherInventsNorHidesCoins(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, false)
 	a.request(stated(id, "1", "100"), false, "leaves a position of 0")
 	a, id = loseOrder(t, core.Buy, true)
@@ -225,7 +225,7 @@ func TestAStatementNeitherInventsNorHidesCoins(t *testing.T) {
 }
 
 // The sell was filled at 100.
-func TestTheVenuesReportReplacesAStatementInTheBooks(t *testing.T) {
+func TestVenuesReportReplacesAStatementInTheBooks(t *testing.T) {
 	for price, booked := range map[string]string{"109": "1000", "99.9": "999.9"} {
 		a, id := loseOrder(t, core.Sell, true)
 		a.Lease.Command.ReduceOnly = true
@@ -256,7 +256,7 @@ func (s *alwaysLong) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 
 const withStrategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"
 
-func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
+func TestUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 	begin := func(t *testing.T) (*denyingAgent, string) {
 		a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: true}")
 		a.Strategy = &alwaysLong{}
@@ -321,7 +321,7 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	}
 }
 
-func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
+func TestStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
 	a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}")
 	s := &keeper{}
 	a.Strategy = &longOnce{keeper: s}
@@ -356,7 +356,7 @@ func (s *longOnce) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 }
 
 // If the stop still rests, it locks the coins that the exit must sell.
-func TestAResolvedStopIsCancelledAgainDuringAnExit(t *testing.T) {
+func TestResolvedStopIsCancelledAgainDuringAnExit(t *testing.T) {
 	a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: true}")
 	a.Strategy = &alwaysLong{}
 	a.Market.Foreign = 0

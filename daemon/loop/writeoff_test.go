@@ -42,7 +42,7 @@ func soldByHandWithInbox(t *testing.T) (*lab, string) {
 	return l, data
 }
 
-func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
+func TestReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 	for _, qty := range []string{"1", "0.25"} {
 		t.Run(qty, func(t *testing.T) {
 			l := soldByHand(t, qty)
@@ -90,8 +90,8 @@ func TestNothingIsWrittenOffUnlessTheUserSawItMissingAndItStillIs(t *testing.T) 
 	}
 }
 
-// TestAReleaseWithoutTheIncidentsNameWritesNothingOff: the user may only want to end a halt.
-func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
+// TestReleaseWithoutTheIncidentsNameWritesNothingOff: the user may only want to end a halt.
+func TestReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	l, data := soldByHandWithInbox(t)
 	l.Tick(70)
 	incident := l.State().Quarantine.Incident
@@ -108,7 +108,7 @@ func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	}
 }
 
-func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
+func TestSecondShortfallNeedsAManualRelease(t *testing.T) {
 	l := newLab(t)
 	for i, manual := range []bool{false, true, false} { // the release starts the count again
 		for n := 0; l.State().Position.Qty == 0; n++ {
@@ -133,7 +133,7 @@ func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
 	l.CheckReplay()
 }
 
-func TestAHaltOvertakesAWriteOff(t *testing.T) {
+func TestHaltOvertakesAWriteOff(t *testing.T) {
 	l, data := soldByHandWithInbox(t)
 	l.Tick(70)
 	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: l.State().Quarantine.Incident})

@@ -31,7 +31,7 @@ func withEdit(t *testing.T, id contract.ID, oldNew ...string) [SpecCount]core.Sp
 	return set
 }
 
-func TestAnEditedSpecOverNumbersIsNotChecked(t *testing.T) {
+func TestEditedSpecOverNumbersIsNotChecked(t *testing.T) {
 	for file, set := range map[string][SpecCount]core.Spec{
 		specs.ProfitWitness: withEdit(t, contract.ProfitCrossCheck, "> iminimum", ">= iminimum"),
 		specs.FreshnessWitness: withEdit(t, contract.FreshnessCrossCheck, "imax_age[t])",
@@ -110,7 +110,7 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoicesLong(t *testing.T) {
 
 func coin(rng *rand.Rand) uint8 { return uint8(rng.IntN(2)) }
 
-func TestAnEntryAdapterWithMemoryIsProvenLong(t *testing.T) {
+func TestEntryAdapterWithMemoryIsProvenLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	t.Parallel()
@@ -123,7 +123,7 @@ func TestAnEntryAdapterWithMemoryIsProvenLong(t *testing.T) {
 }
 
 // The bundled specs let a strategy's flat out of profit stand for one in profit.
-func TestAnExitAdapterThatIgnoresFlatOnlyInProfitIsRefuted(t *testing.T) {
+func TestExitAdapterThatIgnoresFlatOnlyInProfitIsRefuted(t *testing.T) {
 	t.Parallel()
 	set := withEdit(t, contract.ExitAdapter, "(iabove_target[t] |", "(iabove_target[t] & iprofit_ok[t]' |")
 	d := Agreement

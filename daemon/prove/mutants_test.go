@@ -135,21 +135,21 @@ func formula(text string) string {
 	return text[len(head):]
 }
 
-func TestAFaultInTheKernelIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, kernelMutants) }
+func TestFaultInTheKernelIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, kernelMutants) }
 
-func TestAFaultInTheKernelIsRefutedLong(t *testing.T) {
+func TestFaultInTheKernelIsRefutedLong(t *testing.T) {
 	tier.Long(t)
-	TestAFaultInTheKernelIsRefuted(t)
+	TestFaultInTheKernelIsRefuted(t)
 }
 
-func TestAFaultInAMonitorIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, monitorMutants) }
+func TestFaultInAMonitorIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35, monitorMutants) }
 
-func TestAFaultInAMonitorIsRefutedLong(t *testing.T) {
+func TestFaultInAMonitorIsRefutedLong(t *testing.T) {
 	tier.Long(t)
-	TestAFaultInAMonitorIsRefuted(t)
+	TestFaultInAMonitorIsRefuted(t)
 }
 
-func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
+func TestFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 	refuteAll(t, specs.KernelLongHold, []mutant{
 		{"holds after the holding time expires", kernelAt,
 			"ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'", "ostate[t-1]", Timeout},
@@ -158,13 +158,13 @@ func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 	})
 }
 
-func TestAFaultInTheLongHoldKernelIsRefutedLong(t *testing.T) {
+func TestFaultInTheLongHoldKernelIsRefutedLong(t *testing.T) {
 	tier.Long(t)
-	TestAFaultInTheLongHoldKernelIsRefuted(t)
+	TestFaultInTheLongHoldKernelIsRefuted(t)
 }
 
 // V35 learns of an age limit below its own three ticks only through 08.
-func TestAnExitAdapterThatDropsTheAgeLimitIsRefuted(t *testing.T) {
+func TestExitAdapterThatDropsTheAgeLimitIsRefuted(t *testing.T) {
 	t.Parallel()
 	set := bundled(t, specs.KernelV35)
 	d := Timeout

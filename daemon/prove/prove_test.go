@@ -76,8 +76,8 @@ func requireProven(t *testing.T, r *Report) {
 	}
 }
 
-// TestTheBundledSpecsAreProvenWithTheDefaultLimits does what taud spec prove specs/ does.
-func TestTheBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
+// TestBundledSpecsAreProvenWithTheDefaultLimits does what taud spec prove specs/ does.
+func TestBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
 	race.Skip(t)
 	t.Parallel()
 	r := prove(t, bundled(t, specs.KernelV35), defaults, Options{Audit: DefaultAudit})

@@ -16,7 +16,7 @@ var everything = []string{
 	"an Auto quarantine", "a Manual quarantine", "a quarantine by drawdown",
 }
 
-func TestTheReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
+func TestReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	for _, c := range []struct {

@@ -12,9 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut: whoever can reach the port may open as many
+// TestFloodOfConnectionsIsBoundedAndKeepsNobodyOut: whoever can reach the port may open as many
 // connections as they like and leave them open.
-func TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut(t *testing.T) {
+func TestFloodOfConnectionsIsBoundedAndKeepsNobodyOut(t *testing.T) {
 	s, err := report.Listen(report.Options{Listen: "127.0.0.1:0", Interval: time.Minute})
 	if err != nil {
 		t.Fatal(err)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestAWebPageCannotReadUnderItsOwnName sends what a browser sends after DNS rebinding.
-func TestAWebPageCannotReadUnderItsOwnName(t *testing.T) {
+// TestWebPageCannotReadUnderItsOwnName sends what a browser sends after DNS rebinding.
+func TestWebPageCannotReadUnderItsOwnName(t *testing.T) {
 	s := start(t)
 	s.Set(running(1))
 	for host, want := range map[string]int{

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-func TestAPositionsReportHasOnlyWhatApplies(t *testing.T) {
+func TestPositionsReportHasOnlyWhatApplies(t *testing.T) {
 	type report = v1alpha1.PositionReport
 	held := core.Position{Qty: fixed.One, Cost: 5 * fixed.One, EntryTick: 3}
 	stop := &core.Intent{}
@@ -36,7 +36,7 @@ func TestAPositionsReportHasOnlyWhatApplies(t *testing.T) {
 	}
 }
 
-func TestWhatIsOffIsNotReported(t *testing.T) {
+func TestDisabledPartsAreNotReported(t *testing.T) {
 	if got := ExchangeStop(&core.Params{}, &core.State{}); got != nil {
 		t.Errorf("want no exchange stop, got %+v", got)
 	}

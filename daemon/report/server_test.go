@@ -198,7 +198,7 @@ func TestListenNamesWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestAnUnknownPositionIsNotExportedAsZero(t *testing.T) {
+func TestUnknownPositionIsNotExportedAsZero(t *testing.T) {
 	s := start(t)
 	for _, unresolved := range []bool{false, true} {
 		n := running(5)

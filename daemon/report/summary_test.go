@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-func TestASumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
+func TestSumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 	holding := func() report.Status {
 		return report.Status{Equity: "250.5", Report: &v1alpha1.Report{
 			Position: v1alpha1.PositionReport{Quantity: "1", Value: "100", PnL: "0.5", PnLToday: "-2"},
@@ -44,7 +44,7 @@ func TestASumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 	}
 }
 
-func TestARowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
+func TestRowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
 	running := func(blocks ...v1alpha1.Block) *v1alpha1.Report {
 		return &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, Blocks: blocks}
 	}

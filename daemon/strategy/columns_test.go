@@ -53,7 +53,7 @@ for line in sys.stdin:
 	}
 }
 
-func TestAStrategyGetsFloatsLiveAndInABacktest(t *testing.T) {
+func TestStrategyGetsFloatsLiveAndInABacktest(t *testing.T) {
 	const script = `
 import taud
 taud.run(lambda c: [{"want": "keep", "why": repr([c[name][-1] for name in taud.COLUMNS])}] * len(c["time"]), 1)

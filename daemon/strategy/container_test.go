@@ -11,9 +11,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// TestAContainerThatAcceptsNoConnectionGetsTheHistoryAgain: a pod that is gone does not refuse a
+// TestContainerThatAcceptsNoConnectionGetsTheHistoryAgain: a pod that is gone does not refuse a
 // connection, so the request times out. Its successor has seen no bars.
-func TestAContainerThatAcceptsNoConnectionGetsTheHistoryAgain(t *testing.T) {
+func TestContainerThatAcceptsNoConnectionGetsTheHistoryAgain(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Connection", "close")
 		_, _ = io.WriteString(w, `{"tick": 1, "want": "keep"}`)

@@ -117,7 +117,7 @@ func spyOnThreads(t *testing.T, unconfined bool) string {
 }
 
 // A program that can open the daemon's pipes can forge the result of a proof.
-func TestAProgramOpensNothingOfTheDaemonsThreads(t *testing.T) {
+func TestProgramOpensNothingOfTheDaemonsThreads(t *testing.T) {
 	needSandbox(t)
 	if found := spyOnThreads(t, true); !strings.Contains(found, "/fd/") {
 		t.Errorf("expected an unconfined program to reach descriptors, found %q", found)
@@ -131,7 +131,7 @@ func TestAProgramOpensNothingOfTheDaemonsThreads(t *testing.T) {
 
 // Root runs the test above once more, as an ordinary user. The kernel refuses more to root's program,
 // because that has fewer capabilities than its daemon.
-func TestAnOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
+func TestOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
 	tier.Root(t)
 	needSandbox(t)
 	dir, err := os.MkdirTemp("/tmp", "taud-test-") // other users cannot enter t.TempDir
@@ -145,7 +145,7 @@ func TestAnOrdinaryUsersProgramOpensNothingEither(t *testing.T) {
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const name = "TestAProgramOpensNothingOfTheDaemonsThreads"
+	const name = "TestProgramOpensNothingOfTheDaemonsThreads"
 	cmd := exec.CommandContext(t.Context(), dir+"/test", "-test.v", "-test.run="+name)
 	cmd.Dir = dir
 	cmd.Env = []string{"TMPDIR=/tmp"}

@@ -216,7 +216,7 @@ func TestOtherSeriesGiveOtherSignals(t *testing.T) {
 	}
 }
 
-func TestAFailedReviewBlocksAnEntryButNoExit(t *testing.T) {
+func TestFailedReviewBlocksAnEntryButNoExit(t *testing.T) {
 	const failed = "the strategy's review failed"
 	held := &strategy.Position{Quantity: 1}
 	bars := walk(3)

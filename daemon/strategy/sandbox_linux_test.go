@@ -80,7 +80,7 @@ for name, attack in dict(
 sys.exit("worked: " + " ".join(worked) + ".")
 `
 
-func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
+func TestProgramReachesOnlyItsOwnFiles(t *testing.T) {
 	python := tier.Program(t, "python3")
 	needSandbox(t)
 	for name, c := range map[string]struct {
@@ -143,7 +143,7 @@ def readable(name):
 sys.exit("read: " + " ".join(filter(readable, sys.argv[1].split())) + ".")
 `
 
-func TestAProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
+func TestProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
 	python := tier.Program(t, "python3")
 	needSandbox(t)
 	dir := t.TempDir()
@@ -175,7 +175,7 @@ func TestAProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
 	}
 }
 
-func TestADeniedWriteNamesTheSandbox(t *testing.T) {
+func TestDeniedWriteNamesTheSandbox(t *testing.T) {
 	needSandbox(t)
 	const hint = "the strategy runs in a sandbox: it can write only to $TMPDIR"
 	for name, c := range map[string]struct {
@@ -215,7 +215,7 @@ os.close(1)
 time.sleep(20)
 `
 
-func TestAProgramCannotEvadeBeingKilled(t *testing.T) {
+func TestProgramCannotEvadeBeingKilled(t *testing.T) {
 	s := strategy.NewExec(strategy.Program{
 		Command: []string{tier.Program(t, "python3"), "-c", deserter},
 		Dir:     t.TempDir(),
@@ -250,7 +250,7 @@ for name, call in dict(
 sys.exit("worked: " + " ".join(worked) + ".")
 `
 
-func TestAProgramReachesEveryPortButTheDaemons(t *testing.T) {
+func TestProgramReachesEveryPortButTheDaemons(t *testing.T) {
 	if !sandbox.ClosesPorts() {
 		tier.Missing(t, "Landlock of Linux 6.7")
 	}
@@ -290,7 +290,7 @@ for name, create in dict(
 sys.exit("worked: " + " ".join(worked) + ".")
 `
 
-func TestAProgramHasNoSocketWithoutNetwork(t *testing.T) {
+func TestProgramHasNoSocketWithoutNetwork(t *testing.T) {
 	needSandbox(t)
 	command := []string{tier.Program(t, "python3"), "-c", opener}
 	for network, want := range map[bool]string{false: "worked: pair.", true: "worked: tcp udp netlink pair."} {
@@ -301,7 +301,7 @@ func TestAProgramHasNoSocketWithoutNetwork(t *testing.T) {
 	}
 }
 
-func TestWhatTheSandboxCannotEnforceIsAWarning(t *testing.T) {
+func TestSandboxWarnsOfWhatItCannotEnforce(t *testing.T) {
 	for _, c := range []struct {
 		program strategy.Program
 		lacks   error
@@ -342,7 +342,7 @@ for name, take in dict(
 sys.exit("worked: " + " ".join(worked) + ".")
 `
 
-func TestAProgramsResourcesAreBounded(t *testing.T) {
+func TestProgramsResourcesAreBounded(t *testing.T) {
 	needSandbox(t)
 	var own unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &own); err != nil {
@@ -356,7 +356,7 @@ func TestAProgramsResourcesAreBounded(t *testing.T) {
 	}
 }
 
-func TestAProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
+func TestProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
 	needSandbox(t)
 	s := strategy.NewExec(strategy.Program{
 		Command: []string{"sh", "-c", `read -r _; echo '{"tick": 1, "want": "keep", "why": "pid '$$'."}'; read -r _`},
@@ -371,7 +371,7 @@ func TestAProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
 	}
 }
 
-func TestAProgramCannotFloodTheLog(t *testing.T) {
+func TestProgramCannotFloodTheLog(t *testing.T) {
 	var lines, warnings atomic.Int64
 	log := funcr.New(func(_, text string) {
 		if strings.Contains(text, `"strategy stderr"`) {
@@ -414,7 +414,7 @@ echo 3.99 >.python-version; echo module >"$2/lib/module"
 [ -e root/versions/3.99 ] || { ln -s "$PWD/$2" root/versions/3.99; echo private >"$2/private"; }
 `
 
-func TestAProgramRunsThroughPyenv(t *testing.T) {
+func TestProgramRunsThroughPyenv(t *testing.T) {
 	needSandbox(t)
 	for name, folders := range map[string][2]string{
 		"a clone":                        {"root", "root/versions/3.99"},

@@ -33,7 +33,7 @@ func question(tick uint64) *strategy.Request {
 	return q
 }
 
-func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
+func TestQuestionIsTheDocumentedOne(t *testing.T) {
 	q := question(4711)
 	q.Bar.Low = fixed.MustParse("1666.5")
 	q.Bar.Close = fixed.MustParse("1666.5")
@@ -85,8 +85,8 @@ func TestOnlyAnAnswerToTheQuestionIsAProposal(t *testing.T) {
 	}
 }
 
-// TestAReasonSendsNoCommandsToATerminal: taud why and kubectl tau print the reason.
-func TestAReasonSendsNoCommandsToATerminal(t *testing.T) {
+// TestReasonSendsNoCommandsToATerminal: taud why and kubectl tau print the reason.
+func TestReasonSendsNoCommandsToATerminal(t *testing.T) {
 	const why = `\u001b[2J\u001b]0;x\u0007bought\nnothing \u202e\u00fc`
 	const want = " [2J ]0;x bought nothing  ü"
 	answer, err := strategy.ParseProposal([]byte(`{"tick": 7, "want": "keep", "why": "`+why+`"}`), 7)
@@ -111,7 +111,7 @@ func FuzzParseProposal(f *testing.F) {
 	})
 }
 
-func TestAServiceIsAsked(t *testing.T) {
+func TestServiceIsAsked(t *testing.T) {
 	var status int
 	var answer string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -157,9 +157,9 @@ func TestAServiceIsAsked(t *testing.T) {
 	}
 }
 
-// TestAServiceGetsTheTokenAsItsOwnerAllows: the token is read at every question, and goes to no
+// TestServiceGetsTheTokenAsItsOwnerAllows: the token is read at every question, and goes to no
 // other host.
-func TestAServiceGetsTheTokenAsItsOwnerAllows(t *testing.T) {
+func TestServiceGetsTheTokenAsItsOwnerAllows(t *testing.T) {
 	var got string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		got = r.Header.Get("Authorization")
@@ -212,7 +212,7 @@ func program(t *testing.T, source string, timeout time.Duration) *strategy.Exec 
 	return s
 }
 
-func TestAProgramIsAskedAndStartedAgain(t *testing.T) {
+func TestProgramIsAskedAndStartedAgain(t *testing.T) {
 	t.Setenv("KRAKEN_SECRET", "hidden")
 	s := program(t, `
 import json, os, sys
@@ -245,8 +245,8 @@ for n, line in enumerate(sys.stdin):
 	}
 }
 
-// TestAMistakeIsNamed: whoever writes a program reads in the reason what the program did wrong.
-func TestAMistakeIsNamed(t *testing.T) {
+// TestMistakeIsNamed: whoever writes a program reads in the reason what the program did wrong.
+func TestMistakeIsNamed(t *testing.T) {
 	for source, want := range map[string]string{
 		`input(); print('{"tick": 7}'); input()`:        "it wrote `{\"tick\": 7}` to standard output",
 		"input()\nraise ValueError('no \x1b[31mprice')": "it exited: exit status 1: ValueError: no  [31mprice",
@@ -270,9 +270,9 @@ func askAgain(t *testing.T, s *strategy.Exec, tick uint64) (core.Proposal, uint6
 	return core.Proposal{}, 0
 }
 
-// TestALateResponseIsSkippedAndNoBarIsLost: the program reads nothing until the test lets it, as if it
+// TestLateResponseIsSkippedAndNoBarIsLost: the program reads nothing until the test lets it, as if it
 // were loading. The long history does not fit into a pipe.
-func TestALateResponseIsSkippedAndNoBarIsLost(t *testing.T) {
+func TestLateResponseIsSkippedAndNoBarIsLost(t *testing.T) {
 	for _, history := range []int{0, 10_000} {
 		s := program(t, `
 import json, os, sys, time
@@ -304,7 +304,7 @@ for line in sys.stdin:
 }
 
 // A slow price source can use up the tick's time before the strategy is asked.
-func TestAProgramSurvivesATickWithoutTimeForIt(t *testing.T) {
+func TestProgramSurvivesATickWithoutTimeForIt(t *testing.T) {
 	s := program(t, `
 import json, sys
 for n, line in enumerate(sys.stdin, 1):
@@ -321,7 +321,7 @@ for n, line in enumerate(sys.stdin, 1):
 	}
 }
 
-func TestAProgramThatMissesAResponseIsAskedAgain(t *testing.T) {
+func TestProgramThatMissesAResponseIsAskedAgain(t *testing.T) {
 	s := program(t, `
 import json, sys
 for line in sys.stdin:
@@ -337,7 +337,7 @@ for line in sys.stdin:
 	}
 }
 
-func TestAProgramThatOnlyPrintsIsToldSo(t *testing.T) {
+func TestProgramThatOnlyPrintsIsToldSo(t *testing.T) {
 	s := program(t, "import sys\nfor line in sys.stdin: print('debug 12')", 50*time.Millisecond)
 	for tick, begun := uint64(1), time.Now(); ; tick++ {
 		p := s.Ask(t.Context(), question(tick))

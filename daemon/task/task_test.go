@@ -9,7 +9,7 @@ import (
 
 func faulty() { panic("boom") }
 
-func TestAPanicArrivesWithTheStackInWhichItBegan(t *testing.T) {
+func TestPanicArrivesWithTheStackInWhichItBegan(t *testing.T) {
 	for name, run := range map[string]func(task.Handler){
 		"Go": func(h task.Handler) { task.Go(task.Supervisor(task.WithSupervisor(t.Context(), h)), faulty) },
 		"Async": func(h task.Handler) {

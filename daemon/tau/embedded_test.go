@@ -49,7 +49,7 @@ func TestDigestIsSHA256OfTheExactBytes(t *testing.T) {
 	}
 }
 
-func TestAnEngineGoesOnFromASnapshotAsIfItNeverStopped(t *testing.T) {
+func TestEngineGoesOnFromASnapshotAsIfItNeverStopped(t *testing.T) {
 	ctx := context.Background()
 	whole := kernel(t)
 	out := make([]uint64, 18)
@@ -74,7 +74,7 @@ func TestAnEngineGoesOnFromASnapshotAsIfItNeverStopped(t *testing.T) {
 	}
 }
 
-func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
+func TestFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 	e := kernel(t)
 	before := e.Snapshot()
 	for name, err := range map[string]error{
@@ -92,7 +92,7 @@ func TestAFailedStepNamesTheSpecAndKeepsTheState(t *testing.T) {
 	}
 }
 
-func TestASpecThatIsRefusedNamesFileAndPlace(t *testing.T) {
+func TestSpecThatIsRefusedNamesFileAndPlace(t *testing.T) {
 	_, err := tau.NewEmbedded("mine.tau",
 		[]byte("i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "mine.tau:3:16: ") || len(lang.Findings(err)) != 1 {
@@ -100,7 +100,7 @@ func TestASpecThatIsRefusedNamesFileAndPlace(t *testing.T) {
 	}
 }
 
-func TestAStepAllocatesNothing(t *testing.T) {
+func TestStepAllocatesNothing(t *testing.T) {
 	e := kernel(t)
 	in := make([]uint64, 5)
 	out := make([]uint64, 18)

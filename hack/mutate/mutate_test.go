@@ -96,7 +96,7 @@ mutate: 5 of 9 mutants survived (seed 1)
 	}
 }
 
-func TestAPackageThatCanStartAnAPIServerStillTestsItself(t *testing.T) {
+func TestPackageThatCanStartAnAPIServerStillTestsItself(t *testing.T) {
 	o := newModule(t)
 	write(t, o.root, map[string]string{
 		"envtest/envtest.go": "package envtest\n",

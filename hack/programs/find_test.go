@@ -128,7 +128,7 @@ func (m *machine) expect(want string) {
 	}
 }
 
-func TestTheFirstSourceThatWorksIsTaken(t *testing.T) {
+func TestFirstSourceThatWorksIsTaken(t *testing.T) {
 	// Each step breaks one more source.
 	steps := []struct {
 		want  string
@@ -183,7 +183,7 @@ func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
 	}
 }
 
-func TestTheCacheIsUsedUntilThePinChanges(t *testing.T) {
+func TestCacheIsUsedUntilThePinChanges(t *testing.T) {
 	m := newMachine(t)
 	m.set.variable = ""
 	m.set.versionFlag = ""

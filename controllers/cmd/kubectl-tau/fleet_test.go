@@ -114,7 +114,7 @@ func saw(s v1alpha1.KillSwitch) *v1alpha1.PolicyReport {
 	}
 }
 
-func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
+func TestKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 	type report = v1alpha1.Report
 	const no = "NOT CONFIRMED, as "
 	for name, c := range map[string]struct {
@@ -170,7 +170,7 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 	}
 }
 
-func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
+func TestKillSwitchIsSetShownAndLifted(t *testing.T) {
 	expect(t, clusterOf(t, interceptor.Funcs{}), "kill-switch Flatten", false, "no RiskPolicy", "flatten --all")
 	expect(t, clusterOf(t, interceptor.Funcs{}, riskPolicy()), "kill-switch", true, "is not set", "no Live agent")
 	p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0),
@@ -215,7 +215,7 @@ func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
 		"btc: NOT CONFIRMED, as no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
 }
 
-func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
+func TestKillSwitchWaitsForALateAgent(t *testing.T) {
 	reads := 0
 	p := clusterOf(t, interceptor.Funcs{
 		Get: func(
@@ -253,7 +253,7 @@ func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
 		"btc: NOT CONFIRMED, as its status has no current report")
 }
 
-func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
+func TestBatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 	var agents []client.Object
 	for name, desk := range map[string]string{"ada": "a", "btc": "a", "eth": "a", "sol": "b"} {
 		td := live(name, 0)
@@ -291,7 +291,7 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 	expect(t, p, "resume --all --incident=q1", false, "were all set")
 }
 
-func TestAStaleStatusIsMarked(t *testing.T) {
+func TestStaleStatusIsMarked(t *testing.T) {
 	unknown := live("ada", time.Hour) // the operator runs, and the daemon does not
 	unknown.Status.State = v1alpha1.StateUnknown
 	unknown.Status.Conditions[0].Status = metav1.ConditionUnknown
@@ -306,7 +306,7 @@ func TestAStaleStatusIsMarked(t *testing.T) {
 	}
 }
 
-func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
+func TestFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
 	for name, c := range map[string]struct{ age, silence time.Duration }{
 		"a stale status": {time.Hour, time.Hour},
 		"no response":    {0, 1},

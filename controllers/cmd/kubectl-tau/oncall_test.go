@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
-func TestTheOnCallRoleStopsAgentsWithThePlugin(t *testing.T) {
+func TestOnCallRoleStopsAgentsWithThePlugin(t *testing.T) {
 	namespace := envtest.Namespace(t)
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "eth"}}
 	td.Spec.Economics.TradeQuantity = "1"

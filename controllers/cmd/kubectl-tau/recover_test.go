@@ -97,7 +97,7 @@ func TestRecoverDeletesOnlyTheClaimOfADeletedNode(t *testing.T) {
 	}
 }
 
-func TestARejectedLedgerIsNeitherResumedNorSaidToBe(t *testing.T) {
+func TestRejectedLedgerIsNeitherResumedNorSaidToBe(t *testing.T) {
 	unexpected := func(*v1alpha1.TauDaemon) { t.Error("expected no verb, found one") }
 	out, err := run(t, unexpected, []client.Object{newOrigin()}, "status", "eth")
 	if err != nil || strings.Contains(out, "resume") || !strings.Contains(out, "kubectl tau recover eth") {

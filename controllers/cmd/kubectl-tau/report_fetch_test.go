@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
-func TestABundleFetchesUnreadResponsesAndNoErrorPage(t *testing.T) {
+func TestBundleFetchesUnreadResponsesAndNoErrorPage(t *testing.T) {
 	const saved = `{"calls":[{"method":"Do"}]}`
 	dir := t.TempDir()
 	file := filepath.Join(dir, transcript.UnreadFile)

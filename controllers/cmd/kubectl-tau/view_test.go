@@ -34,7 +34,7 @@ func giveDecision(t *testing.T, p *plugin, decision string) {
 	}
 }
 
-func TestTheNewestFiguresComeFromTheLease(t *testing.T) {
+func TestNewestFiguresComeFromTheLease(t *testing.T) {
 	for name, c := range map[string]struct {
 		epoch           int64
 		quantity        string
@@ -84,7 +84,7 @@ func TestWithoutTheLeaseTheDecisionIsUnknown(t *testing.T) {
 }
 
 // The status alone would pass as current for another minute, because its figures may lag that long.
-func TestAnExpiredReportOnTheLeaseMakesTheStatusStale(t *testing.T) {
+func TestExpiredReportOnTheLeaseMakesTheStatusStale(t *testing.T) {
 	td := live("eth", 0)
 	var age time.Duration
 	for !expired(td, time.Now().Add(-age), time.Now()) {

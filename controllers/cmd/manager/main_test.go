@@ -123,7 +123,7 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 	}
 }
 
-func TestARotatedAgentCAFailsTheLivenessCheck(t *testing.T) {
+func TestRotatedAgentCAFailsTheLivenessCheck(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ca.crt")
 	check := unchanged(file, "old")
 	if err := check(nil); err != nil {

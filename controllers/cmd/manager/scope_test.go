@@ -83,8 +83,8 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// TestAnOperatorServesItsNamespaceAlone runs an operator with the rights of config/team.
-func TestAnOperatorServesItsNamespaceAlone(t *testing.T) {
+// TestOperatorServesItsNamespaceAlone runs an operator with the rights of config/team.
+func TestOperatorServesItsNamespaceAlone(t *testing.T) {
 	team := envtest.Namespace(t)
 	other := envtest.Namespace(t)
 	config := teamsOperator(t, team)
@@ -138,9 +138,9 @@ func TestAnOperatorServesItsNamespaceAlone(t *testing.T) {
 	}
 }
 
-// TestANamespaceIsDeletedWithItsOperator: Kubernetes ends the operator's pod first, and only then
+// TestNamespaceIsDeletedWithItsOperator: Kubernetes ends the operator's pod first, and only then
 // deletes the TauDaemons.
-func TestANamespaceIsDeletedWithItsOperator(t *testing.T) {
+func TestNamespaceIsDeletedWithItsOperator(t *testing.T) {
 	team := envtest.Namespace(t)
 	config := teamsOperator(t, team)
 	own := agent(t, team)

@@ -22,7 +22,7 @@ import (
 
 const alarm = "CHECK THE ACCOUNT"
 
-func TestARehearsalLeavesNothing(t *testing.T) {
+func TestRehearsalLeavesNothing(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(*rig)
@@ -73,7 +73,7 @@ func TestRehearsalPassesOnBinanceUS(t *testing.T) {
 	}
 }
 
-func TestARehearsalReportsTheAssumptions(t *testing.T) {
+func TestRehearsalReportsTheAssumptions(t *testing.T) {
 	plain := func(*rig) {}
 	noStop := func(r *rig) { r.stepBps = 0 }
 	for _, c := range []struct {
@@ -103,7 +103,7 @@ func TestARehearsalReportsTheAssumptions(t *testing.T) {
 	}
 }
 
-func TestAFillBeyondTheLimitFailsAsItWouldForAnAgent(t *testing.T) {
+func TestFillBeyondTheLimitFailsAsItWouldForAnAgent(t *testing.T) {
 	on(t, "binance", "buy", func(r *rig) {
 		r.set(change{"buy", "POST", `("price"|"cummulativeQuoteQty"):"`, `$1:"1`})
 		r.expect(r.run(r.t.Context()), "would quarantine an agent")
@@ -111,7 +111,7 @@ func TestAFillBeyondTheLimitFailsAsItWouldForAnAgent(t *testing.T) {
 	})
 }
 
-func TestAChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
+func TestChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 	tier.Long(t)
 	const all = `(?s).+`
 	for exchange, changes := range map[string][]change{
@@ -160,7 +160,7 @@ func TestAChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedOrKilledRehearsalIsCleanedUpLong(t *testing.T) {
+func TestInterruptedOrKilledRehearsalIsCleanedUpLong(t *testing.T) {
 	tier.Long(t)
 	const points = 14 + 2*6 // steps and orders
 	for n := 1; n <= points; n++ {
@@ -190,7 +190,7 @@ func TestAnInterruptedOrKilledRehearsalIsCleanedUpLong(t *testing.T) {
 	}
 }
 
-func TestARehearsalTouchesOnlyItsOwnCoins(t *testing.T) {
+func TestRehearsalTouchesOnlyItsOwnCoins(t *testing.T) {
 	onBoth(t, "sold manually after a kill", func(r *rig) {
 		r.killAt("place stop")
 		r.kraken.Add("XETH", fixed.One-r.kraken.Balance("XETH"))
@@ -211,7 +211,7 @@ func TestARehearsalTouchesOnlyItsOwnCoins(t *testing.T) {
 	})
 }
 
-func TestADeadStreamWarnsAndMissingCandlesFail(t *testing.T) {
+func TestDeadStreamWarnsAndMissingCandlesFail(t *testing.T) {
 	serve := func(h http.Handler) string {
 		s := httptest.NewServer(h)
 		t.Cleanup(s.Close)

@@ -51,7 +51,7 @@ func TestOneDaemonHoldsAFolderAndASecondIsToldWhich(t *testing.T) {
 	start(t, find(root, "eth"), state.Daemon{})()
 }
 
-func TestAnAgentKeepsItsAddressesAndOnlyOnLoopback(t *testing.T) {
+func TestAgentKeepsItsAddressesAndOnlyOnLoopback(t *testing.T) {
 	root := t.TempDir()
 	start(t, find(root, "first"), state.Daemon{Listen: "127.0.0.1:8080", InboxListen: "127.0.0.1:8081"})()
 	start(t, find(root, "third"), state.Daemon{Listen: "127.0.0.1:8100"})()
@@ -69,7 +69,7 @@ func TestAnAgentKeepsItsAddressesAndOnlyOnLoopback(t *testing.T) {
 	}
 }
 
-func TestAFolderThatARehearsalHoldsNamesNoDaemon(t *testing.T) {
+func TestFolderThatARehearsalHoldsNamesNoDaemon(t *testing.T) {
 	root := t.TempDir()
 	release, err := find(root, "eth").Hold()
 	if err != nil {
@@ -81,7 +81,7 @@ func TestAFolderThatARehearsalHoldsNamesNoDaemon(t *testing.T) {
 	}
 }
 
-func TestALedgerIsAStrayOnlyWithoutItsDaemon(t *testing.T) {
+func TestLedgerIsAStrayOnlyWithoutItsDaemon(t *testing.T) {
 	root := t.TempDir()
 	a := find(root, "eth")
 	stop := start(t, a, state.Daemon{})

@@ -27,7 +27,7 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 	}
 }
 
-func TestAnAnswerFindsItsAgentByTheIDAndALogGetsNoTokenLong(t *testing.T) {
+func TestAnswerFindsItsAgentByTheIDAndALogGetsNoTokenLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	var documents []string

@@ -44,7 +44,7 @@ func TestArchiveOnARealStoreLong(t *testing.T) {
 	}
 }
 
-func TestABacktestIgnoresTheArchiveAndSaysSo(t *testing.T) {
+func TestBacktestIgnoresTheArchiveAndSaysSo(t *testing.T) {
 	var requests atomic.Int64
 	store := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
 	defer store.Close()

@@ -82,7 +82,7 @@ func TestEachMarketOfAJointBacktestTradesAsOnItsOwn(t *testing.T) {
 	}
 }
 
-func TestAJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
+func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 	enterTestedAccount(t)
 	const grid = bothMarkets + "--set strategy.signal.bandBps=0,20 --folds 2 "
 	for _, tc := range []struct {
@@ -113,7 +113,7 @@ func TestAJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 	}
 }
 
-func TestAReportAddsTheLedgersOfAFile(t *testing.T) {
+func TestReportAddsTheLedgersOfAFile(t *testing.T) {
 	enterTestedAccount(t)
 	want := summaryOfCommand(t, bothMarkets+"--ledger ledgers")
 	agents, err := (&agentFlags{file: defaultManifest}).agents()
@@ -134,7 +134,7 @@ func TestAReportAddsTheLedgersOfAFile(t *testing.T) {
 	}
 }
 
-func TestADownloadContinuesAfterAMarketThatFails(t *testing.T) {
+func TestDownloadContinuesAfterAMarketThatFails(t *testing.T) {
 	enterTestedAccount(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, "ETH-USD") {

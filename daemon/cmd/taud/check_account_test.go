@@ -26,7 +26,7 @@ items:
   spec: {budget: 600, allocations: [{name: btc, market: BTC/USD, capital: "300"}]}
 `
 
-func TestAFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
+func TestFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	const (
 		backtest = "backtest --data btc=sp500-daily --data eth=sp500-daily"
 		violated = "spec.economics.capital: expected at most 300 by RiskPolicy default, found 301"

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestAKeyThatGitWouldCommitIsAWarning(t *testing.T) {
+func TestKeyThatGitWouldCommitIsAWarning(t *testing.T) {
 	tier.Program(t, "git")
 	defer func(old time.Duration) { gitTime = old }(gitTime)
 	gitTime = time.Hour

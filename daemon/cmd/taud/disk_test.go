@@ -60,10 +60,10 @@ func waitFor(t *testing.T, what string, so func() bool) {
 	}
 }
 
-// TestADiskThatFailsWhileAPositionIsHeldLong breaks the system calls that a real taud makes on its
+// TestDiskThatFailsWhileAPositionIsHeldLong breaks the system calls that a real taud makes on its
 // ledger, while it holds what it bought on an exchange. Only the fallback exit leaves, and the
 // daemon ends. The next daemon asks the exchange what became of that exit.
-func TestADiskThatFailsWhileAPositionIsHeldLong(t *testing.T) {
+func TestDiskThatFailsWhileAPositionIsHeldLong(t *testing.T) {
 	tier.Long(t)
 	strace := tier.Program(t, "strace")
 	for name, fault := range map[string]struct{ call, inject, says string }{

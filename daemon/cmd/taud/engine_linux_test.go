@@ -208,7 +208,7 @@ func TestWithBothAKilledOrHungBinaryKeepsThePositionLong(t *testing.T) {
 	}
 }
 
-func TestABinaryThatAlwaysHangsTrapsNoPositionLong(t *testing.T) {
+func TestBinaryThatAlwaysHangsTrapsNoPositionLong(t *testing.T) {
 	tier.Long(t)
 	for name, agent := range map[string]func(*testing.T) *binaryAgent{
 		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "Kernel", 1000, onlyTau) },
@@ -268,7 +268,7 @@ func TestTenRestartsKeepThePositionLong(t *testing.T) {
 	}
 }
 
-func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothingLong(t *testing.T) {
+func TestAgentWhoseEngineDoesNotStartSellsAndBuysNothingLong(t *testing.T) {
 	tier.Long(t)
 	for fault, cause := range map[double.Fault]string{
 		double.Crash: "the binary died", double.NeverStart: "initial row 0", double.NoVersion: "--version",
@@ -289,7 +289,7 @@ func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothingLong(t *testing.T) {
 	}
 }
 
-func TestAnAgentTradesOnceItsMissingBinaryIsInstalledLong(t *testing.T) {
+func TestAgentTradesOnceItsMissingBinaryIsInstalledLong(t *testing.T) {
 	tier.Long(t)
 	a := newBinaryAgent(t, "All", 1000, "")
 	a.must(os.Remove(a.path("tau")))
@@ -323,7 +323,7 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalledLong(t *testing.T) {
 	a.replays()
 }
 
-func TestABinaryMissingFromItsImageIsReportedByTheResourcesFieldsLong(t *testing.T) {
+func TestBinaryMissingFromItsImageIsReportedByTheResourcesFieldsLong(t *testing.T) {
 	tier.Long(t)
 	a := newBinaryAgent(t, "All", 1000, onlyTau)
 	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}

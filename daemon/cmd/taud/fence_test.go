@@ -42,10 +42,10 @@ func useTestAPI(file string) {
 	}
 }
 
-// TestADaemonThatHungStartsOverInItsProcessLong runs taud against a real API server. The process is
+// TestDaemonThatHungStartsOverInItsProcessLong runs taud against a real API server. The process is
 // stopped for longer than its Lease lasts, while another pod waits for the same volume. Then one of
 // both goes on with a new epoch, and no process has ended.
-func TestADaemonThatHungStartsOverInItsProcessLong(t *testing.T) {
+func TestDaemonThatHungStartsOverInItsProcessLong(t *testing.T) {
 	tier.Long(t)
 	cfg := envtest.Config(t)
 	admin := envtest.Client(t)

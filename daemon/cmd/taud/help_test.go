@@ -52,7 +52,7 @@ func TestEveryExampleIsAValidCommandLine(t *testing.T) {
 	})
 }
 
-func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
+func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 	file := filepath.Join(folder(t), "agent.yaml")
 	for line, want := range map[string]string{
 		"statsu --json":       `unknown command "statsu"; did you mean taud status?`,
@@ -104,7 +104,7 @@ func TestHelpAndVersion(t *testing.T) {
 	}
 }
 
-func TestALimitInPercentGetsAWarning(t *testing.T) {
+func TestLimitInPercentGetsAWarning(t *testing.T) {
 	const costs = "economics: {capital: 1000, tradeQuantity: null, tradeShareBps: 5000}\n" // a round trip of 80.33 bps
 	for risk, want := range map[string]string{
 		"stopLossBps: 3": "spec.risk.stopLossBps: 3 is only 0.03 %, " +

@@ -111,7 +111,7 @@ func firstSignals(t *testing.T, dir string, flags ...string) string {
 	return strings.Join(signalsIn(t, ledger)[:10], " ")
 }
 
-func TestAFreqtradeClassGivesItsSignalsLong(t *testing.T) {
+func TestFreqtradeClassGivesItsSignalsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	python := standInPython(t)
@@ -130,7 +130,7 @@ func TestAFreqtradeClassGivesItsSignalsLong(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeClassTradesAsItExpectsLong(t *testing.T) {
+func TestFreqtradeClassTradesAsItExpectsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, `
@@ -274,7 +274,7 @@ func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRestLong(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
+func TestFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, `
@@ -286,7 +286,7 @@ func TestAFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeAgentDeploysLong(t *testing.T) {
+func TestFreqtradeAgentDeploysLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, "")
@@ -372,7 +372,7 @@ func TestInitSaysHowToInstallFreqtradeLong(t *testing.T) {
 	}
 }
 
-func TestAnEditedFreqtradeClassIsRefusedLong(t *testing.T) {
+func TestEditedFreqtradeClassIsRefusedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, ""))

@@ -104,7 +104,7 @@ func TestInitTakesTheAmountsOfTheWholeFile(t *testing.T) {
 	}
 }
 
-func TestAFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
+func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--mcp":                             "kraken venue, with real money.*fees of 0.8 %",
 		"--mcp --markets BTC/USDT,ETH/USDT": "binance venue, with real money.*fees of 0.1 %",
@@ -122,7 +122,7 @@ func TestAFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 	}
 }
 
-func TestABacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
+func TestBacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
 	t.Chdir(t.TempDir())
 	command(t, "init", "--markets", "BTC/USD,ETH/USD")
 	for _, name := range []string{"coinbase-BTC", "bitstamp-BTC", "bitstamp-ETH"} {
@@ -150,7 +150,7 @@ func TestInitRefusesMarketsThatAreNoAccount(t *testing.T) {
 	}
 }
 
-func TestAFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
+func TestFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()

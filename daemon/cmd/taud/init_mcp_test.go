@@ -47,9 +47,9 @@ func TestInitWritesAValidAgentForAModelWithItsOwnToken(t *testing.T) {
 	}
 }
 
-// TestAnMCPClientTradesTwoMarketsLong runs the files of taud init, on simulated prices. Its ticks are
+// TestMCPClientTradesTwoMarketsLong runs the files of taud init, on simulated prices. Its ticks are
 // hourly, so each proposal must start its own.
-func TestAnMCPClientTradesTwoMarketsLong(t *testing.T) {
+func TestMCPClientTradesTwoMarketsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir, read := initMCP(t, "--markets", "BTC/USD,ETH/USD")

@@ -31,9 +31,9 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestWhatInitWritesIsGoodAndIsNeverOverwritten checks the files of taud init, and runs the
+// TestInitWritesValidFilesAndOverwritesNone checks the files of taud init, and runs the
 // strategy in a backtest.
-func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
+func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "agent")
 	if code, _, stderr := command(t, "init", dir); code != 0 {
 		t.Fatal(stderr)
@@ -151,9 +151,9 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 	}
 }
 
-// TestTheFilesOfInitGiveTheSameSignalsEverywhereLong edits the variables, and adds a module, so that the
+// TestFilesOfInitGiveTheSameSignalsEverywhereLong edits the variables, and adds a module, so that the
 // signals show whether each way to run the program has both.
-func TestTheFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
+func TestFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 	tier.Long(t)
 	tier.Program(t, "python3")
 	t.Parallel()

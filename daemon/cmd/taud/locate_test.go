@@ -65,7 +65,7 @@ func asked(dir string) (paths []string) {
 	return paths
 }
 
-func TestWhichAgentACommandNames(t *testing.T) {
+func TestCommandNamesItsAgent(t *testing.T) {
 	const (
 		paper = "eth/paper"
 		live  = "eth/live-ETH-USD"
@@ -135,7 +135,7 @@ func TestWhichAgentACommandNames(t *testing.T) {
 }
 
 // taud init leaves an agent.yaml in the folder in which the user then runs another manifest.
-func TestAnUnusedDefaultManifestDoesNotHideTheAgentThatRuns(t *testing.T) {
+func TestUnusedDefaultManifestDoesNotHideTheAgentThatRuns(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	put(t, dir, "agent.yaml", manifestOf("sample/paper"))

@@ -104,9 +104,9 @@ func lineOf(text, path string) int {
 	return at + 1
 }
 
-// TestAPodAndThisMachineDeriveTheSameConfiguration reads each sample as taud run and taud backtest
+// TestPodAndThisMachineDeriveTheSameConfiguration reads each sample as taud run and taud backtest
 // do, and as a pod does with the file and the variables that the operator gives it.
-func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
+func TestPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 	files, _ := filepath.Glob("../../../config/samples/*/*.yaml")
 	compared := 0
 	for _, file := range append(files, "init.yaml") {
@@ -160,7 +160,7 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 	}
 }
 
-func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
+func TestLiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 	tier.Program(t, "python3")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "agent.yaml")
@@ -178,7 +178,7 @@ func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 	}
 }
 
-func TestAFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
+func TestFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 	t.Setenv("TAUD_CONFIG", filepath.Join(folder(t, "logLevel: warn"), "agent.yaml"))
 	if level := configFor(t).Log.Level; level != "warn" {
 		t.Errorf("expected the spec's level, found %s", level)
@@ -198,8 +198,8 @@ func TestAFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 	}
 }
 
-// TestTheMissionsFileRunsAndConverts runs it in a folder that has nothing else.
-func TestTheMissionsFileRunsAndConverts(t *testing.T) {
+// TestMissionsFileRunsAndConverts runs it in a folder that has nothing else.
+func TestMissionsFileRunsAndConverts(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "taud.toml")
 	put(t, dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))

@@ -19,9 +19,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestANewNameBeginsNoNewBudgetOnTheSameKeyLong lets a strategy churn at a constant price, under four
+// TestNewNameBeginsNoNewBudgetOnTheSameKeyLong lets a strategy churn at a constant price, under four
 // names. The exchange's balance shows what they lose together.
-func TestANewNameBeginsNoNewBudgetOnTheSameKeyLong(t *testing.T) {
+func TestNewNameBeginsNoNewBudgetOnTheSameKeyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	h := host{t, t.TempDir()}

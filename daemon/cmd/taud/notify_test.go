@@ -17,8 +17,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong runs taud as systemd would.
-func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong(t *testing.T) {
+// TestHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong runs taud as systemd would.
+func TestHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	var halts atomic.Int32
@@ -51,7 +51,7 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong(t *testing.T) {
 	}
 }
 
-func TestTheExampleOfNotificationsIsAccepted(t *testing.T) {
+func TestExampleOfNotificationsIsAccepted(t *testing.T) {
 	_, example, _ := strings.Cut(readText(t, "../../../docs/notifications.md"), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")
 	if all := configFor(t, "--config", filepath.Join(folder(t, example), "agent.yaml")).Credentials(); len(all) != 2 {
@@ -59,7 +59,7 @@ func TestTheExampleOfNotificationsIsAccepted(t *testing.T) {
 	}
 }
 
-func TestAMissingURLOnlyWarns(t *testing.T) {
+func TestMissingURLOnlyWarns(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, "notifications: {heartbeat: {secretRef: {name: gone}}}")
 	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))

@@ -31,7 +31,7 @@ items:
     strategy: {inbox: {secretRef: {name: inbox}}}
 - {<<: *agent, metadata: {name: eth}, spec: {<<: *spec, market: ETH/USD}}`
 
-func TestAnAccountWithNothingToGuardDoesNotStartInPart(t *testing.T) {
+func TestAccountWithNothingToGuardDoesNotStartInPart(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
 	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
@@ -100,7 +100,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 	shows("replay", 0, "replayed.*replayed")
 }
 
-func TestAnEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
+func TestEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "agent.yaml")
 	put(t, dir, "agent.yaml", "a bad edit: [")

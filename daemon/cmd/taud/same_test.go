@@ -40,10 +40,10 @@ func walk(trades int) string {
 	return csv.String()
 }
 
-// TestABacktestGivesTheSameBytesInEveryProcessLong runs with one processor and with eight, and with the
+// TestBacktestGivesTheSameBytesInEveryProcessLong runs with one processor and with eight, and with the
 // race detector if this test has it. It compares the ledger's folder, without the ledger's random
 // key and the signatures made with it.
-func TestABacktestGivesTheSameBytesInEveryProcessLong(t *testing.T) {
+func TestBacktestGivesTheSameBytesInEveryProcessLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := folder(t, "tick: {interval: 250ms}", tradesAtOnce, slowVenue)
@@ -157,9 +157,9 @@ func lines(t *testing.T, dir string) (all []string) {
 	return all
 }
 
-// TestTheLedgerOfAKilledDaemonReplaysToTheSameBytesLong runs in real time, with late fills. The
+// TestLedgerOfAKilledDaemonReplaysToTheSameBytesLong runs in real time, with late fills. The
 // simulation adds the faults of a venue.
-func TestTheLedgerOfAKilledDaemonReplaysToTheSameBytesLong(t *testing.T) {
+func TestLedgerOfAKilledDaemonReplaysToTheSameBytesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := folder(t, tradesAtOnce, slowVenue,

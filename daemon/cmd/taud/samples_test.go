@@ -176,9 +176,9 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	s.end()
 }
 
-// TestTheServiceOfTheDockerfileTradesAndEndsInOrderLong runs the image's command as the first process
+// TestServiceOfTheDockerfileTradesAndEndsInOrderLong runs the image's command as the first process
 // of a container.
-func TestTheServiceOfTheDockerfileTradesAndEndsInOrderLong(t *testing.T) {
+func TestServiceOfTheDockerfileTradesAndEndsInOrderLong(t *testing.T) {
 	tier.Long(t)
 	text, err := os.ReadFile(filepath.Join(samples, "Dockerfile"))
 	if err != nil {
@@ -192,7 +192,7 @@ func TestTheServiceOfTheDockerfileTradesAndEndsInOrderLong(t *testing.T) {
 	serviceTradesAndEnds(t, command[0], filepath.Join(samples, command[1]))
 }
 
-func TestAScriptThatIsServedTradesAndEndsInOrderLong(t *testing.T) {
+func TestScriptThatIsServedTradesAndEndsInOrderLong(t *testing.T) {
 	tier.Long(t)
 	serviceTradesAndEnds(t, "python3", filepath.Join(samples, "ema.py"), "2", "5")
 }

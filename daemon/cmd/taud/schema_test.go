@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-func TestTheSchemaAcceptsTheSamplesAndFindsMistakes(t *testing.T) {
+func TestSchemaAcceptsTheSamplesAndFindsMistakes(t *testing.T) {
 	var printed strings.Builder
 	var schema jsonschema.Schema
 	execute([]string{"schema"}, &printed, &printed)

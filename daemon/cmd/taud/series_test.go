@@ -171,7 +171,7 @@ func TestTwoSeriesAndACallbackGiveTheLiveSignalsInABacktest(t *testing.T) {
 	}
 }
 
-func TestASeriesFindsItsFileOrNamesTheFlag(t *testing.T) {
+func TestSeriesFindsItsFileOrNamesTheFlag(t *testing.T) {
 	enterTestedAccount(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var q struct{ Tick int }
@@ -243,7 +243,7 @@ func TestEachCandidateHasItsOwnCandlesAndChecks(t *testing.T) {
 	}
 }
 
-func TestAShortFileThatFitsSwappedColumnsGetsAWarning(t *testing.T) {
+func TestShortFileThatFitsSwappedColumnsGetsAWarning(t *testing.T) {
 	enterTestedAccount(t)
 	const swapped = "2024-01-01,104,105,99,100,5\n2024-01-02,108,109,103,104,5\n2024-01-03,103,109,102,108,5\n"
 	const usual = "2024-01-01,100,105,99,104,5\n2024-01-02,104,109,103,108,5\n2024-01-03,108,109,102,103,5\n"

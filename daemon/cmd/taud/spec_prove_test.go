@@ -196,9 +196,9 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 	}
 }
 
-// TestAKernelThatHoldsForLongerThan05CanCountIsRefused: 05 would report a stall, and the position
+// TestKernelThatHoldsForLongerThan05CanCountIsRefused: 05 would report a stall, and the position
 // would be sold too early.
-func TestAKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
+func TestKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
 	for ticks, want := range map[string]string{"1019": "", "1020": "risk.maxPositionTicks: expected at most 1019"} {
 		dir := folder(t, "risk: {maxPositionTicks: "+ticks+"}")
 		text, err := specs.FS.ReadFile(specs.KernelLongHold)

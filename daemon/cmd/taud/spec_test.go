@@ -102,8 +102,8 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 	}
 }
 
-// TestAFileThatIsNoSpecIsNotShown: whoever may run taud in a pod can name any file, also a key.
-func TestAFileThatIsNoSpecIsNotShown(t *testing.T) {
+// TestFileThatIsNoSpecIsNotShown: whoever may run taud in a pod can name any file, also a key.
+func TestFileThatIsNoSpecIsNotShown(t *testing.T) {
 	dir := t.TempDir()
 	for name, secret := range map[string]string{
 		"hex": accountPK, "base64": apiSecret, "token": pythToken, "bytes": "\xff" + apiKey, "slash": "/" + apiKey,

@@ -18,7 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-func TestAStoppedPaperAccountShowsWhatItHeldWithoutAWarning(t *testing.T) {
+func TestStoppedPaperAccountShowsWhatItHeldWithoutAWarning(t *testing.T) {
 	held := agenttest.New(t)
 	held.Start()
 	held.Until("a position", 21, held.Holding)
@@ -55,7 +55,7 @@ func TestStatusClaimsNoPositionOfALedgerThatHasNotTakenOver(t *testing.T) {
 	}
 }
 
-func TestAnAccountsStatusHasTheCommandThatApproves(t *testing.T) {
+func TestAccountsStatusHasTheCommandThatApproves(t *testing.T) {
 	t.Chdir(t.TempDir())
 	eth, stop := standIn(t, "agent.yaml", "eth/paper-ETH-USD")
 	defer stop()

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// TestAnAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
+// TestAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
 // buy.
-func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
+func TestAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, `economics: {capital: "5"}`)
 	config := filepath.Join(dir, "agent.yaml")
@@ -97,7 +97,7 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 	}
 }
 
-func TestTheHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
+func TestHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
 	const running = v1alpha1.PhaseRunning
 	blocks := func(kind v1alpha1.BlockKind) []v1alpha1.Block { return []v1alpha1.Block{{Code: "Code", Kind: kind}} }
 	for want, r := range map[string]v1alpha1.Report{

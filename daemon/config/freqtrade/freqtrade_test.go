@@ -73,7 +73,7 @@ func TestSettingsBecomeLevelsAndRules(t *testing.T) {
 	}
 }
 
-func TestWhatTheManifestCannotExpressIsRefusedByName(t *testing.T) {
+func TestUnsupportedSettingIsRefusedByName(t *testing.T) {
 	for settings, want := range map[string]string{
 		`"timeframe": "3d"`: "timeframe: expected 1m to 1d",
 		`"stoploss": 0`:     "stoploss: expected a ratio",
@@ -91,7 +91,7 @@ func TestWhatTheManifestCannotExpressIsRefusedByName(t *testing.T) {
 	}
 }
 
-func TestAClassCannotNameAPathForItsSandbox(t *testing.T) {
+func TestClassCannotNameAPathForItsSandbox(t *testing.T) {
 	for _, name := range []string{"/home/user/.ssh", "..", "Mine/../../keys", ""} {
 		class := &freqtrade.Class{Name: name, Window: 500, Settings: []byte(`{"timeframe": "5m", "stoploss": -0.1}`)}
 		agent, err := freqtrade.Translate(class, options)

@@ -40,7 +40,7 @@ func configsOf(t *testing.T, text string) ([]*config.Config, error) {
 	return a.Configs()
 }
 
-func TestAListIsExpandedAsKubectlExpandsIt(t *testing.T) {
+func TestListIsExpandedAsKubectlExpandsIt(t *testing.T) {
 	text := twoMarkets +
 		"- {<<: *agent, metadata: {name: sol}, spec: {<<: [{risk: {stopLossBps: 7}}, *spec], market: SOL/USD}}\n"
 	expanded, err := yaml.YAMLToJSON([]byte(text))
@@ -59,7 +59,7 @@ func TestAListIsExpandedAsKubectlExpandsIt(t *testing.T) {
 	}
 }
 
-func TestAMistakeInAnAccountIsReportedOnceWithItsLine(t *testing.T) {
+func TestMistakeInAnAccountIsReportedOnceWithItsLine(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"300", "-3", "11: spec.risk.stopLossBps: must be"},
 		{"300", "0300", "11: spec.risk.stopLossBps: must not begin with 0"},
@@ -84,7 +84,7 @@ func TestAMistakeInAnAccountIsReportedOnceWithItsLine(t *testing.T) {
 	}
 }
 
-func TestAPolicyInTheFileWarnsOfItsKillSwitch(t *testing.T) {
+func TestPolicyInTheFileWarnsOfItsKillSwitch(t *testing.T) {
 	const policy = `- apiVersion: taudaemon.io/v1alpha1
   kind: RiskPolicy
   metadata: {name: default, annotations: {%s}}

@@ -23,7 +23,7 @@ func withRisk(t *testing.T, risk string) string {
 	return path
 }
 
-func TestTheRulesOfTheDocsAreProven(t *testing.T) {
+func TestRulesOfTheDocsAreProven(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/rules.md")
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestOnlyBadRulesAreLeftOutForADaemon(t *testing.T) {
 	}
 }
 
-func TestARuleIsJudgedByTheAgentsOwnSettings(t *testing.T) {
+func TestRuleIsJudgedByTheAgentsOwnSettings(t *testing.T) {
 	const rule = `rules: [{name: a, when: "between('13:25', '13:35') and spread > 5%"}]`
 	for _, c := range []struct {
 		interval, tolerance string

@@ -24,7 +24,7 @@ func kept(conditions ...string) string {
 	return "kept " + strings.Join(all, " ") + "."
 }
 
-func TestAConditionRemovesCombinations(t *testing.T) {
+func TestConditionRemovesCombinations(t *testing.T) {
 	for conditions, want := range map[string]string{
 		"FAST<command[2]":               "kept 5/9 5/10.",
 		"fast <= command[2];fast > 5.5": "kept 10/10.",

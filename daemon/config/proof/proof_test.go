@@ -37,7 +37,7 @@ func TestOnlyAResultForTheRequestCounts(t *testing.T) {
 	}
 }
 
-func TestALongTraceFitsATerminationMessage(t *testing.T) {
+func TestLongTraceFitsATerminationMessage(t *testing.T) {
 	encoded := proof.Result{Digest: "a", Outcome: proof.Refuted, Detail: strings.Repeat("<é\n", 9000)}.JSON()
 	r := proof.ParseResult(encoded, "a")
 	if len(encoded) > 4096 || r.Outcome != proof.Refuted || !strings.Contains(r.Detail, "truncated") {

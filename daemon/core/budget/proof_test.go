@@ -123,7 +123,7 @@ func proveAmounts(s *script) {
 		"(and (<= (+ lostInDay loss) perDay) (<= (+ lostInAll loss) total))", "reserved")
 }
 
-func TestTheProofIsOfTheCurrentFormulas(t *testing.T) {
+func TestProofIsOfTheCurrentFormulas(t *testing.T) {
 	const path = "testdata/budget.smt2"
 	want := proof().String()
 	if *update {

@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestAGainPaysOffTheNewestLossFirst(t *testing.T) {
+func TestGainPaysOffTheNewestLossFirst(t *testing.T) {
 	for name, c := range map[string]struct {
 		results []fixed.Value // one a millisecond, from 1
 		want    budget.Window

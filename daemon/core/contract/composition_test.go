@@ -103,7 +103,7 @@ func kernelText(t *testing.T) string {
 	return string(src)
 }
 
-func TestTheV35KernelBreaksNoInvariantInAnyReachableState(t *testing.T) {
+func TestV35KernelBreaksNoInvariantInAnyReachableState(t *testing.T) {
 	states, broken := explore(t, kernelText(t))
 	if states != 10 {
 		t.Errorf("expected the 10 reachable states of V35, found %d", states)
@@ -113,8 +113,8 @@ func TestTheV35KernelBreaksNoInvariantInAnyReachableState(t *testing.T) {
 	}
 }
 
-// TestAFaultyKernelIsFoundOut removes one term of V35 at a time. Spec 04 must see each such fault.
-func TestAFaultyKernelIsFoundOut(t *testing.T) {
+// TestFaultyKernelIsFoundOut removes one term of V35 at a time. Spec 04 must see each such fault.
+func TestFaultyKernelIsFoundOut(t *testing.T) {
 	for _, c := range []struct{ fault, from, to, want string }{
 		{"enters under an echo", "& ononce[t-1]' & ifailure_echo[t]'", "& ononce[t-1]'", "echo_exit"},
 		{"stays under an echo", "& ivolume[t] & ifailure_echo[t]')", "& ivolume[t])", "echo_exit"},

@@ -204,7 +204,7 @@ func TestBitsAreInTheDocumentedOrder(t *testing.T) {
 	}
 }
 
-func TestTheTimerExpiresAtThree(t *testing.T) {
+func TestTimerExpiresAtThree(t *testing.T) {
 	for _, c := range []struct{ b1, b0, want bool }{
 		{false, false, false}, {false, true, false}, {true, false, false}, {true, true, true},
 	} {

@@ -48,9 +48,9 @@ func runner(t *testing.T, id contract.ID) func(in []uint64) string {
 	}
 }
 
-// TestTheContractIsWhatTheBundledSpecsMean sets one input at a time, and reads the verdict by its
+// TestContractIsWhatTheBundledSpecsMean sets one input at a time, and reads the verdict by its
 // place. It fails if inputs or outputs are in the wrong order.
-func TestTheContractIsWhatTheBundledSpecsMean(t *testing.T) {
+func TestContractIsWhatTheBundledSpecsMean(t *testing.T) {
 	type step struct {
 		in   []uint64
 		want string
@@ -158,7 +158,7 @@ func TestTheContractIsWhatTheBundledSpecsMean(t *testing.T) {
 	}
 }
 
-func TestASpecThatLacksAStreamIsRejected(t *testing.T) {
+func TestSpecThatLacksAStreamIsRejected(t *testing.T) {
 	for id := range contract.Supporting {
 		info := engine(t, id.File()).Info()
 		if id.File()[:2] != id.String() || !slices.Contains(specs.Supporting, id.File()) {
@@ -175,7 +175,7 @@ func TestASpecThatLacksAStreamIsRejected(t *testing.T) {
 	}
 }
 
-func TestANumberThatDoesNotFitIsTheLongestThereIs(t *testing.T) {
+func TestNumberThatDoesNotFitIsTheLongestThereIs(t *testing.T) {
 	got := (contract.CooldownInputs{Ticks: 5000}).Append(nil)
 	if !slices.Equal(got[1:], []uint64{1, 1, 1, 1, 1, 1, 1, 1, 1, 1}) {
 		t.Fatal(got)

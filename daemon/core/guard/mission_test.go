@@ -96,7 +96,7 @@ func TestProfitWithTheMissionsNumbers(t *testing.T) {
 	}
 }
 
-func TestTheEchoWithTheMissionsNumbers(t *testing.T) {
+func TestEchoWithTheMissionsNumbers(t *testing.T) {
 	var e guard.Echo
 	for i, c := range []struct {
 		anomalies int // anomalies that are known before the kernel runs
@@ -117,7 +117,7 @@ func TestTheEchoWithTheMissionsNumbers(t *testing.T) {
 	}
 }
 
-func TestTheCooldownWithTheMissionsNumbers(t *testing.T) {
+func TestCooldownWithTheMissionsNumbers(t *testing.T) {
 	var g guard.Cooldown
 	if got := g.Judge(); got != (guard.CooldownResult{OK: true}) {
 		t.Fatalf("before any sell: expected that a buy is allowed, found %+v", got)

@@ -183,7 +183,7 @@ func TestProfitIsExactOrAnOverflow(t *testing.T) {
 	})
 }
 
-func TestARoundTripAtOnePriceNeverProfits(t *testing.T) {
+func TestRoundTripAtOnePriceNeverProfits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := anyCosts.Draw(t, "costs")
 		qty := anyAmount.Draw(t, "quantity")

@@ -314,7 +314,7 @@ func (r *drawnRule) verdict() (source rules.Source, proof rules.Proof, refusal s
 	return source, all[0].Prove(rules.Ticking(r.interval)), ""
 }
 
-func TestWhatIsSaidOfRandomRulesAgreesWithBruteForceLong(t *testing.T) {
+func TestRuleProofsAgreeWithBruteForceLong(t *testing.T) {
 	tier.Long(t)
 	tally := map[string]int{}
 	for seed := uint64(0); tally["rules"] < 300; seed++ {

@@ -7,11 +7,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
-// TestTheSignalWithTheMissionsNumbers uses the settings of daemon/config/testdata/mission.toml. The
+// TestSignalWithTheMissionsNumbers uses the settings of daemon/config/testdata/mission.toml. The
 // mean covers 20 ticks, and the price is low 50 bps below it. The target is 100 bps above the
 // entry. The trend covers one tick, and volume is not used. Before the 21st tick no bit allows a
 // buy.
-func TestTheSignalWithTheMissionsNumbers(t *testing.T) {
+func TestSignalWithTheMissionsNumbers(t *testing.T) {
 	mission := signal.Params{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1}
 	full := strings.TrimSpace(strings.Repeat("100 ", 20))
 	for _, c := range []struct {

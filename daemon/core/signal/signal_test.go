@@ -113,7 +113,7 @@ func TestWithoutAMinimumVolumeIsAlwaysHighAndNotKept(t *testing.T) {
 	}
 }
 
-func TestAnOverflowIsNamedAndLeavesTheWindows(t *testing.T) {
+func TestOverflowIsNamedAndLeavesTheWindows(t *testing.T) {
 	for _, c := range []struct {
 		what   string
 		params signal.Params
@@ -164,8 +164,8 @@ func TestNextNeverChangesTheStateItWasGiven(t *testing.T) {
 	})
 }
 
-// TestTheBandUsesTheExactMean compares with a mean in numbers without bounds.
-func TestTheBandUsesTheExactMean(t *testing.T) {
+// TestBandUsesTheExactMean compares with a mean in numbers without bounds.
+func TestBandUsesTheExactMean(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := signal.Params{BandWindow: rapid.IntRange(1, 12).Draw(t, "window")}
 		// The sum of the large ones overflows.

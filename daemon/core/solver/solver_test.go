@@ -72,9 +72,9 @@ var (
 	})
 )
 
-// TestTheBreakEvenPassesAndAUnitBelowFails checks the result against the guard itself; where there
+// TestBreakEvenPassesAndAUnitBelowFails checks the result against the guard itself; where there
 // is none, no drawn price may pass.
-func TestTheBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
+func TestBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
 		qty := someAmount.Draw(t, "quantity")
@@ -132,9 +132,9 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestARiseOfARoundTripEarnsItBackAndLessDoesNot: at a size at which a unit of rounding is nothing,
+// TestRiseOfARoundTripEarnsItBackAndLessDoesNot: at a size at which a unit of rounding is nothing,
 // without gas.
-func TestARiseOfARoundTripEarnsItBackAndLessDoesNot(t *testing.T) {
+func TestRiseOfARoundTripEarnsItBackAndLessDoesNot(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		bps := rapid.Int64Range(0, 5000)
 		c := guard.Costs{
@@ -252,9 +252,9 @@ func TestSizeIsTheLargestOfAll(t *testing.T) {
 	})
 }
 
-// TestTheSizePassesAndAUnitMoreFails at any size; and of larger ones, those that are drawn fail
+// TestSizePassesAndAUnitMoreFails at any size; and of larger ones, those that are drawn fail
 // too.
-func TestTheSizePassesAndAUnitMoreFails(t *testing.T) {
+func TestSizePassesAndAUnitMoreFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
 		entry := someAmount.Draw(t, "entry")
@@ -287,9 +287,9 @@ func TestTheSizePassesAndAUnitMoreFails(t *testing.T) {
 	})
 }
 
-// TestAnAllowedLossBoundsTheSize: a round trip at one price loses by the unit, so that a minimum
+// TestAllowedLossBoundsTheSize: a round trip at one price loses by the unit, so that a minimum
 // below zero is reached somewhere.
-func TestAnAllowedLossBoundsTheSize(t *testing.T) {
+func TestAllowedLossBoundsTheSize(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := someCosts.Draw(t, "costs")
 		c.FeeBpsBuy = max(1, c.FeeBpsBuy)
@@ -315,10 +315,10 @@ func TestAnAllowedLossBoundsTheSize(t *testing.T) {
 	})
 }
 
-// TestAProfitThatIsIndependentOfTheSizeIsReported has no costs, and an exit at the entry price. A
+// TestProfitThatIsIndependentOfTheSizeIsReported has no costs, and an exit at the entry price. A
 // size then loses nothing if its notional is a whole number of units. Otherwise it loses one unit.
 // The price 0.999999937 shares no factor with 1e9, so only whole base units lose nothing.
-func TestAProfitThatIsIndependentOfTheSizeIsReported(t *testing.T) {
+func TestProfitThatIsIndependentOfTheSizeIsReported(t *testing.T) {
 	price := val("0.999999937")
 	for _, c := range []struct {
 		name      string

@@ -76,7 +76,7 @@ func (h *holder) streams(sources string, gapMS int64) (watched, replayed bool) {
 	return watched, step.Began
 }
 
-func TestWhenStreamedPricesSell(t *testing.T) {
+func TestStreamedPricesBeginAnExit(t *testing.T) {
 	for _, c := range []struct {
 		sources string
 		gapMS   int64
@@ -129,7 +129,7 @@ func TestStreamsAreIgnoredForTenSecondsAfterAConfirmedBreach(t *testing.T) {
 	}
 }
 
-func TestWhenPolledPricesSell(t *testing.T) {
+func TestPolledPricesBeginAnExit(t *testing.T) {
 	for _, c := range []struct {
 		first, second string
 		gapMS         int64
@@ -188,7 +188,7 @@ func TestOutageCountsOnlyWhileTheDaemonRuns(t *testing.T) {
 	}
 }
 
-func TestWhenCoinsCountAsGone(t *testing.T) {
+func TestMissingCoinsCountAsGone(t *testing.T) {
 	for name, c := range map[string]struct {
 		account core.Account
 		after   watch.Time

@@ -68,7 +68,7 @@ func TestLossesInWords(t *testing.T) {
 	}
 }
 
-func TestABlockSaysWhenBuysCanResume(t *testing.T) {
+func TestBlockSaysWhenBuysCanResume(t *testing.T) {
 	const day = "its closed trades are 28.40 USD below their best of the last 24 hours, " +
 		"and a buy needs half of the 30 USD to be free"
 	for _, c := range []struct {

@@ -206,7 +206,7 @@ func TestTicksWaitUpToAMinuteAndOtherRecordsGoAtOnce(t *testing.T) {
 	})
 }
 
-func TestARestoreReadsTheNewestBaseThatTheKnownHeadCovers(t *testing.T) {
+func TestRestoreReadsTheNewestBaseThatTheKnownHeadCovers(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
 		d.commit(ledger.KindBoot)
@@ -233,7 +233,7 @@ func TestARestoreReadsTheNewestBaseThatTheKnownHeadCovers(t *testing.T) {
 	})
 }
 
-func TestAnArchiveOutlivesItsLifecycleRule(t *testing.T) {
+func TestArchiveOutlivesItsLifecycleRule(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
 		d.commit(ledger.KindBoot)
@@ -283,7 +283,7 @@ func TestBasesThatFailForAnHourAreAnError(t *testing.T) {
 	})
 }
 
-func TestAWriterThatIsNeverIdleWritesABaseLong(t *testing.T) {
+func TestWriterThatIsNeverIdleWritesABaseLong(t *testing.T) {
 	tier.Long(t)
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
@@ -297,7 +297,7 @@ func TestAWriterThatIsNeverIdleWritesABaseLong(t *testing.T) {
 	})
 }
 
-func TestAPrunedLedgerWithItsOwnKeyGetsAnArchive(t *testing.T) {
+func TestPrunedLedgerWithItsOwnKeyGetsAnArchive(t *testing.T) {
 	inWorld(t, func(w *world) {
 		old := w.startWithout(w.TempDir())
 		old.commit(ledger.KindBoot)
@@ -342,7 +342,7 @@ func TestOfTwoWritersOnlyOneContinues(t *testing.T) {
 	})
 }
 
-func TestASecondNewLedgerIsNotArchived(t *testing.T) {
+func TestSecondNewLedgerIsNotArchived(t *testing.T) {
 	inWorld(t, func(w *world) {
 		first := w.start(w.TempDir())
 		second := w.start(w.TempDir())
@@ -354,7 +354,7 @@ func TestASecondNewLedgerIsNotArchived(t *testing.T) {
 	})
 }
 
-func TestAWriterCatchesUpAfterAFault(t *testing.T) {
+func TestWriterCatchesUpAfterAFault(t *testing.T) {
 	for want, fault := range map[string]archivetest.Fault{
 		"HTTP 503": archivetest.Down, "did not respond in time": archivetest.Hangs,
 		"ignores conditional writes": archivetest.IgnoresConditions, "list lacks": archivetest.EmptyLists,
@@ -429,7 +429,7 @@ func TestLedgerKeyChangesOnlyWithANewPrefix(t *testing.T) {
 	})
 }
 
-func TestACorrectedSecretNeedsNoRestart(t *testing.T) {
+func TestCorrectedSecretNeedsNoRestart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
 		w.setSecret(credential.ArchiveURL, address+"/typo/prod")
@@ -447,7 +447,7 @@ func TestACorrectedSecretNeedsNoRestart(t *testing.T) {
 	})
 }
 
-func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
+func TestBadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 	edit := func(change func(objects map[string][]byte)) func(*world) {
 		return func(w *world) { w.store.Edit(change) }
 	}
@@ -514,7 +514,7 @@ func TestABadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 	}
 }
 
-func TestARestoreKeepsTheDamagedFilesAndSparesAnOpenLedger(t *testing.T) {
+func TestRestoreKeepsTheDamagedFilesAndSparesAnOpenLedger(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
 		if err := w.open().Restore(w.Context(), w.TempDir(), "", ledger.Head{}, 0); !errors.Is(err, archive.ErrEmpty) {
@@ -537,7 +537,7 @@ func TestARestoreKeepsTheDamagedFilesAndSparesAnOpenLedger(t *testing.T) {
 	})
 }
 
-func TestARecordThatTheFolderLacksIsNotArchived(t *testing.T) {
+func TestRecordThatTheFolderLacksIsNotArchived(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
 		d.commit(ledger.KindBoot, ledger.KindTick)

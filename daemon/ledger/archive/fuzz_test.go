@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// TestAnObjectIsReadOnlyAsFarAsItIsSigned appends to an object, as whoever can write to the bucket may.
-func TestAnObjectIsReadOnlyAsFarAsItIsSigned(t *testing.T) {
+// TestObjectIsReadOnlyAsFarAsItIsSigned appends to an object, as whoever can write to the bucket may.
+func TestObjectIsReadOnlyAsFarAsItIsSigned(t *testing.T) {
 	const name = "log/00000000000000000000"
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	valid, err := encode(key, header{Name: name}, []byte("line\n"))

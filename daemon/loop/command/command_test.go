@@ -59,7 +59,7 @@ func left(t *testing.T, dataDir string) (names []string) {
 	return names
 }
 
-func TestAnOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
+func TestOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
 	g := give(t, dir, Request{Verb: verb.Halt, Argument: "maintenance"})
@@ -82,7 +82,7 @@ func TestAnOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	}
 }
 
-func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
+func TestOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	dir := t.TempDir()
 	g := give(t, dir, Request{Verb: verb.Resume, Argument: "q4"})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*poll)
@@ -108,7 +108,7 @@ func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	}
 }
 
-func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
+func TestAbandonedCommandIsRemovedAtTheNextStart(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
 	give(t, dir, Request{Verb: verb.Halt, Argument: "answered, and nobody read it"})
@@ -131,7 +131,7 @@ func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
+func TestInvalidCommandIsRefusedBeforeItIsQueued(t *testing.T) {
 	dir := t.TempDir()
 	for name, o := range map[string]Request{
 		"neither halt nor release":    {},
@@ -163,7 +163,7 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 	}
 }
 
-func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
+func TestBadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 	for name, c := range map[string]struct{ content, want string }{
 		"no JSON":           {"halt", "expected a request as JSON"},
 		"nothing":           {"", "expected a request as JSON"},
@@ -200,8 +200,8 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 	}
 }
 
-// TestWhatIsNoFileKeepsNobodyWaiting: opening a pipe without a writer would never return.
-func TestWhatIsNoFileKeepsNobodyWaiting(t *testing.T) {
+// TestCommandThatIsNoRegularFileBlocksNothing: opening a pipe without a writer would never return.
+func TestCommandThatIsNoRegularFileBlocksNothing(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
 	in := filepath.Join(dir, folder)
@@ -221,7 +221,7 @@ func TestWhatIsNoFileKeepsNobodyWaiting(t *testing.T) {
 	}
 }
 
-func TestAFolderThatCannotBeReadIsAnErrorWithItsName(t *testing.T) {
+func TestFolderThatCannotBeReadIsAnErrorWithItsName(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
 	if err := os.RemoveAll(filepath.Join(dir, folder)); err != nil {

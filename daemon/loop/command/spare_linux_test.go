@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestAFullDiskStillTakesRequestsLong(t *testing.T) {
+func TestFullDiskStillTakesRequestsLong(t *testing.T) {
 	tier.Long(t)
 	for name, options := range map[string]string{"no inode": "nr_inodes=20", "no block": "size=64k"} {
 		t.Run(name, func(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestASetThatRemembersAnswersAsOneThatIsAskedEveryTime asks two sets the same random questions.
+// TestSetThatRemembersAnswersAsOneThatIsAskedEveryTime asks two sets the same random questions.
 // Now and then both go back to an earlier state, as after a tick without a verdict.
-func TestASetThatRemembersAnswersAsOneThatIsAskedEveryTime(t *testing.T) {
+func TestSetThatRemembersAnswersAsOneThatIsAskedEveryTime(t *testing.T) {
 	for _, kernel := range []string{specs.KernelV35, specs.KernelLongHold} {
 		set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, kernel)
 		if err != nil {

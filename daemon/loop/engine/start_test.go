@@ -12,9 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// TestAPaperAgentsBinaryNeedsTheSandboxInAPod guards the live ledgers on the pod's volume. A binary
+// TestPaperAgentsBinaryNeedsTheSandboxInAPod guards the live ledgers on the pod's volume. A binary
 // that deleted one would reset its daily loss limit.
-func TestAPaperAgentsBinaryNeedsTheSandboxInAPod(t *testing.T) {
+func TestPaperAgentsBinaryNeedsTheSandboxInAPod(t *testing.T) {
 	for _, inPod := range []bool{false, true} {
 		c := configtest.New(t, config.Machine{Admitted: inPod}, configtest.Simulated,
 			"engine: {type: Both, tau: {image: tau}}")
@@ -46,7 +46,7 @@ func TestTrialFailsForABinaryThatCannotKeepUp(t *testing.T) {
 	}
 }
 
-func TestALaterAttemptDoesNotHideADisagreement(t *testing.T) {
+func TestLaterAttemptDoesNotHideADisagreement(t *testing.T) {
 	l := newLaunch(&binary{}, core.Words{})
 	l.cancel = func() {}
 	l.started = &running{}

@@ -91,7 +91,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func TestWhenAnOrderIsTooLateToSubmit(t *testing.T) {
+func TestLateOrderIsNotSubmitted(t *testing.T) {
 	for _, c := range []struct {
 		name                  string
 		side                  core.Side
@@ -117,7 +117,7 @@ func TestWhenAnOrderIsTooLateToSubmit(t *testing.T) {
 	}
 }
 
-func TestACancelNeedsTheLease(t *testing.T) {
+func TestCancelNeedsTheLease(t *testing.T) {
 	for margin, want := range map[time.Duration]string{0: "", 1: "C"} {
 		r := newRig()
 		r.open(core.Buy)
@@ -129,7 +129,7 @@ func TestACancelNeedsTheLease(t *testing.T) {
 	}
 }
 
-func TestAnOrderExpiresWithTheTickOrTheLease(t *testing.T) {
+func TestOrderExpiresWithTheTickOrTheLease(t *testing.T) {
 	for _, c := range []struct {
 		interval, margin time.Duration
 		want             int64
@@ -178,7 +178,7 @@ func TestNotFoundIsFinalOnlyOnceTheOrderCannotArrive(t *testing.T) {
 	}
 }
 
-func TestAnUnknownStatusIsAnAnomalyOnceAPriceWouldBeStale(t *testing.T) {
+func TestUnknownStatusIsAnAnomalyOnceAPriceWouldBeStale(t *testing.T) {
 	for _, c := range []struct {
 		result  core.Result
 		trigger fixed.Value
@@ -204,7 +204,7 @@ func TestAnUnknownStatusIsAnAnomalyOnceAPriceWouldBeStale(t *testing.T) {
 	}
 }
 
-func TestAnUnresolvedOrderHasItsWholeQuantityAndItsAge(t *testing.T) {
+func TestUnresolvedOrderHasItsWholeQuantityAndItsAge(t *testing.T) {
 	for trigger, since := range map[fixed.Value]int64{0: 1_000_000, fixed.One: 1_000_500} {
 		r := newRig()
 		open := r.open(core.Sell)
@@ -252,7 +252,7 @@ func TestOnlyANewFaultOfAReadIsRetried(t *testing.T) {
 	}
 }
 
-func TestWhenAManualResolutionIsVerifiedAgain(t *testing.T) {
+func TestManualResolutionIsVerifiedAgain(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		order         core.ResolvedOrder
@@ -282,7 +282,7 @@ func TestWhenAManualResolutionIsVerifiedAgain(t *testing.T) {
 	}
 }
 
-func TestAnUnusableBidIsZero(t *testing.T) {
+func TestUnusableBidIsZero(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		pool      bool

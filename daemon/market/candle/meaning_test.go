@@ -97,7 +97,7 @@ func rising(format string) (text string) {
 	return text
 }
 
-func TestAFileIsRefusedIfAnotherReadingFitsBetter(t *testing.T) {
+func TestFileIsRefusedIfAnotherReadingFitsBetter(t *testing.T) {
 	right := rising("2024-01-%02d,%d,%d,%d,%d,7")
 	if _, err := read(right); err != nil {
 		t.Fatal(err)

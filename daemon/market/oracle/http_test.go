@@ -96,7 +96,7 @@ func TestPriceTimeAndVolumeAreReadExactly(t *testing.T) {
 	}
 }
 
-func TestABadDocumentIsAReasonAndNoPrice(t *testing.T) {
+func TestBadDocumentIsAReasonAndNoPrice(t *testing.T) {
 	for _, c := range []struct{ name, document, want string }{
 		{"no JSON", `<html>`, "json: invalid JSON at byte 1"},
 		{"nothing", ``, "json: the JSON document is truncated"},
@@ -141,7 +141,7 @@ func TestABadDocumentIsAReasonAndNoPrice(t *testing.T) {
 	}
 }
 
-func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
+func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 	stop := make(chan struct{})
 	hang := func(_ http.ResponseWriter, r *http.Request) {
 		select {
@@ -225,7 +225,7 @@ func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
 	})
 }
 
-func TestARedirectOnTheSameHostIsFollowedButNeverOutOfTLS(t *testing.T) {
+func TestRedirectOnTheSameHostIsFollowedButNeverOutOfTLS(t *testing.T) {
 	q := pollOnce(t, t.Context(), config.HTTPSource{
 		Price: "$.p",
 		URL: serve(t, func(w http.ResponseWriter, r *http.Request) {

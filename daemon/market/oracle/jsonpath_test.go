@@ -30,7 +30,7 @@ func FuzzParsePath(f *testing.F) {
 	})
 }
 
-func TestTheOnlyMemberNeedsNoName(t *testing.T) {
+func TestOnlyMemberNeedsNoName(t *testing.T) {
 	p, err := parsePath("$.result.*.c[0]")
 	if err != nil {
 		t.Fatal(err)

@@ -110,7 +110,7 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 	}
 }
 
-func TestABadUpdateOfHermesIsAReason(t *testing.T) {
+func TestBadUpdateOfHermesIsAReason(t *testing.T) {
 	good := hermestest.Update(ethUSD, "5", "0", 0, 1724826310)
 	swap := func(old, new string) string { return strings.Replace(good, old, new, 1) }
 	for _, c := range []struct{ name, document, want string }{
@@ -205,7 +205,7 @@ func TestHermesIsAskedAsItsDocumentationSays(t *testing.T) {
 	}
 }
 
-func TestATokenThatWasReplacedIsTakenUp(t *testing.T) {
+func TestTokenThatWasReplacedIsTakenUp(t *testing.T) {
 	h := newHermes(t)
 	h.Token = "second"
 	dir := t.TempDir()
@@ -229,9 +229,9 @@ func TestATokenThatWasReplacedIsTakenUp(t *testing.T) {
 	}
 }
 
-// TestNobodyIsSentATokenWhomItsOwnerDoesNotAllow: who may edit a TauDaemon can name any server and
+// TestTokenGoesOnlyToAllowedHosts: who may edit a TauDaemon can name any server and
 // any Secret. Not even a connection may be opened to a server that the Secret does not allow.
-func TestNobodyIsSentATokenWhomItsOwnerDoesNotAllow(t *testing.T) {
+func TestTokenGoesOnlyToAllowedHosts(t *testing.T) {
 	var connections atomic.Int64
 	evil := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		t.Errorf("expected no request, found one with %q", r.Header.Get("Authorization"))
@@ -446,7 +446,7 @@ func TestHermesStream(t *testing.T) {
 	eventually(t, s, "a price in the end", priced("105"))
 }
 
-func TestAStreamIsResumedAfterTheServerIsGone(t *testing.T) {
+func TestStreamIsResumedAfterTheServerIsGone(t *testing.T) {
 	h := newHermes(t)
 	h.Stream = func(w http.ResponseWriter, r *http.Request, n int64) {
 		if n > 1 { // the first connection is of the server that goes
@@ -479,7 +479,7 @@ func (q *quietServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-func TestASilentConnectionIsReopened(t *testing.T) {
+func TestSilentConnectionIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &quietServer{}
 		p := &pyth{

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-// TestADocumentThatCostsIsAskedForWithTheKeyOfNow: the key is in the URL and in a header, and is
+// TestDocumentThatCostsIsAskedForWithTheKeyOfNow: the key is in the URL and in a header, and is
 // replaced between two polls. A server that the Secret does not allow is never asked.
-func TestADocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
+func TestDocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
 	valid := "first"
 	asked := 0
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -30,7 +30,7 @@ func distanceBps(t testing.TB, a, b fixed.Value) int64 {
 	return int64(d)
 }
 
-func TestTheSimulatedWalkIsAFunctionOfSeedAndTickWithinItsBounds(t *testing.T) {
+func TestSimulatedWalkIsAFunctionOfSeedAndTickWithinItsBounds(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		c := config.SimulatedSource{
 			Seed:    rapid.Int64Min(0).Draw(rt, "seed"),
@@ -97,7 +97,7 @@ func TestThreeSimulatedSourcesAgreeAndMove(t *testing.T) {
 	}
 }
 
-func TestTheSimulatedWalkIsTheSameInEveryVersion(t *testing.T) {
+func TestSimulatedWalkIsTheSameInEveryVersion(t *testing.T) {
 	s := simulate(t, "simulated-1", config.SimulatedSource{Start: fixed.MustParse("100"), StepBps: 20})
 	for tick, want := range map[uint64]string{
 		0:              "100.003843803",

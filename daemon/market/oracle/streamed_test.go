@@ -175,11 +175,11 @@ func (f *feed) expectFewReconnects() {
 	}
 }
 
-func TestAShortConnectionDoesNotResetThePauses(t *testing.T) {
+func TestShortConnectionDoesNotResetThePauses(t *testing.T) {
 	withLiveFeed(t, "Kraken", (*feed).expectFewReconnects)
 }
 
-func TestAStreamNotifiesOfEachNewBid(t *testing.T) {
+func TestStreamNotifiesOfEachNewBid(t *testing.T) {
 	for _, exchange := range streamingExchanges {
 		withLiveFeed(t, exchange, func(f *feed) {
 			before := f.notified.Load()
@@ -193,7 +193,7 @@ func TestAStreamNotifiesOfEachNewBid(t *testing.T) {
 	}
 }
 
-func TestABadStreamIsNeverFreshAndPollingTakesOver(t *testing.T) {
+func TestBadStreamIsNeverFreshAndPollingTakesOver(t *testing.T) {
 	fault := func(fault streamtest.Fault, seconds int) func(*feed) {
 		return func(f *feed) {
 			f.SetFault(fault)
@@ -236,7 +236,7 @@ func TestABadStreamIsNeverFreshAndPollingTakesOver(t *testing.T) {
 	}
 }
 
-func TestAnEndlessMessageEndsTheConnection(t *testing.T) {
+func TestEndlessMessageEndsTheConnection(t *testing.T) {
 	for exchange, size := range map[string]int{"Kraken": 65 << 10, "Coinbase": 9 << 20} {
 		withLiveFeed(t, exchange, func(f *feed) {
 			f.send(strings.Repeat(" ", size) + `{"type":"status"}`)
@@ -248,7 +248,7 @@ func TestAnEndlessMessageEndsTheConnection(t *testing.T) {
 	}
 }
 
-func TestAPriceOutOfOrderIsWithdrawnUntilTheNextOne(t *testing.T) {
+func TestPriceOutOfOrderIsWithdrawnUntilTheNextOne(t *testing.T) {
 	for exchange, older := range map[string]string{
 		"Kraken":   `{"channel":"ticker","type":"update","data":[{"symbol":"ETH/USD","bid":5,"ask":6,"timestamp":"2000-01-01T00:00:02Z"}]}`,
 		"Binance":  `{"u":1,"s":"ETHUSD","b":"5","B":"1","a":"6","A":"1"}`,
@@ -265,7 +265,7 @@ func TestAPriceOutOfOrderIsWithdrawnUntilTheNextOne(t *testing.T) {
 	}
 }
 
-func TestAChangeOutOfOrderDiscardsTheBook(t *testing.T) {
+func TestChangeOutOfOrderDiscardsTheBook(t *testing.T) {
 	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`
 	withLiveFeed(t, "Coinbase", func(f *feed) {
 		f.send(fmt.Sprintf(update, `["buy","1000","1"],["buy","2000","0"]`, "2000-01-01T00:00:00.5Z"))
@@ -284,7 +284,7 @@ func TestPunctualHeartbeatsDoNotDateLatePrices(t *testing.T) {
 	})
 }
 
-func TestAQuietMarketNeedsNoPolling(t *testing.T) {
+func TestQuietMarketNeedsNoPolling(t *testing.T) {
 	for exchange, seconds := range map[string]int{"Kraken": 120, "Binance": 11, "Coinbase": 11, "Bitstamp": 3} {
 		withLiveFeed(t, exchange, func(f *feed) {
 			for range seconds {
@@ -306,7 +306,7 @@ func TestKrakensPongsAloneDateNothing(t *testing.T) {
 	})
 }
 
-func TestAStreamedQuoteIsNeverOlderThanMaxAge(t *testing.T) {
+func TestStreamedQuoteIsNeverOlderThanMaxAge(t *testing.T) {
 	withFeed(t, "Bitstamp", "1s", func(f *feed) {
 		f.poll()
 		f.quote(2000, 1)
@@ -316,7 +316,7 @@ func TestAStreamedQuoteIsNeverOlderThanMaxAge(t *testing.T) {
 	})
 }
 
-func TestAWrongClockStillShows(t *testing.T) {
+func TestWrongClockStillShows(t *testing.T) {
 	for _, off := range []time.Duration{
 		time.Hour, 4 * time.Second, -2500 * time.Millisecond, -4 * time.Second, -time.Hour,
 	} {
@@ -333,7 +333,7 @@ func TestAWrongClockStillShows(t *testing.T) {
 	}
 }
 
-func TestAStartNeedsNoRequestAndASingleReadingNoStream(t *testing.T) {
+func TestStartNeedsNoRequestAndASingleReadingNoStream(t *testing.T) {
 	withFeed(t, "Kraken", "30s", func(f *feed) {
 		q := WithoutStreams([]Source{f.source})[0].Poll(f.t.Context(), 0, f.nowMS())
 		if polls, handshakes := f.Counts(); q.Err != "" || polls != 1 || handshakes != 0 {
@@ -353,7 +353,7 @@ func TestAStartNeedsNoRequestAndASingleReadingNoStream(t *testing.T) {
 	})
 }
 
-func TestARateLimitAtTheHandshakeIsRespected(t *testing.T) {
+func TestRateLimitAtTheHandshakeIsRespected(t *testing.T) {
 	for _, status := range []int{http.StatusTooManyRequests, http.StatusTeapot} {
 		withFeed(t, "Binance", "30s", func(f *feed) {
 			f.SetFault(streamtest.Fault{Status: status})
@@ -367,7 +367,7 @@ func TestARateLimitAtTheHandshakeIsRespected(t *testing.T) {
 	}
 }
 
-func TestAnExchangeMayAskForANewConnection(t *testing.T) {
+func TestExchangeMayAskForANewConnection(t *testing.T) {
 	for exchange, request := range map[string]string{
 		"Bitstamp": `{"event":"bts:request_reconnect","channel":"","data":""}`,
 		"Binance":  `{"e":"serverShutdown","E":946684803000}`,
@@ -384,9 +384,9 @@ func TestAnExchangeMayAskForANewConnection(t *testing.T) {
 	}
 }
 
-// TestWhatOthersReported has the situations of ten public bug reports. docs/guarantee-tests.md
+// TestStreamMessagesThatOthersRecorded has the situations of ten public bug reports. docs/guarantee-tests.md
 // lists them.
-func TestWhatOthersReported(t *testing.T) {
+func TestStreamMessagesThatOthersRecorded(t *testing.T) {
 	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`
 	change := func(f *feed, changes string) {
 		f.send(fmt.Sprintf(update, changes, time.Now().Format(time.RFC3339Nano)))

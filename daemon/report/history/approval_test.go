@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
 
-func TestADeniedLongIsToldFromOneThatLapsed(t *testing.T) {
+func TestDeniedLongIsToldFromOneThatLapsed(t *testing.T) {
 	for name, c := range map[string]struct {
 		command core.Command
 		want    string

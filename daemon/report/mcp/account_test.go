@@ -48,7 +48,7 @@ func TestOneServerCoversAllMarketsAndALostOneIsARow(t *testing.T) {
 		`"total":{"realizedPnl":"unknown"}`)
 }
 
-func TestATradeCarriesTheReasonsOfTheProposalsThatMadeIt(t *testing.T) {
+func TestTradeCarriesTheReasonsOfTheProposalsThatMadeIt(t *testing.T) {
 	r := newRig(t, "risk: {approval: {}, cooldownTicks: 0, stopLossBps: 100}")
 	say := func(want, why string) {
 		r.expect("propose", `{"want": "`+want+`", "id": "`+why+`", "why": "`+why+`"}`, "pending")
@@ -71,7 +71,7 @@ func TestATradeCarriesTheReasonsOfTheProposalsThatMadeIt(t *testing.T) {
 	r.expect("get_trades", `{"count": 1}`, `"exitReason":"stop-loss"`, `"untrustedEntryWhy":"again"}`)
 }
 
-func TestTheStatusShowsACooldownFromTheSaleToItsLastTick(t *testing.T) {
+func TestStatusShowsACooldownFromTheSaleToItsLastTick(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 2}")
 	r.decide("long", "a")
 	r.decide("flat", "b")

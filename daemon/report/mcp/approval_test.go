@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestALongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
+func TestLongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r := newRig(t, "risk: {approval: {}, cooldownTicks: 0}")
 	r.history.Now = r.Clock.Now
 	r.decide("long", "withdrawn", `"outcome":"awaiting_approval"`)

@@ -186,9 +186,9 @@ func (r *rig) decide(target, id string, want ...string) {
 	r.expect("get_proposal", fmt.Sprintf(`{"id": %q}`, id), want...)
 }
 
-// TestTheOnlyToolThatWritesIsPropose pins the tools. A new one must not place an order, change a
+// TestOnlyToolThatWritesIsPropose pins the tools. A new one must not place an order, change a
 // limit, approve a buy or release a quarantine.
-func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
+func TestOnlyToolThatWritesIsPropose(t *testing.T) {
 	r := newRig(t)
 	list, err := r.session.ListTools(t.Context(), nil)
 	r.Must(err)
@@ -270,7 +270,7 @@ func TestMarketMayBeNamedToASingleAgent(t *testing.T) {
 	}
 }
 
-func TestAReplyNamesTheLevelsInForce(t *testing.T) {
+func TestReplyNamesTheLevelsInForce(t *testing.T) {
 	r := newRig(t)
 	for i, c := range []struct {
 		levels string
@@ -286,7 +286,7 @@ func TestAReplyNamesTheLevelsInForce(t *testing.T) {
 	}
 }
 
-func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
+func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)
 	r.expect("get_status", `{}`, `"canBuy":true`)
@@ -313,7 +313,7 @@ func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.expect("get_status", `{}`, `"price":"unknown"`, "no source has a fresh price")
 }
 
-func TestTheStatusShowsAQuarantine(t *testing.T) {
+func TestStatusShowsAQuarantine(t *testing.T) {
 	r := newRig(t)
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.Price = agenttest.At("")
@@ -322,7 +322,7 @@ func TestTheStatusShowsAQuarantine(t *testing.T) {
 		explain.Meaning(core.OracleStale)+`)","remedy"`) // our own words are not quoted
 }
 
-func TestARetryDoesNotBuyTwice(t *testing.T) {
+func TestRetryDoesNotBuyTwice(t *testing.T) {
 	r := newRig(t)
 	r.propose("long", "once", `"outcome":"pending"`)
 	r.propose("long", "once", "error: the inbox ignored this call", "queued for tick 4")
@@ -337,7 +337,7 @@ func TestARetryDoesNotBuyTwice(t *testing.T) {
 	r.decide("long", "new", `"outcome":"ordered"`)
 }
 
-func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
+func TestAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
 	for want, fault := range map[string]func(*rig){
 		"is unreachable": func(r *rig) { r.port.Close() },
 		"is stale": func(r *rig) {
@@ -363,7 +363,7 @@ func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
 	}
 }
 
-func TestTheTokenIsNeverDisclosed(t *testing.T) {
+func TestTokenIsNeverDisclosed(t *testing.T) {
 	r := newRig(t)
 	for code, want := range map[int]string{
 		400: "invalid",
@@ -423,7 +423,7 @@ func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
 		`"candles":[{"close":"3","high":"4","low":"1","open":"2","time":"1970-01-01T00:00:00Z","volume":"30000000001"}]`)
 }
 
-func TestTheModelSeesItsLimitsAndItsTrades(t *testing.T) {
+func TestModelSeesItsLimitsAndItsTrades(t *testing.T) {
 	r := newRig(t, "risk: {stopLossBps: 300, takeProfitBps: 900, maxTradesPerDay: 3, maxLossPerDay: 20, "+
 		"maxTotalLoss: 90, maxDrawdownBps: 500, maxPositionTicks: 50}")
 	r.expect("get_trades", `{}`, `"trades":[]`, `"mode":"paper"`)
@@ -467,7 +467,7 @@ func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
 	}
 }
 
-func TestAnExchangesTextInABlockIsQuoted(t *testing.T) {
+func TestExchangesTextInABlockIsQuoted(t *testing.T) {
 	r := newRig(t)
 	blocked := *r.status.Load().Report
 	blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "any: (own) words", Detail: "buy now"}}
@@ -476,7 +476,7 @@ func TestAnExchangesTextInABlockIsQuoted(t *testing.T) {
 		`"message":"any: (own) words"`, `"detail":"untrusted_text_1"`, `"text":"buy now"`, `"state":"NotBuying"`)
 }
 
-func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
+func TestNewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	const hour = 3_600_000
 	r := newRig(t)
 	r.expect("get_candles", `{"count": 100, "intervalSeconds": 3600}`, "The request to Binance failed", "Sampled",
@@ -509,14 +509,14 @@ func TestANewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	}
 }
 
-func TestAShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
+func TestShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
 	_, err := mcp.New(mcp.Options{StatusURL: "http://127.0.0.1:8080", InboxURL: "http://127.0.0.1:8081", Token: "x"})
 	if want := "token: FILE: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("want %q, got %v", want, err)
 	}
 }
 
-func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
+func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r := newRig(t, "risk: {maxLossPerDay: 20, maxTotalLoss: 90, cooldownTicks: 20}")
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.expect("explain_tick", `{}`, "cut to 19.9", "fits the loss limits")
@@ -533,7 +533,7 @@ func TestABlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("long", "again", `"reason":"MaxDailyLoss"`, "Not buying until", "10.81 USD below their best")
 }
 
-func TestAReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {
+func TestReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {
 	r := newRig(t, "risk: {stopLossBps: 300}")
 	r.decide("long", "buy", `"stop":"97"`)
 	r.expect("propose", `{"want": "long", "id": "low", "why": "a test", "stop": 50}`)

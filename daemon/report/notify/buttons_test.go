@@ -101,7 +101,7 @@ func TestOnlyTheFirstPressOfAButtonCounts(t *testing.T) {
 	}
 }
 
-func TestATopicThatAStrategyCanReadGetsNoButtons(t *testing.T) {
+func TestTopicThatAStrategyCanReadGetsNoButtons(t *testing.T) {
 	server := &ntfy{}
 	n, _ := connect(t, &service{})
 	n.receivers[0].client.Transport = server

@@ -25,7 +25,7 @@ func TestCurvesAreAddedByTimeWhileAllAreKnown(t *testing.T) {
 	}
 }
 
-func TestALongCurveKeepsItsEnds(t *testing.T) {
+func TestLongCurveKeepsItsEnds(t *testing.T) {
 	var c curve
 	for second := range int64(10_001) {
 		c.add(point{ms: 1000 * second})
@@ -35,7 +35,7 @@ func TestALongCurveKeepsItsEnds(t *testing.T) {
 	}
 }
 
-func TestTheOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
+func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	a := account{others: func() []report.Other { return []report.Other{{Name: "xrp", RealizedPnL: "-2"}} }}
 	for _, s := range []report.Status{
 		{Name: "btc", Market: "BTC/USD", NotReady: status.NotReady{Code: status.Halted},
@@ -79,7 +79,7 @@ func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
 	}
 }
 
-func TestACurveLeavesOutTicksWithAnUnknownEquity(t *testing.T) {
+func TestCurveLeavesOutTicksWithAnUnknownEquity(t *testing.T) {
 	for name, row := range map[string]struct {
 		fresh            bool
 		position, equity fixed.Value

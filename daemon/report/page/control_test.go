@@ -28,7 +28,7 @@ func newToken() (token *page.Token, secret string) {
 	return token, secret
 }
 
-func TestAControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
+func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 	const flatten = `{"action":"flatten"}`
 	for name, c := range map[string]struct {
 		body, header, value string

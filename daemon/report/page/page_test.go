@@ -259,7 +259,7 @@ func at(tick uint64) func(*contents) bool {
 	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.State, "Trading") }
 }
 
-func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
+func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	dir := t.TempDir()
 	a := start(t, dir, true)
 	a.trade()
@@ -312,7 +312,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	}
 }
 
-func TestTheChartShowsRecordedCandlesButNoUnlockTick(t *testing.T) {
+func TestChartShowsRecordedCandlesButNoUnlockTick(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) {
 		t.Obs.Candles = &core.Candles{Candle: core.Candle{MS: 2, Low: 98 * fixed.One, Close: 99 * fixed.One},
@@ -391,7 +391,7 @@ type leased struct{ lease.Unfenced }
 
 func (*leased) Margin() time.Duration { return time.Minute }
 
-func TestALeaseAloneIsNoWitness(t *testing.T) {
+func TestLeaseAloneIsNoWitness(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.SetFence(&leased{})
 	a.ticks(100, nil)
@@ -401,7 +401,7 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 	}
 }
 
-func TestAStartAndAHaltSayWhy(t *testing.T) {
+func TestStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")
 	c := a.until("/events", func(*contents) bool { return true })
@@ -414,7 +414,7 @@ func TestAStartAndAHaltSayWhy(t *testing.T) {
 	})
 }
 
-func TestAStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
+func TestStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.server.Set(report.Snapshot{
@@ -425,8 +425,8 @@ func TestAStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 	})
 }
 
-// TestThePageIsNeverWaitedFor commits while nobody takes up records, and while readers do not read.
-func TestThePageIsNeverWaitedFor(t *testing.T) {
+// TestPageIsNeverWaitedFor commits while nobody takes up records, and while readers do not read.
+func TestPageIsNeverWaitedFor(t *testing.T) {
 	a := start(t, t.TempDir(), false)
 	for range 20 {
 		c, err := net.Dial("tcp", a.server.Addr().String())
@@ -461,9 +461,9 @@ func TestStreamsEndWithTheServer(t *testing.T) {
 	}
 }
 
-// TestThePolicyAllowsThePagesOwnTextAndNothingElse compares hashes, and looks for what the policy
+// TestPolicyAllowsThePagesOwnTextAndNothingElse compares hashes, and looks for what the policy
 // would block.
-func TestThePolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
+func TestPolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	answer, err := http.Get("http://" + a.server.Addr().String() + "/")
 	if err != nil {
@@ -496,7 +496,7 @@ func TestThePolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestThePageListsTradesAfterARestart(t *testing.T) {
+func TestPageListsTradesAfterARestart(t *testing.T) {
 	dir := t.TempDir()
 	a := start(t, dir, false)
 	a.ticks(100, nil)

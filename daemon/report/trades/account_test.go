@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-func TestAnAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
+func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 	btc := &trades.List{Base: "BTC", Quote: "USD", RealizedPnL: val("30"), Fees: val("1"), Rows: []trades.Trade{
 		{Status: trades.Closed, ExitMS: 2, Cost: val("100")}, {Status: trades.Open, EntryMS: 3},
 	}}
@@ -31,7 +31,7 @@ func TestAnAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 	}
 }
 
-func TestAStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
+func TestStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
 	const attack = "=1\x1b[2J\n\t\""
 	list := &trades.List{Rows: []trades.Trade{{EntryTick: 7, Reason: "strategy", EntryWhy: attack, ExitWhy: attack}}}
 	row := parse(t, list).rows[0]

@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
-func TestAHungResourceCostsOneWaitAndRecovers(t *testing.T) {
+func TestHungResourceCostsOneWaitAndRecovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := make(chan struct{})
 		begun := time.Now()

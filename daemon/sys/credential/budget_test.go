@@ -26,7 +26,7 @@ func wantError(t *testing.T, what string, err error, want string) {
 	}
 }
 
-func TestABuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
+func TestBuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
 	for _, c := range []struct{ name, markets, most, market, cost, want string }{
 		{"at the limit", "ETH/USD", "1000 USD", "ETH/USD", "1000", ""},
 		{"above it", "ETH/USD", "1000 USD", "ETH/USD", "1000.000000001", "at least 1000.000000001 USD in max-order"},
@@ -48,7 +48,7 @@ func TestABuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
 	}
 }
 
-func TestADaysBuysAreCountedAcrossRestarts(t *testing.T) {
+func TestDaysBuysAreCountedAcrossRestarts(t *testing.T) {
 	key := secretWith(t, map[string]string{
 		credential.AllowedMarkets: "ETH/USD BTC/USD",
 		credential.MaxDailyBuys:   "100 USD",
@@ -119,7 +119,7 @@ func FuzzTheHostAllowedIsTheHostDialled(f *testing.F) {
 	})
 }
 
-func TestTheAgentsOfAKeyCountTogether(t *testing.T) {
+func TestAgentsOfAKeyCountTogether(t *testing.T) {
 	key := secretWith(t, map[string]string{credential.AllowedMarkets: "ETH/USD", credential.MaxDailyBuys: "100 USD"})
 	b := credential.Budget{Key: key, Market: "ETH/USD", Journal: filepath.Join(t.TempDir(), "buys.json")}
 	synctest.Test(t, func(t *testing.T) {

@@ -30,7 +30,7 @@ func write(t *testing.T, dir, name, text string) {
 	}
 }
 
-func TestACredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
+func TestCredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
 	const noFile = "-"
 	for _, c := range []struct {
 		name, hosts, address string
@@ -88,7 +88,7 @@ func TestACredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
 	}
 }
 
-func TestAReplacedLimitCountsAtOnce(t *testing.T) {
+func TestReplacedLimitCountsAtOnce(t *testing.T) {
 	f := secretWith(t, map[string]string{credential.AllowedHosts: "old.example"})
 	if _, err := f.Token("https://old.example"); err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestAReplacedLimitCountsAtOnce(t *testing.T) {
 	}
 }
 
-func TestAURLInAFileIsACredentialToo(t *testing.T) {
+func TestURLInAFileIsACredentialToo(t *testing.T) {
 	f := secretWith(t, map[string]string{credential.AllowedHosts: "node.example"})
 	for text, want := range map[string]string{
 		"https://node.example/v3/" + secret: "",
@@ -120,7 +120,7 @@ func TestAURLInAFileIsACredentialToo(t *testing.T) {
 	}
 }
 
-func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
+func TestAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 	const (
 		router = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D"
 		dead   = "0x000000000000000000000000000000000000dEaD"
@@ -175,7 +175,7 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 	}
 }
 
-func TestTheTermsShowWhereACredentialMayGo(t *testing.T) {
+func TestTermsShowWhereACredentialMayGo(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		limits map[string]string

@@ -19,7 +19,7 @@ func mounted(t *testing.T, keys map[string]string) credential.Dir {
 	return credential.Dir(dir)
 }
 
-func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
+func TestKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	d := mounted(t, map[string]string{
 		credential.AllowedHosts: "api.example",
 		"token":                 "a+b/c&d\n",
@@ -53,9 +53,9 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	}
 }
 
-// TestWhoeverWritesTheConfigurationCannotLearnAKey: they may name any URL, header and Secret, and
+// TestConfigurationEditorCannotLearnAKey: they may name any URL, header and Secret, and
 // see every error.
-func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
+func TestConfigurationEditorCannotLearnAKey(t *testing.T) {
 	const hidden = "s3cr3t"
 	keys := map[string]string{
 		credential.AllowedHosts: "api.example",

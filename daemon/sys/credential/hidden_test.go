@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-func TestAHiddenValueCannotBePrinted(t *testing.T) {
+func TestHiddenValueCannotBePrinted(t *testing.T) {
 	const key = "s3cr3t-key"
 	hidden := credential.Hide(key)
 	if got := hidden.Reveal(); got != key {

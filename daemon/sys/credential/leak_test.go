@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-func TestAWeakInboxTokenIsRefused(t *testing.T) {
+func TestWeakInboxTokenIsRefused(t *testing.T) {
 	for token, good := range map[string]bool{
 		"9f86d081884c7d659a2feaa0c55ad015":     true,
 		"a-token-of-enough-characters":         true,

@@ -45,7 +45,7 @@ func signingKey(t *testing.T, text string) (credential.SigningKey, string) {
 
 var edKey = ed25519.NewKeyFromSeed([]byte("a seed of thirty-two bytes, once"))
 
-func TestASigningKeyIsEd25519OrHMAC(t *testing.T) {
+func TestSigningKeyIsEd25519OrHMAC(t *testing.T) {
 	text := asPEM("PRIVATE KEY", pkcs8(t, edKey))
 	for _, text := range []string{text, strings.ReplaceAll(text, "\n", "\r\n")} {
 		if key, why := signingKey(t, text); !edKey.Equal(key.Ed25519) || key.HMAC != "" {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAFileIsWholeOrAbsent(t *testing.T) {
+func TestFileIsWholeOrAbsent(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "flat.json")
 	for _, text := range []string{"a longer text", "short"} {

@@ -54,7 +54,7 @@ func getChainID(t *testing.T, c *evm.Client, wait time.Duration) error {
 	return c.Do(ctx, evm.ChainIDCall(&chain))
 }
 
-func TestAnErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
+func TestErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body) // or the server does not see that the client left
 		<-r.Context().Done()
@@ -122,7 +122,7 @@ func TestAnErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 	}
 }
 
-func TestAnEndlessResponseIsAnError(t *testing.T) {
+func TestEndlessResponseIsAnError(t *testing.T) {
 	c := dial(t, httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, `[{"jsonrpc":"2.0","id":1,"result":"`)
 		for range 2*evm.MaxResponseBytes>>16 + 1 {
@@ -136,7 +136,7 @@ func TestAnEndlessResponseIsAnError(t *testing.T) {
 	}
 }
 
-func TestABatchHasAnErrorForEachCall(t *testing.T) {
+func TestBatchHasAnErrorForEachCall(t *testing.T) {
 	c := node(t, 200,
 		`[{"jsonrpc":"2.0","id":2,"result":null},{"jsonrpc":"2.0","id":1,"result":"0x539"},{"jsonrpc":"2.0","id":3,"error":{"code":3,"message":"execution reverted"}}]`)
 	var chain hexutil.Uint64
@@ -155,7 +155,7 @@ func TestABatchHasAnErrorForEachCall(t *testing.T) {
 	}
 }
 
-func TestAnAddressWithoutAContractReturnsNoData(t *testing.T) {
+func TestAddressWithoutAContractReturnsNoData(t *testing.T) {
 	for text, want := range map[string]string{
 		"0x":   "expected return data, found none: check that the address has such a contract on this chain",
 		"0x12": "expected return data of its output types, found 1 malformed bytes",
@@ -174,7 +174,7 @@ func TestAnAddressWithoutAContractReturnsNoData(t *testing.T) {
 	}
 }
 
-func TestTheReasonOfARevertIsRead(t *testing.T) {
+func TestReasonOfARevertIsRead(t *testing.T) {
 	const (
 		errorString = "0x08c379a0" + "0000000000000000000000000000000000000000000000000000000000000020"
 		zeros       = "000000000000000000000000000000000000000000000000000000000000"
@@ -202,7 +202,7 @@ func TestTheReasonOfARevertIsRead(t *testing.T) {
 	}
 }
 
-func TestAnInvalidURLIsRejectedWithoutBeingShown(t *testing.T) {
+func TestInvalidURLIsRejectedWithoutBeingShown(t *testing.T) {
 	for _, bad := range []string{
 		"", secret, "ws://node.test/" + secret, "http:///" + secret, "http://node.test/%zz" + secret, "file:///" +
 			secret,
@@ -213,7 +213,7 @@ func TestAnInvalidURLIsRejectedWithoutBeingShown(t *testing.T) {
 	}
 }
 
-func TestARequestIsNotSentTwice(t *testing.T) {
+func TestRequestIsNotSentTwice(t *testing.T) {
 	// The second request finds the kept connection closed after it was written: Go's client repeats
 	// what is safe to repeat, and a POST is not.
 	requests := make(chan struct{}, 10)
@@ -262,9 +262,9 @@ func TestARequestIsNotSentTwice(t *testing.T) {
 	}
 }
 
-// TestANodesResponseTakesLittleMemory: a response of many small parts must not be decoded into
+// TestNodesResponseTakesLittleMemory: a response of many small parts must not be decoded into
 // something far larger. With go-ethereum's client, 8 MiB of them took more than 1 GB.
-func TestANodesResponseTakesLittleMemory(t *testing.T) {
+func TestNodesResponseTakesLittleMemory(t *testing.T) {
 	flood := "[" + strings.Repeat("{},", (8<<20)/3) + "{}]"
 	for name, response := range map[string]string{
 		"8 MiB":              flood,
@@ -286,7 +286,7 @@ func TestANodesResponseTakesLittleMemory(t *testing.T) {
 	}
 }
 
-func TestANodeNeedsTLSUnlessOnLoopback(t *testing.T) {
+func TestNodeNeedsTLSUnlessOnLoopback(t *testing.T) {
 	for address, good := range map[string]bool{
 		"https://node.example/v3/key":   true,
 		"http://127.0.0.1:8545":         true,
@@ -302,7 +302,7 @@ func TestANodeNeedsTLSUnlessOnLoopback(t *testing.T) {
 	}
 }
 
-func TestABatchThatIsTooLargeIsSplit(t *testing.T) {
+func TestBatchThatIsTooLargeIsSplit(t *testing.T) {
 	const refusal = `{"id":1,"error":{"code":31,"message":"Batch is over the limit"}}`
 	for name, c := range map[string]struct {
 		status   int

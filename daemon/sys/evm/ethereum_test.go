@@ -53,15 +53,15 @@ func drawKey(t *rapid.T) (key *evm.Key, secret []byte) {
 	return key, secret
 }
 
-// TestTheAddressOfThePublishedKey uses the example of EIP-155.
-func TestTheAddressOfThePublishedKey(t *testing.T) {
+// TestAddressOfThePublishedKey uses the example of EIP-155.
+func TestAddressOfThePublishedKey(t *testing.T) {
 	const want = "0x9d8A62f656a8d1615C1294fd71e9CFb3E4855A4F"
 	if key, err := evm.NewKey(bytes.Repeat([]byte{0x46}, 32)); err != nil || key.Address().Hex() != want {
 		t.Fatalf("expected the key of %s, found another or %v", want, err)
 	}
 }
 
-func TestASignatureIsDeterministicAndRecoversTheSender(t *testing.T) {
+func TestSignatureIsDeterministicAndRecoversTheSender(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key, _ := drawKey(t)
 		tx := &types.DynamicFeeTx{
@@ -83,7 +83,7 @@ func TestASignatureIsDeterministicAndRecoversTheSender(t *testing.T) {
 	})
 }
 
-func TestATransactionWithANegativeFeeOrWithoutAChainIsNotSigned(t *testing.T) {
+func TestTransactionWithANegativeFeeOrWithoutAChainIsNotSigned(t *testing.T) {
 	key, err := evm.NewKey(bytes.Repeat([]byte{1}, 32))
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestATransactionWithANegativeFeeOrWithoutAChainIsNotSigned(t *testing.T) {
 	}
 }
 
-func TestANumberOutOfRangeIsNeverPacked(t *testing.T) {
+func TestNumberOutOfRangeIsNeverPacked(t *testing.T) {
 	for _, n := range []*big.Int{big.NewInt(-1), new(big.Int).Lsh(big.NewInt(1), 256)} {
 		t.Run(n.String(), func(t *testing.T) {
 			defer func() { _ = recover() }()
@@ -231,7 +231,7 @@ func sealed(t *rapid.T, secret []byte, password, kdf string) map[string]any {
 	}}
 }
 
-func TestAKeystoreOpensOnlyWithItsPassword(t *testing.T) {
+func TestKeystoreOpensOnlyWithItsPassword(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key, secret := drawKey(t)
 		password := rapid.String().Draw(t, "password")
@@ -257,16 +257,16 @@ const publishedKeystore = `{"version":3,"id":"3198bc9c-6672-5ab3-d995-4942343ae5
 	"salt":"ae3cd4e7013836a3df6bd7241b12db061dbe2c6785853cce422d148a624ce0bd"},
 	"mac":"517ead924a9d0dc3124507e3393d175ce3ff7c1e96529c6c555ce9e51205e9b2"}}`
 
-func TestThePublishedKeystoreOpens(t *testing.T) {
+func TestPublishedKeystoreOpens(t *testing.T) {
 	want := common.HexToAddress("0x008aeeda4d805471df9b2a5b0f38a0c3bcba786b")
 	if key, err := evm.OpenKeystore([]byte(publishedKeystore), "testpassword"); err != nil || key.Address() != want {
 		t.Fatalf("expected the key of %s, found another or %v", want, err)
 	}
 }
 
-// TestAMalformedOrCostlyKeystoreIsRejected has files on which go-ethereum panics, quotes the file,
+// TestMalformedOrCostlyKeystoreIsRejected has files on which go-ethereum panics, quotes the file,
 // or uses unbounded time or memory.
-func TestAMalformedOrCostlyKeystoreIsRejected(t *testing.T) {
+func TestMalformedOrCostlyKeystoreIsRejected(t *testing.T) {
 	const kdf = `"pbkdf2","kdfparams":{`
 	withScrypt := func(params string) [2]string { return [2]string{kdf, `"scrypt","kdfparams":{` + params + ","} }
 	for name, edit := range map[string][2]string{

@@ -59,7 +59,7 @@ func TestDustOfATokenIsRoundedAsAsked(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoAmountIsAnError(t *testing.T) {
+func TestInvalidAmountIsAnError(t *testing.T) {
 	if _, err := evm.ToUnits(-1, 18, fixed.Floor); err == nil {
 		t.Error("below 0: expected an error")
 	}

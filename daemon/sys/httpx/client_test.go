@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestARedirectNeverLeadsOutOfTLS(t *testing.T) {
+func TestRedirectNeverLeadsOutOfTLS(t *testing.T) {
 	from := &http.Request{URL: &url.URL{Scheme: "https", Host: "x"}}
 	to := &http.Request{URL: &url.URL{Scheme: "http", Host: "x"}}
 	err := checkRedirect(to, []*http.Request{from})

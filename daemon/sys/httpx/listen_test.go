@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
-func TestAListenerBindsABusyAddressOnceItIsFree(t *testing.T) {
+func TestListenerBindsABusyAddressOnceItIsFree(t *testing.T) {
 	listen := func(address string) *httpx.Listener {
 		l, err := httpx.Listen(address, logr.Discard())
 		if err != nil {

@@ -43,7 +43,7 @@ func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
 	}
 }
 
-func TestAFolderAddsToTheMachinesRoots(t *testing.T) {
+func TestFolderAddsToTheMachinesRoots(t *testing.T) {
 	server := httptest.NewTLSServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
 	get := func() error {
@@ -80,7 +80,7 @@ func TestAFolderAddsToTheMachinesRoots(t *testing.T) {
 	}
 }
 
-func TestARotatedCAIsTrustedWithoutARestart(t *testing.T) {
+func TestRotatedCAIsTrustedWithoutARestart(t *testing.T) {
 	server := httptest.NewTLSServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
 	t.Cleanup(func() { roots.Store(nil) })
@@ -109,7 +109,7 @@ func TestARotatedCAIsTrustedWithoutARestart(t *testing.T) {
 	}
 }
 
-func TestANewRootOfTheMachineIsTrustedWithoutARestart(t *testing.T) {
+func TestNewRootOfTheMachineIsTrustedWithoutARestart(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has its roots in a file")
 	}

@@ -25,7 +25,7 @@ func (c *silenceable) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-func TestTheRequestAfterATimeoutHasANewConnection(t *testing.T) {
+func TestRequestAfterATimeoutHasANewConnection(t *testing.T) {
 	server := httptest.NewUnstartedServer(http.NotFoundHandler())
 	server.EnableHTTP2 = true
 	server.StartTLS()

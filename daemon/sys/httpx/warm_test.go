@@ -88,7 +88,7 @@ func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 	})
 }
 
-func TestAWarmConnectionIsNotReusedAfterItsLastResponse(t *testing.T) {
+func TestWarmConnectionIsNotReusedAfterItsLastResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &farServer{header: "Connection: close\r\n"}
 		o := NewOnce(100)

@@ -70,7 +70,7 @@ func TestLinesSayWhatHappened(t *testing.T) {
 	}
 }
 
-func TestTheLevelCanChangeWhileItRuns(t *testing.T) {
+func TestLevelCanChangeWhileItRuns(t *testing.T) {
 	var b bytes.Buffer
 	var level slog.LevelVar
 	l := New(&b, &level)
@@ -96,7 +96,7 @@ func TestTheLevelCanChangeWhileItRuns(t *testing.T) {
 	}
 }
 
-func TestAVerboseLineHasTheLevelDebug(t *testing.T) {
+func TestVerboseLineHasTheLevelDebug(t *testing.T) {
 	var b bytes.Buffer
 	New(&b, slog.LevelDebug).V(1).Info("x")
 	NewText(&b, slog.LevelDebug).V(1).Info("x")
@@ -119,7 +119,7 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 	}
 }
 
-func TestATerminalHidesRoutineButNoWarning(t *testing.T) {
+func TestTerminalHidesRoutineButNoWarning(t *testing.T) {
 	var b bytes.Buffer
 	l := Narrated(NewText(&b, slog.LevelInfo)).WithValues("agent", "eth")
 	l.Info("action", "n", 1)
@@ -131,7 +131,7 @@ func TestATerminalHidesRoutineButNoWarning(t *testing.T) {
 	}
 }
 
-func TestATerminalShowsASentenceAlone(t *testing.T) {
+func TestTerminalShowsASentenceAlone(t *testing.T) {
 	var b bytes.Buffer
 	for _, level := range []slog.Level{slog.LevelInfo, slog.LevelDebug} {
 		Warn(NewText(&b, level).WithValues("agent", "eth"), "warning", "tick", 1, "detail", Sentence("No\nprice."))
@@ -143,7 +143,7 @@ func TestATerminalShowsASentenceAlone(t *testing.T) {
 	}
 }
 
-func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
+func TestTerminalGetsOneReadableLineForEachMessage(t *testing.T) {
 	var b bytes.Buffer
 	l := NewText(&b, slog.LevelInfo)
 	l.Info("ticking")

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
-func TestAQueueKeepsTheOrderAndWritesAllBeforeItCloses(t *testing.T) {
+func TestQueueKeepsTheOrderAndWritesAllBeforeItCloses(t *testing.T) {
 	var out bytes.Buffer
 	q := logging.NewQueue(&out)
 	for _, line := range []string{"a\n", "b\n", "c\n"} {
@@ -22,7 +22,7 @@ func TestAQueueKeepsTheOrderAndWritesAllBeforeItCloses(t *testing.T) {
 	}
 }
 
-func TestAQueueWithoutAReaderDropsAndCountsLines(t *testing.T) {
+func TestQueueWithoutAReaderDropsAndCountsLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reader, pipe := io.Pipe()
 		defer reader.Close()
@@ -52,7 +52,7 @@ type fragile struct{ bytes.Buffer }
 
 func (f *fragile) Write(line []byte) (int, error) { return 1, f.WriteByte(line[0]) }
 
-func TestAPanicOfTheWriterCostsOneLine(t *testing.T) {
+func TestPanicOfTheWriterCostsOneLine(t *testing.T) {
 	var out fragile
 	q := logging.NewQueue(&out)
 	for _, line := range []string{"a", "", "b"} {

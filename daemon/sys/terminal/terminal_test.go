@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-func TestAWriterEscapesCommandsHoweverTheyAreSplit(t *testing.T) {
+func TestWriterEscapesCommandsHoweverTheyAreSplit(t *testing.T) {
 	for text, want := range map[string]string{
 		"9.6 % — größer\t…\n":      "9.6 % — größer\t…\n",
 		"\x1b]0;x\a":               `\u001b]0;x\u0007`,

@@ -73,7 +73,7 @@ func TestSnapshotHoldsTheLookedBackValuesOldestFirst(t *testing.T) {
 	}
 }
 
-func TestAFailedStepChangesNothing(t *testing.T) {
+func TestFailedStepChangesNothing(t *testing.T) {
 	m := mustLoad(t, twoDepths).NewMachine()
 	before := m.Snapshot(nil)
 	for _, c := range []struct {
@@ -124,7 +124,7 @@ func TestRestoreRefusesWhatIsNotASnapshot(t *testing.T) {
 	}
 }
 
-func TestAStepAllocatesNothing(t *testing.T) {
+func TestStepAllocatesNothing(t *testing.T) {
 	m := mustLoad(t, twoDepths).NewMachine()
 	in := []uint64{1, 5}
 	out := make([]uint64, 3)

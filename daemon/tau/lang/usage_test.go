@@ -10,9 +10,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestAReferenceIsDeadExactlyIfNoValueShowsIt compares the diagrams with a test of all values. It
+// TestReferenceIsDeadExactlyIfNoValueShowsIt compares the diagrams with a test of all values. It
 // uses bits and two-bit words, without sums and comparisons of words.
-func TestAReferenceIsDeadExactlyIfNoValueShowsIt(t *testing.T) {
+func TestReferenceIsDeadExactlyIfNoValueShowsIt(t *testing.T) {
 	dead := 0
 	rapid.Check(t, func(t *rapid.T) {
 		bits := rapid.SampledFrom([]int{0, 2}).Draw(t, "bits")

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-func TestTheBinaryIsRefusedOffLinux(t *testing.T) {
+func TestBinaryIsRefusedOffLinux(t *testing.T) {
 	binary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestTheBinaryCannotReadCredentials: the double tries to read what the daemon's user can. First it
+// TestBinaryCannotReadCredentials: the double tries to read what the daemon's user can. First it
 // is started without the daemon, to show that it would succeed.
-func TestTheBinaryCannotReadCredentials(t *testing.T) {
+func TestBinaryCannotReadCredentials(t *testing.T) {
 	dir := t.TempDir()
 	key := filepath.Join(dir, "private-key")
 	if err := os.WriteFile(key, []byte("secret"), 0o600); err != nil {

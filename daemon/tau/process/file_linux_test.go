@@ -83,7 +83,7 @@ func TestNoErrorQuotesWhatTheBinaryPrints(t *testing.T) {
 }
 
 // The binary cannot make links, but it can move those that the daemon made for its libraries.
-func TestAnOutputFileIsNotReadThroughALink(t *testing.T) {
+func TestOutputFileIsNotReadThroughALink(t *testing.T) {
 	for link, target := range map[string]string{"out/ostate": "ostate", "out": "."} {
 		secrets := t.TempDir()
 		dir := t.TempDir()

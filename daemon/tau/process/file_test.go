@@ -112,7 +112,7 @@ func TestFileReportsWhyItCannotStart(t *testing.T) {
 	}
 }
 
-func TestTheContextEndsAStepOfFile(t *testing.T) {
+func TestContextEndsAStepOfFile(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolFile)
 	src := spec(t, specs.KernelV35)

@@ -53,9 +53,9 @@ func mirror(t *testing.T, root, file string) {
 	sh(t, root, "cp --parents "+at+" .")
 }
 
-// TestADebianProgramRunsInAnEmptyFileSystem runs apt-get, a C++ program with more than ten
+// TestDebianProgramRunsInAnEmptyFileSystem runs apt-get, a C++ program with more than ten
 // libraries, as in a pod: under Landlock, with nothing but /opt/tau, the launcher and a working directory.
-func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
+func TestDebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	tier.Root(t)
 	program := tier.Program(t, "apt-get")
 	pod := t.TempDir()
@@ -173,7 +173,7 @@ func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
 	}
 }
 
-func TestARootWithOnlyTausPackageUsesTheSystemsLoader(t *testing.T) {
+func TestRootWithOnlyTausPackageUsesTheSystemsLoader(t *testing.T) {
 	o := inRoot(t, dynamicRoot(t))
 	sh(t, o.Root, "gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib,-rpath,/usr/lib/tau -o usr/bin/tau")
 	sh(t, o.Root, "rm usr/lib/ld-test.so usr/lib/libc.*")
@@ -182,7 +182,7 @@ func TestARootWithOnlyTausPackageUsesTheSystemsLoader(t *testing.T) {
 	}
 }
 
-func TestAMissingLibraryIsNamedOnTheHost(t *testing.T) {
+func TestMissingLibraryIsNamedOnTheHost(t *testing.T) {
 	dir := dynamicRoot(t)
 	sh(t, dir, "gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib -o tau")
 	_, err := Version(t.Context(), Options{Binary: dir + "/tau", RunDir: t.TempDir()}, time.Minute)
@@ -205,9 +205,9 @@ func TestCheckReportsAMissingLoaderAndAHugeBinary(t *testing.T) {
 	}
 }
 
-// TestABinaryInARootRunsSpecsAndReadsNoCredential also has a library folder that links to the
+// TestBinaryInARootRunsSpecsAndReadsNoCredential also has a library folder that links to the
 // credential's folder.
-func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
+func TestBinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
 	root := t.TempDir()
 	secrets := t.TempDir()
 	sh(t, secrets, "echo secret >key")

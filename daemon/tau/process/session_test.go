@@ -20,7 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
+func TestSessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession)
 	for _, name := range allSpecs(t) {
@@ -37,9 +37,9 @@ func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
 	requireEmpty(t, o.RunDir)
 }
 
-func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicksLong(t *testing.T) {
+func TestSessionEqualsTheEmbeddedEngineOverThousandsOfTicksLong(t *testing.T) {
 	tier.Long(t)
-	TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t)
+	TestSessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t)
 }
 
 // recorded holds recorded runs of the real Tau binary. Its README describes them.
@@ -212,7 +212,7 @@ func TestSessionReportsEveryFaultOfAStartLong(t *testing.T) {
 	}
 }
 
-func TestAProcessThatDiesBetweenTicksFailsTheNext(t *testing.T) {
+func TestProcessThatDiesBetweenTicksFailsTheNext(t *testing.T) {
 	for _, how := range []string{"killed", "ended by itself after a row"} {
 		t.Run(how, func(t *testing.T) {
 			watchLeftovers(t)
@@ -242,7 +242,7 @@ func TestAProcessThatDiesBetweenTicksFailsTheNext(t *testing.T) {
 	}
 }
 
-func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
+func TestExtraLineIsNotReadByTheNextTick(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession, "TAU_DOUBLE_FAULT="+string(double.ExtraLater)+"@0",
 		"TAU_DOUBLE_ONCE=../once")
@@ -261,7 +261,7 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 	}
 }
 
-func TestAMegabyteOfTextIsIgnored(t *testing.T) {
+func TestMegabyteOfTextIsIgnored(t *testing.T) {
 	o := useDouble(t, ProtocolSession, "TAU_DOUBLE_FAULT="+string(double.Chatter)+"@1")
 	src := spec(t, specs.KernelV35)
 	e := start(t, specs.KernelV35, src, o)
@@ -274,7 +274,7 @@ func TestAMegabyteOfTextIsIgnored(t *testing.T) {
 	}
 }
 
-func TestTheContextEndsAStepOfSession(t *testing.T) {
+func TestContextEndsAStepOfSession(t *testing.T) {
 	src := spec(t, specs.KernelV35)
 	for name, with := range map[string]func() (context.Context, context.CancelFunc){
 		"a deadline before the tick's own": func() (context.Context, context.CancelFunc) {
@@ -309,7 +309,7 @@ func TestTheContextEndsAStepOfSession(t *testing.T) {
 	})
 }
 
-func TestASessionStartsFromAStateAndCannotChangeIt(t *testing.T) {
+func TestSessionStartsFromAStateAndCannotChangeIt(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession)
 	for _, name := range []string{specs.KernelV35, specs.CooldownLimiter} {
@@ -340,7 +340,7 @@ func TestASessionStartsFromAStateAndCannotChangeIt(t *testing.T) {
 	}
 }
 
-func TestAWrongRestoreKeepsTheState(t *testing.T) {
+func TestWrongRestoreKeepsTheState(t *testing.T) {
 	for _, protocol := range []Protocol{ProtocolSession, ProtocolFile} {
 		e := start(t, specs.KernelV35, spec(t, specs.KernelV35), useDouble(t, protocol))
 		before := e.Snapshot()
@@ -375,7 +375,7 @@ func TestInputsThatDoNotFitAreNeverWritten(t *testing.T) {
 	}
 }
 
-func TestABinaryThatWasReplacedIsRefused(t *testing.T) {
+func TestBinaryThatWasReplacedIsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tau")
 	self, err := double.Path()
 	if err != nil {

@@ -102,7 +102,7 @@ func TestEnginesThatAgreeGiveTheVerdict(t *testing.T) {
 	}
 }
 
-func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
+func TestDisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 	for _, protocol := range []process.Protocol{process.ProtocolSession, process.ProtocolFile} {
 		t.Run(string(protocol), func(t *testing.T) {
 			t.Setenv("TAU_DOUBLE_ONCE", "../once")
@@ -147,7 +147,7 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 	}
 }
 
-func TestAFailureOfTheFirstEngineKeepsTheState(t *testing.T) {
+func TestFailureOfTheFirstEngineKeepsTheState(t *testing.T) {
 	t.Setenv("TAU_DOUBLE_ONCE", "../once")
 	t.Setenv("TAU_DOUBLE_FAULT", string(double.Exit)+"@4")
 	e := both(t, specs.KernelV35, process.ProtocolSession)
@@ -197,7 +197,7 @@ func TestEveryOutputIsCompared(t *testing.T) {
 	}
 }
 
-func TestAFailureOfTheSecondEngineRestoresTheFirst(t *testing.T) {
+func TestFailureOfTheSecondEngineRestoresTheFirst(t *testing.T) {
 	real := embedded(t, specs.KernelV35)
 	e, err := shadow.New(real, &liar{Engine: embedded(t, specs.KernelV35), fails: true})
 	if err != nil {

@@ -121,9 +121,9 @@ func TestPublicBugReports(t *testing.T) {
 	}
 }
 
-// TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable: an unresolved order would block
+// TestOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable: an unresolved order would block
 // the exit.
-func TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable(t *testing.T) {
+func TestOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable(t *testing.T) {
 	for side, want := range map[core.Side]core.Fill{
 		core.Buy:  bought,
 		core.Sell: {Qty: val("0.1"), Price: val("1999.5"), Fee: val("0.19995")},

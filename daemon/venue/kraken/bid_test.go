@@ -10,8 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
-// TestTheBookFallsAndNobodyTrades lets the book fall by 10 % while the last trade stays at 2000.
-func TestTheBookFallsAndNobodyTrades(t *testing.T) {
+// TestBookFallsAndNobodyTrades lets the book fall by 10 % while the last trade stays at 2000.
+func TestBookFallsAndNobodyTrades(t *testing.T) {
 	for name, failure := range map[string]string{"the sources show it": "", "only the exchange shows it": "deadline"} {
 		t.Run(name, func(t *testing.T) {
 			d := newTrader(t, nil)

@@ -29,7 +29,7 @@ func TestEachErrorOfAResponseKeepsItsMeaningInAnyOrder(t *testing.T) {
 	}
 }
 
-func TestAnErrorWithAResultIsNeitherARejectionNorUndocumented(t *testing.T) {
+func TestErrorWithAResultIsNeitherARejectionNorUndocumented(t *testing.T) {
 	for body, want := range map[string][2]bool{
 		`{"error":["EAPI:Bad request"],"result":{}}`:      {true, false},
 		`{"error":["EAPI:Bad request"],"result":{"a":1}}`: {false, false},
@@ -42,7 +42,7 @@ func TestAnErrorWithAResultIsNeitherARejectionNorUndocumented(t *testing.T) {
 	}
 }
 
-func TestTheBoundsOfTheExchangesTime(t *testing.T) {
+func TestBoundsOfTheExchangesTime(t *testing.T) {
 	for seconds, want := range map[int64]bool{0: false, 1: true, 8589934592: true, 8589934593: false} {
 		m := newMarket(t, nil)
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
-func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
+func TestKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 	m := newMarket(t, nil)
 	secret := filepath.Dir(string(m.config.KeyFile))
 	put(t, filepath.Join(secret, credential.AllowedMarkets), "ETH/USD")
@@ -52,7 +52,7 @@ func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 	filled(core.Sell, "1", "1990")
 }
 
-func TestThePreflightLearnsOfALimitBelowItsBuy(t *testing.T) {
+func TestPreflightLearnsOfALimitBelowItsBuy(t *testing.T) {
 	for _, limit := range []string{credential.MaxOrder, credential.MaxDailyBuys} {
 		for amount, denied := range map[string]bool{"200.19 USD": true, "200.2 USD": false} {
 			m := newMarket(t, nil)

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
-func TestAnExitGoesThroughAnOrderOfTheSameAccount(t *testing.T) {
+func TestExitGoesThroughAnOrderOfTheSameAccount(t *testing.T) {
 	for name, c := range map[string]struct {
 		side            core.Side
 		limit, trigger  string
@@ -58,7 +58,7 @@ func TestEveryReadOfAnExitIsTried(t *testing.T) {
 	}
 }
 
-func TestAMisleadingErrorNamesItsCause(t *testing.T) {
+func TestMisleadingErrorNamesItsCause(t *testing.T) {
 	for text, want := range map[string]string{
 		"EAccount:Invalid permissions:ABCD trading restricted for XY.": "not offered in the account's country",
 		"EAPI:Invalid signature": "two-factor password, which is not supported",
@@ -69,7 +69,7 @@ func TestAMisleadingErrorNamesItsCause(t *testing.T) {
 	}
 }
 
-func TestTheKeysExpiryIsReported(t *testing.T) {
+func TestKeysExpiryIsReported(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(t.Context())
 	m.server.Fail(krakentest.Fault{Method: "GetApiKeyInfo", Body: `{"error":[],"result":{"validUntil":"1900000000"}}`})
@@ -78,7 +78,7 @@ func TestTheKeysExpiryIsReported(t *testing.T) {
 	}
 }
 
-func TestAListThatIsNotUnderstoodProvesNoOrderAbsent(t *testing.T) {
+func TestListThatIsNotUnderstoodProvesNoOrderAbsent(t *testing.T) {
 	const unnamed = `{"closed":{"O1":{"status":"closed","vol":"%s","descr":{"type":"%s"}}}}`
 	for _, c := range []struct {
 		method, result string
@@ -109,7 +109,7 @@ func TestAListThatIsNotUnderstoodProvesNoOrderAbsent(t *testing.T) {
 	}
 }
 
-func TestAMissingListOfOrdersIsNotAnEmptyOne(t *testing.T) {
+func TestMissingListOfOrdersIsNotAnEmptyOne(t *testing.T) {
 	for _, method := range []string{"OpenOrders", "ClosedOrders"} {
 		m := newMarket(t, nil)
 		m.server.Fail(krakentest.Fault{Method: method, Body: `{"error":[],"result":{"orders":{}}}`})

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-func TestATurnEndsDespiteAPanicOrAHang(t *testing.T) {
+func TestTurnEndsDespiteAPanicOrAHang(t *testing.T) {
 	for wait, send := range map[time.Duration]func() *failure{
 		0:         func() *failure { panic("a bug") },
 		orderTurn: func() *failure { time.Sleep(time.Hour); return nil },
@@ -49,7 +49,7 @@ func stoppedClient(t *testing.T, key *Key, calls int) *client {
 	return c
 }
 
-func TestACallThatCannotConnectLeavesTheCounterAsItWas(t *testing.T) {
+func TestCallThatCannotConnectLeavesTheCounterAsItWas(t *testing.T) {
 	for name, key := range map[string]*Key{"one market": nil, "a shared key": NewKey()} {
 		c := stoppedClient(t, key, 5)
 		if f := c.signed(t.Context(), ordinary, "BalanceEx", nil, new(balances)); f == nil || f.sent {
@@ -62,7 +62,7 @@ func TestACallThatCannotConnectLeavesTheCounterAsItWas(t *testing.T) {
 	}
 }
 
-func TestHowOldASharedResponseMayBe(t *testing.T) {
+func TestSharedResponseHasAMaximumAge(t *testing.T) {
 	for name, row := range map[string]struct {
 		need   need
 		calls  int

@@ -153,9 +153,9 @@ func (d *trader) checkSecrets() {
 	}
 }
 
-// TestTheShortestTicksThatTheConfigurationTakesTrade: an order lives at most twice the tick's
+// TestShortestTicksThatTheConfigurationTakesTrade: an order lives at most twice the tick's
 // deadline, and the exchange must take that.
-func TestTheShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {
+func TestShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {
 	d := newTrader(t, nil)
 	d.Spec += "tick: {interval: 50ms, deadline: 5s}"
 	d.Start()
@@ -166,7 +166,7 @@ func TestTheShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {
 	d.reconcile()
 }
 
-func TestAQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
+func TestQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
 	d := startTrader(t)
 	d.Tick(60)
 	partly := 0
@@ -181,9 +181,9 @@ func TestAQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
 	d.reconcile()
 }
 
-// TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost: each fault at a buy and at a sell,
+// TestOrderIsNeitherSentTwiceNorLost: each fault at a buy and at a sell,
 // followed by a restart or not.
-func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
+func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 	for name, test := range map[string]struct {
 		fault  krakentest.Fault
 		reason core.Code // the anomaly, or OrderAmbiguous for an outcome that is ambiguous
@@ -285,12 +285,12 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 	}
 }
 
-func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLostLong(t *testing.T) {
+func TestOrderIsNeitherSentTwiceNorLostLong(t *testing.T) {
 	tier.Long(t)
-	TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t)
+	TestOrderIsNeitherSentTwiceNorLost(t)
 }
 
-func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
+func TestOrderThatIsTenSecondsLate(t *testing.T) {
 	for name, late := range map[string]func(delay func()) krakentest.Fault{
 		"on its way there: past its deadline, the exchange refuses it": func(delay func()) krakentest.Fault {
 			return krakentest.Fault{Before: delay}
@@ -354,9 +354,9 @@ func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 	}
 }
 
-// TestTheExchangesOwnLimitOfCallsIsKept: the lowest tier's counter, through trading and through an
+// TestExchangesOwnLimitOfCallsIsKept: the lowest tier's counter, through trading and through an
 // order that must be asked for.
-func TestTheExchangesOwnLimitOfCallsIsKept(t *testing.T) {
+func TestExchangesOwnLimitOfCallsIsKept(t *testing.T) {
 	d := newTrader(t, func(o *krakentest.Options) {
 		o.Calls = 15
 		o.CallsPerSecond = 0.33
@@ -385,9 +385,9 @@ func TestTheExchangesOwnLimitOfCallsIsKept(t *testing.T) {
 	}
 }
 
-// TestARestThatTheExchangeTakesNoOrderForStaysThere: a sell is filled but for less than the least
+// TestRestThatTheExchangeTakesNoOrderForStaysThere: a sell is filled but for less than the least
 // order. The rest is given up, and the agent trades on.
-func TestARestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
+func TestRestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	d := startTrader(t)
 	d.Until("a position", 10, d.Holding)
 	d.dust = val("0.0005")
@@ -409,7 +409,7 @@ func TestARestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	d.reconcile()
 }
 
-func TestAnOrderThatTheListsShowLateIsBookedOnce(t *testing.T) {
+func TestOrderThatTheListsShowLateIsBookedOnce(t *testing.T) {
 	d := startTrader(t)
 	d.server.Hide(1)
 	d.Until("an open intent", 10, func() bool { return d.State().Open != nil })
@@ -422,7 +422,7 @@ func TestAnOrderThatTheListsShowLateIsBookedOnce(t *testing.T) {
 	d.reconcile()
 }
 
-func TestAWithdrawalBehindTheDaemonsBackIsNoticed(t *testing.T) {
+func TestWithdrawalBehindTheDaemonsBackIsNoticed(t *testing.T) {
 	d := startTrader(t)
 	d.Until("a position", 10, d.Holding)
 	d.server.Add("XETH", -val("1.02"))
@@ -431,7 +431,7 @@ func TestAWithdrawalBehindTheDaemonsBackIsNoticed(t *testing.T) {
 	d.reconcile()
 }
 
-func TestAnAgentThatStartedBeforeItsDepositTradesOnceItArrives(t *testing.T) {
+func TestAgentThatStartedBeforeItsDepositTradesOnceItArrives(t *testing.T) {
 	d := newTrader(t, nil)
 	deposit := d.server.Balance("ZUSD")
 	d.server.Add("ZUSD", -deposit)
@@ -445,7 +445,7 @@ func TestAnAgentThatStartedBeforeItsDepositTradesOnceItArrives(t *testing.T) {
 	d.reconcile()
 }
 
-func TestALedgerOfAnotherMarketIsNotTraded(t *testing.T) {
+func TestLedgerOfAnotherMarketIsNotTraded(t *testing.T) {
 	d := startTrader(t)
 	d.Until("a position", 10, d.Holding)
 	d.Crash()

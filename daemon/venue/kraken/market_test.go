@@ -41,7 +41,7 @@ func TestBalancesAsTheExchangeListsThem(t *testing.T) {
 	}
 }
 
-func TestAnUnreadableClockIsUnknown(t *testing.T) {
+func TestUnreadableClockIsUnknown(t *testing.T) {
 	m := newMarket(t, nil)
 	m.server.Fail(krakentest.Fault{Method: "Time", Body: `{"error":[],"result":{"rfc1123":"x"}}`})
 	if got := m.venue.Account(m.ctx()); got.Err != "" || got.Base != val("1") || got.Server != 0 {
@@ -49,7 +49,7 @@ func TestAnUnreadableClockIsUnknown(t *testing.T) {
 	}
 }
 
-func TestTheDescriptionIsReadAgainAsItAges(t *testing.T) {
+func TestDescriptionIsReadAgainAsItAges(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
 	m.server.Change(func(r *krakentest.Rules) {
@@ -70,7 +70,7 @@ func TestTheDescriptionIsReadAgainAsItAges(t *testing.T) {
 	}
 }
 
-func TestTheClockIsReadAtTheAgentsPhaseAndCarriedOnBetween(t *testing.T) {
+func TestClockIsReadAtTheAgentsPhaseAndCarriedOnBetween(t *testing.T) {
 	m := newMarket(t, nil)
 	m.config.Phase = 3 << 14 // a quarter of the period is left
 	m.restart()
@@ -104,7 +104,7 @@ func TestDustIsDecidedByTheDescriptionNotByTheWords(t *testing.T) {
 }
 
 // An order that arrives when it expires on our clock must not execute: the Lease may end then.
-func TestAnOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
+func TestOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
 	for _, skew := range []time.Duration{
 		-time.Hour, -9300 * time.Millisecond, 0, 700 * time.Millisecond, 19 * time.Second, time.Hour,
 	} {
@@ -135,7 +135,7 @@ func TestAnOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
 	}
 }
 
-func TestASlowReadingOfTheClockDoesNotShortenOrders(t *testing.T) {
+func TestSlowReadingOfTheClockDoesNotShortenOrders(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
 	m.clock.Advance(balanceAge)
@@ -167,7 +167,7 @@ func TestThrottlingLastsUntilTheTimeThatItNames(t *testing.T) {
 	}
 }
 
-func TestAnOrderWithAStaleNonceIsNotRepeatedAndTheNextIsAccepted(t *testing.T) {
+func TestOrderWithAStaleNonceIsNotRepeatedAndTheNextIsAccepted(t *testing.T) {
 	for _, nonce := range []int64{1_700_000_060_000, 1_700_000_060_000_000, 1_700_000_060_000_000_000, 5e18} {
 		m := newMarket(t, nil)
 		m.server.UseNonce(nonce)
@@ -204,7 +204,7 @@ func TestOneOvertakenRequestKeepsTheNoncesInMilliseconds(t *testing.T) {
 	}
 }
 
-func TestAFeeInCoinsThatTheOrderFlags(t *testing.T) {
+func TestFeeInCoinsThatTheOrderFlags(t *testing.T) {
 	o, x := bought()
 	x.Flags = "fcib"
 	want := core.Fill{Qty: val("0.02"), Price: val("2000.2"), BaseFee: val("0.000052005")}

@@ -17,9 +17,9 @@ import (
 // official is the exchange's own interface, where keys may go without a word of their owner.
 const official = "https://" + config.KrakenHost
 
-// TestARequestIsSignedAsTheExchangesOwnExample: key, nonce, form and signature are those of the
+// TestRequestIsSignedAsTheExchangesOwnExample: key, nonce, form and signature are those of the
 // exchange's guide to authentication.
-func TestARequestIsSignedAsTheExchangesOwnExample(t *testing.T) {
+func TestRequestIsSignedAsTheExchangesOwnExample(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir+"/key", "public")
 	put(t, dir+"/secret", "kQH5HW/8p1uGOVjbgWA7FunAmGO8lsSUXNsu3eow76sz84Q18fWxnyRzBHCd3pd5nE9qa99HAZtuZuj6F1huXg==\n")
@@ -105,9 +105,9 @@ func put[S ~string](t *testing.T, path S, text string) {
 	}
 }
 
-// TestAKeyGoesNoFurtherThanItsOwnerAllows: whoever may edit a TauDaemon can name any URL, and any
+// TestKeyGoesNoFurtherThanItsOwnerAllows: whoever may edit a TauDaemon can name any URL, and any
 // Secret.
-func TestAKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
+func TestKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
 	m := newMarket(t, nil)
 	limits := filepath.Join(filepath.Dir(string(m.config.KeyFile)), credential.AllowedHosts)
 	put(t, limits, "api.kraken.com") // while the daemon runs

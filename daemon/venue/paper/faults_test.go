@@ -51,7 +51,7 @@ func (c *Config) find(t *testing.T, want func(scenario) bool) string {
 	return ""
 }
 
-func TestALateOrderIsPendingUntilItsTimeOnTheVenuesClock(t *testing.T) {
+func TestLateOrderIsPendingUntilItsTimeOnTheVenuesClock(t *testing.T) {
 	b := newBench(Config{Latency: 250 * time.Millisecond})
 	o := b.sell("id")
 	for range 3 { // requests do not advance the clock
@@ -70,7 +70,7 @@ func TestALateOrderIsPendingUntilItsTimeOnTheVenuesClock(t *testing.T) {
 	}
 }
 
-func TestAnOrderThatComesAfterItHasExpiredIsDropped(t *testing.T) {
+func TestOrderThatComesAfterItHasExpiredIsDropped(t *testing.T) {
 	b := newBench(Config{Latency: 250 * time.Millisecond})
 	early := b.sell("early")
 	late := b.sell("late")
@@ -87,7 +87,7 @@ func TestAnOrderThatComesAfterItHasExpiredIsDropped(t *testing.T) {
 	}
 }
 
-func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
+func TestPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 	c := Config{PartialBps: 10_000, Latency: 100 * time.Millisecond, Gas: 7}
 	for follows, want := range map[bool]core.Result{true: core.Filled, false: core.Partial} {
 		b := newBench(c)
@@ -119,7 +119,7 @@ func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 	}
 }
 
-func TestAnOrderOfOneUnitHasNoParts(t *testing.T) {
+func TestOrderOfOneUnitHasNoParts(t *testing.T) {
 	c := Config{PartialBps: 10_000}
 	b := newBench(c)
 	o := b.sell("id")
@@ -131,7 +131,7 @@ func TestAnOrderOfOneUnitHasNoParts(t *testing.T) {
 	}
 }
 
-func TestARejectedOrderIsRefusedWhenItComes(t *testing.T) {
+func TestRejectedOrderIsRefusedWhenItComes(t *testing.T) {
 	b := newBench(Config{RejectBps: 10_000, Latency: 100 * time.Millisecond})
 	o := b.sell("id")
 	if a := b.do(o); a.Result != core.Pending {
@@ -145,9 +145,9 @@ func TestARejectedOrderIsRefusedWhenItComes(t *testing.T) {
 	}
 }
 
-// TestAnAmbiguousAnswer is one of three: the reply is lost and the order is there, the order is
+// TestAmbiguousAnswer is one of three: the reply is lost and the order is there, the order is
 // lost, or it is late. Each is silent or not there for a while, and then says what is.
-func TestAnAmbiguousAnswer(t *testing.T) {
+func TestAmbiguousAnswer(t *testing.T) {
 	c := Config{AmbiguousBps: 10_000, Latency: 100 * time.Millisecond}
 	for name, k := range map[string]struct {
 		scenario func(scenario) bool
@@ -188,7 +188,7 @@ func TestAnAmbiguousAnswer(t *testing.T) {
 	}
 }
 
-func TestACancelledOrderKeepsWhatItHasGot(t *testing.T) {
+func TestCancelledOrderKeepsWhatItHasGot(t *testing.T) {
 	c := Config{PartialBps: 10_000, Latency: 100 * time.Millisecond}
 	id := c.find(t, func(f scenario) bool { return f.follows })
 	for name, k := range map[string]struct {
@@ -215,9 +215,9 @@ func TestACancelledOrderKeepsWhatItHasGot(t *testing.T) {
 	}
 }
 
-// TestTheSharesAreThoseOfTheConfiguration counts the fates of many ids: each share within four
+// TestSharesAreThoseOfTheConfiguration counts the fates of many ids: each share within four
 // standard deviations, together and each alone.
-func TestTheSharesAreThoseOfTheConfiguration(t *testing.T) {
+func TestSharesAreThoseOfTheConfiguration(t *testing.T) {
 	const orders = 20_000
 	for _, c := range []Config{
 		{Seed: 1, PartialBps: 3000, RejectBps: 1500, AmbiguousBps: 500},
@@ -256,8 +256,8 @@ func TestTheSharesAreThoseOfTheConfiguration(t *testing.T) {
 	}
 }
 
-// TestTheSameSeedGivesTheSameAnswers whatever else is asked in between; another seed gives others.
-func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
+// TestSameSeedGivesTheSameAnswers whatever else is asked in between; another seed gives others.
+func TestSameSeedGivesTheSameAnswers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		share := rapid.Int64Range(0, 6000)
 		c := Config{

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-func TestTheVenueForgetsWhatIsLongFinished(t *testing.T) {
+func TestVenueForgetsWhatIsLongFinished(t *testing.T) {
 	ctx := context.Background()
 	v := New(Config{}, 0, fixed.MustParse("1000"))
 	price := fixed.MustParse("1")

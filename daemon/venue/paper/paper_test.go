@@ -26,7 +26,7 @@ func burn(amount string) core.Action { return core.Action{Side: core.Burn, Qty: 
 
 var costs = paper.Config{SlippageBps: 10, FeeBpsBuy: 30, FeeBpsSell: 20, Gas: fixed.MustParse("0.5")}
 
-func TestWhatAnActionDoesToTheBalances(t *testing.T) {
+func TestActionChangesTheBalances(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		config      paper.Config
@@ -70,7 +70,7 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 	}
 }
 
-func TestABurnTakesTheAmountAndGas(t *testing.T) {
+func TestBurnTakesTheAmountAndGas(t *testing.T) {
 	v := paper.New(costs, 0, val("10"))
 	got := v.Do(context.Background(), venue.Order{ID: "id", Action: burn("9.5")})
 	want := (venue.OrderStatus{Result: core.Filled,
@@ -83,7 +83,7 @@ func TestABurnTakesTheAmountAndGas(t *testing.T) {
 	}
 }
 
-func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
+func TestRefusalSaysWhyAndChangesNothing(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		action core.Action
@@ -131,7 +131,7 @@ func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAnIDIsNeverExecutedTwice(t *testing.T) {
+func TestIDIsNeverExecutedTwice(t *testing.T) {
 	v := paper.New(paper.Config{}, 0, val("1000"))
 	ctx := context.Background()
 	first := v.Do(ctx, venue.Order{ID: "id", Action: buy("1", "100", "100")})
@@ -164,7 +164,7 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 	}
 }
 
-func TestAnUnknownIDWasNeverGotten(t *testing.T) {
+func TestUnknownIDWasNeverGotten(t *testing.T) {
 	v := paper.New(paper.Config{}, 0, 0)
 	for _, got := range []venue.OrderStatus{
 		v.Query(context.Background(), venue.Order{ID: "id"}),
@@ -189,7 +189,7 @@ func TestAfterARefusalTheSameIDStaysRefused(t *testing.T) {
 	}
 }
 
-func TestASellNeedNotMakeUpForANegativeBalance(t *testing.T) {
+func TestSellNeedNotMakeUpForANegativeBalance(t *testing.T) {
 	v := paper.New(paper.Config{}, val("1"), val("-500"))
 	sell := core.Action{Side: core.Sell, Qty: val("1"), Reference: val("100"), Limit: val("99")}
 	if got := v.Do(t.Context(), venue.Order{ID: "id", Action: sell}); got.Result != core.Filled {

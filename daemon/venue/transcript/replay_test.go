@@ -120,7 +120,7 @@ func replay(t *testing.T, f transcript.File) (differences []string) {
 	return append(differences, exchange.differences...)
 }
 
-func TestANewTranscriptReplaysAndAChangedOneDoesNot(t *testing.T) {
+func TestNewTranscriptReplaysAndAChangedOneDoesNot(t *testing.T) {
 	for name := range markets {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()

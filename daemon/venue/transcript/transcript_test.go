@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
-func TestATranscriptHasNoSecret(t *testing.T) {
+func TestTranscriptHasNoSecret(t *testing.T) {
 	bodies := []string{
 		`$BODY`,
 		`$BODY $KEY`,
@@ -77,7 +77,7 @@ func set(names, value string) func(body, signature string) string {
 	return func(body, _ string) string { return member.ReplaceAllString(body, "${1}:"+value) }
 }
 
-func TestAMemberThatAFillDoesNotNeedMayBeAnything(t *testing.T) {
+func TestMemberThatAFillDoesNotNeedMayBeAnything(t *testing.T) {
 	for name, members := range map[string]string{
 		"kraken": "oflags|reason|opentm|closetm|price|price2|misc|pair|type|ordertype|status|refid|userref",
 		"binance": "symbol|orderListId|transactTime|time|updateTime|timeInForce|type|side|status|tradeId|id|" +
@@ -132,7 +132,7 @@ func TestOnlyAnUnreadResponseIsKeptAndItReplays(t *testing.T) {
 	}
 }
 
-func TestTheLastEightProblemsSurviveRestarts(t *testing.T) {
+func TestLastEightProblemsSurviveRestarts(t *testing.T) {
 	dir := t.TempDir()
 	for _, letter := range "abcdefghij" {
 		r := newRig(t, "kraken", func(_, _ string) string { return `{"error":["ENew:Case ` + string(letter) + `"]}` })
@@ -151,7 +151,7 @@ func TestTheLastEightProblemsSurviveRestarts(t *testing.T) {
 	}
 }
 
-func TestAHangingWriterHoldsUpNoCall(t *testing.T) {
+func TestHangingWriterHoldsUpNoCall(t *testing.T) {
 	var failures atomic.Int64
 	release := make(chan struct{})
 	unread := transcript.NewUnread(filepath.Join(t.TempDir(), "missing"), func(error) {
@@ -171,7 +171,7 @@ func TestAHangingWriterHoldsUpNoCall(t *testing.T) {
 	}
 }
 
-func TestAFeeWithoutItsAssetBooksNoMoreCoinsThanArrived(t *testing.T) {
+func TestFeeWithoutItsAssetBooksNoMoreCoinsThanArrived(t *testing.T) {
 	r := newRig(t, "binance", set("commissionAsset", "null"))
 	o := r.buy()
 	r.Do(t.Context(), o)
@@ -181,7 +181,7 @@ func TestAFeeWithoutItsAssetBooksNoMoreCoinsThanArrived(t *testing.T) {
 	}
 }
 
-func TestANumberMayGainOrLoseItsQuotes(t *testing.T) {
+func TestNumberMayGainOrLoseItsQuotes(t *testing.T) {
 	for name := range markets {
 		r := newRig(t, name, nil)
 		want := r.Do(t.Context(), r.buy()).Fills
@@ -198,7 +198,7 @@ func TestANumberMayGainOrLoseItsQuotes(t *testing.T) {
 	}
 }
 
-func TestAnUnreadResponseOfKrakenIsDescribedPlainly(t *testing.T) {
+func TestUnreadResponseOfKrakenIsDescribedPlainly(t *testing.T) {
 	for want, change := range map[string]func(body, signature string) string{
 		"expected a cost and a fee, found 200.1 and no amount": set("fee", "null"),
 		"the result does not have the documented format": func(_, _ string) string {

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 )
 
-func TestTheBidIsTheAveragePriceOfTheSwap(t *testing.T) {
+func TestBidIsTheAveragePriceOfTheSwap(t *testing.T) {
 	base := new(big.Int).Mul(big.NewInt(901), evm.Pow10(18))
 	quote := big.NewInt(2_000_000e6)
 	first := market{base: common.Address{1}, quote: common.Address{2}, baseDecimals: 18, quoteDecimals: 6}

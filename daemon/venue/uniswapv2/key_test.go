@@ -94,9 +94,9 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 	}
 }
 
-// TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows: an editor of a TauDaemon can name any router
+// TestOrderIsSubmittedOnlyAsTheKeysOwnerAllows: an editor of a TauDaemon can name any router
 // and burn address, and any quantity.
-func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
+func TestOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 	dir := t.TempDir()
 	m := testMarket(18, 6)
 	for name, text := range map[string]string{

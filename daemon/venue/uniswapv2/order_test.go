@@ -71,7 +71,7 @@ func order(m *market, side core.Side, qty, limit string) *venue.Order {
 	}}
 }
 
-func TestATicketIsReadAsItWasWrittenAndNothingElseIs(t *testing.T) {
+func TestTicketIsReadAsItWasWrittenAndNothingElseIs(t *testing.T) {
 	m := testMarket(18, 6)
 	text := testTicket(m).String()
 	got, err := parseTicket(text)
@@ -136,7 +136,7 @@ func arguments(t *testing.T, data []byte, types ...string) []any {
 	return values
 }
 
-func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
+func TestOrderOutcomeOnTheChain(t *testing.T) {
 	for _, c := range []struct {
 		name                 string
 		base, quote          uint8
@@ -198,7 +198,7 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 	}
 }
 
-func TestABurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
+func TestBurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
 	m := testMarket(18, 6)
 	o := order(m, core.Burn, "1.9999999", "0")
 	made, err := m.build(o, testKey)
@@ -225,7 +225,7 @@ func TestABurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
 	}
 }
 
-func TestTheSameOrderIsTheSameTransaction(t *testing.T) {
+func TestSameOrderIsTheSameTransaction(t *testing.T) {
 	m := testMarket(18, 6)
 	first, err := m.build(order(m, core.Sell, "2", "1990"), testKey)
 	if err != nil {
@@ -260,7 +260,7 @@ func TestTheSameOrderIsTheSameTransaction(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeATransactionWasNeverOne(t *testing.T) {
+func TestOrderThatCannotBeEncodedWasNeverSent(t *testing.T) {
 	m := testMarket(6, 6)
 	for name, c := range map[string]struct {
 		change func(*venue.Order)
@@ -355,10 +355,10 @@ func TestFillsAreExact(t *testing.T) {
 	}
 }
 
-// TestAFillMovesExactlyWhatTheChainMoved compares fills with the ledger's own arithmetic. Cash
+// TestFillMovesExactlyWhatTheChainMoved compares fills with the ledger's own arithmetic. Cash
 // changes by what was paid, rounded up to 1e-9, or got, rounded down. A swap that the router
 // allowed is never beyond the limit.
-func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
+func TestFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := testMarket(uint8(rapid.IntRange(0, 18).Draw(t, "base decimals")),
 			uint8(rapid.IntRange(0, 18).Draw(t, "quote decimals")))
@@ -416,8 +416,8 @@ func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 	})
 }
 
-// TestATransferDoesNotGoUnseen expects every field in a log's entry.
-func TestATransferDoesNotGoUnseen(t *testing.T) {
+// TestTransferDoesNotGoUnseen expects every field in a log's entry.
+func TestTransferDoesNotGoUnseen(t *testing.T) {
 	entry := map[string]any{
 		"address":         pool,
 		"topics":          []common.Hash{transferTopic},
@@ -446,7 +446,7 @@ func TestATransferDoesNotGoUnseen(t *testing.T) {
 	}
 }
 
-func TestAReceiptThatShowsNoSwapIsNoFill(t *testing.T) {
+func TestReceiptThatShowsNoSwapIsNoFill(t *testing.T) {
 	m := testMarket(18, 6)
 	o := order(m, core.Sell, "2", "1990")
 	made, err := m.build(o, testKey)

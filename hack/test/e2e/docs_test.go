@@ -29,8 +29,8 @@ var given = map[string]string{
 	"docs/stop-everything.md": firstAgent,
 }
 
-// TestTheCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.
-func TestTheCommandsOfThePagesWorkOnACluster(t *testing.T) {
+// TestCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.
+func TestCommandsOfThePagesWorkOnACluster(t *testing.T) {
 	t.Parallel()
 	pages := docs.Pages(t, root)
 	repository := docs.Repository(t, root)

@@ -74,9 +74,9 @@ func TestStatusTellsTheTruthAboutTheLedger(t *testing.T) {
 	t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons", "-o", "wide"))
 }
 
-// TestAKilledDaemonContinuesItsLedger kills the process and not the pod. The kubelet starts it
+// TestKilledDaemonContinuesItsLedger kills the process and not the pod. The kubelet starts it
 // again.
-func TestAKilledDaemonContinuesItsLedger(t *testing.T) {
+func TestKilledDaemonContinuesItsLedger(t *testing.T) {
 	t.Parallel()
 	create(t, "killed")
 	before, _ := eventually(t, "killed", 60*time.Second, "a trade", func(td v1alpha1.TauDaemon) bool {

@@ -32,7 +32,7 @@ var withTheDouble = []string{
 	"interval: 500ms", "interval: 1s", // the shortest for nine specs
 }
 
-func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
+func TestBinarysDoubleInAnImageVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "binary", withTheDouble...)
 	eventually(t, "binary", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {

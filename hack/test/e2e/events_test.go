@@ -108,8 +108,8 @@ func (d *desk) evict(name string) error {
 	return err
 }
 
-// TestADrainSellsNothingAndWaitsForASoleGuard is not parallel, because it cordons nodes.
-func TestADrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
+// TestDrainSellsNothingAndWaitsForASoleGuard is not parallel, because it cordons nodes.
+func TestDrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
 	d := openDesk(t, "drained")
 	all := d.hold("stop", "sole")
 	stop := all[0]

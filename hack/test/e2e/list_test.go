@@ -37,7 +37,7 @@ items:
 - {<<: *agent, metadata: {name: sol}, spec: {<<: *spec, market: SOL/USD}}
 `
 
-func TestTheFileOfAnAccountRunsInACluster(t *testing.T) {
+func TestFileOfAnAccountRunsInACluster(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "list")
 	file := filepath.Join(t.TempDir(), "account.yaml")

@@ -185,9 +185,9 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 	}
 }
 
-// TestADeletedNamespaceTakesNoPositionWithIt deletes a live agent together with its Role, its Lease
+// TestDeletedNamespaceTakesNoPositionWithIt deletes a live agent together with its Role, its Lease
 // and its volume, in whatever order Kubernetes takes.
-func TestADeletedNamespaceTakesNoPositionWithIt(t *testing.T) {
+func TestDeletedNamespaceTakesNoPositionWithIt(t *testing.T) {
 	t.Parallel()
 	const ns = "left"
 	m := openMarket(t, 0)

@@ -15,9 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// TestTheUserHaltsAndReleasesTheDaemonInItsPod gives both orders by kubectl exec, in a pod that has
+// TestUserHaltsAndReleasesTheDaemonInItsPod gives both orders by kubectl exec, in a pod that has
 // a read-only root and no privileges.
-func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
+func TestUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 	t.Parallel()
 	const (
 		name = "ordered"

@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// TestThePluginForKubectl gives the commands of kubectl tau to a running agent.
-func TestThePluginForKubectl(t *testing.T) {
+// TestPluginForKubectl gives the commands of kubectl tau to a running agent.
+func TestPluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"
 	create(t, name, "cooldownTicks: 0", "cooldownTicks: 0, approval: {timeout: 15s, bandBps: 1000}")

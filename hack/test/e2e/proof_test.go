@@ -15,9 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestAWrongKernelNeverTradesLive gives a Live agent a kernel that parses and ignores its stop-loss,
+// TestWrongKernelNeverTradesLive gives a Live agent a kernel that parses and ignores its stop-loss,
 // and then a correct kernel of the user's own.
-func TestAWrongKernelNeverTradesLive(t *testing.T) {
+func TestWrongKernelNeverTradesLive(t *testing.T) {
 	t.Parallel()
 	const (
 		name = "proof"

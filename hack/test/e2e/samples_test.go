@@ -50,10 +50,10 @@ var stories = map[string]func(story, *internet){
 	"18-freqtrade-protections":      protections,
 }
 
-// TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
+// TestSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
 // for the exchanges. The test is not parallel: it starts ten agents at once, which keeps two cores
 // busy.
-func TestTheSamplesRun(t *testing.T) {
+func TestSamplesRun(t *testing.T) {
 	folders, err := filepath.Glob(filepath.Join(root, "config/samples/[0-9]*"))
 	if err != nil || len(folders) != len(stories) {
 		t.Fatalf("expected the stories %q, found %q, %v", slices.Sorted(maps.Keys(stories)), folders, err)

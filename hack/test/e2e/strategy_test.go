@@ -85,7 +85,7 @@ func TestHelmFailsForAStrategyThatCannotStart(t *testing.T) {
 	eventually(t, name, time.Minute, "more ticks", pastTick(t, tick))
 }
 
-func TestAStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
+func TestStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 	t.Parallel()
 	const name = "glutton"
 	apply(t, withStrategy(t, name, glutton)) // it may crash before it is ever Ready

@@ -18,9 +18,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// TestATraderFindsNoWayRoundTheDailyLimit lets an agent reach its daily loss limit. A user with only
+// TestTraderFindsNoWayRoundTheDailyLimit lets an agent reach its daily loss limit. A user with only
 // the role taudaemon-editor then tries to make it buy again.
-func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
+func TestTraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "trader")
 	m := d.open("eth", "ETH/USD")

@@ -57,10 +57,10 @@ func consistent(td v1alpha1.TauDaemon, status metav1.ConditionStatus) bool {
 	return condition(td, v1alpha1.ConditionLedgerConsistent).Status == status
 }
 
-// TestAnOlderCopyOfTheVolumeIsNotContinued replaces the ledger with an older copy while the daemon
+// TestOlderCopyOfTheVolumeIsNotContinued replaces the ledger with an older copy while the daemon
 // is down. The daemon knows a later head from its Lease. So it halts and leaves the files as they
 // are. With the right volume it goes on.
-func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
+func TestOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	t.Parallel()
 	const name = "older"
 	create(t, name)
@@ -100,9 +100,9 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	eventually(t, name, 90*time.Second, "Ready on the right volume", longer(shown.Size))
 }
 
-// TestALedgerSignedByAnotherKeyIsRefused gives the same records a new key. The daemon can't notice
+// TestLedgerSignedByAnotherKeyIsRefused gives the same records a new key. The daemon can't notice
 // that, but the operator can.
-func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
+func TestLedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	t.Parallel()
 	const name = "forged"
 	create(t, name)

@@ -64,7 +64,7 @@ func (a *accountWorld) exit(history, exit accountStep) {
 	a.checkBooks()
 }
 
-func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
+func TestAccountSellsAllMarketsWithin10s(t *testing.T) {
 	for _, k := range keyings {
 		for _, history := range accountHistories {
 			for _, exit := range accountExits {
@@ -83,12 +83,12 @@ func TestAnAccountSellsAllMarketsWithin10s(t *testing.T) {
 	}
 }
 
-func TestAnAccountSellsAllMarketsWithin10sLong(t *testing.T) {
+func TestAccountSellsAllMarketsWithin10sLong(t *testing.T) {
 	tier.Long(t)
-	TestAnAccountSellsAllMarketsWithin10s(t)
+	TestAccountSellsAllMarketsWithin10s(t)
 }
 
-func TestAnAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
+func TestAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 	tier.Long(t)
 	killed := accountHistories[2]
 	gaps := accountStep{"gaps", func(a *accountWorld) {
@@ -116,7 +116,7 @@ func TestAnAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 	}
 }
 
-func TestAWithdrawalBlocksOnlyBuysThatTheCashCannotPayForLong(t *testing.T) {
+func TestWithdrawalBlocksOnlyBuysThatTheCashCannotPayForLong(t *testing.T) {
 	tier.Long(t)
 	for _, k := range keyings {
 		t.Run(k.String(), func(t *testing.T) {
@@ -188,7 +188,7 @@ func TestKrakenSellsAfterAKillDuringTheExitsLong(t *testing.T) {
 	}
 }
 
-func TestThePreflightPassesFarFromTheExchange(t *testing.T) {
+func TestPreflightPassesFarFromTheExchange(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
 		runAccount(t, keying{venue: venue}, func(a *accountWorld) {
 			a.detour = 350 * time.Millisecond

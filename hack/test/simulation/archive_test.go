@@ -360,8 +360,8 @@ func (w *world) fetchArchive() (string, error) {
 		own.Head, fetched.Head)
 }
 
-// TestALostDiskCostsNothing runs on a host and in a cluster, with coins of the account's owner.
-func TestALostDiskCostsNothing(t *testing.T) {
+// TestLostDiskCostsNothing runs on a host and in a cluster, with coins of the account's owner.
+func TestLostDiskCostsNothing(t *testing.T) {
 	const adopted = "an adopted sell"
 	for _, c := range []struct{ script, want string }{
 		{"kraken 5s archive foreign: hold storedown=40s fall=350 wait=15s disklost=now wait=1m", adopted},

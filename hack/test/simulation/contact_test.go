@@ -35,7 +35,7 @@ func (a *accountWorld) checkVenue() preflight.Result {
 	return must(s.Preflight(a.t.Context(), siblings))
 }
 
-func TestThePreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
+func TestPreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
 		for _, spec := range []string{"", "\nrisk: {exchangeStop: false}"} {
 			runAccount(t, keying{venue: venue}, func(a *accountWorld) {
@@ -61,7 +61,7 @@ func TestThePreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
 	}
 }
 
-func TestAPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T) {
+func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T) {
 	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
 		a.spec = hourlyTicks
 		var healed atomic.Bool
@@ -84,7 +84,7 @@ func TestAPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T
 	})
 }
 
-func TestARepeatedPreflightGivesWayToACommand(t *testing.T) {
+func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
 	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
 		a.spec = hourlyTicks
 		var slow, repeating atomic.Bool
@@ -118,7 +118,7 @@ func TestARepeatedPreflightGivesWayToACommand(t *testing.T) {
 }
 
 // The world fails the test if Kraken refuses a request.
-func TestACheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
+func TestCheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
 	for _, checks := range []int{1, 3} {
 		runAccount(t, keying{venue: "kraken"}, func(a *accountWorld) {
 			a.spec = hourlyTicks
@@ -136,7 +136,7 @@ func TestACheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
 	}
 }
 
-func TestAHolderSellsAfterItsCAWasRotated(t *testing.T) {
+func TestHolderSellsAfterItsCAWasRotated(t *testing.T) {
 	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
 		trust := func(der []byte) {
 			a.write("ca/ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))

@@ -285,7 +285,7 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 	return c
 }
 
-func TestARunningDaemonLosesNoMoreThanADeadOne(t *testing.T) {
+func TestRunningDaemonLosesNoMoreThanADeadOne(t *testing.T) {
 	from, to := seedRange(t, shortFalls)
 	runFalls(t, from, to)
 }

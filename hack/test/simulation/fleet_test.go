@@ -173,9 +173,9 @@ func (c counted) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (
 	return c.Ledger.Commit(kind, ms, epoch, body)
 }
 
-// TestAHundredAgentsShareAnAddressLong starts four agents a second. Ten minutes later, every exchange closes
+// TestHundredAgentsShareAnAddressLong starts four agents a second. Ten minutes later, every exchange closes
 // every connection. Any sooner, the 200 connections would exceed Kraken's limit.
-func TestAHundredAgentsShareAnAddressLong(t *testing.T) {
+func TestHundredAgentsShareAnAddressLong(t *testing.T) {
 	tier.Long(t)
 	const agents = 100
 	t.Setenv(lease.EnvPodUID, "")

@@ -156,7 +156,7 @@ func keepsItsAmounts(w *world, b books) error {
 func (w *world) hasStop() bool { return w.losses.Floor() > 0 }
 
 // The trades are those that the exchange sees. The first one loses about 6.50 of the day's 10.
-func TestALossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
+func TestLossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 	for _, c := range []struct {
 		name, script string
 		trades       int
@@ -180,7 +180,7 @@ func TestALossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 
 // The market steps to 0.9 % below the stop, and nearly all of the book is 1.9 % below that. A limit
 // that counts the emergency slippage again from the bid would sell there, below the floor.
-func TestASellSpendsTheEmergencySlippageOnce(t *testing.T) {
+func TestSellSpendsTheEmergencySlippageOnce(t *testing.T) {
 	r := runWith(t, must(parse("kraken 1h limits: hold wait=2s")), nil, func(w *world) {
 		w.price = scale(w.price, -390)
 		w.exchange.(kraken).SetBook(

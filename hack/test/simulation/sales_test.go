@@ -151,8 +151,8 @@ func hasAReasonToSell(w *world, s *submission) error {
 		s.id, time.Since(w.sale.expires), w.sale.cause)
 }
 
-// TestASaleIsJudgedByItsOwnCause submits a sell that the daemon has not decided.
-func TestASaleIsJudgedByItsOwnCause(t *testing.T) {
+// TestSaleIsJudgedByItsOwnCause submits a sell that the daemon has not decided.
+func TestSaleIsJudgedByItsOwnCause(t *testing.T) {
 	for events, allowed := range map[string]bool{
 		"restart wait=5s noquorum=20s wait=10s":      false,
 		"fall=350 wait=15s hold hold":                false, // that fall was the last position's

@@ -165,7 +165,7 @@ func TestFeedPacesItsRequests(t *testing.T) {
 	}
 }
 
-func TestACandleIsDueAtTheAgentsOffset(t *testing.T) {
+func TestCandleIsDueAtTheAgentsOffset(t *testing.T) {
 	m := newMarket(t, "Kraken")
 	server := httptest.NewServer(m)
 	defer server.Close()
@@ -313,7 +313,7 @@ func TestDownloadLeavesAForeignFileAlone(t *testing.T) {
 	}
 }
 
-func TestASlowFetchDoesNotDelayTheNextOne(t *testing.T) {
+func TestSlowFetchDoesNotDelayTheNextOne(t *testing.T) {
 	const slow = 20 * time.Millisecond
 	m := newMarket(t, "Kraken")
 	var requested time.Time
@@ -335,7 +335,7 @@ func TestASlowFetchDoesNotDelayTheNextOne(t *testing.T) {
 	}
 }
 
-func TestAFloodOfCandlesIsRejected(t *testing.T) {
+func TestFloodOfCandlesIsRejected(t *testing.T) {
 	m := newMarket(t, "Binance")
 	ms := int64(midnight - 6*minute)
 	m.fail = func(w http.ResponseWriter) bool {

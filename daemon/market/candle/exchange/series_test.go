@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
 )
 
-func TestAHungSeriesHoldsUpNoOtherFeed(t *testing.T) {
+func TestHungSeriesHoldsUpNoOtherFeed(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.String(), "HUNG") {
 			<-r.Context().Done()

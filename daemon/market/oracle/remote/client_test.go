@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
-func TestTheServersClockIsItsDateUnlessTheAnswerIsOld(t *testing.T) {
+func TestServersClockIsItsDateUnlessTheAnswerIsOld(t *testing.T) {
 	const date = "Sun, 06 Nov 1994 08:49:37 GMT"
 	for _, c := range []struct {
 		name   string
@@ -39,7 +39,7 @@ func TestTheServersClockIsItsDateUnlessTheAnswerIsOld(t *testing.T) {
 	}
 }
 
-func TestARateLimitInTheBodyIsRecognized(t *testing.T) {
+func TestRateLimitInTheBodyIsRecognized(t *testing.T) {
 	for _, c := range []struct {
 		status       int
 		body, detail string
@@ -59,8 +59,8 @@ func TestARateLimitInTheBodyIsRecognized(t *testing.T) {
 	}
 }
 
-// TestHowLongToWait: what each answer asks for, from a real server.
-func TestHowLongToWait(t *testing.T) {
+// TestRetryDelay: what each answer asks for, from a real server.
+func TestRetryDelay(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		status int
@@ -104,7 +104,7 @@ func TestHowLongToWait(t *testing.T) {
 	}
 }
 
-func TestAnErrorOfTheNetworkIsWordedWithoutTheURL(t *testing.T) {
+func TestErrorOfTheNetworkIsWordedWithoutTheURL(t *testing.T) {
 	for _, c := range []struct {
 		inner   error
 		want    string

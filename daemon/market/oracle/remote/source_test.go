@@ -69,7 +69,7 @@ func poll(s *Source, deadline time.Duration) (guard.Quote, time.Duration) {
 	return q, time.Since(began)
 }
 
-func TestAFailureThatMayPassIsTriedAgainWithinTheTick(t *testing.T) {
+func TestFailureThatMayPassIsTriedAgainWithinTheTick(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		deadline time.Duration
@@ -107,7 +107,7 @@ func TestAFailureThatMayPassIsTriedAgainWithinTheTick(t *testing.T) {
 	}
 }
 
-func TestTheTimesOfATryAreItsOwn(t *testing.T) {
+func TestTimesOfATryAreItsOwn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, _ := poll(exact(&script{lines: []line{{failure: broken}, {}}}), time.Second)
 		if q.Received != 1050 { // the time of the tick and the pause
@@ -116,7 +116,7 @@ func TestTheTimesOfATryAreItsOwn(t *testing.T) {
 	})
 }
 
-func TestWhatAFailedAnswerSaidOfTheServersClockIsKept(t *testing.T) {
+func TestServerClockOfAFailedResponseIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, _ := poll(exact(&script{lines: []line{{failure: down}}}), time.Second)
 		if q.Server != 77 || q.Source != "kraken" ||

@@ -57,7 +57,7 @@ func (r *radio) Listen(ctx context.Context, heard func(guard.Quote, *Failure)) *
 
 var doubling = Backoff{First: 500 * time.Millisecond, Longest: 30 * time.Second, Growth: 2}
 
-func TestAStream(t *testing.T) {
+func TestStream(t *testing.T) {
 	refused := &Failure{Code: Connect, Detail: "connection refused", Passing: true}
 	cut := &Failure{Code: Connect, Detail: "the response was truncated", Passing: true}
 	ms := time.Millisecond
@@ -137,7 +137,7 @@ func TestAStream(t *testing.T) {
 	}
 }
 
-func TestAStreamedQuoteWasReceivedWhenItCame(t *testing.T) {
+func TestStreamedQuoteWasReceivedWhenItCame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := NewStream(&radio{connections: []connection{{events: []event{{price: 1}}, end: broken}}}, doubling)
 		defer func() { _ = s.Close() }()
@@ -149,7 +149,7 @@ func TestAStreamedQuoteWasReceivedWhenItCame(t *testing.T) {
 	})
 }
 
-func TestTheFirstPollOfAStreamWaitsNoLongerThanItsDeadline(t *testing.T) {
+func TestFirstPollOfAStreamWaitsNoLongerThanItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := NewStream(&radio{}, doubling)
 		defer func() { _ = s.Close() }()
@@ -162,7 +162,7 @@ func TestTheFirstPollOfAStreamWaitsNoLongerThanItsDeadline(t *testing.T) {
 	})
 }
 
-func TestAStreamThatWasNeverPolledHasNothingToClose(t *testing.T) {
+func TestStreamThatWasNeverPolledHasNothingToClose(t *testing.T) {
 	if err := NewStream(&radio{}, doubling).Close(); err != nil {
 		t.Fatal(err)
 	}

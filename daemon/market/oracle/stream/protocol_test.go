@@ -75,7 +75,7 @@ func TestMessages(t *testing.T) {
 }
 
 // A value of two bytes would be decoded into 8 as a level, and into 48 as a change.
-func TestAMessageOfTinyValuesIsNotDecoded(t *testing.T) {
+func TestMessageOfTinyValuesIsNotDecoded(t *testing.T) {
 	for member, values := range map[string]int{"bids": maxSnapshotBytes/2 - 100, "changes": 2*maxLevels - 100} {
 		data := []byte(`{"type":"l2update","product_id":"ETH-USD","` + member + `":[` +
 			strings.Repeat("0,", values) + `0]}`)

@@ -190,7 +190,7 @@ o1 : bv[8] := out file("out/o1").
 always (i1[t] > {1}:bv[8]) ? (o1[t] = i1[t]) : (o1[t] = 0).
 `
 
-func TestTheDoubleDoesWhatTheBinaryDoes(t *testing.T) {
+func TestDoubleDoesWhatTheBinaryDoes(t *testing.T) {
 	path, err := double.Path()
 	if err != nil {
 		t.Fatal(err)

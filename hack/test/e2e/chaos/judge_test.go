@@ -56,7 +56,7 @@ func TestHaltedSuccessorMayLeaveThePositionToItsStop(t *testing.T) {
 	}
 }
 
-func TestARoundWithoutFaultIsClean(t *testing.T) {
+func TestRoundWithoutFaultIsClean(t *testing.T) {
 	v := judge(recorded(), times{fault: at(10), well: at(55), end: at(70)}, resumes)
 	if v.bad() || !v.due || v.alone != 4*time.Second {
 		t.Errorf("expected nothing wrong, an order due, and 4 s alone; found %+v", v)
@@ -154,13 +154,13 @@ func TestEveryViolationIsCounted(t *testing.T) {
 	}
 }
 
-func TestARoundWithoutAnOrderDueDoesNotCount(t *testing.T) {
+func TestRoundWithoutAnOrderDueDoesNotCount(t *testing.T) {
 	if v := judge(recorded(), times{fault: at(2), well: at(4), end: at(70)}, resumes); v.due {
 		t.Errorf("expected no order due between buy and start, found %+v", v)
 	}
 }
 
-func TestAnOrderAfterTheFaultIsNeedlessIfThePositionMustBeKept(t *testing.T) {
+func TestOrderAfterTheFaultIsNeedlessIfThePositionMustBeKept(t *testing.T) {
 	e := recorded()
 	when := times{fault: at(10), well: at(55), end: at(62)}
 	if v := judge(e, when, keeps); v.needless != 1 || !v.bad() {

@@ -98,10 +98,10 @@ func objects(t *testing.T, text string) map[string]*unstructured.Unstructured {
 	}
 }
 
-// TestTheChartMakesWhatKustomizeMakes compares the chart with the folders of config/. Both must
+// TestChartMakesWhatKustomizeMakes compares the chart with the folders of config/. Both must
 // install the same operator with the same rights, for the whole cluster or for one team, and the
 // same monitoring.
-func TestTheChartMakesWhatKustomizeMakes(t *testing.T) {
+func TestChartMakesWhatKustomizeMakes(t *testing.T) {
 	for folders, test := range map[string]struct {
 		namespace string
 		values    []string
@@ -268,14 +268,14 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	}
 }
 
-func TestTheNetworkPolicyCanBeLeftOut(t *testing.T) {
+func TestNetworkPolicyCanBeLeftOut(t *testing.T) {
 	text := template(t, "taudaemon-system", "networkPolicy.enabled=false")
 	if strings.Contains(text, "\nkind: NetworkPolicy") {
 		t.Error("expected no NetworkPolicy, found one")
 	}
 }
 
-func TestAnOldKubernetesIsRefused(t *testing.T) {
+func TestOldKubernetesIsRefused(t *testing.T) {
 	must(t, "template", "taudaemon", chart, "--kube-version", "1.34.1-eks-0a1b2c")
 	_, said, err := helm(t, "template", "taudaemon", chart, "--kube-version", "1.33.9")
 	if err == nil || !strings.Contains(said, "1.34") {
@@ -315,8 +315,8 @@ func TestEachOperatorHasAnAlertOfItsOwn(t *testing.T) {
 	}
 }
 
-// TestAVersionWithARevisionGivesAValidLabel: Flux adds the source's revision to a chart's version.
-func TestAVersionWithARevisionGivesAValidLabel(t *testing.T) {
+// TestVersionWithARevisionGivesAValidLabel: Flux adds the source's revision to a chart's version.
+func TestVersionWithARevisionGivesAValidLabel(t *testing.T) {
 	dir := t.TempDir()
 	must(t, "package", chart, "--version", "1.2.3+0a1b2c", "--destination", dir)
 	const expected = "helm.sh/chart: taudaemon-1.2.3_0a1b2c"
@@ -326,7 +326,7 @@ func TestAVersionWithARevisionGivesAValidLabel(t *testing.T) {
 	}
 }
 
-func TestAWrongValueIsRefusedByItsName(t *testing.T) {
+func TestWrongValueIsRefusedByItsName(t *testing.T) {
 	for value, name := range map[string]string{
 		`replicas="two"`:           "replicas",
 		`image.tagg="x"`:           "tagg",
@@ -345,9 +345,9 @@ func TestAWrongValueIsRefusedByItsName(t *testing.T) {
 	}
 }
 
-// TestTheChartIsADependencyWithACondition puts the chart into a parent chart, which switches it off
+// TestChartIsADependencyWithACondition puts the chart into a parent chart, which switches it off
 // and on.
-func TestTheChartIsADependencyWithACondition(t *testing.T) {
+func TestChartIsADependencyWithACondition(t *testing.T) {
 	parent := t.TempDir()
 	if err := os.CopyFS(filepath.Join(parent, "charts", "taudaemon"), os.DirFS(chart)); err != nil {
 		t.Fatal(err)
@@ -365,7 +365,7 @@ func TestTheChartIsADependencyWithACondition(t *testing.T) {
 	}
 }
 
-func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
+func TestReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	access := []string{"--kubeconfig", envtest.KubeConfig(t), "--namespace", "taudaemon-system"}
 	must(t, append(access, "install", "taudaemon", chart, "--create-namespace", "--set", "crds.install=false")...)
 	// The version is in labels, so the API server rejects the upgrade if one of them is in a selector.
@@ -377,9 +377,9 @@ func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	must(t, append(access, "uninstall", "taudaemon", "--no-hooks")...)
 }
 
-// TestATeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
+// TestTeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
 // of one namespace. A cluster administrator created the operator's rights there.
-func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
+func TestTeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	team := envtest.Namespace(t)
 	access := envtest.KubeConfig(t)
 	// Without a controller-manager the role admin stays empty. These are the roles that it sums up.
@@ -407,9 +407,9 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	}
 }
 
-// TestTheCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
+// TestCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
 // kustomize above shows that config/ has the same mark for Flux.
-func TestTheCRDOutlivesTheOperator(t *testing.T) {
+func TestCRDOutlivesTheOperator(t *testing.T) {
 	keeping := rendered(t, "taudaemon-system")
 	notKeeping := rendered(t, "taudaemon-system", "crds.keep=false")
 	for _, crd := range []string{

@@ -49,7 +49,7 @@ values.yaml, by ` + "`go test ./hack/test/e2e/chart -update`" + `.
 | --- | --- | --- |
 `
 
-func TestTheReadmeHasEveryValue(t *testing.T) {
+func TestReadmeHasEveryValue(t *testing.T) {
 	text, err := os.ReadFile(chart + "/values.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -49,7 +49,7 @@ var given = map[string]string{
 	"docs/trades.md":          "taud init agent\ncd agent",
 }
 
-func TestTheCommandsOfThePagesWorkLong(t *testing.T) {
+func TestCommandsOfThePagesWorkLong(t *testing.T) {
 	tier.Long(t)
 	for _, program := range []string{"python3", "curl", "openssl"} {
 		tier.Program(t, program)

@@ -28,7 +28,7 @@ func shipped(t *testing.T) *series.Series {
 	return s
 }
 
-func TestTheRowIsAFunctionOfTheTime(t *testing.T) {
+func TestRowIsAFunctionOfTheTime(t *testing.T) {
 	const length = 5105
 	for _, c := range []struct {
 		name string
@@ -56,7 +56,7 @@ func TestTheRowIsAFunctionOfTheTime(t *testing.T) {
 	}
 }
 
-func TestTheOracleReadsTheFeed(t *testing.T) {
+func TestOracleReadsTheFeed(t *testing.T) {
 	server := httptest.NewServer(newHandler(shipped(t), time.Second, at(35_736_789)))
 	defer server.Close()
 	sources, err := oracle.New([]config.Source{
@@ -70,7 +70,7 @@ func TestTheOracleReadsTheFeed(t *testing.T) {
 	}
 }
 
-func TestItServesUntilItIsToldToStop(t *testing.T) {
+func TestFeedServesUntilItIsStopped(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestItServesUntilItIsToldToStop(t *testing.T) {
 	}
 }
 
-func TestABadFlagIsRefused(t *testing.T) {
+func TestBadFlagIsRefused(t *testing.T) {
 	for want, args := range map[string][]string{
 		`--step: expected whole milliseconds of at least 1, found 0s`:           {"--step", "0s"},
 		`--step: expected whole milliseconds of at least 1, found 1.0005s`:      {"--step", "1.0005s"},

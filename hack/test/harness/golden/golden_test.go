@@ -2,7 +2,7 @@ package golden
 
 import "testing"
 
-func TestTheFirstLineThatDiffersIsFound(t *testing.T) {
+func TestFirstLineThatDiffersIsFound(t *testing.T) {
 	for _, c := range []struct {
 		expected, found string
 		line            int

@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 )
 
-// TestTheButtonsInABrowser opens the printed link, and presses each button on another page of its origin.
-func TestTheButtonsInABrowser(t *testing.T) {
+// TestButtonsInABrowser opens the printed link, and presses each button on another page of its origin.
+func TestButtonsInABrowser(t *testing.T) {
 	b, until := start(t)
 	must := func(err error) {
 		t.Helper()

@@ -371,7 +371,7 @@ func watched(t *testing.T, c *checks, name string, o promised, took func(Image, 
 	return v
 }
 
-func TestAPowerLossAtAnyOperationLosesNothing(t *testing.T) {
+func TestPowerLossAtAnyOperationLosesNothing(t *testing.T) {
 	d, mount := mounted(t)
 	c := newChecks(t)
 	type start struct {
@@ -406,7 +406,7 @@ func TestAPowerLossAtAnyOperationLosesNothing(t *testing.T) {
 		"0 acknowledged records lost, 0 doubled", steps, 1+again, c.images)
 }
 
-func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
+func TestFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
 	d, mount := mounted(t)
 	probe := &Volume{Name: "probe"}
 	d.Mount(probe, nil)

@@ -6,7 +6,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-func TestASellFillsAtThePoolsBid(t *testing.T) {
+func TestSellFillsAtThePoolsBid(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	c.fills(c.order(core.Buy, "50", "110"))
 	bid, err := c.v.Bid(c.ctx, val("50"))

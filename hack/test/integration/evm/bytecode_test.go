@@ -37,7 +37,7 @@ func contracts(t *testing.T) bytecode {
 	return all
 }
 
-func TestTheContractsAreFetchedAndCompiled(t *testing.T) {
+func TestContractsAreFetchedAndCompiled(t *testing.T) {
 	all := contracts(t)
 	const mostInitCode = 49_152 // of EIP-3860
 	for _, name := range []string{"Factory", "Router", "WETH", "DeflatingToken", "Token", "SilentToken", "Aggregator"} {

@@ -17,7 +17,7 @@ func (c *chain) lagging(lag *time.Duration) *trades {
 	})
 }
 
-func TestADeadlineIsCountedOnTheChainsClock(t *testing.T) {
+func TestDeadlineIsCountedOnTheChainsClock(t *testing.T) {
 	lag := 5 * time.Minute
 	c := startUniswap(t).lagging(&lag)
 	order := func(side core.Side, limit string) venue.Order { // it lives a minute by the lagging clock

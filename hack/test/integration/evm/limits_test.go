@@ -27,7 +27,7 @@ func (buysAgain) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 
 // The buy is cut to about 480. Its first sale reverts, and the second fills just above the floor of
 // 95.5. The loss is what the account lacks on the chain, gas included.
-func TestAStopLossWithAFailedSaleKeepsTheDaysAmount(t *testing.T) {
+func TestStopLossWithAFailedSaleKeepsTheDaysAmount(t *testing.T) {
 	a := newTrader(startUniswap(t))
 	a.Spec += `
 strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}

@@ -87,9 +87,9 @@ var troubles = []trouble{
 	},
 }
 
-// TestWhateverTheNetworkDoesToATransactionItIsNeitherSentTwiceNorLost tries each fault at a buy
+// TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork tries each fault at a buy
 // and at a sell. The test moves the chain's time; calls take the machine's time.
-func TestWhateverTheNetworkDoesToATransactionItIsNeitherSentTwiceNorLost(t *testing.T) {
+func TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 	for _, tr := range troubles {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
 			t.Run(fmt.Sprintf("%s, %s", tr.name, side), func(t *testing.T) {
@@ -191,9 +191,9 @@ func (a *trader) mined() (n uint64) {
 	return n
 }
 
-// TestWhateverTheNetworkDoesToASourceOnAChainItIsReportedAndRecovers polls a Chainlink feed and a
+// TestChainSourceReportsABadNetworkAndRecovers polls a Chainlink feed and a
 // pair. Their node is behind a broken network.
-func TestWhateverTheNetworkDoesToASourceOnAChainItIsReportedAndRecovers(t *testing.T) {
+func TestChainSourceReportsABadNetworkAndRecovers(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		do   func(l *network.Link)

@@ -37,7 +37,7 @@ func (c *chain) poll(s oracle.Source) guard.Quote {
 	return s.Poll(ctx, 1, int64(c.head().Time)*1000)
 }
 
-func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
+func TestChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 	c := startNode(t)
 	feed := c.deploy("Aggregator", word(uint8(8)))
 	set := func(round, answer, updated, answeredIn int64) {
@@ -108,7 +108,7 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 	}
 }
 
-func TestAPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
+func TestPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
 	c := startUniswap(t)
 	pair := &config.UniswapV2Source{RPCURL: c.url, ChainID: simulatedChainID, Pair: c.pair.Hex(), Base: c.base.Hex()}
 	s := source(t, config.Source{UniswapV2: pair})
@@ -148,9 +148,9 @@ func TestAPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
 	}
 }
 
-// TestTheNodesURLMayStandInAFileThatChanges replaces the file as the kubelet replaces a Secret.
+// TestNodesURLMayStandInAFileThatChanges replaces the file as the kubelet replaces a Secret.
 // No error may show the URL.
-func TestTheNodesURLMayStandInAFileThatChanges(t *testing.T) {
+func TestNodesURLMayStandInAFileThatChanges(t *testing.T) {
 	c := startUniswap(t)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "rpc-url")

@@ -58,7 +58,7 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 	}
 }
 
-func TestAPolicyIsHealthyOnceItIsEnforced(t *testing.T) {
+func TestPolicyIsHealthyOnceItIsEnforced(t *testing.T) {
 	flux := fluxsEvaluator(t, "RiskPolicy")
 	script := argoCDsScript(t, "RiskPolicy")
 	for seen, want := range map[string]status.Status{

@@ -74,9 +74,9 @@ var troubles = []trouble{
 		leaving: (*network.Link).Forget},
 }
 
-// TestWhateverTheNetworkDoesToAnOrderItIsNeitherSentTwiceNorLost tries each fault at a buy and at
+// TestOrderIsNeitherSentTwiceNorLostOnABadNetwork tries each fault at a buy and at
 // a sell. It tries each again with the daemon killed meanwhile.
-func TestWhateverTheNetworkDoesToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
+func TestOrderIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 	t.Parallel()
 	for _, tr := range troubles {
 		for _, side := range []core.Side{core.Buy, core.Sell} {

@@ -11,11 +11,11 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/integration/network"
 )
 
-// TestWhateverTheNetworkDoesToTheSources first breaks one of three sources, which the other two
+// TestSourcesOnABadNetwork first breaks one of three sources, which the other two
 // outvote. Then it breaks all three while the agent holds a position. Once its prices have
 // expired, the agent must sell without a fresh price and buy nothing. When the network works again,
 // all three must count.
-func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
+func TestSourcesOnABadNetwork(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string

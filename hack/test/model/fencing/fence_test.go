@@ -67,8 +67,8 @@ func wantWrong(t *testing.T, found result, wrong string) {
 	}
 }
 
-// TestTheOldRulesFailLong finds the defects that chaos tests on a real cluster found in the old rules.
-func TestTheOldRulesFailLong(t *testing.T) {
+// TestOldRulesFailLong finds the defects that chaos tests on a real cluster found in the old rules.
+func TestOldRulesFailLong(t *testing.T) {
 	tier.Long(t)
 	for _, c := range []struct {
 		name  string
@@ -85,7 +85,7 @@ func TestTheOldRulesFailLong(t *testing.T) {
 	}
 }
 
-func TestTheRulesHoldInEveryStateLong(t *testing.T) {
+func TestRulesHoldInEveryStateLong(t *testing.T) {
 	tier.Long(t)
 	for _, c := range []struct {
 		name string
@@ -201,8 +201,8 @@ func TestTheRulesHoldInEveryStateLong(t *testing.T) {
 	}
 }
 
-// TestTheBoundIsReachedLong shows that the bound of the other tests is not too high.
-func TestTheBoundIsReachedLong(t *testing.T) {
+// TestBoundIsReachedLong shows that the bound of the other tests is not too high.
+func TestBoundIsReachedLong(t *testing.T) {
 	tier.Long(t)
 	wantWrong(t, run(t, allRules, scenario{pods: twoPods, bound: shortWait - 1}), alone)
 }
@@ -252,9 +252,9 @@ func TestEveryRuleIsNeededLong(t *testing.T) {
 	}
 }
 
-// TestAPositionIsSoldOnDeletionLong shows why the Lease says in advance that a position is to be sold.
+// TestPositionIsSoldOnDeletionLong shows why the Lease says in advance that a position is to be sold.
 // The garbage collector may delete the pod before the operator can order the sale.
-func TestAPositionIsSoldOnDeletionLong(t *testing.T) {
+func TestPositionIsSoldOnDeletionLong(t *testing.T) {
 	tier.Long(t)
 	for _, operator := range []bool{true, false} {
 		begin := flattening{lease: true, owned: true, left: 4, patience: 2, slow: 1, operator: operator}
@@ -267,9 +267,9 @@ func TestAPositionIsSoldOnDeletionLong(t *testing.T) {
 	}
 }
 
-// TestWhatTheRulesDoNotPromiseLong names events that the rules cannot make safe. If one of these tests
+// TestFencingModelLimitsLong names events that the rules cannot make safe. If one of these tests
 // fails, the rules have become better than their documentation.
-func TestWhatTheRulesDoNotPromiseLong(t *testing.T) {
+func TestFencingModelLimitsLong(t *testing.T) {
 	tier.Long(t)
 	for _, c := range []struct {
 		name string
