@@ -28,11 +28,11 @@ generated=(
 	config/crd/taudaemon.schema.json
 	config/rbac/role.yaml
 	charts/taudaemon/files
-	docs/commands.md
-	docs/configuration.md
-	docs/metrics.md
-	docs/reasons.md
-	docs/risk-policy-reference.md
+	docs/reference/commands.md
+	docs/reference/configuration.md
+	docs/reference/metrics.md
+	docs/reference/reasons.md
+	docs/reference/risk-policy-reference.md
 )
 
 work=$(mktemp -d)
@@ -48,7 +48,7 @@ api=./api/v1alpha1
 "$work/controller-gen" crd "paths=$api" output:crd:dir=config/crd/bases
 "$work/controller-gen" rbac:roleName=taudaemon-manager paths=./controllers output:rbac:dir=config/rbac
 cd "$root"
-mkdir -p "$work/tree/docs"
+mkdir -p "$work/tree/docs/reference"
 go build -ldflags '-s -w' -o "$work/" ./hack/reference ./daemon/cmd/taud ./controllers/cmd/kubectl-tau
 "$work/reference" "$work" "$work/tree"
 # The wording of the reason codes is private to its package, so a test there writes their page.

@@ -28,7 +28,7 @@
 //
 // In a pod, the process does not exit on an error that a restart cannot fix. It halts, keeps
 // serving, and reports why. After losing the Lease it closes the ledger and starts over within the
-// process, which avoids the container's restart backoff. See docs/fencing.md for the fencing
+// process, which avoids the container's restart backoff. See docs/internals/fencing.md for the fencing
 // rules.
 //
 // # Limitations

@@ -76,7 +76,7 @@ const pageIntro = `# Reason codes
 
 The ledger records codes and their arguments, never taud's explanations of them. Messages are built
 when they are shown, so rewording one does not affect replay. In the tables below, a word in braces
-stands for an argument. [Troubleshooting](troubleshooting.md) has the remedies.
+stands for an argument. [Troubleshooting](../trading/troubleshooting.md) has the remedies.
 
 ## Anomalies
 
@@ -105,5 +105,5 @@ func TestReferencePageIsUpToDate(t *testing.T) {
 			fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", c, reasons[c].meaning, reasons[c].message)
 		}
 	}
-	golden.Compare(t, "../../docs/reasons.md", b.String())
+	golden.Compare(t, "../../docs/reference/reasons.md", b.String())
 }

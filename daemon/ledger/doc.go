@@ -1,7 +1,7 @@
 // Package ledger is the daemon's append-only, tamper-evident log of every decision and action.
 //
 // A third party can verify a ledger with standard tools, without trusting the daemon.
-// docs/verify.py is a complete verifier in a few pages of Python. It was written from this
+// docs/trust/verify.py is a complete verifier in a few pages of Python. It was written from this
 // specification alone.
 //
 // # Format
@@ -140,7 +140,7 @@
 // An attacker with the signing key, which is stored in the directory, can forge an entire ledger.
 // One with an older copy of the volume can roll the ledger back. Neither is detectable from the
 // directory alone. To detect both, keep a head, a checkpoint and the verifier key externally, and
-// pass them to [Open] and [Verify]. docs/tamper-matrix.md lists the cases.
+// pass them to [Open] and [Verify]. docs/internals/tamper-matrix.md lists the cases.
 //
 // Disk space. A segment's space is preallocated before its first record, so a full disk is detected
 // between two segments. The reserve is then released, and [Ledger.Space] sets Stop. When that space

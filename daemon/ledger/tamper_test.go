@@ -300,7 +300,7 @@ func TestEveryTamperingIsFound(t *testing.T) {
 	}
 	slices.Sort(rows)
 	t.Logf("tamperings, by what found them: %v", by)
-	checkTable(t, filepath.Join("..", "..", "docs", "tamper-matrix.md"), rows)
+	checkTable(t, filepath.Join("..", "..", "docs", "internals", "tamper-matrix.md"), rows)
 }
 
 // cell returns an error for the table, with hashes and long texts shortened.

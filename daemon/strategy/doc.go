@@ -9,7 +9,7 @@
 // A program that declares a window can be asked for all signals of a backtest at once: see [Batch].
 // If it also reviews them, it is asked again wherever a run has a position or a long.
 // A strategy that cannot be asked, such as a TradingView alert, pushes its proposals to an [Inbox].
-// docs/protocol.md specifies the protocol.
+// docs/reference/protocol.md specifies the protocol.
 //
 // # Guarantees
 //

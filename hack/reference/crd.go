@@ -15,14 +15,14 @@ import (
 
 const manifestIntro = `This page lists every field of a TauDaemon, the manifest of one agent. The same file serves a
 backtest, a host and a cluster. You write [spec](#spec), and in a cluster the operator writes
-[status](#status). For a first manifest, see the [quick start](quick-start.md).
+[status](#status). For a first manifest, see the [quick start](../start/quick-start.md).
 
 An *address* is 0x and 40 hex digits, in quotes. A *JSON path* begins with &#36;, such as
 &#36;.result.c[0], and has at most 256 characters.
 `
 
 const policyIntro = `This page lists every field of a RiskPolicy, which limits the agents of a namespace or a file.
-[A risk policy](risk-policy.md) shows how to use one.
+[A risk policy](../kubernetes/risk-policy.md) shows how to use one.
 `
 
 const notation = `

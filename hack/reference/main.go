@@ -34,7 +34,7 @@ func main() {
 	} {
 		page, err := render()
 		if err == nil {
-			err = os.WriteFile(filepath.Join(tree, "docs", name), []byte(page), 0o644)
+			err = os.WriteFile(filepath.Join(tree, "docs", "reference", name), []byte(page), 0o644)
 		}
 		if err != nil {
 			log.Fatalf("%s: %v", name, err)

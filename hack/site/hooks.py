@@ -29,7 +29,7 @@ EXTERNAL = re.compile(
 
 BUTTONS = """<p>
 <a class="md-button md-button--primary" href="#try-it">Try it</a>
-<a class="md-button" href="promises.html">What is guaranteed</a>
+<a class="md-button" href="trust/promises.html">What is guaranteed</a>
 </p>"""
 
 # Code is matched too, so that what looks like a link in it is skipped.

@@ -24,7 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// newcomer follows docs/live.md with a real taud.
+// newcomer follows docs/trading/live.md with a real taud.
 type newcomer struct {
 	t           *testing.T
 	dir, listen string

@@ -9,7 +9,7 @@ kind: TauDaemon
 metadata:
   name: btc
 spec:
-  mode: Paper # for real money, follow docs/live.md
+  mode: Paper # for real money, follow docs/trading/live.md
   market: BTC/USD
   venue: {kraken: {secretRef: {name: kraken}}} # no key is read on paper
   tick:

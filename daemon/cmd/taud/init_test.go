@@ -113,7 +113,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	// A late tick changes the amounts, and the clock changes the date.
 	varying := regexp.MustCompile(`until .* UTC|\d([\d,.]*\d)?`)
 	story := varying.ReplaceAllString(screen.String(), "N")
-	_, quoted, _ := strings.Cut(readText(t, "../../../docs/quick-start.md"), "```text\n")
+	_, quoted, _ := strings.Cut(readText(t, "../../../docs/start/quick-start.md"), "```text\n")
 	quoted, _, _ = strings.Cut(quoted, "\n```")
 	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on simulated prices", "sp500: Stopped.")
 	for _, want := range wanted {

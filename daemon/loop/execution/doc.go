@@ -14,6 +14,6 @@
 //
 // The caller must commit an intent before it calls Submit. A request that is in flight when the
 // process dies cannot be recalled. Its intent stays open in the ledger and blocks new risk until
-// the venue reports its status. The venue's final report is trusted. See docs/venues.md for what
+// the venue reports its status. The venue's final report is trusted. See docs/internals/venues.md for what
 // each venue guarantees.
 package execution

@@ -384,7 +384,7 @@ func TestExchangeMayAskForANewConnection(t *testing.T) {
 	}
 }
 
-// TestStreamMessagesThatOthersRecorded has the situations of ten public bug reports. docs/guarantee-tests.md
+// TestStreamMessagesThatOthersRecorded has the situations of ten public bug reports. docs/internals/guarantee-tests.md
 // lists them.
 func TestStreamMessagesThatOthersRecorded(t *testing.T) {
 	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`

@@ -1,7 +1,7 @@
 // Package lang implements the subset of Tau that both engines run alike. It has a parser, a
 // checker, a compiler and an evaluator.
 //
-// docs/own-specs.md has the grammar.
+// docs/trust/own-specs.md has the grammar.
 //
 // # Rows
 //

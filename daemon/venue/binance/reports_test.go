@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// TestPublicBugReports tries what the users of other clients have met. docs/guarantee-tests.md
+// TestPublicBugReports tries what the users of other clients have met. docs/internals/guarantee-tests.md
 // cites the reports.
 func TestPublicBugReports(t *testing.T) {
 	for name, run := range map[string]func(*market){

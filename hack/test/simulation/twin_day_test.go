@@ -135,7 +135,7 @@ func (s setUp) stopLossBps() int64 {
 	return 500
 }
 
-// manifest returns the file of taud init with the edits of docs/live.md. A service replaces the
+// manifest returns the file of taud init with the edits of docs/trading/live.md. A service replaces the
 // program, because a child process has no virtual time. A run is too short for candles of 4h, and has
 // daily ones only if its story fits them.
 func (s setUp) manifest() string {

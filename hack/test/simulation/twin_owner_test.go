@@ -126,7 +126,7 @@ func (w *twin) perform(a act) {
 	case withdrawCoins:
 		m.transferCoins(-own)
 	case sellOwnCoins:
-		// docs/recovery.md warns that these would count as sales of the position.
+		// docs/kubernetes/recovery.md warns that these would count as sales of the position.
 		ambiguous := w.holds(a.market) && (!rests || m.cancelled && m.hasPositionsSize(own))
 		if ambiguous || own < smallestPosition || !m.sell(own, 0, w.price(a.market, a.at)) {
 			return
@@ -189,7 +189,7 @@ func (w *twin) sellPosition(a act, stopIsBack bool) {
 	}
 }
 
-// namedLimitation is the case of docs/promises.md in which the agent later sells coins of the
+// namedLimitation is the case of docs/trust/promises.md in which the agent later sells coins of the
 // owner.
 const namedLimitation = "has own coins sold, as the limitations name: another size once the stop is back"
 

@@ -246,7 +246,7 @@ func (d *day) deadline(t twinTrade) time.Duration {
 			continue
 		}
 		due = max(due, i.to)
-		// After a later start, a long counts for a tenth of a candle: see docs/protocol.md.
+		// After a later start, a long counts for a tenth of a candle: see docs/reference/protocol.md.
 		closed := due.Truncate(time.Hour)
 		if t.side == core.Buy && !d.pushed() && i.restarts() && due-closed > d.candle()/10 {
 			due = closed + time.Hour

@@ -42,7 +42,7 @@ func values(t *testing.T, prefix string, mapping *yaml.Node) (all []value) {
 
 const readme = `# The Helm chart of TauDaemon
 
-[Install the operator](../../docs/install.md) shows how to use the chart. This page is made from
+[Install the operator](../../docs/kubernetes/install.md) shows how to use the chart. This page is made from
 values.yaml, by ` + "`go test ./hack/test/e2e/chart -update`" + `.
 
 | value | default | meaning |

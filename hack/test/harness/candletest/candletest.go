@@ -1,5 +1,5 @@
 // Package candletest serves candles as Binance, Bitstamp, Coinbase and Kraken do, with their limits
-// and quirks. docs/guarantee-tests.md lists the sources for those.
+// and quirks. docs/internals/guarantee-tests.md lists the sources for those.
 package candletest
 
 import (

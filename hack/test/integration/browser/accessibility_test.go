@@ -124,7 +124,8 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	site := httptest.NewServer(http.FileServer(http.Dir(root + "/bin/site")))
 	defer site.Close()
 	a := newAuditor(t)
-	for _, page := range []string{"index", "backtest"} {
-		a.audit("docs-"+page, site.URL+"/"+page+".html", `document.querySelector(".md-code__button, .md-clipboard")`, "")
+	for _, page := range []string{"index", "strategies/backtest"} {
+		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html",
+			`document.querySelector(".md-code__button, .md-clipboard")`, "")
 	}
 }
