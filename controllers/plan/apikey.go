@@ -6,7 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/clip"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // This file holds the rules for one API key in two Secrets, as after a namespace was restored next

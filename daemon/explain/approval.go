@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // The help of approve, in taud and in kubectl tau.

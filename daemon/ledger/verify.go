@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // VerifyOptions configure Verify. The zero value verifies everything in the folder against the

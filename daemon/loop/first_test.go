@@ -13,8 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
@@ -25,7 +25,7 @@ func TestFirstTickShowsTheSignalTheNextChanceAndTheHistory(t *testing.T) {
 	var screen strings.Builder
 	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec), logging.NewText(&screen, nil))
 	defer narrator.Close()
-	dashboard := page.New(page.Options{Candle: time.Minute, Status: func() report.Status { return a.Server.Status() }})
+	dashboard := dashboard.New(dashboard.Options{Candle: time.Minute, Status: func() report.Status { return a.Server.Status() }})
 	a.Observers = []loop.Observer{narrator.Observer()}
 	a.Restart()
 	a.feed.OnWarmUp = dashboard.ShowHistory

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/strategy/python"
 )
 
 // This file lets a script import the modules next to it, as it does in a cluster. The working folder
@@ -50,7 +50,7 @@ func (p *Program) provideModules(dir string) error {
 	if _, err := os.Lstat(helper); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return os.WriteFile(helper, strategies.Module, 0o600)
+	return os.WriteFile(helper, python.Module, 0o600)
 }
 
 // pythonPath returns the folders in the program's PYTHONPATH, or else in the daemon's.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/strategy/python"
 )
 
 // ProbeCache remembers, also across runs of taud, which probes for look-ahead bias have passed. So
@@ -49,7 +49,7 @@ func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []by
 	}
 	hash := sha256.New()
 	out := bufio.NewWriterSize(hash, 64<<10)
-	fmt.Fprintf(out, "%q %q %q %d %x\n", resolve(p.Dir), p.Command, p.Env, s.window, sha256.Sum256(strategies.Module))
+	fmt.Fprintf(out, "%q %q %q %d %x\n", resolve(p.Dir), p.Command, p.Env, s.window, sha256.Sum256(python.Module))
 	for _, path := range p.ownFiles() {
 		text, _ := os.ReadFile(path) // what taud can't read, the program can't either
 		fmt.Fprintf(out, "%q %x\n", path, sha256.Sum256(text))

@@ -18,8 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
-	"github.com/taudaemon/taudaemon/daemon/task"
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
 func dashboardCommand() *cobra.Command {
@@ -60,20 +60,20 @@ func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
 			return fmt.Errorf("%s: %w", each.Identity, err)
 		}
 	}
-	_, err = io.WriteString(c.OutOrStdout(), page.Link(localURL(agents[0].Daemon.Listen), token))
+	_, err = io.WriteString(c.OutOrStdout(), dashboard.Link(localURL(agents[0].Daemon.Listen), token))
 	return err
 }
 
 // pageToken returns the token of the dashboard's controls. Without a terminal it is never printed,
 // because others may read a log. A pod has none: there, Kubernetes decides who may act.
-func pageToken() *page.Token {
+func pageToken() *dashboard.Token {
 	if inPod() {
 		return nil
 	}
 	for _, out := range []*os.File{os.Stderr, os.Stdout} {
 		if term.IsTerminal(int(out.Fd())) {
-			return page.NewToken(out)
+			return dashboard.NewToken(out)
 		}
 	}
-	return page.NewToken(nil)
+	return dashboard.NewToken(nil)
 }

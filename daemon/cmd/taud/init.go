@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/strategy/python"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -168,7 +169,7 @@ type newFile struct {
 // writeAgent writes an agent whose strategy is a Python program.
 func writeAgent(dir string, agent []byte, kustomization string, program ...newFile) error {
 	return writeFolder(dir, agent, append([]newFile{
-		{"taud.py", strategies.Module},
+		{"taud.py", python.Module},
 		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
 	}, program...)...)
 }

@@ -18,11 +18,11 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/freqtrade"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/strategy/python"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
@@ -135,12 +135,12 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 
 // adapterFiles returns the adapter's modules and their names.
 func adapterFiles() (files []newFile, names []string, _ error) {
-	names, err := fs.Glob(strategies.Freqtrade, "*.py")
+	names, err := fs.Glob(python.Freqtrade, "*.py")
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, name := range names {
-		text, err := strategies.Freqtrade.ReadFile(name)
+		text, err := python.Freqtrade.ReadFile(name)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -202,7 +202,7 @@ func (f *freqtradeFlags) describe(
 	}
 	adapter := filepath.Join(scratch, freqtrade.Adapter)
 	folder := filepath.Dir(f.path)
-	if err := os.CopyFS(scratch, strategies.Freqtrade); err != nil {
+	if err := os.CopyFS(scratch, python.Freqtrade); err != nil {
 		return nil, err
 	}
 	env := []string{

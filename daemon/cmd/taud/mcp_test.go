@@ -11,7 +11,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/taudaemon/taudaemon/daemon/report/mcp"
+	"github.com/taudaemon/taudaemon/daemon/mcp"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

@@ -205,7 +205,8 @@ func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	address := port.Free(t)
 	start := func(attributes *syscall.SysProcAttr) (*exec.Cmd, error) {
 		c := exec.CommandContext(t.Context(), python, args...)
-		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:])
+		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:],
+			"PYTHONPATH=../../strategy/python")
 		c.SysProcAttr = attributes
 		return c, c.Start()
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
-	"github.com/taudaemon/taudaemon/daemon/task"
 )
 
 // summarize asks the agents' daemons for their status. It returns a wrongError too if one is not ready,

@@ -14,7 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // ErrEmpty reports that the archive has no record.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle/moment"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/timestamp"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
@@ -179,7 +179,7 @@ func timeIn(document any, p path) (unixMS int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	ms, ok := moment.Parse(text)
+	ms, ok := timestamp.Parse(text)
 	if !ok {
 		return 0, fmt.Errorf("expected Unix seconds, milliseconds or RFC 3339 at %s", p.text)
 	}

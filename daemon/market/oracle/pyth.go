@@ -12,8 +12,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle/moment"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/timestamp"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
@@ -172,7 +172,7 @@ func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	if failure != nil {
 		return q, failure
 	}
-	published, ok := moment.Parse(update.Price.PublishTime.String())
+	published, ok := timestamp.Parse(update.Price.PublishTime.String())
 	if !ok {
 		return q, remote.Failed(remote.Time, errors.New("publish_time must be in Unix seconds"))
 	}

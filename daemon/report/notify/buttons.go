@@ -15,7 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // This file holds ntfy's Approve and Deny buttons, which need no open port. Each publishes a secret of

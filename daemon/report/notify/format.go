@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/clip"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // longestText is the most bytes of a text. The lowest limit is Discord's, of 2000 characters.

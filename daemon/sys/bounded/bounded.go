@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // FileTime is the limit for reading or writing a few small files.

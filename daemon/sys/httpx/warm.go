@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // warmEvery is the longest time between two calls of Once.Warm that keeps a connection open.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // child is one process of the binary, in a folder of its own.

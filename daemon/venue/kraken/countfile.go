@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // countFile passes the counter on to the next process. Its modification time is when the counter

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 

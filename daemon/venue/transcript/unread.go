@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // UnreadFile is the name of the daemon's transcript in its state folder.

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // spareCandles is how many candles a series keeps beyond its history. The first resampled one may be

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // row is a candle's time, open, high, low, close and volume, as the exchange wrote them.

@@ -23,12 +23,12 @@ func binance(base, quote string) protocol {
 
 func parseBinance(symbol string, data []byte) (message, *remote.Failure) {
 	var m struct {
-		Event    string    `json:"e"`
-		Time     timestamp `json:"E"`
-		Symbol   string    `json:"s"`
-		UpdateID int64     `json:"u"`
-		Bid      price     `json:"b"`
-		Ask      price     `json:"a"`
+		Event    string `json:"e"`
+		Time     unixMS `json:"E"`
+		Symbol   string `json:"s"`
+		UpdateID int64  `json:"u"`
+		Bid      price  `json:"b"`
+		Ask      price  `json:"a"`
 		// Without these two, encoding/json would read the quantities as the prices: it ignores case.
 		BidQty string `json:"B"`
 		AskQty string `json:"A"`

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // MaxLag is how far a feed may be behind, by silence or by delay. Heartbeats come once a second.

@@ -48,7 +48,7 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 	var m struct {
 		Type       string
 		Product    string `json:"product_id"`
-		Time       timestamp
+		Time       unixMS
 		Bids, Asks [][1]level
 		Changes    json.RawMessage
 	}

@@ -33,11 +33,11 @@ type krakenParser struct {
 func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 	var m struct {
 		Method, Channel, Type, Error string
-		TimeOut                      timestamp `json:"time_out"`
+		TimeOut                      unixMS `json:"time_out"`
 		Data                         []struct {
 			Symbol, System string
 			Bid, Ask       price
-			Timestamp      timestamp
+			Timestamp      unixMS
 		}
 	}
 	if json.Unmarshal(data, &m) != nil {

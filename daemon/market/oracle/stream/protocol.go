@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle/moment"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/timestamp"
 )
 
 // protocols returns each exchange's protocol, for one connection to one market.
@@ -63,15 +63,15 @@ func (p *price) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// timestamp is a time that moment.Parse accepts, in Unix milliseconds.
-type timestamp int64
+// unixMS is a time that timestamp.Parse accepts, in Unix milliseconds.
+type unixMS int64
 
-func (t *timestamp) UnmarshalJSON(data []byte) error {
-	ms, ok := moment.Parse(string(bytes.Trim(data, `"`)))
+func (t *unixMS) UnmarshalJSON(data []byte) error {
+	ms, ok := timestamp.Parse(string(bytes.Trim(data, `"`)))
 	if !ok {
 		return errMalformed
 	}
-	*t = timestamp(ms)
+	*t = unixMS(ms)
 	return nil
 }
 

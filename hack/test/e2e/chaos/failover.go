@@ -39,7 +39,7 @@ func movable(r round) round {
 // createStrategy creates the ConfigMap with strategy.py, unless it exists.
 func (c *cluster) createStrategy(ctx context.Context) error {
 	files := map[string]string{}
-	for _, path := range []string{"hack/test/e2e/chaos/strategy.py", "config/samples/strategies/taud.py"} {
+	for _, path := range []string{"hack/test/e2e/chaos/strategy.py", "daemon/strategy/python/taud.py"} {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return err

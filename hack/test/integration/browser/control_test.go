@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
 // TestButtonsInABrowser opens the printed link, and presses each button on another page of its origin.
@@ -34,7 +34,7 @@ func TestButtonsInABrowser(t *testing.T) {
 		request := &v1alpha1.BuyRequest{ID: "a1", Quantity: "112", Price: "2", Reason: strings.Repeat("W", 160)}
 		return report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, BuyRequest: request}}
 	}
-	p := page.New(page.Options{Market: "XRP/USD", Status: status, Token: page.NewToken(terminal), StateDir: dir})
+	p := dashboard.New(dashboard.Options{Market: "XRP/USD", Status: status, Token: dashboard.NewToken(terminal), StateDir: dir})
 	mux := http.NewServeMux()
 	mux.Handle("GET /", p.Document())
 	mux.Handle("GET /xrp/events", p.Events())

@@ -17,7 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
 // scenes are the states of the dashboard. Each edits the status of an agent without a position.
@@ -98,7 +98,7 @@ func hold(s *report.Status) {
 // serveScenes serves the page of each scene at /NAME/, and an account of the first four at /.
 func serveScenes(t *testing.T) (url string) {
 	mux := http.NewServeMux()
-	var members []page.Member
+	var members []dashboard.Member
 	for _, s := range scenes {
 		current := func() report.Status {
 			now := flat(s.name)
@@ -106,9 +106,9 @@ func serveScenes(t *testing.T) (url string) {
 			return now
 		}
 		dir := t.TempDir()
-		p := page.New(page.Options{
+		p := dashboard.New(dashboard.Options{
 			Name: s.name + ", live, ETH/USD", Market: "ETH/USD", RealMoney: true, Candle: time.Hour, InAccount: true,
-			LedgerDir: dir, Status: current, Token: page.NewToken(nil),
+			LedgerDir: dir, Status: current, Token: dashboard.NewToken(nil),
 		})
 		go p.Run(t.Context())
 		if s.name != "starting" {
@@ -116,16 +116,16 @@ func serveScenes(t *testing.T) (url string) {
 		}
 		mux.Handle("GET /"+s.name+"/{$}", p.Document())
 		mux.Handle("GET /"+s.name+"/events", p.Events())
-		members = append(members, page.Member{Path: "/" + s.name, Status: current, Page: func() *page.Page { return p }})
+		members = append(members, dashboard.Member{Path: "/" + s.name, Status: current, Page: func() *dashboard.Page { return p }})
 	}
-	page.HandleAccount(mux, members[:4], func() []report.Other { return nil }, nil)
+	dashboard.HandleAccount(mux, members[:4], func() []report.Other { return nil }, nil)
 	server := httptest.NewServer(mux)
 	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
 	return server.URL
 }
 
 // recordCandles commits 60 hourly ticks that end at about the price of flat.
-func recordCandles(t *testing.T, p *page.Page, dir string) {
+func recordCandles(t *testing.T, p *dashboard.Page, dir string) {
 	led, _, err := ledger.Open(dir, ledger.Options{Durability: ledger.AtSeal})
 	if err != nil {
 		t.Fatal(err)

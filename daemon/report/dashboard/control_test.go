@@ -1,4 +1,4 @@
-package page_test
+package dashboard_test
 
 import (
 	"bufio"
@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
 // newToken returns a token, and the secret in the link that it prints.
-func newToken() (token *page.Token, secret string) {
+func newToken() (token *dashboard.Token, secret string) {
 	screen, terminal := io.Pipe()
 	defer screen.Close()
-	token = page.NewToken(terminal)
+	token = dashboard.NewToken(terminal)
 	token.PrintLink(&net.TCPAddr{IP: net.IPv6unspecified, Port: 8080})
 	for lines := bufio.NewScanner(screen); secret == "" && lines.Scan(); {
 		_, secret, _ = strings.Cut(lines.Text(), "http://127.0.0.1:8080/#token=")
@@ -70,7 +70,7 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 					r.Header.Set("Authorization", "Bearer "+secret)
 					r.Header.Set("Taud-Nonce", "1")
 					r.Header.Set(c.header, c.value)
-					page.New(page.Options{Token: token, StateDir: dir}).Control().ServeHTTP(httptest.NewRecorder(), r)
+					dashboard.New(dashboard.Options{Token: token, StateDir: dir}).Control().ServeHTTP(httptest.NewRecorder(), r)
 				}
 				pending, err := inbox.Pending()
 				var queued []string

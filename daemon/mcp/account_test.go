@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/mcp"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/mcp"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 

@@ -1,9 +1,9 @@
-package moment_test
+package timestamp_test
 
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/market/oracle/moment"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/timestamp"
 )
 
 func TestParse(t *testing.T) {
@@ -24,7 +24,7 @@ func TestParse(t *testing.T) {
 		{"0", 0}, {"-5", 0}, {"1.69e9", 0}, {"", 0}, {"2023-07-22", 0}, {"1690000000.", 1_690_000_000_000},
 		{"1690000000.x", 0}, {"1969-12-31T23:59:59Z", 0}, {"9999-01-01T00:00:00Z", 0},
 	} {
-		if got, ok := moment.Parse(c.text); got != c.want || ok != (c.want != 0) {
+		if got, ok := timestamp.Parse(c.text); got != c.want || ok != (c.want != 0) {
 			t.Errorf("%q: expected %d, found %d, %t", c.text, c.want, got, ok)
 		}
 	}

@@ -1,11 +1,11 @@
-// Package desk handles the user's requests: the four verbs, approvals and resolutions. They arrive as
+// Package control handles the user's requests: the four verbs, approvals and resolutions. They arrive as
 // files on the daemon's machine, or in an annotation that the operator copies to the Lease.
 //
 // Each request is recorded before it takes effect, and gets one response once that effect is durable.
-// After a crash before that, it is applied again. The desk changes the state only through records.
+// After a crash before that, it is applied again. A Handler changes the state only through records.
 //
-// A new kind of request needs a case in [Desk.Take], and its rule in core.
-package desk
+// A new kind of request needs a case in [Handler.Take], and its rule in core.
+package control
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
-// Deps is what a Desk needs.
+// Deps is what a Handler needs.
 type Deps struct {
 	// State and Params are only read.
 	State  *core.State
@@ -42,8 +42,8 @@ type Deps struct {
 	Log        logr.Logger
 }
 
-// Desk holds the requests between their arrival and their response. Create one with New.
-type Desk struct {
+// Handler holds the requests between their arrival and their response. Create one with New.
+type Handler struct {
 	Deps
 	// Orders must be set before Take is called.
 	Orders *execution.Executor
@@ -59,8 +59,8 @@ type Desk struct {
 	lastApproval v1alpha1.ApprovalReport
 }
 
-// New returns a Desk without requests.
-func New(d Deps) *Desk { return &Desk{Deps: d, units: explain.UnitsOf(d.Market)} }
+// New returns a Handler without requests.
+func New(d Deps) *Handler { return &Handler{Deps: d, units: explain.UnitsOf(d.Market)} }
 
 // Tick is what a committed tick observed and decided.
 type Tick struct {
@@ -71,19 +71,19 @@ type Tick struct {
 }
 
 // Halt returns why the tick in progress must halt, or "".
-func (k *Desk) Halt() string { return k.halt }
+func (k *Handler) Halt() string { return k.halt }
 
 // Resumed returns the quarantine's incident that a resume has named since the last tick, or "".
-func (k *Desk) Resumed() string { return k.resumed }
+func (k *Handler) Resumed() string { return k.resumed }
 
 // AfterOrder sends the responses that depend on the outcome of the tick's order.
-func (k *Desk) AfterOrder(t Tick) {
+func (k *Handler) AfterOrder(t Tick) {
 	k.confirmFlatten()
 	k.confirmApprovals(&t)
 }
 
 // AfterHalt sends all remaining responses. No tick follows, so no quarantine ends.
-func (k *Desk) AfterHalt() {
+func (k *Handler) AfterHalt() {
 	for i := range k.responses {
 		if r := &k.responses[i]; r.releases {
 			r.Response = command.Response{
@@ -97,7 +97,7 @@ func (k *Desk) AfterHalt() {
 }
 
 // HaltIfUnrecorded records a halt if the venue has an order that the ledger lacks.
-func (k *Desk) HaltIfUnrecorded(ms int64) error {
+func (k *Handler) HaltIfUnrecorded(ms int64) error {
 	order := k.Orders.Unrecorded()
 	if order.ID == "" {
 		return nil
@@ -127,7 +127,7 @@ type response struct {
 
 // pending returns the manual requests, oldest first, and then what is new in the annotations. An
 // unreadable request folder is an error that does not hide the annotations.
-func (k *Desk) pending() (all []command.Request, err error) {
+func (k *Handler) pending() (all []command.Request, err error) {
 	if k.Local != nil {
 		all, err = k.Local.Pending()
 	}
@@ -150,7 +150,7 @@ func (k *Desk) pending() (all []command.Request, err error) {
 
 // Take records and applies pending manual requests. An unreadable request folder is logged and
 // does not halt the daemon.
-func (k *Desk) Take(ms int64) error {
+func (k *Handler) Take(ms int64) error {
 	pending, err := k.pending()
 	if err != nil {
 		k.Log.Error(err, "manual requests could not be read")
@@ -183,7 +183,7 @@ func (k *Desk) Take(ms int64) error {
 }
 
 // resolve records the outcome that a request states for an order, and queues the response.
-func (k *Desk) resolve(request command.Request) (err error) {
+func (k *Handler) resolve(request command.Request) (err error) {
 	r := response{request: request}
 	r.Text, r.Done, err = k.Orders.Resolve(request.Resolve)
 	if err != nil {
@@ -195,7 +195,7 @@ func (k *Desk) resolve(request command.Request) (err error) {
 }
 
 // AfterCommit sends the queued responses, except to a flatten. Call it once the tick's record is durable.
-func (k *Desk) AfterCommit() {
+func (k *Handler) AfterCommit() {
 	var flattens []response
 	for _, r := range k.responses {
 		if r.request.Verb == verb.Flatten {
@@ -209,7 +209,7 @@ func (k *Desk) AfterCommit() {
 	k.responses = flattens
 }
 
-func (k *Desk) respond(r response) {
+func (k *Handler) respond(r response) {
 	if r.Done && k.ArchiveErr != nil && k.ArchiveErr() != nil {
 		r.Text += " (not archived yet, so it would be lost with the volume)"
 	}
@@ -220,7 +220,7 @@ func (k *Desk) respond(r response) {
 }
 
 // reply writes the response to a request that came as a file.
-func (k *Desk) reply(request command.Request, r command.Response) {
+func (k *Handler) reply(request command.Request, r command.Response) {
 	if !request.Queued() {
 		return
 	}
@@ -230,7 +230,7 @@ func (k *Desk) reply(request command.Request, r command.Response) {
 }
 
 // Waiting reports whether manual requests are pending.
-func (k *Desk) Waiting() bool {
+func (k *Handler) Waiting() bool {
 	pending, _ := k.pending() // Take logs the error
 	return len(pending) > 0
 }

@@ -1,5 +1,5 @@
-// Package moment parses the timestamp formats of price sources.
-package moment
+// Package timestamp parses the timestamp formats of price sources.
+package timestamp
 
 import (
 	"strconv"

@@ -1,4 +1,4 @@
-package desk
+package control
 
 import (
 	"crypto/rand"
@@ -19,7 +19,7 @@ import (
 
 // DrawRequestID gives the tick an ID to use if its buy has to wait for approval. The ID is random,
 // so an approval cannot be written in advance, or reused for a later buy.
-func (k *Desk) DrawRequestID(obs *core.Observation) {
+func (k *Handler) DrawRequestID(obs *core.Observation) {
 	if !k.Params.Approval.Required() || k.State.Holds() || k.State.RequestAt(obs.MS) != nil {
 		return
 	}
@@ -30,7 +30,7 @@ func (k *Desk) DrawRequestID(obs *core.Observation) {
 
 // RequestExpiry returns when the open request expires, by Clock.Boot. Without one, it returns the
 // largest duration.
-func (k *Desk) RequestExpiry() time.Duration {
+func (k *Handler) RequestExpiry() time.Duration {
 	open := k.OpenRequest()
 	if open == nil {
 		return math.MaxInt64
@@ -39,10 +39,10 @@ func (k *Desk) RequestExpiry() time.Duration {
 }
 
 // LastApproval returns the response to the last approval.
-func (k *Desk) LastApproval() v1alpha1.ApprovalReport { return k.lastApproval }
+func (k *Handler) LastApproval() v1alpha1.ApprovalReport { return k.lastApproval }
 
 // OpenRequest returns the request that is open now, or nil.
-func (k *Desk) OpenRequest() *core.BuyRequest {
+func (k *Handler) OpenRequest() *core.BuyRequest {
 	if k.State.Request == nil {
 		// Return before reading the clock, which would slow down a backtest.
 		return nil
@@ -52,7 +52,7 @@ func (k *Desk) OpenRequest() *core.BuyRequest {
 
 // annotatedApproval returns the approval in the Lease's annotation. ok is true if it names the open
 // request, and that is not approved yet.
-func (k *Desk) annotatedApproval(c *v1alpha1.Commands) (request command.Request, ok bool) {
+func (k *Handler) annotatedApproval(c *v1alpha1.Commands) (request command.Request, ok bool) {
 	open := k.OpenRequest()
 	if open == nil || open.Approved {
 		return command.Request{}, false
@@ -62,7 +62,7 @@ func (k *Desk) annotatedApproval(c *v1alpha1.Commands) (request command.Request,
 }
 
 // takeApproval records an approval and queues the response, or refuses it at once.
-func (k *Desk) takeApproval(ms int64, request command.Request) error {
+func (k *Handler) takeApproval(ms int64, request command.Request) error {
 	open := k.State.RequestAt(ms)
 	if open == nil || open.ID != request.Approve {
 		k.reply(request, command.Response{Text: "nothing was approved, because " + k.refusal(request.Approve)})
@@ -83,7 +83,7 @@ func (k *Desk) takeApproval(ms int64, request command.Request) error {
 
 // takeDenial records a denial and queues the response, or refuses it at once. It also withdraws an
 // approval that still waits for the price.
-func (k *Desk) takeDenial(ms int64, request command.Request) error {
+func (k *Handler) takeDenial(ms int64, request command.Request) error {
 	if open := k.State.RequestAt(ms); open == nil || open.ID != request.Deny {
 		k.reply(request, command.Response{Text: "nothing was denied, because " + k.refusal(request.Deny)})
 		return nil
@@ -99,7 +99,7 @@ func (k *Desk) takeDenial(ms int64, request command.Request) error {
 }
 
 // refusal explains why nothing can be approved or denied under an ID.
-func (k *Desk) refusal(id string) string {
+func (k *Handler) refusal(id string) string {
 	if !k.Params.Approval.Required() {
 		return "the agent runs without risk.approval, so its buys do not wait"
 	}
@@ -108,7 +108,7 @@ func (k *Desk) refusal(id string) string {
 
 // confirmApprovals responds to the approvals that this tick has taken. t is nil if a halt came
 // before the tick could decide.
-func (k *Desk) confirmApprovals(t *Tick) {
+func (k *Handler) confirmApprovals(t *Tick) {
 	for _, request := range k.approvals {
 		r := command.Response{Text: "nothing was bought, because a halt came first. The request has lapsed"}
 		if t != nil {
@@ -121,7 +121,7 @@ func (k *Desk) confirmApprovals(t *Tick) {
 }
 
 // approvalResult describes what the last tick did with an approved request.
-func (k *Desk) approvalResult(id string, t *Tick) command.Response {
+func (k *Handler) approvalResult(id string, t *Tick) command.Response {
 	d := t.Decision
 	held := &k.State.Position
 	open := k.State.Request

@@ -1,4 +1,4 @@
-package page
+package dashboard
 
 import (
 	"cmp"
@@ -9,12 +9,12 @@ import (
 	"unicode"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 

@@ -1,4 +1,4 @@
-// Package page serves the dashboard of a running agent, and that of an account: one HTML page each. Its
+// Package dashboard serves the dashboard of a running agent, and that of an account: one HTML page each. Its
 // first screen says whether the user must act (verdict.go), what they have, and what they can still
 // lose (money.go). Below it are the chart, the trades and the sources.
 //
@@ -29,4 +29,4 @@
 //
 // Reading the page needs no authentication, and the token travels over plain HTTP. Restrict and
 // encrypt access at the network level.
-package page
+package dashboard

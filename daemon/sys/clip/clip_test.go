@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/clip"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 func TestNoWordIsCut(t *testing.T) {

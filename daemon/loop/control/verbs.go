@@ -1,4 +1,4 @@
-package desk
+package control
 
 import (
 	"cmp"
@@ -7,16 +7,16 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/api/verb"
-	"github.com/taudaemon/taudaemon/daemon/clip"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
 // ParseVerb returns the pause, flatten, halt or resume in the Lease's commands, or zero if there is
 // none.
-func (k *Desk) ParseVerb(c *v1alpha1.Commands) (v1alpha1.VerbRequest, error) {
+func (k *Handler) ParseVerb(c *v1alpha1.Commands) (v1alpha1.VerbRequest, error) {
 	v, err := v1alpha1.ParseVerb(c.Verb)
 	if err != nil {
 		return v, err
@@ -24,7 +24,7 @@ func (k *Desk) ParseVerb(c *v1alpha1.Commands) (v1alpha1.VerbRequest, error) {
 	return v, k.checkSerial(v.Serial)
 }
 
-func (k *Desk) checkSerial(serial int64) error {
+func (k *Handler) checkSerial(serial int64) error {
 	if serial == 0 {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (k *Desk) checkSerial(serial int64) error {
 }
 
 // NewVerb returns the verb of the commands, or zero if it is malformed or not new.
-func (k *Desk) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
+func (k *Handler) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
 	if v, err := k.ParseVerb(&c); err == nil && v.Serial > k.State.Latch.Serial {
 		return v
 	}
@@ -40,7 +40,7 @@ func (k *Desk) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
 }
 
 // takeVerb records and applies a verb, and queues the response.
-func (k *Desk) takeVerb(ms int64, request command.Request) error {
+func (k *Handler) takeVerb(ms int64, request command.Request) error {
 	before := *k.State
 	c := core.Command{Verb: request.Verb, Serial: request.Serial}
 	switch request.Verb {
@@ -68,7 +68,7 @@ func (k *Desk) takeVerb(ms int64, request command.Request) error {
 
 // VerbReport returns the incident in force and the response to the last verb with a serial number,
 // for the daemon's report.
-func (k *Desk) VerbReport() v1alpha1.VerbReport {
+func (k *Handler) VerbReport() v1alpha1.VerbReport {
 	r := v1alpha1.VerbReport{Incident: k.State.Incident(), Serial: k.State.Latch.Serial}
 	if k.answered.request.Serial == r.Serial {
 		r.Response = k.answered.Text
@@ -78,7 +78,7 @@ func (k *Desk) VerbReport() v1alpha1.VerbReport {
 }
 
 // confirmStop returns the response to a pause or a halt. confirmFlatten responds to a flatten.
-func (k *Desk) confirmStop(v verb.Verb) (r response) {
+func (k *Handler) confirmStop(v verb.Verb) (r response) {
 	switch {
 	case v == verb.Halt:
 		r.Done = true
@@ -97,7 +97,7 @@ func (k *Desk) confirmStop(v verb.Verb) (r response) {
 }
 
 // position describes what the books hold.
-func (k *Desk) position() string {
+func (k *Handler) position() string {
 	return "a position of " + k.units.Quantity(k.State.Position.Qty.String())
 }
 
@@ -117,7 +117,7 @@ func namedQuarantine(c *core.Command, before *core.State) string {
 
 // resume returns the response to a resume that is already recorded. If the resume names the
 // quarantine, the next tick releases it. before is the state before the resume.
-func (k *Desk) resume(c *core.Command, before *core.State) (r response) {
+func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 	ended := c.Names(before.Incident())
 	named := namedQuarantine(c, before)
 	k.resumed = cmp.Or(named, k.resumed)
@@ -164,7 +164,7 @@ func (k *Desk) resume(c *core.Command, before *core.State) (r response) {
 
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
-func (k *Desk) confirmFlatten() {
+func (k *Handler) confirmFlatten() {
 	goesOn := ". The flatten stays in effect until you resume. See the status"
 	switch {
 	case !k.State.Latch.Flattened:

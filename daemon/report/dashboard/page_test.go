@@ -1,4 +1,4 @@
-package page_test
+package dashboard_test
 
 import (
 	"bufio"
@@ -28,7 +28,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
-	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
@@ -39,8 +39,8 @@ const deadline = time.Minute
 type agent struct {
 	t      *testing.T
 	server *report.Server
-	page   *page.Page
-	ledger *page.Ledger
+	page   *dashboard.Page
+	ledger *dashboard.Ledger
 	tick   uint64
 	why    []string // what core says of each tick
 	stop   func()
@@ -58,7 +58,7 @@ func start(t *testing.T, dir string, reading bool, candle ...time.Duration) *age
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := page.New(page.Options{Name: "sp500, paper", LedgerDir: dir, Status: server.Status,
+	p := dashboard.New(dashboard.Options{Name: "sp500, paper", LedgerDir: dir, Status: server.Status,
 		Candle: cmp.Or(candle...)})
 	server.Handle("GET /{$}", p.Document())
 	server.Handle("GET /events", p.Events())

@@ -1,4 +1,4 @@
-package page
+package dashboard
 
 import (
 	"crypto/rand"
@@ -18,7 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // nonceHeader holds a value that the sender of a control request uses only once.
