@@ -15,7 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 )
 
@@ -116,7 +118,7 @@ func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 func TestReportAddsTheLedgersOfAFile(t *testing.T) {
 	enterTestedAccount(t)
 	want := summaryOfCommand(t, bothMarkets+"--ledger ledgers")
-	agents, err := (&agentFlags{file: defaultManifest}).agents()
+	agents, err := (&cli.AgentFlags{Selector: state.Selector{File: cli.DefaultManifest}}).Agents()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +146,7 @@ func TestDownloadContinuesAfterAMarketThatFails(t *testing.T) {
 		fmt.Fprint(w, "[[1704070800,9,9,9,9,1],[1704067200,9,9,9,9,1]]")
 	}))
 	defer server.Close()
-	sources, err := (&agentFlags{file: defaultManifest}).candleSources("Coinbase")
+	sources, err := candleSources((&cli.AgentFlags{Selector: state.Selector{File: cli.DefaultManifest}}), "Coinbase")
 	if err != nil {
 		t.Fatal(err)
 	}

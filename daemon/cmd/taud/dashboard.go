@@ -11,43 +11,44 @@ import (
 	"golang.org/x/term"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
 func dashboardCommand() *cobra.Command {
-	var a agentFlags
+	var a cli.AgentFlags
 	c := &cobra.Command{
 		Use: "dashboard", Short: "Print a link that unlocks the dashboard's buttons", Args: cobra.NoArgs,
 		Long: "Print a link that unlocks the buttons on the running daemon's dashboard. It needs the rights " +
 			"of taud approve.\nThe link works until the daemon restarts, or you run this command again. " +
 			"Only its hash is stored.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if inPod() {
+			if state.InPod() {
 				return errors.New("in a cluster the dashboard has no buttons; use kubectl tau")
 			}
-			agents, err := a.agents()
+			agents, err := a.Agents()
 			if err != nil {
 				return err
 			}
-			return a.printLink(c, agents)
+			return printLink(c, &a, agents)
 		},
 	}
-	a.addTo(c, selectionFlags)
+	a.AddTo(c, cli.SelectionFlags)
 	return c
 }
 
 // printLink grants a new token for the daemon of these agents, and prints its link.
-func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
-	agents = filter(agents, (*state.Agent).Running)
+func printLink(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
+	agents = state.Filter(agents, (*state.Agent).Running)
 	if len(agents) == 0 {
-		return wrongError{fmt.Errorf("%w; start one with taud run", errNotRunning)}
+		return cli.CheckError{Err: fmt.Errorf("%w; start one with taud run", cli.ErrNotRunning)}
 	}
 	// Whatever else listens on the address could read the token, so the daemon must respond there.
-	if _, err := askStatus(c.Context(), agents[0], a.machine.Listen); err != nil {
-		return wrongError{fmt.Errorf("%s: %w", agents[0].Identity, err)}
+	if _, err := cli.AskStatus(c.Context(), agents[0], a.Machine.Listen); err != nil {
+		return cli.CheckError{Err: fmt.Errorf("%s: %w", agents[0].Identity, err)}
 	}
-	all, err := state.List(a.dataDir())
+	all, err := state.List(a.DataDir())
 	if err != nil {
 		return err
 	}
@@ -60,14 +61,14 @@ func (a *agentFlags) printLink(c *cobra.Command, agents []*state.Agent) error {
 			return fmt.Errorf("%s: %w", each.Identity, err)
 		}
 	}
-	_, err = io.WriteString(c.OutOrStdout(), dashboard.Link(localURL(agents[0].Daemon.Listen), token))
+	_, err = io.WriteString(c.OutOrStdout(), dashboard.Link(cli.LocalURL(agents[0].Daemon.Listen), token))
 	return err
 }
 
 // pageToken returns the token of the dashboard's controls. Without a terminal it is never printed,
 // because others may read a log. A pod has none: there, Kubernetes decides who may act.
 func pageToken() *dashboard.Token {
-	if inPod() {
+	if state.InPod() {
 		return nil
 	}
 	for _, out := range []*os.File{os.Stderr, os.Stdout} {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
@@ -47,7 +48,7 @@ func fetchCommand() *cobra.Command {
 			}
 			if err != nil {
 				// A part of a ledger must not pass for the whole.
-				return errors.Join(found(err), os.RemoveAll(dir))
+				return errors.Join(cli.AsCheckFailure(err), os.RemoveAll(dir))
 			}
 			return printVerified(c.OutOrStdout(), result, false)
 		},

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
@@ -34,9 +35,9 @@ func readText(t *testing.T, file string) string {
 // environment.
 func configFor(t *testing.T, args ...string) (c *config.Config) {
 	t.Helper()
-	var a agentFlags
-	run := &cobra.Command{RunE: func(*cobra.Command, []string) (err error) { c, err = a.load(); return err }}
-	a.addTo(run, inputFlags, daemonFlags)
+	var a cli.AgentFlags
+	run := &cobra.Command{RunE: func(*cobra.Command, []string) (err error) { c, err = a.Load(); return err }}
+	a.AddTo(run, cli.InputFlags, cli.DaemonFlags)
 	run.SetArgs(append([]string{}, args...))
 	if err := run.Execute(); err != nil {
 		t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/mcp"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -83,9 +85,9 @@ func TestMCPNeedsOnlyTheURLsAndTheTokenLong(t *testing.T) {
 
 func TestMCPMayStartBeforeTheAgent(t *testing.T) {
 	dir := folder(t)
-	flags := agentFlags{file: filepath.Join(dir, "agent.yaml")}
+	flags := cli.AgentFlags{Selector: state.Selector{File: filepath.Join(dir, "agent.yaml")}}
 	var o mcp.Options
-	if err := flags.findInbox(&o); err != nil {
+	if err := findInbox(&flags, &o); err != nil {
 		t.Fatal(err)
 	}
 	server, err := mcp.New(o)
@@ -115,7 +117,7 @@ func TestMCPMayStartBeforeTheAgent(t *testing.T) {
 
 	daemon := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
 	defer daemon.Close()
-	a, stop := standIn(t, flags.file, "test/paper")
+	a, stop := standIn(t, flags.File, "test/paper")
 	defer stop()
 	address := daemon.Listener.Addr().String()
 	a.Daemon.Listen = address

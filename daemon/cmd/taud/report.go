@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
@@ -32,17 +33,17 @@ func reportCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			s, err := backtest.FromLedger(c.Context(), args[0])
 			if err != nil {
-				return found(err)
+				return cli.AsCheckFailure(err)
 			}
 			return show(c, s)
 		},
 	}
 	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
 	jsonFlag(c, &asJSON)
-	return new(agentFlags).onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+	return new(cli.AgentFlags).OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
 		s, err := sumLedgers(c.Context(), named, others, html != "")
 		if err != nil {
-			return found(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))
+			return cli.AsCheckFailure(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))
 		}
 		return show(c, s)
 	})
@@ -66,7 +67,7 @@ func sumLedgers(ctx context.Context, agents, others []*state.Agent, chart bool) 
 			notes = append(notes, "another quote currency is left out; see taud report --agent "+each.Path())
 			continue
 		}
-		if err := checkLedger(each); err != nil {
+		if err := cli.CheckLedger(each); err != nil {
 			return nil, err
 		}
 		s, err := backtest.FromLedger(ctx, each.LedgerDir)

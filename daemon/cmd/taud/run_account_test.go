@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -118,7 +119,7 @@ func TestEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
 			t.Cleanup(release)
 		}
 	}
-	if named, err := (&agentFlags{file: file}).agents(); len(named) != 2 {
+	if named, err := (&cli.AgentFlags{Selector: state.Selector{File: file}}).Agents(); len(named) != 2 {
 		t.Errorf("want both agents, got %v and %v", named, err)
 	}
 }

@@ -10,15 +10,17 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func runCommand() *cobra.Command {
-	var a agentFlags
-	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
+	var a cli.AgentFlags
+	o := agent.Options{Version: fullVersion(), Warnings: check.Warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
-		Use: "run", Short: "Run the agents of a file until you stop them", Args: noProgram(cobra.NoArgs),
+		Use: "run", Short: "Run the agents of a file until you stop them", Args: cli.NoProgram(cobra.NoArgs),
 		Long: "Run the agents of a file until Ctrl-C, SIGTERM or a closed terminal.\n" +
 			"A terminal shows trades, refused buys and problems. Any other output gets a log in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -30,16 +32,16 @@ func runCommand() *cobra.Command {
 				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
 				defer stop()
 			}
-			o.Manifest = a.file
+			o.Manifest = a.File
 			o.Token = pageToken()
-			err := account.Run(ctx, a.machine, o)
+			err := account.Run(ctx, a.Machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
-				return found(err)
+				return cli.AsCheckFailure(err)
 			}
 			return err
 		},
 	}
-	a.addTo(c, inputFlags, daemonFlags)
+	a.AddTo(c, cli.InputFlags, cli.DaemonFlags)
 	return c
 }
 

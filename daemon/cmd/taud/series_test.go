@@ -18,7 +18,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -125,13 +128,13 @@ func TestTwoSeriesAndACallbackGiveTheLiveSignalsInABacktest(t *testing.T) {
 	put(t, ".", "agent.yaml", configtest.Manifest(a.Spec))
 	put(t, ".", "script.py", seriesScript)
 	url := twoMarkets(t, a.Clock.Now)
-	f := backtestFlags{agentFlags: agentFlags{file: defaultManifest}, from: a.Clock.Now().Truncate(time.Minute)}
+	f := backtestFlags{AgentFlags: cli.AgentFlags{Selector: state.Selector{File: cli.DefaultManifest}}, from: a.Clock.Now().Truncate(time.Minute)}
 	live := runOnSeries(a, url, count)
 	if all := fmt.Sprint(live); strings.Count(all, "held since") < 2 || !strings.Contains(all, "declined") {
 		t.Fatalf("expected the callback to sell twice and to decline an entry, found %.80q", live)
 	}
 
-	sources, err := f.candleSources("")
+	sources, err := candleSources(&f.AgentFlags, "")
 	a.Must(err)
 	for _, source := range sources {
 		source.URL = url
@@ -215,8 +218,8 @@ func TestSeriesFindsItsFileOrNamesTheFlag(t *testing.T) {
 func TestSeriesCountAsRequests(t *testing.T) {
 	c := configtest.New(t, config.Machine{}, agenttest.DefaultSpec, configtest.Program("true"), twoSeries)
 	want := []string{"slow: 6 candles of 3m of ETH/USD, resampled from 1m", "btc: 5 candles of 5m of BTC/USD"}
-	if got := agent.Loads(c)["kraken"].Streaming; got != 2.2 || !slices.Equal(seriesLines(c), want) {
-		t.Errorf("expected 2.2 requests a minute for %q, found %v for %q", want, got, seriesLines(c))
+	if got := agent.Loads(c)["kraken"].Streaming; got != 2.2 || !slices.Equal(check.SeriesLines(c), want) {
+		t.Errorf("expected 2.2 requests a minute for %q, found %v for %q", want, got, check.SeriesLines(c))
 	}
 }
 

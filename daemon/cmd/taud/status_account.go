@@ -17,6 +17,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -26,42 +27,42 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// summarize asks the agents' daemons for their status. It returns a wrongError too if one is not ready,
+// summarize asks the agents' daemons for their status. It returns a checkError too if one is not ready,
 // unless idle excuses it.
-func (a *agentFlags) summarize(ctx context.Context, agents []*state.Agent) (_ report.Summary, notReady error) {
+func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_ report.Summary, notReady error) {
 	statuses := make([]report.Status, len(agents))
 	var asked task.Group
 	for i, each := range agents {
-		asked.Go(func() { statuses[i] = a.statusOf(ctx, each) })
+		asked.Go(func() { statuses[i] = statusOf(ctx, a, each) })
 	}
 	asked.Wait()
-	idle := among(a.idle(agents))
+	idle := state.Among(a.Idle(agents))
 	for i := range statuses {
 		if s := &statuses[i]; !s.Ready() && !idle(agents[i]) {
-			notReady = wrongError{errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.NotReady))}
+			notReady = cli.CheckError{Err: errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.NotReady))}
 		}
 	}
-	return report.Summarize(statuses, a.otherResults(agents)...), notReady
+	return report.Summarize(statuses, otherResults(a, agents)...), notReady
 }
 
 // otherResults returns the rest of the agents' history, if the command is for their account.
-func (a *agentFlags) otherResults(agents []*state.Agent) []report.Other {
-	if !a.namesAccount() || len(agents) == 0 {
+func otherResults(a *cli.AgentFlags, agents []*state.Agent) []report.Other {
+	if !a.NamesAccount() || len(agents) == 0 {
 		return nil
 	}
-	return account.Others(a.dataDir(), agents)()
+	return account.Others(a.DataDir(), agents)()
 }
 
 // showJSON prints one report.Summary, whether the agents run or not.
-func (a *agentFlags) showJSON(c *cobra.Command, agents []*state.Agent) error {
-	summary, notReady := a.summarize(c.Context(), agents)
+func showJSON(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
+	summary, notReady := summarize(c.Context(), a, agents)
 	return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(summary), notReady)
 }
 
-// showAccount prints a row for each agent of a file, and their total. It returns a wrongError if one
+// showAccount prints a row for each agent of a file, and their total. It returns a checkError if one
 // is not ready.
-func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent) error {
-	summary, notReady := a.summarize(c.Context(), agents)
+func showAccount(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
+	summary, notReady := summarize(c.Context(), a, agents)
 	out := c.OutOrStdout()
 	p := terminal.NewPrinter(out)
 	started := func(row report.Row) bool { return row.State != status.StateStopped }
@@ -73,7 +74,7 @@ func (a *agentFlags) showAccount(c *cobra.Command, agents []*state.Agent) error 
 	err := printSummary(out, &summary)
 	for i, row := range summary.Agents {
 		if row.Ready {
-			for _, note := range a.notes(agents[i], &row.Status, row.Problem) {
+			for _, note := range notesOn(a, agents[i], &row.Status, row.Problem) {
 				p.Linef("%s: %s", row.Name, note)
 			}
 		}
@@ -108,10 +109,10 @@ func lastHeld(of *state.Agent) string {
 }
 
 // statusOf returns an agent's status, or one with only the reason that there is none.
-func (a *agentFlags) statusOf(ctx context.Context, of *state.Agent) report.Status {
+func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.Status {
 	none := report.Status{Name: of.Name, Mode: of.Mode, Market: string(of.Market)}
 	s := none
-	body, err := askStatus(ctx, of, a.machine.Listen)
+	body, err := cli.AskStatus(ctx, of, a.Machine.Listen)
 	if err == nil {
 		decoder := json.NewDecoder(bytes.NewReader(body))
 		decoder.UseNumber() // the detail keeps all its digits
@@ -120,7 +121,7 @@ func (a *agentFlags) statusOf(ctx context.Context, of *state.Agent) report.Statu
 	switch {
 	case err == nil:
 		return s
-	case errors.Is(err, errNotRunning):
+	case errors.Is(err, cli.ErrNotRunning):
 		//nolint:contextcheck // it reads only local files
 		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastHeld(of)}
 	default:
@@ -153,9 +154,9 @@ func printSummary(out io.Writer, s *report.Summary) error {
 	return w.Flush()
 }
 
-// notes returns what the owner should know about a ready agent besides its row. blocked is why it
+// notesOn returns what the owner should know about a ready agent besides its row. blocked is why it
 // may not buy, or "".
-func (a *agentFlags) notes(of *state.Agent, s *report.Status, blocked string) (all []string) {
+func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked string) (all []string) {
 	if blocked != "" {
 		all = append(all, blocked)
 	}
@@ -178,5 +179,5 @@ func (a *agentFlags) notes(of *state.Agent, s *report.Status, blocked string) (a
 	case s.Report.Position.ExitPending:
 		all = append(all, "it is trying to sell"+see)
 	}
-	return append(all, troubles(a.manifestOf(of), of, s.Report)...)
+	return append(all, troubles(resourceOf(a, of), of, s.Report)...)
 }

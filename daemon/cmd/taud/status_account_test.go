@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -60,7 +61,7 @@ func TestAccountsStatusHasTheCommandThatApproves(t *testing.T) {
 	eth, stop := standIn(t, "agent.yaml", "eth/paper-ETH-USD")
 	defer stop()
 	r := v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "50", Expires: metav1.NewTime(time.Now().Add(time.Hour))}
-	got := new(agentFlags).notes(eth, &report.Status{Report: &v1alpha1.Report{BuyRequest: &r}}, "")[0]
+	got := notesOn(new(cli.AgentFlags), eth, &report.Status{Report: &v1alpha1.Report{BuyRequest: &r}}, "")[0]
 	if !strings.HasPrefix(got, "Buy 100 USD of ETH?") || !strings.Contains(got, "Run taud approve 3f9c --agent eth/") {
 		t.Errorf("want the question and its command, got %q", got)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -23,15 +24,15 @@ type tradeList interface {
 }
 
 // tradesIn returns the trades of a ledger. If it is that of a running agent, an open one has its result.
-func (a *agentFlags) tradesIn(ctx context.Context, ledgerDir string) (*trades.List, error) {
+func tradesIn(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (*trades.List, error) {
 	list, err := trades.Read(ctx, ledgerDir)
 	if err != nil || list.Held == 0 {
 		return list, err
 	}
-	agents, _ := a.agents() // the ledger may be any folder
+	agents, _ := a.Agents() // the ledger may be any folder
 	for _, each := range agents {
 		if each.LedgerDir == ledgerDir {
-			status := a.statusOf(ctx, each)
+			status := statusOf(ctx, a, each)
 			list.ShowOpenResult(status.OpenResult(time.Now()))
 		}
 	}
@@ -39,15 +40,15 @@ func (a *agentFlags) tradesIn(ctx context.Context, ledgerDir string) (*trades.Li
 }
 
 // readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
-func (a *agentFlags) readTrades(ctx context.Context, agents []*state.Agent) (*trades.Account, error) {
+func readTrades(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (*trades.Account, error) {
 	lists := []*trades.List{} // JSON has a list, even if no ledger can be read.
 	var unread []string
 	var failed error
 	for _, each := range agents {
-		list, err := a.tradesIn(ctx, each.LedgerDir)
+		list, err := tradesIn(ctx, a, each.LedgerDir)
 		if err != nil {
 			unread = append(unread, cmp.Or(string(each.Market), each.Name))
-			failed = errors.Join(failed, cmp.Or(checkLedger(each), fmt.Errorf("%s: %w", each.Identity, err)))
+			failed = errors.Join(failed, cmp.Or(cli.CheckLedger(each), fmt.Errorf("%s: %w", each.Identity, err)))
 			continue
 		}
 		lists = append(lists, list)
@@ -56,7 +57,7 @@ func (a *agentFlags) readTrades(ctx context.Context, agents []*state.Agent) (*tr
 }
 
 func tradesCommand() *cobra.Command {
-	var a agentFlags
+	var a cli.AgentFlags
 	var asCSV, asJSON bool
 	show := func(c *cobra.Command, list tradeList) error {
 		switch {
@@ -70,9 +71,9 @@ func tradesCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "trades LEDGER", Short: "List the agent's trades, or those of any ledger",
 		RunE: func(c *cobra.Command, args []string) error {
-			list, err := a.tradesIn(c.Context(), args[0])
+			list, err := tradesIn(c.Context(), &a, args[0])
 			if err != nil {
-				return found(err)
+				return cli.AsCheckFailure(err)
 			}
 			return show(c, list)
 		},
@@ -80,8 +81,8 @@ func tradesCommand() *cobra.Command {
 	c.Flags().BoolVar(&asCSV, "csv", false, "print CSV with exact amounts, for a spreadsheet or a tax tool")
 	jsonFlag(c, &asJSON)
 	c.MarkFlagsMutuallyExclusive("csv", "json")
-	return a.onLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
-		all, err := a.readTrades(c.Context(), slices.Concat(named, others))
-		return found(errors.Join(show(c, all), err))
+	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+		all, err := readTrades(c.Context(), &a, slices.Concat(named, others))
+		return cli.AsCheckFailure(errors.Join(show(c, all), err))
 	})
 }

@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"fmt"
@@ -9,10 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// tinyLimits warns of each limit below half of what a round trip costs. The costs of a buy alone
+// TinyLimits warns of each limit below half of what a round trip costs. The costs of a buy alone
 // can reach such a limit, so it was probably written in percent. worth is the notional of a buy,
 // after the loss limits have cut it.
-func tinyLimits(p *core.Params, worth fixed.Value) (warnings []string) {
+func TinyLimits(p *core.Params, worth fixed.Value) (warnings []string) {
 	ofPrice, err := solver.RoundTrip(p.Costs) // in hundredths of a basis point
 	if err != nil {
 		return nil
@@ -35,20 +35,20 @@ func tinyLimits(p *core.Params, worth fixed.Value) (warnings []string) {
 	return warnings
 }
 
-// fullWorthAtAnyPrice returns the most notional that the first buy can have before the loss limits
+// FullWorthAtAnyPrice returns the most notional that the first buy can have before the loss limits
 // cut it.
-func fullWorthAtAnyPrice(p *core.Params) fixed.Value {
+func FullWorthAtAnyPrice(p *core.Params) fixed.Value {
 	if p.TradeShareBps == 0 {
 		return p.Capital
 	}
 	unlimited := *p
 	unlimited.Risk.MaxPositionQty = p.Capital // at a price of 1, it limits nothing
-	return fullWorthAt(&unlimited, fixed.One)
+	return FullWorthAt(&unlimited, fixed.One)
 }
 
-// fullWorthAt returns the notional of the first buy at a price, before the loss limits cut it. It is
+// FullWorthAt returns the notional of the first buy at a price, before the loss limits cut it. It is
 // at most fixed.Max.
-func fullWorthAt(p *core.Params, price fixed.Value) fixed.Value {
+func FullWorthAt(p *core.Params, price fixed.Value) fixed.Value {
 	qty, _ := p.FullEntry(p.Capital, p.Capital, price) // 0 after an overflow
 	worth, err := qty.Mul(price, fixed.Floor)
 	if err != nil {

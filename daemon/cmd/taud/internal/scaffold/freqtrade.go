@@ -1,4 +1,4 @@
-package main
+package scaffold
 
 import (
 	"context"
@@ -18,6 +18,8 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/freqtrade"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
@@ -101,7 +103,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
-	agent.Manifest, err = account.manifestOf(venue.setIn(agent.Manifest))
+	agent.Manifest, err = account.resourceOf(venue.setIn(agent.Manifest))
 	if err != nil {
 		return err
 	}
@@ -123,14 +125,14 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	}
 	out := c.OutOrStdout()
 	fmt.Fprintf(out, "wrote %s for the class %s, with %s, the adapter and a kustomization\n",
-		filepath.Join(dir, defaultManifest), class.Name, strings.Join(class.Files, ", "))
+		filepath.Join(dir, cli.DefaultManifest), class.Name, strings.Join(class.Files, ", "))
 	for _, note := range agent.Notes {
 		fmt.Fprintln(out, "note:", note)
 	}
-	size := largestBuy(cfg, fullWorthAtAnyPrice(&cfg.Params), true)
+	size := check.LargestBuy(cfg, check.FullWorthAtAnyPrice(&cfg.Params), true)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
 	// With several markets or series, that prints the flags for their backtest.
-	return printNextStep(out, filepath.Join(dir, defaultManifest), "download")
+	return printNextStep(out, filepath.Join(dir, cli.DefaultManifest), "download")
 }
 
 // adapterFiles returns the adapter's modules and their names.
@@ -238,7 +240,7 @@ func (f *freqtradeFlags) describe(
 
 // checkManifest validates a manifest before it is written, and returns its first agent.
 func checkManifest(scratch string, text []byte) (*config.Config, error) {
-	path := filepath.Join(scratch, defaultManifest)
+	path := filepath.Join(scratch, cli.DefaultManifest)
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		return nil, err
 	}
@@ -248,7 +250,7 @@ func checkManifest(scratch string, text []byte) (*config.Config, error) {
 		all, err = account.Configs()
 	}
 	if err != nil {
-		return nil, errors.New(strings.ReplaceAll(err.Error(), path, defaultManifest))
+		return nil, errors.New(strings.ReplaceAll(err.Error(), path, cli.DefaultManifest))
 	}
 	return all[0], nil
 }

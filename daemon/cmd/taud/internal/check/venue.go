@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -31,7 +32,7 @@ func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup
 	}
 	var failed []error
 	var all preflight.Result
-	var notes, problems findings
+	var notes, problems Findings
 	for _, s := range setups {
 		result, note, err := venueChecks(ctx, s, siblings)
 		if err == nil && !result.Passed() {
@@ -41,14 +42,14 @@ func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup
 			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
 		}
 		all = append(all, result...)
-		notes.add(s.Config, note...)
+		notes.Add(s.Config, note...)
 		for _, c := range result {
 			if c.Verdict != preflight.Pass {
-				problems.add(s.Config, describeCheck(c))
+				problems.Add(s.Config, describeCheck(c))
 			}
 		}
 	}
-	for _, line := range notes.lines(len(setups)) {
+	for _, line := range notes.Lines(len(setups)) {
 		p.Linef("%s", line)
 	}
 	if passed := passedByAll(all); len(passed) > 0 {
@@ -77,7 +78,7 @@ func passedByAll(all preflight.Result) (names []string) {
 	return names
 }
 
-var errPreflight = wrongError{errors.New("the preflight failed: the agent would not buy")}
+var errPreflight = cli.CheckError{Err: errors.New("the preflight failed: the agent would not buy")}
 
 // checkVenue prints every check of one agent, and returns errPreflight if one failed.
 func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblings *agent.Siblings) error {
@@ -144,7 +145,7 @@ func preflightOf(
 	c := s.Config
 	own := state.Of(c)
 	var status report.Status
-	if body, err := askStatus(ctx, own, c.Report.Listen); err != nil || json.Unmarshal(body, &status) != nil {
+	if body, err := cli.AskStatus(ctx, own, c.Report.Listen); err != nil || json.Unmarshal(body, &status) != nil {
 		status = report.Status{}
 	}
 	sameManifest := status.Report != nil && status.Report.ConfigDigest == "sha256:"+c.Digest

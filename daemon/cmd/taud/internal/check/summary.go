@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"cmp"
@@ -24,7 +24,7 @@ import (
 // loss limits.
 func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string {
 	c := s.Config
-	u := unitsOf(s.Config)
+	u := UnitsOf(s.Config)
 	var sources []string
 	for _, source := range c.Oracle.Sources {
 		sources = append(sources, source.Name+" ("+source.Kind()+")")
@@ -72,7 +72,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	}
 	lines = append(lines, underTopic("approval", approvalTerms(c))...)
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
-		lines = slices.Insert(lines, 5, underTopic("series", seriesLines(c))...)
+		lines = slices.Insert(lines, 5, underTopic("series", SeriesLines(c))...)
 		lines = slices.Insert(lines, 5, [2]string{"bars", bars(c)})
 	}
 	lines = append(lines, requestLines(agent.Loads(c))...)
@@ -157,8 +157,8 @@ func bars(c *config.Config) string {
 	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
 }
 
-// seriesLines describes each of strategy.series.
-func seriesLines(c *config.Config) (lines []string) {
+// SeriesLines describes each of strategy.series.
+func SeriesLines(c *config.Config) (lines []string) {
 	for _, s := range c.Strategy.Series {
 		line := fmt.Sprintf("%s: %d candles of %s of %s", s.Name, s.History, candle.IntervalName(s.Interval), s.Market)
 		if s.Source.Interval != s.Interval {
@@ -169,7 +169,7 @@ func seriesLines(c *config.Config) (lines []string) {
 	return lines
 }
 
-func unitsOf(c *config.Config) explain.Units { return explain.UnitsOf(c.Venue.Symbol()) }
+func UnitsOf(c *config.Config) explain.Units { return explain.UnitsOf(c.Venue.Symbol()) }
 
 // rate describes a number of requests a minute, in a unit of time in which it is at least 1.
 func rate(perMinute float64) string {
@@ -189,9 +189,9 @@ func rate(perMinute float64) string {
 func fullWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, known bool) {
 	p := &s.Config.Params
 	if price, source := firstPrice(ctx, s); source != "" {
-		return min(fullWorthAt(p, price), p.Capital), true
+		return min(FullWorthAt(p, price), p.Capital), true
 	}
-	return fullWorthAtAnyPrice(p), p.TradeShareBps > 0
+	return FullWorthAtAnyPrice(p), p.TradeShareBps > 0
 }
 
 // percent formats basis points, such as 50 as "0.5 %".
@@ -200,7 +200,7 @@ func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).Strin
 // orderSize describes one buy before the loss limits cut it, and its notional if a price is known
 // here.
 func orderSize(ctx context.Context, s *agent.Setup) string {
-	u := unitsOf(s.Config)
+	u := UnitsOf(s.Config)
 	text := u.Quantity(s.Config.Params.TradeQty.String())
 	if share := s.Config.Params.TradeShareBps; share > 0 {
 		text = percent(share) + " of equity"
@@ -209,7 +209,7 @@ func orderSize(ctx context.Context, s *agent.Setup) string {
 		text += " on " + k.Pair
 	}
 	if price, source := firstPrice(ctx, s); source != "" {
-		worth := fullWorthAt(&s.Config.Params, price)
+		worth := FullWorthAt(&s.Config.Params, price)
 		text += fmt.Sprintf(", worth %s at the first price of %s", u.Money(worth.String()), source)
 	}
 	return text
@@ -241,13 +241,13 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	text := fmt.Sprintf("costs up to %s of the price: fees of %s and %s, slippage up to %s at either end",
 		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
 	if costs.Gas > 0 {
-		text += fmt.Sprintf("; and gas of %s an order", unitsOf(c).Money(costs.Gas.String()))
+		text += fmt.Sprintf("; and gas of %s an order", UnitsOf(c).Money(costs.Gas.String()))
 	}
-	fees, _ := cutWorth(&c.Params, full).MulBps(costs.FeeBpsBuy+costs.FeeBpsSell, fixed.Ceil) // at most 100 %
+	fees, _ := CutWorth(&c.Params, full).MulBps(costs.FeeBpsBuy+costs.FeeBpsSell, fixed.Ceil) // at most 100 %
 	fees += 2 * costs.Gas
 	if fees <= 0 || !c.Params.Budget.IsSet() {
 		return []string{text}
 	}
 	return []string{text, fmt.Sprintf("the total limit pays the fees of %d round trips, at %s each",
-		int64(c.Params.Budget.Total/fees), unitsOf(c).Money(fees.String()))}
+		int64(c.Params.Budget.Total/fees), UnitsOf(c).Money(fees.String()))}
 }

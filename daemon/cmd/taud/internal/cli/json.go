@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"bytes"
@@ -14,23 +14,23 @@ import (
 // This file holds the rule for --json. On a host, a command that names its agents by their file prints
 // one document with a list of them, whether there is one or many, and also for those that failed.
 
-// jsonLines is the annotation of a command whose --json is a stream of records.
-const jsonLines = "json-lines"
+// JsonLines is the annotation of a command whose --json is a stream of records.
+const JsonLines = "json-lines"
 
-// listsAgents reports whether a command must print such a document.
-func listsAgents(c *cobra.Command) bool {
+// ListsAgents reports whether a command must print such a document.
+func ListsAgents(c *cobra.Command) bool {
 	asJSON, _ := c.Flags().GetBool("json") // Not every command has the flag.
-	return asJSON && c.Annotations[jsonLines] == "" && !inPod()
+	return asJSON && c.Annotations[JsonLines] == "" && !state.InPod()
 }
 
-// agentList is the document of a command that has no total.
-type agentList struct {
+// AgentList is the document of a command that has no total.
+type AgentList struct {
 	Agents []map[string]json.RawMessage `json:"agents"`
 }
 
-// add appends an object with the agent's identity, the members of the JSON object result, which may
+// Add appends an object with the agent's identity, the members of the JSON object result, which may
 // be empty, and the failure, which may be nil.
-func (l *agentList) add(of *state.Agent, result []byte, failure error) error {
+func (l *AgentList) Add(of *state.Agent, result []byte, failure error) error {
 	head := map[string]string{"name": of.Name, "mode": of.Mode, "market": string(of.Market)}
 	if failure != nil {
 		head["error"] = failure.Error()
@@ -46,8 +46,8 @@ func (l *agentList) add(of *state.Agent, result []byte, failure error) error {
 	return json.Unmarshal(result, &entry)
 }
 
-// print writes the document, unless the command has found no agent.
-func (l *agentList) print(out io.Writer) error {
+// Print writes the document, unless the command has found no agent.
+func (l *AgentList) Print(out io.Writer) error {
 	if len(l.Agents) == 0 {
 		return nil
 	}
@@ -56,19 +56,19 @@ func (l *agentList) print(out io.Writer) error {
 
 // listLedgers calls run, which prints one JSON object, with the ledger of each agent that the command
 // names. It prints the list of those objects.
-func (a *agentFlags) listLedgers(c *cobra.Command, run func(*cobra.Command, []string) error) error {
+func (a *AgentFlags) listLedgers(c *cobra.Command, run func(*cobra.Command, []string) error) error {
 	out := c.OutOrStdout()
 	defer c.SetOut(out)
-	var list agentList
-	named, failures := a.locateAll()
+	var list AgentList
+	named, failures := a.LocateAll()
 	for _, each := range named {
 		var result bytes.Buffer
 		c.SetOut(&result)
-		err := checkLedger(each)
+		err := CheckLedger(each)
 		if err == nil {
 			err = run(c, []string{each.LedgerDir})
 		}
-		failures = errors.Join(failures, err, list.add(each, result.Bytes(), err))
+		failures = errors.Join(failures, err, list.Add(each, result.Bytes(), err))
 	}
-	return errors.Join(failures, list.print(out))
+	return errors.Join(failures, list.Print(out))
 }

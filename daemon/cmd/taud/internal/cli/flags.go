@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"fmt"
@@ -8,32 +8,26 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
-// defaultManifest is the file that taud init writes, and that --config names by default.
-const defaultManifest = "agent.yaml"
+// DefaultManifest is the file that taud init writes, and that --config names by default.
+const DefaultManifest = "agent.yaml"
 
-// agentFlags name an agent's manifest, and hold the settings of this machine.
-type agentFlags struct {
-	file    string
-	machine config.Machine
-	// fileGiven is set if the user named the manifest. For its use, and for agent and all, see locate.go.
-	fileGiven bool
-	agent     string
-	all       bool
-}
+// AgentFlags name an agent's manifest, and hold the settings of this machine.
+type AgentFlags struct{ state.Selector }
 
 // flagGroup declares some of the flags.
-type flagGroup func(*agentFlags, *pflag.FlagSet)
+type flagGroup func(*AgentFlags, *pflag.FlagSet)
 
 // locationFlags locate an agent that may be running.
-func locationFlags(a *agentFlags, f *pflag.FlagSet) {
-	m := &a.machine
-	f.StringVarP(&a.file, "config", "c", defaultManifest, "the TauDaemon manifest")
+func locationFlags(a *AgentFlags, f *pflag.FlagSet) {
+	m := &a.Machine
+	f.StringVarP(&a.File, "config", "c", DefaultManifest, "the TauDaemon manifest")
 	f.StringVar(&m.DataDir, "data-dir", "", "the folder with each agent's state (default: data, next to the manifest)")
 	f.StringVar(&m.Listen, "listen", "",
 		"where taud run serves the dashboard and the metrics (default: a port of 127.0.0.1, from 8080 on)")
@@ -42,14 +36,14 @@ func locationFlags(a *agentFlags, f *pflag.FlagSet) {
 	_ = f.MarkHidden("admitted")
 }
 
-// selectionFlags name one agent.
-func selectionFlags(a *agentFlags, f *pflag.FlagSet) {
-	f.StringVar(&a.agent, "agent", "", "only this agent: its name, its market, or NAME/MODE-MARKET")
+// SelectionFlags name one agent.
+func SelectionFlags(a *AgentFlags, f *pflag.FlagSet) {
+	f.StringVar(&a.Agent, "agent", "", "only this agent: its name, its market, or NAME/MODE-MARKET")
 }
 
-// inputFlags name the files that both a backtest and a run read.
-func inputFlags(a *agentFlags, f *pflag.FlagSet) {
-	m := &a.machine
+// InputFlags name the files that both a backtest and a run read.
+func InputFlags(a *AgentFlags, f *pflag.FlagSet) {
+	m := &a.Machine
 	f.StringVar(&m.SecretsDir, "secrets-dir", "",
 		"the folder with a folder for each secretRef (default: secrets, next to the manifest)")
 	f.StringVar(&m.SpecsDir, "specs-dir", "",
@@ -62,9 +56,9 @@ func inputFlags(a *agentFlags, f *pflag.FlagSet) {
 	_ = f.MarkHidden("segment-bytes")
 }
 
-// daemonFlags matter only to a daemon that trades.
-func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
-	m := &a.machine
+// DaemonFlags matter only to a daemon that trades.
+func DaemonFlags(a *AgentFlags, f *pflag.FlagSet) {
+	m := &a.Machine
 	f.StringVar(&m.LogLevel, "log-level", "", "debug, info, warn or error (default: spec.logLevel)")
 	f.StringVar(&m.NewBudget, "new-budget", "",
 		"NAME/MODE-MARKET: let this new Live agent begin its own budget on a key with which another has lost")
@@ -76,9 +70,9 @@ func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
 		"how long the Tau binary may take to start")
 }
 
-// addTo gives a command the location flags and more. Each flag can also be set by its variable,
+// AddTo gives a command the location flags and more. Each flag can also be set by its variable,
 // such as TAUD_DATA_DIR for --data-dir; the command line wins.
-func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
+func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, add := range append(more, locationFlags) {
 		add(a, flags)
@@ -92,26 +86,26 @@ func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 				err = fmt.Errorf("%s: expected %s, as for --%s", variable(f), usage.Expected(f), f.Name)
 			}
 		})
-		a.fileGiven = flags.Changed("config") || a.file != defaultManifest
-		if a.machine.Admitted { // only a pod's ledger is outside its state folder
-			a.machine.LedgerDir = os.Getenv(agentspec.EnvLedgerDir)
+		a.FileGiven = flags.Changed("config") || a.File != DefaultManifest
+		if a.Machine.Admitted { // only a pod's ledger is outside its state folder
+			a.Machine.LedgerDir = os.Getenv(agentspec.EnvLedgerDir)
 		}
 		return err
 	}
 }
 
-// account reads the manifest's agents, or the one that --agent names.
-func (a *agentFlags) account() (*manifest.Account, error) {
-	all, err := manifest.ReadAccount(a.file, a.machine)
+// Account reads the manifest's agents, or the one that --agent names.
+func (a *AgentFlags) Account() (*manifest.Account, error) {
+	all, err := manifest.ReadAccount(a.File, a.Machine)
 	if err != nil {
 		return nil, err
 	}
-	return all.Select(a.agent)
+	return all.Select(a.Agent)
 }
 
-// load reads and validates the manifest, for a command that takes one agent.
-func (a *agentFlags) load() (*config.Config, error) {
-	named, err := a.account()
+// Load reads and validates the manifest, for a command that takes one agent.
+func (a *AgentFlags) Load() (*config.Config, error) {
+	named, err := a.Account()
 	if err != nil {
 		return nil, err
 	}

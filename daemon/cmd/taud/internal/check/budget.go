@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"fmt"
@@ -19,8 +19,8 @@ const exampleStopBps = 300
 // fullWorth.
 func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 	p := &c.Params
-	u := unitsOf(c)
-	exposure := new(stakesOf(p, full, known)).exposureLines(u)
+	u := UnitsOf(c)
+	exposure := new(StakesOf(p, full, known)).ExposureLines(u)
 	if !p.Budget.IsSet() {
 		return append([][2]string{{"loss limits", whenLimitsHold(c)}}, exposure...)
 	}
@@ -32,15 +32,15 @@ func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 		lines = append(lines, [2]string{"", explain.Proviso})
 	}
 	lines = append(lines, exposure...)
-	lines = append(lines, underTopic("largest buy", largestBuy(c, full, known))...)
+	lines = append(lines, underTopic("largest buy", LargestBuy(c, full, known))...)
 	return append(lines, [2]string{"drawdown", drawdownOrTotal(c)})
 }
 
-// largestBuy describes, in two or three lines, how large a buy can be while nothing is lost, and why.
-func largestBuy(c *config.Config, full fixed.Value, known bool) []string {
+// LargestBuy describes, in two or three lines, how large a buy can be while nothing is lost, and why.
+func LargestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	p := &c.Params
-	money := func(v fixed.Value) string { return unitsOf(c).Money(v.String()) }
-	fit := cutWorth(p, full)
+	money := func(v fixed.Value) string { return UnitsOf(c).Money(v.String()) }
+	fit := CutWorth(p, full)
 	var size string
 	switch {
 	case !known && fit == full:
@@ -66,7 +66,7 @@ func largestBuy(c *config.Config, full fixed.Value, known bool) []string {
 		", because risk has no stop that applies from the first fill"}
 	stopped := *p
 	stopped.Risk.Stops.LossBps = exampleStopBps
-	if more := cutWorth(&stopped, full); more > fit {
+	if more := CutWorth(&stopped, full); more > fit {
 		lines = append(lines, fmt.Sprintf(
 			"risk.stopLossBps: %d would allow about %s, but a gap through a stop can exceed the limits",
 			exampleStopBps, money(more)))
@@ -77,11 +77,11 @@ func largestBuy(c *config.Config, full fixed.Value, known bool) []string {
 // cutClause returns what the loss limits make of the order size, as a clause to append. It is empty
 // unless they are known to cut it. full and known are as from fullWorth.
 func cutClause(c *config.Config, full fixed.Value, known bool) string {
-	fit := cutWorth(&c.Params, full)
+	fit := CutWorth(&c.Params, full)
 	if !known || fit == full {
 		return ""
 	}
-	return "; the loss limits cut it to about " + unitsOf(c).Money(fit.String())
+	return "; the loss limits cut it to about " + UnitsOf(c).Money(fit.String())
 }
 
 // tighterAmount returns the field of the amount that sizes a buy while nothing is lost.
@@ -101,12 +101,12 @@ func drawdownOrTotal(c *config.Config) string {
 		order = "before"
 	}
 	return fmt.Sprintf("risk.maxDrawdownBps stops the agent at a loss of %s, so it comes %s risk.maxTotalLoss",
-		unitsOf(c).Money(drawdown.String()), order)
+		UnitsOf(c).Money(drawdown.String()), order)
 }
 
-// cutWorth returns as much of a buy's notional as the loss limits allow while nothing is lost. Apart
+// CutWorth returns as much of a buy's notional as the loss limits allow while nothing is lost. Apart
 // from the venue's rounding, that is the same at any price.
-func cutWorth(p *core.Params, worth fixed.Value) fixed.Value {
+func CutWorth(p *core.Params, worth fixed.Value) fixed.Value {
 	return p.Cut(worth, fixed.One, 0, p.Budget.FullRoom())
 }
 
@@ -126,7 +126,7 @@ func budgetUsedLines(c *config.Config) [][2]string {
 	}
 	now := time.Now()
 	losses := status.ReportLosses(head.State.BudgetStatus(&c.Params, now.UnixMilli()))
-	return underTopic(topic, status.DescribeLosses(unitsOf(c), losses, now, "taud flatten").Lines())
+	return underTopic(topic, status.DescribeLosses(UnitsOf(c), losses, now, "taud flatten").Lines())
 }
 
 // underTopic returns texts as lines, of which the first has the topic.

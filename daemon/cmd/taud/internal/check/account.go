@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"cmp"
@@ -18,13 +18,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// findings collects texts about agents, so that one which several share is shown once.
-type findings struct {
+// Findings collects texts about agents, so that one which several share is shown once.
+type Findings struct {
 	texts  []string
 	agents map[string][]string // by text
 }
 
-func (f *findings) add(c *config.Config, texts ...string) {
+func (f *Findings) Add(c *config.Config, texts ...string) {
 	if f.agents == nil {
 		f.agents = map[string][]string{}
 	}
@@ -36,8 +36,8 @@ func (f *findings) add(c *config.Config, texts ...string) {
 	}
 }
 
-// lines returns the texts. One that concerns fewer than all agents begins with their names.
-func (f *findings) lines(all int) (lines []string) {
+// Lines returns the texts. One that concerns fewer than all agents begins with their names.
+func (f *Findings) Lines(all int) (lines []string) {
 	for _, text := range f.texts {
 		if names := f.agents[text]; len(names) < all {
 			text = strings.Join(names, ", ") + ": " + text
@@ -56,15 +56,15 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	for line := range strings.SplitSeq(table, "\n") {
 		p.Linef("%s", strings.TrimRight(line, " "))
 	}
-	var orders, limits, costs, outages, approvals findings
+	var orders, limits, costs, outages, approvals Findings
 	loads := map[string]agent.Load{}
 	for _, s := range setups {
-		orders.add(s.Config, whereOrdersGo(s.Config))
-		limits.add(s.Config, whenLimitsHold(s.Config))
+		orders.Add(s.Config, whereOrdersGo(s.Config))
+		limits.Add(s.Config, whenLimitsHold(s.Config))
 		full, _ := fullWorth(ctx, s)
-		costs.add(s.Config, roundTrip(s.Config, full)...)
-		outages.add(s.Config, outageRule(s.Config))
-		approvals.add(s.Config, approvalTerms(s.Config)...)
+		costs.Add(s.Config, roundTrip(s.Config, full)...)
+		outages.Add(s.Config, outageRule(s.Config))
+		approvals.Add(s.Config, approvalTerms(s.Config)...)
 		for exchange, load := range agent.Loads(s.Config) {
 			load.Streaming += loads[exchange].Streaming
 			load.Polling += loads[exchange].Polling
@@ -72,12 +72,12 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 		}
 	}
 	printTopics(p, slices.Concat(
-		underTopic("orders", orders.lines(len(setups))),
-		underTopic("loss limits", limits.lines(len(setups))),
-		total.exposureLines(unitsOf(setups[0].Config)),
-		underTopic("round trip", costs.lines(len(setups))),
-		underTopic("without prices", outages.lines(len(setups))),
-		underTopic("approval", approvals.lines(len(setups))),
+		underTopic("orders", orders.Lines(len(setups))),
+		underTopic("loss limits", limits.Lines(len(setups))),
+		total.ExposureLines(UnitsOf(setups[0].Config)),
+		underTopic("round trip", costs.Lines(len(setups))),
+		underTopic("without prices", outages.Lines(len(setups))),
+		underTopic("approval", approvals.Lines(len(setups))),
 		requestLines(loads),
 		policyLines(setups...),
 	))
@@ -104,27 +104,27 @@ func whenLimitsHold(c *config.Config) string {
 	return "hold " + explain.Proviso
 }
 
-// stakes are the amounts of one agent or of several, in the quote currency.
-type stakes struct {
-	capital, perDay, total, buy fixed.Value
+// Stakes are the amounts of one agent or of several, in the quote currency.
+type Stakes struct {
+	Capital, PerDay, Total, buy fixed.Value
 	// unlimited: an agent has no loss limits. unpriced: buy is only an upper bound. cut: the loss limits
 	// size a buy. stopped: they rely on a stop.
 	unlimited, unpriced, cut, stopped bool
 }
 
-// stakesOf returns the stakes of one agent. full and known are as from fullWorth.
-func stakesOf(p *core.Params, full fixed.Value, known bool) stakes {
-	buy := cutWorth(p, full)
-	return stakes{
-		capital: p.Capital, perDay: p.Budget.PerDay, total: p.Budget.Total, buy: buy,
+// StakesOf returns the stakes of one agent. full and known are as from fullWorth.
+func StakesOf(p *core.Params, full fixed.Value, known bool) Stakes {
+	buy := CutWorth(p, full)
+	return Stakes{
+		Capital: p.Capital, PerDay: p.Budget.PerDay, Total: p.Budget.Total, buy: buy,
 		unlimited: !p.Budget.IsSet(), unpriced: !known, cut: buy < full, stopped: p.SizingStopBps() > 0,
 	}
 }
 
-// exposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
-func (s *stakes) exposureLines(u explain.Units) [][2]string {
+// ExposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
+func (s *Stakes) ExposureLines(u explain.Units) [][2]string {
 	buy := u.Money(s.buy.String())
-	atWork := "up to " + buy + explain.Share(s.buy.String(), s.capital.String())
+	atWork := "up to " + buy + explain.Share(s.buy.String(), s.Capital.String())
 	if s.cut {
 		atWork += ", because the loss limits size each buy"
 	}
@@ -132,17 +132,17 @@ func (s *stakes) exposureLines(u explain.Units) [][2]string {
 	if s.stopped {
 		gap = "a price that jumps past the stop can cost up to all " + buy
 	}
-	if s.stopped && !s.unlimited && s.buy > s.perDay {
-		gap += ", in spite of the daily limit of " + u.Money(s.perDay.String())
+	if s.stopped && !s.unlimited && s.buy > s.PerDay {
+		gap += ", in spite of the daily limit of " + u.Money(s.PerDay.String())
 	}
 	return [][2]string{{"at work", atWork}, {"gap", gap}}
 }
 
-func (s *stakes) add(other stakes) error {
+func (s *Stakes) Add(other Stakes) error {
 	var errs [4]error
-	s.capital, errs[0] = s.capital.Add(other.capital)
-	s.perDay, errs[1] = s.perDay.Add(other.perDay)
-	s.total, errs[2] = s.total.Add(other.total)
+	s.Capital, errs[0] = s.Capital.Add(other.Capital)
+	s.PerDay, errs[1] = s.PerDay.Add(other.PerDay)
+	s.Total, errs[2] = s.Total.Add(other.Total)
 	s.buy, errs[3] = s.buy.Add(other.buy)
 	s.unlimited = s.unlimited || other.unlimited
 	s.unpriced = s.unpriced || other.unpriced
@@ -152,8 +152,8 @@ func (s *stakes) add(other stakes) error {
 }
 
 // cells returns four cells of a table, separated by tabs.
-func (s *stakes) cells(u explain.Units) string {
-	limits := u.Money(s.perDay.String()) + "\t" + u.Money(s.total.String())
+func (s *Stakes) cells(u explain.Units) string {
+	limits := u.Money(s.PerDay.String()) + "\t" + u.Money(s.Total.String())
 	if s.unlimited {
 		limits = "no limit\tno limit"
 	}
@@ -161,20 +161,20 @@ func (s *stakes) cells(u explain.Units) string {
 	if s.unpriced {
 		buy = "up to " + buy
 	}
-	return u.Money(s.capital.String()) + "\t" + limits + "\t" + buy
+	return u.Money(s.Capital.String()) + "\t" + limits + "\t" + buy
 }
 
 // amountsTable returns the stakes of each agent, and their total.
-func amountsTable(ctx context.Context, setups []*agent.Setup) (_ string, total stakes, _ error) {
+func amountsTable(ctx context.Context, setups []*agent.Setup) (_ string, total Stakes, _ error) {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "AGENT\tMARKET\tCAPITAL\tMAX LOSS A DAY\tMAX TOTAL LOSS\tLARGEST BUY\tSTOP")
-	u := unitsOf(setups[0].Config) // a file has one quote currency
+	u := UnitsOf(setups[0].Config) // a file has one quote currency
 	for _, s := range setups {
 		p := &s.Config.Params
 		full, known := fullWorth(ctx, s)
-		own := stakesOf(p, full, known)
-		if err := total.add(own); err != nil {
+		own := StakesOf(p, full, known)
+		if err := total.Add(own); err != nil {
 			return "", total, fmt.Errorf("expected the agents' amounts to sum to at most %s: %w", fixed.Max, err)
 		}
 		stop := "none"
@@ -222,10 +222,10 @@ func unusedAllocations(file []*config.Config) (all []string) {
 
 // sharedKeyLines names the agents that use one API key.
 func sharedKeyLines(file []*config.Config) (lines [][2]string) {
-	var keys findings
+	var keys Findings
 	for _, c := range file {
 		if i := slices.IndexFunc(file, func(first *config.Config) bool { return account.SameKey(first, c) }); i >= 0 {
-			keys.add(c, file[i].Name)
+			keys.Add(c, file[i].Name)
 		}
 	}
 	for _, key := range keys.texts {

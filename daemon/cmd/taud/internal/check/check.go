@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
@@ -21,18 +22,18 @@ import (
 
 // checkFlags are the flags of taud check.
 type checkFlags struct {
-	agentFlags
+	cli.AgentFlags
 	atVenue, trade, manifestOnly bool
 	// secrets is nil unless --secrets-dir is "-". The agent then runs in a cluster.
 	secrets pipedSecrets
 }
 
-func checkCommand() *cobra.Command {
+func Command() *cobra.Command {
 	var a checkFlags
 	c := &cobra.Command{
 		Use:   "check",
 		Short: "Validate and summarize the manifest without trading",
-		Args:  noProgram(cobra.NoArgs),
+		Args:  cli.NoProgram(cobra.NoArgs),
 		Long: "Validate and summarize the manifest without trading.\n" +
 			"Several agents get a row each and a total. --agent shows one of them in full.\n" +
 			"If the ledger has an archive, try its store.\n" +
@@ -45,7 +46,7 @@ func checkCommand() *cobra.Command {
 			"With --secrets-dir -, read a cluster's Secrets from the standard input, and keep them off the disk.",
 		RunE: func(c *cobra.Command, _ []string) error { return a.run(c) },
 	}
-	a.addTo(c, selectionFlags, inputFlags, daemonFlags)
+	a.AddTo(c, cli.SelectionFlags, cli.InputFlags, cli.DaemonFlags)
 	c.Flags().BoolVar(&a.atVenue, "venue", false,
 		"also check the price sources, the key, the fee and the balance at the venue")
 	c.Flags().BoolVar(&a.trade, "trade", false,
@@ -61,14 +62,14 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if a.trade && !a.atVenue {
 		return errors.New("--trade needs --venue")
 	}
-	if a.machine.SecretsDir == "-" {
+	if a.Machine.SecretsDir == "-" {
 		secrets, err := readSecrets(c.InOrStdin())
 		if err != nil {
 			return err
 		}
 		a.secrets = secrets
 	}
-	whole, err := manifest.ReadAccount(a.file, a.machine)
+	whole, err := manifest.ReadAccount(a.File, a.Machine)
 	if err != nil {
 		return err
 	}
@@ -79,23 +80,23 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if err := errors.Join(whole.CheckPolicy(), account.Check(configs)); err != nil {
 		return err
 	}
-	selected, err := whole.Select(a.agent)
+	selected, err := whole.Select(a.Agent)
 	if err != nil {
 		return err
 	}
 	var setups []*agent.Setup
-	var problems findings
+	var problems Findings
 	for _, file := range selected.Agents {
 		cfg := configs[slices.Index(whole.Agents, file)]
 		s, err := a.setup(cfg)
 		if err != nil {
-			problems.add(cfg, strings.Split(err.Error(), "\n")...)
+			problems.Add(cfg, strings.Split(err.Error(), "\n")...)
 			continue
 		}
-		s.InCluster = a.secrets != nil || inPod()
+		s.InCluster = a.secrets != nil || state.InPod()
 		setups = append(setups, s)
 	}
-	if lines := problems.lines(len(setups)); len(lines) > 0 {
+	if lines := problems.Lines(len(setups)); len(lines) > 0 {
 		return errors.New(strings.Join(lines, "\n"))
 	}
 	a.warn(c, setups, configs)
@@ -104,7 +105,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 		return err
 	}
 	p := terminal.NewPrinter(c.OutOrStdout())
-	p.Linef("%s is valid", a.file)
+	p.Linef("%s is valid", a.File)
 	if len(setups) == 1 && !a.atVenue {
 		err = a.describeAgent(c.Context(), p, selected.Agents[0], setups[0])
 	} else {
@@ -158,7 +159,7 @@ func (a *checkFlags) tryBinaries(ctx context.Context, setups []*agent.Setup) (li
 		if c.Engine.Type == config.EngineEmbedded {
 			continue
 		}
-		if a.manifestOnly || a.secrets != nil || inPod() { // A pod has no memory for a second set of processes.
+		if a.manifestOnly || a.secrets != nil || state.InPod() { // A pod has no memory for a second set of processes.
 			return [][2]string{{topic, "not tried"}}, nil
 		}
 		t, err := engine.Try(ctx, c, s.Texts)
@@ -174,17 +175,17 @@ func (a *checkFlags) tryBinaries(ctx context.Context, setups []*agent.Setup) (li
 
 // warn prints the warnings about some agents of a file.
 func (a *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*config.Config) {
-	readsLedgers := !a.atVenue && !inPod() // the preflight has a row for them
-	var found findings
+	readsLedgers := !a.atVenue && !state.InPod() // the preflight has a row for them
+	var found Findings
 	for _, s := range setups {
-		found.add(s.Config, warnings(c.Context(), s)...)
+		found.Add(s.Config, Warnings(c.Context(), s)...)
 		if err := state.CheckBudget(s.Config); err != nil && readsLedgers {
-			found.add(s.Config, err.Error())
+			found.Add(s.Config, err.Error())
 		}
 	}
-	lines := slices.Concat(found.lines(len(setups)), unusedAllocations(file))
+	lines := slices.Concat(found.Lines(len(setups)), unusedAllocations(file))
 	if readsLedgers {
-		for _, stray := range state.Strays(a.dataDir(), file[0].Paths.LedgerDir, file[0].Account...) {
+		for _, stray := range state.Strays(a.DataDir(), file[0].Paths.LedgerDir, file[0].Account...) {
 			lines = append(lines, stray.Text)
 		}
 	}

@@ -1,4 +1,4 @@
-package main
+package scaffold
 
 import (
 	"bytes"
@@ -16,6 +16,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/config/crd"
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/strategy/python"
@@ -50,7 +52,7 @@ data/
 __pycache__/
 `
 
-func initCommand() *cobra.Command {
+func Command() *cobra.Command {
 	var from string
 	var forMCP bool
 	var account accountFlags
@@ -91,7 +93,7 @@ func initCommand() *cobra.Command {
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			text, err := account.manifestOf(template)
+			text, err := account.resourceOf(template)
 			if err != nil {
 				return err
 			}
@@ -102,7 +104,7 @@ func initCommand() *cobra.Command {
 				newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
-			path := filepath.Join(dir, defaultManifest)
+			path := filepath.Join(dir, cli.DefaultManifest)
 			fmt.Fprintf(c.OutOrStdout(),
 				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n", path)
 			return printNextStep(c.OutOrStdout(), path, "run")
@@ -131,14 +133,14 @@ func printNextStep(out io.Writer, path, command string) error {
 	if err != nil {
 		return err
 	}
-	var total stakes
+	var total check.Stakes
 	for _, c := range configs {
-		if err := total.add(stakesOf(&c.Params, fullWorthAtAnyPrice(&c.Params), true)); err != nil {
+		if err := total.Add(check.StakesOf(&c.Params, check.FullWorthAtAnyPrice(&c.Params), true)); err != nil {
 			return err
 		}
 	}
 	p := terminal.NewPrinter(out)
-	for _, line := range total.exposureLines(unitsOf(configs[0])) {
+	for _, line := range total.ExposureLines(check.UnitsOf(configs[0])) {
 		p.Linef("%s: %s", line[0], line[1])
 	}
 	p.Linef("next: taud %s --config %s", command, path)
@@ -182,13 +184,13 @@ func writeFolder(dir string, agent []byte, more ...newFile) error {
 	namesManifest := err != nil && slices.Contains([]string{".yaml", ".yml", ".toml"}, filepath.Ext(dir))
 	if isFile || namesManifest {
 		return fmt.Errorf("%s: expected a folder, found the name of a file; taud init FOLDER writes %s into FOLDER",
-			dir, defaultManifest)
+			dir, cli.DefaultManifest)
 	}
 	if !bytes.Contains(agent, []byte(listHeader)) { // the schema is that of one TauDaemon
 		agent = append([]byte(schemaLine), agent...)
 	}
 	files := append([]newFile{
-		{defaultManifest, agent}, {schemaFile, crd.TauDaemonSchema},
+		{cli.DefaultManifest, agent}, {SchemaFile, crd.TauDaemonSchema},
 	}, more...)
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
@@ -225,3 +227,9 @@ func ignoreKeys(path string) error {
 	_, err = file.WriteString(text)
 	return errors.Join(err, file.Close())
 }
+
+// SchemaFile is the schema's name next to a manifest, and schemaLine tells an editor of it.
+const (
+	SchemaFile = "taudaemon.schema.json"
+	schemaLine = "# yaml-language-server: $schema=./" + SchemaFile + "\n"
+)

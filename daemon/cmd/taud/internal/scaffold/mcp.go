@@ -1,4 +1,4 @@
-package main
+package scaffold
 
 import (
 	"crypto/rand"
@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 )
 
 //go:embed init_mcp.yaml
@@ -16,7 +18,7 @@ var mcpManifest []byte
 // writeMCPAgent writes an agent for a language model, its inbox's token, and the configuration of an
 // MCP client. The token is not printed, because taud mcp finds it.
 func writeMCPAgent(out io.Writer, dir string, text []byte) error {
-	path := filepath.Join(dir, defaultManifest)
+	path := filepath.Join(dir, cli.DefaultManifest)
 	client, err := mcpClientConfig(path)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"encoding/json"
@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// noProgram is like accept, but first rejects a strategy's program on the command line. The error has
+// NoProgram is like accept, but first rejects a strategy's program on the command line. The error has
 // the lines of the manifest that name it.
-func noProgram(accept cobra.PositionalArgs) cobra.PositionalArgs {
+func NoProgram(accept cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		var program []string
 		script := slices.IndexFunc(args, func(arg string) bool { return strings.HasSuffix(arg, ".py") })

@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"context"
@@ -22,8 +22,8 @@ const (
 	leastWorth    = fixed.Value(fixed.Scale / 10_000)
 )
 
-// warnings returns what the user should know before the daemon trades, one line each.
-func warnings(ctx context.Context, s *agent.Setup) []string {
+// Warnings returns what the user should know before the daemon trades, one line each.
+func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Concat(c.Warnings, gitWarnings(ctx, c))
 	if err := c.CheckNotifications(); err != nil {
@@ -45,21 +45,21 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 		tiny = false
 	}
 	price, source := firstPrice(ctx, s)
-	full := fullWorthAt(&c.Params, price)
+	full := FullWorthAt(&c.Params, price)
 	most, _ := fullWorth(ctx, s)
-	exposure := cutWorth(&c.Params, most)
-	all = append(all, tinyLimits(&c.Params, exposure)...)
+	exposure := CutWorth(&c.Params, most)
+	all = append(all, TinyLimits(&c.Params, exposure)...)
 	switch {
 	case tiny || source != "" && full < leastWorth:
 		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange (%s)",
 			field, orderSize(ctx, s)))
 	case c.Params.Budget.IsSet() && exposure < leastWorth:
 		all = append(all, fmt.Sprintf("spec.%s: %s allows no buy; the smallest one reserves about %s",
-			tighterAmount(&c.Params), unitsOf(c).Price(c.Params.Budget.FullRoom().String()),
-			unitsOf(c).Price(c.Params.WorstCase(leastWorth, fixed.One, 0).String())))
-	case cutWorth(&c.Params, full) > c.Params.Capital:
+			tighterAmount(&c.Params), UnitsOf(c).Price(c.Params.Budget.FullRoom().String()),
+			UnitsOf(c).Price(c.Params.WorstCase(leastWorth, fixed.One, 0).String())))
+	case CutWorth(&c.Params, full) > c.Params.Capital:
 		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy of %s",
-			unitsOf(c).Money(c.Params.Capital.String()), orderSize(ctx, s)))
+			UnitsOf(c).Money(c.Params.Capital.String()), orderSize(ctx, s)))
 	}
 	if program, ok := agent.NewStrategy(c, 0, logr.Discard()).(*strategy.Exec); ok {
 		all = append(all, program.Warnings(sandbox.Check())...)

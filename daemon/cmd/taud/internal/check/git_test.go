@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"os"
@@ -43,7 +43,7 @@ func TestKeyThatGitWouldCommitIsAWarning(t *testing.T) {
 			cfg.Paths.LedgerDir = "data"
 			cfg.Strategy.HTTPToken = "secrets/token"
 			var found string
-			for _, w := range warnings(t.Context(), &agent.Setup{Config: &cfg}) {
+			for _, w := range Warnings(t.Context(), &agent.Setup{Config: &cfg}) {
 				if before, _, _ := strings.Cut(w, ":"); strings.Contains(before, "git") {
 					found += before
 				}

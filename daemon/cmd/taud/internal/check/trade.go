@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"bufio"
@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -86,7 +87,7 @@ func checkTrade(
 	err = rehearsal.Run(ctx, rehearsal.Options{
 		Exchange: exchange,
 		Params:   &c.Params,
-		Units:    unitsOf(c),
+		Units:    UnitsOf(c),
 		Dir:      own.Dir,
 		Key:      c.Venue.Market() + " " + account.KeyFile.Digest(account.URL),
 		Print:    func(line string) { p.Linef("%s", terminal.Line(line)) },
@@ -103,9 +104,9 @@ func checkTrade(
 	case errors.Is(err, rehearsal.ErrDeclined):
 		return err
 	case err != nil && (ctx.Err() != nil || cleansUp):
-		return wrongError{err}
+		return cli.CheckError{Err: err}
 	case err != nil:
-		return wrongError{fmt.Errorf("%w\nfor a bug report, attach %s (%s)", err, path, rehearsal.TranscriptShows)}
+		return cli.CheckError{Err: fmt.Errorf("%w\nfor a bug report, attach %s (%s)", err, path, rehearsal.TranscriptShows)}
 	}
 	printChecks(p, rehearsal.Assumptions(record.File()))
 	p.Linef("the rehearsal passed")
@@ -114,7 +115,7 @@ func checkTrade(
 
 // checkNoDaemon returns an error if a daemon may use the key, or move the balances.
 func checkNoDaemon(c *config.Config) error {
-	if inPod() || ledger.Locked(c.Paths.LedgerDir) {
+	if state.InPod() || ledger.Locked(c.Paths.LedgerDir) {
 		return errors.New("--trade: this agent's daemon is running; flatten and stop it first")
 	}
 	others, _ := state.List(c.Paths.DataRoot) // unreadable folders belong to another user, with other keys

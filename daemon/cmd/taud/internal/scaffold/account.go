@@ -1,4 +1,4 @@
-package main
+package scaffold
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -137,9 +138,9 @@ func withSetting(text []byte, key, value string) []byte {
 	return line.ReplaceAll(text, []byte("${1}"+value+"${2}"))
 }
 
-// manifestOf returns a template with the flags' markets, each with an equal share of the amounts.
+// resourceOf returns a template with the flags' markets, each with an equal share of the amounts.
 // Shares are rounded down, to cents unless the currency is a coin.
-func (a *accountFlags) manifestOf(text []byte) ([]byte, error) {
+func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	var template struct {
 		Spec struct {
 			Market    string
@@ -154,7 +155,7 @@ func (a *accountFlags) manifestOf(text []byte) ([]byte, error) {
 		return nil, err
 	}
 	spec := template.Spec
-	sums, err := a.scaled(stakes{capital: spec.Economics.Capital, perDay: spec.Risk.PerDay, total: spec.Risk.Total})
+	sums, err := a.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay, Total: spec.Risk.Total})
 	if err != nil {
 		return nil, err
 	}
@@ -170,9 +171,9 @@ func (a *accountFlags) manifestOf(text []byte) ([]byte, error) {
 		key, flag string
 		sum       fixed.Value
 	}{
-		{"capital", "capital", sums.capital},
-		{"maxLossPerDay", "max-loss-per-day", sums.perDay},
-		{"maxTotalLoss", "max-loss-per-day", sums.total},
+		{"capital", "capital", sums.Capital},
+		{"maxLossPerDay", "max-loss-per-day", sums.PerDay},
+		{"maxTotalLoss", "max-loss-per-day", sums.Total},
 	} {
 		share := amount.sum / fixed.Value(len(markets)) / step * step
 		if share == 0 {
@@ -185,21 +186,21 @@ func (a *accountFlags) manifestOf(text []byte) ([]byte, error) {
 }
 
 // scaled returns the file's amounts. One without a flag keeps the template's proportion.
-func (a *accountFlags) scaled(template stakes) (sums stakes, err error) {
-	sums.capital = cmp.Or(a.capital, template.capital)
-	sums.perDay, err = fixed.MulDiv(sums.capital, template.perDay, template.capital, fixed.Floor)
+func (a *accountFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
+	sums.Capital = cmp.Or(a.capital, template.Capital)
+	sums.PerDay, err = fixed.MulDiv(sums.Capital, template.PerDay, template.Capital, fixed.Floor)
 	if err != nil {
-		return sums, fmt.Errorf("--capital: %s: %w", sums.capital, err)
+		return sums, fmt.Errorf("--capital: %s: %w", sums.Capital, err)
 	}
-	sums.perDay = cmp.Or(a.perDay, sums.perDay)
-	if sums.perDay > sums.capital {
+	sums.PerDay = cmp.Or(a.perDay, sums.PerDay)
+	if sums.PerDay > sums.Capital {
 		return sums, fmt.Errorf("--max-loss-per-day: expected at most the --capital of %s, found %s",
-			sums.capital, sums.perDay)
+			sums.Capital, sums.PerDay)
 	}
-	sums.total, err = fixed.MulDiv(sums.perDay, template.total, template.perDay, fixed.Floor)
+	sums.Total, err = fixed.MulDiv(sums.PerDay, template.Total, template.PerDay, fixed.Floor)
 	if err != nil {
-		return sums, fmt.Errorf("--max-loss-per-day: %s: %w", sums.perDay, err)
+		return sums, fmt.Errorf("--max-loss-per-day: %s: %w", sums.PerDay, err)
 	}
-	sums.total = min(sums.total, sums.capital)
+	sums.Total = min(sums.Total, sums.Capital)
 	return sums, nil
 }

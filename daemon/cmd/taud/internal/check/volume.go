@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -88,7 +89,7 @@ func checkArchive(ctx context.Context, p *terminal.Printer, c *config.Config) er
 	defer a.Close()
 	records, err := a.Check(ctx)
 	if err != nil {
-		return wrongError{fmt.Errorf("spec.ledger.archive: %w", err)}
+		return cli.CheckError{Err: fmt.Errorf("spec.ledger.archive: %w", err)}
 	}
 	p.Linef("%-15s the store keeps a second daemon out, and has %d records of %s", "archive", records,
 		agentspec.IdentityOf(c.Resource).Path())

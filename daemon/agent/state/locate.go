@@ -1,0 +1,212 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+)
+
+// This file holds the rule for which agents a command names. It never picks one of two.
+//
+//  1. --agent names a state folder, and needs no manifest.
+//  2. A file names its agents, and those that it started and that still run or hold a position.
+//  3. If the default manifest's agents have never run, and another one runs, the user must choose.
+//  4. A manifest that is invalid or gone names the agents that it started, so that a bad edit cannot
+//     disable the kill switch.
+//  5. Without any manifest, the command is for the only process that runs, or the only one that ran.
+//  6. A command that adds up also reads the rest of the account's history: see state.Others.
+
+// Selector is how a command names its agents.
+type Selector struct {
+	// File is the manifest. fileGiven is set if the user named it.
+	File      string
+	FileGiven bool
+	// Machine holds the settings of this machine.
+	Machine config.Machine
+	// Agent and all are the flags --agent and --all.
+	Agent string
+	All   bool
+}
+
+// Locate returns the agent of a command that takes only one.
+func (a *Selector) Locate() (*Agent, error) {
+	named, err := a.LocateAll()
+	if err != nil {
+		return nil, err
+	}
+	if len(named) > 1 {
+		return nil, Unclear(named, fmt.Errorf("%s has %d agents, and this command takes one", a.File, len(named)))
+	}
+	return named[0], nil
+}
+
+// LocateAll returns the agents that the command names, in the order of their file.
+func (a *Selector) LocateAll() ([]*Agent, error) {
+	m, ids, invalid := manifest.Locate(a.File, a.Machine)
+	if InPod() && invalid != nil {
+		ids = []agentspec.Identity{{Name: os.Getenv("POD_NAME"), Mode: "unknown mode"}}
+	}
+	var listed []*Agent
+	for _, id := range ids {
+		listed = append(listed, Find(&m, id))
+	}
+	if InPod() {
+		return listed, nil
+	}
+	all, unreadable := List(m.DataDir)
+	if a.Agent != "" {
+		named := a.selected(listed, all)
+		if len(named) != 1 {
+			err := fmt.Errorf("--agent: expected one agent in %s to match %q, found %d", m.DataDir, a.Agent, len(named))
+			return nil, Unclear(all, errors.Join(err, unreadable))
+		}
+		return named, nil
+	}
+	started := Filter(all, func(each *Agent) bool { return each.Daemon.Manifest == Canonical(a.File) })
+	if invalid == nil && len(started) > 0 && !slices.ContainsFunc(started, Among(listed)) {
+		// A typo such as "mod: Live" leaves the name of another agent. Validation is too slow to do always.
+		invalid = a.validate()
+	}
+	if invalid == nil {
+		running := Filter(started, (*Agent).Running)
+		hasRun := slices.ContainsFunc(all, Among(listed))
+		anotherRuns := len(running) == 0 && slices.ContainsFunc(all, (*Agent).Running)
+		if !a.FileGiven && !hasRun && anotherRuns && unreadable == nil {
+			return nil, Unclear(all, fmt.Errorf("%s names %s, which has never run here", a.File, ids[0]))
+		}
+		left := Filter(slices.DeleteFunc(started, Among(listed)), func(each *Agent) bool {
+			counts := each.Mode == agentspec.Live || each.Mode == ids[0].Mode
+			return each.Running() || counts && each.Holding() != ""
+		})
+		return append(listed, left...), nil
+	}
+	if _, err := os.Stat(a.File); len(started) == 0 && !a.FileGiven && errors.Is(err, fs.ErrNotExist) {
+		started = all
+	}
+	if running := Filter(started, (*Agent).Running); len(running) > 0 {
+		// An account's flat agents do not run while its file is invalid, and must get a flatten too.
+		started = Filter(started, func(each *Agent) bool {
+			sibling := isAccount([]*Agent{running[0], each})
+			return Among(running)(each) || sibling && !a.removed(each, running[0].KeptManifest())
+		})
+	}
+	if !isAccount(started) {
+		return nil, Unclear(all, errors.Join(invalid, unreadable))
+	}
+	return started, nil
+}
+
+// validate returns why the file is invalid, or nil.
+func (a *Selector) validate() error {
+	file, err := manifest.ReadAccount(a.File, a.Machine)
+	if err == nil {
+		_, err = file.ConfigsToRun()
+	}
+	return err
+}
+
+// selected returns the agents that match --agent. It means the file's own, unless the user
+// named no file and a namesake is running. Of several that the file lacks, it means those of the
+// file's mode, unless one of another mode is running or has real money at risk.
+func (a *Selector) selected(listed, all []*Agent) []*Agent {
+	matches := func(each *Agent) bool { return each.Matches(a.Agent) }
+	inFile := Filter(listed, matches)
+	namesakes := slices.DeleteFunc(Filter(all, matches), Among(inFile))
+	meansFile := a.FileGiven || !slices.ContainsFunc(namesakes, (*Agent).Running)
+	if len(inFile) > 0 && meansFile {
+		return inFile
+	}
+	ofMode := Filter(namesakes, func(each *Agent) bool { return len(listed) > 0 && each.Mode == listed[0].Mode })
+	competes := func(each *Agent) bool {
+		return !Among(ofMode)(each) && (each.Running() || each.Mode == agentspec.Live && each.Holding() != "")
+	}
+	if len(inFile) == 0 && len(ofMode) > 0 && !slices.ContainsFunc(namesakes, competes) {
+		return ofMode
+	}
+	return Filter(all, matches)
+}
+
+// removed reports whether a valid file lacks the agent, and the agent holds nothing.
+func (a *Selector) removed(agent *Agent, file string) bool {
+	_, ids, invalid := manifest.Locate(file, a.Machine)
+	return invalid == nil && !slices.Contains(ids, agent.Identity) && agent.Holding() == ""
+}
+
+// NamesAccount reports whether the command is for the account of a file on this host.
+func (a *Selector) NamesAccount() bool { return a.Agent == "" && !a.All && !InPod() }
+
+// isAccount reports whether the agents last ran from one file, in one mode.
+func isAccount(agents []*Agent) bool {
+	return len(agents) > 0 && !slices.ContainsFunc(agents, func(each *Agent) bool {
+		first := agents[0]
+		return each.Mode != first.Mode || each.Daemon.Manifest != first.Daemon.Manifest
+	})
+}
+
+// Among returns a function that reports whether an agent is one of agents.
+func Among(agents []*Agent) func(*Agent) bool {
+	return func(a *Agent) bool {
+		return slices.ContainsFunc(agents, func(each *Agent) bool { return each.Dir == a.Dir })
+	}
+}
+
+// Unclear returns the error why, with how to name each of the agents.
+func Unclear(all []*Agent, why error) error {
+	if len(all) == 0 {
+		return why
+	}
+	var choices strings.Builder
+	for _, each := range all {
+		fmt.Fprintf(&choices, "\n  --agent %s", each.Path())
+		if each.Running() {
+			choices.WriteString("  (running)")
+		}
+	}
+	return fmt.Errorf("%w\nnothing was done; name the agent with --config, or with one of:%s", why, &choices)
+}
+
+// Filter returns the agents for which keep is true.
+func Filter(all []*Agent, keep func(*Agent) bool) []*Agent {
+	return slices.DeleteFunc(slices.Clone(all), func(each *Agent) bool { return !keep(each) })
+}
+
+// InPod reports whether this process runs in an agent's pod.
+func InPod() bool { return os.Getenv(lease.EnvPodUID) != "" }
+
+// Agents returns the agents that the command names. With --all, it may return some and an error.
+func (a *Selector) Agents() ([]*Agent, error) {
+	if !a.All || InPod() {
+		return a.LocateAll()
+	}
+	all, err := List(a.DataDir())
+	if len(all) == 0 && err == nil {
+		err = fmt.Errorf("--all: expected agents in %s, found none; run this next to their manifests, "+
+			"or set --data-dir", a.DataDir())
+	}
+	return all, err
+}
+
+// DataDir returns the folder with the state folders.
+func (a *Selector) DataDir() string {
+	m, _, _ := manifest.Locate(a.File, a.Machine) // any manifest has a data folder
+	return m.DataDir
+}
+
+// Idle returns the stopped agents that --all has found besides a running one, if they are on paper
+// or removed. They endanger nothing, so they fail no command.
+func (a *Selector) Idle(agents []*Agent) []*Agent {
+	if !a.All || !slices.ContainsFunc(agents, (*Agent).Running) {
+		return nil
+	}
+	return Filter(agents, func(each *Agent) bool {
+		return !each.Running() && (each.Mode == agentspec.Paper || a.removed(each, each.Daemon.Manifest))
+	})
+}

@@ -1,0 +1,144 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+)
+
+// CheckLedger returns an error if the agent has no ledger yet.
+func CheckLedger(of *state.Agent) error {
+	if _, err := os.Stat(of.LedgerDir); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: expected a ledger in %s, found none; taud run begins one", of.Identity, of.LedgerDir)
+	}
+	return nil
+}
+
+// EachLedger calls f for every agent that the command names, and joins the errors.
+func (a *AgentFlags) EachLedger(f func(*state.Agent) error) error {
+	named, failures := a.LocateAll()
+	for _, each := range named {
+		if err := CheckLedger(each); err != nil {
+			failures = errors.Join(failures, err)
+			continue
+		}
+		err := f(each)
+		if err != nil && len(named) > 1 {
+			err = fmt.Errorf("%s: %w", each.Name, err)
+		}
+		failures = errors.Join(failures, err)
+	}
+	return failures
+}
+
+// OnLedger makes a command's argument LEDGER optional. Its RunE still gets n arguments, with the
+// ledger at the index at. As with cp, the first argument must exist and a later one is a destination.
+// The agent's name goes to standard error, because the output may be JSON, CSV or an archive.
+// A command without another argument runs for each agent of the file.
+func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlags).onLedger(c, n, at) }
+
+// OnLedgers is onLedger for a command that adds up. Without LEDGER it calls sum instead of RunE, for
+// several ledgers and for JSON, whose shape must not depend on their number.
+func (a *AgentFlags) OnLedgers(
+	c *cobra.Command, sum func(c *cobra.Command, named, others []*state.Agent) error,
+) *cobra.Command {
+	one := a.onLedger(c, 1, 0).RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return one(c, args)
+		}
+		named, err := a.LocateAll()
+		if err != nil {
+			return err
+		}
+		var others []*state.Agent
+		if a.NamesAccount() {
+			for _, other := range state.Others(a.DataDir(), named) {
+				others = append(others, other.Agent)
+			}
+		}
+		if len(named)+len(others) > 1 || ListsAgents(c) {
+			return sum(c, named, others)
+		}
+		return one(c, args)
+	}
+	return c
+}
+
+func (a *AgentFlags) onLedger(c *cobra.Command, n, at int) *cobra.Command {
+	a.AddTo(c, SelectionFlags)
+	c.Use = strings.Replace(c.Use, "LEDGER", "[LEDGER]", 1)
+	c.Args = cobra.RangeArgs(n-1, n)
+	run := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) == n {
+			if info, err := os.Stat(args[at]); err == nil && !info.IsDir() {
+				return fmt.Errorf("%s is not a ledger: expected a ledger's folder, found a file", args[at])
+			}
+			return run(c, args)
+		}
+		runFor := func(of *state.Agent) error {
+			fmt.Fprintf(c.ErrOrStderr(), "%s:\n", of.Identity)
+			return run(c, slices.Insert(slices.Clone(args), at, of.LedgerDir))
+		}
+		if n == 1 && ListsAgents(c) {
+			return a.listLedgers(c, run)
+		}
+		if n == 1 {
+			return a.EachLedger(runFor)
+		}
+		named, err := a.Locate()
+		if err != nil {
+			return err
+		}
+		if at == 0 {
+			if err := CheckLedger(named); err != nil {
+				return err
+			}
+		}
+		return runFor(named)
+	}
+	return c
+}
+
+// AddAll gives a command the flag --all. It has no variable: nobody should resume every agent
+// because of their environment.
+func (a *AgentFlags) AddAll(c *cobra.Command) {
+	c.Flags().BoolVar(&a.All, "all", false, "every agent in the data folder; fails if any of them does")
+	c.MarkFlagsMutuallyExclusive("all", "agent")
+}
+
+// WithStrays ends a command whose result is err with a warning for each stray ledger, apart from
+// the one in the folder except.
+func (a *AgentFlags) WithStrays(c *cobra.Command, err error, except string) error {
+	if state.InPod() {
+		return err
+	}
+	for _, s := range state.Strays(a.DataDir(), except) {
+		if err != nil {
+			err = fmt.Errorf("%w\nwarning: %s", err, s.Text)
+		} else {
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", s.Text)
+		}
+	}
+	return err
+}
+
+// NoteIdle names the result of idle in one line, which ends with more.
+func NoteIdle(c *cobra.Command, idle []*state.Agent, more string) {
+	var names []string
+	for _, each := range idle {
+		names = append(names, each.Path())
+	}
+	if len(names) > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "Paper or removed agents that are not running: %s.%s\n",
+			strings.Join(names, ", "), more)
+	}
+}
