@@ -26,7 +26,7 @@ import (
 // resource and is being deleted.
 func (a *applier) notOurs(kind, name string) bool {
 	object := kind + " " + name
-	return slices.Contains(a.o.Taken, object) || slices.Contains(a.o.Leaving, object)
+	return slices.Contains(a.observed.Taken, object) || slices.Contains(a.observed.Leaving, object)
 }
 
 // disown removes an earlier resource's owner reference from a child, so that this resource can
@@ -34,7 +34,7 @@ func (a *applier) notOurs(kind, name string) bool {
 // meantime.
 func (a *applier) disown(ctx context.Context, live client.Object) status.Result {
 	controller := metav1.GetControllerOf(live)
-	if controller == nil || controller.UID == a.o.TauDaemon.UID {
+	if controller == nil || controller.UID == a.observed.TauDaemon.UID {
 		return status.Result{}
 	}
 	patch := fmt.Sprintf(`{"metadata":{"ownerReferences":null,"resourceVersion":%q}}`, live.GetResourceVersion())
@@ -140,14 +140,14 @@ func (a *applier) remove(ctx context.Context, obj client.Object) status.Result {
 // compared reports whether a child was as wanted at its current version. It then needs neither a
 // request nor a comparison.
 func (a *applier) compared(kind string, live client.Object, wanted string) bool {
-	return a.o.Memory.Compared[plan.Hash(kind, live.GetName())] == plan.Hash(version(live), wanted)
+	return a.observed.Memory.Compared[plan.Hash(kind, live.GetName())] == plan.Hash(version(live), wanted)
 }
 
 func (a *applier) noteCompared(kind, name, version, wanted string) {
-	if a.o.Memory.Compared == nil {
-		a.o.Memory.Compared = map[uint64]uint64{}
+	if a.observed.Memory.Compared == nil {
+		a.observed.Memory.Compared = map[uint64]uint64{}
 	}
-	a.o.Memory.Compared[plan.Hash(kind, name)] = plan.Hash(version, wanted)
+	a.observed.Memory.Compared[plan.Hash(kind, name)] = plan.Hash(version, wanted)
 }
 
 // version returns a text that changes with everything that the operator applies to a child. A Lease's

@@ -19,12 +19,12 @@ import (
 // children compares and applies the children in dependency order, unless an earlier reconcile found
 // them up to date and nothing has changed since. Most reconciles follow a report, and skip them.
 func (a *applier) children(ctx context.Context) status.Result {
-	m := &a.o.Memory
+	m := &a.observed.Memory
 	seen := a.fingerprint()
-	if seen == m.InPlace && !a.o.NeedsDryRun(a.p) && a.p.DeletePod == "" {
+	if seen == m.InPlace && !a.observed.NeedsDryRun(a.plan) && a.plan.DeletePod == "" {
 		return status.Result{ResizeError: m.ResizeError}
 	}
-	if err := a.completeWanted(a.o); err != nil {
+	if err := a.completeWanted(a.observed); err != nil {
 		return failed(err)
 	}
 	manual := a.manualChanges(ctx) // it is joined last, because an earlier error would hold up a rollout
@@ -32,11 +32,11 @@ func (a *applier) children(ctx context.Context) status.Result {
 		(*applier).identity,
 		(*applier).service,
 		(*applier).networkPolicy,
-		(*applier).lease,
+		(*applier).ensureLease,
 		(*applier).createClaim,
 		(*applier).checkNextPod,
 		(*applier).prepareTemplate,
-		(*applier).newLedger,
+		(*applier).resetLease,
 		(*applier).checkStart,
 		(*applier).daemon,
 		(*applier).roll,
@@ -55,8 +55,8 @@ func (a *applier) children(ctx context.Context) status.Result {
 
 // fingerprint returns a hash of the children's resource versions and of everything they depend on.
 func (a *applier) fingerprint() uint64 {
-	o := a.o
-	p := a.p
+	o := a.observed
+	p := a.plan
 	all := []string{
 		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease(),
 			o.StrategyMayUpdate(p)),
@@ -85,7 +85,7 @@ func (a *applier) fingerprint() uint64 {
 
 // identity applies the ServiceAccount and its rights. A running pod shows that existing ones are enough.
 func (a *applier) identity(ctx context.Context) status.Result {
-	o := a.o
+	o := a.observed
 	td := o.TauDaemon
 	running := o.LiveReplicas() > 0
 	account := applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td))
@@ -108,15 +108,15 @@ func optionalIf(optional bool, done status.Result) status.Result {
 }
 
 func (a *applier) createClaim(ctx context.Context) status.Result {
-	if a.o.Claim != nil {
+	if a.observed.Claim != nil {
 		return status.Result{}
 	}
-	return applyChild(ctx, a, nil, desired.BuildVolumeClaim(a.o.TauDaemon, a.o.InstanceName(), nil))
+	return applyChild(ctx, a, nil, desired.BuildVolumeClaim(a.observed.TauDaemon, a.observed.InstanceName(), nil))
 }
 
 // prepareTemplate provides what a pod of the wanted template could not start without.
 func (a *applier) prepareTemplate(ctx context.Context) status.Result {
-	if a.o.Wanted == nil || a.p.Template != a.o.Wanted.Template {
+	if a.observed.Wanted == nil || a.plan.Template != a.observed.Wanted.Template {
 		return status.Result{}
 	}
 	done := status.Join(failed(a.checkStrategy(ctx)), a.configMap(ctx))
@@ -127,8 +127,8 @@ func (a *applier) prepareTemplate(ctx context.Context) status.Result {
 // configMap creates the ConfigMap of the wanted template. Its name is a digest of its content, so
 // an existing one with different content is forged and is replaced.
 func (a *applier) configMap(ctx context.Context) status.Result {
-	want := a.o.Wanted.ConfigMap
-	cached := a.o.ConfigMap(*want.Name)
+	want := a.observed.Wanted.ConfigMap
+	cached := a.observed.ConfigMap(*want.Name)
 	if cached == nil {
 		return applyChild(ctx, a, cached, want)
 	}
@@ -157,13 +157,13 @@ func (a *applier) checkStart(context.Context) status.Result {
 
 // daemon applies the StatefulSet.
 func (a *applier) daemon(ctx context.Context) status.Result {
-	if a.p.Template == nil {
+	if a.plan.Template == nil {
 		return status.Result{}
 	}
-	set, err := a.statefulSet(ctx, a.o.InstanceName(), a.p.Template, a.p.Replicas)
+	set, err := a.statefulSet(ctx, a.observed.InstanceName(), a.plan.Template, a.plan.Replicas)
 	done := failed(err)
 	if err == nil {
-		done = applyChild(ctx, a, a.o.StatefulSet, set)
+		done = applyChild(ctx, a, a.observed.StatefulSet, set)
 	}
 	if !rejected(done.Err) {
 		return done
@@ -175,19 +175,19 @@ func (a *applier) daemon(ctx context.Context) status.Result {
 // roll deletes the outdated pod, with its own grace period. The UID precondition prevents deleting
 // its successor. The StatefulSet creates the next pod when the old one is gone.
 func (a *applier) roll(ctx context.Context) status.Result {
-	if a.p.DeletePod == "" || a.p.Template == nil || a.before.Err != nil {
+	if a.plan.DeletePod == "" || a.plan.Template == nil || a.before.Err != nil {
 		return status.Result{}
 	}
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.o.Pod.Namespace, Name: a.o.Pod.Name}}
-	err := a.Client.Delete(ctx, pod, client.Preconditions{UID: &a.p.DeletePod})
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.observed.Pod.Namespace, Name: a.observed.Pod.Name}}
+	err := a.Client.Delete(ctx, pod, client.Preconditions{UID: &a.plan.DeletePod})
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return status.Result{Wrote: true} // that pod is gone
 	}
 	if err != nil {
 		return wrote(err, "delete Pod %s", pod.Name)
 	}
-	why := "to run configuration " + a.p.Template.ConfigMap
-	if a.o.LostToken() {
+	why := "to run configuration " + a.plan.Template.ConfigMap
+	if a.observed.LostToken() {
 		why = "because it is older than its ServiceAccount, and its token is no longer valid"
 	}
 	return status.Result{Wrote: true, Events: []status.Event{{
@@ -202,14 +202,14 @@ func (a *applier) roll(ctx context.Context) status.Result {
 // that finds everything up to date, because until then a pod may still be created from the previous
 // template.
 func (a *applier) prune(ctx context.Context) (done status.Result) {
-	if a.p.Template == nil || a.before.Wrote || a.before.Err != nil {
+	if a.plan.Template == nil || a.before.Wrote || a.before.Err != nil {
 		return done
 	}
-	if inPlace := a.o.PodDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0; !inPlace {
+	if inPlace := a.observed.PodDigest() == a.plan.Template.Digest || a.observed.Pod == nil && a.plan.Replicas == 0; !inPlace {
 		return done
 	}
-	for i := range a.o.ConfigMaps {
-		if cm := &a.o.ConfigMaps[i]; cm.Name != a.p.Template.ConfigMap {
+	for i := range a.observed.ConfigMaps {
+		if cm := &a.observed.ConfigMaps[i]; cm.Name != a.plan.Template.ConfigMap {
 			done = status.Join(done, a.remove(ctx, cm))
 		}
 	}
@@ -223,18 +223,18 @@ func (a *applier) prune(ctx context.Context) (done status.Result) {
 // The rest of the claim is then applied without the new size. Otherwise a live ledger could be
 // garbage collected with its resource.
 func (a *applier) growClaim(ctx context.Context) status.Result {
-	claim := a.o.Claim
+	claim := a.observed.Claim
 	if claim == nil {
 		return status.Result{}
 	}
-	m := &a.o.Memory
-	at := fmt.Sprint(a.o.TauDaemon.Generation, claim.ResourceVersion)
+	m := &a.observed.Memory
+	at := fmt.Sprint(a.observed.TauDaemon.Generation, claim.ResourceVersion)
 	if m.ResizeError != "" && m.ResizeAttempt == at {
 		return status.Result{ResizeError: m.ResizeError}
 	}
-	done := applyChild(ctx, a, claim, desired.BuildVolumeClaim(a.o.TauDaemon, claim.Name, claim))
+	done := applyChild(ctx, a, claim, desired.BuildVolumeClaim(a.observed.TauDaemon, claim.Name, claim))
 	if rejected(done.Err) {
-		same := a.o.TauDaemon.DeepCopy()
+		same := a.observed.TauDaemon.DeepCopy()
 		same.Spec.Ledger.Volume.Size = claim.Spec.Resources.Requests[corev1.ResourceStorage]
 		rest := applyChild(ctx, a, claim, desired.BuildVolumeClaim(same, claim.Name, claim))
 		if rest.Err != nil && !rejected(rest.Err) {

@@ -104,15 +104,15 @@ func (r *Reconciler) observeOther(ctx context.Context, o *plan.Observed, name st
 
 // failover applies p.Failover.
 func (a *applier) failover(ctx context.Context) (done status.Result) {
-	f := a.p.Failover
+	f := a.plan.Failover
 	for _, n := range f.Stop {
-		done = status.Join(done, a.stopInstance(ctx, a.o.Others[n]))
+		done = status.Join(done, a.stopInstance(ctx, a.observed.Others[n]))
 	}
 	for _, n := range f.Unused {
-		done = status.Join(done, a.deleteUnused(ctx, a.o.Others[n].Claim))
+		done = status.Join(done, a.deleteUnused(ctx, a.observed.Others[n].Claim))
 	}
 	var next status.Result
-	switch spare := a.o.Others[f.Spare]; {
+	switch spare := a.observed.Others[f.Spare]; {
 	case f.Spare == 0:
 	case spare.Set == nil || spare.Claim == nil:
 		a.spares.limit(a.Clock.Now(), func() (created bool) {
@@ -132,7 +132,7 @@ func (a *applier) failover(ctx context.Context) (done status.Result) {
 func (a *applier) stopInstance(ctx context.Context, i plan.Instance) (done status.Result) {
 	if i.Claim != nil && i.Claim.Annotations[desired.AnnotationAnchors] != "" {
 		marked := i.Claim.DeepCopy()
-		marked.Annotations[desired.AnnotationSuccessor] = a.o.InstanceName()
+		marked.Annotations[desired.AnnotationSuccessor] = a.observed.InstanceName()
 		err := a.Client.Patch(ctx, marked, client.MergeFrom(i.Claim), client.FieldOwner(AnchorOwner))
 		done = wrote(err, "mark PersistentVolumeClaim %s as kept", marked.Name)
 		if err != nil {
@@ -145,10 +145,10 @@ func (a *applier) stopInstance(ctx context.Context, i plan.Instance) (done statu
 // leaseIsCurrent reports whether the Lease has not changed since the cache saw it.
 func (a *applier) leaseIsCurrent(ctx context.Context) (bool, error) {
 	live := &coordinationv1.Lease{}
-	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(a.o.Lease), live); client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("get Lease %s: %w", a.o.Lease.Name, err)
+	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(a.observed.Lease), live); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("get Lease %s: %w", a.observed.Lease.Name, err)
 	}
-	return live.ResourceVersion == a.o.Lease.ResourceVersion, nil
+	return live.ResourceVersion == a.observed.Lease.ResourceVersion, nil
 }
 
 // deleteUnused deletes the claim of a spare that never led. The cache may lack that spare's last
@@ -169,7 +169,7 @@ func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolu
 // createSpare creates what the spare n lacks, unless the silence is only that of the operator's cache.
 // created is true if it has created the claim.
 func (a *applier) createSpare(ctx context.Context, n int) (done status.Result, created bool) {
-	o := a.o
+	o := a.observed
 	name := desired.InstanceName(o.TauDaemon.Name, n)
 	if current, err := a.leaseIsCurrent(ctx); !current {
 		return failed(err), false
@@ -202,7 +202,7 @@ func (a *applier) createSpare(ctx context.Context, n int) (done status.Result, c
 
 // promote makes a spare the agent, in one write.
 func (a *applier) promote(ctx context.Context, spare plan.Instance) status.Result {
-	done := a.writeAnchors(ctx, spare.Claim, a.o.AnchorsToMove())
+	done := a.writeAnchors(ctx, spare.Claim, a.observed.AnchorsToMove())
 	if done.Err != nil {
 		return done
 	}
@@ -211,7 +211,7 @@ func (a *applier) promote(ctx context.Context, spare plan.Instance) status.Resul
 		Reason: plan.ReasonFailedOver,
 		Action: "FailOver",
 		Message: fmt.Sprintf("pod %s on node %s has taken over from node %s. PersistentVolumeClaim %s is kept",
-			spare.Pod.Name, spare.Pod.Spec.NodeName, a.o.Node(), a.o.InstanceName()),
+			spare.Pod.Name, spare.Pod.Spec.NodeName, a.observed.Node(), a.observed.InstanceName()),
 	}}
 	return done
 }

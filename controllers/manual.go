@@ -21,10 +21,10 @@ const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 // StatefulSet. Both report success, and neither does what the user wants. It must run before the
 // StatefulSet is applied, which reverts the scale.
 func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
-	cached := a.o.StatefulSet
-	name := a.o.TauDaemon.Name
+	cached := a.observed.StatefulSet
+	name := a.observed.TauDaemon.Name
 	if cached == nil ||
-		a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
+		a.observed.LiveReplicas() == a.plan.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return done
 	}
 	set := &appsv1.StatefulSet{}
@@ -39,7 +39,7 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 			Message: fmt.Sprintf(format, set.Name, name),
 		})
 	}
-	if scaledManually(set) && a.o.LiveReplicas() != a.p.Replicas {
+	if scaledManually(set) && a.observed.LiveReplicas() != a.plan.Replicas {
 		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop trading, run "+
 			"kubectl tau pause %s, or kubectl tau flatten %[2]s to sell; to remove the pod, set spec.suspend")
 	}

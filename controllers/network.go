@@ -10,18 +10,18 @@ import (
 )
 
 func (a *applier) service(ctx context.Context) status.Result {
-	before, err := ofOldPod(ctx, a, a.o.Service)
+	before, err := ofOldPod(ctx, a, a.observed.Service)
 	if err != nil {
 		return optionalIf(true, failed(err))
 	}
-	want := desired.BuildService(a.o.TauDaemon, a.o.InstanceName(), before)
-	return optionalIf(true, applyChild(ctx, a, a.o.Service, want))
+	want := desired.BuildService(a.observed.TauDaemon, a.observed.InstanceName(), before)
+	return optionalIf(true, applyChild(ctx, a, a.observed.Service, want))
 }
 
 // networkPolicy applies the daemon's NetworkPolicy. The successor of a running pod needs the change
 // only if the existing policy would block it: without its connections, it might be unable to sell.
 func (a *applier) networkPolicy(ctx context.Context) status.Result {
-	o := a.o
+	o := a.observed
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
 	if err != nil {
 		return failed(err)
@@ -41,7 +41,7 @@ func (a *applier) networkPolicy(ctx context.Context) status.Result {
 // ofOldPod returns a child with all its fields while the pod still runs another configuration, else
 // nil.
 func ofOldPod[T client.Object](ctx context.Context, a *applier, cached T) (before T, err error) {
-	if isNil(cached) || a.o.Wanted != nil && a.o.PodDigest() == a.o.Wanted.Template.Digest {
+	if isNil(cached) || a.observed.Wanted != nil && a.observed.PodDigest() == a.observed.Wanted.Template.Digest {
 		return before, nil
 	}
 	whole, err := a.content(ctx, cached)

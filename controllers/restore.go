@@ -19,7 +19,7 @@ import (
 //
 // Most of a Lease belongs to the daemon, so only the operator's old commands are removed from it.
 func (a *applier) reclaimFields(ctx context.Context, live client.Object) status.Result {
-	if ownership(a.o.TauDaemon, live) == ours || managedByUs(live) {
+	if ownership(a.observed.TauDaemon, live) == ours || managedByUs(live) {
 		return status.Result{}
 	}
 	managers := sets.New[string]()

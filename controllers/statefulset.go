@@ -33,25 +33,25 @@ func (r *Reconciler) whole(ctx context.Context, o *plan.Observed, t *desired.Tem
 func (a *applier) statefulSet(
 	ctx context.Context, name string, t *desired.Template, replicas int32,
 ) (*applyapps.StatefulSetApplyConfiguration, error) {
-	t, err := a.whole(ctx, a.o, t)
+	t, err := a.whole(ctx, a.observed, t)
 	if err != nil {
 		return nil, err
 	}
-	set, err := desired.BuildStatefulSet(a.o.TauDaemon, name, t, replicas)
+	set, err := desired.BuildStatefulSet(a.observed.TauDaemon, name, t, replicas)
 	if err != nil {
 		return nil, err
 	}
-	return set.WithAnnotations(map[string]string{desired.AnnotationInputs: a.o.InputsToRecord(t).String()}), nil
+	return set.WithAnnotations(map[string]string{desired.AnnotationInputs: a.observed.InputsToRecord(t).String()}), nil
 }
 
 // stop scales the StatefulSets to zero if the plan requires it, and changes nothing else. Another
 // finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
 // --cascade=orphan the children are left as they are, for the next resource to adopt.
 func (a *applier) stop(ctx context.Context) status.Result {
-	if a.p.Replicas > 0 || slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents) {
+	if a.plan.Replicas > 0 || slices.Contains(a.observed.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents) {
 		return status.Result{}
 	}
-	return status.Join(a.scale(ctx, a.o.StatefulSet, 0), a.scale(ctx, a.o.Strategy.StatefulSet, 0))
+	return status.Join(a.scale(ctx, a.observed.StatefulSet, 0), a.scale(ctx, a.observed.Strategy.StatefulSet, 0))
 }
 
 // scale sets the replicas of a StatefulSet, unless it is nil.

@@ -58,9 +58,9 @@ type ExchangeVenue struct {
 	Phase Phase
 }
 
-// Budget returns the limits that the key's owner sets on buys.
-func (e *ExchangeVenue) Budget() credential.Budget {
-	return credential.Budget{Key: e.KeyFile, Market: e.Market, Journal: e.BuysFile}
+// SpendLimit returns the limits that the key's owner sets on buys.
+func (e *ExchangeVenue) SpendLimit() credential.SpendLimit {
+	return credential.SpendLimit{Key: e.KeyFile, Market: e.Market, Journal: e.BuysFile}
 }
 
 // Server implements LiveVenue.
@@ -85,7 +85,7 @@ func (e *ExchangeVenue) credentials(*core.Params) []Credential {
 	key := "spec.venue." + e.Name + ".secretRef"
 	apiKey := token(key, e.KeyFile, e.URL, e.Host)
 	sendable := apiKey.Check
-	apiKey.Check = func() error { return cmp.Or(sendable(), e.KeyFile.NoWallet(), e.Budget().Check()) }
+	apiKey.Check = func() error { return cmp.Or(sendable(), e.KeyFile.NoWallet(), e.SpendLimit().Check()) }
 	apiKey.CheckExit = sendable
 	privateKey := token(key, e.SecretFile, e.URL, e.Host)
 	if e.Name == "binance" {

@@ -107,7 +107,7 @@ func (u *UniswapV2Venue) checkKey(burns bool) error {
 	if err := u.checkSwap(); err != nil {
 		return err
 	}
-	budget := u.KeyFile().WalletBudget(u.Base, u.Quote, u.BuysFile)
+	budget := u.KeyFile().WalletSpendLimit(u.Base, u.Quote, u.BuysFile)
 	if err := budget.Check(); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@
 //
 // Each file holds one or more values, separated by spaces, commas or newlines. A limit that is
 // missing allows nothing, except for the default hosts that a caller supplies, and for markets and
-// amounts: see [Budget].
+// amounts: see [SpendLimit].
 //
 // A [Dir] is a whole Secret. The configuration inserts its keys into URLs and headers as $(KEY).
 //

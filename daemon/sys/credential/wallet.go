@@ -40,7 +40,7 @@ type Transaction struct {
 }
 
 // Sign returns an error if the owner of an account's key does not allow the transaction. Its
-// market and its amount are for a [Budget] to check.
+// market and its amount are for a [SpendLimit] to check.
 func (f File) Sign(t Transaction) error {
 	target := t.Router
 	limit := AllowedRouter
@@ -54,15 +54,15 @@ func (f File) Sign(t Transaction) error {
 	return f.holds(limit, target)
 }
 
-// WalletBudget returns the Budget of an account's key, for the tokens at these addresses. Anyone
+// WalletSpendLimit returns the SpendLimit of an account's key, for the tokens at these addresses. Anyone
 // can create a token and its pool, so a wallet without limits buys nothing.
-func (f File) WalletBudget(base, quote, journal string) Budget {
-	return Budget{Key: f, Market: base + "/" + quote, Required: true, Journal: journal}
+func (f File) WalletSpendLimit(base, quote, journal string) SpendLimit {
+	return SpendLimit{Key: f, Market: base + "/" + quote, Required: true, Journal: journal}
 }
 
 // Decimals returns the decimals of a wallet's quote token, as the key's owner states them. They are
 // the unit of the owner's amounts, so they must not come from a node.
-func (b Budget) Decimals() (int64, error) {
+func (b SpendLimit) Decimals() (int64, error) {
 	n, err := b.amount(TokenDecimals, true)
 	if err != nil || n%fixed.One != 0 {
 		return 0, fmt.Errorf("%s: expected the quote token's decimals once, followed by its address, such as 6 %s",

@@ -98,7 +98,7 @@ func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 	}
 	c.countFile.inherited = c.countFile.inherited && preflight
 	calls := 3
-	if preflight || v.driver.config.Budget().Daily() { // the first buy also lists the day's buys
+	if preflight || v.driver.config.SpendLimit().Daily() { // the first buy also lists the day's buys
 		calls = 6
 	}
 	ctx, cancel := context.WithTimeout(ctx, longestAwait)

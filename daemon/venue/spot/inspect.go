@@ -24,7 +24,7 @@ func (e *Engine) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
 	f.OpenOrders = Fact(e.openOrders(ctx, Flat))
 	if probe.Qty > 0 {
 		f.Rejection = rejection(e.validate(ctx, probe))
-		f.Denial = e.budget.Fits(probe.Qty, probe.Limit)
+		f.Denial = e.spendLimit.Fits(probe.Qty, probe.Limit)
 	}
 	return f
 }

@@ -29,7 +29,7 @@ type exchange struct {
 	skew        time.Duration
 	n           int
 
-	budget credential.Budget
+	budget credential.SpendLimit
 	market spot.Market
 	// newRules are applied to market by the refresh after a rejection.
 	newRules func(*spot.Market)

@@ -274,7 +274,7 @@ func TestDailyLimitOfTheKeyCountsTheListedBuys(t *testing.T) {
 			account := config.ExchangeVenue{
 				Market: "ETH/USD", KeyFile: dir.File(credential.APIKey), BuysFile: filepath.Join(t.TempDir(), "buys"),
 			}
-			x.budget = account.Budget()
+			x.budget = account.SpendLimit()
 			x.restart()
 			x.list = []spot.Report{c.listed}
 			x.do(x.buy(), c.want)

@@ -222,7 +222,7 @@ func (v *Venue) allowed(o *venue.Order, m *orderTx) error {
 	if err := v.config.KeyFile.Sign(t); err != nil || o.Side == core.Sell {
 		return err
 	}
-	budget := v.budget()
+	budget := v.spendLimit()
 	if err := cmp.Or(budget.Check(), v.checkDecimals()); err != nil {
 		return err
 	}
@@ -236,14 +236,14 @@ func (v *Venue) allowed(o *venue.Order, m *orderTx) error {
 	return budget.Spend(v.config.Now(), credential.Buy{ID: o.ID, Cost: cost})
 }
 
-func (v *Venue) budget() credential.Budget {
-	return v.config.KeyFile.WalletBudget(v.market.base.Hex(), v.market.quote.Hex(), v.config.BuysFile)
+func (v *Venue) spendLimit() credential.SpendLimit {
+	return v.config.KeyFile.WalletSpendLimit(v.market.base.Hex(), v.market.quote.Hex(), v.config.BuysFile)
 }
 
 // checkDecimals returns an error unless the node and the key's owner agree on the quote token's
 // decimals. A node that overstated them would lift the owner's limits.
 func (v *Venue) checkDecimals() error {
-	stated, err := v.budget().Decimals()
+	stated, err := v.spendLimit().Decimals()
 	if err != nil {
 		return err
 	}

@@ -57,8 +57,8 @@ func TestPluginForKubectl(t *testing.T) {
 	}
 	says("boot", "ledger", "show", name, "--", "--kind", "boot")
 	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--", "--kind", "boot")
-	says("Wrote "+name+"-report.tar.gz", "report", name)
-	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-report.tar.gz"))
+	says("Wrote "+name+"-support.tar.gz", "support-bundle", name)
+	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-support.tar.gz"))
 	for _, file := range []string{
 		"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt",
 		"unread-responses.json",

@@ -26,22 +26,22 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// logLines is how many lines of each log a report includes.
+// logLines is how many lines of each log a bundle includes.
 const logLines = int64(5000)
 
-func reportCommand(p *plugin) *cobra.Command {
+func supportBundleCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
-		Use: "report NAME", Short: "Write a support bundle, NAME-report.tar.gz; it contains no Secrets",
+		Use: "support-bundle NAME", Short: "Write a support bundle, NAME-support.tar.gz; it contains no Secrets",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
-			file := args[0] + "-report.tar.gz"
-			// The previous report is kept until the new one is complete.
+			file := args[0] + "-support.tar.gz"
+			// The previous bundle is kept until the new one is complete.
 			f, err := os.CreateTemp(".", file+".*")
 			if err != nil {
 				return err
 			}
 			defer func() { _ = os.Remove(f.Name()) }() // after the rename it is gone
-			missing, err := p.report(c.Context(), args[0], f, time.Now())
+			missing, err := p.supportBundle(c.Context(), args[0], f, time.Now())
 			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {
 				return err
 			}
@@ -49,7 +49,7 @@ func reportCommand(p *plugin) *cobra.Command {
 				return err
 			}
 			for _, m := range missing {
-				_, _ = fmt.Fprintln(c.ErrOrStderr(), "not in the report:", m)
+				_, _ = fmt.Fprintln(c.ErrOrStderr(), "not in the bundle:", m)
 			}
 			_, err = fmt.Fprintf(c.OutOrStdout(),
 				"Wrote %s. It contains positions and URLs, so review it before you share it.\n", file)
@@ -58,9 +58,9 @@ func reportCommand(p *plugin) *cobra.Command {
 	}
 }
 
-// report writes the archive, and returns what could not be collected. A failing agent may have no
+// supportBundle writes the archive, and returns what could not be collected. A failing agent may have no
 // pod, and the user may lack permissions.
-func (p *plugin) report(ctx context.Context, name string, out io.Writer, now time.Time) (missing []error, err error) {
+func (p *plugin) supportBundle(ctx context.Context, name string, out io.Writer, now time.Time) (missing []error, err error) {
 	td, err := p.agent(ctx, name)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 			return
 		}
 		content = []byte(hide.Replace(string(content)))
-		header := &tar.Header{Name: name + "-report/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: now}
+		header := &tar.Header{Name: name + "-support/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: now}
 		if e := archive.WriteHeader(header); e != nil {
 			err = errors.Join(err, e)
 			return

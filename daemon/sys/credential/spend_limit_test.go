@@ -44,7 +44,7 @@ func TestBuyNeedsItsMarketAndAnAmountOfItsAsset(t *testing.T) {
 		{"zero allows the start", "ETH/USD", "0 USD", "ETH/USD", "0", ""},
 	} {
 		key := secretWith(t, map[string]string{credential.AllowedMarkets: c.markets, credential.MaxOrder: c.most})
-		wantError(t, c.name, credential.Budget{Key: key, Market: c.market}.Allow(fixed.MustParse(c.cost)), c.want)
+		wantError(t, c.name, credential.SpendLimit{Key: key, Market: c.market}.Allow(fixed.MustParse(c.cost)), c.want)
 	}
 }
 
@@ -56,7 +56,7 @@ func TestDaysBuysAreCountedAcrossRestarts(t *testing.T) {
 	journal := filepath.Join(t.TempDir(), "buys.json")
 	noon := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	spend := func(hours int, market, id, cost string) error {
-		b := credential.Budget{Key: key, Market: market, Journal: journal} // it keeps nothing in memory
+		b := credential.SpendLimit{Key: key, Market: market, Journal: journal} // it keeps nothing in memory
 		return b.Spend(noon.Add(time.Duration(hours)*time.Hour), credential.Buy{ID: id, Cost: fixed.MustParse(cost)})
 	}
 	wantError(t, "the first buy", spend(0, "ETH/USD", "a", "60"), "")
@@ -121,7 +121,7 @@ func FuzzTheHostAllowedIsTheHostDialled(f *testing.F) {
 
 func TestAgentsOfAKeyCountTogether(t *testing.T) {
 	key := secretWith(t, map[string]string{credential.AllowedMarkets: "ETH/USD", credential.MaxDailyBuys: "100 USD"})
-	b := credential.Budget{Key: key, Market: "ETH/USD", Journal: filepath.Join(t.TempDir(), "buys.json")}
+	b := credential.SpendLimit{Key: key, Market: "ETH/USD", Journal: filepath.Join(t.TempDir(), "buys.json")}
 	synctest.Test(t, func(t *testing.T) {
 		var allowed atomic.Int64
 		var agents sync.WaitGroup

@@ -16,9 +16,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
 )
 
-// Budget applies the limits that a key's owner sets on buys. Every live venue calls Spend before it
-// submits a buy, and none consults a Budget for a sell.
-type Budget struct {
+// SpendLimit applies the limits that a key's owner sets on buys. Every live venue calls Spend before it
+// submits a buy, and none consults a SpendLimit for a sell.
+type SpendLimit struct {
 	// Key is the credential that the limits are next to.
 	Key File
 	// Market is BASE/QUOTE in the venue's terms: a buy pays QUOTE for BASE.
@@ -38,17 +38,17 @@ const unlimited = fixed.Value(-1)
 
 // Check returns an error if the owner does not allow the market, or if a limit cannot be applied to
 // it. A limit of 0 passes, so that an agent that may buy nothing can still start and sell.
-func (b Budget) Check() error { return b.Allow(0) }
+func (b SpendLimit) Check() error { return b.Allow(0) }
 
 // Allow returns an error if one order may not cost that much, in quote units. It records nothing.
-func (b Budget) Allow(cost fixed.Value) error {
+func (b SpendLimit) Allow(cost fixed.Value) error {
 	_, err := b.allow(cost)
 	return err
 }
 
 // Fits returns an error if a buy of qty at a limit price would be denied even as the first of its day.
 // It records nothing.
-func (b Budget) Fits(qty, limit fixed.Value) error {
+func (b SpendLimit) Fits(qty, limit fixed.Value) error {
 	cost, err := qty.Mul(limit, fixed.Ceil)
 	if err != nil {
 		return fmt.Errorf("the cost of the buy: %w", err)
@@ -61,10 +61,10 @@ func (b Budget) Fits(qty, limit fixed.Value) error {
 }
 
 // Daily reports whether the owner limits a day's buys.
-func (b Budget) Daily() bool { return b.Key.has(MaxDailyBuys) }
+func (b SpendLimit) Daily() bool { return b.Key.has(MaxDailyBuys) }
 
 // allow implements Allow, and returns the limit of a day's buys.
-func (b Budget) allow(cost fixed.Value) (daily fixed.Value, err error) {
+func (b SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
 	// An amount needs its markets. Otherwise an editor chooses what it is spent on.
 	if !b.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, b.Key.has) {
 		return unlimited, nil
@@ -82,17 +82,17 @@ func (b Budget) allow(cost fixed.Value) (daily fixed.Value, err error) {
 	return b.amount(MaxDailyBuys, false)
 }
 
-func (b Budget) quote() string {
+func (b SpendLimit) quote() string {
 	_, quote, _ := strings.Cut(b.Market, "/")
 	return quote
 }
 
-func (b Budget) denied(limit string, needed fixed.Value) error {
+func (b SpendLimit) denied(limit string, needed fixed.Value) error {
 	return &DeniedError{File: b.Key, Limit: limit, Wanted: fmt.Sprintf("at least %s %s", needed, b.quote())}
 }
 
 // amount returns a limit's amount of the quote asset.
-func (b Budget) amount(limit string, required bool) (fixed.Value, error) {
+func (b SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
 	values, err := b.Key.limit(limit)
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
@@ -130,7 +130,7 @@ type Buy struct {
 	Cost fixed.Value `json:"cost"`
 }
 
-// journal is the content of Budget.Journal.
+// journal is the content of SpendLimit.Journal.
 type journal struct {
 	Day time.Time `json:"day"`
 	// Buys are listed by quote asset, in lower case.
@@ -140,7 +140,7 @@ type journal struct {
 // Spend returns an error if the owner does not allow the buy. Otherwise the buy is durably counted,
 // whether or not it fills later. listed are the buys of Day(now) that the venue reports, which the
 // journal may lack.
-func (b Budget) Spend(now time.Time, buy Buy, listed ...Buy) error {
+func (b SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
 	daily, err := b.allow(buy.Cost)
 	if err != nil || daily == unlimited {
 		return err
@@ -184,7 +184,7 @@ func (b Budget) Spend(now time.Time, buy Buy, listed ...Buy) error {
 const lockWait = 2 * time.Second
 
 // lock excludes other agents from the journal until the file is closed, or the process ends.
-func (b Budget) lock() (*os.File, error) {
+func (b SpendLimit) lock() (*os.File, error) {
 	f, err := os.OpenFile(b.Journal+".lock", os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
@@ -200,7 +200,7 @@ func (b Budget) lock() (*os.File, error) {
 
 // read returns the journal of a day. That of a later day still counts, so that setting the clock
 // back frees nothing.
-func (b Budget) read(day time.Time) (journal, error) {
+func (b SpendLimit) read(day time.Time) (journal, error) {
 	var j journal
 	text, err := os.ReadFile(b.Journal)
 	switch {
@@ -216,7 +216,7 @@ func (b Budget) read(day time.Time) (journal, error) {
 	return j, nil
 }
 
-func (b Budget) write(j journal) error {
+func (b SpendLimit) write(j journal) error {
 	text, err := json.Marshal(j)
 	if err != nil {
 		return err
@@ -227,17 +227,17 @@ func (b Budget) write(j journal) error {
 	return durable.SyncFolder(filepath.Dir(b.Journal))
 }
 
-// Spender applies a Budget to the buys of one process at an exchange. The journal is lost with its
+// Spender applies a SpendLimit to the buys of one process at an exchange. The journal is lost with its
 // volume, so it also asks the exchange once for the day's buys. The zero value is ready to use.
 type Spender struct {
 	day    time.Time // of the first buy under max-daily-buys
 	listed []Buy
 }
 
-// Spend is like Budget.Spend, for a buy of qty at a limit price. list returns the buys that the
+// Spend is like SpendLimit.Spend, for a buy of qty at a limit price. list returns the buys that the
 // exchange has had since a Unix time in milliseconds.
 func (s *Spender) Spend(
-	b Budget, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error),
+	b SpendLimit, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error),
 ) error {
 	if err := b.Key.NoWallet(); err != nil {
 		return err

@@ -17,10 +17,10 @@ import (
 //
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 
-// budget creates or deletes the PodDisruptionBudget.
-func (a *applier) budget(ctx context.Context) status.Result {
-	td := a.o.TauDaemon
-	wanted := a.p.Budget
+// applyPDB creates or deletes the PodDisruptionBudget.
+func (a *applier) applyPDB(ctx context.Context) status.Result {
+	td := a.observed.TauDaemon
+	wanted := a.plan.Budget
 	name := desired.ChildName(td.Name)
 	live := &policyv1.PodDisruptionBudget{}
 	// The cache is enough while nothing changes. find would query the API server at every report.
