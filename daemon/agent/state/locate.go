@@ -22,35 +22,35 @@ import (
 //  4. A manifest that is invalid or gone names the agents that it started, so that a bad edit cannot
 //     disable the kill switch.
 //  5. Without any manifest, the command is for the only process that runs, or the only one that ran.
-//  6. A command that adds up also reads the rest of the account's history: see state.Others.
+//  6. A command that adds up also reads the rest of the account's history: see [Others].
 
 // Selector is how a command names its agents.
 type Selector struct {
-	// File is the manifest. fileGiven is set if the user named it.
+	// File is the manifest. FileGiven is set if the user named it.
 	File      string
 	FileGiven bool
 	// Machine holds the settings of this machine.
 	Machine config.Machine
-	// Agent and all are the flags --agent and --all.
+	// Agent and All are the flags --agent and --all.
 	Agent string
 	All   bool
 }
 
 // Locate returns the agent of a command that takes only one.
-func (a *Selector) Locate() (*Agent, error) {
-	named, err := a.LocateAll()
+func (s *Selector) Locate() (*Agent, error) {
+	named, err := s.LocateAll()
 	if err != nil {
 		return nil, err
 	}
 	if len(named) > 1 {
-		return nil, Unclear(named, fmt.Errorf("%s has %d agents, and this command takes one", a.File, len(named)))
+		return nil, Unclear(named, fmt.Errorf("%s has %d agents, and this command takes one", s.File, len(named)))
 	}
 	return named[0], nil
 }
 
 // LocateAll returns the agents that the command names, in the order of their file.
-func (a *Selector) LocateAll() ([]*Agent, error) {
-	m, ids, invalid := manifest.Locate(a.File, a.Machine)
+func (s *Selector) LocateAll() ([]*Agent, error) {
+	m, ids, invalid := manifest.Locate(s.File, s.Machine)
 	if InPod() && invalid != nil {
 		ids = []agentspec.Identity{{Name: os.Getenv("POD_NAME"), Mode: "unknown mode"}}
 	}
@@ -62,25 +62,25 @@ func (a *Selector) LocateAll() ([]*Agent, error) {
 		return listed, nil
 	}
 	all, unreadable := List(m.DataDir)
-	if a.Agent != "" {
-		named := a.selected(listed, all)
+	if s.Agent != "" {
+		named := s.selected(listed, all)
 		if len(named) != 1 {
-			err := fmt.Errorf("--agent: expected one agent in %s to match %q, found %d", m.DataDir, a.Agent, len(named))
+			err := fmt.Errorf("--agent: expected one agent in %s to match %q, found %d", m.DataDir, s.Agent, len(named))
 			return nil, Unclear(all, errors.Join(err, unreadable))
 		}
 		return named, nil
 	}
-	started := Filter(all, func(each *Agent) bool { return each.Daemon.Manifest == Canonical(a.File) })
+	started := Filter(all, func(each *Agent) bool { return each.Daemon.Manifest == Canonical(s.File) })
 	if invalid == nil && len(started) > 0 && !slices.ContainsFunc(started, Among(listed)) {
 		// A typo such as "mod: Live" leaves the name of another agent. Validation is too slow to do always.
-		invalid = a.validate()
+		invalid = s.validate()
 	}
 	if invalid == nil {
 		running := Filter(started, (*Agent).Running)
 		hasRun := slices.ContainsFunc(all, Among(listed))
 		anotherRuns := len(running) == 0 && slices.ContainsFunc(all, (*Agent).Running)
-		if !a.FileGiven && !hasRun && anotherRuns && unreadable == nil {
-			return nil, Unclear(all, fmt.Errorf("%s names %s, which has never run here", a.File, ids[0]))
+		if !s.FileGiven && !hasRun && anotherRuns && unreadable == nil {
+			return nil, Unclear(all, fmt.Errorf("%s names %s, which has never run here", s.File, ids[0]))
 		}
 		left := Filter(slices.DeleteFunc(started, Among(listed)), func(each *Agent) bool {
 			counts := each.Mode == agentspec.Live || each.Mode == ids[0].Mode
@@ -88,14 +88,14 @@ func (a *Selector) LocateAll() ([]*Agent, error) {
 		})
 		return append(listed, left...), nil
 	}
-	if _, err := os.Stat(a.File); len(started) == 0 && !a.FileGiven && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(s.File); len(started) == 0 && !s.FileGiven && errors.Is(err, fs.ErrNotExist) {
 		started = all
 	}
 	if running := Filter(started, (*Agent).Running); len(running) > 0 {
 		// An account's flat agents do not run while its file is invalid, and must get a flatten too.
 		started = Filter(started, func(each *Agent) bool {
 			sibling := isAccount([]*Agent{running[0], each})
-			return Among(running)(each) || sibling && !a.removed(each, running[0].KeptManifest())
+			return Among(running)(each) || sibling && !s.removed(each, running[0].KeptManifest())
 		})
 	}
 	if !isAccount(started) {
@@ -105,8 +105,8 @@ func (a *Selector) LocateAll() ([]*Agent, error) {
 }
 
 // validate returns why the file is invalid, or nil.
-func (a *Selector) validate() error {
-	file, err := manifest.ReadAccount(a.File, a.Machine)
+func (s *Selector) validate() error {
+	file, err := manifest.ReadAccount(s.File, s.Machine)
 	if err == nil {
 		_, err = file.ConfigsToRun()
 	}
@@ -116,11 +116,11 @@ func (a *Selector) validate() error {
 // selected returns the agents that match --agent. It means the file's own, unless the user
 // named no file and a namesake is running. Of several that the file lacks, it means those of the
 // file's mode, unless one of another mode is running or has real money at risk.
-func (a *Selector) selected(listed, all []*Agent) []*Agent {
-	matches := func(each *Agent) bool { return each.Matches(a.Agent) }
+func (s *Selector) selected(listed, all []*Agent) []*Agent {
+	matches := func(each *Agent) bool { return each.Matches(s.Agent) }
 	inFile := Filter(listed, matches)
 	namesakes := slices.DeleteFunc(Filter(all, matches), Among(inFile))
-	meansFile := a.FileGiven || !slices.ContainsFunc(namesakes, (*Agent).Running)
+	meansFile := s.FileGiven || !slices.ContainsFunc(namesakes, (*Agent).Running)
 	if len(inFile) > 0 && meansFile {
 		return inFile
 	}
@@ -135,13 +135,13 @@ func (a *Selector) selected(listed, all []*Agent) []*Agent {
 }
 
 // removed reports whether a valid file lacks the agent, and the agent holds nothing.
-func (a *Selector) removed(agent *Agent, file string) bool {
-	_, ids, invalid := manifest.Locate(file, a.Machine)
+func (s *Selector) removed(agent *Agent, file string) bool {
+	_, ids, invalid := manifest.Locate(file, s.Machine)
 	return invalid == nil && !slices.Contains(ids, agent.Identity) && agent.Holding() == ""
 }
 
 // NamesAccount reports whether the command is for the account of a file on this host.
-func (a *Selector) NamesAccount() bool { return a.Agent == "" && !a.All && !InPod() }
+func (s *Selector) NamesAccount() bool { return s.Agent == "" && !s.All && !InPod() }
 
 // isAccount reports whether the agents last ran from one file, in one mode.
 func isAccount(agents []*Agent) bool {
@@ -182,31 +182,31 @@ func Filter(all []*Agent, keep func(*Agent) bool) []*Agent {
 func InPod() bool { return os.Getenv(lease.EnvPodUID) != "" }
 
 // Agents returns the agents that the command names. With --all, it may return some and an error.
-func (a *Selector) Agents() ([]*Agent, error) {
-	if !a.All || InPod() {
-		return a.LocateAll()
+func (s *Selector) Agents() ([]*Agent, error) {
+	if !s.All || InPod() {
+		return s.LocateAll()
 	}
-	all, err := List(a.DataDir())
+	all, err := List(s.DataDir())
 	if len(all) == 0 && err == nil {
 		err = fmt.Errorf("--all: expected agents in %s, found none; run this next to their manifests, "+
-			"or set --data-dir", a.DataDir())
+			"or set --data-dir", s.DataDir())
 	}
 	return all, err
 }
 
 // DataDir returns the folder with the state folders.
-func (a *Selector) DataDir() string {
-	m, _, _ := manifest.Locate(a.File, a.Machine) // any manifest has a data folder
+func (s *Selector) DataDir() string {
+	m, _, _ := manifest.Locate(s.File, s.Machine) // any manifest has a data folder
 	return m.DataDir
 }
 
 // Idle returns the stopped agents that --all has found besides a running one, if they are on paper
 // or removed. They endanger nothing, so they fail no command.
-func (a *Selector) Idle(agents []*Agent) []*Agent {
-	if !a.All || !slices.ContainsFunc(agents, (*Agent).Running) {
+func (s *Selector) Idle(agents []*Agent) []*Agent {
+	if !s.All || !slices.ContainsFunc(agents, (*Agent).Running) {
 		return nil
 	}
 	return Filter(agents, func(each *Agent) bool {
-		return !each.Running() && (each.Mode == agentspec.Paper || a.removed(each, each.Daemon.Manifest))
+		return !each.Running() && (each.Mode == agentspec.Paper || s.removed(each, each.Daemon.Manifest))
 	})
 }

@@ -24,6 +24,7 @@ type Findings struct {
 	agents map[string][]string // by text
 }
 
+// Add notes texts about the agent of c.
 func (f *Findings) Add(c *config.Config, texts ...string) {
 	if f.agents == nil {
 		f.agents = map[string][]string{}
@@ -138,6 +139,7 @@ func (s *Stakes) ExposureLines(u explain.Units) [][2]string {
 	return [][2]string{{"at work", atWork}, {"gap", gap}}
 }
 
+// Add adds the stakes of another agent. It returns an error on an overflow.
 func (s *Stakes) Add(other Stakes) error {
 	var errs [4]error
 	s.Capital, errs[0] = s.Capital.Add(other.Capital)

@@ -28,6 +28,7 @@ type checkFlags struct {
 	secrets pipedSecrets
 }
 
+// Command returns taud check.
 func Command() *cobra.Command {
 	var a checkFlags
 	c := &cobra.Command{

@@ -169,6 +169,7 @@ func SeriesLines(c *config.Config) (lines []string) {
 	return lines
 }
 
+// UnitsOf returns the units of the agent's market.
 func UnitsOf(c *config.Config) explain.Units { return explain.UnitsOf(c.Venue.Symbol()) }
 
 // rate describes a number of requests a minute, in a unit of time in which it is at least 1.

@@ -14,13 +14,13 @@ import (
 // This file holds the rule for --json. On a host, a command that names its agents by their file prints
 // one document with a list of them, whether there is one or many, and also for those that failed.
 
-// JsonLines is the annotation of a command whose --json is a stream of records.
-const JsonLines = "json-lines"
+// JSONLines is the annotation of a command whose --json is a stream of records.
+const JSONLines = "json-lines"
 
 // ListsAgents reports whether a command must print such a document.
 func ListsAgents(c *cobra.Command) bool {
 	asJSON, _ := c.Flags().GetBool("json") // Not every command has the flag.
-	return asJSON && c.Annotations[JsonLines] == "" && !state.InPod()
+	return asJSON && c.Annotations[JSONLines] == "" && !state.InPod()
 }
 
 // AgentList is the document of a command that has no total.

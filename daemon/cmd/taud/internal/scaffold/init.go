@@ -52,6 +52,7 @@ data/
 __pycache__/
 `
 
+// Command returns taud init.
 func Command() *cobra.Command {
 	var from string
 	var forMCP bool
