@@ -122,9 +122,9 @@ replicas: 1
 # The operator's log level: debug, info, warn or error.
 logLevel: info
 
-# Requests and limits of the operator.
+# Requests and limits of the operator. These are for 100 agents; each further 100 take 40m and 8Mi.
 resources:
-  requests: {cpu: 10m, memory: 64Mi}
+  requests: {cpu: 50m, memory: 96Mi}
   limits: {memory: 256Mi}
 
 # The PriorityClass of the operator's pods.

@@ -44,7 +44,7 @@ spec:
           httpGet: {path: /readyz, port: probes}
           periodSeconds: 5
         resources:
-          requests: {cpu: 10m, memory: 64Mi}
+          requests: {cpu: 50m, memory: 96Mi}
           limits: {memory: 256Mi}
         securityContext:
           allowPrivilegeEscalation: false

@@ -28,7 +28,7 @@ EXTERNAL = re.compile(
 )
 
 BUTTONS = """<p>
-<a class="md-button md-button--primary" href="#try-it">Try it</a>
+<a class="md-button md-button--primary" href="#install-the-operator">Install</a>
 <a class="md-button" href="trust/promises.html">What is guaranteed</a>
 </p>"""
 
