@@ -123,6 +123,7 @@ func (o *omitter) wasIdle(s *core.State) bool {
 		return false
 	}
 	elapse(&o.before, obs.MS, s.Strategy.CandleMS, d.Facts.Price)
+	o.before.Fallback = s.Fallback // it follows the price, and only a ledger that fails needs it
 	return reflect.DeepEqual(&o.before, s)
 }
 

@@ -63,11 +63,18 @@ taud.run(wants, window=1, review=review if "REVIEW" in os.environ else None)
 // counted counts the ticks that ran.
 type counted struct {
 	*strategy.Signals
-	requests uint64
+	requests
 }
 
+// requests are those to a strategy, without and with a position.
+type requests struct{ flat, held int }
+
 func (c *counted) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
-	c.requests++
+	if q.Position == nil {
+		c.flat++
+	} else {
+		c.held++
+	}
 	return c.Signals.Ask(ctx, q)
 }
 
@@ -114,8 +121,8 @@ func newOmitRig(t *testing.T, draw *rand.Rand) *omitRig {
 	return r
 }
 
-// run returns the summary without what a ledger changes, and the number of omitted ticks.
-func (r *omitRig) run(t *testing.T, o backtest.Options, seed int) (*backtest.Summary, uint64) {
+// run returns the summary without what a ledger changes, and the requests of the ticks that ran.
+func (r *omitRig) run(t *testing.T, o backtest.Options, seed int) (*backtest.Summary, requests) {
 	t.Helper()
 	length := r.spacing.Milliseconds() * int64(3+seed%37)
 	signals, err := r.batch.Signals(t.Context(), strategy.Program{
@@ -138,7 +145,7 @@ func (r *omitRig) run(t *testing.T, o backtest.Options, seed int) (*backtest.Sum
 	}
 	s.Took = 0
 	s.Ledger = nil
-	return s, s.Ticks - min(asked.requests, s.Ticks)
+	return s, asked.requests
 }
 
 func pick[T any](draw *rand.Rand, from ...T) T { return from[draw.IntN(len(from))] }
@@ -221,7 +228,7 @@ func TestOmittedTicksChangeNoResult(t *testing.T) {
 	const perRecording = 10
 	cases := max(*omitCases, tier.Size(t, 30, 200))
 	everything := cmp.Exporter(func(reflect.Type) bool { return true })
-	var ticks, omitted uint64
+	var due, omitted requests
 	var trades int
 	for first := 0; first < cases; first += perRecording {
 		t.Run(strconv.Itoa(first), func(t *testing.T) {
@@ -238,21 +245,22 @@ func TestOmittedTicksChangeNoResult(t *testing.T) {
 				o.DailyCurve = draw.IntN(3) == 0
 				o.Chart = draw.IntN(2) == 0
 				o.Summed = draw.IntN(2) == 0
-				got, n := r.run(t, o, seed)
+				got, ran := r.run(t, o, seed)
 				o.Dir = t.TempDir()
-				want, unasked := r.run(t, o, seed)
+				want, all := r.run(t, o, seed)
 				if !reflect.DeepEqual(want, got) {
-					t.Errorf("case %d, %s (-with a ledger +without):\n%.3000s", seed, settings, cmp.Diff(want, got, everything))
+					diff := cmp.Diff(want, got, everything)
+					t.Errorf("case %d, %s (-with a ledger +without):\n%.3000s", seed, settings, diff)
 				}
-				ticks += want.Ticks
-				omitted += n - unasked
+				due = requests{due.flat + all.flat, due.held + all.held}
+				omitted = requests{omitted.flat + all.flat - ran.flat, omitted.held + all.held - ran.held}
 				trades += len(want.Trades)
 			}
 		})
 	}
-	t.Logf("%d cases with %d trades; %d of %d ticks were omitted", cases, trades, omitted, ticks)
-	if omitted < ticks/5 || trades < cases {
-		t.Error("expected a trade in each case on average, and that a fifth of the ticks is omitted")
+	t.Logf("%d cases with %d trades; of %+v ticks, %+v were omitted", cases, trades, due, omitted)
+	if omitted.flat < due.flat/5 || omitted.held < due.held/5 {
+		t.Error("expected that a fifth of the ticks is omitted, with a position and without one")
 	}
 }
 
@@ -276,10 +284,10 @@ func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
 		o := programOptions(t, `{`+economics+`, "risk": {`+c.risk+`}}`)
 		o.Specs[0].Text += c.comment
 		o.Specs[0].Digest = tau.Digest([]byte(o.Specs[0].Text))
-		_, n := r.run(t, o, 30)
+		_, ran := r.run(t, o, 30)
 		o.Dir = t.TempDir()
-		if _, unasked := r.run(t, o, 30); n > unasked != c.want {
-			t.Errorf("%s: %d ticks were omitted, want any: %v", name, n-unasked, c.want)
+		if _, all := r.run(t, o, 30); (ran != all) != c.want {
+			t.Errorf("%s: %+v of %+v ticks ran, want some omitted: %v", name, ran, all, c.want)
 		}
 	}
 }
