@@ -28,7 +28,9 @@ func (a *applier) children(ctx context.Context) status.Result {
 		return failed(err)
 	}
 	manual := a.manualChanges(ctx) // it is joined last, because an earlier error would hold up a rollout
-	done := a.run(ctx, []step{
+	own := *a
+	own.before.Wrote = manual.Wrote // a write of commands or anchors holds up no child
+	done := own.run(ctx, []step{
 		(*applier).identity,
 		(*applier).service,
 		(*applier).networkPolicy,
@@ -47,7 +49,7 @@ func (a *applier) children(ctx context.Context) status.Result {
 	done = status.Join(done, manual)
 	m.Retry = done.PodRejected != "" || done.OptionalRejected != ""
 	m.InPlace = 0
-	if all := status.Join(a.before, done); !all.Wrote && all.Err == nil && !m.Retry {
+	if !done.Wrote && done.Err == nil && a.before.Err == nil && !m.Retry {
 		m.InPlace = seen
 	}
 	return done

@@ -83,7 +83,7 @@ func TestReleasedFieldThatIsRemovedOrRetypedIsFound(t *testing.T) {
 	delete(risk, "maxLossPerDay")
 	risk["stopLossBps"] = apiextensionsv1.JSONSchemaProps{Type: "string"}
 	risk["added"] = apiextensionsv1.JSONSchemaProps{Type: "string"}
-	want := []string{"TauDaemon/v1alpha1.spec.risk.maxLossPerDay string", "TauDaemon/v1alpha1.spec.risk.stopLossBps integer"}
+	want := []string{"TauDaemon/v1alpha1.spec.risk.maxLossPerDay", "TauDaemon/v1alpha1.spec.risk.stopLossBps integer"}
 	if diff := cmp.Diff(want, dropped(released, storedFields(crd))); diff != "" {
 		t.Errorf("dropped fields (-want +got):\n%s", diff)
 	}

@@ -4,19 +4,13 @@ package plan
 type Setback struct {
 	// Template: no pod of the plan's template could start.
 	Template bool
-	// Ledger: the Lease was not reset for the new ledger.
-	Ledger bool
 	// Children: a step before the StatefulSet failed.
 	Children bool
 }
 
 // Or returns the setbacks of both.
 func (s Setback) Or(t Setback) Setback {
-	return Setback{
-		Template: s.Template || t.Template,
-		Ledger:   s.Ledger || t.Ledger,
-		Children: s.Children || t.Children,
-	}
+	return Setback{Template: s.Template || t.Template, Children: s.Children || t.Children}
 }
 
 // After returns what is left of p after a setback. It never changes p, and only ever does less.
@@ -25,13 +19,15 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 		return p
 	}
 	left := *p
-	if s.Template || s.Ledger {
+	if s.Template {
 		left.Template = o.Approved()
 		left.DeletePod = ""
+		left.NewLedger = false
 	}
 	// No agent starts on half of its children, except to guard a position.
 	starts := o.LiveReplicas() == 0 && !ShowsPosition(o.TauDaemon)
-	if s.Ledger || s.Children && starts {
+	// One that was leaving its ledger does not return to it.
+	if s.Children && starts || s.Template && p.NewLedger {
 		left.Replicas = 0
 	}
 	return &left

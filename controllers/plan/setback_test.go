@@ -16,13 +16,13 @@ func TestPlanDoesLessAfterASetback(t *testing.T) {
 	whole := plan.Plan{Template: wanted, Replicas: 1, DeletePod: "pod"}
 	stopped := plan.Plan{Template: wanted, DeletePod: "pod"}
 	for name, c := range map[string]struct {
-		setback        plan.Setback
-		running, holds bool
-		want           plan.Plan
+		setback                   plan.Setback
+		running, holds, newLedger bool
+		want                      plan.Plan
 	}{
 		"none":                     {want: whole},
 		"the template":             {setback: plan.Setback{Template: true}, want: plan.Plan{Replicas: 1}},
-		"the ledger":               {setback: plan.Setback{Ledger: true}, running: true},
+		"a new ledger":             {setback: plan.Setback{Template: true}, running: true, newLedger: true},
 		"a child, before a start":  {setback: plan.Setback{Children: true}, want: stopped},
 		"a child, while it runs":   {setback: plan.Setback{Children: true}, running: true, want: whole},
 		"a child, with a position": {setback: plan.Setback{Children: true}, holds: true, want: whole},
@@ -36,8 +36,10 @@ func TestPlanDoesLessAfterASetback(t *testing.T) {
 			o.TauDaemon.Status.Position = &v1alpha1.PositionReport{Quantity: "1"}
 		}
 		p := whole
+		p.NewLedger = c.newLedger
+		before := p
 		got := p.After(o, plan.Setback{}.Or(c.setback).Or(plan.Setback{}))
-		if diff := cmp.Diff([]plan.Plan{whole, c.want}, []plan.Plan{p, *got}); diff != "" {
+		if diff := cmp.Diff([]plan.Plan{before, c.want}, []plan.Plan{p, *got}); diff != "" {
 			t.Errorf("%s: the plan, and what is left of it (-want +got):\n%s", name, diff)
 		}
 	}

@@ -145,7 +145,11 @@ func (o *omitter) repeats(s *core.State) bool {
 	p := o.params
 	// With less left of the total limit, the price decides whether that limit has ended the run.
 	farFromTotal := !p.Budget.IsSet() || p.Budget.Total+s.RealizedPnL-s.Burned > p.Budget.PerDay
-	return farFromTotal && (p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, f.price).OK)
+	// A tick sizes a buy even if none is wanted, and an overflow in that is an anomaly.
+	_, tooDear := p.TradeQty.Mul(2*min(f.price, fixed.Max/2), fixed.Ceil)
+	_, tooCheap := s.Cash.Div(f.price/2, fixed.Ceil)
+	return farFromTotal && tooDear == nil && tooCheap == nil &&
+		(p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, f.price).OK)
 }
 
 // keepsPosition reports whether the tick's price sets no new high and leaves the profit guard as it was,

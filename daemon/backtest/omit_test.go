@@ -291,3 +291,20 @@ func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
 		}
 	}
 }
+
+func TestOmittedTicksHideNoOverflow(t *testing.T) {
+	t.Parallel()
+	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
+	r.spacing = 100 * 365 * 24 * time.Hour // so the signal never changes
+	csv := "time,open,high,low,close,volume\n"
+	for i, price := range []int{9, 9, 9, 9, 9, 9, 9, 9, 11, 9, 9, 9} {
+		csv += fmt.Sprintf("%d,%d,%[2]d,%[2]d,%[2]d,1\n", 1772323200000+int64(i)*60_000, price)
+	}
+	r.data = read(t, csv)
+	r.batch.Candles = r.data.Candles
+	o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "900000000"}}`)
+	const alwaysFlat = 1
+	if s, _ := r.run(t, o, alwaysFlat); len(s.Quarantines) != 1 || s.Quarantines[0].Reason != core.GuardError {
+		t.Errorf("expected a quarantine for the overflow, found %+v", s.Quarantines)
+	}
+}

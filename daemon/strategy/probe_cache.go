@@ -42,7 +42,8 @@ func UserProbeCache(now time.Time) ProbeCache {
 }
 
 // digest identifies a program with its own files, the candles, and the signals that it computed from
-// them. The signals stand for what else it may have read, such as libraries and data.
+// them. The signals stand for what else it may have read, such as libraries and data. So the name of a
+// review's probe must have that review's result.
 func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []byte {
 	if c.Dir == "" {
 		return nil
@@ -51,8 +52,9 @@ func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []by
 	out := bufio.NewWriterSize(hash, 64<<10)
 	fmt.Fprintf(out, "%q %q %q %d %x\n", resolve(p.Dir), p.Command, p.Env, s.window, sha256.Sum256(python.Module))
 	for _, path := range p.ownFiles() {
-		text, _ := os.ReadFile(path) // what taud can't read, the program can't either
-		fmt.Fprintf(out, "%q %x\n", path, sha256.Sum256(text))
+		if info, err := os.Stat(path); err == nil { // it is not read, because it may be a large model
+			fmt.Fprintf(out, "%q %d %d\n", path, info.Size(), info.ModTime().UnixNano())
+		}
 	}
 	for _, series := range s.series {
 		fmt.Fprintln(out, series.History)

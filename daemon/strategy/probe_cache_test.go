@@ -189,3 +189,32 @@ for line in sys.stdin:
 		})
 	}
 }
+
+func TestProbeCacheRefusesAReviewThatBeginsToLookAhead(t *testing.T) {
+	t.Parallel()
+	library := t.TempDir()
+	p := program(t, `
+import os, taud
+shift = int(open(os.environ["LIBRARY"] + "/shift").read())
+def review(candles, i, signal, position):
+    c = candles["close"]
+    return "long" if 0 <= i + shift < len(c) and c[i + shift] > c[i] else "flat"
+taud.run(lambda c: ["long"] * len(c["time"]), 5, review)
+`, long).Program
+	p.Env = []string{"LIBRARY=" + library}
+	cache := strategy.ProbeCache{Dir: t.TempDir()}
+	for _, shift := range []string{"-1", "1"} {
+		if err := os.WriteFile(filepath.Join(library, "shift"), []byte(shift), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		b, _ := batch(t, 40)
+		b.Probes = cache
+		signals, err := b.Signals(t.Context(), p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := trade(t, signals, b.Candles, nil); strings.Contains(got, "look-ahead") != (shift == "1") {
+			t.Errorf("a shift of %s: found the proposals\n%s", shift, got)
+		}
+	}
+}
