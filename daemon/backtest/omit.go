@@ -122,6 +122,9 @@ func (o *omitter) wasIdle(s *core.State) bool {
 	if wantsBuy || !healthy || s.Open != nil || s.NeedsStep(o.params) || obs.Proposal == nil {
 		return false
 	}
+	if !slices.EqualFunc(o.before.Words[:], s.Words[:], slices.Equal) { // the usual change, and faster to find
+		return false
+	}
 	elapse(&o.before, obs.MS, s.Strategy.CandleMS, d.Facts.Price)
 	o.before.Fallback = s.Fallback // it follows the price, and only a ledger that fails needs it
 	return reflect.DeepEqual(&o.before, s)

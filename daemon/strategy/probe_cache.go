@@ -21,6 +21,8 @@ import (
 type ProbeCache struct {
 	// Dir has a file for each probe, with its warning. If it is empty, nothing is remembered.
 	Dir string
+	// Candles identifies the candles of the Batch, as by a digest of their file.
+	Candles string
 }
 
 // UserProbeCache returns the cache in the user's cache folder. It has a folder for the month of now,
@@ -57,9 +59,10 @@ func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []by
 		}
 	}
 	for _, series := range s.series {
-		fmt.Fprintln(out, series.History)
+		fmt.Fprintf(out, "%q %d %d %d\n", series.Name, series.IntervalMS, series.History, len(series.Bars))
+		writePacked(out, series.Bars)
 	}
-	writeColumns(out, nil, s.recording, true)
+	fmt.Fprintln(out, c.Candles, s.intervalMS, len(s.candles), s.candles[0], s.candles[len(s.candles)-1])
 	for row, text := range wants {
 		if row == 0 || !bytes.Equal(text, wants[row-1]) {
 			fmt.Fprintf(out, "%d %s\n", row, text)

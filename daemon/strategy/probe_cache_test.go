@@ -47,7 +47,8 @@ func TestProbeCacheSkipsOnlyUnchangedCodeOnUnchangedCandles(t *testing.T) {
 		{"edited module", func() { write(helper, "FIRST = 20 # edited") }, true},
 		{"new module in the working folder", func() { write(filepath.Join(p.Dir, "more.py"), "") }, true},
 		{"another variable", func() { p.Env = []string{"A=1"} }, true},
-		{"another candle", func() { candles[7].Volume = "2" }, true},
+		{"another file of candles", func() { cache.Candles = "other" }, true},
+		{"another part of it", func() { candles = walk(41) }, true},
 		{"the same again", func() {}, false},
 	} {
 		step.change()
