@@ -207,7 +207,8 @@ func (a *applier) prune(ctx context.Context) (done status.Result) {
 	if a.plan.Template == nil || a.before.Wrote || a.before.Err != nil {
 		return done
 	}
-	if inPlace := a.observed.PodDigest() == a.plan.Template.Digest || a.observed.Pod == nil && a.plan.Replicas == 0; !inPlace {
+	stopped := a.observed.Pod == nil && a.plan.Replicas == 0
+	if !stopped && a.observed.PodDigest() != a.plan.Template.Digest {
 		return done
 	}
 	for i := range a.observed.ConfigMaps {

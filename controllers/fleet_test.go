@@ -134,7 +134,9 @@ func TestAccountGoesToOneOfManyAgentsAcrossLeaders(t *testing.T) {
 			f.eventually("the statuses", func(ctx context.Context) (bool, error) {
 				all := &v1alpha1.TauDaemonList{}
 				err := f.c.List(ctx, all, client.InNamespace(f.ns))
-				pending := slices.ContainsFunc(all.Items, func(td v1alpha1.TauDaemon) bool { return td.Status.State == "" })
+				pending := slices.ContainsFunc(all.Items, func(td v1alpha1.TauDaemon) bool {
+					return td.Status.State == ""
+				})
 				return half == 0 && len(accountLeases(f)) > 0 || !pending, err // the first leader ends at work
 			})
 		})

@@ -18,7 +18,9 @@ import (
 // denyApplies rejects the operator's applies of that kind, as a webhook does.
 func (w *world) denyApplies(kind string) {
 	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
-		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, a ...client.ApplyOption) error {
+		Apply: func(
+			ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, a ...client.ApplyOption,
+		) error {
 			if *o.(interface{ GetKind() *string }).GetKind() == kind {
 				return apierrors.NewBadRequest("denied by a webhook")
 			}

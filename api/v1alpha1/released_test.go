@@ -71,7 +71,8 @@ func TestReleasedFieldsStayInTheSchema(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, field := range dropped(strings.Split(strings.TrimSpace(string(text)), "\n"), current) {
-			t.Errorf("%s has %s, which an upgrade would silently drop: keep it, and refuse it by a rule", release, field)
+			t.Errorf("%s has %s, which an upgrade would silently drop: keep it, and refuse it by a rule",
+				release, field)
 		}
 	}
 }

@@ -35,16 +35,16 @@ func TestTrailBridgesOnlyProvenHeads(t *testing.T) {
 		reports []reported
 		want    Outcome
 	}{
-		"two unread reports":       {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 12, 15}, {book, 15, 20}}, Accepted},
-		"a repeated head":          {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 12, 12}, {book, 12, 20}}, Accepted},
-		"a requested proof":        {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 10, 15}, {book, 15, 20}}, Accepted},
-		"a report that was lost":   {[]reported{{book, 0, 10}, {book, 12, 15}, {book, 15, 20}}, Unproven},
-		"a trail that begins late": {[]reported{{book, 10, 12}, {book, 12, 20}}, Unproven},
-		"a proof from before":      {[]reported{{book, 0, 8}, {book, 8, 10}, {book, 8, 20}}, Unproven},
-		"a trail of a fork":        {[]reported{{early, 0, 10}, {early, 10, 12}, {early, 12, 20}}, Unproven},
-		"a fork in the trail":      {[]reported{{book, 0, 10}, {early, 10, 12}, {early, 12, 20}}, Unproven},
-		"a rollback in the trail":  {[]reported{{book, 0, 10}, {book, 10, 9}, {book, 9, 20}}, Unproven},
-		"a fork of an unread head": {[]reported{{book, 0, 10}, {book, 10, 12}, {late, 12, 20}}, Rejected},
+		"two unread reports":  {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 12, 15}, {book, 15, 20}}, Accepted},
+		"a repeated head":     {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 12, 12}, {book, 12, 20}}, Accepted},
+		"a requested proof":   {[]reported{{book, 0, 10}, {book, 10, 12}, {book, 10, 15}, {book, 15, 20}}, Accepted},
+		"a lost report":       {[]reported{{book, 0, 10}, {book, 12, 15}, {book, 15, 20}}, Unproven},
+		"a late trail":        {[]reported{{book, 10, 12}, {book, 12, 20}}, Unproven},
+		"a proof from before": {[]reported{{book, 0, 8}, {book, 8, 10}, {book, 8, 20}}, Unproven},
+		"a trail of a fork":   {[]reported{{early, 0, 10}, {early, 10, 12}, {early, 12, 20}}, Unproven},
+		"a fork in the trail": {[]reported{{book, 0, 10}, {early, 10, 12}, {early, 12, 20}}, Unproven},
+		"a rollback":          {[]reported{{book, 0, 10}, {book, 10, 9}, {book, 9, 20}}, Unproven},
+		"a late fork":         {[]reported{{book, 0, 10}, {book, 10, 12}, {late, 12, 20}}, Rejected},
 	} {
 		last := c.reports[len(c.reports)-1]
 		got := Judge(Case{

@@ -19,7 +19,8 @@ type Stopped struct {
 }
 
 var stopNames = map[reason.Code]string{
-	reason.MaxTotalLoss: "the total limit", reason.MaxDrawdown: "the drawdown limit", reason.Quarantined: "a quarantine",
+	reason.MaxTotalLoss: "the total limit", reason.MaxDrawdown: "the drawdown limit",
+	reason.Quarantined: "a quarantine",
 }
 
 // stoppedAfter returns what has stopped the agent after a tick, or nil. was is the result for the tick

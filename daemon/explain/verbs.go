@@ -35,7 +35,8 @@ var Verbs = []VerbHelp{
 		Short: "End a pause, flatten or halt, or with --incident a quarantine",
 		Long: "End a pause, flatten or halt. A quarantine, such as after a drawdown, " +
 			"ends only if --incident names it: the status\n" +
-			"shows its ID. Resume lifts neither the kill switch nor a halt by the operator: see docs/kubernetes/recovery.md.",
+			"shows its ID. Resume lifts neither the kill switch nor a halt by the operator: " +
+			"see docs/kubernetes/recovery.md.",
 		Flag:  "incident",
 		Usage: "incident IDs, such as q41 or m3,q41 (default: the current pause, flatten or halt)",
 	},

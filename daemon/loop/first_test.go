@@ -23,9 +23,11 @@ import (
 func TestFirstTickShowsTheSignalTheNextChanceAndTheHistory(t *testing.T) {
 	a := newCandleAgent(t, core.Long)
 	var screen strings.Builder
-	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec), logging.NewText(&screen, nil))
+	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec),
+		logging.NewText(&screen, nil))
 	defer narrator.Close()
-	dashboard := dashboard.New(dashboard.Options{Candle: time.Minute, Status: func() report.Status { return a.Server.Status() }})
+	dashboard := dashboard.New(dashboard.Options{Candle: time.Minute,
+		Status: func() report.Status { return a.Server.Status() }})
 	a.Observers = []loop.Observer{narrator.Observer()}
 	a.Restart()
 	a.feed.OnWarmUp = dashboard.ShowHistory

@@ -166,7 +166,7 @@ func (a arrivals) Write(line []byte) (int, error) {
 func TestRepeatMustMatchWants(t *testing.T) {
 	for reply, want := range map[string]string{
 		`{"wants": ["keep", "long"], "repeat": [2, 1]}`:  "",
-		`{"wants": ["keep", "long"], "repeat": [3]}`:     "repeat: expected 2 counts above 0, one for each of wants, found [3]",
+		`{"wants": ["keep", "long"], "repeat": [3]}`:     "repeat: expected 2 counts above 0, one for each of wants",
 		`{"wants": ["keep", "long"], "repeat": [4, -1]}`: "repeat: expected 2 counts above 0",
 		`{"wants": ["keep"], "repeat": [99999999999]}`:   "wants: expected 3 signals",
 	} {

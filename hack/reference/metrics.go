@@ -15,7 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-const daemonIntro = `[Monitoring and runbooks](../kubernetes/monitoring.md) shows how to collect these metrics and alert on them. In
+const daemonIntro = `[Monitoring and runbooks](../kubernetes/monitoring.md) shows how
+to collect these metrics and alert on them. In
 the market ETH/USD, base units are ETH and quote units are USD.
 
 ## The daemon

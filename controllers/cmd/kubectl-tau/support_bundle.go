@@ -60,7 +60,9 @@ func supportBundleCommand(p *plugin) *cobra.Command {
 
 // supportBundle writes the archive, and returns what could not be collected. A failing agent may have no
 // pod, and the user may lack permissions.
-func (p *plugin) supportBundle(ctx context.Context, name string, out io.Writer, now time.Time) (missing []error, err error) {
+func (p *plugin) supportBundle(
+	ctx context.Context, name string, out io.Writer, now time.Time,
+) (missing []error, err error) {
 	td, err := p.agent(ctx, name)
 	if err != nil {
 		return nil, err

@@ -258,7 +258,8 @@ func lostFolderKeepsPositionStopAndPause(a *archivedAgent) {
 		fetch,
 		taud(a.T, "ledger", "verify", copied, "--key", key),
 		taud(a.T, "replay", copied),
-		exec.CommandContext(a.Context(), tier.Program(a.T, "python3"), "../../../docs/trust/verify.py", copied, "--key", key),
+		exec.CommandContext(a.Context(), tier.Program(a.T, "python3"), "../../../docs/trust/verify.py", copied,
+			"--key", key),
 	} {
 		if out, err := c.CombinedOutput(); err != nil {
 			a.Fatalf("%v: %s", err, out)

@@ -155,7 +155,8 @@ func TestScreensAgreeWithTheExchangeBetweenTwoTicksLong(t *testing.T) {
 		"taud_position_quote 192\n", "\ntaud_position_mark_timestamp_seconds ")
 	s.expect("get_status", s.tool("get_status", `{}`), `"price":"1920"`, `"equity":"490.4"`, `"pnl":"-9.6"`,
 		`"pnlToday":"-9.6"`, `"openPnl":"-9.6"`)
-	s.expect("propose", s.tool("propose", `{"want": "flat", "id": "b", "why": ""}`), `"side":"sell"`, `"status":"filled"`)
+	s.expect("propose", s.tool("propose", `{"want": "flat", "id": "b", "why": ""}`), `"side":"sell"`,
+		`"status":"filled"`)
 	s.stop()
 }
 

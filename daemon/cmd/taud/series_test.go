@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
@@ -128,7 +127,8 @@ func TestTwoSeriesAndACallbackGiveTheLiveSignalsInABacktest(t *testing.T) {
 	put(t, ".", "agent.yaml", configtest.Manifest(a.Spec))
 	put(t, ".", "script.py", seriesScript)
 	url := twoMarkets(t, a.Clock.Now)
-	f := backtestFlags{AgentFlags: cli.AgentFlags{Selector: state.Selector{File: cli.DefaultManifest}}, from: a.Clock.Now().Truncate(time.Minute)}
+	f := backtestFlags{from: a.Clock.Now().Truncate(time.Minute)}
+	f.File = cli.DefaultManifest
 	live := runOnSeries(a, url, count)
 	if all := fmt.Sprint(live); strings.Count(all, "held since") < 2 || !strings.Contains(all, "declined") {
 		t.Fatalf("expected the callback to sell twice and to decline an entry, found %.80q", live)

@@ -91,7 +91,10 @@ func TestBlockSaysWhenBuysCanResume(t *testing.T) {
 }
 
 func TestDailyLimitBlamesTheHalfOnlyIfThatIsUsed(t *testing.T) {
-	for lost, want := range map[string]string{"15": "too little of the 30 USD is free", "15.01": "needs half of the 30"} {
+	for lost, want := range map[string]string{
+		"15":    "too little of the 30 USD is free",
+		"15.01": "needs half of the 30",
+	} {
 		text := status.DescribeLosses(explain.UnitsOf("ETH/USD"), losses(lost, lost, "0", "15", 0), noon, "flatten")
 		if got := text.Block(reason.MaxDailyLoss); !strings.Contains(got, want) {
 			t.Errorf("%s lost: want %q, got %q", lost, want, got)

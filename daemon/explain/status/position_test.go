@@ -19,7 +19,8 @@ func TestAgeIsNamedBeyondAMinute(t *testing.T) {
 		}
 	}
 	restarted := &v1alpha1.PositionReport{Cost: "10", Value: "9"}
-	if got, want := status.OldPrice(restarted, noon), "at a price that is from before the daemon's start"; got != want {
+	const want = "at a price that is from before the daemon's start"
+	if got := status.OldPrice(restarted, noon); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
 	if got := status.OldPrice(&v1alpha1.PositionReport{Value: "0"}, noon); got != "" {
@@ -68,7 +69,8 @@ func TestTermsNameTheWorstCase(t *testing.T) {
 		{"", ""}:      buy + "It has no stop. It can lose up to 14 USD.",
 	} {
 		got := status.Terms(explain.UnitsOf("ETH/USD"), &v1alpha1.BuyRequest{
-			Quantity: "2", Price: "100", WorstPrice: "101", StopPrice: levels[0], TargetPrice: levels[1], WorstLoss: "14",
+			Quantity: "2", Price: "100", WorstPrice: "101", StopPrice: levels[0], TargetPrice: levels[1],
+			WorstLoss: "14",
 		})
 		if got != want {
 			t.Errorf("want %q, got %q", want, got)

@@ -69,7 +69,8 @@ func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
 	}
 	o := a.overview(noon)
 	m := o.Money
-	got := []string{o.State, o.Todo, m.Equity, m.Old, m.Facts[2].Value, m.Risk, m.Bars[1].Text, o.Agents[0].Cells[1].Value}
+	got := []string{o.State, o.Todo, m.Equity, m.Old, m.Facts[2].Value, m.Risk, m.Bars[1].Text,
+		o.Agents[0].Cells[1].Value}
 	want := []string{
 		"All agents are working.", nothingToDo, "1,464 USD", "Valued at a price that is 3 h old.", "-21 USD", "33 USD",
 		"15 of 300 USD lost in total", "-7 USD (-4.73 %)",

@@ -72,7 +72,8 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 	nonce := r.Header.Get(nonceHeader)
 	switch {
 	case t == nil:
-		return http.StatusForbidden, errors.New("this page is read-only, because in a cluster Kubernetes decides who may act")
+		return http.StatusForbidden,
+			errors.New("this page is read-only, because in a cluster Kubernetes decides who may act")
 	case new(http.CrossOriginProtection).Check(r) != nil:
 		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
 	case !t.unlocks(r, stateDir):

@@ -70,7 +70,8 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 					r.Header.Set("Authorization", "Bearer "+secret)
 					r.Header.Set("Taud-Nonce", "1")
 					r.Header.Set(c.header, c.value)
-					dashboard.New(dashboard.Options{Token: token, StateDir: dir}).Control().ServeHTTP(httptest.NewRecorder(), r)
+					dashboard.New(dashboard.Options{Token: token, StateDir: dir}).Control().
+						ServeHTTP(httptest.NewRecorder(), r)
 				}
 				pending, err := inbox.Pending()
 				var queued []string

@@ -361,7 +361,8 @@ func TestEveryBlockIsShownOnce(t *testing.T) {
 	if want := "Not buying, because a flatten command is in effect."; c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
-	if got, want := fmt.Sprint(c.Blocks), "[{stale prices false check}]"; got != want {
+	const want = "[{stale prices false check}]"
+	if got := fmt.Sprint(c.Blocks); got != want {
 		t.Errorf("expected only the block that the headline lacks, %s, found %s", want, got)
 	}
 }

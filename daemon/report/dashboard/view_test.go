@@ -119,7 +119,8 @@ func TestMoneyIsAtTheMarkAndNamesItsAge(t *testing.T) {
 			{"2 of 20 USD lost in 24 hours, from the best result in that time", 10, 60},
 			{"5 of 100 USD lost in total", 5, 12},
 		},
-		Gap: "What is open reserves 12 USD (hatched), and stands at -7 USD. If the price gaps, all 141 USD can be lost.",
+		Gap: "What is open reserves 12 USD (hatched), and stands at -7 USD. " +
+			"If the price gaps, all 141 USD can be lost.",
 	}
 	p := New(Options{Market: "ETH/USD"})
 	if diff := gocmp.Diff(want, p.contents(new(holding(5*time.Minute)), noon).Money); diff != "" {

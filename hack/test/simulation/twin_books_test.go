@@ -158,7 +158,8 @@ func (w *twin) wrongMoney(market int, s *report.Status) (all []string) {
 	cash, _ := m.flows()
 	pnl := cash + must(m.agents().Mul(mark, fixed.Floor))
 	equity := fixed.MustParse(s.Report.Capital) + pnl
-	if distance(fixed.MustParse(s.Report.Position.PnL), pnl) >= cent || distance(fixed.MustParse(s.Equity), equity) >= cent {
+	if distance(fixed.MustParse(s.Report.Position.PnL), pnl) >= cent ||
+		distance(fixed.MustParse(s.Equity), equity) >= cent {
 		all = append(all, fmt.Sprintf("%s shows a PnL of %s and an equity of %s, but the books give %s and %s",
 			m.coin, s.Report.Position.PnL, s.Equity, pnl, equity))
 	}

@@ -142,7 +142,8 @@ func (s setUp) manifest() string {
 	text := string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
 	text = regexp.MustCompile(`(?s)program:.*?\{name: ema\}`).
 		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
-	text = regexp.MustCompile(`interval: \d+h`).ReplaceAllString(text, fmt.Sprintf("interval: %.0fh", s.candle().Hours()))
+	text = regexp.MustCompile(`interval: \d+h`).
+		ReplaceAllString(text, fmt.Sprintf("interval: %.0fh", s.candle().Hours()))
 	if s.twice {
 		text = regexp.MustCompile(`cooldownTicks: \d+`).ReplaceAllString(text, "cooldownTicks: 0")
 	}

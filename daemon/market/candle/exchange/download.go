@@ -139,7 +139,8 @@ func (c *Client) copy(ctx context.Context, d *Download, from int64, out io.Write
 			return first, ctx.Err()
 		}
 		// Without a first response the network is probably down, and the user should not wait for that.
-		if errors.As(err, &failure) && !responded && (failure.Code == remote.Connect || failure.Code == remote.Deadline) {
+		if errors.As(err, &failure) && !responded &&
+			(failure.Code == remote.Connect || failure.Code == remote.Deadline) {
 			return first, fmt.Errorf("%w; %w", err, ErrUnreachable)
 		}
 		responded = true

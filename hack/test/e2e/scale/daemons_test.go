@@ -141,7 +141,7 @@ func (d *daemon) run(ctx context.Context) error {
 // watch only causes the load of a watch.
 func (d *daemon) watch(ctx context.Context) {
 	if w, err := d.api.Watch(ctx); err == nil {
-		for range w.ResultChan() { //nolint:revive // it drains the channel
+		for range w.ResultChan() {
 		}
 	}
 }

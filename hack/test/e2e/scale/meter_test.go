@@ -77,7 +77,8 @@ func requests(t *testing.T) map[string]float64 {
 	sample := regexp.MustCompile(`apiserver_request_total\{.*,resource="(\w+)".*subresource="(\w*)",verb="(\w+)".* (\S+)`)
 	c, err := rest.HTTPClientFor(envtest.Config(t))
 	must(t, err)
-	for _, s := range sample.FindAllStringSubmatch(get(c, strings.TrimSuffix(envtest.Config(t).Host, "/")+"/metrics"), -1) {
+	metrics := get(c, strings.TrimSuffix(envtest.Config(t).Host, "/")+"/metrics")
+	for _, s := range sample.FindAllStringSubmatch(metrics, -1) {
 		value, err := strconv.ParseFloat(s[4], 64)
 		must(t, err)
 		counts[strings.TrimSuffix(s[3]+" "+s[1]+"/"+s[2], "/")] += value
@@ -87,7 +88,7 @@ func requests(t *testing.T) map[string]float64 {
 
 // get returns the body, or "" after an error.
 func get(c *http.Client, url string) string {
-	response, err := c.Get(url) //nolint:noctx // the test's timeout bounds it
+	response, err := c.Get(url)
 	if err != nil {
 		return ""
 	}

@@ -65,7 +65,8 @@ func TestMain(m *testing.M) {
 
 // watchLeases is the floor at rest.
 func watchLeases(ctx context.Context) error {
-	informers, err := cache.New(ctrl.GetConfigOrDie(), cache.Options{DefaultTransform: cache.TransformStripManagedFields()})
+	informers, err := cache.New(ctrl.GetConfigOrDie(),
+		cache.Options{DefaultTransform: cache.TransformStripManagedFields()})
 	if err != nil {
 		return err
 	}

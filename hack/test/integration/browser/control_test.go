@@ -34,7 +34,8 @@ func TestButtonsInABrowser(t *testing.T) {
 		request := &v1alpha1.BuyRequest{ID: "a1", Quantity: "112", Price: "2", Reason: strings.Repeat("W", 160)}
 		return report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, BuyRequest: request}}
 	}
-	p := dashboard.New(dashboard.Options{Market: "XRP/USD", Status: status, Token: dashboard.NewToken(terminal), StateDir: dir})
+	p := dashboard.New(dashboard.Options{Market: "XRP/USD", Status: status, Token: dashboard.NewToken(terminal),
+		StateDir: dir})
 	mux := http.NewServeMux()
 	mux.Handle("GET /", p.Document())
 	mux.Handle("GET /xrp/events", p.Events())

@@ -65,7 +65,8 @@ var scenes = []struct {
 		s.Report.Message = "halted manually to change the strategy"
 	}},
 	{"starting", func(s *report.Status) {
-		*s = report.Status{Name: s.Name, Mode: s.Mode, Market: s.Market, NotReady: status.NotReady{Code: status.Starting}}
+		*s = report.Status{Name: s.Name, Mode: s.Mode, Market: s.Market,
+			NotReady: status.NotReady{Code: status.Starting}}
 	}},
 }
 
@@ -77,9 +78,11 @@ func flat(name string) report.Status {
 		Sources:    []report.Source{{Name: "kraken", OK: true, Price: "2256"}, {Name: "coinbase", Why: "status 503"}},
 		Report: &v1alpha1.Report{
 			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500",
-			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1", RealizedPnL: "12.3"},
+			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1",
+				RealizedPnL: "12.3"},
 			Losses: &v1alpha1.LossReport{
-				MaxLossPerDay: "12.5", MaxTotalLoss: "62.5", LostInDay: "0", LostInTotal: "-12.3", Reserved: "0", Left: "12.5",
+				MaxLossPerDay: "12.5", MaxTotalLoss: "62.5", LostInDay: "0", LostInTotal: "-12.3",
+				Reserved: "0", Left: "12.5",
 			},
 		},
 	}
@@ -116,7 +119,8 @@ func serveScenes(t *testing.T) (url string) {
 		}
 		mux.Handle("GET /"+s.name+"/{$}", p.Document())
 		mux.Handle("GET /"+s.name+"/events", p.Events())
-		members = append(members, dashboard.Member{Path: "/" + s.name, Status: current, Page: func() *dashboard.Page { return p }})
+		members = append(members, dashboard.Member{Path: "/" + s.name, Status: current,
+			Page: func() *dashboard.Page { return p }})
 	}
 	dashboard.HandleAccount(mux, members[:4], func() []report.Other { return nil }, nil)
 	server := httptest.NewServer(mux)
@@ -136,14 +140,16 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string) {
 	for n := range int64(60) {
 		closed := time.Now().Truncate(time.Hour).Add(time.Duration(n-59) * time.Hour)
 		price := fixed.Value(2200+2*n+n*n%47) * fixed.One
-		tick := core.Tick{Tick: uint64(n + 1), Facts: &core.Facts{Price: price, Equity: 512 * fixed.One, Want: core.Keep}}
+		tick := core.Tick{Tick: uint64(n + 1),
+			Facts: &core.Facts{Price: price, Equity: 512 * fixed.One, Want: core.Keep}}
 		tick.Facts.Fresh.OK = true
 		tick.Facts.Risk.OK = true
 		tick.Facts.Affordable = true
-		tick.Obs = &core.Observation{Proposal: &core.Proposal{Want: core.Keep}, Candles: &core.Candles{Candle: core.Candle{
-			MS: closed.Add(-time.Hour).UnixMilli(), Open: last, Close: price,
-			High: max(last, price) + 5*fixed.One, Low: min(last, price) - 5*fixed.One,
-		}}}
+		tick.Obs = &core.Observation{Proposal: &core.Proposal{Want: core.Keep},
+			Candles: &core.Candles{Candle: core.Candle{
+				MS: closed.Add(-time.Hour).UnixMilli(), Open: last, Close: price,
+				High: max(last, price) + 5*fixed.One, Low: min(last, price) - 5*fixed.One,
+			}}}
 		last = price
 		kind := ledger.KindTick
 		text, err := json.Marshal(tick)

@@ -106,7 +106,8 @@ func checkTrade(
 	case err != nil && (ctx.Err() != nil || cleansUp):
 		return cli.CheckError{Err: err}
 	case err != nil:
-		return cli.CheckError{Err: fmt.Errorf("%w\nfor a bug report, attach %s (%s)", err, path, rehearsal.TranscriptShows)}
+		return cli.CheckError{Err: fmt.Errorf("%w\nfor a bug report, attach %s (%s)", err, path,
+			rehearsal.TranscriptShows)}
 	}
 	printChecks(p, rehearsal.Assumptions(record.File()))
 	p.Linef("the rehearsal passed")

@@ -157,7 +157,8 @@ func preflightOf(
 	if c.Mode == config.ModeLive && (sameManifest || !paperLedger && ledger.Locked(c.Paths.LedgerDir)) {
 		switch {
 		case !sameManifest:
-			return nil, false, errors.New("a daemon is using this ledger and its key, and does not report this manifest; " +
+			return nil, false, errors.New("a daemon is using this ledger and its key, " +
+				"and does not report this manifest; " +
 				"restart it to run the preflight, or stop it and check again")
 		case status.Preflight == nil || status.Report.Preflight == v1alpha1.PreflightPending:
 			return nil, false, errors.New("a daemon is using this key, " +

@@ -155,7 +155,8 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 		return nil, err
 	}
 	spec := template.Spec
-	sums, err := a.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay, Total: spec.Risk.Total})
+	sums, err := a.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay,
+		Total: spec.Risk.Total})
 	if err != nil {
 		return nil, err
 	}
