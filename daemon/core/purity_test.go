@@ -22,7 +22,7 @@ import (
 // among them: it shows users what a decision needs.
 var decides = []string{
 	"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver", "core/rules",
-	"clip",
+	"sys/clip",
 }
 
 // TestDecidingCodeIsPure reads the source of the packages that decide. It can't see a write to a

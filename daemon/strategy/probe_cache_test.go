@@ -34,7 +34,7 @@ func TestProbeCacheSkipsOnlyUnchangedCodeOnUnchangedCandles(t *testing.T) {
 	helper := filepath.Join(filepath.Dir(p.Command[1]), "helper.py")
 	write(helper, "FIRST = 20")
 	candles := walk(40)
-	var firstWarnings string
+	var probedWarnings string
 	for _, step := range []struct {
 		name   string
 		change func()
@@ -69,11 +69,11 @@ func TestProbeCacheSkipsOnlyUnchangedCodeOnUnchangedCandles(t *testing.T) {
 		if n := strings.Count(stderr.String(), "computed"); n > 2 != step.probed {
 			t.Errorf("%s: the signals were computed %d times, want probes: %v", step.name, n, step.probed)
 		}
-		if firstWarnings == "" {
-			firstWarnings = warnings.String()
+		if step.probed {
+			probedWarnings = warnings.String()
 		}
-		if got := warnings.String(); got != firstWarnings || !strings.Contains(got, "only its window") {
-			t.Errorf("%s: expected the warnings of the first run, %q, found %q", step.name, firstWarnings, got)
+		if got := warnings.String(); got != probedWarnings || !strings.Contains(got, "only its window") {
+			t.Errorf("%s: expected the warnings of the probes, %q, found %q", step.name, probedWarnings, got)
 		}
 	}
 }

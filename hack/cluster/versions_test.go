@@ -13,8 +13,8 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// modules returns the folders of the project's modules, but for two programs that need the versions
-// of their own makers: the linter and Alertmanager.
+// modules returns the folders of the project's modules, but for three programs that need the versions
+// of their own makers: the linter, Alertmanager and the benchmark's etcd.
 func modules(t *testing.T) (found []string) {
 	t.Helper()
 	if err := fs.WalkDir(os.DirFS("../.."), ".", func(path string, entry fs.DirEntry, err error) error {
@@ -23,7 +23,7 @@ func modules(t *testing.T) (found []string) {
 			return err
 		case entry.IsDir() && slices.Contains([]string{".git", "bin", "node_modules", "testdata"}, entry.Name()):
 			return fs.SkipDir
-		case path == "hack/tools/lint" || path == "hack/tools/alertmanager":
+		case path == "hack/tools/lint" || path == "hack/tools/alertmanager" || path == "hack/tools/etcd":
 			return fs.SkipDir
 		case entry.Name() == "go.mod":
 			found = append(found, filepath.Dir(path))

@@ -37,7 +37,7 @@ var Envtest = &Set{
 // 3.4.31 or 3.5.13, the API server can't serve a consistent list from its cache.
 var Etcd = &Set{
 	name: "etcd", programs: []string{"etcd"}, versionFlag: "--version", oldest: "v3.6",
-	build: build{module: "hack/test/e2e/scale/etcd", minutes: 2, packages: []string{"go.etcd.io/etcd/server/v3"}},
+	build: build{module: "hack/tools/etcd", minutes: 2, packages: []string{"go.etcd.io/etcd/server/v3"}},
 }
 
 var kubernetesPrograms = []string{

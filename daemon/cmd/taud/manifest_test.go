@@ -110,7 +110,7 @@ func lineOf(text, path string) int {
 func TestPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 	files, _ := filepath.Glob("../../../config/samples/*/*.yaml")
 	compared := 0
-	for _, file := range append(files, "init.yaml") {
+	for _, file := range append(files, "internal/scaffold/init.yaml") {
 		text := readText(t, file)
 		if !strings.Contains(text, "\nkind: TauDaemon") {
 			continue

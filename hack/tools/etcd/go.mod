@@ -1,4 +1,4 @@
-module github.com/taudaemon/taudaemon/hack/test/e2e/scale/etcd
+module github.com/taudaemon/taudaemon/hack/tools/etcd
 
 go 1.26.0
 
