@@ -48,7 +48,8 @@ type Instance struct {
 	Claim *corev1.PersistentVolumeClaim
 }
 
-// Failover is the plan for Observed.Others, by their numbers.
+// Failover is the plan for the spare and for earlier instances, by their numbers in
+// Observed.Others.
 type Failover struct {
 	// Spare is the instance that must exist as a spare, or 0. If it has Won, it becomes the agent.
 	Spare int

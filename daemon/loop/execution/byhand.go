@@ -121,8 +121,8 @@ func (e *Executor) recordOffered(open fixed.Value, conclusive bool) error {
 	return e.Command(&core.Command{Offered: &offered})
 }
 
-// listSales reads the list, if that is due. It returns the quantity of the position's sells that
-// are still open, and whether no later list can show more.
+// listSales asks the venue for the user's manual sells, if that is due. It returns how much of the
+// position they still offer, and whether that result is final.
 func (e *Executor) listSales(ctx context.Context) (open fixed.Value, conclusive bool) {
 	w := &e.sales
 	now := e.Clock.Boot()

@@ -75,7 +75,7 @@ type Outages struct {
 	at map[string]*outage
 }
 
-// outage is what one destination knows.
+// outage is what one receiver has been told about an outage.
 type outage struct {
 	affected map[*Notifier]bool
 	// announced is the finding that the owner believes to last, or zero.

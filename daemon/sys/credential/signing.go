@@ -43,7 +43,7 @@ var unsupportedBlocks = map[string]string{
 	"PUBLIC KEY":            "a public key, which belongs to the exchange",
 }
 
-// parseSigningKey returns the key, or what the text is instead. That quotes nothing of the text.
+// parseSigningKey returns the key, or else a description of the text that leaks none of it.
 func parseSigningKey(text string) (key SigningKey, found string) {
 	block, _ := pem.Decode([]byte(text))
 	switch {
