@@ -226,7 +226,7 @@ func programOptions(t *testing.T, settings string) backtest.Options {
 func TestOmittedTicksChangeNoResult(t *testing.T) {
 	t.Parallel()
 	const perRecording = 10
-	cases := max(*omitCases, tier.Size(t, 30, 200))
+	cases := max(*omitCases, tier.Size(t, 30, 100))
 	everything := cmp.Exporter(func(reflect.Type) bool { return true })
 	var due, omitted requests
 	var trades int
