@@ -74,15 +74,15 @@ const pageIntro = `# Reason codes
 
 *This page is generated from daemon/explain/wording.go by ` + "`make generate`" + `.*
 
-The ledger records codes and their arguments, never taud's explanations of them. Messages are built
-when they are shown, so rewording one does not affect replay. In the tables below, a word in braces
+The ledger records codes and their arguments, and a message may be reworded. A word in braces
 stands for an argument. [Troubleshooting](../trading/troubleshooting.md) has the remedies.
 
 ## Anomalies
 
-Every anomaly starts a quarantine. Some always require a manual release.
+An anomaly starts a quarantine, unless it is only a warning. That ends as ` + "`quarantine.release`" + ` says,
+unless it is marked as manual.
 
-| code | meaning | message | release |
+| code | meaning | message | kind |
 | --- | --- | --- | --- |
 `
 
@@ -90,13 +90,16 @@ func TestReferencePageIsUpToDate(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(pageIntro)
 	for _, c := range core.Codes() {
-		release := "as configured"
-		if c.AlwaysManual() {
-			release = "manual"
-		} else if c == core.BalanceLow {
-			release += "; manual the second time"
+		kind := ""
+		switch {
+		case c.Warning():
+			kind = "warning"
+		case c.AlwaysManual():
+			kind = "manual"
+		case c == core.BalanceLow:
+			kind = "manual the second time"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | `%s` | %s |\n", c, anomalies[c].meaning, anomalies[c].message, release)
+		fmt.Fprintf(&b, "| `%s` | %s | `%s` | %s |\n", c, anomalies[c].meaning, anomalies[c].message, kind)
 	}
 	b.WriteString("\n## Reasons\n")
 	for _, g := range declared(t) {

@@ -63,9 +63,9 @@ const violations = `axe.run({ preload: false, resultTypes: ["violations"] }).the
 func (a *auditor) audit(name, url, ready, top string) {
 	a.t.Helper()
 	for _, width := range []int64{390, 1280} {
-		for scheme, dark := range map[string]bool{"light": false, "dark": true} {
+		for _, scheme := range []string{"light", "dark"} {
 			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
-			a.must(a.Open(url, width, firstScreen, dark))
+			a.must(a.Open(url, width, firstScreen, scheme == "dark"))
 			a.must(a.Until(ready))
 			a.must(a.Eval(a.axe))
 			a.expectNone(view, violations)
@@ -124,8 +124,10 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	site := httptest.NewServer(http.FileServer(http.Dir(root + "/bin/site")))
 	defer site.Close()
 	a := newAuditor(t)
-	for _, page := range []string{"index", "strategies/backtest"} {
-		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html",
-			`document.querySelector(".md-code__button, .md-clipboard")`, "")
+	// The theme remembers a scheme, so without the second condition only the first one would be checked.
+	const ready = `document.querySelector(".md-code__button, .md-clipboard") &&
+		matchMedia("(prefers-color-scheme: dark)").matches === (document.body.dataset.mdColorScheme === "slate")`
+	for _, page := range []string{"index", "strategies/backtest", "strategies/python"} {
+		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html", ready, "")
 	}
 }
