@@ -15,8 +15,8 @@ import (
 
 // This file finds the other user of an API key. plan/apikey.go has the rules.
 
-// keyClaims holds the API keys that this operator has assigned, by resource. Their status shows that
-// too, but another worker may read it before it is written.
+// keyClaims holds the API keys that this operator has assigned, by resource. It keeps two workers
+// from assigning the same key before either has written status.apiKeyID.
 type keyClaims struct {
 	mu sync.Mutex
 	of map[types.UID]string

@@ -85,7 +85,8 @@ func (a *applier) fingerprint() uint64 {
 	return plan.Hash(all...)
 }
 
-// identity applies the ServiceAccount and its rights. A running pod shows that existing ones are enough.
+// identity applies the ServiceAccount, Role and RoleBinding. While a pod runs, the existing ones
+// evidently work, so updating them is optional.
 func (a *applier) identity(ctx context.Context) status.Result {
 	o := a.observed
 	td := o.TauDaemon
@@ -100,8 +101,9 @@ func (a *applier) identity(ctx context.Context) status.Result {
 	)
 }
 
-// optionalIf returns the result of applying a child. optional means that the next pod can do without the
-// change. Its rejection then shows in the status, but holds up nothing, such as an edit of the risk limits.
+// optionalIf returns the result of applying a child. optional means that the next pod can do
+// without the change. A rejection then only shows in the status, so it can't block a rollout of new
+// risk limits.
 func optionalIf(optional bool, done status.Result) status.Result {
 	if optional && podRejected(done.Err) {
 		return status.Result{OptionalRejected: done.Err.Error()}
@@ -152,7 +154,8 @@ func (a *applier) configMap(ctx context.Context) status.Result {
 	return status.Join(deleted, applyChild(ctx, a, nil, want))
 }
 
-// checkStart notes whether a child has failed that the pod may need.
+// checkStart records a setback if an earlier step failed, because the pod may need that step's
+// child.
 func (a *applier) checkStart(context.Context) status.Result {
 	return status.Result{Setback: plan.Setback{Children: a.before.Err != nil}}
 }

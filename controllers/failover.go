@@ -47,8 +47,8 @@ func (l *spareLimiter) limit(now time.Time, create func() (created bool)) {
 	}
 }
 
-// observeInstances sets o.Instance and o.Others. The agent is the highest instance whose claim has
-// anchors, that a kept claim names, or whose pod is in status.
+// observeInstances sets o.Instance and o.Others. The active instance is the highest-numbered one
+// that has anchors on its claim, is another claim's successor, or has its pod in status.
 func (r *Reconciler) observeInstances(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	claims := &corev1.PersistentVolumeClaimList{}
@@ -128,7 +128,8 @@ func (a *applier) failover(ctx context.Context) (done status.Result) {
 	return status.Join(done, next)
 }
 
-// stopInstance deletes a StatefulSet. If that was the agent's, its claim first gets the successor's name.
+// stopInstance deletes an instance's StatefulSet. If the instance was once the active one, its
+// claim is first annotated with its successor.
 func (a *applier) stopInstance(ctx context.Context, i plan.Instance) (done status.Result) {
 	if i.Claim != nil && i.Claim.Annotations[desired.AnnotationAnchors] != "" {
 		marked := i.Claim.DeepCopy()
@@ -151,8 +152,8 @@ func (a *applier) leaseIsCurrent(ctx context.Context) (bool, error) {
 	return live.ResourceVersion == a.observed.Lease.ResourceVersion, nil
 }
 
-// deleteUnused deletes the claim of a spare that never led. The cache may lack that spare's last
-// moments, so the API server must confirm that its pod is gone, and after that the Lease.
+// deleteUnused deletes the claim of a spare that never held the Lease. The cache may lag, so the
+// API server must confirm first that the pod is gone, and then that the Lease is unchanged.
 func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolumeClaim) status.Result {
 	err := a.Live.Get(ctx, client.ObjectKey{Namespace: claim.Namespace, Name: claim.Name + "-0"}, &corev1.Pod{})
 	if !apierrors.IsNotFound(err) {
@@ -166,8 +167,9 @@ func (a *applier) deleteUnused(ctx context.Context, claim *corev1.PersistentVolu
 	return wrote(client.IgnoreNotFound(err), "delete the unused PersistentVolumeClaim %s", claim.Name)
 }
 
-// createSpare creates what the spare n lacks, unless the silence is only that of the operator's cache.
-// created is true if it has created the claim.
+// createSpare creates the StatefulSet and claim of spare n, if missing. It does nothing if the
+// cached Lease is outdated, because the daemon may have reported. created is true if it created the
+// claim.
 func (a *applier) createSpare(ctx context.Context, n int) (done status.Result, created bool) {
 	o := a.observed
 	name := desired.InstanceName(o.TauDaemon.Name, n)
@@ -200,7 +202,7 @@ func (a *applier) createSpare(ctx context.Context, n int) (done status.Result, c
 	return done, done.Err == nil
 }
 
-// promote makes a spare the agent, in one write.
+// promote makes a spare the agent's active instance, in one write.
 func (a *applier) promote(ctx context.Context, spare plan.Instance) status.Result {
 	done := a.writeAnchors(ctx, spare.Claim, a.observed.AnchorsToMove())
 	if done.Err != nil {

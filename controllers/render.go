@@ -20,7 +20,8 @@ func (r *Reconciler) renderInputs(o *plan.Observed) uint64 {
 	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), r.Settings})
 }
 
-// rememberRendered keeps the outline. It does not with a user's specs, whose proof changes the template.
+// rememberRendered caches the template's outline. It skips agents with user-supplied specs, because
+// their proof changes the template.
 func (r *Reconciler) rememberRendered(o *plan.Observed) {
 	if o.Wanted != nil && o.TauDaemon.Spec.Engine.Specs == nil {
 		o.Memory.Rendered = *o.Wanted.Template

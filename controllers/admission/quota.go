@@ -67,7 +67,8 @@ func usage(pod *corev1.Pod, name string) (total resource.Quantity) {
 	for i := range pod.Spec.Containers {
 		total.Add(of(&pod.Spec.Containers[i]))
 	}
-	// A service mesh injects these. A sidecar runs with the containers, and any other one before them.
+	// A service mesh may inject init containers. Sidecars add to the total. The others run first,
+	// so only the largest counts.
 	var largest resource.Quantity
 	for i := range pod.Spec.InitContainers {
 		c := &pod.Spec.InitContainers[i]

@@ -28,7 +28,7 @@ type Agent struct {
 	podLabels map[string]string
 }
 
-// IsOutline reports whether a has only its Template, and that without Apply.
+// IsOutline reports whether a is only partly rendered: it has just a Template, whose Apply is nil.
 func (a *Agent) IsOutline() bool { return a.ConfigMap == nil }
 
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to

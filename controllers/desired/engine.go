@@ -32,7 +32,7 @@ const (
 )
 
 // binaryCPU is the CPU request of a container that runs the binary. Next to a busy pod, the kernel
-// got no verdict with 20m and lost none with 500m (docs/internals/tau-binary.md).
+// spec missed every tick with 20m, and none with 500m (docs/internals/tau-binary.md).
 const binaryCPU = "500m"
 
 // binaryMemory returns the memory request and limit of the binary's processes, in bytes, or 0

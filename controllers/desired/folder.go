@@ -30,7 +30,8 @@ func EnvironmentOf(folder string) string {
 	return string(ModeOf(folder))
 }
 
-// SandboxOf returns demo or testnet if the agent's status is from there, and otherwise "".
+// SandboxOf returns "demo" or "testnet" if that is the agent's status.environment, and otherwise
+// "".
 func SandboxOf(td *v1alpha1.TauDaemon) string {
 	e := v1alpha1.Environment(td.Status.Environment)
 	if e == v1alpha1.EnvironmentDemo || e == v1alpha1.EnvironmentTestnet {

@@ -16,8 +16,9 @@ import (
 // UID/EPOCH.
 const AnnotationSpareAt = "taudaemon.io/spare-at"
 
-// AnnotationSuccessor names, on a kept claim, the instance that took over. That claim may show a position
-// that was sold since, so it must not become the agent's again when its successor is deleted.
+// AnnotationSuccessor names, on a claim left by a failover, the instance that took over. The old
+// ledger may show a position that was sold since, so it must not be reused even if the successor is
+// deleted.
 const AnnotationSuccessor = "taudaemon.io/successor"
 
 // unreachableSeconds is how long a spare's pod stays on a node that does not respond. Kubernetes'
@@ -41,9 +42,9 @@ func InstanceOf(name, child string) (n int, is bool) {
 	return n, true
 }
 
-// PlaceSpare keeps a spare's pod off the silent node, which the scheduler may still take for alive.
-// If the spare's own node dies, an early eviction is all that shows it. The pod keeps both settings
-// after a takeover, until it is replaced.
+// PlaceSpare keeps a spare's pod off the silent node, which the scheduler may still consider
+// healthy. It also shortens the pod's toleration of an unreachable node, because only eviction
+// shows the operator that the spare's node died. Both settings remain until the pod is replaced.
 func PlaceSpare(pod *applycore.PodSpecApplyConfiguration, silentNode string) {
 	pod.WithTolerations(applycore.Toleration().
 		WithKey(corev1.TaintNodeUnreachable).

@@ -296,7 +296,8 @@ func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
 // goMemoryLimit returns the daemon's GOMEMLIMIT in bytes, or 0 if its container has no memory
 // limit. It is half of what the Tau binary's processes leave of that limit. The other half is for a
 // command that kubectl exec runs in the container, such as taud why, which inherits the variable.
-// If the user's limit is too low for the binary's allowance, taud still counts on its default.
+// If the binary leaves too little, it is half of taud's default limit, or of the container's if
+// that is lower.
 func goMemoryLimit(s *v1alpha1.TauDaemonSpec) int64 {
 	limits := resources(s).Limits
 	total := limits.Memory().Value()

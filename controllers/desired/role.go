@@ -16,7 +16,8 @@ const (
 	roleDir    = "/var/run/secrets/taudaemon.io/archive-role"
 	roleFile   = "web-identity"
 
-	// podIdentityEgress reaches EKS's agent on the node, but not the service with the node's own role.
+	// podIdentityEgress allows the EKS Pod Identity agent, but not the instance metadata service,
+	// which would hand out the node's role.
 	podIdentityEgress = `[{ports: [{protocol: TCP, port: 80}],
   to: [{ipBlock: {cidr: 169.254.170.23/32}}, {ipBlock: {cidr: "fd00:ec2::23/128"}}]}]`
 )

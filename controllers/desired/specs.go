@@ -38,7 +38,8 @@ func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	return set
 }
 
-// CheckRules proves spec.risk.rules, and checks that they fit the ledger beside the specs in set.
+// CheckRules proves spec.risk.rules, and checks that the rules and the specs in set together stay
+// within the ledger's size limits.
 func CheckRules(td *v1alpha1.TauDaemon, set map[string]string) error {
 	proven, problems := agentspec.ProveRules(&td.Spec)
 	if err := problems.Err(agentspec.Origin{}); err != nil {

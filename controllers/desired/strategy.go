@@ -80,8 +80,8 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
 		WithResources(strategyResources(c.Resources)).
 		WithSecurityContext(restricted()).
-		// No probe follows the start: a single-threaded server accepts nothing besides the daemon's
-		// connection.
+		// There is only a startup probe. Later probes would fail on a single-threaded server, which
+		// the daemon's connection occupies.
 		WithStartupProbe(applycore.Probe().
 			WithTCPSocket(applycore.TCPSocketAction().WithPort(intstr.FromInt32(agentspec.StrategyPort))).
 			WithPeriodSeconds(1).
@@ -102,7 +102,7 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		container.WithWorkingDir(strategyDir)
 		container.WithVolumeMounts(applycore.VolumeMount().WithName("program").WithMountPath(strategyDir).
 			WithReadOnly(true))
-		// One may be the command.
+		// The files are executable, because the strategy's command may be one of them.
 		files := applycore.ConfigMapVolumeSource().WithName(c.ConfigMapRef.Name).WithDefaultMode(0o555)
 		spec.WithVolumes(applycore.Volume().WithName("program").WithConfigMap(files))
 	}
@@ -112,7 +112,8 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		WithTerminationGracePeriodSeconds(strategyStopSeconds).
 		WithSecurityContext(podSecurity(settings)).
 		WithContainers(container).
-		// In memory, the kernel enforces the size. On a disk, the kubelet only checks it periodically.
+		// Linux enforces the size limit of an in-memory volume. On a disk, the kubelet only checks
+		// it periodically.
 		WithVolumes(applycore.Volume().WithName("tmp").WithEmptyDir(applycore.EmptyDirVolumeSource().
 			WithMedium(corev1.StorageMediumMemory).
 			WithSizeLimit(*resource.NewQuantity(strategyTempBytes, resource.BinarySI))))

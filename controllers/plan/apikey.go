@@ -47,7 +47,8 @@ func (o *Observed) APIKeyID() string {
 	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" {
 		return ""
 	}
-	// A copy that is deleted together with its original must not inherit the key, and then sell.
+	// A restored copy may be deleted together with its original. It must not get the freed key, or
+	// it could sell the original's position.
 	deleted := !td.DeletionTimestamp.IsZero() && td.Status.APIKeyID == ""
 	if o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
 		return td.Status.APIKeyID

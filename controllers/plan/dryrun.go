@@ -63,8 +63,8 @@ func (o *Observed) KeepsPod(p *Plan) bool {
 		p.Template != nil && !o.NeedsDryRun(p)
 }
 
-// CurrentRecheck returns the Recheck in Memory, or else the first one. An operator that has just
-// started keeps the warning in status, and verifies it at once.
+// CurrentRecheck returns the Recheck in Memory, or else schedules the first one. If status has a
+// warning from before an operator restart, it keeps the warning and rechecks at once.
 func (o *Observed) CurrentRecheck() Recheck {
 	if !o.Memory.Recheck.Next.IsZero() {
 		return o.Memory.Recheck

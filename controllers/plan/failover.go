@@ -27,11 +27,13 @@ import (
 //  5. KeptPerDay kept claims that are younger than a day stop further spares.
 
 const (
-	// spareStart is how long the first spare may wait for a kubelet. Its node may be dead too.
+	// spareStart is how long the first spare may wait for a kubelet to accept its pod. The spare's
+	// node may be dead too.
 	spareStart = time.Minute
 	// sparePoll is how often a failover is reconciled without a watch event.
 	sparePoll = 2 * time.Second
-	// KeptPerDay bounds the claims that a fault leaves behind if it follows the agent.
+	// KeptPerDay limits the volume claims that failovers may leave behind in a day, in case a fault
+	// recurs on every spare.
 	KeptPerDay = 5
 	// terminationSlack is how long a kubelet may need to remove a pod after its grace period.
 	terminationSlack = 30 * time.Second
@@ -51,12 +53,14 @@ type Instance struct {
 // Failover is the plan for the spare and for earlier instances, by their numbers in
 // Observed.Others.
 type Failover struct {
-	// Spare is the instance that must exist as a spare, or 0. If it has Won, it becomes the agent.
+	// Spare is the number of the instance that must exist as a spare, or 0. If Won is set, it
+	// becomes the active instance.
 	Spare int
 	Won   bool
 	// Limited is true if only KeptPerDay prevents a spare.
 	Limited bool
-	// Stop lose their StatefulSet, and Unused their claim. Only the user deletes the claims of Kept.
+	// Stop lists the instances whose StatefulSet is deleted, and Unused those whose claim is. The
+	// claims in Kept stay until the user deletes them.
 	Stop, Unused, Kept []int
 }
 
@@ -98,8 +102,8 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 	return f
 }
 
-// tookOver reports whether a spare's report, which may be nil, shows that it continues the ledger. A
-// manual halt is a part of that ledger.
+// tookOver reports whether a spare's report, which may be nil, shows that it continues the ledger.
+// A manual halt counts too, because the spare restored it with the ledger.
 func tookOver(r *v1alpha1.Report, p *Plan) bool {
 	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == haltOrdered && p.Commands.Halt == "")
 }
@@ -123,8 +127,8 @@ func (o *Observed) ReportOf(pod *corev1.Pod) *v1alpha1.Report {
 	return nil
 }
 
-// MayFailOver reports whether a restored ledger may take over, and would learn of every sale. Uniswap
-// lists no orders, so there the last daemon must have stopped with all its records archived.
+// MayFailOver reports whether a spare could restore the ledger without missing a sell. Uniswap has
+// no order history, so there the last daemon must have stopped with all its records archived.
 func (o *Observed) MayFailOver() bool {
 	last := o.ReportState.Last
 	if !o.Restorable() || last != nil && last.Reason == haltSuperseded {
@@ -137,10 +141,10 @@ func (o *Observed) MayFailOver() bool {
 		last.Archive.PendingRecords == 0 && !o.leaseTakenAfter(last.Epoch)
 }
 
-// patience returns the time of two reports.
+// patience returns how long a daemon may be silent before it gets a spare: two report intervals.
 func (o *Observed) patience() time.Duration { return 2 * reportInterval(o.TauDaemon, o.Lease) }
 
-// Silence returns for how long the agent's own pod has owed a report.
+// Silence returns how long the operator has been waiting for a report from the active pod.
 func (o *Observed) Silence() time.Duration {
 	if o.Memory.silentSince.IsZero() {
 		return 0
@@ -161,7 +165,8 @@ func (o *Observed) observeSilence() {
 	}
 }
 
-// silenceExplained reports whether the pod has a reason not to report that another node would not cure.
+// silenceExplained reports whether the pod is silent for a reason that a failover would not fix,
+// such as starting or crashing.
 func (o *Observed) silenceExplained() bool {
 	pod := o.Pod
 	if pod == nil || o.Stranded(pod) {
@@ -206,8 +211,9 @@ func markedNotReady(c corev1.PodCondition) bool {
 		(c.Reason == "" || c.Reason == "NodeNotReady")
 }
 
-// mayStillWin reports whether a spare has the approved template, and a kubelet or time to get one. That
-// time doubles with each spare, so that slow storage succeeds and a full cluster wastes few volumes.
+// mayStillWin reports whether a spare is worth keeping: it has the approved template, and a kubelet
+// has accepted its pod or still has time to. That time doubles with each spare, so that slow
+// storage succeeds and a full cluster wastes few volumes.
 func (o *Observed) mayStillWin(spare Instance) bool {
 	template, err := desired.ApprovedTemplate(spare.Set)
 	if err != nil || template.Digest != o.Applied.Digest || spare.Pod != nil && spare.Pod.DeletionTimestamp != nil {
@@ -217,8 +223,9 @@ func (o *Observed) mayStillWin(spare Instance) bool {
 	return accepted || o.Now.Sub(spare.Set.CreationTimestamp.Time) < max(spareStart, o.Silence()/2)
 }
 
-// AnchorsToMove returns the anchors for a spare that has won. Only the running ledger has moved. An
-// earlier Live one must be found again before it continues, but a Paper one may start afresh.
+// AnchorsToMove returns the anchors for a spare that took over. It restored only the current
+// ledger. Other Live ledgers keep their anchors, so that they can't restart empty. Other Paper
+// ledgers may.
 func (o *Observed) AnchorsToMove() desired.Anchors {
 	moved := desired.Anchors{}
 	for folder, anchor := range o.HeadState.Anchors {
@@ -229,7 +236,8 @@ func (o *Observed) AnchorsToMove() desired.Anchors {
 	return moved
 }
 
-// SpareAt returns the value of desired.AnnotationSpareAt for a claim that was created so many epochs ago.
+// SpareAt returns the value of desired.AnnotationSpareAt for a claim created epochsAgo epochs
+// before the Lease's current one.
 func (o *Observed) SpareAt(epochsAgo int32) string {
 	return fmt.Sprintf("%s/%d", o.Lease.UID, ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)-epochsAgo)
 }

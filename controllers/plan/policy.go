@@ -2,9 +2,9 @@ package plan
 
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
-// This file holds the rules for a spec that violates the namespace's RiskPolicy. The daemon enforces
-// the policy: if an edit takes it outside, it sells and buys nothing. The operator only keeps such an
-// edit from selling a position.
+// This file holds the rules for a spec that violates the namespace's RiskPolicy. A daemon that
+// starts with such a spec sells its position and stops buying. The operator only withholds the
+// edit, to avoid that sale.
 
 // policyWithholds reports whether the wanted template must not run, because it violates the policy.
 //

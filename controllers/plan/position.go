@@ -109,7 +109,8 @@ func (o *Observed) lastReportIsFinal() bool {
 	if r == nil || r.Position.Quantity == "" || r.Epoch < desired.Epoch(o.TauDaemon) {
 		return false
 	}
-	// A spare that waits repeats the last report as its own, while the holder may still sell.
+	// A waiting spare republishes the last report under its own pod's UID, while the Lease's holder
+	// may still sell. So check who holds the Lease.
 	holder := ptr.Deref(o.Lease.Spec.HolderIdentity, "")
 	last := holder == "" || strings.HasPrefix(holder, r.PodUID+"/")
 	return o.provesFlat(r) || r.Phase != v1alpha1.PhaseRunning && last && !o.leaseTakenAfter(r.Epoch)

@@ -1,6 +1,6 @@
 package plan
 
-// Setback is what failed while a plan was applied, as far as that changes which pod may run.
+// Setback records the failures in applying a plan that affect which pod may run.
 type Setback struct {
 	// Template: no pod of the plan's template could start.
 	Template bool
@@ -13,7 +13,7 @@ func (s Setback) Or(t Setback) Setback {
 	return Setback{Template: s.Template || t.Template, Children: s.Children || t.Children}
 }
 
-// After returns what is left of p after a setback. It never changes p, and only ever does less.
+// After returns p without the actions that the setback rules out. It does not modify p.
 func (p *Plan) After(o *Observed, s Setback) *Plan {
 	if s == (Setback{}) {
 		return p
@@ -24,9 +24,10 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 		left.DeletePod = ""
 		left.NewLedger = false
 	}
-	// No agent starts on half of its children, except to guard a position.
+	// Don't start an agent whose children are incomplete, unless it has a position to guard.
 	starts := o.LiveReplicas() == 0 && !ShowsPosition(o.TauDaemon)
-	// One that was leaving its ledger does not return to it.
+	// An agent whose change of mode or market failed stays stopped, rather than restart on its old
+	// ledger.
 	if s.Children && starts || s.Template && p.NewLedger {
 		left.Replicas = 0
 	}

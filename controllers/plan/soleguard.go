@@ -2,9 +2,9 @@ package plan
 
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
-// This file holds the rule for what waits. Only a sole guard does: it has a PodDisruptionBudget, and
-// keeps its version. Neither a drain nor a new version ever sells, so the operator need not know of a
-// drain.
+// This file decides which agents delay node drains and new daemon versions. Only a sole guard does,
+// using a PodDisruptionBudget for drains. No position is sold for a drain or an upgrade, so the
+// operator need not detect drains.
 
 // SoleGuard returns why the daemon may be all that guards a Live position, or "". A position that is
 // unknown counts as held, and an exchange stop counts only while a current report shows it working.

@@ -57,7 +57,7 @@ func decideStop(o *Observed, p *Plan) {
 		p.Replicas = 1
 		return
 	}
-	// Between two pods, as when a node is drained, the next pod sells.
+	// If the pod is being replaced, as in a node drain, wait for the next pod to sell.
 	podComes := o.LiveReplicas() > 0 && o.MayHold() != ""
 	if !o.Stop.Flatten || o.Pod == nil && !podComes {
 		return

@@ -42,8 +42,8 @@ func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	if before != nil {
 		next.WitnessedIn = before.WitnessedIn
 	}
-	// A daemon may repeat its predecessor's head, which need not be archived. And an outdated pod may
-	// write to another archive than the spec names.
+	// WitnessedIn needs a new head from an up-to-date pod. A head repeated from the previous daemon
+	// may not be archived, and an outdated pod may use another archive.
 	head := o.HeadState.Accepted()
 	advanced := head != nil && (o.HeadState.Before == nil || head.Head != o.HeadState.Before.Head)
 	if advanced && o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest {
@@ -91,7 +91,7 @@ func (o *Observed) carriedAnchors() string {
 	return lost.Anchors
 }
 
-// anchors returns those of the claim, or of its predecessor.
+// anchors returns the volume claim's anchors, or those carried over from a lost volume.
 func (o *Observed) anchors() (desired.Anchors, error) {
 	if carried := o.carriedAnchors(); carried != "" {
 		return desired.DecodeAnchors(map[string]string{desired.AnnotationAnchors: carried})

@@ -12,8 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness"
 )
 
-// This file holds the rule that divides a status into state and figures. A figure can change with
-// every tick, although nothing happens. Everything else is state, including any field added later.
+// This file divides a status into state and figures. Figures, such as the position's value, can
+// change at every tick, so writing them may be deferred. Everything else is state, including any
+// field added later.
 
 // SameState reports whether next differs from the stored status only in its figures.
 //
@@ -63,7 +64,8 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	for i := range s.Conditions {
 		c := &s.Conditions[i]
 		c.Message = withoutNumbers(c.Message)
-		// It lists the fresh sources. One that is slow or rate-limited comes and goes with each tick.
+		// Healthy's message lists the fresh price sources, which change with each tick if one is
+		// slow or rate-limited.
 		if c.Type == v1alpha1.ConditionHealthy && c.Status == metav1.ConditionTrue {
 			c.Reason = ""
 			c.Message = ""

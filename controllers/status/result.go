@@ -38,7 +38,8 @@ type Result struct {
 	Err error
 }
 
-// Join returns the result of several steps. Of the reasons that only one step gives, it keeps the first.
+// Join merges the results of several steps. For fields that hold a single reason, the first
+// non-empty value wins.
 func Join(results ...Result) (all Result) {
 	for i := range results {
 		r := &results[i]

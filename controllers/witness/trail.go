@@ -39,7 +39,8 @@ func (t Trail) indexOf(proof *v1alpha1.ConsistencyProof) int {
 	return slices.IndexFunc(t, func(head tlog.Tree) bool { return proof != nil && head.N == proof.From })
 }
 
-// start returns the head from which proof starts, if that is known or extends it.
+// start returns the head from which proof starts. ok is true only if that head equals known, or
+// follows it in the trail.
 func (t Trail) start(known tlog.Tree, proof *v1alpha1.ConsistencyProof) (_ tlog.Tree, ok bool) {
 	if proof.From == known.N {
 		return known, true

@@ -26,7 +26,8 @@ func Check(all []*config.Config) error {
 	return nil
 }
 
-// cannotShare returns why two agents can't be among that many users of a key, or "".
+// cannotShare returns why a and b can't share a key, or "". users is the total number of agents
+// with that key.
 func cannotShare(a, b *config.Config, users int) string {
 	_, exchange := a.Venue.Live.(*config.ExchangeVenue)
 	switch {

@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// othersAge is how long the results of the other ledgers are cached. Another file may still run
-// them.
+// othersAge is how long the results of the other ledgers are cached. They can change, because
+// another process may still run those agents.
 const othersAge = time.Minute
 
 // Others returns a function that returns the results of [state.Others]. Any goroutine may call it.

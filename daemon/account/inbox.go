@@ -49,8 +49,8 @@ func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
 
 func hasInbox(m *agent.Member) bool { return m.Config.Strategy.Inbox != nil }
 
-// rootInbox returns the agent of rule 2, or nil. If the files of two such agents were merged, it is
-// neither, and both warn that their inbox has moved.
+// rootInbox returns the agent that gets proposals sent without a name (rule 2), or nil. If two
+// qualify, as after merging their files, it returns nil, and both warn that their inbox has moved.
 func (p *plan) rootInbox() *agent.Member {
 	owners := slices.DeleteFunc(slices.Clone(p.members), func(m *agent.Member) bool {
 		last := state.Of(m.Config).Daemon
@@ -67,6 +67,7 @@ func (p *plan) rootInbox() *agent.Member {
 func namesAgent(r *http.Request) bool {
 	rest := strings.Trim(strings.TrimPrefix(r.URL.Path+"/", "/inbox/"), "/")
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	// Without the header, the inbox takes the whole path for the token, so a name fails there.
+	// Without a Bearer header, the inbox treats the whole path as the token, so a path with a name
+	// fails authentication anyway.
 	return strings.EqualFold(scheme, "Bearer") && rest != "" && rest != token
 }

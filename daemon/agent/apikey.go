@@ -42,8 +42,9 @@ func needsClearance(l *coordinationv1.Lease, keyDigest string) bool {
 		!strings.HasPrefix(c.ClearedLease, v1alpha1.Clearance(l.UID, keyDigest))
 }
 
-// keyToClear returns the digest of the key if the daemon needs a confirmation of that very key, or else
-// "". A new agent that has restored a ledger may be a namesake, which got that ledger's key since.
+// keyToClear returns the API key's digest if the operator must confirm that exact key, or else "".
+// That applies to a new agent that restored a ledger: it may be another agent of the same name,
+// given the original's key after an earlier confirmation.
 func (d *daemon) keyToClear() string {
 	if d.api != nil && d.restoring() && !d.known.hasHead() {
 		return d.keyDigest()

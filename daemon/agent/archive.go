@@ -44,12 +44,14 @@ import (
 //     looks for lost sells as after a restore: it may not reach the store that has them.
 
 const (
-	// A start waits this long to learn of a successor, so that it does not sell that daemon's position.
-	// Without a position it can afford to wait longer, and its first tick may then buy.
+	// Startup waits this long for the archive to show whether another daemon has taken over, so as
+	// not to sell that daemon's position. A flat agent can wait longer, which lets its first tick
+	// buy.
 	firstAttemptHolding = time.Second
 	firstAttemptFlat    = 5 * time.Second
-	// takeoverTime is how long a restored ledger waits with the Lease, for the venue or the store. The
-	// original may be back, and it needs neither this node's network nor the store.
+	// takeoverTime is how long a daemon with a restored ledger holds the Lease while waiting for
+	// the venue or the store. It then yields, because the original pod may be back and able to
+	// trade.
 	takeoverTime = 20 * time.Second
 	// keyChangeTime is how long a start waits to learn whether the archive accepts a new ledger-key.
 	keyChangeTime = 5 * time.Second
@@ -139,7 +141,8 @@ func (d *daemon) restore(ctx context.Context, keepIn string) error {
 	if err != nil {
 		return err
 	}
-	// An operator that has missed reports asks for a proof from before the last report.
+	// If the operator missed reports, it needs a consistency proof from the older head that it last
+	// witnessed.
 	var proveFrom uint64
 	if w := d.known.witnessed; w.Origin == origin {
 		proveFrom = uint64(max(w.Size, 0))
@@ -163,7 +166,7 @@ func (d *daemon) restore(ctx context.Context, keepIn string) error {
 // errArchiveDown marks a failed restore that is tried again.
 var errArchiveDown = errors.New("the ledger must be restored, and its archive can't be read yet")
 
-// restoreError returns the halt for a failed restore, or an error that waitForLedger waits out.
+// restoreError maps a failed restore to a halt, or to an error on which waitForLedger retries.
 func restoreError(err error) error {
 	switch halt, is := errors.AsType[*loop.HaltError](err); {
 	case is && halt.Reason == loop.HaltSuperseded:
@@ -256,7 +259,8 @@ func (d *daemon) endArchive(ctx context.Context, err error) error {
 	case a.superseded() != nil:
 		return supersededHalt(d.Config.Paths.LedgerDir, a.superseded())
 	case d.givesWay(err), d.restoring() && ctx.Err() != nil:
-		// A boot record that is archived later would supersede the next holder of the Lease.
+		// Stop archiving now. If our boot record were archived later, the Lease's next holder would
+		// see itself as superseded.
 		d.closers.close(d.log, ledgerArchive, ledgerArchive)
 	case a.Err() == nil:
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTime)
@@ -326,7 +330,7 @@ func (d *daemon) reportedLedger() report.Ledger {
 	return d.ledger
 }
 
-// archivedLedger tells the writer of each record.
+// archivedLedger wraps a ledger, and notifies the archive writer of each new record.
 type archivedLedger struct {
 	loop.Ledger
 	writer *archive.Writer
@@ -340,8 +344,8 @@ func (l archivedLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []
 	return receipt, err
 }
 
-// archiveFence stops a superseded loop as the operator would: it may send no order, and must record a
-// halt.
+// archiveFence wraps Leadership to stop the loop once another daemon has taken over the archive. As
+// with an operator's halt, the loop submits no order and records a halt.
 type archiveFence struct {
 	lease.Leadership
 	archive *archiving

@@ -102,7 +102,7 @@ type Siblings struct {
 	file     []*config.Config
 	keys     Keys
 	accounts map[*config.Config]string
-	// kept is the venue of keptFor: see Keep.
+	// kept is the venue that Keep created for the agent keptFor.
 	kept    venue.Venue
 	keptFor *config.Config
 }

@@ -114,8 +114,9 @@ func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Repla
 		"continues that ledger, use a key of the ledger's account", s.Config.Paths.LedgerDir)}
 }
 
-// awaitArchive precedes the boot record. After a restore it waits for the venue: a copy that can't
-// reach it, as in a drill, must not supersede the daemon that can. v is nil on paper.
+// awaitArchive waits briefly for the archive's first attempt, before the boot record is written.
+// After a restore it first waits for the venue: a copy that can't reach it, as in a recovery drill,
+// must not supersede the daemon that can. v is nil on paper.
 func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
 	if v != nil && d.restoring() {
 		if d.member != nil {

@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// This file checks each loss against the two amounts, and keeps track of their conditions.
+// This file checks each loss against risk.maxLossPerDay and risk.maxTotalLoss (the "amounts"), and
+// tracks the conditions under which those limits hold.
 
-// condition is something that the amounts rely on, and that the daemon cannot enforce.
+// condition is an assumption that the loss limits rely on, and that the daemon cannot enforce.
 type condition int
 
 const (
@@ -24,15 +25,16 @@ const (
 
 // trade is what has happened since the last buy was submitted.
 type trade struct {
-	// settings are those of the buy. It reserved the quantity dust, and margin for rounding.
+	// settings are those at the buy. Its reserve includes dust, a quantity that may stay unsold,
+	// and margin, an amount for rounding.
 	settings     settings
 	dust, margin number
-	// unseen is true if the buy is in records that were trusted.
+	// unseen is true if the buy precedes the audited records.
 	unseen    bool
 	sellTried bool
 	// unlocked is true once someone else has cancelled an exchange stop.
 	unlocked bool
-	// salesByHand are the IDs of the adopted sales.
+	// salesByHand are the IDs of the owner's manual sales that the daemon has booked.
 	salesByHand []string
 	// extraFees are the fees beyond the configured ones. unsold is a quantity.
 	extraFees, gas, unsold number
@@ -74,7 +76,7 @@ func (t *trade) failedConditions() []string {
 		failed[buyNotAudited] = "the buy precedes the audited records, so not all of its conditions are known"
 		return slices.DeleteFunc(failed[:], isEmpty)
 	}
-	// Half of the margin is left for the rounding of the books.
+	// Extra fees may use only half of the margin. The other half covers rounding in the books.
 	if t.extraFees.add(t.extraFees).above(t.margin) {
 		failed[feesAboveConfigured] = fmt.Sprintf("fees are %s above the configured ones", t.extraFees)
 	}
@@ -92,13 +94,14 @@ func isEmpty(s string) bool { return s == "" }
 
 func (a *Auditor) lostInAll() number { return a.own.Burned.sub(a.own.RealizedPnL) }
 
-// room returns what a buy may reserve.
+// room returns what is left of the tighter loss limit, which is the most that a buy may reserve.
 func (a *Auditor) room() number {
 	amounts := a.settings.Budget
 	return lower(amounts.PerDay.sub(a.day.lost()), amounts.Total.sub(a.lostInAll()))
 }
 
-// checkAmounts compares the losses with the amounts of the last buy. An edit applies from the next one.
+// checkAmounts compares the losses with the loss limits in force at the last buy. Edited limits
+// apply from the next buy.
 func (a *Auditor) checkAmounts(seq uint64) error {
 	amounts := a.trade.settings.Budget
 	if !amounts.PerDay.positive() {

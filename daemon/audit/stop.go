@@ -9,9 +9,9 @@ import (
 
 // This file checks the exchange stop, and measures for how long a position had none.
 
-// A step that does nothing leaves no record, and may have found the Lease or the account changed.
-// So the audit fails only at this many consecutive ticks at which a stop had to be placed, or
-// moved.
+// An execution step may rightly skip the stop, if the Lease or the account has changed, and then
+// leaves no record. So the audit fails only after this many consecutive ticks at which a stop had
+// to be placed, or moved.
 const (
 	ticksToPlace = 2
 	ticksToMove  = 3
@@ -25,12 +25,13 @@ const (
 
 // stopWatch is what the audit remembers of the exchange stop. Times are in milliseconds.
 type stopWatch struct {
-	// dueTicks counts the consecutive ticks after which a step had to place or move it.
+	// dueTicks counts the consecutive ticks after which the stop had to be placed or moved.
 	dueTicks int
-	// absent is true if the position had none at lastMS, and absentMS is for how long.
+	// absent is true if the position had no exchange stop at lastMS, and absentMS is for how long.
 	absent           bool
 	lastMS, absentMS int64
-	// restedMS is when a tick last reached the venue, and did not miss the stop.
+	// restedMS is the time of the last tick that reached the venue and did not find the stop
+	// missing.
 	restedMS int64
 }
 
@@ -113,7 +114,8 @@ func (l lot) accepts(qty, price number) bool {
 	return qty.positive() && !qty.below(l.MinQty) && !qty.mul(price).below(l.MinNotional)
 }
 
-// checkStopRests returns an error if ticks pass while the exchange stop is missing or out of date.
+// checkStopRests returns an error if the exchange stop is missing or out of date for too many
+// ticks.
 func (a *Auditor) checkStopRests(t *tickRecord) error {
 	held := a.guarded()
 	trigger := a.dueTrigger(t)

@@ -9,7 +9,8 @@ const (
 	dayMS = 24 * 60 * 60 * 1000
 	// clockToleranceMS is how far the daemon's clock may be off at a tick that dates or forgets a loss.
 	clockToleranceMS = 60_000
-	// daemonMemory is how many losses the daemon keeps apart. Beyond that it may remember too much.
+	// daemonMemory is how many losses the daemon stores separately. With more, it may overstate the
+	// day's loss.
 	daemonMemory = 7
 )
 
@@ -78,7 +79,7 @@ func (w *window) advance(ms int64) {
 	w.losses = slices.DeleteFunc(w.losses, func(l loss) bool { return ms-l.MS >= dayMS })
 }
 
-// compare returns an error if the stated losses would give room back early, or hold too much of it.
+// compare returns an error if the stated losses would expire too early, or add up to too much.
 func (w *window) compare(stated []loss) error {
 	const never = 1<<63 - 1
 	var own number

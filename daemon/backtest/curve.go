@@ -24,7 +24,8 @@ type Point struct {
 	Held bool
 }
 
-// MissedEntries counts the long signals that met no position and opened none, for one reason.
+// MissedEntries counts the long signals that came while flat but opened no position, for one
+// reason.
 type MissedEntries struct {
 	Code reason.Code `json:"code"`
 	// Reason is Code in words.

@@ -22,9 +22,9 @@ import (
 //   - The signal is the same, and so is the UTC day.
 //   - Its price changes no guard's result, and the candle after it reaches no limit.
 
-// omissible lists the settings whose effects on a tick this file knows. A name stands for all below it.
-// Any other setting makes every tick run, so a new one costs speed until it is listed here and drawn in
-// TestOmittedTicksChangeNoResult.
+// omissible lists the settings whose effects on a tick this file knows. A name includes its
+// subfields. Any other setting makes every tick run, so a new one costs speed until it is listed
+// here and covered by TestOmittedTicksChangeNoResult.
 var omissible = strings.Fields(`
 	engine lease ledger logLevel market mode notifications onStop pod suspend tick.deadline tick.interval
 	economics.burnShareBps economics.capital economics.feeBpsBuy economics.feeBpsSell economics.gasUnitCost
@@ -146,7 +146,8 @@ func (o *omitter) repeats(s *core.State) bool {
 		return o.keepsPosition(s)
 	}
 	p := o.params
-	// With less left of the total limit, the price decides whether that limit has ended the run.
+	// Near the total loss limit, whether it stops the agent depends on the price, so every tick
+	// must run.
 	farFromTotal := !p.Budget.IsSet() || p.Budget.Total+s.RealizedPnL-s.Burned > p.Budget.PerDay
 	// A tick sizes a buy even if none is wanted, and an overflow in that is an anomaly.
 	_, tooDear := p.TradeQty.Mul(2*min(f.price, fixed.Max/2), fixed.Ceil)

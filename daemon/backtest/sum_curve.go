@@ -70,9 +70,9 @@ func (c *cursor) knownMS() int64 {
 	return min(c.left[0].ms+c.of.Data.SpacingMS, c.left[1].ms)
 }
 
-// marks yields the account whenever a candle of any market closes, so that a long candle's close is
-// never added to an earlier one of a short candle. A mark's time is the latest open so far, and its
-// price is the benchmark's equity.
+// marks yields the account's equity whenever a candle of any market closes. Ordering by close time
+// keeps a long candle's close from counting before it is known. A mark's time is the latest open so
+// far, and its price is the benchmark's equity.
 func (s *Summary) marks(m *checked) iter.Seq[mark] {
 	return func(yield func(mark) bool) {
 		cursors := make([]cursor, len(s.Markets))
@@ -101,7 +101,8 @@ func (s *Summary) marks(m *checked) iter.Seq[mark] {
 				hold += c.hold
 				next = min(next, c.knownMS())
 			}
-			// The benchmark must not fail a run, and a chart leaves out a price of 0.
+			// Clamp the benchmark: an overflow must not fail the run, and a chart leaves out a
+			// price of 0.
 			sum.price = max(1, fixed.Value(min(hold, math.Floor(float(fixed.Max)))*float64(fixed.One)))
 			if !yield(sum) {
 				return

@@ -34,7 +34,8 @@ func (s *Summary) printMarkets(w io.Writer) {
 	}
 }
 
-// describeMarkets returns the facts of each market that have no sum. One that they share is said once.
+// describeMarkets returns the facts about each market that can't be summed, such as its period. A
+// line that all share appears once.
 func (s *Summary) describeMarkets() []string {
 	lines := notesOf(s.Markets, func(m *Summary) []string {
 		return []string{m.describeData() + "; measured from " + m.describePeriod()}

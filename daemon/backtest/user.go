@@ -30,7 +30,8 @@ func (p *simulatedUser) Commands() v1alpha1.Commands {
 	return v1alpha1.Commands{Verb: p.verb}
 }
 
-// look is called after each tick.
+// look is called after each tick. It releases a manual quarantine when that is due, or ends the
+// run.
 func (p *simulatedUser) look(s *core.State, ms int64) {
 	q := &s.Quarantine
 	if !q.Active || !q.Manual {

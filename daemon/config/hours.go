@@ -41,8 +41,8 @@ func (h *Hours) Closed(now time.Time) string {
 	return "outside trading hours" // not reached: a week has each of the days
 }
 
-// on returns when the hours begin and end that belong to the day so many days from now. Both are
-// points in time, so a clock that is set back within the hours does not end them twice.
+// on returns the begin and end of the hours that start day days from now. Both are instants, so
+// setting the clocks back within the hours does not end them twice.
 func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 	at := func(day, minutes int) time.Time {
 		return inZone(time.Date(now.Year(), now.Month(), now.Day()+day, 0, minutes, 0, 0, time.UTC), h.Zone)
@@ -70,7 +70,8 @@ func inZone(wall time.Time, zone *time.Location) time.Time {
 	return t
 }
 
-// noon returns a time of that day which no change of the clock moves to another one.
+// noon returns noon UTC on the date that is day days from now, so that daylight saving can't shift
+// the date.
 func noon(now time.Time, day int) time.Time {
 	return time.Date(now.Year(), now.Month(), now.Day()+day, 12, 0, 0, 0, time.UTC)
 }

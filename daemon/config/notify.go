@@ -33,11 +33,13 @@ func (e *Endpoint) Address() (credential.Hidden[string], error) {
 	return e.File.Webhook()
 }
 
-// Key is equal for endpoints with the same Secret or the same URL in the manifest. It may be secret.
+// Key identifies the endpoint by its Secret file or its inline URL. The result may contain a
+// secret.
 func (e *Endpoint) Key() string { return string(e.File) + e.url.Reveal() }
 
-// HasButtons reports whether a request for approval gets Approve and Deny at this receiver. Whoever
-// reads the topic can press them, so its URL must not be in the manifest, which a strategy may read.
+// HasButtons reports whether approval requests sent here get Approve and Deny buttons. Anyone who
+// can read the ntfy topic can press them, so its URL must come from a Secret: a strategy may read
+// the manifest.
 func (e *Endpoint) HasButtons() bool { return e.Format == v1alpha1.FormatNtfy && e.File != "" }
 
 func newNotify(s *v1alpha1.NotificationsSpec, m *Machine) (n Notify) {

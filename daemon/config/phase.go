@@ -8,12 +8,12 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// maxCandleOffset bounds what spreading adds to the delay from a candle's close to its trade.
+// maxCandleOffset caps the delay that an agent's Phase adds between a candle's close and its tick.
 const maxCandleOffset = 30 * time.Second
 
-// Phase is an agent's place in any period, in 65536ths of it. Agents behind one IP address share the
-// exchanges' rate limits, so each makes its periodic requests at its own phase. It is a hash of the
-// agent's name, and so the same after a restart. No decision reads it.
+// Phase staggers an agent's periodic requests. It is an offset into the period, in 65536ths. This
+// spreads the load of agents that share an IP address, and so the exchanges' rate limits. It is a
+// hash of the agent's name, so a restart keeps it. No decision reads it.
 type Phase uint16
 
 // newPhase returns 0 for an agent that names no exchange.
@@ -31,5 +31,5 @@ func (p Phase) Of(period time.Duration) time.Duration {
 	return time.Duration(period.Milliseconds()*int64(p)>>16) * time.Millisecond
 }
 
-// CandleOffset returns how much later than the earliest agent this one fetches a candle, and ticks.
+// CandleOffset returns the delay that the agent's Phase adds to its candle fetch and its tick.
 func (t *Tick) CandleOffset() time.Duration { return t.Phase.Of(min(t.Interval/4, maxCandleOffset)) }

@@ -14,11 +14,12 @@ type Series struct {
 	Interval     time.Duration
 	// History is the most candles in a request, at least 1.
 	History int64
-	// Source has the series' candles, or the longest from which they can be resampled.
+	// Source provides the series' candles, or shorter candles that are resampled to its interval.
 	Source *CandleSource
 }
 
-// SeriesAt returns the strategy's further series, from the exchange of its own candles.
+// SeriesAt returns the strategy's additional candle series. They come from the same exchange as
+// own, the source of its main candles.
 func (c *Config) SeriesAt(own *CandleSource) (all []Series, _ error) {
 	spec := &c.Resource.Spec
 	for _, s := range agentspec.Series(spec) {

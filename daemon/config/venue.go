@@ -71,7 +71,7 @@ type PaperVenue struct {
 
 	// The other fields inject faults. No manifest has them: only tests set them.
 
-	// Seed of what happens to orders, at least 0.
+	// Seed is the random seed for the injected faults, at least 0.
 	Seed int64
 	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
 	// rejected, or left with an unknown status; 0 to 10000 each.

@@ -38,7 +38,7 @@ type UniswapV2Venue struct {
 	Secret credential.Dir
 	// RPCURL of the node.
 	RPCURL string
-	// ChainID of the chain, above 0; the node must be of it.
+	// ChainID identifies the chain, and is above 0. The node must serve that chain.
 	ChainID int64
 	// Router, Base and Quote token, and Account are addresses ("0x" and 40 hex digits). Account
 	// must be the key's.
@@ -48,8 +48,8 @@ type UniswapV2Venue struct {
 	// GasMarginBps is added to the node's estimate, 0 to 50000; MaxGasPriceGwei is the cap of a gas
 	// price, 1 to 100000.
 	GasMarginBps, MaxGasPriceGwei int64
-	// NativePrice is one native coin in quote units, to book gas; 0: base is the wrapped native
-	// coin, and the order's reference price counts.
+	// NativePrice is the native coin's price in quote units, used to value gas. If it is 0, Base is
+	// the wrapped native coin, and the order's reference price is used.
 	NativePrice fixed.Value
 	// BurnAddress is where a burn is sent; empty: the quote token's own burn function.
 	BurnAddress string
@@ -73,7 +73,7 @@ func (u *UniswapV2Venue) mayShareKey(other *core.Boot, _ string) bool {
 
 func (u *UniswapV2Venue) credentials(p *core.Params) []Credential {
 	const key = "spec.venue.uniswapV2.secretRef"
-	// It leaves no process.
+	// The private key and its password never leave this process.
 	return append(inserted(key, u.Secret, u.RPCURL, nil),
 		Credential{
 			Key:       key,

@@ -41,15 +41,16 @@ func (a *Action) Tagged(id string) string {
 	return id[:len(id)-len(a.Tag)] + a.Tag
 }
 
-// Adoption is a sell that the venue lists, and whose record was lost, or a sale by hand.
+// Adoption is a sell found at the venue that the ledger takes over: either the agent's own, whose
+// record was lost, or the owner's manual sale.
 type Adoption struct {
 	// ID is the client order ID. For a sale by hand, it is the venue's own.
 	ID string `json:"id"`
 	Action
 }
 
-// Adoption returns the adoption of a sell with the venue's quantity, limit and trigger, or nil if the
-// sell does not fit.
+// Adoption builds the Adoption for a sell that the venue lists. It returns nil unless the sell has
+// the position's tag and size, and no order is open.
 func (p *Params) Adoption(s *State, id string, listed *Action) *Adoption {
 	unsold := s.Position.Qty - listed.Qty
 	if listed.Qty <= 0 || unsold < 0 || unsold >= max(s.Precision.Dust(), fixed.Value(1)) {
@@ -61,7 +62,7 @@ func (p *Params) Adoption(s *State, id string, listed *Action) *Adoption {
 		Limit:     listed.Limit,
 		Reference: max(listed.Trigger, listed.Limit),
 		Trigger:   listed.Trigger,
-		// The venue's own terms must not widen the price band of its fills.
+		// The price band is based on the ledger's prices, so that the venue can't widen it.
 		Best:   p.bestPrice(Sell, max(s.LastPrice, s.Position.Entry)),
 		Reason: reason.Recovered,
 	}}
@@ -76,7 +77,7 @@ func (s *State) canAdopt(a *Adoption) bool {
 	return tagged && s.Open == nil && a.Side == Sell && a.Qty > 0 && a.Qty == s.Position.Qty
 }
 
-// adopt makes the sell the open intent at the Unix time ms, if it fits.
+// adopt makes the sell the open intent at the Unix time ms, if it matches the position.
 func (s *State) adopt(a *Adoption, ms int64) {
 	if a.ByHand.Qty > 0 {
 		s.adoptSale(a, ms)

@@ -27,14 +27,14 @@ import (
 //     the coins that are left are the owner's. The agent then submits no order, until the sale is
 //     listed, the coins are back, or the owner writes the position off: see writeoff.go.
 
-// ByHand is what a position keeps once its exchange stop was cancelled externally.
+// ByHand tracks the owner's manual sales of a position after its exchange stop was cancelled
+// externally.
 type ByHand struct {
 	// UnlockedMS is the Unix time in milliseconds of that cancel, on the venue's clock. LockedMS is
 	// when the next stop for the whole position was placed, or 0.
 	UnlockedMS int64 `json:"unlocked_ms"`
 	LockedMS   int64 `json:"locked_ms,omitzero"`
-	// Offered is the quantity of the owner's sells that count as the position's, and are not
-	// adopted yet.
+	// Offered is how much of the position is in the owner's sell orders that are not adopted yet.
 	Offered fixed.Value `json:"offered,omitzero"`
 	// Adopted is a space-separated list of the adopted sales' IDs.
 	Adopted string `json:"adopted,omitempty"`
@@ -42,13 +42,16 @@ type ByHand struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
-// Possible reports whether a sale of the owner's may be one of the position.
+// Possible reports whether the exchange stop was cancelled externally, so that the owner could sell
+// the position manually.
 func (h *ByHand) Possible() bool { return h.UnlockedMS != 0 }
 
-// Unlocked reports whether no stop for the whole position has followed the external cancel yet.
+// Unlocked reports whether the exchange stop was cancelled externally, and no new stop covers the
+// whole position yet.
 func (h *ByHand) Unlocked() bool { return h.Possible() && h.LockedMS == 0 }
 
-// noteUnlocking notes whether an outcome of the exchange stop has unlocked or locked the position.
+// noteUnlocking records when the exchange stop was cancelled externally, and when a new stop
+// covered the whole position again.
 func (s *State) noteUnlocking(stop *Intent, out *Outcome) {
 	h := &s.ByHand
 	ms := max(cmp.Or(out.VenueMS, out.MS), 1)
@@ -64,8 +67,8 @@ func (s *State) noteUnlocking(stop *Intent, out *Outcome) {
 	}
 }
 
-// Guarded returns the part of the position that the agent's own sells are for, in base units. That
-// is what is not offered, unless it is too little for an order.
+// Guarded returns how much of the position the agent may sell itself, in base units: the part
+// outside the owner's sell orders. It is 0 if those leave too little for an order.
 func (s *State) Guarded() fixed.Value {
 	rest := s.Position.Qty - s.ByHand.Offered
 	if s.ByHand.Offered > 0 && s.tooLittle(rest, s.LastPrice) {
@@ -95,7 +98,7 @@ func (s *State) StopOnOwnersCoins() bool {
 	return stop != nil && (s.ByHand.Gone || s.ByHand.Offered > 0 && stop.Qty > s.Guarded())
 }
 
-// Sale is an ended sell that no agent placed, with its fills as one.
+// Sale is a finished sell order that the owner placed manually, with its fills merged into one.
 type Sale struct {
 	// MS is the Unix time in milliseconds at which it was placed, on the venue's clock. EndMS is
 	// when it ended, or 0 if that is unknown.
@@ -104,11 +107,12 @@ type Sale struct {
 	Fill
 }
 
-// sizeTolerance returns by how much a quantity may differ from the position, and still be its size.
+// sizeTolerance returns how far a quantity may differ from the position's size and still count as
+// equal.
 func (s *State) sizeTolerance() fixed.Value { return max(s.Position.Qty/50, s.Precision.Dust()) }
 
-// OwnsSale reports whether the owner's sale with that ID is one of the position, and is not booked
-// yet. Only its time and its quantity count.
+// OwnsSale reports whether the owner's manual sale with that ID sold the position's coins, and is
+// not booked yet. It judges by the sale's time and quantity.
 func (s *State) OwnsSale(id string, sale Sale) bool {
 	h := &s.ByHand
 	if !h.Possible() || sale.MS < h.UnlockedMS || slices.Contains(strings.Fields(h.Adopted), id) {
@@ -121,8 +125,8 @@ func (s *State) OwnsSale(id string, sale Sale) bool {
 	return h.Unlocked() || sale.MS <= h.LockedMS || max(left, -left) <= s.sizeTolerance()
 }
 
-// SaleAdoption returns the adoption of the position's share of a sale, or nil if it has none. It
-// has no price band, because the sale may be days after the last price that the ledger has.
+// SaleAdoption returns the Adoption for the part of a manual sale that belongs to the position, or
+// nil. It sets no price band, because the ledger's last price may be days older than the sale.
 func (s *State) SaleAdoption(id string, sale Sale) *Adoption {
 	if sale.invalid() || !s.OwnsSale(id, sale) {
 		return nil
@@ -137,7 +141,8 @@ func (s *State) SaleAdoption(id string, sale Sale) *Adoption {
 	return &Adoption{ID: id, Action: action}
 }
 
-// adoptSale makes the owner's sale the open intent at the Unix time ms, if it fits.
+// adoptSale makes the owner's manual sale the open intent at the Unix time ms, if it matches the
+// position and no order is open.
 func (s *State) adoptSale(a *Adoption, ms int64) {
 	if fit := s.SaleAdoption(a.ID, a.ByHand); s.Open != nil || fit == nil || *fit != *a {
 		return
@@ -152,8 +157,9 @@ func (s *State) adoptSale(a *Adoption, ms int64) {
 	}
 }
 
-// SoldByHand reports whether the position has left the free balance without a listed sale, and only
-// the owner's coins remain. If a is nil or unknown, the last comparison counts.
+// SoldByHand reports whether the balance suggests a manual sale that the venue has not listed yet:
+// the position's coins are gone, and only the owner's remain. If a is nil or unknown, it returns
+// the previous result.
 func (s *State) SoldByHand(a *Account) bool {
 	known := a != nil && a.Err == ""
 	if !known || !s.ByHand.Possible() || s.Foreign.Qty == 0 || s.ByHand.Offered > 0 {

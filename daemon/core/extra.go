@@ -20,7 +20,7 @@ import (
 // Age returns the number of regular ticks since the position's first fill.
 func (s *State) Age() uint64 { return s.Tick - s.Position.EntryTick - s.Position.ExtraTicks }
 
-// elapsed returns how many regular ticks pass with this one.
+// elapsed returns 1 for a regular tick, and 0 for an extra tick.
 func (o *Observation) elapsed() uint64 {
 	if o.Extra {
 		return 0
@@ -35,12 +35,13 @@ func (s *State) cooldownRest(o *Observation) uint64 {
 
 func countDown(left, ticks uint64) uint64 { return left - min(ticks, left) }
 
-// cooldownAt returns the guard's countdown as a tick finds it.
+// cooldownAt returns the cooldown guard's countdown at the start of a tick, less any skipped ticks.
 func (s *State) cooldownAt(o *Observation) guard.Cooldown {
 	return guard.Cooldown{Left: countDown(s.Cooldown.Left, o.CooldownSkipped)}
 }
 
-// cooldownInputs returns the inputs of spec 06. It can't skip ticks, so it starts again with the rest.
+// cooldownInputs returns the inputs of spec 06, the cooldown cross-check. The spec can't skip
+// ticks, so after skipped ticks its countdown is restarted with the number remaining.
 func (s *State) cooldownInputs(p *Params, o *Observation) contract.CooldownInputs {
 	if o.CooldownSkipped > 0 {
 		return contract.CooldownInputs{Sold: true, Ticks: s.cooldownAt(o).Left}
@@ -48,7 +49,7 @@ func (s *State) cooldownInputs(p *Params, o *Observation) contract.CooldownInput
 	return contract.CooldownInputs{Sold: s.Kernel.Sell, Ticks: p.CooldownTicks}
 }
 
-// CooldownLeft returns at how many of the next regular ticks the cooldown blocks buys.
+// CooldownLeft returns the number of upcoming regular ticks in which the cooldown blocks buys.
 func (s *State) CooldownLeft() uint64 { return max(s.Cooldown.Left, countDown(s.CooldownRest, 1)) }
 
 // ResetsAfterUnfilledBuy reports whether the kernel or the cooldown's guard still treats a buy that ended
@@ -57,10 +58,12 @@ func (s *State) ResetsAfterUnfilledBuy() bool {
 	return s.BuyUnfilled || s.Cooldown.Left > 0 && s.CooldownRest == 0
 }
 
-// cooledDown reports whether the cooldown is over, by its guard and in regular ticks.
+// cooledDown reports whether the cooldown guard allows a buy, and enough regular ticks have passed
+// too.
 func (f *Facts) cooledDown() bool { return f.Cooldown && f.CooldownLeft == 0 }
 
-// countTick advances what counts only regular ticks.
+// countTick updates the state that only regular ticks advance: the position's age, the cooldown and
+// the signal's windows.
 func (t *tickContext) countTick() {
 	next := t.next
 	next.RegularMS += max(t.o.ClockStepMS, 0) // A jump of the clock skips no ticks.

@@ -14,23 +14,26 @@ package core
 
 // OutageParams says for how long a position is kept without a quorum.
 type OutageParams struct {
-	// GraceMS bounds Observation.StaleMS, in milliseconds.
+	// GraceMS is how long an outage may last before a position is sold, in milliseconds. Hold may
+	// exempt the position.
 	GraceMS int64      `json:"grace_ms,omitzero"`
 	Hold    OutageHold `json:"hold,omitempty"`
 }
 
-// OutageHold says which positions are kept after the grace. The zero value keeps none.
+// OutageHold selects the positions that are kept when an outage exceeds GraceMS. The zero value
+// keeps none.
 type OutageHold string
 
 const (
 	// HoldWithStop keeps a position until its exchange stop is known to be gone. No sell could be
 	// submitted while that order's status is unknown anyway.
 	HoldWithStop OutageHold = "stop"
-	// HoldOnPaper keeps every position of a Paper agent whose Live form would have an exchange stop.
+	// HoldOnPaper keeps a Paper agent's position. It applies if the agent would have an exchange
+	// stop in Live mode.
 	HoldOnPaper OutageHold = "paper"
 )
 
-// OutlastsOutage reports whether the position is kept for any time without a quorum.
+// OutlastsOutage reports whether the position is kept however long the oracle has no quorum.
 func (s *State) OutlastsOutage(p *Params) bool {
 	if s.Policy != nil && s.Policy.Limits.BoundOutages() {
 		return false
@@ -38,7 +41,8 @@ func (s *State) OutlastsOutage(p *Params) bool {
 	return p.Outage.Hold == HoldWithStop && s.Stop() != nil || p.Outage.Hold == HoldOnPaper && s.Holds()
 }
 
-// BoundOutages reports whether the limits end every position after the grace.
+// BoundOutages reports whether the policy requires any position to be sold once an outage exceeds
+// the grace period.
 func (l *PolicyLimits) BoundOutages() bool { return l.MaxPriceAgeMS > 0 && !l.RequireExchangeStop }
 
 // keptWithoutQuorum reports whether a tick without a quorum keeps a position.

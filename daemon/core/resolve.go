@@ -156,9 +156,9 @@ func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) erro
 // tickRoundingBps is how far a venue is assumed to round a stop's limit down.
 const tickRoundingBps = 100
 
-// priceRange returns the lowest and the highest price at which a fill of the order is plausible. A
-// stop may fill just below its limit, which the venue rounds down to its tick size. None sells for
-// twice its trigger.
+// priceRange returns the lowest and the highest plausible fill price of the order. A stop may fill
+// just below its limit, which the venue rounds down to its tick size. Its upper bound is twice its
+// trigger.
 func (a *Action) priceRange() (low, high fixed.Value) {
 	switch {
 	case a.Side == Buy:

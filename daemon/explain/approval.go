@@ -42,8 +42,8 @@ func (u Units) Terms(quantity, price, worstPrice string) string {
 // longestExcerpt is the most bytes of an Excerpt: about four lines on a phone.
 const longestExcerpt = 160
 
-// Excerpt reduces a strategy's text to one short line of words, numbers and plain punctuation. It has
-// no quotation mark, mention or link, so it can't leave the quotation marks around it.
+// Excerpt reduces a strategy's text to one short line of words, numbers and plain punctuation. It
+// removes quotation marks, @-mentions and links, so the quoted text can't pose as the daemon's own.
 func Excerpt(text string) string {
 	runes := []rune(" " + strings.Map(plainOrSpace, text) + " ")
 	var out []rune
@@ -84,8 +84,8 @@ func plainOrSpace(r rune) rune {
 // quote marks an Excerpt as the strategy's words.
 func quote(excerpt string) string { return "“" + excerpt + "”" }
 
-// Quotation gives an Excerpt as the reason for a request, or returns "" if it is empty. Nothing of
-// ours may follow it on its line.
+// Quotation formats an Excerpt as the reason for a request, or returns "" if it is empty. The
+// caller must append nothing on the same line.
 func Quotation(excerpt string) string {
 	if excerpt == "" {
 		return ""

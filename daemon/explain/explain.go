@@ -27,8 +27,9 @@ import (
 // guard's result. It returns "" for the empty code.
 func Reason(c reason.Code) string { return new(values).reason(c) }
 
-// ExitCause returns the cause of an exit that was recorded as c during the quarantine q. A tick
-// records the drawdown limit as the failure echo, because the breach is an anomaly too.
+// ExitCause returns the cause of an exit that was recorded as c during the quarantine q. A drawdown
+// breach is also an anomaly, so its exit is recorded as FailureEcho. ExitCause returns MaxDrawdown
+// for it.
 func ExitCause(c reason.Code, q *core.Quarantine) reason.Code {
 	if c == reason.FailureEcho && q.RiskHalted {
 		return reason.MaxDrawdown
@@ -165,7 +166,8 @@ func (v *values) reason(c reason.Code) string {
 	return string(c)
 }
 
-// blocked is reason as a clause. Two codes have details as entry checks that they lack as exits.
+// blocked returns, as a clause, why code c blocks a buy. Some codes get more detail here than as
+// exit reasons.
 func (v *values) blocked(c reason.Code) string {
 	switch {
 	case c == reason.StalePrices && v.stale == reason.NoFreshSource:

@@ -21,14 +21,14 @@ func Sentences(clauses ...string) string {
 	return strings.Join(all, " ")
 }
 
-// isWord reports whether s is an ordinary word in lower case, and nothing that the reader may type.
+// isWord reports whether s is an ordinary lowercase word, and not a command or a field name.
 func isWord(s string) bool {
 	s = strings.TrimRight(s, ".,:;")
 	return s != "taud" && s != "kubectl" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz'-") == ""
 }
 
 // WithDetail returns a clause followed by a detail, such as a raw error, in parentheses. detail may
-// be empty. It may hold a stranger's words, so it can't close the parentheses.
+// be empty. It may be untrusted, so it is escaped by Enclosed.
 func WithDetail(clause, detail string) string {
 	if detail == "" {
 		return clause
@@ -36,7 +36,8 @@ func WithDetail(clause, detail string) string {
 	return clause + " (" + Enclosed(detail) + ")"
 }
 
-// Enclosed returns a detail in a form that can't close the parentheses around it.
+// Enclosed prepares a detail for use in parentheses. If its own are unbalanced, they become square
+// brackets.
 func Enclosed(detail string) string {
 	if balanced(detail) {
 		return detail

@@ -87,8 +87,8 @@ const (
 // withCents lists the currencies that have cents, besides those named after the dollar or the euro.
 var withCents = strings.Fields("AED ARS AUD BRL CAD CHF COP CZK DAI GBP MXN NZD PLN RON TRY UAH ZAR")
 
-// smallestCoin returns what the sum v is rounded to. A currency that is not listed may be worth as
-// much as BTC. Without a currency, only the size of the sum can decide.
+// smallestCoin returns the unit that the amount v is rounded to. An unlisted currency gets 8
+// decimals, like BTC. If the currency is not set, amounts of 1 or more get cents.
 func (u Units) smallestCoin(v fixed.Value) fixed.Value {
 	switch q := u.Quote; {
 	case q == "JPY", q == "KRW", q == "IDR":
@@ -150,7 +150,8 @@ func (u Units) Burned(decimal string) string {
 	return "; burned " + u.Money(decimal)
 }
 
-// Gap returns what it can cost if Proviso does not hold. exposure is the position's value.
+// Gap returns a clause on the possible loss if the price gaps through the stop. exposure is the
+// position's value.
 func (u Units) Gap(exposure string) string {
 	const text = "a faster fall through the stop can cost up to the position's value"
 	if v, err := fixed.Parse(exposure); err != nil || v == 0 {

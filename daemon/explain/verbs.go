@@ -42,7 +42,7 @@ var Verbs = []VerbHelp{
 	},
 }
 
-// Release returns what a resume does that names a quarantine with this reason.
+// Release describes the effect of resume on a quarantine that has this reason.
 func Release(reason core.Code) string {
 	if reason == core.PositionGone {
 		return "ends it, and writes off any coins still missing"

@@ -81,8 +81,8 @@ type number struct {
 	exponent        int
 }
 
-// farExponent stands for every exponent whose magnitude is beyond it: the longest text in memory
-// cannot bring such a number into range.
+// farExponent caps the magnitude of a parsed exponent. No text that fits in memory has enough
+// digits to offset a larger one.
 const farExponent = 1 << 40
 
 func split(text string) (n number, ok bool) {
@@ -208,7 +208,8 @@ func (v Value) append(b []byte) []byte {
 		fraction /= 10
 		scale /= 10
 	}
-	// Adding scale keeps the leading zeros, behind a 1 that the point then replaces.
+	// Print scale+fraction to keep the fraction's leading zeros, then overwrite the leading 1 with
+	// the point.
 	point := len(b)
 	b = strconv.AppendUint(b, scale+fraction, 10)
 	b[point] = '.'

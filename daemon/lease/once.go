@@ -12,8 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// This file holds the notices. A notice is a Halted report of a daemon that does not hold the Lease.
-// It changes nothing else on the Lease, and restarts no candidate's wait.
+// This file implements notices. A notice is a Halted report from a daemon that does not hold the
+// Lease. It changes nothing else on the Lease, and does not reset the timer of a daemon waiting to
+// acquire it.
 
 // Announcer repeats a pod's notice, and never replaces the report of a daemon that still reports.
 type Announcer struct {
@@ -46,7 +47,8 @@ func (a *Announcer) Poll(ctx context.Context) error {
 	})
 }
 
-// anotherReports reports whether the last daemon that wrote to l is another one, and has not left.
+// anotherReports reports whether another pod wrote the current notice on l or, without one, whether
+// l has a holder.
 func (a *Announcer) anotherReports(l *coordinationv1.Lease) bool {
 	if r := noticeOn(l); r != nil && r.Epoch == epochOf(l) {
 		return r.PodUID != a.PodUID
@@ -64,9 +66,9 @@ func noticeOn(l *coordinationv1.Lease) *v1alpha1.Report {
 	return &r
 }
 
-// onlyNewMessage reports whether after has a new notice or new commands, and no renewal since before.
-// Each renewal changes the spec's renewTime. A version without either may be an old copy that an editor
-// has put back over a renewal.
+// onlyNewMessage reports whether after has a new notice or new commands, and no renewal since
+// before. Each renewal changes the spec's renewTime. An update with neither a notice nor commands
+// does not qualify: it may be an old copy written over a renewal.
 func onlyNewMessage(before, after *coordinationv1.Lease) bool {
 	changed := func(annotation string) bool { return before.Annotations[annotation] != after.Annotations[annotation] }
 	sameTerm := before.UID == after.UID && equality.Semantic.DeepEqual(before.Spec, after.Spec)

@@ -121,8 +121,8 @@ func (l *Ledger) HasPruned() bool { return collapsedRecords(l.sealed().entries) 
 // SignsWith reports whether private is the ledger's signing key.
 func (l *Ledger) SignsWith(private ed25519.PrivateKey) bool { return l.key.private.Equal(private) }
 
-// UseKey makes private the signing key of the ledger in dir, which must not be open. If the ledger
-// has another key, that is a rotation, as by [RotateKey]. An error of mayRotate prevents a new one.
+// UseKey sets the signing key of the ledger in dir, which must not be open. If the ledger has
+// another key, it is rotated as by [RotateKey], unless mayRotate returns an error.
 func UseKey(dir string, private ed25519.PrivateKey, mayRotate func() error) error {
 	k := signingKey{private}
 	rotates, err := writeFirstKey(dir, k)

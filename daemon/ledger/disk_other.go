@@ -6,5 +6,6 @@ package ledger
 // the drive's cache.
 func (f osFile) datasync() error { return f.sync() }
 
-// allocate does nothing, so the reserve file holds no space. The low-space marks still stop buys.
+// allocate does nothing, so the reserve file holds no space. The low-disk-space thresholds still
+// stop buys.
 func (osFile) allocate(int64) error { return nil }

@@ -25,8 +25,9 @@ type folder struct {
 	checkpoint *Checkpoint // nil if there is none
 	signed     []byte      // the checkpoint's file
 	manifest   *manifest   // nil if there is none
-	// lostCheckpoint is set if the checkpoint's file is empty or has a hole. Such a file contradicts
-	// no record, so the ledger can be read and continued. Verify rejects it.
+	// lostCheckpoint is set if the checkpoint's file is empty or has NUL bytes, as after a crash.
+	// Such a file contradicts no record, so the ledger can be read and continued. Verify rejects
+	// it.
 	lostCheckpoint bool
 }
 

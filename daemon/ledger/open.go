@@ -120,7 +120,8 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 
 	// Everything is checked. Only from here on does Open change the folder.
 	if len(f.spare) > 0 {
-		// The manifest that makes these files spare may not be durable yet.
+		// Before deleting the leftover files, make sure that the manifest that supersedes them is
+		// durable.
 		if err := l.disk.syncDir(l.dir); err != nil {
 			return nil, err
 		}

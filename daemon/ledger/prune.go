@@ -88,8 +88,8 @@ func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 	underSnapshot := -1
 	for i := range entries {
 		if entries[i].Snapshot != nil {
-			// The snapshot names the boot record that it was written under: the newest one before it. If
-			// this segment holds a later boot record, that one may lie in an earlier segment.
+			// Recovery needs the last boot record before the snapshot. This segment's boot record
+			// may come after the snapshot, so also keep the previous segment that has one.
 			snapshot = i
 			underSnapshot = boot
 		}

@@ -17,7 +17,7 @@ import (
 
 const outageStep = 30 * time.Second
 
-// newOutage returns the stopwatch of a process that starts in the state s.
+// newOutage returns the outage timer for a process that starts in the state s.
 func newOutage(p *Parts, s *core.State) watch.Outage {
 	tick := &p.Config.Tick
 	pause := tick.Interval
@@ -26,14 +26,16 @@ func newOutage(p *Parts, s *core.State) watch.Outage {
 	}
 	o := watch.Outage{LongestGap: watch.Time(pause + p.Config.ReportLife())}
 	if s.StaleMS > 0 {
-		// Allow for the time after the last record, or a crash loop would never sell.
+		// Count some of the time after the last record. Otherwise a crash-looping daemon would
+		// never exhaust the grace period and sell.
 		unrecorded := min(pause, time.Duration(p.Config.Params.Outage.GraceMS)*time.Millisecond/10)
 		o.Lasted = watch.Time(time.Duration(s.StaleMS)*time.Millisecond + unrecorded)
 	}
 	return o
 }
 
-// assess computes the facts of the tick that began at that time.
+// assess computes a tick's facts and updates the outage timer. begun is the tick's start on
+// Clock.Boot.
 func (l *Loop) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
 	*facts = core.Assess(&l.boot.Params, &l.state, obs)
 	l.outage.Note(watch.Time(begun), facts.Fresh.OK)

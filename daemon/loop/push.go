@@ -43,11 +43,12 @@ func (l *Loop) pushBeat() (beat <-chan time.Time, arrived <-chan struct{}) {
 	return time.After(at - l.Clock.Boot()), l.Inbox.Arrived()
 }
 
-// chargePush takes a tick from the senders' allowance, unless that is used up.
+// chargePush takes one token from the token bucket that limits ticks started by pushed proposals,
+// unless it is empty.
 func (l *Loop) chargePush() {
 	now := l.Clock.Boot()
 	l.pushesPaid = min(max(l.pushesPaid, now)+l.pushCost(), now+pushBurst*l.pushCost())
 }
 
-// pushCost returns the time in which senders earn one tick.
+// pushCost returns the time in which the token bucket for pushed proposals gains one token.
 func (l *Loop) pushCost() time.Duration { return max(l.Config.Tick.Interval, pushPeriod) }

@@ -21,7 +21,7 @@ import (
 //  5. With a user strategy, sleep and downtime count towards a cooldown, and none follows an unfilled
 //     buy.
 
-// trouble is a set of things that block buys, and pass without the user.
+// trouble is a bit set of transient problems that block buys and end without user action.
 type trouble uint8
 
 const (
@@ -34,14 +34,15 @@ const (
 	sourceDown  // It blocks no buy, but the status shows it.
 	reconciling // The venue has yet to list an earlier order, or a sale by hand.
 
-	// Only a request can show that these are over.
+	// To see whether these problems have ended, prices or balances must be fetched again.
 	needsPrices  = noQuorum | clockSkewed | sourceDown
 	needsAccount = venueDown | clockSkewed
 )
 
 const (
-	// recheckPause is the time between two checks, and remotePause that for trouble that needs a request
-	// or keeps raising an anomaly. Five markets then stay within the lowest rate limit of Kraken.
+	// recheckPause is the time between two rechecks. remotePause replaces it if a recheck needs a
+	// network request or an anomaly persists. Five markets then stay within Kraken's lowest rate
+	// limit.
 	recheckPause = 4 * time.Second
 	remotePause  = 20 * time.Second
 )
@@ -55,7 +56,8 @@ func (l *Loop) rechecks() bool {
 	if !l.Executor.Exposed() {
 		return true
 	}
-	// A kernel's own timer counts every tick, and so does the liveness monitor.
+	// Extra ticks would advance a kernel's own hold timer and the liveness monitor, so allow them
+	// only if neither limits the holding time.
 	return guards(s) && l.Specs.LongHold() && l.boot.Params.HoldIsProgress
 }
 
@@ -81,7 +83,8 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	return found
 }
 
-// recovers reports whether a flat agent lacks only clean ticks.
+// recovers reports whether a flat agent only needs clean ticks to recover from an anomaly or an
+// unfilled buy.
 func (l *Loop) recovers() bool {
 	s := &l.state
 	afterAnomaly := s.Quarantine.Active || s.Echo.Left > 0 || len(s.OutcomeAnomalies) > 0
@@ -93,7 +96,8 @@ func (l *Loop) needsTicks() bool {
 	return l.recovers() || l.proposals.Repeats() || l.proposals.Retries() && !l.candlesWait()
 }
 
-// takeCandles notes the tick's trouble, and gives it the new candles unless they wait for a later one.
+// takeCandles records the tick's transient problems. It adds the new candles to obs, unless those
+// problems defer them to a later tick.
 func (l *Loop) takeCandles(obs *core.Observation) {
 	if l.Rechecks {
 		l.trouble = l.troubleIn(obs)
@@ -120,7 +124,8 @@ func (l *Loop) recheckAt() time.Duration {
 	return l.due.checked + recheckPause
 }
 
-// recheck reads again what the last tick lacked, and runs an extra tick if that would get further.
+// recheck checks the last tick's problems again. It runs an extra tick if one has ended, or if only
+// a tick can end it.
 func (l *Loop) recheck(running context.Context) error {
 	l.due.checked = l.Clock.Boot()
 	if !l.needsTicks() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
@@ -130,7 +135,8 @@ func (l *Loop) recheck(running context.Context) error {
 	return l.extraTick(running)
 }
 
-// observeAgain returns as much of an observation as shows whether the last tick's trouble lasts.
+// observeAgain returns a partial observation, with only what is needed to tell whether the last
+// tick's problems persist.
 func (l *Loop) observeAgain(ctx context.Context) *core.Observation {
 	ctx, cancel := l.Clock.WithTimeout(ctx, l.InputTime())
 	defer cancel()
@@ -164,7 +170,8 @@ func (l *Loop) isExtra(ms int64, why occasion) bool {
 	return ms/interval == l.state.RegularMS/interval
 }
 
-// cooldownSkipped returns by how many ticks rule 5 shortens the cooldown at this tick.
+// cooldownSkipped returns how many ticks to take off the cooldown, for sleep, downtime or an
+// unfilled buy: see rule 5 above.
 func (l *Loop) cooldownSkipped(o *core.Observation) uint64 {
 	s := &l.state
 	switch {

@@ -14,27 +14,31 @@ import (
 
 const (
 	validationInterval = time.Hour
-	// validationRetry follows a validation that was rejected, or had no result.
+	// validationRetry is the delay before repeating a validation that was rejected or had no
+	// result.
 	validationRetry = time.Minute
 )
 
-// sellValidation is the state of that rule.
+// sellValidation is the state of the hourly check that the API key may still sell.
 type sellValidation struct {
 	// at is when the next one is due, on Clock.Boot. It is 0 before the first tick.
 	at time.Duration
-	// sell is kept, because a rejection may outlast the position.
+	// sell is the order to validate, stored to retry a rejected validation after the position
+	// closes.
 	sell      core.Action
 	rejection string
 }
 
-// ticked starts the hour at the first tick, and at each that began without a position.
+// ticked schedules the next validation an hour ahead. It does so at the first tick, and at ticks
+// with neither a position nor a rejection.
 func (v *sellValidation) ticked(now time.Duration, held bool) {
 	if v.at == 0 || !held && v.rejection == "" {
 		v.at = now + validationInterval
 	}
 }
 
-// validationAt returns when a sell is validated next, or Never. No pending exit or order waits for it.
+// validationAt returns when a sell is validated next, or Never. It is Never during a pending exit
+// or unresolved order, so as not to delay them.
 func (l *Loop) validationAt() time.Duration {
 	_, able := l.Executor.Venue.(venue.SellValidator)
 	wanted := guards(&l.state) || l.idle() && l.validation.rejection != ""

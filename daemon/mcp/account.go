@@ -78,7 +78,8 @@ func (a *agent) selected(market string) *agent {
 	return &one
 }
 
-// addOthers adds the rest of the account's history to total, and returns it.
+// addOthers adds to total the PnL of the account's other ledgers, such as those of removed agents,
+// and returns them.
 func (a *agent) addOthers(total *report.Amounts) []report.Other {
 	if a.Others == nil {
 		return nil
@@ -116,7 +117,8 @@ func eachMarket[In, Out any](ctx context.Context, a *agent, m method[In, Out], i
 	return rows
 }
 
-// sum adds an amount of each row. It returns unknown if one is, or if their units differ.
+// sum totals one amount over all rows. It returns unknown if any amount is unknown, or if their
+// units differ.
 func sum[T any](rows []row[T], term func(*T) (amount, unit string)) string {
 	var total fixed.Value
 	units := map[string]bool{}

@@ -41,7 +41,8 @@ type Options struct {
 	Find func(market string, o *Options) error
 	// Markets names the agents of a server for an account, and needs Find. It is nil for a single agent.
 	Markets []string
-	// Others, if set, returns the rest of the history of Markets.
+	// Others, if set, returns the results of the account's ledgers that are not in Markets, such as
+	// those of removed agents.
 	Others func() []report.Other
 	// Wait is how long propose waits for the tick that decides a proposal.
 	Wait time.Duration
@@ -103,7 +104,8 @@ func plainURL(text string) *url.URL {
 func (a *agent) token() (credential.Hidden[string], error) {
 	token, err := a.Token.Token(a.InboxURL, a.inboxHost)
 	if err != nil {
-		// The error has the flag's value, which may be the token itself.
+		// Redact the flag's value from the error, because the user may have passed the token
+		// instead of a path.
 		return token, errors.New("--token-file must name a file with the inbox's token: " +
 			strings.Replace(err.Error(), string(a.Token), "FILE", 1))
 	}

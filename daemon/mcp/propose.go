@@ -57,7 +57,8 @@ func (in *proposeInput) check() error {
 	return nil
 }
 
-// checkHeld refuses a long that would do something else to the position than it says.
+// checkHeld refuses a long that tries to resize the open position, or whose stop or target would
+// sell it at once.
 func (in *proposeInput) checkHeld(s *report.Status) error {
 	if in.Want != core.Long || s.Report.Position.Cost == "" {
 		return nil
@@ -96,7 +97,7 @@ type proposal struct {
 	ownStop, ownTarget fixed.Value
 }
 
-// decidedBy sets what p takes from the tick that decided it, or that has its order.
+// decidedBy fills in p from t, the tick that decided the proposal or placed its order.
 func (p *proposal) decidedBy(t *history.Tick) {
 	p.Tick = t.Tick
 	p.Time = &t.Time
@@ -155,8 +156,8 @@ func find(h *history.Response, id string) *proposal {
 	return nil
 }
 
-// addOwnersLimits adds what a tick's record lacks: until when a loss limit denies buys, and the levels
-// at which the position is sold. p is true without them, so an error is dropped.
+// addOwnersLimits adds what a tick's record lacks: until when a loss limit denies buys, and the
+// levels at which the position is sold. These details are optional, so errors are ignored.
 func (a *agent) addOwnersLimits(ctx context.Context, p *proposal) {
 	if p.Outcome == pending || p.Want != core.Long {
 		return
@@ -263,8 +264,8 @@ func (a *agent) propose(
 	return nil, p, nil
 }
 
-// repeated returns the decision on the first proposal with the ID of in. Another want is an error, so
-// that an ignored flat cannot pass for an exit.
+// repeated returns the decision on the first proposal with the ID of in. It fails if their Want
+// differs, so that the model does not mistake an ignored flat for an exit.
 func repeated(first *proposal, in *proposeInput) (*proposal, error) {
 	if first.Want != in.Want {
 		return nil, fmt.Errorf("nothing was proposed, because the id %q was used for %s at tick %d. "+
@@ -317,7 +318,8 @@ func (a *agent) await(
 
 // stillPending describes a proposal that no tick of h has decided.
 func stillPending(h *history.Response, in *proposeInput, r receipt) (*proposal, error) {
-	// A proposal that arrives during the tick that the inbox names goes to a later one.
+	// Allow one tick more than the receipt names, because a proposal that arrives during a tick is
+	// decided by the next.
 	if n := len(h.Ticks); n > 0 && h.Ticks[n-1].Tick > r.Tick+1 {
 		return nil, undecided(r, fmt.Errorf("it is not in %s. A restart drops a queued long, "+
 			"or --status-url and --inbox-url may name different agents. Call get_status for the position", span(h)))

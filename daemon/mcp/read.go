@@ -133,7 +133,7 @@ func (s *status) addLosses(r *v1alpha1.LossReport) {
 	s.LossLimits = explain.Sentences(text.Lines()...)
 }
 
-// lastDecision returns the sentence of a tick, and what followed it.
+// lastDecision returns the explanation of a tick's decision, followed by the events after it.
 func lastDecision(t *history.Tick) string {
 	return strings.Join(append([]string{t.Why}, t.After...), " ")
 }

@@ -200,7 +200,8 @@ func (a *agent) marketProperty() string {
 	return fmt.Sprintf(`"market": {"type": "string", "enum": %s}`, markets)
 }
 
-// inMarket is object for a tool that takes one agent. With several, it requires market.
+// inMarket returns the input schema of a tool that acts on one agent. The argument market is
+// required if there are several.
 func (a *agent) inMarket(properties string, required ...string) json.RawMessage {
 	if len(a.Markets) > 1 {
 		required = append(required, "market")

@@ -14,7 +14,7 @@ type Coordinator struct {
 	Execute      func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step)
 	ApplyBoot    func(s core.State, b *core.Boot) core.State
 
-	// decideInto is Decide without its copies.
+	// decideInto is like Decide, but writes its results through pointers to avoid copying.
 	decideInto func(
 		*core.State, *core.Decision, *core.Params, *core.State, *core.Observation, *core.Facts, *core.Verdicts)
 }

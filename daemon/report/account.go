@@ -38,7 +38,8 @@ func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func()
 	mux.Handle("GET /metrics", metricsHandler(registry))
 }
 
-// agentMetrics is an unchecked collector, because an agent has new metrics after it starts over.
+// agentMetrics collects the metrics of all agents. It describes none in advance (an unchecked
+// collector), because a restarted agent has new ones.
 type agentMetrics func() []*Server
 
 func (agentMetrics) Describe(chan<- *prometheus.Desc) {}

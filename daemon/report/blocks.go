@@ -18,8 +18,8 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 	explain.Pause: v1alpha1.BlockPause, explain.Limit: v1alpha1.BlockLimit, explain.Trade: v1alpha1.BlockTrade,
 }
 
-// blocks returns what blocks buys for a report, which has the losses, and the findings of the preflight
-// and the policy.
+// blocks returns the reasons why the agent may not buy. It takes the losses and the preflight and
+// policy findings from report.
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
@@ -27,7 +27,8 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	losses := wording.DescribeLosses(units, report.Losses, report.Time().Time, "flatten")
 	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
 	blocks := units.Blocks(decision, status.State, &obs)
-	// A preflight that has yet to run waits for the end of a trade, or for a fault that is listed too.
+	// A pending preflight is listed last, because it only waits for a trade to end or for another
+	// listed block.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
 		pending := blocks[i]
@@ -56,7 +57,8 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	return all
 }
 
-// reportedSales is how many sales a report repeats. The operator may miss that many and lose none.
+// reportedSales is how many recent sales each report lists, so that an operator that misses some
+// reports still sees every sale.
 const reportedSales = 5
 
 // noteSale remembers the fills of a sell, whose outcome is the last record of the ledger.

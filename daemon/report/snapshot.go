@@ -70,11 +70,12 @@ type Source struct {
 	Why string `json:"why,omitempty"`
 }
 
-// state is a Snapshot with its times. They are on Go's monotonic clock: a machine's suspend is not a
-// wedged loop.
+// state is a Snapshot with timestamps. They use the monotonic clock, so that a system suspend does
+// not look like a hung loop.
 type state struct {
 	Snapshot
-	// heartbeat is when it was published, and ticked when its tick or phase first was.
+	// heartbeat is when the snapshot was published. ticked is when the tick number or phase last
+	// changed.
 	heartbeat, ticked time.Time
 }
 

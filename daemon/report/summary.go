@@ -20,8 +20,8 @@ type Summary struct {
 	Total Amounts `json:"total"`
 }
 
-// Other is the result of a ledger that belongs to an account, although its file lacks that agent.
-// Amounts are decimals in the market's quote currency, or "unknown".
+// Other is the PnL of an account's ledger whose agent is not in the manifest. Amounts are decimals
+// in the market's quote currency, or "unknown".
 type Other struct {
 	Name        string `json:"name"`
 	Market      string `json:"market"`

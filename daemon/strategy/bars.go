@@ -102,16 +102,16 @@ func (b *Bars) push(bar Bar) {
 // Due reports whether the strategy should be called at a tick that was added.
 func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
 
-// Skip leaves out a request that is due. Its bar is a missed one in the next request, and does not
-// merge into that request's bar.
+// Skip skips a request that is due. The next request reports the skipped bar as missed, instead of
+// merging it into its own bar.
 func (b *Bars) Skip() {
 	b.since = sample{}
 	b.unsent = max(b.unsent, 1)
 }
 
-// Next returns the bar for a request, and its history. That has the missed candles, and the recent
-// bars if the strategy wants them. missed is the number of the former, which come last.
-// history is valid until the next bar is added.
+// Next returns the bar and the history for a request. history ends with the missed candles, which
+// missed counts. With wantsHistory, the recent bars precede them. history is valid until the next
+// bar is added.
 func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
 	n := len(b.last)
 	unsent := b.unsent

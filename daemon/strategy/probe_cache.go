@@ -43,9 +43,9 @@ func UserProbeCache(now time.Time) ProbeCache {
 	return ProbeCache{Dir: filepath.Join(root, month)}
 }
 
-// digest identifies a program with its own files, the candles, and the signals that it computed from
-// them. The signals stand for what else it may have read, such as libraries and data. So the name of a
-// review's probe must have that review's result.
+// digest hashes a program with its own files, the candles, and the signals that it computed. The
+// signals are a proxy for its other inputs, such as libraries and data. Reviews are not covered, so
+// a review probe's name must include the review's result.
 func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []byte {
 	if c.Dir == "" {
 		return nil

@@ -40,10 +40,10 @@ func (i *Inbox) keep(a *arrived) error {
 	})
 }
 
-// Restore reloads the flat that an earlier process accepted just before it ended. tick is the next
-// tick of the ledger. A flat for an earlier tick is stale. One that arrived during a tick was
-// acknowledged with that tick's number, but belongs to the next. If a record has it already, core
-// knows its ID.
+// Restore requeues the flat that an earlier process accepted just before it ended. tick is the
+// ledger's next tick. Only a flat saved for that tick or the previous one is restored: one that
+// arrives during a tick has that tick's number, but belongs to the next. If it was already
+// processed, core recognizes its ID.
 func (i *Inbox) Restore(tick uint64) {
 	b, err := os.ReadFile(i.kept)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -38,10 +38,10 @@ type recording struct {
 	series     []Series
 }
 
-// upTo returns all that had closed when a row closed.
+// upTo returns the recording with only the candles that had closed when row closed.
 func (r recording) upTo(row int) recording { return r.cut(0, row, Series.closedBy) }
 
-// live returns what a strategy with a window of n candles has live at a row.
+// live returns the candles that a strategy with a window of n would see at row in live trading.
 func (r recording) live(row, n int) recording { return r.cut(max(0, row+1-n), row, Series.At) }
 
 func (r recording) cut(first, last int, at func(Series, int64) Series) recording {

@@ -6,7 +6,7 @@ type Growing interface {
 	Growth() int64
 }
 
-// Growth returns that of e, or 0 if e is not [Growing].
+// Growth returns e's memory growth in bytes, or 0 if e is not [Growing].
 func Growth(e Engine) int64 {
 	if g, ok := e.(Growing); ok {
 		return g.Growth()

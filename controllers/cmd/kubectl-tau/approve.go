@@ -95,8 +95,8 @@ func (p *plugin) approvals(
 	return td.Status.BuyRequest, td.Status.Approval
 }
 
-// userName returns the user's name at the API server, or "" if that is unknown. The ledger has it
-// only as a claim, so an approval need not fail for the lack of it.
+// userName returns the user's name at the API server, or "" if that is unknown. The ledger records
+// the name unverified, so an approval may proceed without it.
 func (p *plugin) userName(ctx context.Context) string {
 	review := &authenticationv1.SelfSubjectReview{}
 	if err := p.client.Create(ctx, review); err != nil {

@@ -80,7 +80,8 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 	return c
 }
 
-// setSwitch begins a new incident, or lifts the latest one that the policy or any agent knows of.
+// setSwitch sets the kill switch with a new incident number. For Off it uses the highest number
+// that the policy or any agent has, to end that incident.
 func (p *plugin) setSwitch(ctx context.Context, policy *v1alpha1.RiskPolicy, position v1alpha1.KillSwitch) error {
 	_, incident := policy.KillSwitch()
 	incident = max(incident, policy.Status.Incident)

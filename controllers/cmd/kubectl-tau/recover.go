@@ -97,8 +97,8 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	return "", errors.New("the ledger's volume is not tied to one node, so it may still follow the pod. " + byHand)
 }
 
-// awaitNewLedger accepts the origin of the ledger on the claim that follows old. It returns the agent
-// once a daemon ticks there, or stays halted.
+// awaitNewLedger accepts the ledger's origin on the volume claim that replaces the one with UID
+// old. It returns the agent once its daemon ticks, or stays halted.
 func (p *plugin) awaitNewLedger(
 	ctx context.Context, name string, old types.UID, patience time.Duration, say func(string),
 ) (td *v1alpha1.TauDaemon, err error) {
@@ -123,7 +123,8 @@ func (p *plugin) awaitNewLedger(
 			}
 			say("accepted the new ledger " + rejected.Origin)
 		}
-		// The halt for the new origin outlasts its acceptance by a moment.
+		// The daemon stays halted briefly after its new origin is accepted, so only a lasting halt
+		// counts.
 		return !lost && ticking(td) || time.Since(lastNotHalted) > cmp.Or(p.silence, responseTime), nil
 	})
 	if wait.Interrupted(err) {

@@ -120,8 +120,8 @@ func (p *plugin) supportBundle(
 	return missing, errors.Join(err, archive.Close(), packed.Close())
 }
 
-// keyLike matches a word that is long enough to be a credential. Neither YAML nor JSON escapes or
-// folds it.
+// keyLike matches a word that is long enough to be a credential. Such a word appears verbatim in
+// YAML and JSON, so a plain replacement redacts it.
 var keyLike = regexp.MustCompile(`[\w+/.~-]{8,}`)
 
 // redactor redacts credentials that a user may have put into the resource itself: the long words in

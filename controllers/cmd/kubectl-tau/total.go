@@ -18,8 +18,8 @@ import (
 // amounts are decimals in the quote currency. Anything else counts as unknown.
 type amounts struct{ held, today, realized, dailyLimit string }
 
-// amountsOf knows nothing of an agent whose status no operator updates. In any other status, a position
-// that may have changed since its report is marked as unknown.
+// amountsOf returns an agent's amounts. All are unknown if its status is stale. If its position is
+// unknown, only the daily limit is set.
 func amountsOf(v *view, now time.Time) (a amounts) {
 	if v.stale(now) {
 		return a

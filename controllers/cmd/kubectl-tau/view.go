@@ -17,7 +17,7 @@ import (
 // only in the report on its Lease.
 type view struct {
 	*v1alpha1.TauDaemon
-	// report is zero unless it is of the daemon that the status describes.
+	// report is zero unless its epoch matches that of the daemon in the status.
 	report v1alpha1.Report
 	// unread is why the Lease could not be read, or nil.
 	unread error
@@ -54,21 +54,21 @@ func (p *plugin) views(ctx context.Context, agents []v1alpha1.TauDaemon, everywh
 func newView(td *v1alpha1.TauDaemon, encoded string, unread error) *view {
 	v := &view{TauDaemon: td, unread: unread}
 	var r v1alpha1.Report
-	// The conditions name a report that can't be decoded.
+	// A decoding error is ignored here, because the status conditions already show it.
 	if json.Unmarshal([]byte(encoded), &r) == nil && td.Status.Daemon != nil && td.Status.Daemon.Epoch == r.Epoch {
 		v.report = r
 	}
 	return v
 }
 
-// stale is like the function stale, but need not allow for the lag of the status if the Lease shows
-// that the newest report has expired.
+// stale is like the function stale, but also checks the report on the Lease. The status lags behind
+// that report, so this detects a stale status sooner.
 func (v *view) stale(now time.Time) bool {
 	silent := v.report.UnixMilli != 0 && expired(v.TauDaemon, v.report.Time().Time, now)
 	return stale(v.TauDaemon, now) || silent && showsReport(v.TauDaemon)
 }
 
-// decision returns the last tick's, or why it is unknown, or "".
+// decision returns the last tick's decision, or why it is unknown, or "".
 func (v *view) decision() string {
 	if v.unread != nil {
 		return "unknown, because the agent's Lease can't be read (" + v.unread.Error() + ")"

@@ -13,7 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
-// TranscriptShows goes with every request for a transcript.
+// TranscriptShows is the privacy warning that is printed whenever the user is asked to share a
+// transcript.
 const TranscriptShows = "it shows the account's whole balance of both assets and its orders in this market, " +
 	"so read it first"
 

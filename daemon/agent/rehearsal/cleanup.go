@@ -104,12 +104,14 @@ func (r *run) flatten(ctx context.Context) error {
 			return err
 		}
 		ended[r.last().ID] = true
-		// If the list can't be read, the final status has to do. finish reports the list's error.
+		// If the open orders can't be read, rely on the order's final status. finish reports the
+		// read error.
 		open, _ := r.readOpenOrders(ctx)
 		if open = r.ours(open); len(open) == 0 {
 			break
 		}
-		// A swap does not wait for the list, so this may be an earlier stop whose status was misread.
+		// A swap does not check the open orders, so this may be an earlier stop that was wrongly
+		// read as ended.
 		i := slices.IndexFunc(r.Orders, func(o order) bool { return o.ID == open[0].ID })
 		listed := r.Orders[i]
 		if listed.Trigger > 0 {

@@ -61,8 +61,8 @@ func (r *run) noteOutcome(out *core.Outcome) (uint64, error) {
 	return uint64(len(r.Orders)), nil
 }
 
-// observed notes every status of the last order, also one that the Executor passes over. No query is
-// served from a cache.
+// observed wraps a venue to record every status of the last order, even one that the Executor
+// ignores. No query is served from a cache.
 type observed struct {
 	venue.Venue
 	run *run

@@ -60,7 +60,7 @@ func (r *run) save() error {
 	if err := durable.Replace(JournalIn(r.Dir), text); err != nil {
 		return err
 	}
-	// The state folder, its agent's folder and the data folder may all be new.
+	// Sync three parent folders too, because they may have just been created.
 	parent := filepath.Dir(r.Dir)
 	for range 3 {
 		_ = durable.SyncFolder(parent) // one that this user can't read is not new
@@ -95,7 +95,7 @@ func (o *order) kind() string {
 	return string(o.Side)
 }
 
-// inWords completes "the order is".
+// inWords returns a result as text that can follow "the order is".
 func inWords(r core.Result) string {
 	return cmp.Or(map[core.Result]string{
 		core.Pending:   "open",
@@ -192,7 +192,8 @@ func (r *run) submitOnce(ctx context.Context, a core.Action, want []core.Result)
 var errInterrupted = errors.New("interrupted")
 
 // retry calls try until it succeeds, patience runs out or ctx ends. It interrupts no call, because
-// that would lose an order's response. The pauses grow, so that the last error is not the rate limit's.
+// that would lose an order's response. The pauses grow, so that a rate-limit error does not hide
+// the real one.
 func retry(ctx context.Context, try func(context.Context) error) error {
 	begun := time.Now()
 	for pause := firstPause; ; pause += pause / 2 {
@@ -254,7 +255,8 @@ func (r *run) readBid(ctx context.Context) error {
 	return nil
 }
 
-// refreshBid reads the bid for a stop or a sell, which must not depend on that read.
+// refreshBid reads the bid for a stop or a sell. On failure it keeps the last bid, so that the
+// order is still submitted.
 func (r *run) refreshBid(ctx context.Context) {
 	if err := r.readBid(ctx); err != nil && ctx.Err() == nil {
 		r.warnOnce("bid", fmt.Sprintf("using the last one: %v", err))

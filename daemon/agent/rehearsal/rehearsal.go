@@ -21,7 +21,8 @@ import (
 const (
 	// limitBps is how far an order's limit is from the bid, or from its trigger.
 	limitBps = 100
-	// marginBps is the fall after which the coins still meet the market's minimum.
+	// marginBps is how far the price may fall before the coins are below the market's minimum
+	// order.
 	marginBps = 1000
 	// roundingBps of a fill allows for cash that is rounded to cents, in an order of a few dollars.
 	roundingBps = 50
@@ -68,7 +69,8 @@ type run struct {
 	unbooked core.State
 	// entry is the buy that the user is asked about.
 	entry core.Action
-	// Of the fills' coins, the balance lacks missing, and unsold were too few to sell.
+	// missing is how many bought coins the balance does not show. unsold is how many were too few
+	// to sell.
 	missing, unsold fixed.Value
 	// status is the exchange's latest response about the last order.
 	status venue.OrderStatus
@@ -77,7 +79,7 @@ type run struct {
 	warned      map[string]bool
 }
 
-// step returns what it found.
+// step is one named stage of a rehearsal. do returns a description of its result.
 type step struct {
 	name string
 	do   func(context.Context) (string, error)
@@ -274,7 +276,8 @@ func (r *run) fill() string {
 		r.coins(b.Qty), r.money(b.Notional), strings.Join(fees, " and "))
 }
 
-// held returns what may be sold. It heeds the fills and the balance, as either may be wrong.
+// held returns the quantity that may be sold: the lower of what the fills and the balance show, as
+// either may be wrong.
 func (r *run) held() fixed.Value {
 	return r.Before.Lot.RoundDown(max(r.Books.Position.Qty-r.missing, 0))
 }
@@ -349,7 +352,7 @@ func describe(open []venue.OpenOrder) string {
 	return cmp.Or(strings.Join(all, " and "), "none of ours")
 }
 
-// history makes the reads of a daemon that has lost a response or a record.
+// history tests the order lookups that a daemon needs after it has lost a response or a record.
 func (r *run) history(ctx context.Context) (string, error) {
 	accepted := slices.DeleteFunc(slices.Clone(r.Orders), func(o order) bool { return o.Result == core.Rejected })
 	sought := []order{accepted[0]} // each search takes 9 s of Kraken's rate limit

@@ -17,7 +17,8 @@ const (
 	// stopBps is how far below the bid the first stop is, and lastStopBps the one that should fill.
 	stopBps     = 300
 	lastStopBps = 1
-	// fillWait is how long the last stop may take to fill. Kraken's rate counter drains at fillPause.
+	// fillWait is how long the last stop may take to fill. fillPause is the longest pause between
+	// polls, enough for Kraken's rate counter to drain.
 	fillWait  = time.Minute
 	fillPause = 5 * time.Second
 	// longGap is the time without a stop that gets a warning.
@@ -52,14 +53,15 @@ func (r *run) selling() bool {
 	return slices.ContainsFunc(r.Orders, func(o order) bool { return o.Side == core.Sell && o.Booked.Qty > 0 })
 }
 
-// sharesCoins reports whether the owner has enough coins for an order. Otherwise the exchange rejects
-// an order that follows a misread status.
+// sharesCoins reports whether the account already had enough of the owner's coins for an order. If
+// so, a duplicate sell after a misread status could sell them instead of being rejected.
 func (r *run) sharesCoins() bool {
 	others := r.Before.Lot.RoundDown(venue.AddBalances(r.Before.Base, r.Before.Held))
 	return others > 0 && r.Before.Lot.MeetsMinimum(others, r.entry.Limit)
 }
 
-// farBps returns a distance from the bid that the price should not cover, within the price band.
+// farBps returns a distance from the bid that the price is unlikely to move, but that is within the
+// exchange's price band.
 func (r *run) farBps() int64 { return min(stopBps, cmp.Or(r.Before.StopBandBps/2, stopBps)) }
 
 func (r *run) stopAt(bps int64) core.Action {
@@ -98,7 +100,8 @@ func (r *run) reportGap() {
 	r.row(verdict, "without a stop", fmt.Sprintf("for at most %v", gap))
 }
 
-// findStop makes the checks that the stop did not wait for.
+// findStop checks the stop's status, the open orders and the balances. These reads come after the
+// stop is placed, so that they don't delay it.
 func (r *run) findStop(ctx context.Context) (string, error) {
 	const reached = "the price has reached the stop"
 	if err := r.pollStop(ctx); err != nil || r.selling() {
@@ -124,7 +127,8 @@ func (r *run) confirm(ctx context.Context, open ...venue.OpenOrder) error {
 	return err
 }
 
-// cancelStop is the first half of a swap. Without a successor, it is that of an exit.
+// cancelStop cancels the stop as the first half of a swap. A zero successor means that an exit
+// follows.
 func (r *run) cancelStop(ctx context.Context, successor core.Action) error {
 	r.last().Successor = successor
 	err := r.await(ctx, r.cancel, core.Cancelled, core.Partial, core.Filled)
@@ -157,7 +161,8 @@ func (r *run) tryExit(ctx context.Context) (string, error) {
 	return "a sell was accepted after the cancel; its limit was above the market, to keep the coins for a stop", err
 }
 
-// placeLastStop follows at once, as a stop follows any sell that missed.
+// placeLastStop places a stop just below the bid. It runs right after tryExit, as the daemon
+// replaces its stop after an unfilled sell.
 func (r *run) placeLastStop(ctx context.Context) (string, error) {
 	if r.sharesCoins() {
 		if _, err := r.balances(ctx); err != nil {

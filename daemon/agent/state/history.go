@@ -8,16 +8,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
-// Other is an agent that belongs to an account's history, but not to its file.
+// Other is an agent whose ledger counts in an account's results, although the account's file does
+// not list it.
 type Other struct {
 	*Agent
 	// State is that with which its ledger ends, or nil if the ledger can't be read.
 	State *core.State
 }
 
-// Others returns the rest of the history of an account's agents: every other ledger of their mode
-// in the data folder root. It leaves out one that has never seen a price, and a restored one that
-// may be another account's.
+// Others returns the agents in the data folder root that have the account's mode but are not in it.
+// It leaves out a ledger that has never seen a price, and a restored one that may be another
+// account's.
 func Others(root string, account []*Agent) (others []Other) {
 	all, _ := List(root) // Unreadable folders belong to another user.
 	for _, a := range all {

@@ -72,7 +72,8 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 	}
 	started := Filter(all, func(each *Agent) bool { return each.Daemon.Manifest == Canonical(s.File) })
 	if invalid == nil && len(started) > 0 && !slices.ContainsFunc(started, Among(listed)) {
-		// A typo such as "mod: Live" leaves the name of another agent. Validation is too slow to do always.
+		// The file names none of the agents that it started, perhaps through a typo such as "mod:
+		// Live". Validation is slow, so it runs only in this case.
 		invalid = s.validate()
 	}
 	if invalid == nil {
@@ -92,7 +93,8 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 		started = all
 	}
 	if running := Filter(started, (*Agent).Running); len(running) > 0 {
-		// An account's flat agents do not run while its file is invalid, and must get a flatten too.
+		// Include the account's stopped agents. Flat ones do not run while the file is invalid, but
+		// a flatten must reach them too.
 		started = Filter(started, func(each *Agent) bool {
 			sibling := isAccount([]*Agent{running[0], each})
 			return Among(running)(each) || sibling && !s.removed(each, running[0].KeptManifest())
@@ -113,9 +115,9 @@ func (s *Selector) validate() error {
 	return err
 }
 
-// selected returns the agents that match --agent. It means the file's own, unless the user
-// named no file and a namesake is running. Of several that the file lacks, it means those of the
-// file's mode, unless one of another mode is running or has real money at risk.
+// selected returns the agents that match --agent. Matches in the file win, unless the user named no
+// file and another match is running. If the file has none, matches of the file's mode win, unless
+// one of another mode is running or has real money at risk.
 func (s *Selector) selected(listed, all []*Agent) []*Agent {
 	matches := func(each *Agent) bool { return each.Matches(s.Agent) }
 	inFile := Filter(listed, matches)
@@ -158,7 +160,7 @@ func Among(agents []*Agent) func(*Agent) bool {
 	}
 }
 
-// Unclear returns the error why, with how to name each of the agents.
+// Unclear returns the error why, followed by the --agent flag that selects each of the agents.
 func Unclear(all []*Agent, why error) error {
 	if len(all) == 0 {
 		return why
@@ -200,8 +202,8 @@ func (s *Selector) DataDir() string {
 	return m.DataDir
 }
 
-// Idle returns the stopped agents that --all has found besides a running one, if they are on paper
-// or removed. They endanger nothing, so they fail no command.
+// Idle returns the stopped agents that are on paper or removed from their file. Nothing is at risk,
+// so a command does not fail for them. It returns nil without --all, or if no agent is running.
 func (s *Selector) Idle(agents []*Agent) []*Agent {
 	if !s.All || !slices.ContainsFunc(agents, (*Agent).Running) {
 		return nil

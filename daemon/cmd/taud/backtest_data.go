@@ -45,7 +45,8 @@ func (r *recording) at(interval time.Duration) (_ *candle.Series, err error) {
 	return s, nil
 }
 
-// mismatch returns the error for files that can't be resampled to the interval of something.
+// mismatch returns the error for files that can't be resampled to interval. what names the setting
+// or series that needs it.
 func (r *recording) mismatch(what string, interval time.Duration) error {
 	content := "a recording of trades"
 	if r.read.Trades == nil {

@@ -47,7 +47,7 @@ func fetchCommand() *cobra.Command {
 				err = fmt.Errorf("%w (no key was sent, because AWS_ACCESS_KEY_ID is not set)", err)
 			}
 			if err != nil {
-				// A part of a ledger must not pass for the whole.
+				// Remove the partial download, so that it is not mistaken for the whole ledger.
 				return errors.Join(cli.AsCheckFailure(err), os.RemoveAll(dir))
 			}
 			return printVerified(c.OutOrStdout(), result, false)

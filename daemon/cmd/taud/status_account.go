@@ -27,8 +27,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// summarize asks the agents' daemons for their status. It returns a checkError too if one is not ready,
-// unless idle excuses it.
+// summarize asks the agents' daemons for their status. It also returns a cli.CheckError if one is
+// neither ready nor idle: see state.Selector.Idle.
 func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_ report.Summary, notReady error) {
 	statuses := make([]report.Status, len(agents))
 	var asked task.Group
@@ -45,7 +45,8 @@ func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_
 	return report.Summarize(statuses, otherResults(a, agents)...), notReady
 }
 
-// otherResults returns the rest of the agents' history, if the command is for their account.
+// otherResults returns the results of the agents from state.Others, if the command is for a whole
+// account.
 func otherResults(a *cli.AgentFlags, agents []*state.Agent) []report.Other {
 	if !a.NamesAccount() || len(agents) == 0 {
 		return nil
@@ -59,8 +60,8 @@ func showJSON(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error 
 	return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(summary), notReady)
 }
 
-// showAccount prints a row for each agent of a file, and their total. It returns a checkError if one
-// is not ready.
+// showAccount prints a row for each agent of a file, and their total. It returns a cli.CheckError
+// if one is not ready.
 func showAccount(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
 	summary, notReady := summarize(c.Context(), a, agents)
 	out := c.OutOrStdout()

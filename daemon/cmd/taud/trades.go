@@ -23,7 +23,8 @@ type tradeList interface {
 	WriteCSV(out, warn io.Writer) error
 }
 
-// tradesIn returns the trades of a ledger. If it is that of a running agent, an open one has its result.
+// tradesIn returns the trades of a ledger. If its agent is running, an open trade includes its
+// unrealized PnL.
 func tradesIn(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (*trades.List, error) {
 	list, err := trades.Read(ctx, ledgerDir)
 	if err != nil || list.Held == 0 {

@@ -8,7 +8,7 @@ import (
 // maxTakeProfitBps is the manifest's highest take-profit. A class sets a higher ROI to have none.
 const maxTakeProfitBps = 100_000
 
-// takeProfit is a row of the ROI table, from the first candle that sees it.
+// takeProfit is a row of the ROI table. It applies once the position is Ticks candles old.
 type takeProfit struct {
 	Ticks, Bps int
 	ROI        float64

@@ -28,8 +28,8 @@ func documents(text []byte) (all []*yamlv3.Node, err error) {
 	}
 }
 
-// failingLine returns the first line up to which text fails with cause. The parser's own line is
-// often that of the enclosing block, far above the mistake.
+// failingLine returns the length in lines of the shortest prefix of text that fails to parse with
+// cause. The parser often reports the enclosing block's line, far above the mistake.
 func failingLine(text []byte, cause error) int {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	return sort.Search(len(lines), func(n int) bool {

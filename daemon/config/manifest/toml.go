@@ -127,8 +127,8 @@ func (f *File) convert(t *mission, dir string) error {
 	return nil
 }
 
-// tomlDataDir returns paths.data_dir of an invalid file in the folder dir, or "". It decodes each line
-// alone, so that a mistake in another one hides no position.
+// tomlDataDir returns paths.data_dir of an invalid file in the folder dir, or "". It decodes each
+// line separately, so that a typo elsewhere can't hide a ledger with an open position.
 func tomlDataDir(path, dir string) string {
 	if filepath.Ext(path) != ".toml" {
 		return ""
@@ -144,8 +144,8 @@ func tomlDataDir(path, dir string) string {
 	return filepath.Join(dir, t.Paths.DataDir)
 }
 
-// chooseEngine gives the kernel to the Tau binary if that exists, and lets the embedded engine check it.
-// All nine specs would not fit into the mission's tick.
+// chooseEngine runs the kernel on the Tau binary, if that exists, with the embedded engine as a
+// cross-check. The binary is too slow to run all nine specs in one tick.
 func (f *File) chooseEngine(spec map[string]any) {
 	m := &f.Machine
 	if m.TauBin == "" {
@@ -158,15 +158,16 @@ func (f *File) chooseEngine(spec map[string]any) {
 		m.TauBin = ""
 		return
 	}
-	// The resource requires a claim or an image, which only a cluster uses.
+	// The claim name is a placeholder: the CRD requires a claim or an image, but only a cluster
+	// uses it.
 	spec["engine"] = map[string]any{
 		"type": string(v1alpha1.EngineBoth),
 		"tau":  map[string]any{"claimName": "tau", "runs": string(v1alpha1.RunsKernel)},
 	}
 }
 
-// preferBundledSpecs clears the paths that the mission gives for the kernel and the supporting specs, if
-// nothing is there. Any other path must exist, so a typo never selects other specs.
+// preferBundledSpecs selects the bundled specs if the file names the mission's standard spec paths
+// and they don't exist. Any other path must exist, so a typo never selects other specs.
 func (t *mission) preferBundledSpecs(dir string) {
 	const root = "specs"
 	isAbsent := func(path string) bool {

@@ -15,11 +15,12 @@ import (
 const (
 	weekMS = 7 * dayMS
 	yearMS = 53 * weekMS
-	// referenceMS is 2026-01-01. A time zone is taken to repeat the year that begins then.
+	// referenceMS is 2026-01-01. The prover assumes that a time zone's UTC offsets in that year
+	// repeat every year.
 	referenceMS = 20_454 * dayMS
 )
 
-// Agent holds the settings of an agent on which the truth about its rules depends.
+// Agent holds the agent's settings that affect what can be proved about its rules.
 type Agent struct {
 	// TickMS is the tick interval in milliseconds. It must be positive.
 	TickMS int64
@@ -33,7 +34,7 @@ type Agent struct {
 // Zone returns the minutes by which a time zone is ahead of UTC at a Unix time in milliseconds.
 type Zone func(ms int64) int16
 
-// subject is a rule in an agent.
+// subject is a rule under analysis, together with its agent's settings.
 type subject struct {
 	*Rule
 	*Agent
@@ -84,8 +85,8 @@ func (f *fact) sameQuantity(g *fact) bool {
 	return f.op != "" && f.form == g.form && f.of == g.of && f.span == g.span
 }
 
-// samples returns possible values of the quantity that f compares: one for each combination of the
-// rule's comparisons of it.
+// samples returns test values for the quantity that f compares: one for each possible set of
+// results of the rule's comparisons on that quantity.
 func (s *subject) samples(f *fact) (values []int64) {
 	low, high, _ := s.limits(f)
 	var seen [1 << maxFacts]bool
@@ -148,8 +149,8 @@ func (s *subject) edges(offset int64) (all []int64) {
 	return all
 }
 
-// grid returns the distance between the times of a week at which a tick can fall. It is less than
-// the interval if that does not divide a week, because the ticks then drift.
+// grid returns the spacing of all times of the week at which a tick can fall: the greatest common
+// divisor of the tick interval and a week.
 func (s *subject) grid() int64 {
 	a := s.TickMS
 	for b := int64(weekMS); b != 0; {
@@ -161,7 +162,7 @@ func (s *subject) grid() int64 {
 // combinations is a set of bit masks over a rule's facts.
 type combinations [1 << maxFacts]bool
 
-// restrict removes each combination whose bits in mask are none of those allowed.
+// restrict keeps only the combinations whose bits in mask equal one of the allowed values.
 func (c *combinations) restrict(mask uint8, allowed []uint8) {
 	for in := range c {
 		c[in] = c[in] && slices.Contains(allowed, uint8(in)&mask)
@@ -234,7 +235,8 @@ func (s *subject) possibleTimes(stepMS int64) (all []uint8) {
 	return slices.Compact(all)
 }
 
-// impossibility describes what the rule's facts cannot do at a tick. It is "" if they can do all.
+// impossibility describes, for an error message, a fact that is constant at all ticks, or pairs of
+// facts that depend on each other. It returns "" if there are none.
 func (s *subject) impossibility() string {
 	c := s.possible(s.grid(), true)
 	var pairs, related []string

@@ -5,11 +5,11 @@ package rules
 //
 // It is about the rule alone. The agent's strategy and its other limits may keep it from a history.
 type Proof struct {
-	// Fires is true if the rule has blocked a buy or ordered an exit in a run, for each way in
-	// which the ticks can fall among the rule's times.
+	// Fires is true if a simulation showed the rule blocking a buy or ordering an exit, for every
+	// alignment of the ticks with the rule's times.
 	Fires bool
-	// Ends is true if after every history, a run without a buy or a quarantine leads to a tick that
-	// allows a buy, however the ticks fall.
+	// Ends is true if the rule never blocks forever: after any history, an idle agent is eventually
+	// allowed to buy, however the ticks are aligned.
 	Ends bool
 	// Brief names a pause or a window that can begin and end between two ticks, if there is one.
 	// The claims assume that the next tick comes in time to see it.
@@ -19,7 +19,8 @@ type Proof struct {
 	Overflows string
 }
 
-// MaxTrades is how many trades the journal holds. A quarantine takes the room of half a trade.
+// MaxTrades is how many trades the journal holds. A trade takes two events, and a quarantine takes
+// one.
 const MaxTrades = MaxEvents / 2
 
 // Prove examines a rule that Compile accepted for the same agent. Its work is bounded.
@@ -31,7 +32,8 @@ func (r *Rule) Prove(a *Agent) Proof {
 	toFire := maxTicks
 	toEnd := maxTicks
 	for _, phase := range s.phases() {
-		// At the phase itself, a sale just before a tick may meet the last moment of a between().
+		// Also try 1 ms later: at the exact phase, the rule may fire only because a sale hits the
+		// last millisecond of a between().
 		p.Fires = p.Fires && s.findWitness(phase, &toFire) && s.findWitness(phase+1, &toFire)
 		for _, i := range found.idle {
 			p.Ends = p.Ends && s.idleEnds(i.state, phase, &toEnd) == yes

@@ -50,14 +50,15 @@ func (s *subject) findWitness(phase int64, budget *int) bool {
 	return false
 }
 
-// witness is a trial with books, and with habits that it keeps, so that it also has long streaks.
+// witness is a trial that simulates an agent's trades and cash. Its probabilities are fixed for the
+// whole trial, so that long streaks occur.
 type witness struct {
 	trial
 	*dice
 	gains, spreads []int64
 	share          fixed.Value // of the cash, for each buy
-	// These are chances in percent, at each turn: to sell, that a sale is a stop, of a quarantine,
-	// and to wait longer than a tick.
+	// These are the probabilities per turn, in percent, of a sale, of that sale being a stop, of a
+	// quarantine, and of waiting longer than a tick.
 	sells, stops, failures, waits int64
 
 	cash, cost, gain     fixed.Value
@@ -130,7 +131,8 @@ func (w *witness) sell() {
 
 func (w *witness) profit() fixed.Value { return w.keep(w.cost.Mul(w.gain, fixed.Ceil)) }
 
-// tick measures the levels as core does, and reports whether the rule acts or the books overflow.
+// tick computes day_loss and gain as core does, and reports whether the rule acts or an amount
+// overflows.
 func (w *witness) tick() bool {
 	equity := w.keep(w.cash.Add(w.profit()))
 	if midnights(w.now.MS-w.TickMS, w.now.MS) > 0 {

@@ -2,17 +2,18 @@ package watch
 
 // Outage is the stopwatch for readings without a quorum. It stands still while the machine sleeps.
 type Outage struct {
-	// LongestGap is the longest time between two readings of a daemon that keeps running.
+	// LongestGap is the longest time between two readings that counts toward an outage. A longer
+	// gap means that the daemon was suspended.
 	LongestGap Time
-	// Lasted is for how long there has been no quorum. It is 0 if the last reading had one, and at
-	// least a millisecond otherwise. A restart sets it to go on from there.
+	// Lasted is how long there has been no quorum. It is 0 if the last reading had one, and at
+	// least a millisecond otherwise. After a restart, the caller restores it from the ledger.
 	Lasted Time
 
 	read bool // read is true once this process has had a reading.
 	last Time // last is when the latest reading began.
 }
 
-// Note takes a reading that began at now.
+// Note updates Lasted for a reading that began at now.
 func (o *Outage) Note(now Time, hasQuorum bool) {
 	switch gap := now - o.last; {
 	case hasQuorum:

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the only report of the two loss limits, and its only wording.
+// This file builds and words the report of the daily and total loss limits, for all screens.
 
 // ReportLosses returns the report of b, which is nil for an agent without loss limits.
 func ReportLosses(b *core.BudgetStatus) *v1alpha1.LossReport {
@@ -45,10 +45,11 @@ type LossText struct {
 	// Day and Total say what is lost of each limit, such as "28.40 of 30 USD lost in 24 hours". Both
 	// are empty if the losses are unknown, or have no limit.
 	Day, Total string
-	// Left says what the position reserves, what is left, and when there is more room. Without Day and
-	// Total, it says why they are missing.
+	// Left gives the position's reserve, the remaining budget, and when that grows again. If Day
+	// and Total are empty, it says why.
 	Left string
-	// Overcommitted is a warning that names the command flatten.
+	// Overcommitted warns that the position reserves more than the remaining budget, and suggests
+	// flatten.
 	Overcommitted string
 
 	lostInDay, lostInTotal string // Day and Total as clauses
@@ -122,8 +123,8 @@ func exceeds(lost, limit string) bool {
 	return errLost == nil && errLimit == nil && x > y
 }
 
-// describeRoomBack rounds up to the minute, so that the room is never promised too early. It has a
-// date unless that is today's, or a loss of a minute ago would seem to end at once.
+// describeRoomBack formats when the loss budget grows again, rounded up to the minute. It adds the
+// date unless that is today, so that tomorrow's 14:05 is not read as today's.
 func describeRoomBack(at, now time.Time) (preposition, when string) {
 	if !at.After(now) {
 		return "at", "the next tick with fresh prices"

@@ -42,7 +42,8 @@ func CanStillLose(l *v1alpha1.LossReport, p *v1alpha1.PositionReport) (inDay, in
 	}
 	total, errTotal := parse(l.MaxTotalLoss).Sub(parse(l.LostInTotal))
 	day := min(total, parse(l.MaxLossPerDay)-parse(l.LostInDay)) // neither is negative
-	// A position may reserve more than is left, because the limits never sell.
+	// The loss limits only block buys and never force a sell, so a position can lose its whole
+	// reserve even if less budget is left.
 	day, errDay := max(day, parse(l.Reserved)).Add(parse(result))
 	total, errSum := max(total, parse(l.Reserved)).Add(parse(result))
 	if cmp.Or(failed, errTotal, errDay, errSum) != nil {

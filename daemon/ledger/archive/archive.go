@@ -68,8 +68,9 @@ func OpenToRead(at credential.Archive) (*Archive, error) {
 // Close closes the connections to the store.
 func (a *Archive) Close() { a.store.transport.CloseIdleConnections() }
 
-// SignLedger makes the archive's key that of the ledger in dir: see [ledger.UseKey]. It replaces
-// another key only if the archive is empty or signed by this one. Only that check makes requests.
+// SignLedger makes the ledger in dir sign with the archive's key: see [ledger.UseKey]. It replaces
+// an existing key only if the archive is empty or signed by the archive's key. Only that check
+// makes requests.
 func (a *Archive) SignLedger(ctx context.Context, dir string) error {
 	return ledger.UseKey(dir, a.key, func() error {
 		_, err := a.Check(ctx)
@@ -77,7 +78,7 @@ func (a *Archive) SignLedger(ctx context.Context, dir string) error {
 	})
 }
 
-// Check tries the store and the newest object, and returns the number of archived records.
+// Check verifies the store and its newest object, and returns the number of archived records.
 func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
 	newest, _, err := a.newest(ctx)
 	if err != nil || newest == nil {
@@ -174,7 +175,7 @@ func (a *Archive) chainFrom(ctx context.Context, base uint64) ([]string, error) 
 }
 
 // Fetch fills the empty folder dir with every record that the archive has, and verifies it. The
-// error is [ErrEmpty], a *RefusedError, or one that may pass.
+// error is [ErrEmpty], a *RefusedError, or a transient error.
 func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, error) {
 	return a.fetch(ctx, dir, 0, ledger.Head{})
 }

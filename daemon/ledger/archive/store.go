@@ -184,10 +184,12 @@ func (s *store) list(ctx context.Context, prefix, after string) (names []string,
 	return names, explain("listing "+prefix, ctx.Err())
 }
 
-// check makes sure that the store can keep a second writer out, and that its lists are real. A
-// proxy's error page would otherwise pass as an empty list, and begin a new ledger.
+// check verifies that the store honours conditional creates, and lists an object that exists.
+// Otherwise a proxy's error page could be read as an empty archive, and the daemon would start a
+// new ledger.
 func (s *store) check(ctx context.Context) error {
-	// SeaweedFS creates a missing bucket at the first write, so a typo in the url would begin a ledger too.
+	// List before writing. SeaweedFS creates a missing bucket at the first write, which would hide
+	// a typo in the URL.
 	if _, err := s.list(ctx, probeName, ""); err != nil {
 		return err
 	}

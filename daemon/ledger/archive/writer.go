@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	// batchTime is how long ticks and snapshots wait for an object. Other records go at once.
+	// batchTime is how long tick and snapshot records are batched before upload. Other records are
+	// uploaded at once.
 	batchTime = time.Minute
-	// pollTime is the time between two looks for another writer, and between two attempts.
+	// pollTime is the interval between checks for another writer, and between retries.
 	pollTime = 5 * time.Second
 	// A base follows each start, and then after objectsPerBase objects or baseTime.
 	objectsPerBase = 1000
@@ -46,8 +47,8 @@ type Status struct {
 	Err error
 }
 
-// Writer copies an open ledger to its archive. Its methods may be called from several goroutines,
-// and only Run and the two that take a context wait.
+// Writer copies an open ledger to its archive. It is safe for concurrent use. Only Run, Await and
+// AwaitFirstAttempt block.
 type Writer struct {
 	// Lease returns the current UID of the daemon's Lease. The default returns "". Set it before Run.
 	Lease func() string
@@ -118,8 +119,9 @@ func (w *Writer) hurry(size uint64) {
 	}
 }
 
-// Await has the first size records archived at once, and returns nil when they are. It returns
-// [ErrSuperseded] without waiting, and any other error of the store when ctx ends.
+// Await requests an immediate upload of the first size records, and returns nil once they are
+// archived. It returns [ErrSuperseded] without waiting, and any other error of the store when ctx
+// ends.
 func (w *Writer) Await(ctx context.Context, size uint64) error {
 	w.hurry(size)
 	s := w.wait(ctx, func(s Status) bool { return s.Head.Size >= size || errors.Is(s.Err, ErrSuperseded) })
@@ -175,7 +177,8 @@ func (w *Writer) Run(ctx context.Context) error {
 		if errors.Is(err, ErrSuperseded) {
 			return err
 		}
-		// After an error the next name may have been taken, and have expired again.
+		// After an error, find the archive's end again. During an outage, another writer may have
+		// created the next object, and a lifecycle rule deleted it.
 		w.located = w.located && err == nil
 		select {
 		case <-ctx.Done():
@@ -269,7 +272,7 @@ func (w *Writer) locate(ctx context.Context) error {
 	return w.recognize(newest)
 }
 
-// follow reads an object that this writer has not seen written.
+// follow reads an object whose write this writer has not confirmed, and passes it to recognize.
 func (w *Writer) follow(ctx context.Context, name string) error {
 	o, err := w.archive.read(ctx, name)
 	if err != nil {

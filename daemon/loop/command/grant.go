@@ -24,11 +24,11 @@ func Grant(stateDir, token string) error {
 	return nil
 }
 
-// Revoke ends the last Grant. A daemon calls it before it serves its dashboard, because another program
-// may have had its address meanwhile, and read the token from the browser.
+// Revoke ends the last Grant. A daemon calls it before it serves its dashboard. While the daemon
+// was down, another program may have listened on its port and read the token from the browser.
 func Revoke(stateDir string) {
 	path := filepath.Join(stateDir, folder, grantFile)
-	// If the folder can't be changed, no request can be queued in it either.
+	// Ignore the error: if the folder is not writable, the token can't queue a request either.
 	_ = bounded.Run(path, bounded.FileTime, func() error { return os.Remove(path) })
 }
 

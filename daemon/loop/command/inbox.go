@@ -57,7 +57,7 @@ func makeFolder(stateDir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("commands folder: %w", err)
 	}
-	// Root may be the caller, and must not change what a link of the daemon's user points to.
+	// Reject a symlink. The daemon's user could plant one to make a root caller chmod its target.
 	if info, err := os.Lstat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("commands folder: expected a folder at %s, found a link", dir)
 	}

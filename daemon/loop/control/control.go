@@ -121,7 +121,7 @@ type response struct {
 	command.Response
 	request  command.Request
 	releases bool
-	// held and cash are those before a verb.
+	// held and cash are the position's quantity and the cash before the verb was applied.
 	held, cash fixed.Value
 }
 

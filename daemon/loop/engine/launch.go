@@ -24,16 +24,17 @@ import (
 // inputs are dropped, because they may be what made it fail. An attempt that has not caught up by the
 // start deadline has failed.
 
-// maxSlowTicks is after how many slow ticks in a row a binary that is running is reported.
+// maxSlowTicks is the number of consecutive slow ticks after which Failure reports the binary as
+// too slow.
 const maxSlowTicks = 8
 
 // Away reports whether the Tau binary is unavailable, so that the embedded engine runs the specs in
 // its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns why the Tau binary is unavailable, that it delays every tick, or that a process
-// can't be replaced. It returns nil if the binary works, is ready to take over, or is still on its first
-// start.
+// Failure returns an error if the Tau binary has failed, is too slow for the tick interval, or has
+// a process that can't be replaced. It returns nil if the binary works, is ready to take over, or
+// is still on its first start.
 func (s *Set) Failure() error {
 	if s.slowTicks >= maxSlowTicks {
 		return fmt.Errorf("the Tau binary is slower than tick.interval, %v, so ticks are late", s.binary.interval)
@@ -63,8 +64,8 @@ var errStarting = errors.New("the Tau binary is starting")
 
 // Absence returns what a tick must record while the Tau binary is unavailable: the cause, and its
 // anomalies. A disagreement is returned once. Any other failure is an anomaly only with engine type
-// Tau, where the user trusts only the binary's verdicts, and unless an exchange stop guards the
-// position, which protected says.
+// Tau, where the user trusts only the binary's verdicts, and only if protected is false. protected
+// means that an exchange stop is working.
 func (s *Set) Absence(protected bool) (cause string, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
@@ -153,7 +154,7 @@ type launch struct {
 	binary *binary
 	// start starts the processes of an attempt.
 	start func(context.Context, core.Words) (running, error)
-	// meanwhile is what a failure means for the user.
+	// meanwhile is the log text that tells the user what happens while attempts fail.
 	meanwhile string
 	// after is a launch that must end before this one starts a process, or nil.
 	after    *launch
@@ -285,7 +286,8 @@ func (l *launch) oldest() (tick inputs, ok bool) {
 	return l.backlog[0], true
 }
 
-// record notes a tick that has run without the starting processes, and the state after it.
+// record queues a tick's inputs for the starting binary to catch up on, and saves the state after
+// that tick.
 func (l *launch) record(in *inputs, after core.Words) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -312,8 +314,8 @@ func (l *launch) ready() bool {
 	return l.started != nil && len(l.backlog) == 0 && l.disagreement == nil
 }
 
-// take returns the engines current with the started ones in their places, if those are ready. The
-// background work then closes the replaced engines, and ends.
+// take replaces engines in current by the newly started ones, if those are ready, and returns the
+// result. The background goroutine then closes the replaced engines, and ends.
 func (l *launch) take(current engines) (_ engines, ok bool) {
 	if !l.ready() {
 		return current, false

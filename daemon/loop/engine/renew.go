@@ -15,7 +15,8 @@ import (
 // The old process gives the verdicts until then, so no tick differs. One is replaced at a time, to
 // bound the memory. If successors fail until a process has grown twice as much, all start again.
 
-// maxGrowth is in bytes. The pod's memory limit, in controllers/desired, has room for it.
+// maxGrowth is how many bytes a process may grow before it is replaced. The pod's memory limit, in
+// controllers/desired, allows for it.
 const maxGrowth = 24 << 20
 
 // renew begins or completes the replacement of a process, between two ticks. It never waits.

@@ -87,7 +87,8 @@ func (b *binary) keepsUp(t Trial) error {
 	if allowed := b.tickTime(b.options.StepDeadline); t.Tick > allowed {
 		return fmt.Errorf("a tick takes %v, but tick.deadline leaves it %v; raise that", t.Tick, allowed)
 	}
-	// It begins Start behind, and each tick that it runs gains the rest of an interval.
+	// The binary starts with a backlog of t.Start, and each tick that it runs reduces that by
+	// interval - t.Tick.
 	ticks := int64(t.Start / (b.interval - t.Tick))
 	catchUp := time.Duration(ticks) * t.Tick
 	if t.Start+catchUp > b.options.StartDeadline {

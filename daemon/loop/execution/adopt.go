@@ -81,7 +81,8 @@ func (e *Executor) compareOrders(r *Reply) error {
 	return e.adoptNext(r)
 }
 
-// sinceNewest returns the sorted orders without those that are older than one with an ID in placed.
+// sinceNewest drops from the sorted orders those that are older than the newest order whose ID is
+// in placed.
 func sinceNewest(orders []venue.Listed, placed []string) []venue.Listed {
 	for _, newest := range slices.Backward(orders) {
 		if slices.Contains(placed, newest.ID) {
@@ -98,8 +99,8 @@ func (e *Executor) stopRests(r *Reply) bool {
 	return e.State.Protected() && r.open != nil && r.open.Result == core.Pending
 }
 
-// oldestFirst orders by time. Within a millisecond, it uses that the position only shrinks, and that
-// an order ends before the next one is sent.
+// oldestFirst sorts orders by time. Ties go to the larger quantity, because the position only
+// shrinks. Then the state decides, because an order ends before the next is sent.
 func oldestFirst(a, b venue.Listed) int {
 	return cmp.Or(cmp.Compare(a.MS, b.MS), cmp.Compare(b.Qty, a.Qty), cmp.Compare(a.State, b.State))
 }

@@ -23,24 +23,24 @@ import (
 
 const (
 	salePatience = 2 * venue.ListsLag
-	// salesTimeout bounds the reads, which may precede an exit.
+	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit.
 	salesTimeout = 3 * time.Second
-	// The pause between two lists doubles, until one is conclusive.
+	// The pause between two requests for the list of sales doubles, until a list is conclusive.
 	firstListPause = 4 * time.Second
 	maxListPause   = 5 * time.Minute
 )
 
-// saleWatch is the state of that rule. Times are those of Clock.Boot.
+// saleWatch is the state of the search for the owner's manual sales. Times are on Clock.Boot.
 type saleWatch struct {
-	// unlockedMS names the cancel that it is about.
+	// unlockedMS is the Unix time of the external stop cancellation that started this search.
 	unlockedMS int64
-	// owners are the owner's coins as of the last conclusive list, and account is the latest known
-	// one.
+	// owners is the balance outside the position at the last conclusive list of sales. account
+	// holds the latest known balances.
 	owners  fixed.Value
 	account *core.Account
 	// pause is 0 once a list was conclusive.
 	changedAt, listAt, pause time.Duration
-	// listed are the sales that wait for the cancel of the stop.
+	// listed are the manual sales that can't be booked until the exchange stop is cancelled.
 	listed map[string]core.Sale
 }
 
@@ -50,8 +50,8 @@ func (w *saleWatch) changed(now time.Duration) {
 	w.pause = firstListPause
 }
 
-// dateStop adds to the outcome of an exchange stop when it unlocked or locked the position. The
-// stop's placing stands in for the unknown time of a cancel.
+// dateStop adds to an exchange stop's outcome the time of an external cancel, or of the stop that
+// replaces it. If a cancel's time is unknown, it uses the time when the stop was placed.
 func (e *Executor) dateStop(out *core.Outcome, status *venue.OrderStatus) {
 	stop := e.State.Stop()
 	_, lists := e.Venue.(venue.SaleLister)
@@ -108,7 +108,8 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) (*core.Accoun
 	return a, nil
 }
 
-// recordOffered records how much of the position the owner's open sells and the listed sales take.
+// recordOffered records how much of the position is in the owner's open sell orders, or in manual
+// sales that are not booked yet.
 func (e *Executor) recordOffered(open fixed.Value, conclusive bool) error {
 	offered := open
 	for _, sale := range e.sales.listed {
@@ -170,7 +171,8 @@ func statusOfSale(s core.Sale) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{s.Fill}}
 }
 
-// watchesSales reports whether the watch is about the position's latest external cancel.
+// watchesSales reports whether e.sales belongs to the latest external cancel of the position's
+// exchange stop.
 func (e *Executor) watchesSales() bool {
 	return e.State.ByHand.Possible() && e.sales.unlockedMS == e.State.ByHand.UnlockedMS
 }
@@ -192,8 +194,8 @@ func (e *Executor) AwaitedSale() string {
 	return "a possible sale by hand"
 }
 
-// SaleUnexplained reports whether coins of the position have left, and no list has shown their
-// sale.
+// SaleUnexplained reports whether coins of the position are missing from the account, although the
+// venue lists no sale of them.
 func (e *Executor) SaleUnexplained() bool {
 	waits := e.SaleListed() || e.AwaitedSale() != ""
 	return e.watchesSales() && !waits && e.State.LacksUnlocked(e.sales.account)

@@ -59,7 +59,7 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 	}
 }
 
-// retry says whether the current candle's long may count a second time.
+// retry says whether the current candle's long proposal may be reused after an unfilled buy.
 type retry uint8
 
 const (
@@ -68,11 +68,12 @@ const (
 	retryDue
 )
 
-// Retries reports whether the long of an unfilled buy waits for an extra tick.
+// Retries reports whether a long proposal whose buy went unfilled is waiting to be retried at an
+// extra tick.
 func (c *Collector) Retries() bool { return c.retry == retryDue }
 
-// retryLong gives the tick that long, once the kernel can buy again. The strategy is not asked, because
-// it must see each candle once.
+// retryLong reuses the long proposal of an unfilled buy, once the kernel can buy again. The
+// strategy is not asked again, because it must see each candle only once.
 func (c *Collector) retryLong(obs *core.Observation) {
 	if c.Retries() && obs.Extra && !c.State.Kernel.Sell {
 		obs.Proposal = &c.proposal

@@ -10,14 +10,14 @@ import (
 
 // SeriesSource is implemented by Candles that also deliver strategy.series.
 type SeriesSource interface {
-	// SeriesCandles returns closed candles of the series with an index, oldest first, which never
-	// change. They may reach beyond the tick. err is why the newest may be missing. It must not block.
+	// SeriesCandles returns the closed candles of series i, oldest first. They are immutable, and
+	// some may be newer than the tick. err is why the newest may be missing. It must not block.
 	SeriesCandles(i int) (closed []candle.Candle, err error)
 }
 
-// takeSeries gives each series the candles that had closed when the tick's own candle closed. If one
-// lacks a candle that was due by then, the tick's candles are stale, so that a long is void. This is
-// the one rule for a live agent and a backtest.
+// takeSeries gives each additional series the candles that had closed when the tick's own candle
+// closed. If a series lacks one, the tick's candles are marked stale, which blocks a buy. Live
+// agents and backtests share this code.
 func (c *Collector) takeSeries(own *core.Candles) {
 	closeMS := own.MS + c.IntervalMS
 	late := ""

@@ -8,9 +8,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// StatedAfter returns the parameters of the tick whose record is seq, and the books that the ledger
-// states last before the next tick or boot. It reads from the nearest snapshot, and recomputes nothing.
-// It takes no lock and writes nothing.
+// StatedAfter returns the parameters of the tick whose record is seq, and the last books recorded
+// before the next tick or boot. It reads from the nearest snapshot, and recomputes nothing. It
+// takes no lock and writes nothing.
 func StatedAfter(dir string, seq uint64) (*core.Params, *core.State, error) {
 	snapshot, err := ledger.Newest(dir, ledger.KindSnapshot, func(rec *ledger.Record) bool { return rec.Seq < seq })
 	if err != nil {

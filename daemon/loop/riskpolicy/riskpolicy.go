@@ -88,7 +88,8 @@ func (t *Tracker) Unrecorded(c Copy) bool {
 	case c.Policy == nil:
 		return false
 	case t.State.Policy == nil:
-		// A kill switch outlives the allocation of a Paper agent, so Off must still reach it.
+		// A kill switch stays latched after a Paper agent loses its allocation, so a policy that
+		// turns it Off must still be recorded.
 		latched := t.State.Switch
 		lifts := latched.Position != "" && c.Policy.KillSwitch == core.KillSwitchOff &&
 			c.Policy.Incident >= latched.Incident
@@ -100,8 +101,8 @@ func (t *Tracker) Unrecorded(c Copy) bool {
 // Pending reports whether the Source has a policy that is not in force yet.
 func (t *Tracker) Pending() bool { return t.Source != nil && t.Unrecorded(t.Source.Latest()) }
 
-// binds reports whether a buy needs a valid copy. After a restart, the ledger shows that a Paper agent
-// is bound before the first read does.
+// binds reports whether a buy needs a valid copy of the RiskPolicy. For a restarted Paper agent,
+// the policy in the ledger decides that until the first read succeeds.
 func (t *Tracker) binds(c Copy) bool {
 	return t.Source != nil && (!c.Unbound || t.State.Policy != nil)
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// Resample joins sorted candles of one length into those of a multiple of it, which open at multiples
-// of their length since 1970 UTC. Lengths are in milliseconds. The first and the last are left out
-// unless the input spans them. A gap within the input is a time without trades.
+// Resample merges sorted candles of length fromMS into candles of length toMS, a multiple of it,
+// aligned to the Unix epoch. The first and last results are dropped unless the input covers them
+// fully. A gap in the input counts as a time without trades.
 func Resample(candles []Candle, fromMS, toMS int64) (long []Candle) {
 	if fromMS == toMS {
 		return candles
@@ -29,8 +29,8 @@ func Resample(candles []Candle, fromMS, toMS int64) (long []Candle) {
 	return long
 }
 
-// resampledOpen returns the open time of the long candle in which a short one closes. So a short
-// candle that is off the grid is never known before its close.
+// resampledOpen returns the open time of the long candle in which a short one closes. Using the
+// close keeps an unaligned short candle from causing look-ahead bias.
 func resampledOpen(ms, fromMS, toMS int64) int64 {
 	last := ms + fromMS - 1
 	return last - (last%toMS+toMS)%toMS

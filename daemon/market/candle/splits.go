@@ -15,7 +15,8 @@ const (
 	// smallestSplit is the least step of adjusted close / close that is taken for a split. It lies
 	// between ordinary dividends and a split of 11 for 10.
 	smallestSplit = 1.09
-	// minObviousSplit is the smallest split ratio that an overnight move cannot hide.
+	// minObviousSplit is the smallest split ratio that can't be confused with an overnight price
+	// move.
 	minObviousSplit = 1.4
 )
 
@@ -75,8 +76,8 @@ func (t *table) float(field string) float64 {
 	return f
 }
 
-// adjustSplits puts all candles on the basis of the last one, and notes what it did. The columns
-// only claim a split. The prices decide, because many vendors have adjusted them already.
+// adjustSplits rescales earlier candles for splits, and notes what it did. A split that the columns
+// state is applied only if the prices show it, because many vendors have adjusted them already.
 func (r *reader) adjustSplits(name string, candles []Candle) error {
 	stated := r.evidence.adjustments
 	if len(stated) == 0 {

@@ -98,7 +98,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 	defer cancel(nil)
 	quiet := time.AfterFunc(quietFor, func() { cancel(errQuiet) })
 	defer quiet.Stop()
-	// Its Date header is the connection time, which soon goes stale.
+	// Ignore the server's Date header: it gives the connection time, which soon goes stale.
 	response, _, failure := remote.Open(ctx, p.client, p.url, header)
 	if failure != nil {
 		return failure

@@ -36,12 +36,12 @@ type Member struct {
 	// Path is that of the agent's own page, such as /eth.
 	Path   string
 	Status func() report.Status
-	// Page returns nil while the agent has none.
+	// Page returns the agent's dashboard, or nil if it has none yet.
 	Page func() *Page
 }
 
-// HandleAccount serves the page of an account at / and its contents at /events. There must be at least
-// one member. missing is why some agents of the file are not among them, or nil.
+// HandleAccount serves the page of an account at / and its contents at /events. There must be at
+// least one member. missing explains why some agents in the manifest are not members, or is nil.
 func HandleAccount(mux *http.ServeMux, members []Member, others func() []report.Other, missing error) {
 	a := &account{members: members, others: others, missing: missing}
 	mux.Handle("GET /{$}", accountDocument())

@@ -29,7 +29,8 @@ const nonceHeader = "Taud-Nonce"
 type Token struct {
 	secret   credential.Hidden[string]
 	terminal io.Writer
-	// nonces has the digest of each nonce that came with the token, so only its holder can add one.
+	// nonces holds the digests of used nonces, to reject replays. Only authenticated requests add
+	// to it.
 	nonces sync.Map
 }
 
@@ -38,9 +39,9 @@ func NewToken(terminal io.Writer) *Token {
 	return &Token{secret: credential.Hide(rand.Text()), terminal: terminal}
 }
 
-// PrintLink prints the link that unlocks the pages at addr, on which this process must be listening.
-// The token is in its fragment, which a browser sends to no server or proxy. It does not wait,
-// because a terminal can be stopped.
+// PrintLink prints the link that unlocks the pages at addr, on which this process must be
+// listening. The token is in the URL fragment, which a browser never sends. It prints in the
+// background, because a write to a paused terminal blocks.
 func (t *Token) PrintLink(addr net.Addr) {
 	if t == nil || t.terminal == nil {
 		return
@@ -66,8 +67,9 @@ func (t *Token) unlocks(r *http.Request, stateDir string) bool {
 	return ok && (own || command.Granted(stateDir, given))
 }
 
-// admit returns an error and its HTTP status unless r has the token, is not from another origin, and
-// is new. The token is no cookie, which a browser would also send to a strategy's port on this host.
+// admit returns an error and its HTTP status unless r has the token, is same-origin, and has an
+// unused nonce. The token is not a cookie, because a browser would also send a cookie to a
+// strategy's port on this host.
 func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 	nonce := r.Header.Get(nonceHeader)
 	switch {
@@ -116,7 +118,8 @@ func (p *Page) control(r *http.Request) (status int, _ command.Response) {
 	return http.StatusOK, response
 }
 
-// parseControl reads the request of a button. None can resume, or halt and so turn the stops off.
+// parseControl parses a button's request. It rejects resume, and also halt, which would turn the
+// stops off.
 func parseControl(body io.Reader) (command.Request, error) {
 	var in struct {
 		Action string `json:"action"`

@@ -15,8 +15,9 @@ type point struct {
 	equity fixed.Value
 }
 
-// curve is equity over time. It keeps its first point, and the last of each period. The periods double
-// whenever it is full. A chart can't serve for a sum, because its columns count ticks and not time.
+// curve is equity over time. It keeps its first point, and the last of each period. The period
+// doubles whenever the curve is full. Unlike charts, whose columns count ticks, curves can be
+// summed across agents.
 type curve struct {
 	points []point
 	shift  int // a period has 1<<shift ms

@@ -18,12 +18,13 @@ type money struct {
 	// Old names the age of the prices, if one is older than a minute.
 	Old   string `json:"old"`
 	Facts []fact `json:"facts"`
-	// Risk is the most that the daily limit still allows, and RiskNote says that.
+	// Risk is how much more may be lost within the daily limit. RiskNote is its caption.
 	Risk     string `json:"risk"`
 	RiskNote string `json:"riskNote"`
 	// Bars is empty if the limits are unknown or not set.
 	Bars []bar `json:"bars"`
-	// Gap says what the limits do not cover, and Warning that a position reserves too much.
+	// Gap tells how much a price gap could lose despite the limits. Warning is set if a position's
+	// reserve is too large.
 	Gap     string `json:"gap"`
 	Warning string `json:"warning"`
 }
@@ -35,7 +36,7 @@ type bar struct {
 	Reserved float64 `json:"reserved"`
 }
 
-// moneyOf returns the sums of some agents, of which there must be one.
+// moneyOf returns the totals of the agents in s, which must have at least one.
 func moneyOf(s *report.Summary, now time.Time) *money {
 	u := explain.UnitsOf(s.Agents[0].Market)
 	total := &s.Total

@@ -22,8 +22,8 @@ const (
 	// pastRecords is how far back the page reads the ledger after a start. That takes about a
 	// second of CPU time.
 	pastRecords = 10_000
-	// pastTradeRecords is how far back it reads the trades. Most records state no books, and so are not
-	// decoded.
+	// pastTradeRecords is how many records the page reads back for trades. It can be larger,
+	// because only the few records with books are decoded.
 	pastTradeRecords = 100_000
 	// MaxTrades is how many finished rows of trades are kept.
 	MaxTrades = 100
@@ -86,8 +86,7 @@ type Page struct {
 	}
 }
 
-// record is a record of the ledger. Without a kind it only signals that there are records before
-// it.
+// record is a ledger record. One without a kind is a marker that makes the page catch up to seq.
 type record struct {
 	seq  uint64
 	kind ledger.Kind

@@ -12,7 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-// latestTicks are shown one by one. All other ticks share the columns of the whole run.
+// The latest chart has a column for each of the last latestTicks ticks. The chart of the whole run
+// is merged into wholeColumns columns.
 const (
 	latestTicks  = 400
 	wholeColumns = 600
@@ -81,7 +82,7 @@ func (p *plots) mark(f fill) {
 	p.whole.Mark(f.ms, f.Order)
 }
 
-// intent remembers an order, whose reason its outcome lacks.
+// intent remembers an order, because its outcome record does not include the reason.
 func (p *plots) intent(a *core.Action) {
 	if a != nil {
 		p.action = *a
@@ -113,8 +114,8 @@ func (p *plots) outcome(ms int64, o *core.Outcome) {
 	}
 }
 
-// current returns the latest chart, after the strategy's history, or the whole one. It ends with the
-// price and the equity of s, and has the levels of its position.
+// current returns the chart of the whole run if whole is set, and otherwise the latest chart
+// preceded by history. It adds the price, equity and position levels of s.
 func (p *plots) current(whole bool, history []chart.Point, s *report.Status) *chart.Chart {
 	c := p.latest.After(history)
 	if whole {

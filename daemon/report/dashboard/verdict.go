@@ -14,8 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// This file holds the rule for whether the user must act. A fault is an alarm. A limit that works is
-// none, and nor is a pause that the user has ordered.
+// This file decides whether the user must act. A fault is an alarm. A limit that blocks buys as
+// intended is not, nor is a pause that the user has ordered.
 
 // level classifies a verdict. Only bad and warn are alarms.
 type level string
@@ -146,7 +146,8 @@ func trading(u explain.Units, r *v1alpha1.Report) string {
 	return "Trading. No position."
 }
 
-// withConcerns returns v, unless that is no alarm and r shows a fault that blocks no buy.
+// withConcerns turns v into a warning if r shows a fault that blocks no buy, such as a missing
+// exchange stop. An existing warning is kept.
 func withConcerns(v verdict, u explain.Units, r *v1alpha1.Report) verdict {
 	lacksStop := r.ExchangeStop != nil && !r.ExchangeStop.Open() && !r.OpenIntent
 	switch {

@@ -183,8 +183,8 @@ func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other)
 	return c
 }
 
-// why returns what the strategy said last, and when it is asked next. It leaves a block to the verdict.
-// The caller holds p.mu.
+// why returns the strategy's last signal, and when it is asked next. It omits blocks, which the
+// verdict shows. The caller holds p.mu.
 func (p *Page) why(s *report.Status) string {
 	var last string
 	switch {
@@ -237,8 +237,8 @@ func ledgerFacts(s *report.Status) []fact {
 		return nil
 	}
 	l := s.Report.Ledger
-	// A Lease does not show that an operator runs. The operator publishes its head to a daemon only
-	// while a report is missing or not accepted: see v1alpha1.Witnessed.
+	// The daemon can't tell whether an operator is running, even with a Lease. The operator sends
+	// it the witnessed head only while a report is missing or not accepted: see v1alpha1.Witnessed.
 	witness := "no known witness. Store this head elsewhere, and check the ledger against it with taud ledger verify"
 	if s.LeaseMarginMillis != nil {
 		witness = "the operator, if it is running and accepts the head. " +

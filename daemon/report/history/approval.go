@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// This file follows a pushed long that waits for approval. It stays in the tick that counted it, and
-// gets its final outcome when its request ends.
+// This file tracks a pushed long that waits for approval. The proposal stays listed under its
+// original tick, and its outcome is updated when the request ends.
 
 // waiting is the request that a pushed long has opened.
 type waiting struct {

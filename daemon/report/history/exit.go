@@ -9,8 +9,8 @@ import (
 // This file follows a pushed flat whose tick could not order the sell. At an exchange that is the usual
 // case, because the stop must be cancelled first.
 
-// followExit settles the waiting flat if t, the newest tick, ends its wait. It notes a flat of t that
-// has to wait.
+// followExit sets the pending flat's outcome if t, the newest tick, sells or has no position.
+// Otherwise it remembers a new flat in t whose sell is pending.
 func (l *Log) followExit(t *core.Tick) {
 	switch {
 	case t.Act != nil && t.Act.Side == core.Sell:
@@ -24,7 +24,8 @@ func (l *Log) followExit(t *core.Tick) {
 
 func waitsForSell(p Proposal) bool { return p.Outcome == ExitPending }
 
-// orderExit gives the newest tick a sell that a step has ordered for the waiting flat.
+// orderExit attaches to the newest tick a sell that an execution step has ordered for the pending
+// flat.
 func (l *Log) orderExit(seq uint64, sell *Order) {
 	if l.exiting == 0 {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// Untrusted is text that the daemon did not write. A sentence has its Ref in its place, so that a
-// language model can't take the text for the daemon's own words.
+// Untrusted is text that the daemon did not write. Messages contain its Ref instead of the text, so
+// that a language model can't mistake the text for the daemon's own words.
 type Untrusted struct {
 	Ref  string `json:"ref" jsonschema:"stands for the text in the other fields"`
 	From string `json:"from" jsonschema:"who wrote the text"`
@@ -37,8 +37,8 @@ func (q *Quotes) Add(from, text string) string {
 	return ref
 }
 
-// quoted returns a copy of t that has references in place of all untrusted text that explain shows.
-// With an inbox, only the daemon says why there is no proposal.
+// quoted returns a copy of t with references in place of all untrusted text that package explain
+// shows. With an inbox, Proposal.Missing is the daemon's own text, and is kept.
 func (q *Quotes) quoted(t *core.Tick, inbox bool) *core.Tick {
 	c := *t
 	c.Obs = t.Obs.Clone()

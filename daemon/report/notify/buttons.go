@@ -48,7 +48,7 @@ func (r *receiver) newButtons(ctx context.Context, n Notification) *buttons {
 	open, cancel := context.WithDeadline(ctx, n.expires)
 	b.cancel = cancel
 	b.listening.OnPanic = task.Supervisor(ctx)
-	// The receiver's endpoint belongs to its own goroutine.
+	// Use a separate endpoint, because only the receiver's goroutine may use r's.
 	e := &endpoint{Endpoint: r.Endpoint, client: r.client, log: r.log}
 	b.listening.Go(func() {
 		for open.Err() == nil {

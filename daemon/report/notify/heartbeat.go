@@ -11,11 +11,11 @@ import (
 // beatInterval is the least time between two heartbeats. It is half of Uptime Kuma's default.
 const beatInterval = 30 * time.Second
 
-// Heartbeats spaces the heartbeats of a process, so that agents with the same URL send one between
-// them. It is safe for concurrent use.
+// Heartbeats rate-limits the heartbeats of a process by URL, so that agents with the same URL send
+// only one per interval. It is safe for concurrent use.
 type Heartbeats struct {
-	// AllWork, if set, reports whether every agent of the process works. Otherwise no heartbeat is sent,
-	// because it would hide the one that does not.
+	// AllWork, if set, reports whether every agent of the process works. While it returns false no
+	// heartbeat is sent, so that a healthy agent can't mask a failed one.
 	AllWork func() bool
 
 	mu   sync.Mutex
@@ -40,7 +40,7 @@ func (h *Heartbeats) take(to *config.Endpoint) bool {
 	return true
 }
 
-// Share makes the agent one of several that have h and o in common.
+// Share makes n use h and o, which the agents of one process share.
 func (n *Notifier) Share(h *Heartbeats, o *Outages) {
 	if n != nil {
 		n.heartbeats = h

@@ -26,7 +26,8 @@ type narrator struct {
 	units explain.Units
 	// told holds the causes of the refusals since the last fill.
 	told []reason.Code
-	// refusal is the last of them in words, until the tick's report supplies the amounts.
+	// refusal describes the latest refusal. It is printed once the tick's report supplies the
+	// amounts.
 	refusal string
 	// toldSignal is set once the first signal has been told.
 	toldSignal bool
@@ -109,8 +110,8 @@ func (n *narrator) noteTick(e *loop.TickEvent) {
 	}
 }
 
-// tellFirstSignal shows that an agent works, although its next candle or proposal may be a day away.
-// It reports whether t was the tick for that.
+// tellFirstSignal prints the first signal, to show that the agent works even if its next candle or
+// proposal is a day away. It reports whether it did so for t.
 func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	if n.toldSignal || !t.Facts.Fresh.OK {
 		return false

@@ -19,7 +19,8 @@ import (
 //  3. A side effect is announced only if it outlasts its agent's symptoms by recoveryTime.
 
 const (
-	// sameCause is how long after an announcement an unconfirmed stop still belongs to it.
+	// An exchange stop that becomes unconfirmed within sameCause of an announced outage counts as
+	// part of that outage.
 	sameCause = time.Minute
 	// recoveryTime is longer than the longest pause between two preflights.
 	recoveryTime = 90 * time.Second
@@ -67,8 +68,8 @@ func warningsRole(all []core.Anomaly) (r role, isProblem bool) {
 	return symptom, isProblem
 }
 
-// Outages lets the agents of a process announce an outage once between them. The zero value is ready,
-// and safe for concurrent use.
+// Outages deduplicates outage notifications across the agents of a process. The zero value is
+// ready, and safe for concurrent use.
 type Outages struct {
 	mu sync.Mutex
 	// at is keyed by destination.
@@ -78,7 +79,7 @@ type Outages struct {
 // outage is what one receiver has been told about an outage.
 type outage struct {
 	affected map[*Notifier]bool
-	// announced is the finding that the owner believes to last, or zero.
+	// announced is the finding that was announced and has had no all-clear yet, or zero.
 	announced   finding
 	announcedAt time.Time
 	// send uses the queue of the agent sender, so that the all-clear can't overtake a problem whose
@@ -94,7 +95,7 @@ type sighting struct {
 	since time.Time
 }
 
-// lasted reports whether the symptom has outlasted its grace by then.
+// lasted reports whether the symptom's grace period has passed at the time by.
 func (s *sighting) lasted(by time.Time) bool { return by.Sub(s.since) >= s.grace }
 
 // observe takes an agent's current symptoms, and announces what they change.

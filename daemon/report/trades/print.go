@@ -132,7 +132,8 @@ func (l *List) money() func(fixed.Value) string {
 	return func(v fixed.Value) string { return Decimal(float(v), 10*float(largest)) }
 }
 
-// ExitLabel returns a Trade's Reason for people. CSV and JSON keep those that name a mechanism.
+// ExitLabel returns a Trade's Reason for display, with internal terms such as kernel reworded. CSV
+// and JSON keep the original.
 func ExitLabel(exit string) string {
 	switch exit {
 	case explain.Reason(reason.FailureEcho):

@@ -15,8 +15,9 @@ import (
 // whys are the strategy's reasons for the next entry and the next exit.
 type whys struct{ entry, exit string }
 
-// Decided takes a tick before the outcomes of its order. It reads Obs, Facts, Act and Request. A tick
-// that neither changes the books nor has a Request may be left out.
+// Decided notes the strategy's reasons in a tick. Call it before the outcomes of the tick's order.
+// It reads Obs, Facts, Act and Request. A tick that neither changes the books nor has a Request may
+// be left out.
 func (j *Journal) Decided(t *core.Tick) {
 	p := t.Obs.Proposal
 	if i := slices.IndexFunc(t.Obs.Pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {

@@ -40,8 +40,8 @@ func Do[T any](resource string, limit time.Duration, f func() (T, error)) (T, er
 		result, err = f()
 		return err
 	})
-	// The limit passes in several waits, so that a process that was suspended for longer still
-	// gives f time to return.
+	// The timeout is split into several waits, so that f still gets time to return after the
+	// process was suspended for longer than limit.
 	const waits = 4
 	for range waits {
 		select {

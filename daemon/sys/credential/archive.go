@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// The variables of a cloud role. The environment is the administrator's: an editor can't set that of
-// a pod with a Secret.
+// These environment variables configure a cloud role. They are trusted, because a TauDaemon's
+// editor can't set the environment of a pod that has a Secret.
 const (
-	// EnvRoleURL grants the role to the archives at or below a URL. A list of hosts would not do,
-	// because an editor's own bucket is on the same host.
+	// EnvRoleURL grants the role to the archives at or below a URL. A host allowlist would not be
+	// enough, because a TauDaemon's editor could use their own bucket on the same host.
 	EnvRoleURL = "TAUD_ARCHIVE_ROLE_URL"
 	// EnvWebIdentityToken and EnvPodIdentityToken name the file of the token that obtains the role.
 	EnvWebIdentityToken = "AWS_WEB_IDENTITY_TOKEN_FILE"
@@ -24,7 +24,8 @@ const (
 )
 
 // Archive is the content of an archive's Secret. The Secret itself names the host, so it needs no
-// allowed-hosts. That list would not protect it anyway: an editor's own bucket is on the same host.
+// allowed-hosts. That list would not help anyway, because an attacker's bucket can be on the same
+// host.
 type Archive struct {
 	URL, Region, AccessKeyID, SecretAccessKey, SessionToken, LedgerKey string
 	// UseRole reports that the Secret has no access key, and that the role is granted for URL.

@@ -150,7 +150,7 @@ type filler struct {
 	err  error
 }
 
-// fill returns the text with the values in that form.
+// fill replaces each $(KEY) in text with the key's value, encoded by form.
 func (f *filler) fill(text string, form func(string) string) string {
 	return inserted.ReplaceAllStringFunc(text, func(found string) string {
 		f.last = f.dir.File(found[len("$(") : len(found)-len(")")])

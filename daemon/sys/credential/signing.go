@@ -68,8 +68,8 @@ func parseSigningKey(text string) (key SigningKey, found string) {
 	return key, "a PEM block that is damaged, or of another type"
 }
 
-// isBareKey reports whether text is only the base64 of a PEM key. That of an Ed25519 key has 64
-// characters, like an HMAC secret.
+// isBareKey reports whether text is a PEM key's base64 without the BEGIN and END lines. For Ed25519
+// that has 64 characters, so it looks like an HMAC secret.
 func isBareKey(text string) bool {
 	der, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {

@@ -65,7 +65,8 @@ func (b SpendLimit) Daily() bool { return b.Key.has(MaxDailyBuys) }
 
 // allow implements Allow, and returns the limit of a day's buys.
 func (b SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
-	// An amount needs its markets. Otherwise an editor chooses what it is spent on.
+	// Any limit makes allowed-markets mandatory. Otherwise an editor of the manifest could spend
+	// the allowed amount on any coin.
 	if !b.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, b.Key.has) {
 		return unlimited, nil
 	}
@@ -179,8 +180,8 @@ func (b SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
 	return nil
 }
 
-// lockWait bounds the wait for the journal. So an agent that hangs in a write costs the others a buy,
-// and does not hang them too.
+// lockWait bounds the wait for the journal's lock. If an agent hangs while holding it, the others'
+// buys fail instead of hanging too.
 const lockWait = 2 * time.Second
 
 // lock excludes other agents from the journal until the file is closed, or the process ends.
@@ -198,8 +199,8 @@ func (b SpendLimit) lock() (*os.File, error) {
 	return nil, errors.Join(fmt.Errorf("%s is still locked after %v: %w", b.Journal, lockWait, err), f.Close())
 }
 
-// read returns the journal of a day. That of a later day still counts, so that setting the clock
-// back frees nothing.
+// read returns the journal of a day. A journal from a later day is returned too, so that setting
+// the clock back does not reset the limit.
 func (b SpendLimit) read(day time.Time) (journal, error) {
 	var j journal
 	text, err := os.ReadFile(b.Journal)

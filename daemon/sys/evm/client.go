@@ -118,7 +118,7 @@ type Client struct {
 func Dial(address string, secret credential.Dir) (*Client, error) {
 	u, err := url.Parse(address)
 	if !credential.IsKey(address) && (err != nil || u.Hostname() == "" || !credential.Private(address)) {
-		// It may be a key.
+		// The error omits the address, which may contain an API key.
 		return nil, errors.New("expected the https URL of a node (http on this machine only), found another text")
 	}
 	return &Client{url: address, secret: secret, http: &http.Client{

@@ -68,7 +68,7 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	case len(via) > maxRedirects:
 		return RedirectError(fmt.Sprintf("expected at most %d, found more", maxRedirects))
 	case next.URL.Host != first.Host:
-		// Its name may be a part of a credential.
+		// The error omits the host's name, which may contain part of a credential.
 		return RedirectError("expected the same host, found another one")
 	case first.Scheme == "https" && next.URL.Scheme != "https":
 		return RedirectError("expected https, found another scheme")

@@ -25,7 +25,7 @@ const EnvCADir = "TAUD_CA_DIR"
 // rereadPause is the least time between two reads of the folder.
 const rereadPause = 2 * time.Second
 
-// trust is the machine's root certificates, with those that a folder had at some time.
+// trust holds the machine's root certificates plus those in dir, as of readAt.
 type trust struct {
 	pool   *x509.CertPool
 	dir    string
@@ -112,12 +112,14 @@ func rereadRoots() {
 		return
 	}
 	if roots.CompareAndSwap(last, &trust{pool: last.pool, dir: last.dir, readAt: time.Now()}) {
-		// A folder that is half written leaves the old roots, and the request's error points to it.
+		// If the read fails, as during an update of the folder, the old roots stay. The request's
+		// own error mentions the folder.
 		_ = bounded.Run(last.dir, bounded.FileTime, func() error { return extendRoots(last.dir) })
 	}
 }
 
-// Transport is an http.RoundTripper that follows the root certificates. Create one with NewTransport.
+// Transport is an http.RoundTripper that picks up changed root certificates. Create one with
+// NewTransport.
 type Transport struct {
 	// Settings may be changed before the first request.
 	Settings *http.Transport
@@ -156,8 +158,8 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // CloseIdleConnections is that of http.Transport.
 func (t *Transport) CloseIdleConnections() { t.current().CloseIdleConnections() }
 
-// addCertificates adds the certificates of every file in a folder, as Kubernetes mounts a
-// ConfigMap: hidden names are its own.
+// addCertificates adds the certificates of every file in a folder. It skips hidden files, which
+// Kubernetes creates in a ConfigMap mount.
 func addCertificates(to *x509.CertPool, dir string) error {
 	files, err := filepath.Glob(filepath.Join(dir, "[^.]*"))
 	if err != nil || len(files) == 0 {

@@ -14,10 +14,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// warmEvery is the longest time between two calls of Once.Warm that keeps a connection open.
+// warmEvery is how often Once.Warm must be called to keep a connection open.
 const warmEvery = 5 * time.Second
 
-// renewAge leaves a second for the handshake before the last connection is too old.
+// renewAge is the idle time after which Warm replaces a connection. It leaves a second for the
+// handshake before the old one expires.
 const renewAge = orderIdleTimeout - warmEvery - time.Second
 
 // standby is a connection that was opened before it was needed. Like one of the transport's, it is
@@ -37,7 +38,7 @@ func (o *Once) Warm(server string) {
 		return
 	}
 	port := map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	// After a failure of any kind, the next request connects and reports it.
+	// A failure here is harmless: the next request opens its own connection, and reports any error.
 	report := func(p *task.PanicError) { fmt.Fprintf(os.Stderr, "%v\n%s", p, p.Stack) }
 	task.Go(report, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)

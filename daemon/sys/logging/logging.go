@@ -53,8 +53,8 @@ func Warn(l logr.Logger, message string, keysAndValues ...any) {
 	slog.New(logr.ToSlogHandler(l)).Warn(message, keysAndValues...)
 }
 
-// shareLog lets client-go write into the log. Its logger belongs to the whole process, and may not
-// change while client-go uses it.
+// shareLog sets klog's logger only once. That logger is global, and must not change while client-go
+// uses it.
 var shareLog sync.Once
 
 // SetDefault sends to l what libraries log through slog's default logger and through klog

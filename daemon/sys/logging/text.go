@@ -32,8 +32,8 @@ const narratedKey = "narrated"
 // shows its lines only at level debug, unless they are warnings or errors.
 func Narrated(l logr.Logger) logr.Logger { return l.WithValues(narratedKey, true) }
 
-// Sentence is a value that tells a trader all that its line does. Above level debug, a terminal shows
-// it in place of the message and the other values.
+// Sentence is a log value that restates the whole log line for a trader. Above level debug, a
+// terminal shows it in place of the message and the other values.
 type Sentence string
 
 // onlyAttrs drops what textHandler writes itself.

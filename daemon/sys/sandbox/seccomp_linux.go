@@ -17,7 +17,7 @@ const (
 	argsOffset = 16
 )
 
-// deniedCalls reach past Landlock whatever their arguments are.
+// deniedCalls are the system calls that bypass Landlock, whatever their arguments are.
 var deniedCalls = []uint32{
 	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD,
 	unix.SYS_PERF_EVENT_OPEN, unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR,
@@ -127,7 +127,8 @@ func socketFilter(r Rules, version int) filter {
 		f = append(f, deny(unix.SYS_SOCKET)...) // Landlock covers only TCP
 	}
 	if r.ExceptPort != 0 && version < sincePorts {
-		// A page on the dashboard's port could take the token from the user's browser.
+		// Otherwise the program could serve a fake page on the dashboard's port, and steal the
+		// token from the user's browser.
 		f = append(f, deny(unix.SYS_LISTEN)...)
 	}
 	return f
@@ -149,7 +150,8 @@ func signalFilter(version int) filter {
 		allowOnly(unix.SYS_RT_SIGQUEUEINFO, self),
 		allowOnly(unix.SYS_RT_TGSIGQUEUEINFO, self),
 		deny(unix.SYS_PIDFD_SEND_SIGNAL),
-		// While a child is left in the session, no thread of the daemon can get the ID self.
+		// Children must stay in the session. That keeps the PID self from being reused by a thread
+		// of the daemon, which they could then signal.
 		deny(unix.SYS_SETSID),
 		// A descriptor's owner gets a signal when it is ready.
 		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN),

@@ -115,7 +115,7 @@ func execute(from io.Reader, report io.Writer) error {
 	if err := gob.NewDecoder(from).Decode(&l); err != nil {
 		return fmt.Errorf("sandbox: reading the command: %w", err)
 	}
-	// This includes what the daemon itself has inherited.
+	// Close all non-standard descriptors on exec, including those that the daemon itself inherited.
 	if err := unix.CloseRange(launchFD, math.MaxUint32, unix.CLOSE_RANGE_CLOEXEC); err != nil {
 		return fmt.Errorf("sandbox: closing descriptors: %w", err)
 	}

@@ -28,7 +28,7 @@ func plain(err error) error {
 	return plainError{err, reword(err.Error(), err)}
 }
 
-// reword replaces in text what err and the errors below it have contributed.
+// reword removes from text the operation names of err and of every error that it wraps.
 func reword(text string, err error) string {
 	if own := withoutCall(err); own != "" {
 		text = strings.Replace(text, err.Error(), own, 1)

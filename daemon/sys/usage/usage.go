@@ -140,7 +140,8 @@ func NeedsOneOf(c *cobra.Command, flag string, others ...string) error {
 	return fmt.Errorf("missing --%s%s", strings.Join(others, " or --"), example(c))
 }
 
-// Advice is the key of a command's annotation that follows each suggestion of that command.
+// Advice is the key of a command annotation whose text is appended whenever that command is
+// suggested.
 const Advice = "advice"
 
 // unknownCommand suggests a command from anywhere in the tree, by its name or its SuggestFor. Those
@@ -184,7 +185,8 @@ var expected = map[string]string{
 func Expected(f *pflag.Flag) string { return expected[f.Value.Type()] }
 
 func flagError(c *cobra.Command, err error) error {
-	// The flag is one of the command that was meant.
+	// If an unknown subcommand precedes the flag, report that instead: the flag probably belongs to
+	// the intended command.
 	if before := c.Flags().Args(); c.HasSubCommands() && len(before) > 0 {
 		return unknownCommand(c, before[0])
 	}

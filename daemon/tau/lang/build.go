@@ -49,8 +49,8 @@ func (b *builder) isConst(id int) (uint64, bool) {
 	return n.value, n.kind == constant
 }
 
-// value builds the equation of output o. The memo is used for one equation only, because other
-// references may cancel in the next one.
+// value builds the equation of output o. It resets the memo, because which references cancel out
+// (as in x ^ x) differs between equations.
 func (b *builder) value(o int, e *expr) int {
 	b.memo = map[*expr]int{}
 	return b.expr(e, b.model.dead[o])

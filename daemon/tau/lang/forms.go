@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// This file holds the other ways in which people write a spec. One that means the same as the plain
-// form leaves no trace in the Spec, so the binary never sees it. The others are rejected by name.
+// This file handles alternative Tau syntax. Syntax that is equivalent to the plain form is dropped
+// while parsing, so the binary never sees it. Any other is rejected with an error that names it.
 
 const (
 	noQuantifiers = "the subset has no quantifiers: define each output by an equation"
@@ -30,7 +30,7 @@ var unsupported = map[string]string{
 // rejectWord fails if the current token is a word of Tau that the subset does not have.
 func (p *parser) rejectWord() {
 	if remedy, found := unsupported[p.tok.text]; found && p.tok.kind == tName {
-		// The line is not quoted unless the text is known to be a spec, because it could be a key.
+		// Quote the line only if the file is known to be a spec: it could be a credential.
 		err := p.src.errorf(p.tok.pos, "%v is not supported here: %s", p.tok, remedy)
 		if !p.begun {
 			err.Source = ""

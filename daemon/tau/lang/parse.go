@@ -57,7 +57,7 @@ func (p *parser) spec() (spec *Spec, err error) {
 		case nil:
 		case *Error:
 			if !p.begun {
-				// The file could be a key, so do not quote it.
+				// The file could be a credential, so do not quote it.
 				e = &Error{File: e.File, Pos: e.Pos,
 					Msg: `not a Tau spec: expected a declaration such as i1 : sbf := in file("i1.in"). or "always"`}
 			}

@@ -74,9 +74,9 @@ func (c *checker) cycle(path []int, to int) string {
 	return strings.Join(append(names, c.outputs[to].Name), " -> ")
 }
 
-// lookbacks computes how far the spec looks back, and how far it looks back at each output. Only
-// references that matter count. A reference that cancels must not look back further than all of
-// these. The binary drops it, so its first row would not be the one that the text shows.
+// lookbacks computes how far the spec looks back, overall and at each output. References that
+// cancel out do not count. It is an error if such a reference looks back further than all others:
+// the binary drops it, and would start at an earlier row than the text implies.
 func (c *checker) lookbacks(uses []*usage) {
 	c.depth = make([]int, len(c.outputs))
 	for _, u := range uses {
@@ -134,8 +134,8 @@ func (c *checker) initialValues(uses []*usage) {
 	}
 }
 
-// groups joins outputs that depend on each other at any time. It returns one output that stands for
-// each output's group. Inputs join no groups.
+// groups partitions the outputs into groups that reference each other, at any look-back. It returns
+// the representative of each output's group. Sharing an input does not join groups.
 func (c *checker) groups(uses []*usage) []int {
 	parent := make([]int, len(c.outputs))
 	for i := range parent {

@@ -191,7 +191,7 @@ func (c *child) fail(cause error) {
 	}
 }
 
-// err returns that reason, or nil while the process can be used.
+// err returns the cause that fail recorded, or nil while the process can be used.
 func (c *child) err() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,7 +18,8 @@ import (
 // Without Landlock it returns an error if Guard is set. Otherwise it only logs that the binary runs
 // unconfined.
 func (o *Options) startConfined(cmd *exec.Cmd) error {
-	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
+	// Grant access to Root as a whole. A path inside it could be a symlink to a credential, which a
+	// rule would expose.
 	own := []string{o.Root}
 	if o.Root == "" {
 		linked, _ := o.linkedFiles()

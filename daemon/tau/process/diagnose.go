@@ -59,7 +59,7 @@ func (o *Options) startError(err error, stderr string) error {
 }
 
 // missingLibrary names a library that the ELF headers require and our own search does not find, or
-// returns "". stderr only selects among those, because a loader provides some names itself.
+// returns "". stderr must name it too, because a loader provides some libraries itself.
 func (o *Options) missingLibrary(stderr string) string {
 	_, missing := o.linkedFiles()
 	i := slices.IndexFunc(missing, func(name string) bool { return strings.Contains(stderr, " "+name+":") })

@@ -103,8 +103,8 @@ func writeInputs(dir string, r *rendering, in []uint64) error {
 	return errors.Join(durable.SyncFolder(folder), durable.SyncFolder(dir))
 }
 
-// runToEnd waits for the process to exit. The binary exits at the end of its inputs. Only the
-// outputs show whether the tick worked. The remark explains a failure of the outputs.
+// runToEnd waits for the process to exit, which it does at the end of its inputs. Only the outputs
+// show whether the tick worked. remark describes the exit, for the error if they are invalid.
 func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline time.Time) (remark string, err error) {
 	commands := ""
 	if r.words {
@@ -169,9 +169,9 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 // maxOutput is the largest output file, in bytes. A row has at most 21.
 const maxOutput = 1 << 20
 
-// readOutput reads a file that the binary made. It could be a link to a credential, which would
-// then pass for a verdict. A named pipe would block the tick, and so the exit. The binary can replace
-// anything below RunDir, including dir.
+// readOutput reads an output file, which must be a regular file inside RunDir. The binary can
+// replace anything there, including dir. A symlink could make us read a credential as a verdict,
+// and a named pipe would block the tick and any sell.
 func (f *File) readOutput(dir, name string) ([]byte, error) {
 	root, err := os.OpenRoot(f.RunDir)
 	if err != nil {

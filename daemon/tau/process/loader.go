@@ -12,7 +12,8 @@ import (
 	"strings"
 )
 
-// libraryLinks is the folder, in that of a process, with a link to each library that it needs.
+// libraryLinks is the subfolder of a process's working directory that links to each library it
+// needs.
 const libraryLinks = "lib"
 
 const (
@@ -78,8 +79,9 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 	return []string{loader.path, "--library-path", strings.Join(search, ":"), filepath.Join(o.Root, program.path)}, nil
 }
 
-// linkedFiles returns the paths in Root, or on the host, of the binary's loader and libraries, and the
-// names of the libraries that were not found. All are ELF files, so a binary can't name a credential.
+// linkedFiles returns the paths in Root, or on the host, of the binary's loader and libraries, and
+// the names of the libraries that were not found. It returns only ELF files, so a binary can't gain
+// access to a credential by listing it as a library.
 func (o *Options) linkedFiles() (files, missing []string) {
 	at := *o
 	if at.Root == "" {

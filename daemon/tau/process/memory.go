@@ -6,7 +6,8 @@ import (
 	"os"
 )
 
-// ticksPerSample is how often a process's memory is read. The first sample leaves out its warm-up.
+// ticksPerSample is how often a process's memory is read. The first sample is the baseline, so
+// warm-up does not count as growth.
 const ticksPerSample = 16
 
 // memoryWatch samples the resident memory of a process, in bytes.

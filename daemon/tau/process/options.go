@@ -72,7 +72,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
-	// The processes have other working directories.
+	// Make the paths absolute, because the child processes run in other working directories.
 	var err error
 	if o.Root != "" {
 		o.Root, err = filepath.Abs(o.Root)

@@ -55,9 +55,9 @@ func Text(name string, src []byte) (string, error) {
 // render writes the spec so that it continues from state after its initial rows. Paths are relative
 // to the folder of the process: in/NAME and out/NAME.
 func render(spec *lang.Spec, info tau.Info, state []uint64) (*rendering, error) {
-	// An initial value may not be allowed: its group of outputs may look back less far than the
-	// spec, and would start too early. The checker finds that. Then only values other than 0 are
-	// written, and padLookback makes their groups look back as far as the spec.
+	// First try to write all initial values. The checker rejects one whose group of outputs looks
+	// back less far than the spec, because that group would start too early. In that case write
+	// only nonzero values, and let padLookback extend their groups' look-back.
 	r := newRendering(spec, info)
 	text := r.with(initialValues(info, state, false))
 	if _, err := lang.Validate("", []byte(text)); err == nil {
@@ -148,16 +148,16 @@ func (r *rendering) padLookback(info tau.Info, state []uint64) {
 		keeps[slot.Output] = keeps[slot.Output] || state[i] != 0
 	}
 	for _, s := range info.Outputs {
-		// Bit vectors are skipped: one in such a group could have no initial value, so no valid spec
-		// has one.
+		// Skip bit vectors. They need an initial value, which a group with a shorter look-back
+		// can't have, so no valid spec has one there.
 		if s.Bits == 0 && keeps[s.Name] && depth[s.Name] < r.k {
 			r.add("oh_"+s.Name, s.Bits, -1, fmt.Sprintf("%s[t-%d]", s.Name, r.k))
 		}
 	}
 }
 
-// initialValues writes o[k-back] = value for each slot of the state. sparse leaves out bits that
-// are 0 if they are 0 anyway. A bit vector always needs its value.
+// initialValues writes o[k-back] = value for each slot of the state. sparse omits one-bit outputs
+// whose slots are all 0, the default. A bit vector always needs its value.
 func initialValues(info tau.Info, state []uint64, sparse bool) (clauses []string) {
 	bits := map[string]int{}
 	keeps := map[string]bool{}

@@ -116,8 +116,8 @@ func (l *link) end() error {
 	return err
 }
 
-// Restore implements tau.Engine. A process cannot change its state, so after a Restore to another
-// state every Step fails.
+// Restore implements tau.Engine. A running process's state can't be set, so after a Restore to
+// another state every Step fails.
 func (s *Session) Restore(state []uint64) error {
 	if err := s.checkState(state); err != nil {
 		return fmt.Errorf("%s: restore: %w", s.info.SpecName, err)

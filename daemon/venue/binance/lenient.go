@@ -11,9 +11,9 @@ import (
 	sdk "github.com/adshao/go-binance/v2"
 )
 
-// This file holds the rule for a member of another type than the library expects, which would fail the
-// whole response. A number means the same with and without quotes. Any other such member counts as
-// missing, and whoever needs it must notice that.
+// This file repairs JSON members of an unexpected type, for which the library would reject the
+// whole response. Numbers are accepted with or without quotes. Any other mistyped member is
+// dropped, so callers must check for missing values.
 
 // responseTypes holds the type into which the library decodes each endpoint's response.
 var responseTypes = map[string]reflect.Type{
@@ -31,11 +31,12 @@ var responseTypes = map[string]reflect.Type{
 	"GET /sapi/v1/account/apiRestrictions": reflect.TypeFor[sdk.APIKeyPermission](),
 }
 
-// A missing member decodes as its zero value. For these, that would be a false statement.
+// A missing member decodes as its zero value, which would be misleading for these members.
 var (
-	// essential members make their object unreadable.
+	// essential lists the members without which their object is unreadable.
 	essential = []string{"asset", "enableWithdrawals"}
-	// grants count as true, so that the exchange's response to an order decides.
+	// grants lists permissions that default to true. If one is really lacking, the exchange rejects
+	// the order.
 	grants = []string{"canTrade", "isSpotTradingAllowed", "enableReading", "enableSpotAndMarginTrading"}
 )
 

@@ -19,7 +19,7 @@ const (
 	counterMax = 15
 	// counterDecay is the time in which the counter falls by 1, at 0.33 a second.
 	counterDecay = 3031 * time.Millisecond
-	// travel is allowed for a call that is counted before it is sent.
+	// travel is the transit time assumed for a call that saveCount counts before it is sent.
 	travel = time.Second
 	// searchCost is the cost of OpenOrders and ClosedOrders.
 	searchCost = 3
@@ -39,7 +39,7 @@ const (
 	whileFlat reserve = 2
 	// ordinary leaves room for the swap of an exit.
 	ordinary reserve = 3
-	// beforeMove is for a swap that no exit waits for. It leaves room for one that an exit does.
+	// beforeMove is for a swap that only moves the stop. It leaves enough calls for an exit's swap.
 	beforeMove = beforeCancel + ordinary
 	// repeated is for balances that are cached or have just failed, and for a search that cannot be
 	// conclusive yet. It also leaves room for the queries of an exit that waits for the stop.

@@ -8,12 +8,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// countFile passes the counter on to the next process. Its modification time is when the counter
-// reaches 0, so no crash can tear it. The zero value keeps nothing.
+// countFile passes the rate-limit counter on to the next process. The file's modification time is
+// when the counter reaches 0, so a crash can't leave a partial write. The zero value saves nothing.
 type countFile struct {
 	path    string
 	writing *task.Future[error]
-	// inherited is true from taking over a count until the first wait for a buy's room.
+	// inherited is true from loading an earlier process's count until the first AwaitRoom for a
+	// buy.
 	inherited bool
 }
 

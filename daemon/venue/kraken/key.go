@@ -29,10 +29,11 @@ import (
 const MarketsPerKey = 5
 
 const (
-	// readTurn and orderTurn are when a turn lapses. An order that is overtaken can't be repeated.
+	// readTurn and orderTurn limit how long a request has the key to itself. Orders get longer,
+	// because one overtaken by a higher nonce is rejected and never retried.
 	readTurn  = time.Second
 	orderTurn = 2 * time.Second
-	// freshAge is the age of a response that serves an exit, and flatAge of one that serves a preflight.
+	// freshAge is the maximum age of a cached response for an exit, and flatAge for a preflight.
 	freshAge = time.Second
 	flatAge  = 2 * time.Minute
 	// routineReserve is for a read that an older response can serve.
@@ -90,7 +91,8 @@ func (v *Venue) Share(k *Key) {
 
 var _ venue.Pacer = (*Venue)(nil)
 
-// AwaitRoom implements venue.Pacer. A buy reads its status, the balances and its stop's status.
+// AwaitRoom implements venue.Pacer. A buy needs three calls: its status, the balances and its
+// stop's status.
 func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 	c := v.driver.client
 	if !preflight && !c.shared() && !c.countFile.inherited {
@@ -117,7 +119,7 @@ func (c *client) shared() bool { return c.key != nil }
 // mayRead reports whether a read is worth trying. On a shared key it may need no call.
 func (c *client) mayRead(keep reserve) bool { return c.shared() || c.allows(1, keep) }
 
-// needing sets the need of the reads until restore is called.
+// needing sets c.need, which applies to all reads until restore is called.
 func (c *client) needing(n need) (restore func()) {
 	before := c.need
 	c.need = n
@@ -133,10 +135,11 @@ func (c *client) withKey(f func(*Key)) {
 	}
 }
 
-// outdate keeps all responses so far from this market.
+// outdate invalidates all cached responses for this market. Other markets may still use them.
 func (c *client) outdate() { c.withKey(func(k *Key) { k.changedAt[c.pair] = c.now() }) }
 
-// claimRoom makes the reads with that need give way for claimTime.
+// claimRoom lowers the priority of all markets' reads with that need for claimTime, to save calls
+// for an exit.
 func (c *client) claimRoom(from need) { c.withKey(func(k *Key) { k.claimedAt[from] = c.now() }) }
 
 func (c *client) givesWay() (claimed bool) {
@@ -164,7 +167,7 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 	patience := counterDecay
 	if c.need == flat {
 		keep = ordinary // another market may need an exit
-		// Two reads in a row may wait, with no request between them to show progress.
+		// Halve the wait: two reads in a row may wait, and the agent must not look hung.
 		patience = longestAwait / 2
 	}
 	if c.need == routine && c.givesWay() { // an exit can do without it
@@ -185,7 +188,8 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 	}
 }
 
-// inTurn calls send in a turn that lapses after longest.
+// inTurn waits for exclusive use of the key, and calls send. It releases the key after longest,
+// even if send still runs.
 func (c *client) inTurn(ctx context.Context, longest time.Duration, send func() *failure) *failure {
 	turn := c.key.turn
 	select {
@@ -219,7 +223,8 @@ func (c *client) lastResponse(method string, form url.Values) (body []byte) {
 	return body
 }
 
-// readForAll makes a read, unless an earlier turn has made it, and keeps the response.
+// readForAll makes a read and caches the response for all markets, unless a usable one is cached by
+// now.
 func (c *client) readForAll(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
 	if body := c.lastResponse(method, form); body != nil {
 		return decode(body, into)

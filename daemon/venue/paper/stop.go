@@ -66,7 +66,7 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 func (v *Venue) Restore(o venue.Order) {
 	known := &order{Order: o, scenario: scenario{part: fixed.BpsScale}, result: core.Pending, due: never, known: never}
 	if o.Booked.Qty > 0 {
-		// Never reported again.
+		// A placeholder for the booked fills, which are not reported again.
 		known.fills = []core.Fill{{Qty: o.Booked.Qty}}
 		known.filled = o.Booked.Qty
 	}

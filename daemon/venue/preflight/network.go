@@ -10,15 +10,16 @@ import (
 )
 
 const (
-	// exitRequests is about how many requests in a row lead from a fall to its sell on an exchange, and
-	// swapRequests how many more an exchange stop needs. The simulation compares them with real exits.
+	// exitRequests is about how many sequential requests lie between a price drop and the sell, and
+	// swapRequests how many more an exchange stop adds. The simulation compares them with real
+	// exits.
 	exitRequests = 5
 	swapRequests = 5
 	// slowRoundTrip is where the requests of a tick or a swap no longer fit well into the default deadline.
 	slowRoundTrip = 750 * time.Millisecond
 )
 
-// requests is what the preflight's requests have shown of the network.
+// requests holds the network measurements of the preflight's requests.
 type requests struct {
 	mu sync.Mutex
 	// took has the duration of each that got a response.

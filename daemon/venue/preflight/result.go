@@ -36,7 +36,8 @@ func (r Result) Has(v Verdict) bool {
 	return slices.ContainsFunc(r, func(c Check) bool { return c.Verdict == v })
 }
 
-// WithBalance returns r without the warnings that this quote balance ends. It does not change r.
+// WithBalance returns r without the low-cash warnings that this quote balance resolves. It does not
+// change r.
 func (r Result) WithBalance(quote fixed.Value) Result {
 	ended := func(c Check) bool { return c.Need > 0 && !fallsShort(quote, c.Need) }
 	if !slices.ContainsFunc(r, ended) {

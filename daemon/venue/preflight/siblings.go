@@ -10,9 +10,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Siblings returns the file's other agents that may trade on the account with that ID, which is "" if
-// unknown. It is called after the balances were read. An intent precedes its order, so the states
-// then include every buy that the balances do.
+// Siblings returns the file's other agents that may trade on the account with that ID, which is ""
+// if unknown. It is called after the balances were read. Intents are recorded before orders are
+// submitted, so the siblings' states include every buy that the balances reflect.
 type Siblings func(ctx context.Context, accountID string) []Sibling
 
 // Sibling is another agent that spends the same quote balance.
@@ -21,12 +21,13 @@ type Sibling struct {
 	Params     *core.Params
 	// State is nil if its ledger can't be read.
 	State *core.State
-	// Unconfirmed is set while it has another key, whose account is not known yet. Its cash does
-	// not count then. Its own preflight counts both, if the account is the same.
+	// Unconfirmed is set while the sibling uses another key, whose account is not known yet. Its
+	// cash is then not counted. If the account is the same, the sibling's own preflight counts both
+	// agents.
 	Unconfirmed bool
 }
 
-// cash returns what the quote balance must have for the sibling. An open buy may have been paid.
+// cash returns the sibling's share of the quote balance, less an open buy, which may be paid for.
 func (s *Sibling) cash() fixed.Value {
 	cash := s.State.CashWith(s.Params.Capital)
 	if open := s.State.Open; open != nil && open.Side == core.Buy {
@@ -36,7 +37,8 @@ func (s *Sibling) cash() fixed.Value {
 	return max(cash, 0)
 }
 
-// siblings fails if the agent's fees would spend the coins of another, and warns if they lack cash.
+// siblings fails if this agent's fees are paid in a sibling's coin. It warns if the balance is
+// below the agents' combined cash.
 func (r *run) siblings(all []Sibling, balance fixed.Value, fee venue.Fee) {
 	const name = "shared balance"
 	if len(all) == 0 {
@@ -74,6 +76,6 @@ func (r *run) siblings(all []Sibling, balance fixed.Value, fee venue.Fee) {
 	}
 }
 
-// fallsShort reports whether a balance lacks more of the cash than the venue's rounding, or fees in
-// another asset, can explain.
+// fallsShort reports whether balance is more than 0.1 % below cash. The tolerance covers the
+// venue's rounding, and fees in another asset.
 func fallsShort(balance, cash fixed.Value) bool { return balance < cash-cash/1000 }

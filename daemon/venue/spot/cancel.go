@@ -54,8 +54,8 @@ func notCancelled(s venue.OrderStatus, why error) venue.OrderStatus {
 	return s
 }
 
-// prepareSwap does all that precedes the cancel of a stop, and reports whether the cancel may follow.
-// The status is for the case that it may not.
+// prepareSwap runs the checks before a stop is cancelled, and reports whether the cancel may
+// follow. If not, status is what Cancel returns.
 func (e *Engine) prepareSwap(ctx context.Context, stop venue.Order) (status venue.OrderStatus, ready bool) {
 	need := Move
 	if stop.Urgent {
@@ -98,8 +98,9 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 	sell := venue.Order{Action: stop.Action}
 	sell.Trigger = 0
 	sell.Qty = max(stop.Qty-stop.Booked.Qty, m.Lot.Step)
-	// The stop holds the coins and one of the account's open orders. What is below the minimum is dust.
-	// After a gap, the stop's limit may be outside the price band, unlike the sell's.
+	// Some rejections are expected. The stop still locks the coins and an open-order slot, and a
+	// quantity below the minimum is dust. After a gap, the stop's limit, used here, may be outside
+	// the price band, unlike the real sell's.
 	if f := e.validate(ctx, sell); f != nil && f.Kind != NoFunds && f.Kind != OutOfBounds {
 		return fmt.Errorf("the exchange did not validate a sell: %w", f)
 	}

@@ -15,9 +15,9 @@ import (
 // feeTimeout is how long an executed order waits for its fee, and blocks other orders.
 const feeTimeout = 3 * venue.ListsLag
 
-// withFill adds to a status of the live order what was executed beyond o.Booked. A fee that stays
-// unknown for feeTimeout is estimated, so that the coins get their stop. The rest of an exit does not
-// wait for it.
+// withFill adds to the live order's status what was executed beyond o.Booked. A fee that stays
+// unknown for feeTimeout is estimated, so that bought coins get their stop. A partly filled sell's
+// fee is estimated at once, so that the rest can be sold.
 func (e *Engine) withFill(
 	ctx context.Context, o venue.Order, r *Report, executed fixed.Value, status venue.OrderStatus,
 ) venue.OrderStatus {

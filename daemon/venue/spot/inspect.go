@@ -7,7 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// validationID is the client order ID of a test sell. That of a real order is a hash.
+// validationID is the client order ID of a test sell. Real IDs are hashes, so none collides with
+// it.
 const validationID = "00000000000040008000000000000002"
 
 // Fact returns the fact of a request's result.

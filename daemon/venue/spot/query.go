@@ -55,8 +55,9 @@ func (e *Engine) status(ctx context.Context, o venue.Order, need Need) venue.Ord
 	}
 }
 
-// inconclusive returns the status of an order that a later query will settle. An immediate-or-cancel
-// order stays pending. For a stop, that would mean that it rests.
+// inconclusive returns the status of an order that a later query will settle. That is Pending for
+// an immediate-or-cancel order, but Ambiguous for a stop, where Pending would confirm that it
+// rests.
 func inconclusive(o venue.Order, why string) venue.OrderStatus {
 	if o.Trigger > 0 {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}

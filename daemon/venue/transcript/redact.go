@@ -195,7 +195,8 @@ func (f *filter) value(name string, v any, ours bool, depth int) any {
 	return blank(v)
 }
 
-// holdsScalar is false where a bare number or name would be of unknown meaning.
+// holdsScalar reports whether a plain number or string may be kept under this name. It is false for
+// containers and messages.
 func holdsScalar(name string) bool {
 	return !slices.Contains([]string{"", "result", "balances", "open", "closed", "fees"}, name) &&
 		!slices.Contains(messages, name)

@@ -34,7 +34,7 @@ type Market struct {
 // Call is one call of the venue.
 type Call struct {
 	Step string `json:"step,omitempty"`
-	// Client counts the venue values from 0. Each begins with no knowledge, as after a restart.
+	// Client numbers the venue instances from 0. Each starts with empty state, as after a restart.
 	Client int `json:"client,omitempty"`
 	// Method is empty for a request of a method whose result is not recorded.
 	Method string `json:"method,omitempty"`
@@ -158,7 +158,7 @@ func (t *Transcript) Tap(m Market, clock venue.Clock, scope func() Scope) *Tap {
 	return &Tap{to: t, client: t.taps - 1, clock: clock, scope: scope}
 }
 
-// begin starts a call, unless another one has made it. The returned function ends it.
+// begin starts recording a call, unless it is nested in another. The returned function ends it.
 func (p *Tap) begin(method string, setResult func(*Call)) func() {
 	if p == nil || p.call != nil {
 		return func() {}

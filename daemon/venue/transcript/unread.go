@@ -83,7 +83,7 @@ func (c *Call) problem() string {
 	return digits.ReplaceAllString(why, "")
 }
 
-// outage reports whether there was nothing to read.
+// outage reports whether the request got no response, or a server error.
 func (r Request) outage() bool { return r.Status == 0 || r.Status >= http.StatusInternalServerError }
 
 func (u *unread) add(m Market, c Call) {

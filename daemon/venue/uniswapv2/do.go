@@ -126,7 +126,8 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 	if err := v.current(head); err != nil {
 		return err
 	}
-	// A correction must not outlast the error that it corrects, or the order could outlive the Lease.
+	// The deadline was extended by the chain's lead over our clock. If that lead has shrunk, the
+	// order could execute after the Lease expires.
 	ahead := time.Duration(m.ahead) * time.Second
 	if m.deadline != 0 && ahead > 0 && v.age(head)+ahead > 2*v.blockTime {
 		return fmt.Errorf("expected the chain %v ahead of our clock, as in the ticket, found %v: the clock was set, "+

@@ -13,8 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// fallbackGas marks the gas limit of a fallback exit. So its transaction differs from that of any
-// other order with the same quantity, limit and deadline.
+// fallbackGas is added to the gas limit of a fallback exit. So its transaction differs from that of
+// any other order with the same quantity, limit and deadline.
 const fallbackGas = 1
 
 // Next implements venue.ResendTokens. It returns the ticket for a fallback exit submitted after o,

@@ -40,8 +40,8 @@ type Feed struct {
 	seen int64
 	// retry is the last pause, or 0 after a success. Only the polling goroutine uses it.
 	retry time.Duration
-	// series is set if the feed is of a further series. pending then keeps its recent candles, which
-	// the polling goroutine resamples from fetched.
+	// series is set if the feed serves an entry of strategy.series. pending then keeps its recent
+	// candles, which the polling goroutine resamples from fetched.
 	series  *config.Series
 	fetched []candle.Candle
 
@@ -174,12 +174,13 @@ func (f *Feed) Ready() bool {
 	return f.ready()
 }
 
-// ready holds the warm-up back after a restart within a candle, until the next one closes.
+// ready reports whether a candle is pending that no earlier run has seen. So after a restart, the
+// warm-up waits until the next candle closes.
 func (f *Feed) ready() bool { return len(f.pending) > 0 && f.newest > f.seen }
 
 // Closed returns the candles since its last call. The newest is stale if it closed more than an
-// interval before ms, or a tenth of that if it closed before the start: no backtest enters so late.
-// An overdue candle is reported once an interval, however many ticks there are.
+// interval before ms, because no backtest buys that late. If it closed before the feed started, the
+// limit is a tenth of that. An overdue candle is reported once per interval.
 func (f *Feed) Closed(ms int64) (closed []candle.Candle, stale bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -119,8 +119,8 @@ func bitstampRows(body []byte) (rows []row, _ error) {
 	return rows, nil
 }
 
-// krakenRows decodes a result that has the member last, and one under Kraken's own name for the
-// pair. Errors come with the status 200.
+// krakenRows decodes Kraken's response, whose result has two keys: "last", and Kraken's own name
+// for the pair. Errors come with HTTP status 200.
 func krakenRows(body []byte) ([]row, error) {
 	var response struct {
 		Error  []string

@@ -173,8 +173,8 @@ func (s *Stream) setQuote(q guard.Quote, f *Failure, received bool) {
 	}
 }
 
-// lost handles the end of a connection. If something had arrived on it, the first failure is
-// ignored.
+// lost handles the end of a connection. It keeps the last quote if this connection delivered
+// anything, and otherwise replaces it with the failure.
 func (s *Stream) lost(f *Failure) {
 	s.mu.Lock()
 	received := s.received

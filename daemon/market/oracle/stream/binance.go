@@ -10,7 +10,7 @@ import (
 )
 
 // binance reads the stream bookTicker of https://developers.binance.com/docs/binance-spot-api-docs.
-// That has no time, so the one-second candles date it.
+// Its messages have no timestamp, so the one-second candles supply it.
 func binance(base, quote string) protocol {
 	name := strings.ToLower(base + quote)
 	return protocol{

@@ -19,8 +19,8 @@ import (
 // MaxLag is how far a feed may be behind, by silence or by delay. Heartbeats come once a second.
 const MaxLag = 3 * time.Second
 
-// What happens after so many seconds without a usable price. A feed that has lost its prices but not
-// its heartbeats looks like a quiet market.
+// These are timeouts, in seconds without a usable price. Heartbeats alone can't distinguish a
+// broken feed from a quiet market.
 const (
 	renewAfter = 8  // the subscription is renewed, where that brings a snapshot
 	doubtAfter = 10 // heartbeats no longer date the price
@@ -116,8 +116,8 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 	}
 }
 
-// write sends all that the client sends, and counts the seconds in quiet. It returns why the
-// connection must end.
+// write sends the subscriptions and pings, and increments quiet, the seconds without a usable
+// price. It returns why the connection must end.
 func (p *protocol) write(ctx context.Context, socket *remote.Socket, quiet *atomic.Int64) error {
 	send := func(messages ...string) {
 		ctx, cancel := context.WithTimeout(ctx, MaxLag)

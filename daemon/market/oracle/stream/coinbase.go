@@ -27,7 +27,8 @@ func coinbase(base, quote string) protocol {
 	return protocol{
 		subscribe: `{"type":"subscribe","channels":["level2_batch","heartbeat"],"product_ids":[` +
 			quoted(b.product) + `]}`,
-		// Coinbase allows an address eight connections a second.
+		// Spread the reconnects widely, because Coinbase allows eight connections a second per IP
+		// address.
 		spread:   20 * time.Second,
 		maxBytes: maxSnapshotBytes, parse: b.parse,
 	}
@@ -111,8 +112,8 @@ func (b *coinbaseBook) top(timeMS int64) (message, *remote.Failure) {
 	return message{hasPrice: true, bid: b.bids.best(), ask: -b.asks.best(), timeMS: timeMS, sequence: timeMS}, nil
 }
 
-// level is the price of a level. It is zero if the price is too large for an amount: people leave
-// such asks in a book.
+// level is a price in the order book. It is zero if it overflows fixed.Value: real books contain
+// such asks.
 type level fixed.Value
 
 func (l *level) UnmarshalJSON(data []byte) (err error) {

@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 )
 
-// kraken reads the ticker channel of https://docs.kraken.com/api/docs/websocket-v2/ticker. Without
-// the trigger bbo, that would follow only trades.
+// kraken reads the ticker channel of https://docs.kraken.com/api/docs/websocket-v2/ticker. The
+// trigger bbo (best bid and offer) makes it update on quotes, not only on trades.
 func kraken(base, quote string) protocol {
 	p := &krakenParser{symbol: base + "/" + quote}
 	params := `"params":{"channel":"ticker","event_trigger":"bbo","symbol":[` + quoted(p.symbol) + `]}}`
@@ -17,7 +17,8 @@ func kraken(base, quote string) protocol {
 		subscribe:   `{"method":"subscribe",` + params,
 		unsubscribe: `{"method":"unsubscribe",` + params,
 		ping:        `{"method":"ping"}`,
-		// Kraken allows an address one poll a second, so a fleet must be back before it would poll.
+		// Reconnect quickly, before agents fall back to polling: Kraken allows one poll a second
+		// per IP address.
 		spread:   time.Second,
 		maxBytes: remote.MaxDocumentBytes,
 		parse:    p.parse,
@@ -26,7 +27,8 @@ func kraken(base, quote string) protocol {
 
 type krakenParser struct {
 	symbol string
-	// responses counts those since the subscription last sent something.
+	// responses counts the pongs and subscribe responses since the last heartbeat or ticker
+	// message.
 	responses int
 }
 
@@ -47,7 +49,8 @@ func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 	case m.Error != "":
 		return message{}, errRejected
 	case m.Method == "pong" || m.Method == "subscribe":
-		// A heartbeat has no time, and a response needs no subscription. So it takes both.
+		// Heartbeats have no timestamp, and pongs arrive even without a subscription. So use a
+		// response's time only shortly after a heartbeat or ticker message.
 		p.responses++
 		if p.responses <= 2 {
 			return message{timeMS: int64(m.TimeOut)}, nil

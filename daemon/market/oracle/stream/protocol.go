@@ -23,7 +23,8 @@ type protocol struct {
 	unsubscribe string
 	// ping, if set, is sent once a second.
 	ping string
-	// spread is the time over which agents reconnect that were disconnected together.
+	// spread is the window over which reconnects are randomized, so that agents do not all
+	// reconnect at once.
 	spread   time.Duration
 	maxBytes int64
 	// parse returns a zero message for one that it does not know, because exchanges add new kinds.

@@ -71,7 +71,8 @@ func (k kraken) respond(s *Server, c *client, request []byte) {
 	}
 }
 
-// update sends nothing without the trigger bbo, because nobody trades here.
+// update sends only to clients with the trigger bbo. The default trigger is a trade, and this fake
+// has none.
 func (k kraken) update(s *Server, c *client) {
 	if c.channels["bbo"] {
 		k.send(s, c, "update")

@@ -98,7 +98,8 @@ type State struct {
 	Log []string
 
 	minute, tenSeconds, trades int64
-	// first is the account's first symbol, which counts the requests of all. Only it has symbols.
+	// first is the account's first symbol, which holds the shared rate-limit counters. symbols is
+	// set only there.
 	first   *State
 	symbols []*State
 }

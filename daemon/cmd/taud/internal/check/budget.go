@@ -74,8 +74,8 @@ func LargestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	return lines
 }
 
-// cutClause returns what the loss limits make of the order size, as a clause to append. It is empty
-// unless they are known to cut it. full and known are as from fullWorth.
+// cutClause returns a clause to append, with the size to which the loss limits cut a buy. It is
+// empty unless they are known to cut it. full and known are as from fullWorth.
 func cutClause(c *config.Config, full fixed.Value, known bool) string {
 	fit := CutWorth(&c.Params, full)
 	if !known || fit == full {
@@ -84,7 +84,8 @@ func cutClause(c *config.Config, full fixed.Value, known bool) string {
 	return "; the loss limits cut it to about " + UnitsOf(c).Money(fit.String())
 }
 
-// tighterAmount returns the field of the amount that sizes a buy while nothing is lost.
+// tighterAmount returns the field name of the lower loss limit, which sizes a buy while nothing is
+// lost.
 func tighterAmount(p *core.Params) string {
 	if p.Budget.Total < p.Budget.PerDay {
 		return "risk.maxTotalLoss"
@@ -92,7 +93,8 @@ func tighterAmount(p *core.Params) string {
 	return "risk.maxLossPerDay"
 }
 
-// drawdownOrTotal describes which of the two limits a loss from the capital reaches first.
+// drawdownOrTotal describes whether a loss reaches the drawdown limit or the total loss limit
+// first.
 func drawdownOrTotal(c *config.Config) string {
 	p := &c.Params
 	drawdown, _ := p.Capital.MulBps(p.Risk.MaxDrawdownBps, fixed.Floor) // a fraction cannot overflow

@@ -20,8 +20,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 )
 
-// meaning describes what the configuration does, as pairs of a topic and a text. used follows the
-// loss limits.
+// meaning describes what the configuration does, as pairs of a topic and a text. The lines in used
+// are inserted after the loss limits.
 func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string {
 	c := s.Config
 	u := UnitsOf(s.Config)

@@ -31,7 +31,8 @@ func checkTrade(
 	if len(setups) != 1 {
 		return fmt.Errorf("--trade: expected one agent, found %d; choose one with --agent", len(setups))
 	}
-	// A closed terminal, or a tee that Ctrl-C has ended, must not kill the process while it has coins.
+	// Survive a closed terminal (SIGHUP) or pipe (SIGPIPE), so that the rehearsal can still sell
+	// its coins.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGHUP)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)

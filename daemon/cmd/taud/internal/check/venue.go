@@ -67,7 +67,7 @@ func checkVenues(ctx context.Context, p *terminal.Printer, setups []*agent.Setup
 	return printPassed(p, setups[0].Config, all)
 }
 
-// passedByAll returns the names of the checks that have no other verdict, each once.
+// passedByAll returns the names of the checks that passed wherever they ran, each once.
 func passedByAll(all preflight.Result) (names []string) {
 	for _, c := range all {
 		differs := func(other preflight.Check) bool { return other.Name == c.Name && other.Verdict != preflight.Pass }

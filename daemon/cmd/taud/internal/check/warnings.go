@@ -16,7 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
-// Exchanges reject smaller orders, even of the most expensive coin and even if they are paid in it.
+// The smallest plausible quantity and notional of an order. Exchanges reject less, even if the base
+// or the quote is the most expensive coin.
 const (
 	leastQuantity = fixed.Value(fixed.Scale / 100_000)
 	leastWorth    = fixed.Value(fixed.Scale / 10_000)

@@ -17,7 +17,7 @@ import (
 // JSONLines is the annotation of a command whose --json is a stream of records.
 const JSONLines = "json-lines"
 
-// ListsAgents reports whether a command must print such a document.
+// ListsAgents reports whether a command must print its JSON as one document that lists its agents.
 func ListsAgents(c *cobra.Command) bool {
 	asJSON, _ := c.Flags().GetBool("json") // Not every command has the flag.
 	return asJSON && c.Annotations[JSONLines] == "" && !state.InPod()

@@ -44,8 +44,9 @@ func (a *AgentFlags) EachLedger(f func(*state.Agent) error) error {
 // A command without another argument runs for each agent of the file.
 func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlags).onLedger(c, n, at) }
 
-// OnLedgers is onLedger for a command that adds up. Without LEDGER it calls sum instead of RunE, for
-// several ledgers and for JSON, whose shape must not depend on their number.
+// OnLedgers is onLedger for a command that sums the results of agents. Without LEDGER it calls sum
+// instead of RunE if there are several ledgers, or for JSON, whose shape must not depend on their
+// number.
 func (a *AgentFlags) OnLedgers(
 	c *cobra.Command, sum func(c *cobra.Command, named, others []*state.Agent) error,
 ) *cobra.Command {
@@ -131,7 +132,7 @@ func (a *AgentFlags) WithStrays(c *cobra.Command, err error, except string) erro
 	return err
 }
 
-// NoteIdle names the result of idle in one line, which ends with more.
+// NoteIdle prints one line that names the idle agents (see state.Selector.Idle), followed by more.
 func NoteIdle(c *cobra.Command, idle []*state.Agent, more string) {
 	var names []string
 	for _, each := range idle {

@@ -116,8 +116,8 @@ func (v startingVenue) setIn(text []byte) []byte {
 	return withSetting(text, "feeBpsSell", strconv.Itoa(v.feeBps))
 }
 
-// pace returns the template of the example strategy with candles that its fees allow. It makes a round
-// trip in about 90 candles. Each interval is the shortest at which a year of those costs less than a
+// pace sets the example strategy's candle interval to suit the venue's fees. The strategy trades
+// about once in 90 candles. Each interval is the shortest at which a year's fees are less than a
 // third of the total loss limit.
 func (v startingVenue) pace(text []byte) []byte {
 	switch {
@@ -186,7 +186,8 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	return forMarkets(text, a.markets)
 }
 
-// scaled returns the file's amounts. One without a flag keeps the template's proportion.
+// scaled returns the file's capital and loss limits. A limit without a flag is scaled in the
+// template's proportion.
 func (a *accountFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
 	sums.Capital = cmp.Or(a.capital, template.Capital)
 	sums.PerDay, err = fixed.MulDiv(sums.Capital, template.PerDay, template.Capital, fixed.Floor)

@@ -131,7 +131,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	}
 	size := check.LargestBuy(cfg, check.FullWorthAtAnyPrice(&cfg.Params), true)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
-	// With several markets or series, that prints the flags for their backtest.
+	// Suggest taud download, which prints the backtest's flags if there are several markets or
+	// series.
 	return printNextStep(out, filepath.Join(dir, cli.DefaultManifest), "download")
 }
 
@@ -180,7 +181,8 @@ func (f *freqtradeFlags) locate(ctx context.Context, scratch string) error {
 			return err
 		}
 	}
-	// freqtrade's setup script leaves the package in its checkout, which the sandbox does not know.
+	// freqtrade's setup script installs the package in its checkout. Find that folder, so that the
+	// sandbox can allow it.
 	const find = `import importlib.util as u; s = u.find_spec("freqtrade"); print(s and s.origin or "", end="")`
 	cmd := exec.CommandContext(ctx, f.Python, "-c", find)
 	cmd.Dir = scratch
@@ -218,8 +220,8 @@ func (f *freqtradeFlags) describe(
 	program := strategy.Program{
 		Command: []string{f.Python, adapter, "--describe", f.path, f.class}, Dir: folder, Env: env,
 		Timeout: describeTimeout, Log: logr.Discard(), Stderr: stderr, Network: f.allowNetwork,
-		// With anything private in the folder, only its modules are readable. freqtrade's config.json,
-		// which has the keys of the exchange, may be there too.
+		// Marking any path in the folder as private makes only its modules readable. That also
+		// hides freqtrade's config.json, which has the exchange's keys.
 		Private: []string{filepath.Join(folder, "secrets")},
 	}
 	for _, warning := range program.Warnings(sandbox.Check()) {
@@ -255,8 +257,8 @@ func checkManifest(scratch string, text []byte) (*config.Config, error) {
 	return all[0], nil
 }
 
-// copies reads the strategy's files, unless they are in dir already. The strategy has chosen their
-// names, so only what it could read itself is accepted.
+// copies reads the strategy's files, unless they are in dir already. The names come from untrusted
+// strategy code, so only files that its sandbox could read are accepted.
 func (f *freqtradeFlags) copies(names []string, dir string) (files []newFile, _ error) {
 	for _, name := range names {
 		path := filepath.Join(filepath.Dir(f.path), name)

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 )
 
-// marketManifest replaces firstManifest under --markets, because a recording is no market's price.
+// marketManifest replaces firstManifest under --markets, because that one plays recorded prices.
 //
 //go:embed init_markets.yaml
 var marketManifest []byte
