@@ -110,7 +110,8 @@ func firstTry(s story, _ *internet) {
 }
 
 // createEMA creates the ConfigMap that the Live samples name.
-const createEMA = "kubectl create configmap ema --from-file=../strategies/ema.py --from-file=../strategies/taud.py"
+const createEMA = "kubectl create configmap ema --from-file=../strategies/ema.py " +
+	"--from-file=../../../daemon/strategy/python/taud.py"
 
 func liveKraken(s story, world *internet) {
 	world.account(s, "kraken", "ETH")
