@@ -8,9 +8,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// This file holds the rule for a key that loses its right to trade, but still reads. The venue
-// validates a sell once an hour while a position is held. A rejection blocks buys until a validation
-// passes, which notifies the owner. It never causes or prevents a sell.
+// This file detects an API key that can still read the account but may no longer trade. While a
+// position is held, the daemon asks the venue hourly to check a sell without placing it. A
+// rejection notifies the owner, and blocks buys until a later check passes. The check never causes
+// or prevents a sell.
 
 const (
 	validationInterval = time.Hour

@@ -29,7 +29,8 @@ const (
 	firstPause = time.Second
 )
 
-// journal is what the next run needs to clean up.
+// journal is the saved state of a rehearsal. After an interruption, the next run uses it to clean
+// up leftover orders and coins.
 type journal struct {
 	Account string `json:"account"`
 	// Before is the account before the buy, and Bid the latest bid.

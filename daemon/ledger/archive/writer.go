@@ -65,7 +65,8 @@ type Writer struct {
 	baseAt    time.Time
 	objects   int    // since the last base
 	baseTried uint64 // the size of the last base that was attempted
-	// baseFailed is when bases began to fail, or zero. baseErr is set baseGrace later.
+	// baseFailed is when uploads of a base (the object from which a restore starts) began to fail,
+	// or zero. baseErr is set once they have failed for baseGrace.
 	baseFailed time.Time
 	baseErr    error
 

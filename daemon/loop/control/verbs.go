@@ -101,8 +101,8 @@ func (k *Handler) position() string {
 	return "a position of " + k.units.Quantity(k.State.Position.Qty.String())
 }
 
-// namedQuarantine returns the quarantine's incident if the resume c names it. Otherwise it returns
-// the first unknown incident that c names, or "".
+// namedQuarantine returns the current quarantine's ID if the resume command c lists it. Otherwise
+// it returns the first listed ID that is not that of the current pause, flatten or halt, or "".
 func namedQuarantine(c *core.Command, before *core.State) string {
 	if id := before.Quarantine.Incident; c.Names(id) {
 		return id

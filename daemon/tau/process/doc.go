@@ -15,8 +15,8 @@
 // input without a mirror could get out of step. And a mirror shows whether the binary read what was
 // written.
 //
-// A spec file with bit vectors may hang. Such specs go through the binary's interactive form. The
-// checker of package lang must accept the written spec.
+// The binary may hang on a spec file with bit vectors, so such specs are sent to its interactive
+// mode. The generated spec must pass the checker of package lang.
 //
 // # Locating the binary
 //
