@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// This file finds the other user of an API key. plan/apikey.go has the rules.
+// This file finds out whether another agent uses the same API key. plan/apikey.go has the rules.
 
 // keyClaims holds the API keys that this operator has assigned, by resource. It keeps two workers
 // from assigning the same key before either has written status.apiKeyID.
@@ -22,7 +22,8 @@ type keyClaims struct {
 	of map[types.UID]string
 }
 
-// observeAPIKey sets o.APIKey. It searches the other resources only until the Lease is cleared.
+// observeAPIKey sets o.APIKey. It looks for another TauDaemon with the same key, unless the Lease
+// already carries the operator's confirmation that there is none.
 func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	id := o.APIKeyID()

@@ -108,14 +108,16 @@ func applyChild[T applyConfiguration[T]](
 		}
 	}
 	err = a.Client.Apply(ctx, want, client.FieldOwner(FieldOwner), client.ForceOwnership)
-	// The response has replaced want. Apply configurations have no getter for their resource version.
+	// Apply has decoded the response into want. Apply configurations have no getter for the
+	// resource version, so read it by reflection.
 	if applied := reflect.ValueOf(want).Elem().FieldByName("ResourceVersion"); err == nil && !applied.IsNil() {
 		a.noteCompared(kind, name, applied.Elem().String(), wanted)
 	}
 	return wrote(err, "apply %s %s", kind, name)
 }
 
-// adopt makes the operator the manager of a child's fields, and frees it of an earlier owner.
+// adopt makes the operator the field manager of a child, and removes the owner reference of an
+// earlier resource.
 func (a *applier) adopt(ctx context.Context, live client.Object) status.Result {
 	done := a.reclaimFields(ctx, live)
 	if done.Err != nil {
@@ -137,8 +139,8 @@ func (a *applier) remove(ctx context.Context, obj client.Object) status.Result {
 	return wrote(err, "delete %s %s", kindOf(obj), obj.GetName())
 }
 
-// compared reports whether a child was as wanted at its current version. It then needs neither a
-// request nor a comparison.
+// compared reports whether this version of a child was already found to match wanted. It then need
+// not be fetched or compared again.
 func (a *applier) compared(kind string, live client.Object, wanted string) bool {
 	return a.observed.Memory.Compared[plan.Hash(kind, live.GetName())] == plan.Hash(version(live), wanted)
 }
@@ -150,8 +152,8 @@ func (a *applier) noteCompared(kind, name, version, wanted string) {
 	a.observed.Memory.Compared[plan.Hash(kind, name)] = plan.Hash(version, wanted)
 }
 
-// version returns a text that changes with everything that the operator applies to a child. A Lease's
-// resource version also changes with each renewal.
+// version returns a string that changes whenever a field that the operator applies to the child
+// changes. For a Lease it hashes those fields, because each renewal changes the resource version.
 func version(child client.Object) string {
 	l, is := child.(*coordinationv1.Lease)
 	if !is {

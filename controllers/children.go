@@ -118,7 +118,8 @@ func (a *applier) createClaim(ctx context.Context) status.Result {
 	return applyChild(ctx, a, nil, desired.BuildVolumeClaim(a.observed.TauDaemon, a.observed.InstanceName(), nil))
 }
 
-// prepareTemplate provides what a pod of the wanted template could not start without.
+// prepareTemplate checks the strategy and creates the ConfigMap, before the wanted pod template is
+// applied.
 func (a *applier) prepareTemplate(ctx context.Context) status.Result {
 	if a.observed.Wanted == nil || a.plan.Template != a.observed.Wanted.Template {
 		return status.Result{}
@@ -154,8 +155,8 @@ func (a *applier) configMap(ctx context.Context) status.Result {
 	return status.Join(deleted, applyChild(ctx, a, nil, want))
 }
 
-// checkStart records a setback if an earlier step failed, because the pod may need that step's
-// child.
+// checkStart keeps later steps from starting the agent if an earlier step failed, because the pod
+// may need that step's child. See plan.Plan.After for the exceptions.
 func (a *applier) checkStart(context.Context) status.Result {
 	return status.Result{Setback: plan.Setback{Children: a.before.Err != nil}}
 }

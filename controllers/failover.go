@@ -25,8 +25,8 @@ import (
 //
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=delete
 
-// The operator creates sparesAtOnce spares, and then one in each spareInterval. A fault that silences a
-// whole fleet must not overload the storage too.
+// The operator creates a burst of up to sparesAtOnce spares, and then one per spareInterval.
+// Otherwise a fault that stops all agents from reporting would overload the storage.
 const (
 	sparesAtOnce  = 10
 	spareInterval = 2 * time.Second
@@ -86,7 +86,8 @@ func (r *Reconciler) observeInstances(ctx context.Context, o *plan.Observed) err
 	return nil
 }
 
-// observeOther drops an instance's StatefulSet unless it is ours, and finds its pod, which may outlive it.
+// observeOther sets i.Set to nil unless that StatefulSet is ours, and sets i.Pod. The pod may exist
+// even if the StatefulSet is gone.
 func (r *Reconciler) observeOther(ctx context.Context, o *plan.Observed, name string, i *plan.Instance) error {
 	if i.Set != nil {
 		seen := &plan.Observed{TauDaemon: o.TauDaemon} // a foreign StatefulSet must not stall the agent

@@ -18,8 +18,9 @@ func (a *applier) service(ctx context.Context) status.Result {
 	return optionalIf(true, applyChild(ctx, a, a.observed.Service, want))
 }
 
-// networkPolicy applies the daemon's NetworkPolicy. The successor of a running pod needs the change
-// only if the existing policy would block it: without its connections, it might be unable to sell.
+// networkPolicy applies the daemon's NetworkPolicy. While a pod runs, a rejected change blocks the
+// rollout only if the existing policy would deny the next pod's connections, which it may need to
+// sell.
 func (a *applier) networkPolicy(ctx context.Context) status.Result {
 	o := a.observed
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
@@ -38,8 +39,8 @@ func (a *applier) networkPolicy(ctx context.Context) status.Result {
 	return optionalIf(optional, applyChild(ctx, a, o.NetworkPolicy, want))
 }
 
-// ofOldPod returns a child with all its fields while the pod still runs another configuration, else
-// nil.
+// ofOldPod returns the full object for a cached child if the pod does not run the wanted template
+// yet, and otherwise nil.
 func ofOldPod[T client.Object](ctx context.Context, a *applier, cached T) (before T, err error) {
 	if isNil(cached) || a.observed.Wanted != nil && a.observed.PodDigest() == a.observed.Wanted.Template.Digest {
 		return before, nil

@@ -23,7 +23,8 @@ func (a *applier) applyPDB(ctx context.Context) status.Result {
 	wanted := a.plan.Budget
 	name := desired.ChildName(td.Name)
 	live := &policyv1.PodDisruptionBudget{}
-	// The cache is enough while nothing changes. find would query the API server at every report.
+	// Check the cache first. If no PodDisruptionBudget exists, find would query the API server at
+	// every reconcile.
 	err := a.Client.Get(ctx, client.ObjectKey{Namespace: td.Namespace, Name: name}, live)
 	if !wanted && apierrors.IsNotFound(err) || wanted && err == nil && ownership(td, live) == ours {
 		return status.Result{}

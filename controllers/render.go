@@ -6,8 +6,9 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// render is desired.Render. Most reconciles only follow a report. So if the StatefulSet already has the
-// result, render returns only an outline of the template, which is all that a plan needs.
+// render is desired.Render with a cache, because most reconciles are triggered by a report and
+// change no template. If the StatefulSet already has the result, render returns only the template's
+// metadata, which is all that a plan needs.
 func (r *Reconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.Agent, error) {
 	m := &o.Memory
 	if m.RenderedFrom == r.renderInputs(o) && o.Applied != nil && o.Applied.Digest == m.Rendered.Digest {

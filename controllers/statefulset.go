@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// whole returns the template with its Apply field set. The cache holds only outlines of the
-// recorded templates.
+// whole returns the template with its Apply field set. The cache omits that field, and holds only a
+// template's metadata.
 func (r *Reconciler) whole(ctx context.Context, o *plan.Observed, t *desired.Template) (*desired.Template, error) {
 	if t.Apply != nil {
 		return t, nil

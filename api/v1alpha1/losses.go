@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Unlimited is each limit, and what is left, in the LossReport of an agent without loss limits.
+// Unlimited is the value of both limits and of Left in a LossReport without loss limits.
 const Unlimited = "unlimited"
 
 // LossReport is the state of risk.maxLossPerDay and risk.maxTotalLoss, in quote units. An amount
@@ -24,13 +24,13 @@ type LossReport struct {
 	Reserved string `json:"reserved,omitempty"`
 	// left is what remains of the tighter limit after losses and reserved, or "unlimited".
 	Left string `json:"left"`
-	// overcommitted: the position reserves more than the limits have left, for example because one was
-	// lowered after the buy. The limits never sell. To sell, run flatten.
+	// overcommitted: the position's worst-case loss exceeds what the limits have left, as after one
+	// was lowered. This triggers no sell. To sell, run flatten.
 	// +optional
 	Overcommitted bool `json:"overcommitted,omitempty"`
-	// roomBack is when losses stop counting, so that there is more room: enough for a buy, if there is
-	// too little now. A time in the past means the next tick with fresh prices. It is absent if waiting
-	// gives no room.
+	// roomBack is when old losses expire and free up loss budget: enough for a buy, if too little
+	// is left now. A past time means the next tick with fresh prices. It is absent if waiting frees
+	// nothing.
 	// +optional
 	RoomBack metav1.Time `json:"roomBack,omitzero"`
 }

@@ -2,8 +2,8 @@ package v1alpha1
 
 // NotificationsSpec configures how the daemon tells its owner what it does.
 type NotificationsSpec struct {
-	// receivers each get every event: trades, problems and their ends, starts and stops, and a daily
-	// summary.
+	// receivers each get every event: trades, problems and their resolution, starts and stops, and
+	// a daily summary.
 	// +kubebuilder:validation:MaxItems=4
 	// +listType=atomic
 	// +optional

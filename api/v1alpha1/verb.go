@@ -44,8 +44,8 @@ func ParseVerb(value string) (VerbRequest, error) {
 	return v, nil
 }
 
-// CheckSerial returns an error for a serial that is more than a day ahead of now, unless it only follows
-// last, the highest one so far. So no verb can use up the serials, and keep out a later flatten.
+// CheckSerial returns an error for a serial that is more than a day ahead of now and above last+1,
+// where last is the highest so far. A huge serial would block every later verb, including flatten.
 func CheckSerial(serial, last int64, now time.Time) error {
 	if serial > max(now.Add(24*time.Hour).Unix(), last+1) {
 		return fmt.Errorf("the verb's serial: expected the Unix time in seconds, found %d, "+

@@ -47,7 +47,7 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	if p.Image != settings.Image {
 		check("pod.image", p.Image, "allowed-images", a.Images)
 	}
-	// Render rejects a spec whose Secrets cannot be determined.
+	// The error can be ignored here, because Render rejects such a spec.
 	if secrets, _ := secretsOf(s); hasCredentials(td, settings, secrets) && s.Engine.Tau != nil {
 		check("engine.tau.image", s.Engine.Tau.Image, "allowed-tau-images", a.TauImages)
 		if claim := s.Engine.Tau.ClaimName; claim != "" {

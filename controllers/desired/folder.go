@@ -40,8 +40,8 @@ func SandboxOf(td *v1alpha1.TauDaemon) string {
 	return ""
 }
 
-// MarketOf names the market of an agent's figures. A sandbox has a ledger of its own and play money,
-// so it counts as another market in another currency.
+// MarketOf returns the market under which an agent's amounts are reported. Demo and testnet get a
+// suffix, so that their play money is never added to real money.
 func MarketOf(td *v1alpha1.TauDaemon) string {
 	if sandbox := SandboxOf(td); sandbox != "" {
 		return string(td.Spec.Market) + " on a " + sandbox

@@ -36,7 +36,8 @@ type ArchiveRole struct {
 // ArchiveRoles are the granted roles, by namespace.
 type ArchiveRoles map[string]ArchiveRole
 
-// Add adds roles from YAML or JSON, and adds to rules what their token service needs.
+// Add adds roles from YAML or JSON. If one uses EKS Pod Identity, it also adds the egress rule for
+// that to rules.
 func (a *ArchiveRoles) Add(text string, rules *ExtraRules) error {
 	if err := yaml.UnmarshalStrict([]byte(text), a); err != nil {
 		return fmt.Errorf("expected {NAMESPACE: {url: URL, roleARN: ARN}}: %w", err)

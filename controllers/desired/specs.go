@@ -21,13 +21,12 @@ const (
 	longHoldKernel = "v35_long_hold.tau"
 	// maxSpecBytes bounds a user's spec before it is parsed. The largest bundled one has 7 KB.
 	maxSpecBytes = 64 << 10
-	// ownKernel is the key of a user's kernel, and its file name in the pod. A record that names
-	// v35_integrated.tau means the bundled kernel.
+	// ownKernel is the ConfigMap key of a user's kernel, and its file name in the pod. It differs
+	// from the bundled kernel's name, so that ledger records show which one ran.
 	ownKernel = "kernel.tau"
 )
 
-// specsOf returns the specs of an agent: set, without the bundled kernel that does not match its
-// strategy.
+// specsOf returns a copy of set without the bundled kernel that the agent's strategy does not use.
 func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	set = maps.Clone(set)
 	if agentspec.OwnStrategy(&td.Spec) {
@@ -104,7 +103,8 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 	return set, nil
 }
 
-// checkSize checks that valid specs fit the ledger. Of the bundled kernels, the larger one counts.
+// checkSize checks that the specs stay within the ledger's size limits. An agent runs only one
+// bundled kernel, so only the larger one is counted.
 func checkSize(set map[string]string) error {
 	var texts []string
 	stateValues := 0

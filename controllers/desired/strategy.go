@@ -124,7 +124,8 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 	return spec, err
 }
 
-// literal escapes text, in which the kubelet would expand $(NAME) and $$. A host expands nothing.
+// literal escapes $, so that the kubelet does not expand $(NAME) or $$. The program then gets the
+// same text as outside Kubernetes.
 func literal(text string) string { return strings.ReplaceAll(text, "$", "$$") }
 
 // strategyResources returns r with defaults for CPU and memory. There is always a memory limit.

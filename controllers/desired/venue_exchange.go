@@ -9,7 +9,8 @@ import (
 // exchange is the liveVenue of every exchange that takes an API key.
 type exchange struct{ *v1alpha1.ExchangeAccount }
 
-// account names the Secret. The operator never sees a key, so one Secret stands for one account.
+// account identifies the venue account by its Secret's name, because the operator cannot read the
+// API key.
 func (e exchange) account(namespace string) string {
 	if e.SecretRef == nil {
 		return ""

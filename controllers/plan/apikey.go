@@ -40,15 +40,15 @@ func (k APIKey) Claimed() string {
 	return k.ID
 }
 
-// APIKeyID returns the ID of the key that the agent's daemon uses, or "". It is a hash of the
-// published digest, so a reader of the status does not learn what to forge.
+// APIKeyID returns the ID of the key that the agent's daemon uses, or "". It is a hash of the key
+// digest on the Lease, so that a reader of the status cannot forge that digest.
 func (o *Observed) APIKeyID() string {
 	td := o.TauDaemon
 	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" {
 		return ""
 	}
-	// A restored copy may be deleted together with its original. It must not get the freed key, or
-	// it could sell the original's position.
+	// A resource that is being deleted claims no new API key. Otherwise a restored copy, deleted
+	// together with its original, could get the key and sell the original's position.
 	deleted := !td.DeletionTimestamp.IsZero() && td.Status.APIKeyID == ""
 	if o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
 		return td.Status.APIKeyID
@@ -56,8 +56,8 @@ func (o *Observed) APIKeyID() string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])))
 }
 
-// decideAPIKey clears the Lease, or stalls the agent. A stalled agent keeps its pod, whose daemon
-// publishes the next key that the user puts into the Secret.
+// decideAPIKey stalls the agent if another one uses its API key, and otherwise lets the daemon call
+// the exchange. A stalled agent keeps its pod, so that the daemon can report a new key.
 func decideAPIKey(o *Observed, p *Plan) {
 	switch {
 	case o.APIKey.User != "":

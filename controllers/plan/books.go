@@ -2,10 +2,11 @@ package plan
 
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
-// This file holds the rules for the operator's copies of a Live daemon's books, which are opaque text
-// here. Status keeps those of the last report with an accepted head. A RiskPolicy's status copies
-// them from there, and keeps them when the resource is deleted. The editor of a TauDaemon can write
-// neither. daemon/loop/opening.go decides whether a ledger opens with them.
+// This file holds the rules for the operator's copies of a Live daemon's books, which are opaque
+// text here. A TauDaemon's status has the books of the last report with an accepted head. A
+// RiskPolicy's status has a second copy, which survives the TauDaemon's deletion. The editor of a
+// TauDaemon can write neither copy. daemon/loop/opening.go decides whether a new ledger starts from
+// them.
 
 // Books returns the copy to keep in status, or nil.
 func (o *Observed) Books() *v1alpha1.BooksCopy {

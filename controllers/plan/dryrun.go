@@ -36,7 +36,7 @@ type DryRun struct {
 }
 
 // NeedsDryRun reports whether p.Template is about to replace a template or a pod, or has been
-// applied and no pod follows.
+// applied but the StatefulSet has created no pod from it.
 func (o *Observed) NeedsDryRun(p *Plan) bool {
 	switch {
 	case p.Template == nil || p.Replicas == 0 || o.LiveReplicas() == 0:
@@ -51,7 +51,7 @@ func (o *Observed) NeedsDryRun(p *Plan) bool {
 
 // Recheck is the state of the repeated dry run for a pod that keeps running.
 type Recheck struct {
-	// Next is when the next one is due. It is zero until one is scheduled.
+	// Next is when the next dry run is due. It is zero until one is scheduled.
 	Next time.Time
 	// Warning describes the last rejection, or is "".
 	Warning string

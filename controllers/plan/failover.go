@@ -102,8 +102,8 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 	return f
 }
 
-// tookOver reports whether a spare's report, which may be nil, shows that it continues the ledger.
-// A manual halt counts too, because the spare restored it with the ledger.
+// tookOver reports whether a spare's report, which may be nil, shows that the spare has taken over
+// the ledger. A manual halt counts too, because that state was restored with the ledger.
 func tookOver(r *v1alpha1.Report, p *Plan) bool {
 	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == haltOrdered && p.Commands.Halt == "")
 }
@@ -193,8 +193,9 @@ func blamesVolume(c corev1.PodCondition) bool {
 	return c.Type == corev1.PodScheduled && strings.Contains(strings.ToLower(c.Message), "volume")
 }
 
-// Stranded reports whether a pod's node has stopped responding, without reading that node. Kubernetes
-// then marks the pod as not ready although its container was, and a deletion never ends. pod may be nil.
+// Stranded reports whether a pod's node has stopped responding. It infers this from the pod, which
+// may be nil: either the node lifecycle controller has marked it as not ready, or its deletion is
+// overdue.
 func (o *Observed) Stranded(pod *corev1.Pod) bool {
 	if pod == nil {
 		return false
@@ -223,9 +224,9 @@ func (o *Observed) mayStillWin(spare Instance) bool {
 	return accepted || o.Now.Sub(spare.Set.CreationTimestamp.Time) < max(spareStart, o.Silence()/2)
 }
 
-// AnchorsToMove returns the anchors for a spare that took over. It restored only the current
-// ledger. Other Live ledgers keep their anchors, so that they can't restart empty. Other Paper
-// ledgers may.
+// AnchorsToMove returns the anchors to copy to a spare that took over. The spare restored only the
+// current ledger. The anchors of other Live ledgers are copied too, so that those can't restart
+// empty. Those of other Paper ledgers are dropped.
 func (o *Observed) AnchorsToMove() desired.Anchors {
 	moved := desired.Anchors{}
 	for folder, anchor := range o.HeadState.Anchors {

@@ -102,8 +102,8 @@ func (o *Observed) quantity(r *v1alpha1.Report) string {
 	return r.KnownQuantity()
 }
 
-// lastReportIsFinal reports whether the last report is of the latest daemon, which knew its position
-// and can't have traded since.
+// lastReportIsFinal reports whether the last report comes from the latest daemon, states its
+// position, and can't have been followed by a trade.
 func (o *Observed) lastReportIsFinal() bool {
 	r := o.ReportState.Last
 	if r == nil || r.Position.Quantity == "" || r.Epoch < desired.Epoch(o.TauDaemon) {

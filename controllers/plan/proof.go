@@ -17,7 +17,7 @@ const ProofPoll = 3 * time.Second
 
 // ProofState is what is known of the proof of the wanted specs.
 type ProofState struct {
-	// Request is nil if the spec is invalid, or if Wanted is an outline.
+	// Request is nil if the spec is invalid, or if Observed.Wanted is not fully rendered.
 	Request *proof.Request
 	// Status is the next status.proof. It is nil if the specs need no proof.
 	Status *v1alpha1.ProofStatus
@@ -38,9 +38,9 @@ func (o *Observed) proven() bool {
 	return o.Proof.Status == nil || o.Proof.Status.Outcome == string(proof.Proven)
 }
 
-// needsUnprovenPod reports whether a position may be open, and no approved template can guard it. The
-// wanted one then runs without the mark of a proof. That daemon never buys, and it enforces stops and
-// limits itself, whatever the specs decide.
+// needsUnprovenPod reports whether the wanted template must run with unproven specs, because a
+// position may be open and no approved template can guard it. Such a daemon never buys, and it
+// enforces stops and limits itself, whatever the specs decide.
 func (o *Observed) needsUnprovenPod() bool {
 	guarding := o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest
 	unguarded := o.Approved() == nil && (o.Pod == nil || o.Pod.Status.Phase != corev1.PodRunning) &&

@@ -42,7 +42,7 @@ const (
 	ReasonBundled = "Bundled"
 	// ReasonAsReported: the condition reflects the daemon's last report.
 	ReasonAsReported = "AsReported"
-	// ReasonHoldsPosition: a new version of the daemon waits for a sole guard.
+	// ReasonHoldsPosition: an upgrade waits, because only the daemon guards a Live position.
 	ReasonHoldsPosition = "HoldsPosition"
 	// ReasonWaitingForRolloutSlot: a new version of the daemon waits for a rollout slot.
 	ReasonWaitingForRolloutSlot = "WaitingForRolloutSlot"

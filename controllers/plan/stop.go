@@ -21,8 +21,8 @@ import (
 // else stops an agent.
 
 // FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
-// proceeds, the position is kept, and the agent is Stalled. The limit outlasts a new daemon's wait
-// for the Lease, which is a tenth longer than its duration.
+// proceeds, the position is kept, and the agent is Stalled. The limit leaves time for a new daemon
+// to acquire the Lease, which takes 1.1 lease durations.
 func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
 	takeover := desired.LeaseDuration(td) * 11 / 10
 	return max(2*time.Minute, takeover+time.Minute) + desired.ConfirmationTime(td)

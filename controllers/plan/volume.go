@@ -27,8 +27,8 @@ func (o *Observed) Unscheduled() bool {
 		o.Claim.DeletionTimestamp == nil
 }
 
-// Archive returns status.archive. Only a running daemon's report removes it, because one that halts
-// early knows nothing of its archive.
+// Archive returns status.archive. Only a running daemon's report can clear that field, because a
+// daemon that halts early knows nothing of its archive.
 func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	before := o.TauDaemon.Status.Archive.DeepCopy()
 	r := o.ReportState.Current()

@@ -74,7 +74,7 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	return s
 }
 
-// dropAmounts keeps only whether each amount is known.
+// dropAmounts erases the value of each amount, and keeps only whether it is known.
 func dropAmounts(amounts ...*string) {
 	for _, amount := range amounts {
 		if *amount != "" && *amount != v1alpha1.QuantityUnknown {

@@ -21,14 +21,14 @@ type Result struct {
 	Rejected *plan.Problem
 	// PodRejected is why the API server rejected the next pod in a dry run, or "".
 	PodRejected string
-	// StrategyRejected is why it rejects the strategy's missing pod, or "".
+	// StrategyRejected is why the API server rejects the strategy's pod, or "".
 	StrategyRejected string
 	// SpareRejected is the API server's reason for rejecting a spare's StatefulSet or claim, or "".
 	SpareRejected string
-	// NextPodWarning is set if it would reject the successor of a pod that keeps running.
+	// NextPodWarning is set if the API server would reject a replacement for the running pod.
 	NextPodWarning string
-	// OptionalRejected is why it rejected a child that the pod can do without, or "". None of these is
-	// part of Err.
+	// OptionalRejected is why the API server rejected a child that the pod does not need, or "".
+	// Such a rejection is not part of Err.
 	OptionalRejected string
 	// ResizeError is the reason why the volume was not expanded to the requested size, or "".
 	ResizeError string

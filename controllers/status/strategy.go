@@ -53,8 +53,8 @@ func strategyTrouble(v view) (trouble string, failed bool) {
 	return strategyPodTrouble(pod, o.Now)
 }
 
-// strategyPodTrouble is strategyTrouble for a pod that is to stay. It quotes no termination message,
-// because the strategy writes that.
+// strategyPodTrouble is strategyTrouble for a pod that is not being replaced. It omits the
+// termination message, because the untrusted strategy writes that.
 func strategyPodTrouble(pod *corev1.Pod, now time.Time) (trouble string, failed bool) {
 	var c corev1.ContainerStatus
 	for _, each := range pod.Status.ContainerStatuses {

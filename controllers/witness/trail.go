@@ -17,8 +17,8 @@ type Trail []tlog.Tree
 // maxTrail is the number of heads in a full Trail. At a report every 10 s, they span five minutes.
 const maxTrail = 32
 
-// Extend returns the trail that ends with head, which came with proof. It has only that head, unless the
-// proof is a valid one from a head of t. proof may be nil.
+// Extend returns the trail that ends with head. If proof, which may be nil, does not show that head
+// extends one of t's heads, the result contains only head.
 func (t Trail) Extend(head *v1alpha1.LedgerReport, proof *v1alpha1.ConsistencyProof) Trail {
 	next, err := parse(head)
 	if err != nil {

@@ -42,9 +42,9 @@ func needsClearance(l *coordinationv1.Lease, keyDigest string) bool {
 		!strings.HasPrefix(c.ClearedLease, v1alpha1.Clearance(l.UID, keyDigest))
 }
 
-// keyToClear returns the API key's digest if the operator must confirm that exact key, or else "".
-// That applies to a new agent that restored a ledger: it may be another agent of the same name,
-// given the original's key after an earlier confirmation.
+// keyToClear returns the API key's digest if the operator must confirm that no other agent uses
+// this exact key, or else "". That applies to a new agent that restored a ledger. It may only share
+// the original agent's name, and have received its key since an earlier confirmation.
 func (d *daemon) keyToClear() string {
 	if d.api != nil && d.restoring() && !d.known.hasHead() {
 		return d.keyDigest()

@@ -57,10 +57,11 @@ const (
 	keyChangeTime = 5 * time.Second
 	// flushTime is how long the end of a run waits for its last records to be archived.
 	flushTime = 2 * time.Second
-	// supersededName marks a folder whose daemon has found a successor. It keeps the halt in force
-	// while the store is down.
+	// supersededName is the file that marks a ledger folder after another daemon has taken over its
+	// archive. It keeps the halt in force while the store is down.
 	supersededName = "SUPERSEDED"
-	// overtakenName is that mark for a successor with the same Lease. A restore removes it.
+	// overtakenName is the file that marks a takeover by a daemon with the same Lease. A restore
+	// removes it.
 	overtakenName = "OVERTAKEN"
 )
 
@@ -247,7 +248,8 @@ func (d *daemon) startArchive(ctx context.Context) *archiving {
 	return a
 }
 
-// endArchive archives a run's last records. It returns err, unless a successor has ended the run.
+// endArchive archives a run's last records and returns err. If another daemon has taken over the
+// archive, it returns a halt or errRestart instead.
 func (d *daemon) endArchive(ctx context.Context, err error) error {
 	a := d.archive
 	switch {

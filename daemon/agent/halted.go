@@ -33,7 +33,8 @@ type halted struct {
 	// Leadership is set if the daemon already holds the Lease.
 	Leadership lease.Leadership
 	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
-	// reported to the operator. Acquire is nil outside Kubernetes, and if the daemon gives way.
+	// reported to the operator. Acquire is nil outside Kubernetes, and if the daemon leaves the
+	// Lease to another pod.
 	Acquire func(context.Context) (lease.Leadership, error)
 	Log     logr.Logger
 }

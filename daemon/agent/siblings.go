@@ -27,8 +27,8 @@ func exchangeOf(c *config.Config) *config.ExchangeVenue {
 	return e
 }
 
-// siblingsOf returns the agents of file that share the balance of c, whose account has the digest
-// own. accountOf returns that of another agent. An unknown account is "".
+// siblingsOf returns the agents in file that share a balance with c. own is the digest of c's venue
+// account, and accountOf returns another agent's digest. "" means unknown.
 func siblingsOf(
 	c *config.Config, file []*config.Config, own string, accountOf func(*config.Config) string,
 ) (all []preflight.Sibling) {
@@ -149,7 +149,8 @@ func (s *Siblings) of(c *config.Config) preflight.Siblings {
 	}
 }
 
-// accountOf asks the exchange for an account that is not noted, unless a daemon uses the key.
+// accountOf returns the digest of an agent's venue account. If none is saved, it asks the exchange,
+// unless a daemon is using the API key.
 func (s *Siblings) accountOf(ctx context.Context, c *config.Config) string {
 	if noted := notedAccount(c); noted != "" || ledger.Locked(c.Paths.LedgerDir) {
 		return noted

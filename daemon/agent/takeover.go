@@ -30,8 +30,9 @@ func needsRestore(c *config.Config) bool {
 	return c.Ledger.Archive != "" && (errors.Is(err, os.ErrNotExist) || hasNoRecords(dir) || ledger.Provisional(dir))
 }
 
-// checkNotMoved halts if another cluster or host has continued the archive since the last report on this
-// Lease. Only the user takes such a ledger back, by deleting the folder after this halt.
+// checkNotMoved halts if another cluster or host has written to the archive since the last report
+// on this Lease. To move the agent back here, the user must delete the ledger's folder after this
+// halt.
 func (d *daemon) checkNotMoved(ctx context.Context, a *archive.Archive, known ledger.Head) error {
 	if last := d.known.report; d.api == nil || last.Ledger == nil || last.Reason == string(loop.HaltSuperseded) {
 		return nil
@@ -85,7 +86,8 @@ func (d *daemon) retryTakeover(ctx context.Context, reason loop.HaltReason, awai
 //
 // An exchange account is the ledger's if the API key is that of the last boot, or if it has the
 // last filled order or the open one. A flat agent may change its account, but only a head on its
-// Lease shows that it is no namesake. A wallet is part of the market, which loop.New compares.
+// Lease shows that the ledger is its own, and not that of another agent with the same name. A wallet
+// is part of the market, which loop.New compares.
 func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Replayer, headOnLease bool) error {
 	read, cancel := context.WithTimeout(ctx, s.Config.Tick.Deadline)
 	defer cancel()

@@ -25,8 +25,8 @@ const (
 
 // trade is what has happened since the last buy was submitted.
 type trade struct {
-	// settings are those at the buy. Its reserve includes dust, a quantity that may stay unsold,
-	// and margin, an amount for rounding.
+	// settings are those in force at the buy. The buy's reserve also covers dust, a quantity that
+	// may stay unsold, and margin, an allowance for rounding.
 	settings     settings
 	dust, margin number
 	// unseen is true if the buy precedes the audited records.
@@ -36,7 +36,8 @@ type trade struct {
 	unlocked bool
 	// salesByHand are the IDs of the owner's manual sales that the daemon has booked.
 	salesByHand []string
-	// extraFees are the fees beyond the configured ones. unsold is a quantity.
+	// extraFees are the fees beyond the configured ones. unsold is the quantity of coins written
+	// off.
 	extraFees, gas, unsold number
 	// failed describes the first failure of each condition.
 	failed [conditions]string

@@ -60,8 +60,8 @@ func (a *Auditor) trigger(price number) number {
 	return a.riskStop()
 }
 
-// guarded returns the part of the position that its exchange stop must cover. After an external
-// cancel, sells of the owner's may hold the rest.
+// guarded returns the part of the position that its exchange stop must cover. If someone else
+// cancelled the stop, that excludes the coins in the owner's own sell orders.
 func (a *Auditor) guarded() number {
 	if !a.trade.unlocked {
 		return a.own.Position.Qty

@@ -7,14 +7,16 @@ import (
 
 const (
 	dayMS = 24 * 60 * 60 * 1000
-	// clockToleranceMS is how far the daemon's clock may be off at a tick that dates or forgets a loss.
+	// clockToleranceMS is how far the daemon's clock may be off at a tick that timestamps or
+	// expires a loss.
 	clockToleranceMS = 60_000
 	// daemonMemory is how many losses the daemon stores separately. With more, it may overstate the
 	// day's loss.
 	daemonMemory = 7
 )
 
-// loss is a realized loss that no later gain has made up for. MS is 0 until a confirmed tick dates it.
+// loss is a realized loss that no later gain has offset. MS is 0 until a tick with a confirmed
+// clock timestamps it.
 type loss struct {
 	MS     int64
 	Amount number
@@ -24,7 +26,8 @@ type loss struct {
 // below its highest value of that time, and so the largest loss of any period that ends now.
 type window struct {
 	losses []loss
-	// overflowed is true from the loss that exceeds daemonMemory, until the daemon remembers none.
+	// overflowed is set once there are more than daemonMemory losses, and cleared when the ledger's
+	// books list none.
 	overflowed bool
 }
 
@@ -61,13 +64,14 @@ func (w *window) book(result number) {
 	}
 }
 
-// changesAt reports whether a confirmed tick at ms would date or forget a loss.
+// changesAt reports whether a tick at ms with a confirmed clock would timestamp or expire a loss.
 func (w *window) changesAt(ms int64) bool {
 	n := len(w.losses)
 	return n > 0 && (w.losses[n-1].MS == 0 || ms-w.losses[0].MS >= dayMS)
 }
 
-// advance applies a confirmed tick at ms. Dates never decrease, even if the clock went back.
+// advance timestamps new losses and expires old ones at time ms. Timestamps never decrease, even if
+// the clock went back.
 func (w *window) advance(ms int64) {
 	date := ms
 	for i := range w.losses {
@@ -106,8 +110,9 @@ func (c clock) isOff(limitMS int64) bool {
 	return c.Srv != 0 && (c.Srv > c.Rcv+limitMS || c.Srv < c.Asked-999-limitMS)
 }
 
-// isConfirmed reports whether a tick may date and forget losses. It needs fresh prices of its own and
-// known balances. Neither the venue's clock nor those of most sources may contradict its time.
+// isConfirmed reports whether a tick's time is reliable enough to timestamp and expire losses. The
+// tick needs fresh prices and known balances. Neither the venue's clock nor those of most sources
+// may contradict its time.
 func (t *tickRecord) isConfirmed() bool {
 	var known, off int
 	for _, q := range t.Obs.Quotes {

@@ -10,8 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Stopped is a limit that only the user can lift, and the Unix time in milliseconds since which it has
-// allowed no buy.
+// Stopped describes a limit that blocks all buys until the user lifts it. MS is when it was
+// reached, in Unix milliseconds.
 type Stopped struct {
 	// By is MaxTotalLoss, MaxDrawdown, or Quarantined for any other quarantine with a manual release.
 	By reason.Code `json:"by"`

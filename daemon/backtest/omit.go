@@ -103,7 +103,8 @@ func (o *omitter) omit(s *core.State) {
 	o.before = *s
 }
 
-// elapse does to s what an idle tick at the Unix time ms does. candleMS is the open time of its candle.
+// elapse updates s as an idle tick at the Unix time ms would. candleMS is the open time of that
+// tick's candle.
 func elapse(s *core.State, ms, candleMS int64, price fixed.Value) {
 	s.Tick++
 	s.RegularMS = ms
@@ -149,7 +150,8 @@ func (o *omitter) repeats(s *core.State) bool {
 	// Near the total loss limit, whether it stops the agent depends on the price, so every tick
 	// must run.
 	farFromTotal := !p.Budget.IsSet() || p.Budget.Total+s.RealizedPnL-s.Burned > p.Budget.PerDay
-	// A tick sizes a buy even if none is wanted, and an overflow in that is an anomaly.
+	// Every tick computes a buy's size, and an overflow there is an anomaly. So a tick that may
+	// overflow must run.
 	_, tooDear := p.TradeQty.Mul(2*min(f.price, fixed.Max/2), fixed.Ceil)
 	_, tooCheap := s.Cash.Div(f.price/2, fixed.Ceil)
 	return farFromTotal && tooDear == nil && tooCheap == nil &&

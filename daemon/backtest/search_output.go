@@ -29,7 +29,8 @@ func (f *SearchResult) Print(w io.Writer) error {
 	b.WriteString("\n")
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	cells := func(all ...string) { fmt.Fprint(t, strings.Join(all, "\t")+"\t") }
-	// The figure that ranks comes first, and is the only one of the in-sample part.
+	// The ranking metric is the first result column, and the only metric shown for the in-sample
+	// part.
 	others := slices.DeleteFunc([]Rank{"net", "return", "sharpe", "drawdown"}, func(k Rank) bool { return k == f.Rank })
 	header := slices.Concat([]string{""}, f.Keys, []string{"OUT OF SAMPLE " + string(f.Rank)})
 	for _, k := range others {

@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// WithSeries returns a recording of candles with the next of strategy.series, and notes about it. It
-// is an error if the series would be late at every tick after the lead-in.
+// WithSeries returns a copy of d with s, the next entry of strategy.series, and its remarks added.
+// It fails if s has no up-to-date candle at any tick after the warm-up.
 func (d *Data) WithSeries(s strategy.Series, remarks []string) (*Data, error) {
 	if !slices.ContainsFunc(d.Candles[d.LeadIn:], func(c candle.Candle) bool { return !d.isLate(&s, c.MS) }) {
 		return nil, fmt.Errorf("expected whole candles of the series %s from %s, found none", s.Name, periodOf(d))

@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// strict keeps a strategy's first missing or invalid response, which ends the run. A live agent
-// would go on, but a result with holes is not that of the strategy.
+// strict wraps a strategy and records its first missing or invalid response, which ends the run. A
+// live agent would continue, but a backtest with missing signals would misrepresent the strategy.
 type strict struct {
 	proposal.Strategy
 	restart bool // the exit of a program is no fault

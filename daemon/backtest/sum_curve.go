@@ -21,7 +21,7 @@ type DailyEquity struct {
 type history struct {
 	marks       []mark
 	adjustments []trades.Trade
-	// Beyond limit marks, if it is set, only the last of each minute is kept.
+	// limit, if set, is the number of marks beyond which only the last of each minute is kept.
 	limit   int
 	thinned bool
 }
@@ -41,8 +41,8 @@ func (h *history) add(p *Point) {
 	h.marks = append(h.marks, mark{p.MS, p.Equity, p.Close})
 }
 
-// end completes the history with the run's final equity, which includes the last tick's order, and
-// the rows of its journal.
+// end sets the last mark to the run's final equity, which includes the last tick's order. It also
+// keeps the adjustments among rows.
 func (h *history) end(equity fixed.Value, rows []trades.Trade) {
 	if n := len(h.marks); n > 0 {
 		h.marks[n-1].equity = equity

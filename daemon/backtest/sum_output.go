@@ -71,7 +71,8 @@ func settingsOf(markets []Market) []Setting {
 	return append(shared, own...)
 }
 
-// runOf returns the summary of the run that made a trade. Its prices and times format the trade's.
+// runOf returns the summary of the run that made a trade, for formatting the trade's prices and
+// times.
 func (s *Summary) runOf(t *trades.Trade) *Summary {
 	for _, m := range s.Markets {
 		if m.Name == t.Agent {

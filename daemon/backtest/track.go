@@ -41,11 +41,13 @@ func (t *track) restart() {
 	t.closed = returns{}
 }
 
-// returns includes the last day. spacingMS is the length of a candle.
+// returns returns the sums of the daily returns, including the unfinished last day. spacingMS is
+// the length of a candle.
 func (t *track) returns(spacingMS int64) returns {
 	r := t.closed.with(t.opened, t.equity)
 	r.spanMS = t.lastMS + spacingMS - t.firstMS
-	// The last candle counts for the days of its length, at whatever hour it opens.
+	// Count the last candle as its length in days, at least one, regardless of the hour at which it
+	// opens.
 	r.calendarDays = day(t.lastMS) - day(t.firstMS) + max(1, spacingMS/dayMS)
 	return r
 }

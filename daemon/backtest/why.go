@@ -3,7 +3,8 @@ package backtest
 import "slices"
 
 // ByEntryWhy returns the trades grouped by the strategy's reason for their entry, the most frequent
-// first. It returns nil unless there are 2 to 20 reasons: one that holds a price differs each time.
+// first. It returns nil unless there are 2 to 20 distinct reasons, because reasons that include a
+// price would each form their own group.
 func (s *Summary) ByEntryWhy() []Exits {
 	const most = 20
 	rows := slices.Clone(s.Trades)

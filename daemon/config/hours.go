@@ -41,8 +41,8 @@ func (h *Hours) Closed(now time.Time) string {
 	return "outside trading hours" // not reached: a week has each of the days
 }
 
-// on returns the begin and end of the hours that start day days from now. Both are instants, so
-// setting the clocks back within the hours does not end them twice.
+// on returns the start and end of the trading hours that begin day days from now. Both are absolute
+// times, so an hour repeated by daylight saving can't end trading twice.
 func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 	at := func(day, minutes int) time.Time {
 		return inZone(time.Date(now.Year(), now.Month(), now.Day()+day, 0, minutes, 0, 0, time.UTC), h.Zone)
@@ -55,8 +55,8 @@ func (h *Hours) on(now time.Time, day int) (begin, end time.Time) {
 	return begin, end
 }
 
-// inZone returns when the zone's clocks show what wall shows in UTC. If they skip that time, it returns
-// the end of the gap. time.Date may choose either side of it.
+// inZone interprets the date and clock time of wall in zone. If daylight saving skips that time, it
+// returns the moment of the change, whereas time.Date may pick a time before or after it.
 func inZone(wall time.Time, zone *time.Location) time.Time {
 	t := time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), 0, 0, zone)
 	_, offset := t.Zone()

@@ -36,8 +36,8 @@ type LiveVenue interface {
 	credentials(p *core.Params) []Credential
 }
 
-// MayShareKey reports whether the ledger with the boot record other may trade with the API key or the
-// wallet of c. It is true for a ledger of the same exchange whose Secret can't be read.
+// MayShareKey reports whether another ledger, given by its boot record, might use the same API key
+// or wallet as c. It assumes so if that ledger has the same exchange and its Secret can't be read.
 func (c *Config) MayShareKey(other *core.Boot) bool {
 	return c.Venue.Live != nil && c.Venue.Live.mayShareKey(other, c.Paths.SecretsDir)
 }

@@ -21,10 +21,12 @@ import (
 //   - A plain sell shows that an exit had begun. That exit is pending again, even if nothing filled.
 //   - An adopted exchange stop is never lowered, because lost ticks may have raised the stop price.
 
-// tagLength is the number of hex digits in a tag. It leaves 96 bits of the ID to the record's hash.
+// tagLength is the number of hex digits at the end of a sell's order ID that identify the position.
+// The other 96 bits come from the record's hash.
 const tagLength = 8
 
-// tag returns the position's tag: the end of its fallback exit's ID. It is "" if there is none.
+// tag returns the order ID suffix that marks this position's sells. It is the end of the fallback
+// exit's ID, or "" without one.
 func (s *State) tag() string {
 	if s.Fallback == nil {
 		return ""

@@ -38,7 +38,8 @@ type ByHand struct {
 	Offered fixed.Value `json:"offered,omitzero"`
 	// Adopted is a space-separated list of the adopted sales' IDs.
 	Adopted string `json:"adopted,omitempty"`
-	// Gone is the result of State.SoldByHand at the last tick that compared the balance.
+	// Gone is true if, at the last balance check, the position seemed to have been sold manually:
+	// see State.SoldByHand.
 	Gone bool `json:"gone,omitempty"`
 }
 
@@ -83,7 +84,7 @@ func (s *State) tooLittle(qty, price fixed.Value) bool {
 	return qty < s.Precision.Dust() || !lot.MeetsMinimum(lot.RoundDown(qty), price)
 }
 
-// offer sets the offered quantity.
+// offer records how much of the position is in the owner's manual sell orders.
 func (s *State) offer(qty fixed.Value) {
 	if s.ByHand.Possible() && qty >= 0 {
 		s.ByHand.Offered = qty

@@ -29,7 +29,8 @@ type Candles struct {
 	WarmUp WarmUp `json:"warm_up,omitzero"`
 	// Stale is true if the newest candle closed too long ago for an entry, or if Late is set.
 	Stale bool `json:"stale,omitempty"`
-	// Late names a further series that lacks its latest candle, and the cause.
+	// Late names an additional candle series (strategy.series) whose latest candle is missing, and
+	// the cause.
 	Late string `json:"late,omitempty"`
 }
 

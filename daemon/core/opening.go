@@ -28,8 +28,8 @@ type Opening struct {
 	Strategy  StrategyState `json:"strategy,omitzero"`
 	Tick      uint64        `json:"tick"`
 	LastPrice fixed.Value   `json:"last_price"`
-	// Specs is nil if their state did not fit the report, or if other specs run now. The kernel
-	// then restarts flat, and a position is sold with the reason LedgerLost.
+	// Specs is the specs' saved state. It is nil if it did not fit the report, or if the specs have
+	// changed. The kernel then restarts flat, and a position is sold with the reason LedgerLost.
 	Specs *SpecState `json:"specs,omitempty"`
 }
 

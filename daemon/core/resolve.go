@@ -122,9 +122,9 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 	return result, []Fill{rest}, nil
 }
 
-// CheckBalance returns an error unless the fills that the user states lead to the position that the
-// account's balance shows. If coins were deposited or withdrawn meanwhile, the balance is first
-// clamped to the positions that the order could have left. So some statement always passes.
+// CheckBalance returns an error unless the fills that the user states match the account's balance.
+// The balance is first clamped to the range that the order could have produced. Otherwise a deposit
+// or withdrawal could make every statement fail.
 func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) error {
 	if order.Side == Burn || !s.Foreign.Known {
 		return nil
@@ -201,9 +201,9 @@ func (s *State) rememberResolution(order *Intent, out *Outcome) {
 	s.BurnArmed = s.BurnArmed && len(out.Fills) == 0
 }
 
-// Reported returns the totals that replace those which the user stated, given the venue's final
-// report of the whole order. It returns nil if the report has no usable totals. That includes
-// NotFound, which a venue also returns for an order that it has archived.
+// Reported returns the totals of the venue's final report on the order, which replace the totals
+// that the user stated. It returns nil if the report is unusable. NotFound is unusable, because a
+// venue also returns it for an archived order.
 func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *Booked {
 	if result == NotFound || r.Action.Side == Burn || slices.ContainsFunc(fills, Fill.invalid) {
 		return nil
@@ -222,8 +222,8 @@ func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *
 }
 
 // markVerified notes that the venue has reported the final status of a manually resolved order, and
-// books the difference in cash. A difference in the agent's favour is booked only if the stated
-// quantity was right. Otherwise the books may already include coins that the user moved by hand.
+// corrects the cash. If the user stated a wrong quantity, only a loss is booked, because the books
+// may already include coins that the user moved by hand.
 func (s *State) markVerified(id string, reported *Booked) error {
 	i := slices.IndexFunc(s.Resolved, func(r ResolvedOrder) bool { return r.ID == id && !r.Verified })
 	if i < 0 {

@@ -135,7 +135,8 @@ type values struct {
 	units      Units
 	obs        *core.Observation
 	quarantine *core.Quarantine
-	// These are copied from the facts. A pointer would move the facts of every tick to the heap.
+	// These are copied from core.Facts, because a pointer to it would make it escape to the heap at
+	// every tick.
 	stale, risk            reason.Code
 	echoLeft, cooldownLeft uint64
 	equity, buyQty         fixed.Value

@@ -123,7 +123,7 @@ func OfCapital(part, capital string) string {
 	return percent(int64(halves-halves/2)) + " of the capital"
 }
 
-// Change returns a gain or a loss as a share of what it was made on, such as "-4.8 %". It is empty if
+// Change formats the gain or loss part as a percentage of whole, such as "-4.8 %". It is empty if
 // either decimal is unknown.
 func Change(part, whole string) string {
 	p, errPart := fixed.Parse(part)
@@ -160,8 +160,8 @@ func (u Units) Gap(exposure string) string {
 	return text + ", " + u.Money(exposure)
 }
 
-// MarkNote describes the age of a position's mark, its stop price, and the venue's bid if that is
-// ignored or "unknown". The last two may be empty.
+// MarkNote describes the age of a position's mark, and its stop price. ignoredBid is the venue's
+// bid if that is ignored as too low, or "unknown". stopPrice and ignoredBid may be empty.
 func (u Units) MarkNote(ageMS int64, stopPrice, ignoredBid string) string {
 	text := fmt.Sprintf("%d s old; stop price %s", max(ageMS, 0)/1000, cmp.Or(u.Price(stopPrice), "none"))
 	if ignoredBid == "unknown" {

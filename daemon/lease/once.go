@@ -16,7 +16,8 @@ import (
 // Lease. It changes nothing else on the Lease, and does not reset the timer of a daemon waiting to
 // acquire it.
 
-// Announcer repeats a pod's notice, and never replaces the report of a daemon that still reports.
+// Announcer repeatedly writes a Halted report (a notice) to a Lease that its pod does not hold. It
+// never overwrites an active daemon's report.
 type Announcer struct {
 	API    API
 	PodUID string
@@ -47,8 +48,8 @@ func (a *Announcer) Poll(ctx context.Context) error {
 	})
 }
 
-// anotherReports reports whether another pod wrote the current notice on l or, without one, whether
-// l has a holder.
+// anotherReports reports whether another pod wrote the current notice on l. If l has no notice, it
+// reports whether l has a holder.
 func (a *Announcer) anotherReports(l *coordinationv1.Lease) bool {
 	if r := noticeOn(l); r != nil && r.Epoch == epochOf(l) {
 		return r.PodUID != a.PodUID
@@ -66,9 +67,9 @@ func noticeOn(l *coordinationv1.Lease) *v1alpha1.Report {
 	return &r
 }
 
-// onlyNewMessage reports whether after has a new notice or new commands, and no renewal since
-// before. Each renewal changes the spec's renewTime. An update with neither a notice nor commands
-// does not qualify: it may be an old copy written over a renewal.
+// onlyNewMessage reports whether the Lease gained a notice or new commands between before and
+// after, without being renewed. A renewal always changes spec.renewTime. Any other update returns
+// false, because it may be an old copy of the Lease that overwrote a renewal.
 func onlyNewMessage(before, after *coordinationv1.Lease) bool {
 	changed := func(annotation string) bool { return before.Annotations[annotation] != after.Annotations[annotation] }
 	sameTerm := before.UID == after.UID && equality.Semantic.DeepEqual(before.Spec, after.Spec)

@@ -16,7 +16,8 @@ func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	return h.release(ctx, new(h.stamp(last)))
 }
 
-// Yield is Release for a daemon that has done nothing. The last daemon's report stays.
+// Yield releases the Lease but leaves the previous daemon's report on it. It is for a daemon that
+// has not acted.
 func (h *Held) Yield(ctx context.Context) error { return h.release(ctx, nil) }
 
 func (h *Held) release(ctx context.Context, last *v1alpha1.Report) error {

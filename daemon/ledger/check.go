@@ -40,7 +40,7 @@ type part struct {
 	read       int64
 }
 
-// state is the state of the ledger after size records, as far as one part knows it.
+// state is the ledger's hash state after size records, computed from one segment alone.
 type state struct {
 	size uint64
 	leaf Hash
@@ -155,8 +155,8 @@ func (p *part) push(leaf Hash, stored *treeFile) error {
 	return nil
 }
 
-// checkCollapsed takes the subtrees of a collapsed entry. They are checked when the parts are
-// joined, because they must lead to the root. A state inside the entry cannot be checked any more.
+// checkCollapsed loads the subtree hashes that remain of a pruned range. They are checked against
+// the root later, when the parts are joined. A head inside the range can no longer be checked.
 func (p *part) checkCollapsed() error {
 	e := p.entry
 	for _, size := range append([]uint64{p.limit}, p.sizes...) {
@@ -320,7 +320,8 @@ func (j *joiner) join(p *part) error {
 	return nil
 }
 
-// complete checks the marks that need the whole ledger.
+// complete checks, after the last segment, that the ledger has the size and origin that each known
+// head requires.
 func (j *joiner) complete() error {
 	for i := range j.marks {
 		if err := j.marks[i].complete(j.tally.tree.size, j.tally.founder); err != nil {

@@ -69,8 +69,8 @@ func (l *Ledger) Signed(size uint64) (Head, Files, error) {
 // ErrBusy reports that segments are being sealed or pruned. A later call may succeed.
 var ErrBusy = errors.New("the ledger is being compressed or pruned")
 
-// Base returns the manifest and the segments of the smallest folder that can continue the first size
-// records: what Prune would leave of them. The error may be [ErrBusy].
+// Base returns the manifest and the fewest segments needed to restore the ledger at size records
+// and append to it. These are the files that Prune would keep. The error may be [ErrBusy].
 func (l *Ledger) Base(size uint64) (Files, error) {
 	l.state.Lock()
 	sealing := len(l.waiting) > 1 // after a restore there may be hundreds
@@ -133,8 +133,8 @@ func UseKey(dir string, private ed25519.PrivateKey, mayRotate func() error) erro
 	return err
 }
 
-// writeFirstKey writes k to a folder that has no key, or has signed nothing with it. It reports
-// whether the folder needs a rotation instead.
+// writeFirstKey writes k to a folder that has no key, or whose key has signed nothing yet. It
+// reports whether the folder needs a key rotation instead.
 func writeFirstKey(dir string, k signingKey) (rotates bool, err error) {
 	lock, err := lockFolder(dir)
 	if err != nil {

@@ -61,8 +61,8 @@ func (m *mark) differs(what string, want, got Hash) error {
 	}
 }
 
-// compareSealed checks a mark at or before the end of tree with stored hashes alone. These hashes
-// must lead to the mark's root, and tree must begin with the mark's tree.
+// compareSealed checks the earlier head m using only stored hashes, without reading records. m must
+// not be larger than tree. The hashes must produce m's root, and prove that tree extends m.
 func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 	leaf, err := h.leaf(m.size - 1)
 	if err != nil {
@@ -94,7 +94,7 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 	return nil
 }
 
-// complete returns an error if the ledger ends before the mark, or has another origin.
+// complete returns an error if the ledger is shorter than the known head m, or has another origin.
 func (m *mark) complete(size uint64, founder Hash) error {
 	if size < m.size {
 		return &CorruptionError{

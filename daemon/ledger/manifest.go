@@ -212,8 +212,8 @@ func (m *manifest) same(other *manifest) bool {
 	return m.sum == other.sum
 }
 
-// detached verifies signatures over its own text. With it, note.Open checks a manifest's signature
-// lines without the text, which it would copy.
+// detached is a note.Verifier that checks signatures against its text field, and ignores the text
+// passed in. This keeps note.Open from copying a large manifest.
 type detached struct {
 	note.Verifier
 	text []byte

@@ -367,7 +367,8 @@ func (l *Ledger) keepTail(torn *TornTail) (string, error) {
 		case err != nil:
 			return "", err
 		case bytes.Equal(kept, tail):
-			// The file may not be durable: the crash may have come before its sync.
+			// An earlier Open saved this tail, but may have crashed before syncing the file. Write
+			// it again.
 			if err := l.disk.remove(path); err != nil {
 				return "", err
 			}

@@ -42,7 +42,8 @@ func (b *Builder) Write(files Files) error {
 	return nil
 }
 
-// Append adds lines that begin with record first. The last of them are written by the next Write.
+// Append buffers lines, of which the first is record number first. Call Write afterwards to flush
+// the buffer.
 func (b *Builder) Append(first uint64, lines []byte) error {
 	if b.lines.Len()+len(lines) > DefaultSegmentBytes {
 		if err := b.endSegment(); err != nil {

@@ -73,8 +73,7 @@ func (f *folder) scan(from uint64, visit func(*Record) error) error {
 	return f.scanSegments(tail, &c, from, visit)
 }
 
-// gap returns the error of a scan from sequence number from on that has reached the pruned
-// segment i.
+// gap returns the error for a scan that began at record from and has reached the pruned segment i.
 func (f *folder) gap(i int, from uint64) *PrunedError {
 	gone := &PrunedError{From: max(from, f.entries[i].First)}
 	for ; i < len(f.entries) && f.entries[i].Pruned; i++ {

@@ -18,8 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// maxWaiting is how many full segments may wait with AtSeal. Then Commit waits for the sealer,
-// because the waiting segments' hashes take memory.
+// maxWaiting is how many full segments may be queued for sealing with AtSeal durability. Commit
+// then blocks, because the queued segments' hashes take memory.
 const maxWaiting = 4
 
 // sealer compresses full segments concurrently with Commit. A segment that it could not seal stays

@@ -11,7 +11,7 @@ import (
 	"strconv"
 )
 
-// chain is what the next record must agree with.
+// chain holds the sequence number, previous hash and minimum epoch that the next record must have.
 type chain struct {
 	next  uint64 // the next record's sequence number
 	leaf  Hash   // the next record's prev

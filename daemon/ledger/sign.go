@@ -44,9 +44,9 @@ func (l *Ledger) durable() (head Head, origin string) {
 	return l.tally.head(), Origin(l.tally.founder)
 }
 
-// writeCheckpoint signs the durable head and writes it to the folder. It does nothing if the
-// checkpoint there already covers as many records. If least is not 0, a checkpoint of least
-// records is enough.
+// writeCheckpoint signs the durable head and writes it to the folder, unless the existing
+// checkpoint is up to date. If least is not 0, it also keeps a checkpoint that covers that many
+// records.
 func (l *Ledger) writeCheckpoint(least uint64) error {
 	l.sign.Lock()
 	defer l.sign.Unlock()

@@ -126,7 +126,8 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		return result, nil
 	}
 	if c := f.checkpoint; c != nil && o.Size != 0 && c.Size > o.Size {
-		// A checkpoint proves nothing about a prefix until the records lead up to its root.
+		// The checkpoint signs only the root at its own size, so verify up to that size to
+		// authenticate the shorter prefix.
 		o.Size = c.Size
 		o.Known = result.Head
 		if _, err := f.verify(o); err != nil {
@@ -142,8 +143,8 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	return result, nil
 }
 
-// parts returns the segments to check. With SinceMS, the joiner starts at the first segment of
-// that time.
+// parts returns the segments to check. With SinceMS, it skips the older segments and advances j
+// past them.
 func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*part, error) {
 	limit := uint64(math.MaxUint64)
 	if o.Size != 0 {
@@ -199,8 +200,8 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 	return parts, nil
 }
 
-// startAt lets the joiner begin after the first n sealed segments. It takes their state from the
-// manifest and the tree files, and checks the marks that lie there.
+// startAt advances j past the first n sealed segments, using the manifest and the tree files
+// instead of their records. It checks the known earlier heads (marks) in that range.
 func (f *folder) startAt(n int, j *joiner) error {
 	if n == 0 {
 		return nil
@@ -334,7 +335,7 @@ func (r *VerifyResult) take(p *part) {
 	}
 }
 
-// sizesOf returns the sizes of the marks, where the state is compared.
+// sizesOf returns the distinct ledger sizes at which a known earlier head (a mark) must be checked.
 func sizesOf(marks []mark) []uint64 {
 	var sizes []uint64
 	for _, m := range marks {

@@ -55,7 +55,8 @@ func (l *Loop) outageTickMS() (ms int64, needed bool) {
 	return p.Outage.GraceMS, !l.state.OutlastsOutage(p)
 }
 
-// outageAt returns when timeOutage is due, or Never.
+// outageAt returns when the loop must next check whether a price outage has lasted too long, or
+// Never.
 func (l *Loop) outageAt() time.Duration {
 	ms, needed := l.outageTickMS()
 	if l.Check != nil {

@@ -47,7 +47,8 @@ const (
 	remotePause  = 20 * time.Second
 )
 
-// rechecks reports whether the loop may run extra ticks for these rules now.
+// rechecks reports whether the loop may now run extra ticks to recover early from transient
+// problems.
 func (l *Loop) rechecks() bool {
 	s := &l.state
 	if !l.Rechecks || l.Check == nil || l.Config.Tick.Interval <= outageStep {
@@ -61,7 +62,7 @@ func (l *Loop) rechecks() bool {
 	return guards(s) && l.Specs.LongHold() && l.boot.Params.HoldIsProgress
 }
 
-// troubleIn returns the trouble that a tick with this observation meets.
+// troubleIn returns the transient problems, such as a lost quorum, that the observation shows.
 func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	note := func(t trouble, present bool) {
 		if present {
@@ -91,7 +92,8 @@ func (l *Loop) recovers() bool {
 	return (afterAnomaly || s.ResetsAfterUnfilledBuy()) && !s.Quarantine.Manual && l.idle()
 }
 
-// needsTicks reports whether there is trouble that only a tick can end.
+// needsTicks reports whether an extra tick is needed to end a recovery, resend a request to the
+// strategy or retry a buy.
 func (l *Loop) needsTicks() bool {
 	return l.recovers() || l.proposals.Repeats() || l.proposals.Retries() && !l.candlesWait()
 }
@@ -107,7 +109,8 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 	}
 }
 
-// candlesWait reports whether new candles wait for the end of the last tick's trouble.
+// candlesWait reports whether new candles are withheld from the strategy until the last tick's
+// transient problems end.
 func (l *Loop) candlesWait() bool {
 	return l.trouble&^sourceDown != 0 && !l.Executor.Exposed() && l.rechecks()
 }

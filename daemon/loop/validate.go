@@ -22,7 +22,7 @@ const (
 
 // sellValidation is the state of the hourly check that the API key may still sell.
 type sellValidation struct {
-	// at is when the next one is due, on Clock.Boot. It is 0 before the first tick.
+	// at is when the next sell validation is due, on Clock.Boot. It is 0 before the first tick.
 	at time.Duration
 	// sell is the order to validate, stored to retry a rejected validation after the position
 	// closes.

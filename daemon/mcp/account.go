@@ -67,7 +67,8 @@ func (a *agent) getAccountTrades(
 	return nil, out, nil
 }
 
-// selected returns a with only that market, or all of a for "".
+// selected returns a copy of the client that is limited to one market, or the client itself if
+// market is "".
 func (a *agent) selected(market string) *agent {
 	if market == "" {
 		return a

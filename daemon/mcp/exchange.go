@@ -12,8 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
 
-// exchangeTimeout bounds the requests to one exchange. With four, a call stays below the 60 s after
-// which MCP clients commonly time out.
+// exchangeTimeout bounds the requests to one exchange. Trying all four exchanges then stays below
+// the 60 s after which MCP clients commonly time out.
 const exchangeTimeout = 10 * time.Second
 
 // fromExchange fills out with the latest closed candles of the first of the agent's exchanges that

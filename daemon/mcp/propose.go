@@ -40,8 +40,8 @@ type proposeInput struct {
 	Target any `json:"target,omitempty"`
 }
 
-// check refuses a flat that asks for anything but the sale of the whole position at once. The inbox
-// accepts one, because a webhook can't read a response.
+// check refuses a flat proposal with a stop, a target or a partial size. The inbox itself is more
+// lenient, because a webhook sender can't read an error.
 func (in *proposeInput) check() error {
 	const sellAll = "To sell everything now, propose flat without "
 	switch {
@@ -187,8 +187,8 @@ func (a *agent) addOwnersLimits(ctx context.Context, p *proposal) {
 	p.Message = strings.TrimSpace(p.Message + " " + explain.Sentences(more...))
 }
 
-// statusAfter returns a status that includes a tick, or nil. A tick is recorded before its orders, and
-// reported after them.
+// statusAfter waits for a status that covers the given tick, and returns nil on failure. The status
+// lags the tick's record, because it is published after the tick's orders.
 func (a *agent) statusAfter(ctx context.Context, tick uint64) *report.Status {
 	deadline := time.Now().Add(min(a.Wait, pushWait))
 	for {

@@ -47,7 +47,8 @@ type status struct {
 	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
 
 	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
-	// Losses is a *v1alpha1.LossReport. The SDK would infer a wrong schema for its time.
+	// Losses is a *v1alpha1.LossReport. It is typed any, because the MCP SDK would infer a wrong
+	// schema for its time field.
 	Losses any `json:"losses" jsonschema:"maxLossPerDay, maxTotalLoss, lostInDay (24 hours), lostInTotal, reserved, left, and the time roomBack; the limits count realized results, and never sell"`
 
 	Limits *report.Limits `json:"limits,omitempty" jsonschema:"the costs and limits that bind your proposals; one that is absent is not set"`

@@ -64,8 +64,9 @@ func (n *node) cooldownState() cooldownState {
 	return cooldownState{n.cooldown, n.cooldownSpec, n.sold}
 }
 
-// coolingStays and stallStays report whether a tick may also leave a counter unchanged. That is so
-// when the counter moves off the one value that stands for all real values far from its limit.
+// coolingStays and stallStays report whether a tick that advances a counter may instead leave it
+// unchanged. The search merges all values far from a limit into one, so a counter with that value
+// may keep it.
 
 func (k *cuts) coolingStays(from, to cooldownState) bool {
 	return from.left == cutCooldown-1 && to.left == from.left-1

@@ -11,11 +11,11 @@ import (
 type region struct {
 	within func(*node) bool
 	along  func(*edge) bool
-	// until, if set, selects the edges that matter. A path's length is counted up to its last such
-	// edge, and a cycle is a violation only if it has one.
+	// until, if set, selects the edges that must eventually stop occurring, such as anomalies. A
+	// path is measured up to its last such edge, and only a cycle with one is a violation.
 	until func(*edge) bool
-	// aging omits the transitions on which a position gets no older. Those exist only because the
-	// search merges ages. A real position ages at every tick, so no real run takes them forever.
+	// aging omits the ticks that leave a position's age unchanged. They exist only because the
+	// search represents many ages by one value, so a cycle of them is not a real run.
 	aging bool
 }
 

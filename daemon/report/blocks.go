@@ -27,8 +27,8 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	losses := wording.DescribeLosses(units, report.Losses, report.Time().Time, "flatten")
 	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
 	blocks := units.Blocks(decision, status.State, &obs)
-	// A pending preflight is listed last, because it only waits for a trade to end or for another
-	// listed block.
+	// List a pending preflight last. It is not the root cause: it runs once the trade ends or the
+	// other blocks clear.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
 		pending := blocks[i]
@@ -83,7 +83,8 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	r.newSales = min(r.newSales+1, len(r.sales))
 }
 
-// explainSales corrects the causes of the sales that have led to s, before they are first reported.
+// explainSales corrects the causes of unreported sales. A drawdown exit is recorded as a failure
+// echo, and only the quarantine in s tells them apart.
 func (r *Reporter) explainSales(s *core.State) {
 	for ; r.newSales > 0; r.newSales-- {
 		sale := &r.sales[len(r.sales)-r.newSales]

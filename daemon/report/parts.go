@@ -90,8 +90,8 @@ func sourcesReport(sources []Source) v1alpha1.SourcesReport {
 
 func clipped(text string) string { return clip.Bytes(text, reportedText) }
 
-// clippedPair truncates a text and its detail to reportedText bytes in total. The detail may use at
-// least a quarter of that, and can't close the parentheses in which it is shown.
+// clippedPair truncates a text and its detail to reportedText bytes in total, of which a quarter is
+// reserved for the detail. The detail is sanitized for display inside parentheses.
 func clippedPair(text, detail string) (string, string) {
 	detail = clip.Bytes(detail, max(reportedText-len(text), reportedText/4))
 	return clip.Bytes(text, reportedText-len(detail)), explain.Enclosed(detail)

@@ -14,7 +14,8 @@ import (
 // Summary is the status of any number of agents, and their sums. taud status --json prints it.
 type Summary struct {
 	Agents []Row `json:"agents"`
-	// Others count towards the PnL of Total, if they have its quote currency.
+	// Others are the ledgers whose agents are not in the manifest. Their PnL counts toward Total if
+	// the quote currency matches.
 	Others []Other `json:"others,omitempty"`
 	// Total is unknown if the agents differ in their mode or their quote currency.
 	Total Amounts `json:"total"`

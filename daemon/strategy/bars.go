@@ -57,8 +57,8 @@ type Bars struct {
 // the first request needs for its history.
 func NewBars(every, history int64) *Bars { return &Bars{every: every, keep: history + 1} }
 
-// Sampled returns the price to Add for a tick, which is 0 for none. An extra tick only supplies the
-// price that the last regular one lacked. Call it once for each tick.
+// Sampled returns the price to pass to Add for a tick, or 0 for none. An extra tick's price is used
+// only if the last regular tick had none. Call it once for each tick.
 func (b *Bars) Sampled(price fixed.Value, extra bool) fixed.Value {
 	if extra && b.priced {
 		return 0

@@ -72,8 +72,8 @@ func (c ProbeCache) digest(p *Program, s *Signals, wants []json.RawMessage) []by
 	return hash.Sum(nil)
 }
 
-// ownFiles returns the files that the command and the variables name, and the Python modules next to
-// the former, in the working folder and in PYTHONPATH.
+// ownFiles returns the files named in the program's command line and environment. It adds the
+// Python modules next to the command line's files, in the working folder and in PYTHONPATH.
 func (p *Program) ownFiles() (paths []string) {
 	folders := append([]string{"."}, p.pythonPath()...)
 	names := slices.Clone(p.Command)

@@ -31,7 +31,8 @@ func (s Series) closedBy(ms int64) Series {
 	return s
 }
 
-// recording is the candles of a request in columns. It has at least one.
+// recording holds the candles that a backtest sends to a strategy in one request. It has at least
+// one.
 type recording struct {
 	candles    []Bar
 	intervalMS int64
@@ -69,7 +70,8 @@ func (r recording) failure(err error) error {
 
 var seriesSeed = maphash.MakeSeed()
 
-// seriesKey identifies series by their content, because a search may change their markets.
+// seriesKey returns a cache key for the series. It hashes their candles, because a parameter search
+// may change their markets.
 func seriesKey(series []Series) string {
 	var key []byte
 	for _, s := range series {

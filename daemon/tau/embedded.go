@@ -45,8 +45,8 @@ func (e *Embedded) Info() Info { return e.info }
 // InitialRows returns the rows before the first input line, for callers that print a whole run.
 func (e *Embedded) InitialRows() [][]uint64 { return e.program.InitialRows() }
 
-// Step implements Engine. It never blocks, so it ignores the deadline. A missing verdict sells the
-// position, which must not happen just because the machine is busy.
+// Step implements Engine. It never blocks, so it ignores the deadline. A timeout would force a
+// sell, which must not happen just because the machine is busy.
 func (e *Embedded) Step(_ context.Context, in, out []uint64) error {
 	if err := e.machine.Step(in, out); err != nil {
 		return fmt.Errorf("%s: no verdict: %w", e.info.SpecName, err)

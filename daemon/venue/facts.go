@@ -81,11 +81,12 @@ type Facts struct {
 	Ask Fact[fixed.Value]
 	// Fee is the account's taker fee in this market.
 	Fee Fact[Fee]
-	// OpenOrders is as the result of StopOrders.OpenOrders.
+	// OpenOrders holds the account's open orders in this market, as StopOrders.OpenOrders returns
+	// them.
 	OpenOrders Fact[[]OpenOrder]
 	// Rejection is why the venue would reject the probe, or "" if it would accept it.
 	Rejection Fact[string]
-	// Denial is why the limits of the key's owner allow no buy as large as the probe, or nil.
+	// Denial is set if the probe order exceeds the spending limits that the key's owner has set.
 	Denial error
 	// Reserves are what a round trip uses up besides the quote balance.
 	Reserves []Reserve

@@ -105,7 +105,7 @@ func (p *plugin) setSwitch(ctx context.Context, policy *v1alpha1.RiskPolicy, pos
 	return p.annotate(ctx, policy, v1alpha1.AnnotationKillSwitch, fmt.Sprint(position, " ", incident))
 }
 
-// switchOf returns the position of the policy's annotation.
+// switchOf returns the kill switch setting in the policy's annotation.
 func switchOf(policy *v1alpha1.RiskPolicy) v1alpha1.KillSwitch {
 	position, _ := policy.KillSwitch()
 	return position
@@ -173,7 +173,8 @@ func (p *plugin) awaitConfirmations(
 			return nil, errors.New("interrupted while waiting for " + strings.Join(missing, ", "))
 		case <-time.After(min(time.Second/2, time.Until(deadline))):
 		}
-		// The daemons report the current policy, which may have been edited in the meantime.
+		// Read the policy again: it may have been edited, and the daemons report its latest
+		// version.
 		current, err := p.policy(ctx)
 		if err != nil {
 			return nil, err

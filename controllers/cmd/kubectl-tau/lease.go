@@ -50,8 +50,8 @@ func staleness(td *v1alpha1.TauDaemon, now time.Time) string {
 	return fmt.Sprintf("no operator has updated this status for %s", reported(td, now))
 }
 
-// inPod returns the command line that runs taud in the agent's pod. The pod's environment has the
-// flags.
+// inPod returns the command line that runs taud in the agent's pod. It needs no flags, because the
+// pod's environment variables set them.
 func inPod(td *v1alpha1.TauDaemon, command string) string {
 	return fmt.Sprintf("kubectl exec -n %s %s -- /taud %s", td.Namespace, podKey(td).Name, command)
 }

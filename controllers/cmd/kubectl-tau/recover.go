@@ -97,8 +97,8 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	return "", errors.New("the ledger's volume is not tied to one node, so it may still follow the pod. " + byHand)
 }
 
-// awaitNewLedger accepts the ledger's origin on the volume claim that replaces the one with UID
-// old. It returns the agent once its daemon ticks, or stays halted.
+// awaitNewLedger waits for a volume claim to replace the one with UID old, and sets the annotation
+// that accepts its new ledger. It returns the agent once its daemon ticks, or stays halted.
 func (p *plugin) awaitNewLedger(
 	ctx context.Context, name string, old types.UID, patience time.Duration, say func(string),
 ) (td *v1alpha1.TauDaemon, err error) {

@@ -26,7 +26,8 @@ func resolveCommand(p *plugin) *cobra.Command {
 			if err := p.client.Create(c.Context(), review); err != nil {
 				return fmt.Errorf("look up your user name for the ledger: %w", err)
 			}
-			// The daemon looks for requests at least six times per lease duration, which may be minutes.
+			// The wait is long because the daemon may poll for requests only six times per lease
+			// duration, which can be minutes.
 			request := []string{"resolve", "--wait=2m", "--by=" + review.Status.UserInfo.Username}
 			for _, name := range []string{"not-executed", "quantity", "price", "fee", "base-fee"} {
 				if f := c.Flags().Lookup(name); f.Changed {

@@ -168,7 +168,7 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	if err := p.client.List(ctx, list, client.InNamespace(p.namespace)); err != nil {
 		return nil, err
 	}
-	// Those from before a failover are included.
+	// The numeric suffixes match pods, and the children from before and after a failover.
 	ours := regexp.MustCompile("^" + regexp.QuoteMeta(name) + `(-(taud|strategy)(-\d+)*)?$`)
 	var text bytes.Buffer
 	for i := range list.Items {

@@ -79,7 +79,8 @@ func (r *run) remedy() string {
 	return "run this command again, or cancel and sell at the exchange"
 }
 
-// endLast waits for the last order's final status, and for the lists and the balance to show it.
+// endLast waits for the last order's final status, and cancels it first if it is a stop. It then
+// waits for the exchange's order lists and balance to catch up.
 func (r *run) endLast(ctx context.Context) error {
 	o := r.last()
 	end := r.executor.Poll
@@ -110,8 +111,8 @@ func (r *run) flatten(ctx context.Context) error {
 		if open = r.ours(open); len(open) == 0 {
 			break
 		}
-		// A swap does not check the open orders, so this may be an earlier stop that was wrongly
-		// read as ended.
+		// Replacing a stop does not check the open orders, so this may be an earlier stop that was
+		// wrongly reported as ended.
 		i := slices.IndexFunc(r.Orders, func(o order) bool { return o.ID == open[0].ID })
 		listed := r.Orders[i]
 		if listed.Trigger > 0 {
@@ -134,7 +135,8 @@ func (r *run) flatten(ctx context.Context) error {
 	return r.submit(ctx, r.sellAt(r.Bid), core.Filled)
 }
 
-// finish removes the journal if at most dust is left. Otherwise the error is what may be left.
+// finish removes rehearsal.json if at most dust is left. Otherwise its error describes the coins or
+// orders that may remain.
 func (r *run) finish(ctx context.Context) (string, error) {
 	coins, _ := r.books()
 	_, err := r.readAccount(ctx, func(a *core.Account) error {

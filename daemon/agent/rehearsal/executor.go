@@ -13,8 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// newExecutor returns the daemon's Executor on the rehearsal's books. A rehearsal has no Lease, and
-// decides its orders itself, so it leaves out what only steps and startup reconciliation use.
+// newExecutor returns the daemon's Executor, using the rehearsal's books. A rehearsal has no Lease
+// and decides its own orders, so the dependencies for execution steps and startup reconciliation
+// stay unset.
 func (r *run) newExecutor() *execution.Executor {
 	begun := time.Now()
 	ample := func() time.Duration { return time.Hour }
@@ -79,7 +80,8 @@ func (v observed) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return v.note(v.Venue.Query(ctx, o))
 }
 
-// Cancel implements venue.Venue. The rehearsal decides what follows the cancel, and core does not.
+// Cancel implements venue.Venue. It takes the order that follows the cancel from the rehearsal,
+// instead of from package core.
 func (v observed) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	r := v.run
 	o.Abandon = r.last().Abandon

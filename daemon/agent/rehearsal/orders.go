@@ -50,7 +50,8 @@ type order struct {
 	Inferred bool
 }
 
-// JournalIn returns the path of the journal in a state folder. It exists while something may be left.
+// JournalIn returns the path of a rehearsal's saved state in a state folder. The file exists while
+// coins or orders may be left.
 func JournalIn(dir string) string { return filepath.Join(dir, "rehearsal.json") }
 
 func (r *run) save() error {

@@ -24,14 +24,15 @@ const (
 	// marginBps is how far the price may fall before the coins are below the market's minimum
 	// order.
 	marginBps = 1000
-	// roundingBps of a fill allows for cash that is rounded to cents, in an order of a few dollars.
+	// roundingBps is the tolerance on a fill's value. Cash is rounded to cents, which matters in an
+	// order of a few dollars.
 	roundingBps = 50
 )
 
 // ErrDeclined is returned if the user does not consent.
 var ErrDeclined = errors.New("not confirmed, so no order was submitted")
 
-// untestedError is why a step could show nothing. It is no failure.
+// untestedError explains why a step could not be tested. It does not count as a failure.
 type untestedError string
 
 // Error implements error.
@@ -65,7 +66,7 @@ type run struct {
 	Options
 	journal
 	executor *execution.Executor
-	// unbooked is the books before the request in progress.
+	// unbooked is a copy of the books from before the current request to the exchange.
 	unbooked core.State
 	// entry is the buy that the user is asked about.
 	entry core.Action
@@ -85,8 +86,9 @@ type step struct {
 	do   func(context.Context) (string, error)
 }
 
-// Run asks, and trades. If a step fails or ctx ends, it cleans up, and the error names the step and
-// what is left. If an earlier run is Unfinished, it only cleans up, and returns an error too.
+// Run asks the user for consent, and makes the trade. If a step fails or ctx ends, it cleans up,
+// and the error names the step and any leftover coins or orders. If an earlier run is Unfinished,
+// it only cleans up, and returns an error too.
 func Run(ctx context.Context, o Options) error {
 	r := &run{Options: o, journal: journal{Account: o.Key}, warned: map[string]bool{}}
 	r.executor = r.newExecutor()
@@ -289,7 +291,8 @@ func (r *run) noteBalance(a *core.Account) {
 // coinTolerance allows for a rounded balance, and for a fee in coins that is known only by its value.
 func (r *run) coinTolerance() fixed.Value { return max(r.Before.BaseUnit, r.Orders[0].Qty/10_000) }
 
-// estimatedCoins returns the buy's fee in coins if that is an estimate. The account may still have them.
+// estimatedCoins returns the buy's fee in coins if that fee was only estimated, or else 0. Those
+// coins may still be in the account.
 func (r *run) estimatedCoins() fixed.Value {
 	if buy := &r.Orders[0]; buy.Inferred {
 		return buy.Booked.BaseFee

@@ -25,7 +25,8 @@ const (
 	longGap = 5 * time.Second
 )
 
-// tryStops takes the steps of the exchange stop, until the market begins to sell the coins.
+// tryStops runs the steps that test the exchange stop. Once an order has sold any coins, it skips
+// the steps that place or check a stop.
 func (r *run) tryStops(ctx context.Context) error {
 	for _, s := range []step{
 		{"place stop", r.placeStop},

@@ -12,7 +12,7 @@ import (
 // not list it.
 type Other struct {
 	*Agent
-	// State is that with which its ledger ends, or nil if the ledger can't be read.
+	// State is the last state in the agent's ledger, or nil if the ledger can't be read.
 	State *core.State
 }
 

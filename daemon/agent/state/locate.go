@@ -72,8 +72,8 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 	}
 	started := Filter(all, func(each *Agent) bool { return each.Daemon.Manifest == Canonical(s.File) })
 	if invalid == nil && len(started) > 0 && !slices.ContainsFunc(started, Among(listed)) {
-		// The file names none of the agents that it started, perhaps through a typo such as "mod:
-		// Live". Validation is slow, so it runs only in this case.
+		// The file no longer lists any agent that was started from it, perhaps through a typo such
+		// as "mod: Live". Validation is slow, so it runs only in this case.
 		invalid = s.validate()
 	}
 	if invalid == nil {

@@ -119,7 +119,8 @@ func parseData(values []string, file *manifest.Account, markets []*testedMarket)
 	return all, nil
 }
 
-// seriesKeys returns the keys of the recordings that a user's key stands for, and their one market.
+// seriesKeys resolves a --data key, which names a candle series or its market, to recording keys.
+// It fails if the matching series have different markets.
 func seriesKeys(key string, markets []*testedMarket) (keys []string, market string, _ error) {
 	for _, m := range markets {
 		for _, s := range m.series() {
@@ -251,8 +252,8 @@ func (all recordings) withSeries(data *backtest.Data, agentName string, s *confi
 	return data, nil
 }
 
-// sourceOf reads and returns the recording of a series: the one under its name, or else that of its
-// market with the longest candles that divide its own.
+// sourceOf reads and returns the recording for a series: the one that --data gives under the
+// series' name, or else the coarsest recording of its market that can be resampled to its interval.
 func (all recordings) sourceOf(agentName string, s *config.Series) (best *recording, _ error) {
 	key := s.Name
 	if all.find(key) != nil { // an agent has that name

@@ -49,8 +49,8 @@ func reportCommand() *cobra.Command {
 	})
 }
 
-// sumLedgers returns the result of the agents together. It fails unless it can read them all. Of
-// the others, it leaves out those with another quote currency.
+// sumLedgers returns the combined result of the ledgers of agents and others. It skips those in
+// others with a different quote currency, and fails if any remaining ledger is unreadable.
 func sumLedgers(ctx context.Context, agents, others []*state.Agent, chart bool) (*backtest.Summary, error) {
 	for i, each := range agents {
 		for _, earlier := range agents[:i] { // one may still run from an older version of the file

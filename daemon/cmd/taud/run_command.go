@@ -45,5 +45,5 @@ func runCommand() *cobra.Command {
 	return c
 }
 
-// leaseFromEnv finds the pod's Lease. A test has an API server of its own.
+// leaseFromEnv finds the pod's Lease. Tests replace it to use their own API server.
 var leaseFromEnv = lease.FromEnv

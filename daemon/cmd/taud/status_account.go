@@ -45,8 +45,8 @@ func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_
 	return report.Summarize(statuses, otherResults(a, agents)...), notReady
 }
 
-// otherResults returns the results of the agents from state.Others, if the command is for a whole
-// account.
+// otherResults returns the results of agents that share the data folder and mode but are not in the
+// account. It returns nil unless the command is for a whole account.
 func otherResults(a *cli.AgentFlags, agents []*state.Agent) []report.Other {
 	if !a.NamesAccount() || len(agents) == 0 {
 		return nil

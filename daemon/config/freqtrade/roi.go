@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// maxTakeProfitBps is the manifest's highest take-profit. A class sets a higher ROI to have none.
+// maxTakeProfitBps is the highest take-profit that a manifest allows. A higher ROI is treated as no
+// take-profit.
 const maxTakeProfitBps = 100_000
 
 // takeProfit is a row of the ROI table. It applies once the position is Ticks candles old.
@@ -14,8 +15,9 @@ type takeProfit struct {
 	ROI        float64
 }
 
-// setROI translates minimal_roi. A take-profit is above the entry and never rises, so a row that
-// accepts a loss, or is lower than a later one, becomes an Exit rule.
+// setROI translates freqtrade's minimal_roi table. A manifest's take-profit must be above the entry
+// price and can't rise over time. So a row that is negative, or lower than a later row, becomes an
+// Exit rule.
 func (t *translation) setROI(table map[int]float64) {
 	rows := t.roiRows(table)
 	for i, row := range rows {
@@ -32,7 +34,8 @@ func (t *translation) setROI(table map[int]float64) {
 	}
 }
 
-// roiRows returns the rows in the order of time. Of those that begin in one candle, the last counts.
+// roiRows returns the ROI table's rows in time order. If several begin in the same candle, only the
+// last is kept.
 func (t *translation) roiRows(table map[int]float64) (rows []takeProfit) {
 	for _, minutes := range slices.Sorted(maps.Keys(table)) {
 		row := takeProfit{Ticks: (max(minutes, 0) + t.Minutes - 1) / t.Minutes, ROI: table[minutes]}

@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// mission is the TOML file of the project's mission, with exactly its keys. It gets no new ones.
+// mission is the original daemon's TOML configuration file. No keys may be added to it.
 type mission struct {
 	Daemon struct {
 		TickPeriodMS         int64 `toml:"tick_period_ms"`

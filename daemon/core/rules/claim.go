@@ -23,12 +23,12 @@ type word struct {
 	kind Kind
 	fact uint8 // a bit mask over the rule's facts
 	wait bool
-	// implied is the buy or sell that a claim may omit before this word.
+	// implied is the buy or sell that may occur before this step without the claim naming it.
 	implied Kind
 }
 
-// maxWords is the most words in a claim. node.matched has 16 bits, and one stands for "no word
-// matched yet".
+// maxWords is the most steps in a claim's scenario. node.matched has 16 bits: one for each step,
+// and one for "nothing matched yet".
 const maxWords = 15
 
 func (r *Rule) parseClaim(text string) (*claim, error) {
@@ -97,8 +97,8 @@ func (r *Rule) parseWord(s *scanner) word {
 	return word{}
 }
 
-// follow advances the matching of the claim by the move m, and returns the new node.matched. in is
-// the bit mask of the facts that were true at that move.
+// follow returns the new node.matched, which tracks how much of the claim's scenario has occurred,
+// after the transition m. in is the bit mask of the facts that were true at m.
 func (c *claim) follow(matched uint16, m *move, in uint8) uint16 {
 	takesTime := m.action != actionStep || m.kind == newDay
 	next := uint16(1)

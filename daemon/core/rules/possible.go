@@ -9,8 +9,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file works out which facts can be true together. It only rules out what is impossible, so a
-// model that it restricts still has every history with fresh prices and scheduled ticks.
+// This file works out which of a rule's facts (inputs) can be true together. It excludes only
+// impossible combinations, so the prover still covers every history with fresh prices and regular
+// ticks.
 
 const (
 	weekMS = 7 * dayMS
@@ -49,8 +50,8 @@ func newSubject(r *Rule, a *Agent) *subject {
 	return s
 }
 
-// limits returns the lowest and the highest value of the quantity that f compares, and the reason
-// for them, if it has any.
+// limits returns the range of the quantity that f compares, such as the spread. why explains the
+// range in an error message, and may be empty.
 func (s *subject) limits(f *fact) (low, high int64, why string) {
 	const one = int64(fixed.One)
 	switch {
@@ -62,7 +63,8 @@ func (s *subject) limits(f *fact) (low, high int64, why string) {
 		return 0, s.MaxSpreadBps * one / 10_000,
 			fmt.Sprintf("the spread of a usable price is 0 to %d bps", s.MaxSpreadBps)
 	case f.form == count && f.kind != Quarantined:
-		// Each buy needs a tick, which may precede the window.
+		// Each trade needs a tick for its buy. Add one for a trade that was opened before the
+		// window.
 		most := ceilDiv(f.length(), s.TickMS) + 1
 		return 0, most, fmt.Sprintf("the tick interval allows at most %d in that time", most)
 	case f.form == sum:
@@ -105,8 +107,8 @@ func (s *subject) samples(f *fact) (values []int64) {
 	return values
 }
 
-// compareAll returns the bit masks of the facts that compare the same quantity as f, and of those
-// that are true if it is v.
+// compareAll returns two bit masks. mask has the facts that compare the same quantity as f, and in
+// has those of them that are true if the quantity equals v.
 func (s *subject) compareAll(f *fact, v int64) (mask, in uint8) {
 	for i := range s.facts {
 		if g := &s.facts[i]; f.sameQuantity(g) {
@@ -213,8 +215,9 @@ func (s *subject) possible(stepMS int64, holding bool) *combinations {
 	return c
 }
 
-// possibleTimes returns the combinations of between() facts at the multiples of stepMS. They change
-// only at an edge, so it is enough to look at the first multiple from each edge on.
+// possibleTimes returns the combinations of between() facts that occur at multiples of stepMS. They
+// change only where a time range begins or ends, so it checks the first multiple from each such
+// time on.
 func (s *subject) possibleTimes(stepMS int64) (all []uint8) {
 	for _, offset := range s.offsets() {
 		r := runner{Rule: s.Rule, offset: offset}

@@ -11,11 +11,11 @@ type Proof struct {
 	// Ends is true if the rule never blocks forever: after any history, an idle agent is eventually
 	// allowed to buy, however the ticks are aligned.
 	Ends bool
-	// Brief names a pause or a window that can begin and end between two ticks, if there is one.
-	// The claims assume that the next tick comes in time to see it.
+	// Brief names a pause or a time window that is short enough to fall between two ticks, or is
+	// empty. The proofs of the rule's claims assume that a tick still observes it.
 	Brief string
-	// Overflows names the longest window, if the agent can make more than MaxTrades within it. The
-	// rule is then blind: see Verdict.Blind.
+	// Overflows names the rule's longest time window, if more than MaxTrades trades fit in it. With
+	// that many trades, the rule cannot be evaluated and blocks buys: see Verdict.Blind.
 	Overflows string
 }
 
@@ -32,8 +32,8 @@ func (r *Rule) Prove(a *Agent) Proof {
 	toFire := maxTicks
 	toEnd := maxTicks
 	for _, phase := range s.phases() {
-		// Also try 1 ms later: at the exact phase, the rule may fire only because a sale hits the
-		// last millisecond of a between().
+		// Require that the rule also fires with the ticks 1 ms later. Otherwise it may fire only
+		// when a sale hits the very last millisecond of a between() range.
 		p.Fires = p.Fires && s.findWitness(phase, &toFire) && s.findWitness(phase+1, &toFire)
 		for _, i := range found.idle {
 			p.Ends = p.Ends && s.idleEnds(i.state, phase, &toEnd) == yes

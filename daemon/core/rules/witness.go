@@ -2,9 +2,10 @@ package rules
 
 import "github.com/taudaemon/taudaemon/daemon/fixed"
 
-// This file searches for a witness: a history in which a rule acts. The histories are
-// pseudo-random, and made of the rule's own numbers. They are ones that an agent can have: it ticks
-// on schedule, buys only when the rule allows it, and its gain and day_loss follow from its books.
+// This file searches for a witness: a simulated history in which a rule blocks a buy or sells. The
+// histories are pseudo-random, with values near the rule's thresholds. They are realistic: the
+// agent ticks on schedule, buys only when the rule allows it, and computes gain and day_loss from
+// its books.
 
 // findWitness reports whether it found a history in which the rule blocks a buy or sells, with the
 // ticks at the given phase.
@@ -87,7 +88,8 @@ func (w *witness) run(turns int) bool {
 	return false
 }
 
-// wait returns how long nothing happens: a tick, or until about when one of the facts changes.
+// wait returns how long the simulated agent stays idle: one tick, or until about when one of the
+// rule's facts changes.
 func (w *witness) wait() int64 {
 	if len(w.facts) == 0 || !w.chance(w.waits) {
 		return 0

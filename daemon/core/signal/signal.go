@@ -46,9 +46,9 @@ type Bits struct {
 	TrendUp bool `json:"up,omitempty"`
 }
 
-// Next compares the price and volume of a fresh tick with the windows. It returns the market bits,
-// and the windows with this tick added. entry is the position's entry price, or zero if flat. The
-// only error is an overflow, and it names the value that overflowed.
+// Next compares the price and volume of a fresh tick with the windows. It returns the conditions
+// that hold, and the windows with this tick added. entry is the position's entry price, or zero if
+// flat. The only error is an overflow, and it names the value that overflowed.
 func Next(p Params, s State, price, volume, entry fixed.Value) (Bits, State, error) {
 	var b Bits
 	b.Warm = len(s.Prices) >= max(p.BandWindow, p.TrendWindow)

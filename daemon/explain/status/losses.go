@@ -146,7 +146,7 @@ func (t LossText) Lines() (lines []string) {
 	return lines
 }
 
-// Block returns the message of a block by one of the two limits, and "" for any other code.
+// Block returns why the daily or the total loss limit blocks buys, and "" for any other code.
 func (t LossText) Block(code reason.Code) string {
 	switch {
 	case code == reason.MaxTotalLoss:

@@ -12,7 +12,8 @@ import (
 
 // This file holds what every screen says about the money in a position, and about its age.
 
-// Age returns how old a price of that time is, such as "5 min old". It is empty up to a minute.
+// Age formats the age of a price observed at the time at, such as "5 min old". It is empty up to a
+// minute.
 func Age(at, now time.Time) string {
 	switch age := now.Sub(at); {
 	case at.IsZero():
@@ -28,8 +29,8 @@ func Age(at, now time.Time) string {
 	}
 }
 
-// OldPrice returns a clause such as "at a price that is 5 min old" if that is true of the position's
-// value, and so of the equity and the PnL. Otherwise it returns "".
+// OldPrice returns a clause such as "at a price that is 5 min old" if the position is valued at a
+// price older than a minute. Otherwise it returns "".
 func OldPrice(p *v1alpha1.PositionReport, now time.Time) string {
 	age := Age(p.MarkTime.Time, now)
 	if Unrealized(p) == "" || age == "" {

@@ -139,7 +139,7 @@ func (a *Agent) Caveat() string {
 	return ""
 }
 
-// RemainderNote follows the quantity of a remainder.
+// RemainderNote is the text shown after the quantity of unsold dust.
 const RemainderNote = "too little to sell, so it joins the next position"
 
 func (a *Agent) addPosition(t *table, now time.Time) {

@@ -23,8 +23,8 @@ func AddAmounts(a, b string) string {
 }
 
 // CanStillLose returns how far equity can fall from the latest mark within the daily and the total
-// limit. The limits count closed trades, so the position's result so far is taken into account. Each
-// is a decimal, "unlimited" or "unknown". l may be nil.
+// loss limit. The limits count only closed trades, so the unrealized PnL is added. Each result is a
+// decimal, "unlimited" or "unknown". l may be nil.
 func CanStillLose(l *v1alpha1.LossReport, p *v1alpha1.PositionReport) (inDay, inTotal string) {
 	l = cmp.Or(l, l.Unconfirmed())
 	if l.Left == v1alpha1.Unlimited {

@@ -120,8 +120,8 @@ func (a *Archive) ContinuedElsewhere(ctx context.Context, size uint64, lease str
 	return newest != nil && newest.Head.Size > size && newest.Lease != lease, err
 }
 
-// newest checks the store. It returns the newest object, or nil, and the number of objects after the
-// newest base.
+// newest checks the store. It returns the newest object, or nil, and the number of objects after
+// the newest base (restore point).
 func (a *Archive) newest(ctx context.Context) (newest *object, sinceBase int, err error) {
 	if err := a.store.check(ctx); err != nil {
 		return nil, 0, err
@@ -142,8 +142,9 @@ func (a *Archive) read(ctx context.Context, name string) (o *object, err error) 
 	return o, err
 }
 
-// chain lists the objects that make a ledger: the newest base of at most `most` records, and the logs
-// after it. Without such a base it lists all logs or, if the first has expired, begins at the oldest base.
+// chain lists the objects needed to rebuild a ledger: the newest base (restore point) of at most
+// `most` records, and the log objects after it. Without such a base it lists all log objects or, if
+// the first has expired, begins at the oldest base.
 func (a *Archive) chain(ctx context.Context, most uint64) ([]string, error) {
 	bases, err := a.store.list(ctx, baseFolder, "")
 	if err != nil {
@@ -180,10 +181,11 @@ func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, e
 	return a.fetch(ctx, dir, 0, ledger.Head{})
 }
 
-// Restore replaces the ledger in dir by the archive's, which must agree with known unless that is
-// zero. It reads only a base and what follows it. The result can prove that it extends known, and
-// the first proveFrom records unless that is 0. See [ledger.Refill] for keepIn and the folder's
-// state afterwards. The errors are those of Fetch and of Refill, and leave the folder as it was.
+// Restore replaces the ledger in dir by the archived one, which must contain the head known unless
+// that is zero. It reads only a base (restore point) and the objects after it. The restored ledger
+// can prove consistency with known, and with the first proveFrom records unless that is 0. See
+// [ledger.Refill] for keepIn and the folder's state afterwards. The errors are those of Fetch and
+// of Refill, and leave the folder as it was.
 func (a *Archive) Restore(ctx context.Context, dir, keepIn string, known ledger.Head, proveFrom uint64) error {
 	if err := a.store.check(ctx); err != nil {
 		return err

@@ -17,7 +17,8 @@ import (
 
 const envPodIdentityURL = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
 
-// podIdentityURLs are those of EKS's agent. It runs on the pod's own node, so plain http is safe.
+// podIdentityURLs are the endpoints of the EKS Pod Identity Agent. It runs on the pod's own node,
+// so plain http is safe.
 var podIdentityURLs = []string{"http://169.254.170.23/v1/credentials", "http://[fd00:ec2::23]/v1/credentials"}
 
 // errNoKeys marks an error of the token service, in words that are safe to show.

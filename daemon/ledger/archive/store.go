@@ -28,16 +28,16 @@ import (
 )
 
 const (
-	// requestTime is the timeout of a request, before the time for its body at slowestRate, in bytes
-	// a second.
+	// requestTime is a request's minimum timeout. The time to transfer its body at slowestRate, in
+	// bytes a second, is added.
 	requestTime = 10 * time.Second
 	slowestRate = 100 << 10
-	// listTime is the timeout for all pages of a list. A year has 500 pages.
+	// listTime is the timeout for all pages of a listing. A year of objects fills about 500 pages.
 	listTime = 5 * time.Minute
 	// largestObject bounds an object, and its content, in bytes.
 	largestObject = 64 << 20
-	// largestPage bounds a page of a list, and largestList the names in all pages, in bytes. A daemon
-	// lists its bases, and the 1,000 logs after one of them.
+	// largestPage bounds one page of a listing, and largestList the names in all pages, in bytes. A
+	// daemon lists only its restore points, and about 1,000 objects after one.
 	largestPage = 4 << 20
 	largestList = 8 << 20
 	// parallel is the number of objects that are fetched at once.

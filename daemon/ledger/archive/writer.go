@@ -21,10 +21,12 @@ const (
 	batchTime = time.Minute
 	// pollTime is the interval between checks for another writer, and between retries.
 	pollTime = 5 * time.Second
-	// A base follows each start, and then after objectsPerBase objects or baseTime.
+	// A base (restore point) is uploaded after each start, and then every objectsPerBase objects or
+	// baseTime.
 	objectsPerBase = 1000
 	baseTime       = 24 * time.Hour
-	// baseGrace is how long bases may fail before that is an error.
+	// baseGrace is how long uploads of a base (restore point) may fail before Status reports an
+	// error.
 	baseGrace = time.Hour
 )
 
@@ -43,7 +45,7 @@ type Status struct {
 	// Pending is the number of records after it, and Since when the oldest of them began to wait.
 	Pending uint64
 	Since   time.Time
-	// Err is why the last attempt failed, or why bases keep failing, or nil.
+	// Err is why the last attempt failed, or why uploads of a restore point keep failing, or nil.
 	Err error
 }
 
@@ -178,8 +180,9 @@ func (w *Writer) Run(ctx context.Context) error {
 		if errors.Is(err, ErrSuperseded) {
 			return err
 		}
-		// After an error, find the archive's end again. During an outage, another writer may have
-		// created the next object, and a lifecycle rule deleted it.
+		// After an error, find the archive's end again. Another writer may have continued it
+		// meanwhile. If a lifecycle rule deleted that writer's first object, our next write would
+		// not conflict.
 		w.located = w.located && err == nil
 		select {
 		case <-ctx.Done():
@@ -205,9 +208,9 @@ func (w *Writer) report(err error) {
 	}
 }
 
-// attempt writes the records that are due, or else looks for another writer. A base is large, so it
-// is written when idle, where no buy is likely to wait behind it. A writer that is never idle
-// writes one after objectsPerBase objects.
+// attempt uploads the records that are due, or else checks for another writer. A base (restore
+// point) is large, and buys wait for uploads, so it is uploaded when the writer is idle. A busy
+// writer uploads one after objectsPerBase objects.
 func (w *Writer) attempt(ctx context.Context, idle bool) error {
 	if err := w.locate(ctx); err != nil {
 		return err
@@ -273,7 +276,8 @@ func (w *Writer) locate(ctx context.Context) error {
 	return w.recognize(newest)
 }
 
-// follow reads an object whose write this writer has not confirmed, and passes it to recognize.
+// follow reads an object that this writer may not have written, and accepts it if it matches the
+// ledger.
 func (w *Writer) follow(ctx context.Context, name string) error {
 	o, err := w.archive.read(ctx, name)
 	if err != nil {
@@ -282,8 +286,8 @@ func (w *Writer) follow(ctx context.Context, name string) error {
 	return w.recognize(o)
 }
 
-// recognize takes an object as the end of the archive, if its head is in the ledger. It is then our own:
-// from an earlier run, or from a request whose response was lost.
+// recognize accepts an object as the end of the archive if its head matches the local ledger. Such
+// an object is our own, from an earlier run or from a request whose response was lost.
 func (w *Writer) recognize(o *object) error {
 	if err := o.checkOrigin(w.ledger.Origin()); err != nil {
 		return err
@@ -346,9 +350,9 @@ func (w *Writer) writeLog(ctx context.Context) (err error) {
 	return nil
 }
 
-// writeBase writes a base at the archived head. After a failure it is tried again after the next
-// log. The logs restore a ledger without it, but only until a lifecycle rule deletes the first of
-// them. So a failure that lasts is an error.
+// writeBase uploads a base (restore point) at the archived head. A failure is retried after the
+// next log object. Without a base, a restore needs every log object, and a lifecycle rule may
+// delete old ones. So a lasting failure is an error.
 func (w *Writer) writeBase(ctx context.Context) {
 	size := w.Status().Head.Size
 	if size == w.baseTried {

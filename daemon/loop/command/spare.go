@@ -13,14 +13,15 @@ import (
 // takes over its inode and its block, so that the kill switch still works.
 const (
 	spareEnd = ".spare"
-	// spares is enough for two requests and their responses at a time.
+	// spares is the number of preallocated files for a full disk: enough for two requests and their
+	// responses.
 	spares     = 4
 	spareBytes = 4096
 )
 
 func sparePath(dir string, n int) string { return filepath.Join(dir, fmt.Sprint(n, spareEnd)) }
 
-// restock creates the missing spares, as far as the disk has room.
+// restock recreates the missing preallocated files, until the disk is full.
 func (i *Inbox) restock() {
 	for n := range spares {
 		path := sparePath(i.dir, n)

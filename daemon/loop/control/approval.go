@@ -28,8 +28,8 @@ func (k *Handler) DrawRequestID(obs *core.Observation) {
 	obs.RequestID = hex.EncodeToString(id[:])
 }
 
-// RequestExpiry returns when the open request expires, by Clock.Boot. Without one, it returns the
-// largest duration.
+// RequestExpiry returns when the open request to approve a buy expires, by Clock.Boot. Without one,
+// it returns the largest duration.
 func (k *Handler) RequestExpiry() time.Duration {
 	open := k.OpenRequest()
 	if open == nil {
@@ -41,7 +41,7 @@ func (k *Handler) RequestExpiry() time.Duration {
 // LastApproval returns the response to the last approval.
 func (k *Handler) LastApproval() v1alpha1.ApprovalReport { return k.lastApproval }
 
-// OpenRequest returns the request that is open now, or nil.
+// OpenRequest returns the unexpired request to approve a buy, or nil.
 func (k *Handler) OpenRequest() *core.BuyRequest {
 	if k.State.Request == nil {
 		// Return before reading the clock, which would slow down a backtest.
@@ -81,8 +81,8 @@ func (k *Handler) takeApproval(ms int64, request command.Request) error {
 	return k.Commit(ms, &core.Command{Approval: &approval})
 }
 
-// takeDenial records a denial and queues the response, or refuses it at once. It also withdraws an
-// approval that still waits for the price.
+// takeDenial records the user's denial of a buy and queues the response, or refuses it at once. It
+// also applies to a buy that is approved but not yet submitted.
 func (k *Handler) takeDenial(ms int64, request command.Request) error {
 	if open := k.State.RequestAt(ms); open == nil || open.ID != request.Deny {
 		k.reply(request, command.Response{Text: "nothing was denied, because " + k.refusal(request.Deny)})

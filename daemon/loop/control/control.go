@@ -73,7 +73,8 @@ type Tick struct {
 // Halt returns why the tick in progress must halt, or "".
 func (k *Handler) Halt() string { return k.halt }
 
-// Resumed returns the quarantine's incident that a resume has named since the last tick, or "".
+// Resumed returns the ID of the quarantine that a resume command has asked to release since the
+// last tick, or "".
 func (k *Handler) Resumed() string { return k.resumed }
 
 // AfterOrder sends the responses that depend on the outcome of the tick's order.
@@ -82,7 +83,8 @@ func (k *Handler) AfterOrder(t Tick) {
 	k.confirmApprovals(&t)
 }
 
-// AfterHalt sends all remaining responses. No tick follows, so no quarantine ends.
+// AfterHalt sends all remaining responses when the daemon halts. A quarantine is not released then,
+// because that takes a tick.
 func (k *Handler) AfterHalt() {
 	for i := range k.responses {
 		if r := &k.responses[i]; r.releases {
@@ -159,7 +161,8 @@ func (k *Handler) Take(ms int64) error {
 		var err error
 		switch ahead := k.checkSerial(request.Serial); {
 		case slices.ContainsFunc(k.responses, func(r response) bool { return r.request == request }):
-			// It is recorded already. The response is sent after the tick's record.
+			// This request is already recorded, and its response is queued until the tick's record
+			// is committed.
 		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
 			k.reply(request, command.Response{
 				Text: "the annotation has delivered this verb, or a later one. See the status",

@@ -31,7 +31,8 @@ func (k *Handler) checkSerial(serial int64) error {
 	return v1alpha1.CheckSerial(serial, k.State.Latch.Serial, k.Clock.Wall())
 }
 
-// NewVerb returns the verb of the commands, or zero if it is malformed or not new.
+// NewVerb returns the pause, flatten, halt or resume in c, or zero if it is malformed or already
+// applied.
 func (k *Handler) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
 	if v, err := k.ParseVerb(&c); err == nil && v.Serial > k.State.Latch.Serial {
 		return v

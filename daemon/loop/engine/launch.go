@@ -80,9 +80,9 @@ func (s *Set) Absence(protected bool) (cause string, anomalies []core.Anomaly) {
 	return failure.Error(), anomalies
 }
 
-// Adopt switches to the Tau binary if it has caught up, and reports whether it did. Info changes
-// then, and the caller must record that before the next Consult. Adopt also replaces a process that has
-// grown: see renew.go.
+// Adopt switches to the Tau binary if it has caught up, and reports whether it did. The caller must
+// then record the new Info before the next Consult. Adopt also replaces a process that uses too
+// much memory: see renew.go.
 func (s *Set) Adopt() bool {
 	if !s.Away() {
 		s.renew()
@@ -126,8 +126,8 @@ func (s *Set) consultBinary(
 	return v
 }
 
-// restart hands the specs to the embedded engine in the state words, and starts the binary again.
-// failure is nil if the binary has done nothing wrong.
+// restart switches to the embedded engine, restores the saved state words, and restarts the Tau
+// binary. failure is nil unless the binary has failed.
 func (s *Set) restart(words core.Words, failure error, disagreement bool) error {
 	old := s.engines
 	s.engines = s.binary.embedded

@@ -48,7 +48,7 @@ func (s *Set) renew() {
 	}
 }
 
-// largest returns the spec whose process has grown most, and by how many bytes.
+// largest returns the spec whose Tau process has grown most in memory, and by how many bytes.
 func (s *Set) largest() (spec int, growth int64) {
 	for i, e := range s.engines {
 		if own := tau.Growth(e); own > growth {

@@ -79,7 +79,7 @@ func randomInputs(random *rand.Rand, all *engines) *inputs {
 	return &tick
 }
 
-// keepsUp returns an error if a binary with the times of t would fail in a daemon.
+// keepsUp returns an error if the measured start and tick times in t are too slow for a daemon.
 func (b *binary) keepsUp(t Trial) error {
 	if t.Tick >= b.interval {
 		return fmt.Errorf("a tick takes %v, but tick.interval is %v; raise that", t.Tick, b.interval)
@@ -87,8 +87,8 @@ func (b *binary) keepsUp(t Trial) error {
 	if allowed := b.tickTime(b.options.StepDeadline); t.Tick > allowed {
 		return fmt.Errorf("a tick takes %v, but tick.deadline leaves it %v; raise that", t.Tick, allowed)
 	}
-	// The binary starts with a backlog of t.Start, and each tick that it runs reduces that by
-	// interval - t.Tick.
+	// The binary is t.Start behind once it has started, and gains interval - t.Tick with each
+	// catch-up tick.
 	ticks := int64(t.Start / (b.interval - t.Tick))
 	catchUp := time.Duration(ticks) * t.Tick
 	if t.Start+catchUp > b.options.StartDeadline {

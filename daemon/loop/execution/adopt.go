@@ -99,8 +99,9 @@ func (e *Executor) stopRests(r *Reply) bool {
 	return e.State.Protected() && r.open != nil && r.open.Result == core.Pending
 }
 
-// oldestFirst sorts orders by time. Ties go to the larger quantity, because the position only
-// shrinks. Then the state decides, because an order ends before the next is sent.
+// oldestFirst sorts orders by time. In a tie, the larger quantity is older, because the position
+// only shrinks. Next, a finished order is older than an open one, because only one is open at a
+// time.
 func oldestFirst(a, b venue.Listed) int {
 	return cmp.Or(cmp.Compare(a.MS, b.MS), cmp.Compare(b.Qty, a.Qty), cmp.Compare(a.State, b.State))
 }

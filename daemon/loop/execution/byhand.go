@@ -25,7 +25,8 @@ const (
 	salePatience = 2 * venue.ListsLag
 	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit.
 	salesTimeout = 3 * time.Second
-	// The pause between two requests for the list of sales doubles, until a list is conclusive.
+	// The pause between requests for the owner's manual sales doubles, until the venue's list is
+	// known to be complete.
 	firstListPause = 4 * time.Second
 	maxListPause   = 5 * time.Minute
 )
@@ -34,11 +35,12 @@ const (
 type saleWatch struct {
 	// unlockedMS is the Unix time of the external stop cancellation that started this search.
 	unlockedMS int64
-	// owners is the balance outside the position at the last conclusive list of sales. account
-	// holds the latest known balances.
+	// owners is the owner's coin balance outside the position, as of the last complete list of
+	// manual sales. account holds the latest known balances.
 	owners  fixed.Value
 	account *core.Account
-	// pause is 0 once a list was conclusive.
+	// pause is the backoff between requests for the list of manual sales. It is 0 once the list is
+	// complete.
 	changedAt, listAt, pause time.Duration
 	// listed are the manual sales that can't be booked until the exchange stop is cancelled.
 	listed map[string]core.Sale
@@ -50,8 +52,9 @@ func (w *saleWatch) changed(now time.Duration) {
 	w.pause = firstListPause
 }
 
-// dateStop adds to an exchange stop's outcome the time of an external cancel, or of the stop that
-// replaces it. If a cancel's time is unknown, it uses the time when the stop was placed.
+// dateStop adds a time to an exchange stop's outcome, if this stop or an earlier one was cancelled
+// externally. If the venue gives no time for that cancel, it uses the time when the stop was
+// placed.
 func (e *Executor) dateStop(out *core.Outcome, status *venue.OrderStatus) {
 	stop := e.State.Stop()
 	_, lists := e.Venue.(venue.SaleLister)
@@ -67,9 +70,9 @@ func (e *Executor) dateStop(out *core.Outcome, status *venue.OrderStatus) {
 	}
 }
 
-// BookSales adopts the owner's sales of the position, unless they must wait for the cancel of the
-// stop. It returns the account, which it reads if a is nil or may be older than the external
-// cancel. It does nothing, and returns a, if no such sale is possible.
+// BookSales books the owner's manual sales of the position, unless the exchange stop must be
+// cancelled first. It returns the balances, which it fetches if a is nil or may predate the stop's
+// external cancellation. If no manual sale is possible, it just returns a.
 func (e *Executor) BookSales(ctx context.Context, a *core.Account) (*core.Account, error) {
 	s := e.State
 	w := &e.sales
@@ -171,13 +174,14 @@ func statusOfSale(s core.Sale) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{s.Fill}}
 }
 
-// watchesSales reports whether e.sales belongs to the latest external cancel of the position's
-// exchange stop.
+// watchesSales reports whether the search for manual sales in e.sales is current: it began when the
+// position's exchange stop was last cancelled externally.
 func (e *Executor) watchesSales() bool {
 	return e.State.ByHand.Possible() && e.sales.unlockedMS == e.State.ByHand.UnlockedMS
 }
 
-// SaleListed reports whether a sale by hand waits for the cancel of the exchange stop.
+// SaleListed reports whether the venue lists a manual sale that can't be booked until the exchange
+// stop is cancelled.
 func (e *Executor) SaleListed() bool { return e.watchesSales() && len(e.sales.listed) > 0 }
 
 // AwaitedSale returns a text for core.Observation.Reconciling while a sale by hand may still

@@ -20,7 +20,7 @@ type Candles interface {
 }
 
 // TakeCandles passes the candles since the last tick to the strategy's bars, and records the new
-// ones in obs. An overdue candle counts as a missing response, unless the venue is down too.
+// ones in obs. An overdue candle is recorded as a missing proposal, unless the venue is down too.
 func (c *Collector) TakeCandles(obs *core.Observation) {
 	if c.Candles == nil || obs.Unlock {
 		return

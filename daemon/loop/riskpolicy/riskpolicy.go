@@ -33,7 +33,8 @@ type Copy struct {
 	Expires time.Duration
 	// Err is why the latest read failed, or nil.
 	Err error
-	// Unbound is set for a Paper agent, unless the last successful read found an allocation for it.
+	// Unbound is set if the policy does not apply: the agent is in Paper mode, and the last
+	// successful read, if any, found no allocation for it.
 	Unbound bool
 }
 
@@ -44,7 +45,8 @@ type Source interface {
 	Changed() <-chan struct{}
 }
 
-// Status describes whether a bound daemon can read the RiskPolicy, and complies with it.
+// Status describes whether an agent that is subject to a RiskPolicy can read it, and complies with
+// it.
 type Status struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
@@ -124,8 +126,8 @@ func (t *Tracker) BuyTime() time.Duration {
 	return max(c.Expires-t.Now(), 0)
 }
 
-// Status describes the most recently read copy of the RiskPolicy. It returns nil if the agent is not
-// bound, and no kill switch is latched.
+// Status describes the most recently read copy of the RiskPolicy. It returns nil if no policy
+// applies to the agent, and no kill switch is latched.
 func (t *Tracker) Status() *Status {
 	c := t.Latest()
 	if !t.binds(c) && t.State.Switch.Position == "" {

@@ -55,17 +55,19 @@ type Trade struct {
 
 // Series is the content of one or more price files.
 type Series struct {
-	// Candles are sorted by time, and no two have the same. There are at least two, unless Trades
-	// is set.
+	// Candles are sorted by time, without duplicate times. There are at least two, unless Trades is
+	// set.
 	Candles []Candle
-	// Trades replaces Candles and Interval for a recording with the header
-	// ts_ms,price,quantity,taker_side. They are sorted by time. Other trades become candles.
+	// Trades is set instead of Candles and Interval for a file with the header
+	// ts_ms,price,quantity,taker_side. It is sorted by time. Trades in other formats are aggregated
+	// into candles.
 	Trades []Trade
 	// Interval is the commonest spacing of the candles. For calendar months it is 31 days.
 	Interval time.Duration
 	// Aggregated is set if the candles were built from trades, at the interval that the caller chose.
 	Aggregated bool
-	// BaseVolume is set if the candles have volumes, and these count base units rather than ticks.
+	// BaseVolume is set if the candles have volumes in base units, rather than counts of price
+	// changes (tick volume).
 	BaseVolume bool
 	// Doubts are the candles that may be wrong, in no particular order.
 	Doubts []Doubt

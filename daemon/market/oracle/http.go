@@ -144,7 +144,8 @@ func describeJSONError(err error) error {
 	return errors.New("the JSON document is truncated")
 }
 
-// priceIn returns a price above 0, rounded down. Core buys nothing where that rounding matters.
+// priceIn returns the positive price at p, truncated to nine decimals. Core refuses to buy at
+// prices so small that the truncation matters.
 func priceIn(document any, p path) (fixed.Value, error) {
 	price, err := amountIn(document, p)
 	if err != nil || price > 0 {

@@ -73,8 +73,8 @@ func (s *simulated) walk(tick uint64) (fixed.Value, error) {
 	price := s.start
 	for i := range steps {
 		var err error
-		// Divided by a little more than 10000, so that the same step on the way back is not above stepBps
-		// either.
+		// Divide by slightly more than 10000, so that the step is also within stepBps when the walk
+		// later retraces it in reverse.
 		price, err = s.nudge(price, s.stepBps, 10_000+s.stepBps, mix(s.seed, block, i))
 		if err != nil {
 			return 0, err

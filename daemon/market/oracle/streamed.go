@@ -13,7 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/stream"
 )
 
-// firstWait is how long the first poll waits for the stream, so that a start needs no request.
+// firstWait is how long the first poll waits for a streamed price before it falls back to an HTTP
+// request.
 const firstWait = time.Second
 
 // streamed is an entry of oracle.exchanges: a Streamer with the exchange's ticker as its fallback.
@@ -38,7 +39,8 @@ func newStreamed(c config.Source, fallback Source) (Streamer, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A quote that the guards would find too old must not keep a fresh one from being fetched.
+	// Cap the lag at MaxAge, so that a streamed quote too old for the guards triggers the HTTP
+	// fallback.
 	maxLag := min(stream.MaxLag, c.MaxAge)
 	return &streamed{
 		client:   client,
@@ -126,7 +128,8 @@ func OnSwitch(sources []Source, f func(source, why string)) {
 	}
 }
 
-// WithoutStreams returns the sources for a single reading, which is not worth a connection.
+// WithoutStreams replaces each streaming source by its HTTP fallback, for a single reading that is
+// not worth a WebSocket.
 func WithoutStreams(sources []Source) []Source {
 	sources = slices.Clone(sources)
 	for i, source := range sources {

@@ -87,7 +87,7 @@ type agentRow struct {
 	verdict
 	Why   string `json:"why"`
 	Cells []fact `json:"cells"`
-	// Bars are those of the agent's own limits.
+	// Bars show how much of each of the agent's loss limits is used.
 	Bars []bar `json:"bars"`
 }
 

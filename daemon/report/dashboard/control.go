@@ -24,8 +24,9 @@ import (
 // nonceHeader holds a value that the sender of a control request uses only once.
 const nonceHeader = "Taud-Nonce"
 
-// Token unlocks the controls of all pages of a process. It is kept in memory, and written only to
-// the user's terminal. A page also takes the token of command.Grant. With a nil Token, it is read-only.
+// Token unlocks the controls of all dashboards of a process. It is kept in memory, and written only
+// to the user's terminal. A dashboard also accepts a token from command.Grant. With a nil Token,
+// the dashboard is read-only.
 type Token struct {
 	secret   credential.Hidden[string]
 	terminal io.Writer

@@ -48,8 +48,9 @@ func (c *curve) add(p point) {
 	}
 }
 
-// sumCurves adds curves up to the time until, each with its latest value. The sum begins once all have
-// begun, so that a new agent's capital does not look like a gain.
+// sumCurves adds up equity curves through the time until, carrying each curve's last value forward.
+// The sum starts where the newest curve starts, so that a new agent's capital does not look like a
+// gain.
 func sumCurves(curves [][]point, until int64) []point {
 	var times []int64
 	var begin int64

@@ -24,7 +24,7 @@ type money struct {
 	// Bars is empty if the limits are unknown or not set.
 	Bars []bar `json:"bars"`
 	// Gap tells how much a price gap could lose despite the limits. Warning is set if a position's
-	// reserve is too large.
+	// worst-case loss exceeds what the limits have left.
 	Gap     string `json:"gap"`
 	Warning string `json:"warning"`
 }
@@ -137,7 +137,7 @@ func priceFact(u explain.Units, s *report.Status, now time.Time) fact {
 	return fact{Name: "Price", Value: u.Price(s.Price.Value), Small: status.Age(s.Price.Time, now)}
 }
 
-// details returns the rest of an agent's amounts. r may be nil.
+// details returns an agent's secondary figures, such as its capital and realized PnL. r may be nil.
 func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 	if r == nil || r.Capital == "" {
 		return nil

@@ -22,8 +22,8 @@ const (
 	// pastRecords is how far back the page reads the ledger after a start. That takes about a
 	// second of CPU time.
 	pastRecords = 10_000
-	// pastTradeRecords is how many records the page reads back for trades. It can be larger,
-	// because only the few records with books are decoded.
+	// pastTradeRecords is how far back the page reads the ledger for trades. It can exceed
+	// pastRecords, because only the few records that hold the books are decoded.
 	pastTradeRecords = 100_000
 	// MaxTrades is how many finished rows of trades are kept.
 	MaxTrades = 100
@@ -43,9 +43,10 @@ type Options struct {
 	RealMoney bool
 	// Candle is the length of the exchange's candles that the agent ticks on, or 0.
 	Candle time.Duration
-	// InAccount is set if the parent of the page's path is the page of an account.
+	// InAccount is set if the account's overview page is served at this page's parent path.
 	InAccount bool
-	// Others, if set, returns the ledgers of the account that no agent of this process has.
+	// Others, if set, returns the PnL of the account's ledgers whose agents are not in the
+	// manifest.
 	Others func() []report.Other
 	// LedgerDir is the ledger's folder. It is needed only with Wrap.
 	LedgerDir string

@@ -29,10 +29,11 @@ var (
 	sharedScript string
 )
 
-// document is a whole page. It is the same for every agent or account: what it shows comes as events.
+// document is a dashboard's static HTML. It is the same for every agent or account, because the
+// data arrives as server-sent events.
 type document struct {
 	text []byte
-	// id identifies the text, and policy allows its style and script.
+	// id identifies this version of the HTML. policy is its Content Security Policy.
 	id, policy string
 }
 

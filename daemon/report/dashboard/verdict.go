@@ -23,7 +23,8 @@ type level string
 const (
 	bad  level = "bad"
 	warn level = "warn"
-	// parked is an agent that the user or their total limit has stopped, until they decide otherwise.
+	// parked means that the user or the total loss limit has stopped the agent, until the user
+	// acts.
 	parked level = "parked"
 	wait   level = "wait"
 	good   level = "good"
@@ -187,7 +188,8 @@ func verdictOfAll(agents []agentRow) verdict {
 	return verdict{good, "All agents are working.", firstTodo(agents, good)}
 }
 
-// firstTodo returns what to do about the agents of a level. It names one unless they all need the same.
+// firstTodo returns the advice for the agents at that level. If their advice differs, it returns
+// that of the first agent that needs action, with its name.
 func firstTodo(agents []agentRow, of level) string {
 	agents = slices.DeleteFunc(slices.Clone(agents), func(row agentRow) bool { return row.Level != of })
 	if !slices.ContainsFunc(agents, func(row agentRow) bool { return row.Todo != agents[0].Todo }) {

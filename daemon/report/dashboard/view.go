@@ -20,7 +20,8 @@ import (
 
 // contents is what the page's script shows. Its texts are human-readable.
 type contents struct {
-	// Document identifies the page's own text: a browser loads it again after an upgrade.
+	// Document identifies the version of the page's HTML, so that a browser reloads it after an
+	// upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
 	// RealMoney is false on paper, a demo or a testnet.
@@ -32,7 +33,7 @@ type contents struct {
 	Why    string   `json:"why"`
 	Money  *money   `json:"money"`
 	Others []string `json:"others"`
-	// Blocks are those that the verdict does not name.
+	// Blocks are the reasons not to buy that the page's headline does not already give.
 	Blocks     []check      `json:"blocks"`
 	Sources    []check      `json:"sources"`
 	Preflight  []check      `json:"preflight"`
@@ -237,8 +238,8 @@ func ledgerFacts(s *report.Status) []fact {
 		return nil
 	}
 	l := s.Report.Ledger
-	// The daemon can't tell whether an operator is running, even with a Lease. The operator sends
-	// it the witnessed head only while a report is missing or not accepted: see v1alpha1.Witnessed.
+	// The daemon can't tell whether the operator is running and witnessing its ledger, because the
+	// operator sends nothing back while it accepts the reports. So the text is conditional.
 	witness := "no known witness. Store this head elsewhere, and check the ledger against it with taud ledger verify"
 	if s.LeaseMarginMillis != nil {
 		witness = "the operator, if it is running and accepts the head. " +

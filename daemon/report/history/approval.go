@@ -18,7 +18,8 @@ type waiting struct {
 	denied  bool
 }
 
-// Command notes the owner's denial of the waiting long. The tick that follows settles it.
+// Command records that the owner denied the buy that awaits approval. The next tick sets the
+// proposal's final outcome.
 func (l *Log) Command(c *core.Command) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -30,7 +31,8 @@ func (l *Log) Command(c *core.Command) {
 // opensRequest reports whether t has opened a request for approval.
 func opensRequest(t *core.Tick) bool { return t.Request != nil && t.Request.ID == t.Obs.RequestID }
 
-// follow settles the waiting long if t ends its request, and notes the request that t opens.
+// follow sets the outcome of the proposal that awaits approval if t ends its request. It then
+// tracks any request that t opens.
 func (l *Log) follow(t *core.Tick) {
 	w := l.waiting
 	goesOn := w == nil || t.Request != nil && t.Request.ID == w.id

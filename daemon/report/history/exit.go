@@ -6,8 +6,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// This file follows a pushed flat whose tick could not order the sell. At an exchange that is the usual
-// case, because the stop must be cancelled first.
+// This file tracks a pushed flat proposal whose sell is ordered after its tick. That is usual at an
+// exchange, because the exchange stop must be cancelled first.
 
 // followExit sets the pending flat's outcome if t, the newest tick, sells or has no position.
 // Otherwise it remembers a new flat in t whose sell is pending.

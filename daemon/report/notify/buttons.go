@@ -33,7 +33,7 @@ const (
 	resubscribeAfter = 10 * time.Second
 )
 
-// buttons are those of one request at one receiver.
+// buttons are the Approve and Deny buttons of one approval request, at one ntfy receiver.
 type buttons struct {
 	request, topic string
 	// approve and deny are the secrets.
@@ -118,7 +118,8 @@ func (b *buttons) listen(ctx context.Context, e *endpoint) (pressed command.Requ
 	return pressed, false
 }
 
-// answer gives the agent the request of a pressed button, and describes the result.
+// answer sends the approval or denial of a pressed button to the agent, and returns a notification
+// of the result.
 func answer(ctx context.Context, stateDir string, pressed command.Request) Notification {
 	response, err := command.Ask(ctx, stateDir, pressed)
 	switch {

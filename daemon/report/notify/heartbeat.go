@@ -59,7 +59,7 @@ func (n *Notifier) beat(r *v1alpha1.Report) {
 	}
 }
 
-// Hung announces that the agent's loop has stopped responding, which it can't do itself.
+// Hung announces that the agent's loop has stopped responding. It is called from outside the loop.
 func (n *Notifier) Hung() {
 	if n != nil {
 		n.post(Notification{

@@ -91,7 +91,8 @@ func (n *narrator) noteOutcome(out *core.Outcome) {
 	}
 }
 
-// noteTick keeps the first refusal of each cause since the last fill.
+// noteTick saves why a tick's buy was denied, for printing. Each cause is saved only once between
+// two fills.
 func (n *narrator) noteTick(e *loop.TickEvent) {
 	if n == nil {
 		return
@@ -135,7 +136,7 @@ func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	return true
 }
 
-// tellRefusal tells the refusal that noteTick has kept.
+// tellRefusal prints why a buy was denied, if noteTick has saved a reason.
 func (n *narrator) tellRefusal(r *v1alpha1.Report) {
 	if n == nil || n.refusal == "" || len(n.told) == 0 {
 		return

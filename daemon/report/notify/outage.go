@@ -22,7 +22,8 @@ const (
 	// An exchange stop that becomes unconfirmed within sameCause of an announced outage counts as
 	// part of that outage.
 	sameCause = time.Minute
-	// recoveryTime is longer than the longest pause between two preflights.
+	// recoveryTime is how long an outage's side effects, such as a failed preflight, get to clear
+	// afterwards. It exceeds the longest pause between two preflights.
 	recoveryTime = 90 * time.Second
 	// A flapping network gets allClearBurst all-clears at once, and then one in allClearInterval.
 	allClearBurst    = 10
@@ -82,14 +83,14 @@ type outage struct {
 	// announced is the finding that was announced and has had no all-clear yet, or zero.
 	announced   finding
 	announcedAt time.Time
-	// send uses the queue of the agent sender, so that the all-clear can't overtake a problem whose
-	// delivery is being retried.
+	// send queues a notification with sender, the agent that announced the outage. Using one queue
+	// keeps the all-clear from overtaking an announcement that is being retried.
 	sender    *Notifier
 	send      func(Notification)
 	allClears *rate.Limiter
 }
 
-// sighting is a symptom, and since when it has lasted.
+// sighting is a symptom of an outage, with the time at which it began.
 type sighting struct {
 	finding
 	since time.Time

@@ -50,10 +50,9 @@ type Trade struct {
 	// BaseFees are the fees that the venue took in coins, in base units. They are not part of Fees:
 	// they lower Proceeds, because those coins are never sold.
 	BaseFees fixed.Value `json:"base_fees,omitzero"`
-	// Joined came from the remainder of earlier positions. Left became the remainder, or is still
-	// held. WrittenOff left the books without a sale. It is negative if the position did not cover
-	// a fee in coins. All are in base units, and Qty + Joined = Sold + BaseFees + Left +
-	// WrittenOff.
+	// Joined is dust taken over from earlier positions. Left is what remains as dust or is still
+	// held. WrittenOff was removed without a sale, and is negative if a fee in coins exceeded the
+	// position. All are in base units: Qty + Joined = Sold + BaseFees + Left + WrittenOff.
 	Joined     fixed.Value `json:"joined,omitzero"`
 	Left       fixed.Value `json:"left,omitzero"`
 	WrittenOff fixed.Value `json:"written_off,omitzero"`
@@ -64,8 +63,8 @@ type Trade struct {
 	Return *float64 `json:"return"`
 	// Burned is the burned part of the trade's profit.
 	Burned fixed.Value `json:"burned"`
-	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the
-	// exit needed no fresh price.
+	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the exit
+	// used the emergency slippage.
 	Reason string `json:"reason"`
 	Forced bool   `json:"forced,omitempty"`
 	// EntryWhy and ExitWhy are the strategy's own reasons: see why.go. They are untrusted text.

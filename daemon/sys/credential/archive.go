@@ -19,7 +19,7 @@ const (
 	// EnvWebIdentityToken and EnvPodIdentityToken name the file of the token that obtains the role.
 	EnvWebIdentityToken = "AWS_WEB_IDENTITY_TOKEN_FILE"
 	EnvPodIdentityToken = "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"
-	// EnvSTSURL replaces AWS's token service for a web identity.
+	// EnvSTSURL overrides the URL of AWS STS, which exchanges a web identity token for credentials.
 	EnvSTSURL = "AWS_ENDPOINT_URL_STS"
 )
 
@@ -35,7 +35,8 @@ type Archive struct {
 // ArchiveKeys are the keys of an archive's Secret.
 var ArchiveKeys = []string{ArchiveURL, ArchiveRegion, AccessKeyID, SecretAccessKey, SessionToken, LedgerKey}
 
-// OptionalInArchive reports whether some archives do without that one of ArchiveKeys.
+// OptionalInArchive reports whether key, one of ArchiveKeys, may be missing from an archive's
+// Secret.
 func OptionalInArchive(key string) bool { return key != ArchiveURL && key != LedgerKey }
 
 // Archive reads an archive's Secret. The error is that of the first unusable key.

@@ -126,7 +126,7 @@ func (d Dir) expand(address string, headers map[string]string) (string, http.Hea
 	if f.last == "" {
 		return address, header, nil
 	}
-	// The limits are read last, as in File.For.
+	// Read allowed-hosts last, so that a newly rotated key is never checked against the old list.
 	err := f.last.allow(address, nil)
 	if denied := new(DeniedError); whole && errors.As(err, &denied) {
 		denied.Wanted = "the host of that URL" // its name may be a part of the credential

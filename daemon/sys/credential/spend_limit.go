@@ -19,7 +19,7 @@ import (
 // SpendLimit applies the limits that a key's owner sets on buys. Every live venue calls Spend before it
 // submits a buy, and none consults a SpendLimit for a sell.
 type SpendLimit struct {
-	// Key is the credential that the limits are next to.
+	// Key is the credential's file. The limit files are in the same directory.
 	Key File
 	// Market is BASE/QUOTE in the venue's terms: a buy pays QUOTE for BASE.
 	Market string

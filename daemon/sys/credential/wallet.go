@@ -60,8 +60,8 @@ func (f File) WalletSpendLimit(base, quote, journal string) SpendLimit {
 	return SpendLimit{Key: f, Market: base + "/" + quote, Required: true, Journal: journal}
 }
 
-// Decimals returns the decimals of a wallet's quote token, as the key's owner states them. They are
-// the unit of the owner's amounts, so they must not come from a node.
+// Decimals returns the decimals of a wallet's quote token, as the key's owner states them. They
+// must not come from a node, which could inflate the spending limits by lying.
 func (b SpendLimit) Decimals() (int64, error) {
 	n, err := b.amount(TokenDecimals, true)
 	if err != nil || n%fixed.One != 0 {

@@ -35,7 +35,8 @@ func (k *Key) Address() common.Address { return crypto.PubkeyToAddress(k.secret.
 // Sign signs an EIP-1559 transaction. The same key and transaction always give the same bytes
 // (RFC 6979).
 func (k *Key) Sign(tx *types.DynamicFeeTx) (*types.Transaction, error) {
-	// go-ethereum panics on such a chain ID, and signs the hash of a failed encoding for such fees.
+	// go-ethereum panics on a chain ID below 1. With a negative fee, it ignores the encoding error
+	// and signs a wrong hash.
 	if tx.ChainID.Sign() <= 0 || tx.GasTipCap.Sign() < 0 || tx.GasFeeCap.Sign() < 0 {
 		return nil, fmt.Errorf("expected a chain ID above 0, and a tip and a fee cap of at least 0, "+
 			"found %s, %s and %s", tx.ChainID, tx.GasTipCap, tx.GasFeeCap)

@@ -125,7 +125,8 @@ type Transport struct {
 	Settings *http.Transport
 
 	mu sync.Mutex
-	// active is Settings, or a copy with the roots in pool. An http.Transport can't change its own.
+	// active is Settings, or a copy that trusts the roots in pool. A copy is needed because an
+	// http.Transport's roots can't change once it is in use.
 	active *http.Transport
 	pool   *x509.CertPool
 }

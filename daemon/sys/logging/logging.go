@@ -61,8 +61,8 @@ var shareLog sync.Once
 // (client-go). For klog only the first call counts. SetDefault is global, so only main calls it.
 func SetDefault(l logr.Logger) {
 	slog.SetDefault(slog.New(logr.ToSlogHandler(l)))
-	// net/http writes to package log, and quotes what a server sends on an idle connection. That
-	// may be an echo of a credential.
+	// Discard package log's output. net/http logs unsolicited server responses there, which may
+	// echo a credential.
 	log.SetOutput(io.Discard)
 	shareLog.Do(func() { klog.SetLogger(l.WithName("kubernetes")) })
 }

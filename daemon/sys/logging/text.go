@@ -25,7 +25,7 @@ func NewText(w io.Writer, level slog.Leveler) logr.Logger {
 	return logr.FromSlogHandler(textHandler{Handler: attrs, out: out})
 }
 
-// narratedKey marks a logger. No format prints it.
+// narratedKey is the attribute that marks a logger from Narrated. It is never printed.
 const narratedKey = "narrated"
 
 // Narrated returns a logger for events that notify.NewNarrating puts into its own words. A terminal

@@ -25,8 +25,8 @@ func limit() error {
 		unix.RLIMIT_FSIZE:  1 << 30,
 		unix.RLIMIT_NOFILE: 4096,
 		unix.RLIMIT_CORE:   0,
-		// This counts all of the user's threads. The daemon, which crashes if it cannot start one,
-		// keeps the other half.
+		// RLIMIT_NPROC counts all of the user's threads. Leave half for the daemon, which crashes
+		// if it can't start a thread.
 		unix.RLIMIT_NPROC: processes.Cur / 2,
 	} {
 		var old unix.Rlimit

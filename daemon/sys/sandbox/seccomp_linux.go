@@ -22,7 +22,7 @@ var deniedCalls = []uint32{
 	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD,
 	unix.SYS_PERF_EVENT_OPEN, unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR,
 	unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT, unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
-	// A read-only descriptor is enough for these.
+	// The next four change a file's metadata even through a read-only descriptor.
 	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR,
 	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETPARAM, unix.SYS_SCHED_SETATTR,
 	unix.SYS_IOPRIO_SET, unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
@@ -37,7 +37,8 @@ func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 }
 
-// equal skips yes instructions if the loaded word is value, and otherwise no.
+// equal jumps over yes instructions if the loaded word equals value, and over no instructions if
+// not.
 func equal(value uint32, yes, no int) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: value, Jt: uint8(yes), Jf: uint8(no)}
 }
@@ -89,12 +90,12 @@ func abiFilter() filter {
 
 // fileFilter denies the ways to change a file without opening it for writing.
 func fileFilter(version int) filter {
-	// A filter cannot read the flags of openat2. After this error, its callers use openat.
+	// Seccomp cannot read the flags of openat2. Return ENOSYS, so that callers fall back to openat.
 	f := onCall(unix.SYS_OPENAT2, fail(unix.ENOSYS))
 	for call, flags := range openCalls {
 		f = slices.Concat(f,
-			// This mode neither reads nor writes, so Landlock allows it for every file. It is
-			// enough to truncate the ledger, or to make the daemon's terminal send signals.
+			// Access mode 3 requests neither read nor write, so Landlock allows it for every file.
+			// Yet it could truncate the ledger, or make the daemon's terminal send signals.
 			denyFlag(call, flags, unix.O_ACCMODE),
 			denyBits(call, flags, unix.O_ACCMODE|unix.O_TRUNC, unix.O_RDONLY|unix.O_TRUNC),
 		)
@@ -134,9 +135,9 @@ func socketFilter(r Rules, version int) filter {
 	return f
 }
 
-// signalFilter replaces Landlock's scope for signals where the kernel has none. A filter cannot
-// tell a child's ID from that of a thread of the daemon. So it allows signals only to the program's
-// first process, which is the calling one, and to its own or the sender's process group.
+// signalFilter restricts signals on kernels whose Landlock cannot. Seccomp cannot tell a child's
+// PID from the ID of a daemon thread. So the only targets allowed are the calling process, which
+// becomes the sandboxed program, its process group, and the sender's group.
 func signalFilter(version int) filter {
 	if version >= sinceSignals {
 		return nil
@@ -150,10 +151,10 @@ func signalFilter(version int) filter {
 		allowOnly(unix.SYS_RT_SIGQUEUEINFO, self),
 		allowOnly(unix.SYS_RT_TGSIGQUEUEINFO, self),
 		deny(unix.SYS_PIDFD_SEND_SIGNAL),
-		// Children must stay in the session. That keeps the PID self from being reused by a thread
-		// of the daemon, which they could then signal.
+		// Keep children in the session, so that its ID (self) stays in use. Otherwise a daemon
+		// thread could get that ID, and they could signal it.
 		deny(unix.SYS_SETSID),
-		// A descriptor's owner gets a signal when it is ready.
+		// Setting a descriptor's owner would let the program send SIGIO to any process.
 		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN),
 		denyValue(unix.SYS_FCNTL, 1, unix.F_SETOWN_EX),
 		denyValue(unix.SYS_IOCTL, 1, fioSetOwn),

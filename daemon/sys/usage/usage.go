@@ -88,8 +88,8 @@ func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, er
 	return fmt.Errorf("%s; usage: %s%s", problem, strings.TrimSuffix(c.UseLine(), " [flags]"), example(c))
 }
 
-// example returns the end of an error: the first example with the most of the flags that were given,
-// or else where the command's help is.
+// example returns a hint to append to an error: the command's example that best matches the given
+// flags, or else a pointer to --help.
 func example(c *cobra.Command) string {
 	given := func(line string) (n int) {
 		for word := range strings.FieldsSeq(line) {

@@ -122,8 +122,8 @@ func (f *finder) support(root int32, seen map[int32]bool) bool {
 	return true
 }
 
-// mark records what a variable stands for. For a comparison, it looks into both sides, because
-// references may cancel there.
+// mark marks as live the references in e, a variable of the diagram. Each side of a comparison is
+// analyzed separately, because references may cancel there.
 func (f *finder) mark(e *expr) {
 	switch {
 	case e.op == OpRef:

@@ -235,7 +235,7 @@ const (
 	maxLine    = 1024 // how many bytes of a line are searched
 )
 
-// Write implements io.Writer. It never fails, so the binary never gets a signal because it prints.
+// Write implements io.Writer. It never fails, so the binary never gets SIGPIPE.
 func (s *outputTail) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -108,8 +108,8 @@ func (o *Options) linkedFiles() (files, missing []string) {
 	return slices.AppendSeq(files, maps.Values(found)), missing
 }
 
-// systemHas reports whether the daemon's own file system has a loader. The default agent image has
-// none. A user's own image may, and then the root needs only Tau's package.
+// systemHas reports whether this dynamic loader exists in the daemon's own file system. The default
+// agent image has none. If a custom image does, Root needs only Tau's package.
 func systemHas(loader string) bool {
 	if !strings.HasPrefix(path.Clean(loader), "/lib") { // the binary's author chooses this path
 		return false

@@ -37,7 +37,8 @@ type Options struct {
 	// An existing folder for the folders of the processes; the system's temporary folder by default.
 	RunDir       string
 	StepDeadline time.Duration // from the first input of a tick to its last output; 1 s by default
-	// From the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s.
+	// Startup timeout, until the initial rows are read; 10 s by default. --version gets the same,
+	// but at least 5 s.
 	StartDeadline time.Duration
 	Guard         bool         // refuse to run the binary where the kernel cannot confine it
 	Log           *slog.Logger // nil for none

@@ -148,8 +148,8 @@ func (r *rendering) padLookback(info tau.Info, state []uint64) {
 		keeps[slot.Output] = keeps[slot.Output] || state[i] != 0
 	}
 	for _, s := range info.Outputs {
-		// Skip bit vectors. They need an initial value, which a group with a shorter look-back
-		// can't have, so no valid spec has one there.
+		// Skip bit vectors: a valid spec never has a stateful one in a group of outputs with a
+		// shorter look-back.
 		if s.Bits == 0 && keeps[s.Name] && depth[s.Name] < r.k {
 			r.add("oh_"+s.Name, s.Bits, -1, fmt.Sprintf("%s[t-%d]", s.Name, r.k))
 		}

@@ -40,7 +40,8 @@ var (
 	grants = []string{"canTrade", "isSpotTradingAllowed", "enableReading", "enableSpotAndMarginTrading"}
 )
 
-// lenient returns the body of a response in the form that the library expects, and whether it has one.
+// lenient repairs a response body so that the library can decode it. It returns false if that is
+// impossible.
 func lenient(endpoint string, body []byte) ([]byte, bool) {
 	t, known := responseTypes[endpoint]
 	if !known {

@@ -11,7 +11,7 @@ import (
 )
 
 // Bid implements venue.Bidder. The ticker is public, so it does not count against the key's rate
-// limit. It has a pause of its own, so that frequent bids cannot suspend the key's queries.
+// limit. If it is throttled, only ticker requests back off, not the key's queries.
 func (d *driver) Bid(ctx context.Context, _ fixed.Value) (fixed.Value, error) {
 	return d.best(ctx, "bid")
 }

@@ -28,23 +28,24 @@ const (
 // reserve is the number of calls that must remain possible after a call.
 type reserve int
 
-// The reserves. A swap reads three statuses: the stop's before and after the cancel, and that of the
-// next order.
+// The reserves. Replacing a stop takes three status queries: of the stop before and after its
+// cancel, and of the next order.
 const (
 	afterOrder   reserve = 0
 	afterCancel  reserve = 1
 	beforeCancel reserve = 2
-	// whileFlat is for the preflight, which never runs with a position. It leaves room for the status
-	// of a buy, and for the balances that show a fee in coins.
+	// whileFlat is the reserve for preflight calls, made only while flat. It leaves two calls for a
+	// buy: its status, and the balances, which reveal a fee taken in coins.
 	whileFlat reserve = 2
-	// ordinary leaves room for the swap of an exit.
+	// ordinary is the default reserve. It leaves enough calls to cancel the stop and sell.
 	ordinary reserve = 3
 	// beforeMove is for a swap that only moves the stop. It leaves enough calls for an exit's swap.
 	beforeMove = beforeCancel + ordinary
-	// repeated is for balances that are cached or have just failed, and for a search that cannot be
-	// conclusive yet. It also leaves room for the queries of an exit that waits for the stop.
+	// repeated is the reserve for low-priority calls: rereading balances, or searching again for a
+	// missing order. It also leaves calls for an exit that is waiting for the stop's status.
 	repeated reserve = 7
-	// beforePreflight is for cached balances while no stop rests. It leaves room for a preflight.
+	// beforePreflight is the reserve for refreshing cached balances while no stop rests. It leaves
+	// enough calls for a preflight.
 	beforePreflight = whileFlat + 6
 )
 

@@ -39,8 +39,8 @@ func (v *Venue) InheritCount(path string) {
 	}
 }
 
-// saveCount records the counter with a call that is about to be sent. No request waits for the disk,
-// and after an error the next process only counts too little.
+// saveCount saves the rate-limit counter in the background, including a call about to be sent.
+// Errors are ignored: the next process would merely undercount.
 func (c *client) saveCount(cost int) {
 	if cost == 0 || c.countFile.path == "" || c.countFile.busy() {
 		return

@@ -36,9 +36,11 @@ const (
 	// freshAge is the maximum age of a cached response for an exit, and flatAge for a preflight.
 	freshAge = time.Second
 	flatAge  = 2 * time.Minute
-	// routineReserve is for a read that an older response can serve.
+	// routineReserve is the number of spare calls below which routine reads accept older cached
+	// responses.
 	routineReserve reserve = 11
-	// longestAwait bounds a wait of rule 6, well within the time after which an agent counts as hung.
+	// longestAwait bounds a flat agent's wait for the rate limit, so that the agent does not look
+	// hung.
 	longestAwait = 20 * time.Second
 	claimTime    = 5 * time.Second
 	roomPoll     = 100 * time.Millisecond
@@ -116,7 +118,8 @@ func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 
 func (c *client) shared() bool { return c.key != nil }
 
-// mayRead reports whether a read is worth trying. On a shared key it may need no call.
+// mayRead reports whether a read is worth trying: the rate limit allows it, or a shared key may
+// have it cached.
 func (c *client) mayRead(keep reserve) bool { return c.shared() || c.allows(1, keep) }
 
 // needing sets c.need, which applies to all reads until restore is called.
@@ -138,8 +141,8 @@ func (c *client) withKey(f func(*Key)) {
 // outdate invalidates all cached responses for this market. Other markets may still use them.
 func (c *client) outdate() { c.withKey(func(k *Key) { k.changedAt[c.pair] = c.now() }) }
 
-// claimRoom lowers the priority of all markets' reads with that need for claimTime, to save calls
-// for an exit.
+// claimRoom deprioritizes reads of the given need in all markets for claimTime, to save rate-limit
+// capacity for an exit.
 func (c *client) claimRoom(from need) { c.withKey(func(k *Key) { k.claimedAt[from] = c.now() }) }
 
 func (c *client) givesWay() (claimed bool) {
@@ -147,7 +150,8 @@ func (c *client) givesWay() (claimed bool) {
 	return claimed
 }
 
-// follow includes an order in the queries of the other markets.
+// follow adds an order to the status queries of all markets on the key, so that one response serves
+// them all.
 func (c *client) follow(txid string) { c.withKey(func(k *Key) { k.txids[c.pair] = txid }) }
 
 // private calls a signed method.

@@ -14,9 +14,9 @@ import (
 type order struct {
 	venue.Order
 	scenario scenario
-	// comes is when the venue receives it, due when the next part of it is executed, and silent
-	// until when its status is withheld. known is when its price is known: due, or later in a
-	// recorded market.
+	// comes is when the order arrives, due when its next part executes, and silent when queries
+	// begin to get a response. known is when its fill price becomes known: at due, or later in a
+	// backtest.
 	comes, due, known, silent int64
 	// triggered is set for a stop order once the price has reached its trigger.
 	triggered bool

@@ -24,8 +24,8 @@ type scenario struct {
 	late, silent    time.Duration
 }
 
-// minAmbiguity is the minimum time for which an ambiguous order may be late, or the venue silent
-// about it. It applies if there is no latency to scale by.
+// minAmbiguity is the smallest upper bound for an ambiguous order's random delay. The bound is four
+// times the latency if that is longer.
 const minAmbiguity = 2 * time.Second
 
 func (c *Config) scenario(id string) scenario {

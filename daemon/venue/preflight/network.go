@@ -15,16 +15,17 @@ const (
 	// exits.
 	exitRequests = 5
 	swapRequests = 5
-	// slowRoundTrip is where the requests of a tick or a swap no longer fit well into the default deadline.
+	// slowRoundTrip is the latency at which a tick's or a swap's requests risk missing the default
+	// deadline.
 	slowRoundTrip = 750 * time.Millisecond
 )
 
 // requests holds the network measurements of the preflight's requests.
 type requests struct {
 	mu sync.Mutex
-	// took has the duration of each that got a response.
+	// took holds the duration of each request that got a response.
 	took []time.Duration
-	// lastLost is true if the latest got none.
+	// lastLost is true if the latest request got no response.
 	lastLost bool
 }
 

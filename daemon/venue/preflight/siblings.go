@@ -27,7 +27,8 @@ type Sibling struct {
 	Unconfirmed bool
 }
 
-// cash returns the sibling's share of the quote balance, less an open buy, which may be paid for.
+// cash returns the sibling's share of the quote balance. An open buy is subtracted, because the
+// venue may already have charged it.
 func (s *Sibling) cash() fixed.Value {
 	cash := s.State.CashWith(s.Params.Capital)
 	if open := s.State.Open; open != nil && open.Side == core.Buy {

@@ -25,12 +25,12 @@ const (
 var (
 	// messages hold free text.
 	messages = strings.Fields("error msg reason expiryReason")
-	// general members reveal nothing about a coin.
+	// general lists the JSON members that are safe to keep, because they reveal no holdings.
 	general = strings.Fields(`result code open closed count balances permissions validUntil fees
 		accountType commissionRates maker taker buyer seller`)
 	// holdings are kept only in the object of one of the agent's assets.
 	holdings = strings.Fields("balance hold_trade free locked")
-	// particular members are kept only for the agent's market.
+	// particular lists the JSON members that are kept only in objects about the agent's market.
 	particular = strings.Fields(`txid cl_ord_id status descr pair type ordertype price price2
 		vol vol_exec cost fee oflags misc opentm closetm stopprice limitprice trigger
 		asset symbol id orderId orderListId clientOrderId origClientOrderId transactTime time

@@ -63,7 +63,7 @@ type Request struct {
 	raw credential.Hidden[raw]
 }
 
-// raw is what a Request holds until it is redacted, which never happens during a call.
+// raw is a Request's unredacted data. Redaction happens later, outside the venue's call.
 type raw struct {
 	Scope
 	params url.Values

@@ -190,8 +190,8 @@ type check = struct {
 	least *big.Int
 }
 
-// enoughGas returns an error if the ticket's limit does not cover the node's estimate and the
-// margin. Then the next ticket has a limit that does.
+// enoughGas returns an error if the transaction's gas limit is below the node's estimate plus the
+// margin. It then raises the limit for the next order.
 func (v *Venue) enoughGas(m *orderTx, estimate uint64) error {
 	need := min(estimate, maxGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale
 	if need <= m.gas {

@@ -18,8 +18,8 @@ import (
 const fallbackGas = 1
 
 // Next implements venue.ResendTokens. It returns the ticket for a fallback exit submitted after o,
-// based only on o's last known status. The ticket offers the maximum gas price allowed, because it
-// is used in an emergency at an unknown time.
+// without contacting the node. The ticket offers the maximum gas price allowed, because it is used
+// in an emergency at an unknown time.
 func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	t := v.last
 	if parsed, err := parseTicket(o.ResendToken); err == nil {

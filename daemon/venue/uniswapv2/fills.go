@@ -119,7 +119,7 @@ func (m *market) fill(o *venue.Order, tx *orderTx, r *receipt) (core.Fill, error
 	return m.charge(f, got, fixed.Floor)
 }
 
-// price returns the price of a unit of base: quote times over/under for base, both in their tokens'
+// price returns (quote / base) * (over / under). quote and base are in their tokens' smallest
 // units.
 func (m *market) price(quote, base *big.Int, over, under int64, r fixed.Rounding) (fixed.Value, error) {
 	return evm.ToValue(evm.MulDiv(r,

@@ -255,8 +255,8 @@ func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *orderTx, final ui
 // tried.
 const logsAtOnce = 1_000
 
-// moved reports whether the transaction spent anything from the account in a block after its
-// ticket's, up to the final one. If the range is long, it resumes at the next call.
+// moved reports whether the transaction transferred tokens out of the account, in any block from
+// its creation up to final. An interrupted scan resumes at the next call.
 func (v *Venue) moved(ctx context.Context, m *orderTx, final uint64) (bool, error) {
 	hash := m.tx.Hash()
 	found := false

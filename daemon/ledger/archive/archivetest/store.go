@@ -40,7 +40,7 @@ const (
 	IgnoresConditions
 	// EmptyLists responds to a list with a page of HTML, as a proxy may.
 	EmptyLists
-	// RejectsBases responds to the write of a base with 413, as a proxy that limits sizes may.
+	// RejectsBases responds with 413 to an upload under base/, as a proxy that limits sizes may.
 	RejectsBases
 )
 

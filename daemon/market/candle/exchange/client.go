@@ -68,7 +68,7 @@ func (c *Client) Latest(ctx context.Context, now time.Time, count int) ([]candle
 	return all[max(0, len(all)-count):], err
 }
 
-// since returns the closed candles that open from one Unix time in milliseconds until ms.
+// since returns the closed candles whose open times lie between from and ms, in Unix milliseconds.
 func (c *Client) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
 	most := 2*(ms-from)/c.step + c.api.page // generous, for candles off the grid
 	err := c.read(ctx, from, ms, func(closed []candle.Candle, _ int64) error {
@@ -83,8 +83,8 @@ func (c *Client) since(ctx context.Context, from, ms int64) (all []candle.Candle
 	return all, nil
 }
 
-// read passes on the closed candles that open from one Unix time in milliseconds until another, a
-// page at a time and oldest first. next is the from at which a later call continues.
+// read calls each with every page of closed candles that open between from and until, in Unix
+// milliseconds, oldest first. To resume later, pass next as from.
 func (c *Client) read(ctx context.Context, from, until int64, each func(
 	closed []candle.Candle, next int64,
 ) error) error {

@@ -16,13 +16,14 @@ import (
 )
 
 const (
-	// fetchDelay is the time from a close to the first request, besides the agent's offset. The tick
-	// follows a second later.
+	// fetchDelay is the time from a candle's close to the first request for it, in addition to
+	// Tick.CandleOffset. The tick follows a second later.
 	fetchDelay = time.Second
 	// firstRetry is the first pause after a request without the candle. It grows to maxRetry.
 	firstRetry = 500 * time.Millisecond
 	maxRetry   = 30 * time.Second
-	// sparseFactor is how much further back a warm-up looks if some intervals have no row.
+	// sparseFactor multiplies the time range of the initial history request if the exchange omits
+	// some candles.
 	sparseFactor = 4
 )
 
@@ -46,8 +47,8 @@ type Feed struct {
 	fetched []candle.Candle
 
 	mu sync.Mutex // guards the fields below; times are Unix milliseconds
-	// started is the time of the first poll that ended, and newest the open time of the newest
-	// closed candle. Both are 0 before.
+	// started is the time of the first completed poll, and newest the open time of the newest
+	// closed candle. Both are 0 until known.
 	started, newest int64
 	pending         []candle.Candle
 	failure         error // of the last poll
@@ -55,8 +56,8 @@ type Feed struct {
 	reported int64
 }
 
-// NewFeed returns a feed whose first delivery has a warm-up of history candles, and every candle
-// after the open time seen. That is in Unix milliseconds, and 0 for a new ledger.
+// NewFeed returns a feed that first delivers history candles as a warm-up, and every candle newer
+// than seen. seen is the open time, in Unix milliseconds, of the last candle in the ledger, or 0.
 func NewFeed(c *Client, history, seen int64, log logr.Logger) *Feed {
 	return &Feed{client: c, history: history, seen: seen, log: log, arrived: make(chan struct{}, 1)}
 }
@@ -132,8 +133,8 @@ func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 	return min(f.retry, untilNext)
 }
 
-// fetch returns the closed candles after the newest, or the warm-up. It returns all or none of
-// them, because an old candle must not be taken for the latest.
+// fetch returns the candles that have closed since f.newest, or the initial history. It never
+// returns a partial result, whose last candle would be mistaken for the latest.
 func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 	step := f.client.step
 	oldest := ms - (candle.MaxMissed+2)*step
@@ -156,7 +157,8 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 	return closed, err
 }
 
-// shifted returns a Unix time in milliseconds less the agent's offset. Candles are due by that time.
+// shifted subtracts the agent's Tick.CandleOffset from the Unix time ms. The result decides which
+// candles are due.
 func (f *Feed) shifted(ms int64) int64 { return ms - f.client.source.Offset.Milliseconds() }
 
 // overdue reports whether the candle after the newest is due by ms.
@@ -179,8 +181,8 @@ func (f *Feed) Ready() bool {
 func (f *Feed) ready() bool { return len(f.pending) > 0 && f.newest > f.seen }
 
 // Closed returns the candles since its last call. The newest is stale if it closed more than an
-// interval before ms, because no backtest buys that late. If it closed before the feed started, the
-// limit is a tenth of that. An overdue candle is reported once per interval.
+// interval before ms, because no backtest buys that late. The limit is a tenth of an interval if
+// the candle closed before the feed started. An overdue candle is reported once per interval.
 func (f *Feed) Closed(ms int64) (closed []candle.Candle, stale bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

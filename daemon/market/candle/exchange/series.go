@@ -106,7 +106,8 @@ func (all *Feeds) AwaitsSeries() bool {
 	return false
 }
 
-// extendSeries adds fetched candles, and returns the series' recent ones. It changes no earlier result.
+// extendSeries adds fetched candles, and returns the recent ones, resampled to the series'
+// interval. It does not modify slices that it returned earlier.
 func (f *Feed) extendSeries(closed []candle.Candle) []candle.Candle {
 	f.fetched = append(f.fetched, closed...)
 	f.fetched = f.fetched[max(0, len(f.fetched)-int(f.history)):]

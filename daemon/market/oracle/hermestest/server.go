@@ -61,8 +61,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.Stream(w, r, n)
 }
 
-// Update is a PriceUpdate as Hermes documents it: binary data for a chain, and the same parsed. The
-// price is a whole number times ten to expo, publishTime Unix seconds.
+// Update returns the JSON of a Hermes PriceUpdate, with dummy binary data and the parsed price. The
+// price is price * 10^expo, and publishTime is in Unix seconds.
 func Update(id, price, conf string, expo, publishTime int64) string {
 	return fmt.Sprintf(`{"binary":{"encoding":"hex","data":["504e41550100000003b801"]},"parsed":[{"id":"%s","price":{"price":"%s","conf":"%s","expo":%d,"publish_time":%d},`+
 		`"ema_price":{"price":"1","conf":"1","expo":-8,"publish_time":%d},"metadata":{"slot":161371489,"proof_available_time":%d,"prev_publish_time":%d}}]}`,

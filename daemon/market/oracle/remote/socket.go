@@ -22,8 +22,8 @@ type Socket struct {
 	message bytes.Buffer
 }
 
-// Dial opens a WebSocket through the client, so with its proxy, roots and rules for redirects. A
-// message may have at most limit bytes.
+// Dial opens a WebSocket with client's proxy, root certificates and redirect policy. A message may
+// have at most limit bytes.
 func Dial(ctx context.Context, client *http.Client, address string, limit int64) (*Socket, *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
@@ -41,8 +41,8 @@ func Dial(ctx context.Context, client *http.Client, address string, limit int64)
 	return nil, f
 }
 
-// Read returns the next message, which is valid until the next call. Close ends a Read. It takes no
-// context, because watching one for each message shows in the CPU time of an idle agent.
+// Read returns the next message, which is valid until the next call. Close unblocks it. It takes no
+// context, because watching one for each message costs an idle agent measurable CPU time.
 func (s *Socket) Read() ([]byte, *Failure) {
 	if s.message.Cap() > MaxDocumentBytes {
 		s.message = bytes.Buffer{} // frees a book's snapshot

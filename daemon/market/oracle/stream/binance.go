@@ -29,10 +29,11 @@ func parseBinance(symbol string, data []byte) (message, *remote.Failure) {
 		UpdateID int64  `json:"u"`
 		Bid      price  `json:"b"`
 		Ask      price  `json:"a"`
-		// Without these two, encoding/json would read the quantities as the prices: it ignores case.
+		// BidQty and AskQty must be declared: encoding/json ignores case, and would otherwise
+		// decode "B" and "A" as the prices "b" and "a".
 		BidQty string `json:"B"`
 		AskQty string `json:"A"`
-		// An error has one of these.
+		// An error message has either Code or Error.
 		Code  *int
 		Error *struct{}
 	}

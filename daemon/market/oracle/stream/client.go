@@ -16,7 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// MaxLag is how far a feed may be behind, by silence or by delay. Heartbeats come once a second.
+// MaxLag is the maximum age of a live feed's latest price or heartbeat. Heartbeats come once a
+// second.
 const MaxLag = 3 * time.Second
 
 // These are timeouts, in seconds without a usable price. Heartbeats alone can't distinguish a

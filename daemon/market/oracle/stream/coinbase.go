@@ -12,16 +12,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 )
 
-// A snapshot has the whole book in one message. The limits apply before decoding, which can take 24
-// times a message's size.
+// A snapshot has the whole order book in one message. The limits apply before decoding, which can
+// use 24 times a message's size in memory.
 const (
 	maxSnapshotBytes = 8 << 20
 	maxLevels        = 250_000
 	maxChangesBytes  = 256 << 10
 )
 
-// coinbase keeps the book of the channel level2_batch of https://docs.cdp.coinbase.com/exchange. The
-// channel ticker follows only trades, and level2 needs a key.
+// coinbase maintains the order book from the "level2_batch" channel of
+// https://docs.cdp.coinbase.com/exchange. The "ticker" channel updates only on trades, and "level2"
+// needs an API key.
 func coinbase(base, quote string) protocol {
 	b := &coinbaseBook{product: base + "-" + quote}
 	return protocol{
@@ -133,8 +134,8 @@ func parseLevel(text string) (level, error) {
 	return level(v), nil
 }
 
-// side is the levels of one side in ascending order, asks negated. So the best is last, where a change
-// is cheap.
+// side holds the bids or the negated asks of an order book, in ascending order. So the best price
+// is last, where inserting and deleting are cheap.
 type side []level
 
 func newSide(levels [][1]level, sign level) side {

@@ -19,7 +19,8 @@ var protocols = map[string]func(base, quote string) protocol{
 // protocol is what differs between the exchanges.
 type protocol struct {
 	subscribe string
-	// unsubscribe is set if a subscription is renewed on a quiet market.
+	// unsubscribe, if set, is sent before subscribing again to get a fresh snapshot of a quiet
+	// market.
 	unsubscribe string
 	// ping, if set, is sent once a second.
 	ping string

@@ -17,8 +17,8 @@ type Shape struct {
 	Flat     bool // no conditionals
 }
 
-// Draw returns the text of a random spec. Most of these specs are valid. Some break the rules about
-// time, because Draw does not enforce all of them. The path of each stream is its name.
+// Draw returns the text of a random spec. Most are valid, but some break the rules for look-backs
+// and initial values. Each stream's path is its name.
 func (shape Shape) Draw(t *rapid.T) string {
 	g := &generator{t: t, looked: map[string]bool{}, back: rapid.SampledFrom([]int{0, 1, 1, 1, 2, 3}).Draw(t, "back")}
 	width := rapid.SampledFrom([]int{1, 2, 7, 8, 16, 63, 64}).Draw(t, "width")

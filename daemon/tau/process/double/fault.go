@@ -12,7 +12,7 @@ import (
 // Fault is a failure that the double injects.
 type Fault string
 
-// The faults. Those of a tick happen after its inputs were read.
+// The faults. A per-tick fault is injected after the tick's inputs are read.
 const (
 	NeverStart   Fault = "never-start"   // writes no row and does not end
 	Unsat        Fault = "unsat"         // prints "(Error) Tau specification is unsat" before the first row

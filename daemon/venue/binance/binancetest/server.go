@@ -59,8 +59,9 @@ type State struct {
 	NoStops bool
 	// The book has Depth at Bid and at Ask. An order is filled in trades of at most Slice, if set.
 	Bid, Ask, Depth, Slice fixed.Value
-	// OwnOrder is set while another order of the account rests in the book. An order meets it after
-	// trading AheadOfOwn. SelfTradeModes are the modes that the symbol allows; the first is its default.
+	// OwnOrder simulates another resting order of the account, which a new order hits after filling
+	// the quantity AheadOfOwn. SelfTradeModes are the symbol's allowed modes; the first is its
+	// default.
 	OwnOrder       bool
 	AheadOfOwn     fixed.Value
 	SelfTradeModes []string
@@ -132,7 +133,8 @@ type Fault struct {
 	Lasting bool
 	// Executed lets the exchange process the request first.
 	Executed bool
-	// Delay passes on the exchange's clock before the request arrives. The response is the real one.
+	// Delay simulates network latency on the exchange's clock. The request is then handled
+	// normally.
 	Delay time.Duration
 	// Status is the HTTP status. With 0, and without Delay, the connection is cut.
 	Status     int

@@ -108,8 +108,8 @@ func whenLimitsHold(c *config.Config) string {
 // Stakes are the amounts of one agent or of several, in the quote currency.
 type Stakes struct {
 	Capital, PerDay, Total, buy fixed.Value
-	// unlimited means that an agent has no loss limits, and unpriced that buy is only an upper
-	// bound. cut means that the loss limits reduce a buy, and stopped that they rely on a stop.
+	// unlimited: an agent has no loss limits. unpriced: no price is known, so the field buy is an
+	// upper bound. cut: the loss limits reduce a buy. stopped: the buy's size assumes a stop.
 	unlimited, unpriced, cut, stopped bool
 }
 

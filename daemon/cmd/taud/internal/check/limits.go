@@ -9,9 +9,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// TinyLimits warns of each limit below half of what a round trip costs. The costs of a buy alone
-// can reach such a limit, so it was probably written in percent. worth is the notional of a buy,
-// after the loss limits have cut it.
+// TinyLimits warns of each risk limit below half the cost of a round trip. Trading costs alone can
+// trigger such a limit, so the user probably wrote percent instead of basis points. worth is a
+// buy's notional within the loss limits.
 func TinyLimits(p *core.Params, worth fixed.Value) (warnings []string) {
 	ofPrice, err := solver.RoundTrip(p.Costs) // in hundredths of a basis point
 	if err != nil {

@@ -23,7 +23,7 @@ func ListsAgents(c *cobra.Command) bool {
 	return asJSON && c.Annotations[JSONLines] == "" && !state.InPod()
 }
 
-// AgentList is the document of a command that has no total.
+// AgentList is the JSON output of a command that lists its agents without summing their results.
 type AgentList struct {
 	Agents []map[string]json.RawMessage `json:"agents"`
 }

@@ -38,10 +38,10 @@ func (a *AgentFlags) EachLedger(f func(*state.Agent) error) error {
 	return failures
 }
 
-// OnLedger makes a command's argument LEDGER optional. Its RunE still gets n arguments, with the
-// ledger at the index at. As with cp, the first argument must exist and a later one is a destination.
-// The agent's name goes to standard error, because the output may be JSON, CSV or an archive.
-// A command without another argument runs for each agent of the file.
+// OnLedger makes a command's argument LEDGER optional, with the agent's ledger as the default. RunE
+// still gets n arguments, with the ledger at index at. A default ledger must exist if at is 0;
+// otherwise it is a destination. The agent's name goes to standard error, to keep the output
+// parseable. If n is 1, the command runs for each agent.
 func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlags).onLedger(c, n, at) }
 
 // OnLedgers is onLedger for a command that sums the results of agents. Without LEDGER it calls sum
@@ -116,8 +116,8 @@ func (a *AgentFlags) AddAll(c *cobra.Command) {
 	c.MarkFlagsMutuallyExclusive("all", "agent")
 }
 
-// WithStrays ends a command whose result is err with a warning for each stray ledger, apart from
-// the one in the folder except.
+// WithStrays warns of each ledger, other than the one in the folder except, that may hold an
+// unguarded position. It appends the warnings to err, or prints them if err is nil.
 func (a *AgentFlags) WithStrays(c *cobra.Command, err error, except string) error {
 	if state.InPod() {
 		return err

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// NoProgram is like accept, but first rejects a strategy's program on the command line. The error has
-// the lines of the manifest that name it.
+// NoProgram wraps the argument validator accept, and rejects a strategy program given on the
+// command line. The error shows the YAML to put in the manifest instead.
 func NoProgram(accept cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		var program []string

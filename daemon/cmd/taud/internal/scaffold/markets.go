@@ -117,9 +117,9 @@ func fieldAt(n *yaml.Node, path string) *yaml.Node {
 	return nil
 }
 
-// variant returns n with other values for some scalars and their aliases, or nil if it has none of
-// them. All else in the result refers to n, which gets the anchors for that. It keeps n's style,
-// because kustomize fails on a flow mapping that merges a block with comments.
+// variant returns a copy of n with the scalars in values replaced, or nil if n contains none of
+// them. Unchanged parts become YAML aliases into n, which gains the anchors. The copy keeps n's
+// style, because kustomize fails on a flow mapping that merges a block with comments.
 func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
