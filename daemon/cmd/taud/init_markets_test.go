@@ -134,6 +134,23 @@ func TestBacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
 	}
 }
 
+func TestFirstCommandsOnSeveralMarketsGiveAdviceThatWorks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	_, written, _ := command(t, "init", "--markets", "BTC/USD,ETH/USD", "coins")
+	t.Chdir("coins")
+	_, checked, _ := command(t, "check")
+	_, _, refused := command(t, "backtest")
+	for want, got := range map[string]string{
+		"next: taud run, in the folder coins\n":     written,
+		"tick interval   24h0m0s\n":                 checked,
+		"such as --data btc=FILE for each market\n": refused,
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("expected %q, found %s", want, got)
+		}
+	}
+}
+
 func TestInitRefusesMarketsThatAreNoAccount(t *testing.T) {
 	for markets, want := range map[string]string{
 		"":                "found none",

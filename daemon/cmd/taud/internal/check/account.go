@@ -57,10 +57,11 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	for line := range strings.SplitSeq(table, "\n") {
 		p.Linef("%s", strings.TrimRight(line, " "))
 	}
-	var orders, limits, costs, outages, approvals Findings
+	var orders, ticks, limits, costs, outages, approvals Findings
 	loads := map[string]agent.Load{}
 	for _, s := range setups {
 		orders.Add(s.Config, whereOrdersGo(s.Config))
+		ticks.Add(s.Config, s.Config.Tick.Interval.String())
 		limits.Add(s.Config, whenLimitsHold(s.Config))
 		full, _ := fullWorth(ctx, s)
 		costs.Add(s.Config, roundTrip(s.Config, full)...)
@@ -74,6 +75,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	}
 	printTopics(p, slices.Concat(
 		underTopic("orders", orders.Lines(len(setups))),
+		underTopic("tick interval", ticks.Lines(len(setups))),
 		underTopic("loss limits", limits.Lines(len(setups))),
 		total.ExposureLines(UnitsOf(setups[0].Config)),
 		underTopic("round trip", costs.Lines(len(setups))),

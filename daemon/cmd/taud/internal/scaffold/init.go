@@ -144,7 +144,11 @@ func printNextStep(out io.Writer, path, command string) error {
 	for _, line := range total.ExposureLines(check.UnitsOf(configs[0])) {
 		p.Linef("%s: %s", line[0], line[1])
 	}
-	p.Linef("next: taud %s --config %s", command, path)
+	where := ""
+	if dir := filepath.Dir(path); dir != "." {
+		where = ", in the folder " + dir
+	}
+	p.Linef("next: taud %s%s", command, where)
 	return p.Err()
 }
 
