@@ -32,6 +32,27 @@ func SameState(stored, next *v1alpha1.TauDaemonStatus) bool {
 	return equality.Semantic.DeepEqual(a, b)
 }
 
+// LedgerSize returns the number of records in the daemon's ledger. With an archive that is more than
+// its reported head has, because a daemon reports only archived records.
+func LedgerSize(s *v1alpha1.TauDaemonStatus) int64 {
+	if s.Archive == nil {
+		return headSize(s)
+	}
+	return headSize(s) + s.Archive.PendingRecords
+}
+
+// Reaches reports whether the head of next has size records, and that of the stored status has not.
+func Reaches(stored, next *v1alpha1.TauDaemonStatus, size int64) bool {
+	return headSize(stored) < size && size <= headSize(next)
+}
+
+func headSize(s *v1alpha1.TauDaemonStatus) int64 {
+	if s.Ledger == nil {
+		return 0
+	}
+	return s.Ledger.Size
+}
+
 func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus {
 	s := status.DeepCopy()
 	if l := s.Ledger; l != nil {
