@@ -36,7 +36,7 @@ status:
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod runs generation 3
+    message: the pod has generation 3
     observedGeneration: 3
     reason: UpToDate
     status: "True"

@@ -30,7 +30,7 @@ status:
     status: Unknown
     type: Ready
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the pod runs generation 3
+    message: the pod has generation 3
     observedGeneration: 3
     reason: UpToDate
     status: "True"
