@@ -12,7 +12,7 @@ var (
 	// An answer without a name means the comment at the top of the file, which head matches.
 	question = regexp.MustCompile(`(?m)^\| ([^|]+\?) \| (.+) \|$`)
 	place    = regexp.MustCompile("^\\[`(.+)`\\]\\((.+?)\\)(?:: `(.+)`)?$")
-	head     = `(?m)^// This file (holds|says) `
+	head     = `(?m)^// This file `
 )
 
 // TestEveryAnswerInContributingExists keeps the table of CONTRIBUTING.md true after code was moved.
