@@ -79,8 +79,8 @@ stands for an argument. [Troubleshooting](../trading/troubleshooting.md) has the
 
 ## Anomalies
 
-An anomaly starts a quarantine, unless it is only a warning. That ends as ` + "`quarantine.release`" + ` says,
-unless it is marked as manual.
+An anomaly starts a quarantine, unless it is only a warning. The quarantine ends as
+` + "`quarantine.release`" + ` says, unless the table says manual.
 
 | code | meaning | message | kind |
 | --- | --- | --- | --- |
