@@ -1,19 +1,22 @@
 # Two images: docker build --target operator, and docker build --target taud. The target
-# demo-exchange is only for `make demo`.
+# demo-exchange is only for `make demo CLUSTER=current`.
 #
 # Go runs on the builder's processor and cross-compiles for --platform, so no emulator is needed.
 FROM --platform=$BUILDPLATFORM golang:1.26 AS build
 WORKDIR /src
-ENV GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" CGO_ENABLED=0
+# An image with an older patch release of Go fetches the version of go.mod.
+ENV GOTOOLCHAIN=auto
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG TARGETARCH
 ENV GOARCH=$TARGETARCH
-RUN mkdir /out && go build -ldflags "-s -w" -o /out/ ./daemon/cmd/taud ./controllers/cmd/manager
+RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go \
+    hack/go build -ldflags "-s -w" -o /out/ ./daemon/cmd/taud ./controllers/cmd/manager
 
 FROM build AS build-demo-exchange
-RUN go build -ldflags "-s -w" -o /out/exchange ./hack/demo/exchange
+RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go \
+    hack/go build -ldflags "-s -w" -o /out/ ./hack/demo/exchange
 
 FROM scratch AS demo-exchange
 COPY --from=build-demo-exchange /out/exchange /

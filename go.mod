@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon
 
-go 1.26.0
+go 1.26.7
 
 require (
 	github.com/adshao/go-binance/v2 v2.8.7
@@ -31,6 +31,7 @@ require (
 	k8s.io/apimachinery v0.37.2
 	k8s.io/apiserver v0.37.2
 	k8s.io/client-go v0.37.2
+	k8s.io/cri-streaming v0.37.2
 	k8s.io/klog/v2 v2.140.0
 	k8s.io/streaming v0.37.2
 	k8s.io/utils v0.0.0-20260707023825-cf1189d6abe3

@@ -200,7 +200,12 @@ func machineEnv(td *v1alpha1.TauDaemon, kernel string) (env []*applycore.EnvVarA
 	set("TAUD_DATA_DIR", DataDir)
 	set(agentspec.EnvLedgerDir, LedgerDir+"/"+LedgerFolder(td))
 	set("TAUD_SECRETS_DIR", secretsDir)
+	set("TAUD_TOKEN_DIR", tokenDir)
 	set("TAUD_LISTEN", ":"+strconv.Itoa(HTTPPort))
+	if HasStrategyPod(td) {
+		service := StrategyName(td.Name) + "." + td.Namespace + ".svc"
+		set(agentspec.EnvStrategyAddress, service+":"+strconv.Itoa(agentspec.StrategyPort))
+	}
 	if hasInbox(td) {
 		set("TAUD_INBOX_LISTEN", ":"+strconv.Itoa(inboxPort))
 	}

@@ -28,7 +28,11 @@ func configOf(t *testing.T, agent *desired.Agent) *config.Config {
 	if err := yaml.UnmarshalStrict([]byte(agent.ConfigMap.Data["agent.yaml"]), td); err != nil {
 		t.Fatal(err)
 	}
-	m := config.Machine{Admitted: variable(agent, "TAUD_ADMITTED") == "true", TauRoot: variable(agent, "TAUD_TAU_ROOT")}
+	m := config.Machine{
+		Admitted:        variable(agent, "TAUD_ADMITTED") == "true",
+		TauRoot:         variable(agent, "TAUD_TAU_ROOT"),
+		StrategyAddress: variable(agent, "TAUD_STRATEGY_ADDRESS"),
+	}
 	c, err := config.New(td, m.WithDefaults("/"), agentspec.Origin{})
 	if err != nil {
 		t.Fatal(err)

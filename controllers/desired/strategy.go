@@ -49,7 +49,7 @@ const (
 )
 
 // StrategyName returns the name of the strategy's StatefulSet, Service and NetworkPolicy.
-func StrategyName(name string) string { return agentspec.StrategyName(name) }
+func StrategyName(name string) string { return name + "-strategy" }
 
 // StrategyLabel returns the value of LabelName on the pod of spec.strategy.program.
 func StrategyLabel(name string) string { return name + strategyLabelSuffix }

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -99,10 +98,7 @@ func TestComparisonOfRunsSeesARedactedGuess(t *testing.T) {
 func TestNoOutputDependsOnASecretLong(t *testing.T) {
 	tier.Long(t)
 	binary := filepath.Join(t.TempDir(), "tau")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../hack/test/harness/faketau").
-		CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	tier.Build(t, binary, "../../hack/test/harness/faketau")
 	var exchange atomic.Pointer[http.Handler]
 	mux := http.NewServeMux()
 	mux.HandleFunc("/strategy", func(w http.ResponseWriter, r *http.Request) {

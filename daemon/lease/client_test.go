@@ -182,7 +182,6 @@ func TestClientGivesUpOnADeadConnection(t *testing.T) {
 }
 
 func TestFromEnvFailsClosed(t *testing.T) {
-	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	for _, c := range []struct {
 		name string
 		env  map[string]string

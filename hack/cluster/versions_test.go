@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,8 +14,11 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// modules returns the folders of the project's modules, but for three programs that need the versions
-// of their own makers: the linter, Alertmanager and the benchmark's etcd.
+// ownVersions are the modules of three programs that need the dependencies of their own makers: the
+// linter, Alertmanager and the benchmark's etcd.
+var ownVersions = []string{"hack/tools/lint", "hack/tools/alertmanager", "hack/tools/etcd"}
+
+// modules returns the folders of the project's other modules.
 func modules(t *testing.T) (found []string) {
 	t.Helper()
 	if err := fs.WalkDir(os.DirFS("../.."), ".", func(path string, entry fs.DirEntry, err error) error {
@@ -23,7 +27,7 @@ func modules(t *testing.T) (found []string) {
 			return err
 		case entry.IsDir() && slices.Contains([]string{".git", "bin", "node_modules", "testdata"}, entry.Name()):
 			return fs.SkipDir
-		case path == "hack/tools/lint" || path == "hack/tools/alertmanager" || path == "hack/tools/etcd":
+		case slices.Contains(ownVersions, path):
 			return fs.SkipDir
 		case entry.Name() == "go.mod":
 			found = append(found, filepath.Dir(path))
@@ -33,6 +37,23 @@ func modules(t *testing.T) (found []string) {
 		t.Fatal(err)
 	}
 	return found
+}
+
+func TestModulesAskForTheGoOfTheREADME(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wanted := regexp.MustCompile(`Go (1\.\d+\.\d+)`).FindSubmatch(readme)
+	if wanted == nil {
+		t.Fatal("expected the README to name a version of Go, found none")
+	}
+	for _, module := range slices.Concat(modules(t), ownVersions) {
+		text, err := os.ReadFile(filepath.Join("../..", module, "go.mod"))
+		if line := "\ngo " + string(wanted[1]) + "\n"; err != nil || !strings.Contains(string(text), line) {
+			t.Errorf("%s/go.mod: expected the line %q, as the README has that version; error %v", module, line, err)
+		}
+	}
 }
 
 // Go compiles a package once for all modules, if the versions of all its dependencies are the same.

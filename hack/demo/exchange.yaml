@@ -16,6 +16,12 @@ spec:
   - name: exchange
     image: localhost/demo-exchange:dev
     imagePullPolicy: IfNotPresent
+    command: [/exchange]
+    env:
+    - {name: HTTP_ADDRESS, value: ":8080"}
+    - {name: HTTPS_ADDRESS, value: ":8443"}
+    - {name: TLS_DIR, value: /tls}
+    ports: [{containerPort: 8080}, {containerPort: 8443}]
     securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
     resources: {requests: {cpu: 50m, memory: 16Mi}, limits: {memory: 128Mi}}
     volumeMounts: [{name: tls, mountPath: /tls}]

@@ -23,7 +23,6 @@ type Set struct {
 
 	variable            string // names a folder with the programs
 	versionFlag, oldest string // how the first program prints its version; without it, PATH is not searched
-	envtestVersion      string // for envtest's own download
 	downloads           []download
 	conda               []string
 	build               build

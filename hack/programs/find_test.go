@@ -18,8 +18,6 @@ import (
 	"testing"
 
 	"golang.org/x/mod/modfile"
-
-	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func must(t *testing.T, err error) {
@@ -229,31 +227,30 @@ func TestFindFailsWithWhatToDo(t *testing.T) {
 	}
 }
 
-// TestEnvtestDownloadsAControlPlaneLong serves launchers of this machine's control plane in the format
-// of envtest's releases, and lets envtest's own code download them.
-func TestEnvtestDownloadsAControlPlaneLong(t *testing.T) {
-	tier.Long(t)
-	ready, err := Envtest.Find(t.Context())
-	must(t, err)
-	launchers := map[string]string{}
+// TestEnvtestIsUnpackedFromItsRelease serves an archive and a checksum with the names and the layout of
+// a release of controller-tools.
+func TestEnvtestIsUnpackedFromItsRelease(t *testing.T) {
+	programs := map[string]string{}
 	for _, program := range Envtest.programs {
-		launchers["controller-tools/envtest/"+program] = script(fmt.Sprintf(`exec '%s/%s' "$@"`, ready.Dir, program))
+		programs["controller-tools/envtest/"+program] = script("echo " + program)
 	}
-	files := map[string]string{"/envtest.tar.gz": archive(t, launchers)}
-	url := serve(t, files)
-	files["/index.yaml"] = fmt.Sprintf("releases: {v1.34.1: {envtest-v1.34.1-%s.tar.gz: {hash: '%x', selfLink: "+
-		"'%s/envtest.tar.gz'}}}", platform, sha512.Sum512([]byte(files["/envtest.tar.gz"])), url)
-	index := envtestIndex
-	envtestIndex = url + "/index.yaml"
-	t.Cleanup(func() { envtestIndex = index })
+	name := "/envtest-v1.34.1-" + platform + ".tar.gz"
+	path := "/kubernetes-sigs/controller-tools/releases/download/envtest-v1.34.1" + name
+	files := map[string]string{path: archive(t, programs), path + ".sha512": "another checksum"}
+	local := strings.NewReplacer("https://github.com", serve(t, files)).Replace
+	set := &Set{name: "envtest", programs: Envtest.programs, downloads: []download{
+		{url: local(Envtest.downloads[0].url), checksums: local(Envtest.downloads[0].checksums)},
+	}}
 	emptyCache(t)
+	if _, err := set.Find(t.Context()); err == nil || !strings.Contains(err.Error(), "does not list") {
+		t.Errorf("expected an archive with another checksum to be refused, got %v", err)
+	}
 
-	set := &Set{name: "envtest", programs: Envtest.programs, envtestVersion: Envtest.envtestVersion}
+	files[path+".sha512"] = fmt.Sprintf("%x  %s\n", sha512.Sum512([]byte(files[path])), name)
 	found, err := set.Find(t.Context())
 	must(t, err)
-	out, err := exec.Command(filepath.Join(found.Dir, "kube-apiserver"), "--version").Output()
-	if err != nil || found.Dir == ready.Dir || !strings.HasPrefix(string(out), "Kubernetes v1.") {
-		t.Errorf("expected a downloaded API server, got %q in %s, error %v", out, found.Dir, err)
+	if out, err := exec.Command(filepath.Join(found.Dir, "etcd")).Output(); string(out) != "etcd\n" {
+		t.Errorf("expected the archive's etcd, got %q, error %v", out, err)
 	}
 }
 

@@ -12,6 +12,9 @@ const (
 	sourceKubernetes = "1.37.2"
 )
 
+// envtestRelease is the tag of the control plane that controller-tools publishes for tests.
+const envtestRelease = "envtest-v1.34.1"
+
 const (
 	clusterModule    = "hack/cluster/parts"
 	kubeCommands     = "k8s.io/kubernetes/cmd/"
@@ -23,7 +26,8 @@ const (
 var Envtest = &Set{
 	name: "envtest", programs: []string{"kube-apiserver", "etcd", "kubectl"}, kubernetes: true,
 	variable: "KUBEBUILDER_ASSETS", versionFlag: "--version", oldest: "v1.34",
-	envtestVersion: "1.34",
+	downloads: []download{release("kubernetes-sigs/controller-tools", envtestRelease,
+		envtestRelease+"-"+platform+".tar.gz", envtestRelease+"-"+platform+".tar.gz.sha512")},
 	conda: []string{
 		"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes, "etcd=3.4.16",
 	},

@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
+	"crypto/sha512"
 	"errors"
 	"fmt"
 	"io"
@@ -18,11 +19,10 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// download is a program, or a gzipped tar archive of programs, and the file with its SHA-256.
+// download is a program, or a gzipped tar archive of programs, and the file with its checksum.
+// That is a SHA-512 if the file's name ends in .sha512, and otherwise a SHA-256.
 type download struct{ url, checksums string }
 
 // build is how to build a set. packages has the main package of each program, in the same order.
@@ -35,9 +35,6 @@ type build struct {
 
 // sources returns the set's sources in the order in which they are tried.
 func (s *Set) sources() (all []source, err error) {
-	if s.envtestVersion != "" {
-		all = append(all, source{"its download", s.envtestVersion, s.fromEnvtest})
-	}
 	if s.downloads != nil {
 		all = append(all, source{"its download", s.downloads, s.fromDownloads})
 	}
@@ -84,28 +81,6 @@ func get(ctx context.Context, url string) ([]byte, error) {
 	return io.ReadAll(response.Body)
 }
 
-// envtestIndex lists envtest's downloads with their checksums. Tests replace it.
-var envtestIndex = envtest.DefaultBinaryAssetsIndexURL
-
-// fromEnvtest uses envtest's own download, which is only reachable by starting a control plane.
-func (s *Set) fromEnvtest(ctx context.Context, dir string) error {
-	if _, err := get(ctx, envtestIndex); err != nil { // envtest's own client has no short timeout
-		return err
-	}
-	env := &envtest.Environment{
-		DownloadBinaryAssets:         true,
-		DownloadBinaryAssetsVersion:  s.envtestVersion,
-		DownloadBinaryAssetsIndexURL: envtestIndex,
-		BinaryAssetsDirectory:        dir,
-		UseExistingCluster:           new(false),
-		ControlPlaneStartTimeout:     2 * time.Minute,
-	}
-	if _, err := env.Start(); err != nil {
-		return err
-	}
-	return errors.Join(env.Stop(), os.Rename(filepath.Dir(env.ControlPlane.KubectlPath), filepath.Join(dir, "bin")))
-}
-
 func (s *Set) fromDownloads(ctx context.Context, dir string) error {
 	bin := filepath.Join(dir, "bin")
 	if err := os.MkdirAll(bin, 0o755); err != nil {
@@ -120,8 +95,12 @@ func (s *Set) fromDownloads(ctx context.Context, dir string) error {
 		if err != nil {
 			return err
 		}
-		if sum := fmt.Sprintf("%x", sha256.Sum256(content)); !bytes.Contains(checksums, []byte(sum)) {
-			return fmt.Errorf("%s has the SHA-256 %s, which %s does not list", d.url, sum, d.checksums)
+		sum := fmt.Sprintf("%x", sha256.Sum256(content))
+		if strings.HasSuffix(d.checksums, ".sha512") {
+			sum = fmt.Sprintf("%x", sha512.Sum512(content))
+		}
+		if !bytes.Contains(checksums, []byte(sum)) {
+			return fmt.Errorf("%s has the checksum %s, which %s does not list", d.url, sum, d.checksums)
 		}
 		if strings.HasSuffix(d.url, "gz") {
 			err = s.unpack(content, bin)
@@ -166,7 +145,11 @@ func (s *Set) fromConda(ctx context.Context, dir string) error {
 }
 
 func (s *Set) fromModule(ctx context.Context, module, dir string) error {
-	s.log("building from source, which takes about %d min on two cores", s.build.minutes)
+	s.log("found no download of %v, so it is built from source, which takes about %d min on two cores",
+		s.programs, s.build.minutes)
+	if s.conda != nil {
+		s.log("to avoid that wait, stop now and install micromamba: https://mamba.readthedocs.io")
+	}
 	cgo := "CGO_ENABLED=0"
 	if s.build.cgo {
 		cgo = "CGO_ENABLED=1"

@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon/hack/release
 
-go 1.26.0
+go 1.26.7
 
 require (
 	github.com/CycloneDX/cyclonedx-go v0.12.0

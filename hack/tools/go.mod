@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon/hack/tools
 
-go 1.26.0
+go 1.26.7
 
 tool (
 	gotest.tools/gotestsum

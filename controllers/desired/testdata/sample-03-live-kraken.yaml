@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 2b8b2566b5abdef1883fe4e5e5620e3ce272e1f82ca1381626c7675da76d7cb6
+    taudaemon.io/template-digest: e4332298c4ddc0dea485bdabbdbcff88c4dbfe297854a674e48411685cd39605
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -53,8 +53,12 @@ spec:
       value: /var/lib/taud/ledger/live-ETH-USD
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
+    - name: TAUD_STRATEGY_ADDRESS
+      value: eth-usd-strategy.trading.svc:8082
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 5dd2b7bfdfa19ea7a9352dbb090e041c5063ef55e86fe6c8d921f3042e39378b
+    taudaemon.io/template-digest: 1e623b9e000e7ae4382c9799d3b41fcb12be46110b5ddfa08b6033f21e2fc1b8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -53,8 +53,12 @@ spec:
       value: /var/lib/taud/ledger/live-ETH-USD
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
+    - name: TAUD_STRATEGY_ADDRESS
+      value: eth-usdc-strategy.trading.svc:8082
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6

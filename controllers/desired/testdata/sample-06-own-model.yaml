@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: dddda46d358a308cf91d1c59d34265e76f0625476f544741e9011f502dddd42e
+    taudaemon.io/template-digest: 89d7da855473f1310500c2e1d87f830ff2710d27de9de6be4251600134358cad
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -53,8 +53,12 @@ spec:
       value: /var/lib/taud/ledger/paper-ETH-USD
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
+    - name: TAUD_STRATEGY_ADDRESS
+      value: eth-model-strategy.trading.svc:8082
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6

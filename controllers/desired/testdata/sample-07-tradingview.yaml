@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 43fdcba225b04042d941ab770b537658417f7d95c11d20037726cbf58923c3c9
+    taudaemon.io/template-digest: 1fd916338031baef57cfd1f59aeb8863ce3051f1621572e85863f9e5782ac74a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -52,6 +52,8 @@ spec:
       value: /var/lib/taud/ledger/paper-ETH-USD
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
     - name: TAUD_INBOX_LISTEN

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 710c33f310c5a051482965973d7137446298d0d30fa2ec23a60b30a534b4a059
+    taudaemon.io/template-digest: 74b10ce8f9f2ed0dbb257a879b49f9f72e9cce337cbb75e8fa5a30cce6619ad8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -56,6 +56,8 @@ spec:
       value: /var/lib/taud/ledger/paper-ETH-USD
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
     image: registry.corp.example/taudaemon:1.0

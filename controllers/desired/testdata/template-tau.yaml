@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 8bf4649d66c6277a38bf2e2ba771753258c8b58f67aa4cd8d492b3696b275ae2
+    taudaemon.io/template-digest: 5cfb92af0d3fa08d8ee6388d96bf60dfc12884523491eac77103ac28d47d33b3
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -54,6 +54,8 @@ spec:
       value: /var/lib/taud/ledger/paper
     - name: TAUD_SECRETS_DIR
       value: /secrets
+    - name: TAUD_TOKEN_DIR
+      value: /var/run/secrets/kubernetes.io/serviceaccount
     - name: TAUD_LISTEN
       value: :8080
     - name: TAUD_TAU_ROOT

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -77,11 +76,7 @@ func (a *binaryAgent) must(err error) {
 
 // install builds the double. This test program can't serve as one: it does not start when confined.
 func (a *binaryAgent) install() {
-	build := exec.CommandContext(a.t.Context(), "go", "build", "-o", a.path("built"),
-		"../../../hack/test/harness/faketau")
-	if out, err := build.CombinedOutput(); err != nil {
-		a.t.Fatalf("%v: %s", err, out)
-	}
+	tier.Build(a.t, a.path("built"), "../../../hack/test/harness/faketau")
 	a.must(os.Rename(a.path("built"), a.path("tau")))
 }
 

@@ -112,11 +112,7 @@ func lacking(t *testing.T, dir string, texts ...string) []string {
 func plain(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "taud")
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", file, ".")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	tier.Build(t, file, ".")
 	c := exec.CommandContext(t.Context(), file, args...)
 	c.Env = os.Environ()
 	return c

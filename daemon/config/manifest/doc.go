@@ -6,6 +6,7 @@
 //
 //	agent.yaml:14: spec.economics.feeBpsBuy: must be 0 to 5000, got -3
 //
-// The CRD is parsed and its rules are compiled on first use, once per process. Neither happens for
-// a manifest that the operator mounted. The package also converts the mission's TOML file.
+// The CRD is parsed on first use, and each field's rules are compiled when a manifest first has that
+// field. Neither happens for a manifest that the operator mounted. The package also converts the
+// mission's TOML file.
 package manifest

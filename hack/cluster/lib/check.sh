@@ -17,13 +17,7 @@ check_root() {
 # version_at_least A B: reports whether A >= B, for dotted numbers.
 version_at_least() { [ "$(printf '%s\n%s\n' "$1" "$2" | sort -V | head -n 1)" = "$2" ]; }
 
-check_go() {
-  local want found
-  command -v go >/dev/null || fail "this needs Go 1.26 or newer, found none in PATH"
-  want=$(awk '$1 == "go" { print $2 }' "$here/parts/go.mod")
-  found=$(GOTOOLCHAIN=local go env GOVERSION)
-  version_at_least "${found#go}" "$want" || fail "this needs Go $want or newer, found $found ($(command -v go))"
-}
+check_go() { "$here/../go" version >/dev/null || exit 1; }
 
 # check_disk DIR MIB WHAT: checks the free space of DIR, which need not exist yet.
 check_disk() {

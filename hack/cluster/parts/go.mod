@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon/hack/cluster/parts
 
-go 1.26.6
+go 1.26.7
 
 godebug default=go1.26
 

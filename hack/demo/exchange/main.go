@@ -1,11 +1,15 @@
 // Command exchange is the outside world of `make demo`, in one pod.
 //
-// Port 8443 has the certificate in /tls. It simulates an exchange with Kraken's protocol and one
-// account of play money, and an object store for the ledgers' archive. Every coin always costs
-// 100 USD, as /coin/SOURCE reports on both ports.
+//	exchange                   serves both addresses below
+//	exchange METHOD PATH       sends one request to that server, for kubectl exec
+//	exchange certificate DIR   writes tls.crt and tls.key for the host "exchange"
 //
-// Port 8080 plays recorded closes of the S&P 500. It stays on one day until the demo moves it, so no
-// step of the demo races with the recording.
+// HTTPS_ADDRESS has the certificate in TLS_DIR. It simulates an exchange with Kraken's protocol and
+// one account of play money, and an object store for the ledgers' archive. Every coin always costs
+// 100 USD, as /coin/SOURCE reports on both addresses.
+//
+// HTTP_ADDRESS plays recorded closes of the S&P 500. It stays on one day until the demo moves it, so
+// no step of the demo races with the recording.
 //
 //	GET  /spx/SOURCE    the day's close with the present time; the sources are a, b and c
 //	POST /day/DATE      moves to a day, such as 2008-09-19, and responds with the date and the close
@@ -16,12 +20,20 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log"
+	"net"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"k8s.io/client-go/util/cert"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
@@ -32,9 +44,57 @@ import (
 const coinPrice = 100 * fixed.One
 
 func main() {
-	recording, err := series.Get(series.Sp500Daily)
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) == 0:
+		err = serve()
+	case len(args) == 2 && args[0] == "certificate":
+		err = writeCertificate(args[1])
+	case len(args) == 2:
+		err = request(args[0], args[1])
+	default:
+		err = fmt.Errorf("expected no arguments, METHOD PATH, or certificate DIR, found %q", args)
+	}
 	if err != nil {
 		log.Fatal(err)
+	}
+}
+
+func writeCertificate(dir string) error {
+	certificate, key, err := cert.GenerateSelfSignedCertKey("exchange", nil, nil)
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.WriteFile(filepath.Join(dir, "tls.crt"), certificate, 0o600),
+		os.WriteFile(filepath.Join(dir, "tls.key"), key, 0o600))
+}
+
+// request prints the response of the server in the same pod.
+func request(method, path string) error {
+	_, port, err := net.SplitHostPort(os.Getenv("HTTP_ADDRESS"))
+	if err != nil {
+		return err
+	}
+	r, err := http.NewRequestWithContext(context.Background(), method, "http://127.0.0.1:"+port+path, nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s %s: %s", method, path, response.Status)
+	}
+	_, err = io.Copy(os.Stdout, response.Body)
+	return err
+}
+
+func serve() error {
+	recording, err := series.Get(series.Sp500Daily)
+	if err != nil {
+		return err
 	}
 	exchange := krakentest.New(krakentest.Options{
 		Key:          "simulated",
@@ -55,8 +115,9 @@ func main() {
 	secure.Handle("/", &archivetest.Store{})
 	secure.HandleFunc("GET /coin/{source}", quoteCoin)
 	go func() {
-		server := &http.Server{Addr: ":8443", Handler: secure, ReadHeaderTimeout: 10 * time.Second}
-		log.Fatal(server.ListenAndServeTLS("/tls/tls.crt", "/tls/tls.key"))
+		server := &http.Server{Addr: os.Getenv("HTTPS_ADDRESS"), Handler: secure, ReadHeaderTimeout: 10 * time.Second}
+		dir := os.Getenv("TLS_DIR")
+		log.Fatal(server.ListenAndServeTLS(filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")))
 	}()
 
 	plain := player(recording.Rows)
@@ -64,8 +125,8 @@ func main() {
 	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintln(w, exchange.Balance("XETH"))
 	})
-	server := &http.Server{Addr: ":8080", Handler: plain, ReadHeaderTimeout: 10 * time.Second}
-	log.Fatal(server.ListenAndServe())
+	server := &http.Server{Addr: os.Getenv("HTTP_ADDRESS"), Handler: plain, ReadHeaderTimeout: 10 * time.Second}
+	return server.ListenAndServe()
 }
 
 func quoteCoin(w http.ResponseWriter, _ *http.Request) { quote(w, coinPrice) }

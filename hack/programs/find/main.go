@@ -10,16 +10,12 @@ import (
 	"log"
 	"os"
 
-	"github.com/go-logr/logr"
-	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
-
 	"github.com/taudaemon/taudaemon/hack/programs"
 )
 
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("programs: ")
-	ctrllog.SetLogger(logr.Discard())
 	sets := map[string]*programs.Set{}
 	names := []string{}
 	for _, set := range programs.All {

@@ -2,6 +2,6 @@
 // trouble. A real Prometheus reads their metrics and applies config/monitoring, and a real
 // Alertmanager posts each alert to the test.
 //
-// The test plays the StatefulSet controller and the kubelet: see node_test.go. Package
+// The pods run on the node of package simulated. Package
 // hack/test/integration/monitoring tests each rule by itself.
 package alerts

@@ -21,6 +21,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const (
@@ -41,6 +42,7 @@ func helm(t *testing.T, args ...string) (stdout, stderr string, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tier.Reads(t, root+"/charts", root+"/config/samples")
 	cmd := exec.CommandContext(t.Context(), filepath.Join(found.Dir, "helm"), args...)
 	var out, said bytes.Buffer
 	cmd.Stdout = &out

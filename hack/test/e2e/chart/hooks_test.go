@@ -69,14 +69,16 @@ func run(t *testing.T, job *unstructured.Unstructured, namespace string) {
 	if err := clientcmd.WriteToFile(*access, file); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"run", root + "/controllers/cmd/manager"}
+	manager := filepath.Join(t.TempDir(), "manager")
+	tier.Build(t, manager, root+"/controllers/cmd/manager")
+	var args []string
 	for _, arg := range container(t, job)["args"].([]any) {
 		args = append(args, arg.(string))
 	}
-	cmd := exec.CommandContext(t.Context(), "go", args...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "KUBECONFIG="+file) // as make build, which compiled it already
+	cmd := exec.CommandContext(t.Context(), manager, args...)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+file)
 	if said, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("go %s: %v: %s", strings.Join(args, " "), err, said)
+		t.Errorf("manager %s: %v: %s", strings.Join(args, " "), err, said)
 	}
 }
 

@@ -1,5 +1,6 @@
 // Package tier assigns tests to the tiers that CONTRIBUTING.md describes, and decides whether a
-// test may skip on a machine that lacks something.
+// test may skip on a machine that lacks something. It also tells Go's test cache about the files that
+// a test's other programs read.
 package tier
 
 import (
@@ -65,11 +66,15 @@ func Missing(t testing.TB, format string, args ...any) {
 }
 
 // Program returns the path of a system program such as python3. Without one it calls Missing.
+// For python3 it declares the project's Python files, as [Reads] does.
 func Program(t testing.TB, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
 		Missing(t, "%s in PATH", name)
+	}
+	if name == "python3" {
+		readsPython(t)
 	}
 	return path
 }

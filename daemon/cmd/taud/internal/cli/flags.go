@@ -87,8 +87,9 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 			}
 		})
 		a.FileGiven = flags.Changed("config") || a.File != DefaultManifest
-		if a.Machine.Admitted { // only a pod's ledger is outside its state folder
+		if a.Machine.Admitted { // these have no flags, because only a pod needs them
 			a.Machine.LedgerDir = os.Getenv(agentspec.EnvLedgerDir)
+			a.Machine.StrategyAddress = os.Getenv(agentspec.EnvStrategyAddress)
 		}
 		return err
 	}

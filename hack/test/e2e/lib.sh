@@ -1,8 +1,6 @@
-# Builds the images, and installs the operator and the price feeds. hack/demo/run and
-# hack/test/e2e/run source this file in the top folder.
-
-# Only a cluster that is there already takes other images.
-[ "${CLUSTER:-}" = current ] || unset IMAGE TAUD_IMAGE EXCHANGE_IMAGE STRATEGY_IMAGE
+# Builds the images of the end-to-end tests, and installs the operator and the price feeds. The
+# scripts of this folder source this file in the top folder, after hack/lib.sh.
+# shellcheck shell=bash
 
 # build_images [FILE=/path/in/image...] makes bin/taudaemon.tar, the operator's image, and
 # bin/taud.tar, the daemon's, with the given files added.
@@ -22,8 +20,7 @@ build_double() {
   local source=hack/test/harness/faketau tree=bin/faketau-root file files=()
   rm -rf $tree
   mkdir -p $tree/usr/{bin,lib/tau,libexec}
-  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" \
-    -o $tree/usr/libexec/tau ./$source
+  go build -ldflags "-s -w" -o $tree/usr/libexec/tau ./$source
   gcc -shared -fPIC -o $tree/usr/lib/tau/libfaketau.so $source/image/library.c
   gcc -o $tree/usr/bin/tau $source/image/launcher.c -L$tree/usr/lib/tau -lfaketau -Wl,-rpath,/usr/lib/tau
   ldd $tree/usr/bin/tau | grep -o '/[^ ]* (' | tr -d ' (' | xargs cp -L --parents -t $tree
@@ -32,11 +29,9 @@ build_double() {
   hack/image/build bin/faketau.tar registry.example/tau:0.7 "${files[@]}"
 }
 
-# install_operator installs the operator. IMAGE and TAUD_IMAGE may name other images.
+# install_operator installs the operator without Helm.
 install_operator() {
-  kubectl kustomize config/default |
-    sed "s|localhost/taudaemon:dev|${IMAGE:-&}|; s|localhost/taud:dev|${TAUD_IMAGE:-&}|" |
-    kubectl apply --server-side --force-conflicts -f - >/dev/null
+  kubectl apply --server-side --force-conflicts -k config/default >/dev/null
   kubectl -n taudaemon-system rollout status deployment/taudaemon-manager --timeout=120s >/dev/null
 }
 
