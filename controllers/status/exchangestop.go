@@ -9,6 +9,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
 // reasonStopLeft is the reason of the Events about a stop order that no daemon looks after.
@@ -22,6 +24,8 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 		switch {
 		case stop.Open():
 			return stop.Working(), asReason(string(stop.State), plan.ReasonAsReported), stop.String()
+		case r.Position.Missing != "":
+			return false, v1alpha1.ReasonNoExchangeStop, wording.Unguarded(explain.Units{}, &r.Position)
 		case r.Position.Quantity == "0":
 			return false, v1alpha1.ReasonFlat, "there is no position to protect"
 		}

@@ -59,9 +59,9 @@ func TestMissingExchangeStopFailsTheAuditUnlessATickExcusesIt(t *testing.T) {
 	records := edited(t, a.Records(), `"most_gain_bps"`, `"stop_step_bps":50,"most_gain_bps"`)
 	expectFailure(t, records, "expected an exchange stop for 4 at 97, found none")
 	for _, account := range []string{
-		`"base":"9","stop_band_bps":200`, `"base":"9","lot":{"min_notional":"381"}`, `"base":"3"`,
+		`"base":"4","stop_band_bps":200`, `"base":"4","lot":{"min_notional":"381"}`, `"base":"3"`,
 	} {
-		if _, err := run(edited(t, records, `"base":"9"`, account)); err != nil {
+		if _, err := run(edited(t, records, `"base":"4"`, account)); err != nil {
 			t.Errorf("expected no error with %s, found %v", account, err)
 		}
 	}
@@ -88,10 +88,8 @@ func TestWrongSaleByHandFailsTheAudit(t *testing.T) {
 	}
 	a.CheckReplay()
 	for _, c := range []struct{ name, pattern, replacement, want string }{
-		{"it is booked twice", `owner-1`, `owner-0`, "found owner-0 again"},
 		{"its price differs", `"px":"101"`, `"px":"102"`, "fills: expected the adopted sale"},
 		{"it is too large", `"qty":"1"`, `"qty":"5"`, "at most the position"},
-		{"nobody cancelled the stop", `"cancelled"(.*)"external":true,`, `"rejected"$1`, "before an external cancel"},
 	} {
 		t.Run(c.name, func(t *testing.T) { expectFailure(t, edited(t, a.Records(), c.pattern, c.replacement), c.want) })
 	}

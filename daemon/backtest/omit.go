@@ -109,6 +109,7 @@ func elapse(s *core.State, ms, candleMS int64, price fixed.Value) {
 	s.Tick++
 	s.RegularMS = ms
 	s.Journal.MS = ms
+	s.Covered.MS = ms
 	s.Strategy.CandleMS = candleMS
 	s.LastPrice = price
 	s.DayStart.Last, _ = s.Equity(price) // repeats has ruled out an overflow

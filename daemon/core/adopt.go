@@ -3,7 +3,6 @@ package core
 import (
 	"strings"
 
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -89,11 +88,10 @@ func (s *State) adopt(a *Adoption, ms int64) {
 		return
 	}
 	s.Open = &Intent{Action: a.Action, ID: a.ID, Tick: s.Tick}
-	s.ByHand = ByHand{} // the agent itself cancelled the stop before this order
 	if a.Trigger > 0 {
 		s.Open.Stop.State = StopPendingNew
 		return
 	}
-	s.stopOut(guard.RiskResult{Reason: reason.Recovered, Stop: reason.Recovered}, ms)
+	s.stopOut(breachOf(reason.Recovered), ms)
 	s.SellTried = true
 }

@@ -15,7 +15,7 @@ import (
 // notInTheBooks are the fields of State that start again under another rules version, or that follow
 // from the boot record. docs/kubernetes/drains.md names what a user can notice.
 var notInTheBooks = []string{
-	"SellTried", "Resolved", "Foreign",
+	"SellTried", "Refusals", "Resolved", "Foreign",
 	"StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
 	"DeniedUntil", "RegularMS", "StaleMS",
 	"Journal", // replay/follow.go carries it over from the snapshots and the books

@@ -3,30 +3,35 @@ package core_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// unlocked holds 1 coin that cost 100. Its stop was cancelled externally at 1000.
+// unlocked holds 1 coin that cost 100, and has no exchange stop.
 func unlocked() core.State {
 	return core.State{
 		Position: core.Position{Qty: one, Cost: 100 * one, Entry: 100 * one},
-		ByHand:   core.ByHand{UnlockedMS: 1000},
+		Covered:  core.Covered{MS: 1000},
 	}
 }
 
-func saleOf(ms int64, qty string) core.Sale {
-	return core.Sale{MS: ms, Fill: core.Fill{Qty: val(qty), Price: 150 * one, Fee: one}}
+// saleOf returns the adoption of qty from a sale of sold at 150, with a fee of 1.
+func saleOf(s *core.State, id, sold, qty string) *core.Adoption {
+	p := ownStrategy()
+	p.Risk.Stops.LossBps = 300
+	sale := core.Sale{MS: 1000, Fill: core.Fill{Qty: val(sold), Price: 150 * one, Fee: one}}
+	return p.SaleAdoption(s, id, sale, val(qty))
 }
 
 func apply(t *testing.T, s core.State, out core.Outcome) core.State {
 	t.Helper()
+	out.Intent = s.Open.Seq
 	out.ID = s.Open.ID
 	out.Side = s.Open.Side
 	s, err := core.ApplyOutcome(s, &out)
@@ -36,89 +41,192 @@ func apply(t *testing.T, s core.State, out core.Outcome) core.State {
 	return s
 }
 
-func TestSaleIsThePositionsByItsTimeOrItsSize(t *testing.T) {
+func TestSaleIsBookedWithItsShareOfTheFee(t *testing.T) {
 	for _, c := range []struct {
-		id         string
-		ms, locked int64
-		qty        string
-		want       bool
+		id, sold, qty string
+		want          string // position, remainder, cash, what is booked by hand, and why it ends
 	}{
-		{"1", 999, 0, "1", false}, {"1", 1000, 0, "0.5", true}, {"12", 1000, 0, "0.5", false},
-		{"1", 2000, 2000, "0.5", true}, {"1", 2001, 2000, "0.5", false},
-		{"1", 2001, 2000, "0.98", true}, {"1", 2001, 2000, "0.979999999", false},
-		{"1", 2001, 2000, "1.02", true}, {"1", 2001, 2000, "1.020000001", false},
-		{strings.Repeat("1", 506), 1000, 0, "1", true}, {strings.Repeat("1", 507), 1000, 0, "1", false},
+		{"7", "0.5", "0.5", "0.5 0 74 0.5 "},
+		{"7", "0.9", "0.9", "0.1 0 134 0.9 "},
+		{"7", "0.91", "0.91", "0.09 0 135.5 0.91 SoldByHand"},
+		{"7", "0.995", "0.995", "0 0.005 148.25 0.995 SoldByHand"},
+		{"7", "4", "1", "0 0 149.75 1 SoldByHand"},
+		{"our stop", "0.5", "0.5", "0.5 0 74 0 StopLoss"},
 	} {
 		s := unlocked()
-		s.ByHand.LockedMS = c.locked
-		s.ByHand.Adopted = "11 12"
-		if got := s.OwnsSale(c.id, saleOf(c.ms, c.qty)); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
-		}
-		s.ByHand = core.ByHand{}
-		if s.OwnsSale(c.id, saleOf(c.ms, c.qty)) {
-			t.Errorf("%+v: want it to be the owner's without an external cancel", c)
-		}
-	}
-}
-
-func TestSaleIsBookedUpToThePosition(t *testing.T) {
-	for qty, want := range map[string]string{ // position, remainder, cash, and why it ends
-		"0.5": "0.5 0 74 ", "0.9": "0.1 0 134 ", "0.91": "0.09 0 135.5 SoldByHand",
-		"0.995": "0 0.005 148.25 SoldByHand", "1": "0 0 149 SoldByHand", "4": "0 0 149.75 SoldByHand",
-	} {
-		s := unlocked()
+		s.Covered.Stop = "our stop"
 		s.Precision.Step = val("0.01")
 		s.StopTerms.Lot = core.Lot{Step: val("0.01"), MinQty: val("0.1")}
-		a := s.SaleAdoption("7", saleOf(1000, qty))
+		s.Position.Missing.Qty = val(c.qty)
+		a := saleOf(&s, c.id, c.sold, c.qty)
 		s = core.ApplyCommand(s, &core.Command{Adopt: a})
 		s = apply(t, s, core.Outcome{Result: core.Filled, Fills: []core.Fill{a.ByHand.Fill}})
-		got := fmt.Sprintf("%s %s %s %s", s.Position.Qty, s.Remainder, s.Cash, s.StoppedOut.Reason)
-		if got != want || len(s.OutcomeAnomalies) > 0 {
-			t.Errorf("a sale of %s: want %q, got %q and %v", qty, want, got, s.OutcomeAnomalies)
+		got := fmt.Sprintf("%s %s %s %s %s", s.Position.Qty, s.Remainder, s.Cash, s.Covered.Booked, s.StoppedOut.Reason)
+		if got != c.want || len(s.OutcomeAnomalies) > 0 || s.Position.Missing.Qty != 0 {
+			t.Errorf("%+v: got %q, %v and %+v", c, got, s.OutcomeAnomalies, s.Position)
 		}
-		if again := core.ApplyCommand(s, &core.Command{Adopt: a}); again.Open != nil {
-			t.Errorf("a sale of %s: want it adopted once, got %+v", qty, again.Open)
+		if s.Covered.Stop == c.id {
+			t.Errorf("%+v: want the stop booked only once, got %+v", c, s.Covered)
 		}
 	}
 }
 
 func TestSaleIsNotAdoptedUnlessItFits(t *testing.T) {
-	for name, change := range map[string]func(*core.State, *core.Adoption){
-		"an open order":  func(s *core.State, _ *core.Adoption) { s.Open = &core.Intent{ID: "stop"} },
-		"another side":   func(_ *core.State, a *core.Adoption) { a.Side = core.Buy },
-		"a negative fee": func(_ *core.State, a *core.Adoption) { a.ByHand.Fee = -1 },
+	s := unlocked()
+	if got := core.ApplyCommand(s, &core.Command{Adopt: saleOf(&s, "7", "2", "1.000000001")}); got.Open != nil {
+		t.Errorf("more than the position: want no adoption, got %+v", got.Open)
+	}
+	s.Open = &core.Intent{ID: "stop"}
+	if got := core.ApplyCommand(s, &core.Command{Adopt: saleOf(&s, "7", "1", "1")}); got.Open != s.Open {
+		t.Errorf("an open order: want no adoption, got %+v", got.Open)
+	}
+	if got := saleOf(&s, "7", "1", "0"); got != nil {
+		t.Errorf("an invalid fill: want no adoption, got %+v", got)
+	}
+}
+
+func TestOnlyAShortTotalBalanceIsGone(t *testing.T) {
+	for _, c := range []struct {
+		account core.Account
+		want    string
+	}{
+		{core.Account{Base: one}, "0"},
+		{core.Account{Base: val("0.4")}, "0.6"},
+		{core.Account{Base: val("0.4"), Held: val("0.5")}, "0.1"},
+		{core.Account{Held: 2 * one}, "0"},
+		{core.Account{Base: -one}, "1"},
+		{core.Account{Err: "down"}, "0"},
 	} {
 		s := unlocked()
-		a := s.SaleAdoption("7", saleOf(1000, "1"))
-		change(&s, a)
-		if got := core.ApplyCommand(s, &core.Command{Adopt: a}); got.Open != s.Open {
-			t.Errorf("%s: want no adoption, got %+v", name, got.Open)
+		if got := s.Gone(&c.account).String(); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+		s.Covered.MS = 0
+		if got := s.Gone(&c.account); got != 0 {
+			t.Errorf("%+v: want 0 if no tick has found the position covered, got %s", c, got)
 		}
 	}
 }
 
-func TestPositionIsUnlockedFromAnExternalCancelUntilTheNextStop(t *testing.T) {
-	s := unlocked()
-	s.ByHand = core.ByHand{}
-	for i, c := range []struct {
-		result   core.Result
-		external bool
-		want     core.ByHand
+func TestTickNotesWhetherThePositionIsCovered(t *testing.T) {
+	for name, c := range map[string]struct {
+		account   core.Account
+		unsettled bool
+		// spare is "" if the tick does not count as covered.
+		spare, missing string
 	}{
-		{core.Cancelled, false, core.ByHand{}},
-		{core.Cancelled, true, core.ByHand{UnlockedMS: 1}},
-		{core.Ambiguous, false, core.ByHand{UnlockedMS: 1}},
-		{core.Cancelled, true, core.ByHand{UnlockedMS: 1}},
-		{core.Pending, false, core.ByHand{UnlockedMS: 1, LockedMS: 4}},
-		{core.Pending, false, core.ByHand{UnlockedMS: 1, LockedMS: 4}},
-		{core.NotFound, true, core.ByHand{UnlockedMS: 6}},
+		"covered":             {account: core.Account{Base: 3 * one, Held: one}, spare: "3", missing: "0"},
+		"in the owner's sell": {account: core.Account{Base: val("0.25"), Held: one}, missing: "0.75"},
+		"not yet listed":      {account: core.Account{}, unsettled: true, missing: "1"},
+		"assumed":             {account: core.Account{Base: one, Assumed: true}, missing: "0"},
+		"unknown":             {account: core.Account{Err: "down"}, missing: "0"},
 	} {
-		s.Open = &core.Intent{Action: core.Action{Side: core.Sell, Qty: one, Trigger: one, Reason: reason.StopLoss}}
-		s = apply(t, s, core.Outcome{Result: c.result, External: c.external, VenueMS: int64(i)})
-		if diff := cmp.Diff(c.want, s.ByHand); diff != "" {
-			t.Errorf("outcome %d (-want +got):\n%s", i, diff)
+		w := protected(t)
+		w.settle(core.Cancelled, 0)
+		want := w.state.Covered
+		o := w.observe("100")
+		o.MS++
+		o.Account = c.account
+		o.BalanceUnsettled = c.unsettled
+		w.tick(o)
+		if c.spare != "" {
+			want = core.Covered{MS: o.MS, Spare: val(c.spare)}
 		}
+		if got := w.state.Position.Missing.Qty; w.state.Covered != want || got != val(c.missing) {
+			t.Errorf("%s: want %+v and %s missing, got %+v and %s", name, want, c.missing, w.state.Covered, got)
+		}
+	}
+}
+
+func TestWriteOffHasThePriceOfTheFirstShortTickAndNeverGains(t *testing.T) {
+	for _, c := range []struct{ first, later, cost, want string }{
+		{"98", "50", "100", "98"},
+		{"98", "200", "100", "98"},
+		{"110", "110", "101", "100"},
+		{"110", "110", "90", "90"}, // a remainder has joined at no cost
+	} {
+		w := protected(t)
+		w.settle(core.Cancelled, 0)
+		w.state.Position.Cost = val(c.cost)
+		w.params.Risk.MaxDrawdownBps = 100
+		w.base = 0
+		w.long(c.first)
+		w.settle(core.Rejected, 0)
+		peak := w.state.Peak
+		w.long(c.later)
+		w.settle(core.Rejected, 0)
+		got := core.Missing(&w.state, new(w.observe(c.later)))
+		if diff := cmp.Diff(core.Fill{Qty: one, Price: val(c.want)}, got); diff != "" {
+			t.Errorf("%+v (-want +got):\n%s", c, diff)
+		}
+		if w.state.Peak != peak || w.state.Quarantine.RiskHalted {
+			t.Errorf("%+v: want the later price to be the owner's, got %s and %+v", c, w.state.Peak, w.state.Quarantine)
+		}
+	}
+}
+
+func TestEditedStopIsReplacedAndKeepsARaisedTrigger(t *testing.T) {
+	for shown, want := range map[string]string{"90": "97", "97": "97", "99": "99"} {
+		w := protected(t)
+		w.state = apply(t, w.state, core.Outcome{Result: core.Pending, Edited: val(shown)})
+		w.long("100")
+		if d := w.step("100", nil); d.Cancel == "" {
+			t.Fatalf("a trigger of %s: want a cancel, got %+v", shown, d)
+		}
+		w.settle(core.Cancelled, 0)
+		if d := w.step("100", nil); d.Act == nil || d.Act.Trigger != val(want) || d.Act.Limit != val("95.06") {
+			t.Errorf("a trigger of %s: want a stop at %s with a limit of 95.06, got %+v", shown, want, d.Act)
+		}
+	}
+}
+
+func TestExitIsNotLeftToAnEditedStop(t *testing.T) {
+	w := protected(t)
+	w.params.StopWaitMS = 5000
+	w.state = apply(t, w.state, core.Outcome{Result: core.Pending, Edited: 90 * one})
+	if tick := w.long("96.9"); tick.Cancel == "" {
+		t.Errorf("want a cancel, got %+v", tick)
+	}
+}
+
+func TestRefusedSellKeepsTheStopForAMinute(t *testing.T) {
+	for _, c := range []struct {
+		refusals int
+		ageMS    int64
+		price    string
+		kept     bool
+	}{
+		{1, 0, "100", false},
+		{2, 0, "100", true},
+		{2, 59_999, "97.01", true},
+		{2, 60_000, "100", false},
+		{2, -1, "100", false}, // the clock was set back
+		{2, 0, "97", false},
+	} {
+		w := protected(t)
+		o := w.observe(c.price)
+		o.Flatten = true
+		w.state.Refusals = core.Refusals{Count: c.refusals, MS: o.MS - c.ageMS}
+		w.params.StopWaitMS = 0
+		if d := w.tick(o); (d.Denied == reason.SellRefused) != c.kept || (d.Cancel == "") != c.kept {
+			t.Errorf("%+v: got %q, and a cancel of %q", c, d.Denied, d.Cancel)
+		}
+	}
+}
+
+func TestOnlyConsecutiveRefusalsCount(t *testing.T) {
+	s := unlocked()
+	for i, c := range []struct {
+		result core.Result
+		want   int
+	}{{core.Rejected, 1}, {core.Ambiguous, 1}, {core.NotFound, 2}, {core.Cancelled, 0}, {core.Rejected, 1}} {
+		s.Open = &core.Intent{Action: core.Action{Side: core.Sell, Qty: one}}
+		if s = apply(t, s, core.Outcome{Result: c.result}); s.Refusals.Count != c.want {
+			t.Errorf("outcome %d: want %d, got %+v", i, c.want, s.Refusals)
+		}
+	}
+	if s = core.ApplyCommand(s, &core.Command{Verb: verb.Flatten}); s.Refusals.Count != 0 {
+		t.Errorf("after a flatten: want 0, got %+v", s.Refusals)
 	}
 }
 
@@ -147,81 +255,6 @@ func TestRemainderJoinsWithinTheBalanceAndThePositionLimit(t *testing.T) {
 		p := w.state.Position
 		if got := fmt.Sprint(p.Qty, w.state.Remainder, p.Cost, p.Entry); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
-		}
-	}
-}
-
-// offer records that open sells of the owner's hold qty of the position.
-func (w *world) offer(qty string) {
-	w.base -= val(qty) - w.state.ByHand.Offered
-	w.state = core.ApplyCommand(w.state, &core.Command{Offered: new(val(qty))})
-}
-
-func TestOfferCountsOnlyAfterAnExternalCancel(t *testing.T) {
-	w := protected(t)
-	w.offer("0.4")
-	if got := w.state.Guarded(); got != one {
-		t.Errorf("want the whole position guarded, got %s", got)
-	}
-	w.settle(core.Cancelled, 0)
-	w.state.StopTerms.Lot.MinNotional = 10 * one
-	for _, c := range []struct{ offered, want string }{
-		{"0.4", "0.6"}, {"-1", "0.6"}, {"0.9", "0.1"}, {"0.900000001", "0"}, {"2", "0"}, {"0", "1"},
-	} {
-		w.offer(c.offered)
-		if got := w.state.Guarded().String(); got != c.want {
-			t.Errorf("%s offered: want %s guarded, got %s", c.offered, c.want, got)
-		}
-	}
-}
-
-func TestOfferedCoinsGetNeitherAStopNorASell(t *testing.T) {
-	w := protected(t)
-	w.settle(core.Cancelled, 0)
-	w.offer("0.4")
-	if d := w.step("100", nil); d.Act == nil || d.Act.Qty != val("0.6") {
-		t.Fatalf("want a stop for 0.6, got %+v", d.Act)
-	}
-	w.settle(core.Pending, 0)
-	if tick := w.long("100"); len(tick.Anomalies) > 0 || !w.state.ByHand.Unlocked() {
-		t.Fatalf("want no anomaly, and an unlocked position, got %+v and %+v", tick.Anomalies, w.state.ByHand)
-	}
-	w.step("90", nil)
-	w.settle(core.Cancelled, 0)
-	if d := w.step("90", nil); d.Act == nil || d.Act.Qty != val("0.6") || d.Act.Trigger > 0 {
-		t.Fatalf("want a sell of 0.6, got %+v", d.Act)
-	}
-	w.settle(core.Filled, val("0.6"))
-	for range 2 * core.StallLimit {
-		if tick := w.long("90"); tick.Act != nil || tick.Denied != reason.OfferedByHand || len(tick.Anomalies) > 0 {
-			t.Fatalf("want the exit to wait calmly, got %+v", tick)
-		}
-		if d := w.step("90", nil); !d.Idle() {
-			t.Fatalf("want no step, got %+v", d)
-		}
-	}
-}
-
-func TestStopOnOfferedCoinsIsCancelledAlthoughItIsAboutToFill(t *testing.T) {
-	w := protected(t)
-	w.settle(core.Cancelled, 0)
-	w.step("100", nil)
-	w.settle(core.Pending, 0)
-	w.offer("0.4")
-	if d := w.step("96.9", nil); d.Cancel == "" {
-		t.Errorf("want a cancel, got %+v", d)
-	}
-}
-
-func TestSecondCancelForgetsNoOfferedSale(t *testing.T) {
-	for offered, want := range map[fixed.Value]int64{0: 3000, 1: 1000} {
-		s := unlocked()
-		s.ByHand.LockedMS = 2000
-		s.ByHand.Offered = offered
-		s.Open = &core.Intent{Action: core.Action{Side: core.Sell, Qty: one, Trigger: one}}
-		s = apply(t, s, core.Outcome{Result: core.Cancelled, External: true, VenueMS: 3000})
-		if diff := cmp.Diff(core.ByHand{UnlockedMS: want, Offered: offered}, s.ByHand); diff != "" {
-			t.Errorf("%s offered (-want +got):\n%s", offered, diff)
 		}
 	}
 }
@@ -259,50 +292,6 @@ func TestBuyThatTheBalanceCutsBelowTheMinimumLacksFunds(t *testing.T) {
 		if got := d.Blocks(&w.state, &o); !slices.Equal(got, []reason.Code{c.want}) {
 			t.Errorf("%+v: got %v", c, got)
 		}
-	}
-}
-
-func TestOfferShowsThatThePositionIsNotGone(t *testing.T) {
-	for offered, want := range map[fixed.Value]bool{0: true, one: false} {
-		s := unlocked()
-		s.ByHand.Gone = true
-		s = core.ApplyCommand(s, &core.Command{Offered: &offered})
-		if s.ByHand.Gone != want || s.LacksUnlocked(&core.Account{}) != want || s.StopOnOwnersCoins() {
-			t.Errorf("%s offered: want gone and lacking to be %t, and no stop, got %+v", offered, want, s.ByHand)
-		}
-	}
-}
-
-func TestStopIsOnTheOwnersCoinsOnlyIfItExceedsWhatIsNotOffered(t *testing.T) {
-	for _, c := range []struct {
-		stop, offered string
-		want          bool
-	}{{"1.1", "0", false}, {"0.6", "0.4", false}, {"0.600000001", "0.4", true}} {
-		s := unlocked()
-		s.ByHand.Offered = val(c.offered)
-		s.Open = &core.Intent{Action: core.Action{Side: core.Sell, Qty: val(c.stop), Trigger: one}}
-		if got := s.StopOnOwnersCoins(); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
-		}
-	}
-}
-
-func TestRestBelowThePrecisionIsNotGuardedWhileTheMinimumsAreUnknown(t *testing.T) {
-	for offered, want := range map[string]string{"0.99": "0.01", "0.990000001": "0"} {
-		s := unlocked()
-		s.Precision.Step = val("0.01")
-		s.ByHand.Offered = val(offered)
-		if got := s.Guarded().String(); got != want {
-			t.Errorf("%s offered: want %s guarded, got %s", offered, want, got)
-		}
-	}
-}
-
-func TestUnknownBalanceShowsNoSaleByHand(t *testing.T) {
-	s := unlocked()
-	s.Foreign.Qty = 1
-	if s.SoldByHand(&core.Account{Err: "down"}) {
-		t.Error("want no sale by hand, got one")
 	}
 }
 

@@ -14,11 +14,23 @@ import (
 //     blocks buys until as many regular ticks have passed.
 //   - An empty inbox is no missed response, and the built-in signal's windows do not move.
 //
-// Regular ticks can also fail to run, as in sleep. They count towards the cooldown only: see
-// Observation.CooldownSkipped.
+// Regular ticks can also fail to run, as in sleep. They count towards the cooldown and the position's
+// age, but not towards a kernel's own timer: see Observation.CooldownSkipped.
 
 // Age returns the number of regular ticks since the position's first fill.
-func (s *State) Age() uint64 { return s.Tick - s.Position.EntryTick - s.Position.ExtraTicks }
+func (s *State) Age() uint64 {
+	held := &s.Position
+	return s.Tick - held.EntryTick - held.ExtraTicks + held.SkippedTicks
+}
+
+// slept returns the number of skipped ticks by which the position has aged. It is 0 if other clocks
+// contradict ours, because a wrong clock must not sell the position.
+func (o *Observation) slept() uint64 {
+	if o.HoldSkipped == 0 || o.clockContradicted() {
+		return 0
+	}
+	return o.HoldSkipped
+}
 
 // elapsed returns 1 for a regular tick, and 0 for an extra tick.
 func (o *Observation) elapsed() uint64 {
@@ -71,6 +83,7 @@ func (t *tickContext) countTick() {
 	case !t.o.Extra:
 		next.RegularMS = t.o.MS
 		next.Signal = t.Facts.signal
+		next.Position.SkippedTicks += t.o.slept()
 	case next.Position.Qty > 0:
 		next.Position.ExtraTicks++
 	}

@@ -6,7 +6,8 @@ package core
 //  2. A position whose exchange stop rests is kept for any time, if OutageParams.Hold allows that. A
 //     RiskPolicy with maxPriceAge and without requireExchangeStop forbids it.
 //  3. Any other position is kept until the outage has lasted OutageParams.GraceMS. Then OracleStale
-//     sells it. With a grace of 0, the first such tick does.
+//     sells it. With a grace of 0, the first such tick does. When a stop that kept the position is
+//     cancelled, the grace begins again, so that there is time to place the next one.
 //
 // The venue's bid still marks a position that is kept, and every other exit still applies. A missing
 // response does not count as silence. Specs 02 and 08 get the true freshness, and specs 04 and 07 get
@@ -35,10 +36,16 @@ const (
 
 // OutlastsOutage reports whether the position is kept however long the oracle has no quorum.
 func (s *State) OutlastsOutage(p *Params) bool {
+	hold := s.OutageHold(p)
+	return hold == HoldWithStop && s.Stop() != nil || hold == HoldOnPaper && s.Holds()
+}
+
+// OutageHold returns the configured OutageHold, or none if the RiskPolicy forbids it.
+func (s *State) OutageHold(p *Params) OutageHold {
 	if s.Policy != nil && s.Policy.Limits.BoundOutages() {
-		return false
+		return ""
 	}
-	return p.Outage.Hold == HoldWithStop && s.Stop() != nil || p.Outage.Hold == HoldOnPaper && s.Holds()
+	return p.Outage.Hold
 }
 
 // BoundOutages reports whether the policy requires any position to be sold once an outage exceeds

@@ -448,6 +448,7 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
 	}
+	held.Missing = core.Shortfall{Qty: held.Qty / 2, Price: held.Entry}
 	if l.State().Position != held || !has(l.step(), core.OrderRejected) {
 		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v",
 			held, l.State().Position, l.LastTick().Anomalies)

@@ -43,12 +43,6 @@ func (g *guarded) orders() string {
 	}), ", ")
 }
 
-// sellByHand sells 1 at the exchange, as the account's owner can.
-func (g *guarded) sellByHand() {
-	sale := venue.Order{ID: "by hand", Action: core.Action{Side: core.Sell, Qty: fixed.One, Reference: g.price}}
-	g.expect(g.exchange.Market.Venue.Do(context.Background(), sale).Result == core.Filled, "a sale by hand")
-}
-
 // fillInPart makes the stop fill a quarter of the position at the current price, and no more.
 func (g *guarded) fillInPart() {
 	g.cancelByHand()
@@ -135,7 +129,7 @@ func TestStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 			g := startLive(t, hourlyTicks, "risk: {stopCheckInterval: "+checks+"}")
 			g.Idle(10 * time.Minute)
 			g.cancelByHand()
-			g.expectRequests("query, balance, balance, stop 97", g.idle(10*time.Second))
+			g.expectRequests("query, balance, stop 97", g.idle(10*time.Second))
 			g.tick()
 			g.expect(g.Protected() && g.stopsAtExchange() == 1 && len(g.Anomalies(0)) == 0, "one stop and no anomaly")
 		})
@@ -216,84 +210,6 @@ func TestFillOfTheStopCountsAsAStopLoss(t *testing.T) {
 	}
 }
 
-func TestAfterASaleByHandTheOwnersCoinsAreNotSold(t *testing.T) {
-	for name, sell := range map[string]func(*guarded){
-		"between two queries": func(g *guarded) {
-			g.cancelByHand()
-			g.sellByHand()
-			g.Idle(time.Minute)
-			g.expect(g.orders() == "", "no order")
-		},
-		"just before a tick": func(g *guarded) {
-			g.cancelByHand()
-			g.sellByHand()
-		},
-		"and the price falls": func(g *guarded) {
-			g.cancelByHand()
-			g.sellByHand()
-			g.Idle(10 * time.Second)
-			g.move("90")
-			g.Idle(time.Minute)
-		},
-		"after the stop was replaced": func(g *guarded) {
-			g.cancelByHand()
-			g.Idle(10 * time.Second)
-			g.expect(g.Protected(), "another stop")
-			g.sellByHand()
-		},
-		"during a halt": func(g *guarded) {
-			g.Lease.Command.Halt = "review"
-			g.expect(g.TryTick(1) != nil, "a halt")
-			g.Crash()
-			g.cancelByHand()
-			g.sellByHand()
-			g.Lease.Command.Halt = ""
-			g.Start()
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			g := startLive(t)
-			sell(g)
-			for range 2 {
-				g.tick()
-				g.Idle(time.Minute)
-			}
-			g.CheckQuarantine(core.PositionGone)
-			g.expect(g.LastTick().Denied == reason.SoldByHand, "the reason SoldByHand")
-			g.expect(g.stopsAtExchange() == 0 && !slices.Contains(g.requests, "sell"), "no stop and no sell")
-
-			g.Lease.Command.ReduceOnly = true
-			g.Acknowledge()
-			g.Tick(3)
-			g.expect(g.Flat() && !g.State().Quarantine.Active, "a write-off with one resume")
-			g.expect(g.Held() == 0 && !slices.Contains(g.requests, "sell"), "the owner's five coins")
-			g.CheckReplay()
-		})
-	}
-}
-
-func TestSaleByHandIsNoticedWithinTenSecondsAtHourlyTicks(t *testing.T) {
-	// After 10 s the agent has placed another stop, which the sale leaves on the owner's coins.
-	for _, untilSale := range []time.Duration{0, 10 * time.Second, 10 * time.Minute} {
-		t.Run(untilSale.String(), func(t *testing.T) {
-			g := startLive(t, hourlyTicks)
-			ticks := g.State().Tick
-			g.cancelByHand()
-			g.Idle(untilSale)
-			g.expect(g.State().Tick == ticks, "no early tick for a cancel alone")
-			g.sellByHand()
-			g.Idle(10 * time.Second)
-			g.CheckQuarantine(core.PositionGone)
-			g.expect(g.stopsAtExchange() == 0, "no stop on the owner's coins")
-			g.move("90")
-			g.Idle(time.Minute)
-			g.expect(g.State().Tick == ticks+1, "one early tick")
-			g.expect(g.Held() == 0 && !slices.Contains(g.requests, "sell"), "the owner's five coins")
-			g.CheckReplay()
-		})
-	}
-}
-
 func TestCancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
 	g := startLive(t)
 	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
@@ -312,25 +228,6 @@ func TestCancelWhoseStatusArrivesAtTheNextTickIsNoAnomaly(t *testing.T) {
 		t.Errorf("expected no anomaly, found %v", found)
 	}
 	g.CheckReplay()
-}
-
-func TestFallbackExitSellsNothingAfterASaleByHand(t *testing.T) {
-	for name, before := range map[string]func(*guarded){
-		"the cancel is not recorded yet": func(*guarded) {},
-		"the cancel is recorded":         func(g *guarded) { g.Idle(10 * time.Second) },
-		"the sale is recorded":           (*guarded).tick,
-	} {
-		t.Run(name, func(t *testing.T) {
-			g := startLive(t)
-			g.cancelByHand()
-			g.sellByHand()
-			before(g)
-			g.Disk = agenttest.Disk{FailAt: 1}
-			err := g.TryTick(1)
-			g.expect(ledgerFailed(err) && strings.Contains(err.Error(), "sold by hand"), "a halt that names the sale")
-			g.expect(g.orders() == "" && g.Held() == 0, "no order")
-		})
-	}
 }
 
 // lagging is a venue that is no simulator, and whose balance shows a buy only after a delay.

@@ -167,21 +167,6 @@ func TestCooldownAfterAStopBeginsAtTheNextRegularTick(t *testing.T) {
 	}
 }
 
-func TestBuyThatMeetsAnOutageIsAnAnomalyOnlyUnderTheStrictRule(t *testing.T) {
-	for grace, want := range map[string]bool{"0s": true, "1ms": false} {
-		g := newGuarded(t, "oracle: {maxAgeHeld: "+grace+"}")
-		g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
-			return venue.OrderStatus{Result: core.Rejected, Transient: true}
-		}
-		g.Start()
-		g.Tick(2)
-		g.expect(g.Outcomes()[0].Transient != want, "a record that tells an outage from a missed price")
-		if got := g.State().Quarantine.Active; got != want {
-			t.Errorf("maxAgeHeld %s: want a quarantine: %t, got %t", grace, want, got)
-		}
-	}
-}
-
 func neverFills(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Cancelled}
 }

@@ -107,6 +107,7 @@ func TestSuccessorThatDisagreesBeginsAQuarantineLong(t *testing.T) {
 func TestBinaryThatDelaysEveryTickIsUnhealthyAndSellsNothing(t *testing.T) {
 	r := longAgent(t)
 	r.Edit = func(c *config.Config) { c.Tick.Interval = time.Millisecond }
+	r.Wait = func() { r.Clock.Advance(time.Millisecond) }
 	withDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute, "TAU_DOUBLE_STEP", "2ms")
 	r.Start()
 	r.Tick(7)

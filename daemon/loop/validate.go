@@ -9,18 +9,15 @@ import (
 )
 
 // This file detects an API key that can still read the account but may no longer trade. While a
-// position is held, the daemon asks the venue hourly to check a sell without placing it. A
+// position is held, the daemon regularly asks the venue to check a sell without placing it. A
 // rejection notifies the owner, and blocks buys until a later check passes. The check never causes
 // or prevents a sell.
 
-const (
-	validationInterval = time.Hour
-	// validationRetry is the delay before repeating a validation that was rejected or had no
-	// result.
-	validationRetry = time.Minute
-)
+// validationInterval is the time between two checks. Kraken does not count them towards its rate
+// limit, and Binance gives each a weight of 1.
+const validationInterval = 30 * time.Second
 
-// sellValidation is the state of the hourly check that the API key may still sell.
+// sellValidation is the state of the check that the API key may still sell.
 type sellValidation struct {
 	// at is when the next sell validation is due, on Clock.Boot. It is 0 before the first tick.
 	at time.Duration
@@ -30,7 +27,7 @@ type sellValidation struct {
 	rejection string
 }
 
-// ticked schedules the next validation an hour ahead. It does so at the first tick, and at ticks
+// ticked postpones the next validation. It does so at the first tick, and at ticks
 // with neither a position nor a rejection.
 func (v *sellValidation) ticked(now time.Duration, held bool) {
 	if v.at == 0 || !held && v.rejection == "" {
@@ -48,7 +45,7 @@ func (l *Loop) validationAt() time.Duration {
 
 func (l *Loop) validateSell(ctx context.Context) {
 	v := &l.validation
-	v.at = l.Clock.Boot() + validationRetry
+	v.at = l.Clock.Boot() + validationInterval
 	validator, able := l.Executor.Venue.(venue.SellValidator)
 	if !able {
 		return
@@ -63,8 +60,5 @@ func (l *Loop) validateSell(ctx context.Context) {
 		return
 	}
 	v.rejection = core.Clip(rejection.Value)
-	if v.rejection == "" {
-		v.at = l.Clock.Boot() + validationInterval
-	}
 	l.heartbeat()
 }

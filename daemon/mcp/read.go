@@ -31,7 +31,7 @@ type status struct {
 	Tick             int64  `json:"tick" jsonschema:"the number of the last tick"`
 	TickAge          string `json:"tickAge"`
 	TickInterval     string `json:"tickInterval"`
-	State            string `json:"state" jsonschema:"Running, Starting, Selling, Paused, NotBuying, BuyRequested, StrategyDown or OrderUnknown"`
+	State            string `json:"state" jsonschema:"Running, Starting, Selling, Unguarded, Paused, NotBuying, BuyRequested, StrategyDown or OrderUnknown"`
 	Healthy          bool   `json:"healthy"`
 	Price            string `json:"price" jsonschema:"the latest price, which values the position; unknown while flat without a fresh one"`
 	PriceAge         string `json:"priceAge,omitempty" jsonschema:"present if the price, and so each amount below, is older than a minute"`
@@ -148,6 +148,9 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 	}
 	if r.Quarantine.Active {
 		s.Quarantine = &r.Quarantine
+	}
+	if text := wording.Unguarded(explain.UnitsOf(s.Market), &r.Position); text != "" {
+		s.Warnings = append(s.Warnings, text)
 	}
 	if r.Anomaly != nil {
 		s.Warnings = append(s.Warnings, r.Anomaly.Code+": "+quote(r.Anomaly.Detail))

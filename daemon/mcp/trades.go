@@ -25,7 +25,7 @@ type tradeList struct {
 }
 
 type trade struct {
-	Status     trades.Status `json:"status" jsonschema:"closed, open, incomplete (exit unknown), adjustment (no position) or missing (unread records)"`
+	Status     trades.Status `json:"status" jsonschema:"closed, written-off, open, incomplete (exit unknown), adjustment (no position) or missing (unread records)"`
 	EntryTime  string        `json:"entryTime,omitempty"`
 	ExitTime   string        `json:"exitTime,omitempty"`
 	Quantity   string        `json:"quantity"`

@@ -177,6 +177,8 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 	switch see := "; see taud status --agent " + of.Name; {
 	case s.Report.UnresolvedOrder != nil:
 		all = append(all, "an order has no final status yet"+see)
+	case s.Report.Position.Missing != "":
+		all = append(all, "coins of its position are missing from the account, so nothing guards them"+see)
 	case s.Report.Position.ExitPending:
 		all = append(all, "it is trying to sell"+see)
 	}

@@ -27,6 +27,12 @@ func (o *Outage) Note(now Time, hasQuorum bool) {
 	o.last = now
 }
 
+// Restart makes an outage in progress begin again at now.
+func (o *Outage) Restart(now Time) {
+	o.Lasted = min(o.Lasted, millisecond)
+	o.last = now
+}
+
 // MS returns Lasted in milliseconds.
 func (o *Outage) MS() int64 { return int64(o.Lasted / millisecond) }
 

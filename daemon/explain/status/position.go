@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -54,6 +55,26 @@ func Unrealized(p *v1alpha1.PositionReport) string {
 func OpenResult(u explain.Units, p *v1alpha1.PositionReport) string {
 	result := Unrealized(p)
 	return explain.WithDetail(u.PnL(result), explain.Change(result, p.Cost))
+}
+
+// Unguarded explains in whole sentences that coins of the position are missing. It returns "" if none are.
+func Unguarded(u explain.Units, p *v1alpha1.PositionReport) string {
+	if p.Missing == "" {
+		return ""
+	}
+	return explain.Sentences(
+		"the account lacks "+u.Quantity(p.Missing)+" of the position, so the agent does not guard those coins",
+		"they may have been withdrawn, or be in an order of yours",
+		"the agent sells any coins that become available, even if they are your own")
+}
+
+// WriteOff returns a clause that tells the owner what to do about missing coins. resume is the command
+// line that runs resume on the agent.
+func WriteOff(q *v1alpha1.QuarantineReport, resume string) string {
+	if q.Reason != string(core.PositionGone) {
+		return "if the coins stay missing, the status shows within two minutes how to write them off"
+	}
+	return "to keep the coins or your order, write them off with " + resume + " --incident " + q.Incident
 }
 
 // Terms describes in whole sentences what the approval of a buy permits, and what it can lose.

@@ -16,6 +16,7 @@ const (
 	StateStarting     State = "Starting"
 	StateNotReady     State = "NotReady"
 	StateOrderUnknown State = "OrderUnknown"
+	StateUnguarded    State = "Unguarded"
 	StateSelling      State = "Selling"
 	StatePaused       State = "Paused"
 	StateNotBuying    State = "NotBuying"
@@ -53,6 +54,8 @@ func StateOf(r *v1alpha1.Report, n NotReady) State {
 		return StateNotReady
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
 		return StateOrderUnknown
+	case r.Position.Missing != "":
+		return StateUnguarded
 	case r.Position.ExitPending: // before the block that may have caused it
 		return StateSelling
 	case r.Blocked().Kind == v1alpha1.BlockPause:

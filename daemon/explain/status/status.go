@@ -167,7 +167,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
 		t.add("exchange stop", Stop(u, stop, p, now))
-	} else if stop != nil && holds {
+	} else if stop != nil && holds && p.Missing == "" {
 		t.add("exchange stop", "none: nothing guards the position while taud is down")
 	}
 	if o := a.UnresolvedOrder; o != nil {
@@ -176,6 +176,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("unresolved", rounded.Describe(now),
 			"if that lasts, look it up at the exchange, then run "+a.Command("resolve", o.ID))
 	}
+	t.add("unguarded", Unguarded(u, p))
 	if p.ExitPending {
 		t.add("exit pending", "the sell is retried until the position is flat")
 	}

@@ -34,6 +34,9 @@ func CanStillLose(l *v1alpha1.LossReport, p *v1alpha1.PositionReport) (inDay, in
 	if p.Cost != "" {
 		result = Unrealized(p)
 	}
+	if p.Missing != "" { // no stop bounds the loss of those coins
+		return v1alpha1.QuantityUnknown, v1alpha1.QuantityUnknown
+	}
 	var failed error
 	parse := func(decimal string) fixed.Value {
 		v, err := fixed.Parse(decimal)

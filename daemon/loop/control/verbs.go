@@ -182,6 +182,9 @@ func (k *Handler) confirmFlatten() {
 				u.Side, u.ID, cmp.Or(u.Err, "pending")) + goesOn
 		case orders != "":
 			r.Text = "the position is unknown, because startup reconciliation is waiting for " + orders + goesOn
+		case k.State.Position.Missing.Qty > 0:
+			r.Text = k.units.Quantity(k.State.Position.Missing.Qty.String()) + " can't be sold, because the " +
+				"coins have left the account, or are in an order of yours" + goesOn
 		case k.Orders.Exposed():
 			r.Text = k.position() + " is not sold yet" + goesOn
 		default:

@@ -26,9 +26,6 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 		return
 	}
 	closed, stale, err := c.Candles.Closed(obs.MS)
-	if len(closed) == 0 {
-		c.retryLong(obs)
-	}
 	if err != nil && obs.Account.Open() {
 		obs.Proposal = &core.Proposal{Missing: core.Clip(err.Error())}
 	}
@@ -56,28 +53,6 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 	c.takeSeries(obs.Candles)
 	for _, bar := range closed[missed:newest] {
 		obs.Candles.Missed = append(obs.Candles.Missed, recorded(bar))
-	}
-}
-
-// retry says whether the current candle's long proposal may be reused after an unfilled buy.
-type retry uint8
-
-const (
-	noRetry retry = iota
-	retryIfUnfilled
-	retryDue
-)
-
-// Retries reports whether a long proposal whose buy went unfilled is waiting to be retried at an
-// extra tick.
-func (c *Collector) Retries() bool { return c.retry == retryDue }
-
-// retryLong reuses the long proposal of an unfilled buy, once the kernel can buy again. The
-// strategy is not asked again, because it must see each candle only once.
-func (c *Collector) retryLong(obs *core.Observation) {
-	if c.Retries() && obs.Extra && !c.State.Kernel.Sell {
-		obs.Proposal = &c.proposal
-		c.retry = noRetry
 	}
 }
 

@@ -619,10 +619,11 @@ var causes = []cause{
 		set: func(w *world) { w.exitUnderStop(0, 99*one-tiny, 97*one, true) },
 	},
 	{
-		name: "a sale by hand", parts: "account orders", exits: reason.FailureEcho, traits: heldOnly | delays,
-		set: func(w *world) { // All coins in the account are the owner's.
-			w.s.Foreign = core.Foreign{Qty: qty, Known: true}
-			w.s.ByHand = core.ByHand{UnlockedMS: 1, Gone: true}
+		name: "a sell that the venue keeps refusing", parts: "orders", exits: reason.StopLoss,
+		traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) {
+			w.exitUnderStop(0, 90*one, 88*one, false)
+			w.s.Refusals = core.Refusals{Count: 2, MS: w.o.MS}
 		},
 	},
 	{

@@ -23,9 +23,10 @@ func gaps() []gap {
 			"Observation.ClockStepMS", "Observation.ZoneOffsets",
 		}},
 		{"not proven: extra and skipped ticks, and a policy's bound on an outage", []string{
-			"Observation.Extra", "Observation.CooldownSkipped",
+			"Observation.Extra", "Observation.CooldownSkipped", "Observation.HoldSkipped",
 			"Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
 		}},
+		{"not proven: sales by hand", []string{"Observation.Account.Held", "Observation.Account.Assumed"}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",
@@ -41,7 +42,7 @@ func gaps() []gap {
 			"PriceTarget", "KernelTimeout", "NoExchangeStop", "RealizedProfit",
 		}},
 		{"only recorded", []string{
-			"Observation.Unresolved", "Observation.Unlock", "Observation.Account.Held",
+			"Observation.Unresolved", "Observation.Unlock",
 			"Observation.Account.ResendToken", "Policy.UID", "Policy.Generation",
 			"Policy.Allocation.Capital",
 		}},

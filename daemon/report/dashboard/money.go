@@ -77,7 +77,7 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 		barOf(text.Day, losses.LostInDay, losses.Reserved, losses.MaxLossPerDay),
 		barOf(text.Total, losses.LostInTotal, losses.Reserved, losses.MaxTotalLoss),
 	}
-	if total.Held != "0" {
+	if total.Held != "0" && losses.Reserved != "0" {
 		m.Gap = "What is open reserves " + u.Money(losses.Reserved) + " (hatched), and stands at " +
 			u.PnL(total.OpenPnL) + ". If the price gaps, all " + u.Money(total.Held) + " can be lost."
 	}

@@ -69,6 +69,9 @@ func verdictOf(u explain.Units, s *report.Status) verdict {
 			bad, "The position is unknown. A " + plain(r.UnresolvedOrder.Describe(time.Now())) + ".",
 			"If that lasts, look the order up at the exchange, then run " + commandLine(s, "resolve") + ".",
 		}
+	case status.StateUnguarded:
+		todo := status.WriteOff(&r.Quarantine, commandLine(s, "resume"))
+		return verdict{bad, status.Unguarded(u, &r.Position), explain.Sentences(todo)}
 	case status.StateSelling:
 		return verdict{
 			warn, "Selling. It keeps trying until the position is sold.",

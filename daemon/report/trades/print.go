@@ -45,9 +45,13 @@ func (a *Account) WriteCSV(out, warn io.Writer) error {
 	all, of := a.merged()
 	for i, l := range of {
 		t := &all.Rows[i]
+		proceeds := t.Proceeds.String()
+		if t.Status == WrittenOff && t.Sold == 0 { // they are unknown
+			proceeds = ""
+		}
 		records = append(records, []string{
 			cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
-			t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), t.Proceeds.String(), t.Fees.String(),
+			t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), proceeds, t.Fees.String(),
 			t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
 			cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note), tick(t.EntryTick), cell(t.EntryWhy),
 			cell(t.ExitWhy), t.Joined.String(), t.Left.String(), t.WrittenOff.String(),

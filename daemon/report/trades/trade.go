@@ -9,10 +9,13 @@ import (
 // Status is the kind of a row.
 type Status string
 
-// The kinds of rows. The first three are positions.
+// The kinds of rows. The first four are positions.
 const (
-	// Closed is a position that was sold or written off.
+	// Closed is a position that was sold.
 	Closed Status = "closed"
+	// WrittenOff is a position that has ended, and of which the owner wrote off all or a part. Its Net
+	// includes an estimate for those coins, and its Proceeds do not.
+	WrittenOff Status = "written-off"
 	// Open is the position that is still held. Its Net is what its sells have realized so far.
 	Open Status = "open"
 	// Incomplete is a position whose exit is in missing records.

@@ -38,7 +38,7 @@ func (m *market) books() (b venuetest.Books) {
 				Side:     core.Side(strings.ToLower(o.Side)),
 				Executed: o.Executed,
 			})
-			if o.Open() {
+			if o.Open() && !o.ByHand {
 				b.Stops++
 			}
 		}
@@ -95,6 +95,12 @@ func (m *market) agent() *venuetest.Venue {
 				return ok
 			},
 			Deposit: func(qty fixed.Value) { m.With(func(s *state) { s.Balances["ETH"] += qty }) },
+			Amend: func(edit func(qty, trigger, limit *fixed.Value)) {
+				m.With(func(s *state) {
+					o := s.Orders[len(s.Orders)-1]
+					edit(&o.Qty, &o.Trigger, &o.Price)
+				})
+			},
 		},
 		Heal: func() {
 			m.proxy.Heal()
@@ -103,6 +109,7 @@ func (m *market) agent() *venuetest.Venue {
 				s.Status = "TRADING"
 				s.MinQty = s.Step
 				s.Listed = lasting
+				s.Lag %= time.Hour
 			})
 		},
 		Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); m.With(quote) },
@@ -112,8 +119,16 @@ func (m *market) agent() *venuetest.Venue {
 				Request: "rder", Replace: `"status":"\w+"`, With: `"status":"X"`,
 			}),
 			venuetest.IgnoredCancel: edit(venuetest.Edit{Request: cancelOrder, With: "{}", Times: 1}),
-			venuetest.HiddenOrders: edit(venuetest.Edit{
-				Request: getOrder, Status: 400, With: apiError(-2013, ""),
+			venuetest.HiddenOrders: func(core.Action) {
+				m.proxy.Add(venuetest.Edit{Request: "Orders", With: "[]"})
+				m.proxy.Add(venuetest.Edit{Request: getOrder, Status: 400, With: apiError(-2013, "")})
+				m.proxy.Add(venuetest.Edit{Replace: `"locked":"[^"]*"`, With: `"locked":"0"`})
+			},
+			venuetest.DeniedOrders:   edit(venuetest.Edit{Request: getOrder, Status: 400, With: apiError(-2013, "")}),
+			venuetest.UnlistedOrders: set(func(s *state) { s.Lag = time.Hour }),
+			venuetest.SellsRefused: edit(venuetest.Edit{
+				Request: newOrder + `[? ].*timeInForce=IOC`, Status: 400,
+				With: apiError(-1013, "Filter failure: PERCENT_PRICE_BY_SIDE"),
 			}),
 			venuetest.OverstatedMinimum: edit(venuetest.Edit{Replace: `"minQty":"0`, With: `"minQty":"9`}),
 			venuetest.StopsRejected: edit(venuetest.Edit{

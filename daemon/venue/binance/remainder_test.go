@@ -2,7 +2,6 @@ package binance_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -58,29 +57,6 @@ func TestConversionOfSmallBalancesSellsNothing(t *testing.T) {
 	v.Tick(3)
 	if s := v.State(); s.Remainder != 0 || s.Quarantine.Active || len(v.Anomalies(bought)) > 0 {
 		t.Errorf("want no remainder and no anomaly, got %s and %v", s.Remainder, v.Anomalies(bought))
-	}
-	v.CheckReplay()
-}
-
-func TestExitWaitsCalmlyForTheOwnersOrderBesideASliver(t *testing.T) {
-	m := newMarket(t)
-	v := m.agent()
-	m.With(func(s *state) {
-		s.FeeInQuote = false
-		s.Step = val("0.001")
-	})
-	v.Spec += "risk: {stopLossBps: 300, exchangeStop: true}\n"
-	v.Start()
-	v.Until("a working stop", 30, v.Protected)
-	bought := v.State().Tick
-	v.Owner.Cancel()
-	v.Owner.Sell(val("0.099"), val("2100"))
-	v.Move(9600)
-	v.Tick(10)
-	v.Move(10_600)
-	v.Idle(30 * time.Second)
-	if got := v.Anomalies(bought); v.State().Remainder != val("0.0009") || len(got) > 0 {
-		t.Errorf("want a remainder of 0.0009 and no anomaly, got %s and %v", v.State().Remainder, got)
 	}
 	v.CheckReplay()
 }

@@ -15,7 +15,7 @@ func TestEachErrorOfAResponseKeepsItsMeaningInAnyOrder(t *testing.T) {
 		"EGeneral:Invalid arguments:deadline": {rejected: true, transient: true},
 		"EAPI:Rate limit exceeded":            {rejected: true, limited: true},
 		"EOrder:Unknown order":                {gone: true},
-		"EOrder:Duplicate order":              {replay: true},
+		duplicateID:                           {replay: true},
 		"EService:Busy":                       {},
 	} {
 		want.sent = true

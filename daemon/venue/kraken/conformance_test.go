@@ -42,6 +42,10 @@ func (d *trader) conformance() *venuetest.Venue {
 			Sell:    d.server.SellByHand,
 			Retract: d.server.RetractByHand,
 			Deposit: func(qty fixed.Value) { d.server.Add("XETH", qty) },
+			Amend: func(edit func(qty, trigger, limit *fixed.Value)) {
+				stop := d.server.Stops()[0]
+				d.server.Amend(stop.TxID, func(o *krakentest.Order) { edit(&o.Volume, &o.Trigger, &o.Limit) })
+			},
 		},
 		Heal: func() {
 			d.server.Heal()
@@ -87,6 +91,11 @@ func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
 			d.server.Hide(9)
 			d.proxy.Add(venuetest.Edit{Replace: `"hold_trade":"[^"]*"`, With: `"hold_trade":"0"`})
 		},
+		venuetest.DeniedOrders:   edit(venuetest.Edit{Request: "QueryOrders", With: `{"error":[],"result":{}}`}),
+		venuetest.UnlistedOrders: func(core.Action) { d.server.Hide(9) },
+		venuetest.SellsRefused: edit(venuetest.Edit{
+			Request: "IOC.*type=sell&volume", With: `{"error":["EOrder:Invalid price"]}`,
+		}),
 		venuetest.OverstatedMinimum: edit(venuetest.Edit{Replace: `"ordermin":"0`, With: `"ordermin":"9`}),
 		venuetest.StopsRejected: edit(venuetest.Edit{
 			Request: "stop-loss-limit", With: `{"error":["EOrder:Scheduled orders limit exceeded"]}`,

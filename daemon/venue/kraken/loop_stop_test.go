@@ -141,9 +141,9 @@ func TestKeyThatMayNoLongerTradeBlocksBuysAndSellsNothing(t *testing.T) {
 		blocked bool
 	}{
 		{"modify-trades", time.Hour, false},
-		{"close-trades", 50 * time.Minute, false},
-		{"close-trades", 10 * time.Minute, true},
-		{"modify-trades", time.Minute, false},
+		{"close-trades", 20 * time.Second, false},
+		{"close-trades", 10 * time.Second, true},
+		{"modify-trades", 30 * time.Second, false},
 	} {
 		d.server.SetPermissions("query-funds", "query-open-trades", "query-closed-trades", step.right)
 		d.Clock.Advance(step.after)

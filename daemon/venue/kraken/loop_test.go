@@ -200,7 +200,7 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 		"the engine says that it is away, and did it": {krakentest.Fault{Errors: []string{"EService:Timeout"}},
 			core.OrderAmbiguous},
 		"half an answer": {krakentest.Fault{Body: `{"error":[],"res`}, core.OrderAmbiguous},
-		"it is there already": {krakentest.Fault{Errors: []string{"EOrder:Duplicate client order id"}},
+		"it is there already": {krakentest.Fault{Errors: []string{notUnique}},
 			core.ReplayAlert},
 		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}, Unexecuted: true},
 			core.ReplayAlert},

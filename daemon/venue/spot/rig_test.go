@@ -109,6 +109,8 @@ func (x *exchange) Since(context.Context, int64, spot.Need) ([]spot.Report, erro
 	return x.list, nil
 }
 
+func (x *exchange) Ended(context.Context, int64) ([]spot.Report, error) { return x.list, nil }
+
 func (x *exchange) Refresh(_ context.Context, why spot.Occasion) error {
 	x.occasion = why
 	if why == spot.AfterRejection {

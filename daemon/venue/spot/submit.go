@@ -28,6 +28,8 @@ func (e *Engine) Do(ctx context.Context, o venue.Order) (result venue.OrderStatu
 		return e.track(o, e.retryStop(o, e.failed(ctx, o, t, err)))
 	}
 	e.stopsRejectedSince = time.Time{}
+	// An exchange that shows a new stop with other terms would otherwise have it replaced without end.
+	e.sent[len(e.sent)-1] = r.shown(t)
 	status := e.settle(ctx, o, r, e.now())
 	missed := status.Result == core.Cancelled || status.Result == core.Partial
 	if m := e.driver.Market(); missed && o.Side == core.Sell && m.Floor > max(o.Limit, m.Tick) {

@@ -54,10 +54,8 @@
 //	own coins sold   the agent has sold coins of the owner, in a case that no limitation names
 //
 // The owner deposits, withdraws and sells their own coins. On one day of five, they also cancel the
-// stop and sell all, a part or more than the position, up to 150 s later. Their intent decides
-// whose coins those were. The exception is counted: a sale of another size, once the stop is back,
-// is their own. Their orders fill at once. TestSalesByHand has such a sale in each seed, and no
-// twin.
+// stop and sell all, a part or more than the position, up to 150 s later. That uses up their own
+// coins first. Their orders fill at once. TestSalesByHand has such a sale in each seed, and no twin.
 //
 // Some events meet a move of the trailing stop, or an exit. The exchange then refuses stops, frees
 // the coins late, fails the new stop once, or ignores a cancel. By its books, the coins may lack a
@@ -72,6 +70,17 @@
 //
 // A day has one trade in each market, or two without a cooldown. The strategy is a service. Timers
 // keep running in sleep, as after SIGSTOP, and a closed terminal is a stop whose log fails.
+//
+// # The owner
+//
+// In owner_test.go, an owner acts in the exchange's app three to seven times while the agent holds a
+// position, also while the daemon is down or offline. The balance sometimes reads too low for a
+// minute. By the exchange's books, a position that the available balance covers must have its stop
+// within a minute, and a flatten or a fall must sell it. Any other position must be announced, and
+// shown as unguarded. No sale is booked without a shortfall, and no write-off gives room back. The
+// test counts the runs that sell coins of the owner's, by the documented case that explains each.
+//
+//	go test ./hack/test/simulation -v -run OwnerWho -seeds 0-150
 //
 // # The sweep
 //

@@ -49,7 +49,7 @@ type books struct {
 	// coins and cash are the changes of the balances since the start. cash includes fees in BNB.
 	coins, cash fixed.Value
 	orders      []order
-	// byHand are the owner's sells.
+	// byHand are the owner's orders.
 	byHand []order
 }
 
@@ -169,6 +169,16 @@ func (k kraken) cancelStops() {
 func (k kraken) balance(asset string) fixed.Value       { return k.Balance(asset) }
 func (k kraken) transfer(asset string, v fixed.Value)   { k.Add(asset, v) }
 func (k kraken) sellByHand(qty, limit fixed.Value) bool { return k.SellByHand(qty, limit) }
+func (k kraken) buyByHand(qty fixed.Value)              { k.BuyByHand(qty) }
+func (k kraken) retractByHand()                         { k.RetractByHand() }
+
+func (k kraken) hideBalances(hide bool) { k.Change(func(r *krakentest.Rules) { r.Empty = hide }) }
+
+func (k kraken) amendStops(edit func(qty, trigger, limit *fixed.Value)) {
+	for _, o := range k.Stops() {
+		k.Amend(o.TxID, func(o *krakentest.Order) { edit(&o.Volume, &o.Trigger, &o.Limit) })
+	}
+}
 
 func (k kraken) placeBid() {
 	k.Place(krakentest.Order{Side: "buy", Volume: fixed.One, Limit: fixed.Max})
@@ -233,6 +243,28 @@ func (x binance) transfer(asset string, v fixed.Value) {
 func (x binance) sellByHand(qty, limit fixed.Value) (ok bool) {
 	x.With(func(s *binancetest.State) { ok = s.SellByHand(qty, limit) })
 	return ok
+}
+
+func (x binance) buyByHand(qty fixed.Value) { x.With(func(s *binancetest.State) { s.BuyByHand(qty) }) }
+func (x binance) retractByHand()            { x.With((*binancetest.State).RetractByHand) }
+
+func (x binance) hideBalances(hide bool) {
+	x.With(func(s *binancetest.State) {
+		s.Listed = nil
+		if hide {
+			s.Listed = func(free map[string]string) { clear(free) }
+		}
+	})
+}
+
+func (x binance) amendStops(edit func(qty, trigger, limit *fixed.Value)) {
+	x.With(func(s *binancetest.State) {
+		for _, o := range s.Orders {
+			if o.Open() && !o.ByHand {
+				edit(&o.Qty, &o.Trigger, &o.Price)
+			}
+		}
+	})
 }
 
 func (x binance) placeBid() { x.With(func(s *binancetest.State) { s.OwnOrder = true }) }

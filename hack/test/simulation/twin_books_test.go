@@ -30,10 +30,17 @@ type app interface {
 	transfer(asset string, amount fixed.Value)
 	// sellByHand reports whether the free balance covers the sell.
 	sellByHand(qty, limit fixed.Value) bool
+	buyByHand(qty fixed.Value)
+	// retractByHand cancels the owner's open orders.
+	retractByHand()
+	// amendStops edits the agent's open orders under their IDs.
+	amendStops(edit func(qty, trigger, limit *fixed.Value))
+	// hideBalances sets whether the account wrongly lists no free balance.
+	hideBalances(bool)
 }
 
-// twinMarket divides a market's coins and cash between the agent and the owner, by the owner's
-// intent.
+// twinMarket divides a market's coins and cash between the agent and the owner. The owner's sells use
+// up their own coins first.
 type twinMarket struct {
 	app
 	coin, quoteAsset string
@@ -57,10 +64,6 @@ func (m *twinMarket) agents() fixed.Value { return m.balance(m.coin) - m.owners(
 func (m *twinMarket) holds() bool         { return m.agents() >= smallestPosition }
 
 func (m *twinMarket) roundDown(qty fixed.Value) fixed.Value { return qty - qty%m.step }
-
-func (m *twinMarket) hasPositionsSize(qty fixed.Value) bool {
-	return distance(qty, m.agents()) <= m.agents()/50
-}
 
 func distance(a, b fixed.Value) fixed.Value { return max(a-b, b-a) }
 

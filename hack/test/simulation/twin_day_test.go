@@ -210,6 +210,10 @@ type day struct {
 	// ownCoins is what the owner has of each coin at first.
 	ownCoins fixed.Value
 	acts     []act
+	// script, if set, is called each second. The day ends when it returns false.
+	script func(*twin) bool
+	// afterwards, if set, is called once the daemon has ended, while its files still exist.
+	afterwards func(*twin)
 }
 
 func seconds(r *rand.Rand, from, to int) time.Duration {

@@ -94,7 +94,11 @@ func (d *day) drawActs(r *rand.Rand) {
 	deeds := []deed{depositCash, withdrawCash}
 	if r.IntN(4) > 0 {
 		d.ownCoins = pick(r, fixed.One/20, fixed.One, 10*fixed.One)
-		deeds = append(deeds, depositCoins, withdrawCoins, sellOwnCoins, sellOwnCoins)
+		deeds = append(deeds, sellOwnCoins, sellOwnCoins)
+	}
+	// A transfer since the last tick leaves a sale by hand unexplained. owner_test.go has such days.
+	if d.ownCoins > 0 && d.acts == nil {
+		deeds = append(deeds, depositCoins, withdrawCoins)
 	}
 	for _, i := range d.incidents {
 		if r.IntN(2) == 0 {
@@ -126,9 +130,7 @@ func (w *twin) perform(a act) {
 	case withdrawCoins:
 		m.transferCoins(-own)
 	case sellOwnCoins:
-		// docs/kubernetes/recovery.md warns that these would count as sales of the position.
-		ambiguous := w.holds(a.market) && (!rests || m.cancelled && m.hasPositionsSize(own))
-		if ambiguous || own < smallestPosition || !m.sell(own, 0, w.price(a.market, a.at)) {
+		if own < smallestPosition || !m.sell(own, 0, w.price(a.market, a.at)) {
 			return
 		}
 		if rests {
@@ -150,30 +152,26 @@ func (w *twin) perform(a act) {
 	w.done = append(w.done, name)
 }
 
-// sellPosition sells what the owner means to be the agent's coins, and beyond those their own.
+// sellPosition sells a share of the position's size. That uses up the owner's own coins first.
 func (w *twin) sellPosition(a act, stopIsBack bool) {
 	m := w.markets[a.market]
 	held := m.agents()
 	qty := m.roundDown(min(held*a.percent/100, held+m.owners()))
-	share := min(qty, held)
-	size := "all"
-	if qty > held {
-		size = "more"
-	} else if a.percent < 100 {
-		size = "a part"
+	share := max(qty-m.owners(), 0)
+	size := "a part"
+	if share == 0 {
+		size = "as much, but only own coins,"
+	} else if held-share < m.step {
+		size = "all"
 	}
 	when := "before the stop is back"
 	switch {
 	case !stopIsBack:
-	case qty > m.owners(): // the app shows too few free coins
+	case share > 0: // the app shows too few free coins
 		when = "after a second cancel"
 		m.cancelStops()
 	default:
 		when = "once the stop is back"
-		if !m.hasPositionsSize(qty) {
-			share = 0
-			w.done = append(w.done, namedLimitation)
-		}
 	}
 	price := w.price(a.market, a.at)
 	if !m.sell(qty, share, price) {
@@ -188,10 +186,6 @@ func (w *twin) sellPosition(a act, stopIsBack bool) {
 		w.addTrade(a.market, twinTrade{at: a.at, side: core.Sell, qty: share, price: price, byHand: true})
 	}
 }
-
-// namedLimitation is the case of docs/trust/promises.md in which the agent later sells coins of the
-// owner.
-const namedLimitation = "has own coins sold, as the limitations name: another size once the stop is back"
 
 // actTally counts the owner's acts by kind, and those that the agent has booked as its sale.
 type actTally map[string]struct{ done, adopted int }
@@ -240,7 +234,7 @@ func drawSaleDay(seed uint64) day {
 
 // TestSalesByHand needs no second twin, so it is the cheap way to run many sales.
 func TestSalesByHand(t *testing.T) {
-	acts := actTally{namedLimitation: {}}
+	acts := actTally{}
 	from, to := seedRange(t, 2)
 	for seed := from; seed < to; seed++ {
 		w := runTwin(t, drawSaleDay(seed), traceOutput())
@@ -266,7 +260,7 @@ func TestStatusIsTrueAfterACancelByHandAndARestart(t *testing.T) {
 		{deed: withdrawCoins, at: 65 * s, percent: 50},
 	} {
 		d := ordinaryDay(spell{daemonRuns, 30 * s, 60 * s}, spell{restart, 60 * s, 70 * s})
-		d.ownCoins = 10 * fixed.One
+		d.ownCoins = fixed.One
 		d.acts = []act{{deed: cancelStop, at: 30 * s}, a}
 		if w := runTwin(t, d, traceOutput()); len(w.done) < 2 || w.findings != nil {
 			t.Errorf("the owner %s: expected two acts and no harm, found %q and %v", a.deed, w.done, w.findings)

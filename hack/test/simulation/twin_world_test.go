@@ -60,6 +60,8 @@ type twin struct {
 	sources  map[string]streamtest.Exchange
 	ports    sync.Map // the daemon's listeners, by address
 	beat     atomic.Int64
+	// shift is how far a script has moved the price, in basis points.
+	shift atomic.Int64
 	// trades are those of each market. booked has what they include of each order.
 	trades [][]twinTrade
 	booked map[string]fixed.Value
@@ -111,6 +113,9 @@ func runTwin(t *testing.T, d day, trace io.Writer) *twin {
 		check(server.Close())
 		time.Sleep(time.Hour) // for the requests that are still on their way
 	})
+	if d.afterwards != nil {
+		d.afterwards(w)
+	}
 	return w
 }
 
@@ -204,6 +209,9 @@ func (w *twin) play() {
 				w.perform(a)
 			}
 		}
+		if w.script != nil && !w.script(w) {
+			return
+		}
 		down := w.during(downtimes...) || w.during(halted)
 		if !down && w.process.dead() {
 			w.start()
@@ -268,6 +276,10 @@ func (w *twin) request(r command.Request) {
 	for _, m := range w.markets {
 		must(command.Submit(w.stateDir(m), r))
 	}
+}
+
+func (w *twin) price(market int, at time.Duration) fixed.Value {
+	return scale(w.setUp.price(market, at), w.shift.Load())
 }
 
 func (w *twin) quote() {

@@ -423,7 +423,7 @@ func TestHeartbeatIsNotLostInASilentConnection(t *testing.T) {
 func runTwins(t *testing.T, from, to, step uint64) {
 	counts := map[harm]int{}
 	swaps := swapTally{}
-	acts := actTally{namedLimitation: {}}
+	acts := actTally{}
 	var seeds, events, alike, failed, flatChecks, markChecks, joins int
 	for seed := from; seed < to; seed += step {
 		seeds++

@@ -295,7 +295,16 @@ func (s *State) cancel(p url.Values) any {
 	return apiError{-2011, "Unknown order sent."}
 }
 
-func (s *State) openOrders(url.Values) any { return s.list((*Order).Open) }
+// openOrders lists those of all symbols, unless the request names one.
+func (s *State) openOrders(p url.Values) any {
+	all := []object{}
+	for _, symbol := range s.first.symbols {
+		if symbol == s || !p.Has("symbol") {
+			all = append(all, symbol.list((*Order).Open)...)
+		}
+	}
+	return all
+}
 
 func (s *State) allOrders(p url.Values) any {
 	all := s.list(func(o *Order) bool {
@@ -357,12 +366,17 @@ func (s *State) RetractByHand() {
 
 // SellByHand places a limit sell of the owner's, which rests until it fills. Its quantity is
 // rounded down to the step. It reports whether the free balance covers it.
-func (s *State) SellByHand(qty, limit fixed.Value) bool {
+func (s *State) SellByHand(qty, limit fixed.Value) bool { return s.placeByHand("SELL", qty, limit) }
+
+// BuyByHand places a buy of the owner's at the ask.
+func (s *State) BuyByHand(qty fixed.Value) { s.placeByHand("BUY", qty, s.Ask) }
+
+func (s *State) placeByHand(side string, qty, limit fixed.Value) bool {
 	o := &Order{
-		PlacedAs: "web_sell", ClientID: "web_sell", Side: "SELL", Type: "LIMIT", TimeInForce: "GTC", Status: "NEW",
+		PlacedAs: "web_order", ClientID: "web_order", Side: side, Type: "LIMIT", TimeInForce: "GTC", Status: "NEW",
 		Qty: qty - qty%s.Step, Price: limit, Time: s.ms(), ByHand: true,
 	}
-	if o.Qty > s.Balances[s.Base]-s.locked(s.Base) {
+	if side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base) {
 		return false
 	}
 	s.Orders = append(s.Orders, o)

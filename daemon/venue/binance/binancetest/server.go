@@ -165,7 +165,7 @@ func New(key, secret string, now func() time.Time) *Server {
 		MinQty:         val("0.0001"),
 		MaxQty:         val("9000"),
 		MinNotional:    val("5"),
-		SellFloor:      val("0.2"),
+		SellFloor:      val("0.8"),
 		Bid:            val("1999.5"),
 		Ask:            val("2000.5"),
 		Depth:          val("5"),

@@ -72,8 +72,9 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return nil, []string{"EOrder:Cost minimum not met"}
 	}
 	if text := form.Get("deadline"); text != "" {
-		deadline, err := time.Parse(time.RFC3339Nano, text)
-		if err != nil {
+		// The exchange's example has whole seconds, and nobody has shown that it accepts fractions.
+		deadline, err := time.Parse(time.RFC3339, text)
+		if err != nil || strings.Contains(text, ".") {
 			return invalid("deadline")
 		}
 		switch lead := deadline.Sub(now); {
@@ -85,7 +86,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	}
 	for _, o := range s.orders {
 		if o.Status == "open" && id != "" && o.ClientID == id {
-			return nil, []string{"EOrder:Duplicate client order id"}
+			return nil, []string{"EGeneral:Invalid arguments:cl_ord_id not unique"}
 		}
 	}
 	o := &Order{
@@ -290,11 +291,12 @@ func (s *Server) list(form url.Values, open bool) (all []listed) {
 	after, _ := strconv.ParseInt(form.Get("start"), 10, 64)
 	until, _ := strconv.ParseInt(form.Get("end"), 10, 64)
 	for _, o := range slices.Backward(s.shown()) {
-		if form.Has("end") && o.Opened.Unix() > until {
-			continue
+		at := o.Opened.Unix()
+		if form.Get("closetime") == "close" {
+			at = cmp.Or(o.Closed, o.Opened).Unix()
 		}
-		if (o.Status == "open") != open || id != "" && o.ClientID != id ||
-			form.Has("start") && o.Opened.Unix() <= after {
+		outside := form.Has("start") && at <= after || form.Has("end") && at > until
+		if outside || (o.Status == "open") != open || id != "" && o.ClientID != id {
 			continue
 		}
 		all = append(all, listed{o.TxID, s.describe(o)})

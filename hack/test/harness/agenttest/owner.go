@@ -3,7 +3,6 @@ package agenttest
 import (
 	"context"
 	"fmt"
-	"maps"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -15,12 +14,14 @@ import (
 // OwnersMarket is a Market at which the account's owner trades too.
 type OwnersMarket struct {
 	*Market
-	sales map[string]core.Sale
+	sales []core.Sale
 }
 
-// UseOwnersMarket makes a new OwnersMarket without fees the agent's venue.
+// UseOwnersMarket makes a new OwnersMarket without fees the agent's venue. The owner has no coins.
 func (a *Agent) UseOwnersMarket() *OwnersMarket {
-	m := &OwnersMarket{Market: a.UseMarket(paper.Config{}), sales: map[string]core.Sale{}}
+	m := &OwnersMarket{Market: a.UseMarket(paper.Config{})}
+	m.Venue = paper.New(paper.Config{Now: func() time.Time { return a.Time.Wall() }}, 0, startingCash)
+	m.Foreign = 0
 	a.UseVenue(m)
 	return m
 }
@@ -38,7 +39,7 @@ func (m *OwnersMarket) SellByHand(qty, price string) {
 	})
 	placed := m.agent.Time.Wall().UnixMilli()
 	m.agent.Clock.Advance(time.Second)
-	m.sales[id] = core.Sale{MS: placed, EndMS: m.agent.Time.Wall().UnixMilli(), Fill: fill}
+	m.sales = append(m.sales, core.Sale{MS: placed, EndMS: m.agent.Time.Wall().UnixMilli(), Fill: fill})
 }
 
 // Query implements venue.Venue. It dates an external cancel at the last sale.
@@ -46,12 +47,21 @@ func (m *OwnersMarket) Query(ctx context.Context, o venue.Order) venue.OrderStat
 	status := m.Market.Query(ctx, o)
 	if status.Result == core.Cancelled && m.agent.Protected() {
 		status.External = true
-		status.MS = m.sales[fmt.Sprint("owner-", len(m.sales)-1)].MS
+		status.MS = m.sales[len(m.sales)-1].MS
 	}
 	return status
 }
 
-// SalesSince implements venue.SaleLister. It leaves the filtering to the caller.
-func (m *OwnersMarket) SalesSince(context.Context, int64, func(string, core.Sale) bool) (venue.Sales, error) {
-	return venue.Sales{Ended: maps.Clone(m.sales)}, nil
+// TradesSince implements venue.SaleLister.
+func (m *OwnersMarket) TradesSince(_ context.Context, c core.Covered) (trades []venue.Trade, _ error) {
+	for i, sale := range m.sales {
+		if sale.EndMS <= c.MS {
+			continue
+		}
+		trades = append(trades, venue.Trade{
+			ID: fmt.Sprint("owner-", i), Side: core.Sell, Qty: sale.Qty, EndMS: sale.EndMS,
+			Sale: func(context.Context) (core.Sale, error) { return sale, nil },
+		})
+	}
+	return trades, nil
 }

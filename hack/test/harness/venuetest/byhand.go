@@ -1,7 +1,6 @@
 package venuetest
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -23,25 +22,40 @@ type Owner struct {
 	Retract func()
 	// Deposit adds coins, or withdraws them.
 	Deposit func(qty fixed.Value)
+	// Amend edits the agent's stop under its IDs.
+	Amend func(edit func(qty, trigger, limit *fixed.Value))
 }
 
 // handCases get an agent whose position of 0.1 has a stop. Each step is one of handSteps, a
 // duration in which the agent runs, or a quantity that the owner sells.
 var handCases = []struct {
 	steps string
-	// position is what the agent has afterwards. ownSold is what the owner has sold of their own
-	// coins; without it, the case also runs on an account that has none.
-	position, ownSold string
-	quarantine        core.Code
+	// own is what the owner has at first, and ownLeft is what the account has beyond the position
+	// afterwards. Both are 0 by default.
+	own, ownLeft string
+	// position is what the agent has afterwards.
+	position   string
+	quarantine core.Code
 }{
+	// While the available balance covers the position, it keeps its stop.
 	{steps: "cancel 15s guarded", position: "0.1"},
+	{steps: "no-history cancel 15s guarded", position: "0.1"},
+	{steps: "cancel offer 15s guarded tick 1m", own: "1", ownLeft: "1", position: "0.1"},
+	{steps: "crash cancel offer start 1m guarded flatten 15s", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 0.1 15s guarded fall 30s", own: "1", ownLeft: "0.9", position: "0"},
+	{steps: "0.5 1s cancel 15s guarded 1m", own: "1", ownLeft: "0.5", position: "0.1"},
+	{steps: "cancel empty 40s heal guarded", position: "0.1"},
+
+	// A listed sale that explains a shortfall is booked.
 	{steps: "cancel 0.1 15s", position: "0"},
+	{steps: "cancel 0.1 15s deposit 1m", ownLeft: "0.1", position: "0"},
 	{steps: "cancel 0.05 15s guarded", position: "0.05"},
 	{steps: "cancel 0.03 0.03 15s guarded", position: "0.04"},
 	{steps: "cancel 0.099 15s", position: "0"},
 	{steps: "cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "cancel 0.05 flatten 15s", position: "0"},
 	{steps: "tick cancel 0.1 flatten 15s", position: "0"},
+	{steps: "tick cancel 1.05 5s quick-tick 1m", own: "1", position: "0.05"},
 	{steps: "cancel 0.05 fall 30s", position: "0"},
 	{steps: "cancel 0.03 1m cancel 0.03 1m", position: "0.04"},
 	{steps: "crash cancel rise 0.1 start 1m", position: "0"},
@@ -49,25 +63,29 @@ var handCases = []struct {
 	{steps: "lag cancel 0.1 tick 1m", position: "0"},
 	{steps: "lag cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "lag cancel 0.05 flatten 1m", position: "0"},
-	{steps: "no-history cancel 15s guarded", position: "0.1"},
-	{steps: "cancel offer 90s tick tick tick tick tick tick rise 1m", position: "0"},
-	{steps: "cancel offer 1m retract 25s guarded", position: "0.1"},
-	{steps: "cancel offer 1m retract 5s offer 1m tick rise 1m", position: "0"},
-	{steps: "cancel offer 1m flatten tick tick tick tick tick retract 40s", position: "0"},
-	{steps: "cancel offer-half 15s guarded tick 1m retract 25s guarded", position: "0.1"},
-	{steps: "cancel offer-half 1m retract 5s offer-half 1m rise 1m", position: "0.05"},
-	{steps: "cancel offer-half 1m flatten 15s tick rise 1m", position: "0"},
-	{steps: "cancel offer-half 1m fall 30s tick rise 1m", position: "0"},
-	{steps: "cancel offer-half 1m cancel 1m rise 1m", position: "0.05"},
-	{steps: "crash cancel offer-half start 1m crash rise start 1m", position: "0.05"},
-	{steps: "lag cancel offer-half 1m rise 1m tick 1m", position: "0.05"},
-	{steps: "cancel 0.3 15s", position: "0", ownSold: "0.2"},
-	{steps: "0.5 1s cancel 15s guarded 1m", position: "0.1", ownSold: "0.5"},
-	{steps: "0.1 tick cancel 15s guarded 1m", position: "0.1", ownSold: "0.1"},
-	{steps: "cancel 150s 0.05 1m", position: "0.1", ownSold: "0.05"},
-	{steps: "cancel 150s 0.1 30s", position: "0", ownSold: "0"},
-	{steps: "cancel convert 1m", position: "0.1", ownSold: "0.1", quarantine: core.PositionGone},
-	{steps: "no-history cancel 0.1 1m heal 3m", position: "0", ownSold: "0", quarantine: core.PositionGone},
+	{steps: "no-history cancel 0.1 1m heal 1m", position: "0"},
+	{steps: "no-history cancel 0.05 15s fall 30s sold heal 1m", position: "0"},
+	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
+	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
+
+	// After any other shortfall, the agent sells what is available and asks for a write-off.
+	{steps: "cancel withdraw 150s", ownLeft: "-0.1", position: "0.1", quarantine: core.PositionGone},
+	{steps: "cancel withdraw 150s deposit 15s", position: "0", quarantine: core.PositionGone},
+	{steps: "cancel offer 150s", position: "0.1", quarantine: core.PositionGone},
+	{steps: "cancel offer 150s retract 15s", position: "0", quarantine: core.PositionGone},
+	{steps: "cancel offer 150s rise 1m", position: "0", quarantine: core.PositionGone},
+	{steps: "cancel offer-half 150s", position: "0.05", quarantine: core.PositionGone},
+	{steps: "no-history cancel 0.1 4m heal 5m", position: "0", quarantine: core.PositionGone},
+
+	// An edited stop is replaced, and its fills are booked up to the position.
+	{steps: "lower-trigger 20s guarded fall 1s sold 15s", position: "0"},
+	{steps: "lower-limit 20s replaced", position: "0.1"},
+	{steps: "crash lower-limit start 20s replaced", position: "0.1"},
+	{steps: "lower-quantity 20s replaced", position: "0.1"},
+	{steps: "crash lower-quantity fall start 1m", position: "0"},
+	{steps: "raise-quantity 20s replaced", own: "1", ownLeft: "1", position: "0.1"},
+	{steps: "crash raise-quantity fall start 1m", own: "1", ownLeft: "0.9", position: "0"},
+	{steps: "raise-trigger 20s replaced tick crash dip sold start 1m", position: "0"},
 }
 
 var handSteps = map[string]func(*Venue){
@@ -75,7 +93,10 @@ var handSteps = map[string]func(*Venue){
 	"offer":      func(v *Venue) { v.Owner.Sell(fixed.One/10, 2100*fixed.One) },
 	"offer-half": func(v *Venue) { v.Owner.Sell(fixed.One/20, 2100*fixed.One) },
 	"retract":    func(v *Venue) { v.Owner.Retract() },
-	"convert":    func(v *Venue) { v.Owner.Deposit(-fixed.One / 10) },
+	"withdraw":   func(v *Venue) { v.Owner.Deposit(-fixed.One / 10) },
+	"deposit":    func(v *Venue) { v.Owner.Deposit(fixed.One / 10) },
+	"empty":      func(v *Venue) { v.Inject[EmptyAccount](core.Action{}) },
+	"dip":        func(v *Venue) { v.Move(9850) },
 	"rise":       func(v *Venue) { v.Move(12_000) },
 	"fall":       func(v *Venue) { v.Move(9600) },
 	"lag":        func(v *Venue) { v.Inject[LaggingLists](core.Action{}) },
@@ -84,6 +105,22 @@ var handSteps = map[string]func(*Venue){
 	"tick":       func(v *Venue) { v.Tick(1) },
 	"crash":      func(v *Venue) { v.Crash() },
 	"guarded":    func(v *Venue) { v.within(0, "a stop", v.Protected) },
+
+	"lower-trigger": amend(func(_, trigger, limit *fixed.Value) {
+		*trigger = 1700 * fixed.One
+		*limit = 1650 * fixed.One
+	}),
+	"raise-trigger":  amend(func(_, trigger, _ *fixed.Value) { *trigger = 1980 * fixed.One }),
+	"lower-limit":    amend(func(_, _, limit *fixed.Value) { *limit = 1650 * fixed.One }),
+	"lower-quantity": amend(func(qty, _, _ *fixed.Value) { *qty /= 2 }),
+	"raise-quantity": amend(func(qty, _, _ *fixed.Value) { *qty *= 2 }),
+	"replaced": func(v *Venue) {
+		v.within(0, "a second stop", func() bool { return v.Protected() && len(v.Books().Orders) == 3 })
+	},
+	"sold": func(v *Venue) {
+		v.within(0, "an account without coins", func() bool { return v.Books().Base == -fixed.One })
+	},
+	"quick-tick": func(v *Venue) { v.Must(v.Loop.Tick(v.T.Context())) },
 
 	"crash-while-booking": (*Venue).crashAfterAdoption,
 	"start": func(v *Venue) {
@@ -97,6 +134,10 @@ var handSteps = map[string]func(*Venue){
 	},
 }
 
+func amend(edit func(qty, trigger, limit *fixed.Value)) func(*Venue) {
+	return func(v *Venue) { v.Owner.Amend(edit) }
+}
+
 // handResult is the end of a case. Others and Stops are the exchange's figures.
 type handResult struct {
 	Position, Others string
@@ -106,29 +147,25 @@ type handResult struct {
 
 func runByHand(t *testing.T, open func(*testing.T) *Venue) {
 	for _, c := range handCases {
-		for _, own := range []fixed.Value{fixed.One, 0} {
-			if own == 0 && c.ownSold != "" {
-				continue
+		t.Run(c.steps, func(t *testing.T) {
+			t.Parallel()
+			v := open(t)
+			v.Spec += stopSpec + "tick: {interval: 10m}\n"
+			v.Strategy = buysOnce{}
+			own, _ := fixed.Parse(c.own) // 0 if it is empty
+			ownLeft, _ := fixed.Parse(c.ownLeft)
+			v.Owner.Deposit(own - fixed.One)
+			v.protect()
+			v.play(c.steps)
+			want := handResult{Position: c.position, Others: ownLeft.String(), Quarantine: c.quarantine}
+			if c.position != "0" && c.quarantine == "" {
+				want.Stops = 1
 			}
-			t.Run(fmt.Sprintf("%s, with %s of the owner's", c.steps, own), func(t *testing.T) {
-				t.Parallel()
-				v := open(t)
-				v.Spec += stopSpec + "tick: {interval: 10m}\n"
-				v.Strategy = buysOnce{}
-				v.Owner.Deposit(own - fixed.One)
-				v.protect()
-				v.play(c.steps)
-				ownSold, _ := fixed.Parse(c.ownSold) // 0 if it is empty
-				want := handResult{Position: c.position, Others: (own - ownSold).String(), Quarantine: c.quarantine}
-				if c.position != "0" && c.quarantine == "" {
-					want.Stops = 1
-				}
-				v.checkHand(want, ownSold == 0)
-				v.Tick(2)
-				v.checkHand(want, ownSold == 0)
-				v.CheckReplay()
-			})
-		}
+			v.checkHand(want, ownLeft >= own)
+			v.Tick(2)
+			v.checkHand(want, ownLeft >= own)
+			v.CheckReplay()
+		})
 	}
 }
 
@@ -139,7 +176,7 @@ func (v *Venue) play(steps string) {
 			handSteps[step](v)
 		case err == nil:
 			v.Idle(d)
-		case !v.Owner.Sell(fixed.MustParse(step), 1000*fixed.One):
+		case !v.Owner.Sell(fixed.MustParse(step), 1700*fixed.One):
 			v.T.Fatalf("want the owner's sell of %s accepted, got %+v", step, v.Books())
 		}
 	}

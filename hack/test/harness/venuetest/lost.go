@@ -237,8 +237,8 @@ func (v *Venue) checkRecovered(orders int, holds bool) {
 		v.T.Fatalf("want %d orders, a protected position: %t, and no anomaly, got %+v, %+v and %v",
 			orders, holds, b, v.State(), found)
 	}
-	if s := v.State(); s.ByHand.Possible() || s.Kernel.Holding != holds {
-		v.T.Errorf("want no cancel by hand, and a kernel that knows the position, got %+v", s)
+	if s := v.State(); s.Kernel.Holding != holds {
+		v.T.Errorf("want a kernel that knows the position, got %+v", s)
 	}
 	if events := v.State().Journal.Events; !holds && events[len(events)-1].Kind&rules.Stopped == 0 {
 		v.T.Errorf("want the sale to count as stopped, got %+v", events)

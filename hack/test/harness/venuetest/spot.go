@@ -22,6 +22,12 @@ const (
 	IgnoredCancel Fault = "ignored cancel"
 	// HiddenOrders: no response shows an order, or coins on hold.
 	HiddenOrders Fault = "hidden orders"
+	// DeniedOrders: a query by ID finds no order, but the lists are right.
+	DeniedOrders Fault = "denied orders"
+	// UnlistedOrders: no response shows an order, but the balances are right.
+	UnlistedOrders Fault = "unlisted orders"
+	// SellsRefused: every immediate sell is rejected, although its validation passes.
+	SellsRefused Fault = "sells refused"
 	// OverstatedMinimum: the market's description has a minimum of 9 coins, which no order is held to.
 	OverstatedMinimum Fault = "overstated minimum"
 	// StopsRejected: the exchange rejects stops, also in a validation, although its market is open.
@@ -39,16 +45,21 @@ const FreeLag = 4 * time.Second
 
 // spotCases get an agent with a trailing stop that has not started.
 var spotCases = map[string]func(*Venue){
-	"a fill without a fee is estimated":           (*Venue).estimateFee,
-	"a stop that outlasts its cancel":             (*Venue).cancelAgain,
-	"a low limit is raised to the minimum value":  (*Venue).raiseLimit,
-	"a sell that seems too small is submitted":    (*Venue).submitSmallSell,
-	"an unlisted stop is looked up twice":         (*Venue).missStop,
-	"a stop stays if its successor is rejected":   (*Venue).keepStop,
-	"a stop that was kept is moved between ticks": (*Venue).moveLater,
-	"a new stop waits for its coins":              (*Venue).moveWithLateCoins,
-	"an exit waits for its coins":                 (*Venue).exitWithLateCoins,
-	"an unknown status holds up no exit":          (*Venue).tradeWithUnknownStatus,
+	"a fill without a fee is estimated":                   (*Venue).estimateFee,
+	"a stop that outlasts its cancel":                     (*Venue).cancelAgain,
+	"a low limit is raised to the minimum value":          (*Venue).raiseLimit,
+	"a sell that seems too small is submitted":            (*Venue).submitSmallSell,
+	"an unlisted stop is looked up twice":                 (*Venue).missStop,
+	"a stop that a query denies is still ours":            (*Venue).denyStop,
+	"a stop whose coins are on hold is still ours":        (*Venue).holdStop,
+	"a hidden stop that has filled is booked":             (*Venue).fillHiddenStop,
+	"a refused exit leaves the stop in place":             (*Venue).refuseExit,
+	"an unlisted buy is not repeated if its coins arrive": (*Venue).hideBuy,
+	"a stop stays if its successor is rejected":           (*Venue).keepStop,
+	"a stop that was kept is moved between ticks":         (*Venue).moveLater,
+	"a new stop waits for its coins":                      (*Venue).moveWithLateCoins,
+	"an exit waits for its coins":                         (*Venue).exitWithLateCoins,
+	"an unknown status holds up no exit":                  (*Venue).tradeWithUnknownStatus,
 }
 
 // RunSpot runs the cases that a driver of package spot must pass besides those of Run. The price must
@@ -158,6 +169,68 @@ func (v *Venue) missStop() {
 	v.checkStop(stop)
 	v.flattenCalmly(10 * time.Second)
 	v.Books().Check(v.Agent)
+}
+
+func (v *Venue) denyStop() {
+	stop := v.protect()
+	v.Inject[DeniedOrders](core.Action{})
+	v.Idle(2 * time.Minute)
+	v.checkStop(stop)
+	v.Move(9600)
+	v.within(time.Minute, "the fill of the stop", v.Flat)
+	v.Books().Check(v.Agent)
+}
+
+func (v *Venue) holdStop() {
+	stop := v.protect()
+	v.Inject[UnlistedOrders](core.Action{})
+	v.Idle(2 * time.Minute)
+	v.Heal()
+	v.within(time.Minute, "the stop's status", func() bool { return v.Loop.Executor.Unresolved() == nil })
+	v.checkStop(stop)
+}
+
+func (v *Venue) fillHiddenStop() {
+	v.Owner.Deposit(-fixed.One + fixed.One/20)
+	stop := v.protect()
+	v.Inject[HiddenOrders](core.Action{})
+	v.Move(9600)
+	v.Move(10_000)
+	v.within(2*time.Minute, "the end of the stop", func() bool { return !v.Protected() })
+	v.Heal()
+	v.within(time.Minute, "the fill of the stop", v.Flat)
+	all := v.Outcomes()
+	if last := all[len(all)-1]; last.ID != stop.ID || last.ByHand || v.State().Cash != v.Books().Quote {
+		v.T.Errorf("want the fill booked as our stop's, got %+v", all)
+	}
+}
+
+func (v *Venue) refuseExit() {
+	v.protect()
+	v.Inject[SellsRefused](core.Action{})
+	v.Lease.Command.Flatten = true
+	v.Tick(1)
+	v.Idle(100 * time.Second)
+	if b := v.Books(); b.Stops != 1 || len(b.Orders) != 5 {
+		v.T.Fatalf("want a buy, a stop, and a new stop after each of three refusals, got %+v", b)
+	}
+	v.Heal()
+	v.within(time.Minute, "the exit", v.Flat)
+}
+
+func (v *Venue) hideBuy() {
+	v.Start()
+	v.OnNextOrder(core.Buy, func(a core.Action) {
+		v.Inject[LostReply](a)
+		v.Inject[UnlistedOrders](a)
+	})
+	v.Tick(1)
+	v.Idle(2 * time.Minute)
+	if open := v.State().Open; open == nil || !open.Ambiguous {
+		v.T.Fatalf("want the buy's status to stay unknown, got %+v", v.Outcomes())
+	}
+	v.Heal()
+	v.within(time.Minute, "the buy's fill", v.Holding)
 }
 
 // checkStop requires that the first stop still works, and is the only order after the buy.

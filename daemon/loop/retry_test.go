@@ -1,0 +1,181 @@
+package loop_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// busyMarket rejects some orders for a transient reason.
+type busyMarket struct {
+	*agenttest.Market
+	rejections int
+}
+
+func (m *busyMarket) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if m.rejections == 0 {
+		return m.Market.Do(ctx, o)
+	}
+	m.rejections--
+	return venue.OrderStatus{Result: core.Rejected, Transient: true}
+}
+
+type retryResult struct {
+	Buys      int
+	Holding   bool
+	Anomalies []core.Code
+}
+
+func expectRetries(a *agenttest.Agent, want retryResult) {
+	a.T.Helper()
+	got := retryResult{Holding: a.Holding()}
+	for _, tick := range a.Ticks() {
+		if tick.Act != nil && tick.Act.Side == core.Buy {
+			got.Buys++
+		}
+		for _, anomaly := range tick.Anomalies {
+			got.Anomalies = append(got.Anomalies, anomaly.Code)
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		a.T.Errorf("-want +got:\n%s\nafter %+v", diff, a.Outcomes())
+	}
+	a.Crash()
+	a.CheckReplay()
+}
+
+func TestLostBuyOfACandleIsDecidedAgainUntilItsThirdFailure(t *testing.T) {
+	for lost, want := range map[int]retryResult{
+		1: {Buys: 2, Holding: true},
+		2: {Buys: 3, Holding: true},
+		3: {Buys: 3, Anomalies: []core.Code{core.OrderRejected}},
+	} {
+		a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 5}")
+		a.Stop()
+		a.UseVenue(&busyMarket{a.UseMarket(paper.Config{}), lost})
+		a.Start()
+		a.poll()
+		a.Tick(1)
+		a.Idle(55 * time.Second)
+		if len(a.asked) != 1 {
+			t.Errorf("want the strategy asked once, got %d requests", len(a.asked))
+		}
+		expectRetries(a.Agent, want)
+	}
+}
+
+// once is a strategy that proposes a long with all its terms, and then what next holds.
+type once struct {
+	asked bool
+	next  core.Want
+}
+
+func (*once) WantsHistory() bool { return false }
+
+func (s *once) Ask(context.Context, *strategy.Request) core.Proposal {
+	if s.asked {
+		return core.Proposal{Want: s.next}
+	}
+	s.asked = true
+	const one = fixed.One
+	return core.Proposal{Want: core.Long, Size: one / 2, Stop: 99 * one, Target: 120 * one, Why: "news"}
+}
+
+func TestLostBuyKeepsTheTermsOfItsSignal(t *testing.T) {
+	for _, c := range []struct {
+		name, interval string
+		next           core.Want
+		meanwhile      func(*guarded)
+		want           retryResult
+	}{
+		{"hourly ticks", "1h", core.Keep, func(*guarded) {}, retryResult{Buys: 2, Holding: true}},
+		{"frequent ticks", "10s", core.Keep, func(g *guarded) { g.Tick(60) }, retryResult{Buys: 2, Holding: true}},
+		{"a restart", "1h", core.Keep, func(g *guarded) {
+			g.Crash()
+			g.Start()
+			g.Tick(1)
+		}, retryResult{Buys: 2, Holding: true}},
+		{"the strategy wants to be flat", "1h", core.Flat, func(g *guarded) { g.Tick(1) }, retryResult{Buys: 1}},
+		{"a long sleep", "1h", core.Keep, func(g *guarded) { g.Clock.Advance(5 * time.Minute) }, retryResult{Buys: 1}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			g := newGuarded(t, "tick: {interval: "+c.interval+"}\noracle: {maxAge: 60s}", "risk: {cooldownTicks: 20}")
+			g.Strategy = &once{next: c.next}
+			g.Wait = func() { g.Clock.Advance(time.Second) }
+			g.respondWith(noResponse, "buy")
+			g.Start()
+			g.Tick(1)
+			g.fault = nil
+			c.meanwhile(g)
+			g.Idle(2 * time.Minute)
+			s := g.State()
+			got := fmt.Sprintln(s.Position.Qty, s.Strategy.Stop, s.Strategy.Target, s.Strategy.Opened.Why)
+			if want := "0.5 99 120 news\n"; g.Holding() && got != want {
+				t.Errorf("want %q, got %q", want, got)
+			}
+			expectRetries(g.Agent, c.want)
+		})
+	}
+}
+
+func TestSleepCountsTowardsTheHoldingTime(t *testing.T) {
+	for name, c := range map[string]struct {
+		gap, jump time.Duration
+		age       uint64
+	}{
+		"a late tick":         {gap: 2*time.Hour - time.Second, age: 1},
+		"one tick missed":     {gap: 2 * time.Hour, age: 2},
+		"a jump of the clock": {gap: time.Hour, jump: 24 * time.Hour, age: 1},
+		"a night":             {gap: 8 * time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := startGuarded(t, hourlyWithGrace, "risk: {maxPositionTicks: 8}")
+			g.Wait = func() {}
+			g.Clock.Advance(time.UnixMilli(g.State().RegularMS).Add(c.gap).Sub(g.Clock.Now()))
+			g.Loop.Clock.Wall = func() time.Time { return g.Clock.Now().Add(c.jump) }
+			g.Tick(1)
+			if c.age == 0 {
+				g.expect(g.Flat() && g.LastTick().Act.Reason == reason.MaxHoldingTime, "a sale for the holding time")
+			} else if got := g.State().Age(); got != c.age || !g.Holding() {
+				t.Errorf("want a position of the age %d, got %d", c.age, got)
+			}
+			g.expect(len(g.Anomalies(0)) == 0, "no anomaly")
+			g.Crash()
+			g.CheckReplay()
+		})
+	}
+}
+
+func TestStopThatIsCancelledDuringAnOutageIsPlacedAgain(t *testing.T) {
+	g := startGuarded(t, hourlyWithGrace, "risk: {exchangeStop: true}")
+	g.Price = agenttest.At("")
+	g.Idle(10 * time.Minute)
+	g.cancelByHand()
+	g.Tick(1) // the tick sees the cancel before a query between ticks does
+	g.expect(g.Protected() && len(g.Anomalies(0)) == 0, "another stop, and no anomaly")
+
+	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
+		if strings.HasPrefix(request, "stop") {
+			return venue.OrderStatus{Result: core.Rejected, Transient: true}
+		}
+		return pass()
+	}
+	g.cancelByHand()
+	g.Tick(1)
+	g.Idle(4 * time.Minute)
+	g.expect(g.Holding(), "the position during its grace")
+	g.Idle(90 * time.Second)
+	g.expect(g.Flat(), "a sale once it has had no stop for its whole grace")
+}
