@@ -9,8 +9,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/explain"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
 // reasonStopLeft is the reason of the Events about a stop order that no daemon looks after.
@@ -25,7 +23,8 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 		case stop.Open():
 			return stop.Working(), asReason(string(stop.State), plan.ReasonAsReported), stop.String()
 		case r.Position.Missing != "":
-			return false, v1alpha1.ReasonNoExchangeStop, wording.Unguarded(explain.Units{}, &r.Position)
+			return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the account lacks %s of the position, "+
+				"so nothing guards those coins", r.Position.Missing)
 		case r.Position.Quantity == "0":
 			return false, v1alpha1.ReasonFlat, "there is no position to protect"
 		}

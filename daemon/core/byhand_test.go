@@ -148,7 +148,7 @@ func TestWriteOffHasThePriceOfTheFirstShortTickAndNeverGains(t *testing.T) {
 		w := protected(t)
 		w.settle(core.Cancelled, 0)
 		w.state.Position.Cost = val(c.cost)
-		w.params.Risk.MaxDrawdownBps = 100
+		w.params.Risk.MaxDrawdownBps = 300
 		w.base = 0
 		w.long(c.first)
 		w.settle(core.Rejected, 0)

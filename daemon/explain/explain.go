@@ -28,11 +28,15 @@ import (
 func Reason(c reason.Code) string { return new(values).reason(c) }
 
 // ExitCause returns the cause of an exit that was recorded as c during the quarantine q. A drawdown
-// breach is also an anomaly, so its exit is recorded as FailureEcho. ExitCause returns MaxDrawdown
-// for it.
+// breach and missing coins are also anomalies, so their exits are recorded as FailureEcho. ExitCause
+// returns MaxDrawdown or CoinsMissing for them.
 func ExitCause(c reason.Code, q *core.Quarantine) reason.Code {
-	if c == reason.FailureEcho && q.RiskHalted {
+	switch {
+	case c != reason.FailureEcho:
+	case q.RiskHalted:
 		return reason.MaxDrawdown
+	case q.Reason == core.BalanceLow || q.Reason == core.PositionGone:
+		return reason.CoinsMissing
 	}
 	return c
 }

@@ -68,11 +68,13 @@ func Unguarded(u explain.Units, p *v1alpha1.PositionReport) string {
 		"the agent sells any coins that become available, even if they are your own")
 }
 
+const writeOffSoon = "if the coins stay missing, the status shows within two minutes how to write them off"
+
 // WriteOff returns a clause that tells the owner what to do about missing coins. resume is the command
 // line that runs resume on the agent.
 func WriteOff(q *v1alpha1.QuarantineReport, resume string) string {
 	if q.Reason != string(core.PositionGone) {
-		return "if the coins stay missing, the status shows within two minutes how to write them off"
+		return writeOffSoon
 	}
 	return "to keep the coins or your order, write them off with " + resume + " --incident " + q.Incident
 }

@@ -229,6 +229,8 @@ func (a *Agent) QuarantineEnd() string {
 	switch q := a.Quarantine; {
 	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
 		return "it cannot end until the order has a final status"
+	case a.Position.Missing != "" && q.Reason != string(core.PositionGone):
+		return writeOffSoon
 	case q.Release == v1alpha1.ReleaseManual:
 		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
 	case a.ClearTicks > 0:

@@ -73,6 +73,9 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 		return m
 	}
 	m.RiskNote = "within the daily limit, and " + u.Money(inTotal) + " within the total limit"
+	if inDay == v1alpha1.QuantityUnknown {
+		m.RiskNote = "because a position is unknown or not guarded"
+	}
 	m.Bars = []bar{
 		barOf(text.Day, losses.LostInDay, losses.Reserved, losses.MaxLossPerDay),
 		barOf(text.Total, losses.LostInTotal, losses.Reserved, losses.MaxTotalLoss),

@@ -205,9 +205,9 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}, Unexecuted: true},
 			core.ReplayAlert},
 		"asked too often": {krakentest.Fault{Errors: []string{"EAPI:Rate limit exceeded"}, Unexecuted: true},
-			core.OrderRejected},
+			""},
 		"too many orders": {krakentest.Fault{Errors: []string{"EOrder:Rate limit exceeded"}, Unexecuted: true},
-			core.OrderRejected},
+			""},
 		"no funds, it says": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds"}, Unexecuted: true},
 			core.OrderRejected},
 		"the deadline is over, says the engine": {krakentest.Fault{
@@ -225,11 +225,11 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 		"a page about maintenance": {krakentest.Fault{Body: "<html>maintenance</html>", Unexecuted: true},
 			core.OrderAmbiguous},
 		"locked out for a while": {krakentest.Fault{Errors: []string{"EGeneral:Temporary lockout"}, Unexecuted: true},
-			core.OrderRejected},
+			""},
 		"throttled": {krakentest.Fault{Errors: []string{"EService:Throttled:1700000000"},
-			Unexecuted: true}, core.OrderRejected},
+			Unexecuted: true}, ""},
 		"a market that only cancels": {krakentest.Fault{Errors: []string{"EService:Market in cancel_only mode"},
-			Unexecuted: true}, core.OrderRejected},
+			Unexecuted: true}, ""},
 		"a signature that is wrong, it says": {krakentest.Fault{
 			Errors:     []string{"EAPI:Invalid signature"},
 			Unexecuted: true,
@@ -257,9 +257,14 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 					if fault.After != nil {
 						d.server.Fail(krakentest.Fault{Method: "OpenOrders", Times: 3, Cut: true, Unexecuted: true})
 					}
-					if test.reason == core.OrderAmbiguous {
+					switch test.reason {
+					case core.OrderAmbiguous:
 						d.untilAmbiguous()
-					} else {
+					case "": // a transient rejection is no anomaly
+						d.Until("the rejection", 12, func() bool {
+							return slices.ContainsFunc(d.Outcomes(), func(o core.Outcome) bool { return o.Transient })
+						})
+					default:
 						d.UntilAnomaly(test.reason, 12)
 						d.CheckQuarantine(test.reason)
 					}

@@ -36,6 +36,8 @@ var handCases = []struct {
 	// position is what the agent has afterwards.
 	position   string
 	quarantine core.Code
+	// ownSale is set if the owner has sold coins that they had deposited.
+	ownSale bool
 }{
 	// While the available balance covers the position, it keeps its stop.
 	{steps: "cancel 15s guarded", position: "0.1"},
@@ -64,6 +66,7 @@ var handCases = []struct {
 	{steps: "lag cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "lag cancel 0.05 flatten 1m", position: "0"},
 	{steps: "no-history cancel 0.1 1m heal 1m", position: "0"},
+	{steps: "no-history cancel 0.1 15s quick-tick 15s quick-tick 15s quick-tick heal 15s", position: "0"},
 	{steps: "no-history cancel 0.05 15s fall 30s sold heal 1m", position: "0"},
 	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
 	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
@@ -75,13 +78,18 @@ var handCases = []struct {
 	{steps: "cancel offer 150s retract 15s", position: "0", quarantine: core.PositionGone},
 	{steps: "cancel offer 150s rise 1m", position: "0", quarantine: core.PositionGone},
 	{steps: "cancel offer-half 150s", position: "0.05", quarantine: core.PositionGone},
-	{steps: "no-history cancel 0.1 4m heal 5m", position: "0", quarantine: core.PositionGone},
+	{steps: "no-history cancel 0.1 5m heal 1m", position: "0", quarantine: core.PositionGone},
+
+	// A sell that ended while our stop rested was not the position's, whatever the balance reads later.
+	{steps: "deposit 0.1 5s empty tick 15s tick heal 5s", position: "0", quarantine: core.BalanceLow, ownSale: true},
+	{steps: "deposit 0.1 5s crash cancel empty start 30s heal 1m", position: "0.1", ownSale: true},
 
 	// An edited stop is replaced, and its fills are booked up to the position.
 	{steps: "lower-trigger 20s guarded fall 1s sold 15s", position: "0"},
 	{steps: "lower-limit 20s replaced", position: "0.1"},
 	{steps: "crash lower-limit start 20s replaced", position: "0.1"},
 	{steps: "lower-quantity 20s replaced", position: "0.1"},
+	{steps: "lower-quantity 0.05 1m guarded", position: "0.05"},
 	{steps: "crash lower-quantity fall start 1m", position: "0"},
 	{steps: "raise-quantity 20s replaced", own: "1", ownLeft: "1", position: "0.1"},
 	{steps: "crash raise-quantity fall start 1m", own: "1", ownLeft: "0.9", position: "0"},
@@ -161,9 +169,9 @@ func runByHand(t *testing.T, open func(*testing.T) *Venue) {
 			if c.position != "0" && c.quarantine == "" {
 				want.Stops = 1
 			}
-			v.checkHand(want, ownLeft >= own)
+			v.checkHand(want, ownLeft >= own && !c.ownSale)
 			v.Tick(2)
-			v.checkHand(want, ownLeft >= own)
+			v.checkHand(want, ownLeft >= own && !c.ownSale)
 			v.CheckReplay()
 		})
 	}
