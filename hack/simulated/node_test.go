@@ -109,7 +109,7 @@ func TestNodeLong(t *testing.T) {
 		must(t, err)
 		through := &http.Client{Transport: &http.Transport{Proxy: http.ProxyURL(proxy)}}
 		// The API server stands for a host that this machine can reach.
-		if _, err := through.Get(envtest.Config(t).Host); err == nil || !strings.Contains(err.Error(), "Bad Gateway") {
+		if err := get(through, envtest.Config(t).Host); err == nil || !strings.Contains(err.Error(), "Bad Gateway") {
 			t.Errorf("expected the node's proxy to refuse the request, found %v", err)
 		}
 	})
@@ -120,7 +120,7 @@ func TestNodeLong(t *testing.T) {
 			TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{*certificate(t)}},
 		}}
 		port := object.Status.DaemonEndpoints.KubeletEndpoint.Port
-		_, err := stranger.Get(fmt.Sprintf("https://127.0.0.1:%d/containerLogs/%s/sleeper-0/c", port, namespace))
+		err := get(stranger, fmt.Sprintf("https://127.0.0.1:%d/containerLogs/%s/sleeper-0/c", port, namespace))
 		if err == nil {
 			t.Error("expected the handshake to fail, found a response")
 		}
@@ -137,4 +137,13 @@ func certificate(t *testing.T) *tls.Certificate {
 	pair, err := tls.X509KeyPair(public, private)
 	must(t, err)
 	return &pair
+}
+
+// get returns nil if a request gets any response.
+func get(c *http.Client, address string) error {
+	response, err := c.Get(address)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
 }
