@@ -256,6 +256,89 @@ func TestRemainderJoinsWithinTheBalanceAndThePositionLimit(t *testing.T) {
 		if got := fmt.Sprint(p.Qty, w.state.Remainder, p.Cost, p.Entry); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
+		if got := w.state.Covered.Spare + p.Qty; got != o.Account.Total()+c.filled {
+			t.Errorf("%+v: want each coin to be either spare or in the position, got %s in all", c, got)
+		}
+	}
+}
+
+func TestLessThanThePrecisionIsTooLittleWhileTheMinimumsAreUnknown(t *testing.T) {
+	s := unlocked()
+	s.Precision.Step = val("0.01")
+	if s.TooLittle(val("0.01"), 100*one) || !s.TooLittle(val("0.009999999"), 100*one) {
+		t.Error("want exactly the quantities below 0.01 to be too little")
+	}
+}
+
+func TestMissingCoinsKeepTheirPriceInTheEquity(t *testing.T) {
+	s := unlocked()
+	s.Position.Missing = core.Shortfall{Qty: val("0.25"), Price: 100 * one}
+	if got, err := s.Equity(40 * one); got != 55*one || err != nil {
+		t.Errorf("want 55, got %s and %v", got, err)
+	}
+}
+
+func TestNothingIsWrittenOffWithoutAnExit(t *testing.T) {
+	s := unlocked()
+	if got := core.Missing(&s, &core.Observation{}); got.Qty != 0 {
+		t.Errorf("want nothing, got %+v", got)
+	}
+}
+
+func TestOutcomeOfAStopShowsWhetherItsCoinsAreThere(t *testing.T) {
+	for _, c := range []struct {
+		state   core.StopState
+		booked  fixed.Value
+		result  core.Result
+		missing fixed.Value
+		denied  string
+	}{
+		{core.StopPendingNew, 0, core.Pending, 0, ""},
+		{core.StopPendingNew, 0, core.Ambiguous, one, ""},
+		{core.StopPendingCancel, 0, core.Pending, one, ""},
+		{core.StopWorking, 0, core.NotFound, one, "stop"},
+		{core.StopWorking, 1, core.NotFound, one, ""}, // its listed fills would be booked twice
+	} {
+		s := unlocked()
+		s.Position.Missing.Qty = one
+		s.Open = &core.Intent{ID: "stop", Action: core.Action{Side: core.Sell, Qty: one, Trigger: one}}
+		s.Open.Stop.State = c.state
+		s.Open.Booked.Qty = c.booked
+		s = apply(t, s, core.Outcome{Result: c.result})
+		if s.Position.Missing.Qty != c.missing || s.Covered.Stop != c.denied {
+			t.Errorf("%+v: got %+v and %+v", c, s.Position.Missing, s.Covered)
+		}
+	}
+}
+
+func TestExitThatWaitsForAListedSaleIsNoStall(t *testing.T) {
+	for base, stalls := range map[fixed.Value]bool{0: false, one: true} {
+		w := protected(t)
+		w.settle(core.Cancelled, 0)
+		w.base = base
+		for range 2 * core.StallLimit {
+			o := w.observe("100")
+			o.Flatten = true
+			o.BalanceUnsettled = true
+			w.tick(o)
+			w.settle(core.Cancelled, 0)
+		}
+		if got := w.state.Quarantine; got.Active != stalls || stalls && got.Reason != core.Stalled {
+			t.Errorf("a balance of %s: want a stall: %t, got %+v", base, stalls, got)
+		}
+	}
+}
+
+func TestStepOffersAGonePositionOnlyOnceCoinsAreThere(t *testing.T) {
+	for base, sells := range map[fixed.Value]bool{0: false, one / 2: true} {
+		w := protected(t)
+		w.settle(core.Cancelled, 0)
+		w.state.Exit = reason.FailureEcho
+		w.state.Quarantine.ManualReasons = string(core.PositionGone)
+		w.base = base
+		if d := w.step("100", nil); (d.Act != nil) != sells {
+			t.Errorf("a balance of %s: want a sell: %t, got %+v", base, sells, d.Act)
+		}
 	}
 }
 

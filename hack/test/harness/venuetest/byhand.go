@@ -1,6 +1,7 @@
 package venuetest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +52,7 @@ var handCases = []struct {
 	// A listed sale that explains a shortfall is booked.
 	{steps: "cancel 0.1 15s", position: "0"},
 	{steps: "cancel 0.1 15s deposit 1m", ownLeft: "0.1", position: "0"},
-	{steps: "cancel 0.05 15s guarded", position: "0.05"},
+	{steps: "cancel 0.05 15s guarded unrejected", position: "0.05"},
 	{steps: "cancel 0.03 0.03 15s guarded", position: "0.04"},
 	{steps: "cancel 0.099 15s", position: "0"},
 	{steps: "cancel 0.05 tick 1m", position: "0.05"},
@@ -65,13 +66,14 @@ var handCases = []struct {
 	{steps: "lag cancel 0.1 tick 1m", position: "0"},
 	{steps: "lag cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "lag cancel 0.05 flatten 1m", position: "0"},
-	{steps: "no-history cancel 0.1 1m heal 1m", position: "0"},
+	{steps: "5m no-history cancel 0.1 1m calm heal 1m", position: "0"},
 	{steps: "no-history cancel 0.1 15s quick-tick 15s quick-tick 15s quick-tick heal 15s", position: "0"},
 	{steps: "no-history cancel 0.05 15s fall 30s sold heal 1m", position: "0"},
 	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
 	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
 
 	// After any other shortfall, the agent sells what is available and asks for a write-off.
+	{steps: "cancel withdraw 25s", ownLeft: "-0.1", position: "0.1", quarantine: core.BalanceLow},
 	{steps: "cancel withdraw 150s", ownLeft: "-0.1", position: "0.1", quarantine: core.PositionGone},
 	{steps: "cancel withdraw 150s deposit 15s", position: "0", quarantine: core.PositionGone},
 	{steps: "cancel offer 150s", position: "0.1", quarantine: core.PositionGone},
@@ -125,6 +127,12 @@ var handSteps = map[string]func(*Venue){
 	"replaced": func(v *Venue) {
 		v.within(0, "a second stop", func() bool { return v.Protected() && len(v.Books().Orders) == 3 })
 	},
+	"unrejected": func(v *Venue) {
+		v.within(0, "no rejected order", func() bool {
+			return !slices.ContainsFunc(v.Outcomes(), func(o core.Outcome) bool { return o.Result == core.Rejected })
+		})
+	},
+	"calm": func(v *Venue) { v.within(0, "no anomaly", func() bool { return len(v.Anomalies(0)) == 0 }) },
 	"sold": func(v *Venue) {
 		v.within(0, "an account without coins", func() bool { return v.Books().Base == -fixed.One })
 	},
