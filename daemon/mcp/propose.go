@@ -116,7 +116,8 @@ func (p *proposal) decidedBy(t *history.Tick) {
 // settled reports whether waiting would add nothing to p.
 func (p *proposal) settled() bool {
 	if p.Outcome == history.ExitPending {
-		return p.Reason != "" // otherwise the sell follows within seconds
+		// Without a reason, or while the exchange stop is being cancelled, the sell follows within seconds.
+		return p.Reason != "" && p.Reason != reason.OrderUnresolved
 	}
 	return p.Order == nil || p.Order.Status.Final()
 }

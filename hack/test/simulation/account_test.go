@@ -129,7 +129,7 @@ func TestWithdrawalBlocksOnlyBuysThatTheCashCannotPayForLong(t *testing.T) {
 				a.stop()
 				a.deposit(-150 * fixed.One)
 				a.start(fiveCoins...)
-				time.Sleep(30 * time.Second)
+				time.Sleep(time.Minute) // the new market waits for room in a shared rate limit
 				a.awaitHeld(4, 0)
 				a.expectLog("does not pay for a buy")
 				a.deposit(200 * fixed.One)
