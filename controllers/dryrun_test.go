@@ -28,7 +28,7 @@ func tighterStop(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = new(int32(50)
 
 func memoryLimit(limit string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {
-		s.Pod.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(limit)}
+		s.Pod.Resources.Limits = v1alpha1.ResourceList{corev1.ResourceMemory: v1alpha1.Quantity(limit)}
 	}
 }
 

@@ -87,7 +87,7 @@ func TestRejectedStrategyKeepsBothPods(t *testing.T) {
 	w.running(withModel("model:1"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
 		withModel("model:2")(s)
-		s.Strategy.Program.Resources.Limits = corev1.ResourceList{"no such": resource.MustParse("1")}
+		s.Strategy.Program.Resources.Limits = v1alpha1.ResourceList{"no such": "1"}
 	})
 	for range 3 {
 		if _, err := w.tryPass(); !rejected(err) {
@@ -136,7 +136,7 @@ func TestRejectedStrategyPodStallsUntilAnEditFixesIt(t *testing.T) {
 
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
 		withModel("model:2")(s)
-		s.Strategy.Program.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("64Mi")}
+		s.Strategy.Program.Resources.Limits = v1alpha1.ResourceList{corev1.ResourceMemory: "64Mi"}
 	})
 	w.expectStrategy("after the fix", "model:2", 1)
 	w.expectNo(v1alpha1.ConditionStalled)

@@ -48,6 +48,13 @@ cd "$work/tree"
 api=./api/v1alpha1
 "$work/controller-gen" object "paths=$api"
 "$work/controller-gen" crd "paths=$api" output:crd:dir=config/crd/bases
+# The format date-time admits times that Go can't decode, such as one with a lowercase z. No marker can
+# add a pattern to the times in Kubernetes' own types.
+for crd in config/crd/bases/*.yaml; do
+	awk -v pattern='^[0-9-]{10}T[0-9:]{8}([.][0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$' \
+		'{ print } sub(/format: date-time$/, "pattern: ") { print $0 pattern }' "$crd" >"$work/crd"
+	cp "$work/crd" "$crd"
+done
 "$work/controller-gen" rbac:roleName=taudaemon-manager paths=./controllers output:rbac:dir=config/rbac
 cd "$root"
 mkdir -p "$work/tree/docs/reference"

@@ -1,7 +1,5 @@
 package v1alpha1
 
-import corev1 "k8s.io/api/core/v1"
-
 // StrategySpec selects the single source of proposals, and how it is queried.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.program), has(self.inbox)].exists_one(x, x)",message="must set exactly one of program, http, inbox and signal"
@@ -211,7 +209,7 @@ type ProgramStrategy struct {
 	// resources of the container in a cluster. Request a GPU as a limit, such as nvidia.com/gpu: 1.
 	// Without a memory limit, it is 512Mi, or the request if that is higher.
 	// +optional
-	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
+	Resources Resources `json:"resources,omitzero"`
 }
 
 // InboxStrategy receives proposals by webhook.

@@ -153,7 +153,7 @@ func TestTemplateChangesWithDaemonAndPodSettings(t *testing.T) {
 		"image":       func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "registry.test/taud:2" },
 		"annotations": func(s *v1alpha1.TauDaemonSpec) { s.Pod.Annotations = map[string]string{"a": "b"} },
 		"resources": func(s *v1alpha1.TauDaemonSpec) {
-			s.Pod.Resources.Limits = corev1.ResourceList{"memory": resource.MustParse("1Gi")}
+			s.Pod.Resources.Limits = v1alpha1.ResourceList{"memory": "1Gi"}
 		},
 		"lease":         func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "31s" },
 		"market":        func(s *v1alpha1.TauDaemonSpec) { s.Market = "ETH/USD" },

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -82,7 +81,7 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 			"176Mi", "416Mi"},
 		"all nine": {func(*v1alpha1.TauDaemonSpec) {}, "1072Mi", "1568Mi"},
 		"named": {func(s *v1alpha1.TauDaemonSpec) {
-			s.Pod.Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
+			s.Pod.Resources.Requests = v1alpha1.ResourceList{corev1.ResourceMemory: "1Gi"}
 		}, "1Gi", "0"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -4,26 +4,25 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
 func TestGoMemoryLimitFollowsTheContainersLimit(t *testing.T) {
-	limit := func(memory string) corev1.ResourceRequirements {
-		return corev1.ResourceRequirements{
-			Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)},
+	limit := func(memory string) v1alpha1.Resources {
+		return v1alpha1.Resources{
+			Limits: v1alpha1.ResourceList{corev1.ResourceMemory: v1alpha1.Quantity(memory)},
 		}
 	}
 	for name, c := range map[string]struct {
 		td        *v1alpha1.TauDaemon
-		resources corev1.ResourceRequirements
+		resources v1alpha1.Resources
 		want      string
 	}{
 		"the default":    {td: sample(), want: "64MiB"},
 		"a higher limit": {sample(), limit("1Gi"), "512MiB"},
 		"a lower limit":  {sample(), limit("96Mi"), "48MiB"},
-		"no limit": {sample(), corev1.ResourceRequirements{Requests: limit("1Gi").Limits},
+		"no limit": {sample(), v1alpha1.Resources{Requests: limit("1Gi").Limits},
 			""},
 		"the default with the binary":        {td: withBinary(), want: "64MiB"},
 		"a higher limit with the binary":     {withBinary(), limit("2Gi"), "304MiB"},

@@ -279,7 +279,7 @@ const (
 // resources returns the spec's resources, or small defaults plus an allowance for the Tau binary.
 // There is no CPU limit, because throttling would stretch a tick past its deadline.
 func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
-	r := s.Pod.Resources
+	r, _ := s.Pod.Resources.Requirements() // checkPod has reported any error
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {
 		request, limit := binaryMemory(s.Engine.Tau)
 		limit += needsOf(s).memory

@@ -58,6 +58,9 @@ func checkPod(td *v1alpha1.TauDaemon, credentials bool) error {
 	if credentials && td.Spec.Pod.CABundleRef != nil {
 		errs = append(errs, fieldError("pod.caBundleRef", errOpenPod))
 	}
+	if _, err := td.Spec.Pod.Resources.Requirements(); err != nil {
+		errs = append(errs, fieldError("pod.resources", err))
+	}
 	for _, v := range td.Spec.Pod.Env {
 		if strings.HasPrefix(v.Name, "TAUD_") {
 			errs = append(errs, fieldError("pod.env", fmt.Errorf("must not set %s: the operator sets taud's flags",

@@ -74,11 +74,15 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		return nil, errors.New("spec.strategy.program.image: is required in a cluster, such as python:3.13-slim; " +
 			"configMapRef supplies the program's files")
 	}
+	resources, err := c.Resources.Requirements()
+	if err != nil {
+		return nil, fieldError("strategy.program.resources", err)
+	}
 	container := applycore.Container().
 		WithName(StrategyContainerName).
 		WithImage(c.Image).
 		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
-		WithResources(strategyResources(c.Resources)).
+		WithResources(strategyResources(resources)).
 		WithSecurityContext(restricted()).
 		// There is only a startup probe. Later probes would fail on a single-threaded server, which
 		// the daemon's connection occupies.
@@ -117,7 +121,7 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		WithVolumes(applycore.Volume().WithName("tmp").WithEmptyDir(applycore.EmptyDirVolumeSource().
 			WithMedium(corev1.StorageMediumMemory).
 			WithSizeLimit(*resource.NewQuantity(strategyTempBytes, resource.BinarySI))))
-	err := place(spec, p)
+	err = place(spec, p)
 	if p.Affinity != nil && p.Affinity.NodeAffinity != nil {
 		err = errors.Join(err, convert(corev1.Affinity{NodeAffinity: p.Affinity.NodeAffinity}, &spec.Affinity))
 	}
@@ -130,13 +134,6 @@ func literal(text string) string { return strings.ReplaceAll(text, "$", "$$") }
 
 // strategyResources returns r with defaults for CPU and memory. There is always a memory limit.
 func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequirementsApplyConfiguration {
-	r = *r.DeepCopy()
-	if r.Requests == nil {
-		r.Requests = corev1.ResourceList{}
-	}
-	if r.Limits == nil {
-		r.Limits = corev1.ResourceList{}
-	}
 	if r.Requests.Cpu().IsZero() && r.Limits.Cpu().IsZero() {
 		r.Requests[corev1.ResourceCPU] = resource.MustParse(ownCPU)
 		delete(r.Limits, corev1.ResourceCPU)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -60,20 +59,20 @@ func TestStrategySharesNothingWithTheDaemon(t *testing.T) {
 }
 
 func TestStrategyAlwaysHasAMemoryLimit(t *testing.T) {
-	memory := func(q string) corev1.ResourceList {
-		return corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(q)}
+	memory := func(q string) v1alpha1.ResourceList {
+		return v1alpha1.ResourceList{corev1.ResourceMemory: v1alpha1.Quantity(q)}
 	}
 	for name, test := range map[string]struct {
-		given corev1.ResourceRequirements
+		given v1alpha1.Resources
 		want  string
 	}{
-		"nothing": {corev1.ResourceRequirements{}, "512Mi"},
-		"only a GPU": {corev1.ResourceRequirements{
-			Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")},
+		"nothing": {v1alpha1.Resources{}, "512Mi"},
+		"only a GPU": {v1alpha1.Resources{
+			Limits: v1alpha1.ResourceList{"nvidia.com/gpu": "1"},
 		}, "512Mi"},
-		"a limit of zero": {corev1.ResourceRequirements{Limits: memory("0")}, "512Mi"},
-		"a large request": {corev1.ResourceRequirements{Requests: memory("2Gi")}, "2Gi"},
-		"a limit":         {corev1.ResourceRequirements{Limits: memory("100Mi")}, "100Mi"},
+		"a limit of zero": {v1alpha1.Resources{Limits: memory("0")}, "512Mi"},
+		"a large request": {v1alpha1.Resources{Requests: memory("2Gi")}, "2Gi"},
+		"a limit":         {v1alpha1.Resources{Limits: memory("100Mi")}, "100Mi"},
 	} {
 		td := liveModel(t)
 		td.Spec.Strategy.Program.Resources = test.given
@@ -177,5 +176,20 @@ func TestKubeletExpandsNothingInAProgram(t *testing.T) {
 	c := render(t, td).Strategy.Containers[0]
 	if c.Command[1] != "$$(PORT)" || *c.Env[0].Value != "a$$$$b" {
 		t.Errorf("expected each $ doubled, found %q and %q", c.Command, *c.Env[0].Value)
+	}
+}
+
+func TestResourcesThatAreNoQuantitiesAreNamed(t *testing.T) {
+	for _, field := range []string{"pod", "strategy.program"} {
+		td := liveModel(t)
+		resources := &td.Spec.Pod.Resources
+		if field != "pod" {
+			resources = &td.Spec.Strategy.Program.Resources
+		}
+		resources.Limits = v1alpha1.ResourceList{"memory": "1e1.5"}
+		want := "spec." + field + `.resources: limits.memory must be a quantity such as 500m or 128Mi, got "1e1.5"`
+		if _, err := desired.Render(td, settings, tauSpecs); err == nil || err.Error() != want {
+			t.Errorf("expected the error %q, found %v", want, err)
+		}
 	}
 }
