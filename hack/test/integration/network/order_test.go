@@ -17,7 +17,7 @@ type trouble struct {
 	// accepted happens after the exchange has accepted the order, and before its reply. leaving
 	// happens before the order is sent. Exactly one is set.
 	accepted, leaving func(l *network.Link)
-	// reason is OrderRejected, which starts a quarantine, or OrderAmbiguous, which does so only if it
+	// reason is OrderRejected if the order is never sent. OrderAmbiguous starts a quarantine only if it
 	// lasts. says is part of the first outcome.
 	reason core.Code
 	says   string
@@ -97,7 +97,6 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	if side == core.Sell {
 		d.Until("a position", patience, func() bool { return d.held() && d.well() })
 	}
-	since := d.State().Tick
 	told := len(d.Outcomes())
 	atExchange := len(d.exchange.Orders())
 	if tr.accepted != nil {
@@ -108,8 +107,9 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	d.Until("an outcome", patience, func() bool { return len(d.Outcomes()) > told })
 	first := d.Outcomes()[told]
 	if tr.reason == core.OrderRejected {
-		d.UntilAnomaly(tr.reason, patience)
-		d.wantQuarantine(tr.reason, since)
+		if !first.Result.Final() || len(first.Fills) > 0 || d.State().Quarantine.Active && side == core.Buy {
+			d.T.Errorf("expected an order that ended unfilled, and no quarantine for a buy, found %+v", first)
+		}
 	} else if first.Result != core.Ambiguous {
 		d.T.Errorf("expected an ambiguous order, found %+v", first)
 	}
