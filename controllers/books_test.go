@@ -63,7 +63,8 @@ func TestBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
 		refreshPolicy()
 		w.create(change)
 		// With an empty claim, an agent gets a pod even if it is outside the policy.
-		w.must(w.c.Apply(w.ctx, desired.BuildVolumeClaim(w.resource(), desired.ChildName(agentName), nil),
+		w.must(w.c.Apply(w.ctx,
+			desired.BuildVolumeClaim(w.resource(), &w.r.Settings, desired.ChildName(agentName), nil),
 			client.FieldOwner(FieldOwner)))
 		w.settle()
 		pod = w.startPod()

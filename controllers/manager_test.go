@@ -363,7 +363,7 @@ func TestConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 	td := &v1alpha1.TauDaemon{}
 	f.must(f.c.Get(f.ctx, client.ObjectKey{Namespace: f.ns, Name: f.name(0)}, td))
 	change(&td.Spec)
-	next, err := desired.Render(td, desired.Settings{Image: testImage}, specs.Bundled())
+	next, err := desired.Render(td, desired.Settings{Image: testImage}, specs.Bundled(), "")
 	f.must(err)
 	forged := &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{
@@ -432,6 +432,7 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 	pod := &corev1.Pod{}
 	f.eventually("the old pod to terminate", func(ctx context.Context) (bool, error) {
 		seeSet(t, ctx, f.c, client.ObjectKey{Namespace: f.ns, Name: desired.ChildName(f.name(0))})
+		passTrials(t, ctx, f.c, client.ObjectKeyFromObject(td))
 		err := f.c.Get(ctx, client.ObjectKey{Namespace: f.ns, Name: desired.PodName(f.name(0))}, pod)
 		return pod.DeletionTimestamp != nil, err
 	})

@@ -383,18 +383,19 @@ func TestEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuyingLong(t *testing
 		w.report(said)
 	}
 	quota := w.refuseConfigMaps()
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Quarantine.ClearTicks++ })
 	step()
 	step()
 	for range 3 {
 		step()
-		w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRejected)
+		w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonTrialFailed)
 		if said.ReduceOnly {
 			t.Fatal("while the refusal lasts: expected no order to rest, found one")
 		}
 	}
 	w.must(w.c.Delete(w.ctx, quota))
 	for begin := time.Now(); w.pod().DeletionTimestamp == nil && time.Since(begin) < patience; {
+		w.later(plan.StallPoll)
 		step()
 	}
 	if w.pod().DeletionTimestamp == nil || !said.ReduceOnly {

@@ -104,7 +104,8 @@ func TestAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 	if wrote := strings.Join(w.pass(), ", "); strings.Contains(wrote, "apply") || strings.Contains(wrote, "create") {
 		t.Errorf("expected no child, found %s", wrote)
 	}
-	claim := desired.BuildVolumeClaim(w.resource(), desired.ChildName(agentName), nil) // as a deleted agent leaves it
+	// A deleted agent leaves such a claim.
+	claim := desired.BuildVolumeClaim(w.resource(), &w.r.Settings, desired.ChildName(agentName), nil)
 	w.must(w.c.Apply(w.ctx, claim, client.FieldOwner(FieldOwner)))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)

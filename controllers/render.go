@@ -14,11 +14,11 @@ func (r *Reconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.
 	if m.RenderedFrom == r.renderInputs(o) && o.Applied != nil && o.Applied.Digest == m.Rendered.Digest {
 		return &desired.Agent{Template: new(m.Rendered)}, nil
 	}
-	return desired.Render(td, r.Settings, m.Specs.Set)
+	return desired.Render(td, r.Settings, m.Files.Specs.Set, m.Files.Script)
 }
 
 func (r *Reconciler) renderInputs(o *plan.Observed) uint64 {
-	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), r.Settings})
+	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), o.Memory.Files.Script, r.Settings})
 }
 
 // rememberRendered caches the template's outline. It skips agents with user-supplied specs, because
@@ -37,7 +37,7 @@ func (r *Reconciler) completeWanted(o *plan.Observed) error {
 		return nil
 	}
 	td := toRender(o)
-	whole, err := desired.Render(td, r.Settings, o.Memory.Specs.Set)
+	whole, err := desired.Render(td, r.Settings, o.Memory.Files.Specs.Set, o.Memory.Files.Script)
 	if err == nil && o.Wanted.Template.Proven {
 		err = whole.Template.MarkProven(whole.ProofRequest(&td.Spec).Digest())
 	}

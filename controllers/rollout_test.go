@@ -5,10 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -38,7 +36,7 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 	old := w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(0)) })
 	var deletes int
-	for range 4 {
+	for range 5 {
 		for _, wrote := range w.pass() {
 			if wrote == "delete Pod" {
 				deletes++
@@ -46,8 +44,9 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 		}
 	}
 	// There is no kubelet, so the pod keeps terminating.
-	if pod := w.pod(); deletes != 1 || pod.DeletionTimestamp == nil || *pod.DeletionGracePeriodSeconds != 60 {
-		t.Errorf("expected one graceful delete, found %d and deletion %v", deletes, pod.DeletionTimestamp)
+	if pod := w.pod(); deletes != 2 || pod.DeletionTimestamp == nil || *pod.DeletionGracePeriodSeconds != 60 {
+		t.Errorf("expected the trial pod to be deleted, and the old pod gracefully; found %d and deletion %v",
+			deletes, pod.DeletionTimestamp)
 	}
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRolling)
 
@@ -66,10 +65,8 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 	if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil {
 		t.Error("expected the new pod to stay, found it rolled again")
 	}
-	var configs corev1.ConfigMapList
-	w.must(w.c.List(w.ctx, &configs, client.InNamespace(w.ns), client.MatchingLabels{desired.LabelName: agentName}))
-	if len(configs.Items) != 1 || configs.Items[0].Name != w.configMap() {
-		t.Errorf("expected the old ConfigMap to be pruned, found %d", len(configs.Items))
+	if configs := w.configMaps(); len(configs) != 1 || configs[w.configMap()].Name == "" {
+		t.Errorf("expected the old ConfigMap to be pruned, found %d", len(configs))
 	}
 	if got := strings.Count(strings.Join(w.events(), "\n"), "Rolled"); got != 1 {
 		t.Errorf("expected one Event Rolled, found %d", got)

@@ -64,7 +64,7 @@ func TestAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 		r.memories.put(key, m)
 		r.trails.of.Store(key, make(witness.Trail, 32))
 	}
-	if remembered.Rendered.Apply != nil || remembered.Specs.Own != 0 {
+	if remembered.Rendered.Apply != nil || remembered.Files.Specs.Own != 0 {
 		t.Error("the memory has a whole template or specs, which this test does not copy")
 	}
 	each := (heap() - before) / agents
@@ -95,7 +95,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 		t.Fatal(err)
 	}
 	set.WithAnnotations(map[string]string{
-		desired.AnnotationInputs: plan.InputsOf(s.TD, plan.Hash("own specs")).String(),
+		desired.AnnotationInputs: plan.InputsOf(s.TD, &plan.UserFiles{}).String(),
 	})
 	anchors, err := desired.EncodeAnchors(desired.Anchors{"live-ETH-USD": {LedgerReport: *s.TD.Status.Ledger}})
 	if err != nil {
@@ -108,7 +108,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	lease.Name = desired.ChildName(agentName)
 	lease.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
-	claim := desired.BuildVolumeClaim(s.TD, desired.ChildName(s.TD.Name), nil).
+	claim := desired.BuildVolumeClaim(s.TD, &desired.Settings{}, desired.ChildName(s.TD.Name), nil).
 		WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
 	for _, object := range []struct {
 		content any

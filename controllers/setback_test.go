@@ -4,7 +4,6 @@ import (
 	"context"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -40,12 +39,13 @@ func TestNewLedgerWithoutAnyTemplateStalls(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
-	old := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: w.configMap()}}
-	w.denyApplies("ConfigMap")
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Market = "SOL/USD" })
-	w.failingPasses()
+	w.settle()
+	w.denyApplies("ConfigMap")
 	w.endPod()
-	w.must(w.c.Delete(w.ctx, old))
+	for _, cm := range w.configMaps() {
+		w.must(w.c.Delete(w.ctx, &cm))
+	}
 	w.failingPasses()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
 	if replicas := plan.Replicas(w.set()); replicas != 0 {

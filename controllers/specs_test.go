@@ -69,12 +69,12 @@ func TestAgentWaitsForItsSpecsAndRunsThemWhenTheyAreThere(t *testing.T) {
 	}
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
 	w.must(err)
-	if result.RequeueAfter != plan.SpecsRetry {
-		t.Errorf("expected another look after %s, found %s", plan.SpecsRetry, result.RequeueAfter)
+	if result.RequeueAfter != plan.FilesRetry {
+		t.Errorf("expected another look after %s, found %s", plan.FilesRetry, result.RequeueAfter)
 	}
 	kernel := specs.Bundled()["v35_integrated.tau"]
 	w.mySpecs(kernel)
-	w.later(plan.SpecsRetry)
+	w.later(plan.FilesRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if got := w.mountedKernel(); got != kernel {
@@ -92,7 +92,7 @@ func TestEditedSpecsRollThePodWithinAMinute(t *testing.T) {
 		t.Errorf("expected no write, found %v", wrote)
 	}
 	w.mySpecs(kernel + "# another\n")
-	w.later(plan.SpecsRefresh)
+	w.later(plan.FilesRefresh)
 	w.settle()
 	if got := w.mountedKernel(); got != kernel+"# another\n" {
 		t.Errorf("expected the edited kernel, found %q", got)
@@ -110,7 +110,7 @@ func TestBrokenSpecsNeverReachAPod(t *testing.T) {
 	pod := w.running(withMySpecs)
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
 	w.mySpecs("# mine\nnothing like Tau\n")
-	w.later(plan.SpecsRefresh)
+	w.later(plan.FilesRefresh)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
 	if m := w.condition(v1alpha1.ConditionStalled).Message; !strings.Contains(m, "my-specs/kernel.tau:2:") {
@@ -121,7 +121,7 @@ func TestBrokenSpecsNeverReachAPod(t *testing.T) {
 		t.Error("expected the approved pod and template, found them changed")
 	}
 	w.mySpecs(kernel)
-	w.later(plan.SpecsRetry)
+	w.later(plan.FilesRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if w.pod().UID != pod.UID {
@@ -152,7 +152,7 @@ func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
 	reads := &countedReads{Reader: w.r.Live}
 	w.r.Live = reads
 	for range 6 {
-		w.later(plan.SpecsRefresh / 6)
+		w.later(plan.FilesRefresh / 6)
 		report := w.goodReport(pod)
 		report.Tick += int64(w.clock.Now().Second()) + 1
 		w.report(report)

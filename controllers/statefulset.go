@@ -6,10 +6,12 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	applyapps "k8s.io/client-go/applyconfigurations/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
@@ -69,4 +71,41 @@ func (a *applier) patchSpec(ctx context.Context, live *appsv1.StatefulSet, spec 
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":%s}`, spec))
 	err := a.Client.Patch(ctx, set, patch, client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
 	return wrote(client.IgnoreNotFound(err), "patch StatefulSet %s with %s", set.Name, spec)
+}
+
+// explainMissingPods finds out why a StatefulSet has created no pod. The API server accepts a StatefulSet
+// whose pods it rejects, for a quota, Pod Security or a webhook, and only an Event of the StatefulSet
+// shows that.
+func (a *applier) explainMissingPods(ctx context.Context) (done status.Result) {
+	o := a.observed
+	if a.plan.Replicas == 0 {
+		return done
+	}
+	if o.Memory.Daemon.PodOverdue(o.Now) {
+		done.PodRejected = a.whyRejected(ctx, o.StatefulSet)
+	}
+	if o.Memory.Strategy.PodOverdue(o.Now) {
+		done.StrategyRejected = a.whyRejected(ctx, o.Strategy.StatefulSet)
+	}
+	return done
+}
+
+// whyRejected creates the pod of a StatefulSet as a dry run, and returns the API server's rejection, or "".
+// A real trial pod would take the quota that the missing pod needs.
+func (a *applier) whyRejected(ctx context.Context, cached *appsv1.StatefulSet) string {
+	set := &appsv1.StatefulSet{}
+	err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), set)
+	if err == nil {
+		pod := &corev1.Pod{ObjectMeta: set.Spec.Template.ObjectMeta, Spec: set.Spec.Template.Spec}
+		pod.Namespace = set.Namespace
+		pod.Name = podKey(set).Name
+		err = a.Client.Create(ctx, pod, client.DryRunAll, client.DisableReadYourWritesConsistency)
+	}
+	if podRejected(err) {
+		return err.Error()
+	}
+	if client.IgnoreNotFound(client.IgnoreAlreadyExists(err)) != nil {
+		log.FromContext(ctx).Error(err, "the dry run of a missing pod failed, and will be repeated")
+	}
+	return ""
 }

@@ -84,7 +84,7 @@ func TestPodThatTheAPIServerRefusesKeepsNobodyFromStoppingLong(t *testing.T) {
 	w.r.Allowed.PodLabels = []string{"team"}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
 	w.settle()
-	w.expectStalled(v1alpha1.ReasonPodRejected, "not a label")
+	w.expectStalled(v1alpha1.ReasonTrialFailed, "not a label")
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	if _, err := w.tryPass(); !rejected(err) {
 		t.Errorf("expected the refusal to show, found %v", err)

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -62,10 +61,11 @@ func TestStrategysPodFollowsTheDaemonsLong(t *testing.T) {
 		t.Error("the update is held: expected the strategy's pod to stay, found it terminating")
 	}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "" })
+	w.expectStrategy("the old daemon may still tick", "model:1", 1)
+	w.endPod()
 	if w.expectStrategy("the daemon is replaced", "model:2", 1); !terminating() {
 		t.Error("the daemon is replaced: expected the strategy's pod to terminate, found it running")
 	}
-	w.endPod()
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	w.expectStrategy("suspended", "model:2", 0)
 
@@ -89,12 +89,8 @@ func TestRejectedStrategyKeepsBothPods(t *testing.T) {
 		withModel("model:2")(s)
 		s.Strategy.Program.Resources.Limits = v1alpha1.ResourceList{"no such": "1"}
 	})
-	for range 3 {
-		if _, err := w.tryPass(); !rejected(err) {
-			t.Fatalf("expected the API server to reject the strategy, found %v", err)
-		}
-	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
+	w.settle()
+	w.expectStalled(v1alpha1.ReasonTrialFailed, "create Pod eth-usd-strategy-trial")
 	image := w.strategySet().Spec.Template.Spec.Containers[0].Image
 	if image != "model:1" || w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the daemon's pod to stay with model:1, found %s", image)
@@ -138,22 +134,8 @@ func TestRejectedStrategyPodStallsUntilAnEditFixesIt(t *testing.T) {
 		withModel("model:2")(s)
 		s.Strategy.Program.Resources.Limits = v1alpha1.ResourceList{corev1.ResourceMemory: "64Mi"}
 	})
+	w.settle()
+	w.endPod()
 	w.expectStrategy("after the fix", "model:2", 1)
 	w.expectNo(v1alpha1.ConditionStalled)
-}
-
-func TestRecheckCoversTheStrategysPod(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.running(withModel("model:1"))
-	bootPod(t, w.ctx, w.c, w.strategySet())
-	w.must(w.c.Create(w.ctx, &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "small"},
-		Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer,
-			Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("400Mi")}}}}}))
-	w.awaitAdmission(probePod(), true)
-	w.clock.SetTime(w.clock.Now().Add(2 * plan.RecheckInterval))
-	w.settle()
-	if c := w.condition(v1alpha1.ConditionNextPodRejected); !strings.Contains(c.Message, "leave no strategy") {
-		t.Errorf("expected a warning about the strategy's next pod, found %+v", c)
-	}
 }

@@ -55,6 +55,18 @@ for crd in config/crd/bases/*.yaml; do
 		'{ print } sub(/format: date-time$/, "pattern: ") { print $0 pattern }' "$crd" >"$work/crd"
 	cp "$work/crd" "$crd"
 done
+# kubectl explain wraps a description again, so the line breaks of a Go comment would make it ragged. This
+# joins the lines of each paragraph, and of each item of a list.
+for crd in config/crd/bases/*.yaml; do
+	awk '{ match($0, /^ */) }
+		inside && NF && RLENGTH <= depth { inside = 0 }
+		{ joins = inside && NF && continues && !/^ *[-*] /; continues = inside && NF }
+		joins { sub(/^ */, " ") }
+		!inside && /description: [|]-$/ { inside = 1; depth = RLENGTH }
+		{ printf "%s%s", (joins || NR == 1 ? "" : "\n"), $0 }
+		END { print "" }' "$crd" >"$work/crd"
+	cp "$work/crd" "$crd"
+done
 "$work/controller-gen" rbac:roleName=taudaemon-manager paths=./controllers output:rbac:dir=config/rbac
 cd "$root"
 mkdir -p "$work/tree/docs/reference"

@@ -85,7 +85,7 @@ func TestEachDecimalSaysItsForm(t *testing.T) {
 			continue
 		}
 		decimals++
-		if !strings.Contains(strings.ReplaceAll(field.Description, "\n", " "), form) {
+		if !strings.Contains(field.Description, form) {
 			t.Errorf("%s: expected a description with %q, found %q", path, form, field.Description)
 		}
 	}

@@ -202,7 +202,7 @@ type ProgramStrategy struct {
 	Image string `json:"image,omitempty"`
 
 	// configMapRef names the ConfigMap whose files are the working folder in a cluster. A host ignores
-	// it. Only a new name restarts the program, so use a configMapGenerator, as taud init does.
+	// it. An edit of the ConfigMap is tried and rolled out within two minutes.
 	// +optional
 	ConfigMapRef *ConfigMapReference `json:"configMapRef,omitempty"`
 

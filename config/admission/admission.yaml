@@ -1,4 +1,5 @@
-# Refuses a malformed command. Only a new value is checked, so an old one blocks no other edit.
+# Refuses a malformed or mistyped command. Only a key that a request adds or changes is checked, so a
+# stored one blocks no other edit, and no kill switch.
 # The defaults of matchConstraints are written out, or a server-side apply would conflict with them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -23,7 +24,23 @@ spec:
     expression: object.metadata.?annotations.orValue({})
   - name: changed
     expression: variables.after.filter(k, !(k in variables.before) || variables.before[k] != variables.after[k])
+  - name: labelsBefore
+    expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
+  - name: labelsAfter
+    expression: object.metadata.?labels.orValue({})
   validations:
+  # In an emergency, a mistyped key that is accepted would look like success.
+  - expression: >-
+      variables.changed.all(k, !k.matches('^(?i)taudaemon[.]io/') ||
+      k in ['taudaemon.io/verb', 'taudaemon.io/approve', 'taudaemon.io/accept-ledger', 'taudaemon.io/kill-switch'])
+    message: >-
+      an annotation that begins with taudaemon.io/ must be taudaemon.io/kill-switch on a RiskPolicy, or
+      taudaemon.io/verb, taudaemon.io/approve or taudaemon.io/accept-ledger on a TauDaemon; any other does nothing
+  - expression: >-
+      variables.labelsAfter.all(k, !k.matches('^(?i)taudaemon[.]io/') ||
+      k in variables.labelsBefore && variables.labelsBefore[k] == variables.labelsAfter[k])
+    message: >-
+      a label that begins with taudaemon.io/ does nothing here; a command is an annotation, so use kubectl annotate
   # Ten digits keep out a time in milliseconds, which the daemon would not take.
   - expression: >-
       !('taudaemon.io/verb' in variables.changed) || request.kind.kind == 'TauDaemon' &&

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -32,7 +33,8 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	check := func(field, entry, flag string, list []string) {
 		if entry != "" && !slices.Contains(list, entry) {
 			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, "+
-				"or start the operator with --%s=%s", field, entry, flag, entry))
+				"or add it to the chart's value %[3]s (without Helm, start the operator with --%[4]s=%[2]s)",
+				field, entry, chartValue(flag), flag))
 		}
 	}
 	checkKeys := func(field string, pairs map[string]string, flag string, list []string) {
@@ -65,4 +67,14 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	checkKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
 	checkKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
 	return errors.Join(errs...)
+}
+
+// chartValue returns the name of the chart's value for one of the operator's flags, such as
+// allowedImages for allowed-images.
+func chartValue(flag string) string {
+	words := strings.Split(flag, "-")
+	for i, word := range words[1:] {
+		words[i+1] = strings.ToUpper(word[:1]) + word[1:]
+	}
+	return strings.Join(words, "")
 }

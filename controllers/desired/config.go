@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/yaml"
 
@@ -32,10 +33,12 @@ type Agent struct {
 func (a *Agent) IsOutline() bool { return a.ConfigMap == nil }
 
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to
-// mount, by file name. The result has passed the checks that the daemon makes at startup, except for
-// CheckRules. An error lists the spec's problems, one per line; no part of that spec may
-// then reach a pod.
-func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) (*Agent, error) {
+// mount, by file name. script is the name of the result of BuildScript, or "" if the strategy has no
+// files to mount.
+//
+// The result has passed the checks that the daemon makes at startup, except for CheckRules. An error
+// lists the spec's problems, one per line; no part of that spec may then reach a pod.
+func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string, script string) (*Agent, error) {
 	if settings.Image == "" && td.Spec.Pod.Image == "" {
 		return nil, errors.New("spec.pod.image: expected an image, " +
 			"since the operator was started without a default one")
@@ -59,37 +62,43 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) 
 	if settings.CABundle != "" {
 		data[operatorsFile] = settings.CABundle
 	}
-	configMap := buildConfigMap(td, data)
-	var strategy *applycore.PodSpecApplyConfiguration
+	a := &Agent{ConfigMap: buildConfigMap(td, ChildName(td.Name), data, nil), podLabels: settings.PodLabels.of(td)}
 	if HasStrategyPod(td) {
-		if strategy, err = strategyPod(td, &settings); err != nil {
+		if a.Strategy, err = strategyPod(td, &settings, script); err != nil {
 			return nil, err
 		}
 	}
-	template, err := buildTemplate(td, &settings, secrets, *configMap.Name, kernelOf(data), strategy)
-	if err != nil {
+	if a.Template, err = buildTemplate(td, &settings, secrets, a, script); err != nil {
 		return nil, err
 	}
-	return &Agent{
-		ConfigMap: configMap,
-		Template:  template,
-		Strategy:  strategy,
-		podLabels: settings.PodLabels.of(td),
-	}, nil
+	return a, nil
 }
 
-// buildConfigMap returns an immutable ConfigMap that is named by a digest of its content, so the
-// configuration of a running pod never changes.
-func buildConfigMap(td *v1alpha1.TauDaemon, data map[string]string) *applycore.ConfigMapApplyConfiguration {
+// BuildScript returns the operator's copy of the ConfigMap that spec.strategy.program.configMapRef
+// names. The strategy's pod mounts this copy. So an edit of the user's ConfigMap is a new template, and
+// the running strategy can start again after that ConfigMap was edited or deleted.
+func BuildScript(td *v1alpha1.TauDaemon, own *corev1.ConfigMap) *applycore.ConfigMapApplyConfiguration {
+	return buildConfigMap(td, StrategyName(td.Name), own.Data, own.BinaryData)
+}
+
+// buildConfigMap returns an immutable ConfigMap whose name is the prefix and a digest of its content,
+// so the files of a running pod never change.
+func buildConfigMap(
+	td *v1alpha1.TauDaemon, prefix string, data map[string]string, binary map[string][]byte,
+) *applycore.ConfigMapApplyConfiguration {
 	h := sha256.New()
+	// The length prefix makes the encoding of a set of files unambiguous.
 	for _, file := range slices.Sorted(maps.Keys(data)) {
-		// The length prefix makes the encoding of a set of files unambiguous.
 		fmt.Fprintf(h, "%s %d\n%s", file, len(data[file]), data[file])
 	}
-	name := ChildName(td.Name) + "-" + hex.EncodeToString(h.Sum(nil))[:digestDigits]
+	for _, file := range slices.Sorted(maps.Keys(binary)) {
+		fmt.Fprintf(h, "%s binary %d\n%s", file, len(binary[file]), binary[file])
+	}
+	name := prefix + "-" + hex.EncodeToString(h.Sum(nil))[:digestDigits]
 	return applycore.ConfigMap(name, td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithOwnerReferences(owner(td)).
 		WithImmutable(true).
-		WithData(data)
+		WithData(data).
+		WithBinaryData(binary)
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // PodLabels are the labels that the administrator gives to every pod of an agent: the daemon's, the
-// strategy's and the prover's. An entry is KEY=VALUE, or KEY for its value in spec.pod.labels. On
-// the daemon's pod, spec.pod.labels takes precedence.
+// strategy's and the prover's. Its volume claims get them too. An entry is KEY=VALUE, or KEY for its
+// value in spec.pod.labels. On the daemon's pod, spec.pod.labels takes precedence.
 type PodLabels []string
 
 // Add appends comma-separated entries. It rejects an invalid label, and one that the operator sets.

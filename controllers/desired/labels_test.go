@@ -17,7 +17,7 @@ func TestPodLabelsReachEveryPodOfAnAgent(t *testing.T) {
 		if err := settings.PodLabels.Add(entries); err != nil {
 			t.Fatal(err)
 		}
-		agent, err := desired.Render(td, settings, plantest.Specs)
+		agent, err := desired.Render(td, settings, plantest.Specs, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -32,6 +32,12 @@ const (
 	tokenDir   = "/var/run/secrets/kubernetes.io/serviceaccount"
 )
 
+// Names of the volumes with the ledger, and with the token of the pod's ServiceAccount.
+const (
+	dataVolume  = "data"
+	tokenVolume = "token"
+)
+
 // nonRoot is the user and group of the image. As fsGroup it makes the volume writable.
 const nonRoot = int64(65532)
 
@@ -53,9 +59,11 @@ const tokenSeconds = 3600
 // buildTemplate returns the template of the pod that runs the daemon. The pod meets the restricted
 // Pod Security Standard, and its token and configuration are read-only. The daemon writes only to
 // its volume, and the Tau binary only to a small in-memory folder.
-func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap, kernel string,
-	strategy *applycore.PodSpecApplyConfiguration) (*Template, error) {
+func buildTemplate(
+	td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, a *Agent, script string,
+) (*Template, error) {
 	p := &td.Spec.Pod
+	configMap := *a.ConfigMap.Name
 	image := cmp.Or(td.Spec.Pod.Image, settings.Image)
 	spec := applycore.PodSpec().
 		WithServiceAccountName(ChildName(td.Name)).
@@ -63,10 +71,10 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 		WithEnableServiceLinks(false).
 		WithTerminationGracePeriodSeconds(stopSeconds(td)).
 		WithSecurityContext(podSecurity(settings)).
-		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernel)...)).
+		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernelOf(a.ConfigMap.Data))...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
 	mountRole(spec, td, settings)
-	if err := schedule(spec, p); err != nil {
+	if err := schedule(spec, td); err != nil {
 		return nil, err
 	}
 
@@ -75,26 +83,22 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 	maps.Copy(labels, p.Labels)
 	maps.Copy(labels, Labels(td.Name))
 	maps.Copy(annotations, p.Annotations)
-	delete(annotations, AnnotationTemplateDigest)
-	annotations[AnnotationLedger] = LedgerFolder(td)
-	if strategy != nil {
-		var whole any = strategy
-		if shared := settings.PodLabels.of(td); len(shared) > 0 {
-			whole = []any{strategy, shared}
-		}
-		digest, err := Digest(whole)
+	t := &Template{
+		ConfigMap: configMap,
+		Image:     image,
+		Ledger:    LedgerFolder(td),
+		Archive:   td.Spec.Ledger.Archive.SecretRef.Name,
+	}
+	if a.Strategy != nil {
+		digest, err := Digest([]any{a.Strategy, a.podLabels})
 		if err != nil {
 			return nil, err
 		}
-		annotations[annotationStrategy] = digest
+		t.Strategy = digest
+		t.Script = script
 	}
-	ac := applycore.PodTemplateSpec().WithLabels(labels).WithAnnotations(annotations).WithSpec(spec)
-	digest, err := Digest(ac)
-	if err != nil {
-		return nil, err
-	}
-	ac.WithAnnotations(map[string]string{AnnotationTemplateDigest: digest})
-	return &Template{Apply: ac, Digest: digest, ConfigMap: configMap, Image: image, Ledger: LedgerFolder(td)}, nil
+	t.Apply = applycore.PodTemplateSpec().WithLabels(labels).WithAnnotations(t.annotate(annotations)).WithSpec(spec)
+	return t, t.setDigest()
 }
 
 func podSecurity(settings *Settings) *applycore.PodSecurityContextApplyConfiguration {
@@ -120,7 +124,8 @@ func place(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error
 }
 
 // schedule applies the spec's scheduling settings. By default, agents are spread across nodes.
-func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
+func schedule(spec *applycore.PodSpecApplyConfiguration, td *v1alpha1.TauDaemon) error {
+	p := &td.Spec.Pod
 	if p.PriorityClassName != "" {
 		spec.WithPriorityClassName(p.PriorityClassName)
 	}
@@ -131,9 +136,16 @@ func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) er
 			WithWhenUnsatisfiable(corev1.ScheduleAnyway).
 			WithLabelSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{labelApp: appName})))
 	}
+	affinity := p.Affinity.DeepCopy()
+	if affinity != nil && affinity.PodAntiAffinity != nil {
+		// The pod must not repel its own trial pod, which may have no other node to go to.
+		for _, term := range affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+			ignoreOwnPods(term.LabelSelector, td)
+		}
+	}
 	return errors.Join(
 		place(spec, p),
-		convert(p.Affinity, &spec.Affinity),
+		convert(affinity, &spec.Affinity),
 		convert(p.TopologySpreadConstraints, &spec.TopologySpreadConstraints))
 }
 
@@ -167,8 +179,8 @@ func container(
 		WithReadinessProbe(probe("/readyz", 2, 2)).
 		WithVolumeMounts(
 			applycore.VolumeMount().WithName("config").WithMountPath(ConfigDir).WithReadOnly(true),
-			applycore.VolumeMount().WithName("data").WithMountPath(DataDir),
-			applycore.VolumeMount().WithName("token").WithMountPath(tokenDir).WithReadOnly(true))
+			applycore.VolumeMount().WithName(dataVolume).WithMountPath(DataDir),
+			applycore.VolumeMount().WithName(tokenVolume).WithMountPath(tokenDir).WithReadOnly(true))
 	// /livez responds even while the daemon is halted or verifying a long ledger, so these probes fail
 	// only if the process hangs.
 	ac.WithStartupProbe(probe("/livez", 1, 120)).WithLivenessProbe(probe("/livez", 10, 6))
@@ -243,9 +255,9 @@ func volumes(
 	all := []*applycore.VolumeApplyConfiguration{
 		applycore.Volume().WithName("config").WithConfigMap(applycore.ConfigMapVolumeSource().WithName(configMap).
 			WithDefaultMode(0o444)),
-		applycore.Volume().WithName("data").WithPersistentVolumeClaim(
+		applycore.Volume().WithName(dataVolume).WithPersistentVolumeClaim(
 			applycore.PersistentVolumeClaimVolumeSource().WithClaimName(ChildName(td.Name))),
-		applycore.Volume().WithName("token").WithProjected(token),
+		applycore.Volume().WithName(tokenVolume).WithProjected(token),
 	}
 	if t := td.Spec.Engine.Tau; t != nil {
 		all = append(all, binaryVolumes(t)...)

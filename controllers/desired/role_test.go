@@ -64,7 +64,7 @@ func TestRoleReachesOnlyTheDaemonOfAGrantedArchive(t *testing.T) {
 		s, network := granted(t, test.roles)
 		td := liveModel(t)
 		td.Spec.Ledger.Archive.SecretRef.Name = test.archive
-		agent, err := desired.Render(td, s, tauSpecs)
+		agent, err := desired.Render(td, s, tauSpecs, "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -92,7 +92,8 @@ spec: {economics: {tradeQuantity: "1"}, engine: {type: Both, tau: {image: "mine:
 		t.Errorf("expected an editor's Tau binary to be refused, found %v", err)
 	}
 	td.Spec.Pod.Env = []v1alpha1.EnvVar{{Name: "AWS_REGION", Value: "evil.test/"}}
-	if _, err := desired.Render(td, s, tauSpecs); !strings.Contains(fmt.Sprint(err), "spec.pod.env: expected none") {
+	_, err := desired.Render(td, s, tauSpecs, "")
+	if !strings.Contains(fmt.Sprint(err), "spec.pod.env: expected none") {
 		t.Errorf("expected an editor's variable to be refused, found %v", err)
 	}
 }

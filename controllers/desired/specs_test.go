@@ -65,7 +65,7 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 			if !maps.Equal(set, want) {
 				t.Errorf("expected the files %v, found %v", keys(want), keys(set))
 			}
-			agent, err := desired.Render(sample(), settings, set)
+			agent, err := desired.Render(sample(), settings, set, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -78,7 +78,7 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 			if got := variable(agent, "TAUD_KERNEL"); got != test.kernel {
 				t.Errorf("kernel: expected %s, found %s", test.kernel, got)
 			}
-			bundled, _ := desired.Render(sample(), settings, specs.Bundled())
+			bundled, _ := desired.Render(sample(), settings, specs.Bundled(), "")
 			if bundled.Template.Digest == agent.Template.Digest {
 				t.Error("expected another template than with the bundled specs, found the same")
 			}

@@ -34,6 +34,8 @@ const (
 	// annotationStrategy holds, on the daemon's pod, the digest of the strategy's pod spec. An edit of
 	// the strategy thus changes the daemon's template, and both pods are replaced together.
 	annotationStrategy = "taudaemon.io/strategy-digest"
+	// annotationScript holds, on the daemon's pod, the name of the ConfigMap with the strategy's files.
+	annotationScript = "taudaemon.io/strategy-files"
 )
 
 const (
@@ -64,10 +66,20 @@ func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
 	return td.Spec.Strategy != nil && td.Spec.Strategy.Program != nil
 }
 
+// ScriptSource returns the name of the user's ConfigMap with the strategy's files, or "".
+func ScriptSource(td *v1alpha1.TauDaemon) string {
+	if !HasStrategyPod(td) || td.Spec.Strategy.Program.ConfigMapRef == nil {
+		return ""
+	}
+	return td.Spec.Strategy.Program.ConfigMapRef.Name
+}
+
 // strategyPod returns the spec of the strategy's pod. It has no token and no Secret. Of spec.pod it
 // takes only what selects a node and pulls an image: labels, annotations and a priority could give
 // it the daemon's privileges. Only the administrator can share a label: see PodLabels.
-func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
+func strategyPod(
+	td *v1alpha1.TauDaemon, settings *Settings, script string,
+) (*applycore.PodSpecApplyConfiguration, error) {
 	c := td.Spec.Strategy.Program
 	p := &td.Spec.Pod
 	if c.Image == "" {
@@ -98,16 +110,16 @@ func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpec
 		container.WithEnv(applycore.EnvVar().WithName(v.Name).WithValue(literal(v.Value)))
 	}
 	if !slices.ContainsFunc(c.Env, func(v v1alpha1.EnvVar) bool { return v.Name == "HOST" }) {
-		container.WithEnv(applycore.EnvVar().WithName("HOST").WithValue("0.0.0.0"))
+		container.WithEnv(fieldEnv("HOST", "status.podIP")) // 0.0.0.0 would be unreachable on IPv6
 	}
 	container.WithEnv(applycore.EnvVar().WithName("PORT").WithValue(strconv.Itoa(agentspec.StrategyPort)))
 	spec := applycore.PodSpec()
-	if c.ConfigMapRef != nil {
+	if script != "" {
 		container.WithWorkingDir(strategyDir)
 		container.WithVolumeMounts(applycore.VolumeMount().WithName("program").WithMountPath(strategyDir).
 			WithReadOnly(true))
 		// The files are executable, because the strategy's command may be one of them.
-		files := applycore.ConfigMapVolumeSource().WithName(c.ConfigMapRef.Name).WithDefaultMode(0o555)
+		files := applycore.ConfigMapVolumeSource().WithName(script).WithDefaultMode(0o555)
 		spec.WithVolumes(applycore.Volume().WithName("program").WithConfigMap(files))
 	}
 	spec.

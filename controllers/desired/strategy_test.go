@@ -137,6 +137,7 @@ func TestPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
 		secret +
 			`engine: {type: Tau, tau: {claimName: mine}}`: "--allowed-tau-claims=trading/mine",
 		`pod: {image: "tau:1"}`:                                  "--allowed-images=tau:1",
+		`pod: {priorityClassName: other}`:                        "the chart's value allowedPriorityClasses ",
 		`pod: {priorityClassName: system-node-critical}`:         "--allowed-priority-classes=system-node-critical",
 		`pod: {tolerations: [{key: gpu}, {key: control-plane}]}`: "--allowed-tolerations=control-plane",
 		`pod: {tolerations: [{operator: Exists}]}`:               "matches every taint",
@@ -162,7 +163,7 @@ func TestStrategyThatNoPodCanRunIsRejected(t *testing.T) {
 	} {
 		td := liveModel(t)
 		td.Spec.Strategy = &s
-		_, err := desired.Render(td, desired.Settings{Image: "taud"}, map[string]string{})
+		_, err := desired.Render(td, desired.Settings{Image: "taud"}, map[string]string{}, "")
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("expected %q, found %v", want, err)
 		}
@@ -188,7 +189,7 @@ func TestResourcesThatAreNoQuantitiesAreNamed(t *testing.T) {
 		}
 		resources.Limits = v1alpha1.ResourceList{"memory": "1e1.5"}
 		want := "spec." + field + `.resources: limits.memory must be a quantity such as 500m or 128Mi, got "1e1.5"`
-		if _, err := desired.Render(td, settings, tauSpecs); err == nil || err.Error() != want {
+		if _, err := desired.Render(td, settings, tauSpecs, ""); err == nil || err.Error() != want {
 			t.Errorf("expected the error %q, found %v", want, err)
 		}
 	}

@@ -256,7 +256,7 @@ func TestOmittedSettingsAreDerived(t *testing.T) {
 }
 
 func TestPlatformMayChooseTheUser(t *testing.T) {
-	agent, err := desired.Render(sample(), desired.Settings{Image: "a", PlatformUser: true}, tauSpecs)
+	agent, err := desired.Render(sample(), desired.Settings{Image: "a", PlatformUser: true}, tauSpecs, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -269,7 +269,7 @@ func TestPlatformMayChooseTheUser(t *testing.T) {
 func TestOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
 	operators := desired.Settings{Image: "a", CABundle: "-----BEGIN",
 		Proxy: []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}}
-	agent, err := desired.Render(fromSample(t, onKraken), operators, tauSpecs)
+	agent, err := desired.Render(fromSample(t, onKraken), operators, tauSpecs, "")
 	if err != nil {
 		t.Fatal(err)
 	}

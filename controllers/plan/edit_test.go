@@ -12,7 +12,7 @@ func TestAnotherArchiveIsAnEditThatRollsThePodAndSellsNothing(t *testing.T) {
 	s := plantest.New(t)
 	before := s.TD.DeepCopy()
 	s.TD.Spec.Ledger.Archive.SecretRef.Name = "archive"
-	if plan.InputsOf(s.TD, 0) == plan.InputsOf(before, 0) {
+	if plan.InputsOf(s.TD, &plan.UserFiles{}) == plan.InputsOf(before, &plan.UserFiles{}) {
 		t.Error("expected other inputs, found the same: the edit would wait like a new version")
 	}
 	if p := plan.Decide(s.Observed()); p.Template.Digest == s.Observed().PodDigest() {

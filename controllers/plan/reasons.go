@@ -34,6 +34,8 @@ const (
 	ReasonWitnessed = "Witnessed"
 	// ReasonLeaseNotHeld: the daemon that reports does not hold the Lease.
 	ReasonLeaseNotHeld = "LeaseNotHeld"
+	// ReasonWaitingForLease: the daemon has started, and waits until no earlier daemon can act.
+	ReasonWaitingForLease = "WaitingForLease"
 	// ReasonNoQuorum: the daemon has not had a quorum of fresh sources yet.
 	ReasonNoQuorum = "NoQuorum"
 	// ReasonApplyFailed: the last apply failed and will be retried.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 func TestReportThatTheSchemaOfStatusWouldRefuseIsUndecodable(t *testing.T) {
@@ -66,18 +65,4 @@ func leaseReportAt(encoded string, at time.Time) leaseReport {
 		return leaseReport{encoded: encoded}
 	}
 	return leaseReport{encoded: encoded, report: &v1alpha1.Report{UnixMilli: at.UnixMilli()}}
-}
-
-func TestWaitOfALiveDaemonForItsLeaseShows(t *testing.T) {
-	td := &v1alpha1.TauDaemon{}
-	for released, expected := range map[bool]string{
-		true: "no report on the Lease yet",
-		false: "no report on the Lease yet: the daemon first waits just over 120 s, " +
-			"in case a previous leader is still active",
-	} {
-		lease := desired.BuildLease(td, 2*time.Minute, released)
-		if found := judgeReport(td, lease, nil, leaseReport{}, time.Time{}, time.Time{}).Detail; found != expected {
-			t.Errorf("released %t: expected %q, found %q", released, expected, found)
-		}
-	}
 }

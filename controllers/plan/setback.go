@@ -1,16 +1,24 @@
 package plan
 
+import "cmp"
+
 // Setback records the failures in applying a plan that affect which pod may run.
 type Setback struct {
 	// Template: no pod of the plan's template could start.
 	Template bool
 	// Children: a step before the StatefulSet failed.
 	Children bool
+	// Trial is why a trial pod could not be created, or "".
+	Trial string
 }
 
 // Or returns the setbacks of both.
 func (s Setback) Or(t Setback) Setback {
-	return Setback{Template: s.Template || t.Template, Children: s.Children || t.Children}
+	return Setback{
+		Template: s.Template || t.Template,
+		Children: s.Children || t.Children,
+		Trial:    cmp.Or(s.Trial, t.Trial),
+	}
 }
 
 // After returns p without the actions that the setback rules out. It does not modify p.
@@ -19,6 +27,10 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 		return p
 	}
 	left := *p
+	if s.Trial != "" {
+		left.Trial.fail(o, s.Trial)
+		left.Held = o.trialProblem(&left.Trial.TrialState)
+	}
 	if s.Template {
 		left.Template = o.Approved()
 		left.DeletePod = ""

@@ -46,19 +46,22 @@ func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	// may not be archived, and an outdated pod may use another archive.
 	head := o.HeadState.Accepted()
 	advanced := head != nil && (o.HeadState.Before == nil || head.Head != o.HeadState.Before.Head)
-	if advanced && o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest {
-		next.WitnessedIn = o.TauDaemon.Spec.Ledger.Archive.SecretRef.Name
+	if advanced && o.Applied != nil && o.PodDigest() == o.Applied.Digest {
+		next.WitnessedIn = o.Applied.Archive
 	}
 	return next
 }
 
 // Restorable reports whether an empty volume will restore itself: a head was witnessed in the archive
-// that the spec names, and none is rejected.
+// that the next pod would use, and none is rejected. That pod has the approved template, so a mistyped
+// archive in an edit that failed its trial prevents no failover.
 func (o *Observed) Restorable() bool {
-	archive := o.TauDaemon.Spec.Ledger.Archive
+	archive := o.TauDaemon.Spec.Ledger.Archive.SecretRef.Name
+	if o.Applied != nil {
+		archive = o.Applied.Archive
+	}
 	seen := o.TauDaemon.Status.Archive
-	return archive.Enabled() && seen != nil && seen.WitnessedIn == archive.SecretRef.Name &&
-		o.HeadState.Rejected == nil
+	return archive != "" && seen != nil && seen.WitnessedIn == archive && o.HeadState.Rejected == nil
 }
 
 // LostVolume returns status.lostVolume. It stays until the next claim has the anchors.

@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
 
-func TestOnlyANewHeadOfTheWantedPodShowsThatAnArchiveWorks(t *testing.T) {
+func TestOnlyANewHeadOfTheApprovedPodShowsThatAnArchiveWorks(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		running string // the Secret of the pod's archive

@@ -31,13 +31,17 @@ func failoverStuck(v view) (string, string, bool) {
 	reason, message, is := failingOver(v)
 	r := v.o.ReportOf(v.o.Others[v.p.Failover.Spare].Pod)
 	refuses := r != nil && r.Phase == v1alpha1.PhaseHalted && !r.Retrying
-	stuck := refuses || v.done.SpareRejected != "" || v.o.Silence() >= plan.LongestStart
+	patience := plan.LongestStart
+	if plan.PodTrouble(v.o.Others[v.p.Failover.Spare].Pod) != "" && v.o.Memory.Daemon.Stalled {
+		patience = 0 // neither the agent's pod nor its spare can start
+	}
+	stuck := refuses || v.done.SpareRejected != "" || v.o.Silence() >= patience
 	return reason, message, is && !v.p.Failover.Won && stuck
 }
 
 func silentDaemon(o *plan.Observed) string {
 	text := "the daemon on node " + o.Node() + " is silent"
-	if trouble := podTrouble(o.Pod); trouble != "" {
+	if trouble := plan.PodTrouble(o.Pod); trouble != "" {
 		text += ", and " + trouble
 	}
 	return text
@@ -54,8 +58,8 @@ func spareProgress(v view) string {
 		return "can't be created (" + v.done.Err.Error() + ")"
 	case spare.Set == nil:
 		return "is about to be created"
-	case podTrouble(spare.Pod) != "":
-		return "does not run yet: " + podTrouble(spare.Pod)
+	case plan.PodTrouble(spare.Pod) != "":
+		return "does not run yet: " + plan.PodTrouble(spare.Pod)
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
 		return "is halted" + haltCause(r)
 	}

@@ -45,9 +45,9 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			Result{}},
 		"Stalled PodFailed: in pod eth-usd-taud-0, container taud exited with code 2": {after(2*time.Minute, exited),
 			Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending": {after(9*time.Minute, pending),
+		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending": {after(119*time.Second, pending),
 			Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0 is Pending": {after(10*time.Minute, pending),
+		"Stalled PodFailed: pod eth-usd-taud-0 is Pending": {after(2*time.Minute, pending),
 			Result{}},
 		"Pending WaitingForPod: in pod eth-usd-taud-0, container": {func(s *scene) { // an old pod's first crash
 			oomKilled(s)
@@ -55,8 +55,25 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		}, Result{}},
 		"Stalled PodRejected: no pod runs, and the API server rejects the next one (quota)": {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
-		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics,
-			Result{PodRejected: "forbidden: exceeded quota: cpu"}},
+		"Pending OnTrial: the new configuration is being tried": {func(s *scene) {
+			s.ChangeEconomics()
+			s.Untried = true
+		}, Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0": {after(time.Hour, func(s *scene) { // an edit may correct a stall
+			pending(s)
+			s.ChangeEconomics()
+			s.Untried = true
+		}), Result{}},
+		"Stalled NoQuorum: the daemon has had no quorum of fresh prices since it started, so it can't buy or watch a " +
+			"stop. It gets no price from a (no such host). Check spec.oracle": {after(2*time.Minute, func(s *scene) {
+			s.Report.OracleFresh = false
+			s.Report.Sources.Excluded = "a (no such host)"
+			s.Reporting = true
+		}), Result{}},
+		"Pending WaitingForLease: the daemon waits for its Lease until about ": {func(s *scene) {
+			s.Report = nil
+			s.Holder = ""
+		}, Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending (the cluster has no default storage class": {
 			func(s *scene) {
 				pending(s)

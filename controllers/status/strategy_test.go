@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,7 +35,11 @@ func TestReadyCoversTheStrategysPod(t *testing.T) {
 	creating := strategyWaits("ContainerCreating")
 	exit := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}
 	crashed := func(s *scene) { s.Strategy.Pod.Status.ContainerStatuses[0].LastTerminationState = exit }
-	old := func(s *scene) { s.Strategy.Pod.CreationTimestamp.Time = s.Now.Add(-10 * time.Minute) }
+	old := func(s *scene) {
+		s.Strategy.StatefulSet = &appsv1.StatefulSet{}
+		s.Reporting = true
+		s.Now = s.Now.Add(plan.LongestFailure)
+	}
 	lacks := func(kind corev1.PodConditionType) func(*scene) {
 		return func(s *scene) {
 			status := &s.Strategy.Pod.Status

@@ -97,7 +97,7 @@ func killGroup(cmd *exec.Cmd) error { return syscall.Kill(-cmd.Process.Pid, sysc
 func (w *worker) environment() (env []string, err error) {
 	fields := map[string]string{
 		"metadata.uid": string(w.pod.UID), "metadata.name": w.pod.Name, "metadata.namespace": w.pod.Namespace,
-		"spec.nodeName": Name,
+		"spec.nodeName": Name, "status.podIP": loopback,
 	}
 	for _, v := range w.container().Env {
 		value := v.Value
@@ -106,7 +106,7 @@ func (w *worker) environment() (env []string, err error) {
 			value = fields[v.ValueFrom.FieldRef.FieldPath]
 		case v.ValueFrom != nil:
 			err = fmt.Errorf("variable %s: the simulated node takes a value only from a field of the pod", v.Name)
-		case v.Name == "HOST": // where a strategy listens
+		case v.Name == "HOST": // a strategy must not listen on the machine's other addresses
 			value = loopback
 		case v.Name == "PORT":
 			_, value, err = net.SplitHostPort(w.localAddress(":" + value))

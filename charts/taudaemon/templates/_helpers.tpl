@@ -54,6 +54,10 @@ image: {{ include "taudaemon.image" (list "image" .Values.image) }}
 imagePullPolicy: {{ . }}
 {{- end }}
 command: [/manager]
+{{ include "taudaemon.confinement" . }}
+{{- end }}
+
+{{- define "taudaemon.confinement" -}}
 resources: {{ toJson .Values.resources }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -378,23 +378,3 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 func setOf(name string) *appsv1.StatefulSet {
 	return &appsv1.StatefulSet{ObjectMeta: named(desired.ChildName(name))}
 }
-
-func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
-	quota := interceptor.Funcs{
-		Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
-			return apierrors.NewBadRequest("exceeded quota")
-		},
-	}
-	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, "NotNoticed": quota} {
-		td := live("eth", 0)
-		pod := &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
-		td.Status.Conditions = []metav1.Condition{
-			{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"},
-		}
-		p := clusterOf(t, funcs, td, pod, setOf("eth"))
-		expect(t, p, "restart eth --wait=0", false, "no pod may follow (exceeded quota")
-		if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
-			t.Errorf("%s: expected the pod to stay, found %v", reason, err)
-		}
-	}
-}

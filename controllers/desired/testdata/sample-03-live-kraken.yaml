@@ -1,8 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: e4332298c4ddc0dea485bdabbdbcff88c4dbfe297854a674e48411685cd39605
+    taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
+    taudaemon.io/template-digest: 2899c349a13f1a89c66a74de29f352892bc72625606a240353acb81d86903b81
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,8 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/strategy-digest: e89539c11a22ebb77a6263e0c6c1ed4c48f1a59cc8379cdfbbed3a90c685e419
-    taudaemon.io/template-digest: 1e623b9e000e7ae4382c9799d3b41fcb12be46110b5ddfa08b6033f21e2fc1b8
+    taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
+    taudaemon.io/template-digest: 3c2786abce895c9fa3185bad50ae1d5ae9662f5e1bfa1285e91fa1f929c7e047
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,8 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 89d7da855473f1310500c2e1d87f830ff2710d27de9de6be4251600134358cad
+    taudaemon.io/strategy-digest: 6e50ee87fba1eb7a7fc4e41f3b436d0b494873bac2e9a9ee81b061ae5668f181
+    taudaemon.io/template-digest: 4d3cffac0550edbaaaf82643fcbf7c460a2b80da32ffa0b208df99f06c8e8d47
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -35,7 +35,10 @@
         containers:
         - env:
           - name: HOST
-            value: 0.0.0.0
+            valueFrom:
+              fieldRef:
+                apiVersion: v1
+                fieldPath: status.podIP
           - name: PORT
             value: "8082"
           image: model:1

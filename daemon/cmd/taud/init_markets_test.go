@@ -189,7 +189,7 @@ func TestFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 6",
 		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 6",
 		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 6")
-	if n := strings.Count(agents, "name: byvolume-"); n != 3 {
+	if n := strings.Count(agents, "configMapRef:\n        name: byvolume\n"); n != 3 {
 		t.Errorf("expected the generated ConfigMap in 3 agents, found it in %d:\n%s", n, agents)
 	}
 }

@@ -161,7 +161,6 @@ func TestFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "agent.yaml")
 	command(t, "init", dir)
-	unedited, _ := kustomized(t, dir)
 	edit := func(name string, pairs ...string) {
 		put(t, dir, name, strings.NewReplacer(pairs...).Replace(readText(t, filepath.Join(dir, name))))
 	}
@@ -172,8 +171,8 @@ func TestFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 	put(t, dir, "words.py", `LONG = "long"`)
 	td, files := kustomized(t, dir)
 	name := td.Spec.Strategy.Program.ConfigMapRef.Name
-	if name != files.Name || name == unedited.Spec.Strategy.Program.ConfigMapRef.Name {
-		t.Fatalf("expected a reference to the ConfigMap %s, which an edit renames, found %s", files.Name, name)
+	if name != files.Name {
+		t.Fatalf("expected a reference to the ConfigMap %s, found %s", files.Name, name)
 	}
 
 	recorded, err := series.Get(series.Sp500Daily)
@@ -237,7 +236,7 @@ func kustomized(t *testing.T, dir string) (*v1alpha1.TauDaemon, *corev1.ConfigMa
 // serveAsInAPod starts the container of the strategy's pod on this machine, and returns its URL.
 func serveAsInAPod(t *testing.T, td *v1alpha1.TauDaemon, files *corev1.ConfigMap) string {
 	t.Helper()
-	rendered, err := desired.Render(td, desired.Settings{Image: "taud"}, specs.Bundled())
+	rendered, err := desired.Render(td, desired.Settings{Image: "taud"}, specs.Bundled(), files.Name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +255,9 @@ func serveAsInAPod(t *testing.T, td *v1alpha1.TauDaemon, files *corev1.ConfigMap
 		put(t, c.Dir, name, text)
 	}
 	for _, v := range container.Env {
-		c.Env = append(c.Env, *v.Name+"="+*v.Value)
+		if v.Value != nil { // HOST is set below
+			c.Env = append(c.Env, *v.Name+"="+*v.Value)
+		}
 	}
 	address := port.Free(t)
 	host, number, _ := net.SplitHostPort(address)

@@ -121,7 +121,7 @@ func TestPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 				"--data-dir", desired.DataDir)
 			first, _, _ := strings.Cut(text, "\n---\n")
 			rendered, err := desired.Render(configtest.Resource(first), desired.Settings{Image: "taud"},
-				specs.Bundled())
+				specs.Bundled(), "")
 			if err != nil {
 				t.Fatal(err)
 			}

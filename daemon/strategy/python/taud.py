@@ -327,7 +327,8 @@ def _pipe(strategy):
 
 def _serve(strategy, host, port):
     """Responds to one request per POST. An exception fails only its request."""
-    import threading  # imported here, because a backtest would pay for them at each start
+    import socket  # imported here, because a backtest would pay for them at each start
+    import threading
     from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
     lock = threading.Lock()
@@ -368,8 +369,11 @@ def _serve(strategy, host, port):
         def log_message(self, *_):
             pass
 
+    class Server(ThreadingHTTPServer):
+        address_family = socket.AF_INET6 if ":" in host else socket.AF_INET
+
     sys.stdout = sys.stderr  # which is not buffered, so that a print reaches the log at once
     # As the first process of a container, Python ignores SIGTERM unless it has a handler.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     # taud keeps its connection open. Threads let other clients connect too, such as curl.
-    ThreadingHTTPServer((host, port), Handler).serve_forever()
+    Server((host, port), Handler).serve_forever()

@@ -19,7 +19,8 @@ import (
 )
 
 // These tests let routine events happen to Live agents that hold a position, and expect no order. A
-// new version is in upgrade_test.go, and an API server that is away in the chaos rounds.
+// new version is in upgrade_test.go, a bad edit in edits_test.go, and an API server that is away in the
+// chaos rounds.
 
 // holder is a Live agent with a position. If its name ends in "sole", it has no exchange stop.
 type holder struct {
@@ -146,18 +147,11 @@ func TestDrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
 func TestRoutineEventsSendNoOrder(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "routine")
-	all := d.hold("token-stop", "token-sole", "edit-stop", "edit-sole", "gone-stop", "gone-sole")
+	all := d.hold("token-stop", "token-sole", "gone-stop", "gone-sole")
 	losesToken := all[0:2]
-	edited := all[2:4]
-	deleted := all[4:6]
+	deleted := all[2:4]
 	do := func(args ...string) { kubectl(t, append([]string{"-n", d.namespace}, args...)...) }
-	setImage := func(image string) {
-		for _, h := range edited {
-			do("patch", "taudaemon", h.name, "--type=merge", "-p", `{"spec":{"pod":{"image":`+image+`}}}`)
-		}
-	}
 
-	setImage(`"localhost/taud:missing"`)
 	do("delete", "serviceaccount", "token-stop-taud", "token-sole-taud")
 	do("delete", "taudaemon", "gone-stop", "gone-sole")
 	apply(t, d.manifest("gone-stop",
@@ -185,15 +179,6 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 		return td.Status.State == v1alpha1.StateHalted &&
 			strings.Contains(condition(td, v1alpha1.ConditionReady).Message, "open stop order")
 	})
-	for _, h := range edited {
-		d.await(h.name, "Stalled with PodFailed", func(td v1alpha1.TauDaemon) bool {
-			return condition(td, v1alpha1.ConditionStalled).Reason == v1alpha1.ReasonPodFailed
-		})
-	}
-	setImage("null")
-	for _, h := range edited {
-		d.awaitSuccessor(h)
-	}
 
 	for _, h := range deleted {
 		var claim corev1.PersistentVolumeClaim

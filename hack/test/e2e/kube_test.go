@@ -69,7 +69,7 @@ func patch(t *testing.T, name, merge string) {
 
 // cluster reads the objects that a test waits for. A start of kubectl takes a fifth of a second of
 // a processor. So tests that wait with kubectl starve the cluster that they wait for.
-var cluster client.Reader
+var cluster client.WithWatch
 
 func TestMain(m *testing.M) {
 	if err := connect(); err != nil {
@@ -87,7 +87,7 @@ func connect() error {
 	if err := v1alpha1.AddToScheme(scheme.Scheme); err != nil {
 		return err
 	}
-	cluster, err = client.New(address, client.Options{})
+	cluster, err = client.NewWithWatch(address, client.Options{})
 	return err
 }
 

@@ -4,17 +4,23 @@ package e2e
 
 import (
 	"fmt"
+	"maps"
 	"os/exec"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // helm runs helm, which hack/test/e2e/run has put into PATH.
@@ -77,6 +83,111 @@ func TestUpgrades(t *testing.T) {
 	}, nil)
 	t.Run("a fleet", aFleetIsUpgradedWithoutASale)
 	t.Run("new rules and back", aHolderGoesThroughNewRulesAndBack)
+	t.Run("a mistyped tag", aMistypedTagReplacesNoneOfFiftyAgents)
+}
+
+// aMistypedTagReplacesNoneOfFiftyAgents runs before the parallel subtests, because it needs the machine.
+func aMistypedTagReplacesNoneOfFiftyAgents(t *testing.T) {
+	tier.Full(t)
+	const (
+		ns     = "fifty"
+		agents = 50
+	)
+	upgrade := []string{"upgrade", ns, "charts/taudaemon", "--namespace", ns, "--wait", "--reset-then-reuse-values"}
+	helm(t, append(upgrade, "--install", "--create-namespace", "--set",
+		"watchNamespaces={"+ns+"},crds.install=false")...)
+	t.Cleanup(func() {
+		helm(t, "uninstall", ns, "--namespace", ns, "--wait")
+		kubectl(t, "delete", "namespace", ns, "--timeout=5m")
+	})
+	var manifests []string
+	for i := range agents {
+		manifests = append(manifests, fmt.Sprintf(`{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon,
+			metadata: {name: a%d, namespace: %s}, spec: {economics: {tradeQuantity: 1}, tick: {interval: 1m},
+			pod: {resources: {requests: {cpu: 1m}, limits: {memory: 100Mi}}}}}`, i, ns))
+	}
+	apply(t, "---\n"+strings.ReplaceAll(strings.Join(manifests, "\n---\n"), "\t", " "))
+	var before fleet
+	until(t, 8*time.Minute, "fifty agents", func() bool {
+		before = look(t, ns)
+		return !slices.ContainsFunc(slices.Collect(maps.Values(before.agents)),
+			func(td v1alpha1.TauDaemon) bool { return !isReady(td) })
+	}, nil)
+
+	helm(t, append(upgrade, "--set", "agentImage.tag=dve", "--no-hooks")...)
+	trials := watchTrials(t, ns)
+	took := until(t, 10*time.Minute, "a second trial of each agent", func() bool { return trials.retried() == agents },
+		func() string { return kubectl(t, "-n", ns, "get", "taudaemons,pods") })
+	most, longest := trials.extremes()
+	t.Logf("after %v: at most %d agents on trial, and at most %v between two trials", took, most, longest)
+	if most > 3 || longest > 5*time.Minute {
+		t.Error("expected at most 3 agents on trial, and at most 5 minutes between two trials")
+	}
+	now := look(t, ns)
+	for name, td := range now.agents {
+		if c := condition(td, v1alpha1.ConditionStalled); now.uid(name) != before.uid(name) ||
+			c.Reason != v1alpha1.ReasonTrialFailed || !strings.Contains(c.Message, "taud:dve") {
+			t.Errorf("%s: expected its old pod, and a stall that names the image; found %+v", name, c)
+		}
+	}
+}
+
+// trialLog has what a watch has seen of the trial pods in a namespace.
+type trialLog struct {
+	mu      sync.Mutex
+	created map[string][]time.Time
+	most    int
+}
+
+func watchTrials(t *testing.T, namespace string) *trialLog {
+	t.Helper()
+	pods, err := cluster.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace))
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := &trialLog{created: map[string][]time.Time{}}
+	go func() {
+		present := 0
+		for e := range pods.ResultChan() {
+			pod, is := e.Object.(*corev1.Pod)
+			if !is || !strings.HasSuffix(pod.Name, "-trial") {
+				continue
+			}
+			l.mu.Lock()
+			switch e.Type {
+			case watch.Added:
+				present++
+				l.created[pod.Name] = append(l.created[pod.Name], pod.CreationTimestamp.Time)
+			case watch.Deleted:
+				present--
+			}
+			l.most = max(l.most, present)
+			l.mu.Unlock()
+		}
+	}()
+	return l
+}
+
+// retried returns how many agents have had a second trial.
+func (l *trialLog) retried() (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, times := range l.created {
+		n += min(len(times)-1, 1)
+	}
+	return n
+}
+
+// extremes returns the most trial pods at a time, and the longest time between two trials of an agent.
+func (l *trialLog) extremes() (most int, longest time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, times := range l.created {
+		for i := 1; i < len(times); i++ {
+			longest = max(longest, times[i].Sub(times[i-1]))
+		}
+	}
+	return l.most, longest
 }
 
 // aFleetIsUpgradedWithoutASale has three agents that hold a position on paper, and three that never
@@ -139,6 +250,13 @@ func aFleetIsUpgradedWithoutASale(t *testing.T) {
 		return all(holders, holds) && all(idle, func(_ string, td v1alpha1.TauDaemon) bool { return isRunning(td) })
 	})
 	before := now
+
+	mistyped := exec.Command("helm", "upgrade", "upgrade", "charts/taudaemon", "--namespace", ns, "--wait",
+		"--timeout", "5s", "--reset-then-reuse-values", "--set", "agentImage.tag=dve")
+	mistyped.Dir = root
+	if out, err := mistyped.CombinedOutput(); err == nil || !strings.Contains(string(out), "check-agent-image") {
+		t.Errorf("a mistyped agentImage: expected the upgrade to fail at its check, found %v: %s", err, out)
+	}
 
 	// A new operator has looked at an agent once it has stored a report.
 	upgrade("image.tag=next,replicas=2,logLevel=debug", "--reset-then-reuse-values")

@@ -109,7 +109,9 @@ func restoresItself(a *agent, ctx context.Context) error {
 	var s *v1alpha1.TauDaemonStatus
 	err := wait(ctx, 5*time.Minute, "a daemon of "+a.name+" on a restored ledger", func() bool {
 		s = a.status(ctx)
-		ticks := s.State == v1alpha1.StateRunning && s.Daemon.Epoch > a.before.Daemon.Epoch &&
+		stall := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled)
+		runs := s.State == v1alpha1.StateRunning || stall != nil && stall.Reason == v1alpha1.ReasonTrialFailed
+		ticks := runs && s.Daemon.Epoch > a.before.Daemon.Epoch &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionHealthy)
 		guards := s.Position != nil && s.Position.Quantity == positionLimit.String() &&
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProtected)

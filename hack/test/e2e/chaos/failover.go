@@ -217,6 +217,22 @@ func editSpec(a *agent, ctx context.Context) error {
 	return a.patch(ctx, a.resource(), `{"spec":{"quarantine":{"clearTicks":7}}}`)
 }
 
+// mistypeArchive makes an edit that fails its trial.
+func mistypeArchive(a *agent, ctx context.Context) error {
+	if err := a.patch(ctx, a.resource(), `{"spec":{"ledger":{"archive":{"secretRef":{"name":"typo"}}}}}`); err != nil {
+		return err
+	}
+	return wait(ctx, failoverBound, "a failed trial of "+a.name, func() bool {
+		c := meta.FindStatusCondition(a.status(ctx).Conditions, v1alpha1.ConditionStalled)
+		return c != nil && c.Reason == v1alpha1.ReasonTrialFailed
+	})
+}
+
+func revertArchive(a *agent, ctx context.Context) error {
+	const patch = `{"spec":{"ledger":{"archive":{"secretRef":{"name":%q}}}}}`
+	return a.patch(ctx, a.resource(), fmt.Sprintf(patch, a.before.Archive.WitnessedIn))
+}
+
 func recreate(a *agent, ctx context.Context) error {
 	return all((*agent).archived, remove(metav1.DeletePropagationBackground), sleep(10*time.Second), makeAgain)(a, ctx)
 }

@@ -202,6 +202,8 @@ var groups = []group{
 		rounds: []round{
 			{name: "nothing else happens", patient: true, do: nothing},
 			movable(round{name: "a spare takes over", few: true, ends: keeps, do: failsOver, last: leavesClaims(2)}),
+			movable(round{name: "a spare takes over after a failed trial", ends: keeps,
+				first: mistypeArchive, do: failsOver, last: all(revertArchive, leavesClaims(2))}),
 			movable(round{name: "a spare obeys a flatten", do: all(flatten, awaitSale), last: leavesClaims(2)}),
 			movable(round{name: "a spare sells for a sole guard", noStop: true, do: all(crash, awaitSale)}),
 			movable(round{name: "a spare waits for the store, and books a sale", ends: books,

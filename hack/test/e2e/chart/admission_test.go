@@ -52,7 +52,8 @@ func newDesk(t *testing.T) *desk {
 	}}
 	d.agent.Spec.Economics.TradeQuantity = "1"
 	d.policy = &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{
-		Namespace: namespace, Name: v1alpha1.RiskPolicyName, Annotations: map[string]string{switchKey: "flaten"},
+		Namespace: namespace, Name: v1alpha1.RiskPolicyName, Labels: map[string]string{"taudaemon.io/old": "a"},
+		Annotations: map[string]string{switchKey: "flaten", "taudaemon.io/old": "a"},
 	}}
 	d.policy.Spec.Budget = "1000"
 	// An earlier test's policies may still be in force.
@@ -137,6 +138,7 @@ func TestAdmission(t *testing.T) {
 		run  func(*desk)
 	}{
 		{"a malformed command is refused", malformedCommands},
+		{"a mistyped key is refused", mistypedKeys},
 		{"what is admitted parses", admittedCommandsParse},
 		{"an old value blocks nothing", oldValues},
 		{"roles", roles},
@@ -193,6 +195,22 @@ func malformedCommands(d *desk) {
 	}
 }
 
+func mistypedKeys(d *desk) {
+	for _, o := range []client.Object{d.agent, d.policy} {
+		for patch, want := range map[string]string{
+			annotation("taudaemon.io/killswitch", "Flatten"):               "any other does nothing",
+			annotation("taudaemon.io/verbs", "7 flatten"):                  "any other does nothing",
+			annotation("TauDaemon.io/kill-switch", "Flatten"):              "any other does nothing",
+			`{"metadata":{"labels":{"taudaemon.io/kill-switch":"Pause"}}}`: "use kubectl annotate",
+		} {
+			if err := d.try(d.admin, o, patch); !says(err, want) {
+				d.Errorf("%s: expected a refusal with %q, found %v", patch, want, err)
+			}
+		}
+		d.check(d.try(d.admin, o, annotation("team.taudaemon.io/owner", "ada")))
+	}
+}
+
 // admittedCommandsParse compares the policy with the Go parsers. What the policy admits, they read as
 // written. What they read and write back alike, the policy admits, but for the stated exceptions.
 func admittedCommandsParse(d *desk) {
@@ -239,6 +257,7 @@ func oldValues(d *desk) {
 		}
 	}
 	d.check(d.try(d.admin, d.policy, `{"spec":{"budget":"5"}}`))
+	d.check(d.try(d.admin, d.policy, annotation(switchKey, "Flatten")))
 }
 
 func roles(d *desk) {
@@ -328,7 +347,7 @@ func TestTwoReleasesShareTheAdmissionPoliciesLong(t *testing.T) {
 	tier.Long(t)
 	kubectl(t, "delete", "--ignore-not-found", "-k", "config/admission")
 	release := func(namespace string, args ...string) {
-		must(t, append(args, "--kubeconfig", envtest.KubeConfig(t), "--namespace", namespace)...)
+		must(t, append(args, "--kubeconfig", envtest.KubeConfig(t), "--namespace", namespace, "--no-hooks")...)
 	}
 	expect := func(when string, count int) {
 		t.Helper()
@@ -344,10 +363,10 @@ func TestTwoReleasesShareTheAdmissionPoliciesLong(t *testing.T) {
 	// The CRDs are those of the test's API server.
 	release(owner, "install", "taudaemon", chart, "--take-ownership", "--set", "watchNamespaces={"+owner+"}")
 	release(team, "upgrade", "taudaemon", chart, "--reuse-values")
-	release(team, "uninstall", "taudaemon", "--no-hooks")
+	release(team, "uninstall", "taudaemon")
 	expect("a full install", 5)
 	// It would conflict with Helm if the file left out a default.
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
-	release(owner, "uninstall", "taudaemon", "--no-hooks")
+	release(owner, "uninstall", "taudaemon")
 	expect("after the uninstall", 0)
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -369,14 +370,15 @@ func TestChartIsADependencyWithACondition(t *testing.T) {
 
 func TestReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	access := []string{"--kubeconfig", envtest.KubeConfig(t), "--namespace", "taudaemon-system"}
-	must(t, append(access, "install", "taudaemon", chart, "--create-namespace", "--set", "crds.install=false")...)
+	// The Jobs of the hooks would need a cluster with nodes.
+	release := func(args ...string) { must(t, slices.Concat(args, access, []string{"--no-hooks"})...) }
+	release("install", "taudaemon", chart, "--create-namespace", "--set", "crds.install=false")
 	// The version is in labels, so the API server rejects the upgrade if one of them is in a selector.
 	dir := t.TempDir()
 	must(t, "package", chart, "--version", "9.0.0", "--app-version", "9.0.0", "--destination", dir)
-	must(t, append(access, "upgrade", "taudaemon", dir+"/taudaemon-9.0.0.tgz", "--reset-then-reuse-values",
-		"--set", "image.tag=next")...)
-	// The hook's Job would need a cluster with nodes.
-	must(t, append(access, "uninstall", "taudaemon", "--no-hooks")...)
+	release("upgrade", "taudaemon", dir+"/taudaemon-9.0.0.tgz", "--reset-then-reuse-values",
+		"--set", "image.tag=next")
+	release("uninstall", "taudaemon")
 }
 
 // TestTeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
@@ -394,7 +396,7 @@ func TestTeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	}
 	install := func(values string) error {
 		_, said, err := helm(t, "install", "taudaemon", chart, "--kubeconfig", access, "--namespace", team,
-			"--kube-as-user", "alice", "--kube-as-group", "system:authenticated", "--set", values)
+			"--kube-as-user", "alice", "--kube-as-group", "system:authenticated", "--set", values, "--no-hooks")
 		if err != nil {
 			return errors.New(said)
 		}

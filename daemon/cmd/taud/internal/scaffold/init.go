@@ -27,22 +27,15 @@ import (
 //go:embed init.yaml
 var firstManifest []byte
 
-const kustomizationFormat = `# kubectl apply -k . deploys the agent. An edit of these files renames the ConfigMap, which
-# restarts the strategy. List every file that the strategy reads.
+const kustomizationFormat = `# kubectl apply -k . deploys the agent, and again after each edit of these files.
+# List every file that the strategy reads.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [agent.yaml]
 configMapGenerator:
 - name: %q
   files: [%s, taud.py]
-configurations: [kustomizeconfig.yaml]
-`
-
-const kustomizeConfig = `# Lets kustomize write the generated name of the ConfigMap into the TauDaemon.
-nameReference:
-- kind: ConfigMap
-  fieldSpecs:
-  - {kind: TauDaemon, path: spec/strategy/program/configMapRef/name}
+  options: {disableNameSuffixHash: true}
 `
 
 const gitignore = `# Keys of the exchange and the strategy, and the ledgers with their signing keys.
@@ -177,7 +170,7 @@ type newFile struct {
 func writeAgent(dir string, agent []byte, kustomization string, program ...newFile) error {
 	return writeFolder(dir, agent, append([]newFile{
 		{"taud.py", python.Module},
-		{"kustomization.yaml", []byte(kustomization)}, {"kustomizeconfig.yaml", []byte(kustomizeConfig)},
+		{"kustomization.yaml", []byte(kustomization)},
 	}, program...)...)
 }
 

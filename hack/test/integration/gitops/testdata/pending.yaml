@@ -36,10 +36,10 @@ status:
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the next pod has generation 3
+    message: no pod of generation 3 has reported yet
     observedGeneration: 3
-    reason: UpToDate
-    status: "True"
+    reason: WaitingForPod
+    status: Unknown
     type: UpToDate
   observedGeneration: 3
   state: Pending

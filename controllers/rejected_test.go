@@ -124,69 +124,14 @@ func TestPodIsKeptIfAdmissionRejectsItsSuccessorLong(t *testing.T) {
 			generation := w.set().Generation
 			reject(w)
 			w.expectReplaced("the next pod is rejected", false)
-			w.expectStalled(v1alpha1.ReasonPodRejected, words)
-			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPodRejected)
-			if commands, _ := w.commands(); commands.ReduceOnly || w.set().Generation != generation {
-				t.Errorf("expected the daemon and its template as they were, found %+v and generation %d",
-					commands, w.set().Generation)
+			w.expectStalled(v1alpha1.ReasonTrialFailed, words)
+			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonTrialFailed)
+			if w.set().Generation != generation {
+				t.Errorf("expected the StatefulSet to keep generation %d, found %d", generation, w.set().Generation)
 			}
 			w.edit(func(s *v1alpha1.TauDaemonSpec) { *s = spec })
 			w.expectReplaced("the edit is reverted", false)
 			w.expectNo(v1alpha1.ConditionStalled)
-		})
-	}
-}
-
-func TestPodThatCouldNotBeReplacedIsAWarningLong(t *testing.T) {
-	tier.Long(t)
-	t.Parallel()
-	w := newWorld(t)
-	w.running(nil)
-	quota := w.quota(corev1.ResourceLimitsCPU, "0", "4")
-	w.awaitAdmission(probePod(), true)
-	after := func(d time.Duration) {
-		w.clock.SetTime(w.clock.Now().Add(d))
-		w.settle()
-	}
-	after(plan.RecheckInterval/2 - time.Second)
-	w.expectNo(v1alpha1.ConditionNextPodRejected) // no dry run is due yet
-	after(plan.RecheckInterval + time.Second)
-	w.expectCondition(v1alpha1.ConditionNextPodRejected, metav1.ConditionTrue, v1alpha1.ReasonPodRejected)
-
-	w.restartOperator()
-	w.expectReplaced("only a warning", false)
-	w.expectNo(v1alpha1.ConditionStalled)
-	w.expectCondition(v1alpha1.ConditionNextPodRejected, metav1.ConditionTrue, v1alpha1.ReasonPodRejected)
-	var warnings []string
-	for len(w.recorder.Events) > 0 {
-		if e := <-w.recorder.Events; strings.HasPrefix(e, "Warning NextPodRejected") {
-			warnings = append(warnings, e)
-		}
-	}
-	if len(warnings) != 1 || !strings.Contains(warnings[0], "must specify limits.cpu") {
-		t.Errorf("expected one Event with the API server's message, found %q", warnings)
-	}
-
-	w.must(w.c.Delete(w.ctx, quota))
-	w.awaitAdmission(probePod(), false)
-	after(plan.RecheckRetry * 3 / 2)
-	w.expectNo(v1alpha1.ConditionNextPodRejected)
-}
-
-func TestQuotaThatTheOldPodFreesDoesNotCountLong(t *testing.T) {
-	tier.Long(t)
-	t.Parallel()
-	for name, c := range map[corev1.ResourceName]struct{ used, hard string }{
-		corev1.ResourcePods: {"1", "1"}, corev1.ResourceLimitsMemory: {"128Mi", "200Mi"},
-	} {
-		t.Run(string(name), func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			w.holding(nil)
-			w.quota(name, c.used, c.hard)
-			w.awaitAdmission(probePod(), true)
-			w.edit(memoryLimit("200Mi"))
-			w.expectReplaced("the successor fits once the pod is gone", true)
 		})
 	}
 }

@@ -1,0 +1,160 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file reads the status of a daemon's or a strategy's pod.
+
+// Container returns the status of the daemon's or the strategy's container. It is zero if pod is nil, or
+// if no kubelet has reported on it. An injected container does not count, because it stops neither.
+func Container(pod *corev1.Pod) corev1.ContainerStatus {
+	if pod != nil {
+		for _, c := range pod.Status.ContainerStatuses {
+			if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
+				return c
+			}
+		}
+	}
+	return corev1.ContainerStatus{}
+}
+
+// failsToRun reports whether the container is stuck, as after crashes or for an image that can't be pulled.
+func failsToRun(pod *corev1.Pod) bool { return Stuck(Container(pod).State.Waiting) }
+
+// exited reports whether the container has ended, as between a crash and its back-off.
+func exited(pod *corev1.Pod) bool { return Container(pod).State.Terminated != nil }
+
+// Stuck reports whether a container is waiting for something other than its normal startup.
+func Stuck(w *corev1.ContainerStateWaiting) bool {
+	return w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
+}
+
+// pullsImage reports whether the container only waits for its image. A missing Secret has the same
+// reason, ContainerCreating, but the kubelet mounts all volumes before it is ready to start containers.
+func pullsImage(pod *corev1.Pod) bool {
+	waiting := Container(pod).State.Waiting
+	return waiting != nil && !Stuck(waiting) && slices.ContainsFunc(pod.Status.Conditions, readyToStart)
+}
+
+func readyToStart(c corev1.PodCondition) bool {
+	return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+}
+
+// PodTrouble returns why the pod's container is not running, or "" if it is. pod may be nil.
+func PodTrouble(pod *corev1.Pod) string {
+	if pod == nil {
+		return "the pod has not been created yet"
+	}
+	c := Container(pod)
+	in := fmt.Sprintf("in pod %s, container %s", pod.Name, c.Name)
+	switch last := c.LastTerminationState.Terminated; {
+	case pod.Status.Reason == "Evicted":
+		return fmt.Sprintf("pod %s was evicted (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
+	case pod.Status.Phase == corev1.PodFailed && pod.Status.Message != "":
+		return fmt.Sprintf("pod %s has failed (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
+	case c.State.Running != nil:
+		return ""
+	case c.State.Waiting != nil && last != nil:
+		return fmt.Sprintf("%s %s, and is waiting: %s", in, exit(c.Name, last), c.State.Waiting.Reason)
+	case c.State.Waiting != nil:
+		return strings.TrimSpace(fmt.Sprintf("%s is waiting: %s %s", in, c.State.Waiting.Reason,
+			cmp.Or(c.State.Waiting.Message, secretsNeeded(pod))))
+	case c.State.Terminated != nil:
+		return in + " " + exit(c.Name, c.State.Terminated)
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			return fmt.Sprintf("pod %s is not scheduled (%s)", pod.Name, c.Message)
+		}
+	}
+	return fmt.Sprintf("pod %s is %s", pod.Name, pod.Status.Phase)
+}
+
+// exit describes how a container ended. A strategy is untrusted, so a message that it may have written is
+// left out. The message of a StartError comes from the container runtime.
+func exit(container string, ended *corev1.ContainerStateTerminated) string {
+	cause := ended.Reason
+	if ended.Message != "" && (container == desired.ContainerName || ended.Reason == "StartError") {
+		cause = ended.Message
+	}
+	return fmt.Sprintf("exited with code %d (%s)", ended.ExitCode, cause)
+}
+
+// secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether
+// they exist.
+func secretsNeeded(pod *corev1.Pod) string {
+	var names []string
+	for _, v := range pod.Spec.Volumes {
+		if v.Projected == nil {
+			continue
+		}
+		for _, source := range v.Projected.Sources {
+			if source.Secret == nil || source.Secret.Optional != nil && *source.Secret.Optional {
+				continue
+			}
+			keys := make([]string, len(source.Secret.Items))
+			for i, item := range source.Secret.Items {
+				keys[i] = item.Key
+			}
+			names = append(names, source.Secret.Name+" with "+strings.Join(keys, ", "))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
+		strings.Join(names, ", and the Secret "), pod.Name)
+}
+
+// SlimPod returns the parts of pod that this package and package status read. The operator caches
+// only these.
+func SlimPod(pod *corev1.Pod) *corev1.Pod {
+	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace:         pod.Namespace,
+		Name:              pod.Name,
+		UID:               pod.UID,
+		ResourceVersion:   pod.ResourceVersion,
+		CreationTimestamp: pod.CreationTimestamp,
+		DeletionTimestamp: pod.DeletionTimestamp,
+		OwnerReferences:   pod.OwnerReferences,
+		Labels:            map[string]string{desired.LabelName: pod.Labels[desired.LabelName]},
+		Annotations: map[string]string{
+			desired.AnnotationTemplateDigest: pod.Annotations[desired.AnnotationTemplateDigest],
+		},
+	}}
+	bare.Spec.NodeName = pod.Spec.NodeName
+	bare.Status.Phase = pod.Status.Phase
+	bare.Status.Reason = pod.Status.Reason
+	bare.Status.Message = pod.Status.Message
+	c := Container(pod)
+	if c.Name != "" {
+		bare.Status.ContainerStatuses = []corev1.ContainerStatus{{
+			Name:                 c.Name,
+			State:                c.State,
+			Ready:                c.Ready,
+			RestartCount:         c.RestartCount,
+			LastTerminationState: c.LastTerminationState,
+		}}
+	}
+	waits := c.State.Waiting != nil
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled || markedNotReady(c) || waits && readyToStart(c) {
+			bare.Status.Conditions = append(bare.Status.Conditions, c)
+		}
+	}
+	for _, v := range pod.Spec.Volumes {
+		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded
+			bare.Spec.Volumes = []corev1.Volume{v}
+		}
+	}
+	return bare
+}

@@ -1,0 +1,274 @@
+package plan_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+// observeChange returns the observation of a running Paper agent, after a change that has no trial pod yet.
+func observeChange(t *testing.T, change func(*plantest.Scene)) *observed {
+	t.Helper()
+	s := plantest.New(t)
+	s.Untried = true
+	change(s)
+	o := s.Observed()
+	running := s.TD.DeepCopy()
+	running.Spec = *s.Running
+	if !s.NewOperator {
+		running.Generation--
+	}
+	o.StatefulSet.Annotations[desired.AnnotationInputs] = plan.InputsOf(running, &plan.UserFiles{}).String()
+	return o
+}
+
+// trialOutcome summarizes a plan: which template the next pod gets, and what happens to the trial pods.
+func trialOutcome(o *observed) string {
+	p := plan.Decide(o)
+	words := []string{"old"}
+	if p.Template != nil && p.Template.Digest == o.Wanted.Template.Digest {
+		words = []string{"new"}
+	}
+	if p.Held != nil {
+		words = append(words, p.Held.Reason)
+	}
+	for _, name := range p.Trial.Create {
+		words = append(words, "create"+strings.TrimPrefix(name, plantest.Name))
+	}
+	for _, name := range p.Trial.Keep {
+		words = append(words, "keep"+strings.TrimPrefix(name, plantest.Name))
+	}
+	if p.Commands.ReduceOnly {
+		words = append(words, "reduce-only")
+	}
+	if p.Replicas == 0 {
+		words = append(words, "stop")
+	}
+	return strings.Join(words, " ")
+}
+
+// onTrial adds the trial pod of the container, which has that age.
+func onTrial(container corev1.ContainerStatus, age time.Duration) func(*observed) {
+	return func(o *observed) {
+		name := desired.DaemonTrialName(plantest.Name)
+		if container.Name == desired.StrategyContainerName {
+			name = desired.StrategyTrialName(plantest.Name)
+		}
+		pod := plantest.TrialPod(name, o, container)
+		pod.CreationTimestamp.Time = o.Now.Add(-age)
+		o.TrialPods = append(o.TrialPods, pod)
+	}
+}
+
+func waitingFor(container, reason string) corev1.ContainerStatus {
+	return corev1.ContainerStatus{
+		Name: container, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}},
+	}
+}
+
+func running(container string) corev1.ContainerStatus {
+	return corev1.ContainerStatus{
+		Name: container, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}
+}
+
+func ended(container string, code int32, reason, message string) corev1.ContainerStatus {
+	return corev1.ContainerStatus{Name: container, State: corev1.ContainerState{
+		Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: reason, Message: message},
+	}}
+}
+
+// failedAgo makes the operator remember a failure of the wanted template.
+func failedAgo(d time.Duration) func(*observed) {
+	return func(o *observed) {
+		o.Memory.Trial = plan.TrialState{
+			Digest: o.Wanted.Template.Digest, Failure: "earlier", RetryAt: o.Now.Add(plan.RejectionRetry - d),
+		}
+		upToDateWas(v1alpha1.ReasonTrialFailed)(o)
+	}
+}
+
+func upToDateWas(reason string) func(*observed) {
+	return func(o *observed) {
+		o.TauDaemon.Status.Conditions = []metav1.Condition{
+			{Type: v1alpha1.ConditionUpToDate, Reason: reason},
+			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue},
+		}
+	}
+}
+
+func editPlacement(s *plantest.Scene) { s.TD.Spec.Pod.NodeSelector = map[string]string{"disk": "fast"} }
+
+func editStrategy(s *plantest.Scene) {
+	s.TD.Spec.Strategy = &v1alpha1.StrategySpec{Program: &v1alpha1.ProgramStrategy{Image: "model:2"}}
+}
+
+func upgrade(s *plantest.Scene) {
+	s.Image = "registry.test/taud:2"
+	s.NewOperator = true
+	s.TD.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}}
+}
+
+func TestTemplateWaitsForItsTrial(t *testing.T) {
+	const daemon, strategy = desired.ContainerName, desired.StrategyContainerName
+	passed := onTrial(plantest.Passed, time.Hour)
+	crashed := onTrial(ended(daemon, 1, "Error", ""), 0)
+	noSlot := func(o *observed) { o.NoSlot = &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot} }
+	editLimits := (*plantest.Scene).ChangeEconomics
+	for _, c := range []struct {
+		name   string
+		change func(*plantest.Scene)
+		given  func(*observed)
+		want   string
+	}{
+		{"no edit", func(*plantest.Scene) {}, passed, "new"},
+		{"an edit", editPlacement, unchanged, "old OnTrial create-taud-trial reduce-only"},
+		{"it starts", editPlacement, onTrial(waitingFor(daemon, "ContainerCreating"), 119*time.Second),
+			"old OnTrial keep-taud-trial reduce-only"},
+		{"it has passed", editPlacement, passed, "new keep-taud-trial reduce-only"},
+		{"it passes after a failure", editPlacement, together(failedAgo(0), passed), "new keep-taud-trial reduce-only"},
+		{"an earlier edit has passed", editPlacement,
+			together(passed, func(o *observed) { o.TrialPods[0].Annotations = nil }), "old OnTrial reduce-only"},
+		{"an earlier edit has failed", editPlacement,
+			together(failedAgo(0), func(o *observed) { o.Memory.Trial.Digest = "earlier" }),
+			"old OnTrial create-taud-trial reduce-only"},
+
+		{"it fails", editPlacement, crashed, "old TrialFailed keep-taud-trial"},
+		{"new limits fail", editLimits, crashed, "old TrialFailed keep-taud-trial reduce-only"},
+		{"no image", editPlacement, onTrial(waitingFor(daemon, "ErrImagePull"), 0), "old TrialFailed keep-taud-trial"},
+		{"it is evicted as it ends", editPlacement,
+			together(passed, func(o *observed) { o.TrialPods[0].Status.Phase = corev1.PodFailed }),
+			"old TrialFailed keep-taud-trial"},
+		{"the retry is not due", editPlacement, together(failedAgo(29*time.Second), crashed),
+			"old TrialFailed keep-taud-trial"},
+		{"the retry is due", editPlacement, together(failedAgo(30*time.Second), crashed), "old TrialFailed"},
+		{"the retry begins", editPlacement, failedAgo(30 * time.Second), "old TrialFailed create-taud-trial"},
+		{"a rejected pod waits", editPlacement, failedAgo(29 * time.Second), "old TrialFailed"},
+		{"a late pod stays", editPlacement, together(failedAgo(time.Hour), onTrial(running(daemon), 2*time.Minute)),
+			"old TrialFailed keep-taud-trial"},
+		{"a Tau binary starts slowly", editPlacement, together(onTrial(running(daemon), 9*time.Minute),
+			func(o *observed) { o.TauDaemon.Spec.Engine.Tau = &v1alpha1.TauBinarySpec{} }),
+			"old OnTrial keep-taud-trial reduce-only"},
+
+		{"the pod is evicted", editPlacement, together(crashed, withoutPod, withoutReport),
+			"old TrialFailed keep-taud-trial"},
+		{"the pod is deleted", editPlacement,
+			together(crashed, func(o *observed) { o.Pod.DeletionTimestamp = &metav1.Time{Time: o.Now} }),
+			"old TrialFailed keep-taud-trial"},
+		{"the old ConfigMap is gone", editPlacement, together(crashed, func(o *observed) { o.ConfigMaps = nil }),
+			"old TrialFailed keep-taud-trial"},
+		{"the pod can't run", editPlacement, waitsFor("CrashLoopBackOff"), "new reduce-only"},
+		{"the pod crashes after a failed trial", editPlacement, together(failedAgo(0), waitsFor("CrashLoopBackOff")),
+			"old TrialFailed"},
+		{"no daemon has ticked yet", editPlacement, together(withoutReport, func(o *observed) {
+			o.TauDaemon.Status = v1alpha1.TauDaemonStatus{}
+			o.HeadState = plan.HeadState{}
+		}), "new reduce-only"},
+		{"suspend forces it", editPlacement, together(crashed, func(o *observed) { o.Stop.Why = "suspended" }),
+			"new reduce-only stop"},
+
+		{"a new strategy", editStrategy, unchanged, "old OnTrial create-taud-trial create-strategy-trial reduce-only"},
+		{"the strategy is unchanged", editStrategy,
+			func(o *observed) { o.Applied.Strategy = o.Wanted.Template.Strategy },
+			"old OnTrial create-taud-trial reduce-only"},
+		{"it loads", editStrategy, together(passed, onTrial(running(strategy), 0)),
+			"old OnTrial keep-taud-trial keep-strategy-trial reduce-only"},
+		{"it listens", editStrategy, together(passed, onTrial(plantest.Listening, 0)),
+			"new keep-taud-trial keep-strategy-trial reduce-only"},
+		{"it only listens", editStrategy, together(crashed, onTrial(plantest.Listening, 0)),
+			"old TrialFailed keep-taud-trial keep-strategy-trial"},
+		{"it exits with 0", editStrategy, together(passed, onTrial(ended(strategy, 0, "Completed", ""), 0)),
+			"old TrialFailed keep-taud-trial keep-strategy-trial"},
+
+		{"Paper to Live", func(s *plantest.Scene) { plantest.OnKraken("key")(&s.TD.Spec) }, unchanged,
+			"old OnTrial create-taud-trial reduce-only"},
+		{"Live has passed", func(s *plantest.Scene) { plantest.OnKraken("key")(&s.TD.Spec) }, passed,
+			"old ChangingMode keep-taud-trial stop"},
+
+		{"a new version", upgrade, unchanged, "old Updating create-taud-trial reduce-only"},
+		{"it has no slot", upgrade, noSlot, "old WaitingForRolloutSlot"},
+		{"it starts slowly", upgrade, onTrial(running(daemon), 9*time.Minute),
+			"old Updating keep-taud-trial reduce-only"},
+		{"its failure leaves no pod", upgrade, crashed, "old TrialFailed"},
+		{"its retry waits for a slot", upgrade, together(failedAgo(time.Minute), noSlot), "old TrialFailed"},
+		{"it may fix a failed update", upgrade, upToDateWas(plan.ReasonUpdateFailed),
+			"old UpdateFailed create-taud-trial reduce-only"},
+	} {
+		o := observeChange(t, c.change)
+		c.given(o)
+		if got := trialOutcome(o); got != c.want {
+			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
+		}
+	}
+}
+
+func TestFailedTrialNamesItsCause(t *testing.T) {
+	const daemon, strategy = desired.ContainerName, desired.StrategyContainerName
+	unscheduled := func(o *observed) {
+		o.Pod.Spec.NodeName = "node-1"
+		pod := o.TrialPods[0]
+		pod.Spec.NodeName = ""
+		pod.Status = corev1.PodStatus{Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/2 nodes"},
+		}}
+	}
+	for want, given := range map[string]func(*observed){
+		"exited with code 1 (0 of 3 sources agree).": onTrial(ended(daemon, 1, "Error", "0 of 3 sources agree"), 0),
+		"exited with code 137 (OOMKilled).":          onTrial(ended(daemon, 137, "OOMKilled", ""), 0),
+		"may have too little CPU":                    onTrial(running(daemon), 2*time.Minute),
+		"is not listening on $HOST:$PORT":            onTrial(running(strategy), 2*time.Minute),
+		"code 128 (no such file)":                    onTrial(ended(strategy, 128, "StartError", "no such file"), 0),
+		"code 1 (Error); see kubectl logs eth-usd-strategy-trial": onTrial(
+			ended(strategy, 1, "Error", "the strategy's own text"), 0),
+		"(0/2 nodes). It needs a node that can mount the ledger's volume, which is on node node-1": together(
+			onTrial(running(daemon), 2*time.Minute), unscheduled),
+	} {
+		o := observeChange(t, editStrategy)
+		given(o)
+		if got := fmt.Sprint(plan.Decide(o).Held); !strings.Contains(got, want) {
+			t.Errorf("want a message with %q, got %q", want, got)
+		}
+	}
+}
+
+func TestTrialSkipsPricesOnlyDuringAnOutageOfTheSameSources(t *testing.T) {
+	editSources := func(s *plantest.Scene) { s.TD.Spec.Oracle.MaxAge = "9s" }
+	for _, c := range []struct {
+		name   string
+		change func(*plantest.Scene)
+		given  func(*observed)
+		want   bool
+	}{
+		{"the daemon has prices", editPlacement, unchanged, false},
+		{"an outage", editPlacement, podStates['o'], true},
+		{"other sources during an outage", editSources, podStates['o'], false},
+	} {
+		o := observeChange(t, c.change)
+		c.given(o)
+		if got := o.TrialSkipsPrices(); got != c.want {
+			t.Errorf("%s: want %t, got %t", c.name, c.want, got)
+		}
+	}
+}
+
+func TestEditOfTheArchiveOnTrialPreventsNoFailover(t *testing.T) {
+	for _, edited := range []string{"mistyped", ""} {
+		o := observeChange(t, func(s *plantest.Scene) {
+			s.Running.Ledger.Archive.SecretRef.Name = "archive"
+			s.TD.Spec.Ledger.Archive.SecretRef.Name = edited
+			s.TD.Status.Archive = &v1alpha1.ArchiveStatus{WitnessedIn: "archive"}
+		})
+		if !o.MayFailOver() {
+			t.Errorf("with the archive %q in the spec: want a failover to be possible", edited)
+		}
+	}
+}

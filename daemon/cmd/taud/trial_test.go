@@ -1,0 +1,74 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// trial runs taud trial on a Live agent whose exchange must get no request. It returns the message for the
+// operator, which is "" after a pass.
+func trial(t *testing.T, source, spec string, flags ...string) string {
+	t.Helper()
+	exchange := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("expected no request to the exchange, found %s", r.URL)
+	}))
+	defer exchange.Close()
+	dir := t.TempDir()
+	if err := os.MkdirAll(filepath.Join(dir, "secrets/key"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for key, value := range map[string]string{"api-key": "k", "private-key": "c2VjcmV0", "allowed-hosts": "127.0.0.1"} {
+		put(t, dir, "secrets/key/"+key, value)
+	}
+	put(t, dir, "agent.yaml", configtest.Admitted(fmt.Sprintf(`
+mode: Live
+market: ETH/USD
+venue: {kraken: {url: %q, secretRef: {name: key}}}
+oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}
+economics: {capital: "1000", tradeQuantity: "0.02"}
+risk: {maxLossPerDay: "15", maxTotalLoss: "75"}
+`, exchange.URL, source), spec))
+	result := filepath.Join(dir, "result")
+	code, _, stderr := command(t,
+		append([]string{"trial", result, "--admitted", "--config", filepath.Join(dir, "agent.yaml")}, flags...)...)
+	message, _ := os.ReadFile(result) // a pass writes none
+	if (code == 0) != (len(message) == 0) {
+		t.Errorf("expected a message exactly after a failure, found the exit code %d and %q: %s", code, message, stderr)
+	}
+	if _, err := os.Stat(filepath.Join(dir, "data")); err == nil {
+		t.Error("expected no data folder, found one")
+	}
+	return string(message)
+}
+
+func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
+	for spec, want := range map[string]string{
+		"": "",
+		"venue: {kraken: {secretRef: {name: typo}}}":   "secrets/typo",
+		"ledger: {archive: {secretRef: {name: typo}}}": "spec.ledger.archive",
+		"engine: {type: Tau, tau: {path: /bin/sh}}":    "spec.engine.tau",
+	} {
+		if got := trial(t, prices(t), spec); (got == "") != (want == "") || !strings.Contains(got, want) {
+			t.Errorf("%s: expected a message with %q, found %q", spec, want, got)
+		}
+	}
+	if got := trial(t, "http://127.0.0.1:1", "", "--skip-prices"); got != "" {
+		t.Errorf("with --skip-prices: expected a pass, found %q", got)
+	}
+}
+
+func TestTrialFailsWithoutPricesLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	if got := trial(t, "http://127.0.0.1:1", ""); !strings.HasPrefix(got, "0 of 1 sources agree, not feed") {
+		t.Errorf("expected a message that names the source, found %q", got)
+	}
+}
