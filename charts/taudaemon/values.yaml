@@ -42,8 +42,8 @@ allowedTolerations: []
 # Labels allowed in spec.pod.labels, as KEY for any value or as KEY=VALUE.
 allowedPodLabels: []
 
-# Labels for every pod of an agent, also its strategy's and its proof's: KEY=VALUE, or KEY for its
-# value in spec.pod.labels. A change reaches the agents like a new version of the daemon.
+# Labels for every pod and volume claim of an agent, also for its strategy and its proof: KEY=VALUE,
+# or KEY for its value in spec.pod.labels. A change reaches the agents like a new version of the daemon.
 agentPodLabels: []
 
 # Annotations allowed in spec.pod.annotations, as KEY for any value or as KEY=VALUE.

@@ -59,6 +59,11 @@ func PodTrouble(pod *corev1.Pod) string {
 	switch last := c.LastTerminationState.Terminated; {
 	case pod.Status.Reason == "Evicted":
 		return fmt.Sprintf("pod %s was evicted (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
+	case pod.Status.Phase == corev1.PodSucceeded && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways &&
+		pod.DeletionTimestamp == nil:
+		// If the container stops gracefully, the kubelet leaves the cause only in an Event.
+		return fmt.Sprintf("pod %s was evicted by its node, for example for its ephemeral-storage limit; "+
+			"see kubectl events --for pod/%[1]s", pod.Name)
 	case pod.Status.Phase == corev1.PodFailed && pod.Status.Message != "":
 		return fmt.Sprintf("pod %s has failed (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
 	case c.State.Running != nil:
@@ -132,6 +137,7 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 		},
 	}}
 	bare.Spec.NodeName = pod.Spec.NodeName
+	bare.Spec.RestartPolicy = pod.Spec.RestartPolicy
 	bare.Status.Phase = pod.Status.Phase
 	bare.Status.Reason = pod.Status.Reason
 	bare.Status.Message = pod.Status.Message

@@ -153,7 +153,8 @@ func (u *Outage) notePod(pod *corev1.Pod) {
 		u.start = start
 		u.starts++
 	}
-	if pod.Status.Phase == corev1.PodFailed || exited(pod) || failsToRun(pod) {
+	stopsOnRequest := pod.DeletionTimestamp != nil && pod.Status.Reason == ""
+	if !stopsOnRequest && (pod.Status.Phase == corev1.PodFailed || exited(pod) || failsToRun(pod)) {
 		u.lastFailure = PodTrouble(pod)
 	}
 }

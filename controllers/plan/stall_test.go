@@ -31,12 +31,21 @@ var podStates = map[rune]func(*observed){
 	'e': func(o *observed) {
 		o.Pod.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "low on disk."}
 	},
+	'g': evictedGracefully,
+	'd': together(evictedGracefully, func(o *observed) { o.Pod.DeletionTimestamp = &metav1.Time{} }),
 	'b': func(o *observed) { o.ReportState.Report.OracleFresh = false }, // it is blind since its start
 	'o': func(o *observed) { // its sources have an outage
 		o.ReportState.Report.OracleFresh = false
 		o.ReportState.Report.QuorumLost = true
 	},
 	's': staleReport,
+}
+
+// evictedGracefully gives the pod the status that a real kubelet reported for its ephemeral-storage limit.
+func evictedGracefully(o *observed) {
+	o.Pod.Spec.RestartPolicy = corev1.RestartPolicyAlways
+	o.Pod.Status.Phase = corev1.PodSucceeded
+	o.Pod.Status.ContainerStatuses[0] = plantest.Passed
 }
 
 func withoutReport(o *observed) { o.ReportState = plan.ReportState{Verdict: plan.ReportNone} }
@@ -117,9 +126,13 @@ func TestAgentIsStalledAfterTwoMinutesWithoutProgress(t *testing.T) {
 }
 
 func TestEvictionLoopKeepsItsCauseWhileTheNextPodRuns(t *testing.T) {
-	_, outage := timeline(t, "e|e|w")
-	if want := "pod eth-usd-taud-0 was evicted (low on disk)"; !strings.HasSuffix(outage.Loop(), want) {
-		t.Errorf("want a description that ends with %q, got %q", want, outage.Loop())
+	for letters, want := range map[string]string{
+		"e|e|w":   "pod eth-usd-taud-0 was evicted (low on disk)",
+		"gd|gd|w": "pod eth-usd-taud-0 was evicted by its node",
+	} {
+		if _, outage := timeline(t, letters); !strings.Contains(outage.Loop(), want) {
+			t.Errorf("%s: want a description with %q, got %q", letters, want, outage.Loop())
+		}
 	}
 }
 

@@ -17,7 +17,7 @@ func TestOnlyANewHeadOfTheApprovedPodShowsThatAnArchiveWorks(t *testing.T) {
 		{"a new head", "archive", 10, "archive"},
 		{"the predecessor's head", "archive", 9, ""},
 		{"a rejected head", "archive", 8, ""},
-		{"a pod with the previous archive", "previous", 10, ""},
+		{"a pod with the previous archive", "previous", 10, "previous"},
 	} {
 		s := plantest.New(t)
 		s.TD.Spec.Ledger.Archive.SecretRef.Name = "archive"

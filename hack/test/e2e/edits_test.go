@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -150,7 +151,7 @@ func TestEveryKindOfBadEditTakesNoDaemonAway(t *testing.T) {
 		"host":    mistypedPriceHost,
 		"script":  badScript,
 		"quota":   noSpareQuota,
-		"evicted": evictionLoop,
+		"storage": evictionLoop,
 		"policy":  killSwitchAfterAFailedTrial,
 	})
 }
@@ -185,7 +186,7 @@ func lateSecret(e *editor) {
 		e.Errorf("expected the trial pod to mount no ledger and no token, found %+v", mounts)
 	}
 	e.expectOneWarning(v1alpha1.ReasonTrialFailed)
-	e.kubectl("create", "secret", "generic", "late", "--from-literal=token="+strings.Repeat("k", 32),
+	e.kubectl("create", "secret", "generic", "late", "--from-literal=token="+rand.Text()+rand.Text(),
 		"--from-literal=allowed-inbox=true")
 	e.awaitSuccessor(e.holder)
 	e.expectNoOrder(e.holder)
@@ -264,7 +265,7 @@ func noSpareQuota(e *editor) {
 func evictionLoop(e *editor) {
 	e.edit("pod: {resources: {limits: {ephemeral-storage: 1Ki}}}")
 	until(e.T, 2*time.Minute, "a new pod", func() bool { return e.podUID("taud") != e.pod }, nil)
-	e.awaitStall(v1alpha1.ReasonPodFailed, "evicted", 3*time.Minute)
+	e.awaitStall(v1alpha1.ReasonPodFailed, "was evicted", 3*time.Minute)
 	e.expectOneWarning(v1alpha1.ReasonPodFailed)
 	e.edit("pod: {resources: null}")
 	e.awaitSuccessor(e.holder)
