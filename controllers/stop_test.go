@@ -129,7 +129,7 @@ func TestSuspendWithFlattenGoesOnAfterItsTime(t *testing.T) {
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	w.settle()
-	w.clock.SetTime(w.clock.Now().Add(plan.FlattenLimit(w.resource())))
+	w.clock.SetTime(w.clock.Now().Add(plan.FlattenLimit(w.resource(), nil)))
 	holding := w.goodReport(pod)
 	holding.Position.Quantity = "10"
 	holding.Draining = true

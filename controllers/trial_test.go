@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -287,6 +288,30 @@ func TestEditOfTheScriptIsTriedAndRolledOut(t *testing.T) {
 	w.expectScript("rolled out", "two")
 	if all := w.configMaps(); len(all) != 2 {
 		t.Errorf("expected the old script to be pruned, found %d ConfigMaps", len(all))
+	}
+}
+
+// The second edit comes while the first pod is still terminating, so the strategy never gets the first edit.
+func TestEditThatOvertakesARolloutKeepsTheScriptAndBuysNothing(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.must(w.c.Create(w.ctx, w.script("one")))
+	w.running(withScript)
+	w.must(w.c.Update(w.ctx, w.script("two")))
+	w.after(plan.FilesRefresh)
+	w.expectReplaced("the second script has passed", true)
+
+	w.holdsTrials = true
+	w.must(w.c.Update(w.ctx, w.script("three")))
+	w.after(plan.FilesRefresh)
+	w.endPod()
+	w.settle()
+	w.startPod()
+	w.settle()
+	w.expectScript("overtaken", "one")
+	c := meta.FindStatusCondition(w.resource().Status.Conditions, v1alpha1.ConditionUpToDate)
+	if !strings.Contains(c.Message, "nothing is bought until the new ones are") {
+		t.Errorf("expected the limits to count as edited, found %q", c.Message)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
@@ -22,9 +24,9 @@ import (
 
 // FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
 // proceeds, the position is kept, and the agent is Stalled. The limit leaves time for a new daemon
-// to acquire the Lease, which takes 1.1 lease durations.
-func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
-	takeover := desired.LeaseDuration(td) * 11 / 10
+// to acquire the Lease, which takes 1.1 lease durations. lease may be nil.
+func FlattenLimit(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease) time.Duration {
+	takeover := longestLeaseDuration(td, lease) * 11 / 10
 	return max(2*time.Minute, takeover+time.Minute) + desired.ConfirmationTime(td)
 }
 
@@ -67,13 +69,14 @@ func decideStop(o *Observed, p *Plan) {
 	if o.StatefulSet == nil || o.LiveReplicas() == 0 || confirmedFlat(o.ReportState.Current()) {
 		return
 	}
+	limit := FlattenLimit(o.TauDaemon, o.Lease)
 	switch report := o.ReportState.Current(); {
 	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
 		// The next pod would have nothing to sell.
 	case report != nil && report.Phase == v1alpha1.PhaseHalted && !report.Retrying:
 		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
-	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= FlattenLimit(o.TauDaemon):
-		p.GaveUp = fmt.Sprintf("the position was not sold within %s", FlattenLimit(o.TauDaemon))
+	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= limit:
+		p.GaveUp = fmt.Sprintf("the position was not sold within %s", limit)
 	default:
 		p.Flattening = true
 		p.Replicas = 1

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -169,6 +170,19 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"the pod can't run", editPlacement, waitsFor("CrashLoopBackOff"), "new reduce-only"},
 		{"the pod crashes after a failed trial", editPlacement, together(failedAgo(0), waitsFor("CrashLoopBackOff")),
 			"old TrialFailed"},
+		{"the pod crashes after the operator has restarted", editPlacement,
+			together(upToDateWas(v1alpha1.ReasonTrialFailed), waitsFor("CrashLoopBackOff")),
+			"old OnTrial create-taud-trial reduce-only"},
+		{"the pod crashes during that retry", editPlacement, together(waitsFor("CrashLoopBackOff"),
+			func(o *observed) { o.Memory.Trial.Digest = o.Wanted.Template.Digest }),
+			"old OnTrial create-taud-trial reduce-only"},
+		{"the pod crashes, and another edit had failed", editPlacement, together(failedAgo(0),
+			waitsFor("CrashLoopBackOff"), func(o *observed) { o.Memory.Trial.Digest = "earlier" }), "new reduce-only"},
+		{"the pod is starting", editPlacement, podStates['m'], "old OnTrial create-taud-trial reduce-only"},
+		{"the pod has lacked a Secret for long", editPlacement,
+			together(podStates['m'], func(o *observed) { o.Memory.Daemon.Stalled = true }), "new reduce-only"},
+		{"the daemon has never seen a price", editPlacement, func(o *observed) { o.Memory.Daemon.Stalled = true },
+			"old OnTrial create-taud-trial reduce-only"},
 		{"no daemon has ticked yet", editPlacement, together(withoutReport, func(o *observed) {
 			o.TauDaemon.Status = v1alpha1.TauDaemonStatus{}
 			o.HeadState = plan.HeadState{}
@@ -182,6 +196,10 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 			"old OnTrial create-taud-trial reduce-only"},
 		{"it loads", editStrategy, together(passed, onTrial(running(strategy), 0)),
 			"old OnTrial keep-taud-trial keep-strategy-trial reduce-only"},
+		{"it never listens beside a Tau binary", editStrategy,
+			together(passed, onTrial(running(strategy), 2*time.Minute),
+				func(o *observed) { o.TauDaemon.Spec.Engine.Tau = &v1alpha1.TauBinarySpec{} }),
+			"old TrialFailed keep-taud-trial keep-strategy-trial"},
 		{"it listens", editStrategy, together(passed, onTrial(plantest.Listening, 0)),
 			"new keep-taud-trial keep-strategy-trial reduce-only"},
 		{"it only listens", editStrategy, together(crashed, onTrial(plantest.Listening, 0)),
@@ -270,5 +288,46 @@ func TestEditOfTheArchiveOnTrialPreventsNoFailover(t *testing.T) {
 		if !o.MayFailOver() {
 			t.Errorf("with the archive %q in the spec: want a failover to be possible", edited)
 		}
+	}
+}
+
+func TestFailedTrialIsRememberedUntilItsTemplateIsApprovedOrSuperseded(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		given func(*observed)
+		want  string
+	}{
+		{"an invalid spec", func(o *observed) { o.Wanted = nil }, "earlier"},
+		{"another template", func(o *observed) { o.Wanted.Template.Digest = "another" }, ""},
+		{"an approval", func(o *observed) { o.Applied = o.Wanted.Template }, ""},
+	} {
+		o := observeChange(t, editPlacement)
+		together(failedAgo(0), c.given)(o)
+		if got := plan.Remember(o, &plan.Plan{}).Trial.Failure; got != c.want {
+			t.Errorf("%s: want the failure %q, got %q", c.name, c.want, got)
+		}
+	}
+}
+
+func TestFailedNewVersionStaysVisibleWhileTheAgentHoldsAPosition(t *testing.T) {
+	o := observeChange(t, func(s *plantest.Scene) {
+		plantest.OnKraken("key")(&s.TD.Spec)
+		plantest.OnKraken("key")(s.Running)
+		upgrade(s)
+	})
+	o.ReportState.Report.Position.Quantity = "1"
+	if got, want := trialOutcome(o), "old HoldsPosition"; got != want {
+		t.Fatalf("before a trial: want %q, got %q", want, got)
+	}
+	failedAgo(time.Hour)(o)
+	if got, want := trialOutcome(o), "old TrialFailed"; got != want {
+		t.Errorf("after a failed trial: want %q, got %q", want, got)
+	}
+}
+
+func TestFlattenLimitCoversTheLeaseOfTheRunningDaemon(t *testing.T) {
+	lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{LeaseDurationSeconds: new(int32(300))}}
+	if got, want := plan.FlattenLimit(plantest.New(t).TD, lease), 390*time.Second; got != want {
+		t.Errorf("want %s, got %s", want, got)
 	}
 }
