@@ -25,7 +25,7 @@ import (
 // notOurs reports whether the object with that kind and name is foreign, or belongs to an earlier
 // resource and is being deleted.
 func (a *applier) notOurs(kind, name string) bool {
-	object := kind + " " + name
+	object := plan.Object{Kind: kind, Name: name}
 	return slices.Contains(a.observed.Taken, object) || slices.Contains(a.observed.Leaving, object)
 }
 
@@ -103,17 +103,16 @@ func applyChild[T applyConfiguration[T]](
 			return status.Join(done, failed(err))
 		}
 		if same {
-			a.noteCompared(kind, name, version(whole), wanted)
-			return done
+			return status.Join(done, matches(kind, name, version(whole), wanted))
 		}
 	}
 	err = a.Client.Apply(ctx, want, client.FieldOwner(FieldOwner), client.ForceOwnership)
 	// Apply has decoded the response into want. Apply configurations have no getter for the
 	// resource version, so read it by reflection.
 	if applied := reflect.ValueOf(want).Elem().FieldByName("ResourceVersion"); err == nil && !applied.IsNil() {
-		a.noteCompared(kind, name, applied.Elem().String(), wanted)
+		done = matches(kind, name, applied.Elem().String(), wanted)
 	}
-	return wrote(err, "apply %s %s", kind, name)
+	return status.Join(done, wrote(err, "apply %s %s", kind, name))
 }
 
 // adopt makes the operator the field manager of a child, and removes the owner reference of an
@@ -145,11 +144,10 @@ func (a *applier) compared(kind string, live client.Object, wanted string) bool 
 	return a.observed.Memory.Compared[plan.Hash(kind, live.GetName())] == plan.Hash(version(live), wanted)
 }
 
-func (a *applier) noteCompared(kind, name, version, wanted string) {
-	if a.observed.Memory.Compared == nil {
-		a.observed.Memory.Compared = map[uint64]uint64{}
-	}
-	a.observed.Memory.Compared[plan.Hash(kind, name)] = plan.Hash(version, wanted)
+// matches is the result of finding that this version of a child matches wanted.
+func matches(kind, name, version, wanted string) status.Result {
+	c := plan.Comparison{Child: plan.Hash(kind, name), State: plan.Hash(version, wanted)}
+	return status.Result{Learned: plan.Learned{Compared: []plan.Comparison{c}}}
 }
 
 // version returns a string that changes whenever a field that the operator applies to the child

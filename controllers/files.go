@@ -97,7 +97,7 @@ func (a *applier) configMaps(ctx context.Context) status.Result {
 	if err == nil && *script.Name == name {
 		return status.Join(done, a.configMap(ctx, script))
 	}
-	o.Memory.Files.Read = time.Time{} // the next reconcile reads the ConfigMap again
+	done.Learned.FilesChanged = true
 	if err == nil {
 		err = fmt.Errorf("ConfigMap %s was edited before it could be copied", desired.ScriptSource(o.TauDaemon))
 	}

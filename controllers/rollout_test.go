@@ -17,7 +17,7 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 	w := newWorld(t)
 	pod := w.running(nil)
 	td := w.resource()
-	td.Status.Daemon.Engine = "wishful"
+	td.Status.Daemon.Image = "wishful"
 	w.must(w.c.Status().Update(w.ctx, td))
 	if wrote := w.pass(); !slices.Equal(wrote, []string{"patch status TauDaemon"}) {
 		t.Errorf("expected one status write, found %v", wrote)
@@ -25,8 +25,8 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 	if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil {
 		t.Error("expected the same pod, found it rolled")
 	}
-	if s := w.resource().Status; s.Daemon.Engine != "embedded" {
-		t.Errorf("expected the engine as reported, found %s", s.Daemon.Engine)
+	if s := w.resource().Status; s.Daemon.Image == "wishful" {
+		t.Errorf("expected the image of the pod, found %s", s.Daemon.Image)
 	}
 }
 

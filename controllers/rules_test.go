@@ -13,19 +13,19 @@ import (
 func withRule(when string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {
 		s.Risk.Rules = []v1alpha1.Rule{
-			{Name: "two-losses", When: when, For: "1h", Prove: []string{"after won, lost: allowed"}},
+			{Name: "two-losses", When: when, For: "1h", Prove: []string{"is ignored"}},
 		}
 	}
 }
 
-func TestRefutedRuleNeverReachesAPod(t *testing.T) {
+func TestRefusedRuleNeverReachesAPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(withRule("lost and count(lost, since(won)) >= 2"))
-	w.edit(withRule("lost and count(lost, 720h) >= 2"))
+	w.edit(withRule("count(lost, since(won)) >= 2"))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
-	const want = `spec.risk.rules[0].prove[0]: two-losses: "after won, lost: allowed": refuted by: `
+	const want = `spec.risk.rules[0].when: two-losses: it blocks buys forever`
 	for _, found := range []string{w.condition(v1alpha1.ConditionStalled).Message, strings.Join(w.events(), "\n")} {
 		if !strings.Contains(found, want) {
 			t.Errorf("expected %q, found %q", want, found)

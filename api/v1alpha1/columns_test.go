@@ -52,10 +52,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 				LastTransitionTime: metav1.Now(),
 			},
 		},
-		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
-		Effective: &v1alpha1.EffectiveStatus{
-			Economics: v1alpha1.EffectiveEconomics{Capital: "1000"},
-		},
+		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "5", PnL: "-28.38", PnLToday: "-12.4"},
 		Losses: &v1alpha1.LossReport{
 			MaxLossPerDay: "30",
 			MaxTotalLoss:  "150",
@@ -73,7 +70,6 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		},
 		Quarantine: &v1alpha1.QuarantineStatus{Incident: "q7", Reason: "NoVerdict", Release: "Auto", SinceTick: 7},
 		Daemon: &v1alpha1.DaemonStatus{
-			Engine:     "embedded",
 			Epoch:      3,
 			Node:       "node-1",
 			ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)},
@@ -108,17 +104,14 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			}
 		})
 	}
-	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
+	t.Run("wide adds ready, the money, the node and the quarantine", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "LOST-24H", "MAX-24H",
-			"LOST-TOTAL", "MAX-TOTAL", "RESERVED", "LEFT", "ROOM-BACK", "EXPOSURE", "EPOCH", "NODE", "REPORTED",
-			"QUARANTINE", "ENGINE")
+		wide := append(slices.Clone(headings), "READY", "PNL", "TODAY", "LEFT", "NODE", "QUARANTINE")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}
 		found := rows[1][len(headings):]
-		expect := []string{"True", "3.1", "1000", "-12.4", "12", "30", "41", "150", "6.5", "11.5",
-			"2026-12-17T14:05:00Z", "752.1", "3", "node-1", "30d", "NoVerdict", "embedded"}
+		expect := []string{"True", "-28.38", "-12.4", "11.5", "node-1", "NoVerdict"}
 		if !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}

@@ -45,6 +45,13 @@ func dropped(released, current []string) []string {
 	return slices.DeleteFunc(slices.Clone(released), func(field string) bool { return slices.Contains(current, field) })
 }
 
+// retired reports whether a field of the status was removed on purpose. These only repeated the spec or the
+// Lease, so nothing is lost with them. No field of a spec may be listed.
+func retired(field string) bool {
+	const status = "TauDaemon/v1alpha1.status."
+	return strings.HasPrefix(field, status+"effective") || field == status+"daemon.engine string"
+}
+
 // The API server prunes a stored field that its schema no longer has, without an error. An agent would
 // then run without that limit.
 func TestReleasedFieldsStayInTheSchema(t *testing.T) {
@@ -70,7 +77,8 @@ func TestReleasedFieldsStayInTheSchema(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, field := range dropped(strings.Split(strings.TrimSpace(string(text)), "\n"), current) {
+		released := strings.Split(strings.TrimSpace(string(text)), "\n")
+		for _, field := range dropped(slices.DeleteFunc(released, retired), current) {
 			t.Errorf("%s has %s, which an upgrade would silently drop: keep it, and refuse it by a rule",
 				release, field)
 		}

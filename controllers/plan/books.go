@@ -1,19 +1,25 @@
 package plan
 
-import "github.com/taudaemon/taudaemon/api/v1alpha1"
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
 
-// This file holds the rules for the operator's copies of a Live daemon's books, which are opaque
+// This file holds the rules for the operator's copies of a daemon's books, which are opaque
 // text here. A TauDaemon's status has the books of the last report with an accepted head. A
-// RiskPolicy's status has a second copy, which survives the TauDaemon's deletion. The editor of a
-// TauDaemon can write neither copy. daemon/loop/opening.go decides whether a new ledger starts from
-// them.
+// RiskPolicy's status has a second copy of Live books, which survives the TauDaemon's deletion. The
+// editor of a TauDaemon can write neither copy. Package daemon/agent/recovery decides whether a new ledger
+// starts from them.
 
-// Books returns the copy to keep in status, or nil.
+// Books returns the copy to keep in status, or nil. Paper books never displace Live ones, because an agent
+// that goes back to Live must not have forgotten a real loss.
 func (o *Observed) Books() *v1alpha1.BooksCopy {
-	if r := o.ReportState.Current(); r != nil && r.Books != "" && o.HeadState.Accepted() != nil {
+	kept := o.TauDaemon.Status.Books
+	displacesLive := kept != nil && desired.ModeOf(kept.Ledger) == v1alpha1.ModeLive && o.mode() != v1alpha1.ModeLive
+	if r := o.ReportState.Current(); r != nil && r.Books != "" && o.HeadState.Accepted() != nil && !displacesLive {
 		return &v1alpha1.BooksCopy{Ledger: o.ledger(), Text: r.Books}
 	}
-	return o.TauDaemon.Status.Books.DeepCopy()
+	return kept.DeepCopy()
 }
 
 // booksForDaemon returns Commands.Books. A daemon normally finds the books in the previous report, so

@@ -192,7 +192,7 @@ func TestSilenceIsCheckedWithoutAWatchEvent(t *testing.T) {
 		s := plantest.Silent(t)
 		s.Now = s.Now.Add(-early)
 		o := s.Observed()
-		if got := plan.RequeueAfter(o, plan.Decide(o)); got != want {
+		if got := plan.RequeueAfter(o, plan.Decide(o), &o.Memory); got != want {
 			t.Errorf("%s before a spare is due: expected a reconcile after %s, found %s", early, want, got)
 		}
 	}

@@ -303,7 +303,7 @@ func TestFailedTrialIsRememberedUntilItsTemplateIsApprovedOrSuperseded(t *testin
 	} {
 		o := observeChange(t, editPlacement)
 		together(failedAgo(0), c.given)(o)
-		if got := plan.Remember(o, &plan.Plan{}).Trial.Failure; got != c.want {
+		if got := plan.Remember(o, &plan.Plan{}, plan.Learned{}).Trial.Failure; got != c.want {
 			t.Errorf("%s: want the failure %q, got %q", c.name, c.want, got)
 		}
 	}

@@ -113,8 +113,5 @@ func nodeProblem(o *Observed) *Problem {
 	}
 	message := fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive is known to have the "+
 		"whole ledger. To continue on a new volume, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)
-	if o.TauDaemon.Status.Books == nil && !o.Restorable() {
-		message += ". It has reported no books, so it then needs a backup. Without one, delete it and its claim"
-	}
 	return &Problem{ReasonNodeDeleted, message}
 }

@@ -59,7 +59,7 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			s.ChangeEconomics()
 			s.Untried = true
 		}, Result{}},
-		"Pending WaitingForPod: pod eth-usd-taud-0": {after(time.Hour, func(s *scene) { // an edit may correct a stall
+		"Pending Rolling: pod eth-usd-taud-0": {after(time.Hour, func(s *scene) { // an edit may correct a stall
 			pending(s)
 			s.ChangeEconomics()
 			s.Untried = true

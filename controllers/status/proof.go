@@ -1,6 +1,8 @@
 package status
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -8,10 +10,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
 )
 
+// proof returns the state of the proof after this reconcile, which may have started its Job.
+func (v view) proof() *plan.ProofState {
+	state := v.o.Proof
+	state.Status = cmp.Or(v.done.Proof, state.Status)
+	return &state
+}
+
 // specsProven returns the condition about the specs that spec.engine.specs currently names.
-func specsProven(o *plan.Observed) metav1.Condition {
+func specsProven(v view) metav1.Condition {
+	o := v.o
 	c := metav1.Condition{Type: v1alpha1.ConditionSpecsProven, Status: metav1.ConditionUnknown}
-	s := o.Proof.Status
+	s := v.proof().Status
 	switch {
 	case o.Proof.Request == nil:
 		c.Reason = v1alpha1.ReasonInvalidConfig
@@ -41,7 +51,7 @@ func specsProven(o *plan.Observed) metav1.Condition {
 // proving: a Live agent waits for the proof of its specs.
 func proving(v view) (string, string, bool) {
 	return v1alpha1.ReasonProving, "the specs trade Live only after they are proven: see the SpecsProven condition",
-		v.o.Proof.Running() && v.o.TauDaemon.Spec.Mode == v1alpha1.ModeLive
+		v.proof().Running() && v.o.TauDaemon.Spec.Mode == v1alpha1.ModeLive
 }
 
 // proofBlocks: the wanted template is withheld until the proof has succeeded.

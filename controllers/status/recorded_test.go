@@ -43,7 +43,7 @@ func TestStatusOfEachStateIsRecorded(t *testing.T) {
 			s.TD.Spec.Mode = v1alpha1.ModePaper
 			s.Report.Position.Quantity = "1"
 		}, Result{}},
-		"stalled": {func(s *scene) { s.Taken = []string{"Service x"} }, Result{}},
+		"stalled": {func(s *scene) { s.Taken = []plan.Object{{Kind: "Service", Name: "x"}} }, Result{}},
 		"halted": {func(s *scene) {
 			s.Report.Phase = v1alpha1.PhaseHalted
 			s.Report.Reason = "LedgerDamaged"

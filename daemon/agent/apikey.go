@@ -46,7 +46,7 @@ func needsClearance(l *coordinationv1.Lease, keyDigest string) bool {
 // this exact key, or else "". That applies to a new agent that restored a ledger. It may only share
 // the original agent's name, and have received its key since an earlier confirmation.
 func (d *daemon) keyToClear() string {
-	if d.api != nil && d.restoring() && !d.known.hasHead() {
+	if d.restoring() && !d.known.hasHead() {
 		return d.keyDigest()
 	}
 	return ""
@@ -55,13 +55,13 @@ func (d *daemon) keyToClear() string {
 // awaitClearance publishes the API key's digest, and waits until the operator confirms that no
 // other agent uses the key. Otherwise an agent restored from a backup could sell the position of
 // the original. The confirmation stays on the Lease, so later restarts do not need the operator.
-func (d *daemon) awaitClearance(ctx context.Context) error {
+func (p inPod) awaitClearance(ctx context.Context, d *daemon) error {
 	_, exchange := d.Config.Venue.Live.(*config.ExchangeVenue)
 	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared && d.keyToClear() == "" {
 		return nil
 	}
 	for {
-		cleared, err := d.requestClearance(ctx)
+		cleared, err := p.requestClearance(ctx, d)
 		if cleared {
 			return nil
 		}
@@ -78,10 +78,10 @@ func (d *daemon) awaitClearance(ctx context.Context) error {
 
 // requestClearance reports whether the operator has confirmed that the API key is unique. If not,
 // it writes the key's digest to the Lease for the operator to check.
-func (d *daemon) requestClearance(ctx context.Context) (cleared bool, err error) {
+func (p inPod) requestClearance(ctx context.Context, d *daemon) (cleared bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	l, err := d.api.Get(ctx)
+	l, err := p.api.Get(ctx)
 	switch {
 	case err != nil:
 		return false, err
@@ -92,7 +92,7 @@ func (d *daemon) requestClearance(ctx context.Context) (cleared bool, err error)
 	}
 	if digest := d.keyDigest(); digest != "" && digest != l.Annotations[v1alpha1.AnnotationKeyDigest] {
 		metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.AnnotationKeyDigest, digest)
-		if _, err := d.api.Update(ctx, l); !apierrors.IsConflict(err) {
+		if _, err := p.api.Update(ctx, l); !apierrors.IsConflict(err) {
 			return false, err
 		}
 	}

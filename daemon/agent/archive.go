@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -83,46 +84,57 @@ func OpenArchive(c *config.Config) (*archive.Archive, error) {
 	return archive.Open(c.Ledger.Archive, agentPath(c))
 }
 
-// openOrRestoreLedger is openLedger, after a restore if the folder needs one.
-func (d *daemon) openOrRestoreLedger(ctx context.Context) (openedLedger, error) {
-	dir := d.Config.Paths.LedgerDir
-	if err := checkNotSuperseded(dir); err != nil {
-		return openedLedger{}, err
+// archiveOf returns what is known of the archive before a restore is tried.
+func archiveOf(c *config.Config) recovery.Archive {
+	if c.Ledger.Archive == "" {
+		return recovery.NoArchive
 	}
-	if d.Config.Ledger.Archive == "" {
-		return d.openLedger()
-	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return d.openLedger() // It explains the error.
-	}
-	if hasNoRecords(dir) || ledger.Provisional(dir) {
-		err := d.restore(ctx, "")
-		isNew := errors.Is(err, archive.ErrEmpty) && !ledger.Provisional(dir) && !d.known.hasHead()
-		if err != nil && !isNew {
-			return openedLedger{}, restoreError(err)
-		}
-		return d.openSignedLedger(ctx)
-	}
-	opened, damage := d.openSignedLedger(ctx)
-	if halt, ok := errors.AsType[*loop.HaltError](damage); !ok || halt.Reason != loop.HaltLedgerDamaged {
-		return opened, damage
-	}
-	d.closers.close(d.log, ledgerFiles, ledgerFiles)
-	keepIn := "damaged-" + time.Now().UTC().Format("20060102-150405")
-	if err := d.restore(ctx, keepIn); errors.Is(err, archive.ErrEmpty) {
-		return openedLedger{locked: true}, damage
-	} else if err != nil {
-		return openedLedger{}, restoreError(fmt.Errorf("%w; the folder needs it: %w", err, errors.Unwrap(damage)))
-	}
-	d.log.Error(damage, "the ledger was damaged", "kept", filepath.Join(dir, keepIn))
-	return d.openSignedLedger(ctx)
+	return recovery.Untried
 }
 
-// openSignedLedger is openLedger with the archive's key. Without that key it still opens the ledger,
-// which may have a position to guard. The writer then reports the problem, and so blocks buys.
-func (d *daemon) openSignedLedger(ctx context.Context) (openedLedger, error) {
+// tryRestore restores the folder, and updates s with the result. If it leaves s as it is, the error is a
+// halt. damage is why the ledger could not be opened, or nil. It is returned if the archive has nothing
+// better, and locked is then set.
+func (d *daemon) tryRestore(ctx context.Context, s *recovery.Situation, damage error) (locked bool, _ error) {
+	keepIn := ""
+	if damage != nil {
+		d.closers.close(d.log, ledgerFiles, ledgerFiles)
+		keepIn = "damaged-" + time.Now().UTC().Format("20060102-150405")
+	}
+	err := d.restore(ctx, keepIn)
+	switch {
+	case err == nil:
+		if damage != nil {
+			d.log.Error(damage, "the ledger was damaged", "kept", filepath.Join(d.Config.Paths.LedgerDir, keepIn))
+		}
+		s.Archive = recovery.Restored
+		s.Volume = recovery.Provisional
+		return false, nil
+	case errors.Is(err, archive.ErrEmpty):
+		s.Archive = recovery.Vacant
+		return damage != nil, damage
+	case damage != nil:
+		err = fmt.Errorf("%w; the folder needs it: %w", err, errors.Unwrap(damage))
+	}
+	err = restoreError(err)
+	if errors.Is(err, errArchiveDown) {
+		s.Archive = recovery.Unreachable
+	}
+	if haltReason(err) == loop.HaltLedgerLocked {
+		s.Volume = recovery.Locked
+	}
+	return false, err
+}
+
+// adoptArchive gives the ledger the archive's key before it is opened. Without that key the ledger still
+// opens, because it may have a position to guard. The writer then reports the problem, and so blocks buys.
+// A ledger that another daemon has overtaken counts as damaged.
+func (d *daemon) adoptArchive(ctx context.Context) error {
+	if d.Config.Ledger.Archive == "" {
+		return nil
+	}
 	if _, err := os.Stat(filepath.Join(d.Config.Paths.LedgerDir, overtakenName)); err == nil {
-		return openedLedger{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: archive.ErrOvertaken}
+		return &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: archive.ErrOvertaken}
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyChangeTime)
 	defer cancel()
@@ -132,7 +144,7 @@ func (d *daemon) openSignedLedger(ctx context.Context) (openedLedger, error) {
 			d.log.Info("the ledger keeps its signing key", "why", err.Error())
 		}
 	}
-	return d.openLedger()
+	return nil
 }
 
 // restore fills the folder from the archive. The old files are kept in the subfolder keepIn, unless
@@ -279,7 +291,6 @@ func (a *archiving) connect(p *loop.Parts, r *report.Reporter, last int64) {
 	p.Archive = a
 	p.Ledger = archivedLedger{p.Ledger, a.Writer}
 	p.Leadership = archiveFence{p.Leadership, a}
-	p.ReportedBooks = "" // The archive is more complete, and signed.
 	p.Boot.Archive = filepath.Base(string(p.Config.Ledger.Archive))
 	p.Boot.Restored = p.Boot.Restored || last > 0 && p.Leadership.Epoch() > last+1
 	r.Archive = a.report

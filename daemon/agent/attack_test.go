@@ -40,7 +40,7 @@ func runWithInbox(t *testing.T, address string) (d *daemon, dir string) {
 		}
 		return c, err
 	})
-	d = &daemon{load: o.Load, logQueue: logging.NewQueue(io.Discard), bootID: "boot"}
+	d = alone(&daemon{load: o.Load, logQueue: logging.NewQueue(io.Discard), bootID: "boot"})
 	ended := make(chan error, 1)
 	go func() { ended <- d.run(t.Context(), &o) }()
 	waitFor(t, "a tick", func() bool { return len(ended) > 0 || countRecords(dir, `"kind":"tick"`) > 0 })

@@ -148,15 +148,14 @@ func showAllOn(t *testing.T, host Host, dir string, ticks int) *shown {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{
+	d := alone(&daemon{
 		Setup:    s,
 		load:     loader(dir),
 		logQueue: logging.NewQueue(io.Discard),
 		bootID:   "boot",
-		podUID:   "pod",
-		api:      api,
+		platform: inPod{"pod", api},
 		host:     host,
-	}
+	})
 	d.level.own.Set(slog.LevelDebug)
 	d.log = logging.New(out, &d.level)
 	if err := listenOnAnyPort(t, d); err != nil {

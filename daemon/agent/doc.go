@@ -1,24 +1,10 @@
 // Package agent is the lifecycle of the daemon's process. [Run] loads the configuration, recovers
-// the ledger, takes the Lease, runs the loop, and then stops or stays halted. Its main files:
+// the ledger, takes the Lease, runs the loop, and then stops or stays halted. Start reading at
+// start.go, which has the phases in their order.
 //
-//	start.go       wiring, in the order of startup
-//	host.go        the parts of the machine that a simulation replaces
-//	member.go      sharing the process with other agents
-//	home.go        locking the state folder outside Kubernetes
-//	disk.go        timeouts for the ledger's disk
-//	setup.go       reading the specs and the sources
-//	specs.go       keeping the specs that opened a position
-//	proof.go       the proof of edited specs
-//	venues.go      the venue of mode Live
-//	guard.go       starting despite a fault, to guard a position
-//	serve.go       the HTTP server and the dashboard
-//	strategy.go    the user's strategy, and what its sandbox hides
-//	leadership.go  taking the Lease
-//	apikey.go      one agent for each API key
-//	recover.go     reading the Lease, and opening and replaying the ledger
-//	stop.go        closing, releasing the Lease, and deciding whether to start over
-//	close.go       what a run must close, in the order of shutdown
-//	halted.go      serving and reporting while the agent must not tick
+// Package recovery chooses between the ledger on the volume, its archive and the reported books, and
+// recover.go carries that out. archive.go has the rules for a ledger with an archive. What differs between
+// a pod and a host is behind the interface in platform.go.
 //
 // # Guarantees
 //

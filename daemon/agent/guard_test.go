@@ -93,7 +93,7 @@ func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 		{loop.HaltOutcomeMismatch, "2", false, 1, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			d := &daemon{podUID: "pod"}
+			d := alone(&daemon{platform: inPod{uid: "pod"}})
 			d.known.report = v1alpha1.Report{
 				Epoch:      c.epoch,
 				OpenIntent: c.open,
@@ -116,8 +116,7 @@ func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 	tier.Long(t)
 	dir := folder(t, configtest.Eager)
 	first := podDaemon(t, dir, nil)
-	first.podUID = ""
-	first.api = nil
+	first.platform = onHost{}
 	l, err := first.start(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -133,10 +132,10 @@ func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 	}
 	o := localOptions(listeningOn(dir, "127.0.0.1:0"))
 	next := func(before *daemon) *daemon {
-		return &daemon{
+		return alone(&daemon{
 			load: o.Load, home: before.home, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(),
 			known: leaseHistory{report: before.retried},
-		}
+		})
 	}
 	path := filepath.Join(dir, "data", "ledger")
 	away := filepath.Join(dir, "data", "stray")

@@ -12,7 +12,7 @@ import (
 )
 
 func TestPageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
-	d := &daemon{load: loader(t.TempDir()), bootID: "boot", podUID: "pod"}
+	d := alone(&daemon{load: loader(t.TempDir()), bootID: "boot", platform: inPod{uid: "pod"}})
 	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}

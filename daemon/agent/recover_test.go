@@ -125,7 +125,7 @@ func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, load: loader(dir), bootID: "boot", podUID: "pod", api: api}
+	d := alone(&daemon{Setup: s, load: loader(dir), bootID: "boot", platform: inPod{"pod", api}})
 	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func tickUntil(t *testing.T, dir string, records int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, load: loader(dir), bootID: "before"}
+	d := alone(&daemon{Setup: s, load: loader(dir), bootID: "before"})
 	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}
@@ -291,10 +291,10 @@ func TestLedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 			d := podDaemon(t, dir, newLease(map[string]string{
 				v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, test.accept),
 			}))
-			if err := d.loadHistory(t.Context()); err != nil {
+			if err := d.platform.loadHistory(t.Context(), d); err != nil {
 				t.Fatal(err)
 			}
-			opened, err := d.openLedger()
+			opened, _, err := d.findLedger(t.Context())
 			d.openedLedger = opened
 			if d.ledger != nil {
 				defer d.ledger.Close()
@@ -311,13 +311,13 @@ func TestLedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 				return
 			}
 			// The user accepts it while the daemon is halted.
-			if d.accepted() {
+			if d.platform.(inPod).accepted(d.foreignOrigin) {
 				t.Error("expected the halt to last until the user accepts this ledger, it ended")
 			}
-			d.api = newLease(map[string]string{
+			api := newLease(map[string]string{
 				v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, restored.Origin),
 			})
-			if !d.accepted() {
+			if !(inPod{api: api}).accepted(d.foreignOrigin) {
 				t.Error("expected the halt to end when the user accepts this ledger, it lasts")
 			}
 		})
@@ -428,7 +428,7 @@ func TestStartSignsACheckpoint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, load: loader(dir), log: logr.Discard(), bootID: "boot"}
+	d := alone(&daemon{Setup: s, load: loader(dir), log: logr.Discard(), bootID: "boot"})
 	if err := listenOnAnyPort(t, d); err != nil {
 		t.Fatal(err)
 	}

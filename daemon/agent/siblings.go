@@ -79,7 +79,7 @@ func notedAccount(c *config.Config) string {
 
 // findSiblings returns the daemon's preflight.Siblings.
 func (d *daemon) findSiblings(c *config.Config) preflight.Siblings {
-	if d.member == nil || exchangeOf(c) == nil {
+	if d.member.Config == nil || exchangeOf(c) == nil {
 		return nil
 	}
 	return func(_ context.Context, id string) []preflight.Sibling {

@@ -31,7 +31,7 @@ func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "expected api.example in allowed-hosts") {
 		t.Fatalf("expected a credential that may not be used, found %v", err)
 	}
-	d := &daemon{load: loader(dir), podUID: "pod"}
+	d := alone(&daemon{load: loader(dir), platform: inPod{uid: "pod"}})
 	h := d.halted(nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
 	if h.Released() {
 		t.Error("expected the halt to last while nothing changes")
@@ -113,7 +113,7 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 		lease.lease.Spec.LeaseTransitions = new(int32(9))
 		lease.annotate(v1alpha1.AnnotationReport, before)
 		d := podDaemon(t, folder(t), lease)
-		if err := d.loadHistory(t.Context()); err != nil {
+		if err := d.platform.loadHistory(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
 		r := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}).Report
@@ -125,7 +125,7 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 
 func TestFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := &daemon{podUID: "pod"}
+		d := alone(&daemon{platform: inPod{uid: "pod"}})
 		h := d.halted(nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
 		if h.Released() {
 			t.Error("expected a pause before the next try, found none")

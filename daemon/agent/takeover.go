@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -25,16 +26,16 @@ func (d *daemon) restoring() bool { return d.provisional.Load() }
 
 // needsRestore reports whether a start would have to fill the ledger's folder from the archive.
 func needsRestore(c *config.Config) bool {
-	dir := c.Paths.LedgerDir
-	_, err := os.Stat(dir)
-	return c.Ledger.Archive != "" && (errors.Is(err, os.ErrNotExist) || hasNoRecords(dir) || ledger.Provisional(dir))
+	s := recovery.Situation{Volume: volumeIn(c.Paths.LedgerDir), Archive: archiveOf(c)}
+	return recovery.Choose(s) == recovery.Restore
 }
 
 // checkNotMoved halts if another cluster or host has written to the archive since the last report
 // on this Lease. To move the agent back here, the user must delete the ledger's folder after this
 // halt.
 func (d *daemon) checkNotMoved(ctx context.Context, a *archive.Archive, known ledger.Head) error {
-	if last := d.known.report; d.api == nil || last.Ledger == nil || last.Reason == string(loop.HaltSuperseded) {
+	last := d.known.report
+	if !d.known.onLease() || last.Ledger == nil || last.Reason == string(loop.HaltSuperseded) {
 		return nil
 	}
 	moved, err := a.ContinuedElsewhere(ctx, known.Size, d.known.uid)
@@ -70,7 +71,7 @@ func (d *daemon) retryTakeover(ctx context.Context, reason loop.HaltReason, awai
 			return err
 		}
 		err = fmt.Errorf("%w, and waits for %s: %w", errTakeoverLate, awaited, err)
-		if d.api != nil && late() {
+		if d.known.onLease() && late() {
 			return &loop.HaltError{Reason: reason, Err: err}
 		}
 		d.waitingFor(err.Error())
@@ -121,9 +122,7 @@ func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Repla
 // must not supersede the daemon that can. v is nil on paper.
 func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
 	if v != nil && d.restoring() {
-		if d.member != nil {
-			d.member.Keys.share(d.Config, v)
-		}
+		d.member.Keys.share(d.Config, v)
 		err := d.retryTakeover(ctx, loop.HaltVenueUnreachable, "the venue", func() error {
 			return d.checkAccount(ctx, v, d.replayed.Replayer, d.known.hasHead())
 		})

@@ -39,7 +39,7 @@ func TestDaemonKeepsAResponseThatItCannotRead(t *testing.T) {
 		Name: "kraken", URL: server.URL, Pair: "ETHUSD",
 		KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
 	}
-	d := new(daemon)
+	d := alone(&daemon{})
 	v, err := d.newVenue(c, nil)
 	if err != nil {
 		t.Fatal(err)

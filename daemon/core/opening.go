@@ -14,7 +14,7 @@ import (
 
 // Opening holds opening balances: the part of the Books that a daemon publishes in its report, so
 // that it survives the loss of the ledger's volume. A new or restored ledger starts from it: see
-// loop/opening.go. Other versions read it, so its keys are as stable as those of the Books.
+// package agent/recovery. Other versions read it, so its keys are as stable as those of the Books.
 type Opening struct {
 	// MS is the Unix time in milliseconds up to which these books include every order.
 	MS int64 `json:"ms"`
@@ -31,6 +31,18 @@ type Opening struct {
 	// Specs is the specs' saved state. It is nil if it did not fit the report, or if the specs have
 	// changed. The kernel then restarts flat, and a position is sold with the reason LedgerLost.
 	Specs *SpecState `json:"specs,omitempty"`
+	// Unbooked is set if the ledger has ticked on without a loss that these books have.
+	Unbooked bool `json:"unbooked,omitempty"`
+}
+
+// MissingLoss returns how much more these books have lost in total than s, in quote money. It is 0 up to
+// a hundred-thousandth of the capital, because a sale that is found again may be rounded differently.
+func (o *Opening) MissingLoss(s *State) fixed.Value {
+	missing := (o.Burned - o.RealizedPnL) - (s.Burned - s.RealizedPnL)
+	if missing <= o.Capital/100_000 {
+		return 0
+	}
+	return missing
 }
 
 // SpecState is the state of the specs, and of the guards that they cross-check. Its fields are those

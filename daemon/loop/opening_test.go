@@ -253,6 +253,9 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 	g.Start()
 	g.tick()
 	g.reportBooks(func(o *core.Opening) { o.Tick = 1000 })
+	g.Crash()
+	g.expect(haltReason(g.TryStart()) == loop.HaltLedgerDamaged, "a halt of the older ledger")
+	g.ReportedBooks = ""
 	g.Restart()
 	g.expect(g.State().Tick == 1, "an intact ledger as it was")
 

@@ -34,18 +34,6 @@ func newOutage(p *Parts, s *core.State) watch.Outage {
 	return o
 }
 
-// assess computes a tick's facts and updates the outage timer. begun is the tick's start on
-// Clock.Boot.
-func (l *Loop) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
-	*facts = core.Assess(&l.boot.Params, &l.state, obs)
-	l.outage.Note(watch.Time(begun), facts.Fresh.OK)
-	if !facts.Fresh.OK && l.state.Holds() {
-		obs.StaleMS = l.outage.MS()
-		obs.LastMark = l.watch.Mark().Price
-		*facts = core.Assess(&l.boot.Params, &l.state, obs)
-	}
-}
-
 // outageTickMS returns how long an outage must have lasted to need an extra tick, if it ever does.
 func (l *Loop) outageTickMS() (ms int64, needed bool) {
 	p := &l.boot.Params
@@ -60,9 +48,9 @@ func (l *Loop) outageTickMS() (ms int64, needed bool) {
 func (l *Loop) outageAt() time.Duration {
 	ms, needed := l.outageTickMS()
 	if l.Check != nil {
-		ms = min(ms, l.outage.MS()+outageStep.Milliseconds())
+		ms = min(ms, l.prices.outage.MS()+outageStep.Milliseconds())
 	}
-	return when(needed, time.Duration(l.outage.Reaches(ms)))
+	return when(needed, time.Duration(l.prices.outage.Reaches(ms)))
 }
 
 // timeOutage reads the prices once more, and runs the extra tick if the outage has lasted long enough.
@@ -70,8 +58,8 @@ func (l *Loop) timeOutage(ctx context.Context) error {
 	if l.Check == nil {
 		return l.extraTick(ctx)
 	}
-	_, found := l.read(ctx)
-	if ms, _ := l.outageTickMS(); found.Fresh.OK || l.outage.MS() < ms {
+	_, found := l.prices.read(ctx)
+	if ms, _ := l.outageTickMS(); found.Fresh.OK || l.prices.outage.MS() < ms {
 		return nil
 	}
 	return l.extraTick(ctx)

@@ -26,6 +26,21 @@ const (
 	pushPause = time.Second
 )
 
+// pushBudget is the token bucket that limits the ticks which pushed proposals start. Its times are those of
+// Clock.Boot.
+type pushBudget struct {
+	// cost is the time in which the bucket gains one token, and full is when it has all of them again.
+	cost, full time.Duration
+}
+
+// nextToken returns from when the bucket has a token.
+func (b *pushBudget) nextToken() time.Duration { return b.full - (pushBurst-1)*b.cost }
+
+// charge takes one token, unless the bucket is empty.
+func (b *pushBudget) charge(now time.Duration) {
+	b.full = min(max(b.full, now)+b.cost, now+pushBurst*b.cost)
+}
+
 // pushBeat returns a channel that fires when a tick for a pushed proposal is due, and one that fires
 // when that may have changed. Either may be nil.
 func (l *Loop) pushBeat() (beat <-chan time.Time, arrived <-chan struct{}) {
@@ -36,19 +51,9 @@ func (l *Loop) pushBeat() (beat <-chan time.Time, arrived <-chan struct{}) {
 	if want == "" {
 		return nil, l.Inbox.Arrived()
 	}
-	at := l.lastBoot + pushPause
+	at := l.lastTick.boot + pushPause
 	if want != core.Flat || l.state.Strategy.Exiting {
-		at = max(at, l.pushesPaid-(pushBurst-1)*l.pushCost())
+		at = max(at, l.pushes.nextToken())
 	}
 	return time.After(at - l.Clock.Boot()), l.Inbox.Arrived()
 }
-
-// chargePush takes one token from the token bucket that limits ticks started by pushed proposals,
-// unless it is empty.
-func (l *Loop) chargePush() {
-	now := l.Clock.Boot()
-	l.pushesPaid = min(max(l.pushesPaid, now)+l.pushCost(), now+pushBurst*l.pushCost())
-}
-
-// pushCost returns the time in which the token bucket for pushed proposals gains one token.
-func (l *Loop) pushCost() time.Duration { return max(l.Config.Tick.Interval, pushPeriod) }

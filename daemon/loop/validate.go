@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -35,30 +36,29 @@ func (v *sellValidation) ticked(now time.Duration, held bool) {
 	}
 }
 
-// validationAt returns when a sell is validated next, or Never. It is Never during a pending exit
-// or unresolved order, so as not to delay them.
-func (l *Loop) validationAt() time.Duration {
-	_, able := l.Executor.Venue.(venue.SellValidator)
-	wanted := guards(&l.state) || l.idle() && l.validation.rejection != ""
-	return when(able && wanted && l.Executor.Resolved(), l.validation.at)
+// next returns when a sell is validated next, or Never. It is Never during a pending exit or an unresolved
+// order, so as not to delay them. idle is true without a position or an order that may be open.
+func (v *sellValidation) next(e *execution.Executor, s *core.State, idle bool) time.Duration {
+	_, able := e.Venue.(venue.SellValidator)
+	wanted := guards(s) || idle && v.rejection != ""
+	return when(able && wanted && e.Resolved(), v.at)
 }
 
-func (l *Loop) validateSell(ctx context.Context) {
-	v := &l.validation
-	v.at = l.Clock.Boot() + validationInterval
-	validator, able := l.Executor.Venue.(venue.SellValidator)
+// run asks the venue to check a sell of the position, and reports whether it has responded.
+func (v *sellValidation) run(ctx context.Context, clock *Clock, at venue.Venue, held *core.Position) (known bool) {
+	v.at = clock.Boot() + validationInterval
+	validator, able := at.(venue.SellValidator)
 	if !able {
-		return
+		return false
 	}
-	if held := &l.state.Position; held.Qty > 0 {
+	if held.Qty > 0 {
 		v.sell = core.Action{Side: core.Sell, Qty: held.Qty, Limit: held.Entry, Reference: held.Entry}
 	}
-	ctx, cancel := l.Clock.WithTimeout(ctx, readingTime)
+	ctx, cancel := clock.WithTimeout(ctx, readingTime)
 	defer cancel()
 	rejection := validator.ValidateSell(ctx, venue.Order{Action: v.sell})
-	if !rejection.Known {
-		return
+	if rejection.Known {
+		v.rejection = core.Clip(rejection.Value)
 	}
-	v.rejection = core.Clip(rejection.Value)
-	l.heartbeat()
+	return rejection.Known
 }

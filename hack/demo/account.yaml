@@ -16,7 +16,7 @@ items:
       maxTotalLoss: "4000"
       stopLossBps: 500
       rules:
-      - {name: pause-after-stop, when: stopped, for: 24h, prove: ["after stopped: blocked"]}
+      - {name: pause-after-stop, when: stopped, for: 24h}
       cooldownTicks: 2
     tick: {interval: 500ms, deadline: 2s}
     quarantine: {release: Manual}

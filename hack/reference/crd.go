@@ -97,10 +97,6 @@ func fields(path string, object schema) string {
 		field := object.Properties[name]
 		inner := path + "." + name
 		text := entry(name, field, slices.Contains(object.Required, name))
-		if inner == "status.effective" {
-			fmt.Fprintf(&plain, "\n#### %s\n%s\nFields: %s\n", inner, text, strings.Join(specLinks(field), ", "))
-			continue
-		}
 		if !hasSection(name, element(field)) {
 			fmt.Fprintf(&plain, "\n#### %s\n%s", inner, text)
 			continue
@@ -116,17 +112,6 @@ func fields(path string, object schema) string {
 		return plain.String()
 	}
 	return "\nSections: " + strings.Join(links, " · ") + "\n" + plain.String() + sections.String()
-}
-
-// specLinks returns links to the fields of the spec that status.effective repeats.
-func specLinks(effective schema) (links []string) {
-	for section, object := range effective.Properties {
-		for name := range object.Properties {
-			links = append(links, link(section+"."+name, "spec."+section+"."+name))
-		}
-	}
-	slices.Sort(links)
-	return links
 }
 
 // entry returns a line with a field's type, default and valid values, and then its description.

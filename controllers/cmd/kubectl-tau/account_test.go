@@ -17,7 +17,7 @@ func TestStatusTotalsEachModeAndCurrency(t *testing.T) {
 	agent := func(name string, market v1alpha1.Market, age time.Duration) *v1alpha1.TauDaemon {
 		td := live(name, age)
 		td.Spec.Market = market
-		td.Status.Position = &v1alpha1.PositionReport{Quantity: "1", Value: "60", PnLToday: "-4", RealizedPnL: "3"}
+		td.Status.Position = &v1alpha1.PositionReport{Quantity: "1", Value: "60", PnLToday: "-4", PnL: "3"}
 		td.Status.Losses = &v1alpha1.LossReport{MaxLossPerDay: "30"}
 		return td
 	}

@@ -25,9 +25,6 @@ const responseTime = 15 * time.Second
 // daemon's clock with this machine's.
 func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
 	e := agentspec.Effective(&td.Spec)
-	if td.Status.Effective != nil { // an edit of the spec may still be held
-		e = *td.Status.Effective
-	}
 	return now.Sub(reported) > agentspec.ReportLife(e.Lease.Duration.Value(), e.Tick.Deadline.Value())+responseTime
 }
 

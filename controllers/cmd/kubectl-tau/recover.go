@@ -23,7 +23,7 @@ import (
 func recoverCommand(p *plugin) *cobra.Command {
 	var patience time.Duration
 	c := &cobra.Command{
-		Use: "recover NAME", Short: "Continue on a new volume after the agent's node was deleted",
+		Use: "recover NAME", Short: "Continue from the last report after the agent's volume was lost",
 		Long: "Deletes the volume claim of a deleted node, accepts the origin of the new ledger, and shows the " +
 			"books. It deletes no claim whose node exists, or whose volume can follow the pod. If the claim is " +
 			"already gone, it does the rest. It is safe to run again.",
@@ -43,7 +43,7 @@ func recoverCommand(p *plugin) *cobra.Command {
 			if err := describe(c.OutOrStdout(), p.view(c.Context(), td), time.Now()); err != nil || ticking(td) {
 				return err
 			}
-			return fmt.Errorf("%s is halted on its new volume, so only an exchange stop guards a position", name)
+			return fmt.Errorf("%s is halted, so only an exchange stop guards a position", name)
 		},
 	}
 	c.Flags().DurationVar(&patience, "wait", 15*time.Minute, "how long to wait for the new daemon")
@@ -84,8 +84,8 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 		}
 		say(fmt.Sprintf("deleted PersistentVolumeClaim %s of the deleted node %s", claim.Name, node))
 		return claim.UID, nil
-	case desired.LostLedger(td, claim):
-		return "", nil
+	case desired.LostLedger(td, claim), td.Status.Ledger == nil, ticking(td) && showsReport(td):
+		return "", nil // The claim is new, or no ledger is known on it, or a daemon runs on it.
 	case apierrors.IsForbidden(err):
 		return "", fmt.Errorf("can't check that the node is gone (%w). %s", err, byHand)
 	case err != nil:

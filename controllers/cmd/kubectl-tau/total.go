@@ -16,7 +16,7 @@ import (
 )
 
 // amounts are decimals in the quote currency. Anything else counts as unknown.
-type amounts struct{ held, today, realized, dailyLimit string }
+type amounts struct{ held, today, pnl, dailyLimit string }
 
 // amountsOf returns an agent's amounts. All are unknown if its status is stale. If its position is
 // unknown, only the daily limit is set.
@@ -30,7 +30,7 @@ func amountsOf(v *view, now time.Time) (a amounts) {
 	if p := agentStatus(v).Position; p.Quantity != v1alpha1.QuantityUnknown {
 		a.held = p.Value
 		a.today = p.PnLToday
-		a.realized = p.RealizedPnL
+		a.pnl = p.PnL
 	}
 	return a
 }
@@ -51,12 +51,12 @@ func printTotals(out io.Writer, agents []*view, now time.Time) error {
 			a := amountsOf(v, now)
 			sum.held = status.AddAmounts(sum.held, a.held)
 			sum.today = status.AddAmounts(sum.today, a.today)
-			sum.realized = status.AddAmounts(sum.realized, a.realized)
+			sum.pnl = status.AddAmounts(sum.pnl, a.pnl)
 			sum.dailyLimit = status.AddAmounts(sum.dailyLimit, a.dailyLimit)
 		}
 		u := explain.UnitsOf(string(accounts[name][0].Spec.Market))
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", name,
-			u.Money(sum.held), u.PnL(sum.today), u.PnL(sum.realized), u.Money(sum.dailyLimit))
+			u.Money(sum.held), u.PnL(sum.today), u.PnL(sum.pnl), u.Money(sum.dailyLimit))
 	}
 	return w.Flush()
 }

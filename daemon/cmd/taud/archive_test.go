@@ -226,7 +226,7 @@ func checkTriesTheStore(a *archivedAgent) {
 }
 
 func lostFolderKeepsPositionStopAndPause(a *archivedAgent) {
-	dir := a.folder(`risk: {rules: [{name: one-a-day, when: bought, for: 24h, prove: ["after bought: blocked"]}]}`)
+	dir := a.folder(`risk: {rules: [{name: one-a-day, when: bought, for: 24h}]}`)
 	daemon := a.start(dir)
 	stop := a.awaitStop()
 	a.must(daemon.Process.Kill())

@@ -10,7 +10,6 @@ func TestCheckListsRulesAndShowPrintsTheirTau(t *testing.T) {
 	_, out, stderr := command(t, "check", "--config", sample)
 	for _, want := range []string{
 		"rule            cooldown: blocks buys for 10m after sold\n",
-		"  proven        it can fire\n  proven        it never blocks forever\n  proven        never sold, bought\n",
 		"  note          above 512 trades in the window of fall(gain, 48h) >= 10%, it blocks buys and sells nothing\n",
 	} {
 		if !strings.Contains(out, want) {
@@ -28,13 +27,12 @@ func TestCheckListsRulesAndShowPrintsTheirTau(t *testing.T) {
 	}
 }
 
-func TestCheckCallsNothingProvenThatDependsOnLuck(t *testing.T) {
+func TestCheckDescribesOrRefusesARule(t *testing.T) {
 	for _, c := range []struct{ rule, want, not string }{
-		{`when: "between('13:00', '13:10')"`, "unknown       whether it can fire", "proven        it can fire"},
-		{`when: "not between('13:00', '13:10')"`, "unknown       whether its block always", "never blocks forever"},
-		{`when: sold, for: 10m, prove: ["after sold: blocked"]`,
-			`unknown       whether "after sold: blocked" holds`, "proven        after"},
-		{`when: "between('13:25', '13:35')"`, "is never true at a tick", "proven"},
+		{`when: "between('13:00', '13:10')"`, "r: blocks buys while between", "deprecated"},
+		{`when: "count(lost, 720h) >= 3"`, "above 512 trades in the window of count(lost, 720h) >= 3", "deprecated"},
+		{`when: sold, for: 10m, prove: ["anything"]`, "rules[0].prove is deprecated and ignored", "anything"},
+		{`when: "between('13:25', '13:35')"`, "is never true at a tick", "blocks buys"},
 	} {
 		_, out, stderr := command(t, "check", "--config", write(t, "agent.yaml", `
 apiVersion: taudaemon.io/v1alpha1

@@ -302,16 +302,16 @@ func (r *drawnRule) judge(phase time.Duration) (fires, ends bool) {
 }
 
 // verdict returns what taud check says about the rule.
-func (r *drawnRule) verdict() (source rules.Source, proof rules.Proof, refusal string) {
+func (r *drawnRule) verdict() (source rules.Source, refusal string) {
 	source = rules.Source{Name: "r", When: r.when.text, Exit: r.exit}
 	if r.pause > 0 {
 		source.For = r.pause.String()
 	}
-	all, refused := rules.Compile([]rules.Source{source}, rules.Ticking(r.interval))
+	_, refused := rules.Compile([]rules.Source{source}, rules.Ticking(r.interval))
 	if refused != nil {
-		return source, proof, refused[0].Error()
+		return source, refused[0].Error()
 	}
-	return source, all[0].Prove(rules.Ticking(r.interval)), ""
+	return source, ""
 }
 
 func TestRuleProofsAgreeWithBruteForceLong(t *testing.T) {
@@ -319,7 +319,7 @@ func TestRuleProofsAgreeWithBruteForceLong(t *testing.T) {
 	tally := map[string]int{}
 	for seed := uint64(0); tally["rules"] < 300; seed++ {
 		r := drawRule(seed)
-		source, proof, refusal := r.verdict()
+		source, refusal := r.verdict()
 		if strings.Contains(refusal, "has no effect") {
 			continue // not a valid spec
 		}
@@ -335,22 +335,19 @@ func TestRuleProofsAgreeWithBruteForceLong(t *testing.T) {
 			said = "refused: blocks forever"
 			agrees = !ends && strings.Contains(refusal, "forever")
 		default:
-			firesLater, endsLater := r.judge(time.Duration(1+r.IntN(int(r.interval/time.Minute)-1)) * time.Minute)
-			agrees = (!proof.Fires || fires && firesLater) && (!proof.Ends || ends && endsLater)
-			said = "proven"
-			if !proof.Fires || !proof.Ends {
-				said = map[bool]string{true: "unknown, and good", false: "unknown, and bad"}[fires && ends]
-				t.Logf("%s: %+v every %v: %+v", said, source, r.interval, proof)
-			}
+			agrees = true // accepting a rule promises nothing
+			said = map[bool]string{true: "accepted, and good", false: "accepted, and bad"}[fires && ends]
 		}
 		tally[said]++
 		if !agrees {
-			t.Errorf("seed %d: %+v every %v: brute force found fires %t and ends %t, got %+v %s",
-				seed, source, r.interval, fires, ends, proof, refusal)
+			t.Errorf("seed %d: %+v every %v: brute force found fires %t and ends %t, got %s",
+				seed, source, r.interval, fires, ends, refusal)
 		}
 	}
 	t.Log(tally)
-	for said, least := range map[string]int{"proven": 120, "refused: never fires": 65, "refused: blocks forever": 70} {
+	for said, least := range map[string]int{
+		"accepted, and good": 120, "refused: never fires": 65, "refused: blocks forever": 70,
+	} {
 		if tally[said] < least {
 			t.Errorf("want at least %d rules %s, got %v", least, said, tally)
 		}

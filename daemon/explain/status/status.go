@@ -69,6 +69,16 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
+// Blocks returns Agent.Blocks for a report. It leaves out routine blocks, such as a cooldown.
+func Blocks(r *v1alpha1.Report) (all []string) {
+	for _, b := range r.Blocks {
+		if b.Kind != v1alpha1.BlockTrade {
+			all = append(all, b.String())
+		}
+	}
+	return all
+}
+
 // Rows returns the agent's decision, position, orders, money, quarantine, archive and engine, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table

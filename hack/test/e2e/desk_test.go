@@ -89,16 +89,24 @@ func (d *desk) manifest(name string, edits ...string) string {
 	return strings.NewReplacer(edits...).Replace(strings.NewReplacer(live...).Replace(mustRead(d.T, "agent.yaml")))
 }
 
-// start applies a policy with an allocation for each market, and the agents. It waits until each has
-// bought.
+// start is startAgents, and waits until each agent has bought.
 func (d *desk) start() {
+	d.Helper()
+	d.startAgents()
+	for name := range d.markets {
+		d.await(name, "a first buy", func(v1alpha1.TauDaemon) bool { return len(d.buys(name)) > 0 })
+	}
+}
+
+// startAgents applies a policy with an allocation for each market, and the agents with those edits.
+func (d *desk) startAgents(edits ...string) {
 	d.Helper()
 	var allocations, agents []string
 	for name, pair := range d.pairs {
 		allocations = append(allocations,
 			fmt.Sprintf(`{name: %s, market: %s, secretRef: {name: %[1]s}, capital: "300", %[3]s}`,
 				name, pair, deskAmounts))
-		agents = append(agents, d.manifest(name))
+		agents = append(agents, d.manifest(name, edits...))
 	}
 	apply(d.T, fmt.Sprintf(`apiVersion: taudaemon.io/v1alpha1
 kind: RiskPolicy
@@ -112,9 +120,6 @@ spec: {budget: "1000", allocations: [%s]}
 			func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
 		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud",
 			v1alpha1.AnnotationReleased+"=0")
-	}
-	for name := range d.markets {
-		d.await(name, "a first buy", func(v1alpha1.TauDaemon) bool { return len(d.buys(name)) > 0 })
 	}
 }
 

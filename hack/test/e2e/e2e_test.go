@@ -67,7 +67,7 @@ func TestStatusTellsTheTruthAboutTheLedger(t *testing.T) {
 		time.Sleep(2 * time.Second)
 	}
 	td := agent(t, "truth")
-	if epoch(td) != 1 || td.Status.Daemon.Node == "" || td.Status.Daemon.Engine == "" ||
+	if epoch(td) != 1 || td.Status.Daemon.Node == "" || lastReport(t, td).Engine == "" ||
 		!strings.HasPrefix(td.Status.Ledger.Head, td.Status.Ledger.ShortHead) {
 		t.Fatalf("expected epoch 1, a node, an engine, and a short head that begins the head; found %+v", td.Status)
 	}

@@ -40,9 +40,10 @@ func TestBinarysDoubleInAnImageVolume(t *testing.T) {
 	})
 	eventually(t, "binary", 60*time.Second, "a sale", func(v1alpha1.TauDaemon) bool { return sales(t, "binary") > 0 })
 	td := agent(t, "binary")
-	if want := "tau+embedded " + double.Version; !strings.HasPrefix(td.Status.Daemon.Engine, want) || !isReady(td) {
+	engine := lastReport(t, td).Engine
+	if want := "tau+embedded " + double.Version; !strings.HasPrefix(engine, want) || !isReady(td) {
 		t.Fatalf("expected engine %q and Ready, found %q %+v",
-			want, td.Status.Daemon.Engine, condition(td, v1alpha1.ConditionReady))
+			want, engine, condition(td, v1alpha1.ConditionReady))
 	}
 	if want := tau.Digest([]byte(specs.Bundled()["v35_integrated.tau"])); lastReport(t, td).SpecDigest != want {
 		t.Fatalf("expected spec digest %s, found %s", want, lastReport(t, td).SpecDigest)

@@ -272,7 +272,7 @@ func tauBinary(s story, _ *internet) {
 	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
 	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
 		return isRunning(td) && td.Status.Daemon != nil &&
-			strings.HasPrefix(td.Status.Daemon.Engine, "tau+embedded "+double.Version)
+			strings.HasPrefix(lastReport(s.T, td).Engine, "tau+embedded "+double.Version)
 	})
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
 }

@@ -67,6 +67,13 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"exchange stop", exchangeStop(&c.Params)},
 		{"without prices", outageRule(c)},
 	}...)
+	if c.Mode == config.ModeLive && c.Ledger.Archive == "" {
+		lines = append(lines, underTopic("a lost disk", []string{
+			"loses the record of every trade, because spec.ledger.archive is not set",
+			"on a host, the agent also forgets its position and its losses, unless you restore a backup",
+			"in a cluster, only an exchange stop guards the position until you run kubectl tau recover",
+		})...)
+	}
 	if share := c.Params.BurnShareBps; share > 0 {
 		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})
 	}

@@ -1,0 +1,112 @@
+package recovery
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// maxBooks limits the size of the reported books, in bytes. Any real report is smaller, and this much
+// still fits a ledger record after JSON escaping.
+const maxBooks = 4096
+
+// Start describes a start whose ledger has been replayed.
+type Start struct {
+	Config *config.Config
+	Ledger *replay.Replayer
+	// Books is the JSON of the last reported books, or "".
+	Books string
+	// Lost is set if the Lease has the head of another ledger.
+	Lost    bool
+	Archive Archive
+	Lease   Lease
+	// MS is the Unix time in milliseconds.
+	MS int64
+}
+
+// Result says what the loop needs to know of the books. It is zero if the ledger continues as it is.
+type Result struct {
+	// Opening is what the ledger must adopt before its first tick, or nil.
+	Opening *core.Opening
+	// Unbooked are books with a loss that the ledger lacks, or nil.
+	Unbooked *core.Opening
+}
+
+// Resume decides how a replayed ledger continues. Its error is a *loop.HaltError.
+func Resume(s *Start) (Result, error) {
+	state := &s.Ledger.State
+	books, age, unusable := s.readBooks()
+	switch Choose(Situation{Volume: s.volume(), Archive: s.Archive, Books: age, Lease: s.Lease}) {
+	case FromBooks:
+		books.Unbooked = false
+		return Result{Opening: books}, nil
+	case FromNothing:
+		return Result{Opening: &core.Opening{MS: s.MS, Market: s.Config.Venue.Market()}}, nil
+	case CatchUp:
+		if books.MissingLoss(state) > 0 {
+			books.Unbooked = true
+			return Result{Unbooked: books}, nil
+		}
+	case Halt:
+		return Result{}, unusable
+	case HaltForRecovery:
+		return Result{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: fmt.Errorf("the ledger lacks records "+
+			"up to tick %d, which this agent has reported, so the volume may be an older copy. %s",
+			books.Tick, WayOut(s.Config))}
+	default:
+	}
+	return Result{}, nil
+}
+
+// WayOut tells the user how to give up a ledger in a cluster, and to continue from the books.
+func WayOut(c *config.Config) string {
+	withoutArchive := ""
+	if c.Ledger.Archive != "" {
+		withoutArchive = "remove spec.ledger.archive, "
+	}
+	return fmt.Sprintf("If you have no better copy, %sdelete the volume claim and the pod, and run "+
+		"kubectl tau recover %s", withoutArchive, c.Resource.Name)
+}
+
+func (s *Start) volume() Volume {
+	switch ticked := s.Ledger.State.Tick > 0; {
+	case !ticked && s.Lost && !s.Ledger.Opened:
+		return Replacement
+	case !ticked || s.Ledger.Restored:
+		return Unused
+	}
+	return Used
+}
+
+// readBooks decodes the books, and compares them with the ledger. The error says why they are Unusable.
+// Tick numbers continue from adopted books, so the same books are never Newer twice.
+func (s *Start) readBooks() (*core.Opening, Books, error) {
+	unusable := func(reason loop.HaltReason, err error) (*core.Opening, Books, error) {
+		return nil, Unusable, &loop.HaltError{Reason: reason, Err: err}
+	}
+	if s.Books == "" {
+		return nil, NoBooks, nil
+	}
+	if len(s.Books) > maxBooks {
+		return unusable(loop.HaltUndecodableReport,
+			fmt.Errorf("the reported books: expected at most %d bytes, found %d", maxBooks, len(s.Books)))
+	}
+	books := &core.Opening{}
+	if err := json.Unmarshal([]byte(s.Books), books); err != nil {
+		return unusable(loop.HaltUndecodableReport, fmt.Errorf("the reported books: %w", err))
+	}
+	state := &s.Ledger.State
+	stillUnbooked := books.Unbooked && books.MissingLoss(state) > 0
+	if books.Tick <= state.Tick && !stillUnbooked {
+		return books, Older, nil
+	}
+	if market := s.Config.Venue.Market(); books.Market != market {
+		return unusable(loop.HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the "+
+			"configuration names %q; set the venue back, or give the agent another name", books.Market, market))
+	}
+	return books, Newer, nil
+}

@@ -1,0 +1,85 @@
+package recovery_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// outcome describes the result of Resume in a few words.
+func outcome(s *recovery.Start) string {
+	switch r, err := recovery.Resume(s); {
+	case err != nil:
+		return err.Error()
+	case r.Opening != nil:
+		return fmt.Sprintf("opens at tick %d and time %d, marked %t", r.Opening.Tick, r.Opening.MS, r.Opening.Unbooked)
+	case r.Unbooked != nil:
+		return fmt.Sprintf("lacks a loss, marked %t", r.Unbooked.Unbooked)
+	}
+	return "continues"
+}
+
+func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
+	const (
+		books  = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4"}`
+		marked = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4","unbooked":true}`
+	)
+	type start = recovery.Start
+	at := func(tick uint64, lost string) func(*start) {
+		return func(s *start) {
+			s.Ledger.State.Tick = tick
+			s.Ledger.State.Burned = fixed.One
+			s.Ledger.State.RealizedPnL = fixed.One - fixed.MustParse(lost)
+		}
+	}
+	archived := func(s *start) { s.Archive = recovery.Restored }
+	lost := func(s *start) { s.Lost = true }
+	for _, c := range []struct {
+		name, books string
+		given       []func(*start)
+		want        string
+	}{
+		{"a new agent", "", nil, "continues"},
+		{"a new ledger", books, nil, "opens at tick 100 and time 5, marked false"},
+		{"a new ledger after a missing loss", marked, nil, "opens at tick 100 and time 5, marked false"},
+		{"a lost ledger without books", "", []func(*start){lost}, "opens at tick 0 and time 7"},
+		{"its next start", "", []func(*start){lost, func(s *start) { s.Ledger.Opened = true }}, "continues"},
+		{"an accepted backup without books", "",
+			[]func(*start){lost, at(1, "0"), func(s *start) { s.Ledger.Restored = true }}, "continues"},
+		{"an older backup", books, []func(*start){at(99, "0"), func(s *start) { s.Ledger.Restored = true }},
+			"opens at tick 100"},
+		{"a gain since the report", books, []func(*start){at(100, "0")}, "continues"},
+		{"an older volume", books, []func(*start){at(1, "24")}, "LedgerDamaged: the ledger lacks records up to " +
+			"tick 100, which this agent has reported, so the volume may be an older copy. If you have no better " +
+			"copy, delete the volume claim and the pod, and run kubectl tau recover eth"},
+
+		{"an archive that lacks only ticks", books, []func(*start){archived, at(99, "24")}, "continues"},
+		{"a rounded sale", books, []func(*start){archived, at(99, "23.99")}, "continues"},
+		{"an archive that lacks a loss", books, []func(*start){archived, at(99, "23.98")}, "lacks a loss, marked true"},
+		{"a restart that still lacks it", marked, []func(*start){archived, at(500, "0")}, "lacks a loss"},
+		{"a restart after the books were adopted", marked, []func(*start){at(100, "24")}, "continues"},
+
+		{"the books of paper trades", `{"tick":100,"market":"paper ETH/USD"}`, nil, "AnotherMarket"},
+		{"broken books", "{", nil, "UndecodableReport"},
+		{"the longest books", books + strings.Repeat(" ", 4096-len(books)), nil, "opens at tick 100"},
+		{"longer ones", books + strings.Repeat(" ", 4097-len(books)), nil, "UndecodableReport"},
+	} {
+		s := &start{
+			Config: &config.Config{Resource: &v1alpha1.TauDaemon{}}, Ledger: &replay.Replayer{}, Books: c.books,
+			Lease: recovery.NoHead, MS: 7,
+		}
+		s.Config.Resource.Name = "eth"
+		for _, given := range c.given {
+			given(s)
+		}
+		if got := outcome(s); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
+		}
+	}
+}

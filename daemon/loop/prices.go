@@ -1,0 +1,128 @@
+package loop
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/watch"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+)
+
+// prices reads the sources and the venue's bid, at ticks and between them. It remembers what the readings
+// have shown, and decides nothing. stream.go has its methods for streamed prices.
+type prices struct {
+	*Parts
+	state    *core.State
+	params   *core.Params
+	executor *execution.Executor
+	// heartbeat signals liveness during a slow reading, and warn queues a warning for the next tick.
+	heartbeat func()
+	warn      func(core.Anomaly)
+
+	// watch has the last mark and any breach that awaits its confirmation. outage times a lost quorum.
+	watch  *watch.Watch
+	outage watch.Outage
+}
+
+// checksStops reports whether prices are read between ticks.
+func (p *prices) checksStops() bool { return p.Check != nil && p.Config.Tick.StopCheck > 0 }
+
+// read polls the sources and the venue's bid, and returns what they show. Its warnings are recorded
+// with the next tick.
+func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
+	r, found, timedOut := p.readWithin(ctx, min(readingTime, p.InputTime()))
+	lacksBid := r.Bid == 0 && p.executor.HasBid()
+	// If the short timeout left no quorum or no bid, retry with the full timeout.
+	if timedOut && readingTime < p.InputTime() && !found.Breach && (!found.Fresh.OK || lacksBid) {
+		p.heartbeat()
+		r, found, _ = p.readWithin(ctx, p.InputTime())
+	}
+	for _, warning := range found.Warnings {
+		if warning.Code == core.BidBelowFloor {
+			p.warn(warning)
+		}
+	}
+	return r, found
+}
+
+// readWithin makes one reading, and reports whether that used up its time.
+func (p *prices) readWithin(
+	ctx context.Context, limit time.Duration,
+) (r core.Reading, found core.Finding, timedOut bool) {
+	ctx, cancel := p.Clock.WithTimeout(ctx, limit)
+	defer cancel()
+	begun := watch.Time(p.Clock.Boot())
+	r = p.newReading()
+	bid := async(p.Clock, func() fixed.Value { return p.askBid(ctx) })
+	r.Quotes = p.pollSources(ctx, r.MS, func(ctx context.Context) []guard.Quote { return p.Check(ctx, r.MS) })
+	r.Bid = cmp.Or(bid(), p.quotedBid(r))
+	p.simulate(r)
+	found = core.Check(p.params, p.state, r)
+	p.outage.Note(begun, found.Fresh.OK)
+	p.watch.NoteMark(r, found.Mark)
+	return r, found, ctx.Err() != nil
+}
+
+// newReading returns a reading that begins now, without its prices.
+func (p *prices) newReading() core.Reading {
+	return core.Reading{MS: p.Clock.Wall().UnixMilli(), LastMark: p.watch.Mark().Price}
+}
+
+// assess computes a tick's facts and updates the outage timer. begun is the tick's start on
+// Clock.Boot.
+func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
+	*facts = core.Assess(p.params, p.state, obs)
+	p.outage.Note(watch.Time(begun), facts.Fresh.OK)
+	if !facts.Fresh.OK && p.state.Holds() {
+		obs.StaleMS = p.outage.MS()
+		obs.LastMark = p.watch.Mark().Price
+		*facts = core.Assess(p.params, p.state, obs)
+	}
+}
+
+// notePrices passes the tick's own prices to a simulated venue and to the status.
+func (p *prices) notePrices(obs *core.Observation, facts *core.Facts) {
+	if facts.Fresh.OK {
+		p.executor.SetPrice(facts.Fresh.Median, facts.Fresh.Spread)
+		p.watch.NoteMark(obs.Reading(), facts.Price)
+		return
+	}
+	p.simulate(obs.Reading())
+	p.watch.NoteMark(obs.Reading(), core.Check(p.params, p.state, obs.Reading()).Mark)
+}
+
+// askBid asks the venue for its bid, unless one of the sources is its ticker.
+func (p *prices) askBid(ctx context.Context) fixed.Value {
+	if p.Config.Oracle.VenueSource != "" {
+		return 0
+	}
+	return p.executor.Bid(ctx)
+}
+
+// quotedBid returns the fresh bid of the source that is the venue's ticker, or 0.
+func (p *prices) quotedBid(r core.Reading) fixed.Value {
+	name := p.Config.Oracle.VenueSource
+	if name == "" {
+		return 0
+	}
+	for i := range r.Quotes {
+		if q := &r.Quotes[i]; q.Source == name && p.params.Freshness.WhyStale(i, q, r.MS) == "" {
+			return q.Price
+		}
+	}
+	return 0
+}
+
+// simulate passes a reading's market price and spread to a simulated venue.
+func (p *prices) simulate(r core.Reading) {
+	limits := p.params.Freshness
+	if fresh, _ := guard.Freshness(limits, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+		p.executor.SetPrice(fresh.Median, fresh.Spread)
+		return
+	}
+	p.executor.SetPrice(guard.Majority(p.params.Freshness, r.Quotes, r.MS), 0)
+}
