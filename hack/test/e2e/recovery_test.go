@@ -112,7 +112,7 @@ func (s *survivor) recreate(between func(), edits ...string) {
 	until(s.T, 3*time.Minute, "the books in the RiskPolicy", func() bool {
 		var policy v1alpha1.RiskPolicy
 		s.has("default", &policy)
-		books := policy.Status.Allocations[0].Books
+		books := policy.Status.Agents[0].Books
 		return books != nil && strings.Contains(books.Text, s.before.ExchangeStop.OrderID)
 	}, nil)
 	s.kubectl("delete taudaemon eth --timeout=60s")
