@@ -56,16 +56,17 @@ func Resume(s *Start) (Result, error) {
 	case HaltForRecovery:
 		return Result{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: fmt.Errorf("the ledger lacks records "+
 			"up to tick %d, which this agent has reported, so the volume may be an older copy. %s",
-			books.Tick, WayOut(s.Config))}
+			books.Tick, WayOut(s.Config, s.Lease == HasHead || s.Archive == Restored))}
 	default:
 	}
 	return Result{}, nil
 }
 
-// WayOut tells the user how to give up a ledger in a cluster, and to continue from the books.
-func WayOut(c *config.Config) string {
+// WayOut tells the user how to give up a ledger in a cluster, and to continue from the books. archiveInTheWay
+// is set if an archive would refuse the new volume, or restore the same ledger to it.
+func WayOut(c *config.Config, archiveInTheWay bool) string {
 	withoutArchive := ""
-	if c.Ledger.Archive != "" {
+	if c.Ledger.Archive != "" && archiveInTheWay {
 		withoutArchive = "remove spec.ledger.archive, "
 	}
 	return fmt.Sprintf("If you have no better copy, %sdelete the volume claim and the pod, and run "+
@@ -100,13 +101,19 @@ func (s *Start) readBooks() (*core.Opening, Books, error) {
 		return unusable(loop.HaltUndecodableReport, fmt.Errorf("the reported books: %w", err))
 	}
 	state := &s.Ledger.State
-	stillUnbooked := books.Unbooked && books.MissingLoss(state) > 0
-	if books.Tick <= state.Tick && !stillUnbooked {
+	// A stop can sell between two ticks, so books of the ledger's own tick can be newer too.
+	soldLater := books.Tick == state.Tick && books.MS > s.Ledger.SettledMS && !s.Ledger.Incomplete
+	lacksLoss := (books.Unbooked || soldLater) && books.MissingLoss(state) > 0
+	if books.Tick <= state.Tick && !lacksLoss {
 		return books, Older, nil
 	}
 	if market := s.Config.Venue.Market(); books.Market != market {
 		return unusable(loop.HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the "+
 			"configuration names %q; set the venue back, or give the agent another name", books.Market, market))
+	}
+	buying := state.Open != nil && state.Open.Side == core.Buy
+	if books.Position.Qty > state.Position.Qty && !buying && !books.Unbooked {
+		return books, LaterBuy, nil
 	}
 	return books, Newer, nil
 }

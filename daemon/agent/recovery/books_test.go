@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
@@ -27,8 +28,9 @@ func outcome(s *recovery.Start) string {
 
 func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 	const (
-		books  = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4"}`
-		marked = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4","unbooked":true}`
+		books   = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4"}`
+		holding = `{"tick":100,"position":{"qty":"2"}}`
+		marked  = `{"ms":5,"tick":100,"capital":"1000","realized_pnl":"-20","burned":"4","unbooked":true}`
 	)
 	type start = recovery.Start
 	at := func(tick uint64, lost string) func(*start) {
@@ -38,7 +40,10 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 			s.Ledger.State.RealizedPnL = fixed.One - fixed.MustParse(lost)
 		}
 	}
-	archived := func(s *start) { s.Archive = recovery.Restored }
+	archived := func(s *start) {
+		s.Archive = recovery.Restored
+		s.Config.Ledger.Archive = "archive"
+	}
 	lost := func(s *start) { s.Lost = true }
 	for _, c := range []struct {
 		name, books string
@@ -54,7 +59,12 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 			[]func(*start){lost, at(1, "0"), func(s *start) { s.Ledger.Restored = true }}, "continues"},
 		{"an older backup", books, []func(*start){at(99, "0"), func(s *start) { s.Ledger.Restored = true }},
 			"opens at tick 100"},
-		{"a gain since the report", books, []func(*start){at(100, "0")}, "continues"},
+		{"a gain at a later tick", books, []func(*start){at(101, "0")}, "continues"},
+		{"a gain since the report", books, []func(*start){at(100, "0"), func(s *start) { s.Ledger.SettledMS = 5 }},
+			"continues"},
+		{"a gain that a reconciliation found", books,
+			[]func(*start){at(100, "0"), func(s *start) { s.Ledger.Incomplete = true }}, "continues"},
+		{"a loss between two ticks", books, []func(*start){archived, at(100, "0")}, "lacks a loss"},
 		{"an older volume", books, []func(*start){at(1, "24")}, "LedgerDamaged: the ledger lacks records up to " +
 			"tick 100, which this agent has reported, so the volume may be an older copy. If you have no better " +
 			"copy, delete the volume claim and the pod, and run kubectl tau recover eth"},
@@ -63,6 +73,19 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 		{"a rounded sale", books, []func(*start){archived, at(99, "23.99")}, "continues"},
 		{"an archive that lacks a loss", books, []func(*start){archived, at(99, "23.98")}, "lacks a loss, marked true"},
 		{"a restart that still lacks it", marked, []func(*start){archived, at(500, "0")}, "lacks a loss"},
+		{"an archive that lacks a buy", holding, []func(*start){archived, at(99, "0")}, "LedgerDamaged: the ledger " +
+			"lacks records up to tick 100, which this agent has reported, so the volume may be an older copy. " +
+			"If you have no better copy, remove spec.ledger.archive, delete"},
+		{"a volume that lacks a buy", holding,
+			[]func(*start){archived, at(99, "0"), func(s *start) { s.Archive = recovery.Untried }},
+			"LedgerDamaged: the ledger lacks records up to tick 100, which this agent has reported, so the volume " +
+				"may be an older copy. If you have no better copy, delete"},
+		{"an archive that lacks only its fill", holding, []func(*start){archived, at(99, "0"), func(s *start) {
+			s.Ledger.State.Open = &core.Intent{Action: core.Action{Side: core.Buy}}
+		}}, "continues"},
+		{"an archive with the position", holding,
+			[]func(*start){archived, at(99, "0"), func(s *start) { s.Ledger.State.Position.Qty = 2 * fixed.One }},
+			"continues"},
 		{"a restart after the books were adopted", marked, []func(*start){at(100, "24")}, "continues"},
 
 		{"the books of paper trades", `{"tick":100,"market":"paper ETH/USD"}`, nil, "AnotherMarket"},

@@ -63,6 +63,8 @@ const (
 	Older
 	// Newer books are of a later tick, or have a loss that the ledger is known to lack.
 	Newer
+	// LaterBuy books are Newer, and hold coins that the ledger has neither bought nor ordered.
+	LaterBuy
 	// Unusable books can't be decoded, or are newer and of another market.
 	Unusable
 )
@@ -162,7 +164,7 @@ func findCopy(s Situation) Step {
 // adoptBooks chooses for a ledger that has no past of its own to lose.
 func adoptBooks(s Situation) Step {
 	switch {
-	case s.Books == Newer:
+	case s.Books == Newer || s.Books == LaterBuy:
 		return FromBooks
 	case s.Books == Unusable:
 		return Halt // The next report would overwrite the books, and so reset the recorded losses.
@@ -175,10 +177,10 @@ func adoptBooks(s Situation) Step {
 // compareWithBooks chooses for a ledger whose records count for more than the books.
 func compareWithBooks(s Situation) Step {
 	switch {
-	case s.Books != Newer || s.Lease == NoLease:
+	case s.Books != Newer && s.Books != LaterBuy || s.Lease == NoLease:
 		return Continue
-	case s.Archive == NoArchive:
-		return HaltForRecovery // The volume is an older copy, and may lack a buy.
+	case s.Archive == NoArchive || s.Books == LaterBuy:
+		return HaltForRecovery // The ledger is an older copy. The right archive never lacks a buy.
 	}
 	return CatchUp
 }

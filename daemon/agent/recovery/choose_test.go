@@ -18,7 +18,7 @@ var (
 		recovery.NoArchive, recovery.Untried, recovery.Unreachable, recovery.Vacant, recovery.Restored,
 	}
 	leases   = []recovery.Lease{recovery.NoLease, recovery.NoHead, recovery.HasHead}
-	anyBooks = []recovery.Books{recovery.NoBooks, recovery.Older, recovery.Newer, recovery.Unusable}
+	anyBooks = []recovery.Books{recovery.NoBooks, recovery.Older, recovery.Newer, recovery.LaterBuy, recovery.Unusable}
 )
 
 // A row has a group of steps for each archive, in the order of archives. A group has a step for a host,
@@ -37,16 +37,20 @@ var table = []struct {
 
 	{recovery.Unused, []recovery.Books{recovery.NoBooks, recovery.Older}, "run | run | run | run | run"},
 	{recovery.Unused, []recovery.Books{recovery.Newer}, "books | books | books | books | run catch catch"},
+	{recovery.Unused, []recovery.Books{recovery.LaterBuy}, "books | books | books | books | run RECO RECO"},
 	{recovery.Unused, []recovery.Books{recovery.Unusable}, "HALT | HALT | HALT | HALT | run"},
 
 	{recovery.Replacement, []recovery.Books{recovery.NoBooks, recovery.Older}, "blank | blank | blank | blank | run"},
 	{recovery.Replacement, []recovery.Books{recovery.Newer}, "books | books | books | books | run catch catch"},
+	{recovery.Replacement, []recovery.Books{recovery.LaterBuy}, "books | books | books | books | run RECO RECO"},
 	{recovery.Replacement, []recovery.Books{recovery.Unusable}, "HALT | HALT | HALT | HALT | run"},
 
 	{recovery.Used, []recovery.Books{recovery.NoBooks, recovery.Older, recovery.Unusable},
 		"run | run | run | run | run"},
 	{recovery.Used, []recovery.Books{recovery.Newer},
 		"run RECO RECO | run catch catch | run catch catch | run catch catch | run catch catch"},
+	{recovery.Used, []recovery.Books{recovery.LaterBuy},
+		"run RECO RECO | run RECO RECO | run RECO RECO | run RECO RECO | run RECO RECO"},
 }
 
 func TestChooseInEverySituation(t *testing.T) {

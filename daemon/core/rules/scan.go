@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// scanner splits a condition, a fact or a claim into tokens. It keeps the first error, and returns
+// scanner splits a condition or a fact into tokens. It keeps the first error, and returns
 // no more tokens after it.
 type scanner struct {
 	text  string

@@ -137,7 +137,10 @@ const deleteAndRecover = "delete the volume claim and the pod, and run kubectl t
 // recovers runs the command that the status advises, and expects a paused agent that a resume lets run.
 func (s *survivor) recovers() {
 	s.Helper()
-	plugin := filepath.Join(root, "bin/kubectl-tau")
+	plugin, err := filepath.Abs(filepath.Join(root, "bin/kubectl-tau"))
+	if err != nil {
+		s.Fatal(err)
+	}
 	s.T.Log(s.run(plugin + " recover eth --wait=3m"))
 	s.await("eth", "a pause with the position", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StatePaused && td.Status.Position.Quantity == "2"
@@ -233,6 +236,17 @@ func TestEveryWayToLoseALedgerHasAWayOut(t *testing.T) {
 			})
 			s.awaitHalt("remove spec.ledger.archive")
 			apply(s.T, s.manifest("eth"))
+			s.recovers()
+		},
+		"rejected": func(s *survivor) {
+			s.begin()
+			s.whileDown(func() { // the operator rejects a ledger with a new key
+				shell(s.T, "sh", "-c", "cd "+s.ledger("eth")+" && rm -f ledger.key ledger.pub checkpoint manifest")
+			})
+			s.await("eth", "a rejected head", func(td v1alpha1.TauDaemon) bool {
+				return td.Status.RejectedHead != nil && td.Status.State == v1alpha1.StateHalted
+			})
+			s.deleteVolume()
 			s.recovers()
 		},
 		"empty-archive": func(s *survivor) {
