@@ -100,10 +100,11 @@ spec:
         description: 'Buys are blocked, and a kill switch cannot make it sell. Its stops still work.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyUnreadable.md
     - alert: TauDaemonQuarantined
-      expr: 'taud_quarantine == 1'
+      expr: 'taud_quarantine_cause == 1'
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} is quarantined'
+        summary: >-
+          The agent {{ $labels.pod }} is quarantined for {{ $labels.reason }}{{ with $labels.spec }} by {{ . }}{{ end }}{{ with $labels.invariant }}, which found {{ . }} broken{{ end }}
         description: 'Buys are blocked after an anomaly. Most quarantines end automatically after enough clean ticks.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantined.md
     - alert: TauDaemonQuarantineProlonged

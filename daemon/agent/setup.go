@@ -2,7 +2,6 @@ package agent
 
 import (
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
-	"github.com/taudaemon/taudaemon/specs"
 )
 
 // Setup holds the configuration, the specs and the price sources, which are loaded before anything
@@ -55,7 +53,7 @@ func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 // readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules are
 // too large for a ledger record, it drops them and sets Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
-	set, err := ReadSpecs(c)
+	set, err := SpecFilesOf(c).Read()
 	if err != nil {
 		return nil, err
 	}
@@ -95,36 +93,4 @@ func runDir(c *config.Config) string {
 		return filepath.Join(dir, "taud-run")
 	}
 	return filepath.Join(c.Paths.StateDir, "taud-run")
-}
-
-// ReadSpecs reads the kernel and the supporting specs. What the user does not supply is taken from
-// the bundled set.
-func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
-	own := func(name string) bool {
-		// Lstat finds a broken link, so that it causes an error instead of counting as an absent
-		// file.
-		_, err := os.Lstat(filepath.Join(c.Paths.SpecsRoot, name))
-		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
-	}
-	read := func(name string) ([]byte, error) {
-		if own(name) {
-			return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name))
-		}
-		return specs.FS.ReadFile(name)
-	}
-	switch {
-	case c.Paths.KernelSpec != "":
-		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
-	case own("kernel.tau"):
-		return engine.ReadTexts(read, read, "kernel.tau")
-	}
-	return engine.ReadTexts(read, specs.FS.ReadFile, BundledKernel(c))
-}
-
-// BundledKernel returns the path in specs.FS of the kernel that fits the strategy.
-func BundledKernel(c *config.Config) string {
-	if c.Strategy.Kind() != "" {
-		return specs.KernelLongHold
-	}
-	return specs.KernelV35
 }

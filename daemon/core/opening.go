@@ -69,8 +69,11 @@ type LostLedger struct {
 const maxReportedHalt = 48
 
 // SpecsDigest returns 16 hex digits that identify the specs of the last boot.
-func (s *State) SpecsDigest() string {
-	sum := sha256.Sum256([]byte(strings.Join(s.Specs[:], " ")))
+func (s *State) SpecsDigest() string { return DigestOfSpecs(s.Specs) }
+
+// DigestOfSpecs returns 16 hex digits that identify the nine specs with these digests.
+func DigestOfSpecs(digests [contract.Count]string) string {
+	sum := sha256.Sum256([]byte(strings.Join(digests[:], " ")))
 	return hex.EncodeToString(sum[:8])
 }
 

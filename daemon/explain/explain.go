@@ -27,6 +27,17 @@ import (
 // guard's result. It returns "" for the empty code.
 func Reason(c reason.Code) string { return new(values).reason(c) }
 
+// QuarantineCause is the [Meaning] of a quarantine's reason, with the names from [core.Quarantine.Culprit].
+func QuarantineCause(code core.Code, spec, invariants string) string {
+	switch {
+	case invariants != "":
+		return "the specs broke the safety rule " + invariants + " of " + spec
+	case spec != "" && code == core.WitnessDisagreement:
+		return "the spec " + spec + " contradicts the daemon's own check"
+	}
+	return Meaning(code)
+}
+
 // ExitCause returns the cause of an exit that was recorded as c during the quarantine q. A drawdown
 // breach and missing coins are also anomalies, so their exits are recorded as FailureEcho. ExitCause
 // returns MaxDrawdown or CoinsMissing for them.
@@ -262,7 +273,8 @@ func (v *values) lookupInTick(name string) string {
 	switch {
 	case v.obs == nil:
 	case name == "quarantine" && v.quarantine.Active:
-		return WithDetail("the agent is quarantined", Meaning(v.quarantine.Reason))
+		spec, invariants := v.quarantine.Culprit()
+		return WithDetail("the agent is quarantined", QuarantineCause(v.quarantine.Reason, spec, invariants))
 	case name == "quarantine":
 		return "the agent is quarantined until the end of this tick"
 	case name == "hours":

@@ -12,7 +12,10 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -118,6 +121,12 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 	if found.Pruned != verified(r).Pruned || found.Records+found.Pruned+found.Passed != head ||
 		len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
+	}
+	compared, err := replay.Edited(r.Dir, func(*core.Params) ([contract.Count]core.Spec, error) {
+		return agent.FindSpecs(&config.Paths{}, false).Read()
+	}, nil)
+	if err != nil || compared.Difference != nil || compared.Ticks != found.Ticks || compared.Pruned != found.Pruned {
+		t.Errorf("expected unchanged specs to agree at %d ticks, found %+v, %v", found.Ticks, compared, err)
 	}
 	if a := r.LastTick().Anomalies; len(a) > 0 {
 		t.Errorf("expected no anomaly of it, found %+v", a)

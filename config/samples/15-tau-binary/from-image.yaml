@@ -7,6 +7,6 @@ metadata: {name: from-image}
 spec:
   engine:
     type: Both
-    tau: {image: "registry.example/tau:0.7", path: /usr/bin/tau}
+    tau: {image: "registry.example/tau:695728b9", path: /usr/bin/tau}
   tick: {interval: 5s}
   economics: {tradeQuantity: "10", feeBpsBuy: 5, feeBpsSell: 5}

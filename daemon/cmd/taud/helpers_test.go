@@ -26,7 +26,7 @@ const (
 // put writes a file, such as a credential, and creates its folder.
 func put(t *testing.T, dir, name, text string) {
 	t.Helper()
-	if err := errors.Join(os.MkdirAll(dir, 0o700),
+	if err := errors.Join(os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700),
 		os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}

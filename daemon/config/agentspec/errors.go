@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,7 +43,12 @@ type Origin struct {
 	File string
 	// Lines maps the path of each field in the file to its line.
 	Lines map[string]int
+	// Keys has the file's own name for a path, if it is no manifest. Errors use these names.
+	Keys map[string]string
 }
+
+// fieldPath matches a field that a message mentions, such as tick.interval.
+var fieldPath = regexp.MustCompile(`\w+(\.\w+)+`)
 
 // Err joins the problems in the order of their lines, or returns nil if there are none. An absent
 // field gets the line of its closest parent.
@@ -55,6 +61,10 @@ func (p Problems) Err(o Origin) error {
 		for at := e.Path; at != "" && e.Line == 0; at = at[:max(0, strings.LastIndexAny(at, ".["))] {
 			e.Line = o.Lines[at]
 		}
+		e.Path = cmp.Or(o.Keys[e.Path], e.Path)
+		e.Message = fieldPath.ReplaceAllStringFunc(e.Message, func(path string) string {
+			return cmp.Or(o.Keys["spec."+strings.TrimPrefix(path, "spec.")], path)
+		})
 	}
 	slices.SortFunc(p, func(a, b *Error) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Error(), b.Error()))

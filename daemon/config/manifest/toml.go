@@ -77,8 +77,43 @@ cooldown = {enabled = true, ticks = 8}
 risk = {max_position_ticks = 12, max_drawdown_bps = 200}
 `
 
+// missionKeys has the key of the mission's file that each field is made from.
+var missionKeys = map[string]string{
+	"spec.tick.deadline":              "daemon.tick_period_ms",
+	"spec.quarantine.clearTicks":      "daemon.quarantine_clear_ticks",
+	"spec.tick.interval":              "tick.interval_ms",
+	"spec.quarantine.failHoldTicks":   "tick.fail_hold_ticks",
+	"spec.oracle.maxAge":              "oracle.max_age_ms",
+	"spec.oracle.minQuorum":           "oracle.min_quorum",
+	"spec.oracle.toleranceBps":        "oracle.tolerance_bps",
+	"spec.economics.feeBpsBuy":        "economics.fee_bps_buy",
+	"spec.economics.feeBpsSell":       "economics.fee_bps_sell",
+	"spec.economics.slippageBpsLimit": "economics.slippage_bps_limit",
+	"spec.economics.gasUnitCost":      "economics.gas_unit_cost",
+	"spec.economics.tradeQuantity":    "economics.trade_qty",
+	"spec.risk.cooldownTicks":         "cooldown.ticks",
+	"spec.risk.maxPositionTicks":      "risk.max_position_ticks",
+	"spec.risk.maxDrawdownBps":        "risk.max_drawdown_bps",
+}
+
+// missionSources is the number of simulated sources. The file names none, and its usual quorum is three.
+const missionSources = 3
+
+// tomlOrigin returns the origin of the mission's file. No two of its sections have a key of the same name.
+func tomlOrigin(file string, text []byte) agentspec.Origin {
+	o := agentspec.Origin{File: file, Lines: map[string]int{}, Keys: missionKeys}
+	for path, key := range missionKeys {
+		_, name, _ := strings.Cut(key, ".")
+		if at := regexp.MustCompile(`(?m)^[^#\n]*\b` + name + `"?\s*=`).FindIndex(text); at != nil {
+			o.Lines[path] = 1 + bytes.Count(text[:at[0]], []byte("\n"))
+		}
+	}
+	return o
+}
+
 // parseTOML converts the mission's file. Its paths start at dir, and flags override them.
 func (f *File) parseTOML(text []byte, dir string) error {
+	f.origin = tomlOrigin(f.origin.File, text)
 	t, err := decodeTOML(text)
 	if err != nil {
 		return f.tomlError(err)
@@ -97,6 +132,12 @@ func (f *File) convert(t *mission, dir string) error {
 	spec, err := t.spec()
 	if err != nil {
 		return &agentspec.Error{File: f.origin.File, Message: err.Error()}
+	}
+	if n := t.Oracle.MinQuorum; n > missionSources {
+		var p agentspec.Problems
+		p.Add("spec.oracle.minQuorum", "must be at most %d, because this file has that many simulated sources, got %d",
+			missionSources, n)
+		return p.Err(f.origin)
 	}
 	f.object = map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(),
@@ -244,8 +285,8 @@ func (t *mission) spec() (map[string]any, error) {
 		cooldown = 0
 	}
 	type object = map[string]any
-	var sources []any // the file names none, and its quorum is three
-	for i := range 3 {
+	var sources []any
+	for i := range missionSources {
 		sources = append(sources, object{"name": fmt.Sprint("simulated-", i+1), "simulated": object{}})
 	}
 	return object{
@@ -276,7 +317,7 @@ func FromTOML(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{origin: agentspec.Origin{File: path}}
+	f := &File{origin: tomlOrigin(path, text)}
 	var out []byte
 	t, err := decodeTOML(text)
 	if unknown, ok := errors.AsType[*toml.StrictMissingError](err); ok {
@@ -300,6 +341,10 @@ func FromTOML(path string) ([]byte, error) {
 		if flag[1] != "" {
 			out = fmt.Appendf(out, "# Run with --%s %q\n", flag[0], flag[1])
 		}
+	}
+	if m.TauBin != "" {
+		out = append(out, "# spec.engine.tau.claimName is a placeholder. For a cluster, name a claim that has "+
+			"the Tau binary, or an image\n"...)
 	}
 	if m.LedgerDir != "" {
 		out = fmt.Appendf(out, "# To continue the ledger %q, move it to taud/paper/ledger in the data folder\n",

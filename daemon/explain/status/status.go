@@ -34,6 +34,8 @@ type Agent struct {
 	Capital         string
 	// Losses is nil if they are unknown.
 	Losses *v1alpha1.LossReport
+	// Specs is nil if they are unknown.
+	Specs *v1alpha1.SpecsReport
 	// Quarantine is nil if there is none.
 	Quarantine *v1alpha1.QuarantineStatus
 	// ClearTicks is how many clean ticks end an Auto quarantine, and CleanTicks how many it has had.
@@ -88,7 +90,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	a.addLosses(&t, now)
 	if q := a.Quarantine; q != nil {
 		cause := fmt.Sprintf("since tick %d, because %s (%s)",
-			q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
+			q.SinceTick, explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant), q.Reason)
 		t.add("quarantine", cause, a.QuarantineEnd())
 	}
 	if a.Incident != "" {
@@ -96,6 +98,9 @@ func Rows(a *Agent, now time.Time) []Row {
 	}
 	a.addArchive(&t, now)
 	t.add("engine", a.Engine)
+	if s := a.Specs; s != nil && !s.Bundled {
+		t.add("specs", "your own, with the digest "+s.Digest)
+	}
 	return t
 }
 

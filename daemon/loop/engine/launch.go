@@ -224,7 +224,6 @@ func backoff(failures int) time.Duration {
 // attempt starts the binary from the current state and keeps it up to date, until that fails or ctx
 // is done.
 func (l *launch) attempt(ctx context.Context) error {
-	deadline := time.Now().Add(l.binary.options.StartDeadline)
 	l.mu.Lock()
 	words := l.words
 	l.attempting = true
@@ -232,7 +231,8 @@ func (l *launch) attempt(ctx context.Context) error {
 
 	started, err := l.start(ctx, words)
 	if err == nil {
-		err = l.catchUp(ctx, &started, deadline)
+		// Catching up has a deadline of its own, so that a slow start is not blamed on the interval.
+		err = l.catchUp(ctx, &started, time.Now().Add(l.binary.options.StartDeadline))
 	}
 
 	l.mu.Lock()

@@ -48,11 +48,16 @@ type Range struct {
 // It returns a [*DivergedError] for a record that does not replay, an [*audit.Error] for one whose
 // money is wrong, and a [*ledger.CorruptionError] for corruption.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
+	return run(dir, progress, nil)
+}
+
+// run is Ledger, with edited specs beside the recorded ones unless e is nil.
+func run(dir string, progress func(done, total int64), e *edit) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
 		return Result{}, err
 	}
-	a := pass{dir: dir, started: true, auditor: audit.Auditor{Rules: core.Rules}}
+	a := pass{dir: dir, edit: e, started: true, auditor: audit.Auditor{Rules: core.Rules}}
 	read := func(n int) {
 		a.done += int64(n)
 		if progress != nil && a.done-a.reported >= progressBytes {
@@ -96,6 +101,7 @@ const progressBytes = 1 << 20
 // pass is one reading of a ledger from its start to its end.
 type pass struct {
 	dir      string
+	edit     *edit
 	replayer Replayer
 	auditor  audit.Auditor
 	started  bool // started is set once the replayer has a state to continue from.
@@ -126,6 +132,7 @@ func (a *pass) replayFrom(from uint64, read func(int)) error {
 }
 
 func (a *pass) apply(rec *ledger.Record) error {
+	a.replayer.edit = a.edit
 	closing := bootInvariantsOf(&a.replayer.State)
 	if err := a.replayer.Apply(rec); err != nil {
 		return err

@@ -39,6 +39,8 @@ type Spec struct {
 	Decls   []Decl // in the order of the text
 	Formula *Node  // the formula after "always"
 	src     *source
+	// annotations are the types that the text gives where values are used.
+	annotations []annotation
 }
 
 // Op is the operation of a node.
@@ -79,12 +81,13 @@ type Node struct {
 
 	Value uint64 // for OpConst
 	Bits  int    // for OpConst: the width of a constant in braces; 0 for a bare 0 or 1
+	sbf   bool   // for OpConst: it is written 0:sbf or 1:sbf, so it fits no bit vector
 }
 
 // binding returns how tightly an operator binds: 0 for the conditional up to 9 for the complement.
 func (op Op) binding() int {
 	switch op {
-	case OpCond:
+	case OpCond, opImplication, opEquivalence, opNegation:
 		return 0
 	case OpDisj:
 		return 1

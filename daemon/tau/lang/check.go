@@ -49,6 +49,9 @@ func (s *Spec) resolve() (*model, error) {
 	c := &checker{spec: s, model: &model{init: map[row]uint64{}}, streams: map[string]ref{}, initAt: map[row]Pos{}}
 	c.declarations()
 	if len(c.errs) == 0 {
+		c.annotations()
+	}
+	if len(c.errs) == 0 {
 		c.equations()
 	}
 	if len(c.errs) == 0 {
@@ -109,7 +112,7 @@ func (c *checker) declarations() {
 	}
 	start := Pos{1, 1}
 	if len(c.streams) == 0 {
-		c.errorf(start, "undeclared streams are not supported: %s", noTypeFirst)
+		c.errorf(start, "expected a type for each stream: write i1[t]:sbf, or %s", noTypeFirst)
 		return
 	}
 	if len(c.inputs) == 0 {

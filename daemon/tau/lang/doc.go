@@ -1,7 +1,8 @@
 // Package lang implements the subset of Tau that both engines run alike. It has a parser, a
 // checker, a compiler and an evaluator.
 //
-// docs/trust/own-specs.md has the grammar.
+// docs/trust/own-specs.md has the grammar. [Parse] expands calls, negations, implications and equivalences,
+// so a [Spec] has only equations and conditionals.
 //
 // # Rows
 //
@@ -28,7 +29,7 @@
 //
 // # Limitations
 //
-// The binary accepts more, such as implications, quantifiers and other types. The binary also
+// The binary accepts more, such as recursion, quantifiers and other types. The binary also
 // reports a few specs as unsatisfiable, or never starts on them, although Check accepts them.
 // Whether a look-back cancels is decided exactly for bits. A comparison or a sum of bit vectors
 // counts as one unknown value.

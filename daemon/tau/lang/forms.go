@@ -7,24 +7,30 @@ import (
 
 // This file handles alternative Tau syntax. Syntax that is equivalent to the plain form is dropped
 // while parsing, so the binary never sees it. Any other is rejected with an error that names it.
+// definitions.go and logic.go have the forms that are rewritten.
 
 const (
 	noQuantifiers = "the subset has no quantifiers: define each output by an equation"
 	noTruthValues = "write a comparison, or 1 and 0 for bits"
-	noCommands    = "it is a command of Tau's REPL, so remove it"
 	noTypeFirst   = `declare a stream as i1 : sbf := in file("i1.in").`
+	quitsEarly    = "it ends Tau's REPL before the formula runs, so remove it"
 )
 
 // unsupported gives the remedy for each word of Tau that the subset does not have.
 var unsupported = map[string]string{
 	"all": noQuantifiers, "ex": noQuantifiers, "fall": noQuantifiers, "fex": noQuantifiers,
 	"T": noTruthValues, "F": noTruthValues,
-	"set": noCommands, "defs": noCommands, "normalize": noCommands, "n": noCommands, "sat": noCommands,
-	"solve": noCommands, "quit": noCommands, "q": noCommands,
+	"quit": quitsEarly, "q": quitsEarly,
 	"sbf": noTypeFirst, "bv": noTypeFirst, "tau": noTypeFirst,
 	"G":         "write always",
 	"sometimes": "a spec must define its outputs at every tick, with always",
 	"always":    "a spec has ONE always formula, so join the clauses with &&",
+}
+
+// replCommands are the commands of Tau's REPL that only print something, or set an option of the REPL.
+var replCommands = []string{
+	"set", "get", "enable", "disable", "toggle", "defs", "definitions", "n", "normalize", "sat", "unsat", "valid",
+	"solve", "clear", "version", "help", "history", "hist",
 }
 
 // rejectWord fails if the current token is a word of Tau that the subset does not have.
@@ -40,21 +46,13 @@ func (p *parser) rejectWord() {
 	}
 }
 
-// rejectCall fails if the name n, which was just read, has arguments.
-func (p *parser) rejectCall(n *Node) {
-	if p.tok.kind == "(" {
-		panic(p.src.errorf(n.Pos,
-			"%s is called, but definitions are not supported: write its body in its place", n.Name))
-	}
-}
-
 // rejectSuffix fails if the value n, which was just read, has a type or another value after it.
 func (p *parser) rejectSuffix(n *Node) {
 	switch {
 	case !n.isTerm():
 	case p.atType():
 		p.failf("a type on an expression is not supported: remove it")
-	case p.tok.kind == tName && strings.HasPrefix(p.text, "["):
+	case p.tok.kind == tName && strings.HasPrefix(p.text, "[") && !p.atDefinition():
 		p.failf("an implicit conjunction is not supported: write & between values, and && between clauses")
 	}
 }
@@ -74,64 +72,78 @@ func (p *parser) skipKeywords() {
 	}
 }
 
-// skipDefinition skips a helper such as "both(a, b) := a & b.", and reports whether there was one. It
-// has no effect, because a call of it is rejected.
-func (p *parser) skipDefinition() bool {
-	if !p.atDefinition() {
+// skipCommand skips one of the commands, up to its dot or the end of its line, and reports whether there
+// was one.
+func (p *parser) skipCommand(commands ...string) bool {
+	if p.tok.kind != tName || !slices.Contains(commands, p.tok.text) || p.peek().kind == ":" {
 		return false
 	}
-	p.begun = true
-	for p.tok.kind != ":=" {
+	for p.advanceToken(); p.tok.kind != "." && p.tok.kind != tEOF && !p.beginsLine(); {
 		p.advanceToken()
 	}
-	for p.advanceToken(); p.tok.kind != "."; p.advanceToken() {
-		if p.tok.kind == tEOF || p.tok.kind == ":=" || p.tok.kind == tText {
-			p.fail("'.' at the end of a definition")
-		}
+	if p.tok.kind == "." {
+		p.advanceToken()
 	}
-	p.advanceToken()
 	return true
 }
 
-// atDefinition reports whether the current name is followed by parameters and ":=".
-func (p *parser) atDefinition() bool {
-	ahead := p.lexer
-	hasParameters := false
-	for {
-		t, _ := ahead.next() // The parser reports an error when it gets there.
-		if !slices.Contains([]kind{tName, tInt, "(", ")", "[", "]", ",", ":"}, t.kind) {
-			return t.kind == ":=" && hasParameters
-		}
-		hasParameters = hasParameters || t.kind == "("
+// endStatement reads the dot after a declaration or a definition. As in the REPL, the end of a line will do.
+func (p *parser) endStatement(what string) {
+	if p.tok.kind == "." || !p.beginsLine() {
+		p.expect(".", "'.' at the end of "+what)
 	}
 }
 
 // atType reports whether a type follows, and not the else part of a conditional.
-func (p *parser) atType() bool {
-	if p.tok.kind != ":" {
-		return false
-	}
-	ahead := p.lexer
-	t, _ := ahead.next() // The parser reports an error when it gets there.
-	return isType(t)
-}
+func (p *parser) atType() bool { return p.tok.kind == ":" && isType(p.peek()) }
 
 func isType(t token) bool {
 	return t.kind == tName && slices.Contains([]string{"sbf", "bv", "tau"}, t.text)
 }
 
-// skipType skips the type after the stream n, as in o1[t]:sbf. It must be the declared one.
-func (p *parser) skipType(n *Node) {
+// annotation is a type that is written where a value is used, as in o1[t]:sbf.
+type annotation struct {
+	value *Node
+	bits  int
+	pos   Pos
+}
+
+// optionalType reads a colon and a type, if they follow.
+func (p *parser) optionalType() (a annotation, found bool) {
 	if !p.atType() {
-		return
+		return a, false
 	}
 	p.advanceToken()
-	at := p.tok.pos
-	bits := p.typ()
-	for _, d := range p.decls {
-		if d.Name == n.Name && d.Bits != bits {
-			panic(p.src.errorf(at, "expected the declared type of %s, %s, found %s",
-				n.Name, typeName(d.Bits), typeName(bits)))
+	a.pos = p.tok.pos
+	a.bits = p.typ()
+	return a, true
+}
+
+// annotate reads the type of the value n, if one follows.
+func (p *parser) annotate(n *Node) {
+	if a, found := p.optionalType(); found {
+		p.noteType(n, a)
+	}
+}
+
+// noteType leaves it to the checker to compare a value with its annotation.
+func (p *parser) noteType(n *Node, a annotation) {
+	if !n.isTerm() {
+		p.failAt(a.pos, "expected a value of type %s, found a formula", typeName(a.bits))
+	}
+	a.value = n
+	p.annotations = append(p.annotations, a)
+}
+
+// declareByUse declares the streams of a spec without any declaration, as Tau does: on the console, and with
+// the type that they have where they are used.
+func (p *parser) declareByUse() {
+	declared := map[string]bool{}
+	for _, a := range p.annotations {
+		if n := a.value; n.Op == OpRef && !declared[n.Name] {
+			declared[n.Name] = true
+			dir := Dir(strings.HasPrefix(n.Name, "o"))
+			p.decls = append(p.decls, Decl{Stream: Stream{Name: n.Name, Bits: a.bits}, Dir: dir, Pos: n.Pos})
 		}
 	}
 }

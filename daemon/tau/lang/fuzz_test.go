@@ -30,6 +30,13 @@ func addSpecs(f *testing.F) {
 			f.Add(src)
 		}
 	}
+	inOtherForms := rapid.Custom(func(t *rapid.T) string {
+		_, text := disguised(t)
+		return text
+	})
+	for seed := range 50 {
+		f.Add([]byte(inOtherForms.Example(seed)))
+	}
 }
 
 // FuzzParse gives any text to the parser and the checker. They must not panic, and each error must

@@ -33,10 +33,16 @@ func Parse(file string, src []byte) (*Spec, error) {
 			return nil, &Error{File: file, Pos: Pos{i + 1, 1}, Msg: "expected UTF-8, found other bytes in this line"}
 		}
 	}
-	p := &parser{lexer: lexer{src: s, text: string(src), pos: Pos{1, 1}}}
+	p := &parser{functions: map[signature]*function{}}
+	p.lexer = lexer{src: s, text: string(src), pos: Pos{1, 1}}
 	spec, err := p.spec()
 	if err != nil {
 		return nil, err
+	}
+	if p.expansion > 0 { // The binary gets the printed form, which must keep within the limits too.
+		if _, err := Parse(file, []byte(spec.String())); err != nil {
+			return nil, s.errorf(spec.Formula.Pos, "the expanded formula is too large: %s", Findings(err)[0].Msg)
+		}
 	}
 	return spec, nil
 }
@@ -44,11 +50,17 @@ func Parse(file string, src []byte) (*Spec, error) {
 // parser looks one token ahead. It stops at the first error, because what follows a syntax error
 // rarely shows a second one. Its methods panic with an *Error, and spec returns that error.
 type parser struct {
-	lexer
-	tok   token
+	position
 	depth int
 	decls []Decl
 	begun bool // whether the text is known to be a spec
+
+	annotations []annotation
+	functions   map[signature]*function
+	// arguments has the value of each parameter while the body of a definition is read, and is otherwise nil.
+	arguments map[string]*Node
+	// expansion counts the nodes that were added to the text's own: see MaxExpansion.
+	expansion int
 }
 
 func (p *parser) spec() (spec *Spec, err error) {
@@ -68,14 +80,12 @@ func (p *parser) spec() (spec *Spec, err error) {
 		}
 	}()
 	p.advanceToken()
-	for p.tok.kind == tName {
-		if p.skipDefinition() {
-			continue
+	for p.tok.kind == tName && (!p.atFormula() || p.atDefinition()) {
+		if p.atDefinition() {
+			p.definition()
+		} else if !p.skipCommand(replCommands...) {
+			p.decls = append(p.decls, p.decl())
 		}
-		if p.atFormula() {
-			break
-		}
-		p.decls = append(p.decls, p.decl())
 	}
 	if !p.atFormula() {
 		if p.tok.kind == "/" {
@@ -84,21 +94,34 @@ func (p *parser) spec() (spec *Spec, err error) {
 		p.fail(`a declaration (name : type := in file("...").) or "always"`)
 	}
 	p.skipKeywords()
-	spec = &Spec{src: p.src, Decls: p.decls, Formula: p.formula()}
-	if p.tok.kind == "." {
+	formula := p.formula()
+	p.end()
+	if len(p.decls) == 0 {
+		p.declareByUse()
+	}
+	return &Spec{src: p.src, Decls: p.decls, Formula: p.plainClauses(formula), annotations: p.annotations}, nil
+}
+
+// end reads what follows the formula: its dot, and commands of the REPL.
+func (p *parser) end() {
+	ended := p.tok.kind == "."
+	if ended {
 		p.advanceToken()
-		if p.tok.kind == tName {
-			p.rejectWord()
-			p.failf("a spec has declarations first and then ONE always formula; expected end of file, found %v", p.tok)
-		}
-		if p.tok.kind != tEOF {
-			p.fail("end of file")
-		}
 	}
-	if p.tok.kind != tEOF {
+	commands := append([]string{"q", "quit"}, replCommands...)
+	for (ended || p.beginsLine()) && p.skipCommand(commands...) {
+		ended = true
+	}
+	switch {
+	case p.tok.kind == tEOF:
+	case !ended:
 		p.failAfterOperand(p.tok)
+	case p.tok.kind == tName:
+		p.rejectWord()
+		p.failf("a spec has declarations first and then ONE always formula; expected end of file, found %v", p.tok)
+	default:
+		p.fail("end of file")
 	}
-	return spec, nil
 }
 
 func (p *parser) decl() Decl {
@@ -107,8 +130,8 @@ func (p *parser) decl() Decl {
 	d.Name = p.expect(tName, "a stream's name").text
 	if p.tok.kind == "[" {
 		p.begun = p.begun || strings.HasPrefix(p.text, "t]")
-		panic(p.src.errorf(d.Pos,
-			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name))
+		p.failAt(d.Pos,
+			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name)
 	}
 	p.expect(":", "':' and the stream's type")
 	p.begun = p.begun || isType(p.tok)
@@ -123,7 +146,7 @@ func (p *parser) decl() Decl {
 	case "out":
 		d.Dir = Out
 	default:
-		panic(p.src.errorf(dir.pos, `expected "in" or "out", found %v`, dir))
+		p.failAt(dir.pos, `expected "in" or "out", found %v`, dir)
 	}
 	switch where := p.expect(tName, `file("...") or console`); where.text {
 	case "console":
@@ -131,14 +154,14 @@ func (p *parser) decl() Decl {
 		p.expect("(", "'('")
 		path := p.expect(tText, "the file's path in double quotes")
 		if path.text == "" || strings.ContainsFunc(path.text, func(r rune) bool { return r < ' ' || r == 0x7f }) {
-			panic(p.src.errorf(path.pos, "expected a file path without control characters, found %q", path.text))
+			p.failAt(path.pos, "expected a file path without control characters, found %q", path.text)
 		}
 		d.Path = path.text
 		p.expect(")", "')'")
 	default:
-		panic(p.src.errorf(where.pos, `expected file("...") or console, found %v`, where))
+		p.failAt(where.pos, `expected file("...") or console, found %v`, where)
 	}
-	p.expect(".", "'.' at the end of a declaration")
+	p.endStatement("a declaration")
 	return d
 }
 
@@ -158,7 +181,7 @@ func (p *parser) width() int {
 	n := p.expect(tInt, "the width of the bit-vector, 1 to 64")
 	w, err := strconv.Atoi(n.text)
 	if err != nil || w < 1 || w > 64 {
-		panic(p.src.errorf(n.pos, "expected a width of 1 to 64, found %s", n.text))
+		p.failAt(n.pos, "expected a width of 1 to 64, found %s", n.text)
 	}
 	p.expect("]", "']'")
 	return w
@@ -169,7 +192,7 @@ func (p *parser) width() int {
 func (p *parser) formula() *Node {
 	p.enter()
 	defer p.leave()
-	cond := p.binary(1)
+	cond := p.arrow()
 	if p.tok.kind != "?" {
 		return cond
 	}
@@ -184,6 +207,24 @@ func (p *parser) formula() *Node {
 	p.advanceToken()
 	n.C = p.formula()
 	p.wantFormula(n.C, "? :")
+	return n
+}
+
+// arrow reads at most one implication or equivalence. Tau's grammar does not say how a chain of them groups.
+func (p *parser) arrow() *Node {
+	atArrow := func() bool { return Op(p.tok.kind) == opImplication || Op(p.tok.kind) == opEquivalence }
+	left := p.binary(1)
+	if !atArrow() {
+		return left
+	}
+	n := &Node{Op: Op(p.tok.kind), Pos: p.tok.pos, A: left}
+	p.advanceToken()
+	n.B = p.binary(1)
+	p.wantFormula(n.A, string(n.Op))
+	p.wantFormula(n.B, string(n.Op))
+	if atArrow() {
+		p.failf("expected parentheses that show whether %q or %v applies first", n.Op, p.tok)
+	}
 	return n
 }
 
@@ -208,15 +249,15 @@ func (p *parser) checkOperands(n *Node) {
 		if n.Op == OpConj || n.Op == OpDisj {
 			p.wantFormula(operand, string(n.Op))
 		} else if !operand.isTerm() {
-			panic(p.src.errorf(n.Pos, "expected a value on each side of %q, found a formula (%q)", n.Op, operand.Op))
+			p.failAt(n.Pos, "expected a value on each side of %q, found a formula (%q)", n.Op, operand.Op)
 		}
 	}
 }
 
 func (p *parser) wantFormula(n *Node, by string) {
 	if n.isTerm() {
-		panic(p.src.errorf(n.Pos,
-			"expected an equation or comparison next to %q, found a value (did you mean & | ' for bits, or = 1?)", by))
+		p.failAt(n.Pos,
+			"expected an equation or comparison next to %q, found a value (did you mean & | ' for bits, or = 1?)", by)
 	}
 }
 
@@ -239,6 +280,9 @@ func (p *parser) postfix() *Node {
 
 func (p *parser) operand() *Node {
 	t := p.tok
+	if p.arguments != nil {
+		p.grow(2) // the operand, and the operator that joins it
+	}
 	switch t.kind {
 	case "(":
 		p.advanceToken()
@@ -250,32 +294,60 @@ func (p *parser) operand() *Node {
 		n.Paren = true
 		return n
 	case tName:
+		if given := p.argument(); given != nil {
+			return given
+		}
 		return p.ref()
 	case tInt:
-		if t.text != "0" && t.text != "1" {
-			p.failf("expected 0, 1 or a constant such as {%s}:bv[8], found the bare number %s", t.text, t.text)
-		}
-		p.advanceToken()
-		if p.atType() {
-			p.failf("a type on a bare %s is not supported: remove it, or write a constant such as {1}:bv[8]", t.text)
-		}
-		return &Node{Op: OpConst, Pos: t.pos, Value: uint64(t.text[0] - '0')}
+		return p.bit()
 	case tConst:
 		return p.constant()
-	case "!", "~":
-		p.failf("expected a value or '(', found %v: the complement of a value is written after it, x'; "+
-			"a negated comparison with !=", t)
+	case "!":
+		p.enter()
+		defer p.leave()
+		p.advanceToken()
+		n := &Node{Op: opNegation, Pos: t.pos, A: p.binary(OpEq.binding())}
+		if n.A.isTerm() {
+			p.failAt(t.pos, "expected a comparison after '!', found a value: its complement is written after it, x'")
+		}
+		return n
+	case "~":
+		p.failf("expected a value or '(', found %v: the complement of a value is written after it, x'", t)
 	default:
 		p.fail("a stream, a constant or '('")
 	}
 	return nil
 }
 
-func (p *parser) ref() *Node {
-	p.rejectWord()
-	n := &Node{Op: OpRef, Pos: p.tok.pos, Name: p.tok.text}
+// bit reads a bare 0 or 1, and its type if it has one.
+func (p *parser) bit() *Node {
+	t := p.tok
+	if t.text != "0" && t.text != "1" {
+		p.failf("expected 0, 1 or a constant such as {%s}:bv[8], found the bare number %s", t.text, t.text)
+	}
 	p.advanceToken()
-	p.rejectCall(n)
+	n := &Node{Op: OpConst, Pos: t.pos, Value: uint64(t.text[0] - '0')}
+	a, typed := p.optionalType()
+	if a.bits > 0 && n.Value == 1 {
+		p.failAt(t.pos, "expected {1}:bv[%d], found a bare 1, which the binary takes for all ones", a.bits)
+	}
+	n.Bits = a.bits
+	n.sbf = typed && a.bits == 0
+	return n
+}
+
+// ref reads a stream at some time, or a call.
+func (p *parser) ref() *Node {
+	name := p.tok
+	if _, keyword := unsupported[name.text]; p.peek().kind == "(" && !keyword {
+		p.advanceToken()
+		result := p.call(name)
+		p.annotate(result)
+		return result
+	}
+	p.rejectWord()
+	n := &Node{Op: OpRef, Pos: name.pos, Name: name.text}
+	p.advanceToken()
 	if p.tok.kind != "[" {
 		p.failf("expected '[' after %s (a stream is read at a time, as in %s[t]), found %v", n.Name, n.Name, p.tok)
 	}
@@ -294,15 +366,17 @@ func (p *parser) ref() *Node {
 			p.advanceToken()
 			n.At = p.number("how many ticks to look back")
 			if n.At == 0 {
-				panic(p.src.errorf(at.pos, "expected a look-back of at least 1, found t-0: write [t]"))
+				p.failAt(at.pos, "expected a look-back of at least 1, found t-0: write [t]")
 			}
 		}
 	default:
 		p.fail("t, t-1 and so on, or a row number")
 	}
 	p.expect("]", "']'")
-	p.rejectCall(n)
-	p.skipType(n)
+	if p.tok.kind == "(" {
+		p.failAt(n.Pos, "%s is called as a recurrence, and the subset has none", n.Name)
+	}
+	p.annotate(n)
 	return n
 }
 
@@ -310,7 +384,7 @@ func (p *parser) number(what string) int {
 	t := p.expect(tInt, what)
 	n, err := strconv.Atoi(t.text)
 	if err != nil || n > MaxLookback {
-		panic(p.src.errorf(t.pos, "expected %s, 0 to %d, found %s", what, MaxLookback, t.text))
+		p.failAt(t.pos, "expected %s, 0 to %d, found %s", what, MaxLookback, t.text)
 	}
 	return n
 }
@@ -320,8 +394,8 @@ func (p *parser) constant() *Node {
 	p.advanceToken()
 	p.expect(":", fmt.Sprintf("':' and the type of the constant, as in {%s}:bv[8]", t.text))
 	if typ := p.expect(tName, "bv[N]"); typ.text != "bv" {
-		panic(p.src.errorf(typ.pos,
-			"expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ))
+		p.failAt(typ.pos,
+			"expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ)
 	}
 	n := &Node{Op: OpConst, Pos: t.pos, Bits: p.width()}
 	digits := t.text
@@ -335,11 +409,11 @@ func (p *parser) constant() *Node {
 	}
 	v, err := strconv.ParseUint(digits, base, 64)
 	if digits == "" || strings.ContainsAny(digits, "+-_") || errors.Is(err, strconv.ErrSyntax) {
-		panic(p.src.errorf(t.pos, "expected a number in braces (decimal, #x... or #b...), found {%s}", t.text))
+		p.failAt(t.pos, "expected a number in braces (decimal, #x... or #b...), found {%s}", t.text)
 	}
 	if err != nil || v > maxValue(n.Bits) {
-		panic(p.src.errorf(t.pos, "expected a value that fits bv[%d], at most %d, found {%s}",
-			n.Bits, maxValue(n.Bits), t.text))
+		p.failAt(t.pos, "expected a value that fits bv[%d], at most %d, found {%s}",
+			n.Bits, maxValue(n.Bits), t.text)
 	}
 	n.Value = v
 	return n
@@ -349,16 +423,14 @@ func isBinary(op Op) bool { b := op.binding(); return b >= 1 && b <= 7 }
 
 // outside suggests a replacement for an operator that the subset does not have.
 var outside = map[kind]string{
-	"->":  "write an implication as a conditional, ((c) ? (a) : (b)), that defines the output in both branches",
-	"<->": "write o[t] = term for bits, or a conditional",
-	"<-":  "write a conditional, ((c) ? (a) : (b))",
-	"^^":  "write != between values",
-	"==":  "equality is a single =",
-	"*":   "the binary's results for * are not reliable: let the daemon multiply",
-	"/":   "the binary's results for / are not reliable: let the daemon divide",
-	"%":   "the binary's results for % are not reliable: let the daemon divide",
-	"<<":  "the subset has no shifts: let the daemon shift",
-	">>":  "the subset has no shifts: let the daemon shift",
+	"<-": "swap the sides, and write ->",
+	"^^": "write != between values",
+	"==": "equality is a single =",
+	"*":  "the binary's results for * are not reliable: let the daemon multiply",
+	"/":  "the binary's results for / are not reliable: let the daemon divide",
+	"%":  "the binary's results for % are not reliable: let the daemon divide",
+	"<<": "the subset has no shifts: let the daemon shift",
+	">>": "the subset has no shifts: let the daemon shift",
 }
 
 // failAfterOperand reports a token that cannot follow a complete formula.
@@ -387,8 +459,19 @@ func (p *parser) advanceToken() {
 	if err != nil {
 		panic(err)
 	}
+	p.lastLine = p.tok.pos.Line
 	p.tok = t
 }
+
+// peek returns the token after the current one.
+func (p *parser) peek() token {
+	ahead := p.lexer
+	t, _ := ahead.next() // The parser reports an error when it gets there.
+	return t
+}
+
+// beginsLine reports whether the current token is the first of its line.
+func (p *parser) beginsLine() bool { return p.tok.pos.Line > p.lastLine }
 
 func (p *parser) expect(k kind, what string) token {
 	if p.tok.kind != k {
@@ -407,6 +490,8 @@ func (p *parser) fail(expected string) {
 	p.failf("expected %s, found %v", expected, p.tok)
 }
 
-func (p *parser) failf(format string, args ...any) {
-	panic(p.src.errorf(p.tok.pos, format, args...))
+func (p *parser) failf(format string, args ...any) { p.failAt(p.tok.pos, format, args...) }
+
+func (p *parser) failAt(pos Pos, format string, args ...any) {
+	panic(p.src.errorf(pos, format, args...))
 }

@@ -25,7 +25,9 @@ func (s *Spec) String() string {
 }
 
 // Clauses returns the parts of the formula that && joins, in the order of the text.
-func (s *Spec) Clauses() []*Node {
+func (s *Spec) Clauses() []*Node { return s.Formula.clauses() }
+
+func (n *Node) clauses() []*Node {
 	var list []*Node
 	var walk func(n *Node)
 	walk = func(n *Node) {
@@ -36,7 +38,7 @@ func (s *Spec) Clauses() []*Node {
 		}
 		list = append(list, n)
 	}
-	walk(s.Formula)
+	walk(n)
 	return list
 }
 

@@ -21,6 +21,17 @@ func (c *checker) condition(n *Node) *expr {
 	}
 }
 
+// annotations checks the types that the text gives where values are used. It reports only the first that
+// is wrong, because a call repeats those of its definition.
+func (c *checker) annotations() {
+	for _, a := range c.spec.annotations {
+		if bits, known := c.typeOf(a.value); known && bits != a.bits {
+			c.errorf(a.pos, "expected the type of %s, which is %s, found %s", a.value, typeName(bits), typeName(a.bits))
+			return
+		}
+	}
+}
+
 // typeOf returns the type of the first stream or typed constant in a term.
 func (c *checker) typeOf(n *Node) (bits int, ok bool) {
 	switch n.Op {
@@ -128,10 +139,10 @@ func (c *checker) reference(n *Node, bits int) *expr {
 
 func (c *checker) constant(n *Node, bits int) *expr {
 	switch {
-	case n.Bits == 0 && bits > 0 && n.Value == 1:
+	case n.Bits == 0 && bits > 0 && n.Value == 1 && !n.sbf:
 		c.errorf(n.Pos, "expected {1}:bv[%d] for one or {%d}:bv[%d] for all ones, found a bare 1, "+
 			"which the binary takes for all ones", bits, maxValue(bits), bits)
-	case n.Bits != bits && (n.Bits != 0 || n.Value != 0): // a bare 0 fits every type
+	case n.Bits != bits && (n.Bits != 0 || n.Value != 0 || n.sbf): // a bare 0 fits every type
 		c.errorf(n.Pos, "expected a value of type %s, found a constant of type %s", typeName(bits), typeName(n.Bits))
 	}
 	return &expr{op: OpConst, value: n.Value, bits: bits, pos: n.Pos}

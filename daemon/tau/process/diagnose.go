@@ -1,6 +1,7 @@
 package process
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,6 +41,15 @@ func diagnose(printed string) string {
 		}
 	}
 	return "unrecognized text (run the binary by hand to see it)"
+}
+
+// beforeFirstRow adds a hint to the error of a process that has exited before its first row. An older Tau does
+// that without a word, for an option that it does not know.
+func beforeFirstRow(err error) error {
+	if errors.As(err, new(*deathError)) {
+		return fmt.Errorf("%w; taud needs a Tau from April 2026 or later", err)
+	}
+	return err
 }
 
 // startError reports a binary that failed before it printed its version, usually in the loader.

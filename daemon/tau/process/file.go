@@ -27,7 +27,7 @@ var _ tau.Engine = (*File)(nil)
 func newFile(ctx context.Context, e *engine) (*File, error) {
 	f := &File{e}
 	if _, err := f.run(ctx, make([]uint64, len(e.info.Inputs)), time.Now().Add(e.StartDeadline)); err != nil {
-		return nil, err
+		return nil, beforeFirstRow(err)
 	}
 	return f, nil
 }
@@ -83,7 +83,7 @@ func (f *File) run(ctx context.Context, in []uint64, deadline time.Time) (row []
 		return nil, err
 	}
 	if row, err = f.readOutputs(dir, r, in); err != nil {
-		return nil, fmt.Errorf("%w (%s)", err, remark)
+		return nil, fmt.Errorf("%w (%w)", err, &deathError{remark})
 	}
 	return row, nil
 }

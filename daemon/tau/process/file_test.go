@@ -112,6 +112,16 @@ func TestFileReportsWhyItCannotStart(t *testing.T) {
 	}
 }
 
+func TestBinaryThatExitsAtOnceMayBeTooOld(t *testing.T) {
+	for _, protocol := range []Protocol{ProtocolFile, ProtocolSession} {
+		o := useDouble(t, protocol, "TAU_DOUBLE_FAULT="+string(double.Crash))
+		_, err := New(context.Background(), specs.KernelV35, spec(t, specs.KernelV35), o)
+		if err == nil || !strings.Contains(err.Error(), "needs a Tau from April 2026 or later") {
+			t.Errorf("%s: expected a hint at the version, found %v", protocol, err)
+		}
+	}
+}
+
 func TestContextEndsAStepOfFile(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolFile)

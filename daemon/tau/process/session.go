@@ -172,7 +172,7 @@ func (e *engine) start(ctx context.Context, r *rendering) (*link, error) {
 		err = ctx.Err()
 	}
 	if err != nil {
-		return nil, errors.Join(err, l.end())
+		return nil, errors.Join(beforeFirstRow(err), l.end())
 	}
 	e.Log.Debug("tau: process started", "spec", e.info.SpecName, "pid", l.pid, "folder", l.dir)
 	return l, nil

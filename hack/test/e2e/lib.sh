@@ -26,7 +26,7 @@ build_double() {
   ldd $tree/usr/bin/tau | grep -o '/[^ ]* (' | tr -d ' (' | xargs cp -L --parents -t $tree
   chmod -R a+rX $tree
   while read -r file; do files+=("$tree/$file=/$file"); done < <(find $tree -type f -printf '%P\n' | sort)
-  hack/image/build bin/faketau.tar registry.example/tau:0.7 "${files[@]}"
+  hack/image/build bin/faketau.tar registry.example/tau:695728b9 "${files[@]}"
 }
 
 # install_operator installs the operator without Helm.

@@ -64,7 +64,8 @@ var causes = map[string][]string{
 	"TauDaemonLossLimitReached": losing("20", "1"),
 	"TauDaemonHighTurnover":     trading("400"),
 	"TauDaemonOrderUnresolved":  {`taud_unresolved_order_age_seconds{id="3f9c",` + agent + `,side="buy"} 0+60x60`},
-	"TauDaemonQuarantined":      {`taud_quarantine{` + agent + `} 1x60`},
+	"TauDaemonQuarantined": {`taud_quarantine_cause{invariant="timeout_exit",` + agent +
+		`,reason="InvariantBroken",spec="04_invariant_monitor_pack.tau"} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonInboxUnauthorized":   {`taud_inbox_unauthorized_total{` + agent + `} 0+5x60`},

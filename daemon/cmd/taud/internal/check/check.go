@@ -216,8 +216,7 @@ func (a *checkFlags) describeAgent(
 		}
 	}
 	printTopics(p, policyLines(s))
-	kernel := s.Specs.Info()
-	p.Linef("%-15s spec %s, %s, engine %s", "details", kernel.SpecName, kernel.SpecDigest, c.Engine.Type)
+	printTopics(p, specLines(s))
 	return nil
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -258,4 +260,18 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	}
 	return []string{text, fmt.Sprintf("the total limit pays the fees of %d round trips, at %s each",
 		int64(c.Params.Budget.Total/fees), UnitsOf(c).Money(fees.String()))}
+}
+
+// specLines says where each of the nine specs comes from, and which engine runs them.
+func specLines(s *agent.Setup) [][2]string {
+	files := agent.SpecFilesOf(s.Config)
+	lines := []string{"all nine are bundled, with the kernel " + s.Texts[contract.Kernel].Name}
+	if !files.Bundled() {
+		lines = nil
+		for id, file := range files.Paths {
+			lines = append(lines, fmt.Sprintf("%-6s  %s", contract.ID(id), cmp.Or(file, "bundled")))
+		}
+	}
+	digest := core.DigestOfSpecs(core.SpecDigests(s.Texts))
+	return underTopic("specs", append(lines, fmt.Sprintf("digest %s, engine %s", digest, s.Config.Engine.Type)))
 }

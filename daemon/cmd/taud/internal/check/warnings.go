@@ -26,7 +26,7 @@ const (
 // Warnings returns what the user should know before the daemon trades, one line each.
 func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
-	all := slices.Concat(c.Warnings, gitWarnings(ctx, c))
+	all := slices.Concat(c.Warnings, agent.SpecFilesOf(c).Warnings(), gitWarnings(ctx, c))
 	if err := c.CheckNotifications(); err != nil {
 		all = append(all, strings.Split(err.Error(), "\n")...)
 	}

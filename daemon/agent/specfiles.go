@@ -1,0 +1,112 @@
+package agent
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// This file holds the one rule by which every command finds the specs, so that what is proven is what runs.
+
+// SpecFiles says where each of the nine specs comes from.
+type SpecFiles struct {
+	// Paths has the file of each spec, or "" for a bundled one.
+	Paths [contract.Count]string
+	// dir is the user's folder, or "". bundledKernel is the kernel's path in specs.FS.
+	dir, bundledKernel string
+}
+
+// FindSpecs finds the specs in the folder at.SpecsRoot. Any that the folder lacks is a bundled one.
+//
+// The kernel is at.KernelSpec, or else kernel.tau. Without either, it is the file with the name of the bundled
+// kernel, as in a copy of the project's folder specs. longHold chooses that name: a user's strategy needs the
+// kernel that can hold for long.
+func FindSpecs(at *config.Paths, longHold bool) *SpecFiles {
+	f := &SpecFiles{dir: at.SpecsRoot, bundledKernel: specs.KernelV35}
+	if longHold {
+		f.bundledKernel = specs.KernelLongHold
+	}
+	for id := range contract.Supporting {
+		f.Paths[id] = f.first(id.File())
+	}
+	f.Paths[contract.Kernel] = at.KernelSpec
+	if at.KernelSpec == "" {
+		f.Paths[contract.Kernel] = f.first("kernel.tau", f.bundledKernel, path.Base(f.bundledKernel))
+	}
+	return f
+}
+
+// SpecFilesOf is [FindSpecs] for an agent.
+func SpecFilesOf(c *config.Config) *SpecFiles { return FindSpecs(&c.Paths, c.Strategy.Kind() != "") }
+
+// first returns the path of the first of these files that the folder has, or "".
+func (f *SpecFiles) first(names ...string) string {
+	for _, name := range names {
+		// Lstat finds a broken link, so that it causes an error instead of counting as an absent file.
+		file := filepath.Join(f.dir, name)
+		if _, err := os.Lstat(file); f.dir != "" && !errors.Is(err, fs.ErrNotExist) {
+			return file
+		}
+	}
+	return ""
+}
+
+// Bundled reports whether no spec comes from a file.
+func (f *SpecFiles) Bundled() bool { return f.Paths == [contract.Count]string{} }
+
+// Read reads the nine specs.
+func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
+	supporting := func(name string) ([]byte, error) {
+		if file := f.first(name); file != "" {
+			return os.ReadFile(file)
+		}
+		return specs.FS.ReadFile(name)
+	}
+	if kernel := f.Paths[contract.Kernel]; kernel != "" {
+		return engine.ReadTexts(supporting, os.ReadFile, kernel)
+	}
+	return engine.ReadTexts(supporting, specs.FS.ReadFile, f.bundledKernel)
+}
+
+// Warnings names each .tau file in the folder, or one level below it, that is not used. A copy of a bundled
+// spec needs no warning, because no edit is lost with it.
+func (f *SpecFiles) Warnings() (all []string) {
+	if f.dir == "" {
+		return nil
+	}
+	top, _ := fs.Glob(os.DirFS(f.dir), "*.tau") // The patterns are valid.
+	below, _ := fs.Glob(os.DirFS(f.dir), "*/*.tau")
+	bundled := slices.Collect(maps.Values(specs.Bundled()))
+	for _, name := range slices.Concat(top, below) {
+		file := filepath.Join(f.dir, name)
+		// A mounted ConfigMap has each file again in a hidden folder.
+		if strings.HasPrefix(name, ".") || f.uses(file) {
+			continue
+		}
+		if text, err := os.ReadFile(file); err != nil || !slices.Contains(bundled, string(text)) {
+			all = append(all, fmt.Sprintf("%s is not used: name a kernel kernel.tau, and give any other spec "+
+				"the name of the bundled one, such as %s", file, specs.EntryAdapter))
+		}
+	}
+	return all
+}
+
+func (f *SpecFiles) uses(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && slices.ContainsFunc(f.Paths[:], func(used string) bool {
+		other, err := os.Stat(used)
+		return err == nil && os.SameFile(info, other)
+	})
+}
