@@ -202,7 +202,8 @@ func TestFailedTrialOfANewVersionFreesItsSlot(t *testing.T) {
 	w.upgradeOperator(nextImage)
 	expect := func(when string, onTrial bool) {
 		t.Helper()
-		if slot, pod := len(w.r.slots.of) > 0, w.trialPod() != nil; slot != onTrial || pod != onTrial {
+		slot := len(w.r.slots.of) > 0
+		if pod := w.trialPod() != nil; slot != onTrial || pod != onTrial {
 			t.Fatalf("%s: expected a slot and a trial pod: %t, found %t and %t", when, onTrial, slot, pod)
 		}
 	}

@@ -64,11 +64,13 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string, 
 	}
 	a := &Agent{ConfigMap: buildConfigMap(td, ChildName(td.Name), data, nil), podLabels: settings.PodLabels.of(td)}
 	if HasStrategyPod(td) {
-		if a.Strategy, err = strategyPod(td, &settings, script); err != nil {
+		a.Strategy, err = strategyPod(td, &settings, script)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if a.Template, err = buildTemplate(td, &settings, secrets, a, script); err != nil {
+	a.Template, err = buildTemplate(td, &settings, secrets, a, script)
+	if err != nil {
 		return nil, err
 	}
 	return a, nil

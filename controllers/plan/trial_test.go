@@ -120,7 +120,8 @@ func upgrade(s *plantest.Scene) {
 }
 
 func TestTemplateWaitsForItsTrial(t *testing.T) {
-	const daemon, strategy = desired.ContainerName, desired.StrategyContainerName
+	const daemon = desired.ContainerName
+	const strategy = desired.StrategyContainerName
 	passed := onTrial(plantest.Passed, time.Hour)
 	crashed := onTrial(ended(daemon, 1, "Error", ""), 0)
 	noSlot := func(o *observed) { o.NoSlot = &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot} }
@@ -230,7 +231,8 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 }
 
 func TestFailedTrialNamesItsCause(t *testing.T) {
-	const daemon, strategy = desired.ContainerName, desired.StrategyContainerName
+	const daemon = desired.ContainerName
+	const strategy = desired.StrategyContainerName
 	unscheduled := func(o *observed) {
 		o.Pod.Spec.NodeName = "node-1"
 		pod := o.TrialPods[0]
@@ -316,18 +318,19 @@ func TestFailedNewVersionStaysVisibleWhileTheAgentHoldsAPosition(t *testing.T) {
 		upgrade(s)
 	})
 	o.ReportState.Report.Position.Quantity = "1"
-	if got, want := trialOutcome(o), "old HoldsPosition"; got != want {
-		t.Fatalf("before a trial: want %q, got %q", want, got)
+	if got := trialOutcome(o); got != "old HoldsPosition" {
+		t.Fatalf("before a trial: want the old pod held for its position, got %q", got)
 	}
 	failedAgo(time.Hour)(o)
-	if got, want := trialOutcome(o), "old TrialFailed"; got != want {
-		t.Errorf("after a failed trial: want %q, got %q", want, got)
+	if got := trialOutcome(o); got != "old TrialFailed" {
+		t.Errorf("after a failed trial: want the old pod held for that, got %q", got)
 	}
 }
 
 func TestFlattenLimitCoversTheLeaseOfTheRunningDaemon(t *testing.T) {
 	lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{LeaseDurationSeconds: new(int32(300))}}
-	if got, want := plan.FlattenLimit(plantest.New(t).TD, lease), 390*time.Second; got != want {
+	const want = 390 * time.Second
+	if got := plan.FlattenLimit(plantest.New(t).TD, lease); got != want {
 		t.Errorf("want %s, got %s", want, got)
 	}
 }

@@ -99,7 +99,7 @@ func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 				OpenIntent: c.open,
 				Position:   v1alpha1.PositionReport{Quantity: c.quantity},
 			}
-			h := d.halted(nil, &loop.HaltError{Reason: c.reason, Err: errors.New("input/output error")})
+			h := d.halted(t.Context(), nil, &loop.HaltError{Reason: c.reason, Err: errors.New("input/output error")})
 			early := h.over()
 			time.Sleep(reopenDelay)
 			if early || h.over() != c.retried || h.Report.Retrying != c.retried {

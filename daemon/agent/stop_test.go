@@ -32,7 +32,7 @@ func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 		t.Fatalf("expected a credential that may not be used, found %v", err)
 	}
 	d := alone(&daemon{load: loader(dir), platform: inPod{uid: "pod"}})
-	h := d.halted(nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
+	h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
 	if h.Released() {
 		t.Error("expected the halt to last while nothing changes")
 	}
@@ -43,7 +43,7 @@ func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	if _, err := load(dir); err != nil {
 		t.Errorf("expected the daemon to start, found %v", err)
 	}
-	if h := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}); h.Released != nil {
+	if h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}); h.Released != nil {
 		t.Error("expected no Secret to end the halt for a damaged ledger")
 	}
 }
@@ -96,7 +96,7 @@ func TestHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 		t.Fatalf("expected a halt, found %v", err)
 	}
 	defer d.ledger.Close()
-	if found := d.halted(nil, halt).Report.Position.Quantity; found != "1" {
+	if found := d.halted(t.Context(), nil, halt).Report.Position.Quantity; found != "1" {
 		t.Errorf("expected the position 1, found %q", found)
 	}
 }
@@ -116,7 +116,8 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 		if err := d.platform.loadHistory(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
-		r := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}).Report
+		damaged := &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}
+		r := d.halted(t.Context(), nil, damaged).Report
 		if r.Position.Quantity != want {
 			t.Errorf("after the report %s: expected the position %q, found %q", before, want, r.Position.Quantity)
 		}
@@ -126,7 +127,7 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 func TestFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := alone(&daemon{platform: inPod{uid: "pod"}})
-		h := d.halted(nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
+		h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
 		if h.Released() {
 			t.Error("expected a pause before the next try, found none")
 		}

@@ -194,7 +194,8 @@ func (e *edit) follow(r *Replayer) error {
 		if err != nil {
 			return err
 		}
-		if e.specs, err = engine.Embedded(texts); err != nil {
+		e.specs, err = engine.Embedded(texts)
+		if err != nil {
 			return err
 		}
 	}

@@ -178,7 +178,8 @@ func (p *parser) argument() *Node {
 
 // grow accounts for nodes that an expansion adds to the spec.
 func (p *parser) grow(nodes int) {
-	if p.expansion += nodes; p.expansion > MaxExpansion {
+	p.expansion += nodes
+	if p.expansion > MaxExpansion {
 		p.failf("expected the definitions and equivalences to expand to at most %d operators and operands, "+
 			"found more: give a repeated part an output of its own", MaxExpansion)
 	}

@@ -157,7 +157,8 @@ func TestThousandSpecsInOtherFormsGiveTheRowsOfTheirPlainForms(t *testing.T) {
 	pairs := rapid.Custom(func(t *rapid.T) (p pair) {
 		var plain *lang.Spec
 		plain, p.text = disguised(t)
-		if p.plain, _ = lang.Compile(plain); p.plain != nil {
+		p.plain, _ = lang.Compile(plain)
+		if p.plain != nil {
 			p.in = drawInputs(t, p.plain.Info(), 8)
 		}
 		return p

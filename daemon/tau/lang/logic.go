@@ -49,9 +49,10 @@ func (p *parser) plainClauses(n *Node) (joined *Node) {
 // defineBit turns "o[t] = 1 <-> c" into "(c) ? (o[t] = 1) : (o[t] = 0)". Any other equivalence leaves the
 // solver a choice. Even "o[t] = 0 <-> c" does, because Tau's sbf has more values than 0 and 1.
 func (p *parser) defineBit(n *Node) *Node {
-	set, condition := n.A, n.B
+	set := n.A
+	condition := n.B
 	if !setsBit(set) {
-		set, condition = n.B, n.A
+		set, condition = condition, set
 	}
 	if !setsBit(set) {
 		p.failAt(n.Pos, "expected o[t] = 1 on one side of a <-> that is a clause, found none: "+

@@ -157,7 +157,8 @@ func (s *survivor) continues() v1alpha1.TauDaemon {
 			condition(td, v1alpha1.ConditionCanBuy).Reason == "Allowed" && td.Status.ObservedGeneration == td.Generation
 	})
 	s.await("eth", "five more ticks", pastTick(s.T, lastReport(s.T, td).Tick+5))
-	want, got := s.before.Position, td.Status.Position
+	want := s.before.Position
+	got := td.Status.Position
 	if got.RealizedPnL != want.RealizedPnL || got.Cost != want.Cost {
 		s.Errorf("expected the loss and the cost of %+v, found %+v", want, got)
 	}
@@ -214,7 +215,8 @@ func TestEveryWayToLoseALedgerHasAWayOut(t *testing.T) {
 		"older-archived": func(s *survivor) {
 			s.begin(withArchive...)
 			s.whileDown(s.putSnapshotBack)
-			if want, got := s.before.Ledger.Origin, s.continues().Status.Ledger.Origin; got != want {
+			want := s.before.Ledger.Origin
+			if got := s.continues().Status.Ledger.Origin; got != want {
 				s.Errorf("expected the origin %s, found %s", want, got)
 			}
 		},
