@@ -311,13 +311,13 @@ func TestLedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 				return
 			}
 			// The user accepts it while the daemon is halted.
-			if d.platform.(inPod).accepted(d.foreignOrigin) {
+			if d.platform.(inPod).accepted(t.Context(), d.foreignOrigin) {
 				t.Error("expected the halt to last until the user accepts this ledger, it ended")
 			}
 			api := newLease(map[string]string{
 				v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, restored.Origin),
 			})
-			if !(inPod{api: api}).accepted(d.foreignOrigin) {
+			if !(inPod{api: api}).accepted(t.Context(), d.foreignOrigin) {
 				t.Error("expected the halt to end when the user accepts this ledger, it lasts")
 			}
 		})
