@@ -80,27 +80,40 @@ func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
 	return engine.ReadTexts(supporting, specs.FS.ReadFile, f.bundledKernel)
 }
 
-// Warnings names each .tau file in the folder, or one level below it, that is not used. A copy of a bundled
+// Warnings names each .tau file that is not used, down to three levels below the folder. A copy of a bundled
 // spec needs no warning, because no edit is lost with it.
 func (f *SpecFiles) Warnings() (all []string) {
 	if f.dir == "" {
 		return nil
 	}
-	top, _ := fs.Glob(os.DirFS(f.dir), "*.tau") // The patterns are valid.
-	below, _ := fs.Glob(os.DirFS(f.dir), "*/*.tau")
+	var names []string
+	for depth := range 4 {
+		found, _ := fs.Glob(os.DirFS(f.dir), strings.Repeat("*/", depth)+"*.tau") // The pattern is valid.
+		names = append(names, found...)
+	}
 	bundled := slices.Collect(maps.Values(specs.Bundled()))
-	for _, name := range slices.Concat(top, below) {
+	for _, name := range names {
 		file := filepath.Join(f.dir, name)
 		// A mounted ConfigMap has each file again in a hidden folder.
 		if strings.HasPrefix(name, ".") || f.uses(file) {
 			continue
 		}
 		if text, err := os.ReadFile(file); err != nil || !slices.Contains(bundled, string(text)) {
-			all = append(all, fmt.Sprintf("%s is not used: name a kernel kernel.tau, and give any other spec "+
-				"the name of the bundled one, such as %s", file, specs.EntryAdapter))
+			all = append(all, fmt.Sprintf("%s is not used: %s", file, f.remedy(path.Base(name))))
 		}
 	}
 	return all
+}
+
+// remedy says how the file with this base name would be used.
+func (f *SpecFiles) remedy(name string) string {
+	isKernel := name == path.Base(specs.KernelV35) || name == path.Base(specs.KernelLongHold)
+	if isKernel && name != path.Base(f.bundledKernel) {
+		return fmt.Sprintf("an agent with a strategy runs %s, and one without runs %s; --config names the agent",
+			path.Base(specs.KernelLongHold), path.Base(specs.KernelV35))
+	}
+	return fmt.Sprintf("put each spec directly into %s, a kernel as kernel.tau, and any other under the name of "+
+		"the bundled one, such as %s", f.dir, specs.EntryAdapter)
 }
 
 func (f *SpecFiles) uses(file string) bool {

@@ -83,6 +83,19 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 		{"an archive that lacks only its fill", holding, []func(*start){archived, at(99, "0"), func(s *start) {
 			s.Ledger.State.Open = &core.Intent{Action: core.Action{Side: core.Buy}}
 		}}, "continues"},
+		{"an archive with another order", holding, []func(*start){archived, at(99, "0"), func(s *start) {
+			s.Ledger.State.Open = &core.Intent{Action: core.Action{Side: core.Sell}}
+		}}, "LedgerDamaged"},
+		{"a volume whose head the Lease has", holding, []func(*start){at(1, "24"), func(s *start) {
+			s.Lease = recovery.HasHead
+			s.Archive = recovery.Untried
+			s.Config.Ledger.Archive = "archive"
+		}}, "LedgerDamaged: the ledger lacks records up to tick 100, which this agent has reported, so the volume " +
+			"may be an older copy. If you have no better copy, remove spec.ledger.archive"},
+		{"the same without an archive", books,
+			[]func(*start){at(1, "24"), func(s *start) { s.Lease = recovery.HasHead }},
+			"LedgerDamaged: the ledger lacks records up to tick 100, which this agent has reported, so the volume " +
+				"may be an older copy. If you have no better copy, delete"},
 		{"an archive with the position", holding,
 			[]func(*start){archived, at(99, "0"), func(s *start) { s.Ledger.State.Position.Qty = 2 * fixed.One }},
 			"continues"},

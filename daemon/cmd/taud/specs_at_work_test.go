@@ -172,6 +172,42 @@ func TestEveryCommandFindsTheKernelOfACopiedFolder(t *testing.T) {
 	}
 }
 
+func TestProveAndReplayFindTheKernelThatRunWouldRead(t *testing.T) {
+	recorded := agenttest.New(t)
+	recorded.Start()
+	recorded.Tick(1)
+	recorded.Stop()
+	dir := t.TempDir()
+	put(t, dir, "mine.tau", "always garbage(")
+	put(t, dir, "a.toml", "economics.trade_qty = 1\npaths.kernel_spec = 'mine.tau'")
+	edited := editedKernel(t)
+	refused := func(flags ...string) {
+		t.Helper()
+		for _, args := range [][]string{{"spec", "prove", edited}, {"replay", recorded.Dir, "--specs-dir", edited}} {
+			if _, _, stderr := command(t, append(args, flags...)...); !strings.Contains(stderr, "mine.tau:2:1") {
+				t.Errorf("%s %v: expected mine.tau to be refused, found %s", args[0], flags, stderr)
+			}
+		}
+	}
+	refused("--config", filepath.Join(dir, "a.toml"))
+	t.Setenv("TAUD_KERNEL", filepath.Join(dir, "mine.tau"))
+	refused()
+}
+
+func TestEditOfTheBurnSignalMattersOnlyToAnAgentThatBurns(t *testing.T) {
+	neverBurns := editedKernel(t, "= oprofit[t])", "= 0)")
+	for share, want := range map[int]string{0: "decide as recorded", 1000: "The order is the same, but"} {
+		a := agenttest.New(t, fmt.Sprintf("economics: {burnShareBps: %d}", share))
+		a.Price = agenttest.Wave
+		a.Start()
+		a.Tick(100)
+		a.Stop()
+		if _, out, stderr := command(t, "replay", a.Dir, "--specs-dir", neverBurns); !strings.Contains(out, want) {
+			t.Errorf("a share of %d: expected %q, found %s%s", share, want, out, stderr)
+		}
+	}
+}
+
 func TestCheckSaysWhereEachSpecComesFromAndWhichFileIsUnused(t *testing.T) {
 	manifest := filepath.Join(folder(t), "agent.yaml")
 	if _, out, _ := command(t, "check", "--config", manifest); !strings.Contains(out, "all nine are bundled") {
@@ -183,16 +219,18 @@ func TestCheckSaysWhereEachSpecComesFromAndWhichFileIsUnused(t *testing.T) {
 	put(t, dir, "..data/kernel.tau", "a mounted ConfigMap has this")
 	put(t, dir, specs.KernelV35, "edited, but kernel.tau comes first")
 	put(t, dir, "7_entry.tau", "misnamed")
+	put(t, dir, "specs/"+specs.KernelLongHold, "too deep, and for another agent")
 	_, out, stderr := command(t, "check", "--config", manifest, "--specs-dir", dir)
 	for _, want := range []string{
 		"06      bundled\n", "07      " + filepath.Join(dir, specs.EntryAdapter), "kernel  " + dir + "/kernel.tau\n",
-		"/7_entry.tau is not used", "/kernel/v35_integrated.tau is not used",
+		"/7_entry.tau is not used", "/kernel/v35_integrated.tau is not used: put each spec",
+		"/specs/kernel/v35_long_hold.tau is not used: an agent with a strategy runs",
 	} {
 		if !strings.Contains(out+stderr, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
 		}
 	}
-	if n := strings.Count(stderr, "is not used"); n != 2 {
-		t.Errorf("expected two warnings, found %s", stderr)
+	if n := strings.Count(stderr, "is not used"); n != 3 {
+		t.Errorf("expected three warnings, found %s", stderr)
 	}
 }

@@ -75,8 +75,8 @@ type Difference struct {
 	// MS is the tick's Unix time in milliseconds.
 	MS int64 `json:"ms"`
 	// Recorded is the tick's record, and Edited what it would have been.
-	Recorded *core.Tick `json:"-"`
-	Edited   *core.Tick `json:"-"`
+	Recorded *core.Tick `json:"recorded"`
+	Edited   *core.Tick `json:"edited"`
 	// Changes are the streams that differ at that tick.
 	Changes []trace.Change `json:"changes"`
 }
@@ -165,7 +165,7 @@ func (e *edit) tick(r *Replayer, t *recordedTick) error {
 	next, decision := core.Decide(p, before, t.Obs, facts, &v)
 	e.own.kernel = next.Kernel
 	edited := core.NewTick(t.Obs, &v, &next, &decision)
-	if decidesAlike(t.Tick, &edited, &t.verdicts.Out, &v.Out) {
+	if signalsAlike(p, &t.verdicts.Out, &v.Out) && decidesAlike(t.Tick, &edited) {
 		return nil
 	}
 	was, errRecorded := trace.Of(r.specs, p, &r.State, t.Obs)
@@ -177,11 +177,15 @@ func (e *edit) tick(r *Replayer, t *recordedTick) error {
 	return errDiffers
 }
 
-func decidesAlike(a, b *core.Tick, x, y *contract.KernelOutputs) bool {
-	sameSignals := x.Buy == y.Buy && x.Sell == y.Sell && x.Burn == y.Burn
+// signalsAlike ignores the signal to burn for an agent that burns nothing.
+func signalsAlike(p *core.Params, a, b *contract.KernelOutputs) bool {
+	return a.Buy == b.Buy && a.Sell == b.Sell && (a.Burn == b.Burn || p.BurnShareBps == 0)
+}
+
+func decidesAlike(a, b *core.Tick) bool {
 	sameCode := func(a, b core.Anomaly) bool { return a.Code == b.Code }
 	sameAnomalies := slices.EqualFunc(a.Anomalies, b.Anomalies, sameCode)
-	return sameSignals && sameAnomalies && a.Exit == b.Exit && reflect.DeepEqual(a.Act, b.Act)
+	return sameAnomalies && a.Exit == b.Exit && reflect.DeepEqual(a.Act, b.Act)
 }
 
 // follow loads the edited specs for r's boot record. Wherever the recorded specs do not continue from the last

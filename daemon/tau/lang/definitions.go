@@ -13,6 +13,9 @@ import (
 // Ten definitions that each call the next one twice already give a thousand copies of the last.
 const MaxExpansion = 10_000
 
+// bytesPerNode is how much text of a called definition counts as one node, because blanks take time too.
+const bytesPerNode = 256
+
 // signature identifies a definition, as in Tau.
 type signature struct {
 	name       string
@@ -39,13 +42,17 @@ type position struct {
 	lastLine int
 }
 
-// atDefinition reports whether the current name is followed by parameters and ":=".
+// atDefinition reports whether the current name is followed by parameters and ":=". Only the parameters
+// may span lines, so that no part of the text is searched again and again.
 func (p *parser) atDefinition() bool {
 	ahead := p.lexer
 	hasParameters := false
 	for first := true; ; first = false {
 		t, _ := ahead.next() // The parser reports an error when it gets there.
 		if first && t.kind != "(" && t.kind != "[" {
+			return false
+		}
+		if hasParameters && t.kind == "(" || !hasParameters && t.pos.Line > p.tok.pos.Line {
 			return false
 		}
 		if !slices.Contains([]kind{tName, tInt, "(", ")", "[", "]", ",", ":"}, t.kind) {
@@ -141,7 +148,7 @@ func (p *parser) expand(f *function, arguments []*Node) *Node {
 			p.expect(",", "','")
 		}
 		name := p.expect(tName, "the name of a parameter")
-		if p.arguments[name.text] != nil || name.text == "t" {
+		if p.arguments[name.text] != nil || slices.Contains([]string{"t", "T", "F"}, name.text) {
 			p.failAt(name.pos, "expected a parameter with a name of its own, found %s, which is in use", name.text)
 		}
 		p.arguments[name.text] = argument
@@ -157,6 +164,7 @@ func (p *parser) expand(f *function, arguments []*Node) *Node {
 	if typed {
 		p.noteType(body, result)
 	}
+	p.grow((len(f.head.text) - len(p.text)) / bytesPerNode)
 	f.active = false
 	p.position = after
 	p.arguments = outer

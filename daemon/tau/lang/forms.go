@@ -27,11 +27,14 @@ var unsupported = map[string]string{
 	"always":    "a spec has ONE always formula, so join the clauses with &&",
 }
 
+// optionCommands take the name of an option of the REPL, and perhaps a value.
+var optionCommands = []string{"set", "get", "enable", "disable", "toggle"}
+
 // replCommands are the commands of Tau's REPL that only print something, or set an option of the REPL.
-var replCommands = []string{
-	"set", "get", "enable", "disable", "toggle", "defs", "definitions", "n", "normalize", "sat", "unsat", "valid",
-	"solve", "clear", "version", "help", "history", "hist",
-}
+var replCommands = append([]string{
+	"defs", "definitions", "n", "normalize", "sat", "unsat", "valid", "solve", "clear", "version", "help", "history",
+	"hist",
+}, optionCommands...)
 
 // rejectWord fails if the current token is a word of Tau that the subset does not have.
 func (p *parser) rejectWord() {
@@ -73,12 +76,20 @@ func (p *parser) skipKeywords() {
 }
 
 // skipCommand skips one of the commands, up to its dot or the end of its line, and reports whether there
-// was one.
+// was one. As in Tau, a name with a bracket right after it is no command.
 func (p *parser) skipCommand(commands ...string) bool {
 	if p.tok.kind != tName || !slices.Contains(commands, p.tok.text) || p.peek().kind == ":" {
 		return false
 	}
-	for p.advanceToken(); p.tok.kind != "." && p.tok.kind != tEOF && !p.beginsLine(); {
+	if strings.HasPrefix(p.text, "(") || strings.HasPrefix(p.text, "[") {
+		return false
+	}
+	isOption := slices.Contains(optionCommands, p.tok.text)
+	p.advanceToken()
+	for words := 0; p.tok.kind != "." && p.tok.kind != tEOF && !p.beginsLine(); words++ {
+		if isOption && words == 2 {
+			p.fail("the end of the line after an option and its value")
+		}
 		p.advanceToken()
 	}
 	if p.tok.kind == "." {

@@ -101,6 +101,16 @@ func TestUnsupportedFormsAreRejectedByName(t *testing.T) {
 		{"{5}:bv[8]", "1:bv[8]", "which the binary takes for all ones"},
 		{"{5}:bv[8]", "0:sbf", "expected a value of type bv[8], found a constant of type sbf"},
 		{"i1[t] &", "i3[t]:sbf &", "expected a declared stream, found i3"},
+		{"always", "f(a : bv[8]) := a.\nalways o1[t] = f(1) &&", "the type of 1, which is sbf, found bv[8]"},
+		{"always", "f(T) := T.\nalways f(1) = 1 &&", "a parameter with a name of its own, found T"},
+		{"always", "f(a) :=" + strings.Repeat(" ", 200_000) + "a.\nalways" + strings.Repeat(" f(1) = 1 &&", 20),
+			"expand to at most 10000"},
+		{"always", "n[\nalways", "found n["},
+		{"always", "set charvar off always o1[t] = 0.\nalways", "the end of the line after an option and its value"},
+		{"0)).", "0))\nset charvar off && o1[t] = 0", "the end of the line after an option and its value"},
+		{"0)).", "0)).\nvalid(i1[t]) && o1[t] = 0.", "ONE always formula"},
+		{"o1[t] = i1[t] & o1[t-1]'", "o1[t] = {1}:bv[8] <-> i1[t] = 1", "expected o[t] = 1 on one side of a <->"},
+		{"(i2[t] >", "((i1[t] = 1 ? (i1[t] = 0) : (i1[t] = 1)) && i2[t] >", "all three parts of ?: in parentheses"},
 		{"always", "q\nalways", "it ends Tau's REPL before the formula runs"},
 		{"0)).", "0)) q", "'q' is not supported"},
 		{"i1[t] &", "f[1](i1[t]) &", "f is called"},
@@ -125,6 +135,13 @@ func TestUnsupportedFormsAreRejectedByName(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "SECRET") {
 			t.Errorf("%q: want an error with %q, got %v", c.new, c.want, err)
 		}
+	}
+}
+
+func TestBareZeroFitsATypedParameter(t *testing.T) {
+	const text = "above(a : bv[8],\n  b : bv[8]) := a > b.\nalways o1[t]:sbf = 1 <-> above(i1[t], 0)."
+	if _, err := lang.Load("a.tau", []byte(text)); err != nil {
+		t.Error(err)
 	}
 }
 

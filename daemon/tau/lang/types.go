@@ -25,7 +25,9 @@ func (c *checker) condition(n *Node) *expr {
 // is wrong, because a call repeats those of its definition.
 func (c *checker) annotations() {
 	for _, a := range c.spec.annotations {
-		if bits, known := c.typeOf(a.value); known && bits != a.bits {
+		bits, known := c.typeOf(a.value)
+		isOne := a.value.Op == OpConst && a.value.Value == 1 // A bare 1 is a bit, and a bare 0 fits every type.
+		if (known || isOne) && bits != a.bits {
 			c.errorf(a.pos, "expected the type of %s, which is %s, found %s", a.value, typeName(bits), typeName(a.bits))
 			return
 		}

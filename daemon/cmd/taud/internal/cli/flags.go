@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -93,6 +94,18 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 		}
 		return err
 	}
+}
+
+// SpecPaths returns where taud run would look for specs: the flags come first, then their variables, and then
+// the paths of a TOML file.
+func (a *AgentFlags) SpecPaths() (_ *config.Paths, err error) {
+	m := a.Machine
+	m.SpecsDir = cmp.Or(m.SpecsDir, os.Getenv("TAUD_SPECS_DIR"))
+	m.Kernel = cmp.Or(m.Kernel, os.Getenv("TAUD_KERNEL"))
+	if a.FileGiven {
+		m, _, err = manifest.Locate(a.File, m)
+	}
+	return &config.Paths{SpecsRoot: m.SpecsDir, KernelSpec: m.Kernel}, err
 }
 
 // Account reads the manifest's agents, or the one that --agent names.

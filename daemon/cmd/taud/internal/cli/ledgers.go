@@ -42,15 +42,15 @@ func (a *AgentFlags) EachLedger(f func(*state.Agent) error) error {
 // still gets n arguments, with the ledger at index at. A default ledger must exist if at is 0;
 // otherwise it is a destination. The agent's name goes to standard error, to keep the output
 // parseable. If n is 1, the command runs for each agent.
-func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlags).onLedger(c, n, at) }
+func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlags).OnLedger(c, n, at) }
 
-// OnLedgers is onLedger for a command that sums the results of agents. Without LEDGER it calls sum
+// OnLedgers is OnLedger for a command that sums the results of agents. Without LEDGER it calls sum
 // instead of RunE if there are several ledgers, or for JSON, whose shape must not depend on their
 // number.
 func (a *AgentFlags) OnLedgers(
 	c *cobra.Command, sum func(c *cobra.Command, named, others []*state.Agent) error,
 ) *cobra.Command {
-	one := a.onLedger(c, 1, 0).RunE
+	one := a.OnLedger(c, 1, 0).RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return one(c, args)
@@ -73,7 +73,8 @@ func (a *AgentFlags) OnLedgers(
 	return c
 }
 
-func (a *AgentFlags) onLedger(c *cobra.Command, n, at int) *cobra.Command {
+// OnLedger is the function [OnLedger] for a command that reads the flags too.
+func (a *AgentFlags) OnLedger(c *cobra.Command, n, at int) *cobra.Command {
 	a.AddTo(c, SelectionFlags)
 	c.Use = strings.Replace(c.Use, "LEDGER", "[LEDGER]", 1)
 	c.Args = cobra.RangeArgs(n-1, n)
