@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -324,6 +325,42 @@ func TestFailedNewVersionStaysVisibleWhileTheAgentHoldsAPosition(t *testing.T) {
 	failedAgo(time.Hour)(o)
 	if got := trialOutcome(o); got != "old TrialFailed" {
 		t.Errorf("after a failed trial: want the old pod held for that, got %q", got)
+	}
+}
+
+func TestApprovedTemplateKeepsItsConfigMapDuringATrial(t *testing.T) {
+	o := observeChange(t, (*plantest.Scene).ChangeEconomics)
+	want := []string{o.Wanted.Template.ConfigMap, o.Applied.ConfigMap}
+	if got := o.NeededConfigMaps(); !slices.Equal(got, want) || want[0] == want[1] {
+		t.Errorf("want the two ConfigMaps %q, got %q", want, got)
+	}
+}
+
+func TestTemplateIsInstallingUntilItsInputsAreRecorded(t *testing.T) {
+	o := observeChange(t, editPlacement)
+	for digest, want := range map[string]bool{o.Applied.Digest: false, "the one before": true} {
+		o.StatefulSet.Annotations[desired.AnnotationInputs] = fmt.Sprintf("1 1 1 1 1 %x", plan.Hash(digest))
+		if got := o.Installing(); got != want {
+			t.Errorf("with the inputs of %q: want %t, got %t", digest, want, got)
+		}
+	}
+}
+
+func TestMemoryKeepsWhatTheStepsHaveLearned(t *testing.T) {
+	o := observeChange(t, editPlacement)
+	o.Memory.Files.Read = o.Now
+	learned := plan.Learned{FilesChanged: true}.Join(plan.Learned{ProofStarted: true})
+	if m := plan.Remember(o, &plan.Plan{}, learned); !m.Files.Read.IsZero() || !m.ProofStarted {
+		t.Errorf("want the files read again and the proof polled, got %+v", m)
+	}
+}
+
+func TestFailedPodGivesItsMessage(t *testing.T) {
+	pod := observeChange(t, editPlacement).Pod
+	pod.Status.Phase = corev1.PodFailed
+	pod.Status.Message = "Node didn't have enough resource: cpu."
+	if got := plan.PodTrouble(pod); !strings.HasSuffix(got, "has failed (Node didn't have enough resource: cpu)") {
+		t.Errorf("want the kubelet's message, got %q", got)
 	}
 }
 
