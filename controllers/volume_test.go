@@ -60,6 +60,12 @@ func (w *world) strand() {
 	w.must(w.c.Update(w.ctx, claim))
 	old := w.pod()
 	w.endPod()
+	w.replaceWithoutNode(old)
+}
+
+// replaceWithoutNode creates the next pod from the StatefulSet's template, and leaves it unscheduled.
+func (w *world) replaceWithoutNode(old *corev1.Pod) {
+	w.t.Helper()
 	next := &corev1.Pod{Spec: w.set().Spec.Template.Spec, ObjectMeta: metav1.ObjectMeta{
 		Namespace: w.ns, Name: old.Name,
 		Labels: old.Labels, Annotations: old.Annotations, OwnerReferences: old.OwnerReferences,
@@ -71,6 +77,14 @@ func TestDeletedNodeStallsOnlyAnAgentWithoutASpareLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const command = "kubectl tau recover " + agentName
+	installs := func(edit func(*v1alpha1.TauDaemonSpec)) func(*world) {
+		return func(w *world) {
+			old := w.pod()
+			w.edit(edit)
+			w.settle() // The trial passes, and the pod is deleted.
+			w.replaceWithoutNode(old)
+		}
+	}
 	for _, c := range []struct {
 		name      string
 		witnessed bool
@@ -79,8 +93,8 @@ func TestDeletedNodeStallsOnlyAnAgentWithoutASpareLong(t *testing.T) {
 	}{
 		{"archived", true, func(*world) {}, v1alpha1.StatePending},
 		{"no head was archived", false, func(*world) {}, v1alpha1.StateStalled},
-		{"the archive was removed", true, func(w *world) { w.edit(archivedIn("")) }, v1alpha1.StateStalled},
-		{"another archive", true, func(w *world) { w.edit(archivedIn("other")) }, v1alpha1.StateStalled},
+		{"the archive was removed", true, installs(archivedIn("")), v1alpha1.StateStalled},
+		{"another archive", true, installs(archivedIn("other")), v1alpha1.StateStalled},
 		{"the node exists", false, func(w *world) {
 			w.must(w.c.Create(w.ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}))
 		}, v1alpha1.StatePending},

@@ -50,7 +50,7 @@ type onHost struct {
 func findPlatform(o *Options) (platform, error) {
 	api, uid, err := o.Lease(os.Getenv)
 	uid = cmp.Or(uid, os.Getenv(lease.EnvPodUID))
-	if api == nil && uid == "" {
+	if api == nil && (err == nil || uid == "") {
 		return onHost{runProver}, err
 	}
 	return inPod{uid, api}, err
