@@ -111,6 +111,9 @@ func (s *Start) readBooks() (*core.Opening, Books, error) {
 		return unusable(loop.HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the "+
 			"configuration names %q; set the venue back, or give the agent another name", books.Market, market))
 	}
+	if books.Tick <= state.Tick {
+		return books, LaterExit, nil
+	}
 	buying := state.Open != nil && state.Open.Side == core.Buy
 	if books.Position.Qty > state.Position.Qty && !buying && !books.Unbooked {
 		return books, LaterBuy, nil

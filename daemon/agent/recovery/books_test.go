@@ -65,6 +65,7 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 		{"a gain that a reconciliation found", books,
 			[]func(*start){at(100, "0"), func(s *start) { s.Ledger.Incomplete = true }}, "continues"},
 		{"a loss between two ticks", books, []func(*start){archived, at(100, "0")}, "lacks a loss"},
+		{"the fallback exit of a failed ledger", books, []func(*start){at(100, "0")}, "lacks a loss"},
 		{"an older volume", books, []func(*start){at(1, "24")}, "LedgerDamaged: the ledger lacks records up to " +
 			"tick 100, which this agent has reported, so the volume may be an older copy. If you have no better " +
 			"copy, delete the volume claim and the pod, and run kubectl tau recover eth"},

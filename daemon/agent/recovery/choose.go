@@ -61,13 +61,19 @@ const (
 	NoBooks Books = iota
 	// Older books know nothing that the ledger lacks.
 	Older
-	// Newer books are of a later tick, or have a loss that the ledger is known to lack.
+	// LaterExit books have a loss that the ledger lacks, although it has all their ticks. A sale between two
+	// ticks does that, even on the right volume: the fallback exit of a failed ledger has no record yet.
+	LaterExit
+	// Newer books are of a later tick.
 	Newer
 	// LaterBuy books are Newer, and hold coins that the ledger has neither bought nor ordered.
 	LaterBuy
 	// Unusable books can't be decoded, or are newer and of another market.
 	Unusable
 )
+
+// ahead reports whether the books know something that the ledger lacks.
+func (b Books) ahead() bool { return b == LaterExit || b == Newer || b == LaterBuy }
 
 // Lease is what the agent's Lease remembers.
 type Lease int
@@ -164,7 +170,7 @@ func findCopy(s Situation) Step {
 // adoptBooks chooses for a ledger that has no past of its own to lose.
 func adoptBooks(s Situation) Step {
 	switch {
-	case s.Books == Newer || s.Books == LaterBuy:
+	case s.Books.ahead():
 		return FromBooks
 	case s.Books == Unusable:
 		return Halt // The next report would overwrite the books, and so reset the recorded losses.
@@ -177,9 +183,9 @@ func adoptBooks(s Situation) Step {
 // compareWithBooks chooses for a ledger whose records count for more than the books.
 func compareWithBooks(s Situation) Step {
 	switch {
-	case s.Books != Newer && s.Books != LaterBuy || s.Lease == NoLease:
+	case !s.Books.ahead() || s.Lease == NoLease:
 		return Continue
-	case s.Archive == NoArchive || s.Books == LaterBuy:
+	case s.Books == Newer && s.Archive == NoArchive || s.Books == LaterBuy:
 		return HaltForRecovery // The ledger is an older copy. The right archive never lacks a buy.
 	}
 	return CatchUp

@@ -18,7 +18,10 @@ var (
 		recovery.NoArchive, recovery.Untried, recovery.Unreachable, recovery.Vacant, recovery.Restored,
 	}
 	leases   = []recovery.Lease{recovery.NoLease, recovery.NoHead, recovery.HasHead}
-	anyBooks = []recovery.Books{recovery.NoBooks, recovery.Older, recovery.Newer, recovery.LaterBuy, recovery.Unusable}
+	anyBooks = []recovery.Books{
+		recovery.NoBooks, recovery.Older, recovery.LaterExit, recovery.Newer, recovery.LaterBuy, recovery.Unusable,
+	}
+	newer = []recovery.Books{recovery.LaterExit, recovery.Newer}
 )
 
 // A row has a group of steps for each archive, in the order of archives. A group has a step for a host,
@@ -36,17 +39,19 @@ var table = []struct {
 	{recovery.Damaged, anyBooks, "HALT RECO RECO | rest | wait | HALT RECO RECO | HALT RECO RECO"},
 
 	{recovery.Unused, []recovery.Books{recovery.NoBooks, recovery.Older}, "run | run | run | run | run"},
-	{recovery.Unused, []recovery.Books{recovery.Newer}, "books | books | books | books | run catch catch"},
+	{recovery.Unused, newer, "books | books | books | books | run catch catch"},
 	{recovery.Unused, []recovery.Books{recovery.LaterBuy}, "books | books | books | books | run RECO RECO"},
 	{recovery.Unused, []recovery.Books{recovery.Unusable}, "HALT | HALT | HALT | HALT | run"},
 
 	{recovery.Replacement, []recovery.Books{recovery.NoBooks, recovery.Older}, "blank | blank | blank | blank | run"},
-	{recovery.Replacement, []recovery.Books{recovery.Newer}, "books | books | books | books | run catch catch"},
+	{recovery.Replacement, newer, "books | books | books | books | run catch catch"},
 	{recovery.Replacement, []recovery.Books{recovery.LaterBuy}, "books | books | books | books | run RECO RECO"},
 	{recovery.Replacement, []recovery.Books{recovery.Unusable}, "HALT | HALT | HALT | HALT | run"},
 
 	{recovery.Used, []recovery.Books{recovery.NoBooks, recovery.Older, recovery.Unusable},
 		"run | run | run | run | run"},
+	{recovery.Used, []recovery.Books{recovery.LaterExit},
+		"run catch catch | run catch catch | run catch catch | run catch catch | run catch catch"},
 	{recovery.Used, []recovery.Books{recovery.Newer},
 		"run RECO RECO | run catch catch | run catch catch | run catch catch | run catch catch"},
 	{recovery.Used, []recovery.Books{recovery.LaterBuy},

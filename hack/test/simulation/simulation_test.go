@@ -151,6 +151,8 @@ func TestRegressions(t *testing.T) {
 		"a daemon is stopped while its restored ledger takes over": "kraken 5s archive: " +
 			"hold storeslow=1m disklost=now wait=25s restart",
 
+		"the report has a fallback exit that the ledger lacks": "binance 10s stop cluster approval: diskkept=2 hold",
+
 		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: " +
 			"hold wait=1s stream=denied gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause " +
 			"crash=clean gitops=prune wait=1s diskkept=2 drop wait=3s fall=350 wait=10s stream=late lostreply=query " +
