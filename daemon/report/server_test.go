@@ -231,6 +231,9 @@ func TestMetricsGolden(t *testing.T) {
 	}
 	n.Report.Blocks = []v1alpha1.Block{{Code: "MaxDailyLoss", Kind: v1alpha1.BlockLimit}}
 	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
+	n.Report.Quarantine = v1alpha1.QuarantineReport{
+		Active: true, Reason: "InvariantBroken", Spec: "04_invariant_monitor_pack.tau", Invariant: "timeout_exit",
+	}
 	n.Report.Archive = &v1alpha1.ArchiveReport{}
 	n.Report.Preflight = v1alpha1.PreflightFailed
 	n.Report.Policy = &v1alpha1.PolicyReport{KillSwitch: v1alpha1.KillSwitchFlatten, Verdict: v1alpha1.PolicyCompliant}
