@@ -151,8 +151,6 @@ func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 	}
 	defer close(stop)
 	elsewhere := serve(t, answer(`{"p":1}`))
-	closed := httptest.NewServer(nil)
-	closed.Close()
 	for _, c := range []struct {
 		name    string
 		handler http.HandlerFunc
@@ -218,7 +216,7 @@ func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 		})
 	}
 	t.Run("it is not there", func(t *testing.T) {
-		q := pollOnce(t, t.Context(), config.HTTPSource{URL: closed.URL + "?key=secret", Price: "$.p"})
+		q := pollOnce(t, t.Context(), config.HTTPSource{URL: "http://127.0.0.1:1?key=secret", Price: "$.p"})
 		if q.Err != "connect: connection refused" {
 			t.Errorf("found %+v", q)
 		}

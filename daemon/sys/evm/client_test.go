@@ -60,7 +60,7 @@ func TestErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 		<-r.Context().Done()
 	}))
 	closed := httptest.NewServer(nil)
-	closed.Close()
+	closed.URL = "http://127.0.0.1:1" // The port of a closed server could go to one of the next servers.
 	cuts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		conn, _, err := w.(http.Hijacker).Hijack()
 		if err != nil {

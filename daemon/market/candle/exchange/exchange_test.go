@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -42,8 +43,12 @@ func newMarket(t *testing.T, name string) *market {
 	m := &market{now: midnight + 1000}
 	m.Now = func() time.Time { return time.UnixMilli(m.now) }
 	m.At = candletest.Wave
+	var oneAtATime sync.Mutex // An aborted request has no response that orders it before the next.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if m.requests++; m.fail == nil || !m.fail(w) {
+		oneAtATime.Lock()
+		defer oneAtATime.Unlock()
+		m.requests++
+		if m.fail == nil || !m.fail(w) {
 			m.ServeHTTP(w, r)
 		}
 	}))
