@@ -99,9 +99,10 @@ func usersSpecs(t *testing.T, before *corev1.Pod) {
 		t.Fatalf("expected pod %s untouched, found %+v", before.UID, now)
 	}
 
+	digest := td.Status.Specs.Digest
 	mySpecs(t, string(good))
 	_, took = eventually(t, "binary", 90*time.Second, "the user's kernel", func(td v1alpha1.TauDaemon) bool {
-		return isReady(td) && !td.Status.Specs.Bundled
+		return isReady(td) && td.Status.Specs.Digest != digest
 	})
 	t.Logf("the user's kernel runs %.1f s after its ConfigMap was fixed", took.Seconds())
 }

@@ -90,8 +90,8 @@ func protections(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
 	before := s.run(podUID)
-	s.run("sed 's/count(stopped, 24h) >= 3/count(stopped, 24h) >= 4/' agent.yaml | kubectl apply -f -")
-	s.eventually("the refuted rule", func(td v1alpha1.TauDaemon) bool {
+	s.run("sed 's/count(stopped, 24h) >= 3/not stopped/' agent.yaml | kubectl apply -f -")
+	s.eventually("the rule that can never fire", func(td v1alpha1.TauDaemon) bool {
 		return strings.Contains(condition(td, v1alpha1.ConditionStalled).Message, "stoploss-guard")
 	})
 	if after := s.run(podUID); after != before {
