@@ -210,7 +210,14 @@ func (a *agent) gather(e *evidence) error {
 		}
 	}
 	for _, disk := range append([]string{a.folder(1), a.folder(2)}, a.otherDisks...) {
-		err := e.read(filepath.Join(disk, "ledger", "live-ETH-USD"))
+		dir := filepath.Join(disk, "ledger", "live-ETH-USD")
+		// After a partition, the old daemon may restore from the archive before its pod is gone. It then
+		// sets its own records aside.
+		setAside, _ := filepath.Glob(filepath.Join(dir, "damaged-*")) // The pattern is valid.
+		for _, folder := range setAside {
+			_ = e.read(folder) // An order whose record can't be read counts as one without a record.
+		}
+		err := e.read(dir)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("ledger of %s in %s: %w", a.name, disk, err)
 		}
