@@ -119,9 +119,9 @@ func elapse(s *core.State, ms, candleMS int64, price fixed.Value) {
 func (o *omitter) wasIdle(s *core.State) bool {
 	obs := o.last.Obs
 	d := o.last.Decision
-	wantsBuy := s.Position.Qty == 0 && d.Facts.WantsEntry() || d.Facts.WantWhy != ""
+	wantsOrder := s.Position.Qty == 0 && d.Facts.WantsEntry() || d.Facts.WantWhy != "" || d.Facts.Part.Hold > 0
 	healthy := d.Healthy && !s.Quarantine.Active && len(d.Facts.Warnings) == 0 && len(obs.Blocks) == 0
-	if wantsBuy || !healthy || s.Open != nil || s.NeedsStep(o.params) || obs.Proposal == nil {
+	if wantsOrder || !healthy || s.Open != nil || s.NeedsStep(o.params) || obs.Proposal == nil {
 		return false
 	}
 	if !slices.EqualFunc(o.before.Words[:], s.Words[:], slices.Equal) { // the usual change, and faster to find

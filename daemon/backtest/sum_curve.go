@@ -3,12 +3,10 @@ package backtest
 import (
 	"iter"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
-	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // DailyEquity is an account's equity at the end of a UTC day, with burned amounts added back.
@@ -19,8 +17,8 @@ type DailyEquity struct {
 
 // history is what [Sum] needs of a run, apart from its figures.
 type history struct {
-	marks       []mark
-	adjustments []trades.Trade
+	marks   []mark
+	results []result
 	// limit, if set, is the number of marks beyond which only the last of each minute is kept.
 	limit   int
 	thinned bool
@@ -42,12 +40,12 @@ func (h *history) add(p *Point) {
 }
 
 // end sets the last mark to the run's final equity, which includes the last tick's order. It also
-// keeps the adjustments among rows.
-func (h *history) end(equity fixed.Value, rows []trades.Trade) {
+// keeps what the run has realized.
+func (h *history) end(equity fixed.Value, results []result) {
 	if n := len(h.marks); n > 0 {
 		h.marks[n-1].equity = equity
 	}
-	h.adjustments = slices.DeleteFunc(rows, func(t trades.Trade) bool { return t.Status != trades.Adjustment })
+	h.results = results
 }
 
 // cursor walks through the marks of one market.

@@ -18,7 +18,7 @@ func TestOnlyASellWithThePositionsTagIsAdopted(t *testing.T) {
 	}
 }
 
-func TestOnlyASellOfTheWholePositionIsAdopted(t *testing.T) {
+func TestOnlyASellOfTheWholePositionIsAdoptedAsAnExit(t *testing.T) {
 	for _, c := range []struct {
 		side      core.Side
 		qty, step string
@@ -38,8 +38,23 @@ func TestOnlyASellOfTheWholePositionIsAdopted(t *testing.T) {
 		s.Position.Qty = fixed.MustParse("2")
 		s.Precision.Step = fixed.MustParse(c.step)
 		got := new(core.Params).Adoption(&s, "id", &core.Action{Side: c.side, Qty: fixed.MustParse(c.qty)})
-		if (got != nil) != c.want {
+		if (got != nil && !got.IsPart()) != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
+	}
+}
+
+func TestSmallerSellIsAdoptedAsAPartUnlessItIsAStop(t *testing.T) {
+	s := core.State{Fallback: &core.FallbackExit{ID: "id"}}
+	s.Position.Qty = 4 * fixed.One
+	listed := &core.Action{Side: core.Sell, Qty: fixed.One}
+	after := core.ApplyCommand(s, &core.Command{MS: 7, Adopt: new(core.Params).Adoption(&s, "id", listed)})
+	want := core.ScaleOut{Hold: fixed.MustParse("0.75"), Bought: 4 * fixed.One, Tries: 1, TriedMS: 7}
+	if after.Strategy.ScaleOut != want || after.Exit != "" || after.Open.Qty != fixed.One {
+		t.Errorf("want %+v and no exit, got %+v", want, after)
+	}
+	listed.Trigger = fixed.One
+	if got := new(core.Params).Adoption(&s, "id", listed); got != nil {
+		t.Errorf("want no stop for a part, got %+v", got)
 	}
 }

@@ -98,7 +98,10 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 			LateAnomaly: s.LateAnomaly,
 		},
 	}
-	o.Strategy.Opened = Opened{} // a report has no room for it, and quotes no strategy
+	o.Strategy.Opened = Opened{}           // a report has no room for it, and quotes no strategy
+	if w := o.Strategy.Waiting; w != nil { // these books only let a new ledger announce its end
+		o.Strategy.Waiting = &WaitingLong{Proposal: Proposal{Below: w.Below}, Ended: reason.LedgerRestored}
+	}
 	o.Halted = clipJSON(o.Halted, maxReportedHalt)
 	return o
 }

@@ -44,6 +44,9 @@ type status struct {
 	PnLToday         string `json:"pnlToday" jsonschema:"the part of pnl in this UTC day; the loss limits do not count it"`
 	LastDecision     string `json:"lastDecision"`
 
+	ScaleOut    string `json:"scaleOut,omitempty" jsonschema:"the share to hold that is in force; only a lower one sells more"`
+	WaitingLong string `json:"waitingLong,omitempty" jsonschema:"the long that waits for its price; a flat or another long withdraws it"`
+
 	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
 
 	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
@@ -116,6 +119,8 @@ func (a *agent) getStatus(
 			Approved: b.Approved,
 		}
 	}
+	out.ScaleOut = wording.ScaleOut(explain.UnitsOf(out.Market), r.ScaleOut)
+	out.WaitingLong = wording.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())
 	out.addLosses(r.Losses)
 	out.addProblems(r)
 	if out.Position != "0" {

@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "write testdata/budget.smt2")
 
-// proof returns the four claims about the formulas, with their assumptions and lemmas.
+// proof returns the five claims about the formulas, with their assumptions and lemmas.
 func proof() *script {
 	s := newScript()
 	t := Terms[term]{
@@ -43,6 +43,7 @@ func proof() *script {
 	proveSize(s, t, limit, worst.without(perCoin), perCoin)
 	proveTrade(s, t, worst.without(perCoin))
 	proveAmounts(s)
+	proveParts(s, worst.without(perCoin))
 	return s
 }
 
@@ -123,6 +124,30 @@ func proveAmounts(s *script) {
 		"(and (<= (+ lostInDay loss) perDay) (<= (+ lostInAll loss) total))", "reserved")
 }
 
+// proveParts proves claim 5. A part that is sold at a gain raises the peak from which the day's loss is
+// measured. So it is not enough that the whole trade keeps its reserve: every run of its sales must.
+func proveParts(s *script, worstFacts string) {
+	s.variable("share", "of the position, which some consecutive sales and their dust take away")
+	s.variable("runDust", "the dust that they leave")
+	s.variable("runProceeds", "of those sales, after their fees")
+	s.WriteString("(define-fun runLoss () Real (+ (- (* share cost) runProceeds) rounding allGas))\n")
+	s.fact("run", "Each sale bears its share of the cost, and is at or above the floor.",
+		`(and (<= 0 share 1) (<= 0 runDust dust) (<= runDust (* share (+ held joined)))
+  (>= runProceeds (* (- (* share (+ held joined)) runDust) net)))`)
+	s.prove("lemma_run", "Those sales, without the floor's roundings.",
+		"(>= runProceeds (- (* share held least) (* dust least)))", "run extras lemma_net lemma_least")
+	s.prove("lemma_whole", "The whole position makes no profit at the floor.", "(<= (* held least) cost)",
+		"fills lemma_least")
+	s.prove("lemma_part", "So a share of it loses no more than the whole.",
+		"(<= (- (* share cost) (* share held least)) (- cost (* held least)))", "run lemma_whole")
+	s.prove("lemma_reserve", "No run of sales loses more than was reserved.", "(<= runLoss worst)",
+		"settings extras claim2_fills lemma_run lemma_part lemma_dust", worstFacts)
+	s.fact("fitted", "By claim 1, the reserve has fitted into the room.", "(and (<= worst left) (<= 0 lostInDay))")
+	s.prove("claim5_parts", "After each part, both amounts hold, also from the peak that an earlier part has set.",
+		"(and (<= (+ lostInDay runLoss) perDay) (<= runLoss perDay) (<= (+ lostInAll runLoss) total))",
+		"fitted lemma_reserve")
+}
+
 func TestProofIsOfTheCurrentFormulas(t *testing.T) {
 	const path = "testdata/budget.smt2"
 	want := proof().String()
@@ -153,7 +178,7 @@ func solve(t *testing.T, text string) []string {
 	return strings.Fields(string(out))
 }
 
-func TestZ3ProvesTheFourClaimsLong(t *testing.T) {
+func TestZ3ProvesTheFiveClaimsLong(t *testing.T) {
 	tier.Long(t)
 	s := proof()
 	if got := solve(t, s.String()); !slices.Equal(got, s.expected()) {

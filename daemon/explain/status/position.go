@@ -7,6 +7,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -100,6 +101,35 @@ func Terms(u explain.Units, r *v1alpha1.BuyRequest) string {
 		loss += ", or all of it if the price gaps through the stop"
 	}
 	return explain.Sentences(terms, levels, loss)
+}
+
+// ScaleOut describes the strategy's share to hold in whole sentences. It returns "" for nil.
+func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
+	if r == nil {
+		return ""
+	}
+	hold, _ := fixed.Parse(r.Hold) // the daemon has formatted it
+	progress := "the rest is sold"
+	switch {
+	case r.Denied != "":
+		progress = explain.PartDenied(reason.Code(r.Denied))
+	case r.Unsold != "":
+		progress = u.Quantity(r.Unsold) + " is still to be sold"
+	}
+	return explain.Sentences("the strategy keeps "+explain.ShareHeld(hold), progress)
+}
+
+// WaitingLong describes a long that waits for its price, in whole sentences. It returns "" if none waits now.
+func WaitingLong(u explain.Units, r *v1alpha1.WaitingLongReport, now time.Time) string {
+	if r == nil || !now.Before(r.Expires.Time) {
+		return ""
+	}
+	var amount string
+	if r.Amount != "" {
+		amount = "it spends at most " + u.Money(r.Amount)
+	}
+	return explain.Sentences(u.Waiting(r.Below, r.Expires.UnixMilli()), amount,
+		"the agent checks the price at each tick, and no order rests at the exchange")
 }
 
 // NextCandle returns a clause on when the strategy decides again, or "" for the zero time.

@@ -24,8 +24,10 @@ type Agent struct {
 	// Blocks has a sentence for each thing that blocks buys.
 	Blocks []string
 	// Decision summarizes the last tick.
-	Decision   string
-	BuyRequest *v1alpha1.BuyRequest
+	Decision    string
+	BuyRequest  *v1alpha1.BuyRequest
+	WaitingLong *v1alpha1.WaitingLongReport
+	ScaleOut    *v1alpha1.ScaleOutReport
 	// Position has the quantity v1alpha1.QuantityUnknown if no daemon can confirm it.
 	Position        v1alpha1.PositionReport
 	Mark            v1alpha1.MarkReport
@@ -127,6 +129,7 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 		t.add("buys blocked", block)
 	}
 	t.add("last decision", a.Decision)
+	t.add("waiting long", WaitingLong(explain.UnitsOf(a.Market), a.WaitingLong, now))
 	if r := a.BuyRequest.At(now); r != nil {
 		u := explain.UnitsOf(a.Market)
 		t.add("request", Request(u, r), Terms(u, r))
@@ -171,6 +174,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		cost := cmp.Or(u.Money(p.Cost), "-")
 		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
 		t.add("open PnL", OpenResult(u, p))
+		t.add("scale-out", ScaleOut(u, a.ScaleOut))
 	}
 	if p.Remainder != "" {
 		t.add("remainder", u.Quantity(p.Remainder)+", "+RemainderNote)

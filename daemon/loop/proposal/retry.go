@@ -15,7 +15,7 @@ import (
 //     a newer one. The tick decides afresh, with its own prices, order ID and approval. The strategy
 //     is not asked again, because it must see each candle only once.
 //   - A signal ends with its candle, or without candles after signalLifeMS. It also ends when the
-//     strategy wants to be flat.
+//     strategy wants to be flat, or to wait for a price.
 
 const (
 	maxFailures = 3
@@ -29,6 +29,8 @@ type retry struct {
 	long core.Proposal
 	// ms is the Unix time in milliseconds of the signal's first buy, or 0 if there is no signal.
 	ms int64
+	// expires is when a long that waited for its price expires, in Unix milliseconds.
+	expires int64
 	// failures counts the signal's buys that did not reach the venue, and misses those that no offer met.
 	failures, misses int
 	// due is true while the signal waits for a tick.
@@ -43,7 +45,8 @@ func (c *Collector) Retries() bool { return c.retry.due }
 func (c *Collector) Retry(obs *core.Observation, facts *core.Facts, calm bool) {
 	r := &c.retry
 	age := obs.MS - r.ms
-	if c.Candles != nil && !sameCandle(obs) || c.Candles == nil && (age < 0 || age > signalLifeMS) {
+	ended := c.Candles != nil && !sameCandle(obs) || c.Candles == nil && (age < 0 || age > signalLifeMS)
+	if replaced := r.due && facts.Waiting != nil; ended || replaced {
 		*r = retry{}
 	}
 	mayBuy := calm && !c.State.Kernel.Holding && !c.State.Kernel.Sell && !obs.Unlock
@@ -53,6 +56,7 @@ func (c *Collector) Retry(obs *core.Observation, facts *core.Facts, calm bool) {
 	r.due = false
 	if facts.Want == core.Keep {
 		c.proposal = r.long
+		c.proposal.ValidMS = max(r.expires-obs.MS, 0)
 		obs.Proposal = &c.proposal
 		facts.Propose(c.Params, c.State, obs)
 	}
@@ -94,10 +98,13 @@ func (c *Collector) NoteOutcome(out *core.Outcome) (gaveUp bool) {
 	r.long = core.Proposal{
 		Want:   core.Long,
 		Size:   own.Opened.Size,
+		Amount: own.Opened.Amount,
+		Below:  own.Opened.Below,
 		Stop:   own.Stop,
 		Target: own.Target,
 		Why:    own.Opened.Why,
 	}
+	r.expires = own.Opened.Expires
 	r.ms = cmp.Or(r.ms, own.Opened.MS, out.MS)
 	return false
 }

@@ -6,19 +6,26 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// This file tracks a pushed flat proposal whose sell is ordered after its tick. That is usual at an
+// This file tracks a pushed flat or share whose sell is ordered after its tick. That is usual at an
 // exchange, because the exchange stop must be cancelled first.
 
 // followExit sets the pending flat's outcome if t, the newest tick, sells or has no position.
-// Otherwise it remembers a new flat in t whose sell is pending.
+// It does the same for a pending share, which t may also deny.
 func (l *Log) followExit(t *core.Tick) {
+	if l.exiting == 0 && slices.ContainsFunc(l.ticks[len(l.ticks)-1].Proposals, waitsForSell) {
+		l.exiting = t.Tick
+	}
+	part := t.Facts.Part
+	if part.Qty > 0 {
+		l.hold = part.Hold
+	}
 	switch {
 	case t.Act != nil && t.Act.Side == core.Sell:
-		l.endExit(Ordered, t.Tick)
+		l.endExit(Proposal{Outcome: Ordered, OrderTick: t.Tick})
 	case t.Position == 0 && t.Obs.Unresolved == nil:
-		l.endExit(NoChange, 0)
-	case l.exiting == 0 && slices.ContainsFunc(l.ticks[len(l.ticks)-1].Proposals, waitsForSell):
-		l.exiting = t.Tick
+		l.endExit(Proposal{Outcome: NoChange})
+	case t.Exit == "" && part.Denied != "" && part.Hold == l.hold:
+		l.endExit(denial(part.Denied))
 	}
 }
 
@@ -33,19 +40,17 @@ func (l *Log) orderExit(seq uint64, sell *Order) {
 	newest := &l.ticks[len(l.ticks)-1]
 	newest.Order = sell
 	newest.seq = seq
-	l.endExit(Ordered, newest.Tick)
+	l.endExit(Proposal{Outcome: Ordered, OrderTick: newest.Tick})
 }
 
-// endExit gives each waiting flat its final outcome. orderTick is the tick that has the sell, or 0.
-func (l *Log) endExit(outcome Outcome, orderTick uint64) {
+// endExit gives each waiting flat and share its final outcome.
+func (l *Log) endExit(outcome Proposal) {
 	for i := len(l.ticks) - 1; l.exiting > 0 && i >= 0 && l.ticks[i].Tick >= l.exiting; i-- {
-		proposals := slices.Clone(l.ticks[i].Proposals) // a response in flight may hold the old ones
-		for j, p := range proposals {
+		for _, p := range l.ticks[i].Proposals {
 			if waitsForSell(p) {
-				proposals[j] = Proposal{ID: p.ID, Want: p.Want, Outcome: outcome, OrderTick: orderTick}
+				setOutcome(l.ticks[i:], p.ID, outcome)
 			}
 		}
-		l.ticks[i].Proposals = proposals
 	}
 	l.exiting = 0
 }

@@ -59,6 +59,10 @@ func (q *Quotes) quoted(t *core.Tick, inbox bool) *core.Tick {
 	if i := slices.IndexFunc(o.Pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
 		proposal(&o.Pushed[i])
 	}
+	if w := t.Facts.Waiting; w != nil {
+		c.Facts.Waiting = new(*w)
+		proposal(&c.Facts.Waiting.Proposal)
+	}
 	o.Account.Err = q.Add(FromOutside, o.Account.Err)
 	if o.Unresolved != nil {
 		o.Unresolved = new(*o.Unresolved)

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -24,8 +25,8 @@ func Time(ms int64) string {
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// WriteCSV writes the rows to out as RFC 4180 CSV, with exact decimals. The title and the warnings
-// go to warn.
+// WriteCSV writes the rows to out as RFC 4180 CSV, with exact decimals. Each part of a trade has a
+// line of its own. The title and the warnings go to warn.
 func (l *List) WriteCSV(out, warn io.Writer) error { return Merge([]*List{l}).WriteCSV(out, warn) }
 
 // WriteCSV is [List.WriteCSV] for all agents.
@@ -44,20 +45,26 @@ func (a *Account) WriteCSV(out, warn io.Writer) error {
 	}}
 	all, of := a.merged()
 	for i, l := range of {
-		t := &all.Rows[i]
-		proceeds := t.Proceeds.String()
-		if t.Status == WrittenOff && t.Sold == 0 { // they are unknown
-			proceeds = ""
+		for sale := range slices.Values(all.Rows[i].Sales()) {
+			records = append(records, l.record(&sale))
 		}
-		records = append(records, []string{
-			cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
-			t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), proceeds, t.Fees.String(),
-			t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
-			cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note), tick(t.EntryTick), cell(t.EntryWhy),
-			cell(t.ExitWhy), t.Joined.String(), t.Left.String(), t.WrittenOff.String(),
-		})
 	}
 	return w.WriteAll(records)
+}
+
+// record returns a line of the CSV.
+func (l *List) record(t *Trade) []string {
+	proceeds := t.Proceeds.String()
+	if t.Status == WrittenOff && t.Sold == 0 { // they are unknown
+		proceeds = ""
+	}
+	return []string{
+		cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
+		t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), proceeds, t.Fees.String(),
+		t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
+		cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note), tick(t.EntryTick), cell(t.EntryWhy),
+		cell(t.ExitWhy), t.Joined.String(), t.Left.String(), t.WrittenOff.String(),
+	}
 }
 
 // tick returns a tick's number, or "" for a row that has none.

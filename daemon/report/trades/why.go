@@ -1,8 +1,6 @@
 package trades
 
 import (
-	"slices"
-
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
@@ -11,17 +9,18 @@ import (
 //   - The entry has the why of the long that bought. With approvals, that is the long that opened the
 //     request, whatever the strategy has said since.
 //   - The exit has the why of the flat that sold. An exit for another reason, such as a stop, has none.
+//   - A part has the why of the keep that asked for it.
 
-// whys are the strategy's reasons for the next entry and the next exit.
-type whys struct{ entry, exit string }
+// whys are the strategy's reasons for the next entry, part and exit.
+type whys struct{ entry, part, exit string }
 
 // Decided notes the strategy's reasons in a tick. Call it before the outcomes of the tick's order.
 // It reads Obs, Facts, Act and Request. A tick that neither changes the books nor has a Request may
 // be left out.
 func (j *Journal) Decided(t *core.Tick) {
-	p := t.Obs.Proposal
-	if i := slices.IndexFunc(t.Obs.Pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
-		p = &t.Obs.Pushed[i]
+	p := t.Signal()
+	if w := t.Facts.Waiting; w != nil && w.Ended == "" {
+		p = &w.Proposal
 	}
 	if p == nil {
 		p = &core.Proposal{}
@@ -32,6 +31,8 @@ func (j *Journal) Decided(t *core.Tick) {
 	switch {
 	case opensRequest || buysAtOnce:
 		j.whys.entry = p.Why
+	case t.Facts.Part.Qty > 0 && p.Hold == t.Facts.Part.Hold:
+		j.whys.part = p.Why
 	case p.Want == core.Flat && exposed:
 		j.whys.exit = p.Why
 	}

@@ -17,6 +17,9 @@
 // A third of the seeds have loss limits that they can reach, and with -limits all do. Package
 // losstest judges the exchange's fills against them. The limits are lifted before step 2.
 //
+// In a fifth of the seeds, and with -parts in all, the strategy sells parts, names an amount and waits for
+// a price. The same holds for the twin runs.
+//
 // With -archive every seed has an archive. Its store fails, and on an exchange its volume is lost or
 // damaged, which is no cause to sell. The store may still fail in step 1, unless the volume needs
 // it. Step 3 judges the fetched archive. The user repeats a command only if it was lost before it

@@ -174,6 +174,10 @@ var kinds = []kind{
 	{name: string(dead), undrawn: true, apply: (*world).stayDead},
 	{name: "loosen", undrawn: true, apply: (*world).loosen},
 
+	// The strategy of the trait parts wants to hold a share, or to buy some basis points lower.
+	{name: "part", undrawn: true, apply: func(w *world, share string) { w.parts.hold = fixed.MustParse(share) }},
+	{name: "below", undrawn: true, apply: func(w *world, bps string) { w.parts.below = scale(w.price, -number(bps)) }},
+
 	// Neither the exchange nor a source can be reached.
 	{name: string(blackout), undrawn: true, apply: func(w *world, d string) {
 		for _, c := range []condition{blackout, noQuorum, outage} {

@@ -142,7 +142,7 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	if request.Position != nil && !w.healed.IsZero() && !w.boughtAgain() { // the last buy must be a new one
 		w.answered = core.Flat
 	}
-	level := w.level
+	level := w.level + w.scaleOut(request.Position != nil)
 	if w.answered == core.Flat {
 		level = ""
 	}

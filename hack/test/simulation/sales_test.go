@@ -139,6 +139,11 @@ func hasAReasonToSell(w *world, s *submission) error {
 	if s.side != core.Sell || s.stop || w.sale.begun {
 		return nil
 	}
+	if w.partIsDue() && !time.Now().Before(w.sale.expires) { // tradesOnlyWhatIsAsked judges its size
+		w.parts.sells = append(w.parts.sells, s.id)
+		w.partSells++
+		return nil
+	}
 	w.sale.begun = true
 	if time.Now().Before(w.sale.expires) {
 		w.sales = append(w.sales, w.sale.cause)

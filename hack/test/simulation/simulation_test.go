@@ -78,13 +78,15 @@ func runSeeds(t *testing.T, from, to uint64) {
 	shrunk := map[string]bool{}
 	var orders, limited, atLimit, excused int
 	var losses losstest.Tally
-	var judged int
+	var judged, parts, waits int
 	sales := map[cause]int{}
 	archives := map[string]int{}
 	for seed := from; seed < to; seed++ {
 		s := draw(seed)
 		r := run(t, s, nil)
 		orders += len(r.orders)
+		parts += r.parts
+		waits += r.waits
 		for _, c := range r.sales {
 			sales[c]++
 		}
@@ -117,7 +119,7 @@ func runSeeds(t *testing.T, from, to uint64) {
 		}
 		t.Errorf("seed %d: %s\n%s", seed, found, s.command())
 	}
-	t.Logf("%d seeds, %d orders", to-from, orders)
+	t.Logf("%d seeds, %d orders; %d sell a part, and %d buys waited for their price", to-from, orders, parts, waits)
 	t.Logf("%d seeds have a sale that is judged; the causes: %v", judged, sales)
 	t.Logf("%d seeds with limits, %d reach one, %d are excused: %+v", limited, atLimit, excused, losses)
 	t.Logf("the seeds with %v", archives)

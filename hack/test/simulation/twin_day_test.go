@@ -63,6 +63,8 @@ type setUp struct {
 	twice bool
 	// coinFee makes Kraken take a buy's fee in coins, as Binance always does.
 	coinFee bool
+	// parts makes the strategy name an amount and a price, and sell half: see twin.signal.
+	parts bool
 }
 
 // setUps lack their venue. Each serves four seeds in a row.

@@ -424,8 +424,10 @@ func (w *twin) call(method, url, body string) ([]byte, error) {
 func (w *twin) push() {
 	story := w.storyAt(0, dayTime())
 	want := story.want(dayTime())
-	if want == core.Long && w.lastTrade(0).at < story.entry || want == core.Flat && w.holds(0) {
-		response, err := w.call(http.MethodPost, inboxAddress+"/"+inboxToken, fmt.Sprintf(`{"want": %q}`, want))
+	last := w.lastTrade(0)
+	partDue := w.parts && dayTime() >= story.part() && last.side == core.Buy
+	if want == core.Long && (last.at < story.entry || partDue) || want == core.Flat && w.holds(0) {
+		response, err := w.call(http.MethodPost, inboxAddress+"/"+inboxToken, "{"+w.signal(0, dayTime(), w.holds(0))+"}")
 		w.network.logf("PUSH %s: %s %v", want, response, err)
 	}
 }
@@ -475,14 +477,15 @@ func (w *twin) closeOf(openMS int64) time.Duration {
 
 func (w *twin) serveStrategy(rw http.ResponseWriter, body []byte) {
 	var request struct {
-		Tick uint64
-		Bar  struct{ Time, Volume int64 }
+		Tick     uint64
+		Bar      struct{ Time, Volume int64 }
+		Position *struct{}
 	}
 	check(json.Unmarshal(body, &request))
 	at := w.closeOf(request.Bar.Time)
-	want := w.storyAt(int(request.Bar.Volume)-1, at).want(at)
+	want := w.signal(int(request.Bar.Volume)-1, at, request.Position != nil)
 	w.network.logf("STRATEGY %s at tick %d", want, request.Tick)
-	fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, want)
+	fmt.Fprintf(rw, `{"tick": %d, %s}`, request.Tick, want)
 }
 
 func (w *twin) receive(body []byte) {

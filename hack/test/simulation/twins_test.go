@@ -95,6 +95,9 @@ func (w *twin) addTrade(market int, t twinTrade) {
 	if t.left < 0 {
 		w.find(ownCoinsSold, t.at, "%s of %v", -t.left, t)
 	}
+	if w.parts && t.side == core.Sell && !t.byHand && t.left >= smallestPosition {
+		t.side = partSide
+	}
 	if t.side == core.Buy && w.lastTrade(market).left > 0 {
 		w.joins++
 	}
@@ -172,7 +175,11 @@ func (w *twin) complaints(market int, s *report.Status) (all []string) {
 // isTrading reports whether a trade may be under way.
 func (w *twin) isTrading(market int) bool {
 	story := w.storyAt(market, dayTime())
-	return slices.ContainsFunc([]time.Duration{story.entry, story.exit}, func(changed time.Duration) bool {
+	changes := []time.Duration{story.entry, story.exit}
+	if w.parts {
+		changes = append(changes, story.part())
+	}
+	return slices.ContainsFunc(changes, func(changed time.Duration) bool {
 		return changed <= dayTime() && dayTime() < changed+30*time.Second
 	})
 }
@@ -272,7 +279,7 @@ func (w *twin) judgeStory(market int, story story, alone []twinTrade, identical 
 		return slices.DeleteFunc(slices.Clone(all), func(t twinTrade) bool { return w.storyAt(market, t.at) != story })
 	}
 	var byHand, held bool
-	causes := map[core.Side]time.Duration{core.Buy: story.entry, core.Sell: story.exit}
+	causes := map[core.Side]time.Duration{core.Buy: story.entry, partSide: story.part(), core.Sell: story.exit}
 	made := map[core.Side]twinTrade{}
 	for _, t := range within(w.trades[market]) {
 		held = t.left >= smallestPosition
@@ -288,7 +295,7 @@ func (w *twin) judgeStory(market int, story story, alone []twinTrade, identical 
 		made[t.side] = t
 	}
 	for _, want := range within(alone) {
-		if byHand && want.side == core.Sell {
+		if byHand && want.side != core.Buy {
 			identical = false
 		}
 		deadline := w.deadline(want)
@@ -296,6 +303,8 @@ func (w *twin) judgeStory(market int, story story, alone []twinTrade, identical 
 		got, ok := made[want.side]
 		switch {
 		case !ok && want.side == core.Sell && !held: // the owner has sold, or the harm is counted already
+		case !ok && want.side == partSide && (byHand || deadline >= story.exit || made[core.Buy].at >= want.at):
+			identical = false // the owner has sold instead, the exit came first, or nothing was held yet
 		case !ok || got.at > deadline:
 			w.find(missedOrders, deadline, "%s: expected %v, found %v", w.coins()[market], want, w.trades[market])
 		case identical && (!isNear(want.qty, got.qty, w.markets[market].step) || !isNear(want.price, got.price, 0)):
@@ -317,7 +326,8 @@ func tradesAlone(t *testing.T, s setUp) [][]twinTrade {
 		w.judgeMessages()
 		for market, trades := range w.trades {
 			w.judgeTrades(market, nil)
-			if len(trades) != 2*len(s.storiesOf(market)) || w.findings != nil {
+			whole := slices.DeleteFunc(slices.Clone(trades), func(t twinTrade) bool { return t.side == partSide })
+			if len(whole) != 2*len(s.storiesOf(market)) || w.findings != nil {
 				t.Fatalf("%+v without events: expected a buy and a sale, found %v and %v", s, trades, w.findings)
 			}
 		}
@@ -424,10 +434,11 @@ func runTwins(t *testing.T, from, to, step uint64) {
 	counts := map[harm]int{}
 	swaps := swapTally{}
 	acts := actTally{}
-	var seeds, events, alike, failed, flatChecks, markChecks, joins int
+	var seeds, events, alike, failed, flatChecks, markChecks, joins, parts int
 	for seed := from; seed < to; seed += step {
 		seeds++
 		d := drawDay(seed)
+		d.parts = seed%partsEvery == 3 || *partsFlag
 		events += d.events()
 		w, identical := compareTwins(t, d)
 		swaps.add(w)
@@ -435,6 +446,11 @@ func runTwins(t *testing.T, from, to, step uint64) {
 		flatChecks += w.flatChecks
 		markChecks += w.markChecks
 		joins += w.joins
+		for _, trade := range slices.Concat(w.trades...) {
+			if trade.side == partSide {
+				parts++
+			}
+		}
 		if identical {
 			alike++
 		}
@@ -452,6 +468,7 @@ func runTwins(t *testing.T, from, to, step uint64) {
 		row := swaps[name]
 		t.Logf("%s: met %d of %d times; at most %v without a stop", name, row.met, row.drawn, row.longestGap)
 	}
+	t.Logf("%d parts were sold", parts)
 	acts.log(t)
 	t.Logf("PnL was compared with the books %d times after a trade, and %d during one; %d buys found a remainder",
 		flatChecks, markChecks, joins)

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/specs"
@@ -114,6 +117,37 @@ func exchangeStop(p *core.Params) string {
 	}
 	return fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
 		"a gap through that stays unsold while taud is down", percent(p.EmergencySlippageBps))
+}
+
+// binanceBandBps is how far below the market Binance usually accepts the limit of a sell.
+const binanceBandBps = 2000
+
+// partsLimit describes when the strategy's hold would be denied, whatever its share. It returns "" if
+// it never would.
+func partsLimit(c *config.Config) string {
+	p := &c.Params
+	switch {
+	case p.Strategy.Kind == "":
+		return ""
+	case !p.SellsParts():
+		return "not possible, because " + explain.Reason(reason.PartNeedsGas)
+	case p.StopStepBps == 0 || c.Resource.Spec.Venue.Binance == nil:
+		return ""
+	}
+	const because = ", because Binance usually accepts no new stop more than 20 % below the price"
+	// headroom returns how far the price may rise above that from which a stop is measured.
+	headroom := func(stopBps int64) int64 {
+		const one = fixed.BpsScale
+		return (one-cmp.Or(stopBps, one))*(one-p.EmergencySlippageBps)/(one-binanceBandBps) - one
+	}
+	rise := headroom(p.SizingStopBps())
+	switch {
+	case rise <= 0:
+		return "not possible with this stop" + because
+	case headroom(p.Risk.Stops.TrailingBps) > 0 && p.Risk.TrailingStartBps <= rise:
+		return ""
+	}
+	return "not possible after a rise of about " + percent(rise/100*100) + because + "; a trailing stop avoids that"
 }
 
 // outageRule describes what happens to a position while the prices have no quorum.

@@ -69,6 +69,9 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"exchange stop", exchangeStop(&c.Params)},
 		{"without prices", outageRule(c)},
 	}...)
+	if limit := partsLimit(c); limit != "" {
+		lines = append(lines, [2]string{"selling parts", limit})
+	}
 	if c.Mode == config.ModeLive && c.Ledger.Archive == "" {
 		lines = append(lines, underTopic("a lost disk", []string{
 			"loses the record of every trade, because spec.ledger.archive is not set",

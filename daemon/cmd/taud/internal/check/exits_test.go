@@ -1,0 +1,31 @@
+package check
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
+	const binance = configtest.Live + `
+market: ETH/USDT
+venue: {binance: {secretRef: {name: key}}}
+strategy: {inbox: {secretRef: {name: inbox}}}
+oracle: {exchanges: [Binance, Kraken, Coinbase]}
+economics: {tradeQuantity: 1}
+risk: {stopLossBps: 300, exchangeStop: true}`
+	for edit, want := range map[string]string{
+		"":                                   "not possible after a rise of about 18 %",
+		"risk: {stopLossBps: 1900}":          "not possible with this stop",
+		"risk: {trailingStopBps: 500}":       "",
+		"risk: {exchangeStop: false}":        "",
+		"economics: {gasUnitCost: '0.0001'}": "not possible",
+	} {
+		got, _, _ := strings.Cut(partsLimit(configtest.New(t, config.Machine{}, binance, edit)), ",")
+		if got != want {
+			t.Errorf("%s: expected %q, found %q", edit, want, got)
+		}
+	}
+}

@@ -1,0 +1,164 @@
+package loop_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+func TestAmountOnlyMakesABuySmaller(t *testing.T) {
+	t.Parallel()
+	const limits = "risk: {maxLossPerDay: '12', maxTotalLoss: '50'}"
+	for _, c := range []struct {
+		spec, signal, held string
+		cut                bool
+	}{
+		{"", "amount=50", "0.49", false},
+		{"", "amount=5000", "4", false},
+		{"", "amount=300&size=0.5", "2", false},
+		{"", "amount=9", "0", false},
+		{limits, "amount=50", "0.49", false},
+		{limits, "amount=300", "2.12", true},
+	} {
+		a := newPusher(t, c.spec)
+		a.send("long&" + c.signal)
+		a.expectHeld(c.held)
+		if got := a.LastTick().Facts.Cut; got != c.cut {
+			t.Errorf("%+v: got cut %t", c, got)
+		}
+	}
+}
+
+// commands returns what sends a verb, and then a resume, between two ticks.
+func commands(v verb.Verb) func(*pusher) {
+	return func(a *pusher) {
+		request(a.Agent, a.data, command.Request{Verb: v})
+		request(a.Agent, a.data, command.Request{Verb: verb.Resume})
+	}
+}
+
+func TestWaitingLongBuysAtItsPriceUnlessItHasEnded(t *testing.T) {
+	t.Parallel()
+	wait := func(d time.Duration) func(*pusher) { return func(a *pusher) { a.Clock.Advance(d) } }
+	send := func(signal string) func(*pusher) { return func(a *pusher) { a.push("want=" + signal) } }
+	price := func(p string) func(*pusher) { return func(a *pusher) { a.Price = agenttest.At(p) } }
+	for name, c := range map[string]struct {
+		meanwhile func(*pusher)
+		ended     reason.Code
+		held      string
+	}{
+		"a cent too high": {price("99.01"), "", "1"},
+		"no price":        {price(""), "", "1"},
+		"a keep":          {send("keep"), "", "1"},
+		"a crash":         {func(a *pusher) { a.Restart() }, "", "1"},
+		"59 minutes":      {wait(59 * time.Minute), "", "1"},
+		"an hour":         {wait(time.Hour - time.Second), reason.LongExpired, "0"},
+		"a flat":          {send("flat"), reason.LongWithdrawn, "0"},
+		"a lower long":    {send("long&below=90"), "", "0"},
+		"a denied long":   {send("long&amount=1"), reason.NewerLong, "0"},
+		"its stop":        {price("98"), reason.FellThroughStop, "0"},
+		"a pause":         {commands(verb.Pause), reason.AgentStopped, "0"},
+		"a flatten":       {commands(verb.Flatten), reason.AgentStopped, "0"},
+		"a deletion":      {func(a *pusher) { a.Lease.Command.Flatten = true }, reason.AgentStopped, "0"},
+		"a restore": {func(a *pusher) {
+			a.Restored = true
+			a.Restart()
+		}, reason.LedgerRestored, "0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPusher(t)
+			a.send("long&below=99&valid=1h&stop=98&amount=100")
+			c.meanwhile(a)
+			a.Tick(1)
+			a.expectHeld("0")
+			if got := a.LastTick().Facts.Waiting; got.Ended != c.ended {
+				t.Errorf("want the end %q, got %+v", c.ended, got)
+			}
+			a.Lease.Command.Flatten = false
+			a.tickAt("99")
+			a.expectHeld(c.held)
+			a.tickAt("97.5") // its stop sells, and the long does not buy again
+			a.tickAt("99")
+			a.Tick(3)
+			a.expectHeld("0")
+		})
+	}
+}
+
+func TestWaitingLongIsDeniedWithAPosition(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.send("long")
+	a.send("long&below=90&target=95") // that target would sell at once
+	a.Tick(1)
+	a.expectHeld("4")
+	a.tickAt("90")
+	a.Tick(3)
+	a.expectHeld("0")
+}
+
+func TestWaitingLongOutlastsABlock(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.send("long&below=99")
+	a.Lease.Command.ReduceOnly = true
+	a.tickAt("99")
+	a.expectHeld("0")
+	a.Lease.Command.ReduceOnly = false
+	a.Tick(1)
+	a.expectHeld("4")
+}
+
+func TestBuyThatDidNotReachTheVenueKeepsItsAmountAndPrice(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.venue.answer = venue.OrderStatus{Result: core.Rejected, Transient: true}
+	a.send("long&below=100&amount=50")
+	a.venue.answer.Result = ""
+	a.tickAt("101")
+	a.Tick(4)
+	a.expectHeld("0")
+	a.tickAt("100")
+	a.expectHeld("0.49")
+}
+
+func TestWaitingLongAsksForApprovalAtItsPrice(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		meanwhile func(*pusher)
+		held      string
+	}{
+		"approved":        {func(*pusher) {}, "1"},
+		"above its price": {func(a *pusher) { a.tickAt("99.01") }, "0"},
+		"expired":         {func(a *pusher) { a.Clock.Advance(time.Minute) }, "0"},
+		"a newer long":    {func(a *pusher) { a.send("long") }, "0"},
+		"denied": {func(a *pusher) {
+			request(a.Agent, a.data, command.Request{Deny: waitingID(a.Agent)})
+			a.Tick(1)
+			if got := a.LastTick().Facts.Waiting.Ended; got != reason.ApprovalDenied {
+				a.T.Errorf("want the denial to end the long, got %q", got)
+			}
+		}, "0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPusher(t, withApproval)
+			a.send("long&below=99&valid=1m&amount=100")
+			early := waitingID(a.Agent)
+			a.tickAt("99")
+			id := waitingID(a.Agent)
+			if early != "" || id == "" || a.Holding() {
+				t.Fatalf("want a request only at the price, got %q and then %q", early, id)
+			}
+			c.meanwhile(a)
+			request(a.Agent, a.data, command.Request{Approve: id})
+			a.Tick(1)
+			a.expectHeld(c.held)
+		})
+	}
+}
