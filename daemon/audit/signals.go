@@ -27,6 +27,8 @@ type signals struct {
 	// entry is the last long or flat that counted, at the Unix time entryMS. It is zero if none is known.
 	entry   signal
 	entryMS int64
+	// requested is the long that opened the last request for approval. A later long does not change its terms.
+	requested signal
 	// hold is the lowest share that was asked for since the buy, or 0. bought is the position's largest
 	// quantity, and parts counts its parts.
 	hold, bought number
@@ -39,15 +41,19 @@ func (a *Auditor) noteSignals(t *tickRecord, ms int64) {
 	if t.Facts.Want == "" { // the built-in signal decides
 		s.entry = signal{}
 	}
-	// While a buy awaits approval, a later long does not change its terms.
-	awaited := t.Facts.Approved != "" || t.Request != nil && t.Request.ID != t.Obs.RequestID
 	for _, each := range append(t.Obs.Pushed, t.Obs.Proposal) {
 		s.lowerHold(each.Hold)
-		counts := each.ID == t.Facts.Counted && !awaited
-		if counts && (each.Want == "long" || each.Want == "flat") {
+		if each.ID == t.Facts.Counted && (each.Want == "long" || each.Want == "flat") {
 			s.entry = each
 			s.entryMS = ms
 		}
+	}
+	switch {
+	case t.Facts.Approved != "":
+		s.entry.Amount = s.requested.Amount
+		s.entry.Below = s.requested.Below
+	case t.Request != nil && t.Request.ID == t.Obs.RequestID:
+		s.requested = s.entry
 	}
 }
 

@@ -23,7 +23,10 @@ var notInTheBooks = []string{
 
 func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
 	s := inflate[core.State]("")
-	s.Strategy = core.StrategyState{Stopped: true, Exiting: true, Stop: 1, Target: 2, Opened: core.Opened{MS: 3}}
+	s.Strategy = core.StrategyState{
+		Stopped: true, Exiting: true, Stop: 1, Target: 2, Opened: core.Opened{MS: 3},
+		ScaleOut: s.Strategy.ScaleOut, Waiting: s.Strategy.Waiting,
+	}
 	after := reflect.ValueOf(s.Books().State())
 	for field, value := range reflect.ValueOf(*s).Fields() {
 		kept := reflect.DeepEqual(value.Interface(), after.FieldByName(field.Name).Interface())

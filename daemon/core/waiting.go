@@ -1,6 +1,8 @@
 package core
 
 import (
+	"cmp"
+
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -14,7 +16,8 @@ import (
 //     flatten, a halt, the kill switch, a quarantine, or a price at or below its own stop.
 //   - It survives a restart and an upgrade. It ends if records may have been lost, because one of
 //     them may have withdrawn it.
-//   - A request for approval that it has opened ends with it, and never buys above its price.
+//   - A request for approval that it has opened ends with it, and never buys above its price. But a
+//     strategy that is asked at each tick may repeat its long, and the request outlasts that.
 
 // WaitingLong is a long that waits for the ask to fall to Below. It is never modified once a State
 // has it.
@@ -60,15 +63,15 @@ func (s *State) stoppedBy() reason.Code {
 // Each may be nil.
 func (f *Facts) awaitPrice(s *State, o *Observation, got *Proposal, held *BuyRequest) (*Proposal, *BuyRequest) {
 	f.Waiting = s.Strategy.Waiting
-	if got != nil && got.Want == Long {
-		f.Waiting = f.Waiting.end(reason.NewerLong)
+	if got != nil && got.Want == Long && f.Waiting != nil && *got != f.Waiting.Proposal {
+		f.Waiting = f.Waiting.end(cmp.Or(f.WantWhy, reason.NewerLong)) // WantWhy is set if got does not count
 	}
 	f.endWait(o)
-	if held != nil && held.Below > 0 && !f.Waiting.Waits(o.MS) {
-		held = nil
-	}
 
-	if f.Want == Long && got.Below > 0 && held == nil {
+	if f.Want == Long && got.Below > 0 {
+		if !f.confirms(got, held) {
+			held = nil
+		}
 		f.Want = Keep
 		if s.Holds() {
 			f.WantWhy = reason.PositionOpen
@@ -82,6 +85,9 @@ func (f *Facts) awaitPrice(s *State, o *Observation, got *Proposal, held *BuyReq
 
 	switch {
 	case !f.Waiting.Waits(o.MS):
+		if held != nil && held.Below > 0 {
+			held = nil
+		}
 	case f.askAtMost(f.Waiting.Below):
 		f.Want = Long
 		f.WantWhy = ""
@@ -90,6 +96,12 @@ func (f *Facts) awaitPrice(s *State, o *Observation, got *Proposal, held *BuyReq
 		f.WantWhy = reason.AwaitingPrice
 	}
 	return got, held
+}
+
+// confirms reports whether a response with a price to wait for still wants the buy that awaits approval.
+// held may be nil.
+func (f *Facts) confirms(got *Proposal, held *BuyRequest) bool {
+	return held != nil && held.Below > 0 && got.ID == "" && (got.Below >= held.Below || f.askAtMost(got.Below))
 }
 
 // askAtMost reports whether the tick has a fresh ask at or below price.
@@ -102,7 +114,7 @@ func (f *Facts) endWait(o *Observation) {
 	case o.MS >= w.Expires:
 		f.Waiting = w.end(reason.LongExpired)
 	case f.Want == Flat:
-		f.Waiting = w.end(reason.LongWithdrawn)
+		f.Waiting = w.end(cmp.Or(f.WantWhy, reason.LongWithdrawn))
 	case o.Flatten && o.Closed == "": // outside trading hours, o.Flatten need not be a command
 		f.Waiting = w.end(reason.AgentStopped)
 	case f.Fresh.OK && f.Price <= w.Stop:

@@ -31,3 +31,16 @@ func TestWaitingLongSurvivesAnUpgradeAndEndsWithACommandOrAQuarantine(t *testing
 		}
 	}
 }
+
+func TestStaleLongEndsAWaitUnlessItRepeatsIt(t *testing.T) {
+	long := core.Proposal{Want: core.Long, Below: fixed.One}
+	var s core.State
+	s.Strategy.Waiting = &core.WaitingLong{Proposal: long, Expires: 9}
+	p := &core.Params{Strategy: core.StrategyParams{Kind: "http"}}
+	for stale, want := range map[core.Proposal]reason.Code{long: "", {Want: core.Long, Below: 1}: reason.StaleCandle} {
+		f := core.Assess(p, &s, &core.Observation{Proposal: &stale, Candles: &core.Candles{Stale: true}})
+		if f.Waiting.Ended != want || f.Waiting.Below != long.Below {
+			t.Errorf("%+v: want the end %q, got %+v", stale, want, f.Waiting)
+		}
+	}
+}

@@ -219,11 +219,11 @@ func TestPartWaitsWithItsStopUntilTroubleEnds(t *testing.T) {
 
 func TestEachPartHasItsOwnLineInTheExport(t *testing.T) {
 	t.Parallel()
-	a := newPusher(t)
+	a := newPusher(t, "risk: {maxPositionTicks: 100000}")
 	a.send("long&why=in")
 	a.Price = agenttest.At("110")
 	a.send("keep&hold=0.75&why=some")
-	a.Clock.Advance(60 * 24 * time.Hour)
+	a.Clock.Advance(3 * time.Hour)
 	a.Price = agenttest.At("99")
 	a.send("flat&why=out")
 	list, err := trades.Read(t.Context(), a.Dir)
@@ -239,7 +239,7 @@ func TestEachPartHasItsOwnLineInTheExport(t *testing.T) {
 	want := []string{
 		"status exit_time [bought sold entry_price exit_price cost proceeds fees] pnl [entry_why exit_why]",
 		"part 2023-11-14 [1 1 100 110 100 110 0.21] 9.79 [in some]",
-		"closed 2024-01-13 [3 3 100 99 300 297 0.597] -3.597 [in out]",
+		"closed 2023-11-15 [3 3 100 99 300 297 0.597] -3.597 [in out]",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || len(list.Rows) != 1 {
 		t.Errorf("want one trade, got %d, and these lines (-want +got):\n%s", len(list.Rows), diff)

@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -24,7 +25,7 @@ func TestAmountOnlyMakesABuySmaller(t *testing.T) {
 		{"", "amount=300&size=0.5", "2", false},
 		{"", "amount=9", "0", false},
 		{limits, "amount=50", "0.49", false},
-		{limits, "amount=300", "2.12", true},
+		{limits, "amount=300", "2.13", true},
 	} {
 		a := newPusher(t, c.spec)
 		a.send("long&" + c.signal)
@@ -161,4 +162,43 @@ func TestWaitingLongAsksForApprovalAtItsPrice(t *testing.T) {
 			a.expectHeld(c.held)
 		})
 	}
+}
+
+func TestLongWithAPriceWithdrawsABuyThatAwaitsApproval(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t, withApproval)
+	a.send("long")
+	id := waitingID(a.Agent)
+	a.send("long&below=99")
+	request(a.Agent, a.data, command.Request{Approve: id})
+	a.Tick(1)
+	a.expectHeld("0")
+}
+
+func TestRequestOutlastsARepeatedLongThatStillWantsTheBuy(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		below, price string
+		kept         bool
+	}{{"101", "102", true}, {"100", "100", true}, {"99.99", "100", false}} {
+		long := core.Proposal{Want: core.Long, Below: 101 * fixed.One, ValidMS: 3_600_000}
+		a := newAsking(t, long)
+		a.strategy.next = long
+		a.strategy.next.Below = fixed.MustParse(c.below)
+		a.Price = agenttest.At(c.price)
+		a.Tick(2)
+		if kept := waitingID(a.Agent) == a.id; kept != c.kept {
+			t.Errorf("%+v: got kept %t", c, kept)
+		}
+	}
+}
+
+func TestWaitingLongWaitsAgainAfterAMissedBuy(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.venue.answer = venue.OrderStatus{Result: core.Cancelled}
+	a.send("long&below=100")
+	a.venue.answer.Result = ""
+	a.Tick(5)
+	a.expectHeld("4")
 }

@@ -237,7 +237,7 @@ func TestProposalSellsOnlyIfItAsksForEverythingAtOnce(t *testing.T) {
 			"error: nothing was proposed", "To sell everything now, propose flat without")
 	}
 	for part, why := range map[string]string{
-		`"size": 0.5`: "can't be resized", `"stop": 100`: "at once", `"target": 100`: "at once",
+		`"size": 0.5`: "can't resize", `"stop": 100`: "at once", `"target": 100`: "at once",
 	} {
 		r.expect("propose", `{"want": "long", "id": "sell", "why": "a test", `+part+`}`, "error: nothing was", why)
 	}

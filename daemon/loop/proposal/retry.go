@@ -10,7 +10,7 @@ import (
 //
 //   - If the buy certainly did not reach the venue, the signal is kept. The third such failure of a
 //     signal is an anomaly, and ends it.
-//   - If no offer met the buy's limit, a candle's signal is kept once.
+//   - If no offer met the buy's limit, a candle's signal or a long that waited for its price is kept once.
 //   - A kept signal counts at the first tick at which the kernel can buy again, unless that tick has
 //     a newer one. The tick decides afresh, with its own prices, order ID and approval. The strategy
 //     is not asked again, because it must see each candle only once.
@@ -88,7 +88,7 @@ func (c *Collector) NoteOutcome(out *core.Outcome) (gaveUp bool) {
 		r.due = !gaveUp
 	default:
 		r.misses++
-		r.due = c.Candles != nil && r.misses == 1
+		r.due = (c.Candles != nil || c.State.Strategy.Opened.Below > 0) && r.misses == 1
 	}
 	if !r.due {
 		*r = retry{}
