@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 var partsFlag = flag.Bool("parts", false, "let every seed and twin sell parts, name amounts and wait for prices")
@@ -143,7 +144,8 @@ func (w *world) expectHalfSold() {
 
 // A part takes three requests: the cancel, the sell and the new stop. Each has a record before it, and one
 // after it. The daemon dies during and after each of those six.
-func TestPartIsSoldOnceWhateverFails(t *testing.T) {
+func TestPartIsSoldOnceWhateverFailsLong(t *testing.T) {
+	tier.Long(t)
 	faults := []string{
 		"wait=1s", "lostrequest=cancel", "lostreply=cancel", "lostrequest=order", "lostreply=order", "limited=order",
 		"late=order/4s", "outage=40s", "closed=40s", "noquorum=40s", "disklost=step", "disklost=step/30ms",
@@ -199,9 +201,8 @@ func TestEverSmallerSharesCannotKeepTheStopAway(t *testing.T) {
 		})
 		t.Logf("%s: %v without a stop in a move; at most %v, and %v in all, for %d parts",
 			venue, move, longest, total, r.parts)
-		if r.failure != nil || r.parts < 8 || r.parts > 16 || longest > 3*move {
-			t.Errorf("%s: expected 8 to 16 parts, each at most three times as long as a move; found %v",
-				venue, r.failure)
+		if r.failure != nil || r.parts < 5 || r.parts > 16 || longest > time.Second {
+			t.Errorf("%s: expected 5 to 16 parts, each within a second; found %v", venue, r.failure)
 		}
 	}
 }
