@@ -57,6 +57,7 @@ func (w *world) scaleOut(held bool) string {
 	case held && w.answered != core.Flat && p.hold > 0:
 		w.answered = core.Keep
 		p.asked = min(cmp.Or(p.asked, p.hold), p.hold)
+		p.bought = max(p.bought, w.position()) // the part may follow its buy before the next check
 		return fmt.Sprintf(`, "hold": %s`, p.hold)
 	case !held && w.answered == core.Long && p.below > 0:
 		p.waitsFor = p.below
