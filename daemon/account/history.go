@@ -25,7 +25,9 @@ func Others(root string, agents []*state.Agent) func() []report.Other {
 		}
 		results = nil
 		for _, o := range state.Others(root, agents) {
-			results = append(results, report.OtherOf(o.Name, string(o.Market), o.State, time.Now()))
+			other := report.OtherOf(o.Name, string(o.Market), o.State, time.Now())
+			other.LedgerDir = o.LedgerDir
+			results = append(results, other)
 		}
 		readAt = time.Now()
 		return results

@@ -80,12 +80,12 @@ func Stale(c *core.Candles) string { return cmp.Or(c.Late, Reason(reason.StaleCa
 
 // EntryBlocked returns why the tick after s cannot buy, or "" if no entry check fails. f must be
 // core.Assess of s and o.
-func EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
+func (u Units) EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
 	code := f.EntryBlocked(s, o)
 	if code == "" {
 		return ""
 	}
-	v := Units{}.tickValues(f, o, &s.Quarantine)
+	v := u.tickValues(f, o, &s.Quarantine)
 	return v.blocked(code)
 }
 
@@ -152,11 +152,11 @@ type values struct {
 	quarantine *core.Quarantine
 	// These are copied from core.Facts, because a pointer to it would make it escape to the heap at
 	// every tick.
-	stale, risk            reason.Code
-	echoLeft, cooldownLeft uint64
-	equity, buyQty         fixed.Value
-	widestStopBps          int64
-	rules                  []rules.Verdict
+	stale, risk    reason.Code
+	cooldownLeft   uint64
+	equity, buyQty fixed.Value
+	widestStopBps  int64
+	rules          []rules.Verdict
 }
 
 func (u Units) tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
@@ -166,7 +166,6 @@ func (u Units) tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine
 		quarantine:    q,
 		stale:         f.Fresh.Reason,
 		risk:          f.Risk.Reason,
-		echoLeft:      f.EchoLeft,
 		cooldownLeft:  f.CooldownLeft,
 		equity:        f.Equity,
 		buyQty:        f.BuyQty,
@@ -191,7 +190,7 @@ func (v *values) blocked(c reason.Code) string {
 	case c == reason.StalePrices:
 		return "too few sources agree on a fresh price"
 	case c == reason.FailureEcho:
-		return "the wait after a recent anomaly has " + Ticks(v.echoLeft) + " left"
+		return "it waits briefly after a recent fault"
 	case c == reason.OwnerRule && len(v.rules) > 0:
 		return describeRules(v.rules)
 	}
@@ -286,7 +285,7 @@ func (v *values) lookupInTick(name string) string {
 	case name == "orders":
 		return v.obs.Reconciling
 	case name == "cooldown":
-		return Ticks(v.cooldownLeft)
+		return v.units.Span(v.cooldownLeft)
 	case name == "risk":
 		return cmp.Or(Because(v.risk, ""), "a risk limit is breached")
 	case name == "balance":

@@ -7,17 +7,53 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Units are the currencies of a market. The zero value shows bare numbers. A method that takes a
 // decimal returns any other text, such as "unknown", as is.
-type Units struct{ Base, Quote string }
+type Units struct {
+	Base, Quote string
+	// TickMS is the time between two ticks in milliseconds, or 0 if it is unknown.
+	TickMS int64
+}
 
 // UnitsOf returns the currencies of BASE/QUOTE. market may be "".
 func UnitsOf(market string) Units {
 	base, quote, _ := strings.Cut(market, "/")
-	return Units{base, quote}
+	return Units{Base: base, Quote: quote}
+}
+
+// UnitsAt returns the currencies and the tick interval of a boot record.
+func UnitsAt(b *core.Boot) Units {
+	u := UnitsOf(b.Symbol)
+	u.TickMS = b.IntervalMS
+	return u
+}
+
+// Span returns the time that some ticks take, such as "5 minutes". Without TickMS it counts the ticks.
+func (u Units) Span(ticks uint64) string {
+	if u.TickMS == 0 {
+		return Ticks(ticks)
+	}
+	return Duration(int64(ticks) * u.TickMS)
+}
+
+// Duration rounds milliseconds up to one unit of time, such as "90 seconds" or "1 day".
+func Duration(ms int64) string {
+	for _, unit := range []struct {
+		name string
+		ms   int64
+	}{{"day", 86_400_000}, {"hour", 3_600_000}, {"minute", 60_000}, {"second", 1000}} {
+		switch {
+		case ms == unit.ms:
+			return "1 " + unit.name
+		case ms >= 2*unit.ms:
+			return fmt.Sprintf("%d %ss", (ms+unit.ms-1)/unit.ms, unit.name)
+		}
+	}
+	return seconds(ms)
 }
 
 // Quantity formats a decimal in the base currency, such as "0.25 ETH".
@@ -29,6 +65,9 @@ func (u Units) Price(decimal string) string { return format(decimal, u.price) }
 // Money formats a sum in the quote currency with its usual decimals, such as "-0.60 USD" or
 // "0.00123 BTC". A whole sum has none, as in "30 USD".
 func (u Units) Money(decimal string) string { return format(decimal, u.money) }
+
+// Bare returns a formatted amount without its quote currency, for a column or a sentence that names it once.
+func (u Units) Bare(text string) string { return strings.TrimSuffix(text, " "+u.Quote) }
 
 // Decimals returns the most decimals that Money shows.
 func (u Units) Decimals() int {

@@ -49,6 +49,19 @@ func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 	return r, found
 }
 
+// refresh reads the sources while no position is held, only so that the status has a fresh price.
+func (p *prices) refresh(ctx context.Context) {
+	ctx, cancel := p.Clock.WithTimeout(ctx, min(readingTime, p.InputTime()))
+	defer cancel()
+	p.watch.Postpone(watch.Time(p.Clock.Boot() + p.Config.Tick.StopCheck))
+	r := p.newReading()
+	r.Quotes = p.Check(ctx, r.MS)
+	if fresh, _ := guard.Freshness(p.params.Freshness, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+		p.watch.NoteMark(r, fresh.Median)
+		p.heartbeat()
+	}
+}
+
 // readWithin makes one reading, and reports whether that used up its time.
 func (p *prices) readWithin(
 	ctx context.Context, limit time.Duration,

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -21,13 +23,9 @@ type row[T any] struct {
 }
 
 type accountStatus struct {
-	Markets []row[status]  `json:"markets"`
-	Others  []report.Other `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
-	Total   struct {
-		Equity   string `json:"equity"`
-		PnL      string `json:"pnl"`
-		PnLToday string `json:"pnlToday"`
-	} `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
+	Markets []row[status]   `json:"markets"`
+	Others  []report.Other  `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
+	Total   wording.Amounts `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
 }
 
 type accountTrades struct {
@@ -43,13 +41,14 @@ func (a *agent) getAccountStatus(
 ) (*sdk.CallToolResult, *accountStatus, error) {
 	a = a.selected(marketOf(r))
 	out := &accountStatus{Markets: eachMarket(ctx, a, (*agent).getStatus, in)}
-	out.Total.Equity = sum(out.Markets, func(s *status) (string, string) { return s.Equity, s.unit() })
-	var total report.Amounts
-	total.PnL = sum(out.Markets, func(s *status) (string, string) { return s.PnL, s.unit() })
-	total.PnLToday = sum(out.Markets, func(s *status) (string, string) { return s.PnLToday, s.unit() })
-	out.Others = a.addOthers(&total)
-	out.Total.PnL = total.PnL
-	out.Total.PnLToday = total.PnLToday
+	statuses := make([]report.Status, len(out.Markets))
+	for i, r := range out.Markets {
+		if r.Agent != nil {
+			statuses[i] = *r.Agent.from
+		}
+	}
+	out.Total = report.Summarize(statuses).Total
+	out.Others = a.addOthers(&out.Total)
 	return nil, out, nil
 }
 
@@ -58,7 +57,7 @@ func (a *agent) getAccountTrades(
 ) (*sdk.CallToolResult, *accountTrades, error) {
 	a = a.selected(marketOf(r))
 	out := &accountTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
-	var total report.Amounts
+	var total wording.Amounts
 	total.PnL = sum(out.Markets, func(l *tradeList) (string, string) {
 		return l.RealizedPnL, l.Mode + " " + l.Quote
 	})
@@ -81,20 +80,14 @@ func (a *agent) selected(market string) *agent {
 
 // addOthers adds to total the PnL of the account's other ledgers, such as those of removed agents,
 // and returns them.
-func (a *agent) addOthers(total *report.Amounts) []report.Other {
+func (a *agent) addOthers(total *wording.Amounts) []report.Other {
 	if a.Others == nil {
 		return nil
 	}
 	others := a.Others()
 	_, quote, _ := strings.Cut(a.Markets[0], "/")
-	total.AddOthers(others, quote)
+	report.AddOthers(total, others, quote)
 	return others
-}
-
-// unit returns the mode and currency of the status's amounts.
-func (s *status) unit() string {
-	_, quote, _ := strings.Cut(s.Market, "/")
-	return s.Mode + " " + quote
 }
 
 // eachMarket calls m for all markets concurrently, so that the timeouts of hung agents do not add up.

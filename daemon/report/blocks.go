@@ -23,8 +23,8 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
-	units := explain.UnitsOf(status.Boot.Symbol)
-	losses := wording.DescribeLosses(units, report.Losses, report.Time().Time, "flatten")
+	units := explain.UnitsAt(status.Boot)
+	losses := wording.LossesOf(units, report, report.Time().UTC())
 	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
 	blocks := units.Blocks(decision, status.State, &obs)
 	// List a pending preflight last. It is not the root cause: it runs once the trade ends or the

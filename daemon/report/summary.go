@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
@@ -18,7 +17,7 @@ type Summary struct {
 	// the quote currency matches.
 	Others []Other `json:"others,omitempty"`
 	// Total is unknown if the agents differ in their mode or their quote currency.
-	Total Amounts `json:"total"`
+	Total status.Amounts `json:"total"`
 }
 
 // Other is the PnL of an account's ledger whose agent is not in the manifest. Amounts are decimals
@@ -29,6 +28,8 @@ type Other struct {
 	RealizedPnL string `json:"realizedPnL"`
 	// PnLToday is 0 while the ledger has a position, whose value is not known here.
 	PnLToday string `json:"pnlToday"`
+	// LedgerDir is the folder of its ledger, which no client is told.
+	LedgerDir string `json:"-"`
 }
 
 // OtherOf returns the result of a ledger that ends with s, which is nil if that is unknown.
@@ -52,8 +53,8 @@ func (o Other) String() string {
 		explain.UnitsOf(o.Market).PnL(o.RealizedPnL) + "."
 }
 
-// AddOthers adds the PnL of those others that have the quote currency.
-func (a *Amounts) AddOthers(others []Other, quote string) {
+// AddOthers adds to a the PnL of those others that have the quote currency.
+func AddOthers(a *status.Amounts, others []Other, quote string) {
 	for _, o := range others {
 		if explain.UnitsOf(o.Market).Quote == quote {
 			a.PnL = status.AddAmounts(a.PnL, o.RealizedPnL)
@@ -68,56 +69,35 @@ type Row struct {
 	State status.State `json:"state"`
 	Ready bool         `json:"ready"`
 	// Problem is why the agent is not ready or may not buy, for people.
-	Problem string  `json:"problem,omitempty"`
-	Amounts Amounts `json:"amounts"`
+	Problem string `json:"problem,omitempty"`
+	// MustAct is true if the agent needs the user.
+	MustAct bool           `json:"mustAct"`
+	Amounts status.Amounts `json:"amounts"`
 	// StopPrice is a decimal, "unknown", or "" if no price would reach a stop.
 	StopPrice string `json:"stopPrice,omitempty"`
-}
-
-// Amounts are decimals in the quote currency, or "unknown". A sum is unknown if one of its terms is.
-type Amounts struct {
-	Equity string `json:"equity"`
-	// Held is the position's value, and OpenPnL is that less its cost.
-	Held     string `json:"held"`
-	OpenPnL  string `json:"openPnl"`
-	PnLToday string `json:"pnlToday"`
-	PnL      string `json:"pnl"`
-	// MaxLossPerDay may also be "unlimited".
-	MaxLossPerDay string `json:"maxLossPerDay"`
-}
-
-func (a *Amounts) all() []*string {
-	return []*string{&a.Equity, &a.Held, &a.OpenPnL, &a.PnLToday, &a.PnL, &a.MaxLossPerDay}
 }
 
 // Summarize returns the table of an account's agents. For one that does not respond, pass a Status with
 // only Name, Mode, Market and NotReady.
 func Summarize(agents []Status, others ...Other) Summary {
 	s := Summary{Others: others}
-	sums := s.Total.all()
 	units := map[[2]string]bool{}
 	for i := range agents {
 		row := rowOf(&agents[i])
-		for column, amount := range row.Amounts.all() {
-			*amount = cmp.Or(*amount, v1alpha1.QuantityUnknown)
-			*sums[column] = status.AddAmounts(cmp.Or(*sums[column], "0"), *amount)
-		}
+		s.Total.Add(row.Amounts)
 		s.Agents = append(s.Agents, row)
 		units[[2]string{row.Mode, explain.UnitsOf(row.Market).Quote}] = true
 	}
 	if len(agents) > 0 {
-		s.Total.AddOthers(others, explain.UnitsOf(agents[0].Market).Quote)
+		AddOthers(&s.Total, others, explain.UnitsOf(agents[0].Market).Quote)
 	}
 	if len(units) > 1 {
-		for _, sum := range sums {
-			*sum = v1alpha1.QuantityUnknown
-		}
+		s.Total = status.AmountsOf(nil, "")
 	}
 	return s
 }
 
-// rowOf leaves unknown amounts empty. Those of an agent that is not ready are stale, because its
-// exchange stop may have sold.
+// rowOf returns an agent's row. The amounts of one that is not ready are unknown.
 func rowOf(s *Status) Row {
 	r := s.Report
 	row := Row{
@@ -126,6 +106,8 @@ func rowOf(s *Status) Row {
 		Ready:     s.Ready(),
 		Problem:   s.NotReady.String(),
 		StopPrice: v1alpha1.QuantityUnknown,
+		MustAct:   s.Verdict(time.Now()).MustAct(),
+		Amounts:   status.AmountsOf(nil, ""),
 	}
 	if !row.Ready {
 		return row
@@ -133,21 +115,26 @@ func rowOf(s *Status) Row {
 	if b := r.Blocked(); b.Kind != "" {
 		row.Problem = b.String()
 	}
-	if r.Losses != nil {
-		row.Amounts.MaxLossPerDay = r.Losses.MaxLossPerDay
-	}
+	row.Amounts = status.AmountsOf(r, s.Equity)
 	if r.KnownQuantity() != v1alpha1.QuantityUnknown {
-		row.Amounts.Equity = s.Equity
-		row.Amounts.Held = r.Position.Value
-		row.Amounts.OpenPnL = status.Unrealized(&r.Position)
-		if r.Position.Value == "0" && r.Position.Cost == "" {
-			row.Amounts.OpenPnL = "0"
-		}
-		row.Amounts.PnLToday = r.Position.PnLToday
-		row.Amounts.PnL = r.Position.PnL
 		row.StopPrice = r.Position.StopPrice
 	}
 	return row
+}
+
+// Verdict returns whether the user must act, with times in the zone of now.
+func (s *Status) Verdict(now time.Time) status.Verdict {
+	return status.Judge(&status.Situation{
+		Units: explain.UnitsOf(s.Market), Report: s.Report, NotReady: s.NotReady, Now: now, Command: s.command,
+	})
+}
+
+// command returns a command line for the agent. Only a daemon in a cluster has a Lease.
+func (s *Status) command(name string, args ...string) string {
+	if s.LeaseMarginMillis != nil {
+		return strings.Join(append([]string{"kubectl tau", name, s.Name}, args...), " ")
+	}
+	return strings.Join(append([]string{"taud", name}, args...), " ") + " --agent " + s.Name
 }
 
 // OpenResult returns the result of the position for a list of trades, or "" if there is none or it is

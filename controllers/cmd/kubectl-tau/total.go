@@ -15,24 +15,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
-// amounts are decimals in the quote currency. Anything else counts as unknown.
-type amounts struct{ held, today, pnl, dailyLimit string }
-
-// amountsOf returns an agent's amounts. All are unknown if its status is stale. If its position is
-// unknown, only the daily limit is set.
-func amountsOf(v *view, now time.Time) (a amounts) {
+// amountsOf returns an agent's figures. All are unknown if its status is stale.
+func amountsOf(v *view, now time.Time) status.Amounts {
 	if v.stale(now) {
-		return a
+		return status.AmountsOf(nil, "")
 	}
-	if l := v.Status.Losses; l != nil {
-		a.dailyLimit = l.MaxLossPerDay
-	}
-	if p := agentStatus(v).Position; p.Quantity != v1alpha1.QuantityUnknown {
-		a.held = p.Value
-		a.today = p.PnLToday
-		a.pnl = p.PnL
-	}
-	return a
+	a := agentStatus(v)
+	r := &v1alpha1.Report{Position: a.Position, Losses: a.Losses}
+	return status.AmountsOf(r, status.Equity(a.Capital, &a.Position))
 }
 
 // printTotals prints the agents' sums, with a row for each mode and quote currency.
@@ -44,19 +34,14 @@ func printTotals(out io.Writer, agents []*view, now time.Time) error {
 		accounts[name] = append(accounts[name], v)
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "\nTOTAL\tHELD\tTODAY\tPNL\tDAILY LIMIT")
+	fmt.Fprintln(w, "\nTOTAL\t"+strings.Join(status.Headings, "\t"))
 	for _, name := range slices.Sorted(maps.Keys(accounts)) {
-		sum := amounts{"0", "0", "0", "0"}
+		var sum status.Amounts
 		for _, v := range accounts[name] {
-			a := amountsOf(v, now)
-			sum.held = status.AddAmounts(sum.held, a.held)
-			sum.today = status.AddAmounts(sum.today, a.today)
-			sum.pnl = status.AddAmounts(sum.pnl, a.pnl)
-			sum.dailyLimit = status.AddAmounts(sum.dailyLimit, a.dailyLimit)
+			sum.Add(amountsOf(v, now))
 		}
 		u := explain.UnitsOf(string(accounts[name][0].Spec.Market))
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", name,
-			u.Money(sum.held), u.PnL(sum.today), u.PnL(sum.pnl), u.Money(sum.dailyLimit))
+		fmt.Fprintln(w, name+"\t"+strings.Join(sum.Cells(u), "\t"))
 	}
 	return w.Flush()
 }

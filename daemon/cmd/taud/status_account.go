@@ -133,13 +133,8 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 
 func printSummary(out io.Writer, s *report.Summary) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	amounts := func(u explain.Units, a *report.Amounts) string {
-		return strings.Join([]string{
-			u.Money(a.Equity), u.Money(a.Held), u.PnL(a.OpenPnL), u.PnL(a.PnLToday), u.PnL(a.PnL),
-			u.Money(a.MaxLossPerDay),
-		}, "\t")
-	}
-	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\tEQUITY\tHELD\tOPEN PNL\tTODAY\tPNL\tDAILY LIMIT")
+	amounts := func(u explain.Units, a *status.Amounts) string { return strings.Join(a.Cells(u), "\t") }
+	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\t"+strings.Join(status.Headings, "\t"))
 	var u explain.Units
 	for _, row := range s.Agents {
 		u = explain.UnitsOf(row.Market)
@@ -167,6 +162,9 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID) + " (or deny in place of approve)"
 		}
 		all = append(all, text)
+	}
+	if warning := s.Report.LimitWarning; warning != "" {
+		all = append(all, warning)
 	}
 	if old := status.OldPrice(&s.Report.Position, time.Now()); old != "" {
 		all = append(all, "its amounts are "+old)

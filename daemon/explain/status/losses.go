@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,130 +43,132 @@ func ReportLosses(b *core.BudgetStatus) *v1alpha1.LossReport {
 
 // LossText is a LossReport in words. A part that does not apply is empty.
 type LossText struct {
-	// Day and Total say what is lost of each limit, such as "28.40 of 30 USD lost in 24 hours". Both
-	// are empty if the losses are unknown, or have no limit.
-	Day, Total string
-	// Left gives the position's reserve, the remaining budget, and when that grows again. If Day
-	// and Total are empty, it says why.
-	Left string
-	// Overcommitted warns that the position reserves more than the remaining budget, and suggests
-	// flatten.
+	// Day and Total say what is used of each limit, such as "daily loss limit: 28.40 of 30 USD used".
+	// They are empty if the losses are unknown, or have no limit. Unknown then says why.
+	Day, Total, Unknown string
+	// Mark says from which loss the daily limit pauses buying.
+	Mark string
+	// AtRisk gives the worst planned loss of the position.
+	AtRisk string
+	// Exceeded explains how a loss can be above its limit, if one is.
+	Exceeded string
+	// Overcommitted warns that the position can lose more than the limits have left.
 	Overcommitted string
+	// Until is when old losses stop counting, such as "14:05 UTC on 2 Jan".
+	Until string
 
-	lostInDay, lostInTotal string // Day and Total as clauses
-	dayRule                string // why lostInDay denies a buy
-	exceeded               string // how a loss can be above its limit, if one is
-	roomBack               string // such as "at 14:05 UTC"
-	until                  string // roomBack without its preposition
+	daily, spent string // why the daily and the total limit deny a buy, as clauses
 }
 
-// DescribeLosses returns r in words, as of now. r is nil if it is unknown. flatten is the command
-// line that sells the position.
+// LossesOf returns the losses of a report in words, with times in the zone of now.
+func LossesOf(u explain.Units, r *v1alpha1.Report, now time.Time) LossText {
+	t := DescribeLosses(u, r.Losses, now, "flatten")
+	if t.Day != "" && r.BuyNeeds != "" {
+		t.Mark = "buying pauses once more than " + u.Money(PausesAbove(r.Losses.MaxLossPerDay, r.BuyNeeds)) + " is used"
+	}
+	return t
+}
+
+// PausesAbove returns the loss above which a limit denies buys, given v1alpha1.Report.BuyNeeds.
+func PausesAbove(limit, buyNeeds string) string { return AddAmounts(limit, "-"+buyNeeds) }
+
+// DescribeLosses returns r in words, with times in the zone of now. r is nil if it is unknown. flatten
+// is the command line that sells the position.
 func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flatten string) LossText {
 	switch {
-	case r == nil:
-		return LossText{Left: "unknown until a daemon reports a tick"}
+	case r == nil, r.Left == v1alpha1.QuantityUnknown && r.MaxLossPerDay == v1alpha1.QuantityUnknown:
+		return LossText{Unknown: "unknown until a daemon reports a tick"}
 	case r.Left == v1alpha1.Unlimited:
-		return LossText{Left: "none: risk.maxLossPerDay and risk.maxTotalLoss are not set"}
-	case r.Left == v1alpha1.QuantityUnknown && r.MaxLossPerDay == v1alpha1.QuantityUnknown:
-		return DescribeLosses(u, nil, now, flatten)
+		return LossText{Unknown: "none: risk.maxLossPerDay and risk.maxTotalLoss are not set"}
 	case r.Left == v1alpha1.QuantityUnknown:
-		return LossText{Left: fmt.Sprintf("%s in 24 hours and %s in total; what is lost of them is unknown",
+		return LossText{Unknown: fmt.Sprintf("%s in 24 hours and %s in total; what is used of them is unknown",
 			u.Money(r.MaxLossPerDay), u.Money(r.MaxTotalLoss))}
 	}
-	bare := func(sum string) string { return strings.TrimSuffix(u.Money(sum), " "+u.Quote) }
-	perDay := r.MaxLossPerDay
-	total := r.MaxTotalLoss
 	t := LossText{
-		Day:   fmt.Sprintf("%s of %s lost in 24 hours", bare(r.LostInDay), u.Money(perDay)),
-		Total: fmt.Sprintf("%s of %s lost in total", bare(r.LostInTotal), u.Money(total)),
-		Left:  u.Money(r.Left) + " left",
+		Day:   "daily loss limit: " + Used(u, r.LostInDay, r.MaxLossPerDay) + " used",
+		Total: "total loss limit: " + Used(u, r.LostInTotal, r.MaxTotalLoss) + " used",
+		daily: Used(u, r.LostInDay, r.MaxLossPerDay) + " of the daily loss limit is used",
+		spent: u.Money(r.LostInTotal) + " lost, against a limit of " + u.Money(r.MaxTotalLoss),
+	}
+	if gain, gained := strings.CutPrefix(r.LostInTotal, "-"); gained {
+		t.Total += "; your net gain of " + u.Money(gain) + " can be lost before this limit counts"
+	}
+	if Exceeds(r.MaxTotalLoss, r.LostInTotal) {
+		t.spent += ", which leaves too little for another buy"
 	}
 	if !r.RoomBack.IsZero() {
-		preposition, when := describeRoomBack(r.RoomBack.Time, now)
-		t.roomBack = preposition + " " + when
-		t.until = when
+		t.Until = "the next fresh price"
 	}
-	if r.LostInDay != "0" { // it may stand beside a gain for the day
-		t.Day += ", from the best result in that time"
-	}
-	t.lostInDay = "its closed trades are " + u.Money(r.LostInDay) + " below their best of the last 24 hours"
-	t.dayRule = "too little of the " + u.Money(perDay) + " is free for a buy"
-	if exceeds(AddAmounts(r.LostInDay, r.LostInDay), perDay) && !exceeds(perDay, total) {
-		t.dayRule = "a buy needs half of the " + u.Money(perDay) + " to be free"
-	}
-	t.lostInTotal = fmt.Sprintf("it has lost %s of its %s in total, which leaves too little for a buy",
-		bare(r.LostInTotal), u.Money(total))
-	if lost, _ := fixed.Parse(r.LostInTotal); lost < 0 {
-		t.Total = fmt.Sprintf("0 of %s lost in total, and a net gain of %s adds to that limit",
-			u.Money(total), u.Money((-lost).String()))
-		t.lostInTotal = explain.Reason(reason.MaxTotalLoss)
+	if r.RoomBack.After(now) {
+		t.Until = Clock(r.RoomBack.Add(time.Minute-time.Nanosecond), now)
 	}
 	if r.Reserved != "0" {
-		t.Left = u.Money(r.Reserved) + " reserved for the position, " + t.Left
+		t.AtRisk = "if it is sold as planned, the open position loses at most " + u.Money(r.Reserved)
 	}
-	if t.roomBack != "" {
-		t.Left += "; more room " + t.roomBack
-	}
-	if exceeds(r.LostInDay, perDay) || exceeds(r.LostInTotal, total) {
-		t.exceeded = "a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"
+	if Exceeds(r.LostInDay, r.MaxLossPerDay) || Exceeds(r.LostInTotal, r.MaxTotalLoss) {
+		t.Exceeded = "a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"
 	}
 	if r.Overcommitted {
-		t.Overcommitted = "the position reserves more than the limits have left, and they never sell; " +
+		t.Overcommitted = "the position can lose more than the limits have left, and a limit never sells; " +
 			flatten + " sells it"
 	}
 	return t
 }
 
-func exceeds(lost, limit string) bool {
-	x, errLost := fixed.Parse(lost)
-	y, errLimit := fixed.Parse(limit)
-	return errLost == nil && errLimit == nil && x > y
+// Used returns a loss with its limit, such as "28.40 of 30 USD". A gain uses nothing.
+func Used(u explain.Units, lost, limit string) string {
+	if Exceeds("0", lost) {
+		lost = "0"
+	}
+	return u.Bare(u.Money(lost)) + " of " + u.Money(limit)
 }
 
-// describeRoomBack formats when the loss budget grows again, rounded up to the minute. It adds the
-// date unless that is today, so that tomorrow's 14:05 is not read as today's.
-func describeRoomBack(at, now time.Time) (preposition, when string) {
-	if !at.After(now) {
-		return "at", "the next tick with fresh prices"
-	}
-	at = at.Add(time.Minute - time.Nanosecond).UTC()
-	if at.YearDay() != now.UTC().YearDay() {
-		return "on", at.Format("2 Jan at 15:04 UTC")
-	}
-	return "at", at.Format("15:04 UTC")
+// Exceeds reports whether the decimal a is above b. It is false if either is no number.
+func Exceeds(a, b string) bool {
+	x, errA := fixed.Parse(a)
+	y, errB := fixed.Parse(b)
+	return errA == nil && errB == nil && x > y
 }
 
-// Lines returns the parts that are not empty.
-func (t LossText) Lines() (lines []string) {
-	for _, line := range []string{t.Day, t.Total, t.Left, t.exceeded, t.Overcommitted} {
-		if line != "" {
-			lines = append(lines, line)
-		}
+// Clock formats a time in the zone of now, and names that zone. It adds the date unless that is today, so
+// that tomorrow's 14:05 is not read as today's.
+func Clock(at, now time.Time) string {
+	at = at.In(now.Location())
+	if at.Format(time.DateOnly) == now.Format(time.DateOnly) {
+		return at.Format("15:04 MST")
 	}
-	return lines
+	return at.Format("15:04 MST on 2 Jan")
 }
 
-// Block returns why the daily or the total loss limit blocks buys, and "" for any other code.
+// Lines returns the parts that describe the limits, without the empty ones.
+func (t LossText) Lines() []string {
+	lines := []string{t.Unknown, t.Day, t.Total, t.AtRisk, t.Exceeded, t.Overcommitted}
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+}
+
+// Block returns in a clause why the daily or the total loss limit blocks buys, and "" for any other code.
 func (t LossText) Block(code reason.Code) string {
 	switch {
+	case t.Day == "":
 	case code == reason.MaxTotalLoss:
-		return t.lostInTotal
-	case code != reason.MaxDailyLoss:
-		return ""
-	case t.roomBack == "":
-		return t.lostInDay + ", and " + t.dayRule
-	}
-	return t.lostInDay + ", and " + t.dayRule + ", so buys can resume " + t.roomBack
-}
-
-// NotBuying is Block in whole sentences, which begin with "Not buying" and say until when.
-func (t LossText) NotBuying(code reason.Code) string {
-	if t.until != "" && code == reason.MaxDailyLoss {
-		return explain.Sentences("not buying until "+t.until, t.lostInDay, t.dayRule, t.exceeded)
-	}
-	if why := t.Block(code); why != "" {
-		return explain.Sentences("not buying", why, t.exceeded)
+		return explain.Reason(code) + ", with " + t.spent
+	case code == reason.MaxDailyLoss && t.Until != "":
+		return t.daily + ", so buying is paused until " + t.Until
+	case code == reason.MaxDailyLoss:
+		return t.daily
 	}
 	return ""
+}
+
+// NotBuying is Block in whole sentences.
+func (t LossText) NotBuying(code reason.Code) string {
+	switch {
+	case t.Block(code) == "":
+		return ""
+	case code == reason.MaxTotalLoss:
+		return explain.Sentences("total loss limit reached: "+t.spent, "trading has stopped", t.Exceeded)
+	case t.Until == "":
+		return explain.Sentences(t.Day, t.Mark, "buying is paused", t.Exceeded)
+	}
+	return explain.Sentences(t.Day, t.Mark, "it can buy again at "+t.Until, t.Exceeded)
 }

@@ -132,10 +132,10 @@ func WaitingLong(u explain.Units, r *v1alpha1.WaitingLongReport, now time.Time) 
 		"the agent checks the price at each tick, and no order rests at the exchange")
 }
 
-// NextCandle returns a clause on when the strategy decides again, or "" for the zero time.
+// NextCandle returns a clause on when the strategy decides again, in the zone of closes, or "" for the zero time.
 func NextCandle(closes time.Time) string {
 	if closes.IsZero() {
 		return ""
 	}
-	return "the next candle closes on " + closes.UTC().Format("2 Jan at 15:04 UTC")
+	return "the next candle closes on " + closes.Format("2 Jan at 15:04 MST")
 }

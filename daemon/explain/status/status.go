@@ -21,6 +21,9 @@ import (
 type Agent struct {
 	// Market is BASE/QUOTE, or "".
 	Market string
+	// Verdict is zero if the daemon has no current report. LimitWarning is that of the report.
+	Verdict      Verdict
+	LimitWarning string
 	// Blocks has a sentence for each thing that blocks buys.
 	Blocks []string
 	// Decision summarizes the last tick.
@@ -86,6 +89,7 @@ func Blocks(r *v1alpha1.Report) (all []string) {
 // Rows returns the agent's decision, position, orders, money, quarantine, archive and engine, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
+	t.add("to do", a.Verdict.Todo())
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
 	a.addMoney(&t, now)
@@ -172,7 +176,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("position", "flat")
 	default:
 		cost := cmp.Or(u.Money(p.Cost), "-")
-		t.add("position", fmt.Sprintf("%s since tick %d, cost %s", u.Quantity(p.Quantity), p.EntryTick, cost))
+		t.add("position", fmt.Sprintf("%s, bought for %s at tick %d", u.Quantity(p.Quantity), cost, p.EntryTick))
 		t.add("open PnL", OpenResult(u, p))
 		t.add("scale-out", ScaleOut(u, a.ScaleOut))
 	}
@@ -181,7 +185,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	}
 	if m := &a.Mark; m.Price != "" {
 		note := u.MarkNote(now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)
-		t.add("mark", u.Price(m.Price)+", "+note)
+		t.add("price", u.Price(m.Price)+", "+note)
 	}
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
@@ -212,22 +216,23 @@ func (a *Agent) addMoney(t *table, now time.Time) {
 		t.add("equity", v1alpha1.QuantityUnknown)
 	}
 	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
-	t.add("equity", explain.WithDetail(u.Money(equity(a.Capital, p)), OldPrice(p, now)))
+	t.add("equity", explain.WithDetail(u.Money(Equity(a.Capital, p)), OldPrice(p, now)))
 	t.add("capital", u.Money(a.Capital))
 }
 
 func (a *Agent) addLosses(t *table, now time.Time) {
 	u := explain.UnitsOf(a.Market)
-	text := DescribeLosses(u, a.Losses, now, a.Command("flatten"))
+	text := DescribeLosses(u, a.Losses, now.UTC(), a.Command("flatten"))
 	t.add("loss limits", text.Lines()...)
 	if text.Day != "" && a.Losses.Reserved != "0" && a.Position.StopPrice != "" {
 		t.add("", u.Gap(a.Position.Value))
 	}
+	t.add("warning", a.LimitWarning)
 }
 
-// equity returns the capital plus the PnL, less what was burned, or "" if that is unknown. It is the
+// Equity returns the capital plus the PnL, less what was burned, or "" if that is unknown. It is the
 // inverse of core.State.PnL.
-func equity(capitalText string, p *v1alpha1.PositionReport) string {
+func Equity(capitalText string, p *v1alpha1.PositionReport) string {
 	capital, errCapital := fixed.Parse(capitalText)
 	pnl, errPnL := fixed.Parse(p.PnL)
 	burned, errBurned := fixed.Parse(cmp.Or(p.Burned, "0"))

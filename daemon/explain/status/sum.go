@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -22,35 +23,63 @@ func AddAmounts(a, b string) string {
 	return sum.String()
 }
 
-// CanStillLose returns how far equity can fall from the latest mark within the daily and the total
-// loss limit. The limits count only closed trades, so the unrealized PnL is added. Each result is a
-// decimal, "unlimited" or "unknown". l may be nil.
-func CanStillLose(l *v1alpha1.LossReport, p *v1alpha1.PositionReport) (inDay, inTotal string) {
-	l = cmp.Or(l, l.Unconfirmed())
-	if l.Left == v1alpha1.Unlimited {
-		return l.Left, l.Left
+// Amounts are the figures of an agent, or the sums of several, on every screen. Each is a decimal in the
+// quote currency, or "unknown". A sum is unknown if one of its terms is.
+type Amounts struct {
+	Equity string `json:"equity"`
+	// Held is the position's value, and OpenPnL is that less its cost.
+	Held    string `json:"held"`
+	OpenPnL string `json:"openPnl"`
+	// PnLToday and PnL include the open position.
+	PnLToday string `json:"pnlToday"`
+	PnL      string `json:"pnl"`
+	// LostInDay is what is used of MaxLossPerDay, which may also be "unlimited".
+	LostInDay     string `json:"lostInDay"`
+	MaxLossPerDay string `json:"maxLossPerDay"`
+}
+
+func (a *Amounts) all() []*string {
+	return []*string{&a.Equity, &a.Held, &a.OpenPnL, &a.PnLToday, &a.PnL, &a.LostInDay, &a.MaxLossPerDay}
+}
+
+// AmountsOf returns an agent's figures. r is nil unless it is current, because the exchange stop may
+// have sold since. equity is "" if it is unknown.
+func AmountsOf(r *v1alpha1.Report, equity string) Amounts {
+	r = cmp.Or(r, &v1alpha1.Report{})
+	losses := cmp.Or(r.Losses, &v1alpha1.LossReport{})
+	a := Amounts{MaxLossPerDay: losses.MaxLossPerDay}
+	if p := &r.Position; r.KnownQuantity() != v1alpha1.QuantityUnknown {
+		a.Equity = equity
+		a.Held = p.Value
+		a.OpenPnL = Unrealized(p)
+		if p.Value == "0" && p.Cost == "" {
+			a.OpenPnL = "0"
+		}
+		a.PnLToday = p.PnLToday
+		a.PnL = p.PnL
+		a.LostInDay = losses.LostInDay
 	}
-	result := "0"
-	if p.Cost != "" {
-		result = Unrealized(p)
+	for _, amount := range a.all() {
+		*amount = cmp.Or(*amount, v1alpha1.QuantityUnknown)
 	}
-	if p.Missing != "" { // no stop bounds the loss of those coins
-		return v1alpha1.QuantityUnknown, v1alpha1.QuantityUnknown
+	return a
+}
+
+// Add adds b to the sums in a, which begin as the zero value.
+func (a *Amounts) Add(b Amounts) {
+	for i, sum := range a.all() {
+		*sum = AddAmounts(cmp.Or(*sum, "0"), *b.all()[i])
 	}
-	var failed error
-	parse := func(decimal string) fixed.Value {
-		v, err := fixed.Parse(decimal)
-		failed = cmp.Or(failed, err)
-		return v
+}
+
+// Headings name the columns of Amounts.Cells. A heading has the same meaning in every table.
+var Headings = []string{"EQUITY", "HELD", "OPEN PNL", "TODAY", "PNL", "DAILY LIMIT USED"}
+
+// Cells returns the amounts for people, in the order of Headings.
+func (a *Amounts) Cells(u explain.Units) []string {
+	used := Used(u, a.LostInDay, a.MaxLossPerDay)
+	if a.MaxLossPerDay == v1alpha1.Unlimited || a.MaxLossPerDay == v1alpha1.QuantityUnknown {
+		used = a.MaxLossPerDay
 	}
-	total, errTotal := parse(l.MaxTotalLoss).Sub(parse(l.LostInTotal))
-	day := min(total, parse(l.MaxLossPerDay)-parse(l.LostInDay)) // neither is negative
-	// The loss limits only block buys and never force a sell, so a position can lose its whole
-	// reserve even if less budget is left.
-	day, errDay := max(day, parse(l.Reserved)).Add(parse(result))
-	total, errSum := max(total, parse(l.Reserved)).Add(parse(result))
-	if cmp.Or(failed, errTotal, errDay, errSum) != nil {
-		return v1alpha1.QuantityUnknown, v1alpha1.QuantityUnknown
-	}
-	return max(day, 0).String(), max(total, 0).String()
+	return []string{u.Money(a.Equity), u.Money(a.Held), u.PnL(a.OpenPnL), u.PnL(a.PnLToday), u.PnL(a.PnL), used}
 }

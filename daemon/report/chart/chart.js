@@ -7,9 +7,14 @@ function nameCurrency({ quote }) {
   for (const e of document.querySelectorAll("[data-currency]:empty")) e.textContent = quote && ` in ${quote}`;
 }
 
+// wallClock shifts a Unix time in milliseconds, so that its UTC fields are those of the viewer's zone.
+const wallClock = ms => ms - new Date(ms).getTimezoneOffset() * 6e4;
+const localZone = new Intl.DateTimeFormat("en-GB", { timeZoneName: "short" }).formatToParts().at(-1).value;
+
 // charts plots a chart.Chart into box with uPlot. The x axis counts candles, not time, so a closed
-// market leaves no hole. All plots share one zoom and one cursor.
-function charts(box) {
+// market leaves no hole. All plots share one zoom and one cursor. Times are in UTC, as in price files, or
+// with local in the viewer's zone.
+function charts(box, { local } = {}) {
   const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
   const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
   const sum = !pane("price"), main = sum ? "equity" : "price"; // a sum of markets has no price or ticks
@@ -35,7 +40,7 @@ function charts(box) {
       bar.volume += run.volume[c];
       bar.stop = run.stop[c] || bar.stop;
       bar.takeProfit = run.takeProfit[c] || bar.takeProfit;
-      bar.quarantine ||= run.quarantine[c];
+      for (const state of ["quarantine", "paused", "blocked"]) bar[state] ||= run[state][c];
       if (run.ordersAt.has(c)) bar.orders.push(...run.ordersAt.get(c));
     }
     return bar;
@@ -65,7 +70,7 @@ function charts(box) {
     later();
   }
 
-  // The time axis labels the first candle of each round period, in UTC. A period is its length in
+  // The time axis labels the first candle of each round period. A period is its length in
   // seconds, or in months if negative.
   const periods = [1, 2, 5, 15, 30, 60, 120, 300, 900, 1800, 3600, 7200, 10800, 21600, 43200, 86400, 172800, 604800, -1, -3, -6, -12, -24, -60, -120, -600];
   let period;
@@ -96,7 +101,7 @@ function charts(box) {
   };
   const flat = () => bars.every(bar => bar.high === bar.low); // closes only: a line reads better
   const candles = paint((bar, { u, ctx, left, w, x, y, fill, px }) => {
-    if (bar.quarantine) { fill("band"); ctx.fillRect(left, u.bbox.top, w, u.bbox.height); }
+    if (bar.quarantine || bar.paused) { fill(bar.quarantine ? "band" : "pause"); ctx.fillRect(left, u.bbox.top, w, u.bbox.height); }
     for (const [level, name] of [[bar.stop, "fall"], [bar.takeProfit, "buy"]]) {
       if (level >= u.scales.y.min && level <= u.scales.y.max) { fill(name); ctx.fillRect(left, y(level), Math.max(px, w - px), px); }
     }
@@ -114,6 +119,10 @@ function charts(box) {
     ctx.fillRect(left, u.bbox.top + u.bbox.height - height, Math.max(px, w - px), height);
   });
   const marks = paint((bar, { u, ctx, w, x, y, fill, px }) => {
+    if (bar.blocked && !bars[bars.indexOf(bar) - 1]?.blocked) { // a lasting signal gets one mark
+      Object.assign(ctx, { strokeStyle: color("held"), lineWidth: 1.5 * px });
+      ctx.stroke(new Path2D(`M${x - 3.5 * px} ${y(bar.low) + 15 * px}a${5 * px} ${5 * px} 0 1 1 .01 .01l${7 * px} ${-7 * px}`));
+    }
     for (const side of ["buy", "sell", "burn"]) {
       const order = bar.orders.find(o => o.side === side), s = markSize * px;
       if (!order) continue;
@@ -129,7 +138,7 @@ function charts(box) {
     }
   });
   // The open position's levels. A target that would flatten the candles is left out.
-  const levels = () => [["entry", "entry"], ["stop", "fall"], ["target", "buy"]]
+  const levels = () => [["entry", "entry"], ["stop", "fall"], ["floor", "soft"], ["target", "buy"]]
     .map(([name, tone]) => ({ name, tone, value: +run.levels?.[name] })).filter(l => l.value > 0 && l.value < 2 * run.levels.entry);
   function levelLines(u) {
     const { ctx, bbox } = u, px = uPlot.pxRatio;
@@ -181,7 +190,7 @@ function charts(box) {
   function plot(name, { series, range, log, axis = log ? logAxis : {}, draw = [] }) {
     const style = { stroke: () => color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: () => color("grid"), width: 1 } };
     const u = new uPlot({
-      width, height: pane(name).clientHeight, padding: [8, 2, 0, 0], legend: { show: false },
+      width, height: pane(name).clientHeight || 100, padding: [8, 2, 0, 0], legend: { show: false },
       scales: { x: { time: false, range: () => [-.5, bars.length - .5] }, y: { range, distr: log ? 3 : 1 } },
       axes: [{ ...style, size: 26, splits: timeSplits, values: (u, splits) => splits.map(timeLabel) }, { ...style, size: gutter, space: 30, values: labels(""), ...axis }],
       series: [{}, ...series.map(([stroke, more]) => ({ stroke: () => color(stroke), width: 1.5, points: { show: (u, i) => u.data[i].filter(v => v !== null).length === 1 }, ...more }))],
@@ -229,11 +238,11 @@ function charts(box) {
       drawdown: [bar => bar.ticked ? -bar.drawdown : null],
     };
     for (const [name, u] of Object.entries(plots)) u.batch(() => {
-      u.setSize({ width, height: pane(name).clientHeight });
+      u.setSize({ width, height: pane(name).clientHeight || 100 });
       u.setData([bars.map((bar, i) => i), ...data[name].map(of => bars.map(of))]);
     });
     const merged = size * run.width;
-    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 && !sum ? `, ${merged} merged into each candle` : "");
+    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} ${local ? localZone : "UTC"}` + (merged > 1 && !sum ? `, ${merged} merged into each candle` : "");
     for (const b of box.querySelectorAll("button")) b.disabled = !zoom && !["in", "log"].includes(b.dataset.do);
     if (reading >= 0) read(Math.min(reading, bars.length - 1));
   }
@@ -251,6 +260,7 @@ function charts(box) {
       ...(sum ? [run.hold && ["buy and hold", money(bar.close, run.units)]] : bar.high === bar.low ? [["price", price(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, price(bar[k])])),
       bar.volume && ["volume", coins(bar.volume)], bar.stop && ["stop", price(bar.stop)], bar.takeProfit && ["take-profit", price(bar.takeProfit)],
       bar.ticked && ["equity", money(bar.equity, run.units)], bar.ticked && ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", run.meanings[bar.quarantine]],
+      bar.paused && ["loss limit", "buying paused"], bar.blocked && ["buy", "wanted, but blocked"],
       ...bar.orders.slice(0, 4).map(o => [filled(o), o.reason]),
       bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
     ].filter(Boolean).flat();
@@ -271,13 +281,14 @@ function charts(box) {
     read(action ? -1 : Math.max(0, Math.min(bars.length - 1, to)));
     action?.();
   });
-  new ResizeObserver(() => pane(main).clientWidth !== width && later()).observe(box);
+  new ResizeObserver(later).observe(box);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", later);
 
   return {
     // show takes the next chart. It keeps the zoom, if the zoomed columns are still there.
     show(next) {
       for (const sums of [next.tick, next.time]) for (let c = 1; c < sums.length; c++) sums[c] += sums[c - 1];
+      if (local) next.time = next.time.map(wallClock);
       next.step = (next.time.at(-1) - next.time[0]) / (next.time.length - 1) / next.width;
       next.ordersAt = new Map();
       for (const o of next.orders) next.ordersAt.set(o.column, [...next.ordersAt.get(o.column) ?? [], o]);

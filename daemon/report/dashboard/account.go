@@ -1,8 +1,10 @@
 package dashboard
 
 import (
+	"cmp"
 	_ "embed"
 	"encoding/json"
+	"fmt"
 	"math"
 	"net/http"
 	"slices"
@@ -10,7 +12,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
@@ -20,16 +24,11 @@ import (
 var (
 	//go:embed account.html
 	accountLayout string
-	//go:embed account.css
-	accountStyle string
 	//go:embed account.js
 	accountScript string
 
-	accountDocument = sync.OnceValue(func() *document { return assemble(accountLayout, accountStyle, accountScript) })
+	accountDocument = sync.OnceValue(func() *document { return assemble(accountLayout, accountScript) })
 )
-
-// latestTrades is how many finished trades the account's page shows, at least.
-const latestTrades = 20
 
 // Member is an agent of an account.
 type Member struct {
@@ -53,54 +52,36 @@ type account struct {
 	others  func() []report.Other
 	missing error
 
-	mu     sync.Mutex
-	made   []byte
-	madeAt time.Time
+	former formerTrades
 }
 
-// overview is what the script of the account's page shows. Its fields are as in contents.
+// overview is what the script of the account's page shows.
 type overview struct {
-	Document  string `json:"document"`
-	Name      string `json:"name"`
-	RealMoney bool   `json:"realMoney"`
-	Controls  bool   `json:"controls"`
-	verdict
-	Money    *money      `json:"money"`
-	Requests []link      `json:"requests"`
-	Agents   []agentRow  `json:"agents"`
-	Others   []string    `json:"others"`
-	Trades   *tradeTable `json:"trades"`
+	answers
+	Agents []agentRow `json:"agents"`
 	// Curve has Unix seconds, and the summed equity at each.
 	Curve [2][]float64 `json:"curve"`
 	Units chart.Units  `json:"units"`
 }
 
-// link leads to an agent's page.
-type link struct {
-	URL   string `json:"url"`
-	Text  string `json:"text"`
-	Small string `json:"small"`
-}
-
+// agentRow is one market of an overview.
 type agentRow struct {
-	link
-	verdict
-	Why   string `json:"why"`
-	Cells []fact `json:"cells"`
-	// Bars show how much of each of the agent's loss limits is used.
-	Bars []bar `json:"bars"`
+	// URL leads to the agent's page.
+	URL    string `json:"url"`
+	Name   string `json:"name"`
+	Market string `json:"market"`
+	status.Verdict
+	// Note names the stop of a position, or what the user must do.
+	Note string `json:"note"`
+	// Prices are those of the last 24 hours, as far as the agent's page has them.
+	Prices []fixed.Value `json:"prices"`
+	Cells  []fact        `json:"cells"`
+	// Daily is the bar of the daily loss limit. It has only its text if that limit is unknown or not set.
+	Daily bar `json:"daily"`
 }
 
-// text returns the overview as JSON, rendered at most once a second for all clients.
-func (a *account) text(bool) (_ []byte, err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.made == nil || time.Since(a.madeAt) >= renewed {
-		a.made, err = json.Marshal(a.overview(time.Now()))
-		a.madeAt = time.Now()
-	}
-	return a.made, err
-}
+// text returns the overview as JSON, with times in the zone of now.
+func (a *account) text(_ bool, now time.Time) ([]byte, error) { return json.Marshal(a.overview(now)) }
 
 func (a *account) overview(now time.Time) *overview {
 	var statuses []report.Status
@@ -108,88 +89,120 @@ func (a *account) overview(now time.Time) *overview {
 		statuses = append(statuses, m.Status())
 	}
 	summary := report.Summarize(statuses, a.others()...)
-	o := &overview{
+	o := &overview{Units: chart.UnitsOf(explain.UnitsOf(statuses[0].Market)), answers: answers{
 		Document: accountDocument().id,
-		Name:     "All markets, " + statuses[0].Mode,
-		Units:    chart.UnitsOf(explain.UnitsOf(statuses[0].Market)),
+		Name:     "Overview",
+		Zone:     now.Format("MST"),
+		Mode:     statuses[0].Mode,
 		Money:    moneyOf(&summary, now),
 		Others:   othersNotes(summary.Others),
-	}
-	u := explain.UnitsOf(statuses[0].Market)
-	o.Money.Facts = append(o.Money.Facts,
-		fact{Name: "Open trades", Value: u.PnL(summary.Total.OpenPnL)},
-		fact{Name: "Held in coins", Value: u.Money(summary.Total.Held)})
+	}}
 	for i := range summary.Agents {
-		o.addAgent("."+a.members[i].Path+"/", &summary.Agents[i], now)
+		o.Agents = append(o.Agents, rowOf("."+a.members[i].Path+"/", &summary.Agents[i], now))
 	}
-	o.verdict = verdictOfAll(o.Agents)
+	o.Verdict = verdictOfAll(o.Agents)
 	if a.missing != nil {
-		o.Level = bad
-		o.Todo = "Run taud check."
-		o.State = "Not all agents are running (" + plain(strings.ReplaceAll(a.missing.Error(), "\n", "; ")) + ")."
+		o.Verdict = status.Verdict{
+			Level:    status.LevelBad,
+			Action:   "Correct the file",
+			Headline: "Not all agents are running",
+			Text:     plain(strings.ReplaceAll(a.missing.Error(), "\n", "; ")),
+			Command:  "taud check",
+		}
 	}
 	a.addHistory(o, summary.Agents, now)
+	a.former.addTo(&o.Trades, summary.Others, now)
 	return o
 }
 
-func (o *overview) addAgent(url string, row *report.Row, now time.Time) {
+func rowOf(url string, row *report.Row, now time.Time) agentRow {
 	u := explain.UnitsOf(row.Market)
-	s := &row.Status
-	o.Agents = append(o.Agents, agentRow{
-		link:    link{URL: url, Text: row.Name, Small: row.Market},
-		verdict: verdictOf(u, s),
-		Cells: []fact{
-			priceFact(u, s, now),
-			positionFact(u, row),
-			{Name: "Today", Value: u.PnL(row.Amounts.PnLToday)},
-			{Name: "In total", Value: u.PnL(row.Amounts.PnL)},
-			{Name: "Equity", Value: u.Money(row.Amounts.Equity)},
-		},
-		Bars: moneyOf(new(report.Summarize([]report.Status{*s})), now).Bars,
-	})
-	if !row.Ready {
-		return
+	own := moneyOf(new(report.Summarize([]report.Status{row.Status})), now)
+	out := agentRow{
+		URL:     url,
+		Name:    row.Name,
+		Market:  cmp.Or(row.Market, row.Name),
+		Verdict: verdictOf(&row.Status, now),
+		Cells:   []fact{priceFact(u, &row.Status, now), openTrade(u, row), own.Facts[0], own.Facts[1]},
+		Daily:   bar{Text: v1alpha1.QuantityUnknown},
 	}
-	if r := s.Report.BuyRequest; r != nil && !r.Approved {
-		o.Requests = append(o.Requests,
-			link{URL: url, Text: u.Question(r.Quantity, r.Price), Small: explain.Quotation(r.Reason)})
+	for i := range out.Cells {
+		out.Cells[i].Value = u.Bare(out.Cells[i].Value)
 	}
+	if own.Bars != nil {
+		out.Daily = own.Bars[0]
+	} else if row.Amounts.MaxLossPerDay == v1alpha1.Unlimited {
+		out.Daily.Text = "no limit"
+	}
+	if out.MustAct() {
+		out.Note = out.Action
+	} else if status.Exceeds(row.StopPrice, "0") {
+		out.Note = "Stop at " + u.Price(row.StopPrice)
+	}
+	return out
+}
+
+// verdictOfAll counts the markets at each level, and gives the verdict on the most urgent one.
+func verdictOfAll(agents []agentRow) (all status.Verdict) {
+	var counts []string
+	for _, group := range []struct {
+		level     status.Level
+		one, many string
+	}{
+		{status.LevelBad, "needs attention", "need attention"},
+		{status.LevelAsk, "waits for you", "wait for you"},
+		{status.LevelHeld, "is paused", "are paused"},
+		{status.LevelIdle, "is starting", "are starting"},
+		{status.LevelOK, "is trading", "are trading"},
+	} {
+		rows := slices.DeleteFunc(slices.Clone(agents), func(row agentRow) bool { return row.Level != group.level })
+		if len(rows) == 0 {
+			continue
+		}
+		noun := "market "
+		verb := group.one
+		if len(rows) > 1 {
+			noun = "markets "
+			verb = group.many
+		}
+		if counts == nil {
+			all = rows[0].Verdict
+			all.Text = explain.Sentences(rows[0].Market+" – "+all.Headline, all.Text)
+			verb = noun + verb
+		}
+		counts = append(counts, fmt.Sprint(len(rows), " ", verb))
+	}
+	if all.Level == status.LevelOK {
+		all.Text = "No limit and no fault keeps a market from trading."
+	}
+	all.Headline = strings.Join(counts, ", ")
+	return all
 }
 
 // addHistory adds what the agents' pages have read from their ledgers.
 func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
-	o.Trades = &tradeTable{}
 	curves := make([][]point, len(rows))
 	until := int64(math.MaxInt64)
-	var lists []*trades.List
 	for i, m := range a.members {
 		var list *trades.List
 		if p := m.Page(); p != nil {
 			o.RealMoney = o.RealMoney || p.RealMoney
 			o.Controls = o.Controls || p.Token != nil
-			curves[i], list, o.Agents[i].Why = p.past(&rows[i].Status)
+			if p.ArtificialPrices != "" {
+				o.Subtitle = p.ArtificialPrices + " prices"
+			}
+			curves[i], list, o.Agents[i].Prices = p.past(now)
 		}
 		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)
 		}
 		curves[i] = withLatest(curves[i], &rows[i])
-		warnings := []string{"its trades are not known here, so run taud trades"}
-		if list != nil {
-			list.ShowOpenResult(rows[i].OpenResult(now))
-			lists = append(lists, list)
-			warnings = list.Warnings
-		}
-		for _, w := range warnings {
-			o.Trades.Warnings = append(o.Trades.Warnings, "For "+rows[i].Name+", "+w)
-		}
+		o.Trades.add(cmp.Or(list, &trades.List{Name: rows[i].Name, Warnings: []string{unknownTrades}}), now)
 	}
 	for _, p := range sumCurves(curves, until) {
 		o.Curve[0] = append(o.Curve[0], float64(p.ms)/1000)
 		o.Curve[1] = append(o.Curve[1], float64(p.equity)/float64(fixed.One))
 	}
-	table := trades.Merge(lists).Table()
-	slices.Reverse(table[1:])
-	o.Trades.Rows = table[:min(len(table), 1+len(rows)+latestTrades)] // each agent may have an open one
 }
 
 // withLatest returns an agent's curve with its equity at the latest price, if both are known.
@@ -201,13 +214,20 @@ func withLatest(points []point, row *report.Row) []point {
 	return append(points, point{max(row.Price.Time.UnixMilli(), points[len(points)-1].ms), equity})
 }
 
-// past returns copies of the equity curve and the trades, and what the strategy said. They are empty
-// if no tick was read yet.
-func (p *Page) past(s *report.Status) (_ []point, _ *trades.List, why string) {
+// sparkPoints is about how many prices a market's row draws.
+const sparkPoints = 24
+
+// past returns copies of the equity curve and the trades, and some prices of the 24 hours before now. They
+// are empty if no tick was read yet.
+func (p *Page) past(now time.Time) (_ []point, _ *trades.List, prices []fixed.Value) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.last == nil {
-		return nil, nil, ""
+	if p.last.Tick == nil {
+		return nil, nil, nil
 	}
-	return slices.Clone(p.equity.points), p.trades.List(), p.why(s)
+	closes := p.plots.whole.Closes(now.Add(-24 * time.Hour).UnixMilli())
+	for some := range slices.Chunk(closes, max(len(closes)/sparkPoints, 1)) {
+		prices = append(prices, some[len(some)-1])
+	}
+	return slices.Clone(p.equity.points), p.trades.List(), prices
 }

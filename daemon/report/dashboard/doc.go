@@ -1,8 +1,8 @@
 // Package dashboard serves the dashboard of a running agent, and that of an account: one HTML page each. Its
-// first screen says whether the user must act (verdict.go), what they have, and what they can still
-// lose (money.go). Below it are the chart, the trades and the sources.
+// first screen says whether the user must act (see status.Judge), what they have, and how much of their
+// limits is used (money.go). Below it are the chart, the latest tick (pipeline.go), the trades and the sources.
 //
-//	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
+//	p := dashboard.New(dashboard.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
 //	server.Handle("GET /events", p.Events())
 //	server.Handle("GET /trades", p.Trades())
@@ -18,7 +18,7 @@
 //
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all
-// clients together, and only while there is one.
+// clients of a time zone, and only while there is one.
 //
 // Texts of strategies and venues are data, never markup: the script sets them as text. The page's
 // Content Security Policy allows its own script and style by their hashes, and nothing else.

@@ -2,51 +2,58 @@ package dashboard
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// money is what the user has, and what they can still lose, for one agent or an account. All of it is
-// at the latest marks.
+// money is what the user has, and how much of their limits is used, for one agent or an account. All of
+// it is at the latest marks. Its amounts are in Currency.
 type money struct {
-	Equity string `json:"equity"`
-	// Old names the age of the prices, if one is older than a minute.
-	Old   string `json:"old"`
-	Facts []fact `json:"facts"`
-	// Risk is how much more may be lost within the daily limit. RiskNote is its caption.
-	Risk     string `json:"risk"`
-	RiskNote string `json:"riskNote"`
-	// Bars is empty if the limits are unknown or not set.
-	Bars []bar `json:"bars"`
-	// Gap tells how much a price gap could lose despite the limits. Warning is set if a position's
-	// worst-case loss exceeds what the limits have left.
-	Gap     string `json:"gap"`
+	Currency string `json:"currency"`
+	Equity   string `json:"equity"`
+	Facts    []fact `json:"facts"`
+	// Note names the age of the prices if one is older than a minute, and the risk of a gap.
+	Note string `json:"note"`
+	// Bars are those of the daily and the total limit. Without them, NoBars says why.
+	Bars   []bar  `json:"bars"`
+	NoBars string `json:"noBars"`
+	// AtRisk is the caption of the bars' hatched parts, or "".
+	AtRisk string `json:"atRisk"`
+	// Warning is set if a position can lose more than the limits have left, or another limit comes first.
 	Warning string `json:"warning"`
 }
 
-// bar shows one limit. Lost and Reserved are percentages of it, and sum to at most 100.
+// bar shows one limit.
 type bar struct {
-	Text     string  `json:"text"`
-	Lost     float64 `json:"lost"`
-	Reserved float64 `json:"reserved"`
+	Name string `json:"name"`
+	Text string `json:"text"`
+	// Level is held if the limit pauses buying, bad if it is exceeded, and otherwise "".
+	Level status.Level `json:"level"`
+	// Used, AtRisk and Mark are where the solid part and the hatched part end, and where the mark is, in
+	// percent of the bar. A Mark of 0 is not drawn.
+	Used     float64 `json:"used"`
+	AtRisk   float64 `json:"atRisk"`
+	Mark     float64 `json:"mark"`
+	MarkText string  `json:"markText"`
 }
 
 // moneyOf returns the totals of the agents in s, which must have at least one.
 func moneyOf(s *report.Summary, now time.Time) *money {
 	u := explain.UnitsOf(s.Agents[0].Market)
 	total := &s.Total
-	m := &money{Equity: u.Money(total.Equity), Facts: []fact{
-		{Name: "Today", Value: u.PnL(total.PnLToday)},
-		{Name: "In total", Value: u.PnL(total.PnL)},
+	m := &money{Currency: u.Quote, Equity: u.Bare(u.Money(total.Equity)), Facts: []fact{
+		{Name: "Today", Value: u.Bare(u.PnL(total.PnLToday))},
+		{Name: "Since start", Value: u.Bare(u.PnL(total.PnL))},
+		{Name: "Invested", Value: u.Bare(u.Money(total.Held))},
 	}}
 	losses := &v1alpha1.LossReport{}
-	inDay := "0"
-	inTotal := "0"
 	var oldest *v1alpha1.PositionReport
 	for i := range s.Agents {
 		l, p := lossesOf(&s.Agents[i])
@@ -55,36 +62,60 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 			*sum = status.AddAmounts(cmp.Or(*sum, "0"), *amount)
 		}
 		losses.Overcommitted = losses.Overcommitted || l.Overcommitted
-		day, all := status.CanStillLose(l, p)
-		inDay = status.AddAmounts(inDay, day)
-		inTotal = status.AddAmounts(inTotal, all)
 		if status.OldPrice(p, now) != "" && (oldest == nil || p.MarkTime.Before(&oldest.MarkTime)) {
 			oldest = p
 		}
 	}
+	if status.Exceeds(total.Held, "0") {
+		m.Note = "A price gap can cost all that is invested."
+	}
 	if oldest != nil {
-		m.Old = explain.Sentences("valued " + status.OldPrice(oldest, now))
+		m.Note = explain.Sentences("valued "+status.OldPrice(oldest, now), m.Note)
 	}
-	m.Risk = u.Money(inDay)
+	own := &v1alpha1.Report{} // Each market has its own budget, so summed bars have no mark.
+	if len(s.Agents) == 1 {
+		own = cmp.Or(s.Agents[0].Report, own)
+	}
+	m.addLimits(u, losses, own, now)
+	return m
+}
+
+// addLimits adds the bars of the losses. own is the report of the only agent, and empty for several.
+func (m *money) addLimits(u explain.Units, losses *v1alpha1.LossReport, own *v1alpha1.Report, now time.Time) {
 	text := status.DescribeLosses(u, losses, now, "the command flatten")
-	m.Warning = explain.Sentences(text.Overcommitted)
-	if text.Day == "" {
-		m.RiskNote = "Loss limits: " + text.Left + "."
-		return m
+	m.Warning = explain.Sentences(text.Overcommitted, own.LimitWarning)
+	if text.Unknown != "" {
+		m.NoBars = "The loss limits are " + text.Unknown + "."
+		return
 	}
-	m.RiskNote = "within the daily limit, and " + u.Money(inTotal) + " within the total limit"
-	if inDay == v1alpha1.QuantityUnknown {
-		m.RiskNote = "because a position is unknown or not guarded"
+	atRisk := losses.Reserved
+	if atRisk != "0" {
+		m.AtRisk = "At risk now: " + u.Money(atRisk)
+	} else if r := own.BuyRequest; r != nil && r.WorstLoss != "" {
+		atRisk = r.WorstLoss
+		m.AtRisk = "If you approve: " + u.Money(atRisk)
+	}
+	barOf := func(name string, block reason.Code, lost, limit string) bar {
+		b := bar{Name: name, Text: status.Used(u, lost, limit) + " used", Used: percentOf(lost, limit)}
+		b.AtRisk = min(b.Used+percentOf(atRisk, limit), 100)
+		if own.HasBlock(string(block)) {
+			b.Level = status.LevelHeld
+		}
+		switch mark := status.PausesAbove(limit, own.BuyNeeds); {
+		case status.Exceeds(lost, limit):
+			b.Level = status.LevelBad
+			b.Mark = percentOf(limit, lost)
+			b.MarkText = "The mark is the limit"
+		case own.BuyNeeds != "":
+			b.Mark = percentOf(mark, limit)
+			b.MarkText = "No buys above " + u.Money(mark)
+		}
+		return b
 	}
 	m.Bars = []bar{
-		barOf(text.Day, losses.LostInDay, losses.Reserved, losses.MaxLossPerDay),
-		barOf(text.Total, losses.LostInTotal, losses.Reserved, losses.MaxTotalLoss),
+		barOf("Daily loss limit", reason.MaxDailyLoss, losses.LostInDay, losses.MaxLossPerDay),
+		barOf("Total loss limit", reason.MaxTotalLoss, losses.LostInTotal, losses.MaxTotalLoss),
 	}
-	if total.Held != "0" && losses.Reserved != "0" {
-		m.Gap = "What is open reserves " + u.Money(losses.Reserved) + " (hatched), and stands at " +
-			u.PnL(total.OpenPnL) + ". If the price gaps, all " + u.Money(total.Held) + " can be lost."
-	}
-	return m
 }
 
 // lossesOf returns an agent's losses and position. They are unknown unless it is ready.
@@ -94,12 +125,6 @@ func lossesOf(row *report.Row) (*v1alpha1.LossReport, *v1alpha1.PositionReport) 
 		return r.Losses.Unconfirmed(), &v1alpha1.PositionReport{}
 	}
 	return r.Losses, &r.Position
-}
-
-func barOf(text, lost, reserved, limit string) bar {
-	b := bar{Text: text, Lost: percentOf(lost, limit)}
-	b.Reserved = min(percentOf(reserved, limit), 100-b.Lost)
-	return b
 }
 
 // percentOf returns a decimal as a percentage of another, from 0 to 100.
@@ -112,22 +137,29 @@ func percentOf(part, whole string) float64 {
 	return min(max(100*p/w, 0), 100)
 }
 
-// positionFact returns the result of an agent's open trade.
-func positionFact(u explain.Units, row *report.Row) fact {
-	f := fact{Name: "Open trade", Value: "none"}
+// positionFacts returns the result of an agent's open trade, the price, and the levels of that trade.
+func positionFacts(u explain.Units, row *report.Row, now time.Time) []fact {
+	all := []fact{openTrade(u, row), priceFact(u, &row.Status, now)}
+	if l := row.Limits; l != nil && status.Exceeds(row.Amounts.Held, "0") {
+		all = append(all,
+			fact{"Target", u.Price(l.TargetPrice), "takes the profit"},
+			fact{"Entry", u.Price(l.EntryPrice), ""},
+			fact{"Stop", u.Price(l.StopPrice), "sells here"},
+			fact{"Floor", u.Price(l.FloorPrice), "worst planned sale"})
+	}
+	return slices.DeleteFunc(all, func(f fact) bool { return f.Value == "" })
+}
+
+// openTrade returns the result of an agent's open trade, and its quantity.
+func openTrade(u explain.Units, row *report.Row) fact {
+	f := fact{Name: "Open trade", Value: u.PnL(row.Amounts.OpenPnL)}
 	switch row.Amounts.Held {
 	case "0":
-		if left := row.Report.Position.Remainder; left != "" {
-			f.Small = u.Quantity(left) + " is " + status.RemainderNote
-		}
+		f.Value = "None"
 	case v1alpha1.QuantityUnknown:
-		f.Value = v1alpha1.QuantityUnknown
 	default:
-		f.Value = status.OpenResult(u, &row.Report.Position)
-		f.Small = u.Quantity(row.Report.Position.Quantity) + ", worth " + u.Money(row.Amounts.Held)
-		if row.StopPrice != "" {
-			f.Small += ", stop " + u.Price(row.StopPrice)
-		}
+		p := &row.Report.Position
+		f.Small = explain.WithDetail(u.Quantity(p.Quantity), explain.Change(row.Amounts.OpenPnL, p.Cost))
 	}
 	return f
 }
@@ -152,7 +184,7 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 	}
 	if m := &r.Mark; m.Price != "" {
 		note := u.MarkNote(now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)
-		all = append(all, fact{Name: "Mark", Value: note})
+		all = append(all, fact{Name: "Price check", Value: note})
 	}
 	if stop := r.ExchangeStop; stop.Open() {
 		all = append(all, fact{Name: "Exchange stop", Value: status.Stop(u, stop, p, now)})
@@ -168,7 +200,7 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 // othersNotes returns a sentence for each ledger of an account that has no agent.
 func othersNotes(others []report.Other) (notes []string) {
 	for _, other := range others {
-		notes = append(notes, other.String()+" Run taud trades for its trades.")
+		notes = append(notes, other.String())
 	}
 	return notes
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
@@ -41,6 +42,8 @@ type Options struct {
 	// Market is BASE/QUOTE, or "". RealMoney is false on paper, a demo or a testnet.
 	Market    string
 	RealMoney bool
+	// ArtificialPrices is as in history.Agent.
+	ArtificialPrices string
 	// Candle is the length of the exchange's candles that the agent ticks on, or 0.
 	Candle time.Duration
 	// InAccount is set if the account's overview page is served at this page's parent path.
@@ -70,21 +73,19 @@ type Page struct {
 
 	mu sync.Mutex
 	// next is the sequence number of the first record that was not shown yet.
-	next       uint64
-	recordMS   int64 // the time of the record before next
-	last       *core.Tick
-	signal     *core.Tick // the last one with a signal, because a restart does not ask about a candle again
-	plots      plots
-	equity     curve
-	trades     trades.Reader
-	detailed   uint64     // records before this one count only for the trades
-	activities []activity // the newest first
+	next          uint64
+	recordMS      int64        // the time of the record before next
+	last, blocked recordedTick // the latest tick, and the latest at which a wanted buy was blocked
+	boot          core.Boot    // zero until one is read
+	lastTrade     closedTrade
+	signal        *core.Tick // the last one with a signal, because a restart does not ask about a candle again
+	plots         plots
+	equity        curve
+	trades        trades.Reader
+	detailed      uint64     // records before this one count only for the trades
+	activities    []activity // the newest first
 
-	made [2]struct { // the contents of latest and whole, as JSON
-		sync.Mutex
-		at   time.Time
-		text []byte
-	}
+	former formerTrades
 }
 
 // record is a ledger record. One without a kind is a marker that makes the page catch up to seq.
@@ -93,6 +94,7 @@ type record struct {
 	kind ledger.Kind
 	ms   int64
 	body []byte
+	hash ledger.Hash
 }
 
 // New returns an empty page.
@@ -137,7 +139,7 @@ func (p *Page) Wrap(l *ledger.Ledger) *Ledger {
 func (l *Ledger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
 	r, err := l.Ledger.Commit(kind, ms, epoch, body)
 	if err == nil {
-		l.page.enqueue(record{r.Seq, kind, ms, append([]byte(nil), body...)})
+		l.page.enqueue(record{r.Seq, kind, ms, append([]byte(nil), body...), r.Leaf})
 	}
 	return r, err
 }
@@ -188,7 +190,7 @@ func (p *Page) catchUp(ctx context.Context, end uint64) {
 			if err != nil || rec.Seq >= end || ctx.Err() != nil {
 				return
 			}
-			p.take(record{rec.Seq, rec.Kind, rec.UnixMilli, rec.Body()})
+			p.take(record{rec.Seq, rec.Kind, rec.UnixMilli, rec.Body(), rec.Leaf})
 		}
 		if gap == nil {
 			return
@@ -206,7 +208,16 @@ func (p *Page) take(r record) {
 	}
 	p.next = r.seq + 1
 	p.recordMS = r.ms
+	held := p.trades.State.Position
 	_ = p.trades.Take(trades.Record{Seq: r.seq, Kind: r.kind, MS: r.ms, Body: r.body}) // the list says what it lacks
+	if held.Qty > 0 && p.trades.State.Position.Qty == 0 {
+		p.lastTrade = closedTrade{held, -p.trades.State.TradePnL}
+	}
+	if r.kind == ledger.KindBoot {
+		p.boot = core.Boot{}
+		_ = json.Unmarshal(r.body, &p.boot) // the settings of another rules version may stay unknown
+		p.units.TickMS = p.boot.IntervalMS
+	}
 	if r.seq < p.detailed {
 		return
 	}
@@ -215,7 +226,7 @@ func (p *Page) take(r record) {
 		t := &core.Tick{}
 		if json.Unmarshal(r.body, t) == nil && t.Obs != nil && t.Facts != nil {
 			t.Obs.MS = r.ms
-			p.tick(t)
+			p.tick(r, t)
 			p.History.Tick(r.seq, t)
 		}
 	case ledger.KindStep:
@@ -239,10 +250,19 @@ func (p *Page) take(r record) {
 	}
 }
 
-func (p *Page) tick(t *core.Tick) {
+func (p *Page) tick(r record, t *core.Tick) {
 	p.plots.tick(t)
 	p.equity.tick(t)
-	p.last = t
+	p.last = recordedTick{
+		Tick:   t,
+		seq:    r.seq,
+		hash:   r.hash.String(),
+		kernel: p.boot.Specs[contract.Kernel].Name,
+		budget: p.trades.State.BudgetStatus(&p.boot.Params, r.ms),
+	}
+	if explain.Refusal(t) != "" {
+		p.blocked = p.last
+	}
 	if p.Candle == 0 || t.Obs.Proposal != nil {
 		p.signal = t
 	}
@@ -268,13 +288,13 @@ func (p *Page) step(s *core.Step) {
 }
 
 func (p *Page) outcome(o *core.Outcome) {
-	if p.last == nil {
+	if p.last.Tick == nil {
 		return
 	}
 	p.plots.outcome(p.recordMS, o)
 	p.addActivity(activity{
-		From: p.last.Tick,
-		To:   p.last.Tick,
+		From: p.last.Tick.Tick,
+		To:   p.last.Tick.Tick,
 		Kind: string(o.Result),
 		Text: p.units.Outcome(o),
 		code: o.ID,

@@ -1,16 +1,15 @@
 
 // The page shows the content of the events. Every text is set as text, never as HTML.
 (() => {
-  const view = charts(at("charts"));
-  let requestID, arming;
+  const view = charts(at("charts"), { local: true });
+  let requestID, arming, contents, navigated = 0;
 
-  const check = c => Object.assign(group("li", make("b", c.name), make("span", c.text)), { className: c.ok ? "" : "no" });
+  const check = c => classed(c.ok ? "ok" : "held", group("li", make("b", c.name, "icon"), make("span", c.text)));
   function request(e, r) {
     e.hidden = !r;
     requestID = r?.id;
     if (!r) return;
-    for (const id of ["terms", "reason", "expiry"]) at(id).textContent = r[id];
-    at("request-id").textContent = r.approved ? "" : `To approve it on the command line, use the ID ${r.id}.`;
+    write("reason", r.reason);
     // A strategy can replace its request just before a tap, so a new one can't be approved at once.
     at("approve").disabled = true;
     clearTimeout(arming);
@@ -20,23 +19,58 @@
   control.on("pause", () => control.send("", "pause"));
   control.on("flatten", () => control.send("", "flatten"), () => `${at("name").textContent}\nSell the position now? Nothing is bought until you run taud resume.`);
 
+  function stage(s) {
+    const item = i => classed(i.level, group("li", make("span", i.name, i.level && "icon"), make("small", i.text)));
+    const e = group("li", make("h3", s.name), make("b", s.result), make("small", s.note));
+    if (s.items) e.append(group("ul", ...s.items.map(item)));
+    return classed(s.level ? `hit ${s.level}` : s.name === "Decision" ? "end" : "", e);
+  }
+  const chosenTick = () => at("blocked").checked && contents.blocked || contents.latest;
+  function pipeline() {
+    const tick = chosenTick();
+    at("ticks").hidden = !contents.blocked;
+    for (const id of ["when", "says"]) write(id, tick?.[id]);
+    list("pipeline", tick?.stages, stage);
+  }
+  async function streams() {
+    if (!at("raw").open) return;
+    const response = fetch(`streams?record=${chosenTick().record}`).then(r => r.text());
+    write("streams", await response.catch(() => "The daemon did not respond."));
+  }
+  at("raw").addEventListener("toggle", streams);
+  for (const update of [pipeline, streams]) at("ticks").addEventListener("change", update);
+
+  // A browser opens only six connections to a host, so this reads one event of the account and hangs up.
+  function otherMarkets() {
+    navigated = Date.now();
+    const account = new EventSource(`../events?${zoneQuery}`);
+    account.onerror = () => account.close();
+    account.onmessage = e => {
+      account.close();
+      navigation("../", JSON.parse(e.data).agents);
+    };
+  }
+
   function show(now) {
+    contents = now;
+    if (now.inAccount && Date.now() - navigated > 10000) otherMarkets();
     write("why", now.why);
-    at("account").hidden = !now.inAccount;
     change("request", now.request, request);
-    at("answers").hidden = !now.controls;
+    at("choices").hidden = !now.controls;
+    at("spent").hidden = !now.spent;
+    list("position", now.position, fact);
+    pipeline();
     list("details", now.details, fact);
     list("audit", now.audit, fact);
-    change("trades", now.trades, trades);
     list("blocks", now.blocks, check);
     list("sources", now.sources, check);
     list("preflight", now.preflight, check);
-    list("activities", now.activities, s => Object.assign(group("li", group("b", s.since, make("small", s.from === s.to ? `tick ${s.to}` : `ticks ${s.from}–${s.to}`)), make("span", s.text)), { className: s.kind }));
+    list("activities", now.activities, s => Object.assign(group("li", group("b", dayAndClock(s.since), make("small", s.from === s.to ? `tick ${s.to}` : `ticks ${s.from}–${s.to}`)), make("span", s.text)), { className: s.kind }));
     at("empty").hidden = now.chart.time.length > 0;
     at("charts").className = now.chart.time.length ? "" : "empty";
     view.show(now.chart);
   }
 
-  const listen = follow(() => at("whole").checked ? "events?whole" : "events", show);
+  const listen = follow(() => `events?${zoneQuery}${at("whole").checked ? "&whole" : ""}`, show);
   for (const id of ["latest", "whole"]) at(id).addEventListener("change", listen);
 })();

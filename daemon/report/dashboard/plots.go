@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -61,6 +62,8 @@ func (p *plots) tick(t *core.Tick) {
 		p.newest = chart.Point{
 			Tick: t.Tick, MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close,
 			Equity: f.Equity, Drawdown: 100 * f.Risk.DrawdownBps, Quarantine: p.quarantineReason(),
+			Paused:  f.Risk.NoEntry == reason.MaxDailyLoss || f.Risk.NoEntry == reason.MaxTotalLoss,
+			Blocked: explain.Refusal(t) != "",
 		}
 		p.latest.Add(&p.newest)
 		p.whole.Add(&p.newest)
@@ -130,7 +133,7 @@ func (p *plots) current(whole bool, history []chart.Point, s *report.Status) *ch
 		c.Mark(math.MaxInt64, f.Order)
 	}
 	if l := s.Limits; l != nil && l.EntryPrice != "" && s.Ready() {
-		c.Levels = &chart.Levels{Entry: l.EntryPrice, Stop: l.StopPrice, Target: l.TargetPrice}
+		c.Levels = &chart.Levels{Entry: l.EntryPrice, Stop: l.StopPrice, Target: l.TargetPrice, Floor: l.FloorPrice}
 	}
 	return c
 }
@@ -147,6 +150,7 @@ func (p *plots) pointAt(ms int64, price, equity fixed.Value) *chart.Point {
 	ofPeak := float64(equity) / float64(max(before.Equity, 1)) * (million - float64(before.Drawdown))
 	return &chart.Point{
 		Tick: p.last, MS: max(ms, before.MS), Open: open, High: max(open, price), Low: min(open, price), Close: price,
+		Paused: before.Paused,
 		Equity: equity, Drawdown: int64(max(million-ofPeak, 0)), Quarantine: p.quarantineReason(),
 	}
 }

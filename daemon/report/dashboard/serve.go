@@ -7,22 +7,21 @@ import (
 	"encoding/hex"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 var (
+	//go:embed frame.html
+	frame string
 	//go:embed page.html
 	layout string
-	//go:embed money.html
-	moneyLayout string
 	//go:embed page.css
 	style string
 	//go:embed page.js
 	script string
-	//go:embed control.css
-	controlStyle string
 	//go:embed control.js
 	controlScript string
 	//go:embed shared.js
@@ -37,13 +36,13 @@ type document struct {
 	id, policy string
 }
 
-var agentDocument = assemble(layout, "", script)
+var agentDocument = assemble(layout, script)
 
-func assemble(layout, ownStyle, ownScript string) *document {
-	css := chart.Style(controlStyle + style + ownStyle)
+func assemble(layout, ownScript string) *document {
+	css := chart.Style(style)
 	js := chart.Script(controlScript + sharedScript + ownScript)
-	parts := strings.NewReplacer("{{style}}", css, "{{script}}", js, "{{charts}}", chart.HTML, "{{money}}", moneyLayout)
-	text := []byte(parts.Replace(layout))
+	parts := strings.NewReplacer("{{style}}", css, "{{script}}", js, "{{charts}}", chart.HTML)
+	text := []byte(parts.Replace(strings.Replace(frame, "{{page}}", layout, 1)))
 	sum := sha256.Sum256(text)
 	return &document{
 		text:   text,
@@ -67,6 +66,10 @@ func (d *document) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 }
 
 const (
+	// renewed is how long contents are cached.
+	renewed = time.Second
+	// maxViews is how many views are rendered in that time.
+	maxViews = 16
 	// alive is the stream's keep-alive interval. The page reconnects after a longer silence.
 	alive = 10 * time.Second
 	// slowest is the write timeout for one event.
@@ -74,12 +77,49 @@ const (
 )
 
 // Events serves the contents as server-sent events, whenever they have changed. With the query
-// "whole" they draw the whole run.
+// "whole" they draw the whole run. The query "zone" names the time zone of their texts, by default UTC.
 func (p *Page) Events() http.Handler { return events(p.text) }
 
-func events(render func(whole bool) ([]byte, error)) http.Handler {
+// view is what a client has asked to see.
+type view struct {
+	whole bool
+	zone  string
+}
+
+// renderer renders each view at most once a second, for all its clients.
+type renderer struct {
+	render func(whole bool, now time.Time) ([]byte, error)
+
+	mu     sync.Mutex
+	made   map[view][]byte
+	madeAt time.Time
+}
+
+func (r *renderer) text(whole bool, zone *time.Location) (_ []byte, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.madeAt) >= renewed {
+		r.made = map[view][]byte{}
+		r.madeAt = time.Now()
+	}
+	if len(r.made) >= maxViews { // Clients need no token, so they must not cause work without bounds.
+		zone = time.UTC
+	}
+	v := view{whole, zone.String()}
+	if r.made[v] == nil {
+		r.made[v], err = r.render(whole, time.Now().In(zone))
+	}
+	return r.made[v], err
+}
+
+func events(render func(whole bool, now time.Time) ([]byte, error)) http.Handler {
+	views := &renderer{render: render}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		whole := r.URL.Query().Has("whole")
+		zone, err := time.LoadLocation(r.FormValue("zone"))
+		if err != nil {
+			zone = time.UTC
+		}
 		stream := http.NewResponseController(w)
 		_ = stream.SetReadDeadline(time.Time{}) // the stream lasts longer than a request may take to arrive
 		w.Header().Set("Content-Type", "text/event-stream")
@@ -89,7 +129,7 @@ func events(render func(whole bool) ([]byte, error)) http.Handler {
 		var sent []byte
 		var at time.Time
 		for {
-			text, err := render(whole)
+			text, err := views.text(whole, zone)
 			if err != nil {
 				http.Error(w, err.Error(), http.StatusInternalServerError)
 				return

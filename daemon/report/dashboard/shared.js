@@ -18,57 +18,91 @@ const list = (id, data, row) => change(id, data || [], (e, all) => {
   e.closest("section")?.toggleAttribute("hidden", !all.length);
 });
 const write = (id, text) => change(id, text ?? "", (e, text) => { e.textContent = text; });
-function state(level, text, todo) {
-  change("state", [level, text], e => {
-    const [, lead, rest] = text.match(/^(.*?(?:\.(?= )|(?= \()|$))(.*)$/s); // the explanation is set smaller
-    e.className = level;
-    e.replaceChildren(group("span", lead, make("small", rest)));
-  });
-  write("todo", todo);
+const classed = (of, e) => Object.assign(e, { className: of });
+const signed = (name, text) => make(name, text, { "+": "up", "-": "down" }[text[0]]);
+
+function verdict(v) {
+  at("verdict").className = v.level;
+  write("state", v.headline);
+  for (const id of ["action", "text", "command"]) write(id, v[id]);
 }
-function fact(f) {
-  const value = make("dd", f.value, { "+": "up", "-": "down" }[f.value[0]]);
-  if (f.small) value.append(make("small", f.small));
-  return group("div", make("dt", f.name), value);
+
+const fact = f => group("div", group("dt", f.name, " ", make("small", f.small)), signed("dd", f.value));
+
+// A track repeats the text of its bar, so a screen reader skips it.
+function track(b) {
+  const part = (of, percent) => {
+    const e = make("i", "", of);
+    e.style.width = `${percent}%`;
+    e.hidden = !percent;
+    return e;
+  };
+  const parts = group("div", part("risk", b.atRisk), part("used", b.used), part("mark", b.mark));
+  return Object.assign(parts, { className: `track ${b.level}`, ariaHidden: "true" });
 }
-// A bar repeats its text, so a screen reader skips it.
+
 function bar(b) {
-  const part = (percent, of) => { const e = make("i", "", of); e.style.width = `${percent}%`; return e; };
-  const track = Object.assign(group("div", part(b.lost, "lost"), part(b.reserved, "reserved")), { className: "track", ariaHidden: "true" });
-  return group("div", make("span", b.text), track);
+  const caption = make("small", b.markText);
+  caption.style.width = `min(100%, ${b.mark}% + 6em)`;
+  return classed(`limit ${b.level}`, group("div", make("h3", b.name), make("p", b.text), track(b), caption));
 }
+
 function showMoney(m) {
-  for (const id of ["equity", "old", "risk", "riskNote", "gap", "warning"]) write(id, m[id]);
+  for (const id of ["equity", "currency", "note", "noBars", "atRisk", "warning"]) write(id, m[id]);
   change("figures", m.facts, (e, all) => e.replaceChildren(...all.map(fact)));
   change("bars", m.bars ?? [], (e, all) => e.replaceChildren(...all.map(bar)));
+  at("counting").hidden = !m.bars;
 }
-function trades(e, table) {
-  e.hidden = !table;
-  if (!table) return;
-  const pnl = table.rows[0].indexOf("PnL"); // it comes second, where a phone shows it without scrolling
-  const row = (name, cells) => group("tr", ...[cells[0], cells[pnl], ...cells.filter((_, i) => i && i !== pnl)].map(text => make(name, text)));
-  e.querySelector("p").textContent = (table.warnings || []).join(". ");
-  e.querySelector("thead").replaceChildren(row("th", table.rows[0]));
-  e.querySelector("tbody").replaceChildren(...table.rows.slice(1).map(cells => row("td", cells)));
+
+function trades(e, [table, others, zone]) {
+  const head = ["Market", `Sold (${zone})`, "Entry", "Exit", "Sold by", "Result"].map(text => make("th", text));
+  const row = t => group("tr", ...[t.market, t.sold, t.entry, t.exit].map(text => make("td", text)),
+    group("td", t.by, make("small", t.note)), signed("td", t.result));
+  const rows = group("div", group("table", group("thead", group("tr", ...head)), group("tbody", ...(table.rows ?? []).map(row))));
+  Object.assign(rows, { className: "scroll", tabIndex: 0, role: "group", ariaLabel: "Latest trades" });
+  const notes = [...others ?? [], ...table.warnings ?? []].map(text => make("p", text));
+  e.replaceChildren(group("h2", "Latest trades ", make("small", "after fees")), ...notes);
+  if (table.rows || !notes.length) e.append(table.rows ? rows : make("p", "No trade has been closed yet."));
 }
+
+// navigation links the account's page, which is at the relative URL base, and the page of each market.
+function navigation(base, agents) {
+  const links = agents.map(a => [a.market.split("/")[0], base + a.url, `icon ${a.level}`]);
+  change("nav", [["Overview", base], ...links], (e, all) => e.replaceChildren(...all.map(([text, href, of]) => {
+    const link = Object.assign(make("a", text, of), { href });
+    if (link.pathname === location.pathname) link.ariaCurrent = "page";
+    return link;
+  })));
+}
+
+const zoneQuery = `zone=${encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)}`;
+const clock = (ms, parts) => new Date(ms).toLocaleString("en-GB", { hour: "2-digit", minute: "2-digit", timeZoneName: "short", ...parts });
+const dayAndClock = ms => clock(ms, { day: "numeric", month: "short" });
 
 // follow shows the header of each event from url(), and passes it to show. It returns a function that
 // opens the stream again. A browser does that by itself after most errors, but not after all.
 function follow(url, show) {
   let source, silence, documentID;
   let heard;
-  const lost = () => state("bad", `No connection. ${heard ? `What you see is from ${heard.toUTCString().slice(5, 22)} UTC.` : ""}`, "Check that the daemon runs, and your network.");
+  const lost = () => verdict({
+    level: "bad", headline: "No connection", action: "Check that the daemon runs, and your network",
+    text: heard && `What you see is from ${dayAndClock(heard)}.`,
+  });
   function take(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
     documentID = now.document;
-    document.title = `${now.name} – ${now.state}`;
-    write("name", now.name);
-    heard = new Date();
-    at("real").hidden = !now.realMoney;
+    document.title = `${now.name} – ${now.headline}`;
+    for (const id of ["name", "subtitle"]) write(id, now[id]);
+    heard = Date.now();
+    write("updated", `Updated ${clock(heard, { second: "2-digit" })}`);
+    write("mode", /live/i.test(now.mode) && !now.realMoney ? "Demo" : now.mode);
+    write("real", now.realMoney ? "real money" : "no real money");
+    at("mode").parentNode.hidden = !now.mode;
+    document.querySelector(".top").classList.toggle("live", now.realMoney);
     at("controls").hidden = !now.controls;
-    state(now.level, now.state, now.todo);
+    verdict(now);
     showMoney(now.money);
-    change("others", now.others ?? [], (e, all) => e.replaceChildren(...all.map(text => make("p", text))));
+    change("trades", [now.trades, now.others, now.zone], trades);
     show(now);
   }
   function listen() {

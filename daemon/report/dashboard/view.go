@@ -8,7 +8,6 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
@@ -18,52 +17,55 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
-// contents is what the page's script shows. Its texts are human-readable.
-type contents struct {
+// answers is what the pages of an agent and of an account both show. Its texts are human-readable.
+type answers struct {
 	// Document identifies the version of the page's HTML, so that a browser reloads it after an
 	// upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
-	// RealMoney is false on paper, a demo or a testnet.
-	RealMoney bool `json:"realMoney"`
-	verdict
+	Subtitle string `json:"subtitle"`
+	// Zone names the time zone of the texts, such as CET.
+	Zone string `json:"zone"`
+	// Mode is the manifest's. RealMoney is false on paper, a demo or a testnet.
+	Mode      string `json:"mode"`
+	RealMoney bool   `json:"realMoney"`
+	// Controls is false if no token can unlock the buttons.
+	Controls bool `json:"controls"`
+	status.Verdict
+	Money  *money     `json:"money"`
+	Others []string   `json:"others"`
+	Trades tradeTable `json:"trades"`
+}
+
+// contents is what the script of an agent's page shows.
+type contents struct {
+	answers
 	// InAccount is Options.InAccount.
 	InAccount bool `json:"inAccount"`
-	// Why is what the strategy says, and when it is asked next.
-	Why    string   `json:"why"`
-	Money  *money   `json:"money"`
-	Others []string `json:"others"`
-	// Blocks are the reasons not to buy that the page's headline does not already give.
+	// Why is what the strategy says and when it is asked next, or how a trade has exceeded its plan.
+	Why string `json:"why"`
+	// Spent is set once the total loss limit is reached.
+	Spent    bool   `json:"spent"`
+	Position []fact `json:"position"`
+	// Latest is the latest tick, and Blocked the latest that blocked a buy. Each may be nil.
+	Latest  *pipeline `json:"latest"`
+	Blocked *pipeline `json:"blocked"`
+	// Blocks are the reasons not to buy, unless the headline or the position gives the only one.
 	Blocks     []check      `json:"blocks"`
 	Sources    []check      `json:"sources"`
 	Preflight  []check      `json:"preflight"`
 	Activities []activity   `json:"activities"`
-	Trades     *tradeTable  `json:"trades"`
 	Details    []fact       `json:"details"`
 	Audit      []fact       `json:"audit"`
 	Chart      *chart.Chart `json:"chart"`
 	Request    *request     `json:"request"`
-	// Controls is false if no token can unlock the buttons.
-	Controls bool `json:"controls"`
 }
 
-// request is the buy that waits for approval.
+// request is the buy that waits for approval. The verdict has its terms.
 type request struct {
 	ID       string `json:"id"`
-	Terms    string `json:"terms"`
 	Reason   string `json:"reason"`
-	Expiry   string `json:"expiry"`
 	Approved bool   `json:"approved"`
-}
-
-func requestOf(u explain.Units, r *v1alpha1.BuyRequest) *request {
-	return &request{
-		ID:       r.ID,
-		Terms:    status.Terms(u, r),
-		Reason:   explain.Quotation(r.Reason),
-		Expiry:   r.Expires.UTC().Format("It lapses on 2 Jan at 15:04:05 UTC."),
-		Approved: r.Approved,
-	}
 }
 
 type fact struct {
@@ -83,8 +85,8 @@ type check struct {
 type activity struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
-	// Since is the time of the first record.
-	Since string `json:"since"`
+	// Since is the Unix time in milliseconds of the first record.
+	Since int64 `json:"since"`
 	// Kind is idle, denied, an order's side, or the venue's result.
 	Kind string `json:"kind"`
 	Text string `json:"text"`
@@ -95,7 +97,7 @@ type activity struct {
 // addActivity adds an activity. If the last one has the same kind and code, it is extended.
 func (p *Page) addActivity(s activity) {
 	s.Text = plain(s.Text)
-	s.Since = time.UnixMilli(p.recordMS).UTC().Format("2 Jan 15:04")
+	s.Since = p.recordMS
 	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && p.activities[0].code == s.code {
 		p.activities[0].To = s.To
 		p.activities[0].Text = s.Text
@@ -120,20 +122,8 @@ func plain(s string) string {
 	}, s), longestText)
 }
 
-// renewed is how long contents are cached.
-const renewed = time.Second
-
-// text returns the contents as JSON, rendered at most once a second for all clients.
-func (p *Page) text(whole bool) ([]byte, error) {
-	m := &p.made[0]
-	if whole {
-		m = &p.made[1]
-	}
-	m.Lock()
-	defer m.Unlock()
-	if m.text != nil && time.Since(m.at) < renewed {
-		return m.text, nil
-	}
+// text returns the contents as JSON, with times in the zone of now.
+func (p *Page) text(whole bool, now time.Time) ([]byte, error) {
 	status := p.Status()
 	var others []report.Other
 	if p.Others != nil { // it may read ledgers
@@ -141,36 +131,42 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := p.contents(&status, time.Now(), others...)
+	c := p.contents(&status, now, others...)
 	c.Chart = p.plots.current(whole, *cmp.Or(p.warmUp.Load(), new([]chart.Point)), &status)
 	c.Chart.Units = chart.UnitsOf(p.units)
-	text, err := json.Marshal(c)
-	m.at = time.Now()
-	m.text = text
-	return text, err
+	return json.Marshal(c)
 }
 
 func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other) *contents {
 	s.Market = p.Market
 	summary := report.Summarize([]report.Status{*s}, others...)
 	c := &contents{
-		Document:   agentDocument.id,
-		Name:       p.Name,
-		RealMoney:  p.RealMoney,
-		verdict:    verdictOf(p.units, s),
+		answers: answers{
+			Document:  agentDocument.id,
+			Name:      cmp.Or(p.Market, p.Name),
+			Subtitle:  p.subtitle(s),
+			Zone:      now.Format("MST"),
+			Mode:      s.Mode,
+			RealMoney: p.RealMoney,
+			Controls:  p.Token != nil,
+			Verdict:   verdictOf(s, now),
+			Money:     moneyOf(&summary, now),
+			Others:    othersNotes(others),
+		},
 		InAccount:  p.InAccount,
-		Why:        p.why(s),
-		Money:      moneyOf(&summary, now),
-		Others:     othersNotes(others),
+		Why:        p.why(s, now),
+		Spent:      s.Ready() && s.Report.HasBlock(string(reason.MaxTotalLoss)),
+		Position:   positionFacts(p.units, &summary.Agents[0], now),
+		Latest:     p.last.pipeline(p.units, now),
+		Blocked:    p.blocked.pipeline(p.units, now),
 		Blocks:     furtherBlocks(s),
 		Sources:    sources(p.units, s.Sources),
 		Activities: p.activities,
-		Trades:     p.tradeTable(s.OpenResult(now)),
 		Details:    details(p.units, s.Report, now),
 		Audit:      ledgerFacts(s),
-		Controls:   p.Token != nil,
 	}
-	c.Money.Facts = append(c.Money.Facts, positionFact(p.units, &summary.Agents[0]), priceFact(p.units, s, now))
+	c.Trades.add(p.trades.List(), now)
+	p.former.addTo(&c.Trades, others, now)
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {
@@ -178,38 +174,58 @@ func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other)
 		}
 		c.Preflight = append(c.Preflight, row)
 	}
-	if r := s.Report; r != nil && r.BuyRequest != nil {
-		c.Request = requestOf(p.units, r.BuyRequest)
+	if s.State() == status.StateBuyRequested {
+		r := s.Report.BuyRequest
+		c.Request = &request{ID: r.ID, Reason: explain.Quotation(r.Reason), Approved: r.Approved}
 	}
 	return c
 }
 
-// why returns the strategy's last signal, and when it is asked next. It omits blocks, which the
-// verdict shows. The caller holds p.mu.
-func (p *Page) why(s *report.Status) string {
-	var last string
-	switch {
-	case s.State() == status.StateBuyRequested: // a request has its own reason
-		return ""
-	case p.signal == nil:
-	case s.State() == status.StateRunning && p.signal == p.last && p.last.Act == nil && p.last.Position == 0:
-		last = p.units.Tick(p.last).Text()
-	default: // the rest of that tick is out of date
-		last = p.units.Signal(p.signal)
-	}
-	return explain.Sentences(plain(last), status.NextCandle(s.NextCandle))
+// verdictOf returns the verdict on an agent, without the characters that could disguise a quoted text.
+func verdictOf(s *report.Status, now time.Time) status.Verdict {
+	v := s.Verdict(now)
+	v.Text = plain(v.Text)
+	return v
 }
 
-// furtherBlocks returns the blocks of a buy that neither the verdict nor the position explains.
+// subtitle names the agent, its pace and any prices that are not real. The caller holds p.mu.
+func (p *Page) subtitle(s *report.Status) string {
+	text := "Agent " + s.Name
+	if p.units.TickMS > 0 {
+		text += " · " + p.units.Span(1) + " between ticks"
+	}
+	if p.ArtificialPrices != "" {
+		text += " · " + p.ArtificialPrices + " prices"
+	}
+	return text
+}
+
+// why returns what the verdict can't know: the strategy's last signal and when it is asked next, or the
+// trade that has exceeded a limit. The caller holds p.mu.
+func (p *Page) why(s *report.Status, now time.Time) string {
+	switch {
+	case !s.Ready():
+		return ""
+	case status.LossesOf(p.units, s.Report, now).Exceeded != "":
+		return p.lastTrade.overrun(p.units)
+	case s.State() != status.StateRunning || p.signal == nil:
+		return ""
+	}
+	return explain.Sentences(plain(p.units.Signal(p.signal)), status.NextCandle(s.NextCandle.In(now.Location())))
+}
+
+// furtherBlocks returns the blocks of a buy, unless the verdict or the position explains the only one.
 func furtherBlocks(s *report.Status) (all []check) {
 	if !s.Ready() {
 		return nil
 	}
-	named := s.State() == status.StatePaused || s.State() == status.StateNotBuying
-	for i, b := range s.Report.Blocks {
-		if (i > 0 || !named) && b.Code != string(reason.PositionOpen) {
+	for _, b := range s.Report.Blocks {
+		if b.Code != string(reason.PositionOpen) && b.Code != string(reason.AwaitingApproval) {
 			all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
 		}
+	}
+	if len(all) == 1 && (s.State() == status.StatePaused || s.State() == status.StateNotBuying) {
+		return nil
 	}
 	return all
 }

@@ -28,7 +28,7 @@ func (l *Log) followPrice(t *core.Tick) {
 	now := Proposal{Outcome: AwaitingPrice}
 	switch {
 	case w.Ended != "":
-		now = Proposal{Outcome: Denied, Reason: w.Ended, Message: explain.InTick(w.Ended, t)}
+		now = Proposal{Outcome: Denied, Reason: w.Ended, Message: l.agent.Units().InTick(w.Ended, t)}
 	case t.Act != nil && t.Act.Side == core.Buy:
 		now = Proposal{Outcome: Ordered, OrderTick: t.Tick}
 	case t.Request != nil:
@@ -36,7 +36,7 @@ func (l *Log) followPrice(t *core.Tick) {
 		l.priced = w
 	default:
 		now.Reason = t.Facts.Decisive(t.Blocked)
-		now.Message = explain.InTick(now.Reason, t)
+		now.Message = l.agent.Units().InTick(now.Reason, t)
 		l.priced = w
 	}
 	if !setOutcome(l.ticks, w.ID, now) { // a long can wait for more ticks than the Log keeps

@@ -47,21 +47,10 @@ func (n *Notifier) Introduce(c *config.Config, p *core.Params) {
 		return
 	}
 	text := strings.TrimSpace(n.about.Mode+" trading "+n.about.Market) + " with " + n.units.Money(p.Capital.String())
-	n.narrator.say(explain.Sentences(text+artificialPrices(c), lossLimits(n.units, p)))
-}
-
-// artificialPrices returns a clause to append if a price source is not a live market.
-func artificialPrices(c *config.Config) string {
-	clause := ""
-	for _, s := range c.Oracle.Sources {
-		switch {
-		case s.Simulated != nil:
-			return " on simulated prices"
-		case s.Replay != nil:
-			clause = " on recorded prices"
-		}
+	if kind := c.ArtificialPrices(); kind != "" {
+		text += " on " + kind + " prices"
 	}
-	return clause
+	n.narrator.say(explain.Sentences(text, lossLimits(n.units, p)))
 }
 
 func lossLimits(u explain.Units, p *core.Params) string {
@@ -141,7 +130,7 @@ func (n *narrator) tellRefusal(r *v1alpha1.Report) {
 	if n == nil || n.refusal == "" || len(n.told) == 0 {
 		return
 	}
-	losses := status.DescribeLosses(n.units, r.Losses, r.Time().Time, "flatten")
+	losses := status.LossesOf(n.units, r, r.Time().UTC())
 	why := cmp.Or(losses.NotBuying(n.told[len(n.told)-1]), "not buying, because "+n.refusal)
 	n.say(explain.Sentences("the strategy wants to buy", why))
 	n.refusal = ""

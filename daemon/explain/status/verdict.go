@@ -1,0 +1,210 @@
+package status
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// This file decides whether the user must act, for taud status, kubectl tau status, the dashboard and
+// MCP. A fault is an alarm. A limit that blocks buys as intended is not, nor is a pause that the user
+// has ordered.
+
+// Level classifies a Verdict.
+type Level string
+
+// The levels, from the most to the least urgent.
+const (
+	// LevelBad is a fault, or a total loss limit that is reached.
+	LevelBad Level = "bad"
+	// LevelAsk means that a buy waits for the user's approval.
+	LevelAsk Level = "ask"
+	// LevelHeld means that a limit or the user has paused buying.
+	LevelHeld Level = "held"
+	// LevelIdle means that the agent is starting.
+	LevelIdle Level = "idle"
+	// LevelOK means that the agent trades.
+	LevelOK Level = "ok"
+)
+
+// NothingToDo is the action of an agent that needs nobody.
+const NothingToDo = "Nothing to do"
+
+const seeLog = "See the daemon's log"
+
+// Verdict says whether the user must act, and why.
+type Verdict struct {
+	Level Level `json:"level"`
+	// Action is what the user should do, and Headline is the agent's state. Neither ends with a full stop.
+	Action   string `json:"action"`
+	Headline string `json:"headline"`
+	// Text explains the state in whole sentences. It may quote an exchange or a strategy.
+	Text string `json:"text"`
+	// Command is the command line that the action needs, or "".
+	Command string `json:"command"`
+}
+
+// MustAct reports whether the agent needs the user.
+func (v Verdict) MustAct() bool { return v.Level == LevelBad || v.Level == LevelAsk }
+
+// Todo returns the action with its command.
+func (v Verdict) Todo() string {
+	if v.Command == "" {
+		return v.Action
+	}
+	return v.Action + ": " + v.Command
+}
+
+// Situation is what a Verdict depends on.
+type Situation struct {
+	Units explain.Units
+	// Report is nil if the daemon has not reported.
+	Report   *v1alpha1.Report
+	NotReady NotReady
+	// Now is the present, in the time zone of the reader.
+	Now time.Time
+	// Command is as in Agent.
+	Command func(name string, args ...string) string
+}
+
+// Judge returns the verdict on an agent.
+func Judge(s *Situation) Verdict {
+	r := s.Report
+	switch StateOf(r, s.NotReady) {
+	case StateStarting:
+		return Verdict{LevelIdle, NothingToDo, "Starting", explain.Sentences(s.NotReady.Detail), ""}
+	case StateHalted:
+		return Verdict{LevelBad, "Correct the cause, or end your own halt", "Halted, so it neither buys nor sells",
+			explain.Sentences(r.Message), s.Command("resume")}
+	case StateStopped:
+		return Verdict{LevelHeld, "Start the daemon to trade again", "Stopped", "", ""}
+	case StateOrderUnknown:
+		return s.orderUnknown()
+	case StateUnguarded:
+		text := explain.Sentences(Unguarded(s.Units, &r.Position), WriteOff(&r.Quarantine, s.Command("resume")))
+		return Verdict{LevelBad, "Check your account at the exchange", "Coins of the position are missing", text, ""}
+	case StateSelling:
+		return Verdict{LevelBad, "If this lasts, find out why", "Trying to sell",
+			"It keeps trying until the position is sold.", s.Command("why")}
+	case StatePaused, StateNotBuying:
+		return s.withConcerns(s.notBuying())
+	case StateBuyRequested:
+		return s.request(r.BuyRequest)
+	case StateRunning, StateStrategyDown:
+		return s.withConcerns(s.trading())
+	default:
+		return Verdict{LevelBad, seeLog, "Not working", explain.Sentences(s.NotReady.String()), ""}
+	}
+}
+
+func (s *Situation) orderUnknown() Verdict {
+	order := s.Report.UnresolvedOrder
+	v := Verdict{Level: LevelBad, Headline: "The position is unknown"}
+	if stop := s.Report.ExchangeStop; stop.Open() && stop.OrderID == order.ID {
+		v.Action = "If this lasts, check the network and the exchange"
+		v.Text = "The exchange does not confirm the stop order."
+		return v
+	}
+	v.Action = "If this lasts, look the order up at the exchange, and enter its result"
+	v.Text = "A " + order.Describe(s.Now) + "."
+	v.Command = s.Command("resolve", order.ID)
+	return v
+}
+
+func (s *Situation) request(r *v1alpha1.BuyRequest) Verdict {
+	if r.Approved {
+		return Verdict{LevelOK, NothingToDo, "Approved",
+			"The price has moved, so it buys only if the price comes back by " + Clock(r.Expires.Time, s.Now) + ".", ""}
+	}
+	return Verdict{LevelAsk, "Your approval is needed by " + Clock(r.Expires.Time, s.Now),
+		s.Units.Question(r.Quantity, r.Price), Terms(s.Units, r), s.Command("approve", r.ID)}
+}
+
+func (s *Situation) trading() Verdict {
+	r := s.Report
+	v := Verdict{Level: LevelOK, Action: NothingToDo}
+	switch {
+	case r.OpenIntent:
+		v.Headline = "Trading. Waiting for the result of an order"
+	case r.Position.Quantity != "0":
+		v.Headline = "Trading. Holding " + s.Units.Quantity(r.Position.Quantity)
+		v.Text = explain.Sentences(LossesOf(s.Units, r, s.Now).AtRisk, ScaleOut(s.Units, r.ScaleOut))
+	default:
+		v.Headline = "Trading. No position"
+		v.Text = WaitingLong(s.Units, r.WaitingLong, s.Now)
+	}
+	return v
+}
+
+// notBuying judges the first block that needs the user, so that a limit that works hides no fault. If there
+// is none, it judges the most important block.
+func (s *Situation) notBuying() Verdict {
+	for _, b := range s.Report.Blocks {
+		if v := s.blocked(b); b.Kind != v1alpha1.BlockTrade && v.MustAct() {
+			return v
+		}
+	}
+	return s.blocked(s.Report.Blocked())
+}
+
+func (s *Situation) blocked(b v1alpha1.Block) Verdict {
+	losses := LossesOf(s.Units, s.Report, s.Now)
+	cause := explain.Sentences(cmp.Or(b.Cause(), b.Code))
+	switch code := reason.Code(b.Code); {
+	case code == reason.MaxTotalLoss:
+		return Verdict{LevelBad, "Trading has stopped. Review the trades", "Total loss limit reached",
+			explain.Sentences(losses.spent), s.Command("trades")}
+	case code == reason.MaxDailyLoss && losses.Until != "":
+		var gain string
+		if Exceeds(s.Report.Position.PnLToday, "0") {
+			gain = "today is still a gain, but a gain that is given back counts as a loss"
+		}
+		return Verdict{LevelHeld, "Paused by your limit. " + NothingToDo, "No buys until " + losses.Until,
+			explain.Sentences(losses.Day, losses.Mark, gain), ""}
+	case explain.EndsByItself(code):
+		return Verdict{LevelHeld, NothingToDo, "Buying is paused for now", cause, ""}
+	case code == reason.Paused, code == reason.Flatten:
+		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused by you",
+			"It buys nothing. Its stops still sell.", s.Command("resume")}
+	case code == reason.KillSwitch:
+		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}
+	case code == reason.Quarantined:
+		return s.quarantined(&s.Report.Quarantine)
+	}
+	action := strings.TrimSuffix(explain.Sentences(b.Remedy), ".")
+	return Verdict{LevelBad, cmp.Or(action, seeLog), "Not buying", cause, ""}
+}
+
+func (s *Situation) quarantined(q *v1alpha1.QuarantineReport) Verdict {
+	cause := explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant)
+	if q.Release != v1alpha1.ReleaseManual {
+		return Verdict{LevelBad, "If this lasts, find out why", "Quarantined after a fault",
+			explain.Sentences(cause, "the agent buys again by itself once the fault has stayed away"), s.Command("why")}
+	}
+	return Verdict{LevelBad, "Review the cause, then release the agent", "Quarantined until you release it",
+		explain.Sentences(cause, "in quarantine, the agent sells its position and buys nothing"),
+		s.Command("resume", "--incident", q.Incident)}
+}
+
+// withConcerns replaces v with an alarm if the report shows a fault that blocks no buy, such as a
+// missing exchange stop. An existing alarm is kept.
+func (s *Situation) withConcerns(v Verdict) Verdict {
+	r := s.Report
+	lacksStop := r.ExchangeStop != nil && !r.ExchangeStop.Open() && !r.OpenIntent
+	switch {
+	case v.MustAct():
+	case r.StrategyOutage != nil:
+		return Verdict{LevelBad, seeLog, "The strategy is down", "It " + r.StrategyOutage.String() + ".", ""}
+	case r.Position.Quantity != "0" && lacksStop:
+		return Verdict{LevelBad, "Keep the daemon running", "No stop at the exchange",
+			"Only the daemon guards the " + s.Units.Quantity(r.Position.Quantity) + " now.", ""}
+	case v.Level == LevelOK && r.Preflight == v1alpha1.PreflightWarning:
+		v.Action = "Read the warnings of the checks before live trading"
+	}
+	return v
+}

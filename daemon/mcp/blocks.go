@@ -1,0 +1,68 @@
+package mcp
+
+import (
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+)
+
+// This file holds what a model is told about a blocked buy. The limits exist to bind the model, and some
+// clients can edit files. So the remedies and findings that are meant for the owner never reach a model.
+
+// handsOff is all the advice that a model gets about a limit or a fault.
+const handsOff = "Tell the user. Do not try to change the agent's settings or limits"
+
+// quotesOutside lists the blocks whose detail is only the error of a venue or a price source.
+var quotesOutside = []reason.Code{reason.StalePrices, reason.BalancesUnknown, reason.MarketClosed}
+
+// forModel returns a block without what is meant for the owner. It moves any text from outside to quotes.
+func forModel(b v1alpha1.Block, quotes *history.Quotes) v1alpha1.Block {
+	out := v1alpha1.Block{Code: b.Code, Kind: b.Kind, Message: b.Message}
+	if slices.Contains(quotesOutside, reason.Code(b.Code)) {
+		out.Detail = quotes.Add(history.FromOutside, b.Detail)
+	}
+	if b.Kind != v1alpha1.BlockTrade {
+		out.Remedy = handsOff
+	}
+	return out
+}
+
+// knownDenial returns the denial of a long that the status already shows as blocked, or nil. Such a long
+// starts no tick, so the model would otherwise wait up to an interval to hear the same.
+func (in *proposeInput) knownDenial(s *report.Status) *proposal {
+	r := s.Report
+	setsLevels := r.Position.Cost != "" && (in.Stop != nil || in.Target != nil)
+	i := slices.IndexFunc(r.Blocks, in.deniedBy)
+	if in.Want != core.Long || setsLevels || i < 0 {
+		return nil
+	}
+	p := &proposal{ID: in.ID, Want: in.Want, Outcome: history.Denied, Tick: uint64(r.Tick)}
+	b := forModel(r.Blocks[i], &p.Untrusted)
+	p.Reason = reason.Code(b.Code)
+	p.Message = explain.Sentences("nothing was bought, because "+b.Cause(),
+		"the proposal was not sent to the agent", b.Remedy,
+		wording.WaitingLong(explain.UnitsOf(s.Market), r.WaitingLong, time.Now()))
+	return p
+}
+
+// deniedBy reports whether a block denies this long. The status knows only of a full buy at once.
+func (in *proposeInput) deniedBy(b v1alpha1.Block) bool {
+	switch code := reason.Code(b.Code); {
+	case in.Below != nil: // it outlasts a limit
+		return b.Kind == v1alpha1.BlockPause
+	case code == reason.InsufficientFunds, code == reason.InsufficientCapital, code == reason.OrderTooLarge:
+		return in.Size == nil && in.Amount == nil
+	case code == reason.StopTooWide:
+		return in.Stop == nil
+	case b.Kind == v1alpha1.BlockTrade: // the others may be over by the next tick
+		return code == reason.PositionOpen || code == reason.Cooldown
+	}
+	return true
+}

@@ -1,0 +1,264 @@
+package dashboard
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// This file shows a tick as a pipeline, from the prices through the guards and the specs to the ledger.
+
+// recordedTick is a tick with its place in the ledger. It is zero if there is none.
+type recordedTick struct {
+	*core.Tick
+	seq  uint64
+	hash string
+	// kernel is the name of the kernel's spec, and budget the state of the loss limits after the tick. They are
+	// zero if the page has not read the tick's boot record.
+	kernel string
+	budget *core.BudgetStatus
+}
+
+// pipeline is one tick, as the script shows it.
+type pipeline struct {
+	Record uint64  `json:"record"`
+	When   string  `json:"when"`
+	Says   string  `json:"says"`
+	Stages []stage `json:"stages"`
+}
+
+// stage is one step of a pipeline.
+type stage struct {
+	Name   string `json:"name"`
+	Result string `json:"result"`
+	Note   string `json:"note"`
+	Items  []item `json:"items"`
+	// Level is set for the one stage that has stopped a buy, or has found a fault.
+	Level status.Level `json:"level"`
+}
+
+// item is a source, a guard or a safety rule.
+type item struct {
+	Name  string       `json:"name"`
+	Text  string       `json:"text"`
+	Level status.Level `json:"level"`
+}
+
+// pipeline returns the tick's stages, with times in the zone of now. It returns nil without a tick.
+func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
+	if t.Tick == nil {
+		return nil
+	}
+	at := time.UnixMilli(t.Obs.MS).In(now.Location())
+	losses := status.DescribeLosses(u, status.ReportLosses(t.budget), at, "")
+	guards := t.guards(u)
+	monitors := t.monitors()
+	if monitors.Level != "" { // the guards only follow from a broken rule
+		guards.Level = ""
+	}
+	return &pipeline{
+		Record: t.seq,
+		When:   fmt.Sprintf("%s, tick %d", status.Clock(at, now), t.Tick.Tick),
+		Says:   plain(u.TickWithLosses(t.Tick, losses.NotBuying).Text()),
+		Stages: []stage{
+			t.prices(u), guards, t.strategy(), t.kernelStage(), monitors, t.decision(),
+			{Name: "Ledger", Result: fmt.Sprint("Record ", t.seq), Note: fmt.Sprintf("Hash %.12s", t.hash)},
+		},
+	}
+}
+
+func (t *recordedTick) prices(u explain.Units) stage {
+	s := stage{Name: "Prices", Result: "No fresh price"}
+	if t.Facts.Fresh.OK {
+		s.Result = u.Bare(u.Price(t.Facts.Price.String()))
+	}
+	for i := range t.Obs.Quotes {
+		q := &t.Obs.Quotes[i]
+		source := item{Name: plain(q.Source), Text: u.Bare(u.Price(q.Price.String()))}
+		if q.Err != "" {
+			source.Text = "failed"
+		}
+		s.Items = append(s.Items, source)
+	}
+	return s
+}
+
+func (t *recordedTick) guards(u explain.Units) stage {
+	f := t.Facts
+	s := stage{Name: "Guards", Result: "All clear"}
+	// add lists a guard that has passed with the text, or that blocks buys at that level.
+	add := func(name string, passed bool, text string, level status.Level, block reason.Code) {
+		if passed {
+			s.Items = append(s.Items, item{name, text, status.LevelOK})
+			return
+		}
+		s.Items = append(s.Items, item{name, plain(u.InTick(block, t.Tick)), level})
+		if s.Level == "" || block == f.Decisive(t.Blocked) {
+			s.Result = name + " blocks buying"
+			s.Level = level
+		}
+	}
+	add("Freshness", f.Fresh.OK, fmt.Sprintf("%d of %d agree", f.Fresh.Quorum, len(t.Obs.Quotes)),
+		status.LevelBad, reason.StalePrices)
+	profit := item{"Profit", "none to take", status.LevelIdle} // it never blocks a buy
+	if f.Profit.OK {
+		profit = item{"Profit", u.PnL(f.Profit.Profit.String()), status.LevelOK}
+	}
+	s.Items = append(s.Items, profit)
+	add("Failure echo", !f.Echo, "no recent fault", status.LevelBad, reason.FailureEcho)
+	add("Cooldown", f.CooldownLeft == 0, "finished", status.LevelHeld, reason.Cooldown)
+	level := status.LevelHeld
+	if f.Risk.NoEntry == reason.MaxTotalLoss {
+		level = status.LevelBad
+	}
+	add("Risk", f.Risk.OK && f.Risk.NoEntry == "", "within limits", level, cmp.Or(f.Risk.NoEntry, reason.RiskLimit))
+	return s
+}
+
+func (t *recordedTick) strategy() stage {
+	s := stage{Name: "Strategy", Result: "No signal"}
+	switch f := t.Facts; {
+	case f.Market.AboveTarget:
+		s.Result = "Wants to sell"
+	case f.Part.Hold > 0:
+		s.Result = "Wants to sell a part"
+	case t.Position > 0:
+		s.Result = "Wants to hold"
+	case f.WantsEntry(), f.WantWhy == reason.StoppedOut:
+		s.Result = "Wants to buy"
+	case f.WantWhy == reason.AwaitingPrice:
+		s.Result = "Waits for a price"
+	}
+	if got := t.Signal(); got != nil {
+		s.Note = quoted(got.Why)
+	}
+	return s
+}
+
+func (t *recordedTick) kernelStage() stage {
+	s := stage{Name: "Tau kernel", Result: "Stay out", Note: t.kernel}
+	switch out, err := t.Outputs(); {
+	case err != nil:
+		s.Result = "No verdict"
+	case out.Buy:
+		s.Result = "Buy"
+	case out.Sell:
+		s.Result = "Sell"
+	case out.Holding:
+		s.Result = "Hold"
+	}
+	return s
+}
+
+// safetyRules has a plain name for each invariant of spec 04.
+var safetyRules = map[string]string{
+	"exclusive":    "One action at a time",
+	"fresh_exec":   "Buys on fresh prices",
+	"burn_profit":  "No burn at a loss",
+	"nonce_ok":     "Never buys twice",
+	"timeout_exit": "Sells at time limit",
+	"fresh_exit":   "Sells on stale prices",
+	"echo_exit":    "Sells after a fault",
+}
+
+func (t *recordedTick) monitors() stage {
+	if len(t.Monitors) != int(contract.Supporting) {
+		return stage{Name: "Monitors", Result: "No verdict", Level: status.LevelBad}
+	}
+	s := stage{Name: "Monitors"}
+	add := func(name, stream string, holds bool) {
+		rule := item{name, stream, status.LevelOK}
+		if !holds {
+			rule.Level = status.LevelBad
+			s.Level = status.LevelBad
+			s.Result = cmp.Or(s.Result, stream+" failed")
+		}
+		s.Items = append(s.Items, rule)
+	}
+	bits := t.Monitors[contract.InvariantMonitor]
+	for i := range min(len(bits), contract.InvariantMonitor.Width()) {
+		if stream := contract.InvariantMonitor.Output(i); safetyRules[stream] != "" {
+			add(safetyRules[stream], stream, bits[i] == '1')
+		}
+	}
+	add("No stuck position", "liveness", strings.HasPrefix(t.Monitors[contract.LivenessMonitor], "0"))
+	s.Result = cmp.Or(s.Result, fmt.Sprintf("%d safety rules hold", len(s.Items)))
+	return s
+}
+
+func (t *recordedTick) decision() stage {
+	s := stage{Name: "Decision", Result: "No order"}
+	switch {
+	case t.Exit != "":
+		s.Result = "Sell"
+	case t.Facts.Part.Qty > 0:
+		s.Result = "Sell a part"
+	case t.Act != nil && t.Act.Side == core.Buy:
+		s.Result = "Buy"
+	case t.Act != nil:
+		s.Result = "Burn"
+	case t.Request != nil && !t.Request.Approved:
+		s.Result = "Waits for you"
+		s.Level = status.LevelAsk
+	case explain.Refusal(t.Tick) != "":
+		s.Result = "No buy"
+	}
+	if t.Quarantine.Active {
+		s.Note = "In quarantine"
+	}
+	return s
+}
+
+// Streams serves what each spec read and wrote, as taud why --specs prints it, for the tick whose record
+// the query names. That takes a replay, so it serves only one request a second.
+func (p *Page) Streams() http.Handler {
+	var busy sync.Mutex
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !busy.TryLock() {
+			http.Error(w, "The daemon is busy. Try again in a second.", http.StatusTooManyRequests)
+			return
+		}
+		defer time.AfterFunc(renewed, busy.Unlock)
+		lines, err := p.streams(r.FormValue("record"))
+		if err != nil {
+			http.Error(w, "The streams are not available here. Run taud why --specs.", http.StatusNotFound)
+			return
+		}
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+		_, _ = io.WriteString(w, strings.Join(lines, "\n")) // the client may be gone
+	})
+}
+
+func (p *Page) streams(record string) ([]string, error) {
+	seq, err := strconv.ParseUint(record, 10, 64)
+	if err != nil {
+		return nil, err
+	}
+	for rec, err := range ledger.Scan(p.LedgerDir, seq) {
+		if err != nil {
+			return nil, err
+		}
+		if rec.Kind != ledger.KindTick {
+			continue
+		}
+		inside, err := replay.Trace(p.LedgerDir, rec)
+		if err != nil {
+			return nil, err
+		}
+		return append([]string{fmt.Sprint("tick ", inside.Tick)}, inside.Lines()...), nil
+	}
+	return nil, io.EOF
+}
