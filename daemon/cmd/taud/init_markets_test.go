@@ -263,3 +263,17 @@ func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
 		}
 	}
 }
+
+func TestInitCommentShowsEditsThatKeepTheLimits(t *testing.T) {
+	t.Chdir(t.TempDir())
+	command(t, "init", "--markets", "BTC/USD,ETH/USD", "--capital", "2000", "--max-loss-per-day", "50")
+	text := readText(t, "agent.yaml")
+	if want := "maxLossPerDay: 50 for the account, 25 for each market"; !strings.Contains(text, want) {
+		t.Errorf("expected %q, found\n%s", want, text)
+	}
+	ownStop := regexp.MustCompile(`risk: {<<.*\n`).FindString(text)
+	newMarket := regexp.MustCompile(`- {<<.*`).FindString(text)
+	put(t, ".", "agent.yaml", text+"    "+ownStop+newMarket)
+	wantShares(t, "agent.yaml", "btc BTC/USD 1000 25 125 FAST=12 of 2", "eth ETH/USD 1000 25 125 FAST=12 of 2",
+		"ltc LTC/USD 1000 25 125 FAST=12 of 2")
+}

@@ -107,6 +107,11 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	}
 	p := terminal.NewPrinter(c.OutOrStdout())
 	p.Linef("%s is valid", a.File)
+	p.Linef("%s", account.DescribeSums(configs))
+	if rise := account.DescribeRise(a.File, a.Machine, configs); rise != "" {
+		p.Linef("%s", rise)
+	}
+	p.Linef("")
 	if len(setups) == 1 && !a.atVenue {
 		err = a.describeAgent(c.Context(), p, selected.Agents[0], setups[0])
 	} else {

@@ -168,6 +168,7 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	for range explain.UnitsOf(markets[0]).Decimals() {
 		step /= 10
 	}
+	var comment strings.Builder
 	for _, amount := range []struct {
 		key, flag string
 		sum       fixed.Value
@@ -182,8 +183,9 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 				amount.flag, step, amount.sum, len(markets))
 		}
 		text = withSetting(text, amount.key, strconv.Quote(share.String()))
+		fmt.Fprintf(&comment, "#   %s: %s for the account, %s for each market\n", amount.key, amount.sum, share)
 	}
-	return forMarkets(text, a.markets)
+	return forMarkets(text, a.markets, comment.String())
 }
 
 // scaled returns the file's capital and loss limits. A limit without a flag is scaled in the

@@ -21,8 +21,14 @@ var marketManifest []byte
 
 const (
 	listHeader  = "apiVersion: v1\nkind: List\n"
-	listComment = `# One agent for each market. Each has the first one's settings, so the capital and the loss limits
-# are those of one market. A merge (<<) is shallow: an item that sets risk replaces all of risk.
+	listComment = `# Each market has its own agent and its own budget. taud init divided your amounts equally:
+%s#
+# To add a market, add an item like this one. Its capital and loss limits add to the account's,
+# so lower the amounts below if the sums should stay the same. taud check shows the sums.
+#   - {<<: *agent, metadata: {name: ltc}, spec: {<<: *spec, market: LTC/%s}}
+# To change one setting of one market, add a line like this to its spec. Without <<: *risk, the
+# line would replace the whole risk block.
+#   risk: {<<: *risk, stopLossBps: 500}
 `
 )
 
@@ -53,8 +59,8 @@ func checkMarkets(markets []string) error {
 // forMarkets turns the manifest of one agent into a List with an agent for each market, named after
 // its coin. Later items refer to the first, and repeat only the name, spec.market and its aliases,
 // and the Secret once a Kraken key has all the markets that it can serve. Without markets, it returns
-// the text.
-func forMarkets(text []byte, markets []string) ([]byte, error) {
+// the text. shares are comment lines that show how the amounts were divided.
+func forMarkets(text []byte, markets []string, shares string) ([]byte, error) {
 	if len(markets) == 0 {
 		return text, nil
 	}
@@ -65,9 +71,14 @@ func forMarkets(text []byte, markets []string) ([]byte, error) {
 	agent := document.Content[0]
 	name := fieldAt(agent, "metadata.name")
 	market := fieldAt(agent, "spec.market")
-	if name == nil || market == nil {
-		return nil, errors.New("--markets: the template must set metadata.name and spec.market")
+	risk := fieldAt(agent, "spec.risk")
+	if name == nil || market == nil || risk == nil {
+		return nil, errors.New("--markets: the template must set metadata.name, spec.market and spec.risk")
 	}
+	// listComment refers to these anchors, even if no item does.
+	agent.Anchor = "agent"
+	fieldAt(agent, "spec").Anchor = "spec"
+	risk.Anchor = "risk"
 	comment := strings.TrimSpace(document.HeadComment + "\n" + agent.Content[0].HeadComment)
 	agent.Content[0].HeadComment = ""
 	name.Value = agentNameFor(markets[0])
@@ -82,7 +93,9 @@ func forMarkets(text []byte, markets []string) ([]byte, error) {
 		}
 		items = append(items, variant(agent, "agent", own))
 	}
-	out := bytes.NewBufferString(strings.TrimPrefix(comment+"\n", "\n") + listHeader + listComment)
+	out := bytes.NewBufferString(strings.TrimPrefix(comment+"\n", "\n") + listHeader)
+	_, quote, _ := strings.Cut(markets[0], "/")
+	fmt.Fprintf(out, listComment, shares, quote)
 	e := yaml.NewEncoder(out)
 	e.SetIndent(2)
 	e.CompactSeqIndent()
