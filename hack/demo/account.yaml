@@ -14,6 +14,7 @@ items:
     risk:
       maxLossPerDay: "1000"
       maxTotalLoss: "4000"
+      maxDrawdownBps: 2000
       stopLossBps: 500
       rules:
       - {name: pause-after-stop, when: stopped, for: 24h}

@@ -32,8 +32,7 @@ func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 		lines = append(lines, [2]string{"", explain.Proviso})
 	}
 	lines = append(lines, exposure...)
-	lines = append(lines, underTopic("largest buy", LargestBuy(c, full, known))...)
-	return append(lines, [2]string{"drawdown", drawdownOrTotal(c)})
+	return append(lines, underTopic("largest buy", LargestBuy(c, full, known))...)
 }
 
 // LargestBuy describes, in two or three lines, how large a buy can be while nothing is lost, and why.
@@ -93,17 +92,12 @@ func tighterAmount(p *core.Params) string {
 	return "risk.maxLossPerDay"
 }
 
-// drawdownOrTotal describes whether a loss reaches the drawdown limit or the total loss limit
-// first.
-func drawdownOrTotal(c *config.Config) string {
-	p := &c.Params
-	drawdown, _ := p.Capital.MulBps(p.Risk.MaxDrawdownBps, fixed.Floor) // a fraction cannot overflow
-	order := "after"
-	if drawdown < p.Budget.Total {
-		order = "before"
-	}
-	return fmt.Sprintf("risk.maxDrawdownBps stops the agent at a loss of %s, so it comes %s risk.maxTotalLoss",
-		UnitsOf(c).Money(drawdown.String()), order)
+// drawdownLimit describes risk.maxDrawdownBps, and the loss that it allows from the start.
+func drawdownLimit(c *config.Config) string {
+	bps := c.Params.Risk.MaxDrawdownBps
+	loss, _ := c.Params.Capital.MulBps(bps, fixed.Floor) // a fraction cannot overflow
+	return fmt.Sprintf("if equity falls %s from its peak (%s at the start), the agent sells and waits for you",
+		percent(bps), UnitsOf(c).Money(loss.String()))
 }
 
 // CutWorth returns as much of a buy's notional as the loss limits allow while nothing is lost. Apart

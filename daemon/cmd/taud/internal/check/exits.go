@@ -79,7 +79,6 @@ func stops(r *guard.RiskLimits) string {
 	}{
 		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, trailing},
 		{r.Stops.ProfitBps, "above the entry price"},
-		{r.MaxDrawdownBps, "below the highest equity, until a manual release"},
 	} {
 		if stop.bps > 0 {
 			all = append(all, percent(stop.bps)+" "+stop.from)
@@ -87,6 +86,9 @@ func stops(r *guard.RiskLimits) string {
 	}
 	for _, row := range r.ProfitByAge {
 		all = append(all, percent(int64(row.Bps))+" above the entry price after "+explain.Ticks(uint64(row.Ticks)))
+	}
+	if all == nil {
+		return "none"
 	}
 	return "sell at " + strings.Join(all, "; ")
 }

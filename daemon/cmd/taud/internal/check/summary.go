@@ -65,6 +65,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
 		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
+		{"drawdown limit", drawdownLimit(c)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
 		{"without prices", outageRule(c)},

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
@@ -38,6 +39,9 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	if err := s.Checkable(); err != nil {
 		all = append(all, fmt.Sprintf("mode Live buys nothing with these specs, which are %v", err))
+	}
+	if first := explain.DrawdownFirst(UnitsOf(c), &c.Params); first != "" {
+		all = append(all, first+"; if you did not intend that, make the two limits agree")
 	}
 	field := "tradeQuantity"
 	tiny := c.Params.TradeQty < leastQuantity

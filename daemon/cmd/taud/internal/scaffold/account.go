@@ -148,6 +148,7 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 			Risk      struct {
 				PerDay fixed.Value `yaml:"maxLossPerDay"`
 				Total  fixed.Value `yaml:"maxTotalLoss"`
+				DrawdownBps int64 `yaml:"maxDrawdownBps"`
 			}
 		}
 	}
@@ -168,6 +169,7 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	for range explain.UnitsOf(markets[0]).Decimals() {
 		step /= 10
 	}
+	shares := map[string]fixed.Value{}
 	var comment strings.Builder
 	for _, amount := range []struct {
 		key, flag string
@@ -183,8 +185,12 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 				amount.flag, step, amount.sum, len(markets))
 		}
 		text = withSetting(text, amount.key, strconv.Quote(share.String()))
+		shares[amount.key] = share
 		fmt.Fprintf(&comment, "#   %s: %s for the account, %s for each market\n", amount.key, amount.sum, share)
 	}
+	// The template's drawdown limit must not stop the agent before the limit that the user chose.
+	totalBps, _ := fixed.MulDiv(shares["maxTotalLoss"], fixed.BpsScale, shares["capital"], fixed.Ceil) // at most 100 %
+	text = withSetting(text, "maxDrawdownBps", strconv.FormatInt(max(int64(totalBps), spec.Risk.DrawdownBps), 10))
 	return forMarkets(text, a.markets, comment.String())
 }
 

@@ -38,7 +38,7 @@ spec:
   risk:                      # no strategy can override these; to do without a stop, delete its line
     maxLossPerDay: "400"     # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "2000"     # in all
-    maxDrawdownBps: 2500     # 25 % below the highest equity: sell, and wait for your release
+    maxDrawdownBps: 2500     # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price since then
     cooldownTicks: 5         # no new entry for this long after a sell

@@ -35,7 +35,7 @@ spec:
     maxLossPerDay: "400" # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "2000" # in all
     # approval: {} # uncomment to approve each buy yourself
-    maxDrawdownBps: 2500 # 25 % below the highest equity: sell, and wait for your release
+    maxDrawdownBps: 2500 # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500 # sell this far below the entry price; 100 is 1 %
     trailingStopBps: 800 # sell this far below the highest price since then
     cooldownTicks: 5 # no new entry for this long after a sell

@@ -26,7 +26,7 @@ spec:
     maxLossPerDay: "30" # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "150" # in all
     # approval: {} # uncomment to approve each buy yourself
-    maxDrawdownBps: 2000 # 20 % below the highest equity: sell, and wait for your release
+    maxDrawdownBps: 2000 # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500 # sell 5 % below the entry price
     maxTradesPerDay: 5
     cooldownTicks: 20 # no new entry for 5 minutes after a sell
