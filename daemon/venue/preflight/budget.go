@@ -19,6 +19,18 @@ func amountsBelow(a core.Amounts, need fixed.Value) string {
 	return strings.Join(fields, " and ")
 }
 
+// minimumOrder warns if an unsellable remainder can pause buying for a day. The books value a
+// remainder at 0, and a buy that the loss limits cut needs half of the daily limit to be free.
+func (r *run) minimumOrder(lot *core.Lot) {
+	least, _ := max(lot.MinQty, lot.Step).Mul(r.price, fixed.Floor) // after an overflow, the order size fails
+	least = max(least, lot.MinNotional)
+	if budget := r.Params.Budget; budget.IsSet() && least > budget.PerDay/2 {
+		r.add("minimum order", Warn, "the venue's minimum of %s is more than half of this market's daily loss limit "+
+			"of %s. If a sale leaves less than the minimum, that remainder counts as lost, and can pause buying "+
+			"for a day", r.money(least), r.money(budget.PerDay))
+	}
+}
+
 // leastAmount returns a loss limit that allows the venue's smallest order at the current price. It is
 // rounded up to three digits.
 func (r *run) leastAmount(a *core.Account) fixed.Value {
