@@ -142,7 +142,7 @@ func TestFirstCommandsOnSeveralMarketsGiveAdviceThatWorks(t *testing.T) {
 	_, _, refused := command(t, "backtest")
 	for want, got := range map[string]string{
 		"next: taud run, in the folder coins\n":     written,
-		"tick interval   24h0m0s\n":                 checked,
+		"tick interval   1 day between":             checked,
 		"such as --data btc=FILE for each market\n": refused,
 	} {
 		if !strings.Contains(got, want) {

@@ -61,7 +61,7 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	loads := map[string]agent.Load{}
 	for _, s := range setups {
 		orders.Add(s.Config, whereOrdersGo(s.Config))
-		ticks.Add(s.Config, s.Config.Tick.Interval.String())
+		ticks.Add(s.Config, tickInterval(s.Config))
 		limits.Add(s.Config, whenLimitsHold(s.Config))
 		full, _ := fullWorth(ctx, s)
 		costs.Add(s.Config, roundTrip(s.Config, full)...)
@@ -102,9 +102,10 @@ func whenLimitsHold(c *config.Config) string {
 	case !c.Params.Budget.IsSet():
 		return "none; mode Live needs risk.maxLossPerDay and risk.maxTotalLoss"
 	case c.Params.SizingStopBps() == 0:
-		return "hold however far and fast the price falls"
+		return "they hold however far and fast the price falls"
 	}
-	return "hold " + explain.Proviso
+	return "they hold if the position is sold within " + percent(c.Params.EmergencySlippageBps) +
+		" of its stop price (emergencySlippageBps)"
 }
 
 // Stakes are the amounts of one agent or of several, in the quote currency.
@@ -127,18 +128,18 @@ func StakesOf(p *core.Params, full fixed.Value, known bool) Stakes {
 // ExposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
 func (s *Stakes) ExposureLines(u explain.Units) [][2]string {
 	buy := u.Money(s.buy.String())
-	atWork := "up to " + buy + explain.Share(s.buy.String(), s.Capital.String())
+	invested := "at most " + buy + " at once, of a capital of " + u.Money(s.Capital.String())
 	if s.cut {
-		atWork += ", because the loss limits size each buy"
+		invested += "; your loss limits cap each buy"
 	}
-	gap := "a fall to 0 can cost all " + buy
+	crash := "if the price falls to 0, you lose all " + buy
 	if s.stopped {
-		gap = "a price that jumps past the stop can cost up to all " + buy
+		crash = "if the price jumps past the stop, you can lose up to all " + buy
 	}
 	if s.stopped && !s.unlimited && s.buy > s.PerDay {
-		gap += ", in spite of the daily limit of " + u.Money(s.PerDay.String())
+		crash += ", in spite of the daily loss limit of " + u.Money(s.PerDay.String())
 	}
-	return [][2]string{{"at work", atWork}, {"gap", gap}}
+	return [][2]string{{"invested", invested}, {"in a crash", crash}}
 }
 
 // Add adds the stakes of another agent. It returns an error on an overflow.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -24,13 +23,9 @@ func budgetLines(c *config.Config, full fixed.Value, known bool) [][2]string {
 	if !p.Budget.IsSet() {
 		return append([][2]string{{"loss limits", whenLimitsHold(c)}}, exposure...)
 	}
-	lines := [][2]string{{"loss limits", fmt.Sprintf("%s in any 24 hours, and %s in all,",
+	lines := [][2]string{{"loss limits", fmt.Sprintf("%s in any 24 hours, and %s in total",
 		u.Money(p.Budget.PerDay.String()), u.Money(p.Budget.Total.String()))}}
-	if p.SizingStopBps() == 0 {
-		lines = append(lines, [2]string{"", "however far and fast the price falls"})
-	} else {
-		lines = append(lines, [2]string{"", explain.Proviso})
-	}
+	lines = append(lines, [2]string{"", whenLimitsHold(c)})
 	lines = append(lines, exposure...)
 	return append(lines, underTopic("largest buy", LargestBuy(c, full, known))...)
 }
@@ -58,16 +53,16 @@ func LargestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	}
 	if stop := p.SizingStopBps(); stop > 0 {
 		return []string{size, fmt.Sprintf(
-			"the worst case is a sale at the stop of %s, less emergency slippage of %s, with both fees%s",
+			"the worst case is a fall of %s to the stop and a sale %s below that, with both fees%s",
 			percent(stop), percent(p.EmergencySlippageBps), gas)}
 	}
 	lines := []string{size, "the worst case is the whole position" + gas +
-		", because risk has no stop that applies from the first fill"}
+		", because no stop protects it from the start"}
 	stopped := *p
 	stopped.Risk.Stops.LossBps = exampleStopBps
 	if more := CutWorth(&stopped, full); more > fit {
 		lines = append(lines, fmt.Sprintf(
-			"risk.stopLossBps: %d would allow about %s, but a gap through a stop can exceed the limits",
+			"risk.stopLossBps: %d would allow about %s, but a price that jumps past a stop can exceed the limits",
 			exampleStopBps, money(more)))
 	}
 	return lines

@@ -41,7 +41,7 @@ func holdingPeriod(ticks uint64, interval time.Duration) string {
 	if ticks == noHoldingLimit && inDays(ticks, interval) > 365 { // with fast ticks, a position can reach it
 		return "no limit"
 	}
-	return "at most " + ticksAndTime(ticks, interval)
+	return "at most " + inWords(ticks, interval)
 }
 
 // cooldown describes the pause after a sell.
@@ -49,16 +49,28 @@ func cooldown(ticks uint64, interval time.Duration) string {
 	if ticks == 0 {
 		return "none"
 	}
-	return "no buy after a sell for " + ticksAndTime(ticks, interval)
+	return "buying resumes " + inWords(ticks, interval) + " after a sale"
 }
 
-// ticksAndTime returns a number of ticks with the time that they take.
-func ticksAndTime(ticks uint64, interval time.Duration) string {
-	text := explain.Ticks(ticks) + ", or "
-	if days := inDays(ticks, interval); days >= 2 {
-		return text + fmt.Sprintf("about %.0f days", days)
+// inWords returns the length of n intervals in its largest unit, such as "1.5 hours".
+func inWords(n uint64, interval time.Duration) string {
+	count := float64(n) * interval.Seconds() // a Duration could overflow
+	unit := "second"
+	for _, larger := range []struct {
+		name string
+		size float64
+	}{{"minute", 60}, {"hour", 60}, {"day", 24}} {
+		if count < larger.size {
+			break
+		}
+		count /= larger.size
+		unit = larger.name
 	}
-	return text + (time.Duration(ticks) * interval).String()
+	number := explain.Amount(fmt.Sprintf("%.2f", count))
+	if number != "1" {
+		unit += "s"
+	}
+	return number + " " + unit
 }
 
 // inDays returns the time that ticks take. A Duration could overflow.
@@ -67,7 +79,7 @@ func inDays(ticks uint64, interval time.Duration) float64 {
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
-func stops(r *guard.RiskLimits) string {
+func stops(r *guard.RiskLimits, interval time.Duration) string {
 	var all []string
 	trailing := "below the highest price since the entry"
 	if r.TrailingStartBps > 0 {
@@ -85,7 +97,8 @@ func stops(r *guard.RiskLimits) string {
 		}
 	}
 	for _, row := range r.ProfitByAge {
-		all = append(all, percent(int64(row.Bps))+" above the entry price after "+explain.Ticks(uint64(row.Ticks)))
+		age := inWords(uint64(row.Ticks), interval)
+		all = append(all, percent(int64(row.Bps))+" above the entry price after "+age)
 	}
 	if all == nil {
 		return "none"
@@ -98,13 +111,13 @@ func stopCheck(s *agent.Setup) string {
 	tick := &s.Config.Tick
 	switch {
 	case slices.ContainsFunc(s.Sources, oracle.SteppedByTick):
-		return "only at ticks, because the sources advance by tick"
+		return "every " + inWords(1, tick.Interval) + ", with each recorded or simulated price"
 	case tick.StopCheck > 0 && mostStream(s.Config):
-		return fmt.Sprintf("at each change of a streamed price, and every %v", min(tick.StopCheck, tick.Interval))
+		return "at each change of a streamed price, and every " + inWords(1, min(tick.StopCheck, tick.Interval))
 	case tick.StopCheck == 0 || tick.StopCheck >= tick.Interval:
-		return "only at ticks"
+		return "only with each decision, every " + inWords(1, tick.Interval)
 	}
-	return fmt.Sprintf("every %v", tick.StopCheck)
+	return "every " + inWords(1, tick.StopCheck)
 }
 
 // mostStream reports whether enough sources have a stream for a stop check.
@@ -115,10 +128,10 @@ func mostStream(c *config.Config) bool {
 // exchangeStop describes what guards a position while no daemon runs.
 func exchangeStop(p *core.Params) string {
 	if p.StopStepBps == 0 {
-		return "none: nothing sells while taud is down, without risk.exchangeStop"
+		return "none, so nothing sells while taud is down; see risk.exchangeStop"
 	}
 	return fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
-		"a gap through that stays unsold while taud is down", percent(p.EmergencySlippageBps))
+		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
 }
 
 // binanceBandBps is how far below the market Binance usually accepts the limit of a sell.
@@ -155,7 +168,8 @@ func partsLimit(c *config.Config) string {
 // outageRule describes what happens to a position while the prices have no quorum.
 func outageRule(c *config.Config) string {
 	rule := c.Params.Outage
-	sold := fmt.Sprintf("sold after %v", time.Duration(rule.GraceMS)*time.Millisecond)
+	sold := "sold after " + inWords(1, time.Duration(rule.GraceMS)*time.Millisecond)
+	const thinMarket = "; in a market with few trades, that stop can trigger late and exceed the loss limits"
 	switch {
 	case rule.GraceMS == 0:
 		return "a position is sold at once"
@@ -164,7 +178,7 @@ func outageRule(c *config.Config) string {
 	case c.Policy != nil && c.Bound() && policy.BoundsOutages(c.Policy):
 		return "a position is " + sold + ", because the risk policy has maxPriceAge without requireExchangeStop"
 	case rule.Hold == core.HoldOnPaper:
-		return "a position is kept, as it would be in mode Live while its exchange stop rests"
+		return "a position is kept, because in mode Live a stop order at the exchange protects it" + thinMarket
 	}
-	return "a position is kept while its exchange stop rests, and otherwise " + sold
+	return "a position is " + sold + ", unless a stop order at the exchange protects it" + thinMarket
 }

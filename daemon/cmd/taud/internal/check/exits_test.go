@@ -8,14 +8,15 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
-	const binance = configtest.Live + `
+const binance = configtest.Live + `
 market: ETH/USDT
 venue: {binance: {secretRef: {name: key}}}
 strategy: {inbox: {secretRef: {name: inbox}}}
 oracle: {exchanges: [Binance, Kraken, Coinbase]}
 economics: {tradeQuantity: 1}
 risk: {stopLossBps: 300, exchangeStop: true}`
+
+func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 	for edit, want := range map[string]string{
 		"":                                   "not possible after a rise of about 18 %",
 		"risk: {stopLossBps: 1900}":          "not possible with this stop",
@@ -27,5 +28,12 @@ risk: {stopLossBps: 300, exchangeStop: true}`
 		if got != want {
 			t.Errorf("%s: expected %q, found %q", edit, want, got)
 		}
+	}
+}
+
+func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
+	c := configtest.New(t, config.Machine{}, binance)
+	if got, want := outageRule(c), "in a market with few trades"; !strings.Contains(got, want) {
+		t.Errorf("expected %q, found %q", want, got)
 	}
 }

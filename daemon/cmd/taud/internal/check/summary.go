@@ -51,7 +51,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"agent", agentspec.IdentityOf(c.Resource).String()},
 		{"orders", whereOrdersGo(c)},
 		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
-		{"tick interval", c.Tick.Interval.String()},
+		{"tick interval", tickInterval(c)},
 		{"strategy", strategy},
 		{"capital", u.Money(c.Params.Capital.String())},
 	}
@@ -64,7 +64,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"position limit", largest},
 		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
 		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
-		{"stops", stops(&c.Params.Risk)},
+		{"stops", stops(&c.Params.Risk, c.Tick.Interval)},
 		{"drawdown limit", drawdownLimit(c)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},
@@ -110,8 +110,12 @@ func approvalTerms(c *config.Config) []string {
 	if !a.Required() {
 		return nil
 	}
-	return []string{fmt.Sprintf("each buy waits up to %v for taud approve, and the ask may move %s meanwhile; "+
-		"no sell waits", time.Duration(a.TimeoutMS)*time.Millisecond, percent(a.BandBps))}
+	return []string{fmt.Sprintf("each buy waits up to %s for taud approve, and the price may move %s meanwhile; "+
+		"no sell waits", inWords(1, time.Duration(a.TimeoutMS)*time.Millisecond), percent(a.BandBps))}
+}
+
+func tickInterval(c *config.Config) string {
+	return inWords(1, c.Tick.Interval) + " between two decisions"
 }
 
 func whereOrdersGo(c *config.Config) string {
@@ -142,7 +146,7 @@ func requestLines(loads map[string]agent.Load) [][2]string {
 		}
 		lines = append(lines, text)
 	}
-	return underTopic("requests", lines)
+	return underTopic("API requests", lines)
 }
 
 // credentialLines describes what the owner of each credential allows.
@@ -252,7 +256,7 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	if err != nil {
 		return []string{"has no known cost: " + err.Error()}
 	}
-	text := fmt.Sprintf("costs up to %s of the price: fees of %s and %s, slippage up to %s at either end",
+	text := fmt.Sprintf("a buy and its sale cost up to %s: fees of %s and %s, and slippage of up to %s each",
 		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
 	if costs.Gas > 0 {
 		text += fmt.Sprintf("; and gas of %s an order", UnitsOf(c).Money(costs.Gas.String()))
@@ -262,14 +266,14 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	if fees <= 0 || !c.Params.Budget.IsSet() {
 		return []string{text}
 	}
-	return []string{text, fmt.Sprintf("the total limit pays the fees of %d round trips, at %s each",
+	return []string{text, fmt.Sprintf("fees alone would use up the total loss limit in %d trades, at %s each",
 		int64(c.Params.Budget.Total/fees), UnitsOf(c).Money(fees.String()))}
 }
 
 // specLines says where each of the nine specs comes from, and which engine runs them.
 func specLines(s *agent.Setup) [][2]string {
 	files := agent.SpecFilesOf(s.Config)
-	lines := []string{"all nine are bundled, with the kernel " + s.Texts[contract.Kernel].Name}
+	lines := []string{"all nine are bundled with taud; " + s.Texts[contract.Kernel].Name + " decides the trades"}
 	if !files.Bundled() {
 		lines = nil
 		for id, file := range files.Paths {

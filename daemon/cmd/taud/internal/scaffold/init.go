@@ -16,6 +16,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/config/crd"
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -49,7 +50,7 @@ __pycache__/
 func Command() *cobra.Command {
 	var from string
 	var forMCP bool
-	var account accountFlags
+	var flags accountFlags
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
 		Use:   "init [FOLDER]",
@@ -57,18 +58,18 @@ func Command() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Join(append(args, ".")...)
-			if err := account.parse(c); err != nil {
+			if err := flags.parse(c); err != nil {
 				return err
 			}
 			template := firstManifest
-			if account.markets != nil {
+			if flags.markets != nil {
 				template = marketManifest
 			}
 			if forMCP {
 				template = mcpManifest
 			}
-			if account.markets != nil {
-				venue, err := account.venueFor(account.markets[0])
+			if flags.markets != nil {
+				venue, err := flags.venueFor(flags.markets[0])
 				if err != nil {
 					return err
 				}
@@ -76,10 +77,10 @@ func Command() *cobra.Command {
 				if !forMCP {
 					template = venue.pace(template)
 				}
-				freqtrade.Market = account.markets[0]
+				freqtrade.Market = flags.markets[0]
 			}
 			if freqtrade.path != "" {
-				return freqtrade.write(c, dir, &account)
+				return freqtrade.write(c, dir, &flags)
 			}
 			if err := freqtrade.checkUnused(c); err != nil {
 				return err
@@ -87,7 +88,7 @@ func Command() *cobra.Command {
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			text, err := account.resourceOf(template)
+			text, err := flags.resourceOf(template)
 			if err != nil {
 				return err
 			}
@@ -99,13 +100,12 @@ func Command() *cobra.Command {
 				return err
 			}
 			path := filepath.Join(dir, cli.DefaultManifest)
-			fmt.Fprintf(c.OutOrStdout(),
-				"wrote %s with its schema, the strategy ema.py with taud.py, a kustomization and .gitignore\n", path)
+			fmt.Fprintf(c.OutOrStdout(), "wrote your settings to %s, and an example strategy to ema.py\n", path)
 			return printNextStep(c.OutOrStdout(), path, "run")
 		},
 	}
 	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
-	account.register(c)
+	flags.register(c)
 	c.Flags().BoolVar(&forMCP, "mcp", false,
 		"write an agent for an AI model instead, with a token and the JSON for an MCP client")
 	freqtrade.register(c)
@@ -134,6 +134,7 @@ func printNextStep(out io.Writer, path, command string) error {
 		}
 	}
 	p := terminal.NewPrinter(out)
+	p.Linef("%s", account.DescribeSums(configs))
 	for _, line := range total.ExposureLines(check.UnitsOf(configs[0])) {
 		p.Linef("%s: %s", line[0], line[1])
 	}

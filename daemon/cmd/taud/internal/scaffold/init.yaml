@@ -41,4 +41,4 @@ spec:
     maxDrawdownBps: 2500     # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price since then
-    cooldownTicks: 5         # no new entry for this long after a sell
+    cooldownTicks: 5         # after a sale, wait this many intervals before the next buy

@@ -27,8 +27,8 @@ func writeMCPAgent(out io.Writer, dir string, text []byte) error {
 	if err := writeFolder(dir, text, token, newFile{"mcp.json", client}); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "wrote %s with its schema, the token %s, mcp.json and .gitignore\n"+
-		"add this to your MCP client:\n%s", path, token.name, client)
+	fmt.Fprintf(out, "wrote your settings to %s, and the model's token to %s\n"+
+		"add this to your MCP client (it is also in mcp.json):\n%s", path, token.name, client)
 	return printNextStep(out, path, "run")
 }
 
