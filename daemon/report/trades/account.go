@@ -99,7 +99,7 @@ func (a *Account) heading() string {
 // Table is [List.Table] for all agents, with the market in the first column.
 func (a *Account) Table() [][]string {
 	all, of := a.merged()
-	table := all.Table()
+	table := all.table(of)
 	table[0] = slices.Insert(table[0], 0, "market")
 	for i, l := range of {
 		table[i+1] = slices.Insert(table[i+1], 0, a.label(l))

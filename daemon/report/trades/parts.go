@@ -51,6 +51,7 @@ func (t *Trade) less(other *Trade) Trade {
 	rest.Slippage -= other.Slippage
 	rest.Gas -= other.Gas
 	rest.BaseFees -= other.BaseFees
+	rest.BaseFeesValue -= other.BaseFeesValue
 	rest.Net -= other.Net
 	rest.Exit, _ = rest.Proceeds.Div(rest.Sold, fixed.Floor) // 0 if nothing is sold
 	rest.SellOrders = strings.Join(strings.Fields(strings.Replace(t.SellOrders, other.SellOrders, "", 1)), " ")

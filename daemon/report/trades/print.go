@@ -148,7 +148,7 @@ func (l *List) money() func(fixed.Value) string {
 func ExitLabel(exit string) string {
 	switch exit {
 	case explain.Reason(reason.FailureEcho):
-		return "anomaly"
+		return "precaution after a fault"
 	case explain.Reason(reason.Kernel):
 		return "trading rules"
 	case explain.Reason(reason.KernelFault):
@@ -158,7 +158,10 @@ func ExitLabel(exit string) string {
 }
 
 // Table returns the rows for people, with rounded amounts. The first one names the columns.
-func (l *List) Table() [][]string {
+func (l *List) Table() [][]string { return l.table(slices.Repeat([]*List{l}, len(l.Rows))) }
+
+// table is Table for rows that may be of several markets. of has the list that each row is from.
+func (l *List) table(of []*List) [][]string {
 	amount := orDash(rounded)
 	money := orDash(l.money())
 	clock := func(ms int64) string {
@@ -178,8 +181,8 @@ func (l *List) Table() [][]string {
 			entry = "signal at tick " + tick(t.EntryTick) + quoted(t.EntryWhy)
 		}
 		why := ExitLabel(t.Reason) + quoted(t.ExitWhy)
-		if t.Note != "" {
-			why = strings.TrimSpace(why + " (" + t.Note + ")")
+		if note := of[i].noteOn(t); note != "" {
+			why = strings.TrimSpace(why + " (" + note + ")")
 		}
 		pnl := cmp.Or(t.unrealized, money(t.Net))
 		if t.unrealized != "" && t.Net != 0 {
@@ -187,10 +190,26 @@ func (l *List) Table() [][]string {
 		}
 		table = append(table, []string{
 			line(string(t.Status)), clock(t.EntryMS), clock(t.ExitMS), amount(t.Qty), amount(t.Entry), amount(t.Exit),
-			money(t.Fees), pnl, cmp.Or(line(why), "-"), line(entry),
+			money(t.AllFees()), pnl, cmp.Or(line(why), "-"), line(entry),
 		})
 	}
 	return table
+}
+
+// noteOn returns a row's note, with the remainders that a closed trade took over and left. The books
+// value a remainder at 0, so the row's prices and fees alone would not explain its PnL.
+func (l *List) noteOn(t *Trade) string {
+	note := t.Note
+	add := func(qty fixed.Value, where string) {
+		worth, _ := qty.Mul(cmp.Or(t.Exit, t.Entry), fixed.Floor) // 0 after an overflow
+		if t.Status == Closed && worth > 0 {
+			money := explain.Units{Quote: l.Quote}.Money(worth.String())
+			note = with(note, "; ", money+" of "+cmp.Or(l.Base, "coins")+" carried "+where)
+		}
+	}
+	add(t.Joined, "from the previous trade")
+	add(t.Left, "to the next trade")
+	return note
 }
 
 func rounded(v fixed.Value) string { return explain.Amount(v.String()) }
