@@ -69,9 +69,9 @@ func TestHeadlineNamesTheLimitThatStoppedTheAgent(t *testing.T) {
 	d := hourly(t, quiet, quiet, "100,100,90,100", quiet, quiet, quiet, quiet, quiet)
 	var markets []backtest.Market
 	for _, c := range []struct{ risk, alone string }{
-		{"maxLossPerDay: 8, maxTotalLoss: 8", "The total limit stopped it on "},
-		{"maxLossPerDay: 8, maxTotalLoss: 100", "No limit ended it."},
-		{"maxDrawdownBps: 1", "The drawdown limit stopped it on "},
+		{"maxLossPerDay: 8, maxTotalLoss: 8", "The total loss limit stopped the agent on "},
+		{"maxLossPerDay: 8, maxTotalLoss: 100", "period "},
+		{"maxDrawdownBps: 1", "The drawdown limit stopped the agent on "},
 	} {
 		s, _ := scripted(t, d, "L..FLLF", "risk: {stopLossBps: 500, "+c.risk+"}")
 		if got := printed(t, s); !strings.Contains(got, " in fees. "+c.alone) {
@@ -79,7 +79,7 @@ func TestHeadlineNamesTheLimitThatStoppedTheAgent(t *testing.T) {
 		}
 		markets = append(markets, backtest.Market{Name: fmt.Sprint("m", len(markets)), Summary: s})
 	}
-	for n, want := range map[int]string{2: "The total limit stopped m0 on ", 3: "Limits stopped 2 of 3 markets"} {
+	for n, want := range map[int]string{2: "The total loss limit stopped m0 on ", 3: "Limits stopped 2 of 3 markets"} {
 		sum := *markets[0].Summary
 		sum.Markets = markets[:n]
 		if got := printed(t, &sum); !strings.Contains(got, want) {

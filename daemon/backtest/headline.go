@@ -19,7 +19,7 @@ type Stopped struct {
 }
 
 var stopNames = map[reason.Code]string{
-	reason.MaxTotalLoss: "the total limit", reason.MaxDrawdown: "the drawdown limit",
+	reason.MaxTotalLoss: "the total loss limit", reason.MaxDrawdown: "the drawdown limit",
 	reason.Quarantined: "a quarantine",
 }
 
@@ -52,7 +52,7 @@ func (s *Stopped) date() string {
 	return time.UnixMilli(s.MS).UTC().Format("2 Jan 2006")
 }
 
-// headline returns the result in two sentences: net and fees, and whether and when a limit ended it.
+// headline returns the result and the fees in a sentence. If a limit ended the run, another says when.
 func (s *Summary) headline() string {
 	result := outcome(s.PnL.Net, s.money) + " (" + change(s.Statistics.Return) + "), after " +
 		s.money(s.PnL.Fees) + " in fees"
@@ -83,12 +83,12 @@ func (s *Summary) describeStop() string {
 		}
 	}
 	if last == nil {
-		return "no limit ended it"
+		return ""
 	}
 	limit := stopNames[last.Stopped.By]
 	switch date := last.Stopped.date(); {
 	case len(markets) == 1:
-		return limit + " stopped it on " + date
+		return limit + " stopped the agent on " + date
 	case stopped == 1:
 		return limit + " stopped " + last.Name + " on " + date
 	case stopped == len(markets):

@@ -36,7 +36,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 	for _, k := range others {
 		header = append(header, string(k))
 	}
-	cells(append(header, "buy and hold", "trades", "won", "in sample "+string(f.Rank))...)
+	cells(append(header, "holding one buy", "trades", "won", "in sample "+string(f.Rank))...)
 	fmt.Fprintln(t)
 	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
 		out := &c.OutOfSample

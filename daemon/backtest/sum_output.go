@@ -16,12 +16,12 @@ func (s *Summary) marketTable() [][]string {
 		return nil
 	}
 	table := [][]string{{
-		"agent", "market", "capital", "net", "fees", "return", "buy and hold", "drawdown", "trades", "stopped",
+		"agent", "market", "capital", "net", "fees", "return", "market change", "drawdown", "trades", "stopped",
 	}}
 	for _, m := range append(slices.Clone(s.Markets), Market{Name: "total", Summary: s}) {
 		table = append(table, []string{
 			m.Name, m.Market, s.money(m.EquityStart), s.gain(m.PnL.Net), s.money(m.PnL.Fees),
-			change(m.Statistics.Return), change(m.Statistics.HoldReturn), percent(m.MaxDrawdownBps),
+			change(m.Statistics.Return), change(m.Statistics.MarketChange), percent(m.MaxDrawdownBps),
 			strconv.Itoa(len(m.Trades)), m.Stopped.date(),
 		})
 	}
