@@ -97,7 +97,7 @@ items:
 		if err := daemon.Start(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "a copy of the file", func() bool {
+		waitFor(t, "a copy of the file", func() bool {
 			kept, _ := os.ReadFile(agentIn(t, dir).KeptManifest())
 			return string(kept) == text+"\n"
 		})

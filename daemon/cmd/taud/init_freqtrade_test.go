@@ -281,7 +281,7 @@ func TestFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
     use_exit_signal, stoploss, trailing_stop = False, -0.1, True
     trailing_stop_positive, trailing_stop_positive_offset = 0.01, 0.5`)
 	dir := freqtradeAgent(t, standInPython(t), source)
-	if _, out, stderr := backtestIn(t, dir); !strings.Contains(out, "1, 1 won") {
+	if _, out, stderr := backtestIn(t, dir); !strings.Contains(out, "1 closed, 1 won") {
 		t.Errorf("expected a sale at 105, which is over 10 %% below the high, found %s%s", out, stderr)
 	}
 }

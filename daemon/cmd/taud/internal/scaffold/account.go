@@ -146,9 +146,9 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 			Market    string
 			Economics struct{ Capital fixed.Value }
 			Risk      struct {
-				PerDay fixed.Value `yaml:"maxLossPerDay"`
-				Total  fixed.Value `yaml:"maxTotalLoss"`
-				DrawdownBps int64 `yaml:"maxDrawdownBps"`
+				PerDay      fixed.Value `yaml:"maxLossPerDay"`
+				Total       fixed.Value `yaml:"maxTotalLoss"`
+				DrawdownBps int64       `yaml:"maxDrawdownBps"`
 			}
 		}
 	}
