@@ -80,7 +80,7 @@ func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	}
 }
 
-// TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong runs the markets of make try on a terminal, until the
+// TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong runs the agent of make try on a terminal, until the
 // story that the quick start quotes is told.
 func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	tier.Long(t)
@@ -88,7 +88,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	command(t, "init", dir)
-	put(t, dir, "agent.yaml", readText(t, "../../../hack/try/markets.yaml"))
+	put(t, dir, "agent.yaml", readText(t, "../../../hack/try/agent.yaml"))
 	self := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--listen", "127.0.0.1:0")
 	ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer stop()
@@ -102,7 +102,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	var screen strings.Builder
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		fmt.Fprintln(&screen, lines.Text())
-		if strings.Contains(lines.Text(), "sp500: The strategy wants to buy. Not buying until") {
+		if strings.Contains(lines.Text(), "The strategy wants to buy.") {
 			stop()
 		}
 	}
@@ -115,7 +115,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	story := varying.ReplaceAllString(screen.String(), "N")
 	_, quoted, _ := strings.Cut(readText(t, "../../../docs/start/quick-start.md"), "```text\n")
 	quoted, _, _ = strings.Cut(quoted, "\n```")
-	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on simulated prices", "sp500: Stopped.")
+	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on recorded prices", "Stopped.")
 	for _, want := range wanted {
 		if !strings.Contains(story, varying.ReplaceAllString(want, "N")) {
 			t.Errorf("expected %q, found:\n%s", want, &screen)

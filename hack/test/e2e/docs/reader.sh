@@ -33,7 +33,7 @@ taud() {
 }
 
 make() {
-  if [ "$1" = try ]; then background 'bin/taud why --config bin/try/markets.yaml' make "$@"; else command make "$@"; fi
+  if [ "$1" = try ]; then background 'bin/taud why --config bin/try/agent.yaml' make "$@"; else command make "$@"; fi
 }
 
 # The tests share one operator and the nodes. A command that would change them, or other namespaces,
