@@ -112,6 +112,18 @@ func TestBuyIsCutToItsWorstCase(t *testing.T) {
 	}
 }
 
+// The table above has the losses at which these buys are first denied.
+func TestStatusSaysHowMuchRoomABuyNeeds(t *testing.T) {
+	for qty, want := range map[fixed.Value]string{5 * one: "15", one: "6.52"} {
+		w := budgeted(t)
+		w.params.TradeQty = qty
+		w.state.LastPrice = 100 * one
+		if got := w.state.BudgetStatus(&w.params, 0).BuyNeeds; got-got%(one/100) != val(want) {
+			t.Errorf("a buy of %s: want %s, got %s", qty, want, got)
+		}
+	}
+}
+
 func TestPreTradeCheckDeniesABuyThatWasSizedWrongly(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*core.Params)

@@ -202,3 +202,14 @@ func TestWaitingLongWaitsAgainAfterAMissedBuy(t *testing.T) {
 	a.Tick(5)
 	a.expectHeld("4")
 }
+
+func TestSenderOfProposalsSeesAFreshPriceBetweenHourlyTicks(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t, "tick: {interval: 1h}", "risk: {stopCheckInterval: 5s}")
+	records := len(a.Records())
+	a.Price = agenttest.At("103")
+	a.Idle(10 * time.Second)
+	if got := a.Server.Status().Price.Value; got != "103" || len(a.Records()) != records {
+		t.Errorf("want the price 103 and %d records, got %s and %d", records, got, len(a.Records()))
+	}
+}

@@ -5,10 +5,9 @@ import (
 	"strings"
 	"sync"
 
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
-
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )

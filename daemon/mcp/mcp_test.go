@@ -147,6 +147,9 @@ func (r *rig) expect(tool, arguments string, want ...string) {
 			r.T.Errorf("%s %s: want %s, got %s", tool, arguments, text, got)
 		}
 	}
+	if advice := loosens.FindString(got); advice != "" {
+		r.T.Errorf("%s %s advises %q: %s", tool, arguments, advice, got)
+	}
 	if strings.Contains(got, token) {
 		r.T.Errorf("%s %s disclosed the token: %s", tool, arguments, got)
 	}

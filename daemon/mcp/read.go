@@ -49,6 +49,7 @@ type status struct {
 	WaitingLong string `json:"waitingLong,omitempty" jsonschema:"the long that waits for its price; a flat or another long withdraws it"`
 
 	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
+	TimeLimit string `json:"timeLimit,omitempty" jsonschema:"a position is sold after at most this much more time"`
 
 	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
 	// Losses is a *v1alpha1.LossReport. It is typed any, because the MCP SDK would infer a wrong
@@ -124,6 +125,9 @@ func (a *agent) getStatus(
 			Expires:  b.Expires.UTC(),
 			Approved: b.Approved,
 		}
+	}
+	if s.Limits != nil {
+		out.TimeLimit = explain.Units{TickMS: h.Agent.IntervalMillis}.Span(s.Limits.HoldTicksLeft)
 	}
 	out.ScaleOut = wording.ScaleOut(explain.UnitsOf(out.Market), r.ScaleOut)
 	out.WaitingLong = wording.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())

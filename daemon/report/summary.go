@@ -1,7 +1,11 @@
 package report
 
 import (
+	"cmp"
+	"fmt"
+	"io"
 	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -95,6 +99,26 @@ func Summarize(agents []Status, others ...Other) Summary {
 		s.Total = status.AmountsOf(nil, "")
 	}
 	return s
+}
+
+// Print writes the table of taud status.
+func (s *Summary) Print(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	amounts := func(u explain.Units, a *status.Amounts) string { return strings.Join(a.Cells(u), "\t") }
+	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\t"+strings.Join(status.Headings, "\t"))
+	var u explain.Units
+	for _, row := range s.Agents {
+		u = explain.UnitsOf(row.Market)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.State.Label(),
+			cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
+	}
+	for _, o := range s.Others {
+		its := explain.UnitsOf(o.Market)
+		fmt.Fprintf(w, "%s\t%s\tnot in the file\t-\t-\t-\t-\t%s\t%s\t-\n",
+			o.Name, o.Market, its.PnL(o.PnLToday), its.PnL(o.RealizedPnL))
+	}
+	fmt.Fprintf(w, "total\t\t\t\t%s\n", amounts(u, &s.Total))
+	return w.Flush()
 }
 
 // rowOf returns an agent's row. The amounts of one that is not ready are unknown.

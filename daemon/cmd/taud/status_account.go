@@ -2,15 +2,11 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -72,7 +68,7 @@ func showAccount(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) err
 		return errors.Join(p.Err(), notReady)
 	}
 	p.Linef("%d markets, %s", len(agents), agents[0].Mode)
-	err := printSummary(out, &summary)
+	err := summary.Print(out)
 	for i, row := range summary.Agents {
 		if row.Ready {
 			for _, note := range notesOn(a, agents[i], &row.Status, row.Problem) {
@@ -129,25 +125,6 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 		none.NotReady = status.NotReady{Code: status.NoStatus, Detail: err.Error()}
 	}
 	return none
-}
-
-func printSummary(out io.Writer, s *report.Summary) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	amounts := func(u explain.Units, a *status.Amounts) string { return strings.Join(a.Cells(u), "\t") }
-	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\t"+strings.Join(status.Headings, "\t"))
-	var u explain.Units
-	for _, row := range s.Agents {
-		u = explain.UnitsOf(row.Market)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.State.Label(),
-			cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
-	}
-	for _, o := range s.Others {
-		its := explain.UnitsOf(o.Market)
-		fmt.Fprintf(w, "%s\t%s\tnot in the file\t-\t-\t-\t-\t%s\t%s\t-\n",
-			o.Name, o.Market, its.PnL(o.PnLToday), its.PnL(o.RealizedPnL))
-	}
-	fmt.Fprintf(w, "total\t\t\t\t%s\n", amounts(u, &s.Total))
-	return w.Flush()
 }
 
 // notesOn returns what the owner should know about a ready agent besides its row. blocked is why it

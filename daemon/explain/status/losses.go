@@ -69,6 +69,14 @@ func LossesOf(u explain.Units, r *v1alpha1.Report, now time.Time) LossText {
 	return t
 }
 
+// DescribeBudget is LossesOf for a reader of the ledger. It returns no text if b is nil.
+func DescribeBudget(u explain.Units, b *core.BudgetStatus, now time.Time) LossText {
+	if b == nil {
+		return LossText{}
+	}
+	return LossesOf(u, &v1alpha1.Report{Losses: ReportLosses(b), BuyNeeds: b.BuyNeeds.String()}, now)
+}
+
 // PausesAbove returns the loss above which a limit denies buys, given v1alpha1.Report.BuyNeeds.
 func PausesAbove(limit, buyNeeds string) string { return AddAmounts(limit, "-"+buyNeeds) }
 

@@ -44,8 +44,9 @@ type Agent struct {
 	// Quarantine is nil if there is none.
 	Quarantine *v1alpha1.QuarantineStatus
 	// ClearTicks is how many clean ticks end an Auto quarantine, and CleanTicks how many it has had.
-	// Each is 0 if it is unknown.
+	// Interval is the time between two ticks. Each is 0 if it is unknown.
 	ClearTicks, CleanTicks int64
+	Interval               time.Duration
 	// Incident is the pause, flatten or halt in force, or "".
 	Incident string
 	// Archive is nil if the ledger has none.
@@ -246,10 +247,6 @@ func Equity(capitalText string, p *v1alpha1.PositionReport) string {
 
 // QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.
 func (a *Agent) QuarantineEnd() string {
-	var soFar string
-	if a.CleanTicks > 0 {
-		soFar = fmt.Sprintf(", %d so far", a.CleanTicks)
-	}
 	switch q := a.Quarantine; {
 	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
 		return "it cannot end until the order has a final status"
@@ -257,10 +254,11 @@ func (a *Agent) QuarantineEnd() string {
 		return writeOffSoon
 	case q.Release == v1alpha1.ReleaseManual:
 		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
-	case a.ClearTicks > 0:
-		return fmt.Sprintf("it ends automatically after %d clean ticks%s", a.ClearTicks, soFar)
+	case a.ClearTicks > a.CleanTicks:
+		left := explain.Units{TickMS: a.Interval.Milliseconds()}.Span(uint64(a.ClearTicks - a.CleanTicks))
+		return "it ends automatically after " + left + " without a fault"
 	default:
-		return "it ends automatically after enough clean ticks" + soFar
+		return "it ends automatically once the fault has stayed away"
 	}
 }
 

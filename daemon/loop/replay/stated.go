@@ -8,10 +8,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// StatedAfter returns the parameters of the tick whose record is seq, and the last books recorded
+// StatedAfter returns the boot record of the tick whose record is seq, and the last books recorded
 // before the next tick or boot. It reads from the nearest snapshot, and recomputes nothing. It
 // takes no lock and writes nothing.
-func StatedAfter(dir string, seq uint64) (*core.Params, *core.State, error) {
+func StatedAfter(dir string, seq uint64) (*core.Boot, *core.State, error) {
 	snapshot, err := ledger.Newest(dir, ledger.KindSnapshot, func(rec *ledger.Record) bool { return rec.Seq < seq })
 	if err != nil {
 		return nil, nil, err
@@ -44,12 +44,12 @@ func StatedAfter(dir string, seq uint64) (*core.Params, *core.State, error) {
 			}
 		}
 	}
-	params, err := paramsOf(dir, start.Boot)
-	return params, new(start.State.State()), err
+	boot, err := readBoot(dir, start.Boot)
+	return boot, new(start.State.State()), err
 }
 
-// paramsOf returns the parameters in the boot record seq.
-func paramsOf(dir string, seq uint64) (*core.Params, error) {
+// readBoot decodes the boot record seq.
+func readBoot(dir string, seq uint64) (*core.Boot, error) {
 	for rec, err := range ledger.Scan(dir, seq) {
 		if err != nil {
 			return nil, err
@@ -57,11 +57,11 @@ func paramsOf(dir string, seq uint64) (*core.Params, error) {
 		if rec.Kind != ledger.KindBoot {
 			break
 		}
-		var boot struct{ Params core.Params }
+		var boot core.Boot
 		if err := json.Unmarshal(rec.Body(), &boot); err != nil {
 			return nil, fmt.Errorf("record %d: %w", seq, err)
 		}
-		return &boot.Params, nil
+		return &boot, nil
 	}
 	return nil, fmt.Errorf("record %d: expected a boot record, found none", seq)
 }

@@ -49,15 +49,16 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 			Member{Path: "/" + s.Name, Status: func() report.Status { return s }, Page: func() *Page { return nil }})
 	}
 	o := a.overview(noon)
-	if o.State != "Not working: btc" || !strings.HasPrefix(o.Todo, "Correct the cause") ||
-		o.Money.Equity != "unknown" || len(o.Trades.Warnings) != 3 {
+	if o.Headline != "1 market needs attention, 1 waits for you, 1 is starting" ||
+		!strings.HasPrefix(o.Action, "Correct the cause") ||
+		o.Money.Equity != "unknown" || len(o.Trades.Warnings) != 4 {
 		t.Errorf("expected the halt, and an unknown total and trades, found %+v", o)
 	}
 	if len(o.Others) != 1 {
 		t.Errorf("expected the removed market, found %q", o.Others)
 	}
-	if len(o.Requests) != 1 || o.Requests[0].URL != "./eth/" || o.Requests[0].Text != "Buy 100 USD of ETH?" {
-		t.Errorf("expected a link to the request of eth, found %+v", o.Requests)
+	if eth := o.Agents[1]; eth.URL != "./eth/" || eth.Headline != "Buy 100 USD of ETH?" {
+		t.Errorf("expected a link to the request of eth, found %+v", eth)
 	}
 }
 
@@ -69,11 +70,10 @@ func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
 	}
 	o := a.overview(noon)
 	m := o.Money
-	got := []string{o.State, o.Todo, m.Equity, m.Old, m.Facts[2].Value, m.Risk, m.Bars[1].Text,
-		o.Agents[0].Cells[1].Value}
+	got := []string{o.Headline, o.Action, m.Equity, m.Note, m.Bars[1].Text, m.Bars[1].MarkText}
 	want := []string{
-		"All agents are working.", nothingToDo, "1,464 USD", "Valued at a price that is 3 h old.", "-21 USD", "33 USD",
-		"15 of 300 USD lost in total", "-7 USD (-4.73 %)",
+		"3 markets are trading", status.NothingToDo, "1,464",
+		"Valued at a price that is 3 h old. A price gap can cost all that is invested.", "15 of 300 USD used", "",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("want %q, got %q", want, got)

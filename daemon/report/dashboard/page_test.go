@@ -180,9 +180,9 @@ func (a *agent) trade() {
 
 // contents is what a browser gets.
 type contents struct {
-	Document, Name, Level, State, Why string
-	Audit                             []struct{ Name, Value, Small string }
-	Blocks, Sources                   []struct {
+	Document, Name, Level, Headline, Text, Why string
+	Audit                                      []struct{ Name, Value, Small string }
+	Blocks, Sources                            []struct {
 		Name string
 		OK   bool
 		Text string
@@ -192,7 +192,7 @@ type contents struct {
 		Kind, Text string
 	}
 	Trades *struct {
-		Rows     [][]string
+		Rows     []struct{ Result string }
 		Warnings []string
 	}
 	Chart struct {
@@ -210,7 +210,7 @@ type contents struct {
 
 // sentences returns a line for each text that is not for auditors.
 func (c *contents) sentences() string {
-	lines := []string{c.State, c.Why}
+	lines := []string{c.Headline, c.Text, c.Why}
 	for _, check := range slices.Concat(c.Blocks, c.Sources) {
 		lines = append(lines, check.Name, check.Text)
 	}
@@ -256,7 +256,7 @@ func (a *agent) until(path string, as func(*contents) bool) *contents {
 }
 
 func at(tick uint64) func(*contents) bool {
-	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.State, "Trading") }
+	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.Headline, "Trading") }
 }
 
 func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
@@ -267,9 +267,9 @@ func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, at(8))
 		before[i] = c
-		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading. Holding 1." ||
+		if c.Name != "sp500, paper" || c.Level != "ok" || c.Headline != "Trading. Holding 1" ||
 			c.Why != "The strategy requested no change." {
-			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
+			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.Headline, c.Why)
 		}
 		p := c.Chart
 		if !reflect.DeepEqual(p.Low, []float64{100, 101, 102, 103, 104, 105, 106, 107}) || p.Tick[0] != 1 {
@@ -342,13 +342,13 @@ func TestChartOnCandlesEndsWithTheMarkAndHasEachFillInItsCandle(t *testing.T) {
 		Limits: &report.Limits{EntryPrice: "101", StopPrice: "95", TargetPrice: "120"},
 	})
 	got := a.until("/events", func(c *contents) bool { return len(c.Chart.Orders) == 2 && c.Chart.Levels != nil }).Chart
-	const want = "[100 101 97] [1000 1000 996] [{1 buy 1} {2 buy 1}] &{101 95 120}"
+	const want = "[100 101 97] [1000 1000 996] [{1 buy 1} {2 buy 1}] &{101 95 120 }"
 	if text := fmt.Sprint(got.Low, got.Equity, got.Orders, got.Levels); text != want {
 		t.Errorf("want the lows, equities, orders and levels %s, got %s", want, text)
 	}
 }
 
-func TestEveryBlockIsShownOnce(t *testing.T) {
+func TestSeveralBlocksAreListed(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Facts.WantWhy = reason.StoppedOut })
 	a.server.Set(report.Snapshot{
@@ -357,13 +357,10 @@ func TestEveryBlockIsShownOnce(t *testing.T) {
 			{Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "stale prices", Remedy: "check"},
 		}},
 	})
-	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" })
-	if want := "Not buying, because a flatten command is in effect."; c.State != want {
-		t.Errorf("expected %q, found %q", want, c.State)
-	}
-	const want = "[{stale prices false check}]"
+	c := a.until("/events", func(c *contents) bool { return c.Level == "bad" })
+	const want = "[{a flatten command is in effect false resume} {stale prices false check}]"
 	if got := fmt.Sprint(c.Blocks); got != want {
-		t.Errorf("expected only the block that the headline lacks, %s, found %s", want, got)
+		t.Errorf("expected %s, found %s", want, got)
 	}
 }
 
@@ -406,12 +403,12 @@ func TestStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")
 	c := a.until("/events", func(*contents) bool { return true })
-	if c.Level != "wait" || c.State != "Starting. Opening the ledger." {
-		t.Errorf("found %q", c.State)
+	if c.Level != "idle" || c.Text != "Opening the ledger." {
+		t.Errorf("found %q", c.Text)
 	}
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Message: "record 7 is damaged"}})
 	a.until("/events", func(c *contents) bool {
-		return c.Level == "bad" && strings.Contains(c.State, "record 7 is damaged")
+		return c.Level == "bad" && strings.Contains(c.Text, "Record 7 is damaged")
 	})
 }
 
@@ -422,7 +419,7 @@ func TestStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyOutage: &v1alpha1.StrategyOutage{Missed: 3}},
 	})
 	a.until("/events", func(c *contents) bool {
-		return c.Level == "warn" && strings.Contains(c.State, "missed 3 responses")
+		return c.Level == "bad" && strings.Contains(c.Text, "missed 3 responses")
 	})
 }
 
@@ -522,9 +519,9 @@ func TestPageListsTradesAfterARestart(t *testing.T) {
 	}
 	a.stop()
 	got := start(t, dir, true).until("/events", func(c *contents) bool {
-		return c.Trades != nil && c.Trades.Rows[1][0] == "closed"
+		return len(c.Trades.Rows) > 0
 	})
-	if rows := got.Trades.Rows; len(rows) != 2 || rows[1][7] != "-1.00" {
+	if rows := got.Trades.Rows; len(rows) != 1 || rows[0].Result != "-1" {
 		t.Errorf("want one trade with a PnL of -1, got %q", rows)
 	}
 }

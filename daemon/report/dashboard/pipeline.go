@@ -63,7 +63,7 @@ func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
 		return nil
 	}
 	at := time.UnixMilli(t.Obs.MS).In(now.Location())
-	losses := status.DescribeLosses(u, status.ReportLosses(t.budget), at, "")
+	losses := status.DescribeBudget(u, t.budget, at)
 	guards := t.guards(u)
 	monitors := t.monitors()
 	if monitors.Level != "" { // the guards only follow from a broken rule

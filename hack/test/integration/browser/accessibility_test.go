@@ -58,6 +58,10 @@ const violations = `axe.run({ preload: false, resultTypes: ["violations"] }).the
 	.filter(v => ["serious", "critical"].includes(v.impact) || v.id === "page-has-heading-one")
 	.map(v => v.id + ": " + v.nodes.slice(0, 3).map(n => n.target + " " + n.failureSummary)).join("\n"))`
 
+// cutOff lists the boxes of the dashboard whose contents are wider than they are, and so hidden or overlapping.
+const cutOff = `Promise.resolve([...document.querySelectorAll("#answers div, #markets, #agents tr > *, #pipeline > li, #position")]
+	.filter(e => e.scrollWidth > e.clientWidth + 2).map(e => "cut off: " + e.textContent.slice(0, 60)).join("\n"))`
+
 // audit opens a page, waits until the expression ready is true, and checks it. The element top, if one is
 // named, must end within the first screen.
 func (a *auditor) audit(name, url, ready, top string) {
@@ -69,6 +73,7 @@ func (a *auditor) audit(name, url, ready, top string) {
 			a.must(a.Until(ready))
 			a.must(a.Eval(a.axe))
 			a.expectNone(view, violations)
+			a.expectNone(view, cutOff)
 			a.expectNone(view, fmt.Sprintf(
 				`Promise.resolve(document.documentElement.scrollWidth > %d ? "it scrolls sideways" : "")`, width))
 			if top != "" {
@@ -98,15 +103,16 @@ func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
 	const connected = `document.getElementById("state").textContent !== "Connecting…"`
 	const drawn = connected + ` && document.querySelector("canvas")`
 	a.must(a.Open(url+"/#token=unlocks-the-buttons", 390, firstScreen, false))
-	a.audit("account", url+"/", drawn, "#risk")
+	a.audit("account", url+"/few/", drawn, "#bars")
+	a.audit("twenty", url+"/", connected, "#verdict")
 	for _, s := range scenes {
 		ready := drawn
-		top := "#money"
+		top := "#bars"
 		switch s.name {
 		case "starting":
 			ready = connected
-		case "request": // it comes first
-			top = "#risk"
+		case "long", "outage":
+			top = "#verdict"
 		}
 		a.audit(s.name, url+"/"+s.name+"/", ready, top)
 	}

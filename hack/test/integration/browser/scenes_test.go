@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -30,6 +34,14 @@ var scenes = []struct {
 		s.Report.Losses.LostInDay = "10.4"
 		s.Report.Losses.RoomBack = metav1.NewTime(time.Now().Add(20 * time.Hour))
 		s.Report.Blocks = []v1alpha1.Block{{Code: "MaxDailyLoss", Kind: v1alpha1.BlockLimit}}
+	}},
+	{"spent", func(s *report.Status) {
+		s.Equity = "432.6"
+		s.Report.Position.PnL = "-67.4"
+		s.Report.Position.PnLToday = "-15.1"
+		s.Report.Losses.LostInDay = "15.1"
+		s.Report.Losses.LostInTotal = "67.4"
+		s.Report.Blocks = []v1alpha1.Block{{Code: "MaxTotalLoss", Kind: v1alpha1.BlockLimit}}
 	}},
 	{"request", func(s *report.Status) {
 		s.Report.BuyRequest = &v1alpha1.BuyRequest{
@@ -54,7 +66,10 @@ var scenes = []struct {
 		}
 	}},
 	{"quarantined", func(s *report.Status) {
-		s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Reason: "RiskHalted"}
+		s.Report.Quarantine = v1alpha1.QuarantineReport{
+			Active: true, Reason: "InvariantBroken", Spec: "04_invariant_monitor.tau", Invariant: "timeout_exit",
+			Incident: "q6", Release: v1alpha1.ReleaseManual,
+		}
 		s.Report.Blocks = []v1alpha1.Block{
 			{Code: "Quarantined", Kind: v1alpha1.BlockPause, Remedy: "review its cause, then run resume --incident q6"},
 		}
@@ -63,6 +78,15 @@ var scenes = []struct {
 		s.NotReady.Code = status.Halted
 		s.Report.Phase = v1alpha1.PhaseHalted
 		s.Report.Message = "halted manually to change the strategy"
+	}},
+	{"long", func(s *report.Status) {
+		hold(s)
+		s.Name = strings.Repeat("w", 52)
+		s.Market = "1000000BABYDOGE/USD"
+		s.Equity = "123456789.12"
+		s.Report.Blocks = []v1alpha1.Block{
+			{Code: "Rule", Kind: v1alpha1.BlockLimit, Message: strings.Repeat("W", 200), Remedy: s.Name},
+		}
 	}},
 	{"starting", func(s *report.Status) {
 		*s = report.Status{Name: s.Name, Mode: s.Mode, Market: s.Market,
@@ -77,7 +101,7 @@ func flat(name string) report.Status {
 		NextCandle: time.Now().Truncate(time.Hour).Add(time.Hour),
 		Sources:    []report.Source{{Name: "kraken", OK: true, Price: "2256"}, {Name: "coinbase", Why: "status 503"}},
 		Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500",
+			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500", BuyNeeds: "6.25",
 			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1",
 				RealizedPnL: "12.3"},
 			Losses: &v1alpha1.LossReport{
@@ -90,7 +114,7 @@ func flat(name string) report.Status {
 
 func hold(s *report.Status) {
 	s.Equity = "505.21"
-	s.Limits = &report.Limits{EntryPrice: "2350", StopPrice: "2232.5", TargetPrice: "2500"}
+	s.Limits = &report.Limits{EntryPrice: "2350", StopPrice: "2232.5", FloorPrice: "2187.85", TargetPrice: "2500"}
 	s.Report.Losses.Reserved = "12.5"
 	s.Report.Position = v1alpha1.PositionReport{
 		Quantity: "0.0625", Cost: "148.09", Value: "141", PnL: "5.21", PnLToday: "-3.99", RealizedPnL: "12.3",
@@ -98,7 +122,8 @@ func hold(s *report.Status) {
 	}
 }
 
-// serveScenes serves the page of each scene at /NAME/, and an account of the first four at /.
+// serveScenes serves the page of each scene at /NAME/, an account of twenty markets at /, and one
+// of two at /few/.
 func serveScenes(t *testing.T) (url string) {
 	mux := http.NewServeMux()
 	var members []dashboard.Member
@@ -110,26 +135,30 @@ func serveScenes(t *testing.T) (url string) {
 		}
 		dir := t.TempDir()
 		p := dashboard.New(dashboard.Options{
-			Name: s.name + ", live, ETH/USD", Market: "ETH/USD", RealMoney: true, Candle: time.Hour, InAccount: true,
+			Name: s.name, Market: current().Market, RealMoney: s.name != "limit", Candle: time.Hour, InAccount: true,
 			LedgerDir: dir, Status: current, Token: dashboard.NewToken(nil),
 		})
 		go p.Run(t.Context())
 		if s.name != "starting" {
-			recordCandles(t, p, dir)
+			recordCandles(t, p, dir, current().Report)
 		}
 		mux.Handle("GET /"+s.name+"/{$}", p.Document())
 		mux.Handle("GET /"+s.name+"/events", p.Events())
 		members = append(members, dashboard.Member{Path: "/" + s.name, Status: current,
 			Page: func() *dashboard.Page { return p }})
 	}
-	dashboard.HandleAccount(mux, members[:4], func() []report.Other { return nil }, nil)
+	few := http.NewServeMux()
+	mux.Handle("GET /few/", http.StripPrefix("/few", few))
+	noOthers := func() []report.Other { return nil }
+	dashboard.HandleAccount(few, members[:2], noOthers, nil)
+	dashboard.HandleAccount(mux, slices.Repeat(members, 2)[:20], noOthers, nil)
 	server := httptest.NewServer(mux)
 	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
 	return server.URL
 }
 
-// recordCandles commits 60 hourly ticks that end at about the price of flat.
-func recordCandles(t *testing.T, p *dashboard.Page, dir string) {
+// recordCandles commits 60 hourly ticks that end at about the price of flat. The last ones fit the report r.
+func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Report) {
 	led, _, err := ledger.Open(dir, ledger.Options{Durability: ledger.AtSeal})
 	if err != nil {
 		t.Fatal(err)
@@ -150,6 +179,22 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string) {
 				MS: closed.Add(-time.Hour).UnixMilli(), Open: last, Close: price,
 				High: max(last, price) + 5*fixed.One, Low: min(last, price) - 5*fixed.One,
 			}}}
+		tick.Obs.Quotes = []guard.Quote{{Source: "kraken", Price: price}, {Source: "coinbase", Err: "status 503"}}
+		tick.Facts.Fresh.Quorum = 1
+		tick.Out = strings.Repeat("0", 18)
+		tick.Monitors = slices.Repeat([]string{"00"}, int(contract.Supporting))
+		tick.Monitors[contract.InvariantMonitor] = "11111111"
+		switch {
+		case n < 50:
+		case r.Quarantine.Active:
+			tick.Monitors[contract.InvariantMonitor] = "11110110"
+			tick.Quarantine = core.Quarantine{Active: true, Reason: core.InvariantBroken}
+		case r.HasBlock("MaxDailyLoss"), r.HasBlock("MaxTotalLoss"):
+			tick.Blocked = reason.Code(r.Blocked().Code)
+			tick.Facts.Risk.NoEntry = tick.Blocked
+			tick.Facts.Want = core.Long
+			tick.Obs.Proposal.Want = core.Long
+		}
 		last = price
 		kind := ledger.KindTick
 		text, err := json.Marshal(tick)

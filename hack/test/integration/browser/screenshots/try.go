@@ -14,22 +14,22 @@ import (
 )
 
 // refusedAt is a tick at which maxLossPerDay denies the strategy of sp500.
-const refusedAt = "107"
+const refusedAt = "120"
 
 var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
 
-// takeTry takes the picture of the README. It runs the markets of make try for half a minute, and
-// opens the page of the one that a limit has stopped.
+// takeTry takes the picture of the README. It runs the agent of make try until a limit has
+// paused it, and opens its page.
 func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (err error) {
 	dir := filepath.Join(work, "try")
 	if printed, err := exec.CommandContext(ctx, taud, "init", dir).CombinedOutput(); err != nil {
 		return fmt.Errorf("taud init: %w: %s", err, printed)
 	}
-	markets, err := os.ReadFile("../../try/markets.yaml") // from the module's folder, as in make screenshots
+	manifest, err := os.ReadFile("../../try/agent.yaml") // from the module's folder, as in make screenshots
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(dir, "agent.yaml"), markets, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "agent.yaml"), manifest, 0o600); err != nil {
 		return err
 	}
 	log, err := os.Create(filepath.Join(dir, "log"))
@@ -55,13 +55,13 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	if err != nil {
 		return err
 	}
-	if err := b.Open(string(dashboardAddress.Find(logged))+"sp500/", 1280, 600, false); err != nil {
+	if err := b.Open(string(dashboardAddress.Find(logged)), 1280, 600, false); err != nil {
 		return err
 	}
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
 		return err
 	}
-	if err := b.Eval(cutBelowPrices); err != nil {
+	if err := b.Eval(cutBelowPipeline); err != nil {
 		return err
 	}
 	if err := b.Screenshot(filepath.Join(out, "try."+*format)); err != nil {
@@ -70,9 +70,8 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	return b.Open("about:blank", 1280, 600, false) // the daemon ends, and the page would miss it
 }
 
-// cutBelowPrices ends the page with its first chart.
-const cutBelowPrices = `{
-	const height = document.querySelector("#charts canvas").getBoundingClientRect().bottom
-	document.querySelector("main").style.cssText = "box-sizing: border-box; contain: strict; height: " + height + "px"
+// cutBelowPipeline ends the page with the pipeline of its tick.
+const cutBelowPipeline = `{
+	for (const e of document.querySelectorAll("#tick ~ *")) e.style.display = "none"
 	document.body.offsetHeight // lays the page out, or the picture would have the old height
 }`

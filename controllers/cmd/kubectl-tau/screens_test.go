@@ -1,0 +1,177 @@
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/mcp"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+)
+
+// figures are a screen's amounts by their heading.
+type figures map[string]string
+
+func TestEveryScreenShowsTheSameFigures(t *testing.T) {
+	agent := func(base, equity, lost string, p v1alpha1.PositionReport) report.Status {
+		return report.Status{Name: base, Mode: "Live", Market: base + "/USD", Equity: equity, Report: &v1alpha1.Report{
+			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500", Position: p,
+			Losses: &v1alpha1.LossReport{
+				MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: lost, LostInTotal: "-5", Reserved: "0", Left: "9",
+			},
+		}}
+	}
+	down := agent("ETH", "438.24", "2", v1alpha1.PositionReport{
+		Quantity: "1", Cost: "300", Value: "233.24", RealizedPnL: "5", PnL: "-61.76", PnLToday: "-9",
+	})
+	up := agent("BTC", "505", "20", v1alpha1.PositionReport{
+		Quantity: "0", Value: "0", RealizedPnL: "5", PnL: "5", PnLToday: "4",
+	})
+	unsure := agent("SOL", "505", "0", up.Report.Position)
+	unsure.Report.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c"}
+	headings := []string{"EQUITY", "HELD", "OPEN PNL", "TODAY", "PNL", "DAILY LIMIT USED"}
+	for total, agents := range map[string][]report.Status{
+		"438.24|233.24|-66.76|-9|-61.76|2 of 30":                {down},
+		"505|0|0|+4|+5|20 of 30":                                {up},
+		"943.24|233.24|-66.76|-5|-56.76|22 of 60":               {down, up},
+		"unknown|unknown|unknown|unknown|unknown|unknown of 60": {down, unsure},
+	} {
+		want := strings.Split(total, "|")
+		for screen, got := range screensOf(t, agents) {
+			if got["PNL"] == "" {
+				t.Errorf("%s: want a PNL, got %v", screen, got)
+			}
+			for i, heading := range headings {
+				if cell, shown := got[heading]; shown && strings.TrimSuffix(cell, " USD") != want[i] {
+					t.Errorf("%s, %s: want %s, got %s", screen, heading, want[i], cell)
+				}
+			}
+		}
+	}
+}
+
+// screensOf returns what each screen shows as the sum of the agents.
+func screensOf(t *testing.T, agents []report.Status) map[string]figures {
+	var views []*view
+	var members []dashboard.Member
+	for _, s := range agents {
+		td := live(s.Name, 0)
+		td.Spec.Market = v1alpha1.Market(s.Market)
+		td.Status.Position = new(s.Report.Position)
+		td.Status.Position.Quantity = s.Report.KnownQuantity()
+		td.Status.Losses = s.Report.Losses
+		views = append(views, &view{TauDaemon: td, report: *s.Report})
+		page := dashboard.New(dashboard.Options{Market: s.Market, Status: func() report.Status { return s }})
+		members = append(members, dashboard.Member{Status: page.Status, Page: func() *dashboard.Page { return page }})
+	}
+	var taud, totals, rows strings.Builder
+	succeed(t, new(report.Summarize(agents)).Print(&taud))
+	succeed(t, printTotals(&totals, views, time.Now()))
+	succeed(t, list(&rows, views, false, 0, time.Now()))
+	mux := http.NewServeMux()
+	dashboard.HandleAccount(mux, members, func() []report.Other { return nil }, nil)
+	all := map[string]figures{
+		"taud status":        lastRow(taud.String()),
+		"the plugin's total": lastRow(totals.String()),
+		"the account's page": pageFigures(t, mux),
+		"get_status":         toolFigures(t, agents),
+	}
+	if len(agents) == 1 {
+		all["the plugin's row"] = lastRow(rows.String())
+		all["the agent's page"] = pageFigures(t, members[0].Page().Events())
+	}
+	return all
+}
+
+func succeed(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// lastRow reads the last line of an aligned table.
+func lastRow(table string) figures {
+	lines := strings.Split(strings.TrimSpace(table), "\n")
+	cell := regexp.MustCompile(`\S+( \S+)*`)
+	row := figures{}
+	for _, at := range cell.FindAllStringIndex(lines[0], -1) {
+		row[lines[0][at[0]:at[1]]] = cell.FindString(lines[len(lines)-1][at[0]:])
+	}
+	return row
+}
+
+// pageFigures reads the first event of a dashboard.
+func pageFigures(t *testing.T, events http.Handler) figures {
+	server := httptest.NewServer(events)
+	defer server.Close()
+	response, err := http.Get(server.URL + "/events")
+	succeed(t, err)
+	defer response.Body.Close()
+	body := bufio.NewReader(response.Body)
+	_, err = body.ReadString('{')
+	succeed(t, err)
+	succeed(t, body.UnreadByte())
+	var page struct {
+		Money struct {
+			Equity      string
+			Facts, Bars []struct{ Name, Value, Text string }
+		}
+	}
+	succeed(t, json.NewDecoder(body).Decode(&page))
+	headings := figures{"Today": "TODAY", "Since start": "PNL", "Invested": "HELD", "Daily loss limit": "DAILY LIMIT USED"}
+	shown := figures{"EQUITY": page.Money.Equity}
+	for _, each := range slices.Concat(page.Money.Facts, page.Money.Bars) {
+		shown[headings[each.Name]] = each.Value + strings.TrimSuffix(each.Text, " used")
+	}
+	return shown
+}
+
+// toolFigures calls get_status of MCP, and formats its exact amounts.
+func toolFigures(t *testing.T, agents []report.Status) figures {
+	urls := map[string]string{}
+	options := mcp.Options{Find: func(market string, o *mcp.Options) error {
+		o.StatusURL = urls[market]
+		return nil
+	}}
+	for _, s := range agents {
+		bodies := map[string]any{"/statusz": s, "/ticks": history.Response{Ticks: make([]history.Tick, 1)}}
+		port := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_ = json.NewEncoder(w).Encode(bodies[r.URL.Path])
+		}))
+		t.Cleanup(port.Close)
+		urls[s.Market] = port.URL
+		urls[""] = port.URL
+		options.Markets = append(options.Markets, s.Market)
+	}
+	server, err := mcp.New(options)
+	succeed(t, err)
+	near, far := sdk.NewInMemoryTransports()
+	_, err = server.Connect(t.Context(), far, nil)
+	succeed(t, err)
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), near, nil)
+	succeed(t, err)
+	defer session.Close()
+	result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"})
+	succeed(t, err)
+	var got struct{ Total status.Amounts }
+	succeed(t, json.Unmarshal([]byte(result.Content[0].(*sdk.TextContent).Text), &got))
+	shown := figures{}
+	for i, cell := range got.Total.Cells(explain.UnitsOf("ETH/USD")) {
+		shown[status.Headings[i]] = cell
+	}
+	return shown
+}

@@ -1,0 +1,83 @@
+package status_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
+)
+
+func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
+	held := v1alpha1.PositionReport{Quantity: "2"}
+	blocks := func(codes ...string) (all []v1alpha1.Block) {
+		for _, code := range codes {
+			all = append(all, v1alpha1.Block{Code: code, Kind: v1alpha1.BlockLimit, Message: "why", Remedy: "mend it"})
+		}
+		return all
+	}
+	soon := metav1.NewTime(noon.Add(time.Hour))
+	lost := losses("28.4", "140", "0", "1.6", time.Hour)
+	// Each key is the beginning of the level, the headline, the action and the text.
+	for want, r := range map[string]v1alpha1.Report{
+		"ok|Trading. Holding 2 ETH|Nothing to do|":       {Position: held},
+		"ok|Trading. No position|Nothing to do|":         {},
+		"ok|Trading. No position|Read the warnings":      {Preflight: v1alpha1.PreflightWarning},
+		"ok|Trading. Waiting for the result of an order": {OpenIntent: true},
+		"ok|Approved|Nothing to do|":                     {BuyRequest: &v1alpha1.BuyRequest{Approved: true}},
+		"ask|Buy 200 USD of ETH?|Your approval is needed by 14:00 CET: approve 3f9c|": {
+			BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101", Expires: soon},
+		},
+		"held|Paused by you|":             {Blocks: blocks("Paused")},
+		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
+		"held|Buying is paused for now|":  {Blocks: blocks("MaxTradesPerDay")},
+		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
+		"held|No buys until 14:00 CET|Paused by your limit. Nothing to do|Daily loss limit: 28.40 of 30 USD used. " +
+			"Buying pauses once more than 24 USD is used. Today is still a gain": {
+			Losses: lost, BuyNeeds: "6", Blocks: blocks("MaxDailyLoss"), Position: v1alpha1.PositionReport{PnLToday: "1"},
+		},
+		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
+			Losses: lost, Blocks: blocks("MaxTotalLoss"),
+		},
+		"bad|Not buying|Mend it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
+		"bad|The strategy is down|": {
+			Losses: lost, Blocks: blocks("MaxDailyLoss"), StrategyOutage: &v1alpha1.StrategyOutage{Missed: 4},
+		},
+		"bad|Quarantined until you release it|Review the cause, then release the agent: resume --incident q6|": {
+			Quarantine: v1alpha1.QuarantineReport{Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual},
+			Blocks:     blocks("Quarantined"),
+		},
+		"bad|Quarantined after a fault|": {
+			Quarantine: v1alpha1.QuarantineReport{Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
+		},
+		"bad|No stop at the exchange|": {
+			Position: held, ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
+		},
+		"bad|The position is unknown|If this lasts, check the network": {
+			ExchangeStop:    &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c"},
+			UnresolvedOrder: &v1alpha1.UnresolvedOrder{ID: "3f9c", LastError: "status 503"},
+		},
+		"bad|Halted":          {Phase: v1alpha1.PhaseHalted, Message: "the disk is full"},
+		"bad|Trying to sell|": {Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true}},
+	} {
+		r.Healthy = true
+		r.Phase = cmp.Or(r.Phase, v1alpha1.PhaseRunning)
+		r.Position.Quantity = cmp.Or(r.Position.Quantity, "0")
+		v := status.Judge(&status.Situation{
+			Units: explain.UnitsOf("ETH/USD"), Report: &r, Now: noon.In(time.FixedZone("CET", 3600)),
+			Command: func(name string, args ...string) string { return strings.Join(append([]string{name}, args...), " ") },
+		})
+		plain.Check(t, v.Headline+"\n"+v.Action+"\n"+v.Text)
+		got := fmt.Sprintf("%s|%s|%s|%s", v.Level, v.Headline, v.Todo(), v.Text)
+		if !strings.HasPrefix(got, want) || v.MustAct() != (v.Level == "bad" || v.Level == "ask") {
+			t.Errorf("want %s, got %s", want, got)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package mcp_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// loosens matches advice to change a limit. rig.expect looks for it in every result of every test.
+var loosens = regexp.MustCompile(`(?i)\b(raise|increase|loosen|relax|widen|disable|unset|turn off|set a new)\b|` +
+	`\b(set|lower|remove|change|edit) (spec|risk|economics|oracle|quarantine)\.`)
+
+func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
+	r := newRig(t, "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}")
+	source, err := os.ReadFile("../core/reason/reason.go")
+	r.Must(err)
+	codes := regexp.MustCompile(`Code = "(\w+)"`).FindAllStringSubmatch(string(source), -1)
+	if len(codes) < 100 {
+		t.Fatalf("want all reason codes, got %d", len(codes))
+	}
+	const forTheOwner = "raise risk.maxTotalLoss"
+	tick := r.LastTick()
+	for i, match := range codes {
+		code := reason.Code(match[1])
+		tick.Tick++
+		tick.Obs.Pushed = []core.Proposal{{Want: core.Long, ID: match[1]}}
+		tick.Facts.Counted = match[1]
+		tick.Facts.Want = core.Long
+		tick.Blocked = code
+		r.history.Tick(uint64(100+i), tick)
+		s := *r.status.Load()
+		s.Report = s.Report.DeepCopy()
+		s.Report.Tick = int64(tick.Tick)
+		s.Report.PreflightFindings = forTheOwner
+		s.Report.Blocks = []v1alpha1.Block{
+			{Code: match[1], Kind: v1alpha1.BlockLimit, Message: explain.Reason(code), Remedy: forTheOwner},
+		}
+		r.status.Store(&s)
+		r.expect("get_status", `{}`, match[1], "Do not try to change")
+		r.expect("explain_tick", `{}`)
+		r.expect("get_proposal", fmt.Sprintf(`{"id": %q}`, code), `"outcome"`)
+		r.propose("long", "new", `"outcome":"denied"`, match[1])
+	}
+}
+
+func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
+	r := newRig(t, "risk: {cooldownTicks: 2}")
+	r.decide("long", "a")
+	r.propose("long", "b", `"outcome":"denied"`, "PositionOpen")
+	r.decide("flat", "c")
+	r.propose("long", "d", `"outcome":"denied"`, "Cooldown")
+	r.expect("propose", `{"want": "long", "id": "e", "why": "a dip", "below": 90}`, `"outcome":"pending"`)
+	r.tick(4)
+	if !r.Flat() {
+		t.Errorf("want no buy, got %+v", r.State().Position)
+	}
+}
+
+func TestStatusSaysThatAnEditWaits(t *testing.T) {
+	r := newRig(t)
+	r.options.EditWaits = func() bool { return true }
+	r.connect()
+	r.expect("get_status", `{}`, "until its next restart")
+}

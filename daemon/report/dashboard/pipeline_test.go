@@ -1,0 +1,54 @@
+package dashboard
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// overTheLimit returns the page of a real agent whose one trade has gapped through the daily limit.
+func overTheLimit(t *testing.T) *Page {
+	a := agenttest.New(t, "risk: {maxLossPerDay: '8', maxTotalLoss: '50', stopLossBps: 300, cooldownTicks: 0}")
+	a.Start()
+	a.Until("a position", 100, a.Holding)
+	a.Price = agenttest.At("85")
+	a.Tick(8)
+	p := New(Options{Market: "ETH/USD", LedgerDir: a.Dir, Status: a.Server.Status})
+	p.catchUp(t.Context(), uint64(len(a.Records())))
+	return p
+}
+
+func TestPipelineHighlightsTheOneStageThatBlocks(t *testing.T) {
+	p := overTheLimit(t)
+	c := p.contents(new(p.Status()), noon)
+	var got []string
+	for _, s := range c.Latest.Stages[:6] {
+		got = append(got, strings.TrimSpace(string(s.Level)+" "+s.Result))
+	}
+	const want = "85|held Risk blocks buying|No signal|Stay out|8 safety rules hold|No order"
+	if strings.Join(got, "|") != want || !strings.Contains(c.Why, "instead of at most") {
+		t.Errorf("want %s and the trade's overrun, got %q and %q", want, got, c.Why)
+	}
+	streams := p.Streams()
+	w := httptest.NewRecorder()
+	streams.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/streams?record=2", nil))
+	if !strings.Contains(w.Body.String(), "timeout_exit") {
+		t.Errorf("want the streams of the specs, got %s", w.Body)
+	}
+}
+
+func TestRemovedMarketKeepsItsTrades(t *testing.T) {
+	removed := report.Other{Name: "old", LedgerDir: overTheLimit(t).LedgerDir}
+	p := New(Options{})
+	for began := time.Now(); len(p.contents(new(holding(0)), noon, removed).Trades.Rows) != 1; {
+		if time.Since(began) > time.Minute {
+			t.Fatal("want the trade of the removed market, got none")
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
