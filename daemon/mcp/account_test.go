@@ -38,11 +38,11 @@ func TestOneServerCoversAllMarketsAndALostOneIsARow(t *testing.T) {
 	btc.decide("flat", "b")
 	eth.decide("flat", "b")
 	client.expect("get_trades", `{}`, `"total":{"realizedPnl":"-2.4"}`)
-	client.expect("get_status", `{}`, `"total":{"equity":"unknown","pnl":"-2.4"`)
+	client.expect("get_status", `{}`, `"pnl":"-2.4"`)
 
 	btc.status.Store(&report.Status{NotReady: status.NotReady{Code: status.Halted, Detail: "Manual"}})
 	client.expect("get_status", `{}`, `{"error":"the agent is not trading (halted`, `"position":"0"`,
-		`"total":{"equity":"unknown","pnl":"unknown","pnlToday":"unknown"}`)
+		`"pnl":"unknown","pnlToday":"unknown"}}`)
 	btc.port.Close()
 	client.expect("get_trades", `{}`, `{"error":"the agent is unreachable`, `"status":"closed"`,
 		`"total":{"realizedPnl":"unknown"}`)
@@ -57,7 +57,6 @@ func TestTradeCarriesTheReasonsOfTheProposalsThatMadeIt(t *testing.T) {
 	say("long", "support")
 	r.Lease.Command.Approve = r.State().Request.ID
 	say("long", "impatient")
-	say("long", "more")
 	r.expect("get_status", `{}`, `"entryTick":5`, `"untrustedEntryWhy":"support"}`)
 	say("flat", "resistance")
 	r.expect("get_trades", `{}`, `"untrustedEntryWhy":"support","untrustedExitWhy":"resistance"`)
@@ -75,9 +74,10 @@ func TestStatusShowsACooldownFromTheSaleToItsLastTick(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 2}")
 	r.decide("long", "a")
 	r.decide("flat", "b")
-	r.expect("get_status", `{}`, `"canBuy":false`, "cooldown has 2 ticks left")
+	r.expect("get_status", `{}`, `"canBuy":false`, "has 2 ticks left")
 	r.tick(1)
-	r.decide("long", "c", `"reason":"Cooldown"`)
+	r.propose("long", "c", `"reason":"Cooldown"`)
+	r.tick(1)
 	r.expect("get_status", `{}`, `"canBuy":true`)
 	r.decide("long", "d", `"outcome":"ordered"`)
 }

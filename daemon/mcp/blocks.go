@@ -1,6 +1,8 @@
 package mcp
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -47,9 +49,17 @@ func (in *proposeInput) knownDenial(s *report.Status) *proposal {
 	b := forModel(r.Blocks[i], &p.Untrusted)
 	p.Reason = reason.Code(b.Code)
 	p.Message = explain.Sentences("nothing was bought, because "+b.Cause(),
-		"the proposal was not sent to the agent", b.Remedy,
+		"this long will not buy later either", b.Remedy,
 		wording.WaitingLong(explain.UnitsOf(s.Market), r.WaitingLong, time.Now()))
 	return p
+}
+
+// recordDenial sends a keep in place of a long that was denied at once. The long itself could buy after
+// the model has heard no. The keep shows the owner what was asked, and the agent that the model is not silent.
+func (a *agent) recordDenial(ctx context.Context, in *proposeInput, why reason.Code) {
+	note := fmt.Sprintf("a long was denied at once (%s); %s", why, in.Why)
+	// The denial holds even if the inbox is full or unreachable.
+	_, _ = a.push(ctx, &proposeInput{Want: core.Keep, ID: core.ProposalDigest(in.ID), Why: note})
 }
 
 // deniedBy reports whether a block denies this long. The status knows only of a full buy at once.

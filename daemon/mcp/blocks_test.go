@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
-// loosens matches advice to change a limit. rig.expect looks for it in every result of every test.
+// loosens matches advice to change a limit. rig.call looks for it in every result of every test.
 var loosens = regexp.MustCompile(`(?i)\b(raise|increase|loosen|relax|widen|disable|unset|turn off|set a new)\b|` +
 	`\b(set|lower|remove|change|edit) (spec|risk|economics|oracle|quarantine)\.`)
 
@@ -42,10 +42,10 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 			{Code: match[1], Kind: v1alpha1.BlockLimit, Message: explain.Reason(code), Remedy: forTheOwner},
 		}
 		r.status.Store(&s)
-		r.expect("get_status", `{}`, match[1], "Do not try to change")
-		r.expect("explain_tick", `{}`)
-		r.expect("get_proposal", fmt.Sprintf(`{"id": %q}`, code), `"outcome"`)
-		r.propose("long", "new", `"outcome":"denied"`, match[1])
+		r.call("get_status", `{}`, match[1], "Do not try to change")
+		r.call("explain_tick", `{}`)
+		r.call("get_proposal", fmt.Sprintf(`{"id": %q}`, code), `"outcome"`)
+		r.call("propose", `{"want": "long", "id": "new", "why": "a test"}`, `"outcome":"denied"`, match[1])
 	}
 }
 
@@ -53,6 +53,10 @@ func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 2}")
 	r.decide("long", "a")
 	r.propose("long", "b", `"outcome":"denied"`, "PositionOpen")
+	r.tick(1)
+	if got := r.LastTick().Obs.Pushed; len(got) != 1 || got[0].Want != core.Keep {
+		t.Errorf("want a keep in the ledger, got %+v", got)
+	}
 	r.decide("flat", "c")
 	r.propose("long", "d", `"outcome":"denied"`, "Cooldown")
 	r.expect("propose", `{"want": "long", "id": "e", "why": "a dip", "below": 90}`, `"outcome":"pending"`)

@@ -126,8 +126,19 @@ func (r *rig) tick(n int) {
 	r.status.Store(&report.Status{Market: "ETH/USD", Report: s.Report, Limits: s.Limits, Price: s.Price})
 }
 
-// expect calls a tool, and checks that its result has each text. An error begins with "error: ".
+// expect is call, and also checks that the result is in plain words.
 func (r *rig) expect(tool, arguments string, want ...string) {
+	r.T.Helper()
+	result := r.call(tool, arguments, want...)
+	expectPlain(r.T, result.StructuredContent)
+	text := result.Content[0].(*sdk.TextContent).Text
+	if result.IsError && !strings.HasPrefix(text, "validating ") { // the SDK words a violation of the schema
+		plain.Check(r.T, text)
+	}
+}
+
+// call calls a tool, and checks that its result has each text. An error begins with "error: ".
+func (r *rig) call(tool, arguments string, want ...string) *sdk.CallToolResult {
 	r.T.Helper()
 	result, err := r.session.CallTool(r.T.Context(), &sdk.CallToolParams{
 		Name:      tool,
@@ -135,11 +146,7 @@ func (r *rig) expect(tool, arguments string, want ...string) {
 	})
 	r.Must(err)
 	got := result.Content[0].(*sdk.TextContent).Text
-	expectPlain(r.T, result.StructuredContent)
 	if result.IsError {
-		if !strings.HasPrefix(got, "validating ") { // the SDK words a violation of the schema
-			plain.Check(r.T, got)
-		}
 		got = "error: " + got
 	}
 	for _, text := range want {
@@ -153,6 +160,7 @@ func (r *rig) expect(tool, arguments string, want ...string) {
 	if strings.Contains(got, token) {
 		r.T.Errorf("%s %s disclosed the token: %s", tool, arguments, got)
 	}
+	return result
 }
 
 // expectPlain checks the agent's own sentences in a JSON value.
@@ -281,7 +289,6 @@ func TestReplyNamesTheLevelsInForce(t *testing.T) {
 	}{
 		{`"stop": 95`, []string{`"outcome":"ordered"`, `"stop":"95"`}},
 		{`"stop": 90, "target": 120`, []string{`"outcome":"levels_set"`, `"stop":"95"`, `"target":"120"`}},
-		{`"size": 1`, []string{`"outcome":"denied"`, `"stop":"95"`, `"target":"120"`}},
 	} {
 		r.expect("propose", fmt.Sprintf(`{"want": "long", "id": "p%d", "why": "a test", %s}`, i, c.levels), "pending")
 		r.tick(1)
@@ -301,18 +308,20 @@ func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 		`"quantity":"0.5"`)
 	r.expect("get_status", `{}`, `"position":"0.5"`, `"price":"100"`, `"realMoney":false`, `"equity":"unknown"`)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"PositionOpen"`)
-	r.decide("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
-	r.propose("long", "overridden", `"outcome":"pending"`)
+	r.propose("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
+	r.expect("propose", `{"want": "long", "id": "overridden", "why": "a test", "stop": 90}`, `"outcome":"pending"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`, `"side":"sell"`, `"status":"filled"`)
 	r.expect("get_proposal", `{"id": "overridden"}`, `"outcome":"superseded"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"Cooldown"`)
-	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "cooldown has")
+	r.status.Load().Report = r.status.Load().Report.DeepCopy()
+	r.status.Load().Report.Blocks = nil // as if the block had begun since the status
+	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "the cooldown")
 	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 (“untrusted_text_1”). Ordered a buy")
 	r.expect("explain_tick", `{}`, "Not buying, because the cooldown")
 	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
 	r.Price = agenttest.At("")
-	r.decide("long", "blind", `"outcome":"denied"`)
+	r.tick(1)
 	r.expect("get_status", `{}`, `"price":"unknown"`, "no source has a fresh price")
 }
 
@@ -435,14 +444,13 @@ func TestModelSeesItsLimitsAndItsTrades(t *testing.T) {
 	r.Price = agenttest.At("99")
 	r.tick(2)
 	r.expect("get_status", `{}`, `"stopPrice":"97"`, `"targetPrice":"109"`, `"tradesLeftToday":2`, `"holdTicksLeft":48`,
-		"reserved for the position", `"drawdownLeft":"48.8"`)
+		`"timeLimit":"48 seconds"`, "the open position loses at most", `"drawdownLeft":"48.8"`)
 	r.expect("get_trades", `{}`, `"status":"open"`, `"entryPrice":"100"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
 		`"pnl":"-1.199"`)
 	r.expect("get_status", `{}`, `"lostInDay":"1.199"`, `"left":"18.801"`, `"roomBack":"20`,
-		"1.20 of 20 USD lost in 24 hours, from the best result in that time. ",
-		"1.20 of 90 USD lost in total. 18.80 USD left; more room ")
+		"Daily loss limit: 1.20 of 20 USD used. Total loss limit: 1.20 of 90 USD used.")
 }
 
 func TestAnotherSendersTextIsOnlyInTheUntrustedField(t *testing.T) {
@@ -531,9 +539,8 @@ func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		`"message":"its closed trades are 10.81 below their best of the last 24 hours, and a buy needs half`,
-		"so buys can resume at the next tick with fresh prices")
-	r.decide("long", "again", `"reason":"MaxDailyLoss"`, "Not buying until", "10.81 USD below their best")
+		"10.81 of 20 of the daily loss limit is used, so buying is paused until")
+	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "paused until")
 }
 
 func TestReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {

@@ -35,7 +35,7 @@ func describe(r *v1alpha1.LossReport) status.LossText {
 }
 
 func TestLossesInWords(t *testing.T) {
-	const fromBest = ", from the best result in that time|"
+	const unused = "daily loss limit: 0 of 30 USD used|total loss limit: 0 of 150 USD used"
 	overcommitted := losses("0", "0", "45", "0", 0)
 	overcommitted.Overcommitted = true
 	var missing *v1alpha1.LossReport
@@ -47,20 +47,15 @@ func TestLossesInWords(t *testing.T) {
 		{missing.Unconfirmed(), "unknown until a daemon reports a tick"},
 		{status.ReportLosses(nil), "none: risk.maxLossPerDay and risk.maxTotalLoss are not set"},
 		{losses("1", "1", "0", "29", 0).Unconfirmed(),
-			"30 USD in 24 hours and 150 USD in total; what is lost of them is unknown"},
-		{losses("0", "0", "0", "30", 0), "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|30 USD left"},
-		{losses("10", "-80", "6.52", "13.48", time.Hour), "10 of 30 USD lost in 24 hours" + fromBest +
-			"0 of 150 USD lost in total, and a net gain of 80 USD adds to that limit|" +
-			"6.52 USD reserved for the position, 13.48 USD left; more room at 13:00 UTC"},
-		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "0.10 of 30 USD lost in 24 hours" + fromBest +
-			"0 of 150 USD lost in total, and a net gain of 0.46 USD adds to that limit|" +
-			"29.72 USD reserved for the position, 0.18 USD left"},
-		{losses("31", "31", "0", "0", 0), "31 of 30 USD lost in 24 hours" + fromBest +
-			"31 of 150 USD lost in total|0 USD left|" +
+			"30 USD in 24 hours and 150 USD in total; what is used of them is unknown"},
+		{losses("0", "0", "0", "30", 0), unused},
+		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "daily loss limit: 0.10 of 30 USD used|" +
+			"total loss limit: 0 of 150 USD used; your net gain of 0.46 USD can be lost before this limit counts|" +
+			"if it is sold as planned, the open position loses at most 29.72 USD"},
+		{losses("31", "31", "0", "0", 0), "daily loss limit: 31 of 30 USD used|total loss limit: 31 of 150 USD used|" +
 			"a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"},
-		{overcommitted, "0 of 30 USD lost in 24 hours|0 of 150 USD lost in total|" +
-			"45 USD reserved for the position, 0 USD left|" +
-			"the position reserves more than the limits have left, and they never sell; tool flatten sells it"},
+		{overcommitted, unused + "|if it is sold as planned, the open position loses at most 45 USD|" +
+			"the position can lose more than the limits have left, and a limit never sells; tool flatten sells it"},
 	} {
 		if got := strings.Join(describe(c.report).Lines(), "|"); got != c.want {
 			t.Errorf("expected %q, found %q", c.want, got)
@@ -69,35 +64,23 @@ func TestLossesInWords(t *testing.T) {
 }
 
 func TestBlockSaysWhenBuysCanResume(t *testing.T) {
-	const day = "its closed trades are 28.40 USD below their best of the last 24 hours, " +
-		"and a buy needs half of the 30 USD to be free"
+	const day = "28.40 of 30 USD of the daily loss limit is used"
 	for _, c := range []struct {
 		code     reason.Code
 		roomBack time.Duration
 		want     string
 	}{
-		{reason.MaxDailyLoss, 125 * time.Minute, day + ", so buys can resume at 14:05 UTC"},
-		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + ", so buys can resume at 14:06 UTC"},
-		{reason.MaxDailyLoss, -time.Millisecond, day + ", so buys can resume at the next tick with fresh prices"},
-		{reason.MaxDailyLoss, 24 * time.Hour, day + ", so buys can resume on 18 Dec at 12:00 UTC"},
+		{reason.MaxDailyLoss, 125 * time.Minute, day + ", so buying is paused until 14:05 UTC"},
+		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + ", so buying is paused until 14:06 UTC"},
+		{reason.MaxDailyLoss, -time.Millisecond, day + ", so buying is paused until the next fresh price"},
+		{reason.MaxDailyLoss, 24 * time.Hour, day + ", so buying is paused until 12:00 UTC on 18 Dec"},
 		{reason.MaxDailyLoss, 0, day},
-		{reason.MaxTotalLoss, time.Hour, "it has lost 140 of its 150 USD in total, which leaves too little for a buy"},
+		{reason.MaxTotalLoss, time.Hour, "the total loss limit is reached, with 140 USD lost, " +
+			"against a limit of 150 USD, which leaves too little for another buy"},
 		{reason.Paused, time.Hour, ""},
 	} {
 		if got := describe(losses("28.4", "140", "0", "1.6", c.roomBack)).Block(c.code); got != c.want {
 			t.Errorf("expected %q, found %q", c.want, got)
-		}
-	}
-}
-
-func TestDailyLimitBlamesTheHalfOnlyIfThatIsUsed(t *testing.T) {
-	for lost, want := range map[string]string{
-		"15":    "too little of the 30 USD is free",
-		"15.01": "needs half of the 30",
-	} {
-		text := status.DescribeLosses(explain.UnitsOf("ETH/USD"), losses(lost, lost, "0", "15", 0), noon, "flatten")
-		if got := text.Block(reason.MaxDailyLoss); !strings.Contains(got, want) {
-			t.Errorf("%s lost: want %q, got %q", lost, want, got)
 		}
 	}
 }

@@ -39,26 +39,6 @@ func TestOpenResultHasItsSignAndShare(t *testing.T) {
 	}
 }
 
-func TestCanStillLoseCountsFromTheMark(t *testing.T) {
-	for name, c := range map[string]struct{ day, total, reserved, cost, value, want string }{
-		"flat":                      {"10", "40", "0", "", "0", "20 110"},
-		"the total limit is nearer": {"0", "140", "0", "", "0", "10 10"},
-		"after a net gain":          {"0", "-50", "0", "", "0", "30 200"},
-		"an open loss":              {"0", "0", "30", "300", "288", "18 138"},
-		"an open gain":              {"0", "0", "30", "300", "340", "70 190"},
-		"a gap past the limit":      {"0", "0", "30", "300", "200", "0 50"},
-		"overcommitted":             {"25", "25", "30", "300", "300", "30 125"},
-		"an unknown value":          {"0", "0", "30", "300", "unknown", "unknown unknown"},
-	} {
-		day, total := status.CanStillLose(&v1alpha1.LossReport{
-			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: c.day, LostInTotal: c.total, Reserved: c.reserved,
-		}, &v1alpha1.PositionReport{Cost: c.cost, Value: c.value})
-		if got := day + " " + total; got != c.want {
-			t.Errorf("%s: want %s, got %s", name, c.want, got)
-		}
-	}
-}
-
 func TestTermsNameTheWorstCase(t *testing.T) {
 	const buy = "That is 2 ETH at about 100 USD (at most 101 USD). "
 	const gap = " It can lose up to 14 USD, or all of it if the price gaps through the stop."

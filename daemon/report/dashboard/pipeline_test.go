@@ -25,12 +25,12 @@ func overTheLimit(t *testing.T) *Page {
 
 func TestPipelineHighlightsTheOneStageThatBlocks(t *testing.T) {
 	p := overTheLimit(t)
-	c := p.contents(new(p.Status()), noon)
+	c := p.contents(&report.Status{Report: p.Status().Report}, noon)
 	var got []string
 	for _, s := range c.Latest.Stages[:6] {
 		got = append(got, strings.TrimSpace(string(s.Level)+" "+s.Result))
 	}
-	const want = "85|held Risk blocks buying|No signal|Stay out|8 safety rules hold|No order"
+	const want = "85|held Risk blocks buying|Wants to buy|Stay out|8 safety rules hold|No buy"
 	if strings.Join(got, "|") != want || !strings.Contains(c.Why, "instead of at most") {
 		t.Errorf("want %s and the trade's overrun, got %q and %q", want, got, c.Why)
 	}
