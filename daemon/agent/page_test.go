@@ -27,7 +27,7 @@ func TestPageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
 
 	for path, expected := range map[string]string{
-		"/": "<!DOCTYPE html>", "/events": "Halted, so it neither buys nor sells (" + why,
+		"/": "<!DOCTYPE html>", "/events": `Halted, so it neither buys nor sells","text":"` + why,
 	} {
 		response, err := http.Get("http://" + d.server.Addr().String() + path)
 		if err != nil {

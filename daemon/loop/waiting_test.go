@@ -193,14 +193,15 @@ func TestRequestOutlastsARepeatedLongThatStillWantsTheBuy(t *testing.T) {
 	}
 }
 
-func TestWaitingLongWaitsAgainAfterAMissedBuy(t *testing.T) {
+func TestPauseEndsALongWhoseBuyDidNotReachTheVenue(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t)
-	a.venue.answer = venue.OrderStatus{Result: core.Cancelled}
+	a.venue.answer = venue.OrderStatus{Result: core.Rejected, Transient: true}
 	a.send("long&below=100")
 	a.venue.answer.Result = ""
+	commands(verb.Pause)(a)
 	a.Tick(5)
-	a.expectHeld("4")
+	a.expectHeld("0")
 }
 
 func TestSenderOfProposalsSeesAFreshPriceBetweenHourlyTicks(t *testing.T) {

@@ -136,7 +136,7 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 	if r := s.Report.BuyRequest.At(time.Now()); r != nil {
 		text := status.Request(explain.UnitsOf(string(of.Market)), r)
 		if !r.Approved {
-			text += " Run " + agentStatus(nil, of, s).Command("approve", r.ID) + " (or deny in place of approve)"
+			text += " Run " + agentStatus(of, s).Command("approve", r.ID) + " (or deny in place of approve)"
 		}
 		all = append(all, text)
 	}

@@ -174,9 +174,9 @@ func (t LossText) NotBuying(code reason.Code) string {
 	case t.Block(code) == "":
 		return ""
 	case code == reason.MaxTotalLoss:
-		return explain.Sentences("total loss limit reached: "+t.spent, "trading has stopped", t.Exceeded)
+		return explain.Sentences("trading has stopped, because "+t.Block(code), t.Exceeded)
 	case t.Until == "":
-		return explain.Sentences(t.Day, t.Mark, "buying is paused", t.Exceeded)
+		return explain.Sentences("buying is paused, because "+t.daily, t.Mark, t.Exceeded)
 	}
-	return explain.Sentences(t.Day, t.Mark, "it can buy again at "+t.Until, t.Exceeded)
+	return explain.Sentences("no buys until "+t.Until+", because "+t.daily, t.Mark, t.Exceeded)
 }

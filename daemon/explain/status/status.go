@@ -43,10 +43,6 @@ type Agent struct {
 	Specs *v1alpha1.SpecsReport
 	// Quarantine is nil if there is none.
 	Quarantine *v1alpha1.QuarantineStatus
-	// ClearTicks is how many clean ticks end an Auto quarantine, and CleanTicks how many it has had.
-	// Interval is the time between two ticks. Each is 0 if it is unknown.
-	ClearTicks, CleanTicks int64
-	Interval               time.Duration
 	// Incident is the pause, flatten or halt in force, or "".
 	Incident string
 	// Archive is nil if the ledger has none.
@@ -254,11 +250,8 @@ func (a *Agent) QuarantineEnd() string {
 		return writeOffSoon
 	case q.Release == v1alpha1.ReleaseManual:
 		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
-	case a.ClearTicks > a.CleanTicks:
-		left := explain.Units{TickMS: a.Interval.Milliseconds()}.Span(uint64(a.ClearTicks - a.CleanTicks))
-		return "it ends automatically after " + left + " without a fault"
 	default:
-		return "it ends automatically once the fault has stayed away"
+		return "it ends automatically once the fault is over"
 	}
 }
 

@@ -74,10 +74,8 @@ func TestRows(t *testing.T) {
 		{"an order that was ambiguous", status.Agent{Quarantine: quarantine("OrderAmbiguous", "Manual")},
 			"tool resume --incident q7 ends it", true},
 		{"an automatic release",
-			status.Agent{Quarantine: quarantine("OracleStale", "Auto"), ClearTicks: 10, CleanTicks: 2},
-			"it ends automatically after 8 ticks without a fault", true},
-		{"without a manifest", status.Agent{Quarantine: quarantine("OracleStale", "Auto"), CleanTicks: 2},
-			"it ends automatically once the fault has stayed away", true},
+			status.Agent{Quarantine: quarantine("OracleStale", "Auto")},
+			"it ends automatically once the fault is over", true},
 		{"an incident", status.Agent{Incident: "m3"}, "incident       m3; tool resume ends it", true},
 		{"a forged row", status.Agent{Decision: "x\n  position"}, `last decision  x\n  position`, true},
 	} {

@@ -79,8 +79,7 @@ func Judge(s *Situation) Verdict {
 	case StateStarting:
 		return Verdict{LevelIdle, NothingToDo, "Starting", explain.Sentences(s.NotReady.Detail), ""}
 	case StateHalted:
-		return Verdict{LevelBad, "Correct the cause, or end your own halt", "Halted, so it neither buys nor sells",
-			explain.Sentences(r.Message), s.Command("resume")}
+		return s.halted()
 	case StateStopped:
 		return Verdict{LevelHeld, "Start the daemon to trade again", "Stopped", "", ""}
 	case StateOrderUnknown:
@@ -100,6 +99,16 @@ func Judge(s *Situation) Verdict {
 	default:
 		return Verdict{LevelBad, seeLog, "Not working", explain.Sentences(s.NotReady.String()), ""}
 	}
+}
+
+func (s *Situation) halted() Verdict {
+	r := s.Report
+	v := Verdict{LevelBad, "Correct the cause", "Halted, so it neither buys nor sells", explain.Sentences(r.Message), ""}
+	if r.Reason == v1alpha1.HaltManual {
+		v.Action = "End your halt, so that its stops work again"
+		v.Command = s.Command("resume")
+	}
+	return v
 }
 
 func (s *Situation) orderUnknown() Verdict {
@@ -184,7 +193,7 @@ func (s *Situation) quarantined(q *v1alpha1.QuarantineReport) Verdict {
 	cause := explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant)
 	if q.Release != v1alpha1.ReleaseManual {
 		return Verdict{LevelBad, "If this lasts, find out why", "Quarantined after a fault",
-			explain.Sentences(cause, "the agent buys again by itself once the fault has stayed away"), s.Command("why")}
+			explain.Sentences(cause, "the agent buys again by itself once the fault is over"), s.Command("why")}
 	}
 	return Verdict{LevelBad, "Review the cause, then release the agent", "Quarantined until you release it",
 		explain.Sentences(cause, "in quarantine, the agent sells its position and buys nothing"),

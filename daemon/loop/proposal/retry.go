@@ -10,12 +10,12 @@ import (
 //
 //   - If the buy certainly did not reach the venue, the signal is kept. The third such failure of a
 //     signal is an anomaly, and ends it.
-//   - If no offer met the buy's limit, a candle's signal or a long that waited for its price is kept once.
+//   - If no offer met the buy's limit, a candle's signal is kept once.
 //   - A kept signal counts at the first tick at which the kernel can buy again, unless that tick has
 //     a newer one. The tick decides afresh, with its own prices, order ID and approval. The strategy
 //     is not asked again, because it must see each candle only once.
 //   - A signal ends with its candle, or without candles after signalLifeMS. It also ends when the
-//     strategy wants to be flat, or to wait for a price.
+//     strategy wants to be flat, or to wait for a price, and with a pause, a flatten or a halt.
 
 const (
 	maxFailures = 3
@@ -31,6 +31,8 @@ type retry struct {
 	ms int64
 	// expires is when a long that waited for its price expires, in Unix milliseconds.
 	expires int64
+	// incidents is the count of pauses, flattens and halts at the last buy.
+	incidents uint64
 	// failures counts the signal's buys that did not reach the venue, and misses those that no offer met.
 	failures, misses int
 	// due is true while the signal waits for a tick.
@@ -46,7 +48,8 @@ func (c *Collector) Retry(obs *core.Observation, facts *core.Facts, calm bool) {
 	r := &c.retry
 	age := obs.MS - r.ms
 	ended := c.Candles != nil && !sameCandle(obs) || c.Candles == nil && (age < 0 || age > signalLifeMS)
-	if replaced := r.due && facts.Waiting != nil; ended || replaced {
+	withdrawn := r.due && (facts.Waiting != nil || c.State.Latch.Incidents != r.incidents)
+	if ended || withdrawn {
 		*r = retry{}
 	}
 	mayBuy := calm && !c.State.Kernel.Holding && !c.State.Kernel.Sell && !obs.Unlock
@@ -88,7 +91,7 @@ func (c *Collector) NoteOutcome(out *core.Outcome) (gaveUp bool) {
 		r.due = !gaveUp
 	default:
 		r.misses++
-		r.due = (c.Candles != nil || c.State.Strategy.Opened.Below > 0) && r.misses == 1
+		r.due = c.Candles != nil && r.misses == 1
 	}
 	if !r.due {
 		*r = retry{}
@@ -105,6 +108,7 @@ func (c *Collector) NoteOutcome(out *core.Outcome) (gaveUp bool) {
 		Why:    own.Opened.Why,
 	}
 	r.expires = own.Opened.Expires
+	r.incidents = c.State.Latch.Incidents
 	r.ms = cmp.Or(r.ms, own.Opened.MS, out.MS)
 	return false
 }

@@ -190,7 +190,7 @@ func verdictOf(s *report.Status, now time.Time) status.Verdict {
 
 // subtitle names the agent, its pace and any prices that are not real. The caller holds p.mu.
 func (p *Page) subtitle(s *report.Status) string {
-	text := "Agent " + s.Name
+	text := strings.TrimSpace("Agent " + s.Name)
 	if p.units.TickMS > 0 {
 		text += " · " + p.units.Span(1) + " between ticks"
 	}

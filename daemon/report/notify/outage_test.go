@@ -37,6 +37,7 @@ func (r recorder) show(codes []string, now time.Time) {
 			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: code})
 		}
 	}
+	tick.State = &core.State{}
 	r.Observer().Tick(&tick)
 	r.announceProblems(&report, now)
 }
