@@ -18,7 +18,7 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 		"approve":      "expected the ID that taud status shows",
 		"approve 3f9c": "nothing was done, because no daemon is running",
 		"deny 3f9c":    "nothing was done, because no daemon is running",
-		"check":        "each buy waits up to 10m0s for taud approve, and the ask may move 0.5 %",
+		"check":        "each buy waits up to 10 minutes for taud approve, and the price may move 0.5 %",
 	} {
 		_, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...)
 		if !strings.Contains(stdout+stderr, want) {

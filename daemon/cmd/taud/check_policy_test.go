@@ -18,7 +18,7 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 		want          string
 	}{
 		{"2-one-account-eth.yaml", policy, 0, "risk policy     valid, and not violated"},
-		{"1-capital.yaml", "", 0, "loss limits     30 USD in any 24 hours, and 150 USD in all"},
+		{"1-capital.yaml", "", 0, "loss limits     30 USD in any 24 hours, and 150 USD in total"},
 		{"5-higher-limit.yaml", policy, 2,
 			"both.yaml:12: spec.risk.maxLossPerDay: expected at most 90 by RiskPolicy default, found 400"},
 		{"5-another-name.yaml", policy, 2, "metadata.name: expected a name with an allocation"},

@@ -51,7 +51,7 @@ func TestInitDividesTheAmountsAmongMarkets(t *testing.T) {
 		"eth ETH/EUR 3333.33 133.33 666.66 FAST=12 of 2",
 		"on ON/EUR 3333.33 133.33 666.66 FAST=12 of 2",
 		"coin-1inch 1INCH/EUR 3333.33 133.33 666.66 FAST=12 of 2")
-	if text := readText(t, dir+"/agent.yaml"); strings.Count(text, "stopLossBps") != 1 {
+	if text := readText(t, dir+"/agent.yaml"); strings.Count(text, "trailingStopBps") != 1 {
 		t.Errorf("expected each setting once, found\n%s", text)
 	}
 }
@@ -85,8 +85,8 @@ func TestInitTakesTheAmountsOfTheWholeFile(t *testing.T) {
 
 		"--mcp --markets A/USDT,B/USDT --capital 800": "total 800 USDT 24 USDT 120 USDT",
 		"--markets A/BTC,B/BTC --capital 0.05":        "total 0.05 BTC 0.002 BTC 0.01 BTC",
-		"--mcp --max-loss-per-day 300":                "300 USD in any 24 hours, and 1,000 USD in all",
-		"--capital 500":                               "20 USD in any 24 hours, and 100 USD in all",
+		"--mcp --max-loss-per-day 300":                "300 USD in any 24 hours, and 1,000 USD in total",
+		"--capital 500":                               "20 USD in any 24 hours, and 100 USD in total",
 		"--capital 1,000":                             `such as 1000 or 12.50, found "1,000"`,
 		"--max-loss-per-day 0":                        "--max-loss-per-day: expected an amount above 0",
 		"--max-loss-per-day 0.009":                    "--max-loss-per-day: expected at least 0.01",
@@ -227,7 +227,7 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 func TestInitChoosesTheIntervalByTheFeeAndNamesTheGap(t *testing.T) {
 	for flags, want := range map[string][2]string{
 		"--markets BTC/USD,ETH/USD": {
-			"interval: 24h", "all 375.12 USD, in spite of the daily limit of 50",
+			"interval: 24h", "all 375.12 USD, in spite of the daily loss limit of 50",
 		},
 		"--markets BTC/USDT,ETH/USDT":                  {"interval: 4h", "all 703.2"},
 		"--markets BTC/USD,ETH/USD --venue binance-us": {"interval: 1h", "all 718.85"},
@@ -254,7 +254,7 @@ func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
 	}
 	for more, first := range map[string]string{
 		"--set risk.maxTotalLoss=5": `^Lost [\d.]+ USD \(-[\d.]+ %\), after [\d.]+ USD in fees. ` +
-			`The total limit stopped the last market on \d+ \w+ 200\d.\n`,
+			`The total loss limit stopped the last market on \d+ \w+ 200\d.\n`,
 		"--folds 3 --set risk.stopLossBps=100..1200/100": `^The walk-forward choice \w+ .* USD in fees.`,
 	} {
 		_, out, stderr := command(t, append(flags, strings.Fields(more)...)...)

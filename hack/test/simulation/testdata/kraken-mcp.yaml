@@ -1,11 +1,12 @@
 apiVersion: v1
 kind: List
 items:
-- apiVersion: taudaemon.io/v1alpha1
+- &agent
+  apiVersion: taudaemon.io/v1alpha1
   kind: TauDaemon
   metadata:
     name: "eth"
-  spec:
+  spec: &spec
     mode: Paper
     market: ETH/USD
     venue: {kraken: {secretRef: {name: kraken}}}
@@ -21,7 +22,7 @@ items:
     strategy:
       inbox:
         secretRef: {name: inbox}
-    risk:
+    risk: &risk
       maxLossPerDay: "30"
       maxTotalLoss: "150"
       maxDrawdownBps: 2000

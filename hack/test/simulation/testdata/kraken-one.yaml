@@ -1,11 +1,12 @@
 apiVersion: v1
 kind: List
 items:
-- apiVersion: taudaemon.io/v1alpha1
+- &agent
+  apiVersion: taudaemon.io/v1alpha1
   kind: TauDaemon
   metadata:
     name: "eth"
-  spec:
+  spec: &spec
     mode: Paper
     market: ETH/USD
     venue: {kraken: {secretRef: {name: kraken}}}
@@ -27,7 +28,7 @@ items:
         image: python:3.13-slim
         configMapRef: {name: ema}
       history: 300
-    risk:
+    risk: &risk
       maxLossPerDay: "400"
       maxTotalLoss: "2000"
       maxDrawdownBps: 2500

@@ -28,7 +28,7 @@ items:
         image: python:3.13-slim
         configMapRef: {name: ema}
       history: 300
-    risk:
+    risk: &risk
       maxLossPerDay: "200"
       maxTotalLoss: "1000"
       maxDrawdownBps: 2500

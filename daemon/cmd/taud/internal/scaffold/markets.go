@@ -26,8 +26,8 @@ const (
 # To add a market, add an item like this one. Its capital and loss limits add to the account's,
 # so lower the amounts below if the sums should stay the same. taud check shows the sums.
 #   - {<<: *agent, metadata: {name: ltc}, spec: {<<: *spec, market: LTC/%s}}
-# To change one setting of one market, add a line like this to its spec. Without <<: *risk, the
-# line would replace the whole risk block.
+# To change one risk setting of a later market, add a line like this to its spec. Without
+# <<: *risk, the line would replace the whole risk block.
 #   risk: {<<: *risk, stopLossBps: 500}
 `
 )
