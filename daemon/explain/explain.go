@@ -140,10 +140,6 @@ func Ticks(n uint64) string {
 // Amount rounds a decimal for display, such as "9,598.22". Any other text is returned as is.
 func Amount(decimal string) string { return format(decimal, amount) }
 
-// Proviso is the condition under which a position with a stop loses at most what it reserves.
-const Proviso = "provided that the price at your venue does not fall through your stop by more than " +
-	"emergencySlippageBps before the daemon or the exchange can sell"
-
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {
 	core.Anomaly

@@ -62,7 +62,7 @@ func (a *agent) getTrades(
 			Quantity:   t.Qty.String(),
 			EntryPrice: trades.Price(t.Entry),
 			ExitPrice:  trades.Price(t.Exit),
-			Fees:       t.Fees.String(),
+			Fees:       t.AllFees().String(),
 			PnL:        t.Net.String(),
 			ExitReason: t.Reason,
 			Note:       t.Note,

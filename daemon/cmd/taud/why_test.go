@@ -23,14 +23,13 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 	a.Tick(1)
 	a.Stop()
 	for tick, want := range map[string]string{
-		"2": "0 of 200 lost in 24 hours; 0 of 500 lost in total; 200 left\n",
-		"3": "0 of 200 lost in 24 hours; 0 of 500 lost in total; 100 reserved for the position, 100 left\n",
-		"6": "2 of 200 lost in 24 hours, from the best result in that time; " +
-			"2 of 500 lost in total; 198 left; more room on ",
-		"7": "2 of 150 lost in 24 hours, from the best result in that time; 2 of 500 lost in total; ",
+		"2": "0 of 200 used. Total loss limit: 0 of 500 used.\n",
+		"3": "0 of 200 used. Total loss limit: 0 of 500 used. If it is sold as planned, the open position loses at most 100",
+		"6": "2 of 200 used. Total loss limit: 2 of 500 used.\n",
+		"7": "2 of 150 used.",
 	} {
 		_, out, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick)
-		if !strings.Contains(out, "\nloss limits: "+want) {
+		if !strings.Contains(out, "\nDaily loss limit: "+want) {
 			t.Errorf("tick %s: expected %q, found %s%s", tick, want, out, stderr)
 		}
 	}

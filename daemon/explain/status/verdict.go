@@ -104,8 +104,8 @@ func Judge(s *Situation) Verdict {
 func (s *Situation) halted() Verdict {
 	r := s.Report
 	v := Verdict{LevelBad, "Correct the cause", "Halted, so it neither buys nor sells", explain.Sentences(r.Message), ""}
-	if r.Reason == v1alpha1.HaltManual {
-		v.Action = "End your halt, so that its stops work again"
+	if r.Verb.Incident != "" {
+		v.Action = "Correct the cause, or end your own halt"
 		v.Command = s.Command("resume")
 	}
 	return v

@@ -257,7 +257,7 @@ function charts(box, { local } = {}) {
     const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
     const rows = [
       [moment(run.time[bar.a]), sum || !first ? "" : first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
-      ...(sum ? [run.hold && ["buy and hold", money(bar.close, run.units)]] : bar.high === bar.low ? [["price", price(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, price(bar[k])])),
+      ...(sum ? [run.hold && ["holding", money(bar.close, run.units)]] : bar.high === bar.low ? [["price", price(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, price(bar[k])])),
       bar.volume && ["volume", coins(bar.volume)], bar.stop && ["stop", price(bar.stop)], bar.takeProfit && ["take-profit", price(bar.takeProfit)],
       bar.ticked && ["equity", money(bar.equity, run.units)], bar.ticked && ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", run.meanings[bar.quarantine]],
       bar.paused && ["loss limit", "buying paused"], bar.blocked && ["buy", "wanted, but blocked"],

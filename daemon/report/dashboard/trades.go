@@ -47,7 +47,7 @@ func (t *tradeTable) add(list *trades.List, now time.Time) {
 		t.Warnings = append(t.Warnings, explain.Sentences("for "+list.Name+", "+w))
 	}
 	for trade := range slices.Values(list.Rows[max(len(list.Rows)-MaxTrades, 0):]) {
-		for sale := range slices.Values(trade.Sales()) {
+		for sale := range trade.Sales() {
 			if sale.ExitMS == 0 { // the open trade has a place of its own
 				continue
 			}

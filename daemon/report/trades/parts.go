@@ -1,6 +1,7 @@
 package trades
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -59,10 +60,22 @@ func (t *Trade) less(other *Trade) Trade {
 }
 
 // Sales returns the trade's parts, and then the trade without them. Their amounts add up to the trade's.
-func (t *Trade) Sales() []Trade {
+func (t *Trade) Sales() iter.Seq[Trade] {
+	return func(yield func(Trade) bool) {
+		for i := range t.Parts {
+			if !yield(t.Parts[i]) {
+				return
+			}
+		}
+		yield(t.Rest())
+	}
+}
+
+// Rest returns the trade without its parts.
+func (t *Trade) Rest() Trade {
 	rest := *t
 	for i := range t.Parts {
 		rest = rest.less(&t.Parts[i])
 	}
-	return append(slices.Clip(t.Parts), rest)
+	return rest
 }

@@ -45,7 +45,7 @@ func (a *Account) WriteCSV(out, warn io.Writer) error {
 	}}
 	all, of := a.merged()
 	for i, l := range of {
-		for sale := range slices.Values(all.Rows[i].Sales()) {
+		for sale := range all.Rows[i].Sales() {
 			records = append(records, l.record(&sale))
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // refusedAt is a tick at which maxLossPerDay denies the strategy of sp500.
-const refusedAt = "120"
+const refusedAt = "110"
 
 var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
 
