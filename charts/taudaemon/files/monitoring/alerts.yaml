@@ -100,11 +100,12 @@ spec:
         description: 'Buys are blocked, and a kill switch cannot make it sell. Its stops still work.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyUnreadable.md
     - alert: TauDaemonQuarantined
-      expr: 'taud_quarantine_cause == 1'
+      # A daemon of 0.2.0 exports no cause, and may keep running after an upgrade of these rules.
+      expr: 'taud_quarantine_cause == 1 or ignoring (reason, spec, invariant) taud_quarantine == 1'
       labels: {severity: warning}
       annotations:
         summary: >-
-          The agent {{ $labels.pod }} is quarantined for {{ $labels.reason }}{{ with $labels.spec }} by {{ . }}{{ end }}{{ with $labels.invariant }}, which found {{ . }} broken{{ end }}
+          The agent {{ $labels.pod }} is quarantined{{ with $labels.reason }} for {{ . }}{{ end }}{{ with $labels.spec }} by {{ . }}{{ end }}{{ with $labels.invariant }}, which found {{ . }} broken{{ end }}
         description: 'Buys are blocked after an anomaly. Most quarantines end automatically after enough clean ticks.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantined.md
     - alert: TauDaemonQuarantineProlonged
