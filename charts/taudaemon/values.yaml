@@ -19,7 +19,8 @@ agentImage:
   # The digest of the agents' image, in place of the tag.
   digest: ""
 
-# Secrets for pulling the operator's image: [{name: registry}]. Agents have spec.pod.imagePullSecrets.
+# Secrets for pulling the operator's image, and agentImage for its check: [{name: registry}].
+# Agents have spec.pod.imagePullSecrets.
 imagePullSecrets: []
 
 # Additional images allowed in spec.pod.image, matched exactly. Anyone who can create a TauDaemon
