@@ -36,7 +36,7 @@ spec:
     cooldownTicks: 8
     emergencySlippageBps: 200
     exchangeStop: true
-    maxDrawdownBps: 1000
+    maxDrawdownBps: 1500
     maxLossPerDay: "6"
     maxPositionQuantity: "0.02"
     maxPositionTicks: 1000000

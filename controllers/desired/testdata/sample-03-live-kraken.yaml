@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 2899c349a13f1a89c66a74de29f352892bc72625606a240353acb81d86903b81
+    taudaemon.io/template-digest: 6478e94926b955af856dc22cd752e03cd4bed08ac1b0a7c6cd608f142931a66b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-9ffec20dc2
+      name: eth-usd-taud-3a36546202
     name: config
   - name: data
     persistentVolumeClaim:

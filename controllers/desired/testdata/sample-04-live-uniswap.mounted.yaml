@@ -34,7 +34,7 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxDrawdownBps: 1000
+    maxDrawdownBps: 1500
     maxLossPerDay: "300"
     maxPositionQuantity: "1"
     maxPositionTicks: 1000000

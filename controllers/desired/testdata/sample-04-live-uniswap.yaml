@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 3c2786abce895c9fa3185bad50ae1d5ae9662f5e1bfa1285e91fa1f929c7e047
+    taudaemon.io/template-digest: 61a181c131c06f941e14d652d47a6e2e95f3befa461d08257a8e7c8d83c0a514
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-ff53a9c224
+      name: eth-usdc-taud-bc2ea590dd
     name: config
   - name: data
     persistentVolumeClaim:

@@ -35,7 +35,7 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxDrawdownBps: 1000
+    maxDrawdownBps: 1500
     maxLossPerDay: "30"
     maxPositionTicks: 1000000
     maxTotalLoss: "150"

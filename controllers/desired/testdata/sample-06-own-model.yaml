@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: 6e50ee87fba1eb7a7fc4e41f3b436d0b494873bac2e9a9ee81b061ae5668f181
-    taudaemon.io/template-digest: 4d3cffac0550edbaaaf82643fcbf7c460a2b80da32ffa0b208df99f06c8e8d47
+    taudaemon.io/template-digest: 0cf0e284319fe59c0589387df2f7981a6d7757b434c79347c24b78185d3a8e59
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -131,7 +131,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-2a4c280b36
+      name: eth-model-taud-edb184ab77
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 1fd916338031baef57cfd1f59aeb8863ce3051f1621572e85863f9e5782ac74a
+    taudaemon.io/template-digest: 06fe84be39e99e1fb265229401a9eee6fd77ba157a926179189d7c58d7d736ab
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -136,7 +136,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-b4b9c5c540
+      name: eth-alerts-taud-5c30de0252
     name: config
   - name: data
     persistentVolumeClaim:

@@ -161,3 +161,39 @@
 (define-fun claim4_amounts () Bool (and (<= (+ lostInDay loss) perDay) (<= (+ lostInAll loss) total)))
 (push) (echo "claim4_amounts") (assert (and reserved))
 (check-sat-using qfnra) (assert (not claim4_amounts)) (check-sat-using qfnra) (pop)
+(declare-const share Real) ; of the position, which some consecutive sales and their dust take away
+(declare-const runDust Real) ; the dust that they leave
+(declare-const runProceeds Real) ; of those sales, after their fees
+(define-fun runLoss () Real (+ (- (* share cost) runProceeds) rounding allGas))
+
+; Each sale bears its share of the cost, and is at or above the floor.
+(define-fun run () Bool (and (<= 0 share 1) (<= 0 runDust dust) (<= runDust (* share (+ held joined)))
+  (>= runProceeds (* (- (* share (+ held joined)) runDust) net))))
+
+; Those sales, without the floor's roundings.
+(define-fun lemma_run () Bool (>= runProceeds (- (* share held least) (* dust least))))
+(push) (echo "lemma_run") (assert (and extras lemma_least lemma_net run))
+(check-sat-using qfnra) (assert (not lemma_run)) (check-sat-using qfnra) (pop)
+
+; The whole position makes no profit at the floor.
+(define-fun lemma_whole () Bool (<= (* held least) cost))
+(push) (echo "lemma_whole") (assert (and fills lemma_least))
+(check-sat-using qfnra) (assert (not lemma_whole)) (check-sat-using qfnra) (pop)
+
+; So a share of it loses no more than the whole.
+(define-fun lemma_part () Bool (<= (- (* share cost) (* share held least)) (- cost (* held least))))
+(push) (echo "lemma_part") (assert (and lemma_whole run))
+(check-sat-using qfnra) (assert (not lemma_part)) (check-sat-using qfnra) (pop)
+
+; No run of sales loses more than was reserved.
+(define-fun lemma_reserve () Bool (<= runLoss worst))
+(push) (echo "lemma_reserve") (assert (and claim2_fills extras is_r4 is_r5 lemma_dust lemma_part lemma_run settings))
+(check-sat-using qfnra) (assert (not lemma_reserve)) (check-sat-using qfnra) (pop)
+
+; By claim 1, the reserve has fitted into the room.
+(define-fun fitted () Bool (and (<= worst left) (<= 0 lostInDay)))
+
+; After each part, both amounts hold, also from the peak that an earlier part has set.
+(define-fun claim5_parts () Bool (and (<= (+ lostInDay runLoss) perDay) (<= runLoss perDay) (<= (+ lostInAll runLoss) total)))
+(push) (echo "claim5_parts") (assert (and fitted lemma_reserve))
+(check-sat-using qfnra) (assert (not claim5_parts)) (check-sat-using qfnra) (pop)
