@@ -49,7 +49,7 @@ func Duration(ms int64) string {
 		switch {
 		case ms == unit.ms:
 			return "1 " + unit.name
-		case ms >= 2*unit.ms:
+		case ms > unit.ms && ms%unit.ms == 0, ms >= 5*unit.ms:
 			return fmt.Sprintf("%d %ss", (ms+unit.ms-1)/unit.ms, unit.name)
 		}
 	}

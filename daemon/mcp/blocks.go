@@ -2,7 +2,6 @@ package mcp
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -56,10 +55,9 @@ func (in *proposeInput) knownDenial(s *report.Status) *proposal {
 
 // recordDenial sends a keep in place of a long that was denied at once. The long itself could buy after
 // the model has heard no. The keep shows the owner what was asked, and the agent that the model is not silent.
-func (a *agent) recordDenial(ctx context.Context, in *proposeInput, why reason.Code) {
-	note := fmt.Sprintf("a long was denied at once (%s); %s", why, in.Why)
+func (a *agent) recordDenial(ctx context.Context, in *proposeInput) {
 	// The denial holds even if the inbox is full or unreachable.
-	_, _ = a.push(ctx, &proposeInput{Want: core.Keep, ID: core.ProposalDigest(in.ID), Why: note})
+	_, _ = a.push(ctx, &proposeInput{Want: core.Keep, ID: explain.DeniedAtOnce + core.ProposalDigest(in.ID), Why: in.Why})
 }
 
 // deniedBy reports whether a block denies this long. The status knows only of a full buy at once.

@@ -38,6 +38,7 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 		s.Report = s.Report.DeepCopy()
 		s.Report.Tick = int64(tick.Tick)
 		s.Report.PreflightFindings = forTheOwner
+		s.Report.Preflight = v1alpha1.PreflightWarning
 		s.Report.Blocks = []v1alpha1.Block{
 			{Code: match[1], Kind: v1alpha1.BlockLimit, Message: explain.Reason(code), Remedy: forTheOwner},
 		}
@@ -54,9 +55,7 @@ func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
 	r.decide("long", "a")
 	r.propose("long", "b", `"outcome":"denied"`, "PositionOpen")
 	r.tick(1)
-	if got := r.LastTick().Obs.Pushed; len(got) != 1 || got[0].Want != core.Keep {
-		t.Errorf("want a keep in the ledger, got %+v", got)
-	}
+	r.expect("explain_tick", `{}`, "was denied at once")
 	r.decide("flat", "c")
 	r.propose("long", "d", `"outcome":"denied"`, "Cooldown")
 	r.expect("propose", `{"want": "long", "id": "e", "why": "a dip", "below": 90}`, `"outcome":"pending"`)

@@ -448,7 +448,7 @@ func TestModelSeesItsLimitsAndItsTrades(t *testing.T) {
 	r.expect("get_trades", `{}`, `"status":"open"`, `"entryPrice":"100"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.expect("get_trades", `{"count": 1}`, `"status":"closed"`, `"exitReason":"strategy"`, `"fees":"0.199"`,
-		`"pnl":"-1.199"`)
+		`"realizedPnl":"-1.199","status"`)
 	r.expect("get_status", `{}`, `"lostInDay":"1.199"`, `"left":"18.801"`, `"roomBack":"20`,
 		"Daily loss limit: 1.20 of 20 USD used. Total loss limit: 1.20 of 90 USD used.")
 }

@@ -35,7 +35,7 @@ type status struct {
 	UserMustAct      bool   `json:"userMustAct" jsonschema:"the agent needs its owner, so tell the user to run taud status"`
 	Healthy          bool   `json:"healthy"`
 	Price            string `json:"price" jsonschema:"the latest price, which values the position; unknown while flat without a fresh one"`
-	PriceAge         string `json:"priceAge,omitempty" jsonschema:"present if the price, and so each amount below, is older than a minute"`
+	PriceAge         string `json:"priceAge,omitempty" jsonschema:"the age of the price, and so of each amount below"`
 	Position         string `json:"position" jsonschema:"the quantity held, or unknown while an order is unresolved"`
 	PositionCost     string `json:"positionCost,omitempty" jsonschema:"what the position cost, with fees"`
 	OpenPnL          string `json:"openPnl" jsonschema:"the position's value at the price, less its cost"`
@@ -116,7 +116,8 @@ func (a *agent) getStatus(
 	}
 	if holds := r.Position.Cost != ""; holds || r.OracleFresh {
 		out.Price = cmp.Or(s.Price.Value, unknown)
-		out.PriceAge = wording.Age(s.Price.Time, time.Now())
+		out.PriceAge = cmp.Or(wording.Age(s.Price.Time, time.Now()),
+			fmt.Sprintf("%.0f s old", max(time.Since(s.Price.Time), 0).Seconds()))
 	}
 	if b := r.BuyRequest; b != nil {
 		out.BuyRequest = &buyRequest{
@@ -180,7 +181,7 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 		o.LastError = quote(o.LastError)
 		s.Warnings = append(s.Warnings, "a "+o.Describe(time.Now()))
 	}
-	if r.PreflightFindings != "" {
+	if r.Preflight == v1alpha1.PreflightWarning || r.Preflight == v1alpha1.PreflightFailed {
 		s.Warnings = append(s.Warnings, "the checks before live trading have findings, which taud status shows the user")
 	}
 }

@@ -32,7 +32,7 @@ type trade struct {
 	EntryPrice string        `json:"entryPrice,omitempty"`
 	ExitPrice  string        `json:"exitPrice,omitempty"`
 	Fees       string        `json:"fees"`
-	PnL        string        `json:"pnl" jsonschema:"realized, net of all costs"`
+	PnL        string        `json:"realizedPnl" jsonschema:"of what is sold, net of all costs"`
 	ExitReason string        `json:"exitReason,omitempty"`
 	Note       string        `json:"note,omitempty"`
 	EntryTick  uint64        `json:"entryTick,omitempty" jsonschema:"for explain_tick"`

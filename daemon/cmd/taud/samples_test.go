@@ -104,7 +104,7 @@ func (s *strategist) end() {
 func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	t.Parallel()
 	s := trading(t, "{inbox: {secretRef: {name: secret}}}")
-	address := regexp.MustCompile(`may be pushed.*(127\.0\.0\.1:[0-9]+)`).FindStringSubmatch(s.read(s.log))[1]
+	address := regexp.MustCompile(`trading signals.*(127\.0\.0\.1:[0-9]+)`).FindStringSubmatch(s.read(s.log))[1]
 	token := strings.TrimSpace(s.read(filepath.Join(secretOf(s.dir), "token")))
 	post := func(kind, url, body string) {
 		t.Helper()

@@ -101,6 +101,11 @@ func lastHeld(of *state.Agent) string {
 		text += " and an exchange stop at " + u.Price(s.Stop().Trigger.String()) + ", which may have sold since"
 	case s.Open != nil:
 		text += " and an open order, which may have filled since"
+	case s.Position.Qty != 0:
+		text += ", which no stop guards now"
+	}
+	if s.Halted != "" {
+		text += ". It was halted, so run taud resume before taud run"
 	}
 	return text + "."
 }
@@ -132,6 +137,9 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked string) (all []string) {
 	if blocked != "" {
 		all = append(all, blocked)
+		if v := agentStatus(of, s).Verdict; v.Command != "" {
+			all = append(all, v.Todo())
+		}
 	}
 	if r := s.Report.BuyRequest.At(time.Now()); r != nil {
 		text := status.Request(explain.UnitsOf(string(of.Market)), r)

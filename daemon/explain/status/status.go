@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -73,10 +74,10 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Blocks returns Agent.Blocks for a report. It leaves out routine blocks, such as a cooldown.
+// Blocks returns Agent.Blocks for a report. Of the routine blocks it has only a cooldown, which can last days.
 func Blocks(r *v1alpha1.Report) (all []string) {
 	for _, b := range r.Blocks {
-		if b.Kind != v1alpha1.BlockTrade {
+		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) {
 			all = append(all, b.String())
 		}
 	}
@@ -97,7 +98,7 @@ func Rows(a *Agent, now time.Time) []Row {
 		t.add("quarantine", cause, a.QuarantineEnd())
 	}
 	if a.Incident != "" {
-		t.add("incident", a.Incident+"; "+a.Command("resume")+" ends it")
+		t.add("paused", "until you run "+a.Command("resume")+" (the ID of this pause is "+a.Incident+")")
 	}
 	a.addArchive(&t, now)
 	t.add("engine", a.Engine)
@@ -173,7 +174,8 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("position", "flat")
 	default:
 		cost := cmp.Or(u.Money(p.Cost), "-")
-		t.add("position", fmt.Sprintf("%s, bought for %s at tick %d", u.Quantity(p.Quantity), cost, p.EntryTick))
+		t.add("position", fmt.Sprintf("%s, bought at tick %d for %s with the fee",
+			u.Quantity(p.Quantity), p.EntryTick, cost))
 		t.add("open PnL", OpenResult(u, p))
 		t.add("scale-out", ScaleOut(u, a.ScaleOut))
 	}

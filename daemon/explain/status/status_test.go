@@ -76,7 +76,7 @@ func TestRows(t *testing.T) {
 		{"an automatic release",
 			status.Agent{Quarantine: quarantine("OracleStale", "Auto")},
 			"it ends automatically once the fault is over", true},
-		{"an incident", status.Agent{Incident: "m3"}, "incident       m3; tool resume ends it", true},
+		{"an incident", status.Agent{Incident: "m3"}, "until you run tool resume (the ID of this pause is m3)", true},
 		{"a forged row", status.Agent{Decision: "x\n  position"}, `last decision  x\n  position`, true},
 	} {
 		c.agent.Market = "ETH/USD"

@@ -147,6 +147,12 @@ func (s *Situation) trading() Verdict {
 		v.Headline = "Trading. No position"
 		v.Text = WaitingLong(s.Units, r.WaitingLong, s.Now)
 	}
+	for _, b := range r.Blocks {
+		if b.Code == string(reason.Cooldown) {
+			v.Headline = "Waiting after a sale"
+			v.Text = explain.Sentences(b.Message, v.Text)
+		}
+	}
 	return v
 }
 
@@ -182,6 +188,9 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 			"It buys nothing. Its stops still sell.", s.Command("resume")}
 	case code == reason.KillSwitch:
 		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}
+	case code == reason.StalePrices && s.Report.Position.Quantity != "0":
+		return Verdict{LevelBad, "Check the network and the price sources", "Holding a position without fresh prices",
+			cause + " The daemon's stops need a price, so a long outage can make it sell.", ""}
 	case code == reason.Quarantined:
 		return s.quarantined(&s.Report.Quarantine)
 	}

@@ -46,6 +46,10 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
 		},
+		"bad|Holding a position without fresh prices|": {Position: held, Blocks: blocks("StalePrices")},
+		"ok|Waiting after a sale|Nothing to do|An hour.": {
+			Blocks: []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "an hour"}},
+		},
 		"bad|Not buying|Mend it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
 		"bad|The strategy is down|": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), StrategyOutage: &v1alpha1.StrategyOutage{Missed: 4},

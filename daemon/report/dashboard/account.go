@@ -167,6 +167,9 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 		}
 		if counts == nil {
 			all = rows[0].Verdict
+			if !all.MustAct() { // one market's amounts would seem to contradict the sums beside them
+				all.Text = ""
+			}
 			all.Text = explain.Sentences(rows[0].Market+" – "+all.Headline, all.Text)
 			verb = noun + verb
 		}

@@ -108,7 +108,7 @@ func (m *money) addLimits(u explain.Units, losses *v1alpha1.LossReport, own *v1a
 			b.MarkText = "The mark is the limit"
 		case own.BuyNeeds != "":
 			b.Mark = percentOf(mark, limit)
-			b.MarkText = "No buys above " + u.Money(mark)
+			b.MarkText = "Buying stops at a loss of " + u.Bare(u.Money(mark))
 		}
 		return b
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -257,7 +258,7 @@ func (p *Page) tick(r record, t *core.Tick) {
 		Tick:   t,
 		seq:    r.seq,
 		hash:   r.hash.String(),
-		kernel: p.boot.Specs[contract.Kernel].Name,
+		kernel: strings.TrimSuffix(p.boot.Specs[contract.Kernel].Name, ".tau"),
 		budget: p.trades.State.BudgetStatus(&p.boot.Params, r.ms),
 	}
 	if explain.Refusal(t) != "" {

@@ -43,7 +43,7 @@ function track(b) {
 
 function bar(b) {
   const caption = make("small", b.markText);
-  caption.style.width = `min(100%, ${b.mark}% + 6em)`;
+  caption.style.width = `min(100%, ${b.mark}% + 7em)`;
   return classed(`limit ${b.level}`, group("div", make("h3", b.name), make("p", b.text), track(b), caption));
 }
 

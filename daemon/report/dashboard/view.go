@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
@@ -166,6 +167,11 @@ func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other)
 		Audit:      ledgerFacts(s),
 	}
 	c.Trades.add(p.trades.List(), now)
+	if summary.Total.Held == "0" { // the latest sales take the place of a position's levels
+		for _, t := range c.Trades.Rows[:min(len(c.Trades.Rows), 4)] {
+			c.Position = append(c.Position, fact{"Sold", t.Result, t.Sold})
+		}
+	}
 	p.former.addTo(&c.Trades, others, now)
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
@@ -220,7 +226,7 @@ func furtherBlocks(s *report.Status) (all []check) {
 		return nil
 	}
 	for _, b := range s.Report.Blocks {
-		if b.Code != string(reason.PositionOpen) && b.Code != string(reason.AwaitingApproval) {
+		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) {
 			all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
 		}
 	}

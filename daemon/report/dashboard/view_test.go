@@ -40,8 +40,8 @@ func TestMoneyIsAtTheMarkAndNamesItsAge(t *testing.T) {
 		Facts:    []fact{{"Today", "-9", ""}, {"Since start", "-12", ""}, {"Invested", "141", ""}},
 		Note:     "Valued at a price that is 5 min old. A price gap can cost all that is invested.",
 		Bars: []bar{
-			{"Daily loss limit", "2 of 20 USD used", "", 10, 70, 50, "No buys above 10 USD"},
-			{"Total loss limit", "5 of 100 USD used", "", 5, 17, 90, "No buys above 90 USD"},
+			{"Daily loss limit", "2 of 20 USD used", "", 10, 70, 50, "Buying stops at a loss of 10"},
+			{"Total loss limit", "5 of 100 USD used", "", 5, 17, 90, "Buying stops at a loss of 90"},
 		},
 		AtRisk: "At risk now: 12 USD",
 	}

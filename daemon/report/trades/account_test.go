@@ -19,7 +19,7 @@ func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 	for want, account := range map[string]*trades.Account{
 		`ETH/USD +closed.*\nBTC/USD +closed.*\nETH/USD +closed.*\nBTC/USD +open`: both,
 
-		`total +realized PnL 20.00 USD, after fees of 3.00 USD`: both,
+		`total +realized PnL 20.00 USD; fees paid 3.00 USD`: both,
 
 		`sol +unknown\ntotal +unknown`: trades.Merge([]*trades.List{btc, eth}, "sol"),
 		`total .* EUR\ntotal .* USD`:   trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),

@@ -243,9 +243,9 @@ func (l *List) Print(out io.Writer) error {
 func (l *List) sums(money func(fixed.Value) string) string {
 	w := &strings.Builder{}
 	in := func(amount, currency string) string { return strings.TrimSpace(amount + " " + line(currency)) }
-	fmt.Fprintf(w, "realized PnL %s, after fees of %s", in(money(l.RealizedPnL), l.Quote), in(money(l.Fees), l.Quote))
+	fmt.Fprintf(w, "realized PnL %s; fees paid %s", in(money(l.RealizedPnL), l.Quote), in(money(l.Fees), l.Quote))
 	if l.Gas != 0 {
-		fmt.Fprintf(w, " and gas of %s", in(money(l.Gas), l.Quote))
+		fmt.Fprintf(w, "; gas paid %s", in(money(l.Gas), l.Quote))
 	}
 	if l.Burned != 0 {
 		fmt.Fprintf(w, "; %s burned", in(money(l.Burned), l.Quote))
