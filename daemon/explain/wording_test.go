@@ -75,7 +75,7 @@ const pageIntro = `# Reason codes
 *This page is generated from daemon/explain/wording.go by ` + "`make generate`" + `.*
 
 The ledger records codes and their arguments, and a message may be reworded. A word in braces
-stands for an argument. [Troubleshooting](../trading/troubleshooting.md) has the remedies.
+stands for an argument. [Troubleshooting](../reference/troubleshooting.md) has the remedies.
 
 ## Anomalies
 

@@ -1,4 +1,4 @@
-# Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/trust/own-specs.md.
+# Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/reference/own-specs.md.
 # The image is any system in which Tau is installed. This project's tests run the sample with a stand-in, not with Tau.
 # With a Secret, as in mode Live, the operator must allow the image (allowedTauImages).
 apiVersion: taudaemon.io/v1alpha1

@@ -1,7 +1,7 @@
 // Package lang implements the subset of Tau that both engines run alike. It has a parser, a
 // checker, a compiler and an evaluator.
 //
-// docs/trust/own-specs.md has the grammar. [Parse] expands calls, negations, implications and equivalences,
+// docs/reference/own-specs.md has the grammar. [Parse] expands calls, negations, implications and equivalences,
 // so a [Spec] has only equations and conditionals.
 //
 // # Rows

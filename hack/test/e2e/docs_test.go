@@ -19,14 +19,14 @@ kubectl wait pod first-taud-0 --for=condition=Ready --timeout=3m
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/trust/audit.md":             firstAgent,
-	"docs/kubernetes/recovery.md":     firstAgent,
-	"docs/kubernetes/gitops.md":       "kubectl create configmap argocd-cm\n",
-	"docs/kubernetes/restricted.md":   "touch ca.crt\n",
-	"docs/trading/binance.md":         "mkdir -p secrets/binance\n",
-	"docs/trading/kraken.md":          "mkdir -p secrets/kraken\n",
-	"docs/trading/uniswap.md":         "mkdir -p secrets/wallet\n",
-	"docs/trading/stop-everything.md": firstAgent,
+	"docs/trust/audit.md":          firstAgent,
+	"docs/kubernetes/recovery.md":  firstAgent,
+	"docs/reference/gitops.md":     "kubectl create configmap argocd-cm\n",
+	"docs/reference/restricted.md": "touch ca.crt\n",
+	"docs/reference/binance.md":    "mkdir -p secrets/binance\n",
+	"docs/reference/kraken.md":     "mkdir -p secrets/kraken\n",
+	"docs/reference/uniswap.md":    "mkdir -p secrets/wallet\n",
+	"docs/trading/daily.md":        firstAgent,
 }
 
 // TestCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.

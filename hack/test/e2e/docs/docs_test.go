@@ -22,13 +22,13 @@ echo '{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: firs
   spec: {tick: {interval: 1s}, economics: {tradeQuantity: "1"}, risk: {approval: {}}}}' >agent.yaml
 taud run`
 
-// crossover writes the agent of docs/strategies/python.md, with which later pages continue.
+// crossover writes the agent of docs/trading/python.md, with which later pages continue.
 const crossover = `mkdir mine && cd mine
 for file in agent.yaml cross.py; do
-  sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/strategies/python.md >$file
+  sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/trading/python.md >$file
 done`
 
-// paperWithAKey runs the README's file, with a key as docs/trading/kraken.md stores it.
+// paperWithAKey runs the README's file, with a key as docs/reference/kraken.md stores it.
 const paperWithAKey = `taud init --markets BTC/USD,ETH/USD --capital 2000 --max-loss-per-day 50 coins
 cd coins
 install -m 700 -d secrets secrets/kraken
@@ -37,16 +37,16 @@ taud run`
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/trading/binance.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
-	"docs/trading/uniswap.md":         "touch my_strategy.py",
-	"docs/trading/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
-	"docs/strategies/backtest.md":     crossover,
-	"docs/strategies/data.md":         crossover,
-	"docs/strategies/search.md":       crossover,
-	"docs/kubernetes/recovery.md":     "taud init agent\ncd agent\ntaud run\nctrl_c",
-	"docs/trading/live.md":            paperWithAKey,
-	"docs/trading/stop-everything.md": runningFlat,
-	"docs/trading/trades.md":          "taud init agent\ncd agent",
+	"docs/reference/binance.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
+	"docs/reference/uniswap.md":         "touch my_strategy.py",
+	"docs/reference/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
+	"docs/trading/backtest.md":          crossover,
+	"docs/reference/data.md":            crossover,
+	"docs/reference/search.md":          crossover,
+	"docs/kubernetes/recovery.md":       "taud init agent\ncd agent\ntaud run\nctrl_c",
+	"docs/trading/live.md":              paperWithAKey,
+	"docs/trading/daily.md":             runningFlat,
+	"docs/reference/trades.md":          "taud init agent\ncd agent",
 }
 
 func TestCommandsOfThePagesWorkLong(t *testing.T) {

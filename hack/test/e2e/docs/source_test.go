@@ -142,7 +142,7 @@ func joined(e ast.Expr) string {
 // TestTroubleshootingBeginsWithWhatTheProgramsPrint looks for the first cell of each row in the
 // source.
 func TestTroubleshootingBeginsWithWhatTheProgramsPrint(t *testing.T) {
-	page, err := os.ReadFile(root + "/docs/trading/troubleshooting.md")
+	page, err := os.ReadFile(root + "/docs/reference/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
