@@ -2,9 +2,10 @@
 // out.
 //
 // Every builder is a pure function, without a client, a context or a clock. The same spec gives the
-// same bytes, so a digest shows whether anything is left to apply. Some settings must not roll a
-// running pod: suspend, onStop, the log level, and the volume's size and retention. They
-// appear in neither the ConfigMap nor the pod template, and a test checks that.
+// same bytes, so a digest shows whether anything is left to apply. No daemon guards a position
+// while its pod is replaced, so some settings must not roll a running pod: suspend, onStop, the log
+// level, and the volume's size and retention. They appear in neither the ConfigMap nor the pod
+// template, and a test checks that.
 //
 // Package plan decides when a template may be applied, and package controllers what happens to an
 // object that already exists.

@@ -2,10 +2,9 @@
 // cluster into an [Observed], [Decide] turns that into a [Plan], and package controllers applies
 // the Plan.
 //
-// Each concern has a file, such as update.go (when a pod is replaced), trial.go (how a new template is
-// tried first), stall.go (when a pod has failed for too long), stop.go (when an agent stops), report.go
-// (whether the daemon's report is current), head.go (the ledger head and its anchor) and requeue.go
-// (when to reconcile again).
+// Replacing or stopping a pod at the wrong moment can leave a position unguarded. Those decisions
+// are kept apart from the I/O so that a test can state any such moment as a value, without a
+// cluster. Start reading at [Decide].
 //
 // The package is pure: it imports no Kubernetes client and reads no clock. The time is
 // Observed.Now, and all state between reconciles is in the resource, its children or [Memory].

@@ -2,8 +2,9 @@
 // was observed, what was planned, and the [Result] of applying the plan.
 //
 // [Compute] returns the new status. The same input gives the same status, so an idle resource
-// causes no write. A stale report, or one from another pod, never makes a condition True.
-// [Transitions] returns the Events for the change between two statuses.
+// causes no write. A stale report, or one from another pod, never makes the agent Ready, because a
+// dead daemon would otherwise keep looking healthy. [Transitions] returns the Events for the change
+// between two statuses.
 //
 // The package is pure: it imports no Kubernetes client and reads no clock. Package controllers
 // writes what it returns.

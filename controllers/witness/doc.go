@@ -1,5 +1,6 @@
-// Package witness verifies the ledger head that a daemon reports against the last witnessed head.
-// It is pure, without a client, a clock or state.
+// Package witness verifies the ledger head that a daemon reports against the last witnessed head. A
+// ledger that was rolled back still verifies by itself, but has forgotten orders and losses. Only a
+// head that is kept elsewhere shows that. The package is pure, without a client, a clock or state.
 //
 // # Requirements for a head
 //

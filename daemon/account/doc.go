@@ -2,11 +2,8 @@
 // ledger, capital and limits. They share two ports and the heartbeat. Every file is an account,
 // also one with a single agent.
 //
-//	plan.go   which agents run, and with which manifest
-//	check.go  what the agents of a file may not share
-//	run.go    the process
-//	serve.go  the two ports
-//	inbox.go  which agent gets a pushed proposal
+// Start reading at [Run]. The file alone does not decide which agents run: deleting a market from
+// it would then leave that market's position without a daemon. plan.go has that rule.
 //
 // # Guarantees
 //

@@ -2,15 +2,17 @@
 // the ledger, takes the Lease, runs the loop, and then stops or stays halted. Start reading at
 // start.go, which has the phases in their order.
 //
-// Package recovery chooses between the ledger on the volume, its archive and the reported books, and
-// recover.go carries that out. archive.go has the rules for a ledger with an archive. What differs between
-// a pod and a host is behind the interface in platform.go.
+// Package recovery chooses between the ledger on the volume, its archive and the reported books,
+// and recover.go carries that out. archive.go has the rules for a ledger with an archive, and
+// takeover.go checks the account before a restored ledger may trade. What differs between a pod and
+// a host is behind the interface in platform.go.
 //
 // # Guarantees
 //
-// No record is written and no order is submitted before the Lease is held. The ledger is opened
-// only if it is consistent with the highest head known outside it, unless the user has accepted
-// another ledger.
+// No record is written and no order is submitted before the Lease is held, because another daemon
+// may still be trading. The ledger is opened only if it is consistent with the highest head known
+// outside it, unless the user has accepted another ledger. An older copy would have forgotten
+// losses, and could buy a position twice.
 //
 // In a pod, the process does not exit on an error that a restart cannot fix. It halts, keeps
 // serving, and reports why. After losing the Lease it closes the ledger and starts over within the

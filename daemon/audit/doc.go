@@ -7,19 +7,21 @@
 //   - the stated cash, position, remainder, realized PnL or burns differ from them by even 1e-9;
 //   - the stated losses of the last 24 hours are too low, or are dated too early;
 //   - a buy is larger than the settings allow, or its worst case is more than the room of its time;
+//   - a buy ignores the amount, the entry price or the expiry of its signal;
+//   - a part of a position is sold that no signal asked for;
 //   - a tick sees the stop price and begins no exit;
 //   - the limit of a sell or an exchange stop is below the floor, or beyond the allowed slippage;
 //   - an exchange stop is not for the whole position, or its trigger is not the stop price;
 //   - an exchange stop is not placed or moved, although the ticks show nothing that prevents it;
-//   - a sale by hand is adopted twice, at other fills, or without an external cancel of the stop;
+//   - a sale by hand is larger than the position, or is booked at other fills than were adopted;
 //   - a burn is more than its share of the trade's profit;
 //   - a loss exceeds risk.maxLossPerDay or risk.maxTotalLoss although every condition held.
 //
-// If a condition of the two amounts failed, such as a sale below the floor after a gap, the loss is
-// reported as an [Excess] with that condition.
+// If a condition of the two loss limits failed, such as a sale below the floor after a gap, the
+// loss is reported as an [Excess] with that condition.
 //
 // The audit trusts what the venue and the sources reported, and each tick's price and its verdict
 // on freshness. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can
-// only raise a trigger, and how much open sells of the owner hold. It takes the books as they are
-// stated at an opening, after pruned records, and in the records of another rules version.
+// only raise a trigger. It takes the books as they are stated at an opening, after pruned records,
+// and in the records of another rules version.
 package audit

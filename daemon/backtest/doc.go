@@ -1,7 +1,7 @@
 // Package backtest runs recorded market data through the daemon's own loop. Configuration, core,
-// specs and ledger are those of a live agent, with the embedded engine. The data drives a virtual
-// clock, and the paper venue fills the orders. The result is a normal ledger that verifies and
-// replays.
+// specs and ledger are those of a live agent, with the embedded engine. A separate simulator would
+// drift from the code that trades. The data drives a virtual clock, and the paper venue fills the
+// orders. The result is a normal ledger that verifies and replays.
 //
 // # The data
 //

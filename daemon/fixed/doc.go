@@ -1,7 +1,8 @@
 // Package fixed is the daemon's fixed-point arithmetic: signed 64-bit counts of 1e-9 units.
 //
 // Every price, quantity, fee and balance between an oracle's response and a ledger record is a
-// [Value]. The package guarantees four things.
+// [Value]. Floating point can't hold most decimal amounts, and its results may differ between
+// processors, which would break replay. The package guarantees four things.
 //
 // Text is read and printed exactly. No floating point is involved, and Parse(v.String()) == v for
 // every v.

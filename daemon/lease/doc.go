@@ -5,7 +5,8 @@
 //
 // # Guarantees
 //
-// Two daemons of one resource never act at the same time:
+// Two daemons of one resource never act at the same time, because each would buy a position of its
+// own:
 //
 //   - A daemon acts until its deadline: the time at which it SENT its last successful renewal, plus
 //     the lease duration. Margin is the time remaining. The clock is CLOCK_BOOTTIME, which keeps

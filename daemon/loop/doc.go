@@ -13,15 +13,15 @@
 // # Guarantees
 //
 // The ledger is a write-ahead log: an intent is durable before its order is submitted, and the
-// outcome is a separate record. No order is submitted after the Lease expires. Every tick writes a
-// record, even if it is idle, denied or failed. A normal start and crash recovery use the same code
-// path.
+// outcome is a separate record. So after a crash, the daemon knows which order to ask the venue
+// about. No order is submitted after the Lease expires. Every tick writes a record, even if it is
+// idle, denied or failed. A normal start and crash recovery use the same code path.
 //
 // Exits do not depend on the engine. An order's time to live starts after the specs have run, and
 // the embedded engine stands in for a Tau binary that is away: see engines.go.
 //
 // A failed ledger write halts the daemon, after at most one pre-authorized exit. The Lease is
-// renewed only while the loop's goroutine makes progress.
+// renewed only while the loop's goroutine makes progress, so that a hung daemon can be replaced.
 //
 // A daemon that is asked to stop keeps its position, with one exception. With onStop: Flatten, it
 // waits up to 15 s to see whether its Lease or its namespace is being deleted too. If so, it sells

@@ -9,12 +9,15 @@
 // place an order, change a limit or release a quarantine. The token is sent only to the inbox, and
 // appears in no result.
 //
-// A proposal's outcome is read from the record of the tick that decided it, and is never predicted.
-// An agent that is unreachable, halted or stale is an error. A flat is sent even then. With several
-// markets, get_status and get_trades give that error in the market's row, and the total is unknown.
+// A proposal's outcome is read from the record of the tick that decided it, so a model never hears
+// of an order that was not made. The exception is a long that the status already shows as blocked.
+// That long is denied at once and is not sent on, so it can't buy later: see blocks.go. An agent
+// that is unreachable, halted or stale is an error. A flat is sent even then. With several markets,
+// get_status and get_trades give that error in the market's row, and the total is unknown.
 //
-// Text from a sender or an exchange is returned in fields of its own, and never within a sentence of
-// the daemon. Candles are fetched from the exchange's public API by this process, not by the agent.
+// Text from a sender or an exchange is returned in fields of its own, and never within a sentence
+// of the daemon, where a model might take it for an instruction. Candles are fetched from the
+// exchange's public API by this process, not by the agent.
 //
 // # Limitations
 //

@@ -43,8 +43,8 @@
 //   - The venue may report any status for every order and burn, immediately or later. See
 //     responses.
 //   - Any number of execution steps may happen between two ticks, with or without a confirmed
-//     breach, a risen trailing stop, and any balance and Lease. Each may place an exchange stop or
-//     not, so one proof covers agents with and without one. See step.go.
+//     breach, a risen trailing stop, a signal to sell a part, and any balance and Lease. Each may
+//     place an exchange stop or not, so one proof covers agents with and without one. See step.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.
@@ -128,6 +128,7 @@
 //     tests of core and loop cover the difference.
 //   - A sale by hand. The account in the graph holds no coins of its owner. The tests in controls
 //     check that no order follows one, and the tests of core how it is detected.
+//   - The amount and the entry price of a long. The tests of core and package audit check them.
 //   - That a restart or a venue's response keeps a strategy's levels.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.

@@ -13,9 +13,9 @@
 //
 // # Guarantees
 //
-// Ask returns by its deadline, whatever the strategy does. A response that is late, malformed, or
-// for another tick yields no proposal. A response is only a signal: the specs decide what may be
-// bought and what must be sold.
+// Ask returns by its deadline, whatever the strategy does, because the tick that waits for it also
+// enforces the stops. A response that is late, malformed, or for another tick yields no proposal. A
+// response is only a signal: the specs decide what may be bought and what must be sold.
 //
 // # Limitations
 //

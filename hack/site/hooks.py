@@ -1,7 +1,8 @@
 """MkDocs hooks that make a site of Markdown that was written to be read in the repository.
 
-The home page is README.md. The navigation is docs/README.md: a part for each "##" heading, and a
-page for each list item that begins with a link.
+The home page is README.md. The navigation is docs/README.md: a part for each "##" heading, a group
+for each "###" heading, and a page for each list item that begins with a link. The part "Internals" is
+left out of the navigation. Readers find its pages through "All pages" and through search.
 
 A link may leave docs/. The repository has no public address, so the site gets a copy of the target
 below repository/: Markdown as a page, source code as a listing, and a folder as its README or a
@@ -29,7 +30,7 @@ EXTERNAL = re.compile(
 
 BUTTONS = """<p>
 <a class="md-button md-button--primary" href="#install-the-operator">Install</a>
-<a class="md-button" href="trust/promises.html">What is guaranteed</a>
+<a class="md-button" href="trust/risks.html">What can go wrong</a>
 </p>"""
 
 # Code is matched too, so that what looks like a link in it is skipped.
@@ -53,12 +54,28 @@ def site_path(path):
     return copy if path.endswith((".md", *IMAGES)) else copy + ".md"
 
 
+def listed_pages(text):
+    """Returns a navigation entry for each list item in a piece of docs/README.md."""
+    items = re.findall(r"^- \[(.+?)\]\((.+?)\)", text, re.MULTILINE)
+    return [{title: site_path(posixpath.normpath("docs/" + path))} for title, path in items]
+
+
 def on_config(config):
+    index = (ROOT / "docs/README.md").read_text("utf-8")
     config.nav = [{"Home": "index.md"}]
-    for part in (ROOT / "docs/README.md").read_text("utf-8").split("\n## ")[1:]:
-        items = re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE)
-        pages = [{title: site_path(posixpath.normpath("docs/" + path))} for title, path in items]
-        config.nav.append({part.partition("\n")[0]: pages})
+    for part in index.split("\n## ")[1:]:
+        title = part.partition("\n")[0]
+        if title == "Internals":
+            continue
+        ungrouped, *groups = part.split("\n### ")
+        sections = [{group.partition("\n")[0]: listed_pages(group)} for group in groups]
+        config.nav.append({title: listed_pages(ungrouped) + sections})
+    config.nav.append({"All pages": MOVED["docs/README.md"]})
+
+    # MkDocs reports other unlisted pages itself, but not_in_nav exempts these.
+    for page in sorted((ROOT / "docs/internals").glob("*.md")):
+        if f"](internals/{page.name})" not in index:
+            log.warning("docs/README.md: expected a link to internals/%s, found none", page.name)
 
 
 def on_files(files, config):
@@ -81,14 +98,14 @@ def on_files(files, config):
 
 
 def on_page_content(html, page, **_):
-    """Lays out the README as a home page, with its first paragraph next to its first code block."""
+    """Lays out the README as a home page, with its introduction next to its first picture."""
     if "```mermaid" in page.markdown:
         log.warning("%s: expected an SVG file, found a Mermaid diagram, which needs a CDN", page.file.src_uri)
     if not page.is_homepage:
         return html
     page.meta["hide"] = ["navigation", "toc"]
-    pitch, manifest, rest = re.split(r"(<div.*?</div>)", html, maxsplit=1, flags=re.DOTALL)
-    return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{manifest}</div>{rest}</div>'
+    pitch, picture, rest = re.split(r"(<p><img.*?</p>)", html, maxsplit=1, flags=re.DOTALL)
+    return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{picture}</div>{rest}</div>'
 
 
 def on_post_page(html, **_):

@@ -4,7 +4,7 @@ docs_dir: ../../docs
 site_dir: ../../bin/site
 use_directory_urls: false # so a relative path in raw HTML means the same as in the repository
 hooks: [hooks.py]
-not_in_nav: /alerts/ # alerts/README.md lists the runbooks
+not_in_nav: /internals/ # docs/README.md lists these pages, and search finds them
 
 validation:
   omitted_files: warn

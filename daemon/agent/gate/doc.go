@@ -2,5 +2,6 @@
 // as a failed preflight. See [loop.Gate] for what a gate may do. The daemon and the test harness
 // both call [Add], so a gate that is listed there is in force in every test of an agent.
 //
-// A gate never sells, and never delays a sell. It sees neither the price nor the signal.
+// A gate never sells, and never delays a sell, so a fault in a gate can cost a buy but can't trap a
+// position. It sees neither the price nor the signal.
 package gate

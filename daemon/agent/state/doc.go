@@ -7,8 +7,10 @@
 // # Guarantees
 //
 // One daemon holds a state folder at a time, by a lock that ends with its process. No new ledger is
-// begun while the data folder has real money that no daemon guards. No new Live ledger is begun
-// on a key with which another has lost, unless the user names it: see [CheckBudget].
+// begun while the data folder has real money that no daemon guards. No new Live ledger is begun on
+// a key with which another has lost, unless the user names it: see [CheckBudget]. A new ledger has
+// no position and no losses, so renaming an agent would otherwise abandon its coins and reset its
+// limits.
 //
 // # Limitations
 //

@@ -3,7 +3,7 @@
 //
 // A request is a file in the "commands" subfolder of the daemon's state folder, which only the
 // daemon's user can access. The file is created atomically, by a rename. If no daemon is running,
-// the request stays queued.
+// the request stays queued, so a flatten that is sent during a restart is not lost.
 //
 // # Guarantees
 //

@@ -7,8 +7,8 @@
 //
 // An order is submitted once, and never after the Lease has expired. If its status is unknown, the
 // venue is polled until it is known, or until the user states it: see orders.go and unresolved.go.
-// The only order without its own intent record is the fallback exit, which an earlier record
-// authorized: see fallback.go.
+// Sending the order again after a timeout could execute it twice. The only order without its own
+// intent record is the fallback exit, which an earlier record authorized: see fallback.go.
 //
 // # Limitations
 //

@@ -19,5 +19,5 @@
 // fallback.
 //
 // The package does not evaluate prices. Age, median, quorum and freshness belong to
-// daemon/core/guard.
+// daemon/core/guard, so that a replay can judge the recorded quotes again.
 package oracle

@@ -1,14 +1,15 @@
 // Package notify tells an agent's owner what it does, through the receivers and the heartbeat of
 // spec.notifications. It works in the same way on a host and in a cluster.
 //
-// events.go lists the events, problems.go decides when a problem begins and ends, format.go has the
-// body that each service expects, and sender.go delivers it. buttons.go has ntfy's Approve and Deny.
-// outage.go makes one problem of all that an outage causes in the agents of a process.
+// Start reading at events.go. An owner who gets too many messages stops reading them. So a problem
+// has a beginning and an end, and all that an outage causes in the agents of a process is one
+// problem.
 //
 // # Guarantees
 //
-// The loop never waits for a receiver, and no receiver waits for another. [Notifier.Close] waits for
-// five seconds at most. No log line or error has a part of a URL or of a response.
+// The loop never waits for a receiver, and no receiver waits for another. A chat service that hangs
+// must not delay a sell. [Notifier.Close] waits for five seconds at most. No log line or error has
+// a part of a URL or of a response, because a webhook's URL is its credential.
 //
 // # Limitations
 //

@@ -4,10 +4,11 @@
 //
 // # Guarantees
 //
-// PnL is never recomputed. Every change of the books' realized PnL goes to exactly one row, so the
-// rows sum to the ledger's total, to the last digit. The same holds for burns. Fees and gas sum to
-// those of the outcome records. A change that belongs to no trade has a row of its own, and so do
-// records that are missing.
+// PnL is never recomputed, because a second computation could disagree with the one that the loss
+// limits use. Every change of the books' realized PnL goes to exactly one row, so the rows sum to
+// the ledger's total, to the last digit. The same holds for burns. Fees and gas sum to those of the
+// outcome records. A change that belongs to no trade has a row of its own, and so do records that
+// are missing.
 //
 // It reads the books, which every rules version states alike: see core/books.go.
 //

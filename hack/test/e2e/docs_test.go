@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
 )
 
-// firstAgent makes the agent that docs/kubernetes/running.md begins with. The daemon can report before the
+// firstAgent makes the agent that docs/kubernetes/install.md begins with. The daemon can report before the
 // kubelet does, and port-forward and logs refuse a pod that is still Pending.
 const firstAgent = `kubectl apply -f config/samples/01-first-try/agent.yaml
 kubectl wait taudaemon first --for=jsonpath='{.status.ledger.size}' --timeout=3m

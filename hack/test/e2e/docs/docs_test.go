@@ -28,13 +28,6 @@ for file in agent.yaml cross.py; do
   sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/trading/python.md >$file
 done`
 
-// paperWithAKey runs the README's file, with a key as docs/reference/kraken.md stores it.
-const paperWithAKey = `taud init --markets BTC/USD,ETH/USD --capital 2000 --max-loss-per-day 50 coins
-cd coins
-install -m 700 -d secrets secrets/kraken
-for file in api-key private-key; do echo a2V5 | install -m 600 /dev/stdin secrets/kraken/$file; done
-taud run`
-
 // given makes what a page takes for granted.
 var given = map[string]string{
 	"docs/reference/binance.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
@@ -43,8 +36,8 @@ var given = map[string]string{
 	"docs/trading/backtest.md":          crossover,
 	"docs/reference/data.md":            crossover,
 	"docs/reference/search.md":          crossover,
+	"docs/reference/python.md":          crossover,
 	"docs/kubernetes/recovery.md":       "taud init agent\ncd agent\ntaud run\nctrl_c",
-	"docs/trading/live.md":              paperWithAKey,
 	"docs/trading/daily.md":             runningFlat,
 	"docs/reference/trades.md":          "taud init agent\ncd agent",
 }

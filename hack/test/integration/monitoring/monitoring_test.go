@@ -247,17 +247,24 @@ func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
 	}
 }
 
-func TestEachAlertHasACauseAPageAndASeverity(t *testing.T) {
+func TestEachAlertHasACauseARunbookAndASeverity(t *testing.T) {
+	const page = "docs/reference/runbooks.md"
+	runbooks, err := os.ReadFile(filepath.Join(root, page))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, a := range alerts(t) {
 		if causes[a.Alert] == nil {
 			t.Errorf("%s: expected a cause in this file, found none", a.Alert)
 		}
-		page := "docs/alerts/" + a.Alert + ".md"
-		if _, err := os.Stat(filepath.Join(root, page)); err != nil {
-			t.Errorf("%s: expected a page about it: %v", a.Alert, err)
+		// The alert links to the heading, and the fleet dashboard to the id.
+		heading := `<a id="` + a.Alert + "\"></a>\n\n### " + a.Alert + "\n"
+		if !strings.Contains(string(runbooks), heading) {
+			t.Errorf("%s: expected %q in %s, found none", a.Alert, heading, page)
 		}
-		if url := a.Annotations["runbook_url"]; !strings.HasSuffix(url, "/"+page) {
-			t.Errorf("%s: runbook_url: expected the address of %s, found %q", a.Alert, page, url)
+		link := page + "#" + strings.ToLower(a.Alert)
+		if url := a.Annotations["runbook_url"]; !strings.HasSuffix(url, "/"+link) {
+			t.Errorf("%s: runbook_url: expected the address of %s, found %q", a.Alert, link, url)
 		}
 		if s := a.Labels["severity"]; s != "warning" && s != "critical" {
 			t.Errorf("%s: severity: expected warning or critical, found %q", a.Alert, s)
