@@ -15,7 +15,7 @@ import (
 // operator.
 //
 // If the operator is permanently gone, the user removes the finalizer. The daemon then sees its
-// Lease being deleted, and sells on its own. docs/kubernetes/recovery.md has the command.
+// Lease being deleted, and sells on its own. docs/reference/recovery-cases.md has the command.
 const Finalizer = "taudaemon.io/flatten"
 
 // finalize adds the finalizer while onStop is Flatten, and removes it otherwise. The API server

@@ -230,7 +230,7 @@ func TestRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 	}
 }
 
-// TestResourceWhoseOperatorIsGoneCanBeDeleted follows docs/kubernetes/recovery.md.
+// TestResourceWhoseOperatorIsGoneCanBeDeleted follows docs/reference/recovery-cases.md.
 func TestResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

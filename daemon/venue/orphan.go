@@ -22,7 +22,7 @@ func CheckNoOrphan(open []OpenOrder) error {
 			return fmt.Errorf("the open stop order %q has an agent's kind of client order ID, and this "+
 				"new ledger did not place it. If this agent has had a ledger, restore it, or check its archive's "+
 				"url. If another agent placed it, close that agent's position first. If another program did, "+
-				"leave it, and give this agent its own account", o.ID)
+				"leave it, and let this agent trade another coin", o.ID)
 		}
 	}
 	return nil

@@ -17,8 +17,8 @@ func TestStatusTotalsEachModeAndCurrency(t *testing.T) {
 	agent := func(name string, market v1alpha1.Market, age time.Duration) *v1alpha1.TauDaemon {
 		td := live(name, age)
 		td.Spec.Market = market
-		td.Status.Position = &v1alpha1.PositionReport{Quantity: "1", Value: "60", PnLToday: "-4", PnL: "3"}
-		td.Status.Losses = &v1alpha1.LossReport{MaxLossPerDay: "30"}
+		td.Status.Position = &v1alpha1.PositionReport{Quantity: "1", Cost: "59", Value: "60", PnLToday: "-4", PnL: "3"}
+		td.Status.Losses = &v1alpha1.LossReport{MaxLossPerDay: "30", LostInDay: "5"}
 		return td
 	}
 	paper := agent("paper", "ETH/USD", 0)
@@ -30,11 +30,11 @@ func TestStatusTotalsEachModeAndCurrency(t *testing.T) {
 	p := clusterOf(t, interceptor.Funcs{}, suspended, agent("eth", "ETH/USD", 0), paper, unsure,
 		agent("ada", "ADA/EUR", 0), agent("stale", "SOL/EUR", time.Hour))
 	out, err := execute(t, p, "status")
-	const want = `TOTAL      HELD     TODAY    PNL      DAILY LIMIT
-Live EUR   unknown  unknown  unknown  unknown
-Live GBP   unknown  unknown  unknown  30 GBP
-Live USD   120 USD  -8 USD   +6 USD   60 USD
-Paper USD  60 USD   -4 USD   +3 USD   30 USD
+	const want = `TOTAL      EQUITY   HELD     OPEN PNL  TODAY    PNL      DAILY LIMIT USED
+Live EUR   unknown  unknown  unknown   unknown  unknown  unknown
+Live GBP   unknown  unknown  unknown   unknown  unknown  unknown of 30 GBP
+Live USD   unknown  120 USD  +2 USD    -8 USD   +6 USD   10 of 60 USD
+Paper USD  unknown  60 USD   +1 USD    -4 USD   +3 USD   5 of 30 USD
 `
 	_, got, _ := strings.Cut(out, "\n\n")
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {

@@ -46,7 +46,7 @@ func TestRecoverDeletesOnlyTheClaimOfADeletedNode(t *testing.T) {
 		Namespace: "agents", Name: "eth-taud", UID: "new",
 		Annotations: map[string]string{desired.AnnotationLostHead: "11a275302db9a0f1"},
 	}}
-	const books = "0.02 ETH since tick 4702"
+	const books = "0.02 ETH, bought at tick 4702"
 	for _, c := range []struct {
 		name    string
 		objects []client.Object

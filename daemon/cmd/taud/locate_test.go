@@ -297,7 +297,7 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 	h.expect("flatten --config eth.yaml", 0, "test, paper, ETH/USD: ")
 	h.expect("resume --config btc.yaml", 1, "test, paper, BTC/USD: nothing to resume")
 	put(t, h.dir, "live.yaml", "{")
-	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH since tick ",
+	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position       1 ETH, bought at tick ",
 		"the file is invalid")
 	h.expect("pause --json --config live.yaml", 0, `{"agents":[{"done":true,"market":"ETH/USD","mode":"live"`)
 	h.expect("pause --config eth.yaml --agent test/live-ETH-USD", 0, "test, live, ETH/USD: ")

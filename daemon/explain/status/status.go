@@ -215,7 +215,9 @@ func (a *Agent) addMoney(t *table, now time.Time) {
 		t.add("equity", v1alpha1.QuantityUnknown)
 	}
 	t.add("PnL today", u.PnL(p.PnLToday)+explain.Share(p.PnLToday, a.Capital))
-	t.add("equity", explain.WithDetail(u.Money(Equity(a.Capital, p)), OldPrice(p, now)))
+	if equity := Equity(a.Capital, p); equity != "" {
+		t.add("equity", explain.WithDetail(u.Money(equity), OldPrice(p, now)))
+	}
 	t.add("capital", u.Money(a.Capital))
 }
 

@@ -116,6 +116,13 @@ func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
 		}
 		a.audit(s.name, url+"/"+s.name+"/", ready, top)
 	}
+	if *pictures != "" { // for docs/trading/daily.md
+		a.must(a.Open(url+"/request/", 390, firstScreen, false))
+		a.must(a.Until(connected + ` && document.querySelector("#approve:enabled")`))
+		a.must(a.Eval(`for (const e of document.querySelectorAll("nav, #subtitle, #controls ~ *")) e.style.display = "none"
+			document.body.offsetHeight`))
+		a.must(a.Screenshot(filepath.Join(*pictures, "approval.webp")))
+	}
 }
 
 func TestReportIsAccessible(t *testing.T) {
