@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -41,6 +42,38 @@ func TestStaleLongEndsAWaitUnlessItRepeatsIt(t *testing.T) {
 		f := core.Assess(p, &s, &core.Observation{Proposal: &stale, Candles: &core.Candles{Stale: true}})
 		if f.Waiting.Ended != want || f.Waiting.Below != long.Below {
 			t.Errorf("%+v: want the end %q, got %+v", stale, want, f.Waiting)
+		}
+	}
+}
+
+func TestWaitingLongNeedsAFreshPriceAndExpiresFromItsArrival(t *testing.T) {
+	p := &core.Params{Strategy: core.StrategyParams{Kind: "inbox"}}
+	p.Freshness.MinQuorum = 1
+	var s core.State
+	tick := func(o core.Observation) (d core.Decision) {
+		s, d = core.Decide(p, s, &o, core.Assess(p, &s, &o), &core.Verdicts{})
+		return d
+	}
+	long := core.Proposal{Want: core.Long, ID: "a", Below: fixed.One, ValidMS: 50, AgeMS: 20}
+	f := core.Assess(p, &s, &core.Observation{MS: 100, Pushed: []core.Proposal{long}})
+	if f.Want != core.Keep || f.WantWhy != reason.AwaitingPrice || f.Waiting.Expires != 130 {
+		t.Fatalf("want a wait until 130, got %q, %q and %+v", f.Want, f.WantWhy, f.Waiting)
+	}
+	s.Strategy.Waiting = f.Waiting
+	if got := tick(core.Observation{MS: 130}).Facts.Waiting; got.Ended != reason.LongExpired || s.Strategy.Waiting != nil {
+		t.Errorf("want an expiry that the state drops, got %+v and %+v", got, s.Strategy.Waiting)
+	}
+}
+
+func TestRecordsOmitOnlyAnEmptyStateOfTheStrategy(t *testing.T) {
+	if !new(core.StrategyState).IsZero() {
+		t.Error("want an empty state omitted")
+	}
+	for field, value := range reflect.ValueOf(*inflate[core.StrategyState]("x")).Fields() {
+		var s core.StrategyState
+		reflect.ValueOf(&s).Elem().FieldByName(field.Name).Set(value)
+		if s.IsZero() {
+			t.Errorf("want a state with only %s recorded", field.Name)
 		}
 	}
 }

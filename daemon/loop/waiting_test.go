@@ -214,3 +214,13 @@ func TestSenderOfProposalsSeesAFreshPriceBetweenHourlyTicks(t *testing.T) {
 		t.Errorf("want the price 103 and %d records, got %s and %d", records, got, len(a.Records()))
 	}
 }
+
+func TestPriceInAResponseWithdrawsARequestThatHadNone(t *testing.T) {
+	t.Parallel()
+	a := newAsking(t, core.Proposal{Want: core.Long, Size: fixed.One / 2})
+	a.strategy.next = core.Proposal{Want: core.Long, Below: 90 * fixed.One, ValidMS: 60_000}
+	a.Tick(1)
+	if id, qty := waitingID(a.Agent), a.LastTick().Facts.BuyQty; id != "" || qty != fixed.One {
+		t.Errorf("want no request, and a buy that is sized afresh, got %q and %s", id, qty)
+	}
+}

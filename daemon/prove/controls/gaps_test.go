@@ -27,6 +27,10 @@ func gaps() []gap {
 			"Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
 		}},
 		{"not proven: sales by hand", []string{"Observation.Account.Held", "Observation.Account.Assumed"}},
+		{"not proven: a long's amount, its wait for a price, and the denial of a part", []string{
+			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
+			"LedgerRestored", "PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
+		}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",
@@ -39,7 +43,7 @@ func gaps() []gap {
 			"Params.CooldownTicks", "Params.HoldIsProgress", "Params.Outage.Hold",
 			"Observation.MS", "Observation.Account.Base", "Observation.Account.SellsRejected",
 			"Observation.Account.Lot.Step", "Observation.Account.Lot.MinQty",
-			"PriceTarget", "KernelTimeout", "NoExchangeStop", "RealizedProfit",
+			"PriceTarget", "KernelTimeout", "NoExchangeStop", "RealizedProfit", "ScaleOut",
 		}},
 		{"only recorded", []string{
 			"Observation.Unresolved", "Observation.Unlock",

@@ -7,7 +7,7 @@ status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the agent is quarantined since tick 5 (OracleStale); it ends automatically
-      after 10 clean ticks (Quarantined)
+      once the fault is over (Quarantined)
     observedGeneration: 3
     reason: Quarantined
     status: "False"
