@@ -179,7 +179,7 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 		if Exceeds(s.Report.Position.PnLToday, "0") {
 			gain = "today is still a gain, but a gain that is given back counts as a loss"
 		}
-		return Verdict{LevelHeld, "Paused by your limit. " + NothingToDo, "No buys until " + losses.Until,
+		return Verdict{LevelHeld, "Paused by your daily limit. " + NothingToDo, "No buys until " + losses.Until,
 			explain.Sentences(losses.Day, losses.Mark, gain), ""}
 	case explain.EndsByItself(code):
 		return Verdict{LevelHeld, NothingToDo, "Buying is paused for now", cause, ""}

@@ -39,7 +39,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
 		"held|Buying is paused for now|":  {Blocks: blocks("MaxTradesPerDay")},
 		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
-		"held|No buys until 14:00 CET|Paused by your limit. Nothing to do|Daily loss limit: 28.40 of 30 USD used. " +
+		"held|No buys until 14:00 CET|Paused by your daily limit. Nothing to do|Daily loss limit: 28.40 of 30 USD used. " +
 			"Buying pauses once more than 24 USD is used. Today is still a gain": {
 			Losses: lost, BuyNeeds: "6", Blocks: blocks("MaxDailyLoss"), Position: v1alpha1.PositionReport{PnLToday: "1"},
 		},

@@ -1,0 +1,49 @@
+package core_test
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+func TestPartBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
+	w := protected(t)
+	s := &w.state
+	if got := s.Part(&w.params, s.LastPrice); got != (core.Part{}) {
+		t.Errorf("want no part without a target, got %+v", got)
+	}
+	s.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: s.Position.Qty}
+	unconfirmed := func(o *core.StepObservation) { o.First = o.Reading }
+	if d := w.step("50", unconfirmed); !d.Idle() {
+		t.Fatalf("want the stop left alone below its price, got %+v", d)
+	}
+	if d := w.step("100", unconfirmed); !d.ForPart {
+		t.Fatalf("want the stop cancelled for the part, got %+v", d)
+	}
+	if s.SellsPartNext(&w.params) {
+		t.Error("want no part while the cancel is pending")
+	}
+	s.Open = nil
+	if d := w.step("100", unconfirmed); d.Act == nil || !d.Act.IsPart() {
+		t.Fatalf("want the part, got %+v", d)
+	}
+	s.Open = nil // unfilled
+	if d := w.step("100", unconfirmed); d.Act == nil || d.Act.Trigger == 0 {
+		t.Errorf("want the stop back, got %+v", d)
+	}
+}
+
+func TestShareIsNotDeniedWithoutACause(t *testing.T) {
+	w := protected(t)
+	s := w.state
+	s.Strategy.ScaleOut.Bought = 2 * s.Position.Qty // the owner has sold half
+	if got := s.PartFor(&w.params, one/2); got != (core.Part{}) {
+		t.Errorf("want nothing to do for a share that is reached, got %+v", got)
+	}
+	w.params.Risk.Stops.LossBps = 0
+	w.params.Risk.MaxDrawdownBps = 10_000
+	s.StopTerms.BandBps = 2000
+	if got := s.PartFor(&w.params, one/4); got.Qty == 0 {
+		t.Errorf("want a part if the rest needs no stop, got %+v", got)
+	}
+}
