@@ -149,7 +149,8 @@ func partsLimit(c *config.Config) string {
 	case p.StopStepBps == 0 || c.Resource.Spec.Venue.Binance == nil:
 		return ""
 	}
-	const because = ", because Binance usually accepts no new stop more than 20 % below the price"
+	const because = ", because the remaining coins need a new stop order, " +
+		"and Binance usually accepts none more than 20 % below the price"
 	// headroom returns how far the price may rise above that from which a stop is measured.
 	headroom := func(stopBps int64) int64 {
 		const one = fixed.BpsScale
