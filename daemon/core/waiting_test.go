@@ -60,7 +60,8 @@ func TestWaitingLongNeedsAFreshPriceAndExpiresFromItsArrival(t *testing.T) {
 		t.Fatalf("want a wait until 130, got %q, %q and %+v", f.Want, f.WantWhy, f.Waiting)
 	}
 	s.Strategy.Waiting = f.Waiting
-	if got := tick(core.Observation{MS: 130}).Facts.Waiting; got.Ended != reason.LongExpired || s.Strategy.Waiting != nil {
+	got := tick(core.Observation{MS: 130}).Facts.Waiting
+	if got.Ended != reason.LongExpired || s.Strategy.Waiting != nil {
 		t.Errorf("want an expiry that the state drops, got %+v and %+v", got, s.Strategy.Waiting)
 	}
 }

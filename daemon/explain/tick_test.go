@@ -13,7 +13,8 @@ import (
 
 func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
-		core.Long: "tick 0: The strategy wanted long. Not buying, because the daily loss limit has too little left for a buy.",
+		core.Long: "tick 0: The strategy wanted long. " +
+			"Not buying, because the daily loss limit has too little left for a buy.",
 		core.Flat: "tick 0: The strategy wanted flat. Nothing is held.",
 		core.Keep: "tick 0: The strategy requested no change. Nothing is held.",
 	} {

@@ -167,8 +167,8 @@ func TestRejectedPartIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
 		a.venue.answer.Result = core.Rejected
 		a.send("keep&hold=0.5")
 		var tries []int
-		for _, seconds := range []time.Duration{29, 1, 30, 30} {
-			a.Wait = func() { a.Clock.Advance(seconds * time.Second) }
+		for _, seconds := range []int{29, 1, 30, 30} {
+			a.Wait = func() { a.Clock.Advance(time.Duration(seconds) * time.Second) }
 			a.send("keep&hold=0.5")
 			tries = append(tries, a.venue.sells)
 		}

@@ -56,8 +56,9 @@ func (in *proposeInput) knownDenial(s *report.Status) *proposal {
 // recordDenial sends a keep in place of a long that was denied at once. The long itself could buy after
 // the model has heard no. The keep shows the owner what was asked, and the agent that the model is not silent.
 func (a *agent) recordDenial(ctx context.Context, in *proposeInput) {
+	id := explain.DeniedAtOnce + core.ProposalDigest(in.ID)
 	// The denial holds even if the inbox is full or unreachable.
-	_, _ = a.push(ctx, &proposeInput{Want: core.Keep, ID: explain.DeniedAtOnce + core.ProposalDigest(in.ID), Why: in.Why})
+	_, _ = a.push(ctx, &proposeInput{Want: core.Keep, ID: id, Why: in.Why})
 }
 
 // deniedBy reports whether a block denies this long. The status knows only of a full buy at once.

@@ -182,7 +182,8 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 		s.Warnings = append(s.Warnings, "a "+o.Describe(time.Now()))
 	}
 	if r.Preflight == v1alpha1.PreflightWarning || r.Preflight == v1alpha1.PreflightFailed {
-		s.Warnings = append(s.Warnings, "the checks before live trading have findings, which taud status shows the user")
+		s.Warnings = append(s.Warnings,
+			"the checks before live trading have findings, which taud status shows the user")
 	}
 }
 

@@ -132,7 +132,9 @@ func pageFigures(t *testing.T, events http.Handler) figures {
 		}
 	}
 	succeed(t, json.NewDecoder(body).Decode(&page))
-	headings := figures{"Today": "TODAY", "Since start": "PNL", "Invested": "HELD", "Daily loss limit": "DAILY LIMIT USED"}
+	headings := figures{
+		"Today": "TODAY", "Since start": "PNL", "Invested": "HELD", "Daily loss limit": "DAILY LIMIT USED",
+	}
 	shown := figures{"EQUITY": page.Money.Equity}
 	for _, each := range slices.Concat(page.Money.Facts, page.Money.Bars) {
 		shown[headings[each.Name]] = each.Value + strings.TrimSuffix(each.Text, " used")

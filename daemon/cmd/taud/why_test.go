@@ -24,7 +24,8 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 	a.Stop()
 	for tick, want := range map[string]string{
 		"2": "0 of 200 used. Total loss limit: 0 of 500 used.\n",
-		"3": "0 of 200 used. Total loss limit: 0 of 500 used. If it is sold as planned, the open position loses at most 100",
+		"3": "0 of 200 used. Total loss limit: 0 of 500 used. " +
+			"If it is sold as planned, the open position loses at most 100",
 		"6": "2 of 200 used. Total loss limit: 2 of 500 used.\n",
 		"7": "2 of 150 used.",
 	} {

@@ -103,7 +103,8 @@ func Judge(s *Situation) Verdict {
 
 func (s *Situation) halted() Verdict {
 	r := s.Report
-	v := Verdict{LevelBad, "Correct the cause", "Halted, so it neither buys nor sells", explain.Sentences(r.Message), ""}
+	v := Verdict{LevelBad, "Correct the cause", "Halted, so it neither buys nor sells",
+		explain.Sentences(r.Message), ""}
 	if r.Verb.Incident != "" {
 		v.Action = "Correct the cause, or end your own halt"
 		v.Command = s.Command("resume")

@@ -39,9 +39,11 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
 		"held|Buying is paused for now|":  {Blocks: blocks("MaxTradesPerDay")},
 		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
-		"held|No buys until 14:00 CET|Paused by your daily limit. Nothing to do|Daily loss limit: 28.40 of 30 USD used. " +
+		"held|No buys until 14:00 CET|Paused by your daily limit. Nothing to do|" +
+			"Daily loss limit: 28.40 of 30 USD used. " +
 			"Buying pauses once more than 24 USD is used. Today is still a gain": {
-			Losses: lost, BuyNeeds: "6", Blocks: blocks("MaxDailyLoss"), Position: v1alpha1.PositionReport{PnLToday: "1"},
+			Losses: lost, BuyNeeds: "6", Blocks: blocks("MaxDailyLoss"),
+			Position: v1alpha1.PositionReport{PnLToday: "1"},
 		},
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
@@ -55,8 +57,10 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), StrategyOutage: &v1alpha1.StrategyOutage{Missed: 4},
 		},
 		"bad|Quarantined until you release it|Review the cause, then release the agent: resume --incident q6|": {
-			Quarantine: v1alpha1.QuarantineReport{Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual},
-			Blocks:     blocks("Quarantined"),
+			Quarantine: v1alpha1.QuarantineReport{
+				Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual,
+			},
+			Blocks: blocks("Quarantined"),
 		},
 		"bad|Quarantined after a fault|": {
 			Quarantine: v1alpha1.QuarantineReport{Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
@@ -76,7 +80,9 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		r.Position.Quantity = cmp.Or(r.Position.Quantity, "0")
 		v := status.Judge(&status.Situation{
 			Units: explain.UnitsOf("ETH/USD"), Report: &r, Now: noon.In(time.FixedZone("CET", 3600)),
-			Command: func(name string, args ...string) string { return strings.Join(append([]string{name}, args...), " ") },
+			Command: func(name string, args ...string) string {
+				return strings.Join(append([]string{name}, args...), " ")
+			},
 		})
 		plain.Check(t, v.Headline+"\n"+v.Action+"\n"+v.Text)
 		got := fmt.Sprintf("%s|%s|%s|%s", v.Level, v.Headline, v.Todo(), v.Text)

@@ -232,7 +232,7 @@ func (p *Page) Streams() http.Handler {
 			return
 		}
 		defer time.AfterFunc(renewed, busy.Unlock)
-		lines, err := p.streams(r.FormValue("record"))
+		lines, err := p.streams(r.FormValue("record")) //nolint:contextcheck // a replay reads only local files
 		if err != nil {
 			http.Error(w, "The streams are not available here. Run taud why --specs.", http.StatusNotFound)
 			return

@@ -113,7 +113,8 @@ func (t *closedTrade) overrun(u explain.Units) string {
 		return ""
 	}
 	return fmt.Sprintf("The last trade lost %s instead of at most %s. That happens if the price jumps past the stop, "+
-		"to below %s.", u.Money(t.lost.String()), u.Money(t.Reserve.Amount.String()), u.Price(t.ReservedFloor().String()))
+		"to below %s.",
+		u.Money(t.lost.String()), u.Money(t.Reserve.Amount.String()), u.Price(t.ReservedFloor().String()))
 }
 
 // Trades serves the latest trades as a [trades.List] in JSON.

@@ -59,7 +59,8 @@ const violations = `axe.run({ preload: false, resultTypes: ["violations"] }).the
 	.map(v => v.id + ": " + v.nodes.slice(0, 3).map(n => n.target + " " + n.failureSummary)).join("\n"))`
 
 // cutOff lists the boxes of the dashboard whose contents are wider than they are, and so hidden or overlapping.
-const cutOff = `Promise.resolve([...document.querySelectorAll("#answers div, #markets, #curve, #agents tr > *, #pipeline > li, #position")]
+const cutOff = `Promise.resolve([...document.querySelectorAll(
+	"#answers div, #markets, #curve, #agents tr > *, #pipeline > li, #position")]
 	.filter(e => e.scrollWidth > e.clientWidth + 2).map(e => "cut off: " + e.textContent.slice(0, 60)).join("\n"))`
 
 // audit opens a page, waits until the expression ready is true, and checks it. The element top, if one is
@@ -119,7 +120,8 @@ func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
 	if *pictures != "" { // for docs/trading/daily.md
 		a.must(a.Open(url+"/request/", 390, firstScreen, false))
 		a.must(a.Until(connected + ` && document.querySelector("#approve:enabled")`))
-		a.must(a.Eval(`for (const e of document.querySelectorAll("nav, #subtitle, #controls ~ *")) e.style.display = "none"
+		a.must(a.Eval(`for (const e of document.querySelectorAll("nav, #subtitle, #controls ~ *"))
+				e.style.display = "none"
 			document.body.offsetHeight`))
 		a.must(a.Screenshot(filepath.Join(*pictures, "approval.webp")))
 	}
