@@ -220,7 +220,8 @@ func TestPriceInAResponseWithdrawsARequestThatHadNone(t *testing.T) {
 	a := newAsking(t, core.Proposal{Want: core.Long, Size: fixed.One / 2})
 	a.strategy.next = core.Proposal{Want: core.Long, Below: 90 * fixed.One, ValidMS: 60_000}
 	a.Tick(1)
-	if id, qty := waitingID(a.Agent), a.LastTick().Facts.BuyQty; id != "" || qty != fixed.One {
+	qty := a.LastTick().Facts.BuyQty
+	if id := waitingID(a.Agent); id != "" || qty != fixed.One {
 		t.Errorf("want no request, and a buy that is sized afresh, got %q and %s", id, qty)
 	}
 }

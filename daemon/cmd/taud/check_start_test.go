@@ -223,7 +223,7 @@ func TestCheckAndRunAgreeOnTheLedgerLong(t *testing.T) {
 	}
 	second.must(os.MkdirAll(agentIn(t, second.dir).Dir, 0o750))
 	queue(requests.Request{Verb: verb.Halt, Argument: "a test"})
-	second.check(exitWrong, "a manual halt")
+	second.check(exitWrong, "this manual halt")
 	exited(t, taud(t, append([]string{"run"}, second.flags()...)...))
 	second.refused("a manual halt")
 	queue(requests.Request{Verb: verb.Resume})

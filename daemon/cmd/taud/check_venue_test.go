@@ -136,7 +136,7 @@ func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order",
 		"on the binance demo, without real money")
 	stopDemo := n.run()
-	if page := n.get("/events"); !strings.Contains(page, "live on the demo") {
+	if page := n.get("/events"); !strings.Contains(page, `"mode":"live-demo","realMoney":false`) {
 		t.Errorf("expected the page to name the demo, found %s", page)
 	}
 	stopDemo()

@@ -77,7 +77,7 @@ func (s *screens) start() {
 		s.must(daemon.Process.Signal(syscall.SIGTERM))
 		s.must(daemon.Wait())
 	}
-	waitFor(t, "a first tick", func() bool { return strings.Contains(s.get("/events"), `"equity":"500 USD"`) })
+	waitFor(t, "a first tick", func() bool { return strings.Contains(s.get("/events"), `"equity":"500"`) })
 }
 
 func (s *screens) must(err error) {
@@ -142,14 +142,14 @@ func TestScreensAgreeWithTheExchangeBetweenTwoTicksLong(t *testing.T) {
 		t.Fatalf("want 490.4 in the exchange's books, got %s", equity)
 	}
 
-	s.expect("status", s.command("status"), "open PnL -9.60 USD (-4.76 %)", "mark 1,920 USD",
+	s.expect("status", s.command("status"), "open PnL -9.60 USD (-4.76 %)", "price 1,920 USD",
 		"PnL today -9.60 USD", "equity 490.40 USD capital")
 	s.expect("status --json", s.command("status", "--json"),
 		`"total":{"equity":"490.4","held":"192","openPnl":"-9.6","pnlToday":"-9.6","pnl":"-9.6"`)
 	s.expect("the operator's report", s.get("/statusz"), `"value": "192"`, `"pnl": "-9.6"`, `"markTime"`)
 	s.expect("trades", s.command("trades"), "-9.60 USD (-4.76 %)")
-	s.expect("dashboard", s.get("/events"), `"equity":"490.40 USD"`, `"name":"Today","value":"-9.60 USD"`,
-		`"name":"Open trade","value":"-9.60 USD (-4.76 %)"`, `"risk":"10.40 USD"`, `,490.4],`,
+	s.expect("dashboard", s.get("/events"), `"equity":"490.40"`, `"name":"Today","value":"-9.60"`,
+		`"name":"Open trade","value":"-9.60 USD","small":"0.1 ETH (-4.76 %)"`, `,490.4],`,
 		`"levels":{"entry":"2000","stop":"1900"`)
 	s.expect("metrics", s.get("/metrics"), "taud_equity_quote 490.4\n", "taud_pnl_today_quote -9.6\n",
 		"taud_position_quote 192\n", "\ntaud_position_mark_timestamp_seconds ")

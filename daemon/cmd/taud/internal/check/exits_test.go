@@ -33,7 +33,8 @@ func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 
 func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 	c := configtest.New(t, config.Machine{}, binance)
-	if got, want := outageRule(c), "in a market with few trades"; !strings.Contains(got, want) {
+	const want = "in a market with few trades"
+	if got := outageRule(c); !strings.Contains(got, want) {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }
