@@ -225,7 +225,7 @@ func TestCheckAndRunAgreeOnTheLedgerLong(t *testing.T) {
 	queue(requests.Request{Verb: verb.Halt, Argument: "a test"})
 	second.check(exitWrong, "this manual halt")
 	exited(t, taud(t, append([]string{"run"}, second.flags()...)...))
-	second.refused("a manual halt")
+	second.refused("this manual halt")
 	queue(requests.Request{Verb: verb.Resume})
 	second.check(exitGood)
 
