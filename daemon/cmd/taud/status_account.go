@@ -101,8 +101,6 @@ func lastHeld(of *state.Agent) string {
 		text += " and an exchange stop at " + u.Price(s.Stop().Trigger.String()) + ", which may have sold since"
 	case s.Open != nil:
 		text += " and an open order, which may have filled since"
-	case s.Position.Qty != 0:
-		text += ", which no stop guards now"
 	}
 	if s.Halted != "" {
 		text += ". It was halted, so run taud resume before taud run"
