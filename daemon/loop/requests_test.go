@@ -110,7 +110,7 @@ func TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r.UseVenue(deaf{m, t})
 	for range 2 {
 		size := len(logText(r))
-		haltOrderedBy(t, r.TryStart(), "which resume ends")
+		haltOrderedBy(t, r.TryStart(), "the command resume ends")
 		if rep := r.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 ||
 			rep.Ledger.Size != int64(before+3) || rep.ConfigDigest == "" {
 			t.Errorf("expected what is known, found %+v", rep)
