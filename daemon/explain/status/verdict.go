@@ -185,7 +185,7 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 	case explain.EndsByItself(code):
 		return Verdict{LevelHeld, NothingToDo, "Buying is paused for now", cause, ""}
 	case code == reason.Paused, code == reason.Flatten:
-		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused by you",
+		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused",
 			"It buys nothing. Its stops still sell.", s.Command("resume")}
 	case code == reason.KillSwitch:
 		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}

@@ -35,7 +35,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"ask|Buy 200 USD of ETH?|Your approval is needed by 14:00 CET: approve 3f9c|": {
 			BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101", Expires: soon},
 		},
-		"held|Paused by you|":             {Blocks: blocks("Paused")},
+		"held|Paused|":                    {Blocks: blocks("Paused")},
 		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
 		"held|Buying is paused for now|":  {Blocks: blocks("MaxTradesPerDay")},
 		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
