@@ -176,7 +176,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 		counts = append(counts, fmt.Sprint(len(rows), " ", verb))
 	}
 	if all.Level == status.LevelOK {
-		all.Text = "No limit and no fault keeps a market from trading."
+		all.Text = "No market is paused by a loss limit or a fault."
 	}
 	all.Headline = strings.Join(counts, ", ")
 	return all
