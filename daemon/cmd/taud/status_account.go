@@ -136,7 +136,7 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 	if blocked != "" {
 		all = append(all, blocked)
 		if v := agentStatus(of, s).Verdict; v.Command != "" {
-			all = append(all, v.Todo())
+			all = append(all, v.NextStep())
 		}
 	}
 	if r := s.Report.BuyRequest.At(time.Now()); r != nil {

@@ -87,7 +87,7 @@ func Blocks(r *v1alpha1.Report) (all []string) {
 // Rows returns the agent's decision, position, orders, money, quarantine, archive and engine, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
-	t.add("to do", a.Verdict.Todo())
+	t.add("to do", a.Verdict.NextStep())
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
 	a.addMoney(&t, now)

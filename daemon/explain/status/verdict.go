@@ -52,8 +52,8 @@ type Verdict struct {
 // MustAct reports whether the agent needs the user.
 func (v Verdict) MustAct() bool { return v.Level == LevelBad || v.Level == LevelAsk }
 
-// Todo returns the action with its command.
-func (v Verdict) Todo() string {
+// NextStep returns the action with its command.
+func (v Verdict) NextStep() string {
 	if v.Command == "" {
 		return v.Action
 	}

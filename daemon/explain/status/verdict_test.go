@@ -19,7 +19,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 	held := v1alpha1.PositionReport{Quantity: "2"}
 	blocks := func(codes ...string) (all []v1alpha1.Block) {
 		for _, code := range codes {
-			all = append(all, v1alpha1.Block{Code: code, Kind: v1alpha1.BlockLimit, Message: "why", Remedy: "mend it"})
+			all = append(all, v1alpha1.Block{Code: code, Kind: v1alpha1.BlockLimit, Message: "why", Remedy: "fix it"})
 		}
 		return all
 	}
@@ -52,7 +52,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"ok|Waiting after a sale|Nothing to do|An hour.": {
 			Blocks: []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "an hour"}},
 		},
-		"bad|Not buying|Mend it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
+		"bad|Not buying|Fix it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
 		"bad|The strategy is down|": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), StrategyOutage: &v1alpha1.StrategyOutage{Missed: 4},
 		},
@@ -85,7 +85,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			},
 		})
 		plain.Check(t, v.Headline+"\n"+v.Action+"\n"+v.Text)
-		got := fmt.Sprintf("%s|%s|%s|%s", v.Level, v.Headline, v.Todo(), v.Text)
+		got := fmt.Sprintf("%s|%s|%s|%s", v.Level, v.Headline, v.NextStep(), v.Text)
 		if !strings.HasPrefix(got, want) || v.MustAct() != (v.Level == "bad" || v.Level == "ask") {
 			t.Errorf("want %s, got %s", want, got)
 		}
