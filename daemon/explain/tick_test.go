@@ -29,6 +29,35 @@ func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	}
 }
 
+func TestLongThatMCPDeniedIsShownAsABlockedBuy(t *testing.T) {
+	const asked = "tick 0: The strategy asked to buy while buying was blocked, and was denied at once. "
+	const limit = "the daily loss limit has too little left for a buy"
+	const denied = explain.DeniedAtOnce + "1"
+	for name, c := range map[string]struct {
+		id            string
+		blocked       reason.Code
+		text, refusal string
+	}{
+		"the block lasts":     {denied, reason.MaxDailyLoss, asked + "Not buying, because " + limit + ".", limit},
+		"the block has ended": {denied, "", asked + "Nothing is held.", ""},
+		"an ordinary keep": {
+			"1", reason.MaxDailyLoss, "tick 0: The strategy requested no change. Nothing is held.", "",
+		},
+	} {
+		facts := core.Facts{Want: core.Keep, Counted: c.id, Affordable: true}
+		facts.Fresh.OK = true
+		facts.Risk.OK = true
+		obs := core.Observation{Pushed: []core.Proposal{{Want: core.Keep, ID: c.id}}}
+		tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: c.blocked}
+		if got := explain.Tick(&tick); got != c.text {
+			t.Errorf("%s: want %q, got %q", name, c.text, got)
+		}
+		if got := explain.Refusal(&tick); got != c.refusal {
+			t.Errorf("%s: want the refusal %q, got %q", name, c.refusal, got)
+		}
+	}
+}
+
 func TestQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
 		core.Long: "The strategy wanted long. Not buying, because the agent is quarantined",

@@ -137,7 +137,7 @@ func (t *recordedTick) strategy() stage {
 		s.Result = "Wants to sell a part"
 	case t.Position > 0:
 		s.Result = "Wants to hold"
-	case f.WantsEntry(), f.WantWhy == reason.StoppedOut:
+	case explain.WantsBuy(t.Tick), f.WantWhy == reason.StoppedOut:
 		s.Result = "Wants to buy"
 	case f.WantWhy == reason.AwaitingPrice:
 		s.Result = "Waits for a price"

@@ -1,0 +1,65 @@
+package explain
+
+import (
+	"cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// results holds the wording of each order status.
+var results = map[core.Result]string{
+	core.Filled:    "was filled",
+	core.Partial:   "was filled in part, and the rest was cancelled",
+	core.Rejected:  "was rejected",
+	core.Cancelled: "ended unfilled",
+	core.Dust:      "is below the venue's minimum, so the coins stay in the account",
+	core.NotFound:  "is unknown to the venue",
+	core.Pending:   "is pending", // it may be open, or not listed yet
+	core.Ambiguous: "has an unknown status",
+}
+
+// Outcome explains the status of an order, and its new fills, in whole sentences.
+func (u Units) Outcome(o *core.Outcome) string {
+	switch {
+	case o.ByHand:
+		return u.describeOutcome("your own sell at the exchange", o)
+	case o.Edited > 0 && len(o.Fills) == 0:
+		return Sentences("the exchange stop was edited, but not by this agent", "its trigger is "+u.price(o.Edited))
+	case o.External && o.Result == core.Cancelled:
+		return Sentences(WithDetail("the exchange stop was cancelled, but not by this agent", o.Reason))
+	case o.Stop:
+		return u.describeOutcome("the exchange stop", o)
+	}
+	return u.describeOutcome("the "+string(o.Side), o)
+}
+
+// Unfilled explains the outcome of a buy that ended without a fill, and returns "" for any other.
+// The text says "the last buy", so it can be shown until the next one.
+func Unfilled(o *core.Outcome) string {
+	if !unfilled(o) {
+		return ""
+	}
+	return Units{}.describeOutcome("the last buy", o)
+}
+
+func unfilled(o *core.Outcome) bool { return o.Side == core.Buy && o.Result == core.Cancelled }
+
+func (u Units) describeOutcome(order string, o *core.Outcome) string {
+	var quantity, value fixed.Value
+	for _, f := range o.Fills {
+		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
+		quantity += f.Qty
+		value += worth
+	}
+	var more string
+	switch price, err := value.Div(quantity, fixed.Floor); {
+	case err == nil && o.Side == core.Buy:
+		more = "bought " + u.quantity(quantity) + " at " + u.price(price)
+	case err == nil && o.Side == core.Sell:
+		more = "sold " + u.quantity(quantity) + " at " + u.price(price)
+	case unfilled(o) && o.Resolution == nil && !o.NotSent && !o.Transient:
+		more = "no offer met its limit price in time"
+	}
+	return Sentences(WithDetail(order+" "+cmp.Or(results[o.Result], string(o.Result)), o.Reason), more)
+}

@@ -1,0 +1,130 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// DeniedAtOnce begins the ID of the keep with which the MCP server records a long that it has denied itself.
+const DeniedAtOnce = "denied-at-once-"
+
+func deniedAtOnce(p *core.Proposal) bool {
+	return p != nil && p.Want == core.Keep && strings.HasPrefix(p.ID, DeniedAtOnce)
+}
+
+// WantsBuy reports whether the strategy or the built-in signal asked for a buy at this tick. A long
+// that the MCP server has denied counts too, as long as the tick still shows what blocks it.
+func WantsBuy(t *core.Tick) bool {
+	f := t.Facts
+	if f.Want == "" {
+		return f.WantsEntry()
+	}
+	return f.Want == core.Long || deniedAtOnce(t.Signal()) && t.Blocked != ""
+}
+
+// describeTarget describes the target of the strategy or the built-in signal.
+func (u Units) describeTarget(t *core.Tick) (code, text string) {
+	got := t.Signal()
+	pushed := t.Obs.Pushed
+	switch {
+	case t.Facts.Want == "":
+		return describeSignal(t)
+	case t.Facts.Waiting.Waits(t.Obs.MS) && t.Facts.Want == core.Long:
+		got = &t.Facts.Waiting.Proposal
+	case got == nil && len(pushed) > 0:
+		return "nothingNew", "the strategy pushed nothing new"
+	case t.Obs.Unlock:
+		return "unlock", "the strategy was not queried at this extra tick after a sell"
+	case got == nil:
+		return "notQueried", "the strategy was not queried"
+	case got.Missing == core.NothingPushed:
+		return noProposal, "waiting for a proposal"
+	case got.Missing != "":
+		return "missing", WithDetail("there was no proposal", got.Missing)
+	}
+	code = string(got.Want) + "/" + withoutNumbers(got.Why)
+	text = "the strategy wanted " + string(got.Want)
+	if got.Want == core.Keep {
+		text = "the strategy requested no change"
+	}
+	if deniedAtOnce(got) {
+		text = "the strategy asked to buy while buying was blocked, and was denied at once"
+	}
+	if got.Hold > 0 {
+		code += "/hold"
+		text = "the strategy wanted to hold " + ShareHeld(got.Hold)
+	}
+	if got.Amount > 0 {
+		text += " for at most " + u.money(got.Amount)
+	}
+	if got.Below > 0 {
+		text += " at or below " + u.price(got.Below)
+	}
+	if got.Size > 0 {
+		text += " at size " + amount(got.Size)
+	}
+	if got.Stop > 0 {
+		text += ", stop " + u.price(got.Stop)
+	}
+	if got.Target > 0 {
+		text += ", target " + u.price(got.Target)
+	}
+	if why := Excerpt(got.Why); why != "" {
+		text = WithDetail(text, quote(why))
+	}
+	if n := len(pushed); n > 1 {
+		text += fmt.Sprintf(" in the deciding one of %d proposals", n)
+	}
+	if got.Ignored != "" {
+		return code + "/ignored", Sentences(text, WithDetail("part of its signal had no effect", got.Ignored))
+	}
+	return code, text
+}
+
+// withoutNumbers strips the numbers from a strategy's free-text reason, so that similar ticks get
+// the same Code.
+func withoutNumbers(why string) string {
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune("0123456789.,-", r) {
+			return -1
+		}
+		return r
+	}, why)
+}
+
+func describeSignal(t *core.Tick) (code, text string) {
+	m := &t.Facts.Market
+	switch {
+	case !t.Facts.Fresh.OK:
+		return "noPrice", "the signal had no fresh price"
+	case t.Position > 0 && m.AboveTarget:
+		return "atTarget", "the signal reached its price target"
+	case t.Position > 0:
+		return "belowTarget", "the signal waited for its price target"
+	case !m.Warm:
+		return "warmUp", "the signal had seen too few prices"
+	case m.BelowBand && m.TrendUp && m.VolumeHigh:
+		return "buy", "the signal wanted to buy"
+	}
+	var missing []string
+	for _, b := range []struct {
+		ok  bool
+		why string
+	}{
+		{m.BelowBand, "the price was not low"},
+		{m.TrendUp, "the trend was not up"},
+		{m.VolumeHigh, "the volume was not high"},
+	} {
+		if !b.ok {
+			missing = append(missing, b.why)
+		}
+	}
+	last := len(missing) - 1
+	list := missing[last]
+	if last > 0 {
+		list = strings.Join(missing[:last], ", ") + " and " + list
+	}
+	return fmt.Sprint(m.BelowBand, m.TrendUp, m.VolumeHigh), "the signal did not want to buy, because " + list
+}
