@@ -101,11 +101,12 @@ func TestHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
 	const running = v1alpha1.PhaseRunning
 	blocks := func(kind v1alpha1.BlockKind) []v1alpha1.Block { return []v1alpha1.Block{{Code: "Code", Kind: kind}} }
 	for want, r := range map[string]v1alpha1.Report{
-		"Starting":   {Phase: running, Tick: 7},
-		"Running":    {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockTrade)},
-		"Not buying": {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockLimit)},
-		"Paused":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
-		"Halted":     {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
+		"Starting":    {Phase: running, Tick: 7},
+		"Running":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockTrade)},
+		"Not buying":  {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockLimit)},
+		"Paused":      {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
+		"Halted":      {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
+		"Quarantined": {Phase: running, Blocks: []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}},
 	} {
 		if got := (&report.Status{Report: &r}).State().Label(); got != want {
 			t.Errorf("expected %q, found %q", want, got)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // State is a code for what an agent does now.
@@ -18,6 +19,7 @@ const (
 	StateOrderUnknown State = "OrderUnknown"
 	StateUnguarded    State = "Unguarded"
 	StateSelling      State = "Selling"
+	StateQuarantined  State = "Quarantined"
 	StatePaused       State = "Paused"
 	StateNotBuying    State = "NotBuying"
 	StateBuyRequested State = "BuyRequested"
@@ -58,6 +60,8 @@ func StateOf(r *v1alpha1.Report, n NotReady) State {
 		return StateUnguarded
 	case r.Position.ExitPending: // before the block that may have caused it
 		return StateSelling
+	case r.Blocked().Code == string(reason.Quarantined):
+		return StateQuarantined
 	case r.Blocked().Kind == v1alpha1.BlockPause:
 		return StatePaused
 	case r.Blocked().Code != "":

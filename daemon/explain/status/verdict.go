@@ -90,7 +90,7 @@ func Judge(s *Situation) Verdict {
 	case StateSelling:
 		return Verdict{LevelBad, "If this lasts, find out why", "Trying to sell",
 			"It keeps trying until the position is sold.", s.Command("why")}
-	case StatePaused, StateNotBuying:
+	case StateQuarantined, StatePaused, StateNotBuying:
 		return s.withConcerns(s.notBuying())
 	case StateBuyRequested:
 		return s.request(r.BuyRequest)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -230,7 +231,8 @@ func furtherBlocks(s *report.Status) (all []check) {
 			all = append(all, check{Name: plain(b.Cause()), Text: plain(b.Remedy)})
 		}
 	}
-	if len(all) == 1 && (s.State() == status.StatePaused || s.State() == status.StateNotBuying) {
+	inHeadline := []status.State{status.StateQuarantined, status.StatePaused, status.StateNotBuying}
+	if len(all) == 1 && slices.Contains(inHeadline, s.State()) {
 		return nil
 	}
 	return all
