@@ -202,7 +202,7 @@ type ProgramStrategy struct {
 	Image string `json:"image,omitempty"`
 
 	// configMapRef names the ConfigMap whose files are the working folder in a cluster. A host ignores
-	// it. An edit of the ConfigMap is tried and rolled out within two minutes.
+	// it. An edit of the ConfigMap is noticed within a minute, and rolled out once it has passed its trial.
 	// +optional
 	ConfigMapRef *ConfigMapReference `json:"configMapRef,omitempty"`
 

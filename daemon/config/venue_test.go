@@ -119,7 +119,7 @@ func TestUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
 		onKraken + "risk: {maxLossPerDay: null, maxTotalLoss: null}": "spec.risk.maxLossPerDay: " +
 			"is required with mode Live",
 		onKraken + "risk: {maxTotalLoss: null}": "spec.risk.maxTotalLoss: " +
-			"and risk.maxLossPerDay must be set together",
+			"set both maxTotalLoss and maxLossPerDay",
 		onKraken + "risk: {maxLossPerDay: '0'}": "spec.risk.maxLossPerDay: " +
 			"must be above 0, got 0",
 		onKraken + "risk: {maxTotalLoss: '-1'}": "spec.risk.maxTotalLoss: " +
@@ -160,14 +160,17 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	missing := fmt.Sprintf(`the Secret %q is missing, or lacks the key "api-key": there is no file %s/api-key`,
+		filepath.Base(dir), dir)
+	folder := "expected a readable file at " + dir + "/key, found a folder"
 	for spec, want := range map[string][3]string{
-		onKraken:                  {"kraken", "private-key", "api-key, found none"},
-		uniswap("rpcURL: $(rpc)"): {"uniswapV2", "password", "key, found a folder"},
+		onKraken:                  {"kraken", "private-key", missing},
+		uniswap("rpcURL: $(rpc)"): {"uniswapV2", "password", folder},
 	} {
 		expect(t, "error", fmt.Sprint(configtest.New(t, m, spec).CheckFiles()), fmt.Sprintf(
 			"spec.venue.%[2]s.secretRef: expected a file that others cannot read or write, "+
 				"found mode 0644 of %[1]s/%[3]s: run chmod o= on the file\n"+
-				"spec.venue.%[2]s.secretRef: expected a readable file at %[1]s/%[4]s", dir, want[0], want[1], want[2]))
+				"spec.venue.%[2]s.secretRef: %[4]s", dir, want[0], want[1], want[2]))
 	}
 }
 

@@ -44,7 +44,7 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		code                 int
 		want                 string
 	}{
-		{"03-live-kraken/agent.yaml", "", "", 2, "secretRef: expected a readable file"},
+		{"03-live-kraken/agent.yaml", "", "", 2, `secretRef: the Secret "kraken" is missing`},
 		{"03-live-kraken/agent.yaml", "", "--manifest-only", 0, "largest buy"},
 		{"04-live-uniswap/agent.yaml", "", "--manifest-only", 0, "largest buy"},
 		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "expected at most 90 by RiskPolicy"},

@@ -174,7 +174,7 @@ func TestLiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 		t.Errorf("backtest: exit %d, %s%s", code, out, stderr)
 	}
 	if code, _, stderr := command(t, "check", "--config", file, "--secrets-dir", dir); code != 2 ||
-		!strings.Contains(stderr, "spec.venue.kraken.secretRef: expected a readable file at "+dir+"/kraken/api-key") {
+		!strings.Contains(stderr, `or lacks the key "api-key": there is no file `+dir+"/kraken/api-key") {
 		t.Errorf("check: expected the missing credential, found exit %d, %s", code, stderr)
 	}
 }

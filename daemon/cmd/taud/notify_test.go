@@ -63,7 +63,7 @@ func TestMissingURLOnlyWarns(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, "notifications: {heartbeat: {secretRef: {name: gone}}}")
 	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
-	if code != 0 || !strings.Contains(out+stderr, "spec.notifications.heartbeat.secretRef: expected a readable file") {
+	if code != 0 || !strings.Contains(out+stderr, "spec.notifications.heartbeat.secretRef: the Secret ") {
 		t.Errorf("expected exit 0 and a warning, found exit %d, %s%s", code, out, stderr)
 	}
 }

@@ -53,7 +53,7 @@ func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
 	for spec, want := range map[string]string{
 		"": "",
 		"venue: {kraken: {secretRef: {name: typo}}}":   "secrets/typo",
-		"ledger: {archive: {secretRef: {name: typo}}}": "spec.ledger.archive",
+		"ledger: {archive: {secretRef: {name: typo}}}": `spec.ledger.archive.secretRef: the Secret "typo" is missing`,
 		"engine: {type: Tau, tau: {path: /bin/sh}}":    "spec.engine.tau",
 	} {
 		if got := trial(t, prices(t), spec); (got == "") != (want == "") || !strings.Contains(got, want) {

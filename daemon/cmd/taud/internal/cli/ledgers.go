@@ -46,7 +46,7 @@ func OnLedger(c *cobra.Command, n, at int) *cobra.Command { return new(AgentFlag
 
 // OnLedgers is OnLedger for a command that sums the results of agents. Without LEDGER it calls sum
 // instead of RunE if there are several ledgers, or for JSON, whose shape must not depend on their
-// number.
+// number. The result must name its agent, because nothing goes to standard error.
 func (a *AgentFlags) OnLedgers(
 	c *cobra.Command, sum func(c *cobra.Command, named, others []*state.Agent) error,
 ) *cobra.Command {
@@ -68,7 +68,7 @@ func (a *AgentFlags) OnLedgers(
 		if len(named)+len(others) > 1 || ListsAgents(c) {
 			return sum(c, named, others)
 		}
-		return one(c, args)
+		return a.EachLedger(func(only *state.Agent) error { return one(c, []string{only.LedgerDir}) })
 	}
 	return c
 }
