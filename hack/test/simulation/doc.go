@@ -99,7 +99,7 @@
 // and in make test-full. The earlier tiers run samples.
 //
 //	go test ./hack/test/simulation -v -run 'Sweep$' -sweep . -timeout 1h
-//	go test ./hack/test/simulation -v -run 'Sweep$' -sweep 'kraken fill drop any/order .fee' -trace
+//	go test ./hack/test/simulation -v -run 'Sweep$' -sweep 'kraken fill drop any/order .fee' -args -trace
 //
 // # Failures
 //

@@ -460,7 +460,7 @@ func runTwins(t *testing.T, from, to, step uint64) {
 		}
 		if w.findings != nil {
 			failed++
-			t.Logf("go test ./hack/test/simulation -run 'Twins$' -trace -seeds %d-%d", seed, seed+1)
+			t.Logf("go test ./hack/test/simulation -run 'Twins$' -args -trace -seeds %d-%d", seed, seed+1)
 		}
 	}
 	t.Logf("%d seeds with %d events, %d fail; in %d both twins must trade identically", seeds, events, failed, alike)
