@@ -1,12 +1,33 @@
 package ledger
 
 import (
+	"bytes"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 )
+
+// backUpWithTar returns a new folder into which the system's tar has unpacked a BackupTar.
+func backUpWithTar(t *testing.T, dir string) string {
+	t.Helper()
+	var archive bytes.Buffer
+	if err := BackupTar(dir, &archive); err != nil {
+		t.Fatal(err)
+	}
+	out := t.TempDir()
+	unpack := exec.CommandContext(t.Context(), "tar", "-xf", "-", "-C", out)
+	unpack.Stdin = &archive
+	if said, err := unpack.CombinedOutput(); err != nil || len(said) > 0 {
+		t.Fatalf("tar: %v: %s", err, said)
+	}
+	if exists(filepath.Join(out, keyName)) {
+		t.Fatal("the signing key is in the archive")
+	}
+	return out
+}
 
 func TestBackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T) {
 	dir := t.TempDir()
@@ -41,6 +62,9 @@ func TestBackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T) 
 			t.Fatal("the signing key is in the copy")
 		}
 		copies = append(copies, out)
+		if _, err := Verify(backUpWithTar(t, dir), VerifyOptions{Known: least, Key: result.Key}); err != nil {
+			t.Fatalf("the tar archive: %v", err)
+		}
 	}
 	close(stop)
 	<-ended
@@ -133,5 +157,27 @@ func TestRestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
 	}
 	if left, err := os.ReadDir(volume); err != nil || len(left) != 2 {
 		t.Errorf("expected the two ledgers alone, found %v, %v", left, err)
+	}
+}
+
+func TestBackupTarSendsNothingOfADamagedLedger(t *testing.T) {
+	dir := t.TempDir()
+	l, _ := open(t, dir, Options{})
+	fill(t, l, 10)
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(dir, segmentName(0))
+	records, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	records[len(records)/2] ^= 1
+	if err := os.WriteFile(path, records, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var archive bytes.Buffer
+	if err := BackupTar(dir, &archive); !errors.As(err, new(*CorruptionError)) || archive.Len() > 0 {
+		t.Errorf("expected a CorruptionError and no output, found %v and %d bytes", err, archive.Len())
 	}
 }
