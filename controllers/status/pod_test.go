@@ -64,8 +64,8 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			s.ChangeEconomics()
 			s.Untried = true
 		}), Result{}},
-		"Stalled NoQuorum: the daemon has had no quorum of fresh prices since it started, so it can't buy or watch a " +
-			"stop. It gets no price from a (no such host). Check spec.oracle": {after(2*time.Minute, func(s *scene) {
+		"Stalled NoQuorum: the daemon has had no quorum of fresh prices since it started, so it can't buy. " +
+			"It gets no price from a (no such host). Check spec.oracle": {after(2*time.Minute, func(s *scene) {
 			s.Report.OracleFresh = false
 			s.Report.Sources.Excluded = "a (no such host)"
 			s.Reporting = true
