@@ -9,14 +9,18 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // policyWithholds reports whether the wanted template must not run, because it violates the policy.
 //
 // Nothing is withheld if there is no pod worth keeping: without an approved template, or if the
-// daemon does not run. The edit may be what it needs to sell.
+// daemon does not run. The edit may be what it needs to sell. A return from Live to Paper is never
+// withheld either, because it ends all risk.
 func (o *Observed) policyWithholds() bool {
 	if o.Violation == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
 		return false
 	}
+	if wanted := o.TauDaemon.Spec.Mode; wanted != o.mode() {
+		return wanted == v1alpha1.ModeLive
+	}
 	r := o.ReportState.Current()
 	broken := failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted
-	return !broken || o.mode() != o.TauDaemon.Spec.Mode
+	return !broken
 }
 
 // mayHaveToSell reports whether an agent outside the policy needs a pod, although it has no
