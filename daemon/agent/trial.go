@@ -25,11 +25,15 @@ const (
 	trialPause    = 3 * time.Second
 )
 
-// Trial returns why a daemon could not start with this configuration, or nil. It reads the credentials,
+// Trial returns why a daemon would not work with this configuration, or nil. It reads the credentials,
 // and compares a Tau binary with the embedded engine.
 func (s *Setup) Trial(ctx context.Context) error {
 	c := s.Config
 	if _, err := newLiveVenue(c, loop.SystemClock()); err != nil {
+		return err
+	}
+	// A daemon would start without its notifications, and its owner would take the silence for health.
+	if err := c.CheckNotifications(); err != nil {
 		return err
 	}
 	if c.Ledger.Archive != "" {

@@ -55,6 +55,9 @@ func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
 		"venue: {kraken: {secretRef: {name: typo}}}":   "secrets/typo",
 		"ledger: {archive: {secretRef: {name: typo}}}": `spec.ledger.archive.secretRef: the Secret "typo" is missing`,
 		"engine: {type: Tau, tau: {path: /bin/sh}}":    "spec.engine.tau",
+
+		"notifications: {receivers: [{format: Ntfy, secretRef: {name: typo}}]}": `the Secret "typo" is missing`,
+		"notifications: {heartbeat: {secretRef: {name: typo}}}":                 `the Secret "typo" is missing`,
 	} {
 		if got := trial(t, prices(t), spec); (got == "") != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("%s: expected a message with %q, found %q", spec, want, got)
