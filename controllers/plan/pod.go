@@ -89,7 +89,7 @@ func PodTrouble(pod *corev1.Pod) string {
 func exit(container string, ended *corev1.ContainerStateTerminated) string {
 	cause := ended.Reason
 	if ended.Message != "" && (container == desired.ContainerName || ended.Reason == "StartError") {
-		cause = ended.Message
+		cause = strings.ReplaceAll(strings.TrimSpace(ended.Message), "\n", "; ")
 	}
 	return fmt.Sprintf("exited with code %d (%s)", ended.ExitCode, cause)
 }

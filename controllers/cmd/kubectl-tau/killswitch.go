@@ -124,7 +124,7 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: v1alpha1.RiskPolicyName}, policy)
 	if apierrors.IsNotFound(err) {
 		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; "+
-			"kubectl tau flatten --all sells the positions of its agents", p.namespace)
+			"kubectl tau pause --all stops its agents' buys, and kubectl tau flatten --all also sells", p.namespace)
 	}
 	return policy, err
 }
