@@ -13,12 +13,11 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestFullDiskIsMetWithTheReserveLong fills a disk. The ledger must say stop, and go on for one more
-// segment with its reserve.
-func TestFullDiskIsMetWithTheReserveLong(t *testing.T) {
-	tier.Long(t)
+// smallDisk returns the folder of a new file system of that size.
+func smallDisk(t *testing.T, size string) string {
+	t.Helper()
 	dir := t.TempDir()
-	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=6m"); err != nil {
+	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); err != nil {
 		tier.Missing(t, "the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() {
@@ -26,6 +25,14 @@ func TestFullDiskIsMetWithTheReserveLong(t *testing.T) {
 			t.Error(err)
 		}
 	})
+	return dir
+}
+
+// TestFullDiskIsMetWithTheReserveLong fills a disk. The ledger must say stop, and go on for one more
+// segment with its reserve.
+func TestFullDiskIsMetWithTheReserveLong(t *testing.T) {
+	tier.Long(t)
+	dir := smallDisk(t, "6m")
 	const segment = 256 << 10
 	l, _ := open(t, filepath.Join(dir, "ledger"), Options{SegmentBytes: segment, sealing: sealNever,
 		Space: SpaceOptions{Warn: 3 << 20, Stop: 2 << 20}})
@@ -106,5 +113,19 @@ func TestDiskWithoutInodesStopsBuysAndStillOpensLong(t *testing.T) {
 	l, _ = open(t, dir, o)
 	for range 8 { // into the next segment
 		commit(t, l, KindSnapshot, 1, ``)
+	}
+}
+
+func TestRestoreToAFullDiskSaysSoLong(t *testing.T) {
+	tier.Long(t)
+	backup := t.TempDir()
+	l, _ := open(t, backup, Options{})
+	fill(t, l, 10)
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	_, _, err := Restore(backup, filepath.Join(smallDisk(t, "1m"), "ledger"), testMs, nil)
+	if !errors.Is(err, unix.ENOSPC) {
+		t.Errorf("expected %v, found %v", unix.ENOSPC, err)
 	}
 }
