@@ -29,6 +29,20 @@ func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	}
 }
 
+func TestCooldownDoesNotHideALimitThatOutlastsIt(t *testing.T) {
+	facts := core.Facts{Want: core.Long, CooldownLeft: 3}
+	facts.Risk.NoEntry = reason.Paused
+	obs := core.Observation{Proposal: &core.Proposal{Want: core.Long}}
+	tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: reason.Cooldown}
+	const want = "the agent is paused"
+	if got := explain.Refusal(&tick); got != want {
+		t.Errorf("want the refusal %q, got %q", want, got)
+	}
+	if got := explain.Tick(&tick); !strings.Contains(got, want) {
+		t.Errorf("want an explanation with %q, got %q", want, got)
+	}
+}
+
 func TestLongThatMCPDeniedIsShownAsABlockedBuy(t *testing.T) {
 	const asked = "tick 0: The strategy asked to buy while buying was blocked, and was denied at once. "
 	const limit = "the daily loss limit has too little left for a buy"

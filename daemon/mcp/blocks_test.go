@@ -5,6 +5,7 @@ import (
 	"os"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -51,7 +52,8 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 }
 
 func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
-	r := newRig(t, "risk: {cooldownTicks: 2}")
+	r := newRig(t, "risk: {cooldownTicks: 3}")
+	r.Clock.Advance(time.Since(r.Clock.Now())) // a waiting long expires by the real clock
 	r.decide("long", "a")
 	r.propose("long", "b", `"outcome":"denied"`, "PositionOpen")
 	r.tick(1)
@@ -59,6 +61,8 @@ func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
 	r.decide("flat", "c")
 	r.propose("long", "d", `"outcome":"denied"`, "Cooldown")
 	r.expect("propose", `{"want": "long", "id": "e", "why": "a dip", "below": 90}`, `"outcome":"pending"`)
+	r.tick(1)
+	r.propose("long", "f", `"outcome":"denied"`, "Your earlier long can still buy")
 	r.tick(4)
 	if !r.Flat() {
 		t.Errorf("want no buy, got %+v", r.State().Position)
