@@ -65,7 +65,21 @@ func (p *process) dial(_ context.Context, _, address string) (net.Conn, error) {
 	})
 	p.links = append(p.links, l)
 	w.listener.accepted <- l.newEnd(p.life, server, toClient)
-	return l.newEnd(p.life, client, toServer), nil
+	return mortalConn{l.newEnd(p.life, client, toServer), p}, nil
+}
+
+// mortalConn sends nothing once its process is dead. A kill cancels the contexts of a process one
+// after another, so the dead daemon could otherwise still announce that its ledger has failed.
+type mortalConn struct {
+	net.Conn
+	process *process
+}
+
+func (c mortalConn) Write(packet []byte) (int, error) {
+	if c.process.dead() {
+		return 0, net.ErrClosed
+	}
+	return c.Conn.Write(packet)
 }
 
 // silence makes the open connections drop all packets for good, as a NAT gateway does that has lost

@@ -389,7 +389,11 @@ func (w *twin) dial(ctx context.Context, p *process, address string) (net.Conn, 
 		route.life, route.kill = context.WithCancel(p.life)
 		w.routes[host] = route
 	}
-	return route.dial(ctx, "", address)
+	conn, err := route.dial(ctx, "", address)
+	if err != nil {
+		return nil, err
+	}
+	return mortalConn{conn, p}, nil
 }
 
 func (w *twin) bind(_ context.Context, _, address string) (net.Listener, error) {
