@@ -75,17 +75,21 @@ func (l *logged) Write(b []byte) (int, error) {
 
 // hint returns advice if a line may be about something that the sandbox denied, or else "".
 func (l *logged) hint(line string) string {
-	line = strings.ToLower(line)
-	noSocket := strings.Contains(line, "operation not permitted") || strings.Contains(line, "name resolution")
 	switch {
 	case !l.confined:
 		return ""
-	case strings.Contains(line, "permission denied"):
+	case strings.Contains(strings.ToLower(line), "permission denied"):
 		return sandboxHint
-	case l.offline && noSocket:
+	case l.offline && mayBeDeniedSocket(line):
 		return networkHint
 	}
 	return ""
+}
+
+// mayBeDeniedSocket reports whether a line has an error that a sandbox without network causes.
+func mayBeDeniedSocket(line string) bool {
+	line = strings.ToLower(line)
+	return strings.Contains(line, "operation not permitted") || strings.Contains(line, "name resolution")
 }
 
 // print logs a line within the budget. It is safe for concurrent use.

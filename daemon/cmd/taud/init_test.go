@@ -24,6 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
@@ -43,6 +44,9 @@ func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	code, out, stderr := command(t, "check", "--config", file)
 	if code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
+	}
+	if sandbox.Check() == nil && !strings.Contains(out, "the strategy answered") {
+		t.Errorf("expected the example to answer a test call, found %s%s", out, stderr)
 	}
 	before, err := os.ReadFile(file)
 	if err != nil {

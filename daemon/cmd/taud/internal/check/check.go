@@ -37,6 +37,7 @@ func Command() *cobra.Command {
 		Args:  cli.NoProgram(cobra.NoArgs),
 		Long: "Validate and summarize the manifest without trading.\n" +
 			"Several agents get a row each and a total. --agent shows one of them in full.\n" +
+			"If the strategy is a program, call it once with made-up bars, in a sandbox without network.\n" +
 			"If the ledger has an archive, try its store.\n" +
 			"If the engine is a Tau binary, compare some ticks with the embedded engine, and time them.\n" +
 			"If the file also holds a RiskPolicy, validate that, and check each agent against it.\n" +
@@ -53,7 +54,7 @@ func Command() *cobra.Command {
 	c.Flags().BoolVar(&a.trade, "trade", false,
 		"with --venue: buy the market's minimum, place and move a stop, and sell; asks first")
 	c.Flags().BoolVar(&a.manifestOnly, "manifest-only", false,
-		"don't require the secrets, the strategy's program and the Tau binary, as in CI")
+		"don't require the secrets, and run neither the strategy's program nor the Tau binary, as in CI")
 	c.MarkFlagsMutuallyExclusive("venue", "manifest-only")
 	return c
 }
@@ -122,6 +123,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	}
 	printTopics(p, binaries)
 	printTopics(p, sharedKeyLines(configs))
+	printTopics(p, a.tryPrograms(c.Context(), c.ErrOrStderr(), setups))
 	if a.secrets != nil {
 		p.Linef("%-15s %s", "not checked", "the strategy's program, the archive, and whether a pod is using this key")
 	}
