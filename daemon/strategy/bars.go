@@ -109,6 +109,9 @@ func (b *Bars) Skip() {
 	b.unsent = max(b.unsent, 1)
 }
 
+// Resend takes back a request that has failed, so that the next request has its n new candles too.
+func (b *Bars) Resend(n int) { b.unsent = min(b.unsent+n, candle.MaxMissed+1, len(b.last)) }
+
 // Next returns the bar and the history for a request. history ends with the missed candles, which
 // missed counts. With wantsHistory, the recent bars precede them. history is valid until the next
 // bar is added.

@@ -337,6 +337,20 @@ for line in sys.stdin:
 	}
 }
 
+func TestProgramThatReadsNothingCanBeAbandonedAndStartedOver(t *testing.T) {
+	s := program(t, "import time; time.sleep(3600)", time.Hour)
+	q := question(1)
+	q.History = slices.Repeat([]strategy.Bar{q.Bar}, 10_000) // more than the pipe holds
+	abandoned, cancel := context.WithCancel(t.Context())
+	cancel()
+	if p := s.Ask(abandoned, q); s.LastFailure() != strategy.TimedOut || s.WantsHistory() {
+		t.Fatalf("expected a timeout of a program that still runs, found %+v", p)
+	}
+	if s.StartOver(); !s.WantsHistory() {
+		t.Error("expected the next request to go to a new process")
+	}
+}
+
 func TestProgramThatOnlyPrintsIsToldSo(t *testing.T) {
 	s := program(t, "import sys\nfor line in sys.stdin: print('debug 12')", 50*time.Millisecond)
 	for tick, begun := uint64(1), time.Now(); ; tick++ {
