@@ -40,7 +40,8 @@ type StrategySpec struct {
 	// +optional
 	Every int32 `json:"every,omitempty"`
 
-	// timeout for a response. If absent, it is half of tick.deadline.
+	// timeout is how long a tick waits for the strategy's response. If absent, it is half of
+	// tick.deadline. With an exchange's candles, a response that takes up to a minute still counts.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
@@ -62,8 +63,8 @@ type StrategySpec struct {
 	// +optional
 	Series []CandleSeries `json:"series,omitempty"`
 
-	// silentTicks is the number of consecutive unanswered requests after which a position is sold. 0:
-	// never. Default: 0.
+	// silentTicks is the number of consecutive unanswered requests after which a position is sold. A
+	// candle counts once, after a minute without a response. 0: never. Default: 0.
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=1000000

@@ -84,7 +84,7 @@ func TestEachColumnMatchesItsSituation(t *testing.T) {
 		{"an order has no status", nil, changes{func(s *scene) { s.Report.OpenIntent = true }},
 			"Paper Running True Allowed unknown 9"},
 		{"the strategy is down", nil, changes{strategyMisses},
-			"Paper Running False StrategyDown 0 9"},
+			"Paper Stalled False StrategyDown 0 9"},
 		{"prices fail, flat", nil, changes{noPrices, noQuorum(true)}, "Paper Running False StalePrices 0 9"},
 		{"prices fail, holding", changes{holds}, changes{noPrices}, "Paper Running False StalePrices 2 9"},
 

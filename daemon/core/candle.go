@@ -23,6 +23,8 @@ const MaxMissedCandles = 32
 type Candles struct {
 	// Candle is the newest one.
 	Candle
+	// LengthMS is the length of a live candle in milliseconds. It is 0 in a backtest.
+	LengthMS int64 `json:"length,omitzero"`
 	// Missed are the earlier candles that no tick has seen, oldest first.
 	Missed []Candle `json:"missed,omitempty"`
 	// WarmUp summarizes the candles that are older than Missed.
@@ -32,6 +34,14 @@ type Candles struct {
 	// Late names an additional candle series (strategy.series) whose latest candle is missing, and
 	// the cause.
 	Late string `json:"late,omitempty"`
+}
+
+// oldestMS returns the open time of the oldest candle that is not part of the warm-up.
+func (c *Candles) oldestMS() int64 {
+	if len(c.Missed) > 0 {
+		return c.Missed[0].MS
+	}
+	return c.MS
 }
 
 // WarmUp summarizes the older candles that a strategy received, which are too many to record in

@@ -71,9 +71,15 @@ func (u Units) InTick(c reason.Code, t *core.Tick) string {
 	if c == reason.StaleCandle && t.Obs.Candles != nil {
 		return Stale(t.Obs.Candles)
 	}
+	if c == reason.StaleCandle && t.Obs.Response.Late && !t.Obs.Response.Stale {
+		return SoldSinceCandle
+	}
 	v := u.tickValues(t.Facts, t.Obs, &t.Quarantine)
 	return v.blocked(c)
 }
+
+// SoldSinceCandle is why a late long does not buy back a position that was held at its candle's close.
+const SoldSinceCandle = "a position was sold since the candle closed, so the next candle is the next chance"
 
 // Stale returns why stale candles allow no entry.
 func Stale(c *core.Candles) string { return cmp.Or(c.Late, Reason(reason.StaleCandle)) }

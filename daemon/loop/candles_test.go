@@ -67,8 +67,8 @@ func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
 	}
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		c.Strategy.Candles.URL = server.URL
-		a.feed = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS,
-			logr.Discard())
+		a.feed = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History,
+			s.Strategy.LastAnswered(60_000), logr.Discard())
 		a.warm = false
 		return a.feed
 	}

@@ -149,6 +149,9 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 	if warning := s.Report.LimitWarning; warning != "" {
 		all = append(all, warning)
 	}
+	if warning := s.Report.StrategyWarning; warning != "" {
+		all = append(all, warning)
+	}
 	if old := status.OldPrice(&s.Report.Position, time.Now()); old != "" {
 		all = append(all, "its amounts are "+old)
 	}

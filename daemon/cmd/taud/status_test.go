@@ -44,16 +44,16 @@ func TestAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	}
 }
 
-func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
+func TestStatusReportsAStrategyThatFails(t *testing.T) {
 	t.Parallel()
 	const strategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"
 	dir := folder(t, strategy)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
-	waitFor(t, "a strategy that is down", func() bool {
+	waitFor(t, "a strategy that fails", func() bool {
 		_, out, _ := command(t, "status", "--config", config)
-		return strings.Contains(out, "the strategy is down: it missed") &&
-			strings.Contains(out, "in a row (the service could not be reached")
+		return strings.Contains(out, "Check the strategy and its log") &&
+			strings.Contains(out, "request to the strategy failed (the service could not be reached")
 	})
 	const changed = "the manifest has changed since startup"
 	if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, changed) {

@@ -70,7 +70,7 @@ func StateOf(r *v1alpha1.Report, n NotReady) State {
 		return StateBuyRequested
 	case r.StrategyOutage != nil:
 		return StateStrategyDown
-	case !r.Ticked():
+	case !r.Ticked(), r.StrategyStarting:
 		return StateStarting
 	}
 	return StateRunning

@@ -17,7 +17,7 @@ func TestStateIsTheMostSeriousThatApplies(t *testing.T) {
 		{"Starting", func() {}},
 		{"Running", func() { r.Healthy = true }},
 		{"Running", func() { r.Blocks = []v1alpha1.Block{{Code: "Any", Kind: v1alpha1.BlockTrade}} }},
-		{"StrategyDown", func() { r.StrategyOutage = &v1alpha1.StrategyOutage{Missed: 3} }},
+		{"StrategyDown", func() { r.StrategyOutage = &v1alpha1.StrategyOutage{} }},
 		{"BuyRequested", func() { r.BuyRequest = &v1alpha1.BuyRequest{} }},
 		{"NotBuying", func() { r.Blocks[0].Kind = v1alpha1.BlockLimit }},
 		{"Paused", func() { r.Blocks[0].Kind = v1alpha1.BlockPause }},

@@ -22,9 +22,9 @@ import (
 type Agent struct {
 	// Market is BASE/QUOTE, or "".
 	Market string
-	// Verdict is zero if the daemon has no current report. LimitWarning is that of the report.
-	Verdict      Verdict
-	LimitWarning string
+	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
+	Verdict                       Verdict
+	LimitWarning, StrategyWarning string
 	// Blocks has a sentence for each thing that blocks buys.
 	Blocks []string
 	// Decision summarizes the last tick.
@@ -88,6 +88,7 @@ func Blocks(r *v1alpha1.Report) (all []string) {
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	t.add("to do", a.Verdict.NextStep())
+	t.add("warning", a.StrategyWarning)
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
 	a.addMoney(&t, now)

@@ -24,6 +24,8 @@ const (
 	LevelBad Level = "bad"
 	// LevelAsk means that a buy waits for the user's approval.
 	LevelAsk Level = "ask"
+	// LevelWarn means that the strategy has failed, but is not known to be down.
+	LevelWarn Level = "warn"
 	// LevelHeld means that a limit or the user has paused buying.
 	LevelHeld Level = "held"
 	// LevelIdle means that the agent is starting.
@@ -35,7 +37,10 @@ const (
 // NothingToDo is the action of an agent that needs nobody.
 const NothingToDo = "Nothing to do"
 
-const seeLog = "See the daemon's log"
+const (
+	seeLog        = "See the daemon's log"
+	checkStrategy = "Check the strategy and its log"
+)
 
 // Verdict says whether the user must act, and why.
 type Verdict struct {
@@ -77,7 +82,7 @@ func Judge(s *Situation) Verdict {
 	r := s.Report
 	switch StateOf(r, s.NotReady) {
 	case StateStarting:
-		return Verdict{LevelIdle, NothingToDo, "Starting", explain.Sentences(s.NotReady.Detail), ""}
+		return s.starting()
 	case StateHalted:
 		return s.halted()
 	case StateStopped:
@@ -99,6 +104,15 @@ func Judge(s *Situation) Verdict {
 	default:
 		return Verdict{LevelBad, seeLog, "Not working", explain.Sentences(s.NotReady.String()), ""}
 	}
+}
+
+func (s *Situation) starting() Verdict {
+	v := Verdict{LevelIdle, NothingToDo, "Starting", explain.Sentences(s.NotReady.Detail), ""}
+	if s.NotReady.Code != "" || !s.Report.StrategyStarting {
+		return v
+	}
+	v.Text = "Waiting for the strategy's first response."
+	return s.withConcerns(v)
 }
 
 func (s *Situation) halted() Verdict {
@@ -217,11 +231,20 @@ func (s *Situation) withConcerns(v Verdict) Verdict {
 	lacksStop := r.ExchangeStop != nil && !r.ExchangeStop.Open() && !r.OpenIntent
 	switch {
 	case v.MustAct():
+	case r.StrategyOutage != nil && r.StrategyOutage.NoCandles:
+		return Verdict{LevelBad, "Check the network and the exchange", "The strategy gets no candles",
+			explain.Sentences(r.StrategyOutage.Detail, "the stops still work"), ""}
 	case r.StrategyOutage != nil:
-		return Verdict{LevelBad, seeLog, "The strategy is down", "It " + r.StrategyOutage.String() + ".", ""}
+		return Verdict{LevelBad, checkStrategy, "The strategy is down", "It " + r.StrategyOutage.String() + ".", ""}
 	case r.Position.Quantity != "0" && lacksStop:
 		return Verdict{LevelBad, "Keep the daemon running", "No stop at the exchange",
 			"Only the daemon guards the " + s.Units.Quantity(r.Position.Quantity) + " now.", ""}
+	case r.StrategyWarning != "":
+		if v.Level != LevelHeld {
+			v.Level = LevelWarn
+			v.Action = checkStrategy
+		}
+		v.Text = explain.Sentences(v.Text, r.StrategyWarning)
 	case v.Level == LevelOK && r.Preflight == v1alpha1.PreflightWarning:
 		v.Action = "Read the warnings of the checks before live trading"
 	}

@@ -26,34 +26,61 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 		return
 	}
 	closed, stale, err := c.Candles.Closed(obs.MS)
-	if err != nil && obs.Account.Open() {
+	if len(closed) > 0 {
+		c.health.candles = candleWait{}
+		c.addCandles(obs, closed, stale)
+	} else if c.Live {
+		c.noteNoCandle(obs.MS, err)
+	}
+	c.lookedForCandles = true
+	// An unanswered candle that is being fetched again after a restart must not count twice.
+	own := &c.State.Strategy
+	seen := own.Awaits() && obs.MS < own.LastSeen(c.IntervalMS)+2*c.IntervalMS
+	if err != nil && obs.Account.Open() && !seen {
 		obs.Proposal = &core.Proposal{Missing: core.Clip(err.Error())}
 	}
-	if len(closed) == 0 {
+}
+
+// addCandles is TakeCandles for at least one candle.
+func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, stale bool) {
+	own := &c.State.Strategy
+	newest := len(closed) - 1
+	unanswered := firstAfter(closed, own.LastAnswered(c.IntervalMS))
+	for i, bar := range closed {
+		c.Bars.AddCandle(bar, i < unanswered)
+	}
+	if unanswered > newest {
 		return
 	}
-	// The candles before this index are the warm-up: those that an earlier run has seen, or all but
-	// the newest in a new ledger.
-	unseen := len(closed) - 1
-	if last := c.State.Strategy.CandleMS; last != 0 {
-		for unseen = 0; unseen < len(closed) && closed[unseen].MS <= last; {
-			unseen++
-		}
+	c.latest = core.Candles{Candle: recorded(closed[newest]), Stale: stale}
+	c.takeSeries(&c.latest)
+	if c.Live {
+		c.latest.LengthMS = c.IntervalMS
+		c.awaitResponse(obs.MS)
 	}
-	for i, bar := range closed {
-		c.Bars.AddCandle(bar, i < unseen)
-	}
-	newest := len(closed) - 1
-	if unseen > newest {
+	unseen := firstAfter(closed, own.LastSeen(c.IntervalMS))
+	if unseen > newest { // An earlier run has recorded the candle, and left it unanswered.
 		return
 	}
 	missed := max(unseen, newest-core.MaxMissedCandles)
-	c.latest = core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(closed[:missed]), Stale: stale}
-	obs.Candles = &c.latest
-	c.takeSeries(obs.Candles)
+	c.latest.WarmUp = digest(closed[:missed])
 	for _, bar := range closed[missed:newest] {
-		obs.Candles.Missed = append(obs.Candles.Missed, recorded(bar))
+		c.latest.Missed = append(c.latest.Missed, recorded(bar))
 	}
+	obs.Candles = &c.latest
+}
+
+// firstAfter returns the index of the first candle that opened after the Unix time ms, or the number
+// of candles if none did. In a new ledger ms is 0, and only the newest candle counts.
+func firstAfter(candles []candle.Candle, ms int64) int {
+	if ms == 0 {
+		return len(candles) - 1
+	}
+	i := 0
+	for i < len(candles) && candles[i].MS <= ms {
+		i++
+	}
+	return i
 }
 
 // recorded returns a candle in the form of a tick's record.

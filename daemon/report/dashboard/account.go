@@ -134,7 +134,7 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 	} else if row.Amounts.MaxLossPerDay == v1alpha1.Unlimited {
 		out.Daily.Text = "no limit"
 	}
-	if out.MustAct() {
+	if out.MustAct() || out.Level == status.LevelWarn {
 		out.Note = out.Action
 	} else if status.Exceeds(row.StopPrice, "0") {
 		out.Note = "Stop at " + u.Price(row.StopPrice)
@@ -151,6 +151,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 	}{
 		{status.LevelBad, "needs attention", "need attention"},
 		{status.LevelAsk, "waits for you", "wait for you"},
+		{status.LevelWarn, "has a warning", "have warnings"},
 		{status.LevelHeld, "is paused", "are paused"},
 		{status.LevelIdle, "is starting", "are starting"},
 		{status.LevelOK, "is trading", "are trading"},
@@ -167,7 +168,8 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 		}
 		if counts == nil {
 			all = rows[0].Verdict
-			if !all.MustAct() { // one market's amounts would seem to contradict the sums beside them
+			// One market's amounts would seem to contradict the sums beside them.
+			if !all.MustAct() && all.Level != status.LevelWarn {
 				all.Text = ""
 			}
 			all.Text = explain.Sentences(rows[0].Market+" – "+all.Headline, all.Text)

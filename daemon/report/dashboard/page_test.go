@@ -416,10 +416,10 @@ func TestStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.server.Set(report.Snapshot{
-		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyOutage: &v1alpha1.StrategyOutage{Missed: 3}},
+		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyOutage: &v1alpha1.StrategyOutage{}},
 	})
 	a.until("/events", func(c *contents) bool {
-		return c.Level == "bad" && strings.Contains(c.Text, "missed 3 responses")
+		return c.Level == "bad" && strings.Contains(c.Text, "no valid response")
 	})
 }
 

@@ -110,10 +110,10 @@ func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	next := status.NextCandle(e.NextCandle())
 	switch got := t.Obs.Proposal; {
 	case e.Boot.Params.Strategy.Kind == "inbox":
-	case e.NextCandle().UnixMilli() <= t.Obs.MS, got != nil && got.Missing != "": // the signal is yet to come
-		return false
+	case e.NextCandle().UnixMilli() <= t.Obs.MS, e.State.Strategy.Awaits(), got != nil && got.Missing != "":
+		return false // The signal is yet to come.
 	case got == nil:
-		signal = "the strategy saw the last candle before this start"
+		signal = "the strategy answered the last candle before this start"
 	}
 	n.toldSignal = true
 	if next != "" && !e.State.Holds() && t.Request == nil {

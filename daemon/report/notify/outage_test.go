@@ -16,7 +16,7 @@ import (
 // show gives the Notifier a tick and a report that have these problems.
 func (r recorder) show(codes []string, now time.Time) {
 	report := v1alpha1.Report{UnixMilli: now.UnixMilli(), Preflight: v1alpha1.PreflightPassed}
-	tick := loop.TickEvent{Decision: &core.Decision{}, Obs: &core.Observation{Proposal: &core.Proposal{}}}
+	tick := loop.TickEvent{Decision: &core.Decision{}, Obs: &core.Observation{}}
 	for _, code := range codes {
 		switch code {
 		case "StopUnconfirmed":
@@ -26,10 +26,9 @@ func (r recorder) show(codes []string, now time.Time) {
 		case "ExitPending":
 			report.Position.ExitPending = true
 		case "LateCandle":
-			report.StrategyOutage = &v1alpha1.StrategyOutage{}
+			report.StrategyOutage = &v1alpha1.StrategyOutage{NoCandles: true}
 		case "StrategyDown":
 			report.StrategyOutage = &v1alpha1.StrategyOutage{}
-			tick.Obs.Candles = &core.Candles{}
 		case "ClockStep", "VenueUnreachable", "DiskLow":
 			tick.Decision.Facts.Warnings = append(tick.Decision.Facts.Warnings, core.Anomaly{Code: core.Code(code)})
 			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: "Warning"})
@@ -92,7 +91,6 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 			agents[2].receivers[0].File = "other"
 			for i, r := range agents {
 				r.about.Agent = "abc"[i : i+1]
-				r.usesCandles = true
 				r.Share(nil, agents[0].outages)
 			}
 			var got []string

@@ -57,7 +57,7 @@ type Feed struct {
 }
 
 // NewFeed returns a feed that first delivers history candles as a warm-up, and every candle newer
-// than seen. seen is the open time, in Unix milliseconds, of the last candle in the ledger, or 0.
+// than seen. seen is the open time, in Unix milliseconds, of the last candle that is done, or 0.
 func NewFeed(c *Client, history, seen int64, log logr.Logger) *Feed {
 	return &Feed{client: c, history: history, seen: seen, log: log, arrived: make(chan struct{}, 1)}
 }

@@ -79,6 +79,7 @@ var causes = map[string][]string{
 	"TauDaemonTickSlow":            {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
 	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":           {`taud_lease_margin_seconds{` + agent + `} 0x60`},
+	"TauDaemonStrategyDown":        {`taud_strategy_down{` + agent + `} 1x60`},
 	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
 	"TauDaemonArchiveLagging":      {`taud_archive_lag_seconds{` + agent + `} 0+60x60`},
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},

@@ -1,0 +1,180 @@
+package proposal
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// This file holds the complete rule for whether a strategy is starting or down. The rule counts time
+// and not ticks, which may be a second or a day apart. It changes no decision.
+//
+//   - A strategy is starting while its first request is unanswered, for at most downAfter.
+//   - It is down when a request has failed, and no response has come for downAfter.
+//   - A first request that fails only because the strategy is still loading is no fault by itself.
+//   - A strategy that has no request to answer is neither starting nor down. That includes an inbox.
+//   - Candles that the exchange does not deliver are reported too, but not as the strategy's fault.
+
+const (
+	downAfter = v1alpha1.StrategyDownAfter
+	// longestCandleWait is how late a candle may be. An exchange may publish a candle only with the
+	// next trade, so a quiet market gets more time than a strategy does.
+	longestCandleWait = 15 * time.Minute
+)
+
+// Condition says whether a strategy works.
+type Condition int
+
+const (
+	// Working means that the strategy responds, or has nothing to respond to.
+	Working Condition = iota
+	// Starting means that the strategy has yet to answer its first request.
+	Starting
+	// Down means that the strategy keeps failing.
+	Down
+	// NoCandles means that the strategy can't be asked, because its candles do not arrive.
+	NoCandles
+)
+
+// Health describes how the strategy responds in this run of the daemon.
+type Health struct {
+	Condition Condition
+	// Error is why the last request failed, or why there are no candles. It is "" after a response and
+	// during a normal start. It may quote the strategy.
+	Error string
+	// Responded is true once the strategy has given a valid response.
+	Responded bool
+}
+
+// remote is implemented by a Strategy that runs in another process.
+type remote interface {
+	// StartOver makes the next request a first one, which has the whole history.
+	StartOver()
+	// LastFailure classifies the last request, if that has failed.
+	LastFailure() strategy.Failure
+}
+
+// health tracks the requests since the last response. Its times are those of Clock.Boot.
+type health struct {
+	responded bool
+	// waits is true while a response is expected, and since is when that began.
+	waits bool
+	since time.Duration
+	// failures counts the failed requests, and failure describes the last one. loading is true if a
+	// normal start explains that failure.
+	failures int
+	failure  string
+	loading  bool
+	candles  candleWait
+}
+
+// candleWait is the wait for a candle that is due. It is zero if no candle is due.
+type candleWait struct {
+	until time.Duration
+	// first is true if the wait began at the first tick of this run.
+	first bool
+	cause string
+}
+
+// expect notes that a response has been expected since the given time, unless one was expected earlier.
+func (h *health) expect(since time.Duration) {
+	if !h.waits {
+		h.waits = true
+		h.since = since
+	}
+}
+
+// fail notes the failure of a request whose response was expected since the given time.
+func (h *health) fail(since time.Duration, why string) {
+	h.expect(since)
+	h.failures++
+	h.failure = why
+	h.loading = false
+}
+
+// failToStart is fail for a cause that is normal before the strategy's first response.
+func (h *health) failToStart(since time.Duration, why string) {
+	h.fail(since, why)
+	h.loading = !h.responded
+}
+
+// respond notes that a tick has taken a valid response.
+func (h *health) respond() { *h = health{responded: true, candles: h.candles} }
+
+// Health returns the strategy's present health.
+func (c *Collector) Health() Health {
+	h := &c.health
+	out := Health{Error: h.failure, Responded: h.responded}
+	if !h.waits && h.candles.until == 0 {
+		return out
+	}
+	now := c.Clock.Boot()
+	overdue := now-h.since >= downAfter
+	faulty := h.failures > 1 || h.failures == 1 && !h.loading
+	first := h.waits && !h.responded
+	switch {
+	case overdue && faulty:
+		out.Condition = Down
+	case h.candles.until != 0 && now >= h.candles.until:
+		out.Condition = NoCandles
+		out.Error = h.candles.cause
+	case h.candles.first, first && !overdue:
+		out.Condition = Starting
+		if h.loading {
+			out.Error = ""
+		}
+	}
+	return out
+}
+
+// noteResponse tracks c.proposal, the result of a request that was sent at the given time and ended
+// with its tick.
+func (c *Collector) noteResponse(sent time.Duration) {
+	switch missing := c.proposal.Missing; {
+	case missing == "":
+		c.health.respond()
+	case c.lastFailure() == strategy.TimedOut:
+		c.health.failToStart(sent, c.tooSlow())
+	case c.lastFailure() == strategy.NotListening:
+		c.health.failToStart(sent, missing)
+	default:
+		c.health.fail(sent, missing)
+	}
+}
+
+// noteNoCandle tracks a tick at the Unix time ms that got no candle. err is why one is late, or nil.
+func (c *Collector) noteNoCandle(ms int64, err error) {
+	w := &c.health.candles
+	last := max(c.latest.MS, c.State.Strategy.LastAnswered(c.IntervalMS))
+	if ms < last+2*c.IntervalMS {
+		return
+	}
+	switch now := c.Clock.Boot(); {
+	case w.until != 0:
+	case !c.lookedForCandles:
+		*w = candleWait{until: now + downAfter, first: true}
+	default:
+		w.until = now + min(2*time.Duration(c.IntervalMS)*time.Millisecond, longestCandleWait)
+	}
+	if err != nil {
+		w.cause = err.Error()
+	}
+}
+
+// WithholdCandles notes that a tick leaves the candles for a later one, so that none is late.
+func (c *Collector) WithholdCandles() { c.health.candles = candleWait{} }
+
+func (c *Collector) lastFailure() strategy.Failure {
+	if s, ok := c.Strategy.(remote); ok {
+		return s.LastFailure()
+	}
+	return strategy.OtherFailure
+}
+
+// tooSlow describes a response that missed its tick, with the settings that allow more time.
+func (c *Collector) tooSlow() string {
+	return fmt.Sprintf("no response within %v; if the strategy needs more time, "+
+		"raise spec.strategy.timeout and spec.tick.deadline", c.Timeout)
+}

@@ -1,0 +1,368 @@
+package loop_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
+)
+
+// punctualFeed has each candle from its close on, and judges staleness as an exchange's feed does.
+type punctualFeed struct {
+	interval time.Duration
+	started  time.Time
+	// last is the open time of the last candle that is done, and warm is true once the history is out.
+	last int64
+	warm bool
+	down func() bool
+}
+
+func (f *punctualFeed) newest() int64 {
+	return time.Now().Truncate(f.interval).Add(-f.interval).UnixMilli()
+}
+
+func (f *punctualFeed) Ready() bool            { return f.newest() > f.last && !f.down() }
+func (*punctualFeed) Arrived() <-chan struct{} { return nil }
+
+func (f *punctualFeed) Closed(int64) (closed []candle.Candle, stale bool, _ error) {
+	if !f.Ready() {
+		return nil, false, nil
+	}
+	step := f.interval.Milliseconds()
+	from := f.last + step
+	if !f.warm {
+		from = f.newest() - 5*step
+	}
+	for ms := from; ms <= f.newest(); ms += step {
+		c, _ := candletest.Wave(ms)
+		closed = append(closed, c)
+	}
+	f.last = f.newest()
+	f.warm = true
+	closedAt := time.UnixMilli(f.last + step)
+	return closed, closedAt.Before(f.started) && time.Since(closedAt) > f.interval/10, nil
+}
+
+// scriptedRun is an agent whose loop runs on the virtual clock of synctest, and its strategy. Its
+// times count from the first midnight.
+type scriptedRun struct {
+	agent    *agenttest.Agent
+	midnight time.Time
+	stop     func()
+
+	mu sync.Mutex // guards the fields below
+	// The strategy gives reply after delay, or fails after timeout. reply may also be "crash" or "unreachable".
+	reply          string
+	delay, timeout time.Duration
+	failure        strategy.Failure
+	warm           bool
+	price          string
+	noCandles      bool
+	shown          string
+	// seen has the lines of the result by their topic.
+	seen map[string][]string
+}
+
+func (r *scriptedRun) note(topic, text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	line := fmt.Sprint(time.Since(r.midnight).Truncate(time.Second), " ", text)
+	r.seen[topic] = append(r.seen[topic], strings.TrimSpace(line))
+}
+
+func (r *scriptedRun) WantsHistory() bool            { return !r.warm }
+func (r *scriptedRun) StartOver()                    { r.warm = false }
+func (r *scriptedRun) LastFailure() strategy.Failure { return r.failure }
+
+func (r *scriptedRun) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
+	r.note("calls", "")
+	r.warm = true
+	r.mu.Lock()
+	reply := r.reply
+	delay := r.delay
+	r.mu.Unlock()
+	select {
+	case <-ctx.Done():
+	case <-time.After(min(delay, r.timeout)):
+	}
+	switch {
+	case ctx.Err() != nil || delay > r.timeout:
+		r.failure = strategy.TimedOut
+	case reply == "unreachable":
+		r.failure = strategy.NotListening
+	case reply == "crash":
+		r.failure = strategy.OtherFailure
+	default:
+		r.note("answered", fmt.Sprintf("history=%d missed=%d may=%t", len(q.History), q.Missed, q.May.Enter))
+		return core.Proposal{Want: core.Want(reply)}
+	}
+	return core.Proposal{Missing: "it failed"}
+}
+
+// noteStatus notes each change of what the report says about the strategy.
+func (r *scriptedRun) noteStatus() {
+	report := r.agent.Server.Status().Report
+	shown := "ok"
+	switch o := report.StrategyOutage; {
+	case o != nil && o.NoCandles:
+		shown = "no candles"
+	case o != nil && strings.Contains(o.Detail, "raise spec.strategy.timeout and spec.tick.deadline"):
+		shown = "too slow"
+	case o != nil:
+		shown = "down: " + o.Detail
+	case report.StrategyWarning != "":
+		shown = "warning"
+	case report.StrategyStarting:
+		shown = "starting"
+	}
+	if shown != r.shown {
+		r.shown = shown
+		r.note("status", shown)
+	}
+}
+
+func (r *scriptedRun) noteTick(e *loop.TickEvent) {
+	r.note("ticks", "")
+	r.noteStatus()
+	if e.State.Quarantine.Active {
+		r.note("trades", "quarantine")
+	}
+	if e.Decision.Facts.WantWhy == reason.StaleCandle {
+		why, _, _ := strings.Cut(explain.Refusal(r.agent.LastTick()), ",")
+		r.note("trades", why)
+	}
+}
+
+func newScriptedRun(t *testing.T, spec string) *scriptedRun {
+	a := agenttest.New(t, candleSpec, "tick: {interval: 24h}", "risk: {cooldownTicks: 0, stopCheckInterval: 30s}", spec)
+	r := &scriptedRun{agent: a, midnight: time.Now(), price: "100", shown: "ok", seen: map[string][]string{}}
+	a.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(r.midnight) }}
+	a.Strategy = r
+	a.Price = func(uint64) string {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.price
+	}
+	a.Edit = func(c *config.Config) { c.Tick.Phase = 0 }
+	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
+		r.timeout = c.Strategy.Timeout
+		if c.Strategy.Candles == nil {
+			return nil
+		}
+		r.timeout = proposal.RequestLife(r.timeout)
+		last := s.Strategy.LastAnswered(c.Tick.Interval.Milliseconds())
+		return &punctualFeed{interval: c.Tick.Interval, started: time.Now(), last: last, down: func() bool {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			return r.noCandles
+		}}
+	}
+	a.Observers = []loop.Observer{{
+		Tick:    r.noteTick,
+		Idle:    func(loop.Status) { r.noteStatus() },
+		Outcome: func(o venue.Order, _ *core.Outcome) { r.note("trades", fmt.Sprint(o.Side, " ", o.Reason)) },
+	}}
+	return r
+}
+
+func (r *scriptedRun) start() {
+	r.warm = false
+	r.agent.Start()
+	ctx, cancel := context.WithCancel(r.agent.T.Context())
+	ended := make(chan error)
+	go func() { ended <- r.agent.Loop.Run(ctx) }()
+	r.stop = func() {
+		cancel()
+		r.agent.Must(<-ended)
+		r.agent.Crash()
+	}
+}
+
+// do carries out one word of a script. A duration is the time until which the script waits.
+func (r *scriptedRun) do(word string) {
+	name, value, _ := strings.Cut(word, "=")
+	switch at, err := time.ParseDuration(word); {
+	case err == nil:
+		time.Sleep(at - time.Since(r.midnight))
+		synctest.Wait()
+	case word == "start":
+		r.start()
+	case word == "stop":
+		r.stop()
+	case word == "timer":
+		r.agent.Edit = func(c *config.Config) {
+			c.Tick.Phase = 0
+			c.Params.HoldIsProgress = false
+		}
+	case name == "interval":
+		r.agent.Spec += "tick: {interval: " + value + "}\n"
+	default:
+		r.set(name, value)
+	}
+}
+
+func (r *scriptedRun) set(name, value string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch name {
+	case "price":
+		r.price = value
+	case "candles":
+		r.noCandles = value == "down"
+	default:
+		r.reply = name
+		r.delay, _ = time.ParseDuration(value) // Without a value, the reply takes no time.
+	}
+}
+
+// scripted is a case of runScripts. In the script, "long=8s" makes the strategy respond long after 8 s.
+type scripted struct {
+	name, spec, script string
+	// want has the topics that are compared.
+	want topics
+}
+
+type topics map[string]string
+
+func runScripts(t *testing.T, cases []scripted) {
+	t.Helper()
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newScriptedRun(t, c.spec)
+				for word := range strings.FieldsSeq(c.script + " stop") {
+					r.do(word)
+				}
+				got := topics{}
+				for topic := range c.want {
+					got[topic] = strings.Join(r.seen[topic], ", ")
+				}
+				if diff := cmp.Diff(c.want, got); diff != "" {
+					t.Errorf("(-want +got):\n%s", diff)
+				}
+				r.agent.CheckReplay()
+			})
+		})
+	}
+}
+
+const (
+	tooLate = " the candle closed too long ago for an entry"
+	// holder buys on the first day, and is stopped until just before the next close.
+	holder    = "10m long start 11m stop 23h59m start "
+	everyHour = "tick: {interval: 1h}\n"
+)
+
+func TestLateLongBuysOnceAndOnlyInTime(t *testing.T) {
+	runScripts(t, []scripted{
+		{"fixed at 00:10, with two more restarts", "",
+			"5m crash start 6m stop start 10m stop long start 11m stop start 20m",
+			topics{"trades": "10m0s buy Kernel", "answered": "10m0s history=5 missed=0 may=true"}},
+		{"fixed at 23:00", "", "5m crash start 6m stop 23h long start 23h5m",
+			topics{"trades": "23h0m0s" + tooLate, "answered": "23h0m0s history=5 missed=0 may=false"}},
+		{"needs 8 s, and says long only once", "", "10m long=8s start 10m1s keep 20m",
+			topics{"trades": "10m8s buy Kernel", "calls": "10m0s", "status": "10m0s starting, 10m8s ok"}},
+		{"needs 45 s", "", "10m long=45s start 20m", topics{"trades": "10m45s buy Kernel", "calls": "10m0s"}},
+		{"slow at 23:00", "", "23h long=8s start 23h5m", topics{"trades": "23h0m8s" + tooLate}},
+		{"after exactly a tenth of the interval", everyHour, "1m crash start 5m long=60s 10m",
+			topics{"trades": "7m0s buy Kernel"}},
+		{"after more than a tenth", everyHour, "1m crash start 7m long 15m",
+			topics{"trades": "11m20s" + tooLate, "answered": "11m20s history=5 missed=0 may=false"}},
+		{"a minute is always allowed", "tick: {interval: 1m}", "2s long=45s start 55s",
+			topics{"trades": "47s buy Kernel"}},
+		{"after a take-profit", "risk: {takeProfitBps: 300}", holder + "long=50s 24h5s price=104 24h5m",
+			topics{"trades": "10m0s buy Kernel, 24h0m33s sell TakeProfit, " +
+				"24h0m52s a position was sold since the candle closed"}},
+		{"repeated after a take-profit", "risk: {takeProfitBps: 300}",
+			holder + "crash 24h5s price=104 24h2m long 24h5m",
+			topics{"answered": "10m0s history=5 missed=0 may=true, 24h2m22s history=5 missed=0 may=false"}},
+		{"waits for prices", "", "10m long=8s start 10m5s price= 12m price=100 15m",
+			topics{"trades": "12m8s buy Kernel", "calls": "10m0s"}},
+		{"a longer interval skips no candle", everyHour, "13h keep start 13h1m stop interval=24h 23h59m long start 24h1m",
+			topics{"trades": "24h0m2s buy Kernel"}},
+	})
+}
+
+func TestUnansweredCandleDelaysNoExitAndCausesNone(t *testing.T) {
+	const bought = "10m0s buy Kernel"
+	runScripts(t, []scripted{
+		{"fixed at 23:00, says flat", "", holder + "crash 24h5m stop 47h flat start 47h1m",
+			topics{"trades": bought + ", 47h0m0s sell StrategyFlat"}},
+		{"hangs, and the price falls", "risk: {stopLossBps: 500}", holder + "keep=9h 24h10s price=88 24h50s",
+			topics{"trades": bought + ", 24h0m33s sell StopLoss"}},
+		{"slow, with silentTicks 1", "strategy: {silentTicks: 1}", holder + "keep=8s 24h5m", topics{"trades": bought}},
+		{"recovers within the minute", "strategy: {silentTicks: 1}", holder + "crash=1s 24h55s keep 24h5m",
+			topics{"trades": bought}},
+		{"fails for a minute", "strategy: {silentTicks: 1}", holder + "crash 24h5m",
+			topics{"trades": bought + ", 24h1m2s sell StrategyFlat"}},
+		{"a candle counts once", "strategy: {silentTicks: 2}",
+			holder + "crash 24h9m stop start 24h20m stop 47h59m start 48h5m",
+			topics{"trades": bought + ", 48h1m2s sell StrategyFlat"}},
+		{"hangs on minute candles", "tick: {interval: 1m}\nstrategy: {silentTicks: 2}", "2s long start 5s keep=9h 4m",
+			topics{"trades": "2s buy Kernel, 3m2s sell StrategyFlat"}},
+		{"a slow start just before a close", everyHour + "strategy: {silentTicks: 1}",
+			"1m long start 2m stop keep=8s 1h59m58s start 2h5m", topics{"trades": "1m0s buy Kernel"}},
+		{"repeats raise no trailing stop", "risk: {trailingStopBps: 500}",
+			holder + "crash 24h2m price=109 24h30m price=101 25h", topics{"trades": bought}},
+		{"repeats do not age the position", everyHour + "risk: {maxPositionTicks: 3}", "1m long start 2m crash 3h5m",
+			topics{"trades": "1m0s buy Kernel, 3h0m2s sell MaxHoldingTime"}},
+		{"late responses shorten no cooldown", everyHour + "risk: {cooldownTicks: 2}",
+			"1m long start 2m flat=8s 1h1m long=8s 4h5m",
+			topics{"trades": "1m0s buy Kernel, 1h0m10s sell StrategyFlat, 4h0m10s buy Kernel"}},
+		{"a kernel's timer gets no extra tick", everyHour, "timer 1m long start 2m keep=8s 1h30m",
+			topics{"ticks": "1m0s, 1h0m2s", "status": "1h0m2s warning, 1h2m5s too slow"}},
+	})
+}
+
+func TestFailedRequestIsRepeatedWithBackOff(t *testing.T) {
+	runScripts(t, []scripted{
+		{"doubles to 15 minutes", "", "1m crash start 1h", topics{
+			"calls": "1m0s, 1m20s, 2m0s, 3m20s, 6m0s, 11m20s, 22m0s, 37m0s, 52m0s", "ticks": "1m0s, 2m0s",
+		}},
+		{"keeps the missed candles", everyHour, "1m keep start 2m crash 3h10s keep 3h5m",
+			topics{"answered": "1m0s history=5 missed=0 may=true, 3h0m22s history=5 missed=2 may=true"}},
+		{"keeps them across a restart", everyHour, "1m keep start 2m crash 3h1m stop keep start 3h5m",
+			topics{"answered": "1m0s history=5 missed=0 may=true, 3h1m0s history=5 missed=2 may=true"}},
+		{"a pod that starts is asked soon", "", "1m unreachable start 2m50s long 5m",
+			topics{"trades": "2m52s buy Kernel", "status": "1m0s starting, 2m52s ok"}},
+	})
+}
+
+func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
+	const sampled = "strategy: {candles: Sampled}\n"
+	runScripts(t, []scripted{
+		{"crashes, and recovers", "", "1m crash start 4m keep 7m",
+			topics{"status": "1m0s warning, 3m0s down: it failed, 6m0s ok", "trades": ""}},
+		{"hangs", "", "1m keep=9h start 4m", topics{"status": "1m0s starting, 2m0s warning, 3m0s down: it failed"}},
+		{"never listens", "", "1m unreachable start 4m", topics{"status": "1m0s starting, 3m0s down: it failed"}},
+		{"has nothing to answer", "", "1m keep start 2m stop crash start 10m", topics{"status": "", "calls": "1m0s"}},
+		{"gets no first candle", "", "1m candles=down keep start 4m",
+			topics{"status": "1m0s starting, 3m0s no candles"}},
+		{"gets no later candle", everyHour, "1m keep start 2m candles=down 1h20m candles=up 1h21m",
+			topics{"status": "1h15m35s no candles, 1h20m5s ok"}},
+		{"fast ticks, slow start", sampled + "tick: {interval: 2s}", "keep=9s start 29s keep 3m",
+			topics{"status": "0s starting, 30s ok"}},
+		{"fast ticks, always slow", sampled + "tick: {interval: 2s}", "keep=9s start 3m",
+			topics{"status": "0s starting, 2m0s too slow"}},
+		{"slow ticks, slow start", sampled + everyHour, "keep=9s start 1m keep 1h1m",
+			topics{"status": "0s starting, 2m0s warning, 1h0m0s ok"}},
+		{"slow ticks, crash", sampled + everyHour, "crash start 5m", topics{"status": "0s warning, 2m0s down: it failed"}},
+	})
+}

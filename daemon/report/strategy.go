@@ -1,0 +1,39 @@
+package report
+
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+// NoteTestCall takes the description of a test call that the strategy has failed. Reports show it
+// until the strategy answers a real request. Unlike the other methods, it may be called from any
+// goroutine.
+func (r *Reporter) NoteTestCall(failure string) { r.testCall.Store(&failure) }
+
+// addStrategy adds the strategy's health to a report.
+func (r *Reporter) addStrategy(out *v1alpha1.Report, h proposal.Health) {
+	out.StrategyStarting = h.Condition == proposal.Starting
+	testCall := r.testCall.Load()
+	switch {
+	case h.Condition == proposal.Down, h.Condition == proposal.NoCandles:
+		out.StrategyOutage = &v1alpha1.StrategyOutage{NoCandles: h.Condition == proposal.NoCandles}
+		_, out.StrategyOutage.Detail = clippedPair(out.StrategyOutage.Summary(), h.Error)
+	case h.Error != "":
+		out.StrategyWarning = clipped(explain.WithDetail("the last request to the strategy failed", h.Error))
+	case testCall != nil && !h.Responded:
+		out.StrategyWarning = clipped(*testCall)
+	}
+}
+
+// noteStrategyOutage logs the start and the end of the strategy's outage, which is nil if there is none.
+func (r *Reporter) noteStrategyOutage(outage *v1alpha1.StrategyOutage) {
+	switch {
+	case outage != nil && !r.strategyDown:
+		logging.Warn(r.log, "the strategy does not work", "detail", sentences("the strategy "+outage.String()))
+	case outage == nil && r.strategyDown:
+		logging.Narrated(r.log).Info("the strategy's outage is over")
+	}
+	r.strategyDown = outage != nil
+}
