@@ -1,0 +1,133 @@
+package mcp
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// This file adapts the arguments of every tool before the SDK validates them. Some models send null
+// for each argument that they don't use, and many send numbers as strings. Nothing else is converted
+// or dropped: an amount of "50 USD" or a stop of "" is refused, because a buy without it would be
+// larger or less guarded than the model meant.
+
+// properties are the arguments in a tool's schema, by name.
+type properties map[string]struct{ Type string }
+
+// adaptArguments normalizes the arguments of a tool call, and rewords the SDK's errors about them.
+func adaptArguments(next sdk.MethodHandler) sdk.MethodHandler {
+	return func(ctx context.Context, name string, r sdk.Request) (sdk.Result, error) {
+		request, ok := r.(*sdk.CallToolRequest)
+		if !ok || request.Params == nil {
+			return next(ctx, name, r)
+		}
+		known := propertiesOf(ctx, next, request)
+		request.Params.Arguments = known.normalize(request.Params.Arguments)
+		result, err := next(ctx, name, request)
+		if call, _ := result.(*sdk.CallToolResult); call != nil && call.IsError && len(call.Content) == 1 {
+			if content, ok := call.Content[0].(*sdk.TextContent); ok {
+				content.Text = known.reword(content.Text)
+			}
+		}
+		return result, err
+	}
+}
+
+// propertiesOf returns the arguments of the called tool, or nil. server handles the request for its tools.
+func propertiesOf(ctx context.Context, server sdk.MethodHandler, call *sdk.CallToolRequest) properties {
+	result, _ := server(ctx, "tools/list", &sdk.ListToolsRequest{Session: call.Session, Params: &sdk.ListToolsParams{}})
+	list, _ := result.(*sdk.ListToolsResult)
+	var schema struct{ Properties properties }
+	for _, tool := range cmp.Or(list, &sdk.ListToolsResult{}).Tools {
+		if text, is := tool.InputSchema.(json.RawMessage); is && tool.Name == call.Params.Name {
+			_ = json.Unmarshal(text, &schema) // the SDK has parsed it too
+		}
+	}
+	return schema.Properties
+}
+
+// decimalString matches a JSON string that holds only a decimal number, such as "2850.5".
+var decimalString = regexp.MustCompile(`^"-?(0|[1-9]\d*)(\.\d+)?"$`)
+
+// normalize returns the arguments without nulls, and with numbers in place of decimal strings.
+func (p properties) normalize(text json.RawMessage) json.RawMessage {
+	var sent map[string]json.RawMessage
+	if json.Unmarshal(text, &sent) != nil {
+		return text // There are no arguments, or the SDK will refuse them.
+	}
+	arguments := map[string]json.RawMessage{}
+	for name, value := range sent {
+		isNumber := p[name].Type == "number" || p[name].Type == "integer"
+		if isNumber && decimalString.Match(value) {
+			value = value[1 : len(value)-1]
+		}
+		if string(value) != "null" {
+			arguments[name] = value
+		}
+	}
+	if _, proposes := p["want"]; proposes {
+		completeExit(arguments)
+	}
+	text, _ = json.Marshal(arguments) // Each value is valid JSON.
+	return text
+}
+
+// completeExit adds the id and the reason that a flat or a keep lacks, so that neither prevents a
+// sale. A long must bring its own id, or a retry could buy twice.
+func completeExit(arguments map[string]json.RawMessage) {
+	var want core.Want
+	_ = json.Unmarshal(arguments["want"], &want) // The SDK refuses an invalid one.
+	if want != core.Flat && want != core.Keep {
+		return
+	}
+	if arguments["id"] == nil {
+		arguments["id"] = fmt.Appendf(nil, "%q", rand.Text())
+	}
+	if arguments["why"] == nil {
+		arguments["why"] = json.RawMessage(`""`)
+	}
+}
+
+var (
+	// outOfBounds matches the SDK's error for a number outside its schema, such as
+	// "validating /properties/size: maximum: 10/1 is greater than 1.000000".
+	outOfBounds = regexp.MustCompile(
+		`^validating .*/properties/(\w+): (minimum|maximum|exclusiveMinimum): (\S+) is [a-z ]+ (\d+)\.0+$`)
+	// wrongType matches the SDK's error for a value of another type.
+	wrongType = regexp.MustCompile(`(?s)^validating .*?/properties/(\w+): type: (.*) has type "\w+", want "(\w+)"$`)
+)
+
+// plainWords translates the words of JSON Schema in those errors.
+var plainWords = map[string]string{
+	"minimum": "at least", "maximum": "at most", "exclusiveMinimum": "above",
+	"number": "a number without a unit or a comma", "integer": "a whole number", "string": "a string",
+}
+
+// reword returns an error of the SDK's validation in plain words, and any other text as it is.
+func (p properties) reword(text string) string {
+	if _, unknown, found := strings.Cut(text, "unexpected additional properties "); found {
+		return fmt.Sprintf("nothing was done, because the arguments %s are unknown. This tool takes %s",
+			unknown, strings.Join(slices.Sorted(maps.Keys(p)), ", "))
+	}
+	if m := wrongType.FindStringSubmatch(text); m != nil {
+		return fmt.Sprintf("nothing was done, because %s must be %s, got %q", m[1], plainWords[m[3]], m[2])
+	}
+	m := outOfBounds.FindStringSubmatch(text)
+	var exact big.Rat
+	if m == nil || exact.UnmarshalText([]byte(m[3])) != nil {
+		return text
+	}
+	got, _ := exact.Float64()
+	return fmt.Sprintf("nothing was done, because %s must be %s %s, got %v", m[1], plainWords[m[2]], m[4], got)
+}
