@@ -9,7 +9,8 @@ spec:
   oracle: {exchanges: [Binance, Kraken, Coinbase]}
   economics: {capital: "1000", tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 20}
   risk: {maxLossPerDay: "30", maxTotalLoss: "150", maxDrawdownBps: 1500, stopLossBps: 300, exchangeStop: true}
-  strategy:                                # ema.py and its ConfigMap come from taud init
+  strategy:                                # ema.py and taud.py come from taud init
     history: 300
-    program: {command: [python3, ema.py], image: "python:3.13-slim", configMapRef: {name: ema}}
+    # kubectl create configmap eth-usdt-strategy --from-file=ema.py --from-file=taud.py
+    program: {command: [python3, ema.py], image: "python:3.13-slim", configMapRef: {name: eth-usdt-strategy}}
   venue: {binance: {environment: Demo, secretRef: {name: binance-demo}}}

@@ -291,7 +291,9 @@ func TestFreqtradeAgentDeploysLong(t *testing.T) {
 	t.Parallel()
 	source := freqtradeSource(t, "")
 	put(t, filepath.Dir(source), "mine.json", `{"stoploss": -0.25}`)
-	td, files := kustomized(t, freqtradeAgent(t, standInPython(t), source))
+	dir := freqtradeAgent(t, standInPython(t), source)
+	wantConfigMap(t, dir, "byvolume-strategy", 1)
+	td, files := kustomized(t, dir)
 	program := td.Spec.Strategy.Program
 	wantCommand := []string{"python3", "taud_freqtrade.py", "mine.py", "--class=ByVolume"}
 	if !slices.Equal(program.Command, wantCommand) {

@@ -189,20 +189,7 @@ func TestFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 		"ada ADA/USDT 333.33 10 50 PAIR=ADA/USDT of 6",
 		"btc BTC/USDT 333.33 10 50 PAIR=BTC/USDT of 6",
 		"eth ETH/USDT 333.33 10 50 PAIR=ETH/USDT of 6")
-	if n := strings.Count(agents, "configMapRef:\n        name: byvolume\n"); n != 3 {
-		t.Errorf("expected the generated ConfigMap in 3 agents, found it in %d:\n%s", n, agents)
-	}
-}
-
-func TestKustomizeReadsTheListThatInitWrites(t *testing.T) {
-	dir := t.TempDir()
-	if code, _, stderr := command(t, "init", dir, "--markets", "A/USD,B/USD,C/USD,D/USD,E/USD,F/USD"); code != 0 {
-		t.Fatal(stderr)
-	}
-	text, stderr, err := envtest.Kustomize(t, dir)
-	if n := strings.Count(text, "kind: TauDaemon"); err != nil || n != 6 {
-		t.Errorf("expected 6 agents, found %d: %v: %s", n, err, stderr)
-	}
+	wantConfigMap(t, dir, "ada-strategy", 3)
 }
 
 // The simulation can't import this package, so it keeps copies.

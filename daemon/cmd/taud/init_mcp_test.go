@@ -30,7 +30,7 @@ func initMCP(t *testing.T, flags ...string) (dir string, read func(name string) 
 		}
 		return strings.TrimSpace(string(text))
 	}
-	if !strings.Contains(out, read("mcp.json")) || strings.Contains(out, read("secrets/inbox/token")) {
+	if !strings.Contains(out, read("mcp.json")) || strings.Contains(out, read("secrets/btc-inbox/token")) {
 		t.Errorf("want the client's JSON and no token, got %s", out)
 	}
 	return dir, read
@@ -38,7 +38,7 @@ func initMCP(t *testing.T, flags ...string) (dir string, read func(name string) 
 
 func TestInitWritesAValidAgentForAModelWithItsOwnToken(t *testing.T) {
 	dir, read := initMCP(t)
-	if _, other := initMCP(t); read("secrets/inbox/token") == other("secrets/inbox/token") {
+	if _, other := initMCP(t); read("secrets/btc-inbox/token") == other("secrets/btc-inbox/token") {
 		t.Error("two agents got the same token")
 	}
 	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))

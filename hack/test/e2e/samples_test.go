@@ -109,13 +109,15 @@ func firstTry(s story, _ *internet) {
 	}
 }
 
-// createEMA creates the ConfigMap that the Live samples name.
-const createEMA = "kubectl create configmap ema --from-file=../strategies/ema.py " +
-	"--from-file=../../../daemon/strategy/python/taud.py"
+// createEMA returns the command that creates the ConfigMap of a Live sample's agent.
+func createEMA(agent string) string {
+	return "kubectl create configmap " + agent + "-strategy --from-file=../strategies/ema.py " +
+		"--from-file=../../../daemon/strategy/python/taud.py"
+}
 
 func liveKraken(s story, world *internet) {
 	world.account(s, "kraken", "ETH")
-	s.run(createEMA)
+	s.run(createEMA("eth-usd"))
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("live", runsIn(v1alpha1.ModeLive))
 }
@@ -130,7 +132,7 @@ func liveUniswap(s story, _ *internet) {
 		"--from-literal=max-order=5000,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=token-decimals=6,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=allowed-router=0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D")
-	s.run(createEMA)
+	s.run(createEMA("eth-usdc"))
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("halted for the wrong key", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td,
@@ -140,7 +142,7 @@ func liveUniswap(s story, _ *internet) {
 
 func dryRunThenLive(s story, world *internet) {
 	kraken := world.account(s, "kraken", "ETH")
-	s.run(createEMA)
+	s.run(createEMA("eth-usd"))
 	s.run("kubectl apply -f 1-dry-run.yaml")
 	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
 	if calls := kraken.Log(); len(calls) > 0 {

@@ -142,7 +142,7 @@ func (s setUp) stopLossBps() int64 {
 // daily ones only if its story fits them.
 func (s setUp) manifest() string {
 	text := string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
-	text = regexp.MustCompile(`(?s)program:.*?\{name: ema\}`).
+	text = regexp.MustCompile(`(?s)program:.*?\{name: eth-strategy\}`).
 		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
 	text = regexp.MustCompile(`interval: \d+h`).
 		ReplaceAllString(text, fmt.Sprintf("interval: %.0fh", s.candle().Hours()))

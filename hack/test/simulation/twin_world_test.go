@@ -97,7 +97,7 @@ func runTwin(t *testing.T, d day, trace io.Writer) *twin {
 	httpx.Bind = w.bind
 	w.write("secrets/"+d.venue+"/api-key", apiKey)
 	w.write("secrets/"+d.venue+"/private-key", apiSecret)
-	w.write("secrets/inbox/token", inboxToken)
+	w.write("secrets/eth-inbox/token", inboxToken)
 	runtime.GC() // twice: see runWith
 	runtime.GC()
 	synctest.Test(t, func(*testing.T) {

@@ -21,7 +21,7 @@ items:
       exchanges: [Coinbase, Kraken, Bitstamp]
     strategy:
       inbox:
-        secretRef: {name: inbox}
+        secretRef: {name: eth-inbox}
     risk: &risk
       maxLossPerDay: "30"
       maxTotalLoss: "150"

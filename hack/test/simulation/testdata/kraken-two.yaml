@@ -26,7 +26,7 @@ items:
         - {name: FAST, value: "12"}
         - {name: SLOW, value: "48"}
         image: python:3.13-slim
-        configMapRef: {name: ema}
+        configMapRef: {name: eth-strategy}
       history: 300
     risk: &risk
       maxLossPerDay: "200"

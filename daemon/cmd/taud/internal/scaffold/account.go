@@ -139,10 +139,12 @@ func withSetting(text []byte, key, value string) []byte {
 }
 
 // resourceOf returns a template with the flags' markets, each with an equal share of the amounts.
-// Shares are rounded down, to cents unless the currency is a coin.
-func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
+// Shares are rounded down, to cents unless the currency is a coin. It also returns the name of the
+// first agent.
+func (a *accountFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ error) {
 	var template struct {
-		Spec struct {
+		Metadata struct{ Name string }
+		Spec     struct {
 			Market    string
 			Economics struct{ Capital fixed.Value }
 			Risk      struct {
@@ -153,13 +155,13 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 		}
 	}
 	if err := yaml.Unmarshal(text, &template); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	spec := template.Spec
 	sums, err := a.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay,
 		Total: spec.Risk.Total})
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	markets := a.markets
 	if markets == nil {
@@ -181,7 +183,7 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	} {
 		share := amount.sum / fixed.Value(len(markets)) / step * step
 		if share == 0 {
-			return nil, fmt.Errorf("--%s: expected at least %s for each market, found %s for %d",
+			return nil, "", fmt.Errorf("--%s: expected at least %s for each market, found %s for %d",
 				amount.flag, step, amount.sum, len(markets))
 		}
 		text = withSetting(text, amount.key, strconv.Quote(share.String()))
@@ -191,7 +193,12 @@ func (a *accountFlags) resourceOf(text []byte) ([]byte, error) {
 	// The template's drawdown limit must not stop the agent before the limit that the user chose.
 	totalBps, _ := fixed.MulDiv(shares["maxTotalLoss"], fixed.BpsScale, shares["capital"], fixed.Ceil) // at most 100 %
 	text = withSetting(text, "maxDrawdownBps", strconv.FormatInt(max(int64(totalBps), spec.Risk.DrawdownBps), 10))
-	return forMarkets(text, a.markets, comment.String())
+	firstAgent = template.Metadata.Name
+	if a.markets != nil {
+		firstAgent = agentNameFor(a.markets[0])
+	}
+	text, err = forMarkets(withObjectsOf(text, firstAgent), a.markets, comment.String())
+	return text, firstAgent, err
 }
 
 // scaled returns the file's capital and loss limits. A limit without a flag is scaled in the

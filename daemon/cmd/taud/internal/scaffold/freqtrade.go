@@ -103,11 +103,11 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
-	agent.Manifest, err = account.resourceOf(venue.setIn(agent.Manifest))
+	text, firstAgent, err := account.resourceOf(venue.setIn(agent.Manifest))
 	if err != nil {
 		return err
 	}
-	cfg, err := checkManifest(scratch, agent.Manifest)
+	cfg, err := checkManifest(scratch, text)
 	if err != nil {
 		return fmt.Errorf("%s is refused, because its settings give an invalid manifest:\n%w", f.File, err)
 	}
@@ -119,8 +119,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	if err != nil {
 		return err
 	}
-	kustomization := kustomizationOf(agent.Name, append(names, class.Files...)...) + freqtradePatch
-	if err := writeAgent(dir, agent.Manifest, kustomization, append(files, adapter...)...); err != nil {
+	kustomization := kustomizationOf(firstAgent, append(names, class.Files...)...) + freqtradePatch
+	if err := writeAgent(dir, text, kustomization, append(files, adapter...)...); err != nil {
 		return err
 	}
 	out := c.OutOrStdout()

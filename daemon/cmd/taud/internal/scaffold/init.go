@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,17 +26,6 @@ import (
 
 //go:embed init.yaml
 var firstManifest []byte
-
-const kustomizationFormat = `# kubectl apply -k . deploys the agent, and again after each edit of these files.
-# List every file that the strategy reads.
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources: [agent.yaml]
-configMapGenerator:
-- name: %q
-  files: [%s, taud.py]
-  options: {disableNameSuffixHash: true}
-`
 
 const gitignore = `# Keys of the exchange and the strategy, and the ledgers with their signing keys.
 secrets/
@@ -88,14 +76,14 @@ func Command() *cobra.Command {
 			if from != "" {
 				return printConverted(c.OutOrStdout(), from, args)
 			}
-			text, err := flags.resourceOf(template)
+			text, firstAgent, err := flags.resourceOf(template)
 			if err != nil {
 				return err
 			}
 			if forMCP {
-				return writeMCPAgent(c.OutOrStdout(), dir, text)
+				return writeMCPAgent(c.OutOrStdout(), dir, firstAgent, text)
 			}
-			if err := writeAgent(dir, text, kustomizationOf("ema", "ema.py"),
+			if err := writeAgent(dir, text, kustomizationOf(firstAgent, "ema.py"),
 				newFile{"ema.py", strategies.EMA}); err != nil {
 				return err
 			}
@@ -157,11 +145,6 @@ func printConverted(out io.Writer, file string, args []string) error {
 	return err
 }
 
-// kustomizationOf returns a kustomization whose ConfigMap has the files, and taud.py.
-func kustomizationOf(configMap string, files ...string) string {
-	return fmt.Sprintf(kustomizationFormat, configMap, strings.Join(files, ", "))
-}
-
 type newFile struct {
 	name string
 	text []byte
@@ -172,6 +155,7 @@ func writeAgent(dir string, agent []byte, kustomization string, program ...newFi
 	return writeFolder(dir, agent, append([]newFile{
 		{"taud.py", python.Module},
 		{"kustomization.yaml", []byte(kustomization)},
+		{"kustomizeconfig.yaml", []byte(kustomizeConfig)},
 	}, program...)...)
 }
 

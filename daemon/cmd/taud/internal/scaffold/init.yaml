@@ -33,7 +33,7 @@ spec:
       - {name: FAST, value: "12"}
       - {name: SLOW, value: "48"}
       image: python:3.13-slim   # only a cluster needs these two
-      configMapRef: {name: ema} # its files are the working folder: see kustomization.yaml
+      configMapRef: {name: sp500-strategy} # its files are the working folder: see kustomization.yaml
     history: 300             # the bars that your strategy gets when it starts
   risk:                      # no strategy can override these; to do without a stop, delete its line
     maxLossPerDay: "400"     # in any 24 hours; a buy is cut until its worst case fits

@@ -28,7 +28,7 @@ spec:
       - {name: FAST, value: "12"}
       - {name: SLOW, value: "48"}
       image: python:3.13-slim # only a cluster needs these two
-      configMapRef: {name: ema} # its files are the working folder: see kustomization.yaml
+      configMapRef: {name: btc-strategy} # its files are the working folder: see kustomization.yaml
     history: 300 # the bars that your strategy gets when it starts
   risk:
     # No strategy can override these. To do without a stop, delete its line.

@@ -21,7 +21,7 @@ spec:
     exchanges: [Coinbase, Kraken, Bitstamp] # each must list the market
   strategy:
     inbox:
-      secretRef: {name: inbox} # the token is in secrets/inbox/token
+      secretRef: {name: btc-inbox} # on this machine, the folder in secrets that has the token
   risk:
     maxLossPerDay: "30" # in any 24 hours; a buy is cut until its worst case fits
     maxTotalLoss: "150" # in all

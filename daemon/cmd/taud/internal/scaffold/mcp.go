@@ -17,13 +17,14 @@ var mcpManifest []byte
 
 // writeMCPAgent writes an agent for a language model, its inbox's token, and the configuration of an
 // MCP client. The token is not printed, because taud mcp finds it.
-func writeMCPAgent(out io.Writer, dir string, text []byte) error {
+func writeMCPAgent(out io.Writer, dir, firstAgent string, text []byte) error {
 	path := filepath.Join(dir, cli.DefaultManifest)
 	client, err := mcpClientConfig(path)
 	if err != nil {
 		return err
 	}
-	token := newFile{filepath.Join("secrets", "inbox", "token"), []byte(rand.Text() + rand.Text() + "\n")}
+	secret := filepath.Join("secrets", firstAgent+inboxSecretSuffix)
+	token := newFile{filepath.Join(secret, "token"), []byte(rand.Text() + rand.Text() + "\n")}
 	if err := writeFolder(dir, text, token, newFile{"mcp.json", client}); err != nil {
 		return err
 	}

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+)
+
+// wantConfigMap checks that kustomize makes a number of agents from a folder, and besides them only
+// a ConfigMap to which each refers. It returns the hash that follows name in the ConfigMap's name.
+func wantConfigMap(t *testing.T, dir, name string, agents int) (hash string) {
+	t.Helper()
+	text, stderr, err := envtest.Kustomize(t, dir)
+	found := regexp.MustCompile(`: IgnoreExtraneous\n  name: (` + name + `-(\w{10}))\n`).FindStringSubmatch(text)
+	if err != nil || stderr != "" || found == nil {
+		t.Fatalf("want the ConfigMap %s with a hash and Argo CD's option, got %v: %s%s", name, err, stderr, text)
+	}
+	got := map[string]int{
+		"objects":    strings.Count(text, "\nkind: "),
+		"references": strings.Count(text, "configMapRef:\n        name: "+found[1]+"\n"),
+	}
+	if diff := cmp.Diff(map[string]int{"objects": agents + 1, "references": agents}, got); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", name, diff)
+	}
+	return found[2]
+}
+
+func TestInitNamesTheConfigMapAfterTheFirstAgent(t *testing.T) {
+	for _, c := range []struct {
+		flags, name string
+		agents      int
+	}{
+		{"--venue binance", "btc-strategy", 1},
+		{"--markets NULL/USD,B/USD,C/USD,D/USD,E/USD,F/USD", "null-strategy", 6},
+		{"--markets 1000000BABYDOG.E/USD", "coin-1000000babydog-e-strategy", 1},
+	} {
+		dir := t.TempDir()
+		command(t, append([]string{"init", dir}, strings.Fields(c.flags)...)...)
+		wantConfigMap(t, dir, c.name, c.agents)
+	}
+}
+
+func TestEditOfTheScriptChangesTheResource(t *testing.T) {
+	dir := t.TempDir()
+	command(t, "init", dir)
+	before := wantConfigMap(t, dir, "sp500-strategy", 1)
+	put(t, dir, "ema.py", "import taud")
+	put(t, dir, "kustomization.yaml", readText(t, dir+"/kustomization.yaml")+"\nnamespace: trading")
+	if after := wantConfigMap(t, dir, "sp500-strategy", 1); after == before {
+		t.Errorf("want a new hash after an edit, got %s again", after)
+	}
+}
+
+func TestInitNamesTheInboxSecretAfterTheFirstAgent(t *testing.T) {
+	dir := t.TempDir()
+	const want = "secrets/sol-inbox/token"
+	if _, out, _ := command(t, "init", dir, "--mcp", "--markets", "SOL/USD,ETH/USD"); !strings.Contains(out, want) {
+		t.Errorf("want the token in %s, got %s", want, out)
+	}
+	if code, _, stderr := command(t, "check", "--config", dir+"/agent.yaml"); code != 0 {
+		t.Errorf("want both agents to find the token, got exit %d: %s", code, stderr)
+	}
+}
