@@ -43,7 +43,9 @@ func (a *Auditor) noteSignals(t *tickRecord, ms int64) {
 	}
 	for _, each := range append(t.Obs.Pushed, t.Obs.Proposal) {
 		s.lowerHold(each.Hold)
-		if each.ID == t.Facts.Counted && (each.Want == "long" || each.Want == "flat") {
+		// A long that is tried again has no ID, and counts beside a pushed keep.
+		counts := each.ID == "" || each.ID == t.Facts.Counted
+		if counts && (each.Want == "long" || each.Want == "flat") {
 			s.entry = each
 			s.entryMS = ms
 		}

@@ -220,8 +220,8 @@ func TestPushedProposalsHaveOneWinner(t *testing.T) {
 	}{
 		"the newest": {[]core.Proposal{*pushed(core.Keep, "a"), *pushed(core.Long, "b")},
 			core.Long, "b"},
-		"a newer keep takes it back": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Keep, "b")},
-			core.Keep, "b"},
+		"a newer keep takes nothing": {[]core.Proposal{*pushed(core.Long, "a"), *pushed(core.Keep, "b")},
+			core.Long, "a"},
 		"a flat before a long": {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Long, "b")},
 			core.Flat, "a"},
 		"a flat before a keep": {[]core.Proposal{*pushed(core.Flat, "a"), *pushed(core.Keep, "b")},

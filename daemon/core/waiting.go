@@ -11,6 +11,7 @@ import (
 //
 //   - It is a proposal, and no order rests at the venue. It counts as a long at each tick whose ask is
 //     at or below its price, and must then pass every check that a new long does.
+//   - A pushed keep can raise its stop and move its target: see fold.go.
 //   - It is denied while a position is held. Its stop and target then have no effect either.
 //   - It ends with its buy order, its expiry, a newer long, a flat, a denied approval, a pause, a
 //     flatten, a halt, the kill switch, a quarantine, or a price at or below its own stop.
@@ -62,7 +63,6 @@ func (s *State) stoppedBy() reason.Code {
 // the tick's proposal, and held the buy that awaits approval. It returns those that are in effect.
 // Each may be nil.
 func (f *Facts) awaitPrice(s *State, o *Observation, got *Proposal, held *BuyRequest) (*Proposal, *BuyRequest) {
-	f.Waiting = s.Strategy.Waiting
 	if got != nil && got.Want == Long && f.Waiting != nil && *got != f.Waiting.Proposal {
 		f.Waiting = f.Waiting.end(cmp.Or(f.WantWhy, reason.NewerLong)) // WantWhy is set if got does not count
 	}
@@ -79,6 +79,7 @@ func (f *Facts) awaitPrice(s *State, o *Observation, got *Proposal, held *BuyReq
 		}
 		f.Waiting = &WaitingLong{Proposal: *got, Expires: o.MS - got.AgeMS + got.ValidMS}
 		f.Waiting.Why = clipJSON(got.Why, maxPushedText)
+		f.Waiting.Hold = 0 // a keep may have added a share, which this tick denies
 		f.endWait(o)
 		f.WantWhy = f.Waiting.Ended
 	}

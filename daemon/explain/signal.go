@@ -52,7 +52,7 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 	if deniedAtOnce(got) {
 		text = "the strategy asked to buy while buying was blocked, and was denied at once"
 	}
-	if got.Hold > 0 {
+	if got.Hold > 0 && (got.Want == core.Keep || t.Position > 0) {
 		code += "/hold"
 		text = "the strategy wanted to hold " + ShareHeld(got.Hold)
 	}
@@ -75,7 +75,7 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 		text = WithDetail(text, quote(why))
 	}
 	if n := len(pushed); n > 1 {
-		text += fmt.Sprintf(" in the deciding one of %d proposals", n)
+		text += fmt.Sprintf(" as the result of %d proposals", n)
 	}
 	if got.Ignored != "" {
 		return code + "/ignored", Sentences(text, WithDetail("part of its signal had no effect", got.Ignored))

@@ -33,6 +33,11 @@ func (j *Journal) Decided(t *core.Tick) {
 		j.whys.entry = p.Why
 	case t.Facts.Part.Qty > 0 && p.Hold == t.Facts.Part.Hold:
 		j.whys.part = p.Why
+		for i := range t.Obs.Pushed {
+			if keep := &t.Obs.Pushed[i]; t.Counts(i) && keep.Hold == p.Hold {
+				j.whys.part = keep.Why
+			}
+		}
 	case p.Want == core.Flat && exposed:
 		j.whys.exit = p.Why
 	}
