@@ -16,7 +16,8 @@ import (
 //   - It ends with its buy order, its expiry, a newer long, a flat, a denied approval, a pause, a
 //     flatten, a halt, the kill switch, a quarantine, or a price at or below its own stop.
 //   - It survives a restart and an upgrade. It ends if records may have been lost, because one of
-//     them may have withdrawn it.
+//     them may have withdrawn it. It also ends if the kind of strategy changes, because a user who
+//     removes a sender expects its proposals to go too. The loop finds both: see Boot.EndsWait.
 //   - A request for approval that it has opened ends with it, and never buys above its price. But a
 //     strategy that is asked at each tick may repeat its long, and the request outlasts that.
 

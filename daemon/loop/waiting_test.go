@@ -1,6 +1,7 @@
 package loop_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -223,5 +224,49 @@ func TestPriceInAResponseWithdrawsARequestThatHadNone(t *testing.T) {
 	qty := a.LastTick().Facts.BuyQty
 	if id := waitingID(a.Agent); id != "" || qty != fixed.One {
 		t.Errorf("want no request, and a buy that is sized afresh, got %q and %s", id, qty)
+	}
+}
+
+func TestWaitingLongEndsAtAStartThatMayLackRecordsOrHasAnotherStrategy(t *testing.T) {
+	t.Parallel()
+	replaceInbox := func(a *pusher, with string) {
+		a.Stop()
+		a.Spec = strings.Replace(a.Spec, withInbox, with, 1)
+		a.Inbox = nil
+	}
+	for name, c := range map[string]struct {
+		stop  func(*pusher)
+		ended reason.Code
+		held  string
+	}{
+		"another setting": {func(a *pusher) {
+			a.Stop()
+			a.Spec += "risk: {cooldownTicks: 1}\n"
+		}, "", "4"},
+		"a backup": {func(a *pusher) {
+			backup, _ := backedUp(a.Agent)
+			a.send("flat")
+			a.Stop()
+			a.Dir = restore(a.Agent, backup)
+		}, reason.LedgerRestored, "0"},
+		"a service": {func(a *pusher) {
+			replaceInbox(a, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1'}}\n")
+			a.Strategy = &once{asked: true, next: core.Keep}
+		}, reason.StrategyChanged, "0"},
+		"the built-in signal": {func(a *pusher) { replaceInbox(a, "") }, reason.StrategyChanged, "0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPusher(t)
+			a.send("long&below=99")
+			c.stop(a)
+			a.Start()
+			a.Tick(1)
+			if got := a.LastTick().Facts.Waiting; got == nil || got.Ended != c.ended {
+				t.Errorf("want the end %q, got %+v", c.ended, got)
+			}
+			a.Clock.Advance(time.Minute)
+			a.tickAt("99")
+			a.expectHeld(c.held)
+		})
 	}
 }

@@ -30,7 +30,8 @@ func gaps() []gap {
 		{"not proven: sales by hand", []string{"Observation.Account.Held", "Observation.Account.Assumed"}},
 		{"not proven: a long's amount, its wait for a price, and the denial of a part", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
-			"LedgerRestored", "PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
+			"LedgerRestored", "StrategyChanged",
+			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
