@@ -58,7 +58,7 @@ func (u Units) describeOutcome(order string, o *core.Outcome) string {
 		more = "bought " + u.quantity(quantity) + " at " + u.price(price)
 	case err == nil && o.Side == core.Sell:
 		more = "sold " + u.quantity(quantity) + " at " + u.price(price)
-	case unfilled(o) && o.Resolution == nil && !o.NotSent && !o.Transient:
+	case o.FoundNoOffer():
 		more = "no offer met its limit price in time"
 	}
 	return Sentences(WithDetail(order+" "+cmp.Or(results[o.Result], string(o.Result)), o.Reason), more)

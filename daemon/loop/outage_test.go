@@ -183,8 +183,8 @@ func TestUnfilledBuyCostsNoCooldown(t *testing.T) {
 	g.CheckReplay()
 }
 
-func TestLongOfAnUnfilledBuyCountsOnceMore(t *testing.T) {
-	for cooldown, ticks := range map[string]int{"0": 6, "5": 7} {
+func TestLongOfAnUnfilledBuyHasThreeTries(t *testing.T) {
+	for cooldown, ticks := range map[string]int{"0": 9, "5": 10} {
 		a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: "+cooldown+"}")
 		a.Stop()
 		a.UseVenue(&exchange{Market: a.UseMarket(paper.Config{}), fault: neverFills})
@@ -194,7 +194,7 @@ func TestLongOfAnUnfilledBuyCountsOnceMore(t *testing.T) {
 		a.Idle(55 * time.Second)
 		type result struct{ Ticks, Requests, Buys int }
 		got := result{len(a.Ticks()), len(a.asked), len(a.Outcomes())}
-		if diff := cmp.Diff(result{Ticks: ticks, Requests: 1, Buys: 2}, got); diff != "" {
+		if diff := cmp.Diff(result{Ticks: ticks, Requests: 1, Buys: 3}, got); diff != "" {
 			t.Errorf("cooldownTicks %s: -want +got:\n%s", cooldown, diff)
 		}
 		a.Crash()

@@ -12,6 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
@@ -74,6 +76,95 @@ func TestLostBuyOfACandleIsDecidedAgainUntilItsThirdFailure(t *testing.T) {
 		}
 		expectRetries(a.Agent, want)
 	}
+}
+
+func (*strictVenue) Ask(context.Context) (fixed.Value, error) { return 103 * fixed.One, nil }
+
+func TestMissedBuyHasThreeTriesAndIsThenReportedOnce(t *testing.T) {
+	t.Parallel()
+	answers := map[string]venue.OrderStatus{
+		"miss": {Result: core.Cancelled},
+		"fail": {Result: core.Rejected, Transient: true},
+		"fill": {},
+	}
+	after := func(tries int, limit string) []proposal.MissedBuy {
+		return []proposal.MissedBuy{{Tries: tries, Limit: fixed.MustParse(limit), Ask: 103 * fixed.One}}
+	}
+	// In a script, "miss", "fail" and "fill" tick until a buy has got that answer, or ten times.
+	// "@99" sets the price, a duration passes, and any other word is pushed.
+	for _, c := range []struct {
+		script string
+		want   retryResult
+		missed []proposal.MissedBuy
+	}{
+		{"long miss miss fill", retryResult{Buys: 3, Holding: true}, nil},
+		{"long miss miss @101 miss fill", retryResult{Buys: 3}, after(3, "102.01")},
+		{"long fail miss fail fill", retryResult{Buys: 3}, after(3, "101")},
+		{"long fail fail fail fill", retryResult{Buys: 3, Anomalies: []core.Code{core.OrderRejected}}, nil},
+		{"long miss flat fill", retryResult{Buys: 1}, nil},
+		{"long&stop=99 miss @99 fill", retryResult{Buys: 1}, nil},
+		{"long miss 5m fill", retryResult{Buys: 1}, after(1, "101")},
+		{"long miss miss long&below=100 miss miss fill", retryResult{Buys: 5, Holding: true}, nil},
+		{"long&below=100 miss @100.01 fill", retryResult{Buys: 1}, nil},
+		{"long&below=100&valid=1m miss 1m fill", retryResult{Buys: 1}, after(1, "101")},
+		{"long&below=100 miss @101 fill 1h @100 miss miss fill", retryResult{Buys: 3}, after(3, "101")},
+	} {
+		t.Run(c.script, func(t *testing.T) {
+			a := newPusher(t, "economics: {slippageBpsLimit: 100}")
+			var missed []proposal.MissedBuy
+			var ordered bool
+			a.Loop.Observers = append(a.Loop.Observers, loop.Observer{Tick: func(e *loop.TickEvent) {
+				ordered = e.Decision.Action != nil
+				if e.MissedBuy.Tries > 0 {
+					missed = append(missed, e.MissedBuy)
+				}
+			}})
+			for word := range strings.FieldsSeq(c.script) {
+				answer, isAnswer := answers[word]
+				switch pause, err := time.ParseDuration(word); {
+				case isAnswer:
+					a.venue.answer = answer
+					ordered = false
+					for i := 0; i < 10 && !ordered; i++ {
+						a.Tick(1)
+					}
+				case err == nil:
+					a.Clock.Advance(pause)
+				case word[0] == '@':
+					a.Price = agenttest.At(word[1:])
+				default:
+					a.push("want=" + word)
+				}
+			}
+			if diff := cmp.Diff(c.missed, missed); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
+			}
+			expectRetries(a.Agent, c.want)
+		})
+	}
+}
+
+func TestMissedBuyIsTriedAgainWithinAMinuteBetweenDailyTicks(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t, "tick: {interval: 24h}", "risk: {cooldownTicks: 5}")
+	a.venue.answer.Result = core.Cancelled
+	a.send("long")
+	a.Idle(time.Minute)
+	expectRetries(a.Agent, retryResult{Buys: 3})
+}
+
+func TestKeepAmendsALongThatAwaitsAnotherTryAndDoesNotDelayIt(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.venue.answer.Result = core.Cancelled
+	a.send("long&size=0.5&stop=97")
+	a.venue.answer.Result = ""
+	a.send("keep&stop=98")
+	a.expectMessage(a.send("keep&target=120"),
+		"leaves the earlier long in force. The strategy's stop will be 98, and its target 120")
+	a.send("keep")
+	a.expectHeld("2")
+	a.expectLevels("98 120")
 }
 
 // once is a strategy that proposes a long with all its terms, and then what next holds.

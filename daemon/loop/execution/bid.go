@@ -31,3 +31,19 @@ func (e *Executor) HasBid() bool {
 	_, ok := e.Venue.(venue.Bidder)
 	return ok
 }
+
+// Ask returns the venue's own ask, or 0 if it is not known within bidTimeout.
+func (e *Executor) Ask(ctx context.Context) fixed.Value {
+	v, ok := e.Venue.(venue.Asker)
+	if !ok {
+		return 0
+	}
+	ctx, cancel := e.Clock.WithTimeout(ctx, bidTimeout)
+	defer cancel()
+	ask, err := v.Ask(ctx)
+	if err != nil {
+		e.Log.V(1).Info("the venue's ask is unknown", "error", err.Error())
+		return 0
+	}
+	return ask
+}

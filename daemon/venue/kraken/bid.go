@@ -16,6 +16,11 @@ func (d *driver) Bid(ctx context.Context, _ fixed.Value) (fixed.Value, error) {
 	return d.best(ctx, "bid")
 }
 
+// Ask implements venue.Asker, from the same ticker as Bid.
+func (d *driver) Ask(ctx context.Context) (fixed.Value, error) {
+	return d.best(ctx, "ask")
+}
+
 // best returns the best price on one side of the order book, which is bid or ask.
 func (d *driver) best(ctx context.Context, side string) (fixed.Value, error) {
 	if err := d.checkRateLimit(); err != nil {

@@ -1,0 +1,49 @@
+package history_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+)
+
+func TestOutcomesFollowFoldedProposalsAndLaterTries(t *testing.T) {
+	buy := &core.Action{Side: core.Buy}
+	stop := func(id string) core.Proposal { return core.Proposal{ID: id, Want: core.Keep, Stop: 1} }
+	log := history.New(history.Agent{Market: "ETH/USD", Inbox: true})
+	log.Tick(1, &core.Tick{
+		Tick:  1,
+		Obs:   &core.Observation{Pushed: []core.Proposal{stop("early"), {ID: "long", Want: core.Long}, stop("late")}},
+		Facts: &core.Facts{Counted: "long", Folded: 0b110},
+		Act:   buy,
+		Stop:  1,
+	})
+	log.Tick(3, &core.Tick{
+		Tick:    2,
+		Obs:     &core.Observation{Pushed: []core.Proposal{stop("meanwhile")}},
+		Facts:   &core.Facts{Counted: "meanwhile"},
+		Request: &core.BuyRequest{ID: "request"},
+	})
+	log.Tick(4, &core.Tick{Tick: 3, Obs: &core.Observation{}, Facts: &core.Facts{}, Act: buy})
+
+	served := httptest.NewRecorder()
+	log.ServeHTTP(served, httptest.NewRequest(http.MethodGet, "/ticks", nil))
+	var response history.Response
+	if err := json.Unmarshal(served.Body.Bytes(), &response); err != nil {
+		t.Fatal(err)
+	}
+	want := []history.Proposal{
+		{ID: "early", Want: core.Keep, Outcome: history.Superseded},
+		{ID: "long", Want: core.Long, Outcome: history.Ordered, OrderTick: 3},
+		{ID: "late", Want: core.Keep, Outcome: history.LevelsSet},
+		{ID: "meanwhile", Want: core.Keep, Outcome: history.LevelsSet},
+	}
+	if diff := cmp.Diff(want, append(response.Ticks[0].Proposals, response.Ticks[1].Proposals...)); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
