@@ -74,6 +74,26 @@
 // A day has one trade in each market, or two without a cooldown. The strategy is a service. Timers
 // keep running in sleep, as after SIGSTOP, and a closed terminal is a stop whose log fails.
 //
+// # Signals
+//
+// A signal run checks that every closed candle and every accepted push has a visible end: it is
+// carried out, it is denied for a reason that is true, a later signal replaces it, or the owner is
+// told. It uses the twins' world. The strategy starts slowly, answers slowly, hangs, fails and
+// recovers, or it pushes several signals at once. The daemon restarts, and the venue sometimes asks
+// more than a buy's limit. Five seeds of nine have an interval that taud init writes. The run is
+// judged by the strategy's requests, the exchange's books, the status, the messages and the ledger:
+//
+//   - A request stays open for a minute. A failed one is repeated on time, and an answered one never.
+//   - A flat sells. A long buys once, unless it is too late. Each order needs such a cause.
+//   - A long that misses has three orders and then one message, and starts no quarantine.
+//   - A position has every stop that was pushed for it, whatever keep follows.
+//   - A strategy is shown as down, with one message, only and always after two minutes of failure.
+//
+// Two losses are excused and counted. A restart drops a long or a keep that is still in the inbox,
+// and a long that waits for its next try. No signal sells a part, or waits for a price or approval.
+//
+//	go test ./hack/test/simulation -v -run VisibleEnd -seeds 0-150
+//
 // # The owner
 //
 // In owner_test.go, an owner acts in the exchange's app three to seven times while the agent holds a

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -65,6 +66,8 @@ type setUp struct {
 	coinFee bool
 	// parts makes the strategy name an amount and a price, and sell half: see twin.signal.
 	parts bool
+	// interval is that of a signal run, and otherwise 0.
+	interval time.Duration
 }
 
 // setUps lack their venue. Each serves four seeds in a row.
@@ -113,7 +116,7 @@ func (s setUp) candle() time.Duration {
 	if s.daily {
 		return 24 * time.Hour
 	}
-	return time.Hour
+	return cmp.Or(s.interval, time.Hour)
 }
 
 // price changes at half past, so a trade that is minutes late still has the price of its twin.
@@ -214,6 +217,9 @@ type day struct {
 	acts     []act
 	// script, if set, is called each second. The day ends when it returns false.
 	script func(*twin) bool
+	// driver and strategy, if set, replace twin.play and twin.serveStrategy.
+	driver   func(*twin)
+	strategy func(rw http.ResponseWriter, r *http.Request, body []byte)
 	// afterwards, if set, is called once the daemon has ended, while its files still exist.
 	afterwards func(*twin)
 }

@@ -62,6 +62,8 @@ type twin struct {
 	beat     atomic.Int64
 	// shift is how far a script has moved the price, in basis points.
 	shift atomic.Int64
+	// premiumBps is how far the venue's price is above that of the other sources.
+	premiumBps int64
 	// trades are those of each market. booked has what they include of each order.
 	trades [][]twinTrade
 	booked map[string]fixed.Value
@@ -107,7 +109,11 @@ func runTwin(t *testing.T, d day, trace io.Writer) *twin {
 		server := w.network.newServer()
 		server.Handler = w
 		go func() { _ = server.ServeTLS(w.network.listener, "", "") }() // it ends with Close
-		w.play()
+		if d.driver != nil {
+			d.driver(w)
+		} else {
+			w.play()
+		}
 		w.process.kill()
 		w.running.Wait()
 		check(server.Close())
@@ -291,9 +297,9 @@ func (w *twin) quote() {
 	}
 	for i, market := range w.markets {
 		price := w.price(i, dayTime())
-		market.quote(price, 100*fixed.One, status)
+		market.quote(scale(price, w.premiumBps), 100*fixed.One, status)
 		for name, source := range w.sources {
-			own := price
+			own := scale(price, w.premiumBps)
 			if name != w.venue {
 				own = scale(price, int64(name[0]%3)-1)
 			}
@@ -448,6 +454,8 @@ func (w *twin) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	inPath := func(part string) bool { return strings.Contains(r.URL.Path, part) }
 	switch source := streamtest.Hosts[r.Host]; {
+	case r.Host == strategyHost && w.strategy != nil:
+		w.strategy(rw, r, body)
 	case r.Host == strategyHost:
 		w.serveStrategy(rw, body)
 	case inPath("/heartbeat"):

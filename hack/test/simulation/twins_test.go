@@ -21,7 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-var traceFlag = flag.Bool("trace", false, "trace each twin that meets events, and each run of the sweep")
+var traceFlag = flag.Bool("trace", false, "trace each twin that meets events, each signal run, and the sweep")
 
 // traceOutput returns nil without -trace.
 func traceOutput() io.Writer {
@@ -60,8 +60,11 @@ type finding struct {
 func (w *twin) find(h harm, at time.Duration, format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	text := fmt.Sprintf("at %v, after %v: %s", at, w.incidentAt(at).spells, fmt.Sprintf(format, args...))
-	w.findings = append(w.findings, finding{h, text})
+	when := fmt.Sprint("at ", at)
+	if spells := w.incidentAt(at).spells; spells != nil {
+		when += fmt.Sprint(", after ", spells)
+	}
+	w.findings = append(w.findings, finding{h, when + ": " + fmt.Sprintf(format, args...)})
 }
 
 // twinTrade is a fill in the exchange's books.

@@ -1,0 +1,90 @@
+package simulation
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// judgePushes checks that a tick has taken each accepted push, and returns the longs and flats that
+// must count. The ledger is only asked which pushes came between the same two ticks.
+func (s *signalRun) judgePushes() (all []givenSignal) {
+	taken := map[int]bool{}
+	stops := map[time.Duration]fixed.Value{}
+	for _, t := range s.ticks {
+		var batch []plannedPush
+		for _, p := range t.Obs.Pushed {
+			if id := must(strconv.Atoi(p.ID)); !taken[id] { // a restart may queue a flat again
+				taken[id] = true
+				batch = append(batch, s.accepted[id])
+			}
+		}
+		if len(batch) > 1 {
+			s.seen[pushedTogether]++
+		}
+		want, stop := intentOf(batch, s.heldAt(t.at))
+		stops[t.at] = stop
+		if want == core.Keep {
+			continue
+		}
+		if len(all) > 0 {
+			all[len(all)-1].to = t.at
+		}
+		all = append(all, givenSignal{period: period{t.at, s.plot.to}, want: want, buyBy: s.plot.to})
+	}
+	for id, p := range s.accepted {
+		switch {
+		case taken[id]:
+		case p.want != core.Flat && s.uptimeAt(p.at).to <= p.at+s.interval:
+			s.seen[queuedAtRestart]++
+		default:
+			s.find(lostSignals, p.at, "no tick has taken the %s with the ID %d", p.want, id)
+		}
+	}
+	for _, g := range all {
+		s.judgeStops(g, stops)
+	}
+	return all
+}
+
+// intentOf returns what the pushes between two ticks ask for. A flat wins, and a keep takes nothing
+// away. Without a position, a long replaces what came before it.
+func intentOf(batch []plannedPush, held bool) (want core.Want, stop fixed.Value) {
+	want = core.Keep
+	for _, p := range batch {
+		switch p.want {
+		case core.Flat:
+			return core.Flat, 0
+		case core.Long:
+			want = core.Long
+			if !held {
+				stop = 0
+			}
+		}
+		stop = max(stop, p.stop)
+	}
+	return want, stop
+}
+
+// judgeStops checks that a position has each stop that was pushed with its long, or after it. stops
+// has them by the time of their tick.
+func (s *signalRun) judgeStops(g givenSignal, stops map[time.Duration]fixed.Value) {
+	for at, stop := range stops {
+		if g.want != core.Long || !g.has(at) || stop == 0 {
+			continue
+		}
+		holding := only(s.statuses, func(status timedStatus) bool {
+			return period{at + tickTime, g.to}.has(status.at) && s.heldAt(status.at-tickTime)
+		})
+		s.seen[stopApplied] += min(len(holding), 1)
+		if i := slices.IndexFunc(holding, func(status timedStatus) bool {
+			return fixed.MustParse(cmp.Or(status.Position.StopPrice, "0")) < stop
+		}); i >= 0 {
+			s.find(lostStops, holding[i].at, "expected the stop %s, found %q", stop, holding[i].Position.StopPrice)
+		}
+	}
+}
