@@ -43,7 +43,8 @@ func TestNotificationsLong(t *testing.T) {
 		"hold want=flat wait=15s":                   "started bought:Kernel sold:StrategyFlat",
 		"hold crash=clean wait=1m restart wait=20s": "started bought:Kernel started stopped started",
 		"hold wait=15s usercancel wait=40s":         "started bought:Kernel stop-replaced",
-		"hold nostrategy=40s wait=1m": "started bought:Kernel problem:StrategyDown " +
+		"hold nostrategy=40s wait=1m":               "started bought:Kernel",
+		"hold nostrategy=140s wait=160s": "started bought:Kernel problem:StrategyDown " +
 			"resolved:StrategyDown",
 		"hold pause wait=4m release wait=15s": "started bought:Kernel problem:Paused summary " +
 			"resolved:Paused",

@@ -55,6 +55,10 @@ func (s *signalRun) judgeRequests(newest period, asks []*ask) *ask {
 	}
 	pause := firstRepeat
 	for i, a := range asks {
+		// The daemon asks once more before it counts the candle as missed, a minute after it got it.
+		if i > 0 && a.from >= newest.from+openTime && a.from <= asks[0].from+openTime+tickTime {
+			due = min(due, a.from)
+		}
 		switch {
 		case a.from > due+actionTime:
 			s.find(lostCandles, a.from, "expected this request by %v", due)
