@@ -211,6 +211,9 @@ func (r *scriptedRun) do(word string) {
 			c.Tick.Phase = 0
 			c.Params.HoldIsProgress = false
 		}
+	case word == "blocked":
+		block := core.Block{Code: reason.PreflightNotPassed}
+		r.agent.Gates = []loop.Gate{loop.GateFunc(func() core.Block { return block })}
 	case name == "interval":
 		r.agent.Spec += "tick: {interval: " + value + "}\n"
 	default:
@@ -340,6 +343,9 @@ func TestFailedRequestIsRepeatedWithBackOff(t *testing.T) {
 			topics{"answered": "1m0s history=5 missed=0 may=true, 3h0m22s history=5 missed=2 may=true"}},
 		{"keeps them across a restart", everyHour, "1m keep start 2m crash 3h1m stop keep start 3h5m",
 			topics{"answered": "1m0s history=5 missed=0 may=true, 3h1m0s history=5 missed=2 may=true"}},
+		{"after a sale, although buys wait for a preflight", "risk: {takeProfitBps: 300}",
+			"10m long start 11m stop blocked 23h59m start crash 24h5s price=104 24h50s long 24h5m",
+			topics{"calls": "10m0s, 24h0m2s, 24h0m22s, 24h1m2s", "status": "24h0m2s warning, 24h1m2s ok"}},
 		{"a pod that starts is asked soon", "", "1m unreachable start 2m50s long 5m",
 			topics{"trades": "2m52s buy Kernel", "status": "1m0s starting, 2m52s ok"}},
 	})
