@@ -89,8 +89,9 @@
 //   - A position has every stop that was pushed for it, whatever keep follows.
 //   - A strategy is shown as down, with one message, only and always after two minutes of failure.
 //
-// Two losses are excused and counted. A restart drops a long or a keep that is still in the inbox,
-// and a long that waits for its next try. No signal sells a part, or waits for a price or approval.
+// Three documented cases are excused and counted. A restart drops a long or a keep that is still in
+// the inbox. It also drops a long that waits for its next try. Candles that miss in a row share one
+// message for half an hour. No signal sells a part, or waits for a price or an approval.
 //
 //	go test ./hack/test/simulation -v -run VisibleEnd -seeds 0-150
 //

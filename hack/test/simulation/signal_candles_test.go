@@ -127,7 +127,7 @@ func (s *signalRun) isDown(p period) bool {
 
 // mayBeDown allows a daemon to remember failures from before its start.
 func (s *signalRun) mayBeDown(at time.Duration) bool {
-	for t := at - actionTime; t <= at+time.Second; t += time.Second {
+	for t := at - actionTime; t <= at+time.Second; t += latency {
 		if s.isDown(period{0, t}) {
 			return true
 		}

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -31,6 +32,12 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 		if want == core.Keep {
 			continue
 		}
+		if n := len(all); n > 0 && want == core.Long && t.Act == nil && s.awaitsTry(all[n-1], t.at) {
+			// This long takes over the remaining tries, with its own stop.
+			replaced := period{all[n-1].from, t.at}
+			maps.DeleteFunc(stops, func(at time.Duration, _ fixed.Value) bool { return replaced.has(at) })
+			continue
+		}
 		if len(all) > 0 {
 			all[len(all)-1].to = t.at
 		}
@@ -49,6 +56,12 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 		s.judgeStops(g, stops)
 	}
 	return all
+}
+
+// awaitsTry reports whether a signal has missed by a time, and still has a try left.
+func (s *signalRun) awaitsTry(g givenSignal, at time.Duration) bool {
+	tries := len(s.ordersIn(period{g.from, at}, core.Buy))
+	return tries > 0 && tries < maxTries && !s.heldAt(at) && s.uptimeAt(g.from).has(at)
 }
 
 // intentOf returns what the pushes between two ticks ask for. A flat wins, and a keep takes nothing

@@ -55,6 +55,7 @@ const (
 	longDenied     signalCase = "longs that were denied for another reason"
 	replacedSignal signalCase = "signals that were replaced"
 
+	missedAgain     signalCase = "excused: candles that missed soon after a message about an earlier miss"
 	queuedAtRestart signalCase = "excused: longs and keeps in the inbox at a restart"
 	buyingAtRestart signalCase = "excused: longs whose next try a restart has prevented"
 )
@@ -120,6 +121,8 @@ func (s *signalRun) judgeLong(g givenSignal) {
 		s.seen[longRetried]++
 	case len(tries) == maxTries && len(s.missMessages(period{next.from - time.Second, next.to})) > 0:
 		s.seen[longMissed]++
+	case len(tries) == maxTries && s.missIsKnown(next.from):
+		s.seen[missedAgain]++
 	case denial != "":
 		s.seen[denial]++
 	case next.to > g.to && len(tries) < maxTries:
@@ -147,16 +150,17 @@ func (s *signalRun) retryTime() time.Duration {
 func (s *signalRun) denialOf(g givenSignal, p period) signalCase {
 	p.from -= tickTime
 	for _, t := range only(s.ticks, func(t timedTick) bool { return p.has(t.at) }) {
-		blocked := func(code reason.Code, ticks int) bool {
+		blocked := func(code reason.Code, after core.Side, ticks int) bool {
 			recently := period{t.at - time.Duration(ticks)*s.interval - actionTime, t.at}
-			return t.Facts.Want == core.Long && t.Blocked == code && len(s.ordersIn(recently, core.Sell)) > 0
+			return t.Facts.Want == core.Long && t.Blocked == code && len(s.ordersIn(recently, after)) > 0
 		}
 		switch why := t.Facts.WantWhy; {
 		case why == reason.StaleCandle && t.at+tickTime > g.buyBy:
 			return longTooLate
 		case why == reason.LevelReached && s.plot.meets(aboveTarget, t.at-tickTime, t.at),
-			s.plot.cooldownTicks > 0 && blocked(reason.Cooldown, s.plot.cooldownTicks+1),
-			s.pushed() && blocked(reason.NonceSet, 1):
+			s.plot.cooldownTicks > 0 && blocked(reason.Cooldown, core.Sell, s.plot.cooldownTicks+1),
+			s.pushed() && blocked(reason.NonceSet, core.Sell, 1),
+			s.pushed() && t.at == g.from && blocked(reason.NonceSet, core.Buy, 2):
 			return longDenied
 		}
 	}
@@ -200,6 +204,17 @@ func (s *signalRun) missMessages(p period) []notify.Notification {
 	return only(s.messages, func(n notify.Notification) bool {
 		return p.has(n.Time.Sub(firstClose)) && strings.Contains(n.Text, "slippageBpsLimit")
 	})
+}
+
+// missIsKnown reports whether a candle's miss needs no message, because the owner has had one in the
+// last half hour and nothing was bought since.
+func (s *signalRun) missIsKnown(at time.Duration) bool {
+	told := s.missMessages(period{at - 30*time.Minute, at})
+	if s.pushed() || len(told) == 0 {
+		return false
+	}
+	since := period{told[len(told)-1].Time.Sub(firstClose), at}
+	return !slices.ContainsFunc(s.ordersIn(since, core.Buy), timedOrder.filled)
 }
 
 // judgeOtherMessages allows one message for each signal that has missed, and no problem but an outage
