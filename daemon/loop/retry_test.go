@@ -153,6 +153,20 @@ func TestMissedBuyIsTriedAgainWithinAMinuteBetweenDailyTicks(t *testing.T) {
 	expectRetries(a.Agent, retryResult{Buys: 3})
 }
 
+func TestNewerLongSetsTheTermsOfTheRemainingTries(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.venue.answer.Result = core.Cancelled
+	a.send("long&stop=97&target=110")
+	a.venue.answer.Result = ""
+	a.expectMessage(a.send("long&size=0.5&stop=98&target=120"),
+		"replaces the earlier long, whose buy is about to be tried again. "+
+			"The strategy's stop will be 98, and its target 120")
+	a.Tick(2)
+	a.expectHeld("2")
+	a.expectLevels("98 120")
+}
+
 func TestKeepAmendsALongThatAwaitsAnotherTryAndDoesNotDelayIt(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t)

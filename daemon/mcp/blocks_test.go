@@ -75,3 +75,10 @@ func TestStatusSaysThatAnEditWaits(t *testing.T) {
 	r.connect()
 	r.expect("get_status", `{}`, "until its next restart")
 }
+
+func TestLongRightAfterATradeIsToldThatItMayStillCount(t *testing.T) {
+	r := newRig(t, "risk: {cooldownTicks: 0}")
+	r.decide("long", "a")
+	r.decide("flat", "b")
+	r.decide("long", "c", `"reason":"NonceSet"`, "If an unfilled buy has a try left")
+}

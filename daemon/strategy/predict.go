@@ -73,6 +73,8 @@ func (n *Next) predictLong(all *core.Folded) string {
 	switch {
 	case n.Requested && !n.Waiting && all.Below == 0:
 		return "ignores the new long if the earlier one still awaits approval" + n.levelsAfter(&all.Keeps)
+	case n.Retries && all.Below == 0:
+		return "replaces the earlier long, whose buy is about to be tried again" + levels
 	case n.Blocked != "":
 		return "buys only if this has ended by then: " + n.Blocked + levels
 	case all.Below > 0:
