@@ -16,7 +16,8 @@ const followUpPause = time.Second
 // responseWait returns how long the loop can wait for the strategy's response at the moment.
 func (l *Loop) responseWait() proposal.Wait {
 	// A candle that has had a position can't buy, so it need not wait until buys are possible. That
-	// may take until the next close, because the preflight of a start with a position waits for a tick.
+	// may take until the next close, because the preflight of a start with a position waits for a
+	// tick.
 	mayBuy := !l.state.Strategy.Unanswered.Held
 	switch {
 	case mayBuy && l.candlesWait():

@@ -16,8 +16,8 @@ import (
 //     a newer one. The tick decides afresh, with its own prices, order ID and approval. The strategy
 //     is not asked again, because it must see each candle only once.
 //   - A pushed keep adds its stop and target to a kept signal, and does not delay it.
-//   - A long that is pushed before the kernel can buy again takes over the remaining tries. The kept
-//     signal would otherwise buy with a size and a stop that its sender has since changed.
+//   - A long that is pushed before the kernel can buy again takes over the remaining tries. The
+//     kept signal would otherwise buy with a size and a stop that its sender has since changed.
 //   - A signal ends with its candle, or without candles after signalLifeMS. The owner is told of
 //     that too. It keeps its count of tries while it waits for its price or its approval again.
 //   - A signal also ends when the strategy wants to be flat, or to wait for a price, and with a

@@ -83,7 +83,8 @@
 // more than a buy's limit. Five seeds of nine have an interval that taud init writes. The run is
 // judged by the strategy's requests, the exchange's books, the status, the messages and the ledger:
 //
-//   - A request stays open for a minute. A failed one is repeated on time, and an answered one never.
+//   - A request stays open for a minute. A failed one is repeated on time, and an answered one
+//     never.
 //   - A flat sells. A long buys once, unless it is too late. Each order needs such a cause.
 //   - A long that misses has three orders and then one message, and starts no quarantine.
 //   - A position has every stop that was pushed for it, whatever keep follows.

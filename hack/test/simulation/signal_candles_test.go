@@ -55,7 +55,8 @@ func (s *signalRun) judgeRequests(newest period, asks []*ask) *ask {
 	}
 	pause := firstRepeat
 	for i, a := range asks {
-		// The daemon asks once more before it counts the candle as missed, a minute after it got it.
+		// The daemon asks once more before it counts the candle as missed, a minute after it got
+		// it.
 		if i > 0 && a.from >= newest.from+openTime && a.from <= asks[0].from+openTime+tickTime {
 			due = min(due, a.from)
 		}
@@ -157,8 +158,8 @@ func (s *signalRun) judgeOutages() {
 	}
 }
 
-// announcedOutages judges the notifications that the strategy is down. It returns the time from each
-// to its all-clear, or to the end of its process.
+// announcedOutages judges the notifications that the strategy is down. It returns the time from
+// each to its all-clear, or to the end of its process.
 func (s *signalRun) announcedOutages() (all []period) {
 	for _, n := range only(s.messages, func(n notify.Notification) bool { return n.Reason == "StrategyDown" }) {
 		at := n.Time.Sub(firstClose)

@@ -75,7 +75,8 @@ func drawSignalPlot(seed uint64) *signalPlot {
 	return p
 }
 
-// drawPushes draws bursts of signals. Each stop is above the earlier ones, so its loss always shows.
+// drawPushes draws bursts of signals. Each stop is above the earlier ones, so its loss always
+// shows.
 func (p *signalPlot) drawPushes(r *rand.Rand) {
 	at := midnight
 	for burst := range 6 {
@@ -131,7 +132,8 @@ func (p *signalPlot) stopUntil(at time.Duration) {
 	}
 }
 
-// drawTroubles draws what meets the first request for a candle, which is due at about the given time.
+// drawTroubles draws what meets the first request for a candle, which is due at about the given
+// time.
 func (p *signalPlot) drawTroubles(r *rand.Rand, at time.Duration) {
 	fault := pick(r, "", strategyStarts, strategySlow, strategyHangs, strategyRaises, strategyCrashes)
 	length := seconds(r, 8, 55)

@@ -20,8 +20,8 @@ import (
 // statusPause is the time between two looks at the status.
 const statusPause = 10 * time.Second
 
-// signalRun plays a plot in the twins' world, and collects what can be seen from outside the daemon.
-// Each list is in the order of time. The twin's lock guards asks and orders.
+// signalRun plays a plot in the twins' world, and collects what can be seen from outside the
+// daemon. Each list is in the order of time. The twin's lock guards asks and orders.
 type signalRun struct {
 	*twin
 	plot *signalPlot
@@ -102,8 +102,8 @@ func (s *signalRun) drive(w *twin) {
 	time.Sleep(s.plot.to - dayTime())
 }
 
-// editManifest also lifts the limits that the fees of a few trades would reach, so that those limits
-// excuse no long.
+// editManifest also lifts the limits that the fees of a few trades would reach, so that those
+// limits excuse no long.
 func (s *signalRun) editManifest() {
 	for field, value := range map[string]string{
 		"interval": s.interval.String(), "cooldownTicks": strconv.Itoa(s.plot.cooldownTicks),

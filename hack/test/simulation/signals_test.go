@@ -136,8 +136,8 @@ func (s *signalRun) judgeLong(g givenSignal) {
 	}
 }
 
-// retryTime bounds the time between two tries. The kernel needs up to three ticks for that, which are
-// extra ticks if the interval is long.
+// retryTime bounds the time between two tries. The kernel needs up to three ticks for that, which
+// are extra ticks if the interval is long.
 func (s *signalRun) retryTime() time.Duration {
 	if s.interval < time.Minute {
 		return 3*s.interval + actionTime
@@ -199,15 +199,16 @@ func (s *signalRun) judgeTargets() {
 	}
 }
 
-// missMessages returns the notifications of a period that tell of a missed buy, and name its setting.
+// missMessages returns the notifications of a period that tell of a missed buy, and name its
+// setting.
 func (s *signalRun) missMessages(p period) []notify.Notification {
 	return only(s.messages, func(n notify.Notification) bool {
 		return p.has(n.Time.Sub(firstClose)) && strings.Contains(n.Text, "slippageBpsLimit")
 	})
 }
 
-// missIsKnown reports whether a candle's miss needs no message, because the owner has had one in the
-// last half hour and nothing was bought since.
+// missIsKnown reports whether a candle's miss needs no message, because the owner has had one in
+// the last half hour and nothing was bought since.
 func (s *signalRun) missIsKnown(at time.Duration) bool {
 	told := s.missMessages(period{at - 30*time.Minute, at})
 	if s.pushed() || len(told) == 0 {
@@ -217,8 +218,8 @@ func (s *signalRun) missIsKnown(at time.Duration) bool {
 	return !slices.ContainsFunc(s.ordersIn(since, core.Buy), timedOrder.filled)
 }
 
-// judgeOtherMessages allows one message for each signal that has missed, and no problem but an outage
-// of the strategy.
+// judgeOtherMessages allows one message for each signal that has missed, and no problem but an
+// outage of the strategy.
 func (s *signalRun) judgeOtherMessages() {
 	if told := s.missMessages(period{0, s.plot.to}); len(told) > s.seen[longMissed] {
 		s.find(extraMessages, s.plot.to, "expected %d about missed buys, found %d", s.seen[longMissed], len(told))
