@@ -308,6 +308,12 @@ func TestUnansweredCandleDelaysNoExitAndCausesNone(t *testing.T) {
 	runScripts(t, []scripted{
 		{"fixed at 23:00, says flat", "", holder + "crash 24h5m stop 47h flat start 47h1m",
 			topics{"trades": bought + ", 47h0m0s sell StrategyFlat"}},
+		{"a flat after the close, and then a keep", "", holder + "stop flat=40s 47h59m30s start 47h59m31s keep 48h1m",
+			topics{"trades": bought + ", 48h0m10s sell StrategyFlat"}},
+		{"a flat just before the next candle", "", holder + "stop flat=31s 47h59m30s start 47h59m31s keep 48h1m",
+			topics{"trades": bought + ", 48h0m2s sell StrategyFlat"}},
+		{"a flat after the close, and then a long", "", holder + "stop flat=40s 47h59m30s start 47h59m31s long 48h1m",
+			topics{"trades": bought}},
 		{"hangs, and the price falls", "risk: {stopLossBps: 500}", holder + "keep=9h 24h10s price=88 24h50s",
 			topics{"trades": bought + ", 24h0m33s sell StopLoss"}},
 		{"slow, with silentTicks 1", "strategy: {silentTicks: 1}", holder + "keep=8s 24h5m", topics{"trades": bought}},
@@ -368,7 +374,11 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 		{"fast ticks, always slow", sampled + "tick: {interval: 2s}", "keep=9s start 3m",
 			topics{"status": "0s starting, 2m0s too slow"}},
 		{"slow ticks, slow start", sampled + everyHour, "keep=9s start 1m keep 1h1m",
+			topics{"status": "0s starting, 2m0s too slow, 1h0m0s ok"}},
+		{"slow ticks, and a pod that starts", sampled + everyHour, "unreachable start 1m keep 1h1m",
 			topics{"status": "0s starting, 2m0s warning, 1h0m0s ok"}},
+		{"responds during an outage of prices", "", "1m crash start 1m10s keep price= 5m",
+			topics{"status": "1m0s warning, 1m20s ok"}},
 		{"slow ticks, crash", sampled + everyHour, "crash start 5m", topics{"status": "0s warning, 2m0s down: it failed"}},
 	})
 }

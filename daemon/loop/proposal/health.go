@@ -13,7 +13,8 @@ import (
 //
 //   - A strategy is starting while its first request is unanswered, for at most downAfter.
 //   - It is down when a request has failed, and no response has come for downAfter.
-//   - A first request that fails only because the strategy is still loading is no fault by itself.
+//   - A slow start is not shown as an error before that. If a single request found the strategy's pod
+//     not listening yet, the strategy is not down, however far off the next tick is.
 //   - A strategy that has no request to answer is neither starting nor down. That includes an inbox.
 //   - Candles that the exchange does not deliver are reported too, but not as the strategy's fault.
 
@@ -67,7 +68,11 @@ type health struct {
 	failures int
 	failure  string
 	loading  bool
-	candles  candleWait
+	// podStarts is true if the first request of the run found the strategy's pod not listening.
+	podStarts bool
+	// postponed is true while trouble keeps the ticks from taking a response.
+	postponed bool
+	candles   candleWait
 }
 
 // candleWait is the wait for a candle that is due. It is zero if no candle is due.
@@ -106,13 +111,16 @@ func (h *health) respond() { *h = health{responded: true, candles: h.candles} }
 // Health returns the strategy's present health.
 func (c *Collector) Health() Health {
 	h := &c.health
+	if h.postponed && c.open != nil && c.open.response != nil {
+		return Health{Responded: true}
+	}
 	out := Health{Error: h.failure, Responded: h.responded}
 	if !h.waits && h.candles.until == 0 {
 		return out
 	}
 	now := c.Clock.Boot()
 	overdue := now-h.since >= downAfter
-	faulty := h.failures > 1 || h.failures == 1 && !h.loading
+	faulty := h.failures > 1 || h.failures == 1 && !h.podStarts
 	first := h.waits && !h.responded
 	switch {
 	case overdue && faulty:
@@ -139,6 +147,7 @@ func (c *Collector) noteResponse(sent time.Duration) {
 		c.health.failToStart(sent, c.tooSlow())
 	case c.lastFailure() == strategy.NotListening:
 		c.health.failToStart(sent, missing)
+		c.health.podStarts = c.health.loading
 	default:
 		c.health.fail(sent, missing)
 	}

@@ -23,6 +23,8 @@ import (
 //  4. A late long may buy for a tenth of the interval, and at least for RequestLife, from this run's
 //     first request.
 //  5. A response is overdue after RequestLife, or when the next candle arrives.
+//  6. If the next candle overtakes a valid flat, a keep for that candle counts as the flat. The
+//     strategy can't know that its response came too late, and may signal an exit only once.
 
 const (
 	firstRepeat = 20 * time.Second
@@ -49,10 +51,31 @@ type openCandle struct {
 	failure string
 	// response is the valid response that no tick has taken yet, or nil.
 	response *core.Proposal
+	// earlierFlat is the response to an earlier candle, if that was a flat which no tick has taken.
+	earlierFlat *core.Proposal
 	// followsOverdue is true if the candle before this one ended without a response.
 	followsOverdue bool
 	// recordedOverdue is true once a tick has recorded that the response is overdue.
 	recordedOverdue bool
+}
+
+// overtake takes the valid response to an earlier candle. got may be nil.
+func (o *openCandle) overtake(got *core.Proposal) {
+	switch {
+	case got == nil:
+	case got.Want == core.Flat:
+		o.earlierFlat = got
+	case got.Want == core.Long:
+		o.earlierFlat = nil
+	}
+}
+
+// signal returns the proposal that counts for a candle that has its response.
+func (o *openCandle) signal() core.Proposal {
+	if o.response.Want == core.Keep && o.earlierFlat != nil {
+		return *o.earlierFlat
+	}
+	return *o.response
 }
 
 // call is a request in flight. Until it has ended, only its goroutine may use the Strategy.
@@ -85,17 +108,24 @@ func (c *Collector) awaitResponse(ms int64) {
 	if !c.latest.Stale {
 		next.buyUntilMS = min(ms+max(c.IntervalMS/10, life.Milliseconds()), c.latest.MS+2*c.IntervalMS)
 	}
+	last := c.open
+	c.open = next
+	if last == nil {
+		return
+	}
+	next.earlierFlat = last.earlierFlat
+	next.overtake(last.response)
 	// A candle that this run got just before its end has given the strategy no fair chance.
-	if last := c.open; last != nil && now-last.since >= life/2 {
+	if now-last.since >= life/2 {
 		next.followsOverdue = last.response == nil
 		c.health.fail(now, cmp.Or(last.failure, "no response came before the next candle closed"))
 	}
-	c.open = next
 }
 
 // askLive is Ask for live candles. exiting is true if the tick must sell, whatever the strategy wants.
 func (c *Collector) askLive(ctx context.Context, obs *core.Observation, facts *core.Facts, exiting bool, wait Wait) {
 	c.Collect()
+	c.health.postponed = wait == Postpone
 	if c.open == nil || obs.Unlock || wait == Postpone {
 		return
 	}
@@ -109,7 +139,7 @@ func (c *Collector) askLive(ctx context.Context, obs *core.Observation, facts *c
 	}
 	switch o := c.open; {
 	case o.response != nil:
-		c.proposal = *o.response
+		c.proposal = o.signal()
 		c.open = nil
 		c.health.respond()
 		obs.Response.Stale = obs.Candles == nil && obs.MS > o.buyUntilMS
@@ -190,6 +220,9 @@ func (c *Collector) Collect() {
 	o := ended.candle
 	if got.Missing == "" {
 		o.response = &got
+		if c.open != nil && c.open != o {
+			c.open.overtake(&got)
+		}
 		return
 	}
 	c.Bars.Resend(ended.bars)
