@@ -27,13 +27,20 @@ func (r *Reporter) addStrategy(out *v1alpha1.Report, h proposal.Health) {
 	}
 }
 
-// noteStrategyOutage logs the start and the end of the strategy's outage, which is nil if there is none.
-func (r *Reporter) noteStrategyOutage(outage *v1alpha1.StrategyOutage) {
+// noteStrategy logs the first of the strategy's errors in a row, unless it was the last one logged. It
+// also logs the start and the end of an outage, which is nil if there is none.
+func (r *Reporter) noteStrategy(h proposal.Health, outage *v1alpha1.StrategyOutage) {
+	if h.Error != "" && r.strategyError == "" && h.Error != r.loggedError {
+		r.loggedError = h.Error
+		logging.Warn(r.log, "no signal from the strategy",
+			"detail", sentences(explain.WithDetail("the strategy gave no signal", h.Error), "the agent keeps trying"))
+	}
 	switch {
 	case outage != nil && !r.strategyDown:
-		logging.Warn(r.log, "the strategy does not work", "detail", sentences("the strategy "+outage.String()))
+		logging.Warn(logging.Narrated(r.log), "the strategy "+outage.Summary(), "error", outage.Detail)
 	case outage == nil && r.strategyDown:
 		logging.Narrated(r.log).Info("the strategy's outage is over")
 	}
+	r.strategyError = h.Error
 	r.strategyDown = outage != nil
 }

@@ -351,6 +351,21 @@ func TestProgramThatReadsNothingCanBeAbandonedAndStartedOver(t *testing.T) {
 	}
 }
 
+func TestProgramThatIsOneResponseBehindHasTimedOut(t *testing.T) {
+	s := program(t, `
+import json, sys
+for line in sys.stdin:
+    tick = json.loads(line)["tick"]
+    if tick != 2: print(json.dumps({"tick": min(tick, 2), "want": "long"}))
+`, long)
+	s.Ask(t.Context(), question(1))
+	s.Timeout = 100 * time.Millisecond
+	s.Ask(t.Context(), question(2))
+	if p := s.Ask(t.Context(), question(3)); s.LastFailure() != strategy.TimedOut {
+		t.Errorf("expected a timeout, found %+v", p)
+	}
+}
+
 func TestProgramThatOnlyPrintsIsToldSo(t *testing.T) {
 	s := program(t, "import sys\nfor line in sys.stdin: print('debug 12')", 50*time.Millisecond)
 	for tick, begun := uint64(1), time.Now(); ; tick++ {

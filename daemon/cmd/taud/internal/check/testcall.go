@@ -52,8 +52,7 @@ func tryProgram(ctx context.Context, stderr io.Writer, s *agent.Setup, prefix st
 	select {
 	case <-call.Done():
 	case <-time.After(testCallNotice):
-		fmt.Fprintf(stderr, "%swaiting up to %v for the strategy to answer a test call; taud run waits for a minute\n",
-			prefix, testCallTimeout)
+		fmt.Fprintf(stderr, "%swaiting up to %v for the strategy to answer a test call\n", prefix, testCallTimeout)
 	}
 	err := call.Wait()
 	switch {
@@ -63,5 +62,5 @@ func tryProgram(ctx context.Context, stderr io.Writer, s *agent.Setup, prefix st
 		return err.Error()
 	}
 	fmt.Fprintln(stderr, "warning:", prefix+strings.ReplaceAll(err.Error(), "\n", "\n  "))
-	return "failed, as the warning shows; a correct strategy can fail too, if it needs real bars or the network"
+	return "failed, as the warning shows; a correct strategy can fail too, if it needs real bars or more time"
 }
