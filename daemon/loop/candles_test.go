@@ -95,7 +95,10 @@ func (a *candleAgent) WantsHistory() bool { return !a.warm }
 func (a *candleAgent) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	a.asked = append(a.asked, *q)
 	a.warm = true
-	return core.Proposal{Want: a.want(q)}
+	if want := a.want(q); want != "" {
+		return core.Proposal{Want: want}
+	}
+	return core.Proposal{Missing: "it failed"}
 }
 
 func TestNoCandleIsLostOrRepeatedAfterFailedFetchesAndRestarts(t *testing.T) {
@@ -146,6 +149,21 @@ func TestNoCandleIsLostOrRepeatedAfterFailedFetchesAndRestarts(t *testing.T) {
 	}
 	a.down.Store(true)
 	a.CheckReplay()
+}
+
+func TestUnansweredCandleThatIsFetchedAgainCountsAsNoMissingResponse(t *testing.T) {
+	a := newCandleAgent(t, "")
+	defer a.Stop()
+	a.tickNow()
+	a.down.Store(true)
+	a.Restart()
+	a.tickNow()
+	if p := a.LastTick().Obs.Proposal; p != nil {
+		t.Errorf("want no missing response for the same candle, got %+v", p)
+	}
+	if a.Tick(1); a.State().Strategy.Silent != 1 {
+		t.Errorf("want the next candle to count as missing, got %+v", a.State().Strategy)
+	}
 }
 
 func TestFirstRequestHasTheWarmUpAndItsLongIsVoidIfStale(t *testing.T) {

@@ -364,6 +364,7 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 			topics{"status": "1m0s warning, 3m0s down: it failed, 6m0s ok", "trades": ""}},
 		{"hangs", "", "1m keep=9h start 4m", topics{"status": "1m0s starting, 2m0s warning, 3m0s down: it failed"}},
 		{"never listens", "", "1m unreachable start 4m", topics{"status": "1m0s starting, 3m0s down: it failed"}},
+		{"is slow after its first response", everyHour, "1m keep start 2m keep=8s 1h1m", topics{"status": ""}},
 		{"has nothing to answer", "", "1m keep start 2m stop crash start 10m", topics{"status": "", "calls": "1m0s"}},
 		{"gets no first candle", "", "1m candles=down keep start 4m",
 			topics{"status": "1m0s starting, 3m0s no candles"}},

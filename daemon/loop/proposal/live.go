@@ -51,8 +51,8 @@ type openCandle struct {
 	failure string
 	// response is the valid response that no tick has taken yet, or nil.
 	response *core.Proposal
-	// earlierFlat is the response to an earlier candle, if that was a flat which no tick has taken.
-	earlierFlat *core.Proposal
+	// earlier is the newest long or flat for an earlier candle that no tick has taken, or zero.
+	earlier core.Proposal
 	// followsOverdue is true if the candle before this one ended without a response.
 	followsOverdue bool
 	// recordedOverdue is true once a tick has recorded that the response is overdue.
@@ -61,19 +61,15 @@ type openCandle struct {
 
 // overtake takes the valid response to an earlier candle. got may be nil.
 func (o *openCandle) overtake(got *core.Proposal) {
-	switch {
-	case got == nil:
-	case got.Want == core.Flat:
-		o.earlierFlat = got
-	case got.Want == core.Long:
-		o.earlierFlat = nil
+	if got != nil && got.Want != core.Keep {
+		o.earlier = *got
 	}
 }
 
 // signal returns the proposal that counts for a candle that has its response.
 func (o *openCandle) signal() core.Proposal {
-	if o.response.Want == core.Keep && o.earlierFlat != nil {
-		return *o.earlierFlat
+	if o.response.Want == core.Keep && o.earlier.Want == core.Flat {
+		return o.earlier
 	}
 	return *o.response
 }
@@ -113,7 +109,7 @@ func (c *Collector) awaitResponse(ms int64) {
 	if last == nil {
 		return
 	}
-	next.earlierFlat = last.earlierFlat
+	next.earlier = last.earlier
 	next.overtake(last.response)
 	// A candle that this run got just before its end has given the strategy no fair chance.
 	if now-last.since >= life/2 {
