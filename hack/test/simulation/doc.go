@@ -68,6 +68,7 @@
 // Sizes and prices must agree too, unless an event puts a trade off until the price has changed, or
 // the owner sells. Two things are allowed: a sale that is held up has a message of its own, and a
 // process that starts more than a tenth of a candle after its close buys at the next one.
+// A restart of the strategy lasts until the daemon repeats its request.
 //
 //	go test ./hack/test/simulation -v -run 'Twins$' -seeds 0-500 -timeout 1h
 //

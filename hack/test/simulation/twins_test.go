@@ -255,6 +255,9 @@ func (d *day) deadline(t twinTrade) time.Duration {
 		if i.from > due+tradeTime || i.to+recoveryTime < due {
 			continue
 		}
+		if first := i.spells[0]; first.trouble == strategyAway && !d.pushed() {
+			due = repeatAfter(due, first.to)
+		}
 		due = max(due, i.to)
 		// After a later start, a long counts for a tenth of a candle: see docs/reference/protocol.md.
 		closed := due.Truncate(time.Hour)
@@ -263,6 +266,15 @@ func (d *day) deadline(t twinTrade) time.Duration {
 		}
 	}
 	return due + recoveryTime + 2*time.Second // the books are read that often
+}
+
+// repeatAfter returns when a request that was first sent at about the time sent reaches a strategy
+// that is back at the time recovered.
+func repeatAfter(sent, recovered time.Duration) time.Duration {
+	for pause := firstRepeat; sent-tickTime < recovered; pause = min(2*pause, longestRepeat) {
+		sent += pause
+	}
+	return sent
 }
 
 // judgeTrades compares the trades of a market with those of the twin that was left alone. It reports
