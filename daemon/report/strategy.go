@@ -37,7 +37,7 @@ func (r *Reporter) noteStrategy(h proposal.Health, outage *v1alpha1.StrategyOuta
 	}
 	switch {
 	case outage != nil && !r.strategyDown:
-		logging.Warn(logging.Narrated(r.log), "the strategy "+outage.Summary(), "error", outage.Detail)
+		logging.Narrated(r.log).Info("the strategy "+outage.Summary(), "error", outage.Detail)
 	case outage == nil && r.strategyDown:
 		logging.Narrated(r.log).Info("the strategy's outage is over")
 	}
