@@ -26,6 +26,8 @@ type prices struct {
 	// watch has the last mark and any breach that awaits its confirmation. outage times a lost quorum.
 	watch  *watch.Watch
 	outage watch.Outage
+	// edited tracks sources that have yet to agree with the venue: see sources.go.
+	edited watch.EditedSources
 }
 
 // checksStops reports whether prices are read between ticks.
@@ -56,6 +58,7 @@ func (p *prices) refresh(ctx context.Context) {
 	p.watch.Postpone(watch.Time(p.Clock.Boot() + p.Config.Tick.StopCheck))
 	r := p.newReading()
 	r.Quotes = p.Check(ctx, r.MS)
+	p.vet(r)
 	if fresh, _ := guard.Freshness(p.params.Freshness, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
 		p.watch.NoteMark(r, fresh.Median)
 		p.heartbeat()
@@ -72,7 +75,9 @@ func (p *prices) readWithin(
 	r = p.newReading()
 	bid := async(p.Clock, func() fixed.Value { return p.askBid(ctx) })
 	r.Quotes = p.pollSources(ctx, r.MS, func(ctx context.Context) []guard.Quote { return p.Check(ctx, r.MS) })
-	r.Bid = cmp.Or(bid(), p.quotedBid(r))
+	r.Bid = bid()
+	p.vet(r)
+	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
 	p.simulate(r)
 	found = core.Check(p.params, p.state, r)
 	p.outage.Note(begun, found.Fresh.OK)
@@ -108,9 +113,9 @@ func (p *prices) notePrices(obs *core.Observation, facts *core.Facts) {
 	p.watch.NoteMark(obs.Reading(), core.Check(p.params, p.state, obs.Reading()).Mark)
 }
 
-// askBid asks the venue for its bid, unless one of the sources is its ticker.
+// askBid asks the venue for its bid, unless one of the accepted sources is its ticker.
 func (p *prices) askBid(ctx context.Context) fixed.Value {
-	if p.Config.Oracle.VenueSource != "" {
+	if p.Config.Oracle.VenueSource != "" && !p.edited.Unconfirmed {
 		return 0
 	}
 	return p.executor.Bid(ctx)

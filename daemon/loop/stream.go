@@ -47,6 +47,7 @@ func (p *prices) readStreams() (core.Reading, core.Finding) {
 	r := p.newReading()
 	r.Streamed = true
 	r.Quotes = p.Streams.Latest(r.MS)
+	p.vet(r)
 	r.Bid = p.quotedBid(r)
 	return r, p.watch.CheckStreamed(r)
 }

@@ -26,7 +26,9 @@ func gaps() []gap {
 			"Observation.Extra", "Observation.CooldownSkipped", "Observation.HoldSkipped",
 			"Policy.Limits.MaxPriceAgeMS", "Policy.Limits.RequireExchangeStop",
 		}},
-		{"not proven: late responses", []string{"Observation.Response"}},
+		{"not proven: late responses, and edited sources", []string{
+			"Observation.Response", "Observation.SourcesUnconfirmed",
+		}},
 		{"not proven: sales by hand", []string{"Observation.Account.Held", "Observation.Account.Assumed"}},
 		{"not proven: a long's amount, its wait for a price, and the denial of a part", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",

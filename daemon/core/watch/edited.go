@@ -1,0 +1,80 @@
+package watch
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the complete rule for price sources that were edited since the last run. They may
+// quote another market, whose price would move the stop or sell the position.
+//
+//  1. The sources are accepted for good once a quorum of them is within MaxSourceGapBps of the venue's
+//     own bid. From then on a gap is a crash or a wick, as it is for sources that were not edited.
+//  2. Until then, a source that is further from the bid has them all rejected. None of their prices is
+//     used. Each later bid is compared again, because the venue's may have been the wrong price.
+//  3. Until they can be compared, the sources only guard a position, and only with prices within the
+//     same distance of the ledger's last price. They raise neither its high nor the peak of the equity:
+//     see core.Observation.SourcesUnconfirmed.
+
+// MaxSourceGapBps is how far edited sources may be from the venue's own price, in basis points.
+const MaxSourceGapBps = 1500
+
+// These are the Quote.Err of a price that is not used.
+const (
+	errRejected    = "edited: the sources differ from the venue's own price"
+	errUnconfirmed = "edited: the sources have yet to be compared with the venue's own price"
+)
+
+// Mismatch is a source whose price is too far from the venue's bid. Both are in quote units.
+type Mismatch struct {
+	Source     string
+	Price, Bid fixed.Value
+}
+
+// EditedSources tracks the comparison of edited sources with the venue. The zero value stands for
+// sources that are accepted.
+type EditedSources struct {
+	// Unconfirmed is true until the sources are accepted.
+	Unconfirmed bool
+	// LastPrice is the ledger's last price at the start.
+	LastPrice fixed.Value
+	// Mismatch is why the sources are rejected, or zero.
+	Mismatch Mismatch
+}
+
+// Vet compares a reading's quotes with its bid, which must be the venue's own or 0. It then replaces each
+// quote that must not be used with a failed one, in place. holds is true if there is a position to guard.
+func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds bool) {
+	if e.Unconfirmed && r.Bid > 0 {
+		e.compare(limits, r)
+	}
+	if !e.Unconfirmed {
+		return
+	}
+	for i := range r.Quotes {
+		switch q := &r.Quotes[i]; {
+		case q.Err != "":
+		case e.Mismatch.Source != "":
+			*q = guard.Quote{Source: q.Source, Err: errRejected}
+		case !holds || !near(e.LastPrice, q.Price):
+			*q = guard.Quote{Source: q.Source, Err: errUnconfirmed}
+		}
+	}
+}
+
+func (e *EditedSources) compare(limits guard.FreshnessLimits, r core.Reading) {
+	fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow is no quorum.
+	if fresh.OK && near(r.Bid, fresh.Median) {
+		*e = EditedSources{}
+		return
+	}
+	for i := range r.Quotes {
+		if q := &r.Quotes[i]; limits.WhyStale(i, q, r.MS) == "" && !near(r.Bid, q.Price) {
+			e.Mismatch = Mismatch{Source: q.Source, Price: q.Price, Bid: r.Bid}
+			return
+		}
+	}
+}
+
+func near(reference, price fixed.Value) bool { return guard.Move(MaxSourceGapBps, reference, price).OK }
