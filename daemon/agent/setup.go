@@ -27,6 +27,8 @@ type Setup struct {
 	InCluster bool
 	// fault is a configuration problem that blocks buys but not sells, or nil.
 	fault error
+	// badSpecs is why the bundled specs stand in for the configured ones, or nil. It lasts for the run.
+	badSpecs error
 }
 
 // NewSetup checks the files that a configuration names, and reads its specs.
