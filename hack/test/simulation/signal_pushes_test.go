@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
 // judgePushes checks that a tick has taken each accepted push, and returns the longs and flats that
@@ -19,7 +21,7 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 	for _, t := range s.ticks {
 		var batch []plannedPush
 		for _, p := range t.Obs.Pushed {
-			if id := must(strconv.Atoi(p.ID)); !taken[id] { // a restart may queue a flat again
+			if id := must(strconv.Atoi(p.ID)); !taken[id] {
 				taken[id] = true
 				batch = append(batch, s.accepted[id])
 			}
@@ -46,7 +48,7 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 	for id, p := range s.accepted {
 		switch {
 		case taken[id]:
-		case p.want != core.Flat && s.uptimeAt(p.at).to <= p.at+s.interval:
+		case s.uptimeAt(p.at).to <= p.at+s.interval && s.mayDrop(p):
 			s.seen[queuedAtRestart]++
 		default:
 			s.find(lostSignals, p.at, "no tick has taken the %s with the ID %d", p.want, id)
@@ -56,6 +58,31 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 		s.judgeStops(g, stops)
 	}
 	return all
+}
+
+// mayDrop reports whether a restart may drop a push: it asks for nothing, a flat overrides it, or it
+// is a buy of whose loss the owner is told.
+func (s *signalRun) mayDrop(p plannedPush) bool {
+	end := s.uptimeAt(p.at).to
+	if p.want != core.Long || s.heldAt(p.at) {
+		return p.want != core.Flat && p.stop == 0
+	}
+	for _, other := range s.accepted {
+		if other.want == core.Flat && (period{end - s.interval, end}).has(other.at) {
+			return true
+		}
+	}
+	return s.toldOfDrop(end)
+}
+
+// toldOfDrop reports whether the owner hears of a dropped buy, or of a crash, after a run's end.
+func (s *signalRun) toldOfDrop(end time.Duration) bool {
+	for _, n := range s.messages {
+		if n.Time.Sub(firstClose) >= end-tickTime && (n.Event == notify.Stopped || n.Event == notify.Started) {
+			return strings.Contains(n.Text, "is dropped") || strings.Contains(n.Text, "did not shut down cleanly")
+		}
+	}
+	return false
 }
 
 // awaitsTry reports whether a signal has missed by a time, and still has a try left.

@@ -56,7 +56,7 @@ const (
 	replacedSignal signalCase = "signals that were replaced"
 
 	missedAgain     signalCase = "excused: candles that missed soon after a message about an earlier miss"
-	queuedAtRestart signalCase = "excused: longs and keeps in the inbox at a restart"
+	queuedAtRestart signalCase = "pushes that a restart has dropped, with a message unless they had no effect"
 	buyingAtRestart signalCase = "excused: longs whose next try a restart has prevented"
 )
 
