@@ -11,7 +11,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -79,9 +78,14 @@ func inDays(ticks uint64, interval time.Duration) float64 {
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
-func stops(r *guard.RiskLimits, interval time.Duration) string {
+func stops(c *config.Config) string {
+	r := &c.Params.Risk
+	interval := c.Tick.Interval
 	var all []string
-	trailing := "below the highest price since the entry"
+	trailing := "below the highest price at a tick since the entry"
+	if interval == 24*time.Hour && c.Strategy.Candles != nil {
+		trailing = "below the highest daily close since the entry"
+	}
 	if r.TrailingStartBps > 0 {
 		trailing += ", once that is " + percent(r.TrailingStartBps) + " above the entry price"
 	}

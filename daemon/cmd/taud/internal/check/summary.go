@@ -64,7 +64,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"position limit", largest},
 		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
 		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
-		{"stops", stops(&c.Params.Risk, c.Tick.Interval)},
+		{"stops", stops(c)},
 		{"drawdown limit", drawdownLimit(c)},
 		{"stop check", stopCheck(s)},
 		{"exchange stop", exchangeStop(&c.Params)},

@@ -40,5 +40,5 @@ spec:
     maxTotalLoss: "2000"     # in all
     maxDrawdownBps: 2500     # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500         # sell 5 % below the entry price
-    trailingStopBps: 800     # sell 8 % below the highest price since then
+    trailingStopBps: 800     # sell 8 % below the highest price at a tick since then
     cooldownTicks: 5         # after a sale, wait this many intervals before the next buy
