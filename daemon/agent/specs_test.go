@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -77,7 +76,7 @@ func TestBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
 	}
 	h.setPrice("1970")
 	if held, decision, err := h.run(6, func() {}); held || err != nil ||
-		!strings.Contains(decision, "the strategy has changed") {
+		countRecords(h.dir, "EditWaits") == 0 {
 		t.Fatalf("want a sell at the stop, and buys denied, got a position %t, %q and %v", held, decision, err)
 	}
 	if buys := countRecords(h.dir, `"side":"buy","result"`); buys != 1 {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -76,20 +75,6 @@ func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
 			t.Fatalf("capital %d: expected a loss of 20, found %+v, %s in 24 hours, and the peak %s",
 				capital, pnl, lost, w.state.Peak)
 		}
-	}
-}
-
-func TestReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.T) {
-	w := funded(t)
-	w.trade("100", core.Buy)
-	w.setCapital(500 * one)
-	if tick := w.long("100"); tick.Act != nil {
-		t.Fatalf("expected no order with cash of 0, found %s", explain.Tick(&tick))
-	}
-	w.setCapital(10 * one)
-	w.ms += 24 * 60 * 60 * 1000
-	if tick := w.trade("100", core.Sell); tick.Exit != reason.CapitalExceeded {
-		t.Fatalf("expected %s, found %s", reason.CapitalExceeded, explain.Tick(&tick))
 	}
 }
 

@@ -65,25 +65,6 @@ func TestBuyThatIsTooDearNamesWhatIsShort(t *testing.T) {
 	}
 }
 
-func TestLoweredCapitalIsRememberedAcrossARestart(t *testing.T) {
-	for _, c := range []struct {
-		boots []fixed.Value
-		want  bool
-	}{
-		{[]fixed.Value{100}, false},
-		{[]fixed.Value{99}, true},
-		{[]fixed.Value{99, 99}, true},
-	} {
-		s := State{Capital: 100}
-		for _, capital := range c.boots {
-			s.applyCapital(capital)
-		}
-		if s.CapitalLowered != c.want {
-			t.Errorf("%v: want %t, got %t", c.boots, c.want, s.CapitalLowered)
-		}
-	}
-}
-
 func TestStatementIsCheckedAgainstWhatItsOrderCouldHaveLeft(t *testing.T) {
 	// The position is 1000, and the order is for 400.
 	for _, c := range []struct {

@@ -74,10 +74,11 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Blocks returns Agent.Blocks for a report. Of the routine blocks it has only a cooldown, which can last days.
+// Blocks returns Agent.Blocks for a report. Of the routine blocks it has only a cooldown and an
+// edit that waits, which can last days.
 func Blocks(r *v1alpha1.Report) (all []string) {
 	for _, b := range r.Blocks {
-		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) {
+		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) || b.Code == string(reason.EditWaits) {
 			all = append(all, b.String())
 		}
 	}

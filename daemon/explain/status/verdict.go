@@ -167,6 +167,9 @@ func (s *Situation) trading() Verdict {
 			v.Headline = "Waiting after a sale"
 			v.Text = explain.Sentences(b.Message, v.Text)
 		}
+		if b.Code == string(reason.EditWaits) {
+			v.Text = explain.Sentences(v.Text, b.Cause())
+		}
 	}
 	return v
 }

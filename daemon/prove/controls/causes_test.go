@@ -189,23 +189,6 @@ var causes = []cause{
 		set: func(w *world) { w.worth(0) },
 	},
 	{
-		name:   "capital lowered below the position",
-		parts:  "day peak total",
-		exits:  reason.CapitalExceeded,
-		traits: heldOnly | watched,
-		set: func(w *world) {
-			w.worth(200*one - tiny)
-			w.s.CapitalLowered = true
-		},
-	},
-	{
-		name: "capital lowered to the position", parts: "day peak total", traits: heldOnly,
-		set: func(w *world) {
-			w.worth(200 * one)
-			w.s.CapitalLowered = true
-		},
-	},
-	{
 		name: "too little cash", parts: "day peak total size", blocks: reason.InsufficientCapital, traits: flatOnly,
 		set: func(w *world) { w.worth(202*one - tiny) },
 	},
@@ -530,6 +513,10 @@ var causes = []cause{
 	{
 		name: "sell not permitted", parts: "blocks", blocks: reason.SellNotPermitted,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.SellNotPermitted}} },
+	},
+	{
+		name: "an edit waits", parts: "blocks", blocks: reason.EditWaits,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.EditWaits}} },
 	},
 	{
 		name: "not archived", parts: "blocks", blocks: reason.NotArchived,

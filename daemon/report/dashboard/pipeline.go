@@ -124,7 +124,8 @@ func (t *recordedTick) guards(u explain.Units) stage {
 	if f.Risk.NoEntry == reason.MaxTotalLoss {
 		level = status.LevelBad
 	}
-	add("Risk", f.Risk.OK && f.Risk.NoEntry == "", "within limits", level, cmp.Or(f.Risk.NoEntry, reason.RiskLimit))
+	withinLimits := f.Risk.OK && (f.Risk.NoEntry == "" || f.Risk.NoEntry == reason.EditWaits)
+	add("Risk", withinLimits, "within limits", level, cmp.Or(f.Risk.NoEntry, reason.RiskLimit))
 	return s
 }
 
