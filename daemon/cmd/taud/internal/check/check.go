@@ -121,6 +121,9 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	if a.secrets == nil { // otherwise the ledgers are in a cluster
+		printEdits(p, c.ErrOrStderr(), setups)
+	}
 	printTopics(p, binaries)
 	printTopics(p, sharedKeyLines(configs))
 	printTopics(p, a.tryPrograms(c.Context(), c.ErrOrStderr(), setups))

@@ -1,0 +1,146 @@
+package check
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// printEdits compares each agent's manifest with its ledger, and prints what a restart would change.
+func printEdits(p *terminal.Printer, warnings io.Writer, setups []*agent.Setup) {
+	for _, s := range setups {
+		c := s.Config
+		head, err := replay.Head(c.Paths.LedgerDir)
+		if err != nil {
+			p.Linef("%-15s what an edit does to %s, whose ledger can't be read: %v", "not checked", c.Name, err)
+			continue
+		}
+		if head.Boot == nil {
+			continue
+		}
+		lines := slices.Concat(positionLines(s, head, time.Now()), rescaledTimes(c, head.Boot))
+		printTopics(p, underTopic("this edit", lines))
+		if halt := drawdownHalt(c, head); halt != "" {
+			fmt.Fprintln(warnings, "warning:", halt)
+		}
+	}
+}
+
+// positionLines describes what a restart at the time now does to the open position, after an edit.
+func positionLines(s *agent.Setup, head *replay.Replayer, now time.Time) []string {
+	c := s.Config
+	edit := s.Preview(head)
+	state := stateAtRestart(c, head.State, now)
+	if len(edit.Clauses) == 0 || state.Position.Qty == 0 {
+		return edit.Clauses
+	}
+	position := fmt.Sprintf("%s's position of %s", c.Name, UnitsOf(c).Quantity(state.Position.Qty.String()))
+	price := "the last recorded price of " + UnitsOf(c).Price(state.LastPrice.String())
+	var result string
+	switch last := head.Boot; {
+	case last.Market != c.Venue.Market() || last.Secret != "" && last.Secret != c.Venue.Secret:
+		return []string{"halts the agent, because " + position + " is on another account; set spec.venue back"}
+	case state.Exit != "":
+		result = "does not stop the sale of " + position + ", which has begun"
+	case edit.SpecsLost != nil:
+		result = fmt.Sprintf("sells %s, because the specs that opened it can't run (%v)", position, edit.SpecsLost)
+	case state.Age() >= edit.Params.Risk.MaxPositionTicks:
+		result = "sells " + position + ", which has reached risk.maxPositionTicks"
+	case state.Breaches(edit.Params, state.LastPrice):
+		result = "sells " + position + ", which is past a stop or a take-profit at " + price
+	case addsExitRule(last.Params.OwnerRules, edit.Params.OwnerRules):
+		result = "sells " + position + " as soon as a rule with then: Exit fires, which may be at once"
+	default:
+		result = "keeps " + position + " at " + price
+	}
+	return append([]string{result}, edit.Clauses...)
+}
+
+// stateAtRestart returns s with the age that its position has at the first tick after a restart.
+func stateAtRestart(c *config.Config, s core.State, now time.Time) *core.State {
+	interval := c.Tick.Interval.Milliseconds()
+	ticks := int64(0)
+	if s.RegularMS > 0 && c.Strategy.Kind() != "" { // Ticks that did not run count too.
+		ticks = max(now.UnixMilli()/interval-s.RegularMS/interval, 0)
+	}
+	if c.Strategy.Candles == nil { // Every start runs a regular tick.
+		ticks = max(ticks, 1)
+	}
+	s.Tick += uint64(ticks)
+	return &s
+}
+
+func addsExitRule(before, after []rules.Rule) bool {
+	return slices.ContainsFunc(after, func(r rules.Rule) bool {
+		same := func(old rules.Rule) bool { return old.Exit && old.Spec == r.Spec }
+		return r.Exit && !slices.ContainsFunc(before, same)
+	})
+}
+
+// rescaledTimes lists the settings in ticks that a new tick.interval makes longer or shorter.
+func rescaledTimes(c *config.Config, last *core.Boot) (lines []string) {
+	interval := time.Duration(last.IntervalMS) * time.Millisecond
+	if interval == 0 || last.IntervalMS == c.Tick.Interval.Milliseconds() {
+		return nil
+	}
+	add := func(field string, was, is uint64) {
+		before := inWords(was, interval)
+		after := inWords(is, c.Tick.Interval)
+		if was > 0 && is > 0 && max(was, is) < noHoldingLimit && before != after {
+			lines = append(lines, fmt.Sprintf("the new tick.interval changes %s's %s from %s to %s",
+				c.Name, field, before, after))
+		}
+	}
+	was := &last.Params
+	is := &c.Params
+	add("risk.maxPositionTicks", was.Risk.MaxPositionTicks, is.Risk.MaxPositionTicks)
+	for i := range min(len(was.Risk.ProfitByAge), len(is.Risk.ProfitByAge)) {
+		add(fmt.Sprintf("risk.takeProfitAfter[%d]", i),
+			uint64(was.Risk.ProfitByAge[i].Ticks), uint64(is.Risk.ProfitByAge[i].Ticks))
+	}
+	add("risk.cooldownTicks", was.CooldownTicks, is.CooldownTicks)
+	add("strategy.silentTicks", was.Strategy.SilentTicks, is.Strategy.SilentTicks)
+	return lines
+}
+
+// drawdownHalt returns a warning if the edit makes the agent's fall from its peak equity a breach of
+// the drawdown limit. That fall keeps its amount, so it is a larger share of a smaller capital.
+func drawdownHalt(c *config.Config, head *replay.Replayer) string {
+	s := &head.State
+	was := &head.Boot.Params
+	breaches := func(price, capital fixed.Value, limitBps int64) bool {
+		equity, _ := s.Equity(price) // the daemon reports an overflow
+		change := capital - s.Capital
+		facts := guard.RiskFacts{Equity: equity + change, Peak: s.Peak + change}
+		risk, _ := guard.Risk(guard.RiskLimits{MaxDrawdownBps: limitBps}, facts)
+		return risk.Drawdown
+	}
+	halts := func(price fixed.Value) bool {
+		return breaches(price, c.Params.Capital, c.Params.Risk.MaxDrawdownBps) &&
+			!breaches(price, s.Capital, was.Risk.MaxDrawdownBps)
+	}
+	var when string
+	switch stop := s.StopPrice(was); {
+	case halts(s.LastPrice) && s.Position.Qty == 0:
+		when = "at its next start"
+	case halts(s.LastPrice):
+		when = "if its position is sold at the last recorded price"
+	case c.Params.Capital < s.Capital && stop > 0 && halts(stop):
+		when = "if its position is sold at the stop price"
+	default:
+		return ""
+	}
+	return fmt.Sprintf("%s stops trading %s, until you resume it (RiskHalted); "+
+		"with a capital of %s, the fall from its peak equity reaches the drawdown limit of %s",
+		c.Name, when, UnitsOf(c).Money(c.Params.Capital.String()), percent(c.Params.Risk.MaxDrawdownBps))
+}
