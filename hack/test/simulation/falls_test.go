@@ -250,7 +250,7 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 	var running, dead fallEvidence
 	for _, f := range []*fallEvidence{&running, &dead} {
 		fork := slices.Index(s.events, event{name: "fork"})
-		before := script{s.venue, s.interval, s.traits, s.events[:fork]}
+		before := script{s.venue, s.interval, s.traits, s.events[:fork], nil}
 		r := runWith(t, before, trace, func(w *world) {
 			w.fall.diesAtFork = f == &dead
 			for _, e := range s.events[fork:] {

@@ -19,6 +19,7 @@ const notifySpec = `notifications:
 // owner is what has reached the agent's owner.
 type owner struct {
 	events     []string // each with its reason, if any
+	texts      []string
 	heartbeats int
 }
 
@@ -32,6 +33,7 @@ func (w *world) serveHook(r *http.Request, body []byte) {
 		var n notify.Notification
 		check(json.Unmarshal(body, &n))
 		w.logf("NOTIFIED %s", n.Text)
+		w.owner.texts = append(w.owner.texts, n.Text)
 		w.owner.events = append(w.owner.events, strings.TrimSuffix(string(n.Event)+":"+n.Reason, ":"))
 	}
 }

@@ -35,6 +35,8 @@ type signalPlot struct {
 	// wants has the strategy's answer to each candle, by the time of its close.
 	wants  map[time.Duration]core.Want
 	pushes []plannedPush
+	// capital, if set, replaces the value in the file at the first restart.
+	capital string
 }
 
 type plannedPush struct {

@@ -90,6 +90,7 @@ func (s *signalRun) drive(w *twin) {
 		case down && running:
 			s.uptimes[len(s.uptimes)-1].to = at
 			running = false
+			s.editCapital()
 		case !down && !running:
 			s.start()
 			s.uptimes = append(s.uptimes, period{dayTime(), s.plot.to})
@@ -110,6 +111,12 @@ func (s *signalRun) editManifest() {
 		"maxTradesPerDay": "50", "tradeShareBps": "500",
 	} {
 		s.text = regexp.MustCompile(field+`: \w+`).ReplaceAllString(s.text, field+": "+value)
+	}
+}
+
+func (s *signalRun) editCapital() {
+	if s.plot.capital != "" {
+		s.text = regexp.MustCompile(`capital: \S+`).ReplaceAllString(s.text, "capital: "+s.plot.capital)
 	}
 }
 
