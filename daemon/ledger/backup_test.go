@@ -181,3 +181,35 @@ func TestBackupTarSendsNothingOfADamagedLedger(t *testing.T) {
 		t.Errorf("expected a CorruptionError and no output, found %v and %d bytes", err, archive.Len())
 	}
 }
+
+func TestBackupNamesAMissingFolder(t *testing.T) {
+	dir := t.TempDir()
+	l, _ := open(t, dir, Options{})
+	defer l.Close()
+	fill(t, l, 3)
+	missing := filepath.Join(t.TempDir(), "missing")
+	_, err := Backup(dir, filepath.Join(missing, "copy"), nil)
+	if want := "the folder " + missing + " does not exist"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("expected %q, found %v", want, err)
+	}
+}
+
+func TestBackupTarThatIsCutOffFailsToVerify(t *testing.T) {
+	dir := t.TempDir()
+	l, _ := open(t, dir, Options{})
+	fill(t, l, 30)
+	var archive bytes.Buffer
+	if err := errors.Join(l.writeCheckpoint(0), l.Close(), BackupTar(dir, &archive)); err != nil {
+		t.Fatal(err)
+	}
+	lastRecord := bytes.LastIndex(archive.Bytes(), []byte(`"seq":`))
+	for size := 0; size < lastRecord; size += 512 {
+		out := t.TempDir()
+		unpack := exec.CommandContext(t.Context(), "tar", "-xf", "-", "-C", out)
+		unpack.Stdin = bytes.NewReader(archive.Bytes()[:size])
+		_ = unpack.Run() // tar complains, and keeps what it has read
+		if got, err := Verify(out, VerifyOptions{}); err == nil {
+			t.Errorf("cut after %d bytes: expected an error, found %d good records", size, got.Head.Size)
+		}
+	}
+}
