@@ -2,6 +2,7 @@ package audit_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -123,4 +124,28 @@ func TestTimeWithoutAStopBeginsAtTheLastTickIfItsCancelIsUndated(t *testing.T) {
 	if minutes := got.WithoutStop.MS / 60_000; minutes != 60 {
 		t.Errorf("expected 60 minutes, found %+v", got.WithoutStop)
 	}
+}
+
+func TestSaleByHandThatIsBookedTwiceFailsTheAudit(t *testing.T) {
+	// The smallest order is 0.1 coins, and all coins are sold at their cost of 100.
+	sale := func(qty, held, cost, cash string) []*ledger.Record {
+		fill := `{"qty":"` + qty + `","px":"100"}`
+		open := `{"id":"A","side":"sell","qty":"` + qty + `","by_hand":` + fill + `}`
+		return []*ledger.Record{
+			{Kind: ledger.KindCommand, Line: []byte(`{"adopt":` + open + `}`)},
+			{Kind: ledger.KindOutcome, Line: []byte(`{"id":"A","result":"filled","fills":[` + fill +
+				`],"books":{"cash":"` + cash + `","position":{"qty":"` + held + `","cost":"` + cost + `"}}}`)},
+		}
+	}
+	once := append([]*ledger.Record{
+		{Kind: ledger.KindCommand, Line: []byte(`{"opening":{"position":{"qty":"4","cost":"400"}}}`)},
+		{Kind: ledger.KindTick, Line: []byte(`{"obs":{"account":{"lot":{"min_notional":"10"}}}}`)},
+	}, sale("1", "3", "300", "100")...)
+	sliver := slices.Concat(once, sale("0.09", "2.91", "291", "109"))
+	if _, err := run(sliver); err != nil {
+		t.Errorf("expected a sliver of the same sale to pass, found %v", err)
+	}
+	const want = "expected each sale by hand once, found A again"
+	expectFailure(t, slices.Concat(once, sale("1", "2", "200", "200")), want)
+	expectFailure(t, slices.Concat(sliver, sale("0.01", "2.9", "290", "110")), want)
 }
