@@ -83,6 +83,7 @@ type outage struct {
 	// announced is the finding that was announced and has had no all-clear yet, or zero.
 	announced   finding
 	announcedAt time.Time
+	alarm       *alarm
 	// send queues a notification with sender, the agent that announced the outage. Using one queue
 	// keeps the all-clear from overtaking an announcement that is being retried.
 	sender    *Notifier
@@ -107,7 +108,7 @@ func (all *Outages) observe(n *Notifier, symptoms []sighting, now time.Time) {
 		all.of("terminal").observe(n, symptoms, now, func(m Notification) { n.narrator.say(m.Text) })
 	}
 	for _, r := range n.receivers {
-		all.of(string(r.Format)+r.Key()).observe(n, symptoms, now, func(m Notification) { r.send(n.complete(m)) })
+		all.of(r.destination()).observe(n, symptoms, now, func(m Notification) { r.send(n.complete(m)) })
 	}
 }
 
@@ -153,14 +154,17 @@ func (o *outage) observe(n *Notifier, symptoms []sighting, now time.Time, send f
 		if known || !s.lasted(now) {
 			continue
 		}
+		if o.announced.code == "" {
+			o.alarm = &alarm{}
+		}
 		o.announced = s.finding
 		o.announcedAt = now
 		o.sender = n
 		o.send = send
-		send(s.beginning())
+		send(s.beginning(o.alarm))
 	}
 	if o.announced.code != "" && len(o.affected) == 0 && o.allClears.AllowN(now, 1) {
-		o.send(o.announced.allClear())
+		o.send(o.announced.allClear(o.alarm))
 		o.announced = finding{}
 	}
 }
