@@ -265,6 +265,10 @@ func (d *day) deadline(t twinTrade) time.Duration {
 			due = closed + time.Hour
 		}
 	}
+	// Agents on one Kraken key share its rate limit, and after an event their exits come first.
+	if t.side == core.Buy && due > t.at && d.venue == "kraken" && len(d.coins()) > 1 {
+		due += 30 * time.Second
+	}
 	return due + recoveryTime + 2*time.Second // the books are read that often
 }
 
