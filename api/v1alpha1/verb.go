@@ -19,7 +19,8 @@ const AnnotationVerb = "taudaemon.io/verb"
 type VerbRequest struct {
 	Serial int64
 	Verb   verb.Verb
-	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends.
+	// Argument is the reason for a halt, the comma-separated incidents that a resume ends, or a
+	// verb.Reduction.
 	Argument string
 }
 
@@ -39,7 +40,12 @@ func ParseVerb(value string) (VerbRequest, error) {
 	known := v.Verb.Valid() && (v.Verb != verb.Resume || v.Argument != "")
 	if err != nil || !known || v.Serial < 1 {
 		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
-			"halt or resume INCIDENT, found %q", AnnotationVerb, value)
+			"halt, reduce or resume INCIDENT, found %q", AnnotationVerb, value)
+	}
+	if v.Verb == verb.Reduce {
+		if _, err := verb.ParseReduction(v.Argument); err != nil {
+			return VerbRequest{}, fmt.Errorf("annotation %s: %w", AnnotationVerb, err)
+		}
 	}
 	return v, nil
 }

@@ -8,12 +8,11 @@ import (
 // This file checks orders against the signals that asked for them: the amount, the price and the expiry
 // of a long, and the share to hold behind the sale of a part.
 
-const (
-	// scaleOut is the reason of a sell that leaves a position on purpose.
-	scaleOut = "ScaleOut"
-	// maxParts is the most parts that may be offered of one position.
-	maxParts = 16
-)
+// maxParts is the most parts that may be offered of one position.
+const maxParts = 16
+
+// isPart reports whether a sell leaves a position on purpose, for the strategy or for the owner.
+func (o *order) isPart() bool { return o.Why == "ScaleOut" || o.Why == "Reduce" }
 
 // signal is a strategy's proposal.
 type signal struct {
@@ -83,7 +82,7 @@ func (a *Auditor) checkEntry(o *order, cost number, ms int64) error {
 	return atMost("act.ref", o.Ref, "the price that the long waited for", long.Below)
 }
 
-// checkPart checks that a signal has asked for a sell that is no exit.
+// checkPart checks that a signal or a command has asked for a sell that is no exit.
 func (a *Auditor) checkPart(o *order) error {
 	s := &a.signals
 	s.parts++

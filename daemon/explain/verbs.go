@@ -11,7 +11,7 @@ type VerbHelp struct {
 	Short, Long, Flag, Default, Usage string
 }
 
-// Verbs are the four verbs: see core/verb.go.
+// Verbs are the four verbs that stop and resume an agent: see core/verb.go.
 var Verbs = []VerbHelp{
 	{
 		Verb: verb.Pause, Short: "Buy nothing until resume; stops and the strategy still sell",
@@ -48,4 +48,15 @@ func Release(reason core.Code) string {
 		return "ends it, and writes off any coins still missing"
 	}
 	return "ends it"
+}
+
+// Reduce is the help of the verb that sells a part: see core/reduce.go.
+var Reduce = VerbHelp{
+	Verb: verb.Reduce, Short: "Sell a part of the position now, and go on trading",
+	Long: "Sell a part of the position now. --keep is the share of the bought quantity that stays: " +
+		"if the agent bought 4 ETH,\n" +
+		"--keep 75% sells 1 ETH. Repeating the command sells nothing more, " +
+		"and it never applies to a later position.\n" +
+		"The agent is not paused, and its stops guard the rest.",
+	Flag: "keep", Usage: "how much of the bought quantity to keep, from 1% to 99%",
 }

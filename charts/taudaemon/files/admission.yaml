@@ -28,6 +28,12 @@ spec:
     expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
   - name: labelsAfter
     expression: object.metadata.?labels.orValue({})
+  - name: verbBefore
+    expression: "'taudaemon.io/verb' in variables.before ? variables.before['taudaemon.io/verb'] : ''"
+  - name: reduces
+    expression: >-
+      'taudaemon.io/verb' in variables.changed &&
+      variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} reduce keep=[1-9][0-9]?% entry=[1-9][0-9]{0,17}$')
   validations:
   # In an emergency, a mistyped key that is accepted would look like success.
   - expression: >-
@@ -44,10 +50,19 @@ spec:
   # Ten digits keep out a time in milliseconds, which the daemon would not take.
   - expression: >-
       !('taudaemon.io/verb' in variables.changed) || request.kind.kind == 'TauDaemon' &&
-      variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} ((pause|flatten|halt)( |$)|resume [a-z0-9]+(,[a-z0-9]+)*$)')
+      (variables.reduces ||
+      variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} ((pause|flatten|halt)( |$)|resume [a-z0-9]+(,[a-z0-9]+)*$)'))
     message: >-
       taudaemon.io/verb must be on a TauDaemon, and be the Unix time in seconds followed by pause, flatten,
-      halt REASON or resume INCIDENT, such as "1798300800 flatten" or "1798300800 resume m3,q41"
+      halt REASON, resume INCIDENT or reduce keep=PERCENT entry=TICK, such as "1798300800 flatten",
+      "1798300800 resume m3,q41" or "1798300800 reduce keep=50% entry=4711"
+  # The annotation holds one verb, so a reduce would cancel a flatten that is still on its way.
+  - expression: >-
+      !variables.reduces || !variables.verbBefore.matches('^[0-9]{1,10} (pause|flatten|halt|resume)') ||
+      int(variables.verbBefore.find('[0-9]+')) <= dyn(oldObject).?status.?verb.?serial.orValue(0)
+    message: >-
+      reduce may not replace a command that the daemon has not taken yet; wait until status.verb.serial
+      shows the serial of that command
   - expression: >-
       !('taudaemon.io/approve' in variables.changed) || request.kind.kind == 'TauDaemon' &&
       variables.after['taudaemon.io/approve'].matches('^[0-9a-f]{12}( |$)')

@@ -103,7 +103,7 @@ func Terms(u explain.Units, r *v1alpha1.BuyRequest) string {
 	return explain.Sentences(terms, levels, loss)
 }
 
-// ScaleOut describes the strategy's share to hold in whole sentences. It returns "" for nil.
+// ScaleOut describes the share to hold in whole sentences. It returns "" for nil.
 func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
 	if r == nil {
 		return ""
@@ -115,6 +115,9 @@ func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
 		progress = explain.PartDenied(reason.Code(r.Denied))
 	case r.Unsold != "":
 		progress = u.Quantity(r.Unsold) + " is still to be sold"
+	}
+	if r.ByOwner {
+		return explain.Sentences("you asked the agent to keep "+explain.ShareHeld(hold), progress)
 	}
 	return explain.Sentences("the strategy keeps "+explain.ShareHeld(hold), progress)
 }

@@ -123,7 +123,7 @@ func HaltAfterQueue(stateDir, halted string) string {
 		case err != nil:
 		case o.Verb == verb.Halt:
 			halted = o.Argument
-		case o.Verb != "":
+		case o.Verb != "" && o.Verb != verb.Reduce:
 			halted = ""
 		}
 	}
@@ -131,7 +131,7 @@ func HaltAfterQueue(stateDir, halted string) string {
 }
 
 // Released reports whether a verb that ends a halt is queued. A halted daemon then restarts its
-// loop to apply it.
+// loop to apply it. A reduce counts too, so that it is refused now, and does not sell after a resume.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
 	return err == nil &&

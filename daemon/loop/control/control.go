@@ -1,4 +1,4 @@
-// Package control handles the user's requests: the four verbs, approvals and resolutions. They arrive as
+// Package control handles the user's requests: the verbs, approvals and resolutions. They arrive as
 // files on the daemon's machine, or in an annotation that the operator copies to the Lease.
 //
 // Each request is recorded before it takes effect, and gets one response once that effect is durable.
@@ -55,6 +55,7 @@ type Handler struct {
 
 	responses    []response        // sent once the next tick's record is durable
 	approvals    []command.Request // answered after that tick's order
+	reductions   []response        // answered after that tick's order too
 	answered     response          // the response to the last request with a serial number
 	lastApproval v1alpha1.ApprovalReport
 }
@@ -80,6 +81,7 @@ func (k *Handler) Resumed() string { return k.resumed }
 // AfterOrder sends the responses that depend on the outcome of the tick's order.
 func (k *Handler) AfterOrder(t Tick) {
 	k.confirmFlatten()
+	k.confirmReductions(t.Decision.Facts.Part)
 	k.confirmApprovals(&t)
 }
 
@@ -95,6 +97,7 @@ func (k *Handler) AfterHalt() {
 	}
 	k.AfterCommit()
 	k.confirmFlatten()
+	k.confirmReductions(core.Part{})
 	k.confirmApprovals(nil)
 }
 
@@ -139,7 +142,7 @@ func (k *Handler) pending() (all []command.Request, err error) {
 		switch v.Verb {
 		case verb.Halt:
 			r.Argument = cmp.Or(v.Argument, "ordered by the user")
-		case verb.Resume:
+		case verb.Resume, verb.Reduce:
 			r.Argument = v.Argument
 		}
 		all = append(all, r)
@@ -160,7 +163,7 @@ func (k *Handler) Take(ms int64) error {
 	for _, request := range pending {
 		var err error
 		switch ahead := k.checkSerial(request.Serial); {
-		case slices.ContainsFunc(k.responses, func(r response) bool { return r.request == request }):
+		case k.awaitsResponse(request):
 			// This request is already recorded, and its response is queued until the tick's record
 			// is committed.
 		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
@@ -175,6 +178,8 @@ func (k *Handler) Take(ms int64) error {
 			err = k.takeDenial(ms, request)
 		case request.Resolve.ID != "":
 			err = k.resolve(request)
+		case request.Verb == verb.Reduce:
+			err = k.takeReduce(ms, request)
 		default:
 			err = k.takeVerb(ms, request)
 		}
@@ -183,6 +188,11 @@ func (k *Handler) Take(ms int64) error {
 		}
 	}
 	return nil
+}
+
+func (k *Handler) awaitsResponse(request command.Request) bool {
+	same := func(r response) bool { return r.request == request }
+	return slices.ContainsFunc(k.responses, same) || slices.ContainsFunc(k.reductions, same)
 }
 
 // resolve records the outcome that a request states for an order, and queues the response.

@@ -14,8 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
-// ParseVerb returns the pause, flatten, halt or resume in the Lease's commands, or zero if there is
-// none.
+// ParseVerb returns the verb in the Lease's commands, or zero if there is none.
 func (k *Handler) ParseVerb(c *v1alpha1.Commands) (v1alpha1.VerbRequest, error) {
 	v, err := v1alpha1.ParseVerb(c.Verb)
 	if err != nil {
@@ -31,8 +30,7 @@ func (k *Handler) checkSerial(serial int64) error {
 	return v1alpha1.CheckSerial(serial, k.State.Latch.Serial, k.Clock.Wall())
 }
 
-// NewVerb returns the pause, flatten, halt or resume in c, or zero if it is malformed or already
-// applied.
+// NewVerb returns the verb in c, or zero if it is malformed or already applied.
 func (k *Handler) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
 	if v, err := k.ParseVerb(&c); err == nil && v.Serial > k.State.Latch.Serial {
 		return v

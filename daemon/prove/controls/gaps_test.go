@@ -35,6 +35,7 @@ func gaps() []gap {
 			"LedgerRestored", "StrategyChanged",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
+		{"not proven: the command that sells a part", []string{"Reduce"}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",

@@ -134,7 +134,7 @@ func (t *recordedTick) strategy() stage {
 	switch f := t.Facts; {
 	case f.Market.AboveTarget:
 		s.Result = "Wants to sell"
-	case f.Part.Hold > 0:
+	case f.Part.Hold > 0 && !f.Part.ByOwner:
 		s.Result = "Wants to sell a part"
 	case t.Position > 0:
 		s.Result = "Wants to hold"

@@ -14,14 +14,17 @@ import (
 // This file splits a trade that was sold in parts, so that each sale has its own date and result.
 
 // addPart lists the sale that has turned the open trade from before into its present state.
-func (j *Journal) addPart(ms int64, before *Trade, out *core.Outcome, after *Books) {
+func (j *Journal) addPart(ms int64, why reason.Code, before *Trade, out *core.Outcome, after *Books) {
 	t := j.open
 	part := t.less(before)
 	part.Status = Part
 	part.ExitTick = after.tick
 	part.ExitMS = ms
-	part.Reason = explain.Reason(reason.ScaleOut)
-	part.ExitWhy = j.whys.part
+	part.Reason = explain.Reason(why)
+	part.ExitWhy = ""
+	if why == reason.ScaleOut {
+		part.ExitWhy = j.whys.part
+	}
 	part.SellOrders = out.ID
 	part.Qty = part.Sold + part.BaseFees
 	part.Left = 0

@@ -176,6 +176,7 @@ var kinds = []kind{
 
 	// The strategy of the trait parts wants to hold a share, or to buy some basis points lower.
 	{name: "part", undrawn: true, apply: func(w *world, share string) { w.parts.hold = fixed.MustParse(share) }},
+	{name: "reduce", undrawn: true, apply: (*world).reduce},
 	{name: "below", undrawn: true, apply: func(w *world, bps string) { w.parts.below = scale(w.price, -number(bps)) }},
 
 	// Neither the exchange nor a source can be reached.

@@ -142,6 +142,7 @@ func TestAdmission(t *testing.T) {
 		{"what is admitted parses", admittedCommandsParse},
 		{"an old value blocks nothing", oldValues},
 		{"roles", roles},
+		{"a reduce displaces no verb", reduceDisplacesNoVerb},
 		{"on call only stops", onCallOnlyStops},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -161,6 +162,9 @@ func malformedCommands(d *desk) {
 		{verbKey, d.agent, d.policy,
 			[]string{"1 pause", "1798300800 flatten", "7 halt", "7 halt " + strings.Repeat("é ", 99), "7 resume m3,q4"},
 			[]string{"", "flatten", "7 Flatten", "7 resume", "7 resume m3, q4", "0 pause", "1798300800000 flatten"}},
+		{verbKey, d.agent, d.policy,
+			[]string{"7 reduce keep=1% entry=1", "7 reduce keep=99% entry=4711"},
+			[]string{"7 reduce", "7 reduce keep=50%", "7 reduce keep=0% entry=1", "7 reduce keep=100% entry=1"}},
 		{approveKey, d.agent, d.policy,
 			[]string{requestID, requestID + " system:serviceaccount:a:b"},
 			[]string{"", "true", requestID[1:], requestID + "f", strings.ToUpper(requestID)}},
@@ -192,6 +196,23 @@ func malformedCommands(d *desk) {
 	fresh.Annotations = d.agent.Annotations
 	if err := d.admin.Create(d.Context(), fresh, client.DryRunAll); !says(err, verbKey+" must be") {
 		d.Errorf("a new agent with a malformed verb: expected a refusal, found %v", err)
+	}
+}
+
+func reduceDisplacesNoVerb(d *desk) {
+	agent := &v1alpha1.TauDaemon{Spec: d.agent.Spec}
+	agent.Namespace = d.agent.Namespace
+	agent.Name = "reduced"
+	agent.Annotations = map[string]string{verbKey: "7 flatten"}
+	d.check(d.admin.Create(d.Context(), agent))
+	reduce := annotation(verbKey, "8 reduce keep=50% entry=1")
+	if err := d.try(d.admin, agent, reduce); !says(err, "has not taken yet") {
+		d.Errorf("while the flatten is pending: expected a refusal, found %v", err)
+	}
+	d.check(d.admin.Status().Patch(d.Context(), agent, merge(`{"status":{"verb":{"serial":7}}}`)))
+	d.check(d.try(d.admin, agent, reduce))
+	if err := d.try(d.onCall, agent, reduce); !says(err, "the on-call role") {
+		d.Errorf("on call: expected a refusal, found %v", err)
 	}
 }
 

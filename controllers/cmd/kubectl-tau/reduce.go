@@ -1,0 +1,131 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+var errReduceUnanswered = errors.New("the daemon has not responded. It may be down, or too old to know reduce. " +
+	"If the command has reached it, it may still sell the part, so check the status. Repeating the command is safe")
+
+func reduceCommand(p *plugin) *cobra.Command {
+	r := &request{VerbHelp: explain.Reduce}
+	c := &cobra.Command{
+		Use: "reduce NAME --keep PERCENT", Short: r.Short, Long: r.Long,
+		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
+		RunE: func(c *cobra.Command, args []string) error {
+			result, err := p.reduce(c.Context(), args[0], r, func(text string) {
+				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", args[0], text)
+			})
+			if err != nil {
+				return fmt.Errorf("%s: %w", args[0], err)
+			}
+			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], result)
+			return err
+		},
+	}
+	r.addFlags(c)
+	return c
+}
+
+// reduce asks an agent to sell a part of its position, and returns the daemon's response.
+func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(string)) (_ string, err error) {
+	var asked verb.Reduction
+	if asked.KeepPercent, err = verb.ParseKeep(r.argument); err != nil {
+		return "", err
+	}
+	var previous v1alpha1.VerbRequest
+	given := v1alpha1.VerbRequest{Verb: verb.Reduce}
+	td, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
+		known := p.verbReport(ctx, td)
+		previous = annotatedVerb(td, known)
+		asked.EntryTick = cmp.Or(asked.EntryTick, p.entryTick(ctx, td))
+		switch {
+		case previous.Serial > known.Serial && previous.Verb != verb.Reduce:
+			return notTakenYet(previous.Verb)
+		case td.Spec.Suspend:
+			return errors.New("no part is sold, because spec.suspend is true")
+		case asked.EntryTick == 0:
+			return errors.New("no part is sold, because the agent reports no position")
+		}
+		// The serial is dated back, so that a flatten which is given in the same second has a higher one.
+		given.Serial = max(time.Now().Add(-time.Minute).Unix(), known.Serial+1, previous.Serial+1)
+		given.Argument = asked.String()
+		metav1.SetMetaDataAnnotation(&td.ObjectMeta, v1alpha1.AnnotationVerb, given.String())
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	response, err := p.await(ctx, td, given, r, warn)
+	if r.patience != 0 {
+		if err := p.restoreVerb(ctx, name, given, previous); err != nil {
+			warn(fmt.Sprintf("the annotation %s still has the command: %v", v1alpha1.AnnotationVerb, err))
+		}
+	}
+	if err != nil {
+		return "", err
+	}
+	return r.format(response)
+}
+
+// entryTick returns the tick at which the agent has bought its position, or 0. Like verbReport, it
+// prefers the Lease.
+func (p *plugin) entryTick(ctx context.Context, td *v1alpha1.TauDaemon) int64 {
+	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil {
+		return r.Position.EntryTick
+	}
+	if td.Status.Position == nil {
+		return 0
+	}
+	return td.Status.Position.EntryTick
+}
+
+// restoreVerb puts the previous verb back, if the annotation still has the given reduce. An older
+// daemon buys nothing while the annotation has a verb that it does not know, so a reduce that stayed
+// there would pause the agent after a rollback.
+func (p *plugin) restoreVerb(ctx context.Context, name string, given, previous v1alpha1.VerbRequest) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second) // also after Ctrl-C
+	defer cancel()
+	_, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
+		switch {
+		case td.Annotations[v1alpha1.AnnotationVerb] != given.String():
+		case previous.Verb == "" || previous.Verb == verb.Reduce:
+			delete(td.Annotations, v1alpha1.AnnotationVerb)
+		default:
+			td.Annotations[v1alpha1.AnnotationVerb] = previous.String()
+		}
+		return nil
+	})
+	return err
+}
+
+// editVerb reads an agent, and stores what edit changes. It starts again if the agent has changed
+// meanwhile, so that it never overwrites a verb that edit has not seen.
+func (p *plugin) editVerb(
+	ctx context.Context, name string, edit func(*v1alpha1.TauDaemon) error,
+) (td *v1alpha1.TauDaemon, err error) {
+	err = retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {
+		if td, err = p.agent(ctx, name); err != nil {
+			return err
+		}
+		patch := client.MergeFromWithOptions(td.DeepCopy(), client.MergeFromWithOptimisticLock{})
+		if err := edit(td); err != nil {
+			return err
+		}
+		return p.client.Patch(ctx, td, patch, fieldManager)
+	})
+	return td, err
+}

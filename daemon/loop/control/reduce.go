@@ -1,0 +1,98 @@
+package control
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+// ReduceWaits reports whether a reduce is among the pending requests.
+func (k *Handler) ReduceWaits() bool {
+	pending, _ := k.pending() // Take logs the error
+	return slices.ContainsFunc(pending, func(r command.Request) bool { return r.Verb == verb.Reduce })
+}
+
+// takeReduce records a reduce, and queues the response. A refused reduce is recorded without its
+// share, which uses up its serial number. Otherwise its annotation would sell at some later time.
+func (k *Handler) takeReduce(ms int64, request command.Request) error {
+	asked, _ := verb.ParseReduction(request.Argument) // both the inbox and ParseVerb have checked it
+	c := core.Command{Verb: verb.Reduce, Serial: request.Serial}
+	r := response{request: request, held: k.State.Position.Qty, cash: k.State.Cash}
+	if why := k.refuseReduce(asked); why != "" {
+		r.Text = "no part is sold, because " + why
+	} else {
+		c.Hold = fixed.Value(asked.KeepPercent) * (fixed.One / 100)
+	}
+	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
+	if err := k.Commit(ms, &c); err != nil {
+		return err
+	}
+	k.reductions = append(k.reductions, r)
+	return nil
+}
+
+// refuseReduce returns why no tick is asked to sell the part, or "".
+func (k *Handler) refuseReduce(asked verb.Reduction) string {
+	switch s := k.State; {
+	case s.Halted != "":
+		return "the agent is halted. Resume it first"
+	case s.Open != nil && s.Open.Side == core.Buy:
+		return "the buy is still open. Try again when it has ended"
+	case s.Position.Qty == 0:
+		return "there is no position"
+	case int64(s.Position.EntryTick) != asked.EntryTick:
+		return fmt.Sprintf("the command is for the position of tick %d, and this one was bought at tick %d",
+			asked.EntryTick, s.Position.EntryTick)
+	case s.Exit != "" || s.Latch.Flattened:
+		return "the whole position is being sold"
+	}
+	return ""
+}
+
+// confirmReductions responds to the reduce requests once the tick's orders have their outcomes.
+// judged is what that tick has made of the share.
+func (k *Handler) confirmReductions(judged core.Part) {
+	for _, r := range k.reductions {
+		if r.Text == "" {
+			r.Text, r.Done = k.describeReduction(&r, judged)
+		}
+		k.respond(r)
+	}
+	k.reductions = nil
+}
+
+// describeReduction returns the result of a reduce that was not refused, and whether the position
+// has reached its share.
+func (k *Handler) describeReduction(r *response, judged core.Part) (text string, done bool) {
+	s := k.State
+	holds := "The agent holds " + k.units.Quantity(s.Position.Qty.String())
+	sold := ""
+	if qty := r.held - s.Position.Qty; qty > 0 {
+		sold = fmt.Sprintf("sold %s for %s after fees. ",
+			k.units.Quantity(qty.String()), k.units.Money((s.Cash - r.cash).String()))
+	}
+	switch left := s.Part(k.Params, s.LastPrice); {
+	case s.Position.Qty == 0:
+		return "the whole position was closed for another reason. See the list of trades", false
+	case s.Halted != "":
+		return "the agent was halted before it could sell the part, and tries to sell it after you resume", false
+	case s.Exit != "":
+		return "the whole position is being sold, because " + explain.Because(s.Exit, s.ExitRule), false
+	case judged.ByOwner && judged.Denied != "":
+		return explain.PartDenied(judged.Denied) + ". " + holds, false
+	case left.Denied != "":
+		return sold + holds + ", and sells no more, because " + explain.Reason(left.Denied), false
+	case left.Qty > 0:
+		return sold + k.units.Quantity(left.Qty.String()) + " is still to be sold, and the agent keeps trying. " +
+			"See the status", false
+	case sold == "":
+		return "nothing more is sold, because the position is already down to that share. " + holds, true
+	}
+	return sold + holds, true
+}
