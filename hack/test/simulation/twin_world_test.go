@@ -47,6 +47,9 @@ const (
 
 // twin is everything around one account.Run on an ordinary day.
 type twin struct {
+	// inspectAgain is when an excused status must be right, unless another event has begun.
+	inspectAgain time.Duration
+
 	day
 	network *world // only its connections and its trace are used
 	dir     string
@@ -225,7 +228,8 @@ func (w *twin) play() {
 		if w.pushed() && !down && !w.during(asleep, strategyAway) && at%(10*time.Second) == 0 {
 			w.push()
 		}
-		if i.events > 0 && at == i.to+recoveryTime || w.incidents == nil && at%(20*time.Minute) == 2*time.Minute {
+		recovered := at == i.to+recoveryTime || at == w.inspectAgain && at == i.to+recoveryTime+sharedKeyDelay
+		if i.events > 0 && recovered || w.incidents == nil && at%(20*time.Minute) == 2*time.Minute {
 			w.inspect()
 		}
 	}

@@ -139,12 +139,29 @@ func (w *twin) inspect() {
 			wrong = append(wrong, w.wrongMoney(i, &s)...)
 		}
 		for _, complaint := range w.complaints(i, &s) {
+			if w.mayAwaitSharedKey(i) {
+				w.inspectAgain = dayTime().Truncate(time.Second) + sharedKeyDelay
+				break
+			}
 			wrong = append(wrong, coin+" "+complaint)
 		}
 	}
 	if wrong != nil {
 		w.find(falseStatuses, dayTime(), "%s", strings.Join(wrong, "; "))
 	}
+}
+
+// sharedKeyDelay is how much longer than recoveryTime a flat agent may need on a shared Kraken key.
+// The agents share its rate limit, and after an event their exits come first.
+const sharedKeyDelay = 30 * time.Second
+
+func (s setUp) sharesKrakenKey() bool { return s.venue == "kraken" && len(s.coins()) > 1 }
+
+// mayAwaitSharedKey reports whether a market is flat, and still within its sharedKeyDelay.
+func (w *twin) mayAwaitSharedKey(market int) bool {
+	i := w.incidentAt(dayTime())
+	recovers := i.events > 0 && dayTime() < i.to+recoveryTime+sharedKeyDelay
+	return recovers && w.sharesKrakenKey() && !w.holds(market)
 }
 
 // complaints returns what a market's status shows, although nothing is wrong.
@@ -265,9 +282,8 @@ func (d *day) deadline(t twinTrade) time.Duration {
 			due = closed + time.Hour
 		}
 	}
-	// Agents on one Kraken key share its rate limit, and after an event their exits come first.
-	if t.side == core.Buy && due > t.at && d.venue == "kraken" && len(d.coins()) > 1 {
-		due += 30 * time.Second
+	if t.side == core.Buy && due > t.at && d.sharesKrakenKey() {
+		due += sharedKeyDelay
 	}
 	return due + recoveryTime + 2*time.Second // the books are read that often
 }
