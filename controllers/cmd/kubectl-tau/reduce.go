@@ -60,7 +60,7 @@ func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(
 		case asked.EntryTick == 0:
 			return errors.New("no part is sold, because the agent reports no position")
 		}
-		// The serial is dated back, so that a flatten which is given in the same second has a higher one.
+		// The serial is dated back, so that a flatten in the same second has a higher one.
 		given.Serial = max(time.Now().Add(-time.Minute).Unix(), known.Serial+1, previous.Serial+1)
 		given.Argument = asked.String()
 		metav1.SetMetaDataAnnotation(&td.ObjectMeta, v1alpha1.AnnotationVerb, given.String())

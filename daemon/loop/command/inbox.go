@@ -131,7 +131,7 @@ func HaltAfterQueue(stateDir, halted string) string {
 }
 
 // Released reports whether a verb that ends a halt is queued. A halted daemon then restarts its
-// loop to apply it. A reduce counts too, so that it is refused now, and does not sell after a resume.
+// loop to apply it. A reduce counts too, so that it is refused at once.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
 	return err == nil &&
