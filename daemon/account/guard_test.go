@@ -62,7 +62,8 @@ notifications: {receivers: [{format: JSON, url: "%[1]s/owner"}]}
 `
 
 func newHostAgent(t *testing.T) *hostAgent {
-	const key, secret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
+	const key = "KEYkeyKEYkeyKEYkeyKEYkey"
+	const secret = "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
 	h := &hostAgent{t: t, dir: t.TempDir(), told: make(chan notify.Notification, 100)}
 	h.machine.Listen = "127.0.0.1:0"
 	h.exchange = krakentest.New(krakentest.Options{

@@ -298,7 +298,8 @@ func TestLateLongBuysOnceAndOnlyInTime(t *testing.T) {
 			topics{"answered": "10m0s history=5 missed=0 may=true, 24h2m22s history=5 missed=0 may=false"}},
 		{"waits for prices", "", "10m long=8s start 10m5s price= 12m price=100 15m",
 			topics{"trades": "12m8s buy Kernel", "calls": "10m0s"}},
-		{"a longer interval skips no candle", everyHour, "13h keep start 13h1m stop interval=24h 23h59m long start 24h1m",
+		{"a longer interval skips no candle", everyHour,
+			"13h keep start 13h1m stop interval=24h 23h59m long start 24h1m",
 			topics{"trades": "24h0m2s buy Kernel"}},
 	})
 }
@@ -380,6 +381,7 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 			topics{"status": "0s starting, 2m0s warning, 1h0m0s ok"}},
 		{"responds during an outage of prices", "", "1m crash start 1m10s keep price= 5m",
 			topics{"status": "1m0s warning, 1m20s ok"}},
-		{"slow ticks, crash", sampled + everyHour, "crash start 5m", topics{"status": "0s warning, 2m0s down: it failed"}},
+		{"slow ticks, crash", sampled + everyHour, "crash start 5m",
+			topics{"status": "0s warning, 2m0s down: it failed"}},
 	})
 }

@@ -35,7 +35,8 @@ func TestFailedRequestsAreClassifiedAndQuoteOnlyTheOwnPod(t *testing.T) {
 		http.Error(w, `{"failed": "KeyError('clsoe')"}`, http.StatusInternalServerError)
 	}))
 	defer raises.Close()
-	const closed, unreachable = "http://127.0.0.1:1/", "the service could not be reached"
+	const closed = "http://127.0.0.1:1/"
+	const unreachable = "the service could not be reached"
 	for name, c := range map[string]struct {
 		service *strategy.HTTP
 		missing string
