@@ -30,7 +30,7 @@ func (t *ScaleOut) reason() reason.Code {
 
 // applyReduce judges the share that the owner has asked for since the last tick, if any. Call it
 // after applyHold.
-func (f *Facts) applyReduce(p *Params, s *State) {
+func (f *Facts) applyReduce(p *Params, s *State, stop fixed.Value) {
 	target := &f.strategy.ScaleOut
 	hold := target.Asked
 	if hold == 0 {
@@ -39,7 +39,7 @@ func (f *Facts) applyReduce(p *Params, s *State) {
 	target.Asked = 0
 	before := *s
 	before.Strategy.ScaleOut = *target
-	f.applyHold(p, &before, hold)
+	f.applyHold(p, &before, hold, stop)
 	if hold < cmp.Or(before.Strategy.ScaleOut.Hold, fixed.One) {
 		f.Part.ByOwner = f.Part.Hold > 0
 		target.ByOwner = target.ByOwner || target.Hold == hold
@@ -51,9 +51,9 @@ func (f *Facts) applyReduce(p *Params, s *State) {
 func (f *Facts) reduceBuiltIn(p *Params, s *State) {
 	f.strategy.ScaleOut = s.Strategy.ScaleOut
 	if s.Strategy.ScaleOut.ByOwner {
-		f.applyHold(p, s, 0)
+		f.applyHold(p, s, 0, 0)
 	} else {
 		f.strategy.ScaleOut.Hold = 0
 	}
-	f.applyReduce(p, s)
+	f.applyReduce(p, s, 0)
 }

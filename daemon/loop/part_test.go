@@ -138,10 +138,11 @@ func TestShareThatCannotBeServedIsDeniedAndForgotten(t *testing.T) {
 		{"", "100", "0.9725", "3.89", ""},
 		{"", "110", "0.025", "4", reason.RestTooSmall}, // 11 at the price, and less at the stop
 		{"", "110", "0.0275", "0.11", ""},
-		{"", "118", "0.5", "2", ""},
-		{"", "119", "0.5", "4", reason.StopNotReplaceable},
-		{"risk: {trailingStopBps: 300}", "119", "0.5", "2", ""},
-		{"risk: {exchangeStop: false}", "119", "0.5", "2", ""},
+		{"", "121", "0.5", "2", ""},
+		{"", "122", "0.5", "4", reason.StopNotReplaceable},
+		{"", "122", "0.5&stop=110", "2", ""},
+		{"risk: {trailingStopBps: 600}", "122", "0.5", "2", ""},
+		{"risk: {exchangeStop: false}", "122", "0.5", "2", ""},
 		{"economics: {gasUnitCost: '0.01'}", "100", "0.5", "4", reason.PartNeedsGas},
 	} {
 		a := newPusher(t, c.spec)
@@ -155,6 +156,23 @@ func TestShareThatCannotBeServedIsDeniedAndForgotten(t *testing.T) {
 			t.Errorf("%+v: the sender was told %s", c, told)
 		}
 		a.tickAt("116")
+		a.expectHeld(c.held)
+	}
+}
+
+func TestReplyToAShareCountsTheStopThatComesWithIt(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.send("long")
+	a.tickAt("125")
+	for _, c := range []struct{ signal, reply, held string }{
+		{"keep&hold=0.5", "raise your stop first", "4"},
+		{"keep&hold=0.5&stop=120", "sells 2,", "2"},
+		{"keep&hold=0.5", "sells no part", "2"},
+	} {
+		if told := a.send(c.signal); !strings.Contains(told, c.reply) {
+			t.Errorf("%s: want a reply with %q, got %s", c.signal, c.reply, told)
+		}
 		a.expectHeld(c.held)
 	}
 }

@@ -30,7 +30,7 @@ func (n *Next) predict(p *core.Proposal, all *core.Folded) string {
 		does = "changes nothing, because the proposal is keep"
 	}
 	if p.Hold > 0 && !n.Held {
-		does += ". It " + n.Part(p.Hold)
+		does += ". It " + n.Part(p.Hold, p.Stop)
 	}
 	return fmt.Sprintf("tick %d %s", n.Tick, does)
 }
@@ -59,7 +59,7 @@ func (n *Next) predictForPosition(p *core.Proposal, all *core.Folded) string {
 	case p.Below > 0:
 		return "denies the long, because it can't wait for a price while a position is held"
 	case all.Hold > 0:
-		return n.Part(all.Hold) + levels
+		return n.Part(all.Hold, all.Stop) + levels
 	case all.Want == core.Long:
 		return "buys nothing while a position is held" + levels
 	case all.HasLevels():

@@ -218,16 +218,16 @@ func TestSuccessorIsTheNextRequestAfterTheCancel(t *testing.T) {
 	}
 }
 
-// The limit stays at the manifest's floor, far below the strategy's trigger. The band would raise it.
-func TestStrategysStopMovesTheOrderOnlyIfTheBandAllowsItsLimit(t *testing.T) {
+// The limit stays at the manifest's floor, far below the strategy's trigger, unless the band raises it.
+func TestStrategysStopMovesTheOrderWithTheLowestLimitThatTheBandAllows(t *testing.T) {
 	for name, c := range map[string]struct {
 		sellFloor, average string
 		want               []string
 	}{
 		"a wide band":                              {"0.2", "2200", []string{cancelled, "stop 2000 to 1901.68 NEW"}},
 		"the limit at the band's edge":             {"0.863", "2200", []string{cancelled, "stop 2000 to 1901.68 NEW"}},
-		"the limit outside the band":               {"0.864", "2200", []string{resting}},
-		"the trigger at its edge":                  {"0.908", "2200", []string{resting}},
+		"the limit outside the band":               {"0.864", "2200", []string{cancelled, "stop 2000 to 1902.71 NEW"}},
+		"the trigger at its edge":                  {"0.908", "2200", []string{cancelled, "stop 2000 to 1999.6 NEW"}},
 		"the trigger outside by Binance's average": {"0.908", "2210", []string{resting}},
 	} {
 		t.Run(name, func(t *testing.T) {

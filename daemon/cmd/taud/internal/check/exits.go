@@ -138,7 +138,7 @@ func exchangeStop(p *core.Params) string {
 		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
 }
 
-// binanceBandBps is how far below the market Binance usually accepts the limit of a sell.
+// binanceBandBps is how far below the market Binance usually accepts the trigger of a stop.
 const binanceBandBps = 2000
 
 // partsLimit describes when the strategy's hold would be denied, whatever its share. It returns "" if
@@ -158,7 +158,7 @@ func partsLimit(c *config.Config) string {
 	// headroom returns how far the price may rise above that from which a stop is measured.
 	headroom := func(stopBps int64) int64 {
 		const one = fixed.BpsScale
-		return (one-cmp.Or(stopBps, one))*(one-p.EmergencySlippageBps)/(one-binanceBandBps) - one
+		return (one-cmp.Or(stopBps, one))*one/(one-binanceBandBps) - one
 	}
 	rise := headroom(p.SizingStopBps())
 	switch {
@@ -167,7 +167,8 @@ func partsLimit(c *config.Config) string {
 	case headroom(p.Risk.Stops.TrailingBps) > 0 && p.Risk.TrailingStartBps <= rise:
 		return ""
 	}
-	return "not possible after a rise of about " + percent(rise/100*100) + because + "; a trailing stop avoids that"
+	return "not possible after a rise of about " + percent(rise/100*100) + because +
+		"; a trailing stop, or a higher stop from your strategy, avoids that"
 }
 
 // outageRule describes what happens to a position while the prices have no quorum.

@@ -18,8 +18,8 @@ risk: {stopLossBps: 300, exchangeStop: true}`
 
 func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 	for edit, want := range map[string]string{
-		"":                                   "not possible after a rise of about 18 %",
-		"risk: {stopLossBps: 1900}":          "not possible with this stop",
+		"":                                   "not possible after a rise of about 21 %",
+		"risk: {stopLossBps: 2000}":          "not possible with this stop",
 		"risk: {trailingStopBps: 500}":       "",
 		"risk: {exchangeStop: false}":        "",
 		"economics: {gasUnitCost: '0.0001'}": "not possible",
