@@ -250,7 +250,7 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 		"success":   {apiKey, 8, krakentest.Fault{Method: "None"}, `"result":"filled"`},
 		"a bad key": {"x" + apiKey, 1, krakentest.Fault{Method: "None"}, "EAPI:Invalid key"},
 		"refused": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
-			Errors: []string{"EOrder:Insufficient funds of " + apiKey}}, `"result":"rejected"`},
+			Errors: []string{"EOrder:Insufficient funds of " + apiKey}}, `"result":"cancelled"`},
 		"no clear refusal": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
 			Errors: append([]string{"EOrder:Insufficient funds"}, gossip(secrets)...)}, `"result":"ambiguous"`},
 		"refused, longer": {apiKey, 5, krakentest.Fault{

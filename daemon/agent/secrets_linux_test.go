@@ -147,7 +147,7 @@ oracle:
 			put(t, secret, credential.APIKey, k.apiKey)
 			put(t, secret, credential.PrivateKey, k.apiSecret)
 			return fmt.Sprintf(krakenVenue, server.URL)
-		}, `"result":"rejected"`},
+		}, `"result":"cancelled"`},
 		"binance": {func(t *testing.T, k keys, secret string) string {
 			s := binancetest.New(k.apiKey, k.apiSecret, time.Now)
 			s.With(func(s *binancetest.State) {
@@ -162,7 +162,7 @@ oracle:
 			put(t, secret, credential.PrivateKey, k.apiSecret)
 			return strings.NewReplacer("kraken", "binance", "ETH/USD", "ETH/USDT").Replace(fmt.Sprintf(krakenVenue,
 				server.URL))
-		}, `"result":"rejected"`},
+		}, `"result":"cancelled"`},
 		"wallet": {func(t *testing.T, k keys, secret string) string {
 			key, err := crypto.HexToECDSA(k.wallet)
 			if err != nil {

@@ -207,6 +207,22 @@ func TestRejectedPartIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
 	}
 }
 
+func TestPartThatFindsItsCoinsOnHoldUsesOneTry(t *testing.T) {
+	t.Parallel()
+	a := newPusher(t)
+	a.send("long")
+	a.venue.answer = venue.OrderStatus{Result: core.Cancelled, Transient: true}
+	a.Wait = func() { a.Clock.Advance(time.Second) }
+	a.send("keep&hold=0.5")
+	a.Tick(18)
+	a.venue.answer = venue.OrderStatus{}
+	a.Tick(1)
+	a.expectHeld("2")
+	if tries := a.State().Strategy.ScaleOut.Tries; tries != 1 || a.venue.sells != 20 {
+		t.Errorf("want 20 offers in one try, got %d in %d", a.venue.sells, tries)
+	}
+}
+
 func TestPartWaitsWithItsStopUntilTroubleEnds(t *testing.T) {
 	t.Parallel()
 	account := func(edit func(*core.Account)) func(*pusher) { return func(a *pusher) { a.venue.edit = edit } }

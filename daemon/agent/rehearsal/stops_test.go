@@ -48,9 +48,9 @@ func TestRejectionsAreRetriedWhileTransient(t *testing.T) {
 		r.freeLate(2 * time.Second)
 		r.passes("warning rejected the stop", "warning rejected the sell", "without a stop for at most 2.5s")
 	})
-	onBoth(t, "after 20 s", func(r *rig) {
+	onBoth(t, "after 55 s", func(r *rig) {
 		r.own(0)
-		r.freeLate(20 * time.Second)
+		r.freeLate(55 * time.Second)
 		r.expect(r.run(r.t.Context()), `failed at the step "move stop"`)
 		r.expectClean()
 	})

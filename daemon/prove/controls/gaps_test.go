@@ -29,7 +29,9 @@ func gaps() []gap {
 		{"not proven: late responses, and edited sources", []string{
 			"Observation.Response", "Observation.SourcesUnconfirmed",
 		}},
-		{"not proven: sales by hand", []string{"Observation.Account.Held", "Observation.Account.Assumed"}},
+		{"not proven: sales by hand, and coins on hold", []string{
+			"Observation.Account.Held", "Observation.Account.Assumed",
+		}},
 		{"not proven: a long's amount, its wait for a price, and the denial of a part", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
 			"LedgerRestored", "StrategyChanged",

@@ -218,7 +218,7 @@ func TestSuccessorIsTheNextRequestAfterTheCancel(t *testing.T) {
 	}
 }
 
-// The limit stays at the manifest's floor, far below the strategy's trigger, unless the band raises it.
+// The limit stays at the manifest's floor, far below the trigger, unless the band raises it.
 func TestStrategysStopMovesTheOrderWithTheLowestLimitThatTheBandAllows(t *testing.T) {
 	for name, c := range map[string]struct {
 		sellFloor, average string

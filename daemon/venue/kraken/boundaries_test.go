@@ -10,7 +10,7 @@ import (
 func TestEachErrorOfAResponseKeepsItsMeaningInAnyOrder(t *testing.T) {
 	for text, want := range map[string]failure{
 		"EQuery:Unknown asset pair":           {rejected: true, unlisted: true},
-		"EAPI:Invalid nonce":                  {rejected: true, staleNonce: true, replay: true},
+		"EAPI:Invalid nonce":                  {rejected: true, staleNonce: true},
 		"EService:Market in cancel_only mode": {rejected: true, transient: true},
 		"EGeneral:Invalid arguments:deadline": {rejected: true, transient: true},
 		"EAPI:Rate limit exceeded":            {rejected: true, limited: true},

@@ -203,7 +203,7 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 		"it is there already": {krakentest.Fault{Errors: []string{notUnique}},
 			core.ReplayAlert},
 		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}, Unexecuted: true},
-			core.ReplayAlert},
+			core.OrderAmbiguous},
 		"asked too often": {krakentest.Fault{Errors: []string{"EAPI:Rate limit exceeded"}, Unexecuted: true},
 			""},
 		"too many orders": {krakentest.Fault{Errors: []string{"EOrder:Rate limit exceeded"}, Unexecuted: true},
@@ -253,6 +253,9 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 					}
 					fault := test.fault
 					fault.Method = "AddOrder"
+					if side == core.Buy && test.reason == core.OrderRejected {
+						fault.Times = 3 // each try of the signal
+					}
 					d.server.Fail(fault)
 					if fault.After != nil {
 						d.server.Fail(krakentest.Fault{Method: "OpenOrders", Times: 3, Cut: true, Unexecuted: true})

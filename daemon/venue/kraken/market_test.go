@@ -172,8 +172,8 @@ func TestOrderWithAStaleNonceIsNotRepeatedAndTheNextIsAccepted(t *testing.T) {
 		m := newMarket(t, nil)
 		m.server.UseNonce(nonce)
 		got := m.do(m.order(core.Sell, "0.1", "1990"))
-		if got.Result != core.Rejected || !got.Replay || len(m.server.Orders()) > 0 {
-			t.Errorf("%d: want a rejection as a replay, got %+v", nonce, got)
+		if got.Result != core.Ambiguous || got.Replay || len(m.server.Orders()) > 0 {
+			t.Errorf("%d: want an unknown status and no replay, got %+v", nonce, got)
 		}
 		if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Filled {
 			t.Errorf("%d: want the next order filled, got %+v", nonce, got)
@@ -194,8 +194,8 @@ func TestOneOvertakenRequestKeepsTheNoncesInMilliseconds(t *testing.T) {
 		t.Errorf("want the balances, got %+v", got)
 	}
 	m.server.UseNonce(m.venue.driver.client.nonces.last + 1)
-	if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Rejected {
-		t.Errorf("want the overtaken order rejected, got %+v", got)
+	if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Ambiguous {
+		t.Errorf("want an unknown status of the overtaken order, got %+v", got)
 	}
 	got := m.venue.driver.client.nonces.last
 	most := m.clock.Now().Add(time.Second).UnixMilli()

@@ -90,6 +90,9 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 		if m.Status != "" { // a validation need not know what a restricted market rejects
 			return errors.New("the market's status is " + m.Status)
 		}
+		if err := m.checkSizes(&stop.Part, &stop.Successor); err != nil {
+			return err
+		}
 		if f := e.validate(ctx, venue.Order{Action: stop.Successor}); f != nil && f.Kind != NoFunds {
 			return fmt.Errorf("the exchange did not validate the new stop: %w", f)
 		}
@@ -103,6 +106,19 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 	// the price band, unlike the real sell's.
 	if f := e.validate(ctx, sell); f != nil && f.Kind != NoFunds && f.Kind != OutOfBounds {
 		return fmt.Errorf("the exchange did not validate a sell: %w", f)
+	}
+	return nil
+}
+
+// checkSizes returns an error if a part, which may be zero, or the stop for the remaining coins is
+// below the minimums. Those may have risen since core saw them, and a validation may report only
+// that the coins are on hold.
+func (m *Market) checkSizes(part, stop *core.Action) error {
+	if why := m.tooSmall(part.Qty, part.Reference); why != "" && part.Qty > 0 {
+		return errors.New("the part is " + why)
+	}
+	if why := m.tooSmall(stop.Qty-part.Qty, stop.Trigger); why != "" {
+		return errors.New("the new stop is " + why)
 	}
 	return nil
 }

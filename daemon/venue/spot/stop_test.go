@@ -162,3 +162,45 @@ func TestCancelOfAnImmediateOrderNeedsRoomForItsStatus(t *testing.T) {
 	x.cancel(x.buy(), core.Cancelled)
 	x.called("Find Cancel Find")
 }
+
+func TestAccountCountsOnlyTheCoinsThatOurCancelHasYetToFree(t *testing.T) {
+	onHold := core.Account{Base: val("0.02"), Held: val("0.5")}
+	for name, c := range map[string]struct {
+		then func(*exchange)
+		want core.Account
+	}{
+		"just in time": {
+			func(x *exchange) { x.age += 29_999 * ms },
+			core.Account{Base: val("0.1"), Held: val("0.42"), Assumed: true},
+		},
+		"too late": {func(x *exchange) { x.age += 30_000 * ms }, onHold},
+		"they are sold": {func(x *exchange) {
+			x.show(spot.Closed, "0.1")
+			x.do(x.sell(), core.Filled)
+		}, onHold},
+		"the owner cancels the next stop": {func(x *exchange) {
+			x.show(spot.Open, "0")
+			next := x.rest()
+			x.show(spot.Closed, "0")
+			x.query(9000*ms, next, core.Cancelled)
+		}, onHold},
+	} {
+		x := newExchange(t)
+		x.cancel(x.rest(), core.Cancelled)
+		x.account = onHold
+		c.then(x)
+		x.equal(name, c.want, x.engine.Account(t.Context()))
+	}
+}
+
+func TestCancelKeepsAStopIfThePartOrTheRestIsTooSmall(t *testing.T) {
+	for qty, want := range map[string]core.Result{
+		"0.0024": core.Pending, "0.0025": core.Cancelled, "0.0973": core.Cancelled, "0.0974": core.Pending,
+	} {
+		x := newExchange(t)
+		o := x.rest()
+		o.Successor = x.stop().Action
+		o.Part = core.Action{Qty: val(qty), Reference: val("2000")}
+		x.equal(qty, want, x.engine.Cancel(t.Context(), o).Result)
+	}
+}

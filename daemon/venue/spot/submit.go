@@ -122,14 +122,17 @@ func (e *Engine) failed(ctx context.Context, o venue.Order, sent Terms, f *Error
 	if status.Result != core.Rejected {
 		return status
 	}
-	if isExit(o) && f.Kind == NoFunds && e.lags(e.stopEndedAt) {
+	onHold := f.Kind == NoFunds && e.freeing()
+	if isExit(o) && (onHold || f.Kind == NoFunds && e.lags(e.stopEndedAt)) {
 		return venue.OrderStatus{Result: core.Cancelled, Transient: true, Reason: f.Text}
 	}
 	again, _ := m.fit(o) // an error gives other terms too
 	again.Deadline = sent.Deadline
 	restricted := before.Status != "" || m.Status != ""
 	newRules := again != sent || m.Lot != before.Lot || m.Tick != before.Tick
-	status.Transient = f.Kind == TryLater || restricted || newRules
+	passes := f.Kind == TryLater || restricted || newRules
+	// One rejection can't show that its cause lasts. So a buy gets its signal's other tries.
+	status.Transient = passes || onHold || o.Side == core.Buy
 	status.WouldTrigger = f.Kind == WouldTrigger && !status.Transient
 	return status
 }
@@ -139,7 +142,7 @@ func isExit(o venue.Order) bool { return o.Side == core.Sell && o.Trigger == 0 }
 
 // retryStop makes the rejection of a stop transient, until stops have been rejected for
 // venue.ListsLag. A final rejection sells the position, and the exchange may only be late in crediting
-// a buy, or in freeing what the last stop held.
+// a buy. A rejection that is transient anyway, as for coins still on hold, ends the series.
 func (e *Engine) retryStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
 	final := status.Result == core.Rejected && !status.Transient && !status.WouldTrigger
 	if o.Trigger == 0 || !final {

@@ -165,17 +165,17 @@ func TestRejectionIsTransientUnderOtherRules(t *testing.T) {
 		before string
 		change func(*spot.Market)
 	}{
-		"a minimum above the buy": {"", func(m *spot.Market) { m.Lot.MinQty = val("0.2") }},
-		"another tick":            {"", func(m *spot.Market) { m.Tick = val("0.1") }},
-		"another mode":            {"", func(m *spot.Market) { m.SelfTradeBuy = "none" }},
-		"it has closed":           {"", func(m *spot.Market) { m.Status = "halt" }},
-		"it has reopened":         {"halt", func(m *spot.Market) { m.Status = "" }},
+		"another minimum": {"", func(m *spot.Market) { m.Lot.MinQty = val("0.02") }},
+		"another tick":    {"", func(m *spot.Market) { m.Tick = val("0.1") }},
+		"another mode":    {"", func(m *spot.Market) { m.SelfTradeSell = "none" }},
+		"it has closed":   {"", func(m *spot.Market) { m.Status = "halt" }},
+		"it has reopened": {"halt", func(m *spot.Market) { m.Status = "" }},
 	} {
 		x := newExchange(t)
 		x.market.Status = c.before
 		x.newRules = c.change
 		x.fail("Place", spot.Rejected)
-		x.equal(name, true, x.do(x.buy(), core.Rejected).Transient)
+		x.equal(name, true, x.do(x.sell(), core.Rejected).Transient)
 	}
 }
 
@@ -206,7 +206,7 @@ func TestStopIsRejectedForGoodOnlyAfterTenSeconds(t *testing.T) {
 func TestSellThatLacksItsCoinsAfterACancelIsUnfilled(t *testing.T) {
 	x := newExchange(t)
 	x.cancel(x.rest(), core.Cancelled)
-	x.age += 9999 * ms
+	x.age += 29_999 * ms
 	x.fail("Place", spot.Rejected)
 	x.do(x.sell(), core.Rejected)
 	x.fail("Place", spot.NoFunds)
@@ -215,6 +215,17 @@ func TestSellThatLacksItsCoinsAfterACancelIsUnfilled(t *testing.T) {
 	x.do(x.stop(), core.Rejected)
 	x.age += ms
 	x.do(x.sell(), core.Rejected)
+}
+
+func TestStopsTenSecondsBeginOnceItsCoinsShouldBeFree(t *testing.T) {
+	x := newExchange(t)
+	x.cancel(x.rest(), core.Cancelled)
+	x.fail("Place", spot.NoFunds)
+	var got []bool
+	for _, x.age = range []time.Duration{0, 29_999 * ms, 30_000 * ms, 39_999 * ms, 40_000 * ms} {
+		got = append(got, x.do(x.stop(), core.Rejected).Transient)
+	}
+	x.equal("transient", []bool{true, true, true, true, false}, got)
 }
 
 func TestSellThatMissesNamesThePriceBand(t *testing.T) {

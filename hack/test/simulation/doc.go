@@ -108,6 +108,16 @@
 //
 //	go test ./hack/test/simulation -v -run OwnerWho -seeds 0-150
 //
+// # Single errors
+//
+// In errors_test.go, the exchange refuses one order of a trade with one of the errors that its
+// driver knows, or with an unknown one. Its books must end as they do without the error, unless the
+// error is a duplicate ID, or a stop that would trigger at once. The same holds if it frees the
+// coins of a cancelled stop up to 20 s late. make test-full tries every error, also on validations,
+// cancels and queries. The earlier tiers run samples. No seed draws the lag, but -freelag adds it.
+//
+//	TAUDAEMON_FULL=1 go test ./hack/test/simulation -run OfAnyClass -timeout 1h
+//
 // # The sweep
 //
 // The sweep changes one member of the exchange's responses for a whole trade: it is dropped, null,

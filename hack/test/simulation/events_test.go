@@ -24,7 +24,7 @@ type kind struct {
 	live, cluster bool
 	// streams, approval, rules and archive kinds need the trait of that name.
 	streams, approval, rules, archive bool
-	// undrawn kinds get into a script only by addLimits or drawFall.
+	// undrawn kinds get into a script only by hand, by addLimits or by drawFall.
 	undrawn bool
 	// harmless kinds are the only ones in a calm script.
 	harmless bool
@@ -103,6 +103,7 @@ var kinds = []kind{
 	lasting(closed, kind{args: "5s 40s", live: true}),
 	lasting(limitOnly, kind{args: "40s", live: true}),
 	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.exchange.lag(duration(d)) }},
+	{name: "freelag", undrawn: true, live: true, apply: func(w *world, d string) { w.exchange.freeLag(duration(d)) }},
 	{name: "usercancel", live: true, harmless: true, apply: func(w *world, _ string) { w.exchange.cancelStops() }},
 	{name: "userbid", live: true, harmless: true, apply: func(w *world, _ string) {
 		if w.holding() {

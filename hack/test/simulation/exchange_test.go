@@ -33,6 +33,8 @@ type exchange interface {
 	quote(bid, depth fixed.Value, status string)
 	// lag delays what the lists of orders show.
 	lag(time.Duration)
+	// freeLag keeps the coins of an order on hold for that long after the daemon has cancelled it.
+	freeLag(time.Duration)
 	// cancelStops cancels the open orders, as the user would on the website.
 	cancelStops()
 	// placeBid places a buy of the user at the top of the book, in the way of the agent's exit.
@@ -149,6 +151,8 @@ func (k kraken) quote(bid, depth fixed.Value, status string) {
 
 func (k kraken) lag(d time.Duration) { k.Lag(d) }
 
+func (k kraken) freeLag(d time.Duration) { k.Change(func(r *krakentest.Rules) { r.FreeLag = d }) }
+
 func (k kraken) rateLimited() int { return k.Exceeded() }
 
 func (k kraken) refuse(all bool) {
@@ -217,6 +221,8 @@ func (x binance) quote(bid, depth fixed.Value, status string) {
 }
 
 func (x binance) lag(d time.Duration) { x.With(func(s *binancetest.State) { s.Lag = d }) }
+
+func (x binance) freeLag(d time.Duration) { x.With(func(s *binancetest.State) { s.FreeLag = d }) }
 
 func (x binance) rateLimited() (n int) {
 	x.With(func(s *binancetest.State) { n = s.RateLimited })
@@ -302,6 +308,7 @@ type paper struct {
 
 func (*paper) quote(_, _ fixed.Value, _ string) {}
 func (*paper) lag(time.Duration)                {}
+func (*paper) freeLag(time.Duration)            {}
 func (*paper) cancelStops()                     {}
 func (*paper) placeBid()                        {}
 func (*paper) refuse(bool)                      {}

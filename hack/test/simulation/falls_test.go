@@ -352,3 +352,26 @@ func TestFalls(t *testing.T) {
 		}
 	}
 }
+
+// The price has risen by a quarter, to 2,514. The stop is raised to 2,413, and the band lifts its
+// limit from 1,902 to 2,013. No drawn fall rises that far.
+func TestRaisedStopAtBinanceSellsDownToTheBand(t *testing.T) {
+	const raised = "binance 5s stop: hold slide=-100/23s level=stop/-400 wait=15s"
+	for _, c := range []struct {
+		gapBps     int64
+		dead, sold bool
+	}{{500, true, true}, {1950, true, true}, {2300, true, false}, {2300, false, true}} {
+		r := runWith(t, must(parse(raised)), traceOutput(), func(w *world) {
+			w.fall.diesAtFork = c.dead
+			w.fork("")
+			w.drop(c.gapBps)
+			w.pass(15 * time.Second)
+			if w.holding() == c.sold {
+				t.Errorf("%+v: found the orders %+v", c, w.exchange.books().orders)
+			}
+		})
+		if r.failure != nil {
+			t.Errorf("%+v: %s", c, r.failure)
+		}
+	}
+}

@@ -139,6 +139,9 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	if request.Position == nil && request.Tick%2 == 0 && w.approver.waiting == nil {
 		w.answered = core.Flat
 	}
+	if w.has("onelong") && w.want == core.Long && len(w.submitted) > 0 {
+		w.answered = core.Keep
+	}
 	if request.Position != nil && !w.healed.IsZero() && !w.boughtAgain() { // the last buy must be a new one
 		w.answered = core.Flat
 	}

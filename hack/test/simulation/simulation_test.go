@@ -22,6 +22,7 @@ var (
 	scriptFlag  = flag.String("script", "", "run this `script` with a trace")
 	limitsFlag  = flag.Bool("limits", false, "give every seed loss limits that it can reach, not only a third")
 	archiveFlag = flag.Bool("archive", false, "give every seed an archive, and lose its disk")
+	freeLagFlag = flag.String("freelag", "", "free the coins of a cancelled order this `late` in every seed")
 	shrinkFlag  = flag.Bool("shrink", true, "shrink a failing script")
 )
 

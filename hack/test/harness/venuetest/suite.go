@@ -177,11 +177,17 @@ func (v *Venue) fillPartly(side core.Side) {
 	})
 }
 
-// reject: nothing is executed, and the agent is quarantined.
+// reject: nothing is executed, and the agent is quarantined. An exchange must reject all three
+// tries of a buy for that.
 func (v *Venue) reject(side core.Side) {
 	before := v.executed()
-	v.OnNextOrder(side, v.Inject[Rejection])
-	v.Until("an order", patience, func() bool { return v.BeforeOrder == nil })
+	for range 3 {
+		v.OnNextOrder(side, v.Inject[Rejection])
+		v.Until("an order", patience, func() bool { return v.BeforeOrder == nil })
+		if !v.State().BuyUnfilled {
+			break
+		}
+	}
 	v.Heal()
 	v.checkExecuted(before, 0)
 	v.UntilAnomaly(core.OrderRejected, 1)
