@@ -154,7 +154,8 @@ func (r *rig) call(tool, arguments string, want ...string) *sdk.CallToolResult {
 			r.T.Errorf("%s %s: want %s, got %s", tool, arguments, text, got)
 		}
 	}
-	if advice := loosens.FindString(got); advice != "" {
+	// A higher stop is a tighter one.
+	if advice := loosens.FindString(strings.ReplaceAll(got, "raise your stop", "")); advice != "" {
 		r.T.Errorf("%s %s advises %q: %s", tool, arguments, advice, got)
 	}
 	if strings.Contains(got, token) {
