@@ -240,3 +240,24 @@ func TestCoinsThatAreFreedLateChangeNothingLong(t *testing.T) {
 	tier.Long(t)
 	TestCoinsThatAreFreedLateChangeNothing(t)
 }
+
+func TestRestartWhileCoinsAreBeingFreedChangesNothing(t *testing.T) {
+	const setUp = "binance 5s"
+	for _, s := range swapSteps() {
+		want, _ := s.play(t, setUp, func(*world) {})
+		swap := s.event
+		s.event = event{name: "restart"}
+		got, quarantines := s.play(t, setUp, func(w *world) {
+			w.apply(event{"freelag", "20s"})
+			w.apply(swap)
+			w.await(time.Minute, func() bool {
+				books := w.exchange.books()
+				return len(books.open()) == 0
+			})
+		})
+		if diff := cmp.Diff(want, got); diff != "" || quarantines != nil {
+			t.Errorf("%s: expected no quarantine and the same books, found %v and (-want +got):\n%s",
+				s.name, quarantines, diff)
+		}
+	}
+}
