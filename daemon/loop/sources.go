@@ -40,7 +40,7 @@ func (l *Loop) checkSources(ctx context.Context, last *core.Boot) error {
 	r.Bid = bid()
 	l.prices.vet(r)
 	l.Leadership.Progress()
-	if l.prices.edited.Unconfirmed {
+	if !l.prices.edited.Settled() {
 		l.boot.Sources = cmp.Or(last.Sources, unknownSources)
 	}
 	if l.HasEarlierSources && l.state.Holds() {
@@ -52,9 +52,10 @@ func (l *Loop) checkSources(ctx context.Context, last *core.Boot) error {
 // vet withholds the prices of edited sources from a reading, as far as they must not be used. The
 // reading's bid must be the venue's own, or 0.
 func (p *prices) vet(r core.Reading) {
-	if !p.edited.Unconfirmed {
+	if p.edited.Settled() {
 		return
 	}
+	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
 	if p.params.Pool && !p.state.Holds() { // A pool has no bid then, and there is nothing to protect.
 		p.edited = watch.EditedSources{}
 	}

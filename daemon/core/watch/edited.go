@@ -16,6 +16,8 @@ import (
 //  3. Until they can be compared, the sources only guard a position, and only with prices within the
 //     same distance of the ledger's last price. They raise neither its high nor the peak of the equity:
 //     see core.Observation.SourcesUnconfirmed.
+//  4. A source that was far off or down when the others were accepted is not used until it is near the
+//     bid too. With a small quorum, it could otherwise set the price while the others are down.
 
 // MaxSourceGapBps is how far edited sources may be from the venue's own price, in basis points.
 const MaxSourceGapBps = 1500
@@ -23,6 +25,7 @@ const MaxSourceGapBps = 1500
 // These are the Quote.Err of a price that is not used.
 const (
 	errRejected    = "edited: the sources differ from the venue's own price"
+	errSuspect     = "edited: this source has not agreed with the venue's own price"
 	errUnconfirmed = "edited: the sources have yet to be compared with the venue's own price"
 )
 
@@ -41,7 +44,12 @@ type EditedSources struct {
 	LastPrice fixed.Value
 	// Mismatch is why the sources are rejected, or zero.
 	Mismatch Mismatch
+	// suspects has bit i set while source i has not been near the bid, although a quorum has.
+	suspects uint32
 }
+
+// Settled reports whether every source is accepted.
+func (e *EditedSources) Settled() bool { return !e.Unconfirmed && e.suspects == 0 }
 
 // Vet compares a reading's quotes with its bid, which must be the venue's own or 0. It then replaces each
 // quote that must not be used with a failed one, in place. holds is true if there is a position to guard.
@@ -50,6 +58,7 @@ func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds 
 		e.compare(limits, r)
 	}
 	if !e.Unconfirmed {
+		e.vetSuspects(limits, r)
 		return
 	}
 	for i := range r.Quotes {
@@ -66,13 +75,25 @@ func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds 
 func (e *EditedSources) compare(limits guard.FreshnessLimits, r core.Reading) {
 	fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow is no quorum.
 	if fresh.OK && near(r.Bid, fresh.Median) {
-		*e = EditedSources{}
+		*e = EditedSources{suspects: 1<<len(r.Quotes) - 1}
 		return
 	}
 	for i := range r.Quotes {
 		if q := &r.Quotes[i]; limits.WhyStale(i, q, r.MS) == "" && !near(r.Bid, q.Price) {
 			e.Mismatch = Mismatch{Source: q.Source, Price: q.Price, Bid: r.Bid}
 			return
+		}
+	}
+}
+
+func (e *EditedSources) vetSuspects(limits guard.FreshnessLimits, r core.Reading) {
+	for i := range r.Quotes {
+		switch q := &r.Quotes[i]; {
+		case e.suspects&(1<<i) == 0, limits.WhyStale(i, q, r.MS) != "":
+		case r.Bid > 0 && near(r.Bid, q.Price):
+			e.suspects &^= 1 << i
+		default:
+			*q = guard.Quote{Source: q.Source, Err: errSuspect}
 		}
 	}
 }
