@@ -43,6 +43,10 @@ func (a *settings) describe(head *replay.Replayer) (clauses []string) {
 	if s.Protected() && a.config.Params.StopStepBps == 0 {
 		clauses = append(clauses, "the stop order at the exchange is cancelled")
 	}
+	if s.KeepsHigherStop(&a.config.Params) {
+		clauses = append(clauses, "the exchange accepts no stop that low, so its order still sells at "+
+			a.units().Price(s.Stop().Trigger.String()))
+	}
 	if len(a.waiting) > 0 {
 		clauses = append(clauses, "after this trade, the agent switches to "+strings.Join(a.waiting, " and "))
 	}

@@ -49,7 +49,10 @@ func positionLines(s *agent.Setup, head *replay.Replayer, now time.Time) []strin
 	var result string
 	switch last := head.Boot; {
 	case last.Market != c.Venue.Market() || last.Secret != "" && last.Secret != c.Venue.Secret:
-		return []string{"halts the agent, because " + position + " is on another account; set spec.venue back"}
+		return []string{
+			"does not apply, because " + position + " is on another account; set spec.venue back",
+			"to replace a key, put the new key into the old Secret",
+		}
 	case state.Exit != "":
 		result = "does not stop the sale of " + position + ", which has begun"
 	case edit.SpecsLost != nil:
@@ -62,6 +65,10 @@ func positionLines(s *agent.Setup, head *replay.Replayer, now time.Time) []strin
 		result = "sells " + position + " as soon as a rule with then: Exit fires, which may be at once"
 	default:
 		result = "keeps " + position + " at " + price
+	}
+	if was := head.Boot.Sources; was != "" && was != c.Oracle.Digest {
+		edit.Clauses = append(edit.Clauses, "the edited price sources sell the position if they quote less than "+
+			"its stop; taud check --venue compares them with the venue")
 	}
 	return append([]string{result}, edit.Clauses...)
 }
