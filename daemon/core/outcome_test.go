@@ -393,3 +393,21 @@ func TestFillIsBookedAtNoBetterThanTheBestPrice(t *testing.T) {
 		})
 	}
 }
+
+func TestCoinsAreOnHoldOnlyAfterATransientCancelOfASell(t *testing.T) {
+	for _, c := range []struct {
+		side            core.Side
+		result          core.Result
+		transient, want bool
+	}{
+		{core.Sell, core.Cancelled, true, true},
+		{core.Sell, core.Cancelled, false, false},
+		{core.Sell, core.Rejected, true, false},
+		{core.Buy, core.Cancelled, true, false},
+	} {
+		out := core.Outcome{Side: c.side, Result: c.result, Transient: c.transient}
+		if got := out.FoundCoinsOnHold(); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 func TestPartBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
@@ -45,5 +46,34 @@ func TestShareIsNotDeniedWithoutACause(t *testing.T) {
 	s.StopTerms.BandBps = 2000
 	if got := s.PartFor(&w.params, one/4); got.Qty == 0 {
 		t.Errorf("want a part if the rest needs no stop, got %+v", got)
+	}
+}
+
+// At 130, the venue accepts no trigger below 104.
+func TestShareIsJudgedWithTheStopOfItsSignal(t *testing.T) {
+	w := protected(t)
+	w.state.StopTerms.BandBps = 2000
+	for stop, want := range map[string]reason.Code{
+		"0":      reason.StopNotReplaceable,
+		"103.99": reason.StopNotReplaceable,
+		"104":    "",
+	} {
+		o := w.observe("130")
+		o.Proposal = &core.Proposal{Want: core.Keep, Hold: one / 2, Stop: val(stop)}
+		if f, _ := w.assess(&o); f.Part.Hold != one/2 || f.Part.Denied != want {
+			t.Errorf("stop %s: want the denial %q, got %+v", stop, want, f.Part)
+		}
+	}
+}
+
+func TestTryOfAPartEndsIfTheVenueKeepsTheStop(t *testing.T) {
+	for result, want := range map[core.Result]bool{core.Cancelled: true, core.Pending: false} {
+		w := protected(t)
+		w.state.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: one}
+		w.step("100", nil)
+		w.settle(result, 0)
+		if got := w.state.Strategy.ScaleOut.Cancelled; got != want {
+			t.Errorf("%s: want Cancelled to be %t, got %t", result, want, got)
+		}
 	}
 }

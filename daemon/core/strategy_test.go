@@ -281,3 +281,16 @@ func TestMissedResponsesOutliveARestartButNotAnEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestBuiltInSignalLastsWhileItsBuyAwaitsApproval(t *testing.T) {
+	p := testParams()
+	p.Approval.TimeoutMS = 60_000
+	w := newWorld(t, p)
+	for leftMS, want := range map[int64]bool{1: true, 0: false} {
+		o := w.observe("100")
+		w.state.Request = &core.BuyRequest{ID: "a", Qty: one, Ask: 100 * one, Expires: o.MS + leftMS}
+		if f, _ := w.assess(&o); f.WantsEntry() != want {
+			t.Errorf("%d ms before the expiry: want the signal to be %t, got %+v", leftMS, want, f.Market)
+		}
+	}
+}

@@ -66,3 +66,22 @@ func TestEditedSourceThatFailsKeepsItsOwnError(t *testing.T) {
 		t.Errorf("want the source's error, got %+v", r.Quotes[0])
 	}
 }
+
+func TestEditedSourcesAreSettledOnceEachWasNearTheBid(t *testing.T) {
+	limits := guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1, 1, 1}}
+	for _, c := range []struct {
+		bid, third string
+		want       bool
+	}{
+		{"0", "1", false},
+		{"1", "9", false},
+		{"1", "1", true},
+	} {
+		e := watch.EditedSources{Unconfirmed: true}
+		quotes := []guard.Quote{{Price: fixed.One}, {Price: fixed.One}, {Price: fixed.MustParse(c.third)}}
+		e.Vet(limits, core.Reading{Bid: fixed.MustParse(c.bid), Quotes: quotes}, true)
+		if got := e.Settled(); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
