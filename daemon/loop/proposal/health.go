@@ -70,8 +70,6 @@ type health struct {
 	loading  bool
 	// podStarts is true if the first request of the run found the strategy's pod not listening.
 	podStarts bool
-	// postponed is true while trouble keeps the ticks from taking a response.
-	postponed bool
 	candles   candleWait
 }
 
@@ -105,15 +103,12 @@ func (h *health) failToStart(since time.Duration, why string) {
 	h.loading = !h.responded
 }
 
-// respond notes that a tick has taken a valid response.
+// respond notes a valid response that can count.
 func (h *health) respond() { *h = health{responded: true, candles: h.candles} }
 
 // Health returns the strategy's present health.
 func (c *Collector) Health() Health {
 	h := &c.health
-	if h.postponed && c.open != nil && c.open.response != nil {
-		return Health{Responded: true}
-	}
 	out := Health{Error: h.failure, Responded: h.responded}
 	if !h.waits && h.candles.until == 0 {
 		return out

@@ -121,7 +121,6 @@ func (c *Collector) awaitResponse(ms int64) {
 // askLive is Ask for live candles. exiting is true if the tick must sell, whatever the strategy wants.
 func (c *Collector) askLive(ctx context.Context, obs *core.Observation, facts *core.Facts, exiting bool, wait Wait) {
 	c.Collect()
-	c.health.postponed = wait == Postpone
 	if c.open == nil || obs.Unlock || wait == Postpone {
 		return
 	}
@@ -215,10 +214,7 @@ func (c *Collector) Collect() {
 	c.checkWindow()
 	o := ended.candle
 	if got.Missing == "" {
-		o.response = &got
-		if c.open != nil && c.open != o {
-			c.open.overtake(&got)
-		}
+		c.keepResponse(o, &got)
 		return
 	}
 	c.Bars.Resend(ended.bars)
@@ -231,6 +227,18 @@ func (c *Collector) Collect() {
 	o.pause = min(max(2*o.pause, firstRepeat), maxRepeat)
 	o.sendAt = c.Clock.Boot() + o.pause
 	c.health.fail(o.since, got.Missing)
+}
+
+// keepResponse keeps the valid response to the candle o until a tick takes it.
+func (c *Collector) keepResponse(o *openCandle, got *core.Proposal) {
+	o.response = got
+	switch {
+	case c.open == nil:
+	case c.open != o:
+		c.open.overtake(got)
+	case c.Clock.Wall().UnixMilli() < c.latest.MS+2*c.IntervalMS:
+		c.health.respond() // The strategy works, even if that tick has to wait for prices.
+	}
 }
 
 // FollowUpAt returns when FollowUp is due, by Clock.Boot. ok is false if it has nothing to do.
