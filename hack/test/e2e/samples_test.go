@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -362,7 +363,16 @@ func openInternet(t *testing.T) *internet {
 	i := &internet{}
 	serve(t, "443", i, withTLS)
 	serve(t, "3128", http.HandlerFunc(i.proxy), (*http.Server).Serve)
+	serve(t, "80", http.HandlerFunc(serveModel), (*http.Server).Serve)
 	return i
+}
+
+// serveModel is the strategy at model.quant.svc, without which an agent that names it is not Ready.
+func serveModel(w http.ResponseWriter, r *http.Request) {
+	var request struct{ Tick uint64 }
+	if json.NewDecoder(r.Body).Decode(&request) == nil {
+		_, _ = fmt.Fprintf(w, `{"tick":%d,"want":"keep"}`, request.Tick)
+	}
 }
 
 // account opens an account on Kraken that trades an asset for dollars, and keeps its key in a
