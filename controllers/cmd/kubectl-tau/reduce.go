@@ -43,7 +43,8 @@ func reduceCommand(p *plugin) *cobra.Command {
 // reduce asks an agent to sell a part of its position, and returns the daemon's response.
 func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(string)) (_ string, err error) {
 	var asked verb.Reduction
-	if asked.KeepPercent, err = verb.ParseKeep(r.argument); err != nil {
+	asked.KeepPercent, err = verb.ParseKeep(r.argument)
+	if err != nil {
 		return "", err
 	}
 	var previous v1alpha1.VerbRequest

@@ -28,7 +28,8 @@ func reduceCommand() *cobra.Command {
 			"1: it is not, or not yet; the response has the reason.\n2: no daemon, or no response in time.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
-			if asked.KeepPercent, err = verb.ParseKeep(keep); err != nil {
+			asked.KeepPercent, err = verb.ParseKeep(keep)
+			if err != nil {
 				return err
 			}
 			agent, err := f.Locate() // A position belongs to one agent.
@@ -36,7 +37,8 @@ func reduceCommand() *cobra.Command {
 				return err
 			}
 			if !c.Flags().Changed("entry-tick") {
-				if asked.EntryTick, err = f.entryTick(c.Context(), agent); err != nil {
+				asked.EntryTick, err = f.entryTick(c.Context(), agent)
+				if err != nil {
 					return fmt.Errorf("%s: no part is sold, because %w", agent.Identity, err)
 				}
 			}

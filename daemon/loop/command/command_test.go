@@ -171,7 +171,9 @@ func TestBadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 		"an unknown key":    {`{"verb":"halt","argument":"x","sell":true}`, `unknown field "sell"`},
 		"a wrong type":      {`{"verb":true}`, "cannot unmarshal"},
 		"two requests":      {`{"verb":"halt","argument":"x"}{"verb":"resume"}`, "unexpected data after the request"},
-		"neither":           {`null`, "expected one of pause, flatten, halt, resume, reduce, approve, deny and resolve"},
+		"neither": {
+			`null`, "expected one of pause, flatten, halt, resume, reduce, approve, deny and resolve",
+		},
 		"both": {`{"verb":"pause","approve":"1"}`,
 			"expected one of pause, flatten, halt, resume, reduce, approve, deny and resolve"},
 		"more than one reads": {`{"verb":"halt","argument":"` + strings.Repeat("x", maxRequest) + `"}`,

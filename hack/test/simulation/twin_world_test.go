@@ -228,7 +228,8 @@ func (w *twin) play() {
 		if w.pushed() && !down && !w.during(asleep, strategyAway) && at%(10*time.Second) == 0 {
 			w.push()
 		}
-		recovered := at == i.to+recoveryTime || at == w.inspectAgain && at == i.to+recoveryTime+sharedKeyDelay
+		secondLook := at == w.inspectAgain
+		recovered := at == i.to+recoveryTime || secondLook && at == i.to+recoveryTime+sharedKeyDelay
 		if i.events > 0 && recovered || w.incidents == nil && at%(20*time.Minute) == 2*time.Minute {
 			w.inspect()
 		}
