@@ -24,10 +24,27 @@ func DaemonTrialName(name string) string { return ChildName(name) + "-trial" }
 // StrategyTrialName returns the name of the pod that tries the strategy's template.
 func StrategyTrialName(name string) string { return StrategyName(name) + "-trial" }
 
+// TrialChecks selects what the daemon's trial pod checks besides its configuration and its credentials.
+// A check of a part that the spec lacks is skipped.
+type TrialChecks struct {
+	// Prices requires a quorum of the price sources.
+	Prices bool
+	// Sources requires the price sources to agree with the venue's own price.
+	Sources bool
+	// StrategyIP is the address of the strategy's trial pod, which must answer one test call.
+	StrategyIP string
+	// URL requires a response from the strategy's URL.
+	URL bool
+	// Archive requires a response from the archive.
+	Archive bool
+	// Notifications requires the Secrets of the notifications.
+	Notifications bool
+}
+
 // BuildDaemonTrial returns the daemon's next pod, changed to run taud trial once, without the ledger
 // and without any token. If nodes is not nil, the pod must also fit one of those nodes.
 func BuildDaemonTrial(
-	td *v1alpha1.TauDaemon, a *Agent, nodes *corev1.NodeSelector, skipPrices bool,
+	td *v1alpha1.TauDaemon, a *Agent, nodes *corev1.NodeSelector, checks TrialChecks,
 ) (*corev1.Pod, error) {
 	pod, err := trialPod(td, DaemonTrialName(td.Name), a.Template.Apply)
 	if err != nil {
@@ -36,7 +53,7 @@ func BuildDaemonTrial(
 	spec := &pod.Spec
 	c := &spec.Containers[0]
 	c.Args = []string{"trial", corev1.TerminationMessagePathDefault}
-	if skipPrices {
+	if !checks.Prices {
 		c.Args = append(c.Args, "--skip-prices")
 	}
 	c.Ports = nil // Prometheus would report a port that does not respond as a daemon that is down.

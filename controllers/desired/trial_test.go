@@ -20,7 +20,7 @@ func daemonTrial(t *testing.T, td *v1alpha1.TauDaemon, s desired.Settings, nodes
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod, err := desired.BuildDaemonTrial(td, agent, nodes, true)
+	pod, err := desired.BuildDaemonTrial(td, agent, nodes, desired.TrialChecks{})
 	if err != nil {
 		t.Fatal(err)
 	}
