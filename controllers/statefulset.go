@@ -24,6 +24,9 @@ func (r *Reconciler) whole(ctx context.Context, o *plan.Observed, t *desired.Tem
 	if t.Apply != nil {
 		return t, nil
 	}
+	if o.Backup != nil {
+		return desired.ApprovedTemplate(o.Backup)
+	}
 	set := &appsv1.StatefulSet{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(o.StatefulSet), set); err != nil {
 		return nil, fmt.Errorf("get StatefulSet %s: %w", o.StatefulSet.Name, err)
@@ -42,6 +45,9 @@ func (a *applier) statefulSet(
 	set, err := desired.BuildStatefulSet(a.observed.TauDaemon, name, t, replicas)
 	if err != nil {
 		return nil, err
+	}
+	if replicas == 0 && a.plan.Stopped {
+		set.WithAnnotations(map[string]string{desired.AnnotationStopped: "true"})
 	}
 	return set.WithAnnotations(map[string]string{desired.AnnotationInputs: a.observed.InputsToRecord(t).String()}), nil
 }

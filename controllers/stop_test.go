@@ -23,8 +23,8 @@ func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
 	w := newWorld(t)
 	w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
-	if wrote := w.pass(); !slices.Equal(wrote, []string{"apply StatefulSet", "patch status TauDaemon"}) {
-		t.Errorf("expected the StatefulSet and the status, found %v", wrote)
+	if wrote := w.pass(); !slices.Equal(wrote, []string{"apply Role", "apply StatefulSet", "patch status TauDaemon"}) {
+		t.Errorf("expected the StatefulSet, its backup and the status, found %v", wrote)
 	}
 	if got := *w.set().Spec.Replicas; got != 0 {
 		t.Errorf("expected 0 replicas, found %d", got)

@@ -69,15 +69,16 @@ func TestFailedEditOfALimitIsRetriedAndBuysNothingMeanwhile(t *testing.T) {
 	w.expectReplaced("on trial", false)
 	w.expectCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonOnTrial)
 
-	for range 2 {
+	for _, backOff := range []time.Duration{30 * time.Second, time.Minute} {
 		failed := w.trialPod().UID
 		w.failTrial("no quorum")
 		w.after(time.Second)
 		w.expectStalled(v1alpha1.ReasonTrialFailed, "(no quorum)")
-		w.after(plan.RejectionRetry)
+		w.restartOperator()
+		w.after(backOff)
 		w.expectStalled(v1alpha1.ReasonTrialFailed, "The old limits of spec.risk and spec.economics are still in force")
 		if w.trialPod().UID == failed {
-			t.Fatal("expected another trial pod after 30 s, found the one that failed")
+			t.Fatalf("expected another trial pod after %s, found the one that failed", backOff)
 		}
 	}
 	w.expectWarnings(v1alpha1.ReasonTrialFailed, 1)
@@ -292,8 +293,8 @@ func TestEditOfTheScriptIsTriedAndRolledOut(t *testing.T) {
 	}
 }
 
-// The second edit comes while the first pod is still terminating, so the strategy never gets the first edit.
-func TestEditThatOvertakesARolloutKeepsTheScriptAndBuysNothing(t *testing.T) {
+// The second edit comes while the first pod is still terminating, and the strategy still gets the first edit.
+func TestEditThatOvertakesARolloutKeepsTheApprovedScriptAndBuysNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.must(w.c.Create(w.ctx, w.script("one")))
@@ -309,7 +310,7 @@ func TestEditThatOvertakesARolloutKeepsTheScriptAndBuysNothing(t *testing.T) {
 	w.settle()
 	w.startPod()
 	w.settle()
-	w.expectScript("overtaken", "one")
+	w.expectScript("overtaken", "two")
 	c := meta.FindStatusCondition(w.resource().Status.Conditions, v1alpha1.ConditionUpToDate)
 	if !strings.Contains(c.Message, "nothing is bought until the new ones are") {
 		t.Errorf("expected the limits to count as edited, found %q", c.Message)

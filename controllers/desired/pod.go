@@ -97,6 +97,13 @@ func buildTemplate(
 		t.Strategy = digest
 		t.Script = script
 	}
+	if lacksFiles := ScriptSource(td) != "" && script == ""; a.Strategy != nil && !lacksFiles {
+		encoded, err := json.Marshal(storedStrategy{Labels: a.podLabels, Spec: a.Strategy})
+		if err != nil {
+			return nil, err
+		}
+		t.StrategyPod = string(encoded)
+	}
 	t.Apply = applycore.PodTemplateSpec().WithLabels(labels).WithAnnotations(t.annotate(annotations)).WithSpec(spec)
 	return t, t.setDigest()
 }

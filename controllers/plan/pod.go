@@ -139,6 +139,7 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 	bare.Spec.NodeName = pod.Spec.NodeName
 	bare.Spec.RestartPolicy = pod.Spec.RestartPolicy
 	bare.Status.Phase = pod.Status.Phase
+	bare.Status.PodIP = pod.Status.PodIP
 	bare.Status.Reason = pod.Status.Reason
 	bare.Status.Message = pod.Status.Message
 	c := Container(pod)

@@ -12,7 +12,7 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // daemon does not run. The edit may be what it needs to sell. A return from Live to Paper is never
 // withheld either, because it ends all risk.
 func (o *Observed) policyWithholds() bool {
-	if o.Violation == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
+	if o.Violation == nil || o.Approved() == nil || o.wantedIsApproved() {
 		return false
 	}
 	if wanted := o.TauDaemon.Spec.Mode; wanted != o.mode() {

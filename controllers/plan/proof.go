@@ -42,10 +42,9 @@ func (o *Observed) proven() bool {
 // position may be open and no approved template can guard it. Such a daemon never buys, and it
 // enforces stops and limits itself, whatever the specs decide.
 func (o *Observed) needsUnprovenPod() bool {
-	guarding := o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest
 	unguarded := o.Approved() == nil && (o.Pod == nil || o.Pod.Status.Phase != corev1.PodRunning) &&
 		o.TauDaemon.Status.Mode != v1alpha1.ModePaper && o.Lease != nil && o.MayHold() != ""
-	return guarding || unguarded
+	return o.wantedIsApproved() || unguarded
 }
 
 // proofFailed reports whether a Live agent's specs have an outcome other than Proven.

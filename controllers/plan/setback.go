@@ -29,7 +29,7 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 	left := *p
 	if s.Trial != "" {
 		left.Trial.fail(o, s.Trial)
-		left.Held = o.trialProblem(&left.Trial.TrialState)
+		left.Held = o.trialProblem(&left.Trial)
 	}
 	if s.Template {
 		left.Template = o.Approved()
@@ -37,7 +37,7 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 		left.NewLedger = false
 	}
 	// Don't start an agent whose children are incomplete, unless it has a position to guard.
-	starts := o.LiveReplicas() == 0 && !ShowsPosition(o.TauDaemon)
+	starts := o.LiveReplicas() == 0 && o.Pod == nil && !ShowsPosition(o.TauDaemon)
 	// An agent whose change of mode or market failed stays stopped, rather than restart on its old
 	// ledger.
 	if s.Children && starts || s.Template && p.NewLedger {

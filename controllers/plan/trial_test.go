@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,7 +44,7 @@ func trialOutcome(o *observed) string {
 	if p.Held != nil {
 		words = append(words, p.Held.Reason)
 	}
-	for _, name := range p.Trial.Create {
+	if name := p.Trial.Create; name != "" {
 		words = append(words, "create"+strings.TrimPrefix(name, plantest.Name))
 	}
 	for _, name := range p.Trial.Keep {
@@ -89,11 +90,14 @@ func ended(container string, code int32, reason, message string) corev1.Containe
 	}}
 }
 
-// failedAgo makes the operator remember a failure of the wanted template.
+// failedAgo records a failure of the wanted template.
 func failedAgo(d time.Duration) func(*observed) {
 	return func(o *observed) {
-		o.Memory.Trial = plan.TrialState{
-			Digest: o.Wanted.Template.Digest, Failure: "earlier", RetryAt: o.Now.Add(plan.RejectionRetry - d),
+		o.TauDaemon.Status.Rollout.Trial = v1alpha1.TrialStatus{
+			Digest:      o.Wanted.Template.Digest,
+			Failures:    1,
+			LastFailure: "earlier",
+			RetryTime:   metav1.NewTime(o.Now.Add(plan.RejectionRetry - d)),
 		}
 		upToDateWas(v1alpha1.ReasonTrialFailed)(o)
 	}
@@ -112,6 +116,15 @@ func editPlacement(s *plantest.Scene) { s.TD.Spec.Pod.NodeSelector = map[string]
 
 func editStrategy(s *plantest.Scene) {
 	s.TD.Spec.Strategy = &v1alpha1.StrategySpec{Program: &v1alpha1.ProgramStrategy{Image: "model:2"}}
+}
+
+// withStrategy makes the change to an agent that already runs a program.
+func withStrategy(change func(*plantest.Scene)) func(*plantest.Scene) {
+	return func(s *plantest.Scene) {
+		editStrategy(s)
+		s.Running = s.TD.Spec.DeepCopy()
+		change(s)
+	}
 }
 
 func upgrade(s *plantest.Scene) {
@@ -142,7 +155,7 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"an earlier edit has passed", editPlacement,
 			together(passed, func(o *observed) { o.TrialPods[0].Annotations = nil }), "old OnTrial reduce-only"},
 		{"an earlier edit has failed", editPlacement,
-			together(failedAgo(0), func(o *observed) { o.Memory.Trial.Digest = "earlier" }),
+			together(failedAgo(0), func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = "earlier" }),
 			"old OnTrial create-taud-trial reduce-only"},
 
 		{"it fails", editPlacement, crashed, "old TrialFailed keep-taud-trial"},
@@ -158,6 +171,18 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"a rejected pod waits", editPlacement, failedAgo(29 * time.Second), "old TrialFailed"},
 		{"a late pod stays", editPlacement, together(failedAgo(time.Hour), onTrial(running(daemon), 2*time.Minute)),
 			"old TrialFailed keep-taud-trial"},
+		{"a late pod without a node goes", editPlacement,
+			together(failedAgo(time.Hour), onTrial(corev1.ContainerStatus{}, 2*time.Minute)), "old TrialFailed"},
+		{"a late pod on a dead node goes", editPlacement,
+			together(failedAgo(time.Hour), onTrial(running(daemon), 2*time.Minute), func(o *observed) {
+				o.TrialPods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: "False"}}
+			}), "old TrialFailed"},
+		{"a pod waits for its volume", editPlacement,
+			together(failedAgo(time.Hour), onTrial(waitingFor(daemon, "ContainerCreating"), 599*time.Second)),
+			"old TrialFailed keep-taud-trial"},
+		{"it has waited too long", editPlacement,
+			together(failedAgo(time.Hour), onTrial(waitingFor(daemon, "ContainerCreating"), 600*time.Second)),
+			"old TrialFailed"},
 		{"a Tau binary starts slowly", editPlacement, together(onTrial(running(daemon), 9*time.Minute),
 			func(o *observed) { o.TauDaemon.Spec.Engine.Tau = &v1alpha1.TauBinarySpec{} }),
 			"old OnTrial keep-taud-trial reduce-only"},
@@ -172,47 +197,53 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"the pod can't run", editPlacement, waitsFor("CrashLoopBackOff"), "new reduce-only"},
 		{"the pod crashes after a failed trial", editPlacement, together(failedAgo(0), waitsFor("CrashLoopBackOff")),
 			"old TrialFailed"},
-		{"the pod crashes after the operator has restarted", editPlacement,
-			together(upToDateWas(v1alpha1.ReasonTrialFailed), waitsFor("CrashLoopBackOff")),
+		{"the pod crashes after the status was lost", editPlacement, together(waitsFor("CrashLoopBackOff"),
+			func(o *observed) { o.TauDaemon.Status = v1alpha1.TauDaemonStatus{} }),
 			"old OnTrial create-taud-trial reduce-only"},
 		{"the pod crashes during that retry", editPlacement, together(waitsFor("CrashLoopBackOff"),
-			func(o *observed) { o.Memory.Trial.Digest = o.Wanted.Template.Digest }),
+			func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = o.Wanted.Template.Digest }),
 			"old OnTrial create-taud-trial reduce-only"},
 		{"the pod crashes, and another edit had failed", editPlacement, together(failedAgo(0),
-			waitsFor("CrashLoopBackOff"), func(o *observed) { o.Memory.Trial.Digest = "earlier" }), "new reduce-only"},
+			waitsFor("CrashLoopBackOff"), func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = "earlier" }), "new reduce-only"},
 		{"the pod is starting", editPlacement, podStates['m'], "old OnTrial create-taud-trial reduce-only"},
 		{"the pod has lacked a Secret for long", editPlacement,
 			together(podStates['m'], func(o *observed) { o.Memory.Daemon.Stalled = true }), "new reduce-only"},
 		{"the daemon has never seen a price", editPlacement, func(o *observed) { o.Memory.Daemon.Stalled = true },
 			"old OnTrial create-taud-trial reduce-only"},
 		{"no daemon has ticked yet", editPlacement, together(withoutReport, func(o *observed) {
-			o.TauDaemon.Status = v1alpha1.TauDaemonStatus{}
+			o.TauDaemon.Status = v1alpha1.TauDaemonStatus{ObservedGeneration: 2}
 			o.HeadState = plan.HeadState{}
 		}), "new reduce-only"},
 		{"suspend forces it", editPlacement, together(crashed, func(o *observed) { o.Stop.Why = "suspended" }),
 			"new reduce-only stop"},
 
-		{"a new strategy", editStrategy, unchanged, "old OnTrial create-taud-trial create-strategy-trial reduce-only"},
-		{"the strategy is unchanged", editStrategy,
-			func(o *observed) { o.Applied.Strategy = o.Wanted.Template.Strategy },
-			"old OnTrial create-taud-trial reduce-only"},
-		{"it loads", editStrategy, together(passed, onTrial(running(strategy), 0)),
-			"old OnTrial keep-taud-trial keep-strategy-trial reduce-only"},
+		{"a new strategy", editStrategy, unchanged, "old OnTrial create-strategy-trial reduce-only"},
+		{"the strategy is unchanged", withStrategy(editLimits), unchanged, "old OnTrial create-taud-trial reduce-only"},
+		{"it gets fewer bars", withStrategy(func(s *plantest.Scene) { s.TD.Spec.Strategy.History = 5 }), unchanged,
+			"old OnTrial create-strategy-trial reduce-only"},
+		{"it loads", editStrategy, onTrial(running(strategy), 0), "old OnTrial keep-strategy-trial reduce-only"},
+		{"it has no address yet", editStrategy,
+			together(onTrial(plantest.Listening, 0), func(o *observed) { o.TrialPods[0].Status.PodIP = "" }),
+			"old OnTrial keep-strategy-trial reduce-only"},
+		{"it can be called", editStrategy, onTrial(plantest.Listening, 0),
+			"old OnTrial create-taud-trial keep-strategy-trial reduce-only"},
+		{"a retry gets a new strategy too", editStrategy,
+			together(failedAgo(time.Minute), crashed, onTrial(plantest.Listening, 0)), "old TrialFailed"},
 		{"it never listens beside a Tau binary", editStrategy,
 			together(passed, onTrial(running(strategy), 2*time.Minute),
 				func(o *observed) { o.TauDaemon.Spec.Engine.Tau = &v1alpha1.TauBinarySpec{} }),
-			"old TrialFailed keep-taud-trial keep-strategy-trial"},
+			"old TrialFailed keep-strategy-trial keep-taud-trial"},
 		{"it listens", editStrategy, together(passed, onTrial(plantest.Listening, 0)),
-			"new keep-taud-trial keep-strategy-trial reduce-only"},
+			"new keep-strategy-trial keep-taud-trial reduce-only"},
 		{"it only listens", editStrategy, together(crashed, onTrial(plantest.Listening, 0)),
-			"old TrialFailed keep-taud-trial keep-strategy-trial"},
+			"old TrialFailed keep-strategy-trial keep-taud-trial"},
 		{"it exits with 0", editStrategy, together(passed, onTrial(ended(strategy, 0, "Completed", ""), 0)),
-			"old TrialFailed keep-taud-trial keep-strategy-trial"},
+			"old TrialFailed keep-strategy-trial keep-taud-trial"},
 
 		{"Paper to Live", func(s *plantest.Scene) { plantest.OnKraken("key")(&s.TD.Spec) }, unchanged,
 			"old OnTrial create-taud-trial reduce-only"},
 		{"Live has passed", func(s *plantest.Scene) { plantest.OnKraken("key")(&s.TD.Spec) }, passed,
-			"old ChangingMode keep-taud-trial stop"},
+			"old ChangingMode keep-taud-trial reduce-only stop"},
 
 		{"a new version", upgrade, unchanged, "old Updating create-taud-trial reduce-only"},
 		{"it has no slot", upgrade, noSlot, "old WaitingForRolloutSlot"},
@@ -261,22 +292,58 @@ func TestFailedTrialNamesItsCause(t *testing.T) {
 	}
 }
 
-func TestTrialSkipsPricesOnlyDuringAnOutageOfTheSameSources(t *testing.T) {
-	editSources := func(s *plantest.Scene) { s.TD.Spec.Oracle.MaxAge = "9s" }
+func TestTrialChecksOnlyWhatTheChangeCanHaveBroken(t *testing.T) {
+	type checks = desired.TrialChecks
+	outage := podStates['o']
+	listens := onTrial(plantest.Listening, 0)
 	for _, c := range []struct {
 		name   string
 		change func(*plantest.Scene)
 		given  func(*observed)
-		want   bool
+		want   checks
 	}{
-		{"the daemon has prices", editPlacement, unchanged, false},
-		{"an outage", editPlacement, podStates['o'], true},
-		{"other sources during an outage", editSources, podStates['o'], false},
+		{"a limit", withStrategy((*plantest.Scene).ChangeEconomics), unchanged, checks{}},
+		{"the placement", editPlacement, unchanged, checks{Prices: true}},
+		{"the placement during an outage", editPlacement, outage, checks{}},
+		{"the placement of a program", withStrategy(editPlacement), listens, checks{Prices: true}},
+		{"a new version", withStrategy(upgrade), listens, checks{Prices: true}},
+		{"the program", editStrategy, listens, checks{StrategyIP: plantest.PodIP}},
+		{"the sources during an outage", func(s *plantest.Scene) { s.TD.Spec.Oracle.MaxAge = "9s" }, outage,
+			checks{Prices: true, Sources: true}},
+		{"the archive", func(s *plantest.Scene) { s.TD.Spec.Ledger.Archive.SecretRef.Name = "new" }, unchanged,
+			checks{Archive: true}},
+		{"the URL", func(s *plantest.Scene) {
+			s.TD.Spec.Strategy = &v1alpha1.StrategySpec{HTTP: &v1alpha1.HTTPStrategy{URL: "https://model.test"}}
+		}, unchanged, checks{URL: true}},
 	} {
 		o := observeChange(t, c.change)
 		c.given(o)
-		if got := o.TrialSkipsPrices(); got != c.want {
-			t.Errorf("%s: want %t, got %t", c.name, c.want, got)
+		if diff := cmp.Diff(c.want, o.TrialChecks()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestFailedTrialBacksOffToFiveMinutes(t *testing.T) {
+	for _, c := range []struct {
+		change   func(*plantest.Scene)
+		failures int32
+		want     time.Duration
+	}{
+		{editPlacement, 0, 30 * time.Second},
+		{editPlacement, 1, time.Minute},
+		{editPlacement, 3, 4 * time.Minute},
+		{editPlacement, 4, 5 * time.Minute},
+		{editPlacement, 1000, 5 * time.Minute},
+		{upgrade, 0, 3 * time.Minute},
+		{upgrade, 1, 5 * time.Minute},
+	} {
+		o := observeChange(t, c.change)
+		onTrial(ended(desired.ContainerName, 1, "Error", ""), 0)(o)
+		o.TauDaemon.Status.Rollout.Trial = v1alpha1.TrialStatus{Digest: o.Wanted.Template.Digest, Failures: c.failures}
+		got := plan.Decide(o).Trial
+		if delay := got.RetryTime.Sub(o.Now); delay != c.want || got.Failures != c.failures+1 {
+			t.Errorf("after %d failures: want one more and %s, got %d and %s", c.failures, c.want, got.Failures, delay)
 		}
 	}
 }
@@ -306,7 +373,7 @@ func TestFailedTrialIsRememberedUntilItsTemplateIsApprovedOrSuperseded(t *testin
 	} {
 		o := observeChange(t, editPlacement)
 		together(failedAgo(0), c.given)(o)
-		if got := plan.Remember(o, &plan.Plan{}, plan.Learned{}).Trial.Failure; got != c.want {
+		if got := o.StoredTrial().LastFailure; got != c.want {
 			t.Errorf("%s: want the failure %q, got %q", c.name, c.want, got)
 		}
 	}

@@ -5,7 +5,7 @@
 //  2. otherwise at the end of a word;
 //  3. between two characters only within a run of more than 64 bytes, or if no whole word fits.
 //
-// A shortened text ends with an ellipsis.
+// A shortened text has an ellipsis where it was cut.
 package clip
 
 import (
@@ -29,6 +29,19 @@ func Bytes(text string, limit int) string {
 		return ""
 	}
 	return At(text, limit-len(Ellipsis))
+}
+
+// Middle is like Bytes, but keeps the whole sentences at the end of text that fit into half of the limit. It
+// suits a message that quotes a cause of any length, and then says what to do.
+func Middle(text string, limit int) string {
+	text = strings.ToValidUTF8(text, "")
+	if len(text) <= limit {
+		return text
+	}
+	if _, end, found := strings.Cut(text[len(text)-limit/2:], ". "); found {
+		return Bytes(text, limit-len(end)-1) + " " + end
+	}
+	return Bytes(text, limit)
 }
 
 // Chars returns text in at most limit characters, including any ellipsis. limit is at least 1.
