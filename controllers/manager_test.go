@@ -74,6 +74,9 @@ func startManager(t *testing.T, f *fleet, options ...func(*rest.Config)) *writes
 	})
 	cached := CacheOptions()
 	cached.DefaultNamespaces = map[string]cache.Config{f.ns: {}}
+	if f.neighbour != "" {
+		cached.DefaultNamespaces[f.neighbour] = cache.Config{}
+	}
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:     envtest.Scheme(t),
 		Cache:      cached,
@@ -117,6 +120,8 @@ type fleet struct {
 	c   client.Client
 	ns  string
 	n   int
+	// neighbour is another namespace that the operator watches, or "".
+	neighbour string
 	// book is the ledger of every daemon.
 	book *witnesstest.Book
 }

@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"regexp"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
@@ -80,7 +82,7 @@ func admitted(t *testing.T, s *apiextensionsv1.JSONSchemaProps) (all []any) {
 	return all
 }
 
-// One resource that Go can't decode would fail the operator's lists and watches in every namespace.
+// A value that Go can't decode stalls its agent, so the API server should reject it at once.
 func TestEveryValueThatASchemaAdmitsIsDecoded(t *testing.T) {
 	for plural, empty := range map[string]func() any{
 		"taudaemons":   func() any { return &v1alpha1.TauDaemon{} },
@@ -91,7 +93,7 @@ func TestEveryValueThatASchemaAdmitsIsDecoded(t *testing.T) {
 		eachLeaf(root, func(v any) any { return v }, func(s *apiextensionsv1.JSONSchemaProps, nest func(any) any) {
 			for _, v := range admitted(t, s) {
 				text, _ := json.Marshal(nest(v)) // these types always encode
-				if err := utiljson.Unmarshal(text, empty()); err != nil {
+				if err := v1alpha1.UnmarshalStrict(text, empty()); err != nil {
 					t.Errorf("the schema of %s admits %s, which Go can't decode: %v", plural, text, err)
 					return
 				}
@@ -128,6 +130,48 @@ func TestQuantityThatWasStoredEarlierIsDecodedAndNamed(t *testing.T) {
 		want := fmt.Sprintf("requests.memory must be a quantity such as 500m or 128Mi, got %q", stored)
 		if err == nil || err.Error() != want || got.Requests.Cpu().Value() != 2 {
 			t.Errorf("expected 2 CPUs and the error %q, found %v and %v", want, got, err)
+		}
+	}
+}
+
+func TestUndecodableValueIsNamedAndTheRestIsKept(t *testing.T) {
+	cause := regexp.MustCompile(` can't be decoded \([^;]+\)`)
+	for _, c := range []struct{ stored, kept, spec, status string }{
+		{`"spec":{"ledger":{"volume":{"size":"1e1.5"}},"mode":"Live"}`, `"spec":{"mode":"Live"}`,
+			"spec.ledger.volume.size", ""},
+		{`"spec":{"economics":1,"suspend":true},"status":[]`, `"spec":{"suspend":true}`, "spec.economics", "status"},
+		{`"status":{"archive":{"pendingSince":{},"witnessedIn":"s"}}`, `"status":{"archive":{"witnessedIn":"s"}}`,
+			"", "status.archive.pendingSince"},
+		{`"status":{"unresolvedOrder":{"since":"x"},"ledger":{"size":9}}`, `"status":{"ledger":{"size":9}}`,
+			"", "status.unresolvedOrder.since"},
+		{`"status":{"conditions":[1,{"type":"A"},1,1,1]}`, `"status":{"conditions":[{"type":"A"}]}`,
+			"", "status.conditions[0]; status.conditions[2]; status.conditions[3]; and 1 more"},
+	} {
+		resource := func(parts string) []byte {
+			return []byte(`{` + parts + `,"kind":"TauDaemon","metadata":{"name":"eth"}}`)
+		}
+		var got, want v1alpha1.TauDaemon
+		if err := v1alpha1.UnmarshalStrict(resource(c.kept), &want); err != nil {
+			t.Fatal(err)
+		}
+		want.Undecoded = v1alpha1.Undecoded{Spec: c.spec, Status: c.status}
+		if err := utiljson.Unmarshal(resource(c.stored), &got); err != nil {
+			t.Fatal(err)
+		}
+		got.Undecoded.Spec = cause.ReplaceAllString(got.Undecoded.Spec, "")
+		got.Undecoded.Status = cause.ReplaceAllString(got.Undecoded.Status, "")
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", c.stored, diff)
+		}
+	}
+}
+
+func TestUnmarshalStrictRejectsWhatAClientTolerates(t *testing.T) {
+	for _, text := range []string{`{"spec":1}`, `{"spec":{"unknown":1}}`} {
+		for _, into := range []any{&v1alpha1.TauDaemon{}, &v1alpha1.RiskPolicy{}} {
+			if v1alpha1.UnmarshalStrict([]byte(text), into) == nil {
+				t.Errorf("expected an error for %s as a %T", text, into)
+			}
 		}
 	}
 }

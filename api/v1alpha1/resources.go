@@ -15,7 +15,7 @@ import (
 // Quantity is an amount of a compute resource in Kubernetes' notation, such as 500m, 128Mi or 2.
 // ---
 // It is not a resource.Quantity, whose schema admits values such as 1e1.5 that Go can't decode, and
-// values such as 1e-999999999 that take hours to decode. One such value would fail every list and watch
+// values such as 1e-999999999 that take hours to decode. Those would block every list and watch
 // of TauDaemons. So the text is kept, and only Requirements parses it.
 //
 // +kubebuilder:validation:Type=""

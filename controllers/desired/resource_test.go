@@ -24,8 +24,9 @@ func variable(agent *desired.Agent, name string) string {
 // configOf returns the configuration that the daemon derives from the mounted manifest.
 func configOf(t *testing.T, agent *desired.Agent) *config.Config {
 	t.Helper()
+	type strict v1alpha1.TauDaemon // without the UnmarshalJSON method, which tolerates mistakes
 	td := &v1alpha1.TauDaemon{}
-	if err := yaml.UnmarshalStrict([]byte(agent.ConfigMap.Data["agent.yaml"]), td); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(agent.ConfigMap.Data["agent.yaml"]), (*strict)(td)); err != nil {
 		t.Fatal(err)
 	}
 	m := config.Machine{

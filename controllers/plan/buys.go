@@ -6,6 +6,7 @@ package plan
 func (o *Observed) forbidsBuys(p *Plan) bool {
 	switch {
 	case o.limitsWait(): // the edit may lower a limit, whatever holds it back
+	case o.TauDaemon.Undecoded.Spec != "": // the missing value may be a tighter limit
 	case p.Trial.FirstAttempt(), p.Replacing: // no buy may fall into the last seconds of a pod
 	case o.leavesLiveLedger(): // no later daemon would know about the position
 	case o.NoNetworkPolicy && o.LiveReplicas() > 0: // any pod can reach this one
