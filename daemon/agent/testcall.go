@@ -54,7 +54,7 @@ func (s *Setup) TryProgram(ctx context.Context) error {
 	var output strategy.Tail
 	program := strategy.NewExec(strategy.Program{
 		Command: c.Strategy.Exec, Dir: c.Strategy.Dir, Env: c.Strategy.Env, Timeout: timeout, Strict: true,
-		Log: logr.Discard(), Stderr: &output, Private: privatePaths(c),
+		Patient: true, Log: logr.Discard(), Stderr: &output, Private: privatePaths(c),
 	})
 	answer := program.Ask(ctx, request)
 	_ = program.Close() // It never fails, and it waits for the rest of the output.

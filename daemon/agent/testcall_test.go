@@ -77,6 +77,15 @@ func TestTryProgramFailsAtADeadlineButNotWhenCanceled(t *testing.T) {
 	}
 }
 
+func TestTryProgramWaitsForAScriptThatPrintsWhileItLoads(t *testing.T) {
+	tier.Full(t)
+	s := setupWithScript(t, `import taud, time; print("loading"); time.sleep(11); `+
+		`taud.run(lambda c: ["keep"] * len(c["close"]))`)
+	if err := s.TryProgram(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestTryProgramCallsOnlyASandboxedProgram(t *testing.T) {
 	for _, c := range []config.Strategy{{}, {HTTP: "http://127.0.0.1:1"}, {Exec: []string{"false"}, Unconfined: true}} {
 		s := Setup{Config: &config.Config{Strategy: c}}
