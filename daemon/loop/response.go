@@ -8,7 +8,7 @@ import (
 )
 
 // This file decides when the loop follows up on a live candle that the strategy has not answered. See
-// proposal/live.go for the requests themselves.
+// proposal/live.go and proposal/sampled.go for the requests themselves.
 
 // followUpPause is the least time between the start of a tick and a follow-up.
 const followUpPause = time.Second
@@ -20,7 +20,7 @@ func (l *Loop) responseWait() proposal.Wait {
 	// tick.
 	mayBuy := !l.state.Strategy.Unanswered.Held
 	switch {
-	case mayBuy && l.candlesWait():
+	case mayBuy && l.Candles != nil && l.candlesWait():
 		return proposal.Postpone
 	case l.Executor.Exposed() && l.ticksTimePosition():
 		return proposal.WaitInTick

@@ -358,6 +358,28 @@ func TestFailedRequestIsRepeatedWithBackOff(t *testing.T) {
 	})
 }
 
+func TestFirstSampledRequestIsRepeatedUntilThePodListens(t *testing.T) {
+	const (
+		sampled = "strategy: {candles: Sampled, silentTicks: 1}\n" + everyHour
+		holds   = "long start 1m stop unreachable start "
+		bought  = "0s buy Kernel"
+	)
+	runScripts(t, []scripted{
+		{"buys", sampled, "unreachable start 10s long 5m", topics{
+			"calls": "0s, 4s, 8s, 12s", "trades": "12s buy Kernel", "answered": "12s history=0 missed=0 may=true",
+		}},
+		{"too late to buy", sampled, "unreachable start 7m long 8m", topics{"trades": "7m1s" + tooLate}},
+		{"sells", sampled, holds + "1m10s flat 5m", topics{"trades": bought + ", 1m12s sell StrategyFlat"}},
+		{"is not silent at first", sampled, holds + "1m50s keep 5m", topics{"trades": bought}},
+		{"is silent after a minute", sampled, holds + "5m", topics{"trades": bought + ", 2m0s sell StrategyFlat"}},
+		{"buys nothing back", sampled + "risk: {takeProfitBps: 300}", holds + "1m5s price=104 1m50s long 5m",
+			topics{"trades": bought + ", 1m31s sell TakeProfit, 1m52s" + tooLate}},
+		{"ends with the next bar", sampled + "tick: {interval: 10s}", "unreachable start 9s keep 19s",
+			topics{"calls": "0s, 4s, 8s, 10s", "answered": "10s history=1 missed=1 may=true"}},
+		{"no later request", sampled, "keep start 1m unreachable 1h1m", topics{"calls": "0s, 1h0m0s"}},
+	})
+}
+
 func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 	const sampled = "strategy: {candles: Sampled}\n"
 	runScripts(t, []scripted{
@@ -377,8 +399,10 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 			topics{"status": "0s starting, 2m0s too slow"}},
 		{"slow ticks, slow start", sampled + everyHour, "keep=9s start 1m keep 1h1m",
 			topics{"status": "0s starting, 2m0s too slow, 1h0m0s ok"}},
-		{"slow ticks, and a pod that starts", sampled + everyHour, "unreachable start 1m keep 1h1m",
-			topics{"status": "0s starting, 2m0s warning, 1h0m0s ok"}},
+		{"slow ticks, and a pod that starts", sampled + everyHour, "unreachable start 30s keep 1h1m",
+			topics{"status": "0s starting, 32s ok"}},
+		{"slow ticks, and a pod that never listens", sampled + everyHour, "unreachable start 5m",
+			topics{"status": "0s starting, 2m0s down: it failed", "ticks": "0s, 1m0s"}},
 		{"responds during an outage of prices", "", "1m crash start 1m10s keep price= 5m",
 			topics{"status": "1m0s warning, 1m20s ok"}},
 		{"slow ticks, crash", sampled + everyHour, "crash start 5m",

@@ -13,8 +13,7 @@ import (
 //
 //   - A strategy is starting while its first request is unanswered, for at most downAfter.
 //   - It is down when a request has failed, and no response has come for downAfter.
-//   - A slow start is not shown as an error before that. If a single request found the strategy's pod
-//     not listening yet, the strategy is not down, however far off the next tick is.
+//   - A slow start is not shown as an error before that.
 //   - A strategy that has no request to answer is neither starting nor down. That includes an inbox.
 //   - Candles that the exchange does not deliver are reported too, but not as the strategy's fault.
 
@@ -68,9 +67,7 @@ type health struct {
 	failures int
 	failure  string
 	loading  bool
-	// podStarts is true if the first request of the run found the strategy's pod not listening.
-	podStarts bool
-	candles   candleWait
+	candles  candleWait
 }
 
 // candleWait is the wait for a candle that is due. It is zero if no candle is due.
@@ -115,10 +112,9 @@ func (c *Collector) Health() Health {
 	}
 	now := c.Clock.Boot()
 	overdue := now-h.since >= downAfter
-	faulty := h.failures > 1 || h.failures == 1 && !h.podStarts
 	first := h.waits && !h.responded
 	switch {
-	case overdue && faulty:
+	case overdue && h.failures > 0:
 		out.Condition = Down
 	case h.candles.until != 0 && now >= h.candles.until:
 		out.Condition = NoCandles
@@ -142,7 +138,6 @@ func (c *Collector) noteResponse(sent time.Duration) {
 		c.health.failToStart(sent, c.tooSlow())
 	case c.lastFailure() == strategy.NotListening:
 		c.health.failToStart(sent, missing)
-		c.health.podStarts = c.health.loading
 	default:
 		c.health.fail(sent, missing)
 	}

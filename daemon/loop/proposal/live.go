@@ -102,7 +102,7 @@ func (c *Collector) awaitResponse(ms int64) {
 	life := RequestLife(c.Timeout)
 	next := &openCandle{since: now}
 	if !c.latest.Stale {
-		next.buyUntilMS = min(ms+max(c.IntervalMS/10, life.Milliseconds()), c.latest.MS+2*c.IntervalMS)
+		next.buyUntilMS = min(ms+c.lateBuyMS(), c.latest.MS+2*c.IntervalMS)
 	}
 	last := c.open
 	c.open = next
@@ -116,6 +116,11 @@ func (c *Collector) awaitResponse(ms int64) {
 		next.followsOverdue = last.response == nil
 		c.health.fail(now, cmp.Or(last.failure, "no response came before the next candle closed"))
 	}
+}
+
+// lateBuyMS returns how long after the first request a long may still buy, in milliseconds.
+func (c *Collector) lateBuyMS() int64 {
+	return max(c.IntervalMS/10, RequestLife(c.Timeout).Milliseconds())
 }
 
 // askLive is Ask for live candles. exiting is true if the tick must sell, whatever the strategy wants.
