@@ -132,13 +132,13 @@ func (w *worker) environment() (env []string, err error) {
 	return append(env, "HTTP_PROXY="+proxy, "HTTPS_PROXY="+proxy, "NO_PROXY=", "no_proxy="), err
 }
 
-// localize returns what a path in a volume, a port to listen on, or the address of a Service is on this
-// machine. It returns any other text unchanged.
+// localize returns what a path in a volume, a port to listen on, or the address of a Service or a pod
+// is on this machine. It returns any other text unchanged.
 func (w *worker) localize(text string) (string, error) {
 	if host, _, err := net.SplitHostPort(text); err == nil && strings.HasSuffix(host, ".svc") {
 		return w.node.forwarder(w.pod.Namespace, text)
 	}
-	return w.localPath(w.localAddress(text)), nil
+	return w.localPath(w.localAddress(w.node.podAddress(text))), nil
 }
 
 // localAddress replaces an address such as ":8080", if the container declares that port.

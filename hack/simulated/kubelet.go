@@ -281,7 +281,7 @@ func (w *worker) report(ctx context.Context) {
 		status := *pod.Status.DeepCopy()
 		status.Phase = phase(&w.status)
 		status.HostIP = loopback
-		status.PodIP = loopback
+		status.PodIP = w.ip()
 		status.StartTime = &w.pod.CreationTimestamp
 		status.ContainerStatuses = []corev1.ContainerStatus{w.status}
 		setReady(&status, w.status.Ready)

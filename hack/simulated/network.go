@@ -3,6 +3,7 @@ package simulated
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"net"
@@ -48,6 +49,28 @@ func (n *Node) dial(ctx context.Context, from, address string) (net.Conn, error)
 		}
 	}
 	return nil, fmt.Errorf("no ready pod serves %s", address)
+}
+
+// ip returns the address in the pod's status. Nothing listens there. It only identifies the pod to
+// podAddress.
+func (w *worker) ip() string {
+	sum := sha256.Sum256([]byte(w.pod.UID))
+	return net.IPv4(127, sum[0]|1, sum[1], sum[2]).String()
+}
+
+// podAddress replaces IP:PORT of a pod with the local address of that port. It returns any other text
+// unchanged.
+func (n *Node) podAddress(text string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, w := range n.workers {
+		for number, address := range w.ports {
+			if text == net.JoinHostPort(w.ip(), strconv.Itoa(int(number))) {
+				return address
+			}
+		}
+	}
+	return text
 }
 
 // listenOnce returns the local address that belongs to a key. The first call for the key opens a

@@ -62,7 +62,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       containers:
-      - {name: c, image: any, command: [sleep, "600"], env: [{name: HTTPS_PROXY, value: "http://proxy.example"}]}
+      - {name: c, image: any, command: [sleep, "600"], ports: [{containerPort: 8082}],
+         env: [{name: HTTPS_PROXY, value: "http://proxy.example"}]}
 `
 
 // TestNodeLong covers what `make demo` does not check: the limits of the node, and its cleanup.
@@ -101,6 +102,18 @@ func TestNodeLong(t *testing.T) {
 		}
 		kubectl(t, "delete", "job/copy")
 		kubectl(t, "wait", "pods", "--selector=job-name=copy", "--for=delete", "--timeout=5m")
+	})
+	t.Run("the IP of a pod leads to that pod", func(t *testing.T) {
+		ip := kubectl(t, "get", "pod/sleeper-0", "--output=jsonpath={.status.podIP}")
+		kubectl(t, "run", "caller", "--image=any", "--env=PEER="+ip+":8082", "--command",
+			`--overrides={"spec":{"automountServiceAccountToken":false}}`, "sleep", "600")
+		kubectl(t, "wait", "pod/caller", "--for=condition=Ready", "--timeout=5m")
+		caller, err := node.Process(t.Context(), namespace, "caller")
+		must(t, err)
+		want, err := node.Address(t.Context(), namespace, "sleeper-0", 8082)
+		if err != nil || !slices.Contains(caller.Env, "PEER="+want) {
+			t.Errorf("expected PEER=%s, found %q, %v", want, caller.Env, err)
+		}
 	})
 	t.Run("a pod reaches no host outside the cluster", func(t *testing.T) {
 		env := sleeper.Environ()
