@@ -1,13 +1,18 @@
 package desired
 
 import (
+	"net"
 	"slices"
+	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // This file builds the trial pods, which try a new template while the old pods keep running. The rules
@@ -17,6 +22,10 @@ import (
 // that the same NetworkPolicies apply to it. As it is never ready, it gets no traffic from a Service, and
 // it does not count as a second guard in the PodDisruptionBudget.
 const neverReady = "taudaemon.io/never-ready"
+
+// probeDelaySeconds is longer than a trial, so the kubelet never probes the daemon's trial pod, which
+// serves nothing. The pod keeps its probes, because an admission policy may require them.
+const probeDelaySeconds = 24 * 60 * 60
 
 // DaemonTrialName returns the name of the pod that tries the daemon's template.
 func DaemonTrialName(name string) string { return ChildName(name) + "-trial" }
@@ -41,6 +50,30 @@ type TrialChecks struct {
 	Notifications bool
 }
 
+// addTo passes the checks to the container that runs taud trial.
+func (t TrialChecks) addTo(c *corev1.Container) {
+	if !t.Prices {
+		c.Args = append(c.Args, "--skip-prices")
+	}
+	var parts []string
+	add := func(part string, wanted bool) {
+		if wanted {
+			parts = append(parts, part)
+		}
+	}
+	add(agentspec.TrySources, t.Sources)
+	add(agentspec.TryProgram, t.StrategyIP != "")
+	add(agentspec.TryURL, t.URL)
+	add(agentspec.TryArchive, t.Archive)
+	add(agentspec.TryNotifications, t.Notifications)
+	c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialChecks, Value: strings.Join(parts, ",")})
+	for i, v := range c.Env {
+		if v.Name == agentspec.EnvStrategyAddress && t.StrategyIP != "" { // The Service leads to the old strategy.
+			c.Env[i].Value = net.JoinHostPort(t.StrategyIP, strconv.Itoa(agentspec.StrategyPort))
+		}
+	}
+}
+
 // BuildDaemonTrial returns the daemon's next pod, changed to run taud trial once, without the ledger
 // and without any token. If nodes is not nil, the pod must also fit one of those nodes.
 func BuildDaemonTrial(
@@ -53,13 +86,12 @@ func BuildDaemonTrial(
 	spec := &pod.Spec
 	c := &spec.Containers[0]
 	c.Args = []string{"trial", corev1.TerminationMessagePathDefault}
-	if !checks.Prices {
-		c.Args = append(c.Args, "--skip-prices")
-	}
+	checks.addTo(c)
 	c.Ports = nil // Prometheus would report a port that does not respond as a daemon that is down.
-	c.StartupProbe = nil
-	c.ReadinessProbe = nil
-	c.LivenessProbe = nil
+	for _, p := range []*corev1.Probe{c.StartupProbe, c.ReadinessProbe, c.LivenessProbe} {
+		p.InitialDelaySeconds = probeDelaySeconds
+		p.HTTPGet.Port = intstr.FromInt32(HTTPPort) // The port's name is gone.
+	}
 
 	withheld := func(name string) bool { return name == dataVolume || name == tokenVolume || name == roleVolume }
 	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return withheld(v.Name) })

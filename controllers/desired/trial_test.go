@@ -2,11 +2,13 @@ package desired_test
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -47,6 +49,74 @@ func TestTrialPodHasTheSecretsButNoLedgerAndNoToken(t *testing.T) {
 	}
 	if *pod.Spec.AutomountServiceAccountToken || len(pod.Spec.ReadinessGates) != 1 || len(c.Ports) > 0 {
 		t.Errorf("expected no token, no port and a readiness gate, found %+v", pod.Spec)
+	}
+}
+
+func TestTrialPodKeepsProbesThatNeverRun(t *testing.T) {
+	c := daemonTrial(t, sample(), settings, nil).Spec.Containers[0]
+	for _, p := range []*corev1.Probe{c.StartupProbe, c.ReadinessProbe, c.LivenessProbe} {
+		if p == nil || p.InitialDelaySeconds != 86400 || p.HTTPGet.Port.IntVal != desired.HTTPPort {
+			t.Errorf("expected a probe of a numeric port after a day, found %v", p)
+		}
+	}
+}
+
+// trialPods returns an agent with a program, and the trial pods of its daemon and its strategy.
+func trialPods(t *testing.T, checks desired.TrialChecks) (td *v1alpha1.TauDaemon, daemon, strategy *corev1.Pod) {
+	t.Helper()
+	td = fromSample(t, onKraken)
+	agent, err := desired.Render(td, settings, tauSpecs, "")
+	if err == nil {
+		daemon, err = desired.BuildDaemonTrial(td, agent, nil, checks)
+	}
+	if err == nil {
+		strategy, err = desired.BuildStrategyTrial(td, agent)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return td, daemon, strategy
+}
+
+func TestTrialChecksNeedNoFlagThatAnOlderDaemonLacks(t *testing.T) {
+	for checks, want := range map[desired.TrialChecks]string{
+		{Prices: true}:                                     "",
+		{Prices: true, Sources: true, URL: true}:           "sources,url",
+		{Prices: true, Archive: true, Notifications: true}: "archive,notifications",
+		{Prices: true, StrategyIP: "10.0.0.7"}:             "10.0.0.7:8082 program",
+		{Prices: true, StrategyIP: "fd00::7"}:              "[fd00::7]:8082 program",
+	} {
+		_, pod, _ := trialPods(t, checks)
+		c := pod.Spec.Containers[0]
+		words := c.Args[2:]
+		for _, v := range c.Env {
+			if v.Name == "TAUD_TRIAL_CHECKS" || v.Name == "TAUD_STRATEGY_ADDRESS" && checks.StrategyIP != "" {
+				words = append(words, v.Value)
+			}
+		}
+		if got := strings.Join(words, " "); got != want {
+			t.Errorf("%+v: want %q, got %q", checks, want, got)
+		}
+	}
+}
+
+func TestPoliciesAdmitTheTestCallOfAFirstProgram(t *testing.T) {
+	td, daemon, strategy := trialPods(t, desired.TrialChecks{StrategyIP: "10.0.0.7"})
+	withoutProgram, _, _ := openTo(t, "", nil)
+	encoded, err := json.Marshal([]any{
+		desired.BuildNetworkPolicy(td, "", desired.Network{}, withoutProgram), desired.BuildStrategyNetworkPolicy(td),
+	})
+	var policies []networkingv1.NetworkPolicy
+	if err := errors.Join(err, json.Unmarshal(encoded, &policies)); err != nil {
+		t.Fatal(err)
+	}
+	for selector, pod := range map[*metav1.LabelSelector]*corev1.Pod{
+		&policies[0].Spec.PodSelector: daemon, policies[0].Spec.Egress[2].To[0].PodSelector: strategy,
+		&policies[1].Spec.PodSelector: strategy, policies[1].Spec.Ingress[0].From[0].PodSelector: daemon,
+	} {
+		if !labels.SelectorFromSet(selector.MatchLabels).Matches(labels.Set(pod.Labels)) {
+			t.Errorf("expected %v to select %s, found the labels %v", selector, pod.Name, pod.Labels)
+		}
 	}
 }
 

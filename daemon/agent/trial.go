@@ -1,45 +1,74 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/watch"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
 // This file holds the checks of the operator's trial pod, which tries a new configuration while the agent's
-// daemon keeps running. They use no ledger and no Lease, and send nothing to the venue, the archive or a
-// receiver of notifications.
+// daemon keeps running. They use no ledger and no Lease, write nothing to the archive, and send no
+// notification. The venue is asked only for its public price, because a signed request would use up a nonce
+// of the running daemon.
 
-// A trial requests prices up to trialAttempts times, because the network of a new pod may come up a few
-// seconds late, for example with a service mesh.
 const (
-	trialAttempts = 5
-	trialPause    = 3 * time.Second
+	// trialPause is the time between two attempts of a check.
+	trialPause = 3 * time.Second
+	// trialTimeout bounds all requests together. It allows for a late network and a whole test call, and
+	// ends before the operator gives up on the pod.
+	trialTimeout = 80 * time.Second
 )
 
-// Trial returns why a daemon would not work with this configuration, or nil. It reads the credentials,
-// and compares a Tau binary with the embedded engine.
-func (s *Setup) Trial(ctx context.Context) error {
+// TrialChecks selects the checks that depend on what an edit has changed.
+type TrialChecks struct {
+	// Prices requires a quorum of the price sources.
+	Prices bool
+	// Parts is the list in agentspec.EnvTrialChecks. A part that the configuration lacks is skipped.
+	Parts []string
+	// Patience is how long a request that has failed is repeated.
+	Patience time.Duration
+}
+
+func (t TrialChecks) has(part string) bool { return slices.Contains(t.Parts, part) }
+
+// Trial returns why a daemon would not work with this configuration, or nil. Besides the selected
+// checks, it reads the credentials, and compares a Tau binary with the embedded engine.
+func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 	c := s.Config
-	if _, err := newLiveVenue(c, loop.SystemClock()); err != nil {
+	live, err := newLiveVenue(c, loop.SystemClock())
+	if err != nil {
 		return err
 	}
-	// A daemon would start without its notifications, and its owner would take the silence for health.
-	if err := c.CheckNotifications(); err != nil {
-		return err
+	if checks.has(agentspec.TryNotifications) {
+		if err := c.CheckNotifications(); err != nil {
+			return err
+		}
 	}
 	if c.Ledger.Archive != "" {
 		if _, err := c.Ledger.Archive.Archive(); err != nil {
 			return fmt.Errorf("spec.ledger.archive: %w", err)
 		}
+	}
+	if err := tryAll(ctx, s.attempts(checks, live), checks.Patience); err != nil {
+		return err
 	}
 	if c.Engine.Type != config.EngineEmbedded {
 		if _, err := engine.Try(ctx, c, s.Texts); err != nil {
@@ -49,22 +78,114 @@ func (s *Setup) Trial(ctx context.Context) error {
 	return nil
 }
 
-// TrialPrices returns why the price sources give no quorum, or nil.
-func (s *Setup) TrialPrices(ctx context.Context) error {
-	for attempt := 1; ; attempt++ {
-		check := preflight.Prices(s.withQuotes(ctx, preflight.Agent{Params: &s.Config.Params, State: &core.State{}}))
-		if check.Verdict != preflight.Fail {
-			return nil
-		}
-		if attempt == trialAttempts {
-			return errors.New(check.Text)
+// trialAttempt makes one attempt of a check that uses the network. again is true if another attempt may
+// give a better result.
+type trialAttempt func(context.Context) (again bool, _ error)
+
+// attempts returns the selected checks that use the network. live is nil on paper.
+func (s *Setup) attempts(checks TrialChecks, live venue.Venue) (all []trialAttempt) {
+	var bidder venue.Bidder
+	if checks.has(agentspec.TrySources) {
+		bidder, _ = live.(venue.Bidder)
+	}
+	if checks.Prices || checks.has(agentspec.TrySources) {
+		edited := &watch.EditedSources{Unconfirmed: true} // A mismatch stays if a later attempt gets no bid.
+		all = append(all, func(ctx context.Context) (bool, error) { return s.tryPrices(ctx, bidder, edited) })
+	}
+	switch own := &s.Config.Strategy; {
+	case own.Image != "" && checks.has(agentspec.TryProgram):
+		all = append(all, s.tryPod)
+	case own.Image == "" && own.HTTP != "" && checks.has(agentspec.TryURL):
+		all = append(all, s.tryURL)
+	}
+	if s.Config.Ledger.Archive != "" && checks.has(agentspec.TryArchive) {
+		all = append(all, s.tryArchive)
+	}
+	return all
+}
+
+// tryAll runs the checks concurrently, and joins the results of their last attempts.
+func tryAll(ctx context.Context, all []trialAttempt, patience time.Duration) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	defer cancel()
+	until := time.Now().Add(patience)
+	var results []*task.Future[error]
+	for _, attempt := range all {
+		results = append(results, task.Async(func() error { return attempt.repeat(ctx, until) }))
+	}
+	for _, result := range results {
+		err = errors.Join(err, result.Wait())
+	}
+	return err
+}
+
+// repeat makes attempts until one is final, or one has begun at or after the time until.
+func (attempt trialAttempt) repeat(ctx context.Context, until time.Time) error {
+	for {
+		last := !time.Now().Before(until)
+		again, err := attempt(ctx)
+		if !again || last {
+			return err
 		}
 		select {
 		case <-ctx.Done():
-			return ctx.Err()
+			return err
 		case <-time.After(trialPause):
 		}
 	}
+}
+
+// tryPrices requires a quorum of the sources, and compares them with bidder unless that is nil. A venue
+// that is down fails no trial. The next daemon then makes the comparison: see core/watch/edited.go.
+func (s *Setup) tryPrices(ctx context.Context, bidder venue.Bidder, edited *watch.EditedSources) (again bool, _ error) {
+	c := s.Config
+	a := s.withQuotes(ctx, preflight.Agent{Params: &c.Params, State: &core.State{}})
+	if check := preflight.Prices(a); check.Verdict == preflight.Fail {
+		return true, errors.New(check.Text)
+	}
+	if bidder == nil {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Tick.Deadline)
+	defer cancel()
+	reading := core.Reading{MS: a.MS, Quotes: a.Quotes}
+	if bid, err := bidder.Bid(ctx, 0); err == nil {
+		reading.Bid = bid
+	}
+	edited.Vet(c.Params.Freshness, reading, false)
+	return edited.Unconfirmed, loop.WrongSources(edited.Mismatch, explain.UnitsOf(string(c.Resource.Spec.Market)))
+}
+
+// tryPod makes a test call to the strategy's trial pod.
+func (s *Setup) tryPod(ctx context.Context) (again bool, _ error) {
+	c := s.Config
+	pod := strategy.NewContainer(c.Strategy.HTTP, testCallTimeout)
+	defer pod.Close()
+	request := madeUpRequest(c, time.Now(), testPrice(ctx, c))
+	answer := pod.Ask(ctx, request)
+	if strategy.Refusal(request, &answer) == nil {
+		return false, nil
+	}
+	return pod.LastFailure() == strategy.NotListening, fmt.Errorf("the strategy failed a test call: %s; "+
+		"see kubectl logs %s-strategy-trial. The bars and the position were made up, so a correct strategy can "+
+		"fail too. To apply the edit all the same, set spec.suspend to true, and to false once the agent is "+
+		"Suspended. With onStop: Flatten, that sells the position",
+		cmp.Or(answer.Missing, answer.Ignored), c.Resource.Name)
+}
+
+// tryURL makes no test call, because the service may keep state, and may serve the running daemon.
+func (s *Setup) tryURL(ctx context.Context) (again bool, _ error) {
+	if err := httpx.Reach(ctx, s.Config.Strategy.HTTP); err != nil {
+		return true, fmt.Errorf("spec.strategy.http.url: %w", err)
+	}
+	return false, nil
+}
+
+func (s *Setup) tryArchive(ctx context.Context) (again bool, _ error) {
+	if err := archive.Try(ctx, s.Config.Ledger.Archive, agentPath(s.Config)); err != nil {
+		return !errors.As(err, new(*archive.RefusedError)), fmt.Errorf("spec.ledger.archive: %w", err)
+	}
+	return false, nil
 }
 
 // withQuotes returns a with one quote from each price source.

@@ -64,11 +64,17 @@ func (p *prices) vet(r core.Reading) {
 
 // wrongSources returns an error that wraps ErrWrongSources while the sources are rejected, or else nil.
 func (l *Loop) wrongSources() error {
-	m := &l.prices.edited.Mismatch
+	if l.prices.edited.Settled() {
+		return nil
+	}
+	return WrongSources(l.prices.edited.Mismatch, explain.UnitsAt(&l.boot))
+}
+
+// WrongSources returns an error that wraps ErrWrongSources and describes m, or nil if m is zero.
+func WrongSources(m watch.Mismatch, u explain.Units) error {
 	if m.Source == "" {
 		return nil
 	}
-	u := explain.UnitsAt(&l.boot)
 	return fmt.Errorf("%w, because %s gives %s where the venue bids %s; correct them, or undo the edit",
 		ErrWrongSources, m.Source, u.Price(m.Price.String()), u.Price(m.Bid.String()))
 }

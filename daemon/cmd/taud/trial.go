@@ -4,12 +4,18 @@ import (
 	"context"
 	"errors"
 	"os"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
+
+// trialPatience is how late the network of a new pod may come up, for example with a service mesh.
+const trialPatience = 12 * time.Second
 
 // trialCommand returns the process of the operator's trial pod. It passes by exiting with 0. Otherwise it
 // also writes the error to RESULT_FILE, from where the kubelet copies it into the pod's status.
@@ -42,8 +48,7 @@ func runTrial(ctx context.Context, a *cli.AgentFlags, skipPrices bool) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Trial(ctx); err != nil || skipPrices {
-		return err
-	}
-	return s.TrialPrices(ctx)
+	return s.Trial(ctx, agent.TrialChecks{
+		Prices: !skipPrices, Parts: strings.Split(os.Getenv(agentspec.EnvTrialChecks), ","), Patience: trialPatience,
+	})
 }

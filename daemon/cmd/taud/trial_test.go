@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -50,6 +51,7 @@ risk: {maxLossPerDay: "15", maxTotalLoss: "75"}
 }
 
 func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
+	t.Setenv(agentspec.EnvTrialChecks, "url,notifications")
 	for spec, want := range map[string]string{
 		"": "",
 		"venue: {kraken: {secretRef: {name: typo}}}":   "secrets/typo",
@@ -65,6 +67,12 @@ func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
 	}
 	if got := trial(t, "http://127.0.0.1:1", "", "--skip-prices"); got != "" {
 		t.Errorf("with --skip-prices: expected a pass, found %q", got)
+	}
+}
+
+func TestTrialIgnoresAMissingSecretOfUnchangedNotifications(t *testing.T) {
+	if got := trial(t, prices(t), "notifications: {heartbeat: {secretRef: {name: gone}}}"); got != "" {
+		t.Errorf("expected a pass, found %q", got)
 	}
 }
 

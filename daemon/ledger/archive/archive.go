@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
@@ -52,6 +53,29 @@ func open(secret credential.Hidden[credential.Archive], agent string) (*Archive,
 		return nil, err
 	}
 	return &Archive{store: s, secret: secret, key: ed25519.NewKeyFromSeed(seed)}, nil
+}
+
+// Try returns why the archive that a Secret names for an agent does not answer one listing. It writes
+// nothing. It uses no cloud role either, so a store that needs one must only be reachable.
+func Try(ctx context.Context, dir credential.Dir, agent string) error {
+	secret, err := dir.Archive()
+	if err != nil {
+		return &RefusedError{err}
+	}
+	if values := secret.Reveal(); values.UseRole {
+		address, err := credential.ParseArchiveURL(values.URL)
+		if err != nil {
+			return &RefusedError{err}
+		}
+		return httpx.Reach(ctx, address.String())
+	}
+	a, err := open(secret, agent)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	_, err = a.store.list(ctx, probeName, "")
+	return err
 }
 
 // OpenToRead returns the archive at a URL that ends with the agent's path. It needs no LedgerKey, and
