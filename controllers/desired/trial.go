@@ -23,8 +23,8 @@ import (
 // it does not count as a second guard in the PodDisruptionBudget.
 const neverReady = "taudaemon.io/never-ready"
 
-// probeDelaySeconds is longer than a trial, so the kubelet never probes the daemon's trial pod, which
-// serves nothing. The pod keeps its probes, because an admission policy may require them.
+// probeDelaySeconds is longer than a trial, so the kubelet never probes the daemon's trial pod,
+// which serves nothing. The pod keeps its probes, because an admission policy may require them.
 const probeDelaySeconds = 24 * 60 * 60
 
 // DaemonTrialName returns the name of the pod that tries the daemon's template.

@@ -8,12 +8,12 @@ import (
 )
 
 // This file holds the rules for a daemon that guards its position, but can't use its archive or its
-// notifications. The agent is Pending at first, because a store may be slow, and the kubelet needs a
-// minute to mount a Secret that was created just after the pod. It is Stalled after
+// notifications. The agent is Pending at first, because a store may be slow, and the kubelet needs
+// a minute to mount a Secret that was created just after the pod. It is Stalled after
 // plan.LongestFailure. The rules leave Healthy as it is, so they hold up no new version.
 
-// noArchiveYet: the archive fails, and no head was ever witnessed in it. An outage of an archive that
-// has worked only blocks buys.
+// noArchiveYet: the archive fails, and no head was ever witnessed in it. An outage of an archive
+// that has worked only blocks buys.
 func noArchiveYet(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
 	if r == nil || r.Archive == nil || r.Archive.Error == "" || v.o.Applied == nil {

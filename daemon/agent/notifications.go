@@ -12,9 +12,9 @@ import (
 // notificationsPoll is how often the Secrets of the notifications are checked.
 const notificationsPoll = 30 * time.Second
 
-// watchNotifications keeps the reports up to date on the Secrets of the notifications. An agent runs
-// without those Secrets, and its owner would take the silence for health. The files are read in the
-// background, so that a disk that hangs delays no sale.
+// watchNotifications keeps the reports up to date on the Secrets of the notifications. An agent
+// runs without those Secrets, and its owner would take the silence for health. The files are read
+// in the background, so that a disk that hangs delays no sale.
 func (d *daemon) watchNotifications(ctx context.Context) {
 	c := d.Config
 	if len(c.Notify.Receivers) == 0 && c.Notify.Heartbeat == nil {
@@ -34,7 +34,8 @@ func (d *daemon) watchNotifications(ctx context.Context) {
 	})
 }
 
-// notificationsError describes the first Secret of the notifications that can't be used, or returns "".
+// notificationsError describes the first Secret of the notifications that can't be used, or returns
+// "".
 func notificationsError(c *config.Config) string {
 	if first, found := errors.AsType[*agentspec.Error](c.CheckNotifications()); found {
 		return first.Path + ": " + first.Message

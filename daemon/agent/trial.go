@@ -26,14 +26,14 @@ import (
 
 // This file holds the checks of the operator's trial pod, which tries a new configuration while the agent's
 // daemon keeps running. They use no ledger and no Lease, write nothing to the archive, and send no
-// notification. The venue is asked only for its public price, because a signed request would use up a nonce
-// of the running daemon.
+// notification. The venue is asked only for its public price, because a signed request would use up
+// a nonce of the running daemon.
 
 const (
 	// trialPause is the time between two attempts of a check.
 	trialPause = 3 * time.Second
-	// trialTimeout bounds all requests together. It allows for a late network and a whole test call, and
-	// ends before the operator gives up on the pod.
+	// trialTimeout bounds all requests together. It allows for a late network and a whole test
+	// call, and ends before the operator gives up on the pod.
 	trialTimeout = 80 * time.Second
 )
 
@@ -41,7 +41,8 @@ const (
 type TrialChecks struct {
 	// Prices requires a quorum of the price sources.
 	Prices bool
-	// Parts is the list in agentspec.EnvTrialChecks. A part that the configuration lacks is skipped.
+	// Parts is the list in agentspec.EnvTrialChecks. A part that the configuration lacks is
+	// skipped.
 	Parts []string
 	// Patience is how long a request that has failed is repeated.
 	Patience time.Duration
@@ -78,8 +79,8 @@ func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 	return nil
 }
 
-// trialAttempt makes one attempt of a check that uses the network. again is true if another attempt may
-// give a better result.
+// trialAttempt makes one attempt of a check that uses the network. again is true if another attempt
+// may give a better result.
 type trialAttempt func(context.Context) (again bool, _ error)
 
 // attempts returns the selected checks that use the network. live is nil on paper.
@@ -135,8 +136,9 @@ func (attempt trialAttempt) repeat(ctx context.Context, until time.Time) error {
 	}
 }
 
-// tryPrices requires a quorum of the sources, and compares them with bidder unless that is nil. A venue
-// that is down fails no trial. The next daemon then makes the comparison: see core/watch/edited.go.
+// tryPrices requires a quorum of the sources, and compares them with bidder unless that is nil. A
+// venue that is down fails no trial. The next daemon then makes the comparison: see
+// core/watch/edited.go.
 func (s *Setup) tryPrices(ctx context.Context, bidder venue.Bidder, edited *watch.EditedSources) (again bool, _ error) {
 	c := s.Config
 	a := s.withQuotes(ctx, preflight.Agent{Params: &c.Params, State: &core.State{}})

@@ -46,7 +46,8 @@ func expectMatch(t *testing.T, err error, want string) {
 	}
 }
 
-// serveOnly returns the URL of a server that must have got exactly these requests when the test ends.
+// serveOnly returns the URL of a server that must have got exactly these requests when the test
+// ends.
 func serveOnly(t *testing.T, handler http.HandlerFunc, want ...string) string {
 	var mu sync.Mutex
 	var got []string

@@ -132,8 +132,8 @@ func (w *worker) environment() (env []string, err error) {
 	return append(env, "HTTP_PROXY="+proxy, "HTTPS_PROXY="+proxy, "NO_PROXY=", "no_proxy="), err
 }
 
-// localize returns what a path in a volume, a port to listen on, or the address of a Service or a pod
-// is on this machine. It returns any other text unchanged.
+// localize returns what a path in a volume, a port to listen on, or the address of a Service or a
+// pod is on this machine. It returns any other text unchanged.
 func (w *worker) localize(text string) (string, error) {
 	if host, _, err := net.SplitHostPort(text); err == nil && strings.HasSuffix(host, ".svc") {
 		return w.node.forwarder(w.pod.Namespace, text)

@@ -58,8 +58,8 @@ func (w *worker) ip() string {
 	return net.IPv4(127, sum[0]|1, sum[1], sum[2]).String()
 }
 
-// podAddress replaces IP:PORT of a pod with the local address of that port. It returns any other text
-// unchanged.
+// podAddress replaces IP:PORT of a pod with the local address of that port. It returns any other
+// text unchanged.
 func (n *Node) podAddress(text string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()

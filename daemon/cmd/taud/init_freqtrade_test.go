@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -283,6 +285,28 @@ func TestFreqtradeStopTrailsBeforeItsOffsetLong(t *testing.T) {
 	dir := freqtradeAgent(t, standInPython(t), source)
 	if _, out, stderr := backtestIn(t, dir); !strings.Contains(out, "1 closed, 1 won") {
 		t.Errorf("expected a sale at 105, which is over 10 %% below the high, found %s%s", out, stderr)
+	}
+}
+
+func TestFreqtradeAgentPassesTheTestCallLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t, `
+    def informative_pairs(self): return [("BTC/USDT", "2h")]
+    def custom_exit(self, pair, trade, **_):
+        return self.dp.get_pair_dataframe(pair, "2h")["high"][-1] > trade.max_rate`))
+	var flags cli.AgentFlags
+	flags.File = filepath.Join(dir, "agent.yaml")
+	c, err := flags.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Oracle.Sources = nil // They are real exchanges.
+	switch err := (&agent.Setup{Config: c}).TryProgram(t.Context()); {
+	case errors.Is(err, agent.ErrNotTried):
+		tier.Missing(t, "a sandbox: %v", err)
+	case err != nil:
+		t.Error(err)
 	}
 }
 

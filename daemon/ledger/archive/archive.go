@@ -55,8 +55,8 @@ func open(secret credential.Hidden[credential.Archive], agent string) (*Archive,
 	return &Archive{store: s, secret: secret, key: ed25519.NewKeyFromSeed(seed)}, nil
 }
 
-// Try returns why the archive that a Secret names for an agent does not answer one listing. It writes
-// nothing. It uses no cloud role either, so a store that needs one must only be reachable.
+// Try returns why the archive that a Secret names for an agent does not answer one listing. It
+// writes nothing. It uses no cloud role either, so a store that needs one must only be reachable.
 func Try(ctx context.Context, dir credential.Dir, agent string) error {
 	secret, err := dir.Archive()
 	if err != nil {

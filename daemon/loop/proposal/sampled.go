@@ -7,14 +7,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// This file holds the rule for the only request with sampled bars that is repeated: the first of a run,
-// if the strategy's pod does not listen yet. That pod starts together with the daemon's, and the next bar
-// may be a day away.
+// This file holds the rule for the only request with sampled bars that is repeated: the first of a
+// run, if the strategy's pod does not listen yet. That pod starts together with the daemon's, and
+// the next bar may be a day away.
 //
 //  1. The request is repeated as for a live candle (see live.go), until the next bar is due.
 //  2. It counts as a missed response only after RequestLife.
-//  3. A late long buys for as long as that of a live candle, and never buys back a position that was sold
-//     meanwhile.
+//  3. A late long buys for as long as that of a live candle, and never buys back a position that
+//     was sold meanwhile.
 
 // awaitPod begins the repeats, if they apply to the request that this tick sent at the given time.
 func (c *Collector) awaitPod(obs *core.Observation, sent time.Duration, wait Wait) {
