@@ -20,6 +20,10 @@
 // In a fifth of the seeds, and with -parts in all, the strategy sells parts, names an amount and waits for
 // a price. The same holds for the twin runs.
 //
+// A seventh of the seeds in a cluster, and with -longlease all seeds, have a Lease of five minutes,
+// and a fall during a long outage of the API server. An outage excuses a missed stop only in the
+// Lease's last 10 s and after them, or if the daemon has restarted or halted since its last renewal.
+//
 // With -archive every seed has an archive. Its store fails, and on an exchange its volume is lost or
 // damaged, which is no cause to sell. The store may still fail in step 1, unless the volume needs
 // it. Step 3 judges the fetched archive. The user repeats a command only if it was lost before it

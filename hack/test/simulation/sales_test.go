@@ -71,6 +71,9 @@ func (w *world) noteCauses(b books) {
 	if now.Before(s.expires) {
 		s.extend(w.hindered.Add(exitTime))
 		s.extend(w.until[dead].Add(exitTime))
+		if s.cause == commanded || s.cause == outsidePolicy { // the daemon can't see that these have ended
+			s.extend(w.until[noAPI].Add(exitTime))
+		}
 	}
 	if !w.unsettled {
 		w.settled = now
