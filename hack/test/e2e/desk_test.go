@@ -115,12 +115,17 @@ spec: {budget: "1000", allocations: [%s]}
 `, d.namespace, strings.Join(allocations, ", ")))
 	apply(d.T, strings.Join(agents, "---\n"))
 	for name := range d.markets {
-		// The account is new, so the first daemon need not wait 35 s for an earlier one.
-		until(d.T, time.Minute, "the Lease of "+name,
-			func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
-		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud",
-			v1alpha1.AnnotationReleased+"=0")
+		d.skipTakeover(name)
 	}
+}
+
+// skipTakeover marks a new agent's Lease as released. The account is new, so the first daemon need not
+// wait for an earlier one.
+func (d *desk) skipTakeover(name string) {
+	d.Helper()
+	until(d.T, time.Minute, "the Lease of "+name,
+		func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
+	kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud", v1alpha1.AnnotationReleased+"=0")
 }
 
 // has reads an object of the desk, and reports whether it exists.

@@ -207,24 +207,33 @@ func mistypedPriceHost(e *editor) {
 	e.expectNoOrder(e.holder)
 }
 
-// badScript gives the agent a Python strategy, and then mistypes its image, breaks it, and prunes it.
-func badScript(e *editor) {
-	write := func(text string) {
-		apply(e.T, e.kubectl("create", "configmap", "script", "--dry-run=client", "-o", "yaml",
-			"--from-file="+filepath.Join(root, "daemon/strategy/python/taud.py"),
-			"--from-literal=s.py="+text+"\nimport taud\ntaud.run(lambda c: ['long'] * len(c['close']), window=1)"))
-	}
-	const image = `strategy: {program: {image: "docker.io/library/python:3.13-slim"}}`
-	write("")
+// writeScript stores a strategy that runs prelude, and wants to be long for each value of a column.
+func (e *editor) writeScript(prelude, column string) {
+	e.Helper()
+	apply(e.T, e.kubectl("create", "configmap", "script", "--dry-run=client", "-o", "yaml",
+		"--from-file="+filepath.Join(root, "daemon/strategy/python/taud.py"),
+		"--from-literal=s.py="+prelude+"\nimport taud\ntaud.run(lambda c: ['long'] * len(c['"+column+"']), window=1)"))
+}
+
+// switchToScript gives the agent a Python strategy that works, and returns the UID of its pod.
+func (e *editor) switchToScript() types.UID {
+	e.Helper()
+	e.writeScript("", "close")
 	e.edit(`strategy: {http: null, program: {image: "docker.io/library/python:3.13-slim", ` +
 		`command: [python3, s.py], configMapRef: {name: script}}}`)
 	e.awaitSuccessor(e.holder)
 	e.pod = e.podUID("taud")
-	strategy := e.podUID("strategy")
+	return e.podUID("strategy")
+}
+
+// badScript gives the agent a Python strategy, and then mistypes its image, breaks it, and prunes it.
+func badScript(e *editor) {
+	const image = `strategy: {program: {image: "docker.io/library/python:3.13-slim"}}`
+	strategy := e.switchToScript()
 
 	e.fails(`strategy: {program: {image: "localhost/pyhton"}}`, "localhost/pyhton")
 	e.reverts(image)
-	write("import no_such_module")
+	e.writeScript("import no_such_module", "close")
 	e.awaitStall(v1alpha1.ReasonTrialFailed, "kubectl logs script-strategy-trial", 2*time.Minute)
 	if e.expectSamePod(); e.podUID("strategy") != strategy {
 		e.Error("expected the old strategy to run on, found it replaced")
@@ -240,7 +249,7 @@ func badScript(e *editor) {
 	}, nil)
 
 	e.before = e.await(e.name, "its state", func(v1alpha1.TauDaemon) bool { return true })
-	write("import math")
+	e.writeScript("import math", "close")
 	e.awaitSuccessor(e.holder)
 	e.expectNoOrder(e.holder)
 }

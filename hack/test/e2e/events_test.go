@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 
@@ -57,11 +56,7 @@ func (d *desk) hold(names ...string) (all []*holder) {
 		apply(d.T, d.manifest(name, h.edits()...))
 	}
 	for _, name := range names {
-		// The account is new, so the first daemon need not wait for an earlier one.
-		until(d.T, time.Minute, "the Lease of "+name,
-			func() bool { return d.has(name+"-taud", &coordinationv1.Lease{}) }, nil)
-		kubectl(d.T, "-n", d.namespace, "annotate", "--overwrite", "lease", name+"-taud",
-			v1alpha1.AnnotationReleased+"=0")
+		d.skipTakeover(name)
 	}
 	for _, h := range all {
 		h.before = d.await(h.name, "a position", h.guards)

@@ -33,6 +33,7 @@ type market struct {
 	url, service string
 	sell         atomic.Bool // the strategy of those that hold wants to sell
 	flips        atomic.Bool // it wants to sell for three ticks of every six
+	noPrices     atomic.Bool // all price sources fail
 	price        atomic.Int64
 }
 
@@ -66,6 +67,10 @@ func serveMarket(t *testing.T, options krakentest.Options) *market {
 	m.url = "https://" + serve(t, "0", m, withTLS)
 	service := http.NewServeMux()
 	service.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, _ *http.Request) {
+		if m.noPrices.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
 		_, _ = fmt.Fprintf(w, `{"price":%d,"time":%d}`, m.price.Load(), time.Now().UnixMilli())
 	})
 	service.HandleFunc("POST /{who}", func(w http.ResponseWriter, r *http.Request) {

@@ -49,27 +49,27 @@ func (s *survivor) kubectl(args string) string {
 	return s.run("kubectl " + args)
 }
 
-// serveArchive starts an empty store, and creates its Secret.
-func (s *survivor) serveArchive() {
-	s.Helper()
-	address := serve(s.T, "0", &s.store, withTLS)
-	secret := s.TempDir()
+// serveArchive serves a store, and creates its Secret.
+func (d *desk) serveArchive(store *archivetest.Store) {
+	d.Helper()
+	address := serve(d.T, "0", store, withTLS)
+	secret := d.TempDir()
 	if err := archivetest.WriteSecret(secret, "https://"+address); err != nil {
-		s.Fatal(err)
+		d.Fatal(err)
 	}
-	s.kubectl("create secret generic archive --from-file=" + secret)
+	d.run("kubectl create secret generic archive --from-file=" + secret)
 	_, port, _ := net.SplitHostPort(address)
-	apply(s.T, fmt.Sprintf(`apiVersion: networking.k8s.io/v1
+	apply(d.T, fmt.Sprintf(`apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: archive, namespace: %s}
 spec: {podSelector: {}, policyTypes: [Egress], egress: [{ports: [{port: %s}]}]}
-`, s.namespace, port))
+`, d.namespace, port))
 }
 
 // begin lets the agent buy, takes the snapshot, and lets the agent sell at a loss and buy again.
 func (s *survivor) begin(edits ...string) {
 	s.Helper()
-	s.serveArchive()
+	s.serveArchive(&s.store)
 	s.startAgents(edits...)
 	s.await("eth", "a position", holds("2"))
 	s.snapshot = filepath.Join(s.TempDir(), "snapshot")
