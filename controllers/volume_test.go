@@ -169,7 +169,17 @@ func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionUnknown, v1alpha1.ReasonNoArchivedHead)
 	w.events()
 
+	r.Ledger = w.book.Head(8) // the last head of the previous pod, which had another archive
+	r.Archive.Error = "the store is down"
+	w.report(r)
+	w.settle()
+	w.expectStalled(v1alpha1.ReasonArchiveFailing, "has not worked yet")
+
 	r.Ledger = w.book.Head(9)
+	r.Archive.Error = ""
+	w.report(r)
+	w.settle()
+	w.events()
 	r.Archive.Error = "the store is down"
 	for range 5 {
 		r.Tick++

@@ -46,7 +46,7 @@ func (o *Observed) Archive() *v1alpha1.ArchiveStatus {
 	// may not be archived, and an outdated pod may use another archive.
 	head := o.HeadState.Accepted()
 	advanced := head != nil && (o.HeadState.Before == nil || head.Head != o.HeadState.Before.Head)
-	if advanced && o.Applied != nil && o.PodDigest() == o.Applied.Digest {
+	if advanced && r.Archive.Error == "" && o.Applied != nil && o.PodDigest() == o.Applied.Digest {
 		next.WitnessedIn = o.Applied.Archive
 	}
 	return next
