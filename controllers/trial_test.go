@@ -326,3 +326,35 @@ func TestFirstDaemonGuardsWithoutItsScript(t *testing.T) {
 		t.Errorf("expected no strategy without its files, found the error %v", err)
 	}
 }
+
+func TestHeldLimitsGetOneWarningWithTheStopPriceAndTheWaysOut(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holdsTrials = true
+	holding := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten }))
+	holding.Position = v1alpha1.PositionReport{Quantity: "2", StopPrice: "97.123456789"}
+	w.report(holding)
+	w.edit(withMySpecs)
+	w.settle()
+	w.events()
+	expectOneWarning := func(phrases ...string) {
+		t.Helper()
+		w.settle()
+		w.restartOperator()
+		w.settle()
+		events := w.events()
+		for _, phrase := range append(phrases, "stop price in force is 97.1235. ", "kubectl tau flatten eth-usd") {
+			if len(events) != 1 || !strings.Contains(events[0], phrase) {
+				t.Errorf("expected one Event with %q, found %q", phrase, events)
+			}
+		}
+	}
+
+	w.edit(tighterStop) // the agent is Stalled already
+	expectOneWarning("Warning InvalidConfig")
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = nil })
+	w.settle()
+	w.failTrial(strings.Repeat("a long cause ", 100))
+	expectOneWarning("Warning TrialFailed", "a long cause", "set spec.suspend", "That sells any position")
+}

@@ -39,12 +39,5 @@ func oldLimits(v view) string {
 		}
 		text += fmt.Sprintf(". To sell now, run kubectl tau flatten %s -n %s", td.Name, td.Namespace)
 	}
-	if v.p.Trial.LastFailure == "" {
-		return text // a suspension would not apply the edit
-	}
-	text += ". To skip the trial, set spec.suspend to true, and back to false once the agent is Suspended"
-	if td.Spec.OnStop == v1alpha1.StopFlatten {
-		text += ". That sells any position, because spec.onStop is Flatten"
-	}
 	return text
 }

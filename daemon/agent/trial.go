@@ -170,9 +170,7 @@ func (s *Setup) tryPod(ctx context.Context) (again bool, _ error) {
 	}
 	return pod.LastFailure() == strategy.NotListening, fmt.Errorf("the strategy failed a test call: %s; "+
 		"see kubectl logs %s-strategy-trial. The bars and the position were made up, so a correct strategy can "+
-		"fail too. To apply the edit all the same, set spec.suspend to true, and to false once the agent is "+
-		"Suspended. With onStop: Flatten, that sells the position",
-		cmp.Or(answer.Missing, answer.Ignored), c.Resource.Name)
+		"fail too", cmp.Or(answer.Missing, answer.Ignored), c.Resource.Name)
 }
 
 // tryURL makes no test call, because the service may keep state, and may serve the running daemon.

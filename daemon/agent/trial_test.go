@@ -198,7 +198,7 @@ func tryAsPod(t *testing.T, script string) error {
 
 func TestTrialOfABrokenScriptNamesItsErrorAndTheWayOut(t *testing.T) {
 	expectMatch(t, tryAsPod(t, `import taud; taud.run(lambda candles: candles["clsoe"])`),
-		`KeyError\('clsoe'\).*kubectl logs test-strategy-trial.*made up.*spec.suspend.*onStop: Flatten`)
+		`KeyError\('clsoe'\).*kubectl logs test-strategy-trial.*made up`)
 }
 
 func TestTrialRepeatsOnlyATestCallThatDidNotArrive(t *testing.T) {
