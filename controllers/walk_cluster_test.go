@@ -149,9 +149,11 @@ func (w *walk) writeScript(text string) {
 	w.wait(plan.FilesRefresh)
 }
 
+// loseStatus removes all of the status that the API server lets anybody remove.
 func (w *walk) loseStatus() {
-	patch := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"add","path":"/status","value":{}}]`))
-	w.must(w.c.Status().Patch(w.ctx, w.resource(), patch))
+	td := w.resource()
+	td.Status = v1alpha1.TauDaemonStatus{Mode: td.Status.Mode, Ledger: td.Status.Ledger}
+	w.must(w.c.Status().Update(w.ctx, td))
 	w.install(w.r.Settings.Image)
 }
 

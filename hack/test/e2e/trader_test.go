@@ -101,8 +101,9 @@ func TestTraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	stalls("eth", "maxLossPerDay: expected at most 15")
 	edit(`{"risk":{"maxLossPerDay":"15"},"economics":{"capital":"3000"}}`)
 	stalls("eth", "capital: expected at most 300")
-	blocked("after a higher limit and more capital")
+	d.await("eth", "reduce-only", func(td v1alpha1.TauDaemon) bool { return lastReport(t, td).ReduceOnly })
 	edit(`{"economics":{"capital":"300"}}`)
+	blocked("after a higher limit and more capital")
 
 	edit(`{"mode":"Paper"}`)
 	d.await("eth", "mode Paper", runsIn(v1alpha1.ModePaper))
