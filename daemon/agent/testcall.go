@@ -13,6 +13,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
@@ -28,9 +29,11 @@ const (
 	testCallTimeout = time.Minute
 	// testPriceTimeout is short, because a test call can do without the current price.
 	testPriceTimeout = time.Second
+	// longestTestWindow limits the bars that a program can ask for.
+	longestTestWindow = 1000
 )
 
-// TryProgram makes a test call: it sends one request with made-up bars and a made-up position to a
+// TryProgram makes a test call: it sends a request with made-up bars and a made-up position to a
 // new process of the strategy's program, and discards the signal. It waits for a minute, or until
 // the deadline of ctx. It may run while the agent trades, because that process has no network, and
 // can write only to a temporary folder of its own.
@@ -50,24 +53,63 @@ func (s *Setup) TryProgram(ctx context.Context) error {
 	if deadline, ok := ctx.Deadline(); ok {
 		timeout = min(timeout, time.Until(deadline).Round(time.Second/10))
 	}
-	request := madeUpRequest(c, time.Now(), testPrice(ctx, c))
 	var output strategy.Tail
 	program := strategy.NewExec(strategy.Program{
 		Command: c.Strategy.Exec, Dir: c.Strategy.Dir, Env: c.Strategy.Env, Timeout: timeout, Strict: true,
 		Patient: true, Log: logr.Discard(), Stderr: &output, Private: privatePaths(c),
 	})
-	answer := program.Ask(ctx, request)
+	failure := newTestCaller(ctx, c).run(ctx, program)
 	_ = program.Close() // It never fails, and it waits for the rest of the output.
 	switch {
-	case strategy.Refusal(request, &answer) == nil:
+	case failure == "":
 		return nil
 	case errors.Is(ctx.Err(), context.Canceled):
 		return fmt.Errorf("%w, because the test call was interrupted", ErrNotTried)
 	case output.DeniedSocket():
 		return fmt.Errorf("%w, because the program needs the network", ErrNotTried)
 	}
-	cause := "the strategy failed a test call with made-up bars: " + cmp.Or(answer.Missing, answer.Ignored)
+	cause := "the strategy failed a test call with made-up bars: " + failure
 	return errors.New(strings.Join(append([]string{cause}, output.Lines()...), "\n"))
+}
+
+// testedProgram is a strategy that may declare how many bars its signals depend on.
+type testedProgram interface {
+	Ask(context.Context, *strategy.Request) core.Proposal
+	Window() int
+}
+
+// testCaller sends made-up requests to one program.
+type testCaller struct {
+	config *config.Config
+	price  fixed.Value
+	sent   int64
+}
+
+func newTestCaller(ctx context.Context, c *config.Config) *testCaller {
+	return &testCaller{config: c, price: testPrice(ctx, c)}
+}
+
+// run returns why the program failed, or "". A program that declares a longer window than the
+// history gets a second request that fills it, because most of its code waits for those bars.
+func (t *testCaller) run(ctx context.Context, program testedProgram) string {
+	bars := t.config.Strategy.History + 1
+	failure := t.ask(ctx, program, bars)
+	if window := int64(min(program.Window(), longestTestWindow)); failure == "" && window > bars {
+		return t.ask(ctx, program, window)
+	}
+	return failure
+}
+
+// ask sends the request of the next tick, with that many bars. It returns why the program failed, or "".
+func (t *testCaller) ask(ctx context.Context, program testedProgram, bars int64) string {
+	request := madeUpRequest(t.config, bars, time.Now().Add(time.Duration(t.sent)*t.config.Tick.Interval), t.price)
+	request.Tick += t.sent
+	t.sent++
+	answer := program.Ask(ctx, request)
+	if refusal := strategy.Refusal(request, &answer); refusal != nil {
+		return cmp.Or(answer.Missing, answer.Ignored, refusal.Error())
+	}
+	return ""
 }
 
 // testPrice returns the current price, or 100 if no source has one. It creates sources of its own,
@@ -84,11 +126,11 @@ func testPrice(ctx context.Context, c *config.Config) fixed.Value {
 	return 100 * fixed.One
 }
 
-// madeUpRequest returns a first request whose bars end at price. It has a position, so that the
+// madeUpRequest returns a first request whose count bars end at price. It has a position, so that the
 // program's code for exits runs too.
-func madeUpRequest(c *config.Config, now time.Time, price fixed.Value) *strategy.Request {
+func madeUpRequest(c *config.Config, count int64, now time.Time, price fixed.Value) *strategy.Request {
 	closed := now.Truncate(c.Tick.Interval)
-	bars := madeUpBars(c.Strategy.History+1, c.Tick.Interval, closed, price)
+	bars := madeUpBars(count, c.Tick.Interval, closed, price)
 	last := bars[len(bars)-1]
 	profit := strategy.Number(last.Close - last.Open)
 	request := &strategy.Request{

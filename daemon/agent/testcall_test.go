@@ -100,7 +100,7 @@ func TestMadeUpRequestHasOnlyClosedBars(t *testing.T) {
 		{Name: "hours", Interval: time.Hour, History: 2}, {Name: "days", Interval: 24 * time.Hour, History: 1},
 	}}}
 	c.Tick.Interval = 4 * time.Hour
-	request := madeUpRequest(c, time.Date(2026, 1, 15, 14, 30, 0, 0, time.UTC), 3000*fixed.One)
+	request := madeUpRequest(c, c.Strategy.History+1, time.Date(2026, 1, 15, 14, 30, 0, 0, time.UTC), 3000*fixed.One)
 	opens := func(bars ...strategy.Bar) (times []string) {
 		for _, bar := range bars {
 			times = append(times, time.UnixMilli(bar.MS).UTC().Format("Jan 2 15:04"))

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +34,8 @@ const (
 	// trialTimeout bounds all requests together. It allows for a late network and a whole test
 	// call, and ends before the operator gives up on the pod.
 	trialTimeout = 80 * time.Second
+	// shortestTestTimeout keeps a node that is busy with starting pods from failing a fast strategy.
+	shortestTestTimeout = time.Second
 )
 
 // TrialChecks selects the checks that depend on what an edit has changed.
@@ -163,14 +164,21 @@ func (s *Setup) tryPod(ctx context.Context) (again bool, _ error) {
 	c := s.Config
 	pod := strategy.NewContainer(c.Strategy.HTTP, testCallTimeout)
 	defer pod.Close()
-	request := madeUpRequest(c, time.Now(), testPrice(ctx, c))
-	answer := pod.Ask(ctx, request)
-	if strategy.Refusal(request, &answer) == nil {
+	call := newTestCaller(ctx, c)
+	failure := call.run(ctx, pod)
+	if failure == "" && c.Strategy.Candles == nil {
+		// A sampled bar waits only for the timeout, which a strategy must keep once it has loaded.
+		hurried := strategy.NewContainer(c.Strategy.HTTP, max(c.Strategy.Timeout, shortestTestTimeout))
+		defer hurried.Close()
+		pod.Close() // A server with one thread serves one connection.
+		failure = call.ask(ctx, hurried, c.Strategy.History+1)
+	}
+	if failure == "" {
 		return false, nil
 	}
 	return pod.LastFailure() == strategy.NotListening, fmt.Errorf("the strategy failed a test call: %s; "+
 		"see kubectl logs %s-strategy-trial. The bars and the position were made up, so a correct strategy can "+
-		"fail too", cmp.Or(answer.Missing, answer.Ignored), c.Resource.Name)
+		"fail too", failure, c.Resource.Name)
 }
 
 // tryURL makes no test call, because the service may keep state, and may serve the running daemon.

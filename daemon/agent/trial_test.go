@@ -196,9 +196,22 @@ func tryAsPod(t *testing.T, script string) error {
 	return setupWithPod(t, address).Trial(t.Context(), TrialChecks{Parts: []string{"program"}})
 }
 
-func TestTrialOfABrokenScriptNamesItsErrorAndTheWayOut(t *testing.T) {
+func TestTrialOfABrokenScriptNamesItsError(t *testing.T) {
 	expectMatch(t, tryAsPod(t, `import taud; taud.run(lambda candles: candles["clsoe"])`),
 		`KeyError\('clsoe'\).*kubectl logs test-strategy-trial.*made up`)
+}
+
+func TestTrialReachesTheCodeBehindAWarmUp(t *testing.T) {
+	const script = `import taud
+taud.run(lambda c: c["clsoe"] if len(c["close"]) >= 400 else ["keep"] * len(c["close"]), window=400)`
+	expectMatch(t, tryAsPod(t, script), `KeyError\('clsoe'\)`)
+}
+
+func TestTrialFailsAScriptThatIsTooSlowForSampledBars(t *testing.T) {
+	const script = `import taud, time
+delays = [30, 0]
+taud.run(lambda c: time.sleep(delays.pop()) or ["keep"] * len(c["close"]))`
+	expectMatch(t, tryAsPod(t, script), `failed a test call: .*(in time|within)`)
 }
 
 func TestTrialRepeatsOnlyATestCallThatDidNotArrive(t *testing.T) {
