@@ -125,6 +125,23 @@ func TestForeignPodWithTheNameOfTheTrialFailsIt(t *testing.T) {
 	w.expectStalled(v1alpha1.ReasonTrialFailed, "already exists")
 }
 
+func TestOrphanedTrialPodIsReplacedAndNotBelieved(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holdsTrials = true
+	w.running(nil)
+	w.edit(tighterStop)
+	w.settle()
+	passTrials(t, w.ctx, w.c, w.key(agentName))
+	orphan := w.trialPod()
+	orphan.OwnerReferences = nil
+	w.must(w.c.Update(w.ctx, orphan))
+	w.expectReplaced("an orphan has passed", false)
+	if w.trialPod().UID == orphan.UID {
+		t.Error("expected another trial pod, found the orphan")
+	}
+}
+
 func TestTrialPodMustFitTheNodesOfTheVolume(t *testing.T) {
 	t.Parallel()
 	zone := &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{

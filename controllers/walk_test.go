@@ -55,6 +55,8 @@ var walkEvents = map[string]func(*walk){
 	"bad-script":  func(w *walk) { w.writeScript(brokenScript) },
 	"good-script": func(w *walk) { w.writeScript("works better") },
 	"invalid":     edits(withMySpecs),
+	"not-allowed": changes(func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "high" }),
+	"allowed":     changes(func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "" }),
 	"valid":       edits(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = nil }),
 	"suspend":     edits(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true }),
 	"resume":      edits(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = false }),
@@ -104,6 +106,7 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 	t.Parallel()
 	for _, events := range []string{
 		"live buy typo crash restart pods trial scale-0/0 pods tighten invalid",
+		"live not-allowed scale-0 tighten delete-set",
 		"paper-script bad-script trial trial delete-strategy delete-set/0 pods pods orphan",
 		"paper tighten typo delete-role/0 orphan trial",
 		"paper good-script/0 upgrade/0 tighten drain pods",
@@ -156,13 +159,16 @@ func playWalk(t *testing.T, events string) {
 	agent, rest, _ := strings.Cut(events, " ")
 	w := newWalk(t, agent)
 	w.play(rest)
-	w.play("fix/0 valid/0 resume/0 upgrade/0 sell/0 good-script")
+	w.play("fix/0 valid/0 allowed/0 resume/0 upgrade/0 sell/0 good-script")
 	var left string
 	for range 8 {
 		w.play("trial trial pods pods")
 		left = w.leftOver()
 		if left == "" {
 			return
+		}
+		if w.daemon() == nil && strings.Contains(left, "set mode back to Live") {
+			w.play("go-live")
 		}
 		w.play("wait")
 	}
@@ -269,7 +275,7 @@ func (w *walk) checkLimits(pod *corev1.Pod) {
 	}
 }
 
-// checkChildren checks the third promise, and that a daemon has the strategy that was approved with it.
+// checkChildren checks the third promise, and that the approved template gets its daemon and its strategy.
 func (w *walk) checkChildren() {
 	held := meta.IsStatusConditionFalse(w.resource().Status.Conditions, v1alpha1.ConditionUpToDate)
 	complete := true
@@ -281,6 +287,10 @@ func (w *walk) checkChildren() {
 		if !held || !w.deleted[name] && !w.backupLost {
 			w.fail("the approved template lacks ConfigMap " + name)
 		}
+	}
+	mayStop := w.suspended || w.backupLost || desired.LedgerFolder(w.resource()) != w.approved.Ledger
+	if complete && !mayStop && plan.Replicas(child[appsv1.StatefulSet](w, daemonName)) == 0 {
+		w.fail("the agent gets no pod")
 	}
 	pod := child[corev1.Pod](w, daemonName+"-0")
 	if !complete || w.backupLost || w.approved.Script == "" || pod == nil || digestOf(pod) != w.approved.Digest {

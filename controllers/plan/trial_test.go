@@ -307,6 +307,11 @@ func TestTrialChecksOnlyWhatTheChangeCanHaveBroken(t *testing.T) {
 		{"the placement during an outage", editPlacement, outage, checks{}},
 		{"the placement of a program", withStrategy(editPlacement), listens, checks{Prices: true}},
 		{"a new version", withStrategy(upgrade), listens, checks{Prices: true}},
+		{"a limit with a new version", func(s *plantest.Scene) {
+			s.ChangeEconomics()
+			s.Image = "registry.test/taud:2"
+		}, unchanged, checks{Prices: true}},
+		{"the deadline", func(s *plantest.Scene) { s.TD.Spec.Tick.Deadline = "300ms" }, unchanged, checks{Prices: true}},
 		{"the program", editStrategy, listens, checks{StrategyIP: plantest.PodIP}},
 		{"the sources during an outage", func(s *plantest.Scene) { s.TD.Spec.Oracle.MaxAge = "9s" }, outage,
 			checks{Prices: true, Sources: true}},
@@ -410,6 +415,14 @@ func TestTemplateIsInstallingUntilItsInputsAreRecorded(t *testing.T) {
 		if got := o.Installing(); got != want {
 			t.Errorf("with the inputs of %q: want %t, got %t", digest, want, got)
 		}
+	}
+}
+
+func TestInputsOfAnEarlierOperatorAreCompletedWhileANewVersionWaits(t *testing.T) {
+	o := observeChange(t, upgrade)
+	o.StatefulSet.Annotations[desired.AnnotationInputs] = strings.Join(strings.Fields(o.Inputs.String())[:6], " ")
+	if got := o.InputsToRecord(o.Applied); got != o.Inputs {
+		t.Errorf("want the inputs %s, got %s", o.Inputs, got)
 	}
 }
 
