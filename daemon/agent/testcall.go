@@ -82,7 +82,7 @@ type testedProgram interface {
 type testCaller struct {
 	config *config.Config
 	price  fixed.Value
-	sent   int64
+	sent   uint64
 }
 
 func newTestCaller(ctx context.Context, c *config.Config) *testCaller {
