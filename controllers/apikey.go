@@ -35,13 +35,13 @@ func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error 
 		delete(claims.of, td.UID)
 		return nil
 	}
-	all := &v1alpha1.TauDaemonList{}
-	if err := r.Client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
+	users, err := r.usersOfKey(ctx, id)
+	if err != nil {
 		return fmt.Errorf("list TauDaemons of one API key: %w", err)
 	}
-	has := func(x *v1alpha1.TauDaemon) bool { return x.Status.APIKeyID == id || claims.of[x.UID] == id }
-	for i := range all.Items {
-		if other := &all.Items[i]; other.UID != td.UID && has(other) && (!has(td) || older(other, td)) {
+	has := td.Status.APIKeyID == id || claims.of[td.UID] == id
+	for i := range users {
+		if other := &users[i]; other.UID != td.UID && (!has || older(other, td)) {
 			o.APIKey.User = fmt.Sprintf("TauDaemon %s/%s", other.Namespace, other.Name)
 			delete(claims.of, td.UID)
 			return nil
@@ -52,4 +52,25 @@ func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error 
 	}
 	claims.of[td.UID] = id
 	return nil
+}
+
+// usersOfKey returns the agents that have the key in their status or in r.keyClaims, which must be locked.
+func (r *Reconciler) usersOfKey(ctx context.Context, id string) ([]v1alpha1.TauDaemon, error) {
+	users := &v1alpha1.TauDaemonList{}
+	if err := r.Client.List(ctx, users, withAPIKey(id), client.UnsafeDisableDeepCopy); err != nil {
+		return nil, err
+	}
+	for uid, claimed := range r.keyClaims.of {
+		if claimed != id {
+			continue
+		}
+		td, err := r.agentWithUID(ctx, uid)
+		if err != nil {
+			return nil, err
+		}
+		if td != nil {
+			users.Items = append(users.Items, *td)
+		}
+	}
+	return users.Items, nil
 }
