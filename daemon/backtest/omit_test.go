@@ -279,6 +279,7 @@ func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
 	}{
 		"listed":        {risk: `"stopLossBps": 5000`, want: true},
 		"trading hours": {risk: `"tradingHours": {"from": "00:00", "to": "23:59"}`},
+		"own rule":      {risk: `"rules": [{"name": "pause", "when": "lost", "for": "1h"}]`},
 		"own spec":      {comment: "# edited\n"},
 	} {
 		o := programOptions(t, `{`+economics+`, "risk": {`+c.risk+`}}`)
@@ -306,5 +307,23 @@ func TestOmittedTicksHideNoOverflow(t *testing.T) {
 	const alwaysFlat = 1
 	if s, _ := r.run(t, o, alwaysFlat); len(s.Quarantines) != 1 || s.Quarantines[0].Reason != core.GuardError {
 		t.Errorf("expected a quarantine for the overflow, found %+v", s.Quarantines)
+	}
+}
+
+func TestTicksAreOmittedAtNewHighs(t *testing.T) {
+	t.Parallel()
+	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
+	r.spacing = 100 * 365 * 24 * time.Hour // so the signal never changes
+	csv := "time,open,high,low,close,volume\n"
+	for i := range 50 {
+		csv += fmt.Sprintf("%d,%d,%[2]d,%[2]d,%[2]d,1\n", 1772323200000+int64(i)*60_000, 1000+i)
+	}
+	r.data = read(t, csv)
+	r.batch.Candles = r.data.Candles
+	o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "1"},
+		"risk": {"trailingStopBps": 500, "exchangeStop": false}}`)
+	const alwaysLong = 15
+	if _, ran := r.run(t, o, alwaysLong); ran.held == 0 || ran.held > 10 {
+		t.Errorf("expected that 1 to 10 ticks run with a position, found %d", ran.held)
 	}
 }
