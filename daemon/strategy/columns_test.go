@@ -1,6 +1,7 @@
 package strategy_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,6 +51,40 @@ for line in sys.stdin:
 				t.Errorf("expected a request with %q, found %s", c.log, log.String())
 			}
 		})
+	}
+}
+
+func TestColumnsAreIntactAfterACandidateChangedThem(t *testing.T) {
+	t.Parallel()
+	const script = `
+import taud
+def wants(c, candidate):
+    rows = zip(*(c[name] for name in taud.COLUMNS))
+    signals = [{"want": "long" if row[4] > row[1] else "flat", "why": repr(row)} for row in rows]
+    for name in taud.COLUMNS:
+        c[name].reverse()
+    return signals
+taud.run(wants, 1)
+`
+	b, warnings := batch(t, 50)
+	b.Candles[49] = strategy.Bar{
+		MS: 180_000_000, Open: 2 * fixed.One, High: 4 * fixed.One, Low: fixed.One, Close: 3 * fixed.One, Volume: "5",
+	}
+	base := program(t, script, long).Program
+	for _, candidate := range []string{"1", "2", "3", "4"} {
+		p := base
+		p.Command = append(slices.Clone(base.Command), candidate)
+		signals, err := b.Signals(t.Context(), p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		const want = "(180000000, 2.0, 4.0, 1.0, 3.0, 5.0)"
+		if got := signals.Ask(t.Context(), &strategy.Request{Bar: b.Candles[49]}).Why; got != want {
+			t.Errorf("candidate %s: expected %s, found %s", candidate, want, got)
+		}
+	}
+	if warnings.Len() > 0 {
+		t.Errorf("expected no warning, found %s", warnings)
 	}
 }
 
