@@ -1,0 +1,63 @@
+package policy_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/policy"
+)
+
+func TestPollerBacksOffWithJitterOnlyWhileReadsFail(t *testing.T) {
+	for name, fail := range map[string]func(context.Context) error{
+		"refused": func(context.Context) error { return errors.New("too many requests") },
+		"timed out": func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		},
+	} {
+		gaps := gapsBetweenReads(t, "eth", fail)
+		got := []time.Duration{
+			slices.Min(gaps[:failures]).Truncate(time.Second),
+			slices.Max(gaps[:failures]).Truncate(time.Second),
+			gaps[failures],
+		}
+		if diff := cmp.Diff([]time.Duration{5 * time.Second, 9 * time.Second, 5 * time.Second}, got); diff != "" {
+			t.Errorf("%s: the shortest gap, the longest gap and the gap after a success (-want +got):\n%s", name, diff)
+		}
+		if other := gapsBetweenReads(t, "btc", fail); other[0] == gaps[0] {
+			t.Errorf("%s: expected two agents to try again at different times, found %v for both", name, gaps[0])
+		}
+	}
+}
+
+const failures = 100
+
+// gapsBetweenReads runs the poller of a Live agent whose first reads fail, and returns the time from
+// the start of each read to the start of the next.
+func gapsBetweenReads(t *testing.T, name string, fail func(context.Context) error) (gaps []time.Duration) {
+	t.Helper()
+	agent := &v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModeLive}}
+	agent.Name = name
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+		defer cancel()
+		last := time.Now()
+		get := func(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
+			gaps = append(gaps, time.Since(last))
+			last = time.Now()
+			if len(gaps) <= failures {
+				return nil, fail(ctx)
+			}
+			return &v1alpha1.RiskPolicy{}, nil
+		}
+		policy.NewPoller(policy.Options{Get: get, Agent: agent, Now: func() time.Duration { return 0 }}).Run(ctx)
+	})
+	return gaps[1:]
+}
