@@ -2,20 +2,23 @@ package scale
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	authenticationv1 "k8s.io/api/authentication/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,15 +27,58 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
-// cadence is the default interval of a daemon's renewals and reports, which share one request.
-const cadence = 10 * time.Second
+const (
+	// cadence is the default interval of a daemon's renewals and reports, which share one request.
+	cadence = 10 * time.Second
+	// leaseDuration is the default of an agent with an exchange stop.
+	leaseDuration = 30 * time.Second
+)
 
-// reports and failedPolls count those of all daemons.
-var reports, failedPolls atomic.Int64
+// These count what all daemons did. Each write of a Lease but the first is a renewal with a report.
+var (
+	polls, writes outcomes
+	lostLeases    atomic.Int64
+)
+
+// outcomes counts requests.
+type outcomes struct{ succeeded, failed atomic.Int64 }
+
+func (o *outcomes) count(err error) {
+	switch {
+	case err == nil:
+		o.succeeded.Add(1)
+	case apierrors.IsConflict(err): // The operator wrote first, and the daemon tries again at once.
+	case errors.Is(err, context.Canceled): // The daemon is stopping.
+	default:
+		o.failed.Add(1)
+	}
+}
+
+// take returns the counts since its last call.
+func (o *outcomes) take() (failed, all int64) {
+	failed = o.failed.Swap(0)
+	return failed, failed + o.succeeded.Swap(0)
+}
+
+// countingAPI counts a daemon's polls and writes.
+type countingAPI struct{ lease.API }
+
+func (c countingAPI) RiskPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
+	read, err := c.API.RiskPolicy(ctx)
+	polls.count(err)
+	return read, err
+}
+
+func (c countingAPI) Update(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+	stored, err := c.API.Update(ctx, l)
+	writes.count(err)
+	return stored, err
+}
 
 // runPods does the work of the StatefulSet controller and a kubelet until the test ends, and counts the
 // pods.
@@ -79,102 +125,158 @@ func runPod(ctx context.Context, c client.Client, set *appsv1.StatefulSet) error
 	return c.Status().Update(ctx, pod)
 }
 
-// runDaemons runs a simulated daemon in each pod, until the test ends.
-func runDaemons(t *testing.T) (daemons []*daemon) {
+// newDaemons returns a daemon for each pod, with a token that is bound to that pod.
+func newDaemons(t *testing.T) []*daemon {
 	t.Helper()
-	for _, pod := range items(t, &corev1.PodList{}) {
-		api, err := lease.NewClient(envtest.Config(t), pod.GetNamespace(), metav1.GetControllerOf(pod).Name)
-		must(t, err)
-		daemons = append(daemons, &daemon{
-			api:        api,
-			agent:      client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[desired.LabelName]},
-			pod:        string(pod.GetUID()),
-			book:       witnesstest.New(string(pod.GetUID())).Grow(100),
-			quarantine: make(chan struct{}),
-		})
-	}
+	c := envtest.Client(t)
+	pods := items(t, &corev1.PodList{})
+	daemons := make([]*daemon, len(pods))
+	inParallel(t, len(pods), func(i int) error {
+		pod := pods[i].(*corev1.Pod)
+		d := &daemon{
+			config:     rest.AnonymousClientConfig(envtest.Config(t)),
+			agent:      &v1alpha1.TauDaemon{},
+			pod:        pod,
+			book:       witnesstest.New(string(pod.UID)),
+			quarantine: make(chan struct{}, 1),
+		}
+		daemons[i] = d
+		// As in a pod, a proxy function keeps client-go from sharing connections between clients.
+		d.config.Proxy = http.ProxyURL(nil)
+		account := &corev1.ServiceAccount{
+			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Spec.ServiceAccountName},
+		}
+		request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
+			BoundObjectRef: &authenticationv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name},
+		}}
+		if err := c.SubResource("token").Create(t.Context(), account, request); err != nil {
+			return err
+		}
+		d.config.BearerToken = request.Status.Token
+		agent := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[desired.LabelName]}
+		return c.Get(t.Context(), agent, d.agent)
+	})
+	return daemons
+}
+
+// runDaemons starts the daemons within one cadence, and runs them until the test ends.
+func runDaemons(t *testing.T, daemons []*daemon) {
+	t.Helper()
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	for i, d := range daemons {
 		running.Go(func() {
 			time.Sleep(cadence * time.Duration(i) / time.Duration(len(daemons)))
-			running.Go(func() { wait.UntilWithContext(t.Context(), d.watch, time.Second) })
-			running.Go(func() { wait.NonSlidingUntilWithContext(t.Context(), d.poll, policy.Interval) })
-			if err := d.run(t.Context()); t.Context().Err() == nil {
-				t.Errorf("report of %s: %v", d.agent, err)
+			for t.Context().Err() == nil {
+				switch err := d.run(t.Context()); {
+				case errors.Is(err, lease.ErrLost):
+					lostLeases.Add(1)
+				case t.Context().Err() == nil && !errors.Is(err, lease.ErrUnreachable):
+					t.Errorf("%s: %v", d.pod.Name, err)
+					return
+				}
 			}
 		})
 	}
-	return daemons
 }
 
-// daemon simulates a flat Live daemon that ticks once a second.
+// daemon simulates a flat Live daemon that ticks once a second. It polls its policy and holds its Lease
+// with the code of the real daemon.
 type daemon struct {
-	api   lease.API
-	agent client.ObjectKey
-	pod   string
-	book  *witnesstest.Book
-	// lease is as last written, or nil if it must be read.
-	lease *coordinationv1.Lease
+	config *rest.Config
+	agent  *v1alpha1.TauDaemon
+	pod    *corev1.Pod
+	// poller and held are those of the latest run, or nil.
+	poller atomic.Pointer[policy.Poller]
+	held   atomic.Pointer[lease.Held]
+	ticks  int64
 	// A value on quarantine begins one, which is reported at once.
 	quarantine  chan struct{}
 	quarantined v1alpha1.QuarantineReport
+
+	mu   sync.Mutex // guards book
+	book *witnesstest.Book
 }
 
-// run reports until that fails.
+// run ticks until the Lease is lost or unreachable. The real daemon then starts over too, with a new
+// client that does not know the policy.
 func (d *daemon) run(ctx context.Context) error {
-	for due := time.Tick(cadence); ; {
-		if err := d.report(ctx); err != nil {
-			return err
-		}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	c, err := lease.NewClient(d.config, d.pod.Namespace, metav1.GetControllerOf(d.pod).Name)
+	if err != nil {
+		return err
+	}
+	api := countingAPI{c}
+	poller := policy.NewPoller(policy.Options{Get: api.RiskPolicy, Agent: d.agent, Now: lease.Boottime})
+	d.poller.Store(poller)
+	go poller.Run(ctx)
+	held, err := lease.Acquire(ctx, lease.Options{
+		API: api, PodUID: string(d.pod.UID), BootID: lease.NewBootID(), LedgerLocked: true,
+		Duration: leaseDuration, ReportInterval: cadence,
+		Attest: d.attest, KeyDigest: func() string { return string(d.pod.UID) },
+	})
+	if err != nil {
+		return err
+	}
+	d.held.Store(held)
+	for due := time.Tick(time.Second); held.Err() == nil; {
+		d.ticks++
+		held.Publish(d.report(d.ticks))
 		select {
 		case <-ctx.Done():
+			return held.Yield(ctx)
 		case <-due:
 		case <-d.quarantine:
 			d.quarantined = v1alpha1.QuarantineReport{
-				Active: true, Incident: "q1", Release: v1alpha1.ReleaseManual, SinceTick: d.book.Size() + 1,
+				Active: true, Incident: "q1", Release: v1alpha1.ReleaseManual, SinceTick: d.ticks + 1,
 			}
 		}
 	}
+	return held.Err()
 }
 
-// watch only causes the load of a watch.
-func (d *daemon) watch(ctx context.Context) {
-	if w, err := d.api.Watch(ctx); err == nil {
-		for range w.ResultChan() {
+// validPolicy returns the daemon's copy of the policy, or nil if it has no valid copy.
+func (d *daemon) validPolicy() *core.Policy {
+	if p := d.poller.Load(); p != nil && p.Latest().Expires > lease.Boottime() {
+		return p.Latest().Policy
+	}
+	return nil
+}
+
+// paused reports whether the daemon has read the kill switch.
+func (d *daemon) paused() bool {
+	p := d.validPolicy()
+	return p != nil && v1alpha1.KillSwitch(p.KillSwitch) == v1alpha1.KillSwitchPause
+}
+
+// trading reports whether the daemon holds its Lease, and has a valid policy without a kill switch.
+func (d *daemon) trading() bool {
+	held := d.held.Load()
+	leads := held != nil && held.Err() == nil
+	return leads && d.validPolicy() != nil && !d.paused()
+}
+
+// attest implements lease.Options.Attest.
+func (d *daemon) attest(r *v1alpha1.Report, from int64) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	size := r.Ledger.Size
+	r.Ledger = d.book.Grow(size).Head(size)
+	r.Proof = d.book.Prove(from, size)
+	return nil
+}
+
+// report returns the unsigned report of a ledger with this size.
+func (d *daemon) report(size int64) v1alpha1.Report {
+	read := &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyUnreadable}
+	if p := d.validPolicy(); p != nil {
+		read = &v1alpha1.PolicyReport{
+			UID: types.UID(p.UID), Generation: p.Generation, Verdict: v1alpha1.PolicyVerdict(p.Verdict),
+			KillSwitch: v1alpha1.KillSwitch(p.KillSwitch), Incident: p.Incident,
 		}
 	}
-}
-
-func (d *daemon) poll(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, policy.Interval)
-	defer cancel()
-	if _, err := d.api.RiskPolicy(ctx); err != nil {
-		failedPolls.Add(1)
-	}
-}
-
-// report renews the Lease with a new signed head. It proves that from the size that the operator
-// asks for, or else from its last report.
-func (d *daemon) report(ctx context.Context) error {
-	if d.lease == nil {
-		read, err := d.api.Get(ctx)
-		if err != nil {
-			return err
-		}
-		d.lease = read
-	}
-	from := d.book.Size()
-	if asked, _ := lease.WitnessedOn(d.lease); asked.Size > 0 {
-		from = asked.Size
-	}
-	size := d.book.Size() + int64(cadence/time.Second)
-	book := d.book.Clone().Grow(size)
-	encoded, err := json.Marshal(v1alpha1.Report{
-		Version:     1,
-		PodUID:      d.pod,
-		BootID:      "boot",
-		Epoch:       1,
+	return v1alpha1.Report{
 		UnixMilli:   time.Now().UnixMilli(),
 		Phase:       v1alpha1.PhaseRunning,
 		Engine:      "embedded",
@@ -197,33 +299,12 @@ func (d *daemon) report(ctx context.Context) error {
 			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: "0", LostInTotal: "0", Reserved: "0", Left: "30",
 		},
 		ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
-		Policy:       &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant},
+		Policy:       read,
 		Decision: fmt.Sprintf("tick %d: the signal did not want to buy, because the price was not low; nothing is held",
 			size),
 		Books:  fmt.Sprintf("%0400d", size),
-		Ledger: book.Head(size),
-		Proof:  book.Prove(from, size),
-	})
-	if err != nil {
-		return err
+		Ledger: &v1alpha1.LedgerReport{Size: size},
 	}
-	l := d.lease
-	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.AnnotationReport, string(encoded))
-	l.Annotations[v1alpha1.AnnotationEpoch] = "1"
-	l.Annotations[v1alpha1.AnnotationKeyDigest] = d.pod
-	l.Spec.HolderIdentity = new(d.pod + "/boot")
-	l.Spec.RenewTime = new(metav1.NowMicro())
-	d.lease, err = d.api.Update(ctx, l)
-	switch {
-	case apierrors.IsConflict(err): // the operator has written its commands
-		d.lease = nil
-		return d.report(ctx)
-	case err != nil:
-		return err
-	}
-	d.book = book
-	reports.Add(1)
-	return nil
 }
 
 // expectWitnessed checks that the operator kept up, without which its figures would mean nothing.
@@ -260,11 +341,14 @@ func timeQuarantines(t *testing.T, daemons []*daemon) {
 		d.quarantine <- struct{}{}
 		td := &v1alpha1.TauDaemon{}
 		for ; td.Status.Quarantine == nil; time.Sleep(20 * time.Millisecond) {
-			must(t, c.Get(t.Context(), d.agent, td))
+			must(t, c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), td))
+			if time.Since(begun) > patience {
+				t.Fatalf("%s: expected a quarantine in the status, found none after %v", td.Name, patience)
+			}
 		}
 		longest = max(longest, time.Since(begun))
 		if s := &td.Status; s.Ledger.Size < s.Quarantine.SinceTick {
-			t.Errorf("%s: expected a head after tick %d, found %d", d.agent, s.Quarantine.SinceTick, s.Ledger.Size)
+			t.Errorf("%s: expected a head after tick %d, found %d", td.Name, s.Quarantine.SinceTick, s.Ledger.Size)
 		}
 	}
 	fmt.Printf("a quarantine reached the status within %v\n", longest.Round(10*time.Millisecond))

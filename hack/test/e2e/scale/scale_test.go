@@ -40,12 +40,11 @@ var (
 	agents       = flag.Int("agents", 0, "the size of the fleet")
 	perNamespace = flag.Int("per-namespace", 100, "the number of agents under one RiskPolicy, at most 100")
 	starve       = flag.Duration("starve", 0, "for how long the operator gets a tenth of the CPU that it needs")
+	freeze       = flag.Duration("freeze", 0, "for how long the API server is frozen")
 	onlyWatch    = flag.Bool("only-watch", false, "be the informer that only watches the Leases")
 )
 
 const (
-	// watched is how long the fleet is watched at rest. Each status is written once in that time.
-	watched = v1alpha1.FigureInterval + cadence/2
 	// memoryLimit is that of the operator's chart.
 	memoryLimit = 256 << 20
 	// unlimited is more millicores than the operator can use.
@@ -93,16 +92,18 @@ func TestFleetCost(t *testing.T) {
 	m.end("creating an agent", *agents)
 
 	t.Run("with daemons", func(t *testing.T) {
-		daemons := runDaemons(t)
+		daemons := newDaemons(t)
 		informer, _ := start(t, os.Args[0], "-only-watch")
-		// Each first report causes a status, an anchor, commands and Events.
-		await(t, "three reports of each daemon", func() bool { return reports.Load() >= 3*int64(*agents) })
-		o.awaitIdle()
-		millicores := atRest(t, o, informer)
+		startTogether(t, o, daemons)
+		atRest := watchReports(t, "at rest", o, informer.Process.Pid)
 		expectWitnessed(t)
+		upgrade(t, o, informer.Process.Pid, atRest)
 		timeQuarantines(t, daemons)
+		if *freeze > 0 {
+			freezeAPIServer(t, o, daemons)
+		}
 		if *starve > 0 {
-			o.limit(millicores/10, *starve)
+			o.limit(atRest.millicores/10, *starve)
 			o.limit(unlimited, 2*time.Minute)
 			expectWitnessed(t)
 		}
@@ -134,49 +135,36 @@ func fill(t *testing.T) {
 	}
 }
 
-// atRest measures the fleet, and returns the operator's millicores.
-func atRest(t *testing.T, o *operator, informer *exec.Cmd) float64 {
-	t.Helper()
-	const reconciles = `controller_runtime_reconcile_total\{controller="taudaemon"`
-	before := o.metric(reconciles)
-	m := newMeter(t, map[string]int{
-		"operator": o.cmd.Process.Pid, "bare informer": informer.Process.Pid, "the daemons": os.Getpid(),
-	})
-	sent := reports.Load()
-	failed := failedPolls.Swap(0)
-	time.Sleep(watched)
-	millicores := m.end("at rest, a report", int(reports.Load()-sent))
-	const statuses = "PATCH taudaemons/status"
-	seconds := time.Since(m.at).Seconds()
-	fmt.Printf("  the operator: a heap of %d MiB, and %.1f reconciles and %.1f status writes a second\n",
-		liveHeap(t, o.log), (o.metric(reconciles)-before)/seconds, (requests(t)[statuses]-m.requests[statuses])/seconds)
-	fmt.Printf("  the control plane: %.2f millicores an agent\n",
-		(millicores["kube-apiserver"]+millicores["etcd"])/float64(*agents))
-	fmt.Printf("  failed polls: %d, and %d while all daemons started at once\n", failedPolls.Load(), failed)
-	return millicores["operator"]
-}
-
-// comparePolls measures a daemon's poll of an unchanged policy, and a get of that.
+// comparePolls measures a get of a policy, and a daemon's reads of it.
 func comparePolls(t *testing.T) {
 	t.Helper()
-	const polls = 200
+	const reads = 100
 	c := envtest.Client(t)
 	policy := items(t, &v1alpha1.RiskPolicyList{})[0]
-	api, err := lease.NewClient(envtest.Config(t), policy.GetNamespace(), "unused")
-	must(t, err)
 	m := newMeter(t, nil)
-	inParallel(t, polls, func(int) error {
+	inParallel(t, reads, func(int) error {
 		return c.Get(t.Context(), client.ObjectKeyFromObject(policy), &v1alpha1.RiskPolicy{})
 	})
-	m.end("a get of a policy", polls)
-	_, err = api.RiskPolicy(t.Context())
-	must(t, err)
-	m = newMeter(t, nil)
-	inParallel(t, polls, func(int) error {
-		_, err := api.RiskPolicy(t.Context())
-		return err
-	})
-	m.end("a daemon's poll of it", polls)
+	m.end("a get of a policy", reads)
+	var clients []*lease.Client
+	for range reads {
+		api, err := lease.NewClient(envtest.Config(t), policy.GetNamespace(), "unused")
+		must(t, err)
+		clients = append(clients, api)
+	}
+	poll := func(title string) {
+		m := newMeter(t, nil)
+		inParallel(t, reads, func(i int) error {
+			_, err := clients[i].RiskPolicy(t.Context())
+			return err
+		})
+		m.end(title, reads)
+	}
+	poll("a daemon's first read of it")
+	poll("a later poll")
+	policy.SetAnnotations(map[string]string{v1alpha1.AnnotationKillSwitch: string(v1alpha1.KillSwitchFlatten)})
+	must(t, c.Update(t.Context(), policy))
+	poll("the poll after a kill switch")
 }
 
 // createPlainly is the floor of creation: one request for each child, and one for the status.
@@ -215,6 +203,8 @@ type operator struct {
 	t                     *testing.T
 	program, metrics, log string
 	cmd                   *exec.Cmd
+	// version is the tag of the daemon's image.
+	version int
 }
 
 func buildOperator(t *testing.T) *operator {
@@ -231,13 +221,25 @@ func buildOperator(t *testing.T) *operator {
 }
 
 func (o *operator) start() {
-	o.cmd, o.log = start(o.t, o.program, "--taud-image=registry.test/taud:1", "--leader-election-namespace=default",
+	image := fmt.Sprint("--taud-image=registry.test/taud:", o.version)
+	o.cmd, o.log = start(o.t, o.program, image, "--leader-election-namespace=default",
 		"--metrics-bind-address="+o.metrics, "--health-probe-bind-address=0")
 }
 
 func (o *operator) stop() {
-	must(o.t, o.cmd.Process.Kill())
-	_ = o.cmd.Wait() // it was killed
+	must(o.t, o.cmd.Process.Signal(syscall.SIGTERM))
+	_ = o.cmd.Wait() // it may have failed before
+}
+
+// revive restarts an operator that has lost its leadership and exited, as a kubelet does. It reports
+// whether that was necessary.
+func (o *operator) revive() bool {
+	if _, memory := used(o.t, o.cmd.Process.Pid); memory > 0 {
+		return false
+	}
+	_ = o.cmd.Wait() // it has failed
+	o.start()
+	return true
 }
 
 func (o *operator) metric(pattern string) float64 {
@@ -246,11 +248,15 @@ func (o *operator) metric(pattern string) float64 {
 
 // awaitIdle waits until the operator has worked off its queue.
 func (o *operator) awaitIdle() {
-	await(o.t, "an empty queue", func() bool { return o.metric(`workqueue_depth\{`) < 5 })
+	await(o.t, "an empty queue", func() bool {
+		if o.revive() {
+			o.t.Error("expected the operator to keep its leadership, found that it has exited")
+		}
+		return o.metric("leader_election_master_status") > 0 && o.metric(`workqueue_depth\{`) < 5
+	})
 }
 
-// limit stops the operator whenever it has used more than its millicores, as a CPU limit does. It restarts
-// an operator that has lost its leadership and exited, as a kubelet does.
+// limit stops the operator whenever it has used more than its millicores, as a CPU limit does.
 func (o *operator) limit(millicores float64, period time.Duration) {
 	counted, most := used(o.t, o.cmd.Process.Pid)
 	var spent time.Duration
@@ -260,9 +266,7 @@ func (o *operator) limit(millicores float64, period time.Duration) {
 		spent += cpu - counted
 		counted = cpu
 		most = max(most, memory)
-		if memory == 0 {
-			_ = o.cmd.Wait() // it has failed
-			o.start()
+		if o.revive() {
 			counted = 0
 			restarts++
 		}
