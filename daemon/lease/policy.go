@@ -14,9 +14,10 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// The API server answers a list from its cache, and a GET from etcd. A GET of a large policy costs it
-// ten times as much as a list of the metadata, so a fleet that followed each error with a GET would
-// keep an overloaded server from recovering. But only a GET works while the server's cache is stuck.
+// The API server answers a list from its cache, and a GET from etcd. A GET of a large policy costs
+// it ten times as much as a list of the metadata, so a fleet that followed each error with a GET
+// would keep an overloaded server from recovering. But only a GET works while the server's cache is
+// stuck.
 const (
 	// failuresBeforeGet is so low that the GET is sent before the last copy of the policy expires.
 	failuresBeforeGet = 2

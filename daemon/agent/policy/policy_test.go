@@ -39,8 +39,8 @@ func TestPollerBacksOffWithJitterOnlyWhileReadsFail(t *testing.T) {
 
 const failures = 100
 
-// gapsBetweenReads runs the poller of a Live agent whose first reads fail, and returns the time from
-// the start of each read to the start of the next.
+// gapsBetweenReads runs the poller of a Live agent whose first reads fail, and returns the time
+// from the start of each read to the start of the next.
 func gapsBetweenReads(t *testing.T, name string, fail func(context.Context) error) (gaps []time.Duration) {
 	t.Helper()
 	agent := &v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModeLive}}

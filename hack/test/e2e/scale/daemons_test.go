@@ -80,8 +80,8 @@ func (c countingAPI) Update(ctx context.Context, l *coordinationv1.Lease) (*coor
 	return stored, err
 }
 
-// runPods does the work of the StatefulSet controller and a kubelet until the test ends, and counts the
-// pods.
+// runPods does the work of the StatefulSet controller and a kubelet until the test ends, and counts
+// the pods.
 func runPods(t *testing.T) *atomic.Int64 {
 	t.Helper()
 	c := envtest.Client(t)
@@ -180,8 +180,8 @@ func runDaemons(t *testing.T, daemons []*daemon) {
 	}
 }
 
-// daemon simulates a flat Live daemon that ticks once a second. It polls its policy and holds its Lease
-// with the code of the real daemon.
+// daemon simulates a flat Live daemon that ticks once a second. It polls its policy and holds its
+// Lease with the code of the real daemon.
 type daemon struct {
 	config *rest.Config
 	agent  *v1alpha1.TauDaemon
@@ -198,8 +198,8 @@ type daemon struct {
 	book *witnesstest.Book
 }
 
-// run ticks until the Lease is lost or unreachable. The real daemon then starts over too, with a new
-// client that does not know the policy.
+// run ticks until the Lease is lost or unreachable. The real daemon then starts over too, with a
+// new client that does not know the policy.
 func (d *daemon) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -329,8 +329,8 @@ func expectWitnessed(t *testing.T) {
 	}
 }
 
-// timeQuarantines prints the longest of ten times from a quarantine to its status, which must have the
-// head of that report.
+// timeQuarantines prints the longest of ten times from a quarantine to its status, which must have
+// the head of that report.
 func timeQuarantines(t *testing.T, daemons []*daemon) {
 	t.Helper()
 	c := envtest.Client(t)

@@ -48,7 +48,8 @@ func newMeter(t *testing.T, pids map[string]int) *meter {
 	return m
 }
 
-// end prints the processor time and the requests, divided by n. It returns each process's millicores.
+// end prints the processor time and the requests, divided by n. It returns each process's
+// millicores.
 func (m *meter) end(title string, n int) map[string]float64 {
 	took := time.Since(m.at).Seconds()
 	millicores := map[string]float64{}

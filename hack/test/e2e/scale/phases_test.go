@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
-// The benchmark fails if the fleet misses one of these goals, or if a daemon loses its Lease while the
-// API server runs.
+// The benchmark fails if the fleet misses one of these goals, or if a daemon loses its Lease while
+// the API server runs.
 const (
 	killSwitchTime = 10 * time.Second
 	recoveryTime   = time.Minute
@@ -30,7 +30,8 @@ const (
 // patience is how long the benchmark waits for daemons that have missed a goal.
 const patience = 90 * time.Second
 
-// startTogether starts the daemons, and sets the kill switch when three quarters of them have started.
+// startTogether starts the daemons, and sets the kill switch when three quarters of them have
+// started.
 func startTogether(t *testing.T, o *operator, daemons []*daemon) {
 	t.Helper()
 	c := envtest.Client(t)
@@ -73,7 +74,8 @@ func expectAll(t *testing.T, daemons []*daemon, what string, holds func(*daemon)
 	}
 }
 
-// takeFailures prints what has failed since its last call, and reports whether that is within the goals.
+// takeFailures prints what has failed since its last call, and reports whether that is within the
+// goals.
 func takeFailures() bool {
 	failedPolls, allPolls := polls.take()
 	failedWrites, allWrites := writes.take()
@@ -121,8 +123,8 @@ func watchReports(t *testing.T, title string, o *operator, informer int) cost {
 	return cost{millicores["operator"], allocated}
 }
 
-// upgrade restarts the operator with another image of the daemon. No kubelet runs the first trial pods,
-// so all other agents keep waiting for a rollout slot.
+// upgrade restarts the operator with another image of the daemon. No kubelet runs the first trial
+// pods, so all other agents keep waiting for a rollout slot.
 func upgrade(t *testing.T, o *operator, informer int, atRest cost) {
 	t.Helper()
 	o.stop()
@@ -138,13 +140,13 @@ func upgrade(t *testing.T, o *operator, informer int, atRest cost) {
 	o.awaitIdle()
 	ratio := watchReports(t, "during an upgrade", o, informer).bytesPerReport / atRest.bytesPerReport
 	if ratio > upgradeAllocations {
-		t.Errorf("expected a report to allocate at most %v times as much as at rest, found %.2f",
+		t.Errorf("expected a report to allocate at most %v times as much as at rest, found %.3f",
 			upgradeAllocations, ratio)
 	}
 }
 
-// freezeAPIServer stops the API server for a while. The operator exits when it loses its leadership, so
-// it is started again, and adds its own start to the load.
+// freezeAPIServer stops the API server for a while. The operator exits when it loses its
+// leadership, so it is started again, and adds its own start to the load.
 func freezeAPIServer(t *testing.T, o *operator, daemons []*daemon) {
 	t.Helper()
 	server, found := newMeter(t, nil).pids["kube-apiserver"]

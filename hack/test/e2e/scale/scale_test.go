@@ -231,8 +231,8 @@ func (o *operator) stop() {
 	_ = o.cmd.Wait() // it may have failed before
 }
 
-// revive restarts an operator that has lost its leadership and exited, as a kubelet does. It reports
-// whether that was necessary.
+// revive restarts an operator that has lost its leadership and exited, as a kubelet does. It
+// reports whether that was necessary.
 func (o *operator) revive() bool {
 	if _, memory := used(o.t, o.cmd.Process.Pid); memory > 0 {
 		return false
