@@ -123,7 +123,7 @@ replicas: 1
 # The operator's log level: debug, info, warn or error.
 logLevel: info
 
-# Requests and limits of the operator. These are for 100 agents; each further 100 take 40m and 8Mi.
+# Requests and limits of the operator. These are for 100 agents; each further 100 take 40m and 10Mi.
 resources:
   requests: {cpu: 50m, memory: 96Mi}
   limits: {memory: 256Mi}
