@@ -266,7 +266,7 @@ func TestTenRestartsKeepThePositionLong(t *testing.T) {
 func TestAgentWhoseEngineDoesNotStartSellsAndBuysNothingLong(t *testing.T) {
 	tier.Long(t)
 	for fault, cause := range map[double.Fault]string{
-		double.Crash: "the binary died", double.NeverStart: "initial row 0", double.NoVersion: "--version",
+		double.Crash: "the binary died", double.NeverStart: "more CPU", double.NoVersion: "--version",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()

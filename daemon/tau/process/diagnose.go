@@ -3,6 +3,7 @@ package process
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -43,9 +44,16 @@ func diagnose(printed string) string {
 	return "unrecognized text (run the binary by hand to see it)"
 }
 
-// beforeFirstRow adds a hint to the error of a process that has exited before its first row. An older Tau does
-// that without a word, for an option that it does not know.
-func beforeFirstRow(err error) error {
+// errAlive marks the error of a process that has missed a deadline, and has not failed otherwise.
+var errAlive = errors.New("the process is alive")
+
+// beforeFirstRow adds a remedy to the error of a process that wrote no first row. An older Tau exits
+// without a word, for an option that it does not know.
+func (o *Options) beforeFirstRow(err error) error {
+	if errors.Is(err, errAlive) { // The remedy comes first, because a status cuts a long message.
+		return fmt.Errorf("the binary needs more than %v to start; give it more CPU, raise --tau-start-deadline, "+
+			"or in a spec with a look-back write &, | and ' in place of <-> and ? : (%w)", o.StartDeadline, err)
+	}
 	if errors.As(err, new(*deathError)) {
 		return fmt.Errorf("%w; taud needs a Tau from April 2026 or later", err)
 	}
@@ -65,7 +73,8 @@ func (o *Options) startError(err error, stderr string) error {
 		}
 		err = fmt.Errorf("%w: %s", err, meaning)
 	}
-	return fmt.Errorf("%s: %s --version: %w", field, o.Binary, err)
+	return fmt.Errorf("%s: %s --version: %w; use a build of Tau for %s/%s with its loader and shared libraries, "+
+		"on a volume that is not mounted noexec", field, o.Binary, err, runtime.GOOS, runtime.GOARCH)
 }
 
 // missingLibrary names a library that the ELF headers require and our own search does not find, or

@@ -27,7 +27,7 @@ var _ tau.Engine = (*File)(nil)
 func newFile(ctx context.Context, e *engine) (*File, error) {
 	f := &File{e}
 	if _, err := f.run(ctx, make([]uint64, len(e.info.Inputs)), time.Now().Add(e.StartDeadline)); err != nil {
-		return nil, beforeFirstRow(err)
+		return nil, e.beforeFirstRow(err)
 	}
 	return f, nil
 }
@@ -124,7 +124,8 @@ func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline 
 			err = nil
 		}
 	case <-timer.C:
-		err = fmt.Errorf("the process did not exit by %s%s", deadline.Format("15:04:05.000"), c.out.tail())
+		err = fmt.Errorf("the process did not exit by %s (%w%s)",
+			deadline.Format("15:04:05.000"), errAlive, c.out.tail())
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

@@ -94,7 +94,7 @@ func TestFileReportsAndSurvivesEveryFaultOfATickLong(t *testing.T) {
 
 func TestFileReportsWhyItCannotStart(t *testing.T) {
 	for fault, want := range map[double.Fault]string{
-		double.NeverStart:   "start: the process did not exit by",
+		double.NeverStart:   "to start; give it more CPU",
 		double.Unsat:        "the spec is unsatisfiable",
 		double.WrongInitial: "initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "expected 2 rows, 1 initial ones and the tick's, found 1",

@@ -186,7 +186,7 @@ func TestMissingLibraryIsNamedOnTheHost(t *testing.T) {
 	dir := dynamicRoot(t)
 	sh(t, dir, "gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib -o tau")
 	_, err := Version(t.Context(), Options{Binary: dir + "/tau", RunDir: t.TempDir()}, time.Minute)
-	if want := `a shared library is missing: "libouter.so"`; !strings.HasSuffix(fmt.Sprint(err), want) {
+	if want := `a shared library is missing: "libouter.so"; use a build`; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("expected %s, found %v", want, err)
 	}
 }

@@ -103,8 +103,7 @@ func explain(l *link, err error, deadline time.Time) error {
 		return fmt.Errorf("%w (%w)", cause, err)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("%w (deadline %s, the process is alive%s)",
-			err, deadline.Format("15:04:05.000"), l.out.tail())
+		return fmt.Errorf("%w (deadline %s, %w%s)", err, deadline.Format("15:04:05.000"), errAlive, l.out.tail())
 	}
 	return err
 }
@@ -172,7 +171,7 @@ func (e *engine) start(ctx context.Context, r *rendering) (*link, error) {
 		err = ctx.Err()
 	}
 	if err != nil {
-		return nil, errors.Join(beforeFirstRow(err), l.end())
+		return nil, errors.Join(e.beforeFirstRow(err), l.end())
 	}
 	e.Log.Debug("tau: process started", "spec", e.info.SpecName, "pid", l.pid, "folder", l.dir)
 	return l, nil

@@ -186,11 +186,11 @@ func TestSessionReportsEveryFaultOfATickLong(t *testing.T) {
 func TestSessionReportsEveryFaultOfAStartLong(t *testing.T) {
 	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
-		double.NeverStart:   "start: initial row 0: output ostate: expected a line, found none",
+		double.NeverStart:   "start: the binary needs more than 300ms to start; give it more CPU",
 		double.Unsat:        "start: the binary reported an error: the spec is unsatisfiable",
 		double.Crash:        "start: the binary died: exit status 134, having reported: an uncaught exception",
 		double.WrongInitial: "start: initial row 0, output ostate: expected 0, the state it was started with, found 1",
-		double.NoInitial:    "start: initial row 0: output ostate: expected a line, found none",
+		double.NoInitial:    "(initial row 0: output ostate: expected a line, found none",
 		double.NoVersion:    "--version: no output within 5s",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
@@ -416,7 +416,8 @@ func TestNewRefuses(t *testing.T) {
 		"expected an executable file, found mode drwx":          func(o *Options) { o.Binary = t.TempDir() },
 		`protocol: expected Session or File, found "Telepathy"`: func(o *Options) { o.Protocol = "Telepathy" },
 		"step deadline and start deadline must not be negative": func(o *Options) { o.StepDeadline = -1 },
-		"/nowhere/run": func(o *Options) { o.RunDir = "/nowhere/run" },
+		"run chmod +x on it": func(o *Options) { o.Binary = "doc.go" },
+		"/nowhere/run":       func(o *Options) { o.RunDir = "/nowhere/run" },
 	} {
 		o := good
 		change(&o)
