@@ -29,6 +29,8 @@ type Info struct {
 	Inputs       []Stream
 	Outputs      []Stream
 	State        []Slot // what each value of a snapshot means
+	// Equations describes the equation of each output.
+	Equations []lang.Equation
 }
 
 // Engine runs one spec. It is not safe for concurrent use.

@@ -30,7 +30,7 @@ type Wiring struct {
 
 // Wire finds the ports among the streams of a spec. It returns an error for each port that is
 // missing, declared twice or of the wrong type, and for each input that no port feeds. So a spec is
-// always fed and read completely. Outputs that no port knows are ignored.
+// always fed and read completely. A spec may have further outputs, for its own use.
 func Wire(info Info, inputs, outputs []Port) (*Wiring, error) {
 	w := &Wiring{spec: info.SpecName, ports: outputs, has: make([]bool, len(inputs))}
 	hasOut := make([]bool, len(outputs))
@@ -98,6 +98,15 @@ func files(ports []Port) string {
 
 // Has reports whether the spec reads input port i.
 func (w *Wiring) Has(i int) bool { return w.has[i] }
+
+// Outputs returns the index of each output port's stream.
+func (w *Wiring) Outputs() []int {
+	streams := make([]int, len(w.ports))
+	for p := range streams {
+		streams[p] = slices.Index(w.out, p)
+	}
+	return streams
+}
 
 // Encode copies the values of the input ports to the positions of their streams.
 func (w *Wiring) Encode(ports, streams []uint64) {

@@ -41,6 +41,8 @@ type Spec struct {
 	src     *source
 	// annotations are the types that the text gives where values are used.
 	annotations []annotation
+	// untyped is about the first called definition that Tau can't resolve, or nil.
+	untyped *Error
 }
 
 // Op is the operation of a node.
@@ -82,6 +84,8 @@ type Node struct {
 	Value uint64 // for OpConst
 	Bits  int    // for OpConst: the width of a constant in braces; 0 for a bare 0 or 1
 	sbf   bool   // for OpConst: it is written 0:sbf or 1:sbf, so it fits no bit vector
+
+	equivalence bool // for OpCond: it is written o[t] = 1 <-> c
 }
 
 // binding returns how tightly an operator binds: 0 for the conditional up to 9 for the complement.

@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -16,6 +17,8 @@ type expr struct {
 
 	ref   ref    // for OpRef
 	value uint64 // for OpConst
+
+	equivalence bool // for OpCond: it is written o[t] = 1 <-> c
 }
 
 // ref is a stream at one time.
@@ -110,9 +113,22 @@ func (c *checker) declarations() {
 			c.outputs = append(c.outputs, d)
 		}
 	}
+	c.bothDirections()
+}
+
+// bothDirections checks that the spec has an input and an output.
+func (c *checker) bothDirections() {
 	start := Pos{1, 1}
 	if len(c.streams) == 0 {
 		c.errorf(start, "expected a type for each stream: write i1[t]:sbf, or %s", noTypeFirst)
+		return
+	}
+	if len(c.inputs) > 0 && len(c.outputs) > 0 {
+		return
+	}
+	if n := c.firstUndeclared(c.spec.Formula); n != nil {
+		c.errorf(n.Pos, "expected a type for %[1]s: declare it, or write %[1]s[t]:sbf in a spec without declarations",
+			n.Name)
 		return
 	}
 	if len(c.inputs) == 0 {
@@ -122,6 +138,17 @@ func (c *checker) declarations() {
 	if len(c.outputs) == 0 {
 		c.errorf(start, "expected at least one output stream, found none")
 	}
+}
+
+// firstUndeclared returns the first stream in n that has no type, or nil. n may be nil.
+func (c *checker) firstUndeclared(n *Node) *Node {
+	if n == nil {
+		return nil
+	}
+	if _, declared := c.streams[n.Name]; n.Op == OpRef && !declared {
+		return n
+	}
+	return cmp.Or(c.firstUndeclared(n.A), c.firstUndeclared(n.B), c.firstUndeclared(n.C))
 }
 
 // definition is the value of an output and the position of its equation.
@@ -249,7 +276,9 @@ func (c *checker) conditional(n *Node, defs definitions) {
 			c.errorf(a.pos, "expected one equation for %s[t], found a second one (the first is at %d:%d)",
 				d.Name, first.pos.Line, first.pos.Col)
 		default:
-			defs[i] = definition{&expr{op: OpCond, a: cond, b: a.value, c: b.value, bits: d.Bits, pos: n.Pos}, a.pos}
+			value := &expr{op: OpCond, a: cond, b: a.value, c: b.value, bits: d.Bits, pos: n.Pos}
+			value.equivalence = n.equivalence
+			defs[i] = definition{value, a.pos}
 		}
 	}
 }

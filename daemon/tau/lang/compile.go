@@ -12,6 +12,9 @@ type Program struct {
 	max     []uint64 // for each input: its largest value
 	outs    []uint32 // for each output: the register that holds its value after a tick
 	state   []history
+
+	equations  []Equation
+	unportable error // see CheckPortable
 }
 
 // Info describes the streams of a spec and how far it looks back.
@@ -86,7 +89,9 @@ func Compile(s *Spec) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.compile(), nil
+	p := m.compile()
+	p.unportable = s.unportable(m)
+	return p, nil
 }
 
 // Info describes the spec. The caller must not change the slices.
@@ -103,6 +108,7 @@ func (m *model) compile() *Program {
 	}
 	for o, d := range m.outputs {
 		p.info.Outputs = append(p.info.Outputs, d.Stream)
+		p.equations = append(p.equations, m.describe(o))
 		for back := m.depth[o]; back >= 1; back-- {
 			p.info.State = append(p.info.State, Slot{Output: d.Name, Back: back})
 		}

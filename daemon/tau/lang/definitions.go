@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// This file expands the calls of definitions such as "both(a, b) := a & b." while parsing. The parser
-// only notes where a body begins, and reads it again at each call, with the arguments in place of the
-// parameters. So a definition that is never called may use any part of Tau.
+// This file expands the calls of definitions such as "both(a:sbf, b:sbf):sbf := a & b." while
+// parsing. The parser only notes where a body begins, and reads it again at each call, with the
+// arguments in place of the parameters. So a definition that is never called may use any part of Tau.
 
 // MaxExpansion limits how many operators and operands the calls and equivalences of a spec may add to it.
 // Ten definitions that each call the next one twice already give a thousand copies of the last.
@@ -130,6 +130,9 @@ func (p *parser) call(name token) *Node {
 		p.failAt(name.pos, "%s can't be called: %s", name.text, f.unusable)
 	case f.active:
 		p.failAt(name.pos, "%s calls itself, and the subset has no recursion", name.text)
+	case len(arguments) == 0:
+		p.noteUntyped(f.head.tok.pos, "expected a parameter, because Tau can't call a definition without one: "+
+			"pass a stream, as in %s(x:sbf), or write the body in place of the call", name.text)
 	}
 	body := p.expand(f, arguments)
 	body.Paren = true
@@ -152,6 +155,10 @@ func (p *parser) expand(f *function, arguments []*Node) *Node {
 			p.failAt(name.pos, "expected a parameter with a name of its own, found %s, which is in use", name.text)
 		}
 		p.arguments[name.text] = argument
+		if !p.atType() {
+			p.noteUntyped(name.pos, "expected a type for the parameter %[1]s, because Tau can't call the "+
+				"definition without it: write %[1]s:sbf or %[1]s:bv[N]", name.text)
+		}
 		p.annotate(argument)
 	}
 	p.expect(")", "')'")

@@ -2,7 +2,8 @@
 // checker, a compiler and an evaluator.
 //
 // docs/reference/own-specs.md has the grammar. [Parse] expands calls, negations, implications and equivalences,
-// so a [Spec] has only equations and conditionals.
+// so a [Spec] has only equations and conditionals. The binary gets that form. [Program.CheckPortable]
+// reports a text that would mean something else to the binary as it is written.
 //
 // # Rows
 //

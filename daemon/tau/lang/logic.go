@@ -59,7 +59,9 @@ func (p *parser) defineBit(n *Node) *Node {
 			"it would leave an output to the solver")
 	}
 	unset := &Node{Op: OpEq, Pos: set.Pos, A: set.A, B: &Node{Op: OpConst, Pos: set.B.Pos}}
-	return conditional(n.Pos, p.plainCondition(condition, false), set, unset)
+	plain := conditional(n.Pos, p.plainCondition(condition, false), set, unset)
+	plain.equivalence = true
+	return plain
 }
 
 // setsBit reports whether n is the equation o[t] = 1.

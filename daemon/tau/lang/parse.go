@@ -61,6 +61,8 @@ type parser struct {
 	arguments map[string]*Node
 	// expansion counts the nodes that were added to the text's own: see MaxExpansion.
 	expansion int
+	// untyped becomes Spec.untyped.
+	untyped *Error
 }
 
 func (p *parser) spec() (spec *Spec, err error) {
@@ -99,7 +101,8 @@ func (p *parser) spec() (spec *Spec, err error) {
 	if len(p.decls) == 0 {
 		p.declareByUse()
 	}
-	return &Spec{src: p.src, Decls: p.decls, Formula: p.plainClauses(formula), annotations: p.annotations}, nil
+	formula = p.plainClauses(formula)
+	return &Spec{src: p.src, Decls: p.decls, Formula: formula, annotations: p.annotations, untyped: p.untyped}, nil
 }
 
 // end reads what follows the formula: its dot, and commands of the REPL.

@@ -166,7 +166,7 @@ func newEngine(ctx context.Context, name string, src []byte, o Options) (*engine
 		state:   p.NewMachine().Snapshot(nil),
 		info: tau.Info{
 			Engine: "tau", Version: version, BinaryDigest: b.digest, SpecName: name, SpecDigest: tau.Digest(src),
-			Lookback: i.Lookback, Inputs: i.Inputs, Outputs: i.Outputs, State: i.State,
+			Lookback: i.Lookback, Inputs: i.Inputs, Outputs: i.Outputs, State: i.State, Equations: p.Equations(),
 		},
 	}, nil
 }
