@@ -71,6 +71,7 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 		id, isSupporting := supporting[file]
 		switch {
 		case file == ownKernel:
+			id = contract.Kernel
 			delete(set, bundledKernel)
 			delete(set, longHoldKernel)
 		case !isSupporting:
@@ -84,7 +85,8 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 			} else {
 				_, err = contract.BindKernel(info)
 			}
-			return err
+			_, refusal := id.CheckConfigured(info.SpecName, own.Data[file]) // The daemon logs the warning.
+			return errors.Join(err, refusal)
 		}))
 	}
 	for _, file := range slices.Sorted(maps.Keys(own.BinaryData)) {

@@ -115,6 +115,13 @@ func TestUsersSpecsThatTheDaemonCouldNotRunAreRefusedWithTheirPlace(t *testing.T
 		"an output without an equation": {own(kernel(`obuy_signal       : sbf := out file("buy_signal.out").`,
 			`obuy_signal       : sbf := out file("buy_signal.out").`+"\n"+`oextra : sbf := out file("x.out").`)),
 			[]string{"my-specs/kernel.tau:", "oextra"}},
+		"an invariant that nothing reads": {
+			own(map[string]string{specs.InvariantPack: strings.Replace(specs.Bundled()[specs.InvariantPack],
+				"\nalways\n", "\nomine : sbf := out console.\nalways (omine[t] = isell[t]') &&", 1)}),
+			[]string{"my-specs/04_invariant_monitor_pack.tau: ", "add omine to oall"}},
+		"a form that differs in Tau": {
+			own(kernel("\nalways\n", "\nf(a) := a'.\nox : sbf := out console.\nalways (ox[t] = f(iprice[t])) &&")),
+			[]string{"my-specs/kernel.tau:", "write a:sbf"}},
 		"a stream of another name": {own(kernel(`file("buy_signal.out")`, `file("buy.out")`)),
 			[]string{"my-specs/kernel.tau does not have the streams", "no output stream writes buy_signal.out"}},
 		"an input too many": {own(kernel(`iprice        : sbf := in file("price.in").`,

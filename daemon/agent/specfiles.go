@@ -66,8 +66,8 @@ func (f *SpecFiles) first(names ...string) string {
 // Bundled reports whether no spec comes from a file.
 func (f *SpecFiles) Bundled() bool { return f.Paths == [contract.Count]string{} }
 
-// Read reads the nine specs.
-func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
+// readTexts reads the nine specs.
+func (f *SpecFiles) readTexts() ([contract.Count]core.Spec, error) {
 	supporting := func(name string) ([]byte, error) {
 		if file := f.first(name); file != "" {
 			return os.ReadFile(file)
@@ -81,10 +81,11 @@ func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
 }
 
 // Warnings names each .tau file that is not used, down to three levels below the folder. A copy of a bundled
-// spec needs no warning, because no edit is lost with it.
+// spec needs no warning, because no edit is lost with it. It also names the outputs without an effect.
 func (f *SpecFiles) Warnings() (all []string) {
+	all = f.unreadOutputs()
 	if f.dir == "" {
-		return nil
+		return all
 	}
 	var names []string
 	for depth := range 4 {

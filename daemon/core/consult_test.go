@@ -22,6 +22,8 @@ func (inputSpy) Kernel(contract.KernelInputs) (contract.KernelOutputs, error) {
 	return contract.KernelOutputs{}, nil
 }
 
+func (inputSpy) FailedInvariants(contract.Bits) []string { return nil }
+
 func (inputSpy) LongHold() bool            { return false }
 func (inputSpy) Words() core.Words         { return core.Words{} }
 func (inputSpy) Buffer() *core.InputBuffer { return new(core.InputBuffer) }

@@ -119,6 +119,11 @@ func (b *automata) peek(id contract.ID, state uint16, row uint32) (specStep, err
 	return a.step(state, in, func() (specStep, error) { return b.ask(id, in, state) })
 }
 
+// FailedInvariants implements core.Specs.
+func (b *automata) FailedInvariants(verdict contract.Bits) []string {
+	return b.monitors[contract.InvariantMonitor].FailedInvariants(verdict)
+}
+
 // Kernel steps the kernel with the inputs in, and returns its outputs.
 func (b *automata) Kernel(in contract.KernelInputs) (contract.KernelOutputs, error) {
 	a := b.specs[kernelAt]

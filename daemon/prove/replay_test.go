@@ -75,6 +75,11 @@ func (n *engines) Monitor(id contract.ID, in []uint64) (contract.Bits, error) {
 	return n.monitor[id].Decode(n.step(int(id), func(dst []uint64) { n.monitor[id].Encode(in, dst) }))
 }
 
+// FailedInvariants implements core.Specs.
+func (n *engines) FailedInvariants(verdict contract.Bits) []string {
+	return n.monitor[contract.InvariantMonitor].FailedInvariants(verdict)
+}
+
 // Kernel implements core.Specs.
 func (n *engines) Kernel(in contract.KernelInputs) (contract.KernelOutputs, error) {
 	return n.kernel.Decode(n.step(kernelAt, func(dst []uint64) { n.kernel.Encode(in, dst) }))

@@ -126,8 +126,9 @@ func (id ID) Output(i int) string {
 	return f[:len(f)-len(".out")]
 }
 
-// Bits are the outputs of a supporting spec, the first one in the lowest bit.
-type Bits uint16
+// Bits are the outputs of a supporting spec, the first one in the lowest bit. After its
+// outputs, spec 04 has a bit for each added invariant, which is 1 if that invariant fails.
+type Bits uint32
 
 // Has reports whether output i is 1.
 func (b Bits) Has(i int) bool { return b>>i&1 == 1 }
@@ -155,6 +156,7 @@ var texts = func() (all [Supporting][]string) {
 type Binding struct {
 	wiring *tau.Wiring
 	out    []uint64
+	added  []invariant // only for spec 04
 }
 
 // Bind matches the inputs and outputs that a spec declares with those that the daemon expects, and
@@ -164,7 +166,11 @@ func (id ID) Bind(info tau.Info) (*Binding, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Binding{wiring: w, out: make([]uint64, id.Width())}, nil
+	b := &Binding{wiring: w, out: make([]uint64, id.Width())}
+	if id == InvariantMonitor {
+		b.added = addedInvariants(info, w)
+	}
+	return b, nil
 }
 
 // Encode copies the input values from in to dst, in the order in which the spec declares them.
@@ -175,7 +181,7 @@ func (b *Binding) Decode(src []uint64) (Bits, error) {
 	if err := b.wiring.Decode(src, b.out); err != nil {
 		return 0, err
 	}
-	var out Bits
+	out := b.failedAdded(src)
 	for i, v := range b.out {
 		out |= Bits(v) << i
 	}

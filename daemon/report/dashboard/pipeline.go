@@ -195,9 +195,27 @@ func (t *recordedTick) monitors() stage {
 			add(safetyRules[stream], stream, bits[i] == '1')
 		}
 	}
+	for _, name := range t.failedOwnRules() {
+		add("Your own safety rule", name, false)
+	}
 	add("No stuck position", "liveness", strings.HasPrefix(t.Monitors[contract.LivenessMonitor], "0"))
 	s.Result = cmp.Or(s.Result, fmt.Sprintf("%d safety rules hold", len(s.Items)))
 	return s
+}
+
+// failedOwnRules names the invariants that the user has added to spec 04, and that fail at this tick.
+func (t *recordedTick) failedOwnRules() (names []string) {
+	for _, a := range t.Anomalies {
+		if a.Reason != reason.InvariantViolated {
+			continue
+		}
+		for name := range strings.SplitSeq(strings.TrimSuffix(a.Args.Name, ",all"), ",") {
+			if safetyRules[name] == "" {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 func (t *recordedTick) decision() stage {

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -50,5 +52,17 @@ func TestRemovedMarketKeepsItsTrades(t *testing.T) {
 			t.Fatal("want the trade of the removed market, got none")
 		}
 		time.Sleep(time.Millisecond)
+	}
+}
+
+func TestMonitorsShowAnAddedInvariantThatFails(t *testing.T) {
+	for names, want := range map[string]string{"mine,all": "mine failed", "all": "all failed"} {
+		tick := recordedTick{Tick: &core.Tick{
+			Monitors:  []string{"1", "1", "0", "11111110", "0", "1", "000", "000"},
+			Anomalies: []core.Anomaly{{Reason: reason.InvariantViolated, Args: core.Args{Name: names}}},
+		}}
+		if got := tick.monitors().Result; got != want {
+			t.Errorf("expected %q, found %q", want, got)
+		}
 	}
 }

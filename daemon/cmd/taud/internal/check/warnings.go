@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -28,6 +29,7 @@ const (
 func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Concat(c.Warnings, agent.SpecFilesOf(c).Warnings(), gitWarnings(ctx, c))
+	all = append(all, rules.UnreadOutputs(c.Params.OwnerRules)...)
 	if err := c.CheckNotifications(); err != nil {
 		all = append(all, strings.Split(err.Error(), "\n")...)
 	}

@@ -1,0 +1,72 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/daemon/tau/lang"
+)
+
+// CheckConfigured examines a spec that the user has configured. It returns an error if the text
+// means something else in Tau, or if spec 04 has an invariant that nothing reads. Any other output
+// without an effect gets a warning. A spec that can't run at all is left to whoever loads it.
+//
+// Never call it for the specs of a ledger: a position whose specs are refused would be sold.
+func (id ID) CheckConfigured(name, text string) (warning string, err error) {
+	e, wiring := id.load(name, text)
+	if e == nil {
+		return "", nil
+	}
+	info := e.Info()
+	var unread, mirrors []string
+	for _, o := range lang.Unread(info.Equations, wiring.Outputs()) {
+		switch output := shortName(info.Outputs[o].Name); {
+		case !info.Equations[o].Mirror:
+			unread = append(unread, output)
+		case !strings.HasPrefix(output, "om_"):
+			mirrors = append(mirrors, output)
+		}
+	}
+	if id != InvariantMonitor {
+		return noEffect(name, unread, "read %s in the equation of an output that the daemon uses"), e.CheckPortable()
+	}
+	remedy := "add %s to " + shortName(info.Outputs[wiring.Outputs()[allAt]].Name) + " with &"
+	if len(unread) > 0 {
+		err = errors.New(noEffect(name, unread, remedy))
+	}
+	// "omine[t] = ifresh[t]" may be a mirror or an invariant, and only its author knows which.
+	return noEffect(name, mirrors, remedy), errors.Join(e.CheckPortable(), err)
+}
+
+// load returns nil if the text can't run as this spec.
+func (id ID) load(name, text string) (*tau.Embedded, *tau.Wiring) {
+	e, err := tau.NewEmbedded(name, []byte(text))
+	if err != nil {
+		return nil, nil
+	}
+	if id == Kernel {
+		if b, err := BindKernel(e.Info()); err == nil {
+			return e, b.wiring
+		}
+	} else if b, err := id.Bind(e.Info()); err == nil {
+		return e, b.wiring
+	}
+	return nil, nil
+}
+
+// noEffect reports the first few outputs, or returns "" for none. remedy has a %s for their names.
+func noEffect(file string, outputs []string, remedy string) string {
+	const shown = 4
+	names := strings.Join(outputs[:min(len(outputs), shown)], ", ")
+	switch {
+	case len(outputs) == 0:
+		return ""
+	case len(outputs) == 1:
+		return fmt.Sprintf("%s: the output %s has no effect: "+remedy+", or remove it", file, names, names)
+	case len(outputs) > shown:
+		names += fmt.Sprintf(" and %d more", len(outputs)-shown)
+	}
+	return fmt.Sprintf("%s: the outputs %s have no effect: "+remedy+", or remove them", file, names, "them")
+}
