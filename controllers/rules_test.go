@@ -4,10 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 func withRule(when string) func(*v1alpha1.TauDaemonSpec) {
@@ -57,5 +61,77 @@ func TestSameRulesAreProvenOnce(t *testing.T) {
 	second := proveRules(&td, plan.UserSpecs{}, &m)
 	if first == nil || first != second { //nolint:errorlint // another proof would make another error
 		t.Errorf("expected the same error twice, found %v and %v", first, second)
+	}
+}
+
+// myRules returns the user's ConfigMap, with one rule file.
+func (w *world) myRules() *corev1.ConfigMap {
+	return &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "my-specs"},
+		Data:       map[string]string{"two-losses.tau": configtest.TwoLosses},
+	}
+}
+
+func TestRuleFileGoesLiveUnderAPolicyWithoutAProof(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.must(w.c.Create(w.ctx, policyFor(w.ns)))
+	w.must(w.c.Create(w.ctx, w.myRules()))
+	w.create(func(s *v1alpha1.TauDaemonSpec) {
+		liveOnKraken(s)
+		withMySpecs(s)
+	})
+	w.settle()
+	w.expectNo(v1alpha1.ConditionStalled)
+	w.expectCondition(v1alpha1.ConditionSpecsProven, metav1.ConditionTrue, "Bundled")
+	template, err := desired.ApprovedTemplate(w.set())
+	w.must(err)
+	mounted := &corev1.ConfigMap{}
+	w.must(w.c.Get(w.ctx, w.key(template.ConfigMap), mounted))
+	if diff := cmp.Diff(configtest.TwoLosses, mounted.Data["two-losses.tau"]); diff != "" {
+		t.Errorf("the pod's rule file (-want +got):\n%s", diff)
+	}
+}
+
+func TestBrokenRuleFileBlocksBuysAndKeepsThePod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.must(w.c.Create(w.ctx, w.myRules()))
+	pod := w.running(withMySpecs)
+	apply := func(cm *corev1.ConfigMap) (blocked bool) {
+		w.must(w.c.Update(w.ctx, cm))
+		w.later(plan.FilesRefresh)
+		w.report(w.goodReport(pod))
+		w.settle()
+		orders, _ := w.commands()
+		return orders.ReduceOnly
+	}
+	for _, c := range []struct {
+		key, text string
+		binary    bool
+		want      string
+	}{
+		{"two-losses.tau", strings.ReplaceAll(configtest.TwoLosses, "ofire", "ofier"), false, "the output ofire"},
+		{"new.tau", "ofire (", false, "spec.engine.specs: new.tau:1:"},
+		{"new.tau", "garbage", false, "key new.tau: expected"},
+		{"new.txt", configtest.TwoLosses, false, "key new.txt: expected"},
+		{"new.tau", "\xff", true, "found bytes under binaryData"},
+	} {
+		cm := w.myRules()
+		if c.binary {
+			cm.BinaryData = map[string][]byte{c.key: []byte(c.text)}
+		} else {
+			cm.Data[c.key] = c.text
+		}
+		if !apply(cm) {
+			t.Errorf("%s: expected buys to be blocked", c.want)
+		}
+		w.expectStalled(v1alpha1.ReasonInvalidConfig, c.want)
+	}
+	if apply(w.myRules()) {
+		t.Error("expected buys once the edit is undone")
+	}
+	if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil {
+		t.Error("expected the same pod, found it replaced")
 	}
 }

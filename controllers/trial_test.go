@@ -76,7 +76,7 @@ func TestFailedEditOfALimitIsRetriedAndBuysNothingMeanwhile(t *testing.T) {
 		w.expectStalled(v1alpha1.ReasonTrialFailed, "(no quorum)")
 		w.restartOperator()
 		w.after(backOff)
-		w.expectStalled(v1alpha1.ReasonTrialFailed, "The old limits of spec.risk and spec.economics are still in force")
+		w.expectStalled(v1alpha1.ReasonTrialFailed, "The old limits and rules are still in force")
 		if w.trialPod().UID == failed {
 			t.Fatalf("expected another trial pod after %s, found the one that failed", backOff)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
@@ -37,14 +38,31 @@ func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	return set
 }
 
-// CheckRules proves spec.risk.rules, and checks that the rules and the specs in set together stay
-// within the ledger's size limits.
+// CheckRules proves spec.risk.rules and the rule files in set, and checks that the rules and the specs
+// together stay within the ledger's size limits.
 func CheckRules(td *v1alpha1.TauDaemon, set map[string]string) error {
-	proven, problems := agentspec.ProveRules(&td.Spec)
+	all := slices.Concat(td.Spec.Risk.Rules, agentspec.RuleFiles(set))
+	proven, problems := agentspec.ProveRules(all, agentspec.RulesAgent(&td.Spec), "spec.engine.specs")
 	if err := problems.Err(agentspec.Origin{}); err != nil {
 		return err
 	}
-	return agentspec.CheckRulesFit(proven, slices.Collect(maps.Values(specsOf(td, set))))
+	nine := specsOf(td, set)
+	maps.DeleteFunc(nine, agentspec.IsRuleFile)
+	return agentspec.CheckRulesFit(proven, slices.Collect(maps.Values(nine)))
+}
+
+// IntendedRules returns the files of the user's ConfigMap that may be meant as rules, by their name or
+// by their text. It includes those that ReplaceSpecs rejects, so that they block buys too.
+func IntendedRules(own *corev1.ConfigMap) map[string]string {
+	files := map[string]string{}
+	maps.Copy(files, own.Data)
+	for name, data := range own.BinaryData {
+		files[name] = string(data)
+	}
+	maps.DeleteFunc(files, func(name, text string) bool {
+		return agentspec.IsSpecFile(name) || !rules.IsFile(name) && !agentspec.ResemblesRule(text)
+	})
+	return files
 }
 
 // kernelOf returns the file name of the kernel in a set of specs.
@@ -60,6 +78,7 @@ func kernelOf(set map[string]string) string {
 // ReplaceSpecs returns the bundled specs, overridden by the user's specs in own. It rejects what
 // the daemon would reject: a spec that package lang does not accept, or one that lacks the streams
 // of its contract. The error has one line per problem, with file, line and column where known.
+// The result also has the rule files of own, which are left to CheckRules.
 func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]string, error) {
 	set := maps.Clone(bundled)
 	var errs []error
@@ -74,6 +93,9 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 			id = contract.Kernel
 			delete(set, bundledKernel)
 			delete(set, longHoldKernel)
+		case agentspec.IsRuleFile(file, own.Data[file]):
+			set[file] = own.Data[file]
+			continue
 		case !isSupporting:
 			errs = append(errs, unknownKey(file))
 			continue
@@ -93,7 +115,8 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 		errs = append(errs, fmt.Errorf("key %s: expected text under data, found bytes under binaryData", file))
 	}
 	if len(own.Data)+len(own.BinaryData) == 0 {
-		errs = append(errs, fmt.Errorf("expected the key %s, or that of a supporting spec; found no key", ownKernel))
+		errs = append(errs, fmt.Errorf("expected the key %s, or that of a supporting spec or a rule file; "+
+			"found no key, so add one or remove spec.engine.specs", ownKernel))
 	}
 	err := errors.Join(errs...)
 	if err == nil {
@@ -111,7 +134,7 @@ func checkSize(set map[string]string) error {
 	var texts []string
 	stateValues := 0
 	for file, text := range set {
-		if file == longHoldKernel {
+		if file == longHoldKernel || agentspec.IsRuleFile(file, text) {
 			continue
 		}
 		texts = append(texts, text)
@@ -124,8 +147,8 @@ func checkSize(set map[string]string) error {
 }
 
 func unknownKey(key string) error {
-	return fmt.Errorf("key %s: expected %s, or a file name from %s to %s", key, ownKernel, contract.ID(0).File(),
-		(contract.Supporting - 1).File())
+	return fmt.Errorf("key %s: expected %s, or a file name from %s to %s, or a .tau file with the output ofire",
+		key, ownKernel, contract.ID(0).File(), (contract.Supporting - 1).File())
 }
 
 // checkSpec validates one spec. name, in the form CONFIGMAP/FILE, identifies it in errors.

@@ -31,7 +31,7 @@ func oldLimits(v view) string {
 		return ""
 	}
 	td := v.o.TauDaemon
-	text := ". The old limits of spec.risk and spec.economics are still in force, " +
+	text := ". The old limits and rules are still in force, " +
 		"and nothing is bought until the new ones are"
 	if position := v.o.Position(td.Status.Position); plan.LastHeld(position) != "" {
 		if position.StopPrice != "" {

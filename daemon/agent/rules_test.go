@@ -8,6 +8,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 func TestPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
@@ -34,4 +36,57 @@ func TestPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
 		t.Errorf("expected the earlier rule in both boot records, found it in %d", boots)
 	}
 	h.expectOnlyAnExit("a typo")
+}
+
+// readRulesFrom gives the holder's later runs the rules that taud run would find in dir.
+func (h *holder) readRulesFrom(dir string) {
+	put(h.t, h.dir, "plain.yaml", configtest.Manifest(`economics: {tradeQuantity: "1"}`))
+	h.change = func(c *config.Config) {
+		loaded, err := manifest.LoadToRun(filepath.Join(h.dir, "plain.yaml"), config.Machine{SpecsDir: dir})
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		c.Paths.SpecsRoot = dir
+		c.Params.OwnerRules = loaded.Params.OwnerRules
+		c.BadRules = loaded.BadRules
+	}
+}
+
+func TestRuleFileEditsSellNothing(t *testing.T) {
+	t.Parallel()
+	const afterABuy = "i1 : sbf := in file(\"count(bought, 1h) >= 1\").\n" +
+		"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t]."
+	for name, c := range map[string]struct {
+		file, text, fault string
+		// firing is the number of ticks at which the rule fires, of one before the edit and one after it.
+		firing int
+	}{
+		"removed":          {"README", "", "", 1},
+		"broken":           {"mine.tau", "ofire (", "mine.tau:", 2},
+		"without a folder": {"", "", "the rule files can't be read", 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHolder(t)
+			holds := func() {
+				t.Helper()
+				if held, decision, err := h.run(1, func() {}); !held || err != nil {
+					t.Fatalf("expected the position to be kept, found %q and %v", decision, err)
+				}
+			}
+			put(t, filepath.Join(h.dir, "before"), "mine.tau", afterABuy)
+			h.readRulesFrom(filepath.Join(h.dir, "before"))
+			holds()
+			if c.file != "" {
+				put(t, filepath.Join(h.dir, "after"), c.file, c.text)
+			}
+			h.readRulesFrom(filepath.Join(h.dir, "after"))
+			holds()
+			if got := countRecords(h.dir, `"name":"mine.tau","since"`); got != c.firing {
+				t.Errorf("expected the rule to fire at %d ticks, found %d", c.firing, got)
+			}
+			if c.fault != "" {
+				h.expectOnlyAnExit(c.fault)
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
@@ -52,8 +53,8 @@ func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 	return s, errors.Join(s.Config.BadRules, s.CheckPolicy())
 }
 
-// readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules are
-// too large for a ledger record, it drops them and sets Config.BadRules.
+// readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules
+// fail checkRules, it drops them and sets Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
 	set, err := SpecFilesOf(c).Read()
 	if err != nil {
@@ -65,9 +66,6 @@ func readSetup(c *config.Config) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := engine.CheckRules(set, c.Params.OwnerRules); err != nil {
-		return nil, err
-	}
 	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
 		return nil, err
 	}
@@ -75,17 +73,26 @@ func readSetup(c *config.Config) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	var texts []string
-	for _, spec := range set {
-		texts = append(texts, spec.Text)
-	}
-	if err := agentspec.CheckRulesFit(c.Params.OwnerRules, texts); err != nil {
+	if err := checkRules(c, &set); err != nil {
 		without := *c
 		without.Params.OwnerRules = nil
 		without.BadRules = err
 		c = &without
 	}
 	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
+}
+
+// checkRules returns an error if the rules are too large for a ledger record, or may be incomplete. A
+// missing folder must block buys until the next start, because only a start reads its rule files.
+func checkRules(c *config.Config, set *[contract.Count]core.Spec) error {
+	if dir := c.Paths.SpecsRoot; dir != "" && !config.IsFolder(dir) {
+		return errors.Join(c.BadRules, fmt.Errorf("the rule files can't be read without the folder %s", dir))
+	}
+	var texts []string
+	for _, spec := range set {
+		texts = append(texts, spec.Text)
+	}
+	return agentspec.CheckRulesFit(c.Params.OwnerRules, texts)
 }
 
 // runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,

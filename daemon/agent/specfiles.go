@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
@@ -99,7 +100,9 @@ func (f *SpecFiles) Warnings() (all []string) {
 		if strings.HasPrefix(name, ".") || f.uses(file) {
 			continue
 		}
-		if text, err := os.ReadFile(file); err != nil || !slices.Contains(bundled, string(text)) {
+		text, err := os.ReadFile(file)
+		isRule := path.Dir(name) == "." && agentspec.IsRuleFile(name, string(text))
+		if err != nil || !isRule && !slices.Contains(bundled, string(text)) {
 			all = append(all, fmt.Sprintf("%s is not used: %s", file, f.remedy(path.Base(name))))
 		}
 	}
@@ -114,7 +117,8 @@ func (f *SpecFiles) remedy(name string) string {
 			path.Base(specs.KernelLongHold), path.Base(specs.KernelV35))
 	}
 	return fmt.Sprintf("put each spec directly into %s, a kernel as kernel.tau, and any other under the name of "+
-		"the bundled one, such as %s", f.dir, specs.EntryAdapter)
+		"the bundled one, such as %s; a further file there is a rule if it has the output ofire",
+		f.dir, specs.EntryAdapter)
 }
 
 func (f *SpecFiles) uses(file string) bool {

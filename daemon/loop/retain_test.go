@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -122,8 +123,11 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 		len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
 	}
-	compared, err := replay.Edited(r.Dir, func(*core.Params) ([contract.Count]core.Spec, error) {
-		return agent.FindSpecs(&config.Paths{}, false).Read()
+	compared, err := replay.Edited(r.Dir, replay.Edit{
+		Rules: func(*core.Boot) ([]rules.Rule, error) { return nil, nil },
+		Specs: func(*core.Params) ([contract.Count]core.Spec, error) {
+			return agent.FindSpecs(&config.Paths{}, false).Read()
+		},
 	}, nil)
 	if err != nil || compared.Difference != nil || compared.Ticks != found.Ticks || compared.Pruned != found.Pruned {
 		t.Errorf("expected unchanged specs to agree at %d ticks, found %+v, %v", found.Ticks, compared, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/trace"
@@ -93,14 +94,21 @@ type Comparison struct {
 	Symbol string `json:"-"`
 }
 
-// Edited replays the ledger in dir as [Ledger] does, and runs edited specs beside the recorded ones. edited
-// returns those for the parameters of a boot record, which choose the kind of kernel.
+// Edit provides what [Edited] tries on a ledger.
+type Edit struct {
+	// Specs returns the nine specs for the parameters of a boot record, which choose the kind of kernel.
+	Specs func(*core.Params) ([contract.Count]core.Spec, error)
+	// Rules returns the rules that replace those of a boot record.
+	Rules func(*core.Boot) ([]rules.Rule, error)
+	// Zone returns the time zone that one of those rules names.
+	Zone func(name string) rules.Zone
+}
+
+// Edited replays the ledger in dir as [Ledger] does, and runs edited specs beside the recorded ones.
 //
 // The specs decide otherwise if the kernel buys, sells or burns otherwise, or if the tick has another order,
 // exit or anomaly. Other streams may differ earlier without any effect.
-func Edited(
-	dir string, edited func(*core.Params) ([contract.Count]core.Spec, error), progress func(done, total int64),
-) (Comparison, error) {
+func Edited(dir string, edited Edit, progress func(done, total int64)) (Comparison, error) {
 	e := &edit{read: edited}
 	r, err := run(dir, progress, e)
 	if errors.Is(err, errDiffers) {
@@ -114,7 +122,9 @@ var errDiffers = errors.New("the edited specs decide otherwise")
 
 // edit runs edited specs on the ticks of a replay.
 type edit struct {
-	read func(*core.Params) ([contract.Count]core.Spec, error)
+	read Edit
+	// rules are the edited rules for the boot record boot.
+	rules editedRules
 	// specs are the edited specs for the boot record boot.
 	specs *engine.Set
 	boot  *core.Boot
@@ -143,33 +153,35 @@ func (e *edit) tick(r *Replayer, t *recordedTick) error {
 	if err := e.follow(r); err != nil {
 		return err
 	}
-	p := &r.Boot.Params
+	p := &e.rules.params
 	before := r.State
+	obs := e.rules.prepare(&before, t.Obs)
 	before.Words = e.own.words
 	before.Kernel = e.own.kernel
-	sameStart := before.Kernel == r.State.Kernel
+	sameStart := before.Kernel == r.State.Kernel && !e.rules.differ
 	facts := t.facts
 	if !sameStart {
-		facts = core.Assess(p, &before, t.Obs)
+		facts = core.Assess(p, &before, obs)
 	}
 	if err := e.specs.Restore(before.Words); err != nil {
 		return err
 	}
-	v := e.specs.Consult(context.Background(), p, &before, t.Obs, &facts)
+	v := e.specs.Consult(context.Background(), p, &before, obs, &facts)
 	e.ticks++
 	e.recorded = t.after
 	e.own = specState{v.Words, t.after.kernel}
 	if sameStart && v.Out == t.verdicts.Out && v.In == t.verdicts.In && v.Monitors == t.verdicts.Monitors {
 		return nil
 	}
-	next, decision := core.Decide(p, before, t.Obs, facts, &v)
+	next, decision := core.Decide(p, before, obs, facts, &v)
+	e.rules.remember(&next)
 	e.own.kernel = next.Kernel
-	edited := core.NewTick(t.Obs, &v, &next, &decision)
+	edited := core.NewTick(obs, &v, &next, &decision)
 	if signalsAlike(p, &t.verdicts.Out, &v.Out) && decidesAlike(t.Tick, &edited) {
 		return nil
 	}
-	was, errRecorded := trace.Of(r.specs, p, &r.State, t.Obs)
-	is, errEdited := trace.Of(e.specs, p, &before, t.Obs)
+	was, errRecorded := trace.Of(r.specs, &r.Boot.Params, &r.State, t.Obs)
+	is, errEdited := trace.Of(e.specs, p, &before, obs)
 	if err := errors.Join(errRecorded, errEdited); err != nil {
 		return err
 	}
@@ -192,9 +204,14 @@ func decidesAlike(a, b *core.Tick) bool {
 // tick, as after a reset or pruned records, the edited ones take over their state.
 func (e *edit) follow(r *Replayer) error {
 	otherKernel := e.boot == nil || (e.boot.Params.Strategy.Kind == "") != (r.Boot.Params.Strategy.Kind == "")
+	if e.boot != r.Boot {
+		if err := e.rules.load(&e.read, r.Boot); err != nil {
+			return err
+		}
+	}
 	e.boot = r.Boot
 	if otherKernel {
-		texts, err := e.read(&r.Boot.Params)
+		texts, err := e.read.Specs(&r.Boot.Params)
 		if err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
@@ -30,6 +31,16 @@ type Tick struct {
 	// Specs is empty if the tick had no verdict. NoVerdict then says why.
 	Specs     []Spec `json:"specs"`
 	NoVerdict string `json:"noVerdict,omitempty"`
+	// Rules has the steps of the owner's rules: one for each event since the last tick, and one for
+	// the tick.
+	Rules []RuleStep `json:"rules,omitempty"`
+}
+
+// RuleStep is one step of a rule. Its inputs have the names of their facts.
+type RuleStep struct {
+	Spec
+	// Events is empty for the step of the tick itself.
+	Events []string `json:"events,omitempty"`
 }
 
 // Guard is the result of one guard.
@@ -67,7 +78,35 @@ func Of(specs *engine.Set, p *core.Params, s *core.State, o *core.Observation) (
 	if v := core.Consult(p, s, o, &facts, r); v.Err != "" {
 		return nil, errors.New(v.Err)
 	}
-	return &Tick{Tick: s.Tick + 1, Guards: guards(p, &facts), Specs: r.steps}, nil
+	t := &Tick{Tick: s.Tick + 1, Guards: guards(p, &facts), Specs: r.steps}
+	for _, step := range facts.RuleSteps(p, s, o) {
+		t.Rules = append(t.Rules, ruleStep(&step))
+	}
+	return t, nil
+}
+
+func ruleStep(step *rules.Step) RuleStep {
+	s := Spec{Name: step.Rule}
+	for i, in := range step.Info.Inputs {
+		s.Inputs = append(s.Inputs, Value{in.Path, strconv.FormatUint(step.In[i], 10)})
+	}
+	for i, out := range step.Info.Outputs {
+		s.Outputs = append(s.Outputs, Value{out.Name, strconv.FormatUint(step.Out[i], 10)})
+	}
+	return RuleStep{s, step.Events}
+}
+
+// lines quotes the facts, because they may contain spaces and comparisons.
+func (r *RuleStep) lines() []string {
+	title := "rule " + r.Name
+	if len(r.Events) > 0 {
+		title += ", at an event (" + strings.Join(r.Events, ", ") + ")"
+	}
+	facts := slices.Clone(r.Inputs)
+	for i := range facts {
+		facts[i].Name = strconv.Quote(facts[i].Name)
+	}
+	return []string{title, "  in   " + join(facts), "  out  " + join(r.Outputs)}
 }
 
 func guards(p *core.Params, f *core.Facts) []Guard {
@@ -157,6 +196,9 @@ func (t *Tick) Lines() []string {
 			line += " (" + string(g.Reason) + ")"
 		}
 		lines = append(lines, line)
+	}
+	for i := range t.Rules {
+		lines = append(lines, t.Rules[i].lines()...)
 	}
 	for _, s := range t.Specs {
 		lines = append(lines, s.Name, "  in   "+join(s.Inputs), "  out  "+join(s.Outputs))

@@ -48,7 +48,7 @@ func InputFlags(a *AgentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.SecretsDir, "secrets-dir", "",
 		"the folder with a folder for each secretRef (default: secrets, next to the manifest)")
 	f.StringVar(&m.SpecsDir, "specs-dir", "",
-		"a folder with your own kernel.tau, supporting specs, or both (default: the bundled specs)")
+		"a folder with your own kernel.tau, supporting specs or rule files (default: the bundled specs)")
 	f.StringVar(&m.Kernel, "kernel", "", "the file of your own kernel, instead of kernel.tau in --specs-dir")
 	f.BoolVar(&m.UnconfinedStrategy, "unconfined-strategy", false,
 		"run spec.strategy.program without its sandbox: it can read keys and give commands")

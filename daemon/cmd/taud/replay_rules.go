@@ -1,0 +1,81 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// replaceRuleFiles returns the rules of a boot record, with files in place of its rule files. It
+// refuses a file that the recorded agent would have refused.
+func replaceRuleFiles(b *core.Boot, files []v1alpha1.Rule) ([]rules.Rule, error) {
+	recorded := &rules.Agent{
+		TickMS:       max(b.IntervalMS, 1),
+		MaxSpreadBps: b.Params.Freshness.MaxSpreadBps(),
+		Zone:         agentspec.LoadZone,
+	}
+	proven, problems := agentspec.ProveRules(files, recorded, "--specs-dir")
+	return append(withoutRuleFiles(b.Params.OwnerRules), proven...), problems.Err(agentspec.Origin{})
+}
+
+func withoutRuleFiles(all []rules.Rule) []rules.Rule {
+	return slices.DeleteFunc(slices.Clone(all), func(r rules.Rule) bool { return rules.IsFile(r.Name) })
+}
+
+// hasUntriedRules reports whether the command has a manifest whose rules are not the latest ones of
+// the ledger in dir. triesFiles is set if the replay tries the rule files.
+func hasUntriedRules(a *cli.AgentFlags, dir string, triesFiles bool) bool {
+	account, err := a.Account()
+	if err != nil {
+		return a.FileGiven
+	}
+	agents := account.Agents
+	if i := slices.IndexFunc(agents, func(f *manifest.File) bool { return ownsLedger(f, dir) }); i >= 0 {
+		agents = agents[i : i+1]
+	} else if !a.FileGiven {
+		return false
+	}
+	head, err := replay.Head(dir)
+	if err != nil || head.Boot == nil {
+		return false // The replay reports what is wrong with the ledger.
+	}
+	return slices.ContainsFunc(agents, func(f *manifest.File) bool {
+		return !hasRules(f, head.Boot.Params.OwnerRules, triesFiles)
+	})
+}
+
+func ownsLedger(f *manifest.File, dir string) bool {
+	td, err := f.Unvalidated()
+	if err != nil {
+		return false
+	}
+	_, own := f.Machine.Folders(agentspec.IdentityOf(td))
+	return own == dir
+}
+
+// hasRules reports whether a manifest has exactly the recorded rules. Rule files count only if the
+// manifest names their folder, as a TOML file can, and ignoreFiles is not set.
+func hasRules(f *manifest.File, recorded []rules.Rule, ignoreFiles bool) bool {
+	td, err := f.Unvalidated()
+	if err != nil {
+		return false
+	}
+	var files []v1alpha1.Rule
+	if ignoreFiles || f.Machine.SpecsDir == "" {
+		recorded = withoutRuleFiles(recorded)
+	} else if files, err = config.ReadRuleFiles(f.Machine.SpecsDir, f.Machine.Kernel); err != nil {
+		return false
+	}
+	sources := agentspec.RuleSources(slices.Concat(td.Spec.Risk.Rules, files))
+	return slices.EqualFunc(sources, recorded, func(s rules.Source, was rules.Rule) bool {
+		is, _, err := s.Translate()
+		return err == nil && rules.Equal(is, was)
+	})
+}

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+// twoLosses returns configtest.TwoLosses with these replacements.
+func twoLosses(edits ...string) string {
+	return strings.NewReplacer(edits...).Replace(configtest.TwoLosses)
+}
+
+func inlineRule(text string) string {
+	return fmt.Sprintf("risk: {rules: [{name: inline, tau: %q}]}", text)
+}
+
+func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
+	manifest := filepath.Join(folder(t), "agent.yaml")
+	for _, c := range []struct {
+		file, text string
+		code       int
+		want       string
+	}{
+		{"09_two_losses.tau", twoLosses(), 0, "09_two_losses.tau: blocks buys while"},
+		{"a.tau", twoLosses("fire", "fier"), 2, "--specs-dir: a.tau: expected the output ofire"},
+		{"a.tau", "ofire (", 2, "--specs-dir: a.tau:"},
+		{"a.tau", "# cut short", 2, "--specs-dir: a.tau:"},
+		{"a.tau", "# \xe9\n" + twoLosses(), 2, "expected text in UTF-8"},
+		{"a.tau", twoLosses("& olast[t-1]", "& olast[t-2]"), 2, "[t-2] does not mean 2 ticks ago"},
+		{"a.tau", twoLosses("ostart[t] | ipause[t]", "ostart[t] & ipause[t]'"), 2, "[t-1] is not the previous trade"},
+		{"a.tau", twoLosses("| ipause[t]", "| ipause[t] | ofire[t-1]"), 2, "can't wait until you release it"},
+		{"a.tau/b", "", 2, "a.tau, found a folder"},
+		{"a.tau", "another spec # without ofire", 0, "a.tau is not used"},
+		{"deeper/a.tau", twoLosses(), 0, "a.tau is not used"},
+		{".#a.tau", "ofire (", 0, "is valid"},
+	} {
+		dir := t.TempDir()
+		put(t, dir, c.file, c.text)
+		code, out, stderr := command(t, "check", "--config", manifest, "--specs-dir", dir)
+		sameWarning := strings.Contains(stderr, "not used") == strings.Contains(c.want, "not used")
+		if code != c.code || !strings.Contains(out+stderr, c.want) || !sameWarning {
+			t.Errorf("expected exit code %d and %q, found %d and %s%s", c.code, c.want, code, out, stderr)
+		}
+	}
+}
+
+func TestCheckWarnsOfALookbackInAManifestsRule(t *testing.T) {
+	for back, want := range map[string]bool{"& olast[t-1]": false, "& olast[t-2]": true} {
+		dir := folder(t, inlineRule(twoLosses("& olast[t-1]", back)))
+		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+		if code != 0 || strings.Contains(stderr, "within(") != want {
+			t.Errorf("%s: expected a warning: %t, found exit code %d and %s", back, want, code, stderr)
+		}
+	}
+}
+
+// losingLedger returns the ledger of an agent that loses its fees in every trade.
+func losingLedger(t *testing.T, more ...string) string {
+	t.Helper()
+	a := agenttest.New(t, more...)
+	a.Price = func(uint64) string { return "100" }
+	a.Start()
+	a.Tick(60)
+	a.Stop()
+	return a.Dir
+}
+
+func TestReplayTriesRuleFilesOnALedgerWithoutThem(t *testing.T) {
+	recorded := losingLedger(t)
+	const seldom = "i1 : sbf := in file(\"between('03:07', '03:09', 'Asia/Tokyo')\").\n" +
+		"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t]."
+	for text, want := range map[string]string{
+		twoLosses():               "rule mine.tau",
+		twoLosses("24h", "1ms"):   "decide as recorded at all 60 ticks",
+		seldom:                    "decide as recorded at all 60 ticks",
+		twoLosses("fire", "fier"): "expected the output ofire",
+	} {
+		dir := t.TempDir()
+		put(t, dir, "mine.tau", text)
+		if _, out, stderr := command(t, "replay", recorded, "--specs-dir", dir); !strings.Contains(out+stderr, want) {
+			t.Errorf("expected %q, found %s%s", want, out, stderr)
+		}
+	}
+}
+
+func TestReplaySaysThatItDidNotTryAManifestsRules(t *testing.T) {
+	recorded := losingLedger(t, inlineRule(twoLosses()))
+	for rule, want := range map[string]string{
+		inlineRule(twoLosses()):             "every verdict, decision and byte is the same",
+		inlineRule(twoLosses("24h", "48h")): "were not tried",
+		"risk: {}":                          "were not tried",
+	} {
+		manifest := filepath.Join(folder(t, rule), "agent.yaml")
+		if _, out, stderr := command(t, "replay", recorded, "--config", manifest); !strings.Contains(out, want) {
+			t.Errorf("expected %q, found %s%s", want, out, stderr)
+		}
+	}
+}
+
+func TestWhyShowsEachStepOfARule(t *testing.T) {
+	a := agenttest.New(t, inlineRule(twoLosses()))
+	a.Price = func(uint64) string { return "100" }
+	a.Start()
+	a.Until("the rule to fire", 60, func() bool { return a.State().Tick > 0 && len(a.LastTick().Facts.Rules) > 0 })
+	a.Stop()
+	const want = `rule inline, at an event (sold, lost)
+  in   "lost"=1 "won"=0 "within(ostart, 24h)"=0
+  out  olast=1 ostart=1 ofire=1
+rule inline
+  in   "lost"=0 "won"=0 "within(ostart, 24h)"=1
+  out  olast=1 ostart=0 ofire=1
+`
+	if _, out, stderr := command(t, "why", "--ledger", a.Dir, "--specs"); !strings.Contains(out, want) {
+		t.Errorf("expected %s, found %s%s", want, out, stderr)
+	}
+}
+
+func TestBacktestRefusesAMissingSpecsFolder(t *testing.T) {
+	dir := folder(t)
+	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
+		"--specs-dir", filepath.Join(dir, "misspelled"))
+	if code != 2 || !strings.Contains(stderr, "expected a folder") {
+		t.Errorf("expected the folder to be refused, found exit code %d and %s", code, stderr)
+	}
+}
