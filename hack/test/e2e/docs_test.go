@@ -26,6 +26,7 @@ var given = map[string]string{
 	"docs/reference/binance.md":    "mkdir -p secrets/binance\n",
 	"docs/reference/kraken.md":     "mkdir -p secrets/kraken\n",
 	"docs/reference/uniswap.md":    "mkdir -p secrets/wallet\n",
+	"docs/trust/safety-spec.md":    "mkdir my-specs\n",
 	"docs/trading/daily.md":        firstAgent,
 }
 

@@ -28,7 +28,8 @@ ctrl_c() {
 }
 
 taud() {
-  local flags=" ${*:2}" # taud why takes them too
+  local flags=" ${*:2}" # taud why takes them too, except for the specs
+  flags=${flags/ --specs-dir my-specs/}
   if [ "$1" = run ]; then background "command taud why $flags" taud "$@"; else command taud "$@"; fi
 }
 
