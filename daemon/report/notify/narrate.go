@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -68,11 +69,13 @@ func (n *narrator) say(text string) {
 }
 
 // noteOutcome tells an outcome that is not announced as a trade. It leaves out the placing and
-// cancelling of the exchange stop, which a trailing stop repeats all day.
-func (n *narrator) noteOutcome(out *core.Outcome) {
+// cancelling of the exchange stop, which a trailing stop repeats all day. qty is that of the order.
+func (n *narrator) noteOutcome(qty fixed.Value, out *core.Outcome) {
 	movesStop := out.Stop && (out.Result == core.Pending || out.Result == core.Cancelled)
 	switch {
 	case n == nil:
+	case out.Side == core.Burn && out.Result == core.Filled:
+		n.say("Burned " + n.units.Money(qty.String()) + " of the trade's profit.")
 	case len(out.Fills) > 0:
 		n.told = nil
 	case !movesStop:

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -15,6 +16,7 @@ func TestOnlyTheTerminalIsToldOfAnOrderWithoutAFill(t *testing.T) {
 		want    string
 	}{
 		{core.Outcome{Side: core.Sell, Result: core.Rejected, Reason: "no\x1b[2J"}, "The sell was rejected (no"},
+		{core.Outcome{Side: core.Burn, Result: core.Filled}, "Burned 2 "},
 		{core.Outcome{Side: core.Buy, Result: core.Cancelled}, "The buy ended unfilled."},
 		{core.Outcome{Side: core.Sell, Result: core.Rejected, Stop: true}, "The exchange stop was rejected."},
 		{core.Outcome{Side: core.Sell, Result: core.Cancelled, Stop: true}, ""},
@@ -22,7 +24,7 @@ func TestOnlyTheTerminalIsToldOfAnOrderWithoutAFill(t *testing.T) {
 		var screen strings.Builder
 		r := newRecorder(t)
 		r.narrator = &narrator{log: logging.NewText(&screen, nil)}
-		r.Observer().Outcome(venue.Order{}, &c.outcome)
+		r.Observer().Outcome(venue.Order{Action: core.Action{Qty: 2 * fixed.One}}, &c.outcome)
 		r.expect()
 		got := screen.String()
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") || strings.Contains(got, "\x1b") {

@@ -80,9 +80,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 			"in a cluster, only an exchange stop guards the position until you run kubectl tau recover",
 		})...)
 	}
-	if share := c.Params.BurnShareBps; share > 0 {
-		lines = append(lines, [2]string{"burn", percent(share) + " of the profit of each trade; that can't be undone"})
-	}
+	lines = append(lines, underTopic("burn", burnTerms(&c.Params))...)
 	lines = append(lines, underTopic("approval", approvalTerms(c))...)
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
 		lines = slices.Insert(lines, 5, underTopic("series", SeriesLines(c))...)

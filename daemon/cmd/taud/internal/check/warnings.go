@@ -45,6 +45,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	if first := explain.DrawdownFirst(UnitsOf(c), &c.Params); first != "" {
 		all = append(all, first+"; if you did not intend that, make the two limits agree")
 	}
+	all = append(all, burnWarnings(s)...)
 	field := "tradeQuantity"
 	tiny := c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {
