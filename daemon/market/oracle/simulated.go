@@ -18,6 +18,8 @@ const (
 	halfBlock = 512
 	// noiseBps is a source's maximum deviation from the walk.
 	noiseBps = 1
+	// widestStepBps is the largest step that a manifest may set.
+	widestStepBps = 1000
 )
 
 // simulated is a seeded random walk: a pure function of seed, start, step and tick. It stays
@@ -52,6 +54,10 @@ func (s *simulated) Name() string { return s.name }
 
 // Poll uses the tick's time as publish time, and one to ten units as volume.
 func (s *simulated) Poll(_ context.Context, tick uint64, nowMS int64) Quote {
+	return s.quote(tick, nowMS)
+}
+
+func (s *simulated) quote(tick uint64, nowMS int64) Quote {
 	price, err := s.walk(tick)
 	if err == nil {
 		price, err = s.nudge(price, noiseBps, 10_000, mix(s.seed, s.salt, tick))
@@ -61,6 +67,37 @@ func (s *simulated) Poll(_ context.Context, tick uint64, nowMS int64) Quote {
 	}
 	volume := fixed.Value(1+mix(s.seed, tick, 1)%10) * fixed.One
 	return Quote{Source: s.name, Price: price, Volume: volume, Published: nowMS, Received: nowMS}
+}
+
+// FitStep returns copies of simulated sources with the step for which their quotes at a tick fit.
+// It returns nil if the sources fit as they are, if no step fits, or if a source is not simulated.
+func FitStep(sources []Source, tick uint64, fits func([]Quote) bool) []Source {
+	const anyMS = 1
+	walks := make([]simulated, len(sources))
+	copies := make([]Source, len(sources))
+	quotes := make([]Quote, len(sources))
+	for i, source := range sources {
+		walk, ok := source.(*simulated)
+		if !ok {
+			return nil
+		}
+		walks[i] = *walk
+		copies[i] = &walks[i]
+		quotes[i] = walk.quote(tick, anyMS)
+	}
+	if len(sources) == 0 || fits(quotes) {
+		return nil
+	}
+	for stepBps := range fixed.Value(widestStepBps + 1) {
+		for i := range walks {
+			walks[i].stepBps = stepBps
+			quotes[i] = walks[i].quote(tick, anyMS)
+		}
+		if fits(quotes) {
+			return copies
+		}
+	}
+	return nil
 }
 
 // walk returns the price at a tick, without the source's noise.

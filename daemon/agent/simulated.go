@@ -1,0 +1,20 @@
+package agent
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+)
+
+// keepEarlierStep keeps the step of the simulated prices on which the position was opened. The
+// ledger does not record that step, so it is found as the one that gives exactly the last price.
+func (a *settings) keepEarlierStep(s *core.State) {
+	earlier := oracle.FitStep(a.sources, s.Tick, func(quotes []guard.Quote) bool {
+		fresh, _ := guard.Freshness(a.config.Params.Freshness, quotes, quotes[0].Received) // An overflow is no quorum.
+		return fresh.OK && fresh.Median == s.LastPrice
+	})
+	if earlier != nil {
+		a.sources = earlier
+		a.waiting = append(a.waiting, "the new step of the simulated prices")
+	}
+}
