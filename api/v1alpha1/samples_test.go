@@ -53,6 +53,7 @@ var sampleLines = map[string]int{
 	"17-risk-policy/5-another-name.yaml":             12,
 	"17-risk-policy/5-higher-limit.yaml":             12,
 	"18-freqtrade-protections/agent.yaml":            22,
+	"19-original-daemon/agent.yaml":                  21,
 }
 
 // TestSamplesAreAccepted applies every sample to the API server, as its reader would. It counts

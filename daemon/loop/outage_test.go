@@ -317,7 +317,7 @@ func TestMaintenanceCountsNoLateCandleAsSilence(t *testing.T) {
 
 func TestMissionsFileSellsAtTheFirstTickWithoutAQuorum(t *testing.T) {
 	a := agenttest.New(t)
-	mission, err := manifest.Load("../config/testdata/mission.toml", config.Machine{})
+	mission, err := manifest.Load("../../config/samples/19-original-daemon/tau_daemon.toml", config.Machine{})
 	a.Must(err)
 	a.Edit = func(c *config.Config) { *c = *mission }
 	sources, err := oracle.New(mission.Oracle.Sources)

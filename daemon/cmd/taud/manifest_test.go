@@ -203,7 +203,7 @@ func TestFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 func TestMissionsFileRunsAndConverts(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "taud.toml")
-	put(t, dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))
+	put(t, dir, "taud.toml", readText(t, missionFile))
 	want, err := manifest.FromTOML(file)
 	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
 		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)

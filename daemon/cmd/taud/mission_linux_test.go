@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,7 +14,7 @@ import (
 // missionWithBinary returns a folder with the mission's file, unchanged, and the double at bin/tau.
 func missionWithBinary(t *testing.T, start, step string) host {
 	h := host{t, t.TempDir()}
-	put(t, h.dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))
+	put(t, h.dir, "taud.toml", readText(t, missionFile))
 	(&binaryAgent{t: t, dir: h.dir + "/bin"}).install()
 	t.Setenv("TAUD_CONFIG", "taud.toml")
 	t.Setenv("TAU_DOUBLE_START", start)
@@ -69,7 +70,7 @@ func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
 	tier.Long(t)
 	h := host{t, t.TempDir()}
 	good := strings.NewReplacer(`"data"`, `"state"`, "interval_ms = 250", "interval_ms = 50").
-		Replace(readText(t, "../../config/testdata/mission.toml"))
+		Replace(readText(t, missionFile))
 	t.Setenv("TAUD_CONFIG", "taud.toml")
 	t.Chdir(h.dir)
 	put(t, h.dir, "taud.toml", good)
@@ -88,5 +89,26 @@ func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
 		put(t, h.dir+"/ledger", segment, strings.Join(records[:bought+1], "\n"))
 		put(t, h.dir, "taud.toml", strings.Replace(good, typo[0], typo[1], 1))
 		h.runUntil("ledger show ./ledger --kind outcome --json", `"side":"sell"`)
+	}
+}
+
+// The prices depend only on the tick's number, so faster ticks make the same trades.
+func TestMissionsSampleWinsLosesAndBurnsLong(t *testing.T) {
+	tier.Long(t)
+	faster := strings.NewReplacer("interval_ms = 250", "interval_ms = 20", "250ms", "20ms",
+		"tick_period_ms = 1000", "tick_period_ms = 10000", "deadline: 1s", "deadline: 10s")
+	for file, burn := range map[string]string{
+		"tau_daemon.toml": "no share to burn is set",
+		"agent.yaml":      "A burn of 10 % of that profit follows.",
+	} {
+		t.Run(file, func(t *testing.T) {
+			h := host{t, t.TempDir()}
+			put(t, h.dir, file, faster.Replace(readText(t, filepath.Join(filepath.Dir(missionFile), file))))
+			t.Setenv("TAUD_CONFIG", file)
+			t.Chdir(h.dir)
+			h.runUntil("why --tick 52", "tick 52")
+			h.expect("why --tick 50", 0, burn)
+			h.expect("trades", 0, "-16.12", " 5.15 ")
+		})
 	}
 }

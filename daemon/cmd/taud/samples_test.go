@@ -21,6 +21,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
+// missionFile is the original daemon's configuration, unchanged.
+const missionFile = "../../../config/samples/19-original-daemon/tau_daemon.toml"
+
 // samples is the folder of the strategies that the documentation names.
 const samples = "../../../config/samples/strategies"
 

@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// The settings of daemon/config/testdata/mission.toml.
+// The settings of the sample tau_daemon.toml.
 var (
 	missionFreshness = guard.FreshnessLimits{MinQuorum: 3, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}}
 	missionCosts     = guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10}

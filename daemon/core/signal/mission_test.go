@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
-// TestSignalWithTheMissionsNumbers uses the settings of daemon/config/testdata/mission.toml. The
+// TestSignalWithTheMissionsNumbers uses the settings of the sample tau_daemon.toml. The
 // mean covers 20 ticks, and the price is low 50 bps below it. The target is 100 bps above the
 // entry. The trend covers one tick, and volume is not used. Before the 21st tick no bit allows a
 // buy.

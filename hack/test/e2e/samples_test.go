@@ -49,6 +49,7 @@ var stories = map[string]func(story, *internet){
 	"16-binance-demo":               binanceDemo,
 	"17-risk-policy":                riskPolicy,
 	"18-freqtrade-protections":      protections,
+	"19-original-daemon":            originalDaemon,
 }
 
 // TestSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -77,6 +78,10 @@ func TestSamplesRun(t *testing.T) {
 
 // binanceDemo only has the manifest admitted, because the cluster has no double of Binance.
 func binanceDemo(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
+
+// originalDaemon only has the manifest admitted, because its deadline of a second is too short for a
+// machine that starts ten agents at once. The tests of taud run it.
+func originalDaemon(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
 
 // riskPolicy has the agents admitted, and the kill switch seen by the operator. It starts no pod,
 // because other tests trade under a policy.

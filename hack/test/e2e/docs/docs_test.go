@@ -19,7 +19,8 @@ const root = "../../../.."
 const runningFlat = `mkdir agent
 cd agent
 echo '{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: first},
-  spec: {tick: {interval: 1s}, economics: {tradeQuantity: "1"}, risk: {approval: {}}}}' >agent.yaml
+  spec: {tick: {interval: 1s}, economics: {tradeQuantity: "1"}, risk: {approval: {}},
+    oracle: {sources: [{name: simulated, simulated: {stepBps: 20}}]}}}' >agent.yaml
 taud run`
 
 // crossover writes the agent of docs/trading/python.md, with which later pages continue.
