@@ -95,7 +95,7 @@ func TestMissionsFileGuardsItsPositionAfterATypoLong(t *testing.T) {
 // The prices depend only on the tick's number, so faster ticks make the same trades.
 func TestMissionsSampleWinsLosesAndBurnsLong(t *testing.T) {
 	tier.Long(t)
-	faster := strings.NewReplacer("interval_ms = 250", "interval_ms = 20", "250ms", "20ms",
+	faster := strings.NewReplacer("interval_ms = 250", "interval_ms = 50", "250ms", "50ms",
 		"tick_period_ms = 1000", "tick_period_ms = 10000", "deadline: 1s", "deadline: 10s")
 	for file, burn := range map[string]string{
 		"tau_daemon.toml": "no share to burn is set",
