@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -104,6 +105,29 @@ func (f *SpecFiles) Warnings() (all []string) {
 		isRule := path.Dir(name) == "." && agentspec.IsRuleFile(name, string(text))
 		if err != nil || !isRule && !slices.Contains(bundled, string(text)) {
 			all = append(all, fmt.Sprintf("%s is not used: %s", file, f.remedy(path.Base(name))))
+		}
+	}
+	return append(all, f.misnamed()...)
+}
+
+var declaresOutput = regexp.MustCompile(`(?m)^\w+\s*:.*:=\s*out\s+file`)
+
+// misnamed warns of each spec or rule in the folder that lacks the ending .tau, as when an editor has
+// appended .txt. Other endings, such as .bak, show that the file is not meant to be used.
+func (f *SpecFiles) misnamed() (all []string) {
+	const largest = 1 << 20
+	entries, _ := os.ReadDir(f.dir) // Reading the rule files reports this error.
+	for _, entry := range entries {
+		ending := path.Ext(entry.Name())
+		if ending == ".tau" || !slices.Contains([]string{"", ".tau", ".txt"}, strings.ToLower(ending)) {
+			continue
+		}
+		file := filepath.Join(f.dir, entry.Name())
+		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() > largest {
+			continue
+		}
+		if text, _ := os.ReadFile(file); declaresOutput.Match(text) && !f.uses(file) {
+			all = append(all, file+" is not used: its name must end in .tau")
 		}
 	}
 	return all

@@ -37,6 +37,12 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 		{"a.tau/b", "", 2, "a.tau, found a folder"},
 		{"a.tau", "another spec # without ofire", 0, "a.tau is not used"},
 		{"deeper/a.tau", twoLosses(), 0, "a.tau is not used"},
+		{"a.tau.txt", twoLosses(), 0, "is not used: its name must end in .tau"},
+		{"a.TAU", twoLosses(), 0, "is not used: its name must end in .tau"},
+		{"a", twoLosses(), 0, "is not used: its name must end in .tau"},
+		{"a.tau.bak", twoLosses(), 0, "is valid"},
+		{"notes.txt", "about ofire", 0, "is valid"},
+		{"a.tau", "\xff\xfeo\x00f\x00", 2, "expected text in UTF-8"},
 		{".#a.tau", "ofire (", 0, "is valid"},
 	} {
 		dir := t.TempDir()
@@ -126,5 +132,30 @@ func TestBacktestRefusesAMissingSpecsFolder(t *testing.T) {
 		"--specs-dir", filepath.Join(dir, "misspelled"))
 	if code != 2 || !strings.Contains(stderr, "expected a folder") {
 		t.Errorf("expected the folder to be refused, found exit code %d and %s", code, stderr)
+	}
+}
+
+func TestEditedOrForgottenRuleFileIsReported(t *testing.T) {
+	t.Parallel()
+	dir := folder(t)
+	config := filepath.Join(dir, "agent.yaml")
+	segment := filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log")
+	own := t.TempDir()
+	put(t, own, "a.tau", twoLosses())
+	end := running(t, config, segment, "--specs-dir", own)
+	for pause, want := range map[string]bool{"24h": false, "48h": true} {
+		put(t, own, "a.tau", twoLosses("24h", pause))
+		if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, "file has changed") != want {
+			t.Errorf("with a pause of %s: expected a reminder: %t, found %s", pause, want, out)
+		}
+	}
+	exited(t, taud(t, "halt", "--config", config))
+	end()
+
+	exited(t, taud(t, "resume", "--config", config))
+	end = running(t, config, segment)
+	exited(t, taud(t, "halt", "--config", config))
+	if _, log := end(); !strings.Contains(log, "the rule a.tau no longer applies") {
+		t.Errorf("expected a warning about the rule, found %s", log)
 	}
 }

@@ -1,8 +1,10 @@
 package contract
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/tau"
@@ -37,7 +39,22 @@ func (id ID) CheckConfigured(name, text string) (warning string, err error) {
 		err = errors.New(noEffect(name, unread, remedy))
 	}
 	// "omine[t] = ifresh[t]" may be a mirror or an invariant, and only its author knows which.
-	return noEffect(name, mirrors, remedy), errors.Join(e.CheckPortable(), err)
+	warning = cmp.Or(overridden(name, info, wiring), noEffect(name, mirrors, remedy))
+	return warning, errors.Join(e.CheckPortable(), err)
+}
+
+// overridden warns if the output all of spec 04 can be 1 while a bundled invariant fails. That shows an
+// invariant that was joined with |, and so starts no quarantine when it fails alone.
+func overridden(file string, info tau.Info, w *tau.Wiring) string {
+	ports := w.Outputs()
+	all := &info.Equations[ports[allAt]]
+	for _, o := range ports[:allAt] {
+		if slices.Contains(all.Reads, o) && !slices.Contains(all.Needs, lang.Need{Output: o, Value: 1}) {
+			return fmt.Sprintf("%s: %s can be 1 while an invariant is 0: join the invariants with &, not with |",
+				file, shortName(info.Outputs[ports[allAt]].Name))
+		}
+	}
+	return ""
 }
 
 // load returns nil if the text can't run as this spec.

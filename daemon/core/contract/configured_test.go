@@ -44,6 +44,10 @@ func TestConfiguredSpecHasNoOutputWithoutAnEffect(t *testing.T) {
 		"cancelled":      {contract.InvariantMonitor, monitor("(omine[t] | 1) & ", mine), "", add},
 		"a mirror":       {contract.InvariantMonitor, monitor("", "om_buy[t] = ibuy[t]"), "", ""},
 		"maybe a mirror": {contract.InvariantMonitor, monitor("", "omine[t] = ifresh[t]"), add, ""},
+		"joined with or": {
+			contract.InvariantMonitor, monitor("omine[t] | ", mine),
+			"x: oall can be 1 while an invariant is 0: join the invariants with &, not with |", "",
+		},
 		"many": {
 			contract.InvariantMonitor, monitor("", "oa[t] = 0", "ob[t] = 0", "oc[t] = 0", "od[t] = 0", mine), "",
 			"x: the outputs oa, ob, oc, od and 1 more have no effect: add them to oall with &, or remove them",
