@@ -95,7 +95,9 @@ func newWalk(t *testing.T, agent string) *walk {
 func (w *walk) stampCreations() {
 	created := map[types.UID]time.Time{}
 	w.c = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
-		Get: func(ctx context.Context, c client.WithWatch, k client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+		Get: func(
+			ctx context.Context, c client.WithWatch, k client.ObjectKey, o client.Object, _ ...client.GetOption,
+		) error {
 			err := c.Get(ctx, k, o)
 			if err == nil {
 				created[o.GetUID()] = cmp.Or(created[o.GetUID()], w.clock.Now())

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,9 +66,13 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 	add(agentspec.TryArchive, t.Archive)
 	add(agentspec.TryNotifications, t.Notifications)
 	c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialChecks, Value: strings.Join(parts, ",")})
+	host := t.StrategyIP
+	if strings.Contains(host, ":") { // IPv6
+		host = "[" + host + "]"
+	}
 	for i, v := range c.Env {
 		if v.Name == agentspec.EnvStrategyAddress && t.StrategyIP != "" { // The Service leads to the old strategy.
-			c.Env[i].Value = net.JoinHostPort(t.StrategyIP, strconv.Itoa(agentspec.StrategyPort))
+			c.Env[i].Value = host + ":" + strconv.Itoa(agentspec.StrategyPort)
 		}
 	}
 }

@@ -204,7 +204,8 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 			func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = o.Wanted.Template.Digest }),
 			"old OnTrial create-taud-trial reduce-only"},
 		{"the pod crashes, and another edit had failed", editPlacement, together(failedAgo(0),
-			waitsFor("CrashLoopBackOff"), func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = "earlier" }), "new reduce-only"},
+			waitsFor("CrashLoopBackOff"), func(o *observed) { o.TauDaemon.Status.Rollout.Trial.Digest = "earlier" }),
+			"new reduce-only"},
 		{"the pod is starting", editPlacement, podStates['m'], "old OnTrial create-taud-trial reduce-only"},
 		{"the pod has lacked a Secret for long", editPlacement,
 			together(podStates['m'], func(o *observed) { o.Memory.Daemon.Stalled = true }), "new reduce-only"},
@@ -311,7 +312,8 @@ func TestTrialChecksOnlyWhatTheChangeCanHaveBroken(t *testing.T) {
 			s.ChangeEconomics()
 			s.Image = "registry.test/taud:2"
 		}, unchanged, checks{Prices: true}},
-		{"the deadline", func(s *plantest.Scene) { s.TD.Spec.Tick.Deadline = "300ms" }, unchanged, checks{Prices: true}},
+		{"the deadline", func(s *plantest.Scene) { s.TD.Spec.Tick.Deadline = "300ms" }, unchanged,
+			checks{Prices: true}},
 		{"the program", editStrategy, listens, checks{StrategyIP: plantest.PodIP}},
 		{"the sources during an outage", func(s *plantest.Scene) { s.TD.Spec.Oracle.MaxAge = "9s" }, outage,
 			checks{Prices: true, Sources: true}},

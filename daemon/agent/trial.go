@@ -170,7 +170,7 @@ func (s *Setup) tryPod(ctx context.Context) (again bool, _ error) {
 		// A sampled bar waits only for the timeout, which a strategy must keep once it has loaded.
 		hurried := strategy.NewContainer(c.Strategy.HTTP, max(c.Strategy.Timeout, shortestTestTimeout))
 		defer hurried.Close()
-		pod.Close() // A server with one thread serves one connection.
+		_ = pod.Close() // It never fails. A server with one thread serves one connection.
 		failure = call.ask(ctx, hurried, c.Strategy.History+1)
 	}
 	if failure == "" {

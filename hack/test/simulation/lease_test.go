@@ -19,8 +19,8 @@ var longLeaseFlag = flag.Bool("longlease", false, "run every seed in a cluster, 
 const (
 	// longLeaseEvery is how many seeds in a cluster there are for each one with a long Lease.
 	longLeaseEvery = 7
-	// lastSeconds is the end of a Lease, in which the daemon keeps its exchange stop.
-	lastSeconds = 10 * time.Second
+	// lastStretch is the end of a Lease, in which the daemon keeps its exchange stop.
+	lastStretch = 10 * time.Second
 )
 
 // addLongLease gives a script a Lease of five minutes. It adds an outage of the API server, in which
@@ -48,7 +48,7 @@ func (s *script) longerTakeover() time.Duration {
 func (w *world) lacksLease() bool {
 	c := w.cluster
 	if w.during(noAPI) {
-		return c.leader != w.process || time.Until(c.expires) <= lastSeconds
+		return c.leader != w.process || time.Until(c.expires) <= lastStretch
 	}
 	holder := c.lease.Spec.HolderIdentity
 	contested := holder != nil && *holder != "" && !strings.HasPrefix(*holder, w.podUID+"/")
