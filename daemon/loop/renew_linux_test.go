@@ -82,7 +82,12 @@ func TestGrownProcessWithoutASuccessorRunsUntilItHasGrownTwiceAsMuchLong(t *test
 	tier.Long(t)
 	r := growingAgent(t, true, 256<<10)
 	t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
-	tickUntil(r, "an unhealthy agent", func() bool { return !r.Report(v1alpha1.PhaseRunning).Healthy })
+	tickUntil(r, "an unhealthy agent", func() bool {
+		if len(children()) > 1 { // The successor must fail before the process has grown twice as much.
+			time.Sleep(200 * time.Millisecond)
+		}
+		return !r.Report(v1alpha1.PhaseRunning).Healthy
+	})
 	if got := absence(r); got != "" {
 		t.Errorf("want that warning while the binary still runs, got %q", got)
 	}
