@@ -28,7 +28,7 @@ import (
 //
 //  1. No template is approved without a passed trial, apart from the exceptions in mayApproveUntried.
 //  2. While edited limits are not in force, the agent buys nothing, and is not UpToDate.
-//  3. The approved template has its ConfigMaps, unless somebody deleted one that the spec no longer gives.
+//  3. The approved template has its ConfigMaps, unless a user deleted one that the spec no longer gives.
 //  4. Once the user has corrected everything, the agent becomes Ready, and nothing is left over.
 //
 // The first word of a walk names the agent, and each further word an event. After an event the operator
