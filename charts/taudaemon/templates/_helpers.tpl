@@ -19,6 +19,15 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 labels: {{ toJson (.Values.labels | default dict) }}
 {{- end }}
 
+{{- /* The metadata of a hook's pod. A service mesh's sidecar would keep a hook from ending, so the settings that keep it out of the operator's pod apply here too. */}}
+{{- define "taudaemon.hookPodMetadata" -}}
+labels: {{ merge dict (.Values.podLabels | default dict) (.Values.labels | default dict) | toJson }}
+annotations:
+  {{- with .Values.podAnnotations }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
 {{- /* The name of an image, by its digest or its tag. The argument is the value's name and the value. */}}
 {{- define "taudaemon.image" -}}
 {{- $name := index . 0 }}

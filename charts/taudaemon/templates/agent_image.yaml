@@ -13,7 +13,7 @@ spec:
   backoffLimit: 1
   template:
     metadata:
-      {{- include "taudaemon.hookLabels" . | nindent 6 }}
+      {{- include "taudaemon.hookPodMetadata" . | nindent 6 }}
     spec:
       automountServiceAccountToken: false
       restartPolicy: Never

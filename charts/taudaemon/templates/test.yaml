@@ -4,8 +4,7 @@ kind: Pod
 metadata:
   name: taudaemon-test
   namespace: {{ .Release.Namespace }}
-  {{- include "taudaemon.hookLabels" . | nindent 2 }}
-  annotations:
+  {{- include "taudaemon.hookPodMetadata" . | nindent 2 }}
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:

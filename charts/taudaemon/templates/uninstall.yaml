@@ -81,7 +81,7 @@ spec:
   activeDeadlineSeconds: 180
   template:
     metadata:
-      {{- include "taudaemon.hookLabels" . | nindent 6 }}
+      {{- include "taudaemon.hookPodMetadata" . | nindent 6 }}
     spec:
       serviceAccountName: {{ ternary $name "taudaemon-manager" .Values.rbac.create }}
       restartPolicy: OnFailure

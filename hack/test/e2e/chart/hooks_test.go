@@ -55,6 +55,22 @@ func TestLastJobLetsTauDaemonsGoLong(t *testing.T) {
 	}
 }
 
+func TestEveryPodGetsPodLabelsAndPodAnnotations(t *testing.T) {
+	all := objects(t, template(t, "a", `podLabels={"mesh":"off"}`, `podAnnotations={"inject":"false"}`))
+	for _, name := range []string{
+		"Deployment a/taudaemon-manager", "Job a/taudaemon-check-agent-image", "Job a/taudaemon-uninstall",
+		"Pod a/taudaemon-test",
+	} {
+		pod := all[name]
+		if inner, found, _ := unstructured.NestedMap(pod.Object, "spec", "template"); found {
+			pod = &unstructured.Unstructured{Object: inner}
+		}
+		if pod.GetLabels()["mesh"] != "off" || pod.GetAnnotations()["inject"] != "false" {
+			t.Errorf("%s: expected mesh=off and inject=false, found %v", name, pod.Object["metadata"])
+		}
+	}
+}
+
 // run runs the program of the Job's container as the Job's ServiceAccount.
 func run(t *testing.T, job *unstructured.Unstructured, namespace string) {
 	t.Helper()
