@@ -19,8 +19,8 @@ agentImage:
   # The digest of the agents' image, in place of the tag.
   digest: ""
 
-# Secrets for pulling the operator's image, and agentImage for its check: [{name: registry}].
-# Agents have spec.pod.imagePullSecrets.
+# Secrets for pulling both images: [{name: registry}]. The agents' pods use the same names, so create
+# these Secrets in the operator's namespace and in each namespace with agents.
 imagePullSecrets: []
 
 # Additional images allowed in spec.pod.image, matched exactly. Anyone who can create a TauDaemon
@@ -147,8 +147,8 @@ topologySpreadConstraints: []
 # Labels for every object of the chart and for the operator's pods.
 labels: {}
 
-# Labels for the operator's pods only.
+# Labels for the operator's pods, and for the pods of the chart's hooks.
 podLabels: {}
 
-# Annotations for the operator's pods.
+# Annotations for the operator's pods, and for the pods of the chart's hooks.
 podAnnotations: {}

@@ -1,10 +1,12 @@
 package desired_test
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
@@ -48,6 +50,27 @@ func TestPodLabelsRejectInvalidAndReservedOnes(t *testing.T) {
 	for _, entry := range []string{"", "a b", "a=b c", "taudaemon.io/proof", "app.kubernetes.io/managed-by=x"} {
 		if err := new(desired.PodLabels).Add(entry); err == nil {
 			t.Errorf("%q: expected an error, found none", entry)
+		}
+	}
+}
+
+func TestPullSecretsOfTheAdministratorReachEveryPodOfAnAgent(t *testing.T) {
+	td := liveModel(t)
+	td.Spec.Pod.ImagePullSecrets = []v1alpha1.SecretReference{{Name: "own"}, {Name: "both"}}
+	settings := desired.Settings{Image: "taud:1", PullSecrets: []string{"both", "chart"}}
+	agent, err := desired.Render(td, settings, plantest.Specs, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	proof := desired.BuildProofJob(td, &settings, agent.ProofRequest(&td.Spec))
+	for pod, secrets := range map[string]any{
+		"daemon":   agent.Template.Apply.Spec.ImagePullSecrets,
+		"strategy": agent.Strategy.ImagePullSecrets,
+		"proof":    proof.Spec.Template.Spec.ImagePullSecrets,
+	} {
+		const want = `[{"name":"own"},{"name":"both"},{"name":"chart"}]`
+		if got, err := json.Marshal(secrets); string(got) != want {
+			t.Errorf("%s: expected %s, found %s (%v)", pod, want, got, err)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func buildTemplate(
 		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernelOf(a.ConfigMap.Data))...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
 	mountRole(spec, td, settings)
-	if err := schedule(spec, td); err != nil {
+	if err := schedule(spec, td, settings); err != nil {
 		return nil, err
 	}
 
@@ -120,18 +120,18 @@ func podSecurity(settings *Settings) *applycore.PodSecurityContextApplyConfigura
 }
 
 // place applies the settings that the daemon's and the strategy's pod share.
-func place(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
+func place(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec, settings *Settings) error {
 	if len(p.NodeSelector) > 0 {
 		spec.WithNodeSelector(p.NodeSelector)
 	}
-	for _, secret := range p.ImagePullSecrets {
-		spec.WithImagePullSecrets(applycore.LocalObjectReference().WithName(secret.Name))
+	for _, name := range settings.pullSecrets(p) {
+		spec.WithImagePullSecrets(applycore.LocalObjectReference().WithName(name))
 	}
 	return convert(p.Tolerations, &spec.Tolerations)
 }
 
 // schedule applies the spec's scheduling settings. By default, agents are spread across nodes.
-func schedule(spec *applycore.PodSpecApplyConfiguration, td *v1alpha1.TauDaemon) error {
+func schedule(spec *applycore.PodSpecApplyConfiguration, td *v1alpha1.TauDaemon, settings *Settings) error {
 	p := &td.Spec.Pod
 	if p.PriorityClassName != "" {
 		spec.WithPriorityClassName(p.PriorityClassName)
@@ -151,7 +151,7 @@ func schedule(spec *applycore.PodSpecApplyConfiguration, td *v1alpha1.TauDaemon)
 		}
 	}
 	return errors.Join(
-		place(spec, p),
+		place(spec, p, settings),
 		convert(affinity, &spec.Affinity),
 		convert(p.TopologySpreadConstraints, &spec.TopologySpreadConstraints))
 }

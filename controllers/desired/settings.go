@@ -18,6 +18,8 @@ import (
 type Settings struct {
 	// Image of the daemon, if the spec names none.
 	Image string
+	// PullSecrets name image pull Secrets in each agent's namespace, for every pod of the agent.
+	PullSecrets []string
 	// PodLabels are for every pod of an agent.
 	PodLabels PodLabels
 	// Proxy has the operator's own proxy variables, such as HTTPS_PROXY.
@@ -30,6 +32,21 @@ type Settings struct {
 	PlatformUser bool
 	// RequirePolicy: a Live daemon buys nothing while its namespace has no RiskPolicy.
 	RequirePolicy bool
+}
+
+// pullSecrets returns the names of the Secrets with which an agent's pods pull their images. The
+// agent's own Secrets don't replace the administrator's, because a Secret for the strategy's image
+// may not cover the daemon's.
+func (s *Settings) pullSecrets(p *v1alpha1.PodSpec) (names []string) {
+	for _, secret := range p.ImagePullSecrets {
+		names = append(names, secret.Name)
+	}
+	for _, name := range s.PullSecrets {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // EnvCertificates names the folder with the certificates that the daemon trusts in addition to the

@@ -133,7 +133,7 @@ func strategyPod(
 		WithVolumes(applycore.Volume().WithName("tmp").WithEmptyDir(applycore.EmptyDirVolumeSource().
 			WithMedium(corev1.StorageMediumMemory).
 			WithSizeLimit(*resource.NewQuantity(strategyTempBytes, resource.BinarySI))))
-	err = place(spec, p)
+	err = place(spec, p, settings)
 	if p.Affinity != nil && p.Affinity.NodeAffinity != nil {
 		err = errors.Join(err, convert(corev1.Affinity{NodeAffinity: p.Affinity.NodeAffinity}, &spec.Affinity))
 	}

@@ -49,6 +49,24 @@ func readyToStart(c corev1.PodCondition) bool {
 	return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
 }
 
+func failsToPull(w *corev1.ContainerStateWaiting) bool {
+	return w != nil && (w.Reason == "ErrImagePull" || w.Reason == "ImagePullBackOff")
+}
+
+// pullAdvice says what to check after a failed pull. The operator may not read Secrets, so it can't
+// tell whether they exist.
+func pullAdvice(pod *corev1.Pod) string {
+	var names []string
+	for _, secret := range pod.Spec.ImagePullSecrets {
+		names = append(names, secret.Name)
+	}
+	if names == nil {
+		return "check the image's name, and set spec.pod.imagePullSecrets if the registry needs a login"
+	}
+	return fmt.Sprintf("check the image's name, and that the namespace %s has the pull Secret %s", pod.Namespace,
+		strings.Join(names, " or "))
+}
+
 // PodTrouble returns why the pod's container is not running, or "" if it is. pod may be nil.
 func PodTrouble(pod *corev1.Pod) string {
 	if pod == nil {
@@ -68,6 +86,9 @@ func PodTrouble(pod *corev1.Pod) string {
 		return fmt.Sprintf("pod %s has failed (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
 	case c.State.Running != nil:
 		return ""
+	case failsToPull(c.State.Waiting):
+		return fmt.Sprintf("pod %s can't pull its image (%s); %s. The node reports: %s", pod.Name,
+			c.State.Waiting.Reason, pullAdvice(pod), c.State.Waiting.Message)
 	case c.State.Waiting != nil && last != nil:
 		return fmt.Sprintf("%s %s, and is waiting: %s", in, exit(c.Name, last), c.State.Waiting.Reason)
 	case c.State.Waiting != nil:
@@ -151,6 +172,9 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 			RestartCount:         c.RestartCount,
 			LastTerminationState: c.LastTerminationState,
 		}}
+	}
+	if failsToPull(c.State.Waiting) {
+		bare.Spec.ImagePullSecrets = pod.Spec.ImagePullSecrets
 	}
 	waits := c.State.Waiting != nil
 	for _, c := range pod.Status.Conditions {

@@ -46,6 +46,9 @@ spec:
         {{- with .Values.allowedTolerations }}
         - --allowed-tolerations={{ join "," . }}
         {{- end }}
+        {{- range .Values.imagePullSecrets }}
+        - --agent-pull-secrets={{ .name }}
+        {{- end }}
         {{- with .Values.agentPodLabels }}
         - --agent-pod-labels={{ join "," . }}
         {{- end }}

@@ -233,7 +233,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 			"--watch-namespaces=a,b",
 			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1",
 			"--allowed-tau-claims=a/tau", "--allowed-priority-classes=high", "--allowed-tolerations=gpu",
-			"--agent-pod-labels=team,cost=7",
+			"--agent-pull-secrets=registry", "--agent-pod-labels=team,cost=7",
 			"--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
 			"--require-policy", "--scraper-namespace=monitoring", "--no-agent-network-policy",
 			`--agent-extra-ingress=[{"ports":[{"port":15008}]}]`, `--agent-extra-egress=[{"ports":[{"port":15012}]}]`,
