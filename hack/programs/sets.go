@@ -117,6 +117,11 @@ var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, 
 		packages: []string{"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"},
 	},
 }, {
+	// It can't print its version, so a copy in PATH is not used. Its makers publish no programs.
+	name: "go-licenses", programs: []string{"go-licenses"}, variable: "GO_LICENSES_DIR",
+	conda: []string{"go-licenses=2.0.1"},
+	build: build{module: "hack/tools/licenses", minutes: 1, packages: []string{"github.com/google/go-licenses/v2"}},
+}, {
 	// It is not written in Go, and its makers publish no checksums.
 	name: "shellcheck", programs: []string{"shellcheck"}, versionFlag: "--version", oldest: "v0.9",
 	conda: []string{"shellcheck=0.11.0"},
