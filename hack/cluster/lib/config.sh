@@ -15,6 +15,10 @@ write_node_config() {
   {"type": "portmap", "capabilities": {"portMappings": true}}]}
 END
 
+  # A registry on this machine's port 5000 needs no certificate.
+  mkdir -p "$dir/registries/$node_net.1:5000"
+  echo "server = \"http://$node_net.1:5000\"" >"$dir/registries/$node_net.1:5000/hosts.toml"
+
   cat >"$dir/containerd.toml" <<END
 version = 3
 oom_score = 0
@@ -26,6 +30,8 @@ oom_score = 0
   snapshotter = "$snapshotter"
   [plugins."io.containerd.cri.v1.images".pinned_images]
     sandbox = "localhost/pause:v1"
+  [plugins."io.containerd.cri.v1.images".registry]
+    config_path = "$dir/registries"
 [plugins."io.containerd.cri.v1.runtime"]
   restrict_oom_score_adj = true
   [plugins."io.containerd.cri.v1.runtime".cni]

@@ -48,8 +48,8 @@ func parse(args []string) (request, error) {
 	}
 	// Without strict validation, a name that lacks a host would mean a public registry.
 	repository, err := name.NewRepository(flags.Arg(0), name.StrictValidation)
-	if err != nil {
-		return r, fmt.Errorf("expected a repository in lower case and with a host, "+
+	if err != nil || strings.Contains(flags.Arg(0), "//") {
+		return r, fmt.Errorf("expected a repository in lower case, with a host and without https://, "+
 			"such as registry.example/team/taud, found %q", flags.Arg(0))
 	}
 	r.repository = repository
