@@ -135,11 +135,29 @@ func execute(from io.Reader, report io.Writer) error {
 	if err := unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(l.DeathSignal), 0, 0, 0); err != nil {
 		return fmt.Errorf("sandbox: setting the parent-death signal: %w", err)
 	}
+	if err := checkClosed(); err != nil {
+		return fmt.Errorf("sandbox: %w", err)
+	}
 	if _, err := io.WriteString(report, executing); err != nil {
 		return err // the parent is already dead
 	}
 	err := unix.Exec(l.Path, l.Args, l.Env)
 	return fmt.Errorf("executing %s: %w%s", l.Path, err, execAdvice[err])
+}
+
+// checkClosed returns an error unless this thread is denied the root folder. That catches a rule that
+// grants every file, and a system that accepts the rules without enforcing them.
+func checkClosed() error {
+	root, err := os.Open("/")
+	if errors.Is(err, os.ErrPermission) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("checking that it is closed: %w", err)
+	}
+	_ = root.Close() // Nothing was read.
+	return errors.New("the program could read every file; check that no setting gives it the folder /, " +
+		"and that this system enforces Landlock")
 }
 
 // execAdvice explains the errors of exec whose own text misleads.
