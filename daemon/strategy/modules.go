@@ -53,12 +53,20 @@ func (p *Program) provideModules(dir string) error {
 	return os.WriteFile(helper, python.Module, 0o600)
 }
 
-// pythonPath returns the folders in the program's PYTHONPATH, or else in the daemon's.
+// pythonPath returns the folders in the program's own PYTHONPATH, or nil if it has no such variable.
+// The daemon's PYTHONPATH does not count. The program may read these folders, and a shell often has
+// that variable for another purpose.
 func (p *Program) pythonPath() []string {
 	for _, v := range p.Env {
 		if value, ok := strings.CutPrefix(v, "PYTHONPATH="); ok {
 			return filepath.SplitList(value)
 		}
 	}
-	return filepath.SplitList(os.Getenv("PYTHONPATH"))
+	return nil
+}
+
+// lacksShellPath reports whether only the daemon has a PYTHONPATH, which the user may have meant for
+// the program.
+func (p *Program) lacksShellPath() bool {
+	return os.Getenv("PYTHONPATH") != "" && p.pythonPath() == nil
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -32,6 +33,7 @@ func needSandbox(t *testing.T) {
 // lastWords runs a program that exits at its first request, and returns why it ended.
 func lastWords(t *testing.T, p strategy.Program) string {
 	t.Helper()
+	t.Logf("the program may read %q", p.Granted())
 	p.Timeout = time.Minute
 	s := strategy.NewExec(p)
 	defer s.Close()
@@ -124,7 +126,7 @@ func TestProgramReachesOnlyItsOwnFiles(t *testing.T) {
 			defer s.Close()
 			s.Ask(t.Context(), &strategy.Request{Tick: 1})
 			if want := "worked: " + c.want + "."; !strings.HasSuffix(s.Ended(), want) {
-				t.Errorf("expected %q, found %q", want, s.Ended())
+				t.Errorf("expected %q, found %q; the program may read %q", want, s.Ended(), s.Granted())
 			}
 		})
 	}
@@ -302,6 +304,7 @@ func TestProgramHasNoSocketWithoutNetwork(t *testing.T) {
 }
 
 func TestSandboxWarnsOfWhatItCannotEnforce(t *testing.T) {
+	t.Setenv("PYTHONPATH", "")
 	for _, c := range []struct {
 		program strategy.Program
 		lacks   error
@@ -434,5 +437,35 @@ func TestProgramRunsThroughPyenv(t *testing.T) {
 				t.Errorf("expected %q, found %q", want, found)
 			}
 		})
+	}
+}
+
+func TestProgramGetsAFolderFromTheManifestAndNeverFromTheShell(t *testing.T) {
+	python := tier.Program(t, "/usr/bin/python3")
+	needSandbox(t)
+	const advice = "the shell's PYTHONPATH is ignored; if the strategy needs it, set it in spec.strategy.program.env"
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "mine.py"), []byte("raise SystemExit('imported')"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"PYTHONPATH", "PYTHONUSERBASE", "VIRTUAL_ENV", "PYENV_ROOT"} {
+		t.Setenv(name, dir)
+	}
+	for _, c := range []struct {
+		env, code, want string
+		warns           bool
+	}{
+		{"A=b", "open('" + dir + "/mine.py')", "Permission denied", true},
+		{"A=b", "import mine", "No module named 'mine'; " + advice, true},
+		{"PYTHONPATH=", "import mine", "No module named 'mine'", false},
+		{"PYTHONPATH=" + dir, "import mine", "imported", false},
+	} {
+		p := strategy.Program{Command: []string{python, "-Sc", c.code}, Dir: t.TempDir(), Env: []string{c.env}}
+		if found := lastWords(t, p); !strings.Contains(found, c.want) {
+			t.Errorf("%s with %s: expected %q, found %q", c.code, c.env, c.want, found)
+		}
+		if found := p.Warnings(nil); slices.Contains(found, advice) != c.warns {
+			t.Errorf("with %s: expected a warning: %t, found %q", c.env, c.warns, found)
+		}
 	}
 }

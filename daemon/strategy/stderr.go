@@ -41,6 +41,9 @@ const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDI
 // networkHint follows what may be a denied socket.
 const networkHint = "the strategy has no network in this command; if you trust it, pass --allow-network"
 
+// shellPathHint is for a program that may rely on the daemon's PYTHONPATH.
+const shellPathHint = "the shell's PYTHONPATH is ignored; if the strategy needs it, set it in spec.strategy.program.env"
+
 // logged copies a program's standard error to the log, line by line.
 type logged struct {
 	log      logr.Logger
@@ -52,6 +55,8 @@ type logged struct {
 	dropping atomic.Bool
 	line     []byte
 	last     string // complete line, such as the exception that ended a Python program
+
+	lacksShellPath bool // see Program.lacksShellPath
 }
 
 // Write logs each complete line within the budget. It truncates long lines.
@@ -73,9 +78,11 @@ func (l *logged) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// hint returns advice if a line may be about something that the sandbox denied, or else "".
+// hint returns advice if a line may be about something that the program was denied, or else "".
 func (l *logged) hint(line string) string {
 	switch {
+	case l.lacksShellPath && (strings.Contains(line, "No module named") || strings.Contains(line, "ImportError")):
+		return shellPathHint
 	case !l.confined:
 		return ""
 	case strings.Contains(strings.ToLower(line), "permission denied"):
