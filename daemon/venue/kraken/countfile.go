@@ -1,6 +1,7 @@
 package kraken
 
 import (
+	"encoding/binary"
 	"errors"
 	"os"
 	"time"
@@ -8,8 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// countFile passes the rate-limit counter on to the next process. The file's modification time is
-// when the counter reaches 0, so a crash can't leave a partial write. The zero value saves nothing.
+// countFile passes the rate-limit counter on to the next process. The file holds the time at which
+// the counter reaches 0, as 8 bytes of Unix nanoseconds. One write replaces them in place, so a crash
+// can't leave a part. The file's modification time would not do, because a sandboxed strategy can set
+// it. The zero value saves nothing.
 type countFile struct {
 	path    string
 	writing *task.Future[error]
@@ -28,11 +31,12 @@ func (v *Venue) KeepCount(path string) {
 // InheritCount is like KeepCount, but only reads the file.
 func (v *Venue) InheritCount(path string) {
 	c := v.driver.client
-	info, err := os.Stat(path)
-	if err != nil {
+	saved, err := os.ReadFile(path)
+	if err != nil || len(saved) != 8 {
 		return
 	}
-	left := min(info.ModTime().Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
+	zeroAt := time.Unix(0, int64(binary.BigEndian.Uint64(saved)))
+	left := min(zeroAt.Sub(c.machine.Wall()), counterMax*counterDecay) // the clock may have been set back
 	if left > 0 {
 		c.counter.add(c.now().Add(left), 0)
 		c.countFile.inherited = true
@@ -52,7 +56,8 @@ func (c *client) saveCount(cost int) {
 		if err != nil {
 			return err
 		}
-		return errors.Join(f.Close(), os.Chtimes(path, zeroAt, zeroAt))
+		_, err = f.Write(binary.BigEndian.AppendUint64(nil, uint64(zeroAt.UnixNano())))
+		return errors.Join(err, f.Close())
 	})
 }
 
