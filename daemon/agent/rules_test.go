@@ -9,6 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -52,10 +54,11 @@ func (h *holder) readRulesFrom(dir string) {
 	}
 }
 
+const afterABuy = "i1 : sbf := in file(\"count(bought, 1h) >= 1\").\n" +
+	"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t]."
+
 func TestRuleFileEditsSellNothing(t *testing.T) {
 	t.Parallel()
-	const afterABuy = "i1 : sbf := in file(\"count(bought, 1h) >= 1\").\n" +
-		"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t]."
 	for name, c := range map[string]struct {
 		file, text, fault string
 		// firing is the number of ticks at which the rule fires, of one before the edit and one after it.
@@ -88,5 +91,46 @@ func TestRuleFileEditsSellNothing(t *testing.T) {
 				h.expectOnlyAnExit(c.fault)
 			}
 		})
+	}
+}
+
+func TestForgottenSpecsDirBlocksBuysUntilAFolderIsNamed(t *testing.T) {
+	t.Parallel()
+	h := newHolder(t)
+	own := t.TempDir()
+	put(t, own, "mine.tau", afterABuy)
+	for _, dir := range []string{own, ""} {
+		h.readRulesFrom(dir)
+		if held, decision, err := h.run(1, func() {}); !held || err != nil {
+			t.Fatalf("expected the position to be kept, found %q and %v", decision, err)
+		}
+	}
+	if got := countRecords(h.dir, `"name":"mine.tau","since"`); got != 2 {
+		t.Errorf("expected the rule to fire at 2 ticks, found %d", got)
+	}
+	h.expectOnlyAnExit("restart with --specs-dir, because the agent last ran with rule files (mine.tau)")
+	for _, dir := range []string{t.TempDir(), ""} {
+		h.readRulesFrom(dir)
+		if _, _, err := h.run(1, func() {}); err != nil {
+			t.Errorf("with the folder %q: expected a start, found %v", dir, err)
+		}
+	}
+}
+
+func TestSpecsDirIsRequiredOnlyForRuleFilesOnAHost(t *testing.T) {
+	for _, c := range []struct {
+		platform platform
+		rule     string
+		required bool
+	}{
+		{onHost{}, "mine.tau", true},
+		{onHost{}, "inline", false},
+		{inPod{}, "mine.tau", false},
+	} {
+		last := &core.Boot{Params: core.Params{OwnerRules: []rules.Rule{{Name: c.rule}}}}
+		d := &daemon{platform: c.platform, Setup: &Setup{noSpecsDir: true}, replayed: &replayedLedger{lastBoot: last}}
+		if err := d.checkSpecsDirGiven(); (err != nil) != c.required {
+			t.Errorf("%T with the rule %s: expected an error: %t, found %v", c.platform, c.rule, c.required, err)
+		}
 	}
 }

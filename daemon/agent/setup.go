@@ -30,6 +30,9 @@ type Setup struct {
 	fault error
 	// badSpecs is why the bundled specs stand in for the configured ones, or nil. It lasts for the run.
 	badSpecs error
+	// noSpecsDir is set if the daemon was started without --specs-dir. Config does not show that if
+	// the bundled specs stand in.
+	noSpecsDir bool
 }
 
 // NewSetup checks the files that a configuration names, and reads its specs.

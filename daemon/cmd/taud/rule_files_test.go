@@ -135,7 +135,7 @@ func TestBacktestRefusesAMissingSpecsFolder(t *testing.T) {
 	}
 }
 
-func TestEditedOrForgottenRuleFileIsReported(t *testing.T) {
+func TestEditedOrRemovedRuleFileIsReported(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	config := filepath.Join(dir, "agent.yaml")
@@ -153,7 +153,7 @@ func TestEditedOrForgottenRuleFileIsReported(t *testing.T) {
 	end()
 
 	exited(t, taud(t, "resume", "--config", config))
-	end = running(t, config, segment)
+	end = running(t, config, segment, "--specs-dir", t.TempDir())
 	exited(t, taud(t, "halt", "--config", config))
 	if _, log := end(); !strings.Contains(log, "the rule a.tau no longer applies") {
 		t.Errorf("expected a warning about the rule, found %s", log)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // withRisk writes a manifest with that text as spec.risk, and returns its path.
@@ -87,5 +88,17 @@ func TestRuleIsJudgedByTheAgentsOwnSettings(t *testing.T) {
 		if c.valid != (err == nil) || err != nil && !strings.Contains(err.Error(), "it never fires") {
 			t.Errorf("%+v: found %v", c, err)
 		}
+	}
+}
+
+func TestForgottenSpecsDirStillLetsADaemonGuard(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "agent.yaml")
+	text := configtest.Manifest(`economics: {tradeQuantity: "1"}`, "engine: {specs: {configMapRef: {name: mine}}}")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c, err := manifest.LoadToRun(path, config.Machine{})
+	if err != nil || c.BadRules == nil || !strings.Contains(c.BadRules.Error(), "set --specs-dir") {
+		t.Errorf("expected BadRules to name the flag, found %v and %+v", err, c)
 	}
 }
