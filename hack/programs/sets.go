@@ -104,7 +104,7 @@ var Z3 = &Set{
 var SeaweedFS = &Set{name: "seaweedfs", programs: []string{"weed"}, conda: []string{"seaweedfs=4.18"}}
 
 // All lists every set.
-var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, {
+var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, ArgoCD, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",
