@@ -34,7 +34,7 @@ jobs:
           cache: false
       - name: govulncheck
         if: github.event_name == 'schedule'
-        run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
+        run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
       - name: .ci/run
         if: ${{ !cancelled() }}
         env:
