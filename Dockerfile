@@ -9,6 +9,8 @@ ENV GOTOOLCHAIN=auto
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
+RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go XDG_CACHE_HOME=/var/cache/go \
+    hack/licenses /out/THIRD_PARTY_LICENSES && install -m 0644 LICENSE /out/
 ARG TARGETARCH
 ENV GOARCH=$TARGETARCH
 RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go \
@@ -24,11 +26,11 @@ USER 65532:65532
 ENTRYPOINT ["/exchange"]
 
 FROM scratch AS taud
-COPY --from=build /out/taud /
+COPY --from=build /out/taud /out/LICENSE /out/THIRD_PARTY_LICENSES /
 USER 65532:65532
 ENTRYPOINT ["/taud"]
 
 FROM scratch AS operator
-COPY --from=build /out/manager /
+COPY --from=build /out/manager /out/LICENSE /out/THIRD_PARTY_LICENSES /
 USER 65532:65532
 ENTRYPOINT ["/manager"]

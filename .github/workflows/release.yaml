@@ -1,15 +1,9 @@
-# Publishes a release when a tag such as v1.2.3 is pushed: `make release`, signed, with its files at
-# the tag, and its images and chart in a registry. The repository needs
+# Publishes a release when a tag such as v1.2.3 is pushed. It needs no setting: the files go to the
+# tag's page, the images and the chart go to the repository's own container registry, and cosign signs
+# with this workflow's identity. Users verify that identity, so do not rename this file.
 #
-#   the variable REGISTRY: where users pull from, such as registry.example/team
-#   the environment release, limited to tags v* and with a required reviewer, and its secrets
-#     REGISTRY_USER and REGISTRY_PASSWORD: who may push there
-#     RELEASE_KEY and COSIGN_PASSWORD: what `cosign generate-key-pair` has made
-#
-# Do not store them as secrets of the repository. Everyone who may push a branch can read those.
-#
-# This file was checked with actionlint. `make release` and `oras copy` were run by hand, against a
-# local registry. The logins, the upload and the whole file have not run yet.
+# This file was checked with actionlint, and has never run. docs/internals/releases.md lists the steps
+# that no test covers, and says how to require a reviewer or use another registry.
 name: release
 on:
   push:
@@ -18,13 +12,14 @@ permissions: {}
 jobs:
   release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     environment: release
     permissions:
       contents: write # the files at the tag
+      packages: write # the images and the chart
+      id-token: write # the identity that signs
     env:
       VERSION: ${{ github.ref_name }}
-      REGISTRY: ${{ vars.REGISTRY }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -34,26 +29,27 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false # nobody else may have written what is released
+      - name: Log in to the registry
+        env:
+          REGISTRY: ${{ vars.REGISTRY || format('ghcr.io/{0}', github.repository) }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
+          # The repository's token is never sent to another registry.
+          REGISTRY_PASSWORD: ${{ !vars.REGISTRY && github.token || secrets.REGISTRY_PASSWORD }}
+        run: |
+          printf '%s' "${REGISTRY_PASSWORD:?the variable REGISTRY needs this secret}" |
+            docker login "${REGISTRY%%/*}" --username "$REGISTRY_USER" --password-stdin
+          echo "REGISTRY=${REGISTRY,,}" >>"$GITHUB_ENV" # The name of an image must be in lower case.
       - name: make release
-        env:
-          DOWNLOADS: ${{ github.server_url }}/${{ github.repository }}/releases/download/${{ github.ref_name }}
-          KEY: ${{ runner.temp }}/release.key
-          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
-          RELEASE_KEY: ${{ secrets.RELEASE_KEY }}
+        run: make release KEYLESS=1 SOURCE="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - name: Verify the signatures as a user would
         run: |
-          (umask 077 && printf '%s\n' "$RELEASE_KEY" >"$KEY")
-          make release
-          rm "$KEY"
-      - name: Push the images and the chart
-        env:
-          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
-          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-        run: |
-          go install oras.land/oras/cmd/oras@v1.3.3
-          oras=$(go env GOPATH)/bin/oras
-          printf '%s' "$REGISTRY_PASSWORD" | "$oras" login "${REGISTRY%%/*}" --username "$REGISTRY_USER" --password-stdin
-          for image in "taudaemon:$VERSION" "taud:$VERSION" "charts/taudaemon:${VERSION#v}"; do
-            "$oras" copy --recursive --from-oci-layout "bin/release/$VERSION/oci/$image" "$REGISTRY/$image"
+          cosign=$(hack/go run ./hack/programs/find cosign)/cosign
+          signer=(--certificate-oidc-issuer https://token.actions.githubusercontent.com --certificate-identity
+            "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/.github/workflows/release.yaml@refs/tags/$VERSION")
+          cd "bin/release/$VERSION"
+          "$cosign" verify-blob "${signer[@]}" --bundle SHA256SUMS.sigstore.json SHA256SUMS
+          for name in "taudaemon:$VERSION" "taud:$VERSION" "charts/taudaemon:${VERSION#v}"; do
+            "$cosign" verify "${signer[@]}" "${REGISTRY%/}/$name"
           done
       - name: Upload the files
         env:

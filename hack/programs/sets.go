@@ -22,6 +22,9 @@ const (
 	platform         = runtime.GOOS + "-" + runtime.GOARCH
 )
 
+// uname is the platform as some downloads spell it, such as Linux_x86_64.
+var uname = strings.NewReplacer("linux-", "Linux_", "darwin-", "Darwin_", "amd64", "x86_64").Replace(platform)
+
 // Envtest is a control plane for tests: kube-apiserver, etcd and kubectl.
 var Envtest = &Set{
 	name: "envtest", programs: []string{"kube-apiserver", "etcd", "kubectl"}, kubernetes: true,
@@ -116,6 +119,26 @@ var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, 
 		minutes:  5,
 		packages: []string{"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"},
 	},
+}, {
+	// The four tools of a release never come from PATH, because another version may write other bytes.
+	name: "goreleaser", programs: []string{"goreleaser"},
+	downloads: []download{release("goreleaser/goreleaser", "v2.11.2", "goreleaser_"+uname+".tar.gz", "checksums.txt")},
+	conda:     []string{"goreleaser=2.11.2"},
+}, {
+	name: "cosign", programs: []string{"cosign"},
+	downloads: []download{release("sigstore/cosign", "v3.0.4", "cosign-"+platform, "cosign_checksums.txt")},
+	conda:     []string{"cosign=3.0.4"},
+}, {
+	name: "syft", programs: []string{"syft"},
+	downloads: []download{release("anchore/syft", "v1.44.0",
+		"syft_1.44.0_"+runtime.GOOS+"_"+runtime.GOARCH+".tar.gz", "syft_1.44.0_checksums.txt")},
+	conda: []string{"syft=1.44.0"},
+}, {
+	name: "crane", programs: []string{"crane"},
+	downloads: []download{
+		release("google/go-containerregistry", "v0.21.6", "go-containerregistry_"+uname+".tar.gz", "checksums.txt"),
+	},
+	conda: []string{"crane=0.21.6"},
 }, {
 	// It can't print its version, so a copy in PATH is not used. Its makers publish no programs.
 	name: "go-licenses", programs: []string{"go-licenses"}, variable: "GO_LICENSES_DIR",

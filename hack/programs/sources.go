@@ -106,6 +106,7 @@ func (s *Set) fromDownloads(ctx context.Context, dir string) error {
 			err = s.unpack(content, bin)
 		} else {
 			program, _, _ := strings.Cut(path.Base(d.url), ".") // such as runc.amd64
+			program = strings.TrimSuffix(program, "-"+platform) // such as cosign-linux-amd64
 			err = os.WriteFile(filepath.Join(bin, program), content, 0o755)
 		}
 		if err != nil {

@@ -1,0 +1,3 @@
+// Package release tests make release and hack/licenses with the real tools and a local registry. The
+// tests work on a clone, so they see only what is committed. They run in make test-full.
+package release
