@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,10 +10,22 @@ import (
 	"github.com/docker/cli/cli/config"
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
-// logins finds the user's login for a registry.
-var logins = authn.NewMultiKeychain(authn.DefaultKeychain, helmLogins{})
+// findLogin returns the first of the user's logins that may push to the repository. An expired login
+// of Docker's must not hide a new one of Helm's. If none may push, the error is that of the first.
+func findLogin(repository name.Repository) (authn.Keychain, error) {
+	var first error
+	for _, logins := range []authn.Keychain{authn.DefaultKeychain, helmLogins{}} {
+		err := remote.CheckPushPermission(repository.Tag(name.DefaultTag), logins, remote.DefaultTransport)
+		if err == nil {
+			return logins, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return nil, first
+}
 
 // helmLogins reads what `helm registry login` has stored. That is the one way to log in which every
 // user has, also without a container engine. Helm's file has the format of Docker's.

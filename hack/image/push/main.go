@@ -75,8 +75,9 @@ func run(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if r.check {
-		return remote.CheckPushPermission(r.repository.Tag(name.DefaultTag), logins, remote.DefaultTransport)
+	logins, err := findLogin(r.repository)
+	if err != nil || r.check {
+		return err
 	}
 	index, err := oci.Index(r.about, r.files)
 	if err != nil {

@@ -63,6 +63,7 @@ func TestCheckUsesTheLoginOfDockerOrHelm(t *testing.T) {
 		{"elsewhere.json", "secret", true},
 	} {
 		host := privateRegistry(t)
+		logIn(t, "docker/config.json", host, "expired")
 		logIn(t, test.file, host, test.password)
 		err := run([]string{"-check", host + "/team/taud"}, io.Discard)
 		if (err != nil) != test.refused || loginRefused(err) != test.refused {
