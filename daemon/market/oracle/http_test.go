@@ -200,7 +200,7 @@ func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 				_, _ = io.WriteString(connection, "SSH-2.0-secret\r\n\r\n")
 				_ = connection.Close()
 			}
-		}, "connect: the request failed ("},
+		}, "connect: the server or a proxy gave no valid response"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			timeout := 10 * time.Second

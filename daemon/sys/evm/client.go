@@ -360,8 +360,5 @@ func failure(err error) *Error {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return &Error{Kind: NoResponse, Text: "the response was truncated"}
 	}
-	return &Error{
-		Kind: NoResponse,
-		Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")",
-	}
+	return &Error{Kind: NoResponse, Text: httpx.ErrNoResponse.Error()}
 }

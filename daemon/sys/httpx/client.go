@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -76,6 +75,9 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	return nil
 }
 
+// ErrNoResponse stands for an error of unknown kind, whose own text is not safe to show.
+var ErrNoResponse = errors.New("the server or a proxy gave no valid response")
+
 // Cause reduces an HTTP client's error to one that is safe to show. It copies only known parts,
 // because the error's own text contains the URL and may quote the server. A timeout or cancellation
 // becomes context.DeadlineExceeded, and a denied redirect is a RedirectError.
@@ -103,7 +105,7 @@ func Cause(err error) error {
 	case isTimeout(err):
 		return context.DeadlineExceeded
 	}
-	return fmt.Errorf("the request failed (%s)", strings.TrimPrefix(fmt.Sprintf("%T", err), "*"))
+	return ErrNoResponse
 }
 
 func isTimeout(err error) bool {

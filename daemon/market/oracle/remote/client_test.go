@@ -114,7 +114,7 @@ func TestErrorOfTheNetworkIsWordedWithoutTheURL(t *testing.T) {
 			"connect: the host's name is not resolved", true},
 		{context.Canceled, "deadline", false},
 		{&net.OpError{Op: "dial", Err: timeout{}}, "deadline", false},
-		{errors.New("secret"), "connect: the request failed (errors.errorString)", true},
+		{errors.New("secret"), "connect: the server or a proxy gave no valid response", true},
 	} {
 		if found := Worded(&url.Error{Op: "Get", URL: "http://x?key=secret",
 			Err: c.inner}); found.Error() != c.want || found.Passing != c.passing {
