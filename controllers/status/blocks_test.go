@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -59,38 +58,5 @@ func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
 	const want = "True PassedWithWarnings: the preflight passed with warnings (fee: high)"
 	if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want {
 		t.Errorf("expected %q, found %q", want, got)
-	}
-}
-
-func TestEachSaleIsOneEvent(t *testing.T) {
-	at := func(origin string, size int64) *v1alpha1.TauDaemonStatus {
-		return &v1alpha1.TauDaemonStatus{Ledger: &v1alpha1.LedgerReport{Origin: origin, Size: size}}
-	}
-	report := &v1alpha1.Report{Ledger: at("o", 20).Ledger, Sales: []v1alpha1.Sale{
-		{Record: 9, Cause: "StopLoss", Quantity: "1", Price: "95"},
-		{Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
-	}}
-	const (
-		first  = "sold 1 ETH at 95 USD: StopLoss (ledger record 9)"
-		second = "sold 2 ETH at 110 USD: TakeProfit (ledger record 19)"
-	)
-	for name, test := range map[string]struct {
-		before, after *v1alpha1.TauDaemonStatus
-		want          []string
-	}{
-		"two between two reports":     {at("o", 9), at("o", 20), []string{first, second}},
-		"one is already recorded":     {at("o", 10), at("o", 20), []string{second}},
-		"the operator restarts":       {at("o", 20), at("o", 20), nil},
-		"the head is not proven yet":  {at("o", 9), at("o", 9), nil},
-		"another ledger is accepted":  {at("p", 50), at("o", 20), []string{first, second}},
-		"another ledger is not known": {at("p", 5), at("p", 50), nil},
-	} {
-		var got []string
-		for _, e := range Sales("ETH/USD", test.before, test.after, report) {
-			got = append(got, e.Message)
-		}
-		if !slices.Equal(got, test.want) {
-			t.Errorf("%s: expected %q, found %q", name, test.want, got)
-		}
 	}
 }

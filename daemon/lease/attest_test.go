@@ -337,9 +337,6 @@ func TestBooksNeverCrowdOutTheProof(t *testing.T) {
 		r.Blocks = slices.Repeat([]v1alpha1.Block{
 			{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long},
 		}, 6)
-		r.Sales = slices.Repeat([]v1alpha1.Sale{
-			{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"},
-		}, 5)
 		const amount = "999999999.999999999"
 		r.Losses = &v1alpha1.LossReport{Overcommitted: true}
 		r.Losses.RoomBack.Time = time.Unix(1_800_000_000, 0)

@@ -1,7 +1,6 @@
 package loop_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
@@ -32,28 +30,8 @@ func TestTradingIsNoTrouble(t *testing.T) {
 				tick.Tick, tick.Blocked, r.Blocks)
 		}
 	}
-	if len(a.Report(v1alpha1.PhaseRunning).Sales) == 0 {
+	if a.State().RealizedPnL == 0 {
 		t.Error("expected a sale, found none")
-	}
-}
-
-func TestSaleIsReportedWithItsCauseAndRecord(t *testing.T) {
-	t.Parallel()
-	g := startGuarded(t, "", "economics: {capital: '1000'}")
-	g.move("96.9")
-	g.Idle(11 * time.Second)
-	g.expectSold()
-	var last uint64
-	for _, r := range g.Records() {
-		if r.Kind == ledger.KindOutcome {
-			last = r.Seq
-		}
-	}
-	outcomes := g.Outcomes()
-	fill := outcomes[len(outcomes)-1].Fills[0]
-	want := fmt.Sprintf("[{%d StopLoss  %s %s}]", last, fill.Qty, fill.Price.Rounded()) // no rule
-	if got := fmt.Sprint(g.Report(v1alpha1.PhaseRunning).Sales); got != want {
-		t.Errorf("expected %s, found %s", want, got)
 	}
 }
 

@@ -57,11 +57,14 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	return all
 }
 
-// reportedSales is how many recent sales each report lists, so that an operator that misses some
-// reports still sees every sale.
-const reportedSales = 5
+// sale is the sum of the fills of one sell.
+type sale struct {
+	cause           reason.Code
+	rule            string
+	quantity, price fixed.Value
+}
 
-// noteSale remembers the fills of a sell, whose outcome is the last record of the ledger.
+// noteSale remembers the fills of a sell.
 func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	if out.Side != core.Sell || len(out.Fills) == 0 {
 		return
@@ -73,21 +76,5 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 		value += worth
 	}
 	price, _ := value.Div(quantity, fixed.Floor)
-	sale := v1alpha1.Sale{
-		Record: int64(r.ledger.Head().Size) - 1, Cause: string(order.Reason), Rule: order.Rule,
-		Quantity: quantity.String(), Price: price.Rounded().String(),
-	}
-	kept := r.sales[max(0, len(r.sales)+1-reportedSales):]
-	r.sales = append(slices.Clip(kept), sale) // a copy, because published reports share the slice
-	r.soldSince = true
-	r.newSales = min(r.newSales+1, len(r.sales))
-}
-
-// explainSales corrects the causes of unreported sales. A drawdown exit is recorded as a failure
-// echo, and only the quarantine in s tells them apart.
-func (r *Reporter) explainSales(s *core.State) {
-	for ; r.newSales > 0; r.newSales-- {
-		sale := &r.sales[len(r.sales)-r.newSales]
-		sale.Cause = string(explain.ExitCause(reason.Code(sale.Cause), &s.Quarantine))
-	}
+	r.soldSince = &sale{cause: order.Reason, rule: order.Rule, quantity: quantity, price: price.Rounded()}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -37,7 +36,7 @@ type narrator struct {
 // NewNarrating is New for a daemon on a terminal. It also logs each notification, even without
 // receivers. Writing to log must never wait.
 func NewNarrating(ctx context.Context, c *config.Config, log logr.Logger) *Notifier {
-	n := newNotifier(ctx, c, log)
+	n := NewActive(ctx, c, log)
 	n.narrator = &narrator{log: log, units: n.units}
 	return n
 }
@@ -69,13 +68,11 @@ func (n *narrator) say(text string) {
 }
 
 // noteOutcome tells an outcome that is not announced as a trade. It leaves out the placing and
-// cancelling of the exchange stop, which a trailing stop repeats all day. qty is that of the order.
-func (n *narrator) noteOutcome(qty fixed.Value, out *core.Outcome) {
+// cancelling of the exchange stop, which a trailing stop repeats all day.
+func (n *narrator) noteOutcome(out *core.Outcome) {
 	movesStop := out.Stop && (out.Result == core.Pending || out.Result == core.Cancelled)
 	switch {
-	case n == nil:
-	case out.Side == core.Burn && out.Result == core.Filled:
-		n.say("Burned " + n.units.Money(qty.String()) + " of the trade's profit.")
+	case n == nil, isBurn(out):
 	case len(out.Fills) > 0:
 		n.told = nil
 	case !movesStop:

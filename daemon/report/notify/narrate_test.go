@@ -16,7 +16,7 @@ func TestOnlyTheTerminalIsToldOfAnOrderWithoutAFill(t *testing.T) {
 		want    string
 	}{
 		{core.Outcome{Side: core.Sell, Result: core.Rejected, Reason: "no\x1b[2J"}, "The sell was rejected (no"},
-		{core.Outcome{Side: core.Burn, Result: core.Filled}, "Burned 2 "},
+		{core.Outcome{Side: core.Burn, Result: core.Filled}, ""},
 		{core.Outcome{Side: core.Buy, Result: core.Cancelled}, "The buy ended unfilled."},
 		{core.Outcome{Side: core.Sell, Result: core.Rejected, Stop: true}, "The exchange stop was rejected."},
 		{core.Outcome{Side: core.Sell, Result: core.Cancelled, Stop: true}, ""},

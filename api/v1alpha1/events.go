@@ -1,0 +1,54 @@
+package v1alpha1
+
+import "encoding/json"
+
+// The reasons of a TradeEvent.
+const (
+	EventBought     = "Bought"
+	EventSold       = "Sold"
+	EventBurned     = "Burned"
+	EventWrittenOff = "WrittenOff"
+)
+
+// MaxTradeEvents is how many TradeEvents a Lease holds at most.
+const MaxTradeEvents = 20
+
+// TradeEvent describes a buy, a sale, a burn or a write-off in the daemon's words. The operator
+// records each one as an Event of the TauDaemon.
+type TradeEvent struct {
+	// Epoch is that of the daemon that traded, and Number counts that daemon's TradeEvents from 1.
+	Epoch  int64 `json:"epoch"`
+	Number int64 `json:"number"`
+	// UnixMilli is the time on the daemon's clock.
+	UnixMilli int64  `json:"ms"`
+	Reason    string `json:"reason"`
+	Message   string `json:"message"`
+}
+
+// TradeEventsOf returns the TradeEvents in a Lease's annotations, oldest first. It returns none if
+// AnnotationTrades can't be decoded, because a damaged Event must not stop an agent.
+func TradeEventsOf(annotations map[string]string) []TradeEvent {
+	encoded := annotations[AnnotationTrades]
+	if encoded == "" {
+		return nil
+	}
+	var all []TradeEvent
+	if json.Unmarshal([]byte(encoded), &all) != nil {
+		return nil
+	}
+	return all[max(0, len(all)-MaxTradeEvents):]
+}
+
+// RecordedEvents notes which Events the operator has recorded, so that its restart repeats none.
+type RecordedEvents struct {
+	// epoch identifies the daemon whose trade was recorded last.
+	// +optional
+	Epoch int64 `json:"epoch,omitempty"`
+	// number identifies that trade.
+	// +optional
+	Number int64 `json:"number,omitempty"`
+	// limit is the code of the limit that was last recorded as reached. It is cleared once the agent
+	// may buy again.
+	// +optional
+	Limit string `json:"limit,omitempty"`
+}
