@@ -18,7 +18,7 @@ import (
 )
 
 const undecodableSkew = "spec.pod.topologySpreadConstraints[0].maxSkew can't be decoded " +
-	"(cannot unmarshal number 9999999999 into Go value of type int32)"
+	"(9999999999 is too large, or of the wrong type)"
 
 // breakSpec makes an edit that Go can't decode. The edit also asks for the finalizer.
 func (w *world) breakSpec() {

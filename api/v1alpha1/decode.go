@@ -119,8 +119,11 @@ func (d *partialDecoder) value(path string, text []byte, v reflect.Value) bool {
 		d.list(path, items, v)
 		return true
 	}
-	d.problems = append(d.problems,
-		fmt.Sprintf("%s can't be decoded (%.160s)", path, strings.TrimPrefix(err.Error(), "json: ")))
+	cause := strings.TrimPrefix(err.Error(), "json: ")
+	if _, wrongType := errors.AsType[*json.UnmarshalTypeError](err); wrongType { // Its text names a Go type.
+		cause = fmt.Sprintf("%.60s is too large, or of the wrong type", text)
+	}
+	d.problems = append(d.problems, fmt.Sprintf("%s can't be decoded (%.160s)", path, cause))
 	return false
 }
 

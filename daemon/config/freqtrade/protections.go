@@ -2,7 +2,9 @@ package freqtrade
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -41,6 +43,9 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&p); err != nil {
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // Its text names a Go type.
+			err = fmt.Errorf("%s has a value of the wrong type (%s)", cmp.Or(wrong.Field, "it"), wrong.Value)
+		}
 		t.refuse("protections[%d]: %s; %s", index, strings.TrimPrefix(err.Error(), "json: "), advice)
 		return
 	}
