@@ -3,12 +3,10 @@ package status
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
-	"github.com/taudaemon/taudaemon/daemon/explain"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
 // This file makes the Events about an agent's trading, in the daemon's words. Trades come from a
@@ -16,7 +14,7 @@ import (
 
 // reachedLimits are the limits that an agent uses up, the most lasting one first. The drawdown limit
 // is not among them, because it begins a quarantine.
-var reachedLimits = []reason.Code{reason.MaxTotalLoss, reason.MaxDailyLoss, reason.MaxTradesPerDay}
+var reachedLimits = []string{"MaxTotalLoss", "MaxDailyLoss", "MaxTradesPerDay"}
 
 var tradeReasons = []string{v1alpha1.EventBought, v1alpha1.EventSold, v1alpha1.EventBurned, v1alpha1.EventWrittenOff}
 
@@ -33,13 +31,17 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	}
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
-		events = append(events, Event{warning, "Quarantined", "Quarantine", blockNotice(o, reason.Quarantined)})
+		message := blockNotice(r, "Quarantined", quarantineCause(r.Quarantine))
+		end := quarantineEnd(o.TauDaemon, r.Quarantine)
+		message += " " + strings.ToUpper(end[:1]) + end[1:] + "."
+		events = append(events, Event{warning, "Quarantined", "Quarantine", message})
 	}
-	i := slices.IndexFunc(reachedLimits, func(code reason.Code) bool { return r.HasBlock(string(code)) })
+	i := slices.IndexFunc(reachedLimits, r.HasBlock)
 	switch {
-	case i >= 0 && recorded.Limit != string(reachedLimits[i]):
-		recorded.Limit = string(reachedLimits[i])
-		events = append(events, Event{warning, "LimitReached", "BlockBuys", blockNotice(o, reachedLimits[i])})
+	case i >= 0 && recorded.Limit != reachedLimits[i]:
+		recorded.Limit = reachedLimits[i]
+		message := blockNotice(r, recorded.Limit, "the limit "+recorded.Limit+" is reached")
+		events = append(events, Event{warning, "LimitReached", "BlockBuys", message})
 	case r.Ticked() && r.Blocked().Code == "": // Another block, such as stale prices, can hide a limit.
 		recorded.Limit = ""
 	}
@@ -66,25 +68,14 @@ func newTrades(listed []v1alpha1.TradeEvent, recorded *v1alpha1.RecordedEvents) 
 	return events
 }
 
-// blockNotice returns the daemon's sentences about a block of the current report. A report lacks them
-// before the first tick, and if it was shortened.
-func blockNotice(o *plan.Observed, code reason.Code) string {
-	td := o.TauDaemon
-	r := o.ReportState.Current()
-	b := v1alpha1.Block{Code: string(code), Message: explain.Reason(code)}
-	if code == reason.Quarantined {
-		b.Message = quarantineCause(r.Quarantine)
-		b.Remedy = quarantineEnd(td, r.Quarantine)
-	}
+// blockNotice returns the daemon's sentences about a block. A report lacks them before the first tick,
+// and if it was shortened. The clause cause then stands in.
+func blockNotice(r *v1alpha1.Report, code, cause string) string {
+	b := v1alpha1.Block{Message: cause}
 	for _, reported := range r.Blocks {
-		if reported.Code == b.Code && reported.Message != "" {
+		if reported.Code == code && reported.Message != "" {
 			b = reported
 		}
 	}
-	losses := wording.LossesOf(explain.UnitsOf(string(td.Spec.Market)), r, r.Time().UTC())
-	text, remedy := wording.BlockNotice(b, &losses, "kubectl tau resume "+td.Name)
-	if remedy != "" {
-		text += " " + explain.Sentences(remedy)
-	}
-	return text
+	return orElse(b.Notice, "Not buying, because "+b.Cause()+".")
 }

@@ -16,11 +16,11 @@ func TestTradingRecordsEachEventOnce(t *testing.T) {
 		buy     = `{"epoch":1,"number":1,"reason":"Bought","message":"A."}`
 		sale    = `{"epoch":1,"number":2,"reason":"Sold","message":"B."}`
 		burn    = `{"epoch":2,"number":1,"reason":"Burned","message":"C."}`
-		reached = "Warning LimitReached Not buying, because 3 trades are used. It ends."
-		release = " Use the command kubectl tau resume eth-usd."
+		reached = "Warning LimitReached Not buying, because 3 trades are used."
+		release = " It ends automatically once the fault is over."
 	)
-	limit := v1alpha1.Block{Code: "MaxTradesPerDay", Message: "3 trades are used", Remedy: "it ends"}
-	quarantine := v1alpha1.Block{Code: "Quarantined", Message: "a spec failed", Remedy: "use the command resume"}
+	limit := v1alpha1.Block{Code: "MaxTradesPerDay", Message: "3 trades are used"}
+	quarantine := v1alpha1.Block{Code: "Quarantined", Message: "a spec failed"}
 	var stored v1alpha1.TauDaemonStatus
 	for _, step := range []struct {
 		name, trades, incident string
@@ -42,8 +42,10 @@ func TestTradingRecordsEachEventOnce(t *testing.T) {
 			want: []string{"Warning Quarantined Not buying, because a spec failed." + release}},
 		{name: "the limit ends"},
 		{name: "the limit returns", blocks: []v1alpha1.Block{limit}, want: []string{reached}},
+		{name: "a loss limit", blocks: []v1alpha1.Block{{Code: "MaxDailyLoss", Message: "m", Notice: "No buys."}},
+			want: []string{"Warning LimitReached No buys."}},
 		{name: "a worse limit, in a shortened report", blocks: []v1alpha1.Block{limit, {Code: "MaxTotalLoss"}},
-			want: []string{"Warning LimitReached Not buying, because the total loss limit is reached."}},
+			want: []string{"Warning LimitReached Not buying, because the limit MaxTotalLoss is reached."}},
 	} {
 		s := plantest.New(t)
 		s.TD.Status.RecordedEvents = stored.RecordedEvents

@@ -52,6 +52,7 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 			Message: message,
 			Detail:  detail,
 			Remedy:  b.Remedy,
+			Notice:  losses.NotBuying(b.Code),
 		})
 	}
 	return all
