@@ -88,6 +88,10 @@ func (a *Account) label(l *List) string {
 	return l.market()
 }
 
+func (a *Account) mixesModes() bool {
+	return slices.ContainsFunc(a.Agents, func(l *List) bool { return l.Mode != a.Agents[0].Mode })
+}
+
 func (a *Account) heading() string {
 	var text strings.Builder
 	for _, l := range a.Agents {
@@ -96,10 +100,17 @@ func (a *Account) heading() string {
 	return text.String()
 }
 
-// Table is [List.Table] for all agents, with the market in the first column.
+// Table is [List.Table] for all agents, with the market in the first column. If the agents differ in their
+// mode, that is the second column.
 func (a *Account) Table() [][]string {
 	all, of := a.merged()
 	table := all.table(of)
+	if a.mixesModes() {
+		table[0] = slices.Insert(table[0], 0, "mode")
+		for i, l := range of {
+			table[i+1] = slices.Insert(table[i+1], 0, line(l.Mode))
+		}
+	}
 	table[0] = slices.Insert(table[0], 0, "market")
 	for i, l := range of {
 		table[i+1] = slices.Insert(table[i+1], 0, a.label(l))
@@ -123,27 +134,32 @@ func (a *Account) Print(out io.Writer) error {
 	for _, name := range a.Unread {
 		fmt.Fprintf(w, "%s\tunknown\n", line(name))
 	}
-	for _, part := range a.byQuote() {
+	for _, part := range a.parts() {
 		total := "unknown"
 		if part.RealizedPnL != nil {
 			total = (&List{Quote: part.Agents[0].Quote, RealizedPnL: *part.RealizedPnL, Fees: *part.Fees}).sums(money)
 		}
-		fmt.Fprintf(w, "total\t%s\n", total)
+		label := "total"
+		if a.mixesModes() && len(a.Unread) == 0 {
+			label += " " + line(part.Agents[0].Mode)
+		}
+		fmt.Fprintf(w, "%s\t%s\n", label, total)
 	}
 	return w.Flush()
 }
 
-// byQuote returns an account for each quote currency, or only a if an agent is unread.
-func (a *Account) byQuote() (parts []*Account) {
+// parts returns an account for each mode and quote currency, or only a if an agent is unread.
+func (a *Account) parts() (parts []*Account) {
 	if len(a.Unread) > 0 {
 		return []*Account{a}
 	}
 	lists := map[string][]*List{}
 	for _, l := range a.Agents {
-		lists[l.Quote] = append(lists[l.Quote], l)
+		key := l.Mode + " " + l.Quote
+		lists[key] = append(lists[key], l)
 	}
-	for _, quote := range slices.Sorted(maps.Keys(lists)) {
-		parts = append(parts, Merge(lists[quote]))
+	for _, key := range slices.Sorted(maps.Keys(lists)) {
+		parts = append(parts, Merge(lists[key]))
 	}
 	return parts
 }

@@ -45,3 +45,20 @@ func TestStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
 		t.Errorf("want a row that ends with %s, got %s", want, got)
 	}
 }
+
+func TestAccountKeepsPaperApartFromLive(t *testing.T) {
+	rows := []trades.Trade{{Status: trades.Closed, Cost: val("100")}}
+	var out strings.Builder
+	err := trades.Merge([]*trades.List{
+		{Base: "BTC", Quote: "USD", Mode: "Live", RealizedPnL: val("30"), Rows: rows},
+		{Base: "ETH", Quote: "USD", Mode: "Paper", RealizedPnL: val("-10"), Rows: rows},
+	}).Print(&out)
+	for _, want := range []string{
+		`market +mode .*\nBTC/USD +Live +closed.*\nETH/USD +Paper +closed`,
+		`total Live .*30\.00.*\ntotal Paper .*-10\.00`,
+	} {
+		if err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
+			t.Errorf("want %s, got %v:\n%s", want, err, &out)
+		}
+	}
+}
