@@ -31,15 +31,17 @@ func recoverCommand(p *plugin) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]
 			say := func(text string) { fmt.Fprintf(c.ErrOrStderr(), "%s: %s.\n", name, text) }
+			deadline := time.Now().Add(patience)
 			old, err := p.deleteLostClaim(c.Context(), name, say)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			say("waiting for a daemon on the new volume, which first waits for the old one's Lease to expire")
+			say("waiting for a daemon on the new volume, which starts once the old daemon can no longer trade")
 			td, err := p.awaitNewLedger(c.Context(), name, old, patience, say)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
+			td = p.awaitOrder(c.Context(), td, min(time.Until(deadline), orderPatience), say)
 			if err := describe(c.OutOrStdout(), p.view(c.Context(), td), time.Now()); err != nil || ticking(td) {
 				return err
 			}
@@ -48,6 +50,30 @@ func recoverCommand(p *plugin) *cobra.Command {
 	}
 	c.Flags().DurationVar(&patience, "wait", 15*time.Minute, "how long to wait for the new daemon")
 	return c
+}
+
+// orderPatience is how long recover waits for the status of an order from the lost ledger.
+const orderPatience = 2 * time.Minute
+
+// awaitOrder waits until the new daemon knows the status of its predecessor's orders, and returns the agent
+// as last read. One of them is the fallback exit, which was usually never submitted. Until the daemon has
+// found that out, the status shows a sell that the user did not order.
+func (p *plugin) awaitOrder(
+	ctx context.Context, td *v1alpha1.TauDaemon, patience time.Duration, say func(string),
+) *v1alpha1.TauDaemon {
+	settled := func() bool { return td.Status.UnresolvedOrder == nil || !ticking(td) }
+	if settled() {
+		return td
+	}
+	say("checking whether the old daemon traded after its last report, which takes about a minute")
+	// After a timeout, the status shows the order and what to do about it.
+	_ = wait.PollUntilContextTimeout(ctx, time.Second/2, patience, true, func(ctx context.Context) (bool, error) {
+		if latest, err := p.agent(ctx, td.Name); err == nil {
+			td = latest
+		}
+		return settled(), nil
+	})
+	return td
 }
 
 // claim returns the agent's volume claim, or nil if it has none or that is being deleted.
@@ -128,7 +154,7 @@ func (p *plugin) awaitNewLedger(
 		return !lost && ticking(td) || time.Since(lastNotHalted) > cmp.Or(p.silence, responseTime), nil
 	})
 	if wait.Interrupted(err) {
-		return nil, fmt.Errorf("no daemon ticks on a new volume yet. See kubectl tau status %s, "+
+		return nil, fmt.Errorf("no daemon runs on a new volume yet. See kubectl tau status %s, "+
 			"and run this command again", name)
 	}
 	return td, err

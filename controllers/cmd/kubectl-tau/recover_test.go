@@ -108,3 +108,16 @@ func TestRejectedLedgerIsNeitherResumedNorSaidToBe(t *testing.T) {
 		t.Errorf("expected resume to be refused for LedgerNewOrigin, found %v", err)
 	}
 }
+
+func TestRecoverWaitsForTheStatusOfTheOldDaemonsOrder(t *testing.T) {
+	unsure := quarantined()
+	unsure.Status.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c"}
+	for shown, later := range map[bool]*v1alpha1.TauDaemon{false: quarantined(), true: unsure} {
+		cluster := fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(later).Build()
+		p := &plugin{client: cluster, namespace: "agents"}
+		got := p.awaitOrder(t.Context(), unsure, 0, func(string) {}).Status.UnresolvedOrder
+		if (got != nil) != shown {
+			t.Errorf("want an unresolved order: %t, got %+v", shown, got)
+		}
+	}
+}
