@@ -206,3 +206,19 @@ func TestTickCodeIgnoresAmountsButNotCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestSaleAfterSilenceIsNotAttributedToTheStrategy(t *testing.T) {
+	for why, want := range map[reason.Code]string{
+		"":                    "because the strategy asked to sell",
+		reason.StrategySilent: "because the strategy missed too many responses in a row",
+	} {
+		tick := core.Tick{
+			Obs:   &core.Observation{},
+			Facts: &core.Facts{Want: core.Flat, WantWhy: why},
+			Act:   &core.Action{Side: core.Sell, Reason: reason.StrategyFlat},
+		}
+		if got := explain.Tick(&tick); !strings.Contains(got, want) {
+			t.Errorf("want an explanation with %q, got %q", want, got)
+		}
+	}
+}
