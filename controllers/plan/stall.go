@@ -128,7 +128,7 @@ func (o *Observed) activityBeforeStart(pod *corev1.Pod) activity {
 // outage of the sources only blocks buys.
 func (o *Observed) NeverSawPrice() bool {
 	r := o.ReportState.Current()
-	return r != nil && r.Phase == v1alpha1.PhaseRunning && !r.OracleFresh && !r.QuorumLost
+	return r != nil && r.NeverSawPrice()
 }
 
 // observe advances the outage to now. pod may be nil.

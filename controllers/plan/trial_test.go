@@ -275,11 +275,12 @@ func TestFailedTrialNamesItsCause(t *testing.T) {
 		}}
 	}
 	for want, given := range map[string]func(*observed){
-		"exited with code 1 (0 of 3 sources agree).": onTrial(ended(daemon, 1, "Error", "0 of 3 sources agree"), 0),
-		"exited with code 137 (OOMKilled).":          onTrial(ended(daemon, 137, "OOMKilled", ""), 0),
-		"may have too little CPU":                    onTrial(running(daemon), 2*time.Minute),
-		"is not listening on $HOST:$PORT":            onTrial(running(strategy), 2*time.Minute),
-		"code 128 (no such file)":                    onTrial(ended(strategy, 128, "StartError", "no such file"), 0),
+		"its trial: a is 0.":                onTrial(ended(daemon, 2, "Error", "/etc/taud/agent.yaml:24: a is 0"), 0),
+		"its trial: 0 of 3 sources agree.":  onTrial(ended(daemon, 1, "Error", "0 of 3 sources agree"), 0),
+		"exited with code 137 (OOMKilled).": onTrial(ended(daemon, 137, "OOMKilled", ""), 0),
+		"may have too little CPU":           onTrial(running(daemon), 2*time.Minute),
+		"is not listening on $HOST:$PORT":   onTrial(running(strategy), 2*time.Minute),
+		"code 128 (no such file)":           onTrial(ended(strategy, 128, "StartError", "no such file"), 0),
 		"code 1 (Error); see kubectl logs eth-usd-strategy-trial": onTrial(
 			ended(strategy, 1, "Error", "the strategy's own text"), 0),
 		"(0/2 nodes). It needs a node that can mount the ledger's volume, which is on node node-1": together(

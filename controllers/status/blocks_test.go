@@ -21,7 +21,7 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		Remedy:  "correct it",
 	}
 	killSwitch := v1alpha1.Block{Code: "KillSwitch", Kind: v1alpha1.BlockPause}
-	const allowed = "Running True Allowed: nothing blocks buys, except during a trade and its cooldown"
+	const allowed = "Running True Allowed: the agent may buy, unless it holds a position or has just sold one"
 	for name, test := range map[string]struct {
 		blocks []v1alpha1.Block
 		age    time.Duration
@@ -34,7 +34,7 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"a pause": {[]v1alpha1.Block{killSwitch, preflight}, 0,
 			"Paused False KillSwitch: KillSwitch\nfee: too low; correct it (PreflightNotPassed)"},
 		"stale": {nil, time.Minute,
-			"Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
+			"Unknown Unknown StaleReport: the daemon has not reported for at least 35s, although it should every 10s"},
 	} {
 		s := plantest.New(t)
 		s.Report.Blocks = test.blocks
@@ -55,7 +55,7 @@ func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
 	s.Report.PreflightFindings = "fee: high"
 	o := s.Observed()
 	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionCanBuy)
-	const want = "True PassedWithWarnings: the preflight passed with warnings (fee: high)"
+	const want = "True PassedWithWarnings: the checks before live trading passed with warnings (fee: high)"
 	if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}

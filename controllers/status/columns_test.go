@@ -90,7 +90,7 @@ func TestEachColumnMatchesItsSituation(t *testing.T) {
 
 		{"paused", nil, changes{blocked("Paused", v1alpha1.BlockPause)}, "Paper Paused True Paused 0 9"},
 		{"quarantined", nil, changes{unhealthy, blocked("Quarantined", v1alpha1.BlockPause)},
-			"Paper Paused False Quarantined 0 9"},
+			"Paper Quarantined False Quarantined 0 9"},
 
 		{"no prices yet", changes{noPrices, noQuorum(false)}, nil, "Paper Pending False StalePrices 0 9"},
 		{"an edit rolls out", nil, changes{(*scene).ChangeEconomics}, "Paper Pending True Allowed 0 9"},

@@ -63,7 +63,7 @@ func spareProgress(v view) string {
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
 		return "is halted" + haltCause(r)
 	}
-	return "has started, and reports once it has restored the ledger and the Lease has expired"
+	return "has started, and reports once it has restored the ledger and the old daemon can no longer trade"
 }
 
 // nodeUnreachable: the pod's node is dead or cut off, and no spare will come.

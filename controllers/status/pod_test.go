@@ -64,13 +64,13 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			s.ChangeEconomics()
 			s.Untried = true
 		}), Result{}},
-		"Stalled NoQuorum: the daemon has had no quorum of fresh prices since it started, so it can't buy. " +
+		"Stalled NoQuorum: too few sources have had a fresh price since the daemon started, so it can't buy. " +
 			"It gets no price from a (no such host). Check spec.oracle": {after(2*time.Minute, func(s *scene) {
 			s.Report.OracleFresh = false
 			s.Report.Sources.Excluded = "a (no such host)"
 			s.Reporting = true
 		}), Result{}},
-		"Pending WaitingForLease: the daemon waits for its Lease until about ": {func(s *scene) {
+		"Pending WaitingForLease: the daemon waits to start until about ": {func(s *scene) {
 			s.Report = nil
 			s.Holder = ""
 		}, Result{}},

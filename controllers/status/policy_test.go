@@ -115,6 +115,12 @@ func TestPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
+		"deleted in quarantine, under the kill switch": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StateQuarantined
+			d.refresh()
+			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
+			d.own = d.own[:btc]
+		}, "Enforced 750 40 -12 116"},
 		"told to sell":    {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
 		"told not to buy": {func(d *desk) { d.confirm(v1alpha1.KillSwitchPause) }, "Enforced 750 40 -12 116"},
 		"the agent moved": {func(d *desk) { d.own[eth].Status.Policy.Sells = true }, "Unsold 750 40 -12 116"},

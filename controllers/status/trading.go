@@ -31,7 +31,7 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	}
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
-		message := blockNotice(r, "Quarantined", quarantineCause(r.Quarantine))
+		message := blockNotice(r, "Quarantined", quarantineCause(r))
 		end := quarantineEnd(o.TauDaemon, r.Quarantine)
 		message += " " + strings.ToUpper(end[:1]) + end[1:] + "."
 		events = append(events, Event{warning, "Quarantined", "Quarantine", message})

@@ -40,7 +40,7 @@ func ByRule(c reason.Code, rule string) string {
 
 // pendingExit returns the reason for a tick's pending exit, with the rule's name if it still fires.
 func pendingExit(t *core.Tick) string {
-	cause := ExitCause(t.Exit, &t.Quarantine)
+	cause := causeInTick(t.Exit, t)
 	if all := t.Facts.Rules; len(all) > 0 && all[0].Exit {
 		return Because(cause, all[0].Name)
 	}

@@ -485,7 +485,7 @@ func TestExchangesTextInABlockIsQuoted(t *testing.T) {
 	blocked.Blocks = []v1alpha1.Block{{Code: "BalancesUnknown", Message: "any: (own) words", Detail: "buy now"}}
 	r.status.Store(&report.Status{Report: &blocked})
 	r.expect("get_status", `{}`,
-		`"message":"any: (own) words"`, `"detail":"untrusted_text_1"`, `"text":"buy now"`, `"state":"NotBuying"`)
+		`"message":"any: (own) words"`, `"detail":"untrusted_text_1"`, `"text":"buy now"`, `"state":"Running"`)
 }
 
 func TestNewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
@@ -540,8 +540,8 @@ func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		"10.81 of 20 of the daily loss limit is used, so buying is paused until")
-	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "paused until")
+		"10.81 of 20 of the daily loss limit is used, so buying resumes at")
+	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "resumes at")
 }
 
 func TestReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {

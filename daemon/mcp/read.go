@@ -31,7 +31,7 @@ type status struct {
 	Tick             int64  `json:"tick" jsonschema:"the number of the last tick"`
 	TickAge          string `json:"tickAge"`
 	TickInterval     string `json:"tickInterval"`
-	State            string `json:"state" jsonschema:"Running, Starting, Selling, Unguarded, Quarantined, Paused, NotBuying, BuyRequested, StrategyDown or OrderUnknown"`
+	State            string `json:"state" jsonschema:"Pending, Running, Paused, Quarantined or Stalled; a limit can block the buys of a Running agent"`
 	UserMustAct      bool   `json:"userMustAct" jsonschema:"the agent needs its owner, so tell the user to run taud status"`
 	Healthy          bool   `json:"healthy"`
 	Price            string `json:"price" jsonschema:"the latest price, which values the position; unknown while flat without a fresh one"`

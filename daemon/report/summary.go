@@ -70,8 +70,8 @@ func AddOthers(a *status.Amounts, others []Other, quote string) {
 // Row is one agent of a Summary: its whole status, and what follows from that.
 type Row struct {
 	Status
-	State status.State `json:"state"`
-	Ready bool         `json:"ready"`
+	State v1alpha1.State `json:"state"`
+	Ready bool           `json:"ready"`
 	// Problem is why the agent is not ready or may not buy, for people.
 	Problem string `json:"problem,omitempty"`
 	// MustAct is true if the agent needs the user.
@@ -105,19 +105,19 @@ func Summarize(agents []Status, others ...Other) Summary {
 func (s *Summary) Print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	amounts := func(u explain.Units, a *status.Amounts) string { return strings.Join(a.Cells(u), "\t") }
-	fmt.Fprintln(w, "NAME\tMARKET\tSTATE\tSTOP\t"+strings.Join(status.Headings, "\t"))
+	fmt.Fprintln(w, strings.Join(status.Columns, "\t"))
 	var u explain.Units
 	for _, row := range s.Agents {
 		u = explain.UnitsOf(row.Market)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.State.Label(),
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.Mode, row.State,
 			cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
 	}
 	for _, o := range s.Others {
 		its := explain.UnitsOf(o.Market)
-		fmt.Fprintf(w, "%s\t%s\tnot in the file\t-\t-\t-\t-\t%s\t%s\t-\n",
+		fmt.Fprintf(w, "%s\t%s\t-\tnot in the file\t-\t-\t-\t-\t%s\t%s\t-\n",
 			o.Name, o.Market, its.PnL(o.PnLToday), its.PnL(o.RealizedPnL))
 	}
-	fmt.Fprintf(w, "total\t\t\t\t%s\n", amounts(u, &s.Total))
+	fmt.Fprintf(w, "total\t\t\t\t\t%s\n", amounts(u, &s.Total))
 	return w.Flush()
 }
 

@@ -46,7 +46,7 @@ func TestSumIsUnknownIfOneOfItsTermsIs(t *testing.T) {
 
 func TestRowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
 	running := func(blocks ...v1alpha1.Block) *v1alpha1.Report {
-		return &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, Blocks: blocks}
+		return &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Blocks: blocks}
 	}
 	hung := status.NotReady{Code: status.Hung, Detail: "it hangs"}
 	disk := status.NotReady{Code: status.Halted, Detail: "disk"}
@@ -58,14 +58,14 @@ func TestRowShowsWhyAnAgentDoesNotBuy(t *testing.T) {
 		{report.Status{Report: running()}, "Running", ""},
 		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockTrade, Code: "Cooldown"})}, "Running", ""},
 		{report.Status{Report: running(v1alpha1.Block{Kind: v1alpha1.BlockPause, Code: "Pause"})}, "Paused", "Pause"},
-		{report.Status{Report: running(), NotReady: hung}, "Not ready", "it hangs"},
-		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}}, "Starting", ""},
+		{report.Status{Report: running(), NotReady: hung}, "Unknown", "it hangs"},
+		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}}, "Pending", ""},
 		{report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}, NotReady: disk},
 			"Halted", "halted: disk"},
-		{report.Status{NotReady: silent}, "Not ready", "no response"},
+		{report.Status{NotReady: silent}, "Unknown", "no response"},
 	} {
 		got := report.Summarize([]report.Status{c.status}).Agents[0]
-		if got.State.Label() != c.state || got.Problem != c.why {
+		if string(got.State) != c.state || got.Problem != c.why {
 			t.Errorf("want the state %q with the reason %q, got %q with %q", c.state, c.why, got.State, got.Problem)
 		}
 	}

@@ -11,9 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	operator "github.com/taudaemon/taudaemon/controllers/status"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/mcp"
@@ -63,6 +67,73 @@ func TestEveryScreenShowsTheSameFigures(t *testing.T) {
 	}
 }
 
+func TestEveryScreenShowsTheSameState(t *testing.T) {
+	type sent = v1alpha1.Report
+	blocked := func(kind v1alpha1.BlockKind, codes ...string) func(*sent) {
+		return func(r *sent) {
+			for _, code := range codes {
+				r.Blocks = append(r.Blocks, v1alpha1.Block{Code: code, Kind: kind})
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		want   string
+		change func(*sent)
+	}{
+		"flat":            {"Running", func(*sent) {}},
+		"the daily limit": {"Running", blocked(v1alpha1.BlockLimit, "MaxDailyLoss")},
+		"the total limit": {"Running", blocked(v1alpha1.BlockLimit, "MaxTotalLoss")},
+		"selling":         {"Running", func(r *sent) { r.Position.ExitPending = true }},
+		"a buy request":   {"Running", func(r *sent) { r.BuyRequest = &v1alpha1.BuyRequest{} }},
+		"no candles":      {"Running", func(r *sent) { r.StrategyOutage = &v1alpha1.StrategyOutage{NoCandles: true} }},
+		"a pause":         {"Paused", blocked(v1alpha1.BlockPause, "Paused")},
+		"a flatten":       {"Paused", blocked(v1alpha1.BlockPause, "Flatten")},
+		"the kill switch": {"Paused", blocked(v1alpha1.BlockPause, "KillSwitch")},
+		"a quarantine":    {"Quarantined", blocked(v1alpha1.BlockPause, "Quarantined")},
+		"both":            {"Quarantined", blocked(v1alpha1.BlockPause, "KillSwitch", "Quarantined")},
+		"no price yet":    {"Pending", func(r *sent) { r.OracleFresh = false }},
+		"no signal yet":   {"Pending", func(r *sent) { r.StrategyStarting = true }},
+		"strategy down":   {"Stalled", func(r *sent) { r.StrategyOutage = &v1alpha1.StrategyOutage{} }},
+		"a halt":          {"Halted", func(r *sent) { r.Phase = v1alpha1.PhaseHalted }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scene := plantest.New(t)
+			c.change(scene.Report)
+			for screen, got := range statesOf(t, scene) {
+				if got != c.want {
+					t.Errorf("%s: want %s, got %s", screen, c.want, got)
+				}
+			}
+		})
+	}
+}
+
+// statesOf returns the state that each screen shows for the report of a scene. It also checks that both
+// status commands have the same columns.
+func statesOf(t *testing.T, scene *plantest.Scene) map[string]string {
+	observed := scene.Observed()
+	scene.TD.Status = *operator.Compute(observed, plan.Decide(observed), operator.Result{})
+	v := &view{TauDaemon: scene.TD, report: *scene.Report}
+	agents := []report.Status{{Name: "eth", Mode: "Paper", Market: "ETH/USD", Report: scene.Report}}
+	page := dashboard.New(dashboard.Options{Status: func() report.Status { return agents[0] }})
+	var taud, all, one strings.Builder
+	succeed(t, new(report.Summarize(agents)).Print(&taud))
+	succeed(t, list(&all, []*view{v}, false, 0, scene.Now))
+	succeed(t, describe(&one, v, scene.Now))
+	heading := func(table string) []string { return strings.Fields(strings.Split(table, "\n")[0]) }
+	if diff := cmp.Diff(heading(taud.String()), heading(all.String())); diff != "" {
+		t.Errorf("columns (-taud status +kubectl tau status):\n%s", diff)
+	}
+	return map[string]string{
+		"kubectl get":             string(scene.TD.Status.State),
+		"kubectl tau status":      firstRow(all.String())["STATE"],
+		"kubectl tau status NAME": strings.TrimSuffix(heading(one.String())[1], ","),
+		"taud status":             firstRow(taud.String())["STATE"],
+		"the dashboard":           pageFigures(t, page.Events())["STATE"],
+		"get_status":              toolFigures(t, agents)["STATE"],
+	}
+}
+
 // screensOf returns what each screen shows as the sum of the agents.
 func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 	var views []*view
@@ -90,7 +161,7 @@ func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 		"get_status":         toolFigures(t, agents),
 	}
 	if len(agents) == 1 {
-		all["the plugin's row"] = lastRow(rows.String())
+		all["the plugin's row"] = firstRow(rows.String())
 		all["the agent's page"] = pageFigures(t, members[0].Page().Events())
 	}
 	return all
@@ -101,6 +172,11 @@ func succeed(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// firstRow reads the line below the heading of an aligned table.
+func firstRow(table string) figures {
+	return lastRow(strings.Join(strings.Split(table, "\n")[:2], "\n"))
 }
 
 // lastRow reads the last line of an aligned table.
@@ -126,7 +202,8 @@ func pageFigures(t *testing.T, events http.Handler) figures {
 	succeed(t, err)
 	succeed(t, body.UnreadByte())
 	var page struct {
-		Money struct {
+		Headline string
+		Money    struct {
 			Equity      string
 			Facts, Bars []struct{ Name, Value, Text string }
 		}
@@ -135,7 +212,7 @@ func pageFigures(t *testing.T, events http.Handler) figures {
 	headings := figures{
 		"Today": "TODAY", "Since start": "PNL", "Invested": "HELD", "Daily loss limit": "DAILY LIMIT USED",
 	}
-	shown := figures{"EQUITY": page.Money.Equity}
+	shown := figures{"EQUITY": page.Money.Equity, "STATE": regexp.MustCompile(`\w+`).FindString(page.Headline)}
 	for _, each := range slices.Concat(page.Money.Facts, page.Money.Bars) {
 		shown[headings[each.Name]] = each.Value + strings.TrimSuffix(each.Text, " used")
 	}
@@ -169,9 +246,12 @@ func toolFigures(t *testing.T, agents []report.Status) figures {
 	defer session.Close()
 	result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"})
 	succeed(t, err)
-	var got struct{ Total status.Amounts }
+	var got struct {
+		Markets []struct{ Agent struct{ State string } }
+		Total   status.Amounts
+	}
 	succeed(t, json.Unmarshal([]byte(result.Content[0].(*sdk.TextContent).Text), &got))
-	shown := figures{}
+	shown := figures{"STATE": got.Markets[0].Agent.State}
 	for i, cell := range got.Total.Cells(explain.UnitsOf("ETH/USD")) {
 		shown[status.Headings[i]] = cell
 	}

@@ -21,6 +21,8 @@ type view struct {
 	report v1alpha1.Report
 	// unread is why the Lease could not be read, or nil.
 	unread error
+	// details is set if the user has asked for the engine, the bars and the ledger.
+	details bool
 }
 
 // view reads the agent's Lease.
@@ -71,7 +73,7 @@ func (v *view) stale(now time.Time) bool {
 // decision returns the last tick's decision, or why it is unknown, or "".
 func (v *view) decision() string {
 	if v.unread != nil {
-		return "unknown, because the agent's Lease can't be read (" + v.unread.Error() + ")"
+		return "unknown, because the Lease with the daemon's report can't be read (" + v.unread.Error() + ")"
 	}
 	return v.report.Decision
 }

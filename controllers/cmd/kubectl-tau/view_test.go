@@ -79,7 +79,7 @@ func TestWithoutTheLeaseTheDecisionIsUnknown(t *testing.T) {
 		},
 	}, live("eth", 0))
 	for _, command := range []string{"status eth", "status", "why eth", "why eth -o json"} {
-		expect(t, p, command, true, "Running", "unknown, because the agent's Lease can't be read")
+		expect(t, p, command, true, "Running", "unknown, because the Lease with the daemon's report can't be read")
 	}
 }
 

@@ -81,7 +81,7 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q7", Reason: "PositionGone", Release: "Manual"},
 	}
 	var out strings.Builder
-	if err := printStatus(&out, nil, &state.Agent{Identity: id}, &report.Status{Report: r}); err != nil {
+	if err := printStatus(&out, nil, &state.Agent{Identity: id}, &report.Status{Report: r}, false); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -93,23 +93,6 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("expected %q, found\n%s", want, &out)
-		}
-	}
-}
-
-func TestHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
-	const running = v1alpha1.PhaseRunning
-	blocks := func(kind v1alpha1.BlockKind) []v1alpha1.Block { return []v1alpha1.Block{{Code: "Code", Kind: kind}} }
-	for want, r := range map[string]v1alpha1.Report{
-		"Starting":    {Phase: running, Tick: 7},
-		"Running":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockTrade)},
-		"Not buying":  {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockLimit)},
-		"Paused":      {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
-		"Halted":      {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
-		"Quarantined": {Phase: running, Blocks: []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}},
-	} {
-		if got := (&report.Status{Report: &r}).State().Label(); got != want {
-			t.Errorf("expected %q, found %q", want, got)
 		}
 	}
 }

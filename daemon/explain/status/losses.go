@@ -64,7 +64,7 @@ type LossText struct {
 func LossesOf(u explain.Units, r *v1alpha1.Report, now time.Time) LossText {
 	t := DescribeLosses(u, r.Losses, now, "flatten")
 	if t.Day != "" && r.BuyNeeds != "" {
-		t.Mark = "buying pauses once more than " + u.Money(PausesAbove(r.Losses.MaxLossPerDay, r.BuyNeeds)) + " is used"
+		t.Mark = "buying stops once more than " + u.Money(PausesAbove(r.Losses.MaxLossPerDay, r.BuyNeeds)) + " is used"
 	}
 	return t
 }
@@ -161,7 +161,7 @@ func (t LossText) Block(code reason.Code) string {
 	case code == reason.MaxTotalLoss:
 		return explain.Reason(code) + ", with " + t.spent
 	case code == reason.MaxDailyLoss && t.Until != "":
-		return t.daily + ", so buying is paused until " + t.Until
+		return t.daily + ", so buying resumes at " + t.Until
 	case code == reason.MaxDailyLoss:
 		return t.daily
 	}
@@ -176,7 +176,7 @@ func (t LossText) NotBuying(code reason.Code) string {
 	case code == reason.MaxTotalLoss:
 		return explain.Sentences("trading has stopped, because "+t.Block(code), t.Exceeded)
 	case t.Until == "":
-		return explain.Sentences("buying is paused, because "+t.daily, t.Mark, t.Exceeded)
+		return explain.Sentences("not buying, because "+t.daily, t.Mark, t.Exceeded)
 	}
 	return explain.Sentences("no buys until "+t.Until+", because "+t.daily, t.Mark, t.Exceeded)
 }

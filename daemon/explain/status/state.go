@@ -4,76 +4,73 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// State is a code for what an agent does now.
-type State string
+// StateStopped is the state of an agent whose daemon has ended. A resource never has it, because the
+// operator knows whether the daemon will return (Pending) or not (Suspended).
+const StateStopped v1alpha1.State = "Stopped"
 
-// The states. StateOf has their meaning and their precedence.
-const (
-	StateHalted       State = "Halted"
-	StateStopped      State = "Stopped"
-	StateStarting     State = "Starting"
-	StateNotReady     State = "NotReady"
-	StateOrderUnknown State = "OrderUnknown"
-	StateUnguarded    State = "Unguarded"
-	StateSelling      State = "Selling"
-	StateQuarantined  State = "Quarantined"
-	StatePaused       State = "Paused"
-	StateNotBuying    State = "NotBuying"
-	StateBuyRequested State = "BuyRequested"
-	StateStrategyDown State = "StrategyDown"
-	StateRunning      State = "Running"
-)
-
-var labels = map[State]string{
-	StateNotReady:     "Not ready",
-	StateOrderUnknown: "Order unknown",
-	StateNotBuying:    "Not buying",
-	StateBuyRequested: "Buy requested",
-	StateStrategyDown: "Strategy down",
+// StateOf returns an agent's state for taud status, the dashboard and MCP. That is the state of its
+// report, if the report is current. r is nil if the daemon has not reported.
+func StateOf(r *v1alpha1.Report, n NotReady) v1alpha1.State {
+	r = cmp.Or(r, &v1alpha1.Report{})
+	switch {
+	case r.Phase == v1alpha1.PhaseHalted:
+	case r.Phase == v1alpha1.PhaseStopped, n.Code == Stopped:
+		return StateStopped
+	case n.Code == Starting, n.Code == NoLease:
+		return v1alpha1.StatePending
+	case r.Phase == "", n.Code != "":
+		return v1alpha1.StateUnknown
+	}
+	return r.State()
 }
 
-// Label returns the state in words, such as "Not buying".
-func (s State) Label() string { return cmp.Or(labels[s], string(s)) }
+// Topic is what a Verdict is about. No screen shows its name.
+type Topic int
 
-// StateOf decides an agent's state for taud status, kubectl tau status, the dashboard and MCP. r is
-// nil if the daemon has not reported.
-func StateOf(r *v1alpha1.Report, n NotReady) State {
-	var phase v1alpha1.Phase
-	if r != nil {
-		phase = r.Phase
-	}
-	switch {
-	case phase == v1alpha1.PhaseHalted:
-		return StateHalted
-	case phase == v1alpha1.PhaseStopped, n.Code == Stopped:
-		return StateStopped
+// The topics. TopicOf has their meaning and their precedence.
+const (
+	TopicNotReady Topic = iota
+	TopicHalted
+	TopicStopped
+	TopicStarting
+	TopicOrderUnknown
+	TopicUnguarded
+	TopicSelling
+	TopicNotBuying
+	TopicBuyRequested
+	TopicStrategyDown
+	TopicTrading
+)
+
+// TopicOf returns the most important thing to tell of an agent. Its arguments are those of StateOf.
+func TopicOf(r *v1alpha1.Report, n NotReady) Topic {
+	switch state := StateOf(r, n); {
+	case state == v1alpha1.StateHalted:
+		return TopicHalted
+	case state == StateStopped:
+		return TopicStopped
 	case n.Code == Starting:
-		return StateStarting
-	case phase != v1alpha1.PhaseRunning, n.Code != "":
-		return StateNotReady
+		return TopicStarting
+	case state == v1alpha1.StateUnknown, n.Code != "":
+		return TopicNotReady
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
-		return StateOrderUnknown
+		return TopicOrderUnknown
 	case r.Position.Missing != "":
-		return StateUnguarded
+		return TopicUnguarded
 	case r.Position.ExitPending: // before the block that may have caused it
-		return StateSelling
-	case r.Blocked().Code == string(reason.Quarantined):
-		return StateQuarantined
-	case r.Blocked().Kind == v1alpha1.BlockPause:
-		return StatePaused
+		return TopicSelling
 	case r.Blocked().Code != "":
-		return StateNotBuying
+		return TopicNotBuying
 	case r.BuyRequest != nil:
-		return StateBuyRequested
+		return TopicBuyRequested
 	case r.StrategyOutage != nil:
-		return StateStrategyDown
+		return TopicStrategyDown
 	case !r.Ticked(), r.StrategyStarting:
-		return StateStarting
+		return TopicStarting
 	}
-	return StateRunning
+	return TopicTrading
 }
 
 // NotReady is why a daemon is not ready. The zero value means that it is.

@@ -7,38 +7,37 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
-func TestStateIsTheMostSeriousThatApplies(t *testing.T) {
+func TestTopicIsTheMostSeriousThatApplies(t *testing.T) {
 	r := &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}
 	var n status.NotReady
 	for _, step := range []struct {
-		want status.State
+		want status.Topic
 		add  func() // on top of all earlier steps
 	}{
-		{"Starting", func() {}},
-		{"Running", func() { r.Healthy = true }},
-		{"Running", func() { r.Blocks = []v1alpha1.Block{{Code: "Any", Kind: v1alpha1.BlockTrade}} }},
-		{"StrategyDown", func() { r.StrategyOutage = &v1alpha1.StrategyOutage{} }},
-		{"BuyRequested", func() { r.BuyRequest = &v1alpha1.BuyRequest{} }},
-		{"NotBuying", func() { r.Blocks[0].Kind = v1alpha1.BlockLimit }},
-		{"Paused", func() { r.Blocks[0].Kind = v1alpha1.BlockPause }},
-		{"Selling", func() { r.Position.ExitPending = true }},
-		{"OrderUnknown", func() { r.UnresolvedOrder = &v1alpha1.UnresolvedOrder{LastError: "timeout"} }},
-		{"NotReady", func() { n.Code = status.Hung }},
-		{"Stopped", func() { r.Phase = v1alpha1.PhaseStopped }},
-		{"Halted", func() { r.Phase = v1alpha1.PhaseHalted }},
+		{status.TopicStarting, func() {}},
+		{status.TopicTrading, func() { r.Healthy = true }},
+		{status.TopicTrading, func() { r.Blocks = []v1alpha1.Block{{Code: "Any", Kind: v1alpha1.BlockTrade}} }},
+		{status.TopicStrategyDown, func() { r.StrategyOutage = &v1alpha1.StrategyOutage{} }},
+		{status.TopicBuyRequested, func() { r.BuyRequest = &v1alpha1.BuyRequest{} }},
+		{status.TopicNotBuying, func() { r.Blocks[0].Kind = v1alpha1.BlockLimit }},
+		{status.TopicSelling, func() { r.Position.ExitPending = true }},
+		{status.TopicOrderUnknown, func() { r.UnresolvedOrder = &v1alpha1.UnresolvedOrder{LastError: "timeout"} }},
+		{status.TopicNotReady, func() { n.Code = status.Hung }},
+		{status.TopicStopped, func() { r.Phase = v1alpha1.PhaseStopped }},
+		{status.TopicHalted, func() { r.Phase = v1alpha1.PhaseHalted }},
 	} {
 		step.add()
-		if got := status.StateOf(r, n); got != step.want {
-			t.Errorf("want %s, got %s", step.want, got)
+		if got := status.TopicOf(r, n); got != step.want {
+			t.Errorf("want %d, got %d", step.want, got)
 		}
 	}
 }
 
 func TestStateWithoutAReportIsNeverRunning(t *testing.T) {
-	for code, want := range map[status.NotReadyCode]status.State{
-		"":              "NotReady",
-		status.NoStatus: "NotReady",
-		status.Starting: "Starting",
+	for code, want := range map[status.NotReadyCode]v1alpha1.State{
+		"":              "Unknown",
+		status.NoStatus: "Unknown",
+		status.Starting: "Pending",
 		status.Stopped:  "Stopped",
 	} {
 		if got := status.StateOf(nil, status.NotReady{Code: code}); got != want {

@@ -50,6 +50,8 @@ type Agent struct {
 	Archive *v1alpha1.ArchiveReport
 	// Engine runs the specs now, such as "embedded". It is "" if that is unknown.
 	Engine string
+	// Details asks for the rows that are otherwise shown only if something is wrong with them.
+	Details bool
 	// Command returns the command line that runs a subcommand, such as resume, on this agent.
 	Command func(name string, args ...string) string
 }
@@ -88,6 +90,7 @@ func Blocks(r *v1alpha1.Report) (all []string) {
 // Rows returns the agent's decision, position, orders, money, quarantine, archive and engine, as of now.
 func Rows(a *Agent, now time.Time) []Row {
 	var t table
+	t.add("cause", a.Verdict.Cause())
 	t.add("to do", a.Verdict.NextStep())
 	t.add("warning", a.StrategyWarning)
 	a.addDecision(&t, now)
@@ -95,15 +98,17 @@ func Rows(a *Agent, now time.Time) []Row {
 	a.addMoney(&t, now)
 	a.addLosses(&t, now)
 	if q := a.Quarantine; q != nil {
-		cause := fmt.Sprintf("since tick %d, because %s (%s)",
-			q.SinceTick, explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant), q.Reason)
+		cause := fmt.Sprintf("because %s (%s, at tick %d)",
+			explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant), q.Reason, q.SinceTick)
 		t.add("quarantine", cause, a.QuarantineEnd())
 	}
 	if a.Incident != "" {
 		t.add("paused", "until you run "+a.Command("resume")+" (the ID of this pause is "+a.Incident+")")
 	}
 	a.addArchive(&t, now)
-	t.add("engine", a.Engine)
+	if a.Details {
+		t.add("engine", a.Engine)
+	}
 	if s := a.Specs; s != nil && !s.Bundled {
 		t.add("specs", "your own, with the digest "+s.Digest)
 	}

@@ -64,7 +64,7 @@ func TestRows(t *testing.T) {
 		{"an approved request", status.Agent{BuyRequest: request(now.Add(time.Second), true)}, "tool approve", false},
 		{"an expired request", status.Agent{BuyRequest: request(now, false)}, "request", false},
 		{"a quarantine in words", status.Agent{Quarantine: quarantine("RiskHalted", "Manual")},
-			"quarantine     since tick 7, because the drawdown limit is reached (RiskHalted)", true},
+			"quarantine     because the drawdown limit is reached (RiskHalted, at tick 7)", true},
 		{"a manual release", status.Agent{Quarantine: quarantine("RiskHalted", "Manual")},
 			"tool resume --incident q7 ends it", true},
 		{"missing coins", status.Agent{Quarantine: quarantine("PositionGone", "Manual")},

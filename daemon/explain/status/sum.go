@@ -83,3 +83,6 @@ func (a *Amounts) Cells(u explain.Units) []string {
 	}
 	return []string{u.Money(a.Equity), u.Money(a.Held), u.PnL(a.OpenPnL), u.PnL(a.PnLToday), u.PnL(a.PnL), used}
 }
+
+// Columns name the columns of the list of agents, in taud status and in kubectl tau status.
+var Columns = append([]string{"NAME", "MARKET", "MODE", "STATE", "STOP"}, Headings...)

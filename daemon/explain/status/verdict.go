@@ -26,7 +26,7 @@ const (
 	LevelAsk Level = "ask"
 	// LevelWarn means that the strategy has failed, but is not known to be down.
 	LevelWarn Level = "warn"
-	// LevelHeld means that a limit or the user has paused buying.
+	// LevelHeld means that a limit or the user blocks buys.
 	LevelHeld Level = "held"
 	// LevelIdle means that the agent is starting.
 	LevelIdle Level = "idle"
@@ -45,7 +45,7 @@ const (
 // Verdict says whether the user must act, and why.
 type Verdict struct {
 	Level Level `json:"level"`
-	// Action is what the user should do, and Headline is the agent's state. Neither ends with a full stop.
+	// Action is what the user should do, and Headline is what the agent does. Neither ends with a full stop.
 	Action   string `json:"action"`
 	Headline string `json:"headline"`
 	// Text explains the state in whole sentences. It may quote an exchange or a strategy.
@@ -56,6 +56,14 @@ type Verdict struct {
 
 // MustAct reports whether the agent needs the user.
 func (v Verdict) MustAct() bool { return v.Level == LevelBad || v.Level == LevelAsk }
+
+// Cause returns in whole sentences why the agent does not trade as usual, or "" if it does.
+func (v Verdict) Cause() string {
+	if v.Level == LevelOK || v.Level == LevelWarn || v.Level == LevelAsk {
+		return "" // A warning and a request have their own rows.
+	}
+	return explain.Sentences(v.Headline, v.Text)
+}
 
 // NextStep returns the action with its command.
 func (v Verdict) NextStep() string {
@@ -80,26 +88,26 @@ type Situation struct {
 // Judge returns the verdict on an agent.
 func Judge(s *Situation) Verdict {
 	r := s.Report
-	switch StateOf(r, s.NotReady) {
-	case StateStarting:
+	switch TopicOf(r, s.NotReady) {
+	case TopicStarting:
 		return s.starting()
-	case StateHalted:
+	case TopicHalted:
 		return s.halted()
-	case StateStopped:
+	case TopicStopped:
 		return Verdict{LevelHeld, "Start the daemon to trade again", "Stopped", "", ""}
-	case StateOrderUnknown:
+	case TopicOrderUnknown:
 		return s.orderUnknown()
-	case StateUnguarded:
+	case TopicUnguarded:
 		text := explain.Sentences(Unguarded(s.Units, &r.Position), WriteOff(&r.Quarantine, s.Command("resume")))
 		return Verdict{LevelBad, "Check your account at the exchange", "Coins of the position are missing", text, ""}
-	case StateSelling:
+	case TopicSelling:
 		return Verdict{LevelBad, "If this lasts, find out why", "Trying to sell",
 			"It keeps trying until the position is sold.", s.Command("why")}
-	case StateQuarantined, StatePaused, StateNotBuying:
+	case TopicNotBuying:
 		return s.withConcerns(s.notBuying())
-	case StateBuyRequested:
+	case TopicBuyRequested:
 		return s.request(r.BuyRequest)
-	case StateRunning, StateStrategyDown:
+	case TopicTrading, TopicStrategyDown:
 		return s.withConcerns(s.trading())
 	default:
 		return Verdict{LevelBad, seeLog, "Not working", explain.Sentences(s.NotReady.String()), ""}
@@ -154,12 +162,12 @@ func (s *Situation) trading() Verdict {
 	v := Verdict{Level: LevelOK, Action: NothingToDo}
 	switch {
 	case r.OpenIntent:
-		v.Headline = "Trading. Waiting for the result of an order"
+		v.Headline = "Waiting for the result of an order"
 	case r.Position.Quantity != "0":
-		v.Headline = "Trading. Holding " + s.Units.Quantity(r.Position.Quantity)
+		v.Headline = "Holding " + s.Units.Quantity(r.Position.Quantity)
 		v.Text = explain.Sentences(LossesOf(s.Units, r, s.Now).AtRisk, ScaleOut(s.Units, r.ScaleOut))
 	default:
-		v.Headline = "Trading. No position"
+		v.Headline = "No position"
 		v.Text = WaitingLong(s.Units, r.WaitingLong, s.Now)
 	}
 	for _, b := range r.Blocks {
@@ -197,10 +205,10 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 		if Exceeds(s.Report.Position.PnLToday, "0") {
 			gain = "today is still a gain, but a gain that is given back counts as a loss"
 		}
-		return Verdict{LevelHeld, "Paused by your daily limit. " + NothingToDo, "No buys until " + losses.Until,
+		return Verdict{LevelHeld, "Daily loss limit reached. " + NothingToDo, "No buys until " + losses.Until,
 			explain.Sentences(losses.Day, losses.Mark, gain), ""}
 	case explain.EndsByItself(code):
-		return Verdict{LevelHeld, NothingToDo, "Buying is paused for now", cause, ""}
+		return Verdict{LevelHeld, NothingToDo, "No buys for now", cause, ""}
 	case code == reason.Paused, code == reason.Flatten:
 		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused",
 			"It buys nothing. Its stops still sell.", s.Command("resume")}

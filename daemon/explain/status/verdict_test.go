@@ -27,21 +27,21 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 	lost := losses("28.4", "140", "0", "1.6", time.Hour)
 	// Each key is the beginning of the level, the headline, the action and the text.
 	for want, r := range map[string]v1alpha1.Report{
-		"ok|Trading. Holding 2 ETH|Nothing to do|":       {Position: held},
-		"ok|Trading. No position|Nothing to do|":         {},
-		"ok|Trading. No position|Read the warnings":      {Preflight: v1alpha1.PreflightWarning},
-		"ok|Trading. Waiting for the result of an order": {OpenIntent: true},
-		"ok|Approved|Nothing to do|":                     {BuyRequest: &v1alpha1.BuyRequest{Approved: true}},
+		"ok|Holding 2 ETH|Nothing to do|":       {Position: held},
+		"ok|No position|Nothing to do|":         {},
+		"ok|No position|Read the warnings":      {Preflight: v1alpha1.PreflightWarning},
+		"ok|Waiting for the result of an order": {OpenIntent: true},
+		"ok|Approved|Nothing to do|":            {BuyRequest: &v1alpha1.BuyRequest{Approved: true}},
 		"ask|Buy 200 USD of ETH?|Your approval is needed by 14:00 CET: approve 3f9c|": {
 			BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101", Expires: soon},
 		},
 		"held|Paused|":                    {Blocks: blocks("Paused")},
 		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
-		"held|Buying is paused for now|":  {Blocks: blocks("MaxTradesPerDay")},
+		"held|No buys for now|":           {Blocks: blocks("MaxTradesPerDay")},
 		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
-		"held|No buys until 14:00 CET|Paused by your daily limit. Nothing to do|" +
+		"held|No buys until 14:00 CET|Daily loss limit reached. Nothing to do|" +
 			"Daily loss limit: 28.40 of 30 USD used. " +
-			"Buying pauses once more than 24 USD is used. Today is still a gain": {
+			"Buying stops once more than 24 USD is used. Today is still a gain": {
 			Losses: lost, BuyNeeds: "6", Blocks: blocks("MaxDailyLoss"),
 			Position: v1alpha1.PositionReport{PnLToday: "1"},
 		},
@@ -56,7 +56,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|The strategy gets no candles|": {StrategyOutage: &v1alpha1.StrategyOutage{NoCandles: true}},
 		"idle|Starting|":                    {StrategyStarting: true},
 		"warn|Starting|":                    {StrategyStarting: true, StrategyWarning: "it exited"},
-		"warn|Trading. No position|":        {StrategyWarning: "it exited"},
+		"warn|No position|":                 {StrategyWarning: "it exited"},
 		"bad|The strategy is down|": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), StrategyOutage: &v1alpha1.StrategyOutage{},
 		},

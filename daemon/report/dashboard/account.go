@@ -152,7 +152,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 		{status.LevelBad, "needs attention", "need attention"},
 		{status.LevelAsk, "waits for you", "wait for you"},
 		{status.LevelWarn, "has a warning", "have warnings"},
-		{status.LevelHeld, "is paused", "are paused"},
+		{status.LevelHeld, "is not buying", "are not buying"},
 		{status.LevelIdle, "is starting", "are starting"},
 		{status.LevelOK, "is trading", "are trading"},
 	} {
@@ -178,7 +178,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 		counts = append(counts, fmt.Sprint(len(rows), " ", verb))
 	}
 	if all.Level == status.LevelOK {
-		all.Text = "No market is paused by a loss limit or a fault."
+		all.Text = "No loss limit or fault blocks buys in any market."
 	}
 	all.Headline = strings.Join(counts, ", ")
 	return all

@@ -41,7 +41,8 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 		{Name: "btc", Market: "BTC/USD", NotReady: status.NotReady{Code: status.Halted},
 			Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}},
 		{Name: "eth", Market: "ETH/USD", Equity: "250", Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, BuyRequest: &v1alpha1.BuyRequest{Quantity: "2", Price: "50"},
+			Phase: v1alpha1.PhaseRunning, OracleFresh: true,
+			BuyRequest: &v1alpha1.BuyRequest{Quantity: "2", Price: "50"},
 		}},
 		{Name: "sol", Market: "SOL/USD", Equity: "250", Report: &v1alpha1.Report{Phase: v1alpha1.PhaseRunning}},
 	} {
@@ -57,7 +58,7 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	if len(o.Others) != 1 {
 		t.Errorf("expected the removed market, found %q", o.Others)
 	}
-	if eth := o.Agents[1]; eth.URL != "./eth/" || eth.Headline != "Buy 100 USD of ETH?" {
+	if eth := o.Agents[1]; eth.URL != "./eth/" || eth.Headline != "Running. Buy 100 USD of ETH?" {
 		t.Errorf("expected a link to the request of eth, found %+v", eth)
 	}
 }

@@ -130,7 +130,7 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	a.why = append(a.why, why)
 	a.commit(ledger.KindTick, t)
 	head := a.ledger.Head()
-	r := v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: int64(a.tick), Healthy: true,
+	r := v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: int64(a.tick), Healthy: true, OracleFresh: true,
 		Position: v1alpha1.PositionReport{Quantity: t.Position.String()},
 		Ledger:   &v1alpha1.LedgerReport{Origin: a.ledger.Origin(), Size: int64(head.Size), Head: head.Leaf.String()}}
 	if q := t.Quarantine; q.Active {
@@ -256,7 +256,7 @@ func (a *agent) until(path string, as func(*contents) bool) *contents {
 }
 
 func at(tick uint64) func(*contents) bool {
-	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.Headline, "Trading") }
+	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.Headline, "Running") }
 }
 
 func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
@@ -267,7 +267,7 @@ func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, at(8))
 		before[i] = c
-		if c.Name != "sp500, paper" || c.Level != "ok" || c.Headline != "Trading. Holding 1" ||
+		if c.Name != "sp500, paper" || c.Level != "ok" || c.Headline != "Running. Holding 1" ||
 			c.Why != "The strategy requested no change." {
 			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.Headline, c.Why)
 		}

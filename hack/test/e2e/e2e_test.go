@@ -193,7 +193,7 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonPaused ||
 		td.Status.Quarantine.Reason != string(core.OracleStale) ||
 		!strings.Contains(condition(td, v1alpha1.ConditionCanBuy).Message, "StalePrices") ||
-		td.Status.State != v1alpha1.StatePaused {
+		td.Status.State != v1alpha1.StateQuarantined {
 		t.Fatalf("expected a quarantine for stale prices in all of the status, found %+v %+v", ready, td.Status)
 	}
 	seen := time.Now()

@@ -44,7 +44,7 @@ func TestPluginForKubectl(t *testing.T) {
 	}
 
 	says(name+": Running", "status", name)
-	says("LAST DECISION", "status")
+	says("DAILY LIMIT USED", "status")
 	says(name+" ", "status")
 	says("tick ", "why", name)
 	says(`"why": "tick 7`, "why", name, "--tick", "7", "-o", "json")

@@ -263,7 +263,8 @@ func (m *meddler) judgeGuard() {
 	if held < smallestPosition || len(open) == 1 && guards(open[0]) {
 		m.guarded = now
 	}
-	shown := m.status.State() == "Unguarded" && r.Position.StopPrice == "" && r.Losses.Reserved == "0"
+	shown := m.status.Verdict(time.Time{}).Headline == "Coins of the position are missing" &&
+		r.Position.StopPrice == "" && r.Losses.Reserved == "0"
 	switch unguarded := now - max(m.guarded, m.calm); {
 	case covered && unguarded > time.Minute:
 		m.find(leftWithoutStop, now, "%s is covered, and the open orders are %+v", held, open)

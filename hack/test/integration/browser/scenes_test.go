@@ -101,7 +101,7 @@ func flat(name string) report.Status {
 		NextCandle: time.Now().Truncate(time.Hour).Add(time.Hour),
 		Sources:    []report.Source{{Name: "kraken", OK: true, Price: "2256"}, {Name: "coinbase", Why: "status 503"}},
 		Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500", BuyNeeds: "6.25",
+			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Capital: "500", BuyNeeds: "6.25",
 			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1",
 				RealizedPnL: "12.3"},
 			Losses: &v1alpha1.LossReport{

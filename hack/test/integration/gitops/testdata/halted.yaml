@@ -18,7 +18,8 @@ status:
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all heads seen before
+    message: the ledger has this agent's signature, and no record that the operator
+      knows of has changed
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -36,7 +37,7 @@ status:
     status: "True"
     type: Stalled
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod has generation 3
+    message: the pod runs the latest manifest (generation 3)
     observedGeneration: 3
     reason: UpToDate
     status: "True"

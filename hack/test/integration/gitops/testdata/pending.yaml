@@ -36,7 +36,7 @@ status:
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no pod of generation 3 has reported yet
+    message: waiting for a pod to run the latest manifest (generation 3)
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown

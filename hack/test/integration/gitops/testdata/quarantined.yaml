@@ -6,7 +6,7 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is quarantined since tick 5 (OracleStale); it ends automatically
+    message: the agent is quarantined after a fault (OracleStale); it ends automatically
       once the fault is over (Quarantined)
     observedGeneration: 3
     reason: Quarantined
@@ -19,23 +19,24 @@ status:
     status: "False"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all heads seen before
+    message: the ledger has this agent's signature, and no record that the operator
+      knows of has changed
     observedGeneration: 3
     reason: Witnessed
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'running as specified, with buys blocked by Quarantined: see the condition
-      CanBuy'
+    message: the agent is quarantined after a fault (OracleStale); it ends automatically
+      once the fault is over
     observedGeneration: 3
     reason: Paused
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod has generation 3
+    message: the pod runs the latest manifest (generation 3)
     observedGeneration: 3
     reason: UpToDate
     status: "True"
     type: UpToDate
   observedGeneration: 3
-  state: Paused
+  state: Quarantined

@@ -6,31 +6,35 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
+    message: the daemon has not reported for at least 35s, although it should every
+      10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
+    message: the daemon has not reported for at least 35s, although it should every
+      10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
+    message: the daemon has not reported for at least 35s, although it should every
+      10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
+    message: the daemon has not reported for at least 35s, although it should every
+      10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: Ready
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the pod has generation 3
+    message: the pod runs the latest manifest (generation 3)
     observedGeneration: 3
     reason: UpToDate
     status: "True"

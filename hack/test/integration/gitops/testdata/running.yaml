@@ -6,19 +6,20 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: nothing blocks buys, except during a trade and its cooldown
+    message: the agent may buy, unless it holds a position or has just sold one
     observedGeneration: 3
     reason: Allowed
     status: "True"
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'the last tick had no anomaly; fresh: a quorum'
+    message: the daemon found no fault, and has fresh prices from enough sources
     observedGeneration: 3
     reason: AsReported
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all heads seen before
+    message: the ledger has this agent's signature, and no record that the operator
+      knows of has changed
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -30,7 +31,7 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod has generation 3
+    message: the pod runs the latest manifest (generation 3)
     observedGeneration: 3
     reason: UpToDate
     status: "True"

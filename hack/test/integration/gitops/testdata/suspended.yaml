@@ -30,7 +30,7 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the next pod has generation 3
+    message: the next pod will run the latest manifest (generation 3)
     observedGeneration: 3
     reason: UpToDate
     status: "True"

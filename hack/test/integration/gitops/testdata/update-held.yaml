@@ -6,19 +6,20 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: nothing blocks buys, except during a trade and its cooldown
+    message: the agent may buy, unless it holds a position or has just sold one
     observedGeneration: 3
     reason: Allowed
     status: "True"
     type: CanBuy
   - lastTransitionTime: null
-    message: 'the last tick had no anomaly; fresh: a quorum'
+    message: the daemon found no fault, and has fresh prices from enough sources
     observedGeneration: 3
     reason: AsReported
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all heads seen before
+    message: the ledger has this agent's signature, and no record that the operator
+      knows of has changed
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -30,9 +31,9 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'a new version waits while the daemon is the sole guard of a position:
-      the agent holds 1; at 2026-01-03T03:04:05Z the update proceeds anyway, and the
-      position is kept'
+    message: a new version waits because a restart would leave a position without
+      a stop (the agent holds 1); at 2026-01-03T03:04:05Z the update proceeds anyway,
+      and the position is kept
     observedGeneration: 3
     reason: HoldsPosition
     status: "False"
