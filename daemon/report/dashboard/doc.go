@@ -14,7 +14,7 @@
 //
 // All that the page shows of ticks and orders comes from the ledger's records. So it shows the same
 // after a restart, as far back as it reads the ledger. Money comes only from the status, which is at the
-// latest mark.
+// latest mark. The strategy's lines are in no record, and have a file of their own (lines.go).
 //
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all

@@ -489,7 +489,8 @@ func TestPolicyAllowsThePagesOwnTextAndNothingElse(t *testing.T) {
 		t.Errorf("expected a policy that allows nothing by default, found %s", policy)
 	}
 	markup := regexp.MustCompile(`(?s)<(style|script)>.*?</(style|script)>`).ReplaceAllString(text, "")
-	if found := regexp.MustCompile(`(?i)\s(style|on[a-z]+|src)=|https?://[^w]`).FindString(markup); found != "" {
+	markup = strings.ReplaceAll(markup, "xmlns='http://www.w3.org/2000/svg'", "") // a name, which is not fetched
+	if found := regexp.MustCompile(`(?i)\s(style|on[a-z]+|src)=|https?://`).FindString(markup); found != "" {
 		t.Errorf("expected no inline style, no handler and no other address, found %q", found)
 	}
 }

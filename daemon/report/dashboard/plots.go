@@ -3,6 +3,7 @@ package dashboard
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -20,6 +21,12 @@ const (
 	wholeColumns = 600
 )
 
+// The history of an agent that has no candles of its own is PastCandles candles of PastCandle.
+const (
+	PastCandle  = 15 * time.Minute
+	PastCandles = 200
+)
+
 // plots turns records into the page's two charts. They have a column for each candle, or for each
 // tick of an agent without candles.
 type plots struct {
@@ -28,6 +35,10 @@ type plots struct {
 	last          uint64 // tick
 	action        core.Action
 	quarantine    core.Quarantine // at the last tick
+
+	// sampled has the ticks as candles of PastCandle. It replaces latest for an agent without
+	// candles, once there is history to continue.
+	sampled *chart.Chart
 
 	newest chart.Point
 	// forming has the fills whose candle has not closed yet.
@@ -41,6 +52,7 @@ type fill struct {
 
 func (p *plots) reset() {
 	*p = plots{candleMS: p.candleMS, latest: chart.NewRolling(latestTicks), whole: chart.New(wholeColumns)}
+	p.sampled = chart.NewPeriodic(PastCandles, PastCandle.Milliseconds())
 }
 
 // tick adds the tick's candles, or its price. After a gap in the ticks' numbers the charts start over.
@@ -67,6 +79,7 @@ func (p *plots) tick(t *core.Tick) {
 		}
 		p.latest.Add(&p.newest)
 		p.whole.Add(&p.newest)
+		p.sampled.Add(&p.newest)
 	}
 	for ; len(p.forming) > 0 && p.forming[0].ms < p.newest.MS+p.candleMS; p.forming = p.forming[1:] {
 		p.mark(p.forming[0])
@@ -83,6 +96,7 @@ func (p *plots) quarantineReason() core.Code {
 func (p *plots) mark(f fill) {
 	p.latest.Mark(f.ms, f.Order)
 	p.whole.Mark(f.ms, f.Order)
+	p.sampled.Mark(f.ms, f.Order)
 }
 
 // intent remembers an order, because its outcome record does not include the reason.
@@ -120,10 +134,7 @@ func (p *plots) outcome(ms int64, o *core.Outcome) {
 // current returns the chart of the whole run if whole is set, and otherwise the latest chart
 // preceded by history. It adds the price, equity and position levels of s.
 func (p *plots) current(whole bool, history []chart.Point, s *report.Status) *chart.Chart {
-	c := p.latest.After(history)
-	if whole {
-		c = p.whole.After(nil)
-	}
+	c := p.recorded(whole, history)
 	price, errPrice := fixed.Parse(s.Price.Value)
 	equity, errEquity := fixed.Parse(s.Equity)
 	if errPrice == nil && errEquity == nil && s.Ready() && p.newest.Close > 0 {
@@ -136,6 +147,17 @@ func (p *plots) current(whole bool, history []chart.Point, s *report.Status) *ch
 		c.Levels = &chart.Levels{Entry: l.EntryPrice, Stop: l.StopPrice, Target: l.TargetPrice, Floor: l.FloorPrice}
 	}
 	return c
+}
+
+// recorded returns a copy of the chart that current begins with.
+func (p *plots) recorded(whole bool, history []chart.Point) *chart.Chart {
+	switch {
+	case whole:
+		return p.whole.After(nil)
+	case p.candleMS == 0 && len(history) > 0:
+		return p.sampled.After(history)
+	}
+	return p.latest.After(history)
 }
 
 // pointAt returns the column that follows the newest one: the forming candle, or the latest price.

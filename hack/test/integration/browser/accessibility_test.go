@@ -110,6 +110,8 @@ func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
 		ready := drawn
 		top := "#bars"
 		switch s.name {
+		case "holding":
+			ready += ` && document.querySelector("#lines .plot") && document.querySelector("#panes canvas")`
 		case "starting":
 			ready = connected
 		case "long", "outage":

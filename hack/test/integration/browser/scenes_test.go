@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/market/indicator"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
@@ -166,6 +167,7 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Repo
 	t.Cleanup(func() { _ = led.Close() })
 	to := p.Wrap(led)
 	last := 2200 * fixed.One
+	lines := indicator.Table{Lines: []indicator.Line{{Name: "EMA 12"}, {Name: "RSI 14", Pane: "RSI"}}}
 	for n := range int64(60) {
 		closed := time.Now().Truncate(time.Hour).Add(time.Duration(n-59) * time.Hour)
 		price := fixed.Value(2200+2*n+n*n%47) * fixed.One
@@ -195,6 +197,9 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Repo
 			tick.Facts.Want = core.Long
 			tick.Obs.Proposal.Want = core.Long
 		}
+		lines.Times = append(lines.Times, tick.Obs.Candles.Candle.MS)
+		lines.Lines[0].Values = append(lines.Lines[0].Values, indicator.Value(2215+2*n))
+		lines.Lines[1].Values = append(lines.Lines[1].Values, indicator.Value(30+n*n%47))
 		last = price
 		kind := ledger.KindTick
 		text, err := json.Marshal(tick)
@@ -209,4 +214,5 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Repo
 			t.Fatal(err)
 		}
 	}
+	p.ShowLines(lines)
 }
