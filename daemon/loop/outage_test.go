@@ -352,3 +352,18 @@ func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {
 	g.expect(g.State().Open == nil && g.Holding(), "the position, and no order")
 	g.expect(len(g.Anomalies(0)) == 0, "no anomaly")
 }
+
+func TestOutageIsReportedWithWhatThisAgentWillDo(t *testing.T) {
+	for risk, want := range map[string]string{
+		"risk: {exchangeStop: false}": "the agent sells the position once the outage has lasted 5 minutes",
+		"risk: {exchangeStop: true}": "the outage does not sell the position, because a stop order at the " +
+			"exchange protects it",
+	} {
+		g := startGuarded(t, "tick: {interval: 10s}\noracle: {maxAge: 60s}", risk)
+		g.Price = agenttest.At("")
+		g.Tick(1)
+		if got := g.Report(v1alpha1.PhaseRunning).OutagePlan; got != want {
+			t.Errorf("%s: want %q, got %q", risk, want, got)
+		}
+	}
+}

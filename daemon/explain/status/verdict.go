@@ -211,12 +211,12 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 		return Verdict{LevelHeld, NothingToDo, "No buys for now", cause, ""}
 	case code == reason.Paused, code == reason.Flatten:
 		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused",
-			"It buys nothing. Its stops still sell.", s.Command("resume")}
+			explain.Sentences("it buys nothing", s.remainingStop()), s.Command("resume")}
 	case code == reason.KillSwitch:
 		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}
 	case code == reason.StalePrices && s.Report.Position.Quantity != "0":
 		return Verdict{LevelBad, "Check the network and the price sources", "Holding a position without fresh prices",
-			cause + " The daemon's stops need a price, so a long outage can make it sell.", ""}
+			explain.Sentences(cause, s.Report.OutagePlan), ""}
 	case code == reason.Quarantined:
 		return s.quarantined(&s.Report.Quarantine)
 	}
@@ -231,8 +231,16 @@ func (s *Situation) quarantined(q *v1alpha1.QuarantineReport) Verdict {
 			explain.Sentences(cause, "the agent buys again by itself once the fault is over"), s.Command("why")}
 	}
 	return Verdict{LevelBad, "Review the cause, then release the agent", "Quarantined until you release it",
-		explain.Sentences(cause, "in quarantine, the agent sells its position and buys nothing"),
+		explain.Sentences(cause, "in quarantine, the agent keeps no position and buys nothing"),
 		s.Command("resume", "--incident", q.Incident)}
+}
+
+// remainingStop says at which price the position is still sold. It returns "" without such a price.
+func (s *Situation) remainingStop() string {
+	if stop := s.Report.Position.StopPrice; Exceeds(stop, "0") {
+		return "the position is still sold if the price falls to " + s.Units.Price(stop)
+	}
+	return ""
 }
 
 // withConcerns replaces v with an alarm if the report shows a fault that blocks no buy, such as a
@@ -244,7 +252,7 @@ func (s *Situation) withConcerns(v Verdict) Verdict {
 	case v.MustAct():
 	case r.StrategyOutage != nil && r.StrategyOutage.NoCandles:
 		return Verdict{LevelBad, "Check the network and the exchange", "The strategy gets no candles",
-			explain.Sentences(r.StrategyOutage.Detail, "the stops still work"), ""}
+			explain.Sentences(r.StrategyOutage.Detail, s.remainingStop()), ""}
 	case r.StrategyOutage != nil:
 		return Verdict{LevelBad, checkStrategy, "The strategy is down", "It " + r.StrategyOutage.String() + ".", ""}
 	case r.Position.Quantity != "0" && lacksStop:

@@ -48,7 +48,13 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
 		},
-		"bad|Holding a position without fresh prices|": {Position: held, Blocks: blocks("StalePrices")},
+		"bad|Holding a position without fresh prices|Check the network and the price sources|Why. It is kept.": {
+			Position: held, Blocks: blocks("StalePrices"), OutagePlan: "it is kept",
+		},
+		"held|Paused|Resume it when you want to trade again: resume|It buys nothing. " +
+			"The position is still sold if the price falls to 95 USD.": {
+			Position: v1alpha1.PositionReport{Quantity: "2", StopPrice: "95"}, Blocks: blocks("Paused"),
+		},
 		"ok|Waiting after a sale|Nothing to do|An hour.": {
 			Blocks: []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "an hour"}},
 		},

@@ -53,6 +53,7 @@ type account struct {
 	missing error
 
 	former formerTrades
+	day    lastDay
 }
 
 // overview is what the script of the account's page shows.
@@ -110,6 +111,10 @@ func (a *account) overview(now time.Time) *overview {
 			Command:  "taud check",
 		}
 	}
+	if o.Level == status.LevelAsk { // Only then does the verdict show the terms of the first request.
+		i := slices.IndexFunc(o.Agents, func(row agentRow) bool { return row.Level == status.LevelAsk })
+		o.Request = requestOf(&summary.Agents[i].Status, o.Agents[i].URL)
+	}
 	a.addHistory(o, summary.Agents, now)
 	a.former.addTo(&o.Trades, summary.Others, now)
 	return o
@@ -131,6 +136,11 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 	}
 	if own.Bars != nil {
 		out.Daily = own.Bars[0]
+		if losses, _ := lossesOf(row); status.Exceeds(losses.Reserved, "0") {
+			out.Daily.Text += ", " + u.Bare(u.Money(losses.Reserved)) + " at risk"
+		} else if r := row.Report.BuyRequest; r != nil && r.WorstLoss != "" {
+			out.Daily.Text += ", " + u.Bare(u.Money(r.WorstLoss)) + " at risk if bought"
+		}
 	} else if row.Amounts.MaxLossPerDay == v1alpha1.Unlimited {
 		out.Daily.Text = "no limit"
 	}
@@ -197,6 +207,12 @@ func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
 				o.Subtitle = p.ArtificialPrices + " prices"
 			}
 			curves[i], list, o.Agents[i].Prices = p.past(now)
+			if closes := a.day.closes(m.Path, p.Hourly, now); closes != nil {
+				o.Agents[i].Prices = closes
+			}
+		}
+		if price, err := fixed.Parse(rows[i].Price.Value); err == nil {
+			o.Agents[i].Prices = append(o.Agents[i].Prices, price)
 		}
 		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)

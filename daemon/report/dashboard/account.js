@@ -1,5 +1,5 @@
 
-// The page of an account. An approval is given on the agent's own page, which has its terms.
+// The page of an account.
 (() => {
   let plot, units, agents = [];
   write("pause", "Pause all");
@@ -59,6 +59,7 @@
 
   follow(() => `events?${zoneQuery}`, now => {
     agents = now.agents;
+    at("barKey").hidden = !agents.some(a => a.daily.mark);
     units = now.units;
     nameCurrency(units);
     navigation("./", agents);

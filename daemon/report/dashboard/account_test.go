@@ -1,16 +1,21 @@
 package dashboard
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 func TestCurvesAreAddedByTimeWhileAllAreKnown(t *testing.T) {
@@ -61,6 +66,13 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	if eth := o.Agents[1]; eth.URL != "./eth/" || eth.Headline != "Running. Buy 100 USD of ETH?" {
 		t.Errorf("expected a link to the request of eth, found %+v", eth)
 	}
+	if o.Request != nil {
+		t.Errorf("expected no button below the text of a halt, found %+v", o.Request)
+	}
+	a.members = []Member{a.members[2], a.members[1]}
+	if r := a.overview(noon).Request; r == nil || r.URL != "./eth/" {
+		t.Errorf("expected the buttons of eth without the halt, found %+v", r)
+	}
 }
 
 func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
@@ -71,10 +83,11 @@ func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
 	}
 	o := a.overview(noon)
 	m := o.Money
-	got := []string{o.Headline, o.Action, m.Equity, m.Note, m.Bars[1].Text, m.Bars[1].MarkText}
+	got := []string{o.Headline, o.Action, m.Equity, m.Note, m.Bars[1].Text, m.Bars[1].MarkText, o.Agents[0].Daily.Text}
 	want := []string{
 		"3 markets are trading", status.NothingToDo, "1,464",
 		"Valued at a price that is 3 h old. A price gap can cost all that is invested.", "15 of 300 USD used", "",
+		"2 of 20 USD used, 12 at risk",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("want %q, got %q", want, got)
@@ -99,5 +112,44 @@ func TestCurveLeavesOutTicksWithAnUnknownEquity(t *testing.T) {
 		if len(c.points) != row.points {
 			t.Errorf("%s: want %d points, got %v", name, row.points, c.points)
 		}
+	}
+}
+
+func TestOverviewDrawsHourlyClosesWithFewRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		requests := 0
+		p := New(Options{Hourly: func(context.Context, time.Time, int) ([]candle.Candle, error) {
+			requests++
+			return []candle.Candle{
+				{MS: noon.Add(-25 * time.Hour).UnixMilli(), Close: 2100 * fixed.One},
+				{MS: noon.Add(-24 * time.Hour).UnixMilli(), Close: 2200 * fixed.One},
+			}, nil
+		}})
+		a := account{others: func() []report.Other { return nil }}
+		for _, path := range []string{"/eth", "/sol"} {
+			a.members = append(a.members,
+				Member{path, func() report.Status { return holding(0) }, func() *Page { return p }})
+		}
+		var got []string
+		for _, seconds := range []int{0, 1, 2, 899, 900} {
+			o := a.overview(noon.Add(time.Duration(seconds) * time.Second))
+			synctest.Wait()
+			got = append(got, fmt.Sprint(requests, o.Agents[0].Prices))
+		}
+		want := []string{"1 [2256]", "1 [2200 2256]", "2 [2200 2256]", "2 [2200 2256]", "3 [2200 2256]"}
+		if !slices.Equal(got, want) {
+			t.Errorf("want the requests and prices %q, got %q", want, got)
+		}
+	})
+}
+
+func TestOpenTradeSaysWhenAndWhyItWasBought(t *testing.T) {
+	list := &trades.List{Rows: []trades.Trade{
+		{Status: trades.Closed, EntryMS: 1},
+		{Status: trades.Open, EntryMS: noon.UnixMilli(), EntryWhy: "it\u202e rises"},
+	}}
+	want := []fact{{"Bought", "2 Mar 13:00 CET", "“it rises”"}}
+	if got := purchase(list, noon.In(time.FixedZone("CET", 3600))); !slices.Equal(got, want) {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -38,6 +39,8 @@ type pipeline struct {
 	When   string  `json:"when"`
 	Says   string  `json:"says"`
 	Stages []stage `json:"stages"`
+	// Rules are all safety rules, which the page shows on request.
+	Rules []item `json:"rules"`
 }
 
 // stage is one step of a pipeline.
@@ -73,6 +76,7 @@ func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
 		Record: t.seq,
 		When:   fmt.Sprintf("%s, tick %d", status.Clock(at, now), t.Tick.Tick),
 		Says:   plain(u.TickWithLosses(t.Tick, losses.NotBuying).Text()),
+		Rules:  t.rules(),
 		Stages: []stage{
 			t.prices(u), guards, t.strategy(), t.kernelStage(), monitors, t.decision(),
 			{Name: "Ledger", Result: fmt.Sprint("Record ", t.seq), Note: fmt.Sprintf("Hash %.12s", t.hash)},
@@ -164,30 +168,43 @@ func (t *recordedTick) kernelStage() stage {
 	return s
 }
 
-// safetyRules has a plain name for each invariant of spec 04.
+// safetyRules says what each invariant of spec 04 forbids. Each text must be true of every agent,
+// whatever its settings.
 var safetyRules = map[string]string{
-	"exclusive":    "One action at a time",
-	"fresh_exec":   "Buys on fresh prices",
-	"burn_profit":  "No burn at a loss",
-	"nonce_ok":     "Never buys twice",
-	"timeout_exit": "Sells at time limit",
-	"fresh_exit":   "Sells on stale prices",
-	"echo_exit":    "Sells after a fault",
+	"exclusive":    "No buy and sale at once",
+	"fresh_exec":   "No buy on stale prices",
+	"burn_profit":  "No burn without a profit",
+	"nonce_ok":     "No second buy in a trade",
+	"timeout_exit": "No holding past a time limit",
+	"fresh_exit":   "No holding on stale prices, unless your settings allow it",
+	"echo_exit":    "No holding after a fault",
 }
 
+// monitors counts the safety rules, and lists only those that fail.
 func (t *recordedTick) monitors() stage {
-	if len(t.Monitors) != int(contract.Supporting) {
+	rules := t.rules()
+	if rules == nil {
 		return stage{Name: "Monitors", Result: "No verdict", Level: status.LevelBad}
 	}
-	s := stage{Name: "Monitors"}
+	result := fmt.Sprintf("%d safety rules hold", len(rules))
+	failed := slices.DeleteFunc(rules, func(rule item) bool { return rule.Level == status.LevelOK })
+	if len(failed) == 0 {
+		return stage{Name: "Monitors", Result: result}
+	}
+	return stage{Name: "Monitors", Result: failed[0].Text + " failed", Items: failed, Level: status.LevelBad}
+}
+
+// rules returns each safety rule with the name of its stream, or nil if the monitors gave no verdict.
+func (t *recordedTick) rules() (all []item) {
+	if len(t.Monitors) != int(contract.Supporting) {
+		return nil
+	}
 	add := func(name, stream string, holds bool) {
 		rule := item{name, stream, status.LevelOK}
 		if !holds {
 			rule.Level = status.LevelBad
-			s.Level = status.LevelBad
-			s.Result = cmp.Or(s.Result, stream+" failed")
 		}
-		s.Items = append(s.Items, rule)
+		all = append(all, rule)
 	}
 	bits := t.Monitors[contract.InvariantMonitor]
 	for i := range min(len(bits), contract.InvariantMonitor.Width()) {
@@ -199,8 +216,7 @@ func (t *recordedTick) monitors() stage {
 		add("Your own safety rule", name, false)
 	}
 	add("No stuck position", "liveness", strings.HasPrefix(t.Monitors[contract.LivenessMonitor], "0"))
-	s.Result = cmp.Or(s.Result, fmt.Sprintf("%d safety rules hold", len(s.Items)))
-	return s
+	return all
 }
 
 // failedOwnRules names the invariants that the user has added to spec 04, and that fail at this tick.

@@ -36,6 +36,9 @@ func TestPipelineHighlightsTheOneStageThatBlocks(t *testing.T) {
 	if strings.Join(got, "|") != want || !strings.Contains(c.Why, "instead of at most") {
 		t.Errorf("want %s and the trade's overrun, got %q and %q", want, got, c.Why)
 	}
+	if listed := c.Latest.Stages[4].Items; len(listed) != 0 || len(c.Latest.Rules) != 8 {
+		t.Errorf("want the 8 rules that hold only on request, got %v and %v", listed, c.Latest.Rules)
+	}
 	streams := p.Streams()
 	w := httptest.NewRecorder()
 	streams.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/streams?record=2", nil))

@@ -24,8 +24,22 @@ const signed = (name, text) => make(name, text, { "+": "up", "-": "down" }[text[
 function verdict(v) {
   at("verdict").className = v.level;
   write("state", v.headline);
+  change("request", v.request ?? null, request); // The buttons appear only below the terms of their buy.
   for (const id of ["action", "text", "command"]) write(id, v[id]);
 }
+
+let openRequest, arming;
+function request(e, r) {
+  e.hidden = !r;
+  openRequest = r;
+  if (!r) return;
+  write("reason", r.reason);
+  // Another request can take this one's place just before a tap, so a new one can't be approved at once.
+  at("approve").disabled = true;
+  clearTimeout(arming);
+  arming = setTimeout(() => { at("approve").disabled = r.approved; }, 1500);
+}
+for (const action of ["approve", "deny"]) control.on(action, () => control.send(openRequest.url, action, openRequest.id));
 
 const fact = f => group("div", group("dt", f.name, " ", make("small", f.small)), signed("dd", f.value));
 
@@ -99,7 +113,7 @@ function follow(url, show) {
     write("real", now.realMoney ? "real money" : "no real money");
     at("mode").parentNode.hidden = !now.mode;
     document.querySelector(".top").classList.toggle("live", now.realMoney);
-    at("controls").hidden = !now.controls;
+    for (const id of ["controls", "choices"]) at(id).hidden = !now.controls;
     verdict(now);
     showMoney(now.money);
     change("trades", [now.trades, now.others, now.zone], trades);

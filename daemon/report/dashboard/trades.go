@@ -67,6 +67,17 @@ func (t *tradeTable) add(list *trades.List, now time.Time) {
 	t.Rows = t.Rows[:min(len(t.Rows), MaxTrades)]
 }
 
+// purchase returns when and why the open trade of a list was bought, or nothing if that is unknown.
+func purchase(list *trades.List, now time.Time) []fact {
+	for trade := range slices.Values(list.Rows) {
+		if trade.Status == trades.Open && trade.EntryMS != 0 {
+			at := time.UnixMilli(trade.EntryMS).In(now.Location()).Format("2 Jan 15:04 MST")
+			return []fact{{"Bought", at, strings.TrimSpace(quoted(trade.EntryWhy))}}
+		}
+	}
+	return nil
+}
+
 // quoted returns the beginning of a strategy's text in quotes, followed by a space. It returns "" for none.
 func quoted(why string) string {
 	if why == "" {

@@ -16,7 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
-// TestButtonsInABrowser opens the printed link, and presses each button on another page of its origin.
+// TestButtonsInABrowser opens the printed link, and presses each button on the overview and on a
+// market's page.
 func TestButtonsInABrowser(t *testing.T) {
 	b, until := start(t)
 	must := func(err error) {
@@ -37,7 +38,9 @@ func TestButtonsInABrowser(t *testing.T) {
 	p := dashboard.New(dashboard.Options{Market: "XRP/USD", Status: status, Token: dashboard.NewToken(terminal),
 		StateDir: dir})
 	mux := http.NewServeMux()
-	mux.Handle("GET /", p.Document())
+	member := dashboard.Member{Path: "/xrp", Status: status, Page: func() *dashboard.Page { return p }}
+	dashboard.HandleAccount(mux, []dashboard.Member{member}, func() []report.Other { return nil }, nil)
+	mux.Handle("GET /xrp/", p.Document())
 	mux.Handle("GET /xrp/events", p.Events())
 	mux.Handle("POST /xrp/control", p.Control())
 	server := httptest.NewServer(mux)
@@ -52,8 +55,8 @@ func TestButtonsInABrowser(t *testing.T) {
 	until(`document.title.endsWith("Buy 224 USD of XRP?") && !document.getElementById("approve").checkVisibility()`)
 	must(b.Open(link, 390, 800, false))
 	until(`location.hash === ""`)
-	for _, width := range []int64{390, 1280} {
-		must(b.Open(server.URL+"/xrp/", width, 800, false))
+	for path, width := range map[string]int64{"/": 390, "/xrp/": 1280} {
+		must(b.Open(server.URL+path, width, 800, false))
 		must(b.Eval(`void (window.confirm = () => true)`))
 		for id, want := range map[string]string{
 			"approve": "/a1/", "deny": "//a1", "pause": "pause//", "flatten": "flatten//",

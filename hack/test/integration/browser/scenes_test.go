@@ -124,7 +124,7 @@ func hold(s *report.Status) {
 }
 
 // serveScenes serves the page of each scene at /NAME/, an account of twenty markets at /, and one
-// of two at /few/.
+// of three at /few/.
 func serveScenes(t *testing.T) (url string) {
 	mux := http.NewServeMux()
 	var members []dashboard.Member
@@ -151,7 +151,7 @@ func serveScenes(t *testing.T) (url string) {
 	few := http.NewServeMux()
 	mux.Handle("GET /few/", http.StripPrefix("/few", few))
 	noOthers := func() []report.Other { return nil }
-	dashboard.HandleAccount(few, members[:2], noOthers, nil)
+	dashboard.HandleAccount(few, []dashboard.Member{members[0], members[1], members[3]}, noOthers, nil)
 	dashboard.HandleAccount(mux, slices.Repeat(members, 2)[:20], noOthers, nil)
 	server := httptest.NewServer(mux)
 	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
