@@ -93,7 +93,8 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	dir := t.TempDir()
 	command(t, "init", dir)
 	put(t, dir, "agent.yaml", readText(t, "../../../hack/try/agent.yaml"))
-	self := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--listen", "127.0.0.1:0")
+	self := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--listen", "127.0.0.1:0",
+		"--freeze-at-limit")
 	ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer stop()
 	run := exec.CommandContext(ctx, python, append([]string{"../../../hack/try/terminal.py"}, self.Args...)...)
@@ -106,7 +107,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	var screen strings.Builder
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		fmt.Fprintln(&screen, lines.Text())
-		if strings.Contains(lines.Text(), "The strategy wants to buy.") {
+		if strings.Contains(lines.Text(), "The recording stops here") {
 			stop()
 		}
 	}

@@ -63,6 +63,8 @@ func DaemonFlags(a *AgentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.LogLevel, "log-level", "", "debug, info, warn or error (default: spec.logLevel)")
 	f.StringVar(&m.NewBudget, "new-budget", "",
 		"NAME/MODE-MARKET: let this new Live agent begin its own budget on a key with which another has lost")
+	f.BoolVar(&m.FreezeAtLimit, "freeze-at-limit", false,
+		"stop playing recorded prices once the daily loss limit has blocked a buy, as make try does")
 	f.StringVar(&m.InboxListen, "inbox-listen", "",
 		"the address of spec.strategy.inbox (default: a port of 127.0.0.1, from 8081 on)")
 	f.StringVar(&m.TauBin, "tau-bin", "", "the Tau binary (default: spec.engine.tau.path)")
