@@ -54,7 +54,8 @@ gather_programs() {
   fi
   if [ -z "${PROGRAMS:-}" ]; then
     heading "Fetching and building the programs"
-    hack/demo/programs "$from" $sets 2>&1 | without_routine
+    # The compiler's progress bypasses the filter, because it must see whether it is on a terminal.
+    hack/demo/programs "$from" $sets | without_routine
   fi
   for program in $programs; do
     [ -x "$from/$program" ] || fail "expected the program $program in $from, found none"
@@ -70,7 +71,7 @@ without_routine() (
   while IFS= read -r line; do
     case $line in
       *:\ [0-9].[0-9]\ s | *'since the start' | 'programs: '*', in /'* | *'use it with:'*) ;;
-      *) printf '   %s\n' "${line#demo: }" ;;
+      *) printf '   %s\n' "$line" ;;
     esac
   done
 )
