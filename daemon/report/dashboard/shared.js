@@ -39,7 +39,9 @@ function request(e, r) {
   clearTimeout(arming);
   arming = setTimeout(() => { at("approve").disabled = r.approved; }, 1500);
 }
-for (const action of ["approve", "deny"]) control.on(action, () => control.send(openRequest.url, action, openRequest.id));
+for (const action of ["approve", "deny"]) {
+  control.on(action, () => control.send(openRequest.url, action, openRequest.id));
+}
 
 const fact = f => group("div", group("dt", f.name, " ", make("small", f.small)), signed("dd", f.value));
 
