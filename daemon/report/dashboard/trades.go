@@ -72,7 +72,7 @@ func purchase(list *trades.List, now time.Time) []fact {
 	for trade := range slices.Values(list.Rows) {
 		if trade.Status == trades.Open && trade.EntryMS != 0 {
 			at := time.UnixMilli(trade.EntryMS).In(now.Location()).Format("2 Jan 15:04 MST")
-			return []fact{{"Bought", at, strings.TrimSpace(quoted(trade.EntryWhy))}}
+			return []fact{{"Bought", at, cmp.Or(strings.TrimSpace(quoted(trade.EntryWhy)), "on the strategy's signal")}}
 		}
 	}
 	return nil
