@@ -46,7 +46,7 @@ type LossText struct {
 	// Day and Total say what is used of each limit, such as "daily loss limit: 28.40 of 30 USD used".
 	// They are empty if the losses are unknown, or have no limit. Unknown then says why.
 	Day, Total, Unknown string
-	// Mark says from which loss the daily limit pauses buying.
+	// Mark says from which loss the daily limit blocks buys.
 	Mark string
 	// AtRisk gives the worst planned loss of the position.
 	AtRisk string

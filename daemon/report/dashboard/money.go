@@ -34,7 +34,7 @@ type money struct {
 type bar struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
-	// Level is held if the limit pauses buying, bad if it is exceeded, and otherwise "".
+	// Level is held if the limit blocks buys, bad if it is exceeded, and otherwise "".
 	Level status.Level `json:"level"`
 	// Used, AtRisk and Mark are where the solid part and the hatched part end, and where the mark is, in
 	// percent of the bar. A Mark of 0 is not drawn.
