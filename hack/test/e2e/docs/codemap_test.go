@@ -8,16 +8,16 @@ import (
 )
 
 var (
-	// question matches a row of CONTRIBUTING.md that answers a question, and place its usual answer.
+	// question matches a row of the map that answers a question, and place its usual answer.
 	// An answer without a name means the comment at the top of the file, which head matches.
 	question = regexp.MustCompile(`(?m)^\| ([^|]+\?) \| (.+) \|$`)
 	place    = regexp.MustCompile("^\\[`(.+)`\\]\\((.+?)\\)(?:: `(.+)`)?$")
 	head     = `(?m)^// This file `
 )
 
-// TestEveryAnswerInContributingExists keeps the table of CONTRIBUTING.md true after code was moved.
-func TestEveryAnswerInContributingExists(t *testing.T) {
-	text, err := os.ReadFile(root + "/CONTRIBUTING.md")
+// TestCodeMapNamesWhatExists keeps the map true after code was moved.
+func TestCodeMapNamesWhatExists(t *testing.T) {
+	text, err := os.ReadFile(root + "/docs/internals/code-map.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,12 +26,9 @@ func TestEveryAnswerInContributingExists(t *testing.T) {
 		t.Fatalf("expected at least 20 questions, found %d", len(rows))
 	}
 	for _, row := range rows {
-		if strings.Contains(row[2], "](#") {
-			continue // a part of the same page
-		}
 		to := place.FindStringSubmatch(row[2])
-		if to == nil || to[1] != to[2] {
-			t.Errorf("%s: expected [`FILE`](FILE) or [`FILE`](FILE): `NAME`, found %s", row[1], row[2])
+		if to == nil || "../../"+to[1] != to[2] {
+			t.Errorf("%s: expected [`FILE`](../../FILE), with or without : `NAME`, found %s", row[1], row[2])
 			continue
 		}
 		declared := `(?m)^(func|type|var) ` + to[3] + `\b`
