@@ -20,7 +20,7 @@ import (
 // applyPDB creates or deletes the PodDisruptionBudget.
 func (a *applier) applyPDB(ctx context.Context) status.Result {
 	td := a.observed.TauDaemon
-	wanted := a.plan.Budget
+	wanted := a.plan.DisruptionBudget
 	name := desired.ChildName(td.Name)
 	live := &policyv1.PodDisruptionBudget{}
 	// Check the cache first. If no PodDisruptionBudget exists, find would query the API server at
