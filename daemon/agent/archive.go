@@ -287,12 +287,12 @@ func (d *daemon) endArchive(ctx context.Context, err error) error {
 }
 
 // connect makes a loop use the archive. last is the highest epoch in the ledger, or 0.
-func (a *archiving) connect(p *loop.Parts, r *report.Reporter, last int64) {
-	p.Archive = a
-	p.Ledger = archivedLedger{p.Ledger, a.Writer}
-	p.Leadership = archiveFence{p.Leadership, a}
-	p.Boot.Archive = filepath.Base(string(p.Config.Ledger.Archive))
-	p.Boot.Restored = p.Boot.Restored || last > 0 && p.Leadership.Epoch() > last+1
+func (a *archiving) connect(deps *loop.Deps, r *report.Reporter, last int64) {
+	deps.Archive = a
+	deps.Ledger = archivedLedger{deps.Ledger, a.Writer}
+	deps.Leadership = archiveFence{deps.Leadership, a}
+	deps.Boot.Archive = filepath.Base(string(deps.Config.Ledger.Archive))
+	deps.Boot.Restored = deps.Boot.Restored || last > 0 && deps.Leadership.Epoch() > last+1
 	r.Archive = a.report
 }
 

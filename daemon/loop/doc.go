@@ -4,7 +4,7 @@
 // status, metrics, notifications and backtest results are derived.
 //
 //	recovered, err := replay.Recover(dir, found)  // rebuild the state from the ledger
-//	l, err := loop.New(ctx, parts, recovered)     // boot record and startup reconciliation
+//	l, err := loop.New(ctx, deps, recovered)      // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
 // Between ticks, the loop polls orders, checks the stops and retries a pending exit: see schedule.go.

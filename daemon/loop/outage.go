@@ -18,17 +18,17 @@ import (
 const outageStep = 30 * time.Second
 
 // newOutage returns the outage timer for a process that starts in the state s.
-func newOutage(p *Parts, s *core.State) watch.Outage {
-	tick := &p.Config.Tick
+func newOutage(deps *Deps, s *core.State) watch.Outage {
+	tick := &deps.Config.Tick
 	pause := tick.Interval
-	if p.Check != nil {
+	if deps.Check != nil {
 		pause = min(pause, outageStep)
 	}
-	o := watch.Outage{LongestGap: watch.Time(pause + p.Config.ReportLife())}
+	o := watch.Outage{LongestGap: watch.Time(pause + deps.Config.ReportLife())}
 	if s.StaleMS > 0 {
 		// Count some of the time after the last record. Otherwise a crash-looping daemon would
 		// never exhaust the grace period and sell.
-		unrecorded := min(pause, time.Duration(p.Config.Params.Outage.GraceMS)*time.Millisecond/10)
+		unrecorded := min(pause, time.Duration(deps.Config.Params.Outage.GraceMS)*time.Millisecond/10)
 		o.Lasted = watch.Time(time.Duration(s.StaleMS)*time.Millisecond + unrecorded)
 	}
 	return o

@@ -15,7 +15,7 @@ import (
 // prices reads the sources and the venue's bid, at ticks and between them. It remembers what the readings
 // have shown, and decides nothing. stream.go has its methods for streamed prices.
 type prices struct {
-	*Parts
+	*Deps
 	state    *core.State
 	params   *core.Params
 	executor *execution.Executor

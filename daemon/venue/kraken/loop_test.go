@@ -464,10 +464,10 @@ func TestLedgerOfAnotherMarketIsNotTraded(t *testing.T) {
 	d.Must(err)
 	records := found.Head.Size
 	for _, market := range []string{"", "kraken https://api.kraken.com XXBTZUSD XXBT/ZUSD"} {
-		parts := d.Loop.Parts
-		parts.Ledger = led
-		parts.Boot.Market = market
-		_, err := loop.New(context.Background(), parts, recovered)
+		deps := d.Loop.Deps
+		deps.Ledger = led
+		deps.Boot.Market = market
+		_, err := loop.New(context.Background(), deps, recovered)
 		var halt *loop.HaltError
 		if !errors.As(err, &halt) || halt.Reason != "AnotherMarket" || led.Head().Size != records {
 			t.Errorf("%q: expected a halt and no record, found %v, %d records", market, err, led.Head().Size-records)
