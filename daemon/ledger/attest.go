@@ -32,7 +32,9 @@ func (a *Attestation) Text() string { return a.text() + "leaf " + a.Leaf.String(
 
 // Attest signs the state of the first size records, which must be durable. It also proves that they
 // extend the first from records; from is 0 to size. It reads O(log size) hashes and writes nothing.
-// It returns a [*PrunedError] if retention has deleted hashes that it needs.
+// It returns a [*PrunedError] if retention has deleted hashes that it needs. It returns a
+// [*RecordError] if size is 0, or if size or from is too large. It also fails if a tree file can't
+// be read.
 func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 	head, origin := l.durable()
 	if size == 0 || size > head.Size || from > size {

@@ -243,6 +243,7 @@ type slowReader struct {
 	slow func(int) error
 }
 
+// Read reads and then pauses. It fails if the read does, or if the pause is interrupted.
 func (s *slowReader) Read(b []byte) (int, error) {
 	n, err := s.in.Read(b)
 	if wait := s.slow(n); wait != nil {

@@ -43,7 +43,9 @@ func (e *SignatureError) Error() string {
 
 // ParseCheckpoint reads a signed checkpoint and checks its signature. verifierKey is a note
 // verifier key ("name+hash+base64", the content of ledger.pub) whose name is the ledger's origin.
-// Signatures by other keys, such as those of witnesses, are ignored. Errors: [*SignatureError].
+// Signatures by other keys, such as those of witnesses, are ignored. Errors: [*SignatureError] if
+// the key or the checkpoint is malformed, if the key has not signed the checkpoint, or if their
+// origins differ.
 func ParseCheckpoint(signed []byte, verifierKey string) (Checkpoint, error) {
 	verifier, err := note.NewVerifier(strings.TrimSuffix(verifierKey, "\n"))
 	if err != nil {

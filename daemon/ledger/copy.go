@@ -21,6 +21,7 @@ type Files map[string][]byte
 // Lines returns the lines of the records from `from` to before `to`, and the number of the record
 // after the last one returned. It stops early once it has `most` bytes. It reads the folder, and
 // fails unless that has the records that were committed. Pruned records are a [*PrunedError].
+// Damaged records are a [*CorruptionError].
 func (l *Ledger) Lines(from, to uint64, most int) (lines []byte, next uint64, err error) {
 	next = from
 	var leaf Hash
@@ -49,7 +50,7 @@ func (l *Ledger) Lines(from, to uint64, most int) (lines []byte, next uint64, er
 }
 
 // Signed returns the head of the first size records, without its epoch, and the files that sign it:
-// a checkpoint, the verifier key and its rotation.
+// a checkpoint, the verifier key and its rotation. It fails as [Ledger.Attest] does.
 func (l *Ledger) Signed(size uint64) (Head, Files, error) {
 	a, err := l.Attest(size, 0)
 	if err != nil {
@@ -70,7 +71,10 @@ func (l *Ledger) Signed(size uint64) (Head, Files, error) {
 var ErrBusy = errors.New("the ledger is being compressed or pruned")
 
 // Base returns the manifest and the fewest segments needed to restore the ledger at size records
-// and append to it. These are the files that Prune would keep. The error may be [ErrBusy].
+// and append to it. These are the files that Prune would keep. It returns [ErrBusy] while the
+// ledger is being pruned or several segments wait to be compressed, and a [*CorruptionError] if a
+// segment is damaged. Other errors are those of [Ledger.Attest], [Ledger.Lines] and the file
+// system.
 func (l *Ledger) Base(size uint64) (Files, error) {
 	l.state.Lock()
 	sealing := len(l.waiting) > 1 // after a restore there may be hundreds
@@ -122,7 +126,8 @@ func (l *Ledger) HasPruned() bool { return collapsedRecords(l.sealed().entries) 
 func (l *Ledger) SignsWith(private ed25519.PrivateKey) bool { return l.key.private.Equal(private) }
 
 // UseKey sets the signing key of the ledger in dir, which must not be open. If the ledger has
-// another key, it is rotated as by [RotateKey], unless mayRotate returns an error.
+// another key, it is rotated as by [RotateKey], unless mayRotate returns an error. UseKey returns
+// that error, and otherwise fails as RotateKey does, except that it needs no checkpoint.
 func UseKey(dir string, private ed25519.PrivateKey, mayRotate func() error) error {
 	k := signingKey{private}
 	rotates, err := writeFirstKey(dir, k)

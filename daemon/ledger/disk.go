@@ -26,6 +26,7 @@ type disk interface {
 type file interface {
 	io.Writer
 	io.ReaderAt
+	// Stat describes the file. It fails on a file system error.
 	Stat() (fs.FileInfo, error)
 	sync() error     // fsync: content and all metadata
 	datasync() error // fdatasync: content and the size needed to read it back

@@ -65,4 +65,5 @@ func (s originSigner) KeyHash() uint32 {
 	return binary.BigEndian.Uint32(h[:])
 }
 
+// Sign implements note.Signer. It never fails.
 func (s originSigner) Sign(msg []byte) ([]byte, error) { return ed25519.Sign(s.key.private, msg), nil }

@@ -46,7 +46,8 @@ type TornTail struct {
 //
 // Errors: [*LockedError] if another writer has the ledger. [*CorruptionError] for corruption, or
 // for a ledger that does not agree with Options.Known; then nothing was changed on disk.
-// [*PrunedError] if Options.Known lies inside a pruned range. Anything else is a file system error.
+// [*PrunedError] if Options.Known lies inside a pruned range. Anything else is an invalid option or
+// a file system error.
 func Open(dir string, o Options) (*Ledger, *Recovery, error) {
 	l := &Ledger{
 		dir:          dir,
@@ -89,7 +90,7 @@ func Open(dir string, o Options) (*Ledger, *Recovery, error) {
 
 // Examine makes the checks of Open on an existing folder that no writer has open, and changes
 // nothing. So it does not check the records while a tree file is missing, which Open would rebuild
-// first.
+// first. Its errors are those of [Open], except that it takes no lock.
 func Examine(dir string, known Head) error {
 	f, err := openFolder(dir)
 	if err != nil {

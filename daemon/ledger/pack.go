@@ -55,6 +55,8 @@ func pack(lines []byte) ([]byte, error) {
 type unpackError struct{ err error }
 
 func (e *unpackError) Error() string { return e.err.Error() }
+
+// Unwrap returns the decoder's error.
 func (e *unpackError) Unwrap() error { return e.err }
 
 // openPacked opens a compressed segment for reading its lines. If sum is not nil, it also
@@ -100,6 +102,7 @@ type readErrors struct {
 	p *packedFile
 }
 
+// Read returns the file's errors, and remembers them so that they are not mistaken for damage.
 func (r *readErrors) Read(b []byte) (int, error) {
 	n, err := r.f.Read(b)
 	if err != nil && err != io.EOF {
@@ -108,6 +111,8 @@ func (r *readErrors) Read(b []byte) (int, error) {
 	return n, err
 }
 
+// Read decompresses. It returns the file's error if the file can't be read, and an *unpackError if
+// the content is damaged.
 func (p *packedFile) Read(b []byte) (int, error) {
 	n, err := p.decoder.Read(b)
 	switch {
@@ -119,6 +124,7 @@ func (p *packedFile) Read(b []byte) (int, error) {
 	return n, &unpackError{err}
 }
 
+// Close releases the decoder. It fails if the file can't be closed.
 func (p *packedFile) Close() error {
 	_ = p.decoder.Reset(nil) // Reset without a file cannot fail
 	unpackers.Put(p.decoder)

@@ -28,7 +28,8 @@ type hashes struct {
 	tail   []tlog.Hash // hashes after the sealed segments
 }
 
-// ReadHashes implements tlog.HashReader.
+// ReadHashes implements tlog.HashReader. It returns a [*PrunedError] for a hash that retention has
+// deleted. It also fails if an index is beyond the tree, or if a tree file can't be read.
 func (h *hashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	sealedEnd := int64(0)
 	if n := len(h.sealed); n > 0 {

@@ -26,6 +26,9 @@ type Proof struct {
 // Prove proves one record of the ledger in dir against the checkpoint in the folder. A record that
 // is newer than the checkpoint has no proof yet. Prove needs no lock and may run concurrently with
 // the writer.
+//
+// Errors: [*PrunedError] if the record was pruned, and [*CorruptionError] for corruption. It also
+// fails if no checkpoint covers the record, and on a file system error.
 func Prove(dir string, seq uint64) (*Proof, error) {
 	return readFolder(dir, func(f *folder) (*Proof, error) { return f.prove(seq) })
 }
@@ -96,7 +99,8 @@ func (p *Proof) Marshal() []byte {
 	return b.Bytes()
 }
 
-// ParseProof reads the output of Marshal. It checks only the form; Verify checks the proof.
+// ParseProof reads the output of Marshal. It checks only the form; Verify checks the proof. A
+// malformed text is a [*SignatureError].
 func ParseProof(text []byte) (*Proof, error) {
 	bad := func(line int, expected, found string) (*Proof, error) {
 		return nil, &SignatureError{fmt.Sprintf("proof, line %d", line), expected, quote([]byte(found))}
@@ -147,7 +151,8 @@ func decodeBase64(s string) ([]byte, error) {
 }
 
 // Verify checks the proof against a verifier key, and returns the record and the checkpoint. It
-// needs nothing else. Errors: [*SignatureError], and [*RecordError] for a line that is not a valid
+// needs nothing else. Errors: [*SignatureError] if [ParseCheckpoint] fails or the proof does not
+// lead from this record to the checkpoint's root, and [*RecordError] for a line that is not a valid
 // record.
 func (p *Proof) Verify(key string) (*Record, Checkpoint, error) {
 	c, err := ParseCheckpoint(p.Checkpoint, key)
@@ -170,7 +175,7 @@ func (p *Proof) Verify(key string) (*Record, Checkpoint, error) {
 }
 
 // FolderKey returns the verifier key in a ledger's folder, or "" if there is none. This key is as
-// trustworthy as the folder.
+// trustworthy as the folder. FolderKey fails if the key's file exists but can't be read.
 func FolderKey(dir string) (string, error) {
 	b, err := readOptional(dir, publicName)
 	return strings.TrimSuffix(string(b), "\n"), err

@@ -24,7 +24,8 @@ type Builder struct {
 	lines bytes.Buffer
 }
 
-// Write ends the current segment, and writes files.
+// Write ends the current segment, and writes files. It fails if a name is not that of a ledger's
+// file, and on a file system error.
 func (b *Builder) Write(files Files) error {
 	if err := b.endSegment(); err != nil {
 		return err
@@ -43,7 +44,7 @@ func (b *Builder) Write(files Files) error {
 }
 
 // Append buffers lines, of which the first is record number first. Call Write afterwards to flush
-// the buffer.
+// the buffer. Append fails if the buffer is full and can't be written as a segment.
 func (b *Builder) Append(first uint64, lines []byte) error {
 	if b.lines.Len()+len(lines) > DefaultSegmentBytes {
 		if err := b.endSegment(); err != nil {
@@ -69,7 +70,8 @@ func (b *Builder) endSegment() error {
 // nothing is changed. The old files move to the new subfolder keepIn, or are deleted if that is "".
 //
 // The folder is then [Provisional] until [Confirm]. So is a folder whose Refill was interrupted, and
-// which may be incomplete. A [*LockedError] means that the ledger is open.
+// which may be incomplete. A [*LockedError] means that the ledger is open. Any other error comes
+// from fill or from the file system.
 func Refill(dir, keepIn string, fill func(dir string) error) error {
 	lock, err := lockFolder(dir)
 	if err != nil {
@@ -122,7 +124,8 @@ func moveFiles(from, to string) error {
 // Provisional reports whether Refill has filled dir, and Confirm has not followed.
 func Provisional(dir string) bool { return exists(filepath.Join(dir, provisionalName)) }
 
-// Confirm durably ends the provisional state of dir, if it has one.
+// Confirm durably ends the provisional state of dir, if it has one. It fails on a file system
+// error.
 func Confirm(dir string) error {
 	if !Provisional(dir) {
 		return nil

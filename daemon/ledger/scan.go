@@ -121,7 +121,8 @@ func (f *folder) record(seq uint64) (*Record, error) {
 }
 
 // Bytes returns the number of bytes of lines in the ledger in dir, without pruned records. This is
-// how much Scan reads, so a caller can show progress.
+// how much Scan reads, so a caller can show progress. It fails if the folder can't be read, and
+// with a [*CorruptionError] if the folder's files do not form a ledger.
 func Bytes(dir string) (int64, error) {
 	f, err := openFolder(dir)
 	if err != nil {

@@ -8,7 +8,8 @@ import (
 // Scrub reads every sealed segment once and checks it as Verify does. It limits reads to
 // bytesPerSecond of lines, so that ticks are not starved of disk I/O. It returns nil after a
 // complete scrub, a [*CorruptionError] for the first corruption found, and ctx's error if ctx is
-// done. Call it regularly to detect bit rot in files that are otherwise never read.
+// done. It also fails on a file system error. Call it regularly to detect bit rot in files that are
+// otherwise never read.
 //
 // It begins at a segment that the ledger's root selects, and wraps around. So a daemon that
 // restarts more often than a scrub takes does not check the same segments each time.

@@ -12,6 +12,8 @@ import (
 // false for all later ones. Newest does a binary search, and so reads O(log n) of n segments.
 //
 // It needs no lock and may run concurrently with the writer. The record is a copy and stays valid.
+//
+// It returns a [*CorruptionError] if what it reads is damaged, and fails on a file system error.
 func Newest(dir string, kind Kind, ok func(*Record) bool) (*Record, error) {
 	f, err := openFolderFrom(dir, math.MaxUint64)
 	if err != nil {

@@ -29,7 +29,7 @@ type ShowFilter struct {
 
 // Show writes records of the ledger in dir to w, oldest first. It skips pruned records, and notes
 // that in the table. It returns the error that Scan ends with, after it has written all records
-// before it.
+// before it. It also fails if a write to w does.
 func Show(w io.Writer, dir string, filter ShowFilter) error {
 	s := recordPrinter{filter: filter, out: bufio.NewWriter(w)}
 	s.header()
@@ -37,7 +37,7 @@ func Show(w io.Writer, dir string, filter ShowFilter) error {
 }
 
 // Follow does what Show does, and then writes new records until ctx is done. It polls for them at
-// the interval every.
+// the interval every. It fails as [Show] does. The end of ctx is not an error.
 func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, every time.Duration) error {
 	s := recordPrinter{filter: filter, out: bufio.NewWriter(w), next: filter.From}
 	s.header()

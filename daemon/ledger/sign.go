@@ -8,7 +8,7 @@ import (
 )
 
 // Key returns the ledger's verifier key with the origin as its name, or "" while there is no
-// record.
+// record. It fails only if the signing key is malformed, which [Open] rules out.
 func (l *Ledger) Key() (string, error) {
 	origin := l.Origin()
 	if origin == "" {
@@ -18,7 +18,8 @@ func (l *Ledger) Key() (string, error) {
 }
 
 // Checkpoint writes a checkpoint of all durable records, and returns it as a signed note. It
-// returns nil if there is no record.
+// returns nil if there is no record. It fails if the checkpoint or the verifier key can't be
+// written.
 func (l *Ledger) Checkpoint() ([]byte, error) {
 	if err := l.writeCheckpoint(0); err != nil {
 		return nil, err
@@ -145,7 +146,9 @@ func (l *Ledger) makeKey() error {
 }
 
 // ProveInclusion returns the RFC 6962 audit path of record seq in the tree of the first size
-// records.
+// records. It returns a [*RecordError] if size exceeds the ledger's or seq is not below size, and a
+// [*PrunedError] if retention has deleted hashes that it needs. It also fails if a tree file can't
+// be read.
 func (l *Ledger) ProveInclusion(seq, size uint64) ([]Hash, error) {
 	l.treeFiles.RLock()
 	defer l.treeFiles.RUnlock()
@@ -161,7 +164,9 @@ func (l *Ledger) ProveInclusion(seq, size uint64) ([]Hash, error) {
 }
 
 // ProveConsistency returns the RFC 6962 proof that the tree of the first size records extends the
-// tree of the first old ones. The proof is empty if old is 0 or equals size.
+// tree of the first old ones. The proof is empty if old is 0 or equals size. It returns a
+// [*RecordError] if size exceeds the ledger's, and a [*PrunedError] if retention has deleted hashes
+// that it needs. It also fails if old exceeds size, or if a tree file can't be read.
 func (l *Ledger) ProveConsistency(old, size uint64) ([]Hash, error) {
 	l.treeFiles.RLock()
 	defer l.treeFiles.RUnlock()
@@ -195,7 +200,7 @@ func toHashes(in []tlog.Hash) []Hash {
 }
 
 // CheckInclusion checks that proof shows the record with leaf hash leaf at index seq of the tree
-// with this size and root.
+// with this size and root. It returns a [*SignatureError] if the proof does not show that.
 func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash) error {
 	if size > maxNumber || seq >= size {
 		return &SignatureError{"inclusion proof", "a sequence number below the size",
@@ -209,7 +214,8 @@ func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash)
 }
 
 // CheckConsistency checks that the tree of the newer size and root extends the older tree. Every
-// tree extends the empty tree and itself; both cases need an empty proof.
+// tree extends the empty tree and itself; both cases need an empty proof. It returns a
+// [*SignatureError] if the sizes or the proof are invalid.
 func CheckConsistency(proof []Hash, older uint64, olderRoot Hash, newer uint64, newerRoot Hash) error {
 	bad := &SignatureError{"consistency proof",
 		"a proof that the tree " + newerRoot.String() + " begins with " + olderRoot.String(), "an invalid proof"}

@@ -108,7 +108,8 @@ func inodesBelow(at *unix.Statfs_t, n uint64) bool { return at.Files > 0 && at.F
 // smallFiles is the space needed for the checkpoint and manifest, in addition to the segment.
 const smallFiles = 1 << 20
 
-// Space returns the remaining disk space. A caller takes no new risk while Stop is set.
+// Space returns the remaining disk space. A caller takes no new risk while Stop is set. Space fails
+// on a file system error, while it reads the free space or allocates the reserve again.
 func (l *Ledger) Space() (Space, error) {
 	var at unix.Statfs_t
 	if err := unix.Statfs(l.dir, &at); err != nil {

@@ -56,8 +56,9 @@ type VerifyResult struct {
 // the next Open truncates it; the result reports it, and the number of pruned records.
 //
 // Errors: [*CorruptionError] for corruption, [*SignatureError] for a given checkpoint or key that
-// does not match, [*PrunedError] for a given head or size inside a pruned range, otherwise a file
-// system error.
+// does not match, [*PrunedError] for a given head or size inside a pruned range. It also fails if
+// dir has no ledger, if o.Size is set and below o.Known.Size, if there is no key to check
+// o.Checkpoint with, and on a file system error.
 func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 	if o.Size != 0 && o.Known.Size > o.Size {
 		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d",

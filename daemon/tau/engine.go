@@ -44,7 +44,8 @@ type Engine interface {
 
 	// Step runs one tick. It reads one value for each input stream from in, and writes one for each
 	// output stream to out. Both are in the order of the declarations. An error means that there is
-	// no verdict. The state is then unchanged, and the content of out means nothing.
+	// no verdict: the arguments do not fit the spec, or the engine has failed or run out of time.
+	// The state is then unchanged, and the content of out means nothing.
 	Step(ctx context.Context, in, out []uint64) error
 
 	// Snapshot returns the state that a restart needs: the past outputs that the spec looks back
@@ -56,7 +57,8 @@ type Engine interface {
 	// if a value does not fit its stream. The state is then unchanged.
 	Restore(state []uint64) error
 
-	// Close releases the engine's resources. No other method may be called after it.
+	// Close releases the engine's resources. No other method may be called after it. It fails if a
+	// resource, such as a process, can't be released.
 	Close() error
 }
 

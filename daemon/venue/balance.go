@@ -26,7 +26,8 @@ func Balance(amount *big.Rat) fixed.Value {
 var decimal = regexp.MustCompile(`^-?\d{1,80}(\.\d{1,80})?([eE][+-]?\d{1,2})?$`)
 
 // ParseBalance returns the Balance of a decimal total less the decimal amounts that are held. The
-// subtraction is exact. An error does not quote the text.
+// subtraction is exact. It fails if a text is not a decimal number. The error does not quote the
+// text.
 func ParseBalance(total string, held ...string) (fixed.Value, error) {
 	free := new(big.Rat)
 	for i, text := range append([]string{total}, held...) {

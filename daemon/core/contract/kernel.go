@@ -163,7 +163,8 @@ func (o KernelOutputs) Bits() string {
 	return string(s)
 }
 
-// ParseKernelOutputs parses the format of KernelOutputs.Bits.
+// ParseKernelOutputs parses the format of KernelOutputs.Bits. It fails unless s has exactly one 0
+// or 1 for each output.
 func ParseKernelOutputs(s string) (KernelOutputs, error) {
 	var o KernelOutputs
 	if len(s) != len(kernelOutputs) {
@@ -178,10 +179,10 @@ func ParseKernelOutputs(s string) (KernelOutputs, error) {
 	return o, nil
 }
 
-// MarshalText returns Bits, so that the outputs are a short string in JSON.
+// MarshalText returns Bits, so that the outputs are a short string in JSON. It never fails.
 func (o KernelOutputs) MarshalText() ([]byte, error) { return []byte(o.Bits()), nil }
 
-// UnmarshalText is the inverse of MarshalText.
+// UnmarshalText is the inverse of MarshalText. It fails as [ParseKernelOutputs] does.
 func (o *KernelOutputs) UnmarshalText(b []byte) (err error) {
 	*o, err = ParseKernelOutputs(string(b))
 	return err

@@ -35,7 +35,7 @@ type ProfitResult struct {
 //	profit   = notional - ceil(notional * feeSell) - gas - cost
 //
 // The result is OK if the profit is above minProfit. Without a position or a price it is not OK,
-// and the profit is zero.
+// and the profit is zero. The only error is [fixed.ErrOverflow], if an amount is out of range.
 func Profit(c Costs, quantity, cost, median, minProfit fixed.Value) (ProfitResult, error) {
 	if quantity <= 0 {
 		return ProfitResult{Reason: reason.NoPosition}, nil
@@ -59,7 +59,8 @@ func Profit(c Costs, quantity, cost, median, minProfit fixed.Value) (ProfitResul
 }
 
 // SellProceeds returns the proceeds of selling quantity, net of fee and gas. It assumes the worst
-// price that the slippage limit allows below median.
+// price that the slippage limit allows below median. The only error is [fixed.ErrOverflow], if an
+// amount is out of range.
 func SellProceeds(c Costs, quantity, median fixed.Value) (fixed.Value, error) {
 	worst, err := LimitBelow(median, c.SlippageBps)
 	if err != nil {
@@ -81,7 +82,8 @@ func SellProceeds(c Costs, quantity, median fixed.Value) (fixed.Value, error) {
 }
 
 // BuyCost returns the most that buying quantity can cost, with fee and gas. It assumes the worst
-// price that the slippage limit allows above median.
+// price that the slippage limit allows above median. The only error is [fixed.ErrOverflow], if an
+// amount is out of range.
 func BuyCost(c Costs, quantity, median fixed.Value) (fixed.Value, error) {
 	worst, err := LimitAbove(median, c.SlippageBps)
 	if err != nil {
@@ -102,12 +104,14 @@ func BuyCost(c Costs, quantity, median fixed.Value) (fixed.Value, error) {
 	return sum.Add(c.Gas)
 }
 
-// LimitBelow returns the limit of a sell: price * (1 - bps), rounded down.
+// LimitBelow returns the limit of a sell: price * (1 - bps), rounded down. The only error is
+// [fixed.ErrOverflow], if an amount is out of range.
 func LimitBelow(price fixed.Value, bps int64) (fixed.Value, error) {
 	return price.MulBps(10_000-bps, fixed.Floor)
 }
 
-// LimitAbove returns the limit of a buy: price * (1 + bps), rounded up.
+// LimitAbove returns the limit of a buy: price * (1 + bps), rounded up. The only error is
+// [fixed.ErrOverflow], if an amount is out of range.
 func LimitAbove(price fixed.Value, bps int64) (fixed.Value, error) {
 	return price.MulBps(10_000+bps, fixed.Ceil)
 }

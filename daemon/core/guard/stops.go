@@ -17,7 +17,8 @@ type StopLimits struct {
 }
 
 // Stop returns the stop that price has hit, or "" for none. entry is the average entry price,
-// excluding fees, and high is the highest price since entry.
+// excluding fees, and high is the highest price since entry. The only error is [fixed.ErrOverflow],
+// if an amount is out of range.
 func Stop(l StopLimits, entry, high, price fixed.Value) (reason.Code, error) {
 	if entry <= 0 || price <= 0 {
 		return "", nil
@@ -43,7 +44,8 @@ func Stop(l StopLimits, entry, high, price fixed.Value) (reason.Code, error) {
 	return "", nil
 }
 
-// Target returns the price at which the profit is taken, or 0 if no take-profit is set.
+// Target returns the price at which the profit is taken, or 0 if no take-profit is set. The only
+// error is [fixed.ErrOverflow], if an amount is out of range.
 func Target(l StopLimits, entry fixed.Value) (fixed.Value, error) {
 	if l.ProfitBps == 0 {
 		return 0, nil

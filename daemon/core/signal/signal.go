@@ -48,7 +48,7 @@ type Bits struct {
 
 // Next compares the price and volume of a fresh tick with the windows. It returns the conditions
 // that hold, and the windows with this tick added. entry is the position's entry price, or zero if
-// flat. The only error is an overflow, and it names the value that overflowed.
+// flat. The only error is [fixed.ErrOverflow], and it names the value that overflowed.
 func Next(p Params, s State, price, volume, entry fixed.Value) (Bits, State, error) {
 	var b Bits
 	b.Warm = len(s.Prices) >= max(p.BandWindow, p.TrendWindow)

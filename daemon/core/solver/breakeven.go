@@ -13,7 +13,8 @@ var ErrNone = errors.New("no price makes the profit guard hold")
 
 // BreakEven returns the lowest median at which the profit guard holds for a position. quantity is
 // in base units and above 0. cost is in quote units and at least 0. It returns ErrNone if there is
-// no such price, for example if the fee consumes all proceeds.
+// no such price, for example if the fee consumes all proceeds. It also fails if quantity or cost is
+// outside its range, or if the gas is negative.
 func BreakEven(c guard.Costs, quantity, cost, minProfit fixed.Value) (fixed.Value, error) {
 	if quantity <= 0 || cost < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected a quantity above 0, and a cost and gas of at least 0, found %s, %s and %s",
@@ -71,6 +72,8 @@ func lowestWhere(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
 // basis point of the first median, rounded up. It is the least h with
 //
 //	(10000 + slippage)(10000 + feeBuy) * 10^6 <= (10000 - slippage)(10000 - feeSell) * (10^6 + h)
+//
+// It fails if the slippage or a fee is outside 0 to 9999 bps.
 func RoundTrip(c guard.Costs) (int64, error) {
 	paid := (fixed.BpsScale + c.SlippageBps) * (fixed.BpsScale + c.FeeBpsBuy)
 	got := (fixed.BpsScale - c.SlippageBps) * (fixed.BpsScale - c.FeeBpsSell)

@@ -22,7 +22,8 @@ var ErrFlat = errors.New("the costs hardly depend on the size: the result depend
 // minProfit.
 //
 // A quantity that overflows counts as failing the guard. Size returns ErrFlat if the search is
-// inconclusive.
+// inconclusive. It returns [fixed.ErrOverflow] if a limit price is out of range. It also fails if a
+// price is not above 0, or if limit or the gas is negative.
 func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value, error) {
 	if entry <= 0 || exit <= 0 || limit < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected prices above 0, and a limit and gas of at least 0, found %s, %s, %s and %s",
@@ -143,7 +144,9 @@ func (t *trade) next(size fixed.Value) (fixed.Value, error) {
 
 // Affordable returns the largest quantity, at most limit, that the budget pays for. It counts the
 // worst price that the slippage limit allows above the median entry, the fee and the gas.
-// Quantities are in base units, the budget in quote units.
+// Quantities are in base units, the budget in quote units. It fails if entry is not above 0, or if
+// limit or the gas is negative. A negative fee can cause [fixed.ErrOverflow] or
+// [fixed.ErrDivideByZero].
 func Affordable(c guard.Costs, entry, budget, limit fixed.Value) (fixed.Value, error) {
 	if entry <= 0 || limit < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected a price above 0, and a limit and gas of at least 0, found %s, %s and %s",

@@ -33,7 +33,8 @@ type Archive struct {
 }
 
 // Open returns the archive that a Secret names for an agent, such as eth/live-ETH-USD. It makes no
-// request. The error is a *RefusedError.
+// request. It returns a [*RefusedError] if the Secret is unreadable or invalid, or if its cloud
+// role is not set up.
 func Open(dir credential.Dir, agent string) (*Archive, error) {
 	secret, err := dir.Archive()
 	if err != nil {
@@ -56,7 +57,8 @@ func open(secret credential.Hidden[credential.Archive], agent string) (*Archive,
 }
 
 // Try returns why the archive that a Secret names for an agent does not answer one listing. It
-// writes nothing. It uses no cloud role either, so a store that needs one must only be reachable.
+// writes nothing. It uses no cloud role either, so a store that needs one must only be reachable. A
+// wrong Secret or a missing bucket is a [*RefusedError].
 func Try(ctx context.Context, dir credential.Dir, agent string) error {
 	secret, err := dir.Archive()
 	if err != nil {
@@ -79,7 +81,8 @@ func Try(ctx context.Context, dir credential.Dir, agent string) error {
 }
 
 // OpenToRead returns the archive at a URL that ends with the agent's path. It needs no LedgerKey, and
-// only [Archive.Fetch] may be called.
+// only [Archive.Fetch] may be called. It returns a [*RefusedError] if the URL is malformed, or if
+// the cloud role is not set up.
 func OpenToRead(at credential.Archive) (*Archive, error) {
 	s, err := newStore(at, "")
 	if err != nil {
@@ -94,7 +97,7 @@ func (a *Archive) Close() { a.store.transport.CloseIdleConnections() }
 
 // SignLedger makes the ledger in dir sign with the archive's key: see [ledger.UseKey]. It replaces
 // an existing key only if the archive is empty or signed by the archive's key. Only that check
-// makes requests.
+// makes requests. The errors are those of UseKey and of [Archive.Check].
 func (a *Archive) SignLedger(ctx context.Context, dir string) error {
 	return ledger.UseKey(dir, a.key, func() error {
 		_, err := a.Check(ctx)
@@ -102,7 +105,9 @@ func (a *Archive) SignLedger(ctx context.Context, dir string) error {
 	})
 }
 
-// Check verifies the store and its newest object, and returns the number of archived records.
+// Check verifies the store and its newest object, and returns the number of archived records. It
+// returns a [*RefusedError] if the store denies access or is unsuitable, or if the archive is
+// damaged or signed by another key. Any other error is transient.
 func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
 	newest, _, err := a.newest(ctx)
 	if err != nil || newest == nil {
@@ -112,7 +117,9 @@ func (a *Archive) Check(ctx context.Context) (records uint64, err error) {
 }
 
 // CheckFolder returns why a Writer could not continue the archive with the intact, closed ledger in
-// dir, such as [ErrSuperseded].
+// dir. That is [ErrSuperseded] if the ledger lacks the archive's head, and a [*RefusedError] if the
+// archive belongs to another ledger. Other errors are those of [Archive.Check] and
+// [ledger.Examine].
 func (a *Archive) CheckFolder(ctx context.Context, dir string) error {
 	newest, _, err := a.newest(ctx)
 	if err != nil || newest == nil {
@@ -138,7 +145,7 @@ func (o *object) checkOrigin(origin string) error {
 }
 
 // ContinuedElsewhere reports whether the archive has more than size records, and its last writer did not
-// have the Lease with that UID.
+// have the Lease with that UID. It fails as [Archive.Check] does.
 func (a *Archive) ContinuedElsewhere(ctx context.Context, size uint64, lease string) (bool, error) {
 	newest, _, err := a.newest(ctx)
 	return newest != nil && newest.Head.Size > size && newest.Lease != lease, err
@@ -200,7 +207,8 @@ func (a *Archive) chainFrom(ctx context.Context, base uint64) ([]string, error) 
 }
 
 // Fetch fills the empty folder dir with every record that the archive has, and verifies it. The
-// error is [ErrEmpty], a *RefusedError, or a transient error.
+// error is [ErrEmpty] if the archive has no records, and a [*RefusedError] if the store denies
+// access or the archive is damaged. Any other error is transient.
 func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, error) {
 	return a.fetch(ctx, dir, 0, ledger.Head{})
 }

@@ -61,7 +61,8 @@ func newRole(region string) (*credentials.Credentials, error) {
 	return credentials.New(role{provider}), nil
 }
 
-// RetrieveWithCredContext implements credentials.Provider. Its errors do not quote the server.
+// RetrieveWithCredContext implements credentials.Provider. It returns errNoKeys if it obtains no
+// keys for the role. Its errors do not quote the server.
 func (r role) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
 	keys, err := r.IAM.RetrieveWithCredContext(c)
 	switch {

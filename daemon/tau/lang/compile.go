@@ -65,7 +65,8 @@ type history struct {
 	output, first, depth int
 }
 
-// Load parses, checks and compiles a spec.
+// Load parses, checks and compiles a spec. It fails if [Parse] or [Compile] rejects the spec.
+// [Findings] returns each [*Error].
 func Load(file string, src []byte) (*Program, error) {
 	s, err := Parse(file, src)
 	if err != nil {
@@ -74,7 +75,7 @@ func Load(file string, src []byte) (*Program, error) {
 	return Compile(s)
 }
 
-// Validate checks a spec and describes it.
+// Validate checks a spec and describes it. It fails as [Load] does.
 func Validate(file string, src []byte) (Info, error) {
 	p, err := Load(file, src)
 	if err != nil {
@@ -83,7 +84,7 @@ func Validate(file string, src []byte) (Info, error) {
 	return p.Info(), nil
 }
 
-// Compile checks a spec and translates it.
+// Compile checks a spec and translates it. It fails as [Spec.Check] does.
 func Compile(s *Spec) (*Program, error) {
 	m, err := s.resolve()
 	if err != nil {

@@ -42,8 +42,9 @@ func (e *ShapeError) Error() string {
 }
 
 // Step runs one tick. It reads one value for each input from in, and writes one for each output to
-// out. Both are in the order of Info. It allocates nothing. After a *ShapeError or a *ValueError,
-// the state and out are unchanged.
+// out. Both are in the order of Info. It allocates nothing. It returns a [*ShapeError] if in or out
+// has the wrong length, and a [*ValueError] if an input does not fit its type. The state and out
+// are then unchanged.
 func (m *Machine) Step(in, out []uint64) error {
 	p := m.p
 	r := m.regs
@@ -140,8 +141,8 @@ func (m *Machine) Snapshot(dst []uint64) []uint64 {
 	return dst
 }
 
-// Restore sets the state to an earlier Snapshot. It rejects a wrong number of values and a value
-// that does not fit its output. The state is then unchanged.
+// Restore sets the state to an earlier Snapshot. It rejects a wrong number of values, with a
+// [*ShapeError], and a value that does not fit its output. The state is then unchanged.
 func (m *Machine) Restore(state []uint64) error {
 	if len(state) != len(m.p.info.State) {
 		return &ShapeError{"snapshot values", len(m.p.info.State), len(state)}

@@ -17,7 +17,8 @@ const (
 	MaxLookback = 4096    // the largest J in oX[t-J]
 )
 
-// Parse reads a spec. Findings returns the positions of its errors.
+// Parse reads a spec. It fails if the text is not UTF-8, has a syntax error, or exceeds a limit
+// such as [MaxSource]. [Findings] returns each [*Error] with its position.
 func Parse(file string, src []byte) (*Spec, error) {
 	src = bytes.TrimPrefix(src, []byte("\uFEFF")) // Some editors write a byte order mark.
 	s := newSource(file, src)

@@ -55,7 +55,7 @@ func (f *File) Restore(state []uint64) error {
 	return nil
 }
 
-// Close implements tau.Engine. No process runs between ticks.
+// Close implements tau.Engine. No process runs between ticks, so it never fails.
 func (f *File) Close() error { return nil }
 
 // run writes the inputs and the state to files, runs the process to its end, and reads the outputs.

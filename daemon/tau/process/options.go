@@ -90,7 +90,8 @@ func (o Options) withDefaults() (Options, error) {
 // without initial rows, the binary must complete a first tick. That tick has only zeros as inputs
 // and does not change the state.
 //
-// New rejects every spec that package lang rejects, with the same findings.
+// New rejects every spec that package lang rejects, with the same findings. It also fails if the
+// options or o.State are invalid, or if the binary can't be started or is not confirmed in time.
 func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, error) {
 	o, err := o.withDefaults()
 	if err != nil {

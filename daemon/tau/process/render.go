@@ -27,7 +27,8 @@ type output struct {
 
 // Text returns a spec as the binary gets it at its start, but with the spec's own file paths. So it
 // has an output that mirrors each input. Without one, the binary skips an input at a step where it
-// cannot matter, and reads the rest of that file a step late.
+// cannot matter, and reads the rest of that file a step late. Text fails if package lang rejects
+// the spec, or the text that is made from it.
 func Text(name string, src []byte) (string, error) {
 	spec, err := lang.Parse(name, src)
 	if err != nil {

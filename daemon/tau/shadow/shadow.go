@@ -20,7 +20,8 @@ type Engine struct {
 var _ tau.Engine = (*Engine)(nil)
 
 // New joins two engines that run the same spec. The second engine takes over the state of the first
-// one. New owns both engines, and closes them if it fails.
+// one. New owns both engines, and closes them on an error. It fails if their specs or streams
+// differ, or if the second engine rejects the state.
 func New(deciding, shadow tau.Engine) (*Engine, error) {
 	a := deciding.Info()
 	b := shadow.Info()
@@ -74,7 +75,8 @@ func (e *DisagreementError) Error() string {
 func (e *Engine) Info() tau.Info { return e.info }
 
 // Step implements tau.Engine. If the first engine fails, its error is returned and the second
-// engine is not run. After an error both engines have the state before the tick. If that state
+// engine is not run. Step also fails if the second engine does, and with a [*DisagreementError] if
+// their outputs differ. After an error both engines have the state before the tick. If that state
 // cannot be restored, the error reports that, and the engines disagree from then on.
 func (e *Engine) Step(ctx context.Context, in, out []uint64) error {
 	e.tick++

@@ -75,7 +75,7 @@ func (v *Venue) Restore(o venue.Order) {
 	v.forget(o.ID)
 }
 
-// OpenOrders implements venue.StopOrders.
+// OpenOrders implements venue.StopOrders. It never fails.
 func (v *Venue) OpenOrders(context.Context) ([]venue.OpenOrder, error) {
 	now := v.advance()
 	var open []venue.OpenOrder

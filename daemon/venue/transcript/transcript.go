@@ -106,6 +106,7 @@ func (t *Transcript) Step(name string) {
 }
 
 // WriteFile replaces the file at path with the redacted calls so far. Only its owner can read it.
+// WriteFile fails if the calls can't be encoded, or the file can't be written.
 func (t *Transcript) WriteFile(path string) error {
 	f := t.File()
 	return f.write(path)
@@ -198,7 +199,8 @@ func (p *Tap) List(method string, result *error) func() {
 	})
 }
 
-// Send sends a request through via, and records it. form is the request's body, if any.
+// Send sends a request through via, and records it. form is the request's body, if any. It fails as
+// [httpx.Once.Send] does, if the response's body is missing or incomplete.
 func (p *Tap) Send(via *httpx.Once, r *http.Request, form string) (httpx.Reply, error) {
 	if p == nil {
 		return via.Send(r)

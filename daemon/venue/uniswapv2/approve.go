@@ -21,6 +21,10 @@ import (
 // Some tokens require an allowance to be 0 before it is changed, so Approve sets it to 0 first. Run
 // it while no daemon uses the account. The transaction uses the account's next nonce, and an order
 // that a daemon submits at that moment fails.
+//
+// Approve fails if the node is unavailable or does not match the settings, if an amount can't be
+// converted to the token's units, if a transaction fails or is not final when ctx ends, or if the
+// resulting allowance differs. Transactions that were already sent are not undone.
 func (v *Venue) Approve(ctx context.Context, base, quote *fixed.Value, progress func(string)) error {
 	if err := v.ready(ctx); err != nil {
 		return err

@@ -52,7 +52,8 @@ type Store struct {
 	requests map[string]int
 }
 
-// WriteSecret writes the files of an archive's Secret to dir. address is the store's, without a path.
+// WriteSecret writes the files of an archive's Secret to dir. address is the store's, without a
+// path. It fails if dir or a file can't be written.
 func WriteSecret(dir, address string) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err

@@ -375,7 +375,7 @@ func (s *Server) describe(o *Order) map[string]any {
 // jsonSeconds is a time as the exchange writes it: seconds with a fraction, as a bare number.
 type jsonSeconds time.Time
 
-// MarshalJSON implements json.Marshaler.
+// MarshalJSON implements json.Marshaler. It never fails.
 func (t jsonSeconds) MarshalJSON() ([]byte, error) {
 	ms := time.Time(t).UnixMilli()
 	return []byte(fmt.Sprintf("%d.%03d", ms/1000, ms%1000)), nil
