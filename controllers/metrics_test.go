@@ -38,22 +38,22 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 
 	//nolint:lll // a raw string can't be wrapped
 	const expected = `
-# HELP taudaemon_exchange_stop_missing 1 while a position is open and its configured exchange stop was not working at the last report.
+# HELP taudaemon_exchange_stop_missing 1 while an open position should have a stop order at the exchange, but the daemon last reported none in place.
 # TYPE taudaemon_exchange_stop_missing gauge
 taudaemon_exchange_stop_missing{name="eth",namespace="a"} 0
 taudaemon_exchange_stop_missing{name="eth",namespace="b"} 1
-# HELP taudaemon_ledger_rejected 1 while the reported ledger head fails verification.
+# HELP taudaemon_ledger_rejected 1 while the operator can't verify that the daemon's ledger continues the ledger that it saw before.
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1
 taudaemon_ledger_rejected{name="eth",namespace="b"} 0
-# HELP taudaemon_other_operator 1 for an agent that this operator watches and leaves alone; the operator label is status.operator.
+# HELP taudaemon_other_operator 1 for an agent that this operator leaves alone, because the operator in the label manages it.
 # TYPE taudaemon_other_operator gauge
 taudaemon_other_operator{name="eth",namespace="d",operator="theirs"} 1
-# HELP taudaemon_position_unguarded 1 while a position is open or unknown and no daemon is known to be ticking.
+# HELP taudaemon_position_unguarded 1 while the agent may hold a position, and no daemon is known to be checking its stops.
 # TYPE taudaemon_position_unguarded gauge
 taudaemon_position_unguarded{name="eth",namespace="a"} 0
 taudaemon_position_unguarded{name="eth",namespace="b"} 0
-# HELP taudaemon_report_timestamp_seconds Unix time of the last report in the status, which is refreshed once a minute.
+# HELP taudaemon_report_timestamp_seconds Unix time of the daemon's latest report in the resource's status, which is refreshed once a minute.
 # TYPE taudaemon_report_timestamp_seconds gauge
 taudaemon_report_timestamp_seconds{name="eth",namespace="a"} 1.7e+09
 # HELP taudaemon_state Always 1; the state label is status.state.
