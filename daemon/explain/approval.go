@@ -12,12 +12,10 @@ import (
 // The help of approve, in taud and in kubectl tau.
 const (
 	ApproveShort = "Approve the buy that waits under an ID"
-	ApproveLong  = "Approve the buy that the status or a notification names, of an agent with risk.approval. " +
-		"The agent ticks at once, and\n" +
-		"buys if the ask is within risk.approval.bandBps of the request's. " +
-		"The worst price is that band plus the slippage limit.\n" +
-		"An approval counts once, and only for its ID. The ledger records it with your user name, " +
-		"which nothing verifies."
+	ApproveLong  = "Approve a buy of an agent that has risk.approval. The status and the notification show its ID.\n" +
+		"The agent buys at once if the price is within risk.approval.bandBps of the price in the request.\n" +
+		"At worst, you pay that much more, plus economics.slippageBpsLimit.\n" +
+		"An approval is good for this one buy. The ledger records your user name, but does not verify it."
 )
 
 // Question asks for the approval of a buy, as in "Buy 224 USD of XRP?". Its arguments are decimals.

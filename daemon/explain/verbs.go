@@ -19,24 +19,24 @@ var Verbs = []VerbHelp{
 	},
 	{
 		Verb: verb.Flatten, Short: "Sell the position now, and buy nothing until resume",
-		Long: "Sell the position now, and buy nothing until resume, even after a restart. The daemon keeps ticking.\n" +
-			"It succeeds only if nothing is held or open after the next tick. " +
-			"Otherwise the daemon keeps trying to sell.",
+		Long: "Sell the position now, and buy nothing until resume, even after a restart.\n" +
+			"The command fails if coins or an open order remain after the next tick.\n" +
+			"The daemon then keeps trying to sell.",
 	},
 	{
-		Verb: verb.Halt, Short: "Neither buy nor sell until resume; only the exchange stop guards",
-		Long: "Stop ticking, even after a restart, until another verb. Open orders are settled. " +
-			"The position is KEPT, and only an\n" +
-			"exchange stop guards it.",
+		Verb: verb.Halt, Short: "Neither buy nor sell until resume; only a stop order at the exchange can sell",
+		Long: "Neither buy nor sell, even after a restart, until you run resume, pause or flatten.\n" +
+			"Orders that are already under way are settled. The position is KEPT, and the daemon no longer\n" +
+			"checks its stops. Only a stop order at the exchange, if there is one, can still sell it.",
 		Flag: "reason", Default: "ordered by the user", Usage: "the reason, for the ledger and the status; one line",
 	},
 	{
 		Verb:  verb.Resume,
 		Short: "End a pause, flatten or halt, or with --incident a quarantine",
-		Long: "End a pause, flatten or halt. A quarantine, such as after a drawdown, " +
-			"ends only if --incident names it: the status\n" +
-			"shows its ID. Resume lifts neither the kill switch nor a halt by the operator: " +
-			"see docs/kubernetes/recovery.md.",
+		Long: "Let the agent trade again after the command pause, flatten or halt.\n" +
+			"To end a quarantine, pass --incident with the ID that the status shows.\n" +
+			"This command does not lift a RiskPolicy's kill switch, or a halt that the Kubernetes operator\n" +
+			"has ordered: see docs/kubernetes/recovery.md.",
 		Flag:  "incident",
 		Usage: "incident IDs, such as q41 or m3,q41 (default: the current pause, flatten or halt)",
 	},

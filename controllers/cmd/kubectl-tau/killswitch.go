@@ -25,13 +25,11 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "kill-switch [Pause | Flatten | Off]",
 		Short: "Set, lift or show the kill switch of the namespace's RiskPolicy",
-		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. " +
-			"Pause blocks the buys of the agents it binds, and\n" +
-			"Flatten also sells their positions. The pods keep running, so stops still work. " +
-			"Both latch in each agent's ledger\n" +
-			"until Off, for which the command looks up the incident.\n\n" +
-			"The command waits until each agent confirms, and fails with the names of those that have not. " +
-			"It needs no operator.",
+		Long: "Set, lift or show the kill switch, which applies to all agents under the namespace's RiskPolicy.\n" +
+			"Pause blocks their buys, and Flatten also sells their positions. The pods keep running, so stops\n" +
+			"still work. The switch stays in force, even across restarts, until you run this command with Off.\n\n" +
+			"The command waits until each agent confirms, and fails with the names of those that have not.\n" +
+			"It works even while the operator is down.",
 		ValidArgs: []string{
 			string(v1alpha1.KillSwitchPause), string(v1alpha1.KillSwitchFlatten), string(v1alpha1.KillSwitchOff),
 		},

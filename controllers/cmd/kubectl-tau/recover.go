@@ -24,9 +24,10 @@ func recoverCommand(p *plugin) *cobra.Command {
 	var patience time.Duration
 	c := &cobra.Command{
 		Use: "recover NAME", Short: "Continue from the last report after the agent's volume was lost",
-		Long: "Deletes the volume claim of a deleted node, accepts the origin of the new ledger, and shows the " +
-			"books. It deletes no claim whose node exists, or whose volume can follow the pod. If the claim is " +
-			"already gone, it does the rest. It is safe to run again.",
+		Long: "Get an agent running again after its ledger's volume was lost with a deleted node.\n" +
+			"The command deletes the old PersistentVolumeClaim, lets the agent continue with a new ledger,\n" +
+			"and shows its position. It refuses to delete a claim whose node still exists, or whose volume can\n" +
+			"move to another node. It is safe to run again, also if the claim is already gone.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

@@ -38,11 +38,11 @@ func resolveCommand(p *plugin) *cobra.Command {
 		},
 	}
 	c.Flags().Bool("not-executed", false, "nothing was filled, and the order is not open")
-	c.Flags().String("quantity", "", "the order's total filled quantity, in base units")
-	c.Flags().String("price", "", "the average price of its fills")
+	c.Flags().String("quantity", "", "how many coins the order bought or sold in total")
+	c.Flags().String("price", "", "the average price at which the order was executed")
 	c.Flags().String("fee", "",
-		"its total fees and gas, in quote units, apart from --base-fee; 0 if only that is given")
-	c.Flags().String("base-fee", "", "the fee that the venue took in coins, in base units")
+		"the fees and gas paid in the quote currency, such as USD (0 if you give only --base-fee)")
+	c.Flags().String("base-fee", "", "the fee that the exchange took in the traded coin, such as ETH")
 	c.MarkFlagsOneRequired("not-executed", "quantity")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
 	c.MarkFlagsRequiredTogether("quantity", "price")

@@ -20,9 +20,9 @@ func dashboardCommand() *cobra.Command {
 	var a cli.AgentFlags
 	c := &cobra.Command{
 		Use: "dashboard", Short: "Print a link that unlocks the dashboard's buttons", Args: cobra.NoArgs,
-		Long: "Print a link that unlocks the buttons on the running daemon's dashboard. It needs the rights " +
-			"of taud approve.\nThe link works until the daemon restarts, or you run this command again. " +
-			"Only its hash is stored.",
+		Long: "Print a link that unlocks the buttons on the running daemon's dashboard.\n" +
+			"You need write access to the agent's state folder.\n" +
+			"The link works until the daemon restarts, or you run this command again.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if state.InPod() {
 				return errors.New("in a cluster the dashboard has no buttons; use kubectl tau")

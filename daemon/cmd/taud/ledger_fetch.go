@@ -17,11 +17,11 @@ func fetchCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "fetch URL FOLDER",
 		Short: "Copy every record from a ledger's archive to a new folder, and verify the copy",
-		Long: "Copy every record from a ledger's archive to a new folder, and verify the copy.\n" +
-			"URL is the url of the archive's Secret and the agent's path, such as " +
+		Long: "Copy every record from a ledger's archive in an object store to a new folder, and verify the copy.\n" +
+			"URL is the url from the archive's Secret, followed by the agent's path, as in\n" +
 			"https://HOST/BUCKET/PREFIX/eth/live-ETH-USD.\n" +
-			"It needs only the right to list and read. The keys are in AWS_ACCESS_KEY_ID, " +
-			"AWS_SECRET_ACCESS_KEY and, if temporary, AWS_SESSION_TOKEN, and the region is in AWS_REGION.",
+			"Set AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary keys, AWS_SESSION_TOKEN.\n" +
+			"The keys need only the rights to list and to read.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			a, err := archive.OpenToRead(credential.Archive{

@@ -22,7 +22,7 @@ func runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "run", Short: "Run the agents of a file until you stop them", Args: cli.NoProgram(cobra.NoArgs),
 		Long: "Run the agents of a file until Ctrl-C, SIGTERM or a closed terminal.\n" +
-			"A terminal shows trades, refused buys and problems. Any other output gets a log in JSON.",
+			"In a terminal, it prints trades, refused buys and problems. To a file or a pipe, it logs in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)

@@ -35,17 +35,14 @@ func Command() *cobra.Command {
 		Use:   "check",
 		Short: "Validate and summarize the manifest without trading",
 		Args:  cli.NoProgram(cobra.NoArgs),
-		Long: "Validate and summarize the manifest without trading.\n" +
-			"Several agents get a row each and a total. --agent shows one of them in full.\n" +
-			"If the strategy is a program, call it once with made-up bars, in a sandbox without network.\n" +
-			"If the ledger has an archive, try its store.\n" +
-			"If the engine is a Tau binary, compare some ticks with the embedded engine, and time them.\n" +
-			"If the file also holds a RiskPolicy, validate that, and check each agent against it.\n" +
-			"With --venue, also run the preflight of a Live start, which trades nothing. Exit code 1: " +
-			"the preflight failed.\n" +
-			"Of several agents it lists only what did not pass.\n" +
-			"With --venue --trade, then make one small trade with real money, after showing its cost and asking.\n" +
-			"With --secrets-dir -, read a cluster's Secrets from the standard input, and keep them off the disk.",
+		Long: "Validate the manifest without trading, and show what its settings mean in money.\n" +
+			"If the file has several agents, each gets one row. Use --agent to see one of them in full.\n\n" +
+			"The command also tries what the manifest names. It calls a strategy program once with made-up prices,\n" +
+			"contacts the ledger's archive, and compares a Tau binary with the built-in engine.\n" +
+			"If the file has a RiskPolicy, each agent is checked against it.\n\n" +
+			"--venue also checks your API key, fees and balance at the exchange, and exits with 1 if that fails.\n" +
+			"If you add --trade, it then offers one small trade with real money, and shows the cost first.\n" +
+			"With --secrets-dir -, a cluster's Secrets are read from the standard input, and stay off the disk.",
 		RunE: func(c *cobra.Command, _ []string) error { return a.run(c) },
 	}
 	a.AddTo(c, cli.SelectionFlags, cli.InputFlags, cli.DaemonFlags)

@@ -46,7 +46,8 @@ func SelectionFlags(a *AgentFlags, f *pflag.FlagSet) {
 func InputFlags(a *AgentFlags, f *pflag.FlagSet) {
 	m := &a.Machine
 	f.StringVar(&m.SecretsDir, "secrets-dir", "",
-		"the folder with a folder for each secretRef (default: secrets, next to the manifest)")
+		"the folder of your keys, with a subfolder for each secretRef in the manifest "+
+			"(default: secrets, next to the manifest)")
 	f.StringVar(&m.SpecsDir, "specs-dir", "",
 		"a folder with your own kernel.tau, supporting specs or rule files (default: the bundled specs)")
 	f.StringVar(&m.Kernel, "kernel", "", "the file of your own kernel, instead of kernel.tau in --specs-dir")
@@ -62,11 +63,12 @@ func DaemonFlags(a *AgentFlags, f *pflag.FlagSet) {
 	m := &a.Machine
 	f.StringVar(&m.LogLevel, "log-level", "", "debug, info, warn or error (default: spec.logLevel)")
 	f.StringVar(&m.NewBudget, "new-budget", "",
-		"NAME/MODE-MARKET: let this new Live agent begin its own budget on a key with which another has lost")
+		"start this new Live agent, such as btc/live-BTC-USD, with unused loss limits, although another agent has "+
+			"lost money with the same API key")
 	f.BoolVar(&m.FreezeAtLimit, "freeze-at-limit", false,
 		"stop playing recorded prices once the daily loss limit has blocked a buy, as make try does")
 	f.StringVar(&m.InboxListen, "inbox-listen", "",
-		"the address of spec.strategy.inbox (default: a port of 127.0.0.1, from 8081 on)")
+		"where to listen for webhooks and AI clients (default: a port of 127.0.0.1, from 8081 on)")
 	f.StringVar(&m.TauBin, "tau-bin", "", "the Tau binary (default: spec.engine.tau.path)")
 	f.StringVar(&m.TauRoot, "tau-root", "", "an unpacked image that holds the Tau binary with its loader and libraries")
 	f.DurationVar(&m.TauStartDeadline, "tau-start-deadline", config.DefaultTauStartDeadline,

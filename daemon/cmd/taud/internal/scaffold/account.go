@@ -29,10 +29,11 @@ func (a *accountFlags) register(c *cobra.Command) {
 		"write an agent for each of these, such as BTC/USD,ETH/USD")
 	c.Flags().StringVar(&a.venue, "venue", "", venueChoices+" (default: kraken, but for USDT and USDC binance, "+
 		"which does not serve the USA, nor reportedly the EU)")
-	c.Flags().String("capital", "", "the money to trade with, which the markets divide; the loss limits scale with it")
+	c.Flags().String("capital", "",
+		"the money to trade with, split equally between the markets; the default loss limits grow with it")
 	c.Flags().String("max-loss-per-day", "",
-		"the loss limit for any 24 hours, which the markets divide; the total limit is five times that, "+
-			"up to the capital")
+		"the loss limit for any 24 hours, split equally between the markets; the total loss limit becomes five times "+
+			"this, but at most the capital")
 }
 
 // parse validates the flags, and reads the amounts.
