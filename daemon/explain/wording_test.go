@@ -74,13 +74,15 @@ const pageIntro = `# Reason codes
 
 *This page is generated from daemon/explain/wording.go by ` + "`make generate`" + `.*
 
-The ledger records codes and their arguments, and a message may be reworded. A word in braces
-stands for an argument. [Troubleshooting](../reference/troubleshooting.md) has the remedies.
+A reason code says why an agent acted, or why it did not. You see the codes in the status, in notifications and
+in the ledger. Let scripts match on the code, because a later version may reword its message. A word in braces
+stands for a value that the daemon fills in. [Troubleshooting](../reference/troubleshooting.md) has the remedies.
 
 ## Anomalies
 
-An anomaly starts a quarantine, unless it is only a warning. The quarantine ends as
-` + "`quarantine.release`" + ` says, unless the table says manual.
+An anomaly is a fault that the daemon has detected. It starts a quarantine, in which the agent sells its position
+and buys nothing, unless its kind is "warning". The quarantine ends as
+` + "`quarantine.release`" + ` says, but after an anomaly of the kind "manual", you must release the agent yourself.
 
 | code | meaning | message | kind |
 | --- | --- | --- | --- |
