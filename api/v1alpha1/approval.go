@@ -20,14 +20,16 @@ func ParseApproval(value string) (id, by string) {
 
 // Approval bounds what the approval of a buy permits.
 type Approval struct {
-	// timeout is how long after its signal a buy may be approved and ordered. Default: 10m.
+	// timeout is how long a proposed buy stays valid. If it has not been approved and ordered
+	// within this time, the agent drops it. Default: 10m.
 	// +kubebuilder:default="10m"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10s') && duration(self) <= duration('24h')",message="must be from 10s to 24h"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 
-	// bandBps is how far the ask may have moved since the signal, up or down, in basis points.
-	// Default: 50.
+	// bandBps is how far the price may move, up or down, between the strategy's proposal and the
+	// approved buy, in basis points (50 is 0.5 %). If the price has moved further, the buy waits
+	// until the price comes back or the timeout ends. Default: 50.
 	// +kubebuilder:default=50
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
@@ -37,29 +39,38 @@ type Approval struct {
 
 // BuyRequest is a buy that waits for approval.
 type BuyRequest struct {
-	// id is the argument of taud approve and kubectl tau approve.
+	// id identifies the proposed buy. To approve the buy, pass this ID to taud approve or kubectl
+	// tau approve.
 	ID string `json:"id"`
-	// quantity is the most that is bought, in base units.
+	// quantity is the most that the agent will buy, in the base asset (ETH for ETH/USD).
 	Quantity string `json:"quantity"`
-	// price is the ask at the signal, in quote units.
+	// price is the price that sellers asked when the strategy proposed the buy.
 	Price string `json:"price"`
-	// worstPrice is price plus the band and the slippage limit.
+	// worstPrice is the highest price that the agent may pay if you approve. It is the proposal's
+	// price plus risk.approval.bandBps and economics.slippageBpsLimit.
 	WorstPrice string `json:"worstPrice"`
-	// stopPrice is where a fall would sell the position. It is absent without a stop.
+	// stopPrice is the price at which a stop would sell the new position. It is absent if there is
+	// no stop.
 	// +optional
 	StopPrice string `json:"stopPrice,omitempty"`
-	// targetPrice is where a rise would sell the position. It is absent without a target.
+	// targetPrice is the price at which the agent would sell the new position to take its profit.
+	// It is absent if there is no such target.
 	// +optional
 	TargetPrice string `json:"targetPrice,omitempty"`
-	// worstLoss is the most that the buy reserves, in quote units. A gap through the stop can cost more.
+	// worstLoss is the largest loss that the agent plans for on this trade, in the quote currency
+	// (USD for ETH/USD). If the price jumps past the stop, you can lose more.
 	// +optional
 	WorstLoss string `json:"worstLoss,omitempty"`
-	// reason is an excerpt of the strategy's own text. It may be false.
+	// reason is an excerpt of the strategy's own explanation for the buy. TauDaemon does not check
+	// whether it is true.
 	// +optional
 	Reason string `json:"reason,omitempty"`
-	// expires is when the request lapses, on the daemon's clock.
+	// expires is the time at which the agent drops the proposed buy, unless it has been approved
+	// and ordered.
 	Expires metav1.Time `json:"expires"`
-	// approved is true if the buy waits only for the ask to return to the band.
+	// approved is true if you have approved the buy, but the price has moved more than
+	// risk.approval.bandBps since the proposal. The agent buys if the price comes back before the
+	// request expires.
 	// +optional
 	Approved bool `json:"approved,omitempty"`
 }
@@ -74,13 +85,13 @@ func (r *BuyRequest) At(now time.Time) *BuyRequest {
 
 // ApprovalReport is the daemon's response to the last approval that it recorded since its start.
 type ApprovalReport struct {
-	// id of the request that was approved.
+	// id identifies the proposed buy that was approved.
 	// +optional
 	ID string `json:"id,omitempty"`
-	// response describes what the next tick did with it.
+	// response says in words what the agent did after the approval.
 	// +optional
 	Response string `json:"response,omitempty"`
-	// done is false if the request ended without a buy.
+	// done is false or absent if the approved request ended without a buy.
 	// +optional
 	Done bool `json:"done,omitempty"`
 }

@@ -8,29 +8,36 @@ const Unlimited = "unlimited"
 // LossReport is the state of risk.maxLossPerDay and risk.maxTotalLoss, in quote units. An amount
 // that no daemon can confirm is "unknown".
 type LossReport struct {
-	// maxLossPerDay that the daemon runs with, or "unlimited".
+	// maxLossPerDay is the daily loss limit that is in force, or "unlimited" if there is none.
 	MaxLossPerDay string `json:"maxLossPerDay"`
-	// maxTotalLoss that the daemon runs with, or "unlimited".
+	// maxTotalLoss is the total loss limit that is in force, or "unlimited" if there is none.
 	MaxTotalLoss string `json:"maxTotalLoss"`
-	// lostInDay is how far realized PnL is below its highest value of the last 24 hours. Unlike
-	// pnlToday, it counts a result only when it is sold, and does not restart at midnight.
+	// lostInDay is how much of the daily loss limit the sales of the last 24 hours have used. A
+	// gain makes up for earlier losses, but not for later ones. So losing 20 and then winning 15
+	// gives 5, while winning 100 and then losing 20 gives 20.
 	// +optional
 	LostInDay string `json:"lostInDay,omitempty"`
-	// lostInTotal is the realized loss since the start of the ledger. It is negative after a net gain.
+	// lostInTotal is how much of the total loss limit is used: the losses less the gains of all
+	// sales since the ledger began. It is negative if the gains are larger.
 	// +optional
 	LostInTotal string `json:"lostInTotal,omitempty"`
-	// reserved is what the position, or an open buy, loses in its worst case.
+	// reserved is how much of the loss limits is set aside for the open position, or for a buy in
+	// progress. It is the largest loss that the agent plans for on that trade.
 	// +optional
 	Reserved string `json:"reserved,omitempty"`
-	// left is what remains of the tighter limit after losses and reserved, or "unlimited".
+	// left is how much more may be put at risk, after subtracting past losses and the possible loss
+	// of the open position. It refers to whichever of the daily and the total limit has less left.
+	// Without loss limits, it is "unlimited".
 	Left string `json:"left"`
-	// overcommitted: the position's worst-case loss exceeds what the limits have left, as after one
-	// was lowered. This triggers no sell. To sell, run flatten.
+	// overcommitted is true if the open position could lose more than the loss limits have left,
+	// for example because you lowered a limit. The agent does not sell for that reason. To sell,
+	// run kubectl tau flatten.
 	// +optional
 	Overcommitted bool `json:"overcommitted,omitempty"`
-	// roomBack is when old losses expire and free up loss budget: enough for a buy, if too little
-	// is left now. A past time means the next tick with fresh prices. It is absent if waiting frees
-	// nothing.
+	// roomBack is when earlier losses stop counting towards the daily loss limit, because they are
+	// 24 hours old. If that limit blocks buys now, it is when enough is free for a buy. If the time
+	// has passed, the limit is freed at the next tick with fresh prices. The field is absent if
+	// waiting frees nothing.
 	// +optional
 	RoomBack metav1.Time `json:"roomBack,omitzero"`
 }

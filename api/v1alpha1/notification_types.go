@@ -2,15 +2,16 @@ package v1alpha1
 
 // NotificationsSpec configures how the daemon tells its owner what it does.
 type NotificationsSpec struct {
-	// receivers each get every event: trades, problems and their resolution, starts and stops, and
-	// a daily summary.
+	// receivers lists the webhooks that get the agent's notifications. Each receiver gets all of
+	// them: trades, the beginning and end of problems, starts and stops, and a daily summary.
 	// +kubebuilder:validation:MaxItems=4
 	// +listType=atomic
 	// +optional
 	Receivers []Receiver `json:"receivers,omitempty"`
 
-	// heartbeat gets a GET request about every 30 seconds while the agent works, so that a service
-	// such as healthchecks.io or Uptime Kuma notices when it does not.
+	// heartbeat is a URL to which the daemon sends a GET request about every 30 seconds while the
+	// agent works. A service such as healthchecks.io or Uptime Kuma can then alert you when the
+	// requests stop.
 	// +optional
 	Heartbeat *Endpoint `json:"heartbeat,omitempty"`
 }
@@ -31,8 +32,9 @@ const (
 
 // Receiver is a webhook that notifications are posted to.
 type Receiver struct {
-	// format that the receiver expects: Slack, Discord, Telegram, Ntfy, or JSON with all fields of an
-	// event.
+	// format selects the kind of message that the receiver expects. Slack, Discord, Telegram and
+	// Ntfy send the notification's text to that service. JSON sends all of its fields, for a
+	// program of your own.
 	Format NotificationFormat `json:"format"`
 
 	Endpoint `json:",inline"`
@@ -43,14 +45,15 @@ type Receiver struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.url) != has(self.secretRef)",message="must have either url or secretRef"
 type Endpoint struct {
-	// url, if it is no secret. Whoever can read the resource can read it.
+	// url is the address that the daemon calls. Anyone who can read the manifest can see it, so use
+	// secretRef instead if the address contains a token.
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^https?://[^\s]+$') && !self.contains('$(')`,message="must begin with https:// or http://, and have no spaces or $(KEY): put a URL with a token into a Secret, and set secretRef"
 	// +optional
 	URL string `json:"url,omitempty"`
 
-	// secretRef names the Secret with the whole https URL: in its key notify-url for a receiver, and in
-	// heartbeat-url for the heartbeat.
+	// secretRef names a Secret that holds the whole https address, as an alternative to url. Use
+	// the key notify-url for a receiver, and the key heartbeat-url for the heartbeat.
 	// +optional
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
 }

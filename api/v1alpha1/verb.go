@@ -62,17 +62,20 @@ func CheckSerial(serial, last int64, now time.Time) error {
 
 // VerbReport is the effect of the verbs on a daemon.
 type VerbReport struct {
-	// incident identifies the pause, flatten or halt in force. A resume must name it. A quarantine has
-	// its own.
+	// incident is the ID of the pause, flatten or halt command that is in force. To end it, run
+	// kubectl tau resume NAME --incident ID. A quarantine has a separate ID, in
+	// status.quarantine.incident.
 	// +optional
 	Incident string `json:"incident,omitempty"`
-	// serial of the last taudaemon.io/verb annotation that the daemon has recorded.
+	// serial is the number of the last command that the daemon received. Commands arrive in the
+	// annotation taudaemon.io/verb, and the daemon takes a new one only if its number is higher.
 	// +optional
 	Serial int64 `json:"serial,omitempty"`
-	// response to that annotation. It is absent until the verb has run, and after a restart.
+	// response is the daemon's answer to the last command. It is absent until the command has run,
+	// and after a restart.
 	// +optional
 	Response string `json:"response,omitempty"`
-	// done is true if that verb had its effect.
+	// done is true if the last command succeeded.
 	// +optional
 	Done bool `json:"done,omitempty"`
 }
