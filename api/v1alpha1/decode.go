@@ -33,6 +33,7 @@ type (
 )
 
 // UnmarshalJSON decodes as much of the spec and the status as it can, and sets td.Undecoded.
+// It returns an error only if text is not a JSON object, or has malformed metadata.
 func (td *TauDaemon) UnmarshalJSON(text []byte) (err error) {
 	td.Undecoded = Undecoded{}
 	if utiljson.Unmarshal(text, (*plainTauDaemon)(td)) != nil {
@@ -42,6 +43,7 @@ func (td *TauDaemon) UnmarshalJSON(text []byte) (err error) {
 }
 
 // UnmarshalJSON decodes as much of the spec and the status as it can, and sets p.Undecoded.
+// It returns an error only if text is not a JSON object, or has malformed metadata.
 func (p *RiskPolicy) UnmarshalJSON(text []byte) (err error) {
 	p.Undecoded = Undecoded{}
 	if utiljson.Unmarshal(text, (*plainRiskPolicy)(p)) != nil {

@@ -27,7 +27,7 @@ type Quantity string
 var quantityPattern = regexp.MustCompile(
 	`^[+-]?([0-9]{1,20}(\.[0-9]{0,20})?|\.[0-9]{1,20})([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$`)
 
-// UnmarshalJSON accepts any value. It keeps the text of one that is not a string.
+// UnmarshalJSON never returns an error. It keeps the text of a value that is not a string.
 func (q *Quantity) UnmarshalJSON(text []byte) error {
 	if json.Unmarshal(text, (*string)(q)) != nil {
 		*q = Quantity(text)

@@ -29,6 +29,8 @@ func (v VerbRequest) String() string {
 }
 
 // ParseVerb reads a value of AnnotationVerb. An empty one is the zero VerbRequest.
+// It returns an error if the serial is not a positive number below 2^52, the verb is unknown, a
+// resume names no incident, or the argument of a reduce is invalid.
 func ParseVerb(value string) (VerbRequest, error) {
 	if value == "" {
 		return VerbRequest{}, nil

@@ -21,6 +21,7 @@ const reductionFormat = "keep=%d%% entry=%d"
 func (r Reduction) String() string { return fmt.Sprintf(reductionFormat, r.KeepPercent, r.EntryTick) }
 
 // ParseReduction reads what Reduction.String returns.
+// It returns an error for any other text, a share outside 1 to 99 %, or a tick below 1.
 func ParseReduction(text string) (r Reduction, _ error) {
 	_, err := fmt.Sscanf(text, reductionFormat, &r.KeepPercent, &r.EntryTick)
 	inRange := isPart(r.KeepPercent) && r.EntryTick > 0
@@ -33,6 +34,7 @@ func ParseReduction(text string) (r Reduction, _ error) {
 
 // ParseKeep reads the flag --keep, such as "50%". It requires the percent sign, because a user may
 // mean a bare number as a quantity of coins.
+// It returns an error unless text is a whole percentage from 1% to 99%.
 func ParseKeep(text string) (percent int, _ error) {
 	number, hasSign := strings.CutSuffix(text, "%")
 	percent, err := strconv.Atoi(number)
