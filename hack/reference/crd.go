@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const manifestIntro = `This page lists every field of a TauDaemon, the manifest of one agent. The same file serves a
+const manifestIntro = `This page lists the fields of a TauDaemon, the manifest of one agent. The same file serves a
 backtest, a host and a cluster. You write [spec](#spec), and in a cluster the operator writes
 [status](#status). For a first manifest, see the [quick start](../start/quick-start.md).
 
@@ -21,7 +21,7 @@ An *address* is 0x and 40 hex digits, in quotes. A *JSON path* begins with &#36;
 &#36;.result.c[0], and has at most 256 characters.
 `
 
-const policyIntro = `This page lists every field of a RiskPolicy, which limits the agents of a namespace or a file.
+const policyIntro = `This page lists the fields of a RiskPolicy, which limits the agents of a namespace or a file.
 [A risk policy](../kubernetes/risk-policy.md) shows how to use one.
 `
 
@@ -31,6 +31,7 @@ const notation = `
   each side of the point.
 - A duration is a number with the unit ms, s, m or h, such as 250ms, 1.5s or 5m.
 - 100 basis points (bps) are 1 %.
+- The page leaves out deprecated fields, and those that the operator keeps for its own use.
 `
 
 // firstSections are the sections that every user needs. The others follow in alphabetical order.
@@ -95,6 +96,9 @@ func fields(path string, object schema) string {
 	var plain, sections strings.Builder
 	for _, name := range names {
 		field := object.Properties[name]
+		if isHidden(name, field) {
+			continue
+		}
 		inner := path + "." + name
 		text := entry(name, field, slices.Contains(object.Required, name))
 		if !hasSection(name, element(field)) {
@@ -114,6 +118,13 @@ func fields(path string, object schema) string {
 	return "\nSections: " + strings.Join(links, " · ") + "\n" + plain.String() + sections.String()
 }
 
+// isHidden reports whether the page leaves a field out, with all fields in it. Such a field's
+// description begins with "NAME is internal." or "NAME is deprecated.".
+func isHidden(name string, field schema) bool {
+	sentence, _, _ := strings.Cut(field.Description, ".")
+	return sentence == name+" is internal" || sentence == name+" is deprecated"
+}
+
 // entry returns a line with a field's type, default and valid values, and then its description.
 func entry(name string, field schema, required bool) string {
 	kind, valid := describe(name, field)
@@ -125,7 +136,7 @@ func entry(name string, field schema, required bool) string {
 	}
 	text := "\n" + escape(strings.Join(append(facts, valid...), " · ")) + "\n"
 
-	description := repeated.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
+	description := repeated.ReplaceAllString(field.Description, "")
 	if description == "" {
 		return text
 	}
