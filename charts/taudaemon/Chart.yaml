@@ -2,7 +2,7 @@ apiVersion: v2
 name: taudaemon
 description: The TauDaemon operator. It runs trading agents that take on risk only where a formal specification allows it.
 type: application
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
 # The oldest Kubernetes on which the operator was run. The -0 admits versions such as 1.34.1-eks.
 kubeVersion: ">=1.34.0-0"
