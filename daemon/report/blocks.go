@@ -2,7 +2,9 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -38,6 +40,8 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	}
 	for _, b := range blocks {
 		switch b.Code {
+		case reason.Quarantined:
+			b.Message = withDrawdownLimit(b.Message, status.Boot.Params.Risk.MaxDrawdownBps)
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.PreflightNotPassed:
@@ -56,6 +60,13 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		})
 	}
 	return all
+}
+
+// withDrawdownLimit adds the setting and its current value to a message whose cause is the drawdown
+// limit. It returns any other message unchanged.
+func withDrawdownLimit(message string, bps int64) string {
+	cause := explain.Meaning(core.RiskHalted)
+	return strings.Replace(message, cause, fmt.Sprintf("%s; risk.maxDrawdownBps is %d", cause, bps), 1)
 }
 
 // sale is the sum of the fills of one sell.
