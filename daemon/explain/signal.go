@@ -96,12 +96,14 @@ func withoutNumbers(why string) string {
 
 func describeSignal(t *core.Tick) (code, text string) {
 	m := &t.Facts.Market
+	// A status shows a tick with the position that its buy has opened, which the signal did not see.
+	held := t.Position > 0 && (t.Act == nil || t.Act.Side != core.Buy)
 	switch {
 	case !t.Facts.Fresh.OK:
 		return "noPrice", "the signal had no fresh price"
-	case t.Position > 0 && m.AboveTarget:
+	case held && m.AboveTarget:
 		return "atTarget", "the signal reached its price target"
-	case t.Position > 0:
+	case held:
 		return "belowTarget", "the signal waited for its price target"
 	case !m.Warm:
 		return "warmUp", "the signal had seen too few prices"

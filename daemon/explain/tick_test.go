@@ -222,3 +222,20 @@ func TestSaleAfterSilenceIsNotAttributedToTheStrategy(t *testing.T) {
 		}
 	}
 }
+
+func TestTickThatBuysSaysThatTheSignalWantedTo(t *testing.T) {
+	var facts core.Facts
+	facts.Fresh.OK = true
+	facts.Market.Warm = true
+	facts.Market.BelowBand = true
+	facts.Market.TrendUp = true
+	facts.Market.VolumeHigh = true
+	buy := core.Action{Side: core.Buy, Qty: fixed.One, Limit: 100 * fixed.One}
+	const want = "tick 0: The signal wanted to buy. Ordered a buy of 1 at up to 100."
+	for _, position := range []fixed.Value{0, fixed.One} {
+		tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Act: &buy, Position: position}
+		if got := explain.Tick(&tick); got != want {
+			t.Errorf("with a position of %s: expected %q, found %q", position, want, got)
+		}
+	}
+}
