@@ -29,6 +29,8 @@
   }
 
   const size = () => ({ width: at("curve").clientWidth, height: 240 });
+  // timeRange covers at least ten minutes. It reads the data, because uPlot widens a single point to years.
+  const timeRange = ({ data: [times] }) => [Math.min(times[0], times.at(-1) - 600), times.at(-1)];
   function curve(box, data) {
     box.hidden = !data[0];
     at("empty").hidden = !box.hidden;
@@ -41,7 +43,7 @@
     const number = v => v?.toLocaleString("en", { maximumFractionDigits: v < 10 ? 6 : 2 }) ?? "";
     plot = new uPlot({
       ...size(), padding: [12, 32, 0, 0], cursor: { y: false, drag: { x: false } },
-      scales: { x: { range: (u, from, to) => [Math.min(from, to - 600), to] }, y: { range: (u, low, high) => uPlot.rangeNum(low - low / 1e3, high + high / 1e3, .1, true) } },
+      scales: { x: { range: timeRange }, y: { range: (u, low, high) => uPlot.rangeNum(low - low / 1e3, high + high / 1e3, .1, true) } },
       axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: 72, values: (u, splits) => splits.map(number) }],
       series: [{ label: `Time (${localZone})`, value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
         { label: "Equity", stroke: color("equity"), width: 2, points: { show: u => u.data[0].at(-1) - u.data[0][0] < 60 }, value: (u, v) => money(v ?? u.data?.[1].at(-1), units) }],
