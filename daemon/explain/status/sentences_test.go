@@ -98,7 +98,7 @@ func (l *list) addReasons(t *testing.T) {
 		for _, found := range declaration.FindAllStringSubmatch(group, -1) {
 			code := reason.Code(found[1])
 			text := eth.InTick(code, tick)
-			if strings.Contains(group, "a guard fails") || strings.Contains(group, "causes of anomalies") {
+			if strings.Contains(group, "checks failed") || strings.Contains(group, "several possible causes") {
 				a := anomaly(core.SettlementMismatch, code) // its message is that of its cause
 				a.Detail = "timeout"
 				text = eth.Anomaly(a)
