@@ -91,7 +91,8 @@ type ApprovalReport struct {
 	// response says in words what the agent did after the approval.
 	// +optional
 	Response string `json:"response,omitempty"`
-	// done is false or absent if the approved request ended without a buy.
+	// done is true if, when the daemon responded, the agent had bought, had an order pending, or was
+	// waiting for the price to come back. It is false or absent if the request had ended without a buy.
 	// +optional
 	Done bool `json:"done,omitempty"`
 }
