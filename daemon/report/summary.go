@@ -109,7 +109,7 @@ func (s *Summary) Print(out io.Writer) error {
 	var u explain.Units
 	for _, row := range s.Agents {
 		u = explain.UnitsOf(row.Market)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, row.Mode, row.State,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", row.Name, row.Market, status.Mode(row.Mode), row.State,
 			cmp.Or(u.Price(row.StopPrice), "none"), amounts(u, &row.Amounts))
 	}
 	for _, o := range s.Others {

@@ -31,10 +31,11 @@ func TestStatusTotalsEachModeAndCurrency(t *testing.T) {
 		agent("ada", "ADA/EUR", 0), agent("stale", "SOL/EUR", time.Hour))
 	out, err := execute(t, p, "status")
 	const want = `TOTAL      EQUITY   HELD     OPEN PNL  TODAY    PNL      DAILY LIMIT USED
-Live EUR   unknown  unknown  unknown   unknown  unknown  unknown
+Live EUR   unknown  60 EUR*  +1 EUR*   -4 EUR*  +3 EUR*  5 of 30 EUR*
 Live GBP   unknown  unknown  unknown   unknown  unknown  unknown of 30 GBP
 Live USD   unknown  120 USD  +2 USD    -8 USD   +6 USD   10 of 60 USD
 Paper USD  unknown  60 USD   +1 USD    -4 USD   +3 USD   5 of 30 USD
+* Live EUR leaves out the unknown figures of stale.
 `
 	_, got, _ := strings.Cut(out, "\n\n")
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -52,7 +53,7 @@ func TestTradesAndOpenTakeAllAgents(t *testing.T) {
 		}
 	}
 	create(live("slow", 0))
-	expect(t, *p, "trades", false, "3.25", "total    unknown", "the trades of slow are missing")
+	expect(t, *p, "trades", false, "3.25", "(without slow)", "the trades of slow are missing")
 	expect(t, *p, "open --port=1", false, "expected one agent with --port, found 2")
 	if out, _ := execute(t, *p, "open"); !strings.Contains(out, "slow FAILED: slow has no pod") {
 		t.Errorf("expected a line for each agent, found %s", out)
@@ -71,5 +72,41 @@ func TestFlattenReachesAllNamespaces(t *testing.T) {
 	err := p.client.Get(t.Context(), client.ObjectKeyFromObject(other), other)
 	if got := other.Annotations[v1alpha1.AnnotationVerb]; err != nil || !strings.HasSuffix(got, " flatten") {
 		t.Errorf("expected a flatten in the other namespace, found %q, %v", got, err)
+	}
+}
+
+func TestStallHidesNoQuarantineAndIsShownByOpen(t *testing.T) {
+	td := live("eth", 0)
+	td.Status = stalledAgent().Status
+	td.Status.Quarantine = quarantined().Status.Quarantine
+	p := clusterOf(t, interceptor.Funcs{}, td)
+	expect(t, p, "status", true, "a is 0", "also quarantined (RiskHalted); kubectl tau resume eth --incident q4709")
+	var warning strings.Builder
+	open := openCommand(&p)
+	open.SetErr(&warning)
+	open.SetContext(t.Context())
+	err := p.open(open, []string{"eth"}, 0)
+	if want := "eth is Stalled, which its dashboard may not show. A is 0.\n"; warning.String() != want {
+		t.Errorf("want %q, got %q, %v", want, &warning, err)
+	}
+}
+
+func TestStatusOfAManualHaltOffersResume(t *testing.T) {
+	v := &view{TauDaemon: stalledAgent()}
+	v.Status.State = v1alpha1.StateHalted
+	v.Status.Verb.Incident = "m1"
+	for reason, manual := range map[string]bool{"HaltOrdered": true, "LedgerDamaged": false} {
+		v.report.Reason = reason
+		var out strings.Builder
+		if err := describe(&out, v, reportTime); err != nil {
+			t.Fatal(err)
+		}
+		for text, want := range map[string]bool{
+			"To trade again, run kubectl tau resume model": manual, "paused": !manual, "Correct the cause": !manual,
+		} {
+			if strings.Contains(out.String(), text) != want {
+				t.Errorf("%s: want %q shown %t, got\n%s", reason, text, want, &out)
+			}
+		}
 	}
 }

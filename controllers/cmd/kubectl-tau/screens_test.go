@@ -150,13 +150,13 @@ func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 	}
 	var taud, totals, rows strings.Builder
 	succeed(t, new(report.Summarize(agents)).Print(&taud))
-	succeed(t, printTotals(&totals, views, time.Now()))
+	succeed(t, printTotals(&totals, views, false, time.Now()))
 	succeed(t, list(&rows, views, false, 0, time.Now()))
 	mux := http.NewServeMux()
 	dashboard.HandleAccount(mux, members, func() []report.Other { return nil }, nil)
 	all := map[string]figures{
 		"taud status":        lastRow(taud.String()),
-		"the plugin's total": lastRow(totals.String()),
+		"the plugin's total": completeTotals(totals.String()),
 		"the account's page": pageFigures(t, mux),
 		"get_status":         toolFigures(t, agents),
 	}
@@ -165,6 +165,21 @@ func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 		all["the agent's page"] = pageFigures(t, members[0].Page().Events())
 	}
 	return all
+}
+
+// completeTotals returns the plugin's sums. An incomplete sum is unknown on the other screens.
+func completeTotals(text string) figures {
+	table, _, _ := strings.Cut(text, "\n* ")
+	row := lastRow(table + "\n")
+	if strings.HasSuffix(row["DAILY LIMIT USED"], "*") {
+		delete(row, "DAILY LIMIT USED") // the other screens sum the limits of all agents
+	}
+	for heading, cell := range row {
+		if strings.HasSuffix(cell, "*") {
+			row[heading] = v1alpha1.QuantityUnknown
+		}
+	}
+	return row
 }
 
 func succeed(t *testing.T, err error) {

@@ -26,7 +26,7 @@ func amountsOf(v *view, now time.Time) status.Amounts {
 }
 
 // printTotals prints the agents' sums, with a row for each mode and quote currency.
-func printTotals(out io.Writer, agents []*view, now time.Time) error {
+func printTotals(out io.Writer, agents []*view, everywhere bool, now time.Time) error {
 	accounts := map[string][]*view{}
 	for _, v := range agents {
 		mode := cmp.Or(v.Status.Environment, string(v.Status.Mode), string(v.Spec.Mode))
@@ -35,13 +35,41 @@ func printTotals(out io.Writer, agents []*view, now time.Time) error {
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nTOTAL\t"+strings.Join(status.Headings, "\t"))
+	var notes []string
 	for _, name := range slices.Sorted(maps.Keys(accounts)) {
-		var sum status.Amounts
-		for _, v := range accounts[name] {
-			sum.Add(amountsOf(v, now))
+		cells, leftOut := totalCells(accounts[name], everywhere, now)
+		fmt.Fprintln(w, name+"\t"+strings.Join(cells, "\t"))
+		if len(leftOut) > 0 {
+			notes = append(notes, "* "+name+" leaves out the unknown figures of "+strings.Join(leftOut, ", ")+".\n")
 		}
-		u := explain.UnitsOf(string(accounts[name][0].Spec.Market))
-		fmt.Fprintln(w, name+"\t"+strings.Join(sum.Cells(u), "\t"))
 	}
+	fmt.Fprint(w, strings.Join(notes, ""))
 	return w.Flush()
+}
+
+// totalCells sums the known figures of each column. It marks an incomplete sum with a star, and returns
+// the names of the agents that such sums leave out.
+func totalCells(agents []*view, everywhere bool, now time.Time) (cells, leftOut []string) {
+	u := explain.UnitsOf(string(agents[0].Spec.Market))
+	for column := range status.Headings {
+		var all, known status.Amounts
+		var unknown []string
+		for _, v := range agents {
+			amounts := amountsOf(v, now)
+			all.Add(amounts)
+			if strings.HasPrefix(amounts.Cells(u)[column], v1alpha1.QuantityUnknown) {
+				unknown = append(unknown, listedName(v, everywhere))
+			} else {
+				known.Add(amounts)
+			}
+		}
+		cell := all.Cells(u)[column]
+		if len(unknown) > 0 && len(unknown) < len(agents) {
+			cell = known.Cells(u)[column] + "*"
+			leftOut = append(leftOut, unknown...)
+		}
+		cells = append(cells, cell)
+	}
+	slices.Sort(leftOut)
+	return cells, slices.Compact(leftOut)
 }

@@ -63,7 +63,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 			return code == wantCode && regexp.MustCompile("(?s)"+want).MatchString(last)
 		})
 	}
-	shows("status", 0, `btc +BTC/USD +paper +Running.*eth +ETH/USD +paper +Running.*total +2,000 USD +0 USD`)
+	shows("status", 0, `btc +BTC/USD +Paper +Running.*eth +ETH/USD +Paper +Running.*total +2,000 USD +0 USD`)
 	shows("status --json", 0, `"agents":.*"name":"btc".*"report":.*"name":"eth".*"report":.*"total":."equity":"2000"`)
 
 	ports := agentIn(t, dir).Daemon
@@ -93,7 +93,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 	shows("resolve 1234 --not-executed", 2, "takes one.*--agent btc/paper-BTC-USD")
 	shows("resume --incident q1", 2, "belongs to one agent")
 	shows("halt --agent BTC/USD", 0, "^btc, [^\n]*\n$")
-	shows("status", 1, `btc +BTC/USD +paper +Halted.*eth +ETH/USD +paper +Running.*total +unknown`)
+	shows("status", 1, `btc +BTC/USD +Paper +Halted.*eth +ETH/USD +Paper +Running.*total +unknown`)
 	shows("resume", 0, "btc, .*eth, ")
 	put(t, dir, "agent.yaml", "a bad edit: [")
 	shows("flatten", 0, "btc, .*eth, ")

@@ -8,6 +8,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -77,10 +78,11 @@ func (t *table) add(topic string, lines ...string) {
 }
 
 // Blocks returns Agent.Blocks for a report. Of the routine blocks it has only a cooldown and an
-// edit that waits, which can last days.
-func Blocks(r *v1alpha1.Report) (all []string) {
+// edit that waits, which can last days. resume is the command line that resumes this agent.
+func Blocks(r *v1alpha1.Report, resume string) (all []string) {
 	for _, b := range r.Blocks {
 		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) || b.Code == string(reason.EditWaits) {
+			b.Remedy = strings.ReplaceAll(b.Remedy, explain.Resume, resume)
 			all = append(all, b.String())
 		}
 	}

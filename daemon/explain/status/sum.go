@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -86,3 +87,12 @@ func (a *Amounts) Cells(u explain.Units) []string {
 
 // Columns name the columns of the list of agents, in taud status and in kubectl tau status.
 var Columns = append([]string{"NAME", "MARKET", "MODE", "STATE", "STOP"}, Headings...)
+
+// Mode spells a daemon's mode for a table, as kubectl get does: Paper, Live, Demo or Testnet.
+func Mode(mode string) string {
+	mode = strings.TrimPrefix(mode, "live-")
+	if mode == "" {
+		return ""
+	}
+	return strings.ToUpper(mode[:1]) + mode[1:]
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -108,7 +109,7 @@ func (a *Account) Table() [][]string {
 	if a.mixesModes() {
 		table[0] = slices.Insert(table[0], 0, "mode")
 		for i, l := range of {
-			table[i+1] = slices.Insert(table[i+1], 0, line(l.Mode))
+			table[i+1] = slices.Insert(table[i+1], 0, line(status.Mode(l.Mode)))
 		}
 	}
 	table[0] = slices.Insert(table[0], 0, "market")
@@ -140,17 +141,20 @@ func (a *Account) Print(out io.Writer) error {
 			total = (&List{Quote: part.Agents[0].Quote, RealizedPnL: *part.RealizedPnL, Fees: *part.Fees}).sums(money)
 		}
 		label := "total"
-		if a.mixesModes() && len(a.Unread) == 0 {
-			label += " " + line(part.Agents[0].Mode)
+		if a.mixesModes() {
+			label += " " + line(status.Mode(part.Agents[0].Mode))
+		}
+		if len(a.Unread) > 0 && part.RealizedPnL != nil {
+			total += " (without " + line(strings.Join(a.Unread, ", ")) + ")"
 		}
 		fmt.Fprintf(w, "%s\t%s\n", label, total)
 	}
 	return w.Flush()
 }
 
-// parts returns an account for each mode and quote currency, or only a if an agent is unread.
+// parts returns an account for each mode and quote currency, or only a if all agents are unread.
 func (a *Account) parts() (parts []*Account) {
-	if len(a.Unread) > 0 {
+	if len(a.Agents) == 0 && len(a.Unread) > 0 {
 		return []*Account{a}
 	}
 	lists := map[string][]*List{}

@@ -21,7 +21,9 @@ func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 
 		`total +realized PnL 20.00 USD; fees paid 3.00 USD`: both,
 
-		`sol +unknown\ntotal +unknown`: trades.Merge([]*trades.List{btc, eth}, "sol"),
+		`sol +unknown\ntotal .* 20.00 USD.*\(without sol\)`: trades.Merge([]*trades.List{btc, eth}, "sol"),
+
+		`sol +unknown\ntotal +unknown`: trades.Merge(nil, "sol"),
 		`total .* EUR\ntotal .* USD`:   trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),
 	} {
 		var out strings.Builder
@@ -50,8 +52,8 @@ func TestAccountKeepsPaperApartFromLive(t *testing.T) {
 	rows := []trades.Trade{{Status: trades.Closed, Cost: val("100")}}
 	var out strings.Builder
 	err := trades.Merge([]*trades.List{
-		{Base: "BTC", Quote: "USD", Mode: "Live", RealizedPnL: val("30"), Rows: rows},
-		{Base: "ETH", Quote: "USD", Mode: "Paper", RealizedPnL: val("-10"), Rows: rows},
+		{Base: "BTC", Quote: "USD", Mode: "live", RealizedPnL: val("30"), Rows: rows},
+		{Base: "ETH", Quote: "USD", Mode: "paper", RealizedPnL: val("-10"), Rows: rows},
 	}).Print(&out)
 	for _, want := range []string{
 		`market +mode .*\nBTC/USD +Live +closed.*\nETH/USD +Paper +closed`,
