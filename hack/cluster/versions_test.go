@@ -14,9 +14,9 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// ownVersions are the modules of three programs that need the dependencies of their own makers: the
-// linter, Alertmanager and the benchmark's etcd.
-var ownVersions = []string{"hack/tools/lint", "hack/tools/alertmanager", "hack/tools/etcd"}
+// ownVersions are the modules of four programs that need the dependencies of their own makers: the
+// linter, go-licenses, Alertmanager and the benchmark's etcd.
+var ownVersions = []string{"hack/tools/lint", "hack/tools/licenses", "hack/tools/alertmanager", "hack/tools/etcd"}
 
 // modules returns the folders of the project's other modules.
 func modules(t *testing.T) (found []string) {
