@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/market/indicator"
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
 const (
@@ -37,7 +38,8 @@ func (p *Page) ShowLines(t indicator.Table) {
 // the next run. It returns when ctx is done, or with the first error of a write.
 func (p *Page) KeepLines(ctx context.Context) error {
 	file := filepath.Join(p.StateDir, linesFile)
-	text, _ := os.ReadFile(file) // A file that can't be read has no lines.
+	// A file that can't be read has no lines. A disk that hangs must not hold up the daemon's end.
+	text, _ := bounded.Do(file, bounded.FileTime, func() ([]byte, error) { return os.ReadFile(file) })
 	if saved := indicator.Restore(text); len(saved.Lines) > 0 {
 		p.lines.CompareAndSwap(nil, &drawnLines{saved, restoredNote})
 	}
@@ -63,13 +65,13 @@ func (p *Page) KeepLines(ctx context.Context) error {
 func (p *Page) saveLines(file string) error {
 	table := p.lines.Load().table
 	if len(table.Lines) == 0 {
-		return os.RemoveAll(file)
+		return bounded.Run(file, bounded.FileTime, func() error { return os.RemoveAll(file) })
 	}
 	text, err := json.Marshal(table)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, text, 0o600)
+	return bounded.Run(file, bounded.FileTime, func() error { return os.WriteFile(file, text, 0o600) })
 }
 
 // wake signals on a buffered channel, unless a signal is already waiting there.
