@@ -82,7 +82,8 @@ func TestRunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPolicyViolated)
 	const expected = "spec.risk.maxLossPerDay: expected at most 3000 by RiskPolicy default, found 3000.01; " +
 		"spec.risk.maxTotalLoss: expected at most 15000 by RiskPolicy default, found 15001"
-	w.expectStalled(v1alpha1.ReasonPolicyViolated, expected+". The old limits")
+	w.expectStalled(v1alpha1.ReasonPolicyViolated,
+		expected+". The agent keeps running with its earlier configuration. The old limits")
 	if commands, _ := w.commands(); w.set().Generation != generation || !commands.ReduceOnly {
 		t.Errorf("expected the same template and no buys, found generation %d after %d, and %+v",
 			w.set().Generation, generation, commands)
