@@ -62,8 +62,7 @@ const orderPatience = 2 * time.Minute
 func (p *plugin) awaitOrder(
 	ctx context.Context, td *v1alpha1.TauDaemon, patience time.Duration, say func(string),
 ) *v1alpha1.TauDaemon {
-	settled := func() bool { return td.Status.UnresolvedOrder == nil || !ticking(td) }
-	if settled() {
+	if td.Status.UnresolvedOrder == nil || !ticking(td) {
 		return td
 	}
 	say("checking whether the old daemon traded after its last report, which takes about a minute")
@@ -72,7 +71,8 @@ func (p *plugin) awaitOrder(
 		if latest, err := p.agent(ctx, td.Name); err == nil {
 			td = latest
 		}
-		return settled(), nil
+		// The operator halts the daemon until the new ledger is accepted, and that halt can show late.
+		return td.Status.UnresolvedOrder == nil && ticking(td), nil
 	})
 	return td
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -119,5 +120,23 @@ func TestRecoverWaitsForTheStatusOfTheOldDaemonsOrder(t *testing.T) {
 		if (got != nil) != shown {
 			t.Errorf("want an unresolved order: %t, got %+v", shown, got)
 		}
+	}
+}
+
+func TestRecoverOutwaitsAHaltThatShowsAfterTheAcceptance(t *testing.T) {
+	unsure := quarantined()
+	unsure.Status.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c"}
+	states := []v1alpha1.State{v1alpha1.StateHalted, v1alpha1.StatePaused}
+	get := func(
+		_ context.Context, _ client.WithWatch, _ client.ObjectKey, o client.Object, _ ...client.GetOption,
+	) error {
+		o.(*v1alpha1.TauDaemon).Status.State = states[0]
+		states = states[1:]
+		return nil
+	}
+	cluster := fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithInterceptorFuncs(interceptor.Funcs{Get: get})
+	p := &plugin{client: cluster.Build(), namespace: "agents"}
+	if got := p.awaitOrder(t.Context(), unsure, time.Minute, func(string) {}).Status.State; got != "Paused" {
+		t.Errorf("want the state Paused, got %s", got)
 	}
 }
