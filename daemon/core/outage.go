@@ -9,9 +9,10 @@ package core
 //     sells it. With a grace of 0, the first such tick does. When a stop that kept the position is
 //     cancelled, the grace begins again, so that there is time to place the next one.
 //
-// The venue's bid still marks a position that is kept, and every other exit still applies. A missing
-// response does not count as silence. Specs 02 and 08 get the true freshness, and specs 04 and 07 get
-// Facts.MayHold.
+// The remaining sources and the venue's bid still mark a position that is kept, and every other exit
+// still applies. A missing response does not count as silence.
+//
+// Specs 02 and 08 get the true freshness, and specs 04 and 07 get Facts.MayHold.
 
 // OutageParams says for how long a position is kept without a quorum.
 type OutageParams struct {

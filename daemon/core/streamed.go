@@ -9,25 +9,19 @@ import (
 // This file holds the extra conditions under which streamed prices can trigger an exit. A streamed
 // reading has no quotes from the sources that do not stream, so a breach in it is not enough:
 //
-//   - The streaming sources must be a quorum, and more than half of all sources. Otherwise the
-//     venue's bid would replace sources that are healthy and merely were not asked.
+//   - The streaming sources must be more than half of all sources. Otherwise the venue's bid would
+//     replace sources that are healthy and merely were not asked.
 //   - The limit must still be breached with the other sources counted at the last tick's price.
 //     Otherwise a minority of the sources could trigger a sell.
 //   - A second reading confirms the breach only if a new message has arrived. Otherwise the last
 //     message of a stream that went silent would confirm itself.
 
 // StreamsNeeded returns how many sources must stream for a streamed reading to count.
-func StreamsNeeded(l *guard.FreshnessLimits) int { return max(l.MinQuorum, len(l.MaxAgeMS)/2+1) }
+func StreamsNeeded(l *guard.FreshnessLimits) int { return len(l.MaxAgeMS)/2 + 1 }
 
 // streamsShowMarket reports whether enough sources stream for the breach in r to count.
 func (s *State) streamsShowMarket(p *Params, r Reading) bool {
-	fresh := 0
-	for i := range r.Quotes {
-		if p.Freshness.WhyStale(i, &r.Quotes[i], r.MS) == "" {
-			fresh++
-		}
-	}
-	if fresh < StreamsNeeded(&p.Freshness) {
+	if len(p.Freshness.ExitPrices(r.Quotes, r.MS)) < StreamsNeeded(&p.Freshness) {
 		return false
 	}
 	r.Streamed = false

@@ -105,6 +105,9 @@ func (u Units) Anomaly(a *core.Anomaly) string {
 		return a.Detail
 	}
 	v := values{Anomaly: *a, units: u}
+	if a.Reason == reason.VenueDisagrees { // the sources may well be fresh, and agree with each other
+		return v.reason(a.Reason)
+	}
 	return v.fill(w.message)
 }
 

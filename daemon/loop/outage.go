@@ -18,13 +18,13 @@ import (
 const outageStep = 30 * time.Second
 
 // newOutage returns the outage timer for a process that starts in the state s.
-func newOutage(deps *Deps, s *core.State) watch.Outage {
+func newOutage(deps *Deps, s *core.State) watch.Timer {
 	tick := &deps.Config.Tick
 	pause := tick.Interval
 	if deps.Check != nil {
 		pause = min(pause, outageStep)
 	}
-	o := watch.Outage{LongestGap: watch.Time(pause + deps.Config.ReportLife())}
+	o := watch.Timer{LongestGap: watch.Time(pause + deps.Config.ReportLife())}
 	if s.StaleMS > 0 {
 		// Count some of the time after the last record. Otherwise a crash-looping daemon would
 		// never exhaust the grace period and sell.

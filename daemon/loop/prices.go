@@ -25,7 +25,8 @@ type prices struct {
 
 	// watch has the last mark and any breach that awaits its confirmation. outage times a lost quorum.
 	watch  *watch.Watch
-	outage watch.Outage
+	outage watch.Timer
+	tie    watch.Tie
 	// edited tracks sources that have yet to agree with the venue: see sources.go.
 	edited watch.EditedSources
 }
@@ -38,8 +39,10 @@ func (p *prices) checksStops() bool { return p.Check != nil && p.Config.Tick.Sto
 func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 	r, found, timedOut := p.readWithin(ctx, min(readingTime, p.InputTime()))
 	lacksBid := r.Bid == 0 && p.executor.HasBid()
-	// If the short timeout left no quorum or no bid, retry with the full timeout.
-	if timedOut && readingTime < p.InputTime() && !found.Breach && (!found.Fresh.OK || lacksBid) {
+	// If the short timeout left no quorum or no bid, retry with the full timeout. A pending exit does
+	// not wait for sources that only a buy would need.
+	lacksSources := !found.Fresh.OK && (p.state.Exit == "" || !found.Confirmed)
+	if timedOut && readingTime < p.InputTime() && !found.Breach && (lacksSources || lacksBid) {
 		p.heartbeat()
 		r, found, _ = p.readWithin(ctx, p.InputTime())
 	}
@@ -78,9 +81,10 @@ func (p *prices) readWithin(
 	r.Bid = bid()
 	p.vet(r)
 	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
+	r.TieMS = p.tie.Note(begun, p.params, p.state, r)
 	p.simulate(r)
 	found = core.Check(p.params, p.state, r)
-	p.outage.Note(begun, found.Fresh.OK)
+	p.outage.Note(begun, !found.Fresh.OK)
 	p.watch.NoteMark(r, found.Mark)
 	return r, found, ctx.Err() != nil
 }
@@ -90,11 +94,14 @@ func (p *prices) newReading() core.Reading {
 	return core.Reading{MS: p.Clock.Wall().UnixMilli(), LastMark: p.watch.Mark().Price}
 }
 
-// assess computes a tick's facts and updates the outage timer. begun is the tick's start on
-// Clock.Boot.
+// assess computes a tick's facts and updates the timers of an outage and of a tie. begun is the
+// tick's start on Clock.Boot.
 func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
+	r := obs.Reading()
+	r.LastMark = p.watch.Mark().Price
+	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r)
 	*facts = core.Assess(p.params, p.state, obs)
-	p.outage.Note(watch.Time(begun), facts.Fresh.OK)
+	p.outage.Note(watch.Time(begun), !facts.Fresh.OK)
 	if !facts.Fresh.OK && p.state.Holds() {
 		obs.StaleMS = p.outage.MS()
 		obs.LastMark = p.watch.Mark().Price
@@ -121,15 +128,17 @@ func (p *prices) askBid(ctx context.Context) fixed.Value {
 	return p.executor.Bid(ctx)
 }
 
-// quotedBid returns the fresh bid of the source that is the venue's ticker, or 0.
+// quotedBid returns the bid of the source that is the venue's ticker, or 0. The limits for sources do
+// not apply, because a direct request would get the same response. So a wrong clock, a slow response
+// or a wide spread may cost the source its vote, but never leaves the position without a bid.
 func (p *prices) quotedBid(r core.Reading) fixed.Value {
 	name := p.Config.Oracle.VenueSource
 	if name == "" {
 		return 0
 	}
 	for i := range r.Quotes {
-		if q := &r.Quotes[i]; q.Source == name && p.params.Freshness.WhyStale(i, q, r.MS) == "" {
-			return q.Price
+		if q := &r.Quotes[i]; q.Source == name && q.Err == "" {
+			return max(q.Price, 0)
 		}
 	}
 	return 0

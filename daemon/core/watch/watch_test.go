@@ -163,8 +163,8 @@ func TestNoPollBeginsJustBeforeATick(t *testing.T) {
 	}
 }
 
-func TestOutageCountsOnlyWhileTheDaemonRuns(t *testing.T) {
-	o := watch.Outage{LongestGap: 60 * second, Lasted: 7 * second}
+func TestTimerCountsOnlyWhileTheDaemonRuns(t *testing.T) {
+	o := watch.Timer{LongestGap: 60 * second, Lasted: 7 * second}
 	for _, c := range []struct {
 		name      string
 		at        watch.Time
@@ -178,7 +178,7 @@ func TestOutageCountsOnlyWhileTheDaemonRuns(t *testing.T) {
 		{"a quorum", 130 * second, true, 0, watch.Never},
 		{"the next failure", 140 * second, false, 1, 240*second - millisecond},
 	} {
-		o.Note(c.at, c.hasQuorum)
+		o.Note(c.at, !c.hasQuorum)
 		if got := o.MS(); got != c.wantMS {
 			t.Errorf("%s: want %d ms, got %d", c.name, c.wantMS, got)
 		}

@@ -52,14 +52,15 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 					OK  bool
 					Vol fixed.Value
 				}
-				Price fixed.Value
+				ExitQuorum bool `json:"exit_quorum"`
+				Price      fixed.Value
 			}
 		}
 		if json.Unmarshal(rec.Line, &t) != nil {
 			// Skip a tick that can't be decoded: another rules version may use another format.
 			continue
 		}
-		if !t.Facts.Fresh.OK {
+		if !t.Facts.Fresh.OK && !t.Facts.ExitQuorum {
 			t.Facts.Price = 0
 		}
 		bars.Add(t.Tick, t.MS, bars.Sampled(t.Facts.Price, t.Obs.Extra), t.Facts.Fresh.Vol)
