@@ -193,8 +193,9 @@ func TestOutageOfHalfAMinuteCostsNoTick(t *testing.T) {
 	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
 }
 
-func TestVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
-	for age, sold := range map[int64]bool{0: true, 2000: false} {
+// The venue's ticker has no time of its own, so only a wrong clock can make it seem old.
+func TestVenuesTickerIsItsBidEvenIfItSeemsOld(t *testing.T) {
+	for _, age := range []int64{0, 2000} {
 		g := newGuarded(t, "oracle: {minQuorum: 2}")
 		g.Edit = func(c *config.Config) { c.Oracle.VenueSource = "s0" }
 		g.showsBid = true
@@ -207,8 +208,8 @@ func TestVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 			return quotes
 		}
 		g.Idle(time.Minute)
-		g.expect(g.Flat() == sold && !slices.Contains(g.requests, "bid"),
-			fmt.Sprint("no request for the bid, and a sale: ", sold))
+		g.expect(g.Flat() && !slices.Contains(g.requests, "bid"),
+			fmt.Sprint("no request for the bid, and a sale at an age of ", age))
 	}
 }
 
