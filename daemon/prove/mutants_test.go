@@ -185,7 +185,7 @@ func limitsFor(d Discipline) Limits {
 
 func refuteAll(t *testing.T, kernel string, list []mutant) {
 	t.Parallel()
-	for _, m := range tier.Share(t, 24, list) {
+	for _, m := range tier.QuarterOf(t, tier.Share(t, 24, list)) {
 		t.Run(m.fault, func(t *testing.T) {
 			t.Parallel()
 			set := bundled(t, kernel)

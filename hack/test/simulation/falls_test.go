@@ -295,7 +295,8 @@ func TestMoreFallsLong(t *testing.T) {
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
-	runFalls(t, shortFalls, longFalls)
+	from, to := tier.Quarter[uint64](t, shortFalls, longFalls)
+	runFalls(t, from, to)
 }
 
 func runFalls(t *testing.T, from, to uint64) {

@@ -342,7 +342,8 @@ func TestOwnerWhoActsInTheApp(t *testing.T) {
 
 func TestOwnerWithMoreSeedsLong(t *testing.T) {
 	tier.Long(t)
-	runMeddlers(t, 2, 20)
+	from, to := tier.Quarter[uint64](t, 2, 20)
+	runMeddlers(t, from, to)
 }
 
 func runMeddlers(t *testing.T, from, to uint64) {

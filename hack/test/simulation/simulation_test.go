@@ -71,7 +71,8 @@ func TestSimulationWithMoreSeedsLong(t *testing.T) {
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
-	runSeeds(t, shortSeeds, longSeeds)
+	from, to := tier.Quarter[uint64](t, shortSeeds, longSeeds)
+	runSeeds(t, from, to)
 }
 
 // runSeeds reports every seed that fails, and shrinks the first for each invariant and venue.

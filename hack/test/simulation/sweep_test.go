@@ -195,7 +195,7 @@ func TestSweep(t *testing.T) {
 	for chunk := range slices.Chunk(sweepCases(t, false), tier.Size(t, 97, 13)) {
 		sample = append(sample, chunk[len(chunk)-1])
 	}
-	runSweep(t, sample)
+	runSweep(t, tier.QuarterOf(t, sample))
 }
 
 func TestSweepLong(t *testing.T) {

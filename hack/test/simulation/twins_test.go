@@ -392,7 +392,9 @@ func TestTwinsWithMoreSeedsLong(t *testing.T) {
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
-	runTwins(t, shortTwins, longTwins, 3)
+	const step = 3
+	from, to := tier.Quarter[uint64](t, 0, (longTwins-shortTwins)/step)
+	runTwins(t, shortTwins+from*step, shortTwins+to*step, step)
 }
 
 // ordinaryDay returns a day on Binance with a buy at the first close, and one event.
