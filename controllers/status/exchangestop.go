@@ -27,6 +27,10 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 				"so nothing guards those coins", r.Position.Missing)
 		case r.Position.Quantity == "0":
 			return false, v1alpha1.ReasonFlat, "there is no position to protect"
+		case stop.Skipped:
+			return false, v1alpha1.ReasonExchangeStopSkipped, fmt.Sprintf("no stop order is placed for the position "+
+				"of %s, so nothing sells it while the daemon is down; the loss limits cover the whole position",
+				r.Position.Quantity)
 		}
 		return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the position of %s has no stop order at the exchange",
 			r.Position.Quantity)

@@ -52,6 +52,8 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 		"missing":        {state(v1alpha1.ExchangeStopNone), "False NoExchangeStop", false},
 		"flat": {func(s *scene) { state(v1alpha1.ExchangeStopNone)(s); s.Report.Position.Quantity = "0" },
 			"False Flat", false},
+		"skipped": {func(s *scene) { state(v1alpha1.ExchangeStopNone)(s); s.Report.ExchangeStop.Skipped = true },
+			"False ExchangeStopSkipped", false},
 		"not configured": {func(s *scene) { s.Report.ExchangeStop = nil }, "", false},
 		"a stale report": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, "Unknown StaleReport", false},
 		"halted":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, "Unknown Halted", true},

@@ -19,6 +19,11 @@ func (c *Config) CheckPolicy(ownSpecs bool) error {
 // Bound reports whether the manifest's file has a RiskPolicy that binds the agent.
 func (c *Config) Bound() bool { return c.Policy != nil && agentspec.Bound(c.Resource, &c.Policy.Spec) }
 
+// PolicyRequiresExchangeStop reports whether Policy binds the agent, and requires an exchange stop.
+func (c *Config) PolicyRequiresExchangeStop() bool {
+	return c.Bound() && c.Policy.Spec.Limits.RequireExchangeStop
+}
+
 // PolicyWarnings returns where Policy does not have the effect that the user may expect.
 func (c *Config) PolicyWarnings() []string {
 	if c.Policy == nil {

@@ -161,6 +161,7 @@ type values struct {
 	cooldownLeft   uint64
 	equity, buyQty fixed.Value
 	widestStopBps  int64
+	stopSource     core.StopSource
 	rules          []rules.Verdict
 }
 
@@ -175,6 +176,7 @@ func (u Units) tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine
 		equity:        f.Equity,
 		buyQty:        f.BuyQty,
 		widestStopBps: f.WidestStopBps,
+		stopSource:    f.StopSource,
 		rules:         f.Rules,
 	}
 }
@@ -299,6 +301,8 @@ func (v *values) lookupInTick(name string) string {
 		return v.units.money(v.equity)
 	case name == "widest stop":
 		return percent(v.widestStopBps)
+	case name == "stop limit":
+		return StopSource(v.stopSource)
 	case name == "size":
 		return v.units.quantity(v.buyQty)
 	case name == "minimum":

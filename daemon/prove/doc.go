@@ -120,6 +120,8 @@
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The
 //     tests of loop and the venue conformance suite cover them.
+//   - An optional exchange stop, whose rejection keeps the position. Every stop in the graph is a
+//     required one. The tests of core and of the Binance venue cover the difference.
 //   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
 //     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
 //     The tests in controls check on single ticks and steps when the wait ends.

@@ -65,6 +65,7 @@ func longTick() *core.Tick {
 	}
 	t.Obs.Account = core.Account{Quote: sum, Lot: core.Lot{MinQty: 2 * fixed.One}}
 	t.Facts.WidestStopBps = 400
+	t.Facts.StopSource = core.FromStopLoss
 	t.Facts.Affordable = true
 	t.Facts.Fresh.OK = true
 	t.Facts.Risk.OK = true

@@ -199,7 +199,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	if stop := a.ExchangeStop; stop.Open() {
 		t.add("exchange stop", Stop(u, stop, p, now))
 	} else if stop != nil && holds && p.Missing == "" {
-		t.add("exchange stop", "none: nothing guards the position while taud is down")
+		t.add("exchange stop", NoStop(stop))
 	}
 	if o := a.UnresolvedOrder; o != nil {
 		rounded := *o
@@ -276,4 +276,12 @@ func Stop(u explain.Units, stop *v1alpha1.ExchangeStopReport, p *v1alpha1.Positi
 		text += fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
 	}
 	return text
+}
+
+// NoStop describes a position that has no stop order at the exchange.
+func NoStop(stop *v1alpha1.ExchangeStopReport) string {
+	if stop.Skipped {
+		return "none is placed, so nothing sells while taud is down; the loss limits cover the whole position"
+	}
+	return "none: nothing guards the position while taud is down"
 }

@@ -247,7 +247,7 @@ func (s *Situation) remainingStop() string {
 // missing exchange stop. An existing alarm is kept.
 func (s *Situation) withConcerns(v Verdict) Verdict {
 	r := s.Report
-	lacksStop := r.ExchangeStop != nil && !r.ExchangeStop.Open() && !r.OpenIntent
+	lacksStop := r.ExchangeStop.Due() && !r.ExchangeStop.Open() && !r.OpenIntent
 	switch {
 	case v.MustAct():
 	case r.StrategyOutage != nil && r.StrategyOutage.NoCandles:

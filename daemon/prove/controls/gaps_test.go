@@ -38,6 +38,7 @@ func gaps() []gap {
 			"LedgerRestored", "StrategyChanged",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
+		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},
 		{"not proven: the command that sells a part", []string{"Reduce"}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",

@@ -188,6 +188,8 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 	}
 	if stop := r.ExchangeStop; stop.Open() {
 		all = append(all, fact{Name: "Exchange stop", Value: status.Stop(u, stop, p, now)})
+	} else if stop != nil && stop.Skipped {
+		all = append(all, fact{Name: "Exchange stop", Value: status.NoStop(stop)})
 	} else if stop != nil {
 		all = append(all, fact{Name: "Exchange stop", Value: "none"})
 	}

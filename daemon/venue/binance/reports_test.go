@@ -111,7 +111,7 @@ func TestPublicBugReports(t *testing.T) {
 		},
 		"symbol without stop-limit orders": func(m *market) {
 			m.With(func(s *state) { s.NoStops = true })
-			m.mentions(m.do(m.stop(), core.Rejected).Reason, "risk.exchangeStop")
+			m.mentions(m.do(m.stop(), core.Rejected).Reason, "no stop-limit orders")
 		},
 		"limit puts a sell below the minimum notional": func(m *market) {
 			m.do(m.order(core.Sell, "0.0026", "1800"), core.Filled)

@@ -130,12 +130,35 @@ func mostStream(c *config.Config) bool {
 }
 
 // exchangeStop describes what guards a position while no daemon runs.
-func exchangeStop(p *core.Params) string {
+func exchangeStop(c *config.Config) string {
+	p := &c.Params
 	if p.StopStepBps == 0 {
 		return "none, so nothing sells while taud is down; see risk.exchangeStop"
 	}
-	return fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
+	order := fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
 		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
+	const band = "Binance usually accepts none more than 20 % below the price"
+	onBinance := c.Resource.Spec.Venue.Binance != nil
+	switch stopBps := p.SizingStopBps(); {
+	case stopIsOptional(c):
+		text := "only if a fall would reach the drawdown limit or a strategy's stop, " +
+			"and the exchange accepts a stop order at that price"
+		if onBinance {
+			text += " (" + band + ")"
+		}
+		return text + "; otherwise the agent buys without one, and nothing sells while taud is down"
+	case onBinance && c.Mode == config.ModeLive && (stopBps == 0 || stopBps >= binanceBandBps):
+		order += "; " + band + ", and the agent does not buy if its stop price is that low"
+	}
+	if p.SizingStopBps() == 0 {
+		return "none if no fall would reach a stop or the drawdown limit, and otherwise " + order
+	}
+	return order
+}
+
+// stopIsOptional reports whether the agent buys even if the exchange would not accept its stop order.
+func stopIsOptional(c *config.Config) bool {
+	return c.Params.StopOptional && !c.PolicyRequiresExchangeStop()
 }
 
 // binanceBandBps is how far below the market Binance usually accepts the trigger of a stop.
@@ -162,6 +185,9 @@ func partsLimit(c *config.Config) string {
 	}
 	rise := headroom(p.SizingStopBps())
 	switch {
+	case stopIsOptional(c):
+		return "not possible while a stop order rests more than 20 % below the price, " +
+			"because Binance usually accepts no new one that low for the remaining coins"
 	case rise <= 0:
 		return "not possible with this stop" + because
 	case headroom(p.Risk.Stops.TrailingBps) > 0 && p.Risk.TrailingStartBps <= rise:

@@ -38,3 +38,16 @@ func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }
+
+func TestExchangeStopIsNotPromisedIfItMayNotExist(t *testing.T) {
+	for edit, want := range map[string]string{
+		"":                          "a stop-limit order that triggers",
+		"risk: {stopLossBps: 2500}": "the agent does not buy if its stop price is that low",
+		"risk: {stopLossBps: null}": "none if no fall would reach a stop or the drawdown limit",
+		"risk: {stopLossBps: null, exchangeStop: null}": "otherwise the agent buys without one",
+	} {
+		if got := exchangeStop(configtest.New(t, config.Machine{}, binance, edit)); !strings.Contains(got, want) {
+			t.Errorf("%s: expected %q, found %q", edit, want, got)
+		}
+	}
+}

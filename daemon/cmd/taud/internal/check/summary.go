@@ -67,7 +67,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"stops", stops(c)},
 		{"drawdown limit", drawdownLimit(c)},
 		{"stop check", stopCheck(s)},
-		{"exchange stop", exchangeStop(&c.Params)},
+		{"exchange stop", exchangeStop(c)},
 		{"without prices", outageRule(c)},
 	}...)
 	if limit := partsLimit(c); limit != "" {
