@@ -100,6 +100,35 @@ func newHours(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) *Hours {
 	return h
 }
 
+// CheckHours returns an error if the agent can never buy, because none of its ticks falls into its
+// trading hours. New does not check this, so that a daemon with such hours still guards its position.
+//
+// Only ticks on an exchange's candles have fixed times. Other ticks are counted from the daemon's
+// start, or follow a pushed proposal, so they can meet any hours.
+func (c *Config) CheckHours() error {
+	h := c.Hours
+	if h == nil || c.Strategy.Candles == nil {
+		return nil
+	}
+	start := time.Duration(h.From) * time.Minute
+	length := time.Duration(h.To-h.From) * time.Minute
+	if length <= 0 {
+		length += 24 * time.Hour
+	}
+	spec := &c.Resource.Spec
+	agent := agentspec.RulesAgent(spec)
+	for _, day := range h.Days {
+		if agent.TicksDuring(h.Zone.String(), int(day), start.Milliseconds(), length.Milliseconds()) {
+			return nil
+		}
+	}
+	var p agentspec.Problems
+	p.Add("spec.risk.tradingHours", "the agent can never buy, because no tick falls into the hours from %s. "+
+		"It ticks when a candle closes, every %s counted from 00:00 UTC. "+
+		"Include such a time in the hours, or shorten spec.tick.interval", h, spec.Tick.Interval)
+	return p.Err(c.origin)
+}
+
 // String returns the hours such as "07:00 to 22:00, Europe/Berlin".
 func (h *Hours) String() string {
 	return fmt.Sprintf("%02d:%02d to %02d:%02d, %s", h.From/60, h.From%60, h.To/60, h.To%60, h.Zone)

@@ -113,3 +113,42 @@ func TestWithoutTradingHoursThereIsNoLimit(t *testing.T) {
 		t.Errorf("expected no hours, found %+v", h)
 	}
 }
+
+func TestCheckHoursRefusesOnlyHoursThatNoTickCanMeet(t *testing.T) {
+	const (
+		daily = `
+market: ETH/USD
+tick: {interval: 24h}
+oracle: {sources: null, exchanges: [Kraken, Coinbase]}
+strategy: {signal: null, http: {url: "http://127.0.0.1:1/"}}
+`
+		office = "from: '09:00', to: '15:00', timeZone: Europe/Berlin"
+	)
+	for name, c := range map[string]struct {
+		hours, edit string
+		refused     bool
+	}{
+		"daily ticks":             {office, "", true},
+		"on some days":            {office + ", days: [Mon, Sun]", "", true},
+		"ticks every four hours":  {office, "tick: {interval: 4h}", false},
+		"between hourly ticks":    {"from: '09:10', to: '09:50'", "tick: {interval: 1h}", true},
+		"a zone at half past":     {"from: '09:10', to: '09:50', timeZone: Asia/Kolkata", "tick: {interval: 1h}", false},
+		"they begin at the tick":  {"from: '00:00', to: '00:01'", "", false},
+		"they end at the tick":    {"from: '00:01', to: '00:00'", "", true},
+		"overnight into Thursday": {"from: '23:00', to: '01:00', days: [Wed]", "", false},
+		"one whole day":           {"from: '09:00', to: '09:00', days: [Sat]", "", false},
+		"in winter only":          {"from: '00:30', to: '01:30', timeZone: Europe/Berlin", "", false},
+		"in summer only":          {"from: '01:30', to: '02:30', timeZone: Europe/Berlin", "", false},
+		"between the two":         {"from: '01:10', to: '01:50', timeZone: Europe/Berlin", "", true},
+		"sampled candles":         {office, "strategy: {candles: Sampled}", false},
+		"the built-in signal":     {office, "strategy: {http: null, signal: {}}", false},
+		"pushed proposals":        {office, "strategy: {http: null, inbox: {secretRef: {name: inbox}}}", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := configtest.New(t, config.Machine{}, quantity, daily, "risk: {tradingHours: {"+c.hours+"}}", c.edit)
+			if err := cfg.CheckHours(); (err != nil) != c.refused {
+				t.Errorf("want refused to be %t, got %v", c.refused, err)
+			}
+		})
+	}
+}

@@ -238,6 +238,20 @@ func (s *subject) possibleTimes(stepMS int64) (all []uint8) {
 	return slices.Compact(all)
 }
 
+// TicksDuring reports whether a tick can fall into a weekly period. The period begins startMS after
+// midnight of a weekday in the named time zone, where 0 is Sunday. lengthMS is less than a week. As for
+// between(), ticks are counted from 00:00 UTC, and one of the zone's UTC offsets is enough.
+func (a *Agent) TicksDuring(zone string, weekday int, startMS, lengthMS int64) bool {
+	const thursday = 4 // the first day of Unix time, and so of a week in between()
+	from := mod(int64(weekday-thursday)*dayMS+startMS, weekMS)
+	period := fact{form: between, span: weekMS, from: from, to: mod(from+lengthMS, weekMS), zone: zone}
+	r := &Rule{}
+	r.facts = []fact{period}
+	r.zone = zone
+	s := newSubject(r, a)
+	return slices.Contains(s.possibleTimes(s.grid()), 1)
+}
+
 // impossibility describes, for an error message, a fact that is constant at all ticks, or pairs of
 // facts that depend on each other. It returns "" if there are none.
 func (s *subject) impossibility() string {

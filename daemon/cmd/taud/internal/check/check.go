@@ -145,8 +145,11 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	return p.Err()
 }
 
-// setup checks what an agent needs besides its manifest.
+// setup checks an agent's trading hours, and what it needs besides its manifest.
 func (a *checkFlags) setup(c *config.Config) (*agent.Setup, error) {
+	if err := c.CheckHours(); err != nil {
+		return nil, err
+	}
 	if a.secrets != nil {
 		if err := a.secrets.provide(c); err != nil {
 			return nil, err

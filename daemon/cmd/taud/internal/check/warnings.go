@@ -30,6 +30,9 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Concat(c.Warnings, agent.SpecFilesOf(c).Warnings(), gitWarnings(ctx, c))
 	all = append(all, rules.UnreadOutputs(c.Params.OwnerRules)...)
+	if err := c.CheckHours(); err != nil { // taud check refuses such hours, but a daemon starts with them
+		all = append(all, err.Error())
+	}
 	if err := c.CheckNotifications(); err != nil {
 		all = append(all, strings.Split(err.Error(), "\n")...)
 	}
