@@ -64,7 +64,8 @@ var statements = [disciplines]struct {
 	},
 	Trapped: {
 		"no position is trapped",
-		"every position ends while the venue fills orders and the Lease holds, whatever else happens", BuyOrder,
+		"every position ends while the venue fills orders and the Lease holds, if the price sources agree or are " +
+			"down; a sale's price is outside the proof, and TestSwarm in hack/test/simulation tests it", BuyOrder,
 	},
 	Release: {
 		"quarantine ends",

@@ -116,6 +116,9 @@
 //     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
 //   - Any amount of money. The tests of core/budget prove the formulas of the two loss limits with
 //     Z3, and package audit checks the books of a ledger.
+//   - A sale's price. The price sources in the graph differ only in a step that confirms a stop.
+//     So no pending exit waits because a source is stuck, or contradicts the venue's bid. TestSwarm
+//     in hack/test/simulation covers that.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The
