@@ -143,7 +143,7 @@ func TestOrderExpiresWithTheTickOrTheLease(t *testing.T) {
 		r := newRig()
 		r.Tick.Interval = c.interval
 		r.margin = c.margin
-		if got := r.Expires(r.OrderLife()); got != c.want {
+		if got := r.Expires(r.Tick.OrderLife()); got != c.want {
 			t.Errorf("interval %v, margin %v: want %d, got %d", c.interval, c.margin, c.want, got)
 		}
 	}
