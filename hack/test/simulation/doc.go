@@ -138,10 +138,38 @@
 //	go test ./hack/test/simulation -v -run 'Sweep$' -sweep . -timeout 1h
 //	go test ./hack/test/simulation -v -run 'Sweep$' -sweep 'kraken fill drop any/order .fee' -args -trace
 //
+// # The swarm
+//
+// The runs above draw many faults, but nearly one manifest. A seed of the swarm draws a trial: a
+// valid manifest from the whole schema, one to five price sources, a few faults, and one move of
+// the true price after the buy. Every odd seed has a faulty source and a stop-loss. Some trials
+// have a second trade or a RiskPolicy, and some run the simulated Kraken under Uniswap's rule for
+// prices. The exchange's books and the true price must show six properties:
+//
+//  1. If the price stays below the stop for a minute and one stop check, the position is sold.
+//  2. A flatten, or a flat that the daemon has received, sells within a minute.
+//  3. The loss stays within both limits, if the fees are right, and if there is no stop or the price
+//     and every sale stayed above the floor.
+//  4. A standing long buys.
+//  5. Nothing is sold without a cause in the price, the manifest or a command.
+//  6. A dip at the venue alone is never sold below the floor, except after a flatten. A Paper agent
+//     sells near the true price.
+//
+// The minute begins when the venue works again. It is 90 s after a lost request, a crash or a step
+// of the clock, and 70 s longer if a price is false. A stop that is checked less often than every
+// five minutes is not judged by property 1, nor are the built-in signal's sales by property 5.
+//
+// The table in swarm_exceptions_test.go has the cases in which a property need not hold. Each must
+// be a known limitation, and the test prints how often each applied. A new field of the manifest
+// needs values in swarm_values_test.go. Add the trial of a bug to swarm_cases_test.go.
+//
+//	go test ./hack/test/simulation -v -run 'Swarm$' -seeds 0-1500 -timeout 1h
+//	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap none; stuck@1; risk.stopLossBps=300'
+//
 // # Failures
 //
-// A failing script is printed as the command that repeats it with a trace. Unless it is a fall, it
-// is shrunk first.
+// A failing script or trial is printed as the command that repeats it with a trace. Unless it is a
+// fall, it is shrunk first.
 //
 //	go test ./hack/test/simulation -run Simulation -seeds 0-5000 -timeout 1h
 //	go test ./hack/test/simulation -run Script -script 'kraken 1m stop: hold silence'
@@ -153,8 +181,8 @@
 //
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
 // it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and only
-// twin runs use the ports of the daemon. A crash loses no write that was not synced: see
-// hack/test/integration/crash for that. The rate limit is judged only until the first restart.
+// twin runs and the swarm use the ports of the daemon. A crash loses no write that was not synced:
+// see hack/test/integration/crash for that. The rate limit is judged only until the first restart.
 //
 // A script does not fix the jitter of a source's retries, nor the order of things that are due at
 // the same instant. Those change the order IDs, from which a flaky paper venue draws its faults. So a

@@ -21,7 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-var traceFlag = flag.Bool("trace", false, "trace each twin that meets events, each signal run, and the sweep")
+var traceFlag = flag.Bool("trace", false, "trace twins that meet events, signal runs, the sweep and the swarm")
 
 // traceOutput returns nil without -trace.
 func traceOutput() io.Writer {

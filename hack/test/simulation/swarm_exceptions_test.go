@@ -1,0 +1,227 @@
+package simulation
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/checktest"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// crashShare is the share of the market price below which the daemon ignores a bid.
+const crashShare = 0.85
+
+// violation is a property that did not hold, with the facts that decide whether an exception
+// applies.
+type violation struct {
+	property property
+	detail   string
+	// exception is the name of the exception that allows the violation, or "".
+	exception string
+
+	venue string
+	// moments are the witnesses of the last seconds. An exception applies if it does at any of
+	// them.
+	moments []witnesses
+	levels
+	// bookReachedStop is set if the venue's book has been at the stop, or below it.
+	bookReachedStop bool
+	// outageMaySell is set if the quorum has been lost for as long as the manifest keeps a
+	// position.
+	outageMaySell bool
+	blockers      blockers
+	// warnings are those of taud check.
+	warnings []string
+}
+
+func (s *swarmWorld) newViolation(p property, tr *trade) violation {
+	// The daemon counts from its last reading with a quorum, which is up to a stop check earlier.
+	lost := s.testimony.longestWithoutQuorum
+	lostForLong := lost > 0 && lost+s.checkTime()+recall >= s.effective.Oracle.MaxAgeHeld.Value()
+	return violation{
+		property:        p,
+		venue:           s.trial.venue,
+		moments:         slices.Clone(s.testimony.recent),
+		levels:          tr.levels,
+		bookReachedStop: tr.lowestBid*0.998 <= tr.stop,
+		outageMaySell:   lostForLong && !agentspec.OutlastsOutages(s.spec),
+		blockers:        s.blockers(),
+	}
+}
+
+func (v violation) String() string {
+	var codes []string
+	for _, block := range v.blockers.Blocks {
+		codes = append(codes, block.Code)
+	}
+	return fmt.Sprintf("%q is broken: %s; the status has the blocks %v", v.property, v.detail, codes)
+}
+
+// exception is a case in which some properties need not hold.
+type exception struct {
+	name    string
+	excuses []property
+	// limitation is a part of the sentence in known-limitations.md that admits the case.
+	limitation string
+	applies    func(v *violation, w witnesses) bool
+}
+
+var (
+	missedSales     = []property{sellsBelowItsStop, obeysAnExit}
+	priceProperties = []property{
+		sellsBelowItsStop, obeysAnExit, staysWithinItsLimits, sellsOnlyForACause, sellsAtNoFalsePrice,
+	}
+)
+
+const dipSellsAtTheFloor = "a dip sells at the floor"
+
+// exceptions has every case in which a property need not hold. One false source against the venue
+// is not among them: time must break that tie.
+var exceptions = []exception{
+	{
+		name:       dipSellsAtTheFloor,
+		excuses:    []property{sellsOnlyForACause},
+		limitation: "A brief dip at your venue to a price between the stop price and the floor may sell the position",
+		applies: func(v *violation, w witnesses) bool {
+			tickerDips := w.shown >= v.floor*0.998 && w.shown*0.998 <= v.stop
+			return v.venue != paperVenue && (v.bookReachedStop || tickerDips)
+		},
+	},
+	{
+		name:       "false witnesses outnumber true ones",
+		excuses:    priceProperties,
+		limitation: "If more witnesses give a false price than the true one",
+		applies: func(_ *violation, w witnesses) bool {
+			honest, mistaken := w.count()
+			return mistaken > honest
+		},
+	},
+	{
+		name:       "two witnesses stand against two",
+		excuses:    priceProperties,
+		limitation: "if two stand against two",
+		applies: func(v *violation, w witnesses) bool {
+			honest, mistaken := w.count()
+			return honest >= 2 && mistaken == honest && v.tieMayExcuse()
+		},
+	},
+	{
+		name:       "a false venue stands against one true source",
+		excuses:    priceProperties,
+		limitation: "If your venue shows a false bid, and only one other source works",
+		applies: func(v *violation, w witnesses) bool {
+			return w.falseVenue && w.trueSources == 1 && w.falseSources == 0 && v.tieMayExcuse()
+		},
+	},
+	{
+		name:       "Paper has one true and one false source",
+		excuses:    priceProperties,
+		limitation: "A Paper agent with one true and one false source",
+		applies: func(v *violation, w witnesses) bool {
+			return v.venue == paperVenue && w.trueSources == 1 && w.falseSources == 1
+		},
+	},
+	{
+		name:       "the venue shows a bid 15 % below the market",
+		excuses:    missedSales,
+		limitation: "While your venue shows a bid more than 15 % below the market",
+		applies:    func(_ *violation, w witnesses) bool { return w.shown > 0 && w.shown < crashShare*w.price },
+	},
+	{
+		name:       "in an outage, a dip is sold",
+		excuses:    []property{sellsAtNoFalsePrice},
+		limitation: "In an outage of the sources, the daemon can't tell a brief dip at your venue from a crash",
+		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue != paperVenue },
+	},
+	{
+		name:       "in an outage, a jump of 15 % stays unsold",
+		excuses:    missedSales,
+		limitation: "In an outage of the sources, even `flatten` won't sell more than 15 % below the last known price",
+		applies: func(v *violation, w witnesses) bool {
+			return w.outage && w.shown > 0 && w.shown < (crashShare+0.005)*v.start
+		},
+	},
+	{
+		name:       "in an outage, Paper has no price",
+		excuses:    []property{sellsBelowItsStop, obeysAnExit, sellsAtNoFalsePrice},
+		limitation: "In an outage of the sources, a Paper agent has no current price",
+		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue == paperVenue },
+	},
+	{
+		name:       "an outage sells as the manifest says",
+		excuses:    []property{sellsOnlyForACause},
+		limitation: "An [outage of the price sources](oracles.md#outages) can make the agent sell",
+		applies:    func(v *violation, _ witnesses) bool { return v.outageMaySell },
+	},
+	{
+		name:       "the status names the setting that prevents a buy",
+		excuses:    []property{buysOnALong},
+		limitation: "A valid manifest may never buy",
+		applies:    func(v *violation, _ witnesses) bool { return v.blockers.nameASetting() },
+	},
+	{
+		name:       "taud check warns of a setting",
+		excuses:    []property{buysOnALong},
+		limitation: "or `taud check` warns of it",
+		applies: func(v *violation, _ witnesses) bool {
+			return slices.ContainsFunc(v.warnings, func(text string) bool { return strings.HasPrefix(text, "spec.") })
+		},
+	},
+}
+
+// tieMayExcuse reports whether a tie can excuse the violation. It never excuses a dip that was sold
+// on an exchange, because that would hide a daemon that lets the venue vote twice.
+func (v *violation) tieMayExcuse() bool {
+	return v.property != sellsAtNoFalsePrice || v.venue == paperVenue
+}
+
+func (b blockers) nameASetting() bool {
+	for _, block := range b.Blocks {
+		if block.Code == string(reason.OutsideTradingHours) || strings.Contains(block.Cause()+block.Remedy, "spec.") {
+			return true
+		}
+	}
+	return strings.Contains(b.PreflightFindings+b.StrategyOutage.Detail, "spec.")
+}
+
+func (e *exception) allows(v *violation) bool {
+	return slices.Contains(e.excuses, v.property) &&
+		slices.ContainsFunc(v.moments, func(w witnesses) bool { return e.applies(v, w) })
+}
+
+// excuse gives each violation of a trial the first exception that allows it.
+func (v *verdict) excuse(t *testing.T, c trial) {
+	for i := range v.violations {
+		found := &v.violations[i]
+		if found.property == buysOnALong {
+			found.warnings = checktest.Warnings(t, must(c.load(t)))
+		}
+		if n := slices.IndexFunc(exceptions, func(e exception) bool { return e.allows(found) }); n >= 0 {
+			found.exception = exceptions[n].name
+		}
+	}
+}
+
+// failure returns the first violation that no exception allows, or nil.
+func (v *verdict) failure() *violation {
+	for i := range v.violations {
+		if v.violations[i].exception == "" {
+			return &v.violations[i]
+		}
+	}
+	return nil
+}
+
+func TestSwarmExceptionsAreKnownLimitations(t *testing.T) {
+	const page = "../../../docs/reference/known-limitations.md"
+	text := strings.Join(strings.Fields(string(must(os.ReadFile(page)))), " ")
+	for _, e := range exceptions {
+		if !strings.Contains(text, e.limitation) {
+			t.Errorf("%s: want %q in %s, got no such text", e.name, e.limitation, page)
+		}
+	}
+}
