@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -118,11 +119,20 @@ var exceptions = []exception{
 		},
 	},
 	{
-		name:       "Paper has one true and one false source",
+		name:       "one source stands against one, and the venue has no bid",
 		excuses:    priceProperties,
-		limitation: "A Paper agent with one true and one false source",
+		limitation: "If one source is true and one is false, only your exchange's bid can break the tie",
 		applies: func(v *violation, w witnesses) bool {
-			return v.venue == paperVenue && w.trueSources == 1 && w.falseSources == 1
+			noBid := v.venue == paperVenue || w.shown == 0
+			return noBid && w.trueSources == 1 && w.falseSources == 1
+		},
+	},
+	{
+		name:       "a pool's bid outvotes no source",
+		excuses:    priceProperties,
+		limitation: "On Uniswap, the pool's own price is no witness",
+		applies: func(v *violation, w witnesses) bool {
+			return v.venue == poolVenue && w.falseSources > 0 && w.falseSources >= w.trueSources
 		},
 	},
 	{
@@ -179,13 +189,16 @@ func (v *violation) tieMayExcuse() bool {
 	return v.property != sellsAtNoFalsePrice || v.venue == paperVenue
 }
 
+// settingName matches the path of a field of the manifest.
+var settingName = regexp.MustCompile(`\b(spec|economics|risk)\.[a-z]`)
+
 func (b blockers) nameASetting() bool {
 	for _, block := range b.Blocks {
-		if block.Code == string(reason.OutsideTradingHours) || strings.Contains(block.Cause()+block.Remedy, "spec.") {
+		if block.Code == string(reason.OutsideTradingHours) || settingName.MatchString(block.Cause()+block.Remedy) {
 			return true
 		}
 	}
-	return strings.Contains(b.PreflightFindings+b.StrategyOutage.Detail, "spec.")
+	return settingName.MatchString(b.PreflightFindings + b.StrategyOutage.Detail)
 }
 
 func (e *exception) allows(v *violation) bool {
