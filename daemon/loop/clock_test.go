@@ -93,7 +93,7 @@ func TestOrderFromBeforeTheSnapshotIsNotTakenForAnUnrecordedOne(t *testing.T) {
 	a.Start()
 	a.Until("the end of startup reconciliation", 10, a.Resolved)
 	a.Tick(1)
-	if q := a.State().Quarantine; q.Reason == core.OrderUnrecorded {
-		t.Errorf("want the agent to know its own buy, got %+v", q)
+	if id := a.State().Latch.Unrecorded; id != "" {
+		t.Errorf("want the agent to know its own buy, got a pause for %s", id)
 	}
 }

@@ -315,7 +315,6 @@ func (l *lab) answers(a venue.OrderStatus) {
 func TestEveryCodeHasItsFault(t *testing.T) {
 	// In tests of their own.
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
-	known[core.OrderUnrecorded] = true
 	known[core.ResolutionContradicted] = true
 	known[core.BidBelowFloor] = true    // TestWickOnTheVenueIsReportedAndNotSold
 	known[core.PositionMismatch] = true // TestMissedSellIsAnAnomaly

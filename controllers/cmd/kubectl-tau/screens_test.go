@@ -94,6 +94,8 @@ func TestEveryScreenShowsTheSameState(t *testing.T) {
 		"no price yet":    {"Pending", func(r *sent) { r.OracleFresh = false }},
 		"no signal yet":   {"Pending", func(r *sent) { r.StrategyStarting = true }},
 		"strategy down":   {"Stalled", func(r *sent) { r.StrategyOutage = &v1alpha1.StrategyOutage{} }},
+		"a wrong key":     {"Stalled", blocked(v1alpha1.BlockPause, "AnotherAccount")},
+		"an old ledger":   {"Paused", blocked(v1alpha1.BlockPause, "OrderUnrecorded")},
 		"a halt":          {"Halted", func(r *sent) { r.Phase = v1alpha1.PhaseHalted }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -117,24 +118,31 @@ func (n *newcomer) must(err error) {
 	}
 }
 
-func TestCheckAndRunRefuseAnOrphanedStop(t *testing.T) {
+// strayID is the client order ID of another ledger's stop order.
+var strayID = core.OrderIDMark + strings.Repeat("ab", 13)
+
+func TestCheckFailsOnlyForAnOpenOrderOfAnotherLedger(t *testing.T) {
 	for _, exchange := range []string{"kraken", "binance"} {
 		for id, text := range map[string]string{
-			strings.Repeat("ab", 16):                        "this new ledger did not place it",
+			strayID: "this ledger did not place it",
 			venue.RehearsalPrefix + strings.Repeat("0", 20): "a rehearsal has left",
+			strings.Repeat("ab", 16):                        "", // another program's UUID
 		} {
 			account := newStopAccount(exchange, apiKey)
 			account.place(id)
-			spec := liveSpec(t, exchange, account)
-			newLiveNewcomer(t, apiKey, spec).refused(text)
-			newLiveNewcomer(t, apiKey, spec, "risk: {exchangeStop: false}").check(exitGood)
+			n := newLiveNewcomer(t, apiKey, liveSpec(t, exchange, account), "risk: {exchangeStop: false}")
+			if text == "" {
+				n.check(exitGood)
+			} else {
+				n.check(exitWrong, "failed open orders", text)
+			}
 		}
 	}
 }
 
-func TestCheckTakesNoStopForAnOrphanIfTheLedgerIsInACluster(t *testing.T) {
+func TestCheckTakesNoOrderForAStrayIfTheLedgerIsInACluster(t *testing.T) {
 	account := newStopAccount("binance", apiKey)
-	account.place(strings.Repeat("ab", 16))
+	account.place(strayID)
 	n := newLiveNewcomer(t, apiKey, liveSpec(t, "binance", account))
 	check := taud(t, append([]string{"check", "--venue", "--secrets-dir", "-"}, n.flags()...)...)
 	check.Stdin = strings.NewReader(fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: secret},
@@ -175,7 +183,6 @@ func TestCheckShowsTheHaltOfARunningDaemonLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	account := newStopAccount("binance", apiKey)
-	account.place(strings.Repeat("ab", 16))
 	n := newLiveNewcomer(t, apiKey)
 	eth := configtest.Admitted(n.sources, configtest.Live, liveSpec(t, "binance", account))
 	// An agent with a sibling stays halted, and does not exit.
@@ -183,8 +190,10 @@ func TestCheckShowsTheHaltOfARunningDaemonLong(t *testing.T) {
 	daemon := taud(t, append([]string{"run"}, n.flags()...)...)
 	n.must(daemon.Start())
 	t.Cleanup(func() { _ = daemon.Wait() }) // the end of the test kills it
-	waitFor(t, "the halt", func() bool { return strings.Contains(n.get("/test/statusz"), "OrphanedStop") })
-	n.check(exitWrong, "failed start OrphanedStop")
+	waitFor(t, "the agent's stop", func() bool { return account.stops() == 1 })
+	exited(t, taud(t, "halt", "--agent", "test", "--admitted", "--config", filepath.Join(n.dir, "agent.yaml")))
+	waitFor(t, "the halt", func() bool { return strings.Contains(n.get("/test/statusz"), "HaltOrdered") })
+	n.check(exitWrong, "failed start HaltOrdered")
 }
 
 func TestCheckAndRunAgreeOnTheLedgerLong(t *testing.T) {

@@ -55,6 +55,8 @@ func TopicOf(r *v1alpha1.Report, n NotReady) Topic {
 		return TopicStarting
 	case state == v1alpha1.StateUnknown, n.Code != "":
 		return TopicNotReady
+	case r.Blocked().Code == v1alpha1.ReasonAnotherAccount: // before its symptoms
+		return TopicNotBuying
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
 		return TopicOrderUnknown
 	case r.Position.Missing != "":

@@ -212,6 +212,12 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 	case code == reason.Paused, code == reason.Flatten:
 		return Verdict{LevelHeld, "Resume it when you want to trade again", "Paused",
 			explain.Sentences("it buys nothing", s.remainingStop()), s.Command("resume")}
+	case code == reason.OrderUnrecorded:
+		return Verdict{LevelBad, "Compare the agent with your account, then resume it", "Paused for an unknown order",
+			explain.Sentences(cause, b.Remedy, s.remainingStop()), s.Command("resume")}
+	case code == reason.AnotherAccount:
+		return Verdict{LevelBad, "Put the right API key back", "The agent can't sell",
+			explain.Sentences(cause, b.Remedy), ""}
 	case code == reason.KillSwitch:
 		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}
 	case code == reason.StalePrices && s.Report.Position.Quantity != "0":

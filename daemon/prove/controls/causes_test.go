@@ -480,6 +480,10 @@ var causes = []cause{
 		set: func(w *world) { w.command(core.Command{Verb: verb.Pause}) },
 	},
 	{
+		name: "the daemon's own pause", parts: "verb", blocks: reason.OrderUnrecorded,
+		set: func(w *world) { w.command(core.Command{Unrecorded: true, OrderID: core.OrderIDMark}) },
+	},
+	{
 		name: "flatten", parts: "verb", blocks: reason.Flatten, exits: reason.Flatten,
 		set: func(w *world) { w.command(core.Command{Verb: verb.Flatten}) },
 	},
@@ -513,6 +517,10 @@ var causes = []cause{
 	{
 		name: "sell not permitted", parts: "blocks", blocks: reason.SellNotPermitted,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.SellNotPermitted}} },
+	},
+	{
+		name: "another account's key", parts: "blocks", blocks: reason.AnotherAccount,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.AnotherAccount}} },
 	},
 	{
 		name: "an edit waits", parts: "blocks", blocks: reason.EditWaits,

@@ -63,6 +63,7 @@ type Key struct {
 
 	mu        sync.Mutex           // guards all that follows, and is never held during I/O
 	responses map[string]response  // by method and parameters
+	digest    string               // of the API key with which the responses were read
 	txids     map[string]string    // the latest order, by pair
 	changedAt map[string]time.Time // for rule 3, by pair
 	claimedAt [flat + 1]time.Time  // for rule 7, by the need that gives way
@@ -93,15 +94,15 @@ func (v *Venue) Share(k *Key) {
 
 var _ venue.Pacer = (*Venue)(nil)
 
-// AwaitRoom implements venue.Pacer. A buy needs three calls: its status, the balances and its
-// stop's status.
+// AwaitRoom implements venue.Pacer. A buy needs four calls: the open orders, its status, the
+// balances and its stop's status.
 func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 	c := v.driver.client
 	if !preflight && !c.shared() && !c.countFile.inherited {
 		return // The reserves alone leave room for one market's own buy.
 	}
 	c.countFile.inherited = c.countFile.inherited && preflight
-	calls := 3
+	calls := 4
 	if preflight || v.driver.config.SpendLimit().Daily() { // the first buy also lists the day's buys
 		calls = 6
 	}
@@ -141,6 +142,18 @@ func (c *client) withKey(f func(*Key)) {
 // outdate invalidates all cached responses for this market. Other markets may still use them.
 func (c *client) outdate() { c.withKey(func(k *Key) { k.changedAt[c.pair] = c.now() }) }
 
+// forgetOtherKey drops the cached responses if the API key has changed. A flat market accepts a key of
+// any account, and its responses must not reach a market that holds a position.
+func (c *client) forgetOtherKey() {
+	digest := c.keyFile.Digest(c.url)
+	c.withKey(func(k *Key) {
+		if digest != "" && digest != k.digest {
+			k.digest = digest
+			clear(k.responses)
+		}
+	})
+}
+
 // claimRoom deprioritizes reads of the given need in all markets for claimTime, to save rate-limit
 // capacity for an exit.
 func (c *client) claimRoom(from need) { c.withKey(func(k *Key) { k.claimedAt[from] = c.now() }) }
@@ -168,6 +181,7 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 		})
 	}
 	c.lackedRoom = false
+	c.forgetOtherKey()
 	patience := counterDecay
 	if c.need == flat {
 		keep = ordinary // another market may need an exit

@@ -69,7 +69,7 @@ func TestFlattenSellsSoonAfterAnOutageHasLostTheCancel(t *testing.T) {
 
 // The predecessor sells after its volume was copied. Its successor has the position in its ledger,
 // and the foreign coin would cover a second sale.
-func TestSuccessorOnAStaleCopyOfTheLedgerHalts(t *testing.T) {
+func TestSuccessorOnAStaleCopyOfTheLedgerPauses(t *testing.T) {
 	d := startProtected(t)
 	stale := t.TempDir()
 	d.Must(os.CopyFS(stale, os.DirFS(d.Dir)))
@@ -78,13 +78,11 @@ func TestSuccessorOnAStaleCopyOfTheLedgerHalts(t *testing.T) {
 
 	d.Dir = stale
 	d.PodUID = "second"
-	err := d.TryStart()
-	if err == nil {
-		err = d.TryTick(10)
-	}
+	d.Start()
+	d.Tick(10)
 	d.checkFlat()
-	if err == nil || !strings.Contains(err.Error(), "which the ledger lacks") {
-		t.Errorf("expected a halt for an order that the ledger lacks, found %v", err)
+	if latch := d.State().Latch; !latch.Paused || latch.Unrecorded == "" {
+		t.Errorf("expected a pause for an order that the ledger lacks, found %+v", latch)
 	}
 }
 

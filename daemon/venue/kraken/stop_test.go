@@ -288,6 +288,11 @@ func TestOpenOrdersAreThoseOfOurPair(t *testing.T) {
 		t.Errorf("expected our stop and the manual buy, found %+v, %v", got, err)
 	}
 	m.server.Fail(krakentest.Fault{Method: "OpenOrders", Status: 503})
+	m.clock.Advance(venue.ListsLag - time.Millisecond)
+	if again, err := m.venue.OpenOrders(m.ctx()); err != nil || len(again) != 2 {
+		t.Errorf("expected the same list without a request, found %+v, %v", again, err)
+	}
+	m.clock.Advance(time.Millisecond)
 	if got, err := m.venue.OpenOrders(m.ctx()); err == nil {
 		t.Errorf("expected an error, found %+v", got)
 	}

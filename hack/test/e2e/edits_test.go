@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -135,7 +137,7 @@ func runEdits(t *testing.T, cases map[string]func(*editor)) {
 
 func TestBadEditTakesNoDaemonAway(t *testing.T) {
 	t.Parallel()
-	runEdits(t, map[string]func(*editor){"image-sole": missingImage, "secret": lateSecret})
+	runEdits(t, map[string]func(*editor){"image-sole": missingImage, "secret": lateSecret, "key": anotherAccountsKey})
 }
 
 // TestEveryKindOfBadEditTakesNoDaemonAway is not parallel, because it runs many agents.
@@ -174,6 +176,36 @@ func missingImage(e *editor) {
 	e.awaitSale()
 	e.edit("pod: {image: null}")
 	e.await(e.name, "the end of the stall", isReady)
+}
+
+// anotherAccountsKey puts a valid key of another account into the Secret, and then the right key again.
+func anotherAccountsKey(e *editor) {
+	other := krakentest.New(krakentest.Options{
+		Key: otherKey, Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD",
+		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{"XETH": 5 * fixed.One},
+	})
+	e.other.Store(other)
+	e.putKey(otherKey)
+	e.awaitStall(v1alpha1.ReasonAnotherAccount, "another account", 2*time.Minute)
+	e.awaitTicks(25) // long enough for a stop that the exchange can't find to count as gone
+	e.putKey(e.namespace + "-" + e.name)
+	after := e.await(e.name, "the end of the stall", e.guards)
+	if got, want := after.Status.ExchangeStop.OrderID, e.before.Status.ExchangeStop.OrderID; got != want {
+		e.Errorf("expected the stop order %s, found %s", want, got)
+	}
+	if orders := other.Orders(); len(orders) > 0 {
+		e.Errorf("expected no order on the other account, found %+v", orders)
+	}
+	e.expectOneWarning(v1alpha1.ReasonAnotherAccount)
+	e.expectSamePod()
+}
+
+// putKey replaces the API key in the agent's Secret. A change to the pod makes the kubelet update its
+// files at once.
+func (e *editor) putKey(key string) {
+	e.Helper()
+	e.kubectl("patch", "secret", e.name, "--type=merge", "-p", "stringData: {api-key: "+key+"}")
+	e.kubectl("annotate", "--overwrite", "pod", e.name+"-taud-0", "test/key="+key)
 }
 
 // lateSecret also checks what the trial pod mounts.

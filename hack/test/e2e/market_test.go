@@ -35,6 +35,19 @@ type market struct {
 	flips        atomic.Bool // it wants to sell for three ticks of every six
 	noPrices     atomic.Bool // all price sources fail
 	price        atomic.Int64
+	// other is a second account on the exchange, whose API key is otherKey. It may be nil.
+	other atomic.Pointer[krakentest.Server]
+}
+
+const otherKey = "key-of-another-account"
+
+// ServeHTTP passes a request to the account of its API key.
+func (m *market) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if other := m.other.Load(); other != nil && r.Header.Get("API-Key") == otherKey {
+		other.ServeHTTP(w, r)
+		return
+	}
+	m.Server.ServeHTTP(w, r)
 }
 
 // setPrice moves the exchange's book, and then the price sources.

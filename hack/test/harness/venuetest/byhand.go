@@ -82,8 +82,11 @@ var handCases = []struct {
 	{steps: "cancel offer-half 150s", position: "0.05", quarantine: core.PositionGone},
 	{steps: "no-history cancel 0.1 5m heal 1m", position: "0", quarantine: core.PositionGone},
 
+	// Balances that lack the coins of a stop which still rests are unknown, and sell nothing.
+	{steps: "empty tick 40s tick 40s tick calm guarded heal 1m", position: "0.1"},
+
 	// A sell that ended while our stop rested was not the position's, whatever the balance reads later.
-	{steps: "deposit 0.1 5s empty tick 15s tick heal 2m", position: "0", ownSale: true},
+	{steps: "deposit 0.1 5s empty tick 15s tick heal 2m", position: "0.1", ownSale: true},
 	{steps: "deposit 0.1 5s crash cancel empty start 30s heal 1m", position: "0.1", ownSale: true},
 
 	// An edited stop is replaced, and its fills are booked up to the position.

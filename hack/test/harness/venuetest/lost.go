@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -91,7 +92,7 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 			t.Errorf("want the stop confirmed at the start, got %q", v.Loop.Executor.Reconciling())
 		}
 	})
-	t.Run("a takeover books the sale and halts, also after a crash", func(t *testing.T) {
+	t.Run("a takeover books the sale and pauses, also after a crash", func(t *testing.T) {
 		v, stale := start(t, "")
 		v.sellAll()
 		v.Crash()
@@ -101,10 +102,10 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.Start()
 		v.crashAfterAdoption()
 		v.Wait()
-		v.checkHalts("Its fills are booked")
+		v.checkPauses()
 		v.Books().Check(v.Agent)
 	})
-	t.Run("a restored backup books the sale, halts, and trades after a resume", func(t *testing.T) {
+	t.Run("a restored backup books the sale, pauses, and trades after a resume", func(t *testing.T) {
 		v, _ := start(t, "")
 		backup := filepath.Join(t.TempDir(), "backup")
 		v.Stop()
@@ -121,7 +122,7 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		data := t.TempDir()
 		v.Local, err = command.Open(data)
 		v.Must(err)
-		v.checkHalts("Its fills are booked")
+		v.checkPauses()
 		v.Crash()
 		v.Wait()
 		_, err = command.Submit(data, command.Request{Verb: verb.Resume})
@@ -134,20 +135,51 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.sellAll()
 		v.Books().Check(v.Agent)
 	})
-	t.Run("another's sell of the same quantity halts", func(t *testing.T) {
-		v, archived := start(t, noExchangeStop)
-		sell := venue.Order{ID: strings.Repeat("a", 32), Action: v.State().Fallback.Action()}
+	t.Run("an old copy books the sale and pauses", func(t *testing.T) {
+		v, _ := start(t, "")
+		v.Stop()
+		old := v.copyLedger()
 		v.Wait()
-		sell.Expires = v.Clock.Now().Add(5 * time.Second).UnixMilli()
-		if status := v.Loop.Executor.Venue.Do(t.Context(), sell); status.Result != core.Filled {
-			t.Fatalf("want the sell filled, got %+v", status)
+		v.Start()
+		v.sellAll()
+		v.Stop()
+		v.Wait()
+		v.Dir = old
+		v.checkPauses()
+		v.Books().Check(v.Agent)
+	})
+	t.Run("an old copy adopts the moved stop and pauses", func(t *testing.T) {
+		v, old := start(t, "")
+		v.raiseStop(10_300)
+		stop := v.State().Open.ID
+		v.Stop()
+		v.Wait()
+		v.Dir = old
+		v.Start()
+		v.Until("the pause", patience, func() bool { return v.State().Latch.Paused })
+		if !v.Protected() || v.State().Open.ID != stop {
+			t.Fatalf("want the stop %s, got %+v", stop, v.State().Open)
 		}
+		v.Move(9000)
+		v.Until("the sale in a gap", patience, v.Flat)
+	})
+	t.Run("another agent's sell of the same quantity pauses", func(t *testing.T) {
+		v, archived := start(t, noExchangeStop)
+		id := core.OrderIDMark + strings.Repeat("a", 26)
+		v.sellBehindTheLedger(id, v.State().Position.Qty)
 		v.restore(archived)
-		if err := v.TryTick(patience); err == nil || !strings.Contains(err.Error(), `"aaaaaaaa"`) || !v.Holding() {
+		v.Until("the pause", patience, func() bool { return v.State().Latch.Unrecorded == id })
+	})
+	t.Run("a sell of the position that does not fit halts", func(t *testing.T) {
+		v, archived := start(t, noExchangeStop)
+		id := core.OrderIDMark + strings.Repeat("a", 18) + v.State().Fallback.ID[24:]
+		v.sellBehindTheLedger(id, 2*v.State().Position.Qty)
+		v.restore(archived)
+		if err := v.TryTick(patience); err == nil || !strings.Contains(err.Error(), id) || !v.Holding() {
 			t.Errorf("want a halt, and the position in the ledger, got %v and %+v", err, v.State().Position)
 		}
 	})
-	t.Run("a buy halts", func(t *testing.T) {
+	t.Run("a buy pauses", func(t *testing.T) {
 		v, archived := start(t, "")
 		v.sellAll()
 		v.Strategy = alwaysLong{}
@@ -158,7 +190,7 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.Wait()
 		v.Dir = archived
 		v.Restored = true
-		v.checkHalts("which the ledger lacks after")
+		v.checkPauses()
 	})
 }
 
@@ -250,14 +282,24 @@ func (v *Venue) checkRecovered(orders int, holds bool) {
 	b.Check(v.Agent)
 }
 
-// checkHalts starts a process, and requires that it books the sale and halts without an order.
-func (v *Venue) checkHalts(why string) {
-	orders := len(v.Books().Orders)
-	err := v.TryStart()
-	if err == nil {
-		err = v.TryTick(patience)
+// sellBehindTheLedger sells qty under that client order ID, without a record.
+func (v *Venue) sellBehindTheLedger(id string, qty fixed.Value) {
+	sell := venue.Order{ID: id, Action: v.State().Fallback.Action()}
+	sell.Qty = qty
+	v.Wait()
+	sell.Expires = v.Clock.Now().Add(5 * time.Second).UnixMilli()
+	if status := v.Loop.Executor.Venue.Do(v.T.Context(), sell); status.Result != core.Filled {
+		v.T.Fatalf("want the sell filled, got %+v", status)
 	}
-	if err == nil || !strings.Contains(err.Error(), why) || !v.Flat() || len(v.Books().Orders) != orders {
-		v.T.Fatalf("want a halt with %q, the sale booked and no order, got %v and %+v", why, err, v.State())
+}
+
+// checkPauses starts a process, and requires that it books the sale and pauses without an order.
+func (v *Venue) checkPauses() {
+	orders := len(v.Books().Orders)
+	v.Start()
+	v.Until("the pause", patience, func() bool { return v.State().Latch.Unrecorded != "" })
+	v.Tick(2)
+	if s := v.State(); !s.Latch.Paused || s.Quarantine.Active || !v.Flat() || len(v.Books().Orders) != orders {
+		v.T.Fatalf("want a pause, the sale booked and no order, got %+v and %+v", s, v.Books())
 	}
 }

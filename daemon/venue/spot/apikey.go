@@ -1,0 +1,94 @@
+package spot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the complete rule for an API key that changes during a trade. Another account lacks
+// our stop and our coins, and may hold coins of its owner. Its responses would make the daemon forget
+// the stop, and sell coins that are not the position's. So nothing is read or sent with a new key
+// until its account has shown an order of the trade. Until then, every status is unknown.
+
+// The pauses between two checks of one key. A check costs up to six calls of Kraken's rate limit, and
+// must leave enough for a sale once the right key is back.
+const (
+	pauseAfterError        = 3 * time.Second
+	pauseAfterOtherAccount = time.Minute
+)
+
+var errAnotherAccount = errors.New("the API key has changed, and belongs to another account than the position")
+
+// keyCheck is what the Engine knows about its API key.
+type keyCheck struct {
+	venue.KeyCheck
+	// err is why the key with the digest tried was not accepted at triedAt.
+	err     error
+	tried   string
+	triedAt time.Time
+}
+
+// CheckKeys implements venue.KeyChecker.
+func (e *Engine) CheckKeys(c venue.KeyCheck) { e.key = keyCheck{KeyCheck: c} }
+
+// ProvenKey implements venue.KeyChecker.
+func (e *Engine) ProvenKey() string { return e.key.Proven }
+
+// AnotherAccount implements venue.KeyChecker.
+func (e *Engine) AnotherAccount() bool {
+	return errors.Is(e.key.err, errAnotherAccount) && len(e.key.Orders()) > 0
+}
+
+// checkKey returns why the current key must not be used, or nil.
+func (e *Engine) checkKey(ctx context.Context) error {
+	k := &e.key
+	if k.Current == nil {
+		return nil
+	}
+	digest := k.Current()
+	orders := k.Orders()
+	switch {
+	case len(orders) == 0:
+		k.err = nil
+	case digest == "": // the driver keeps the last key that it could read
+	case digest == k.Proven:
+		k.err = nil
+	case digest != k.tried || !venue.Within(e.now(), k.triedAt, k.pause()):
+		k.err = e.findAny(ctx, orders)
+		k.tried = digest
+		k.triedAt = e.now()
+	}
+	if k.err != nil {
+		return k.err
+	}
+	k.tried = ""
+	if digest != "" {
+		k.Proven = digest
+	}
+	return nil
+}
+
+// pause returns for how long the last check's failure stands.
+func (k *keyCheck) pause() time.Duration {
+	if errors.Is(k.err, errAnotherAccount) {
+		return pauseAfterOtherAccount
+	}
+	return pauseAfterError
+}
+
+// findAny returns nil if the account has one of the orders with these client order IDs.
+func (e *Engine) findAny(ctx context.Context, ids []string) error {
+	for _, id := range ids {
+		switch found, err := e.driver.HasOrder(ctx, id); {
+		case err != nil:
+			return fmt.Errorf("the API key has changed, and its account is not known yet: %w", err)
+		case found:
+			return nil
+		}
+	}
+	return errAnotherAccount
+}
