@@ -19,8 +19,8 @@ const AnnotationVerb = "taudaemon.io/verb"
 type VerbRequest struct {
 	Serial int64
 	Verb   verb.Verb
-	// Argument is the reason for a halt, the comma-separated incidents that a resume ends, or a
-	// verb.Reduction.
+	// Argument is the reason for a halt, the comma-separated incidents that a resume ends, a
+	// verb.Reduction or a verb.Position.
 	Argument string
 }
 
@@ -30,7 +30,7 @@ func (v VerbRequest) String() string {
 
 // ParseVerb reads a value of AnnotationVerb. An empty one is the zero VerbRequest.
 // It returns an error if the serial is not a positive number below 2^52, the verb is unknown, a
-// resume names no incident, or the argument of a reduce is invalid.
+// resume names no incident, or the argument of a flatten, a reduce or a keep-coins is invalid.
 func ParseVerb(value string) (VerbRequest, error) {
 	if value == "" {
 		return VerbRequest{}, nil
@@ -44,10 +44,16 @@ func ParseVerb(value string) (VerbRequest, error) {
 		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
 			"halt, reduce or resume INCIDENT, found %q", AnnotationVerb, value)
 	}
-	if v.Verb == verb.Reduce {
-		if _, err := verb.ParseReduction(v.Argument); err != nil {
-			return VerbRequest{}, fmt.Errorf("annotation %s: %w", AnnotationVerb, err)
-		}
+	switch {
+	case v.Verb == verb.Reduce:
+		_, err = verb.ParseReduction(v.Argument)
+	case v.Verb == verb.KeepCoins:
+		_, err = verb.ParsePosition(v.Argument)
+	case v.Verb == verb.Flatten && strings.Contains(v.Argument, string(verb.KeepCoins)): // it would sell
+		err = fmt.Errorf("expected keep-coins position=ID in place of flatten, found %q", value)
+	}
+	if err != nil {
+		return VerbRequest{}, fmt.Errorf("annotation %s: %w", AnnotationVerb, err)
 	}
 	return v, nil
 }

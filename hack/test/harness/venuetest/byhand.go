@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -37,7 +38,7 @@ var handCases = []struct {
 	// position is what the agent has afterwards.
 	position   string
 	quarantine core.Code
-	// ownSale is set if the owner has sold coins that they had deposited.
+	// ownSale is set if the owner has sold coins that they had deposited, or has kept the position.
 	ownSale bool
 }{
 	// While the available balance covers the position, it keeps its stop.
@@ -48,6 +49,14 @@ var handCases = []struct {
 	{steps: "cancel 0.1 15s guarded fall 30s", own: "1", ownLeft: "0.9", position: "0"},
 	{steps: "0.5 1s cancel 15s guarded 1m", own: "1", ownLeft: "0.5", position: "0.1"},
 	{steps: "cancel empty 40s heal guarded", position: "0.1"},
+
+	// flatten --keep-coins ends the position, and no later fall sells the owner's coins.
+	{steps: "keep fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
+	{steps: "rise tick 1m keep tick fall 30s", own: "1", ownLeft: "1.1", position: "0", ownSale: true},
+	{steps: "cancel 0.1 15s guarded keep fall 30s", own: "1", ownLeft: "1", position: "0", ownSale: true},
+	{steps: "halt rise cancel 0.1 ask-keep start fall 30s", own: "1", ownLeft: "1", position: "0", ownSale: true},
+	{steps: "crash cancel 0.1 fall ask-keep start 1m tick", own: "1", ownLeft: "1", position: "0", ownSale: true},
+	{steps: "ignore-cancel keep 1m tick fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
 
 	// A listed sale that explains a shortfall is booked.
 	{steps: "cancel 0.1 15s", position: "0"},
@@ -147,11 +156,26 @@ var handSteps = map[string]func(*Venue){
 		v.Start()
 		v.Tick(1)
 	},
+	"ignore-cancel": func(v *Venue) { v.Inject[IgnoredCancel](core.Action{}) },
+	"ask-keep":      (*Venue).askToKeepCoins,
+	"keep": func(v *Venue) {
+		v.askToKeepCoins()
+		v.Tick(1)
+	},
+	"halt": func(v *Venue) {
+		v.Lease.Give(verb.Halt, "to sell by hand")
+		if v.TryTick(1) == nil {
+			v.T.Fatal("want a halt, got a tick")
+		}
+		v.Crash()
+	},
 	"flatten": func(v *Venue) {
 		v.Lease.Command.Flatten = true
 		v.Tick(1)
 	},
 }
+
+func (v *Venue) askToKeepCoins() { v.Lease.Give(verb.KeepCoins, v.State().PositionID().Argument()) }
 
 func amend(edit func(qty, trigger, limit *fixed.Value)) func(*Venue) {
 	return func(v *Venue) { v.Owner.Amend(edit) }

@@ -1,0 +1,90 @@
+package control
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+// KeepCoinsWaits reports whether a flatten --keep-coins for the present position is pending.
+func (k *Handler) KeepCoinsWaits() bool {
+	if k.State.Position.Qty == 0 {
+		return false
+	}
+	pending, _ := k.pending() // Take logs the error
+	return slices.ContainsFunc(pending, k.keepsPosition)
+}
+
+// Due reports whether a pending request calls for a tick. A flatten --keep-coins does not while it
+// waits for a poll, because ticks would use up the rate limit that the poll needs. If it is withdrawn
+// meanwhile, a tick must end the hold on orders.
+func (k *Handler) Due() bool {
+	pending, _ := k.pending() // Take logs the error
+	if k.Orders == nil {
+		return len(pending) > 0
+	}
+	withdrawn := k.Orders.OrdersHeld() && !slices.ContainsFunc(pending, k.keepsPosition)
+	return withdrawn || slices.ContainsFunc(pending, func(r command.Request) bool {
+		return !k.keepsPosition(r) || k.Orders.MayEndOrder()
+	})
+}
+
+// keepsPosition reports whether a request is a flatten --keep-coins for the present position.
+func (k *Handler) keepsPosition(r command.Request) bool {
+	return r.Verb == verb.KeepCoins && k.State.Position.Qty > 0 && r.Argument == k.State.PositionID().Argument()
+}
+
+// takeKeepCoins ends the position without a sale, and queues the response. If an order is in the way,
+// the request stays pending, and waits is true. A refused request is recorded without a write-off,
+// which uses up its serial number.
+func (k *Handler) takeKeepCoins(ms int64, request command.Request) (waits bool, _ error) {
+	var left string
+	if k.keepsPosition(request) {
+		k.Orders.HoldOrders(true) // set first, so that a failed commit does not trigger the fallback exit
+		ended, id, err := k.Orders.EndOrder()
+		if err != nil || !ended {
+			return true, err
+		}
+		left = id
+	}
+	c := core.Command{Verb: verb.KeepCoins}
+	r := response{request: request}
+	switch {
+	case k.keepsPosition(request): // the stop may have filled before its cancel
+		c = k.State.KeepCoins(k.Mark())
+	case k.State.Position.Qty == 0:
+		r.Text = "no coins were kept, because the position has already ended. See the list of trades"
+	default:
+		r.Text = "no coins were kept, because the command is for another position than the one that is held now"
+	}
+	c.Serial = request.Serial
+	realized := k.State.RealizedPnL
+	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
+	if err := k.Commit(ms, &c); err != nil {
+		return true, err
+	}
+	k.halt = k.State.Halted
+	if c.KeepsCoins() {
+		r.Done = true
+		r.Text = fmt.Sprintf("wrote off %s at %s without a sale. A loss of %s counts against the limits. ",
+			k.units.Quantity(c.WriteOff.Qty.String()), k.units.Price(c.WriteOff.Price.String()),
+			k.units.Money((realized - k.State.RealizedPnL).String()))
+		r.Text += describeKept(left)
+	}
+	k.responses = append(k.responses, r)
+	return false, nil
+}
+
+// describeKept returns the end of a response, which must fit into a report. left is the ID of an order
+// that stays on another account, or "".
+func describeKept(left string) string {
+	if left != "" {
+		return "Cancel order " + left + " on the previous account, where it can still sell. " +
+			"Nothing is bought until resume"
+	}
+	return "The coins are yours, and have no stop. Nothing is bought until resume"
+}
