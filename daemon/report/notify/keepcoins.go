@@ -1,0 +1,78 @@
+package notify
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// noteCommand queues the write-off of a flatten --keep-coins, so that it is announced with its result.
+func (n *Notifier) noteCommand(c *core.Command) {
+	if c.KeepsCoins() {
+		n.kept = c.WriteOff
+	}
+}
+
+// announceKeptCoins announces a position that flatten --keep-coins has ended.
+func (n *Notifier) announceKeptCoins(s *core.State) {
+	if n.kept.Qty == 0 {
+		return
+	}
+	n.post(n.withResult(Notification{
+		Event:    WrittenOff,
+		Quantity: n.kept.Qty.String(),
+		Price:    n.kept.Price.String(),
+		Text: "Wrote off " + n.coins(n.kept.Qty) + " at " + n.price(n.kept.Price) + " without a sale, as you " +
+			"asked. The coins are yours, and have no stop.",
+	}, s))
+	n.kept = core.Fill{}
+}
+
+// ownCoins is the state of announceSaleByHand for one position.
+type ownCoins struct {
+	// most and last are the highest and the latest balance beyond the position, in base units.
+	most, last fixed.Value
+	told       bool
+}
+
+// announceSaleByHand names flatten --keep-coins once per position, if the owner's own coins have shrunk
+// by the position's size, give or take a tenth. The agent can't tell whose coins the owner meant to
+// sell, so it goes on guarding a position that the owner may believe closed.
+func (n *Notifier) announceSaleByHand(status loop.Status) {
+	s := status.State
+	held := s.Position.Qty
+	own := &n.ownCoins
+	if held == 0 || s.Position.EntryTick != n.last.Position.EntryTick {
+		*own = ownCoins{}
+		return
+	}
+	if own.most == 0 {
+		own.most = n.last.Covered.Spare
+		own.last = own.most
+	}
+	now := ownersBalance(status)
+	fits := func(gone fixed.Value) bool { return max(gone-held, held-gone) <= held/10 }
+	if !own.told && (fits(own.most-now) || fits(own.last-now)) {
+		own.told = true
+		n.post(Notification{
+			Event:    SoldByHand,
+			Position: held.String(),
+			Text: "Your own coins have shrunk by about the agent's position of " + n.coins(held) + ". If you " +
+				"meant to sell that position, run " + n.command("flatten") + " --keep-coins. Otherwise the agent " +
+				"will later sell the same amount from your coins.",
+		})
+	}
+	own.most = max(own.most, now)
+	own.last = now
+}
+
+// ownersBalance returns the account's latest known balance beyond the position. A step that replaces a
+// cancelled stop has read the balance since the last tick, and the next tick may be a day away.
+func ownersBalance(status loop.Status) fixed.Value {
+	if step := status.Step; step != nil && step.Act != nil && step.Act.Trigger > 0 {
+		if a := step.Obs.Account; a != nil && a.Err == "" && !a.Assumed && a.Base >= step.Position {
+			return a.Total() - step.Position
+		}
+	}
+	return status.State.Covered.Spare
+}

@@ -1,0 +1,74 @@
+package notify
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+)
+
+func TestKeptCoinsAreAnnouncedAsAskedFor(t *testing.T) {
+	r := newRecorder(t)
+	r.see(held("1"))
+	r.Observer().Command(&core.Command{Verb: verb.KeepCoins, WriteOff: at("1", "2000")})
+	r.see(core.State{})
+	r.see(core.State{})
+	r.expect("Wrote off 1 ETH at 2,000 USD without a sale, as you asked. The coins are yours, and have no stop. " +
+		"The trade broke even.")
+}
+
+func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
+	const hint = "Your own coins have shrunk by about the agent's position of 1 ETH. If you meant to sell that " +
+		"position, run taud flatten --agent eth --keep-coins. Otherwise the agent will later sell the same amount " +
+		"from your coins."
+	for _, c := range []struct {
+		balances []string
+		want     []string
+	}{
+		{[]string{"5", "5", "4", "3"}, []string{hint}},
+		{[]string{"5", "4.5", "4.05"}, []string{hint}},
+		{[]string{"5", "2", "1"}, []string{hint}},
+		{[]string{"5", "4.5", "2", "7"}, nil},
+	} {
+		r := newRecorder(t)
+		for _, balance := range c.balances {
+			s := held("1")
+			s.Position.EntryTick = 7
+			s.Covered.Spare = fixed.MustParse(balance)
+			r.see(s)
+		}
+		r.expect(c.want...)
+	}
+
+	r := newRecorder(t)
+	s := held("1")
+	s.Covered.Spare = 5 * fixed.One
+	r.Resume(&s, false)
+	newStop := &core.Step{
+		Position: fixed.One,
+		Act:      &core.Action{Trigger: fixed.One},
+		Obs:      &core.StepObservation{Account: &core.Account{Base: 5 * fixed.One}},
+	}
+	r.Observe(loop.Status{State: &s, Boot: &core.Boot{}, Step: newStop}, &v1alpha1.Report{})
+	r.expect(hint)
+}
+
+func TestOrderThatIsLeftBehindIsNamed(t *testing.T) {
+	r := newRecorder(t)
+	r.Observer().Left(execution.LeftOrder{ID: "3f9c", Stop: true, Cause: execution.NotFoundByVenue})
+	r.expect("The agent no longer tracks its stop order 3f9c, because the exchange can't find it. Look for that " +
+		"client order ID at the exchange, and cancel the order if it is open. Otherwise it can still trade your coins.")
+
+	s := held("1")
+	s.Open = &core.Intent{ID: "3f9c", Stop: core.StopStatus{State: core.StopWorking}}
+	s.Open.Trigger = 1900 * fixed.One
+	r.Resume(&s, false)
+	r.started = true
+	r.Stopped(nil, nil)
+	r.expect("Stopped. Holding 1 ETH, bought at 2,000 USD. Only the exchange stop at 1,900 USD protects it now. " +
+		"If this agent will not run again, cancel the order 3f9c at the exchange.")
+}
