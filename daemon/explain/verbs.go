@@ -21,7 +21,10 @@ var Verbs = []VerbHelp{
 		Verb: verb.Flatten, Short: "Sell the position now, and buy nothing until resume",
 		Long: "Sell the position now, and buy nothing until resume, even after a restart.\n" +
 			"The command fails if coins or an open order remain after the next tick.\n" +
-			"The daemon then keeps trying to sell.",
+			"The daemon then keeps trying to sell.\n\n" +
+			"With --keep-coins, nothing is sold. The agent cancels its stop order, and writes the position off at\n" +
+			"the current bid, but never at a profit. A loss counts against the loss limits. Use it to keep the\n" +
+			"coins, or after you have sold them by hand. It applies only to the position that is held now.",
 	},
 	{
 		Verb: verb.Halt, Short: "Neither buy nor sell until resume; only a stop order at the exchange can sell",
@@ -59,4 +62,15 @@ var Reduce = VerbHelp{
 		"and it never applies to a later position.\n" +
 		"The agent is not paused, and its stops guard the rest.",
 	Flag: "keep", Usage: "how much of the bought quantity to keep, from 1% to 99%",
+}
+
+// KeepCoinsUsage is the help of the flag --keep-coins of flatten: see core/keepcoins.go.
+const KeepCoinsUsage = "sell nothing; cancel the stop order, and leave the position's coins to you"
+
+// KeepCoins tells the user what flatten --keep-coins is about to do. quantity and cost are those of the
+// position, as decimals.
+func (u Units) KeepCoins(quantity, cost string) string {
+	return "This cancels the agent's stop order, and leaves " + u.Quantity(quantity) + " to you without a sale. " +
+		"If the coins are worth less than their cost of " + u.Money(cost) + ", the difference counts against " +
+		"the loss limits. A gain does not count"
 }

@@ -52,7 +52,7 @@ func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(
 	td, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
 		known := p.verbReport(ctx, td)
 		previous = annotatedVerb(td, known)
-		asked.EntryTick = cmp.Or(asked.EntryTick, p.entryTick(ctx, td))
+		asked.EntryTick = cmp.Or(asked.EntryTick, p.position(ctx, td).EntryTick)
 		switch {
 		case previous.Serial > known.Serial && previous.Verb != verb.Reduce:
 			return notTakenYet(previous.Verb)
@@ -82,28 +82,27 @@ func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(
 	return r.format(response)
 }
 
-// entryTick returns the tick at which the agent has bought its position, or 0. Like verbReport, it
-// prefers the Lease.
-func (p *plugin) entryTick(ctx context.Context, td *v1alpha1.TauDaemon) int64 {
+// position returns the position that the agent has last reported. Like verbReport, it prefers the Lease.
+func (p *plugin) position(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.PositionReport {
 	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil {
-		return r.Position.EntryTick
+		return r.Position
 	}
 	if td.Status.Position == nil {
-		return 0
+		return v1alpha1.PositionReport{}
 	}
-	return td.Status.Position.EntryTick
+	return *td.Status.Position
 }
 
-// restoreVerb puts the previous verb back, if the annotation still has the given reduce. An older
-// daemon buys nothing while the annotation has a verb that it does not know, so a reduce that stayed
-// there would pause the agent after a rollback.
+// restoreVerb puts the previous verb back, if the annotation still has the given one. An older
+// daemon buys nothing while the annotation has a verb that it does not know, so a reduce or a
+// keep-coins that stayed there would pause the agent after a rollback.
 func (p *plugin) restoreVerb(ctx context.Context, name string, given, previous v1alpha1.VerbRequest) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second) // also after Ctrl-C
 	defer cancel()
 	_, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
 		switch {
 		case td.Annotations[v1alpha1.AnnotationVerb] != given.String():
-		case previous.Verb == "" || previous.Verb == verb.Reduce:
+		case previous.Verb == "" || previous.Verb == verb.Reduce || previous.Verb == verb.KeepCoins:
 			delete(td.Annotations, v1alpha1.AnnotationVerb)
 		default:
 			td.Annotations[v1alpha1.AnnotationVerb] = previous.String()

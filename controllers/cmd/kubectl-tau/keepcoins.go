@@ -1,0 +1,59 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// keepCoins asks an agent to end its position without a sale, and returns the daemon's response.
+func (p *plugin) keepCoins(ctx context.Context, name string, r *request, warn func(string)) (string, error) {
+	var previous v1alpha1.VerbRequest
+	var held v1alpha1.PositionReport
+	given := v1alpha1.VerbRequest{Verb: verb.KeepCoins}
+	td, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
+		known := p.verbReport(ctx, td)
+		previous = annotatedVerb(td, known)
+		if held.ID == "" { // a retry must not name a later position
+			held = p.position(ctx, td)
+		}
+		switch {
+		case previous.Serial > known.Serial && previous.Verb != verb.KeepCoins:
+			return notTakenYet(previous.Verb)
+		case held.EntryTick == 0:
+			return errors.New("nothing was done, because the agent reports no position")
+		case held.ID == "":
+			return errors.New("nothing was done, because the agent's daemon or operator is too old for --keep-coins")
+		}
+		given.Serial = max(time.Now().Unix(), known.Serial+1, previous.Serial+1)
+		given.Argument = verb.Position(held.ID).Argument()
+		metav1.SetMetaDataAnnotation(&td.ObjectMeta, v1alpha1.AnnotationVerb, given.String())
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	units := explain.UnitsOf(string(td.Spec.Market))
+	warn(units.KeepCoins(cmp.Or(held.LastKnownQuantity, held.Quantity), held.Cost))
+	if td.Spec.Suspend {
+		return "", errors.New("spec.suspend is true, so the command waits until the agent has a pod again")
+	}
+	response, err := p.await(ctx, td, given, r, warn)
+	if err != nil {
+		return "", err
+	}
+	if r.patience != 0 {
+		if err := p.restoreVerb(ctx, name, given, previous); err != nil {
+			warn(fmt.Sprintf("the annotation %s still has the command: %v", v1alpha1.AnnotationVerb, err))
+		}
+	}
+	return r.format(response)
+}
