@@ -123,6 +123,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		"/taud ledger prove a 1 --out=b": true,
 		"/proc/1/exe halt":               true,
 		"/taud":                          true,
+		"/taud flatten --keep-coins":     true,
 		"/taud halt":                     false,
 		"/taud flatten":                  false,
 		"/taud why --tick 1":             false,
@@ -168,6 +169,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`,
 		`{"spec":{"strategy":{"signal":null,"program":{"image":"mine"}}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 keep-coins position=3f9c01ab"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"taudaemon.io/ledger/`+strings.Repeat("a", 64)+`"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/approve":"f370f75ab1f6 ada"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`,

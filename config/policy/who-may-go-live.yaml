@@ -42,8 +42,8 @@ kind: ValidatingAdmissionPolicyBinding
 metadata: {name: taudaemon-live}
 spec: {policyName: taudaemon-live, validationActions: [Deny]}
 ---
-# taud resume, approve and resolve run in the agent's pod. A request to exec does not show the agent's mode, so this applies to
-# paper agents too. Commands that only read or stop need no permission.
+# taud resume, approve, resolve and flatten --keep-coins run in the agent's pod. A request to exec does not show
+# the agent's mode, so this applies to paper agents too. Commands that only read or stop need no permission.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: taudaemon-live-exec}
@@ -58,6 +58,7 @@ spec:
   validations:
   - expression: >-
       size(variables.command) > 1 && variables.command[0] == '/taud' &&
+      !variables.command.exists(word, word.startsWith('--keep-coins')) &&
       (variables.command[1] in ['status', 'why', 'version', 'pause', 'halt', 'flatten'] || variables.command == ['/taud', 'check'] ||
       size(variables.command) == 4 && variables.command[1] == 'trades' && variables.command[3] == '--json' ||
       size(variables.command) > 2 && variables.command[1] == 'ledger' &&

@@ -34,6 +34,10 @@ spec:
     expression: >-
       'taudaemon.io/verb' in variables.changed &&
       variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} reduce keep=[1-9][0-9]?% entry=[1-9][0-9]{0,17}$')
+  - name: keepsCoins
+    expression: >-
+      'taudaemon.io/verb' in variables.changed &&
+      variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} keep-coins position=[0-9a-f]{8}$')
   validations:
   # In an emergency, a mistyped key that is accepted would look like success.
   - expression: >-
@@ -50,15 +54,22 @@ spec:
   # Ten digits keep out a time in milliseconds, which the daemon would not take.
   - expression: >-
       !('taudaemon.io/verb' in variables.changed) || request.kind.kind == 'TauDaemon' &&
-      (variables.reduces ||
+      (variables.reduces || variables.keepsCoins ||
       variables.after['taudaemon.io/verb'].matches('^[1-9][0-9]{0,9} ((pause|flatten|halt)( |$)|resume [a-z0-9]+(,[a-z0-9]+)*$)'))
     message: >-
       taudaemon.io/verb must be on a TauDaemon, and be the Unix time in seconds followed by pause, flatten,
-      halt REASON, resume INCIDENT or reduce keep=PERCENT entry=TICK, such as "1798300800 flatten",
-      "1798300800 resume m3,q41" or "1798300800 reduce keep=50% entry=4711"
+      halt REASON, resume INCIDENT, reduce keep=PERCENT entry=TICK or keep-coins position=ID, such as
+      "1798300800 flatten", "1798300800 resume m3,q41" or "1798300800 reduce keep=50% entry=4711"
+  # An older daemon ignores the words after flatten, and would sell the coins.
+  - expression: >-
+      !('taudaemon.io/verb' in variables.changed) ||
+      !variables.after['taudaemon.io/verb'].matches('(?s)^[0-9]+ flatten .*keep-coins')
+    message: >-
+      taudaemon.io/verb must be keep-coins position=ID, with the ID from status.position.id, to keep the coins;
+      flatten always sells
   # The annotation holds one verb, so a reduce would cancel a flatten that is still on its way.
   - expression: >-
-      !variables.reduces || !variables.verbBefore.matches('^[0-9]{1,10} (pause|flatten|halt|resume)') ||
+      !variables.reduces || !variables.verbBefore.matches('^[0-9]{1,10} (pause|flatten|halt|resume|keep-coins)') ||
       int(variables.verbBefore.find('[0-9]+')) <= dyn(oldObject).?status.?verb.?serial.orValue(0)
     message: >-
       reduce may not replace a command that the daemon has not taken yet; wait until status.verb.serial
@@ -145,6 +156,7 @@ spec:
     reason: Forbidden
     message: the on-call role may only pause, flatten and set the kill switch
   # The daemon ignores a used serial, so such a verb would only cancel the one that is waiting.
+  # keep-coins takes a stop away, so it needs the right to edit the agent.
   - expression: >-
       variables.unchanged || request.kind.kind != 'TauDaemon' ||
       variables.value.matches('^[0-9]+ (pause|flatten)( |$)') &&

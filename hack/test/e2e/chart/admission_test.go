@@ -143,6 +143,7 @@ func TestAdmission(t *testing.T) {
 		{"an old value blocks nothing", oldValues},
 		{"roles", roles},
 		{"a reduce displaces no verb", reduceDisplacesNoVerb},
+		{"keeping coins needs the right to edit", keepCoinsNeedsAnEditor},
 		{"on call only stops", onCallOnlyStops},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -165,6 +166,9 @@ func malformedCommands(d *desk) {
 		{verbKey, d.agent, d.policy,
 			[]string{"7 reduce keep=1% entry=1", "7 reduce keep=99% entry=4711"},
 			[]string{"7 reduce", "7 reduce keep=50%", "7 reduce keep=0% entry=1", "7 reduce keep=100% entry=1"}},
+		{verbKey, d.agent, d.policy,
+			[]string{"7 keep-coins position=3f9c01ab"},
+			[]string{"7 keep-coins", "7 keep-coins position=3f9c", "7 flatten --keep-coins"}},
 		{approveKey, d.agent, d.policy,
 			[]string{requestID, requestID + " system:serviceaccount:a:b"},
 			[]string{"", "true", requestID[1:], requestID + "f", strings.ToUpper(requestID)}},
@@ -216,6 +220,15 @@ func reduceDisplacesNoVerb(d *desk) {
 	}
 }
 
+func keepCoinsNeedsAnEditor(d *desk) {
+	keep := annotation(verbKey, "8 keep-coins position=3f9c01ab")
+	editor := d.user("grace", "taudaemon-on-call", "taudaemon-editor")
+	d.eventually("an editor's command admitted", func() error { return d.try(editor, d.agent, keep) })
+	if err := d.try(d.onCall, d.agent, keep); !says(err, "the on-call role") {
+		d.Errorf("on call: expected a refusal, found %v", err)
+	}
+}
+
 func mistypedKeys(d *desk) {
 	for _, o := range []client.Object{d.agent, d.policy} {
 		for patch, want := range map[string]string{
@@ -246,6 +259,7 @@ func admittedCommandsParse(d *desk) {
 	for _, serial := range []string{"", "0 ", "7 ", "7", "7  ", "-7 ", "+7 ", "9999999999 ", "99999999999999999999 "} {
 		for _, rest := range []string{
 			"pause", "pause\n", "pauses", "flatten now", "halt a\nb", "resume", "resume \u00a0", "resume q1", "stop",
+			"keep-coins position=3f9c01ab", "keep-coins position=3F9C01AB", "flatten keep-coins",
 		} {
 			value := serial + rest
 			v, err := v1alpha1.ParseVerb(value)
