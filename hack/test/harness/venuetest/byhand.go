@@ -1,6 +1,7 @@
 package venuetest
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 // Owner is what the account's owner does in the exchange's app. The account begins with 1 coin of
@@ -81,6 +83,12 @@ var handCases = []struct {
 	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
 	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
 
+	// A sale by hand counts towards a share to hold, even if the tick had cached responses.
+	{steps: "quick-tick cancel 0.05 hold-half 1m", position: "0.05"},
+	{steps: "quick-tick cancel 0.03 hold-half 2m", position: "0.05"},
+	{steps: "lag quick-tick cancel 0.05 hold-half 1m", position: "0.05"},
+	{steps: "quick-tick cancel hold-half 2m", position: "0.05"},
+
 	// After any other shortfall, the agent sells what is available and asks for a write-off.
 	{steps: "cancel withdraw 25s", ownLeft: "-0.1", position: "0.1", quarantine: core.BalanceLow},
 	{steps: "cancel withdraw 150s", ownLeft: "-0.1", position: "0.1", quarantine: core.PositionGone},
@@ -150,6 +158,7 @@ var handSteps = map[string]func(*Venue){
 	},
 	"quick-tick": func(v *Venue) { v.Must(v.Loop.Tick(v.T.Context())) },
 
+	"hold-half":           (*Venue).holdHalf,
 	"crash-while-booking": (*Venue).crashAfterAdoption,
 	"start": func(v *Venue) {
 		v.Clock.Advance(time.Minute)
@@ -177,6 +186,24 @@ var handSteps = map[string]func(*Venue){
 
 func (v *Venue) askToKeepCoins() { v.Lease.Give(verb.KeepCoins, v.State().PositionID().Argument()) }
 
+// scalesOut is buysOnce with a share to hold, which is 0 at first.
+type scalesOut struct {
+	buysOnce
+	hold fixed.Value
+}
+
+func (s *scalesOut) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
+	p := s.buysOnce.Ask(ctx, q)
+	p.Hold = s.hold
+	return p
+}
+
+// holdHalf runs a tick at once, at which the strategy asks to hold half of the position.
+func (v *Venue) holdHalf() {
+	v.Strategy.(*scalesOut).hold = fixed.One / 2
+	v.Must(v.Loop.Tick(v.T.Context()))
+}
+
 func amend(edit func(qty, trigger, limit *fixed.Value)) func(*Venue) {
 	return func(v *Venue) { v.Owner.Amend(edit) }
 }
@@ -194,7 +221,7 @@ func runByHand(t *testing.T, open func(*testing.T) *Venue) {
 			t.Parallel()
 			v := open(t)
 			v.Spec += stopSpec + "tick: {interval: 10m}\n"
-			v.Strategy = buysOnce{}
+			v.Strategy = &scalesOut{}
 			own, _ := fixed.Parse(c.own) // 0 if it is empty
 			ownLeft, _ := fixed.Parse(c.ownLeft)
 			v.Owner.Deposit(own - fixed.One)
