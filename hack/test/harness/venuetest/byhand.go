@@ -116,6 +116,12 @@ var handCases = []struct {
 	{steps: "raise-quantity 20s replaced", own: "1", ownLeft: "1", position: "0.1"},
 	{steps: "crash raise-quantity fall start 1m", own: "1", ownLeft: "0.9", position: "0"},
 	{steps: "raise-trigger 20s replaced tick crash dip sold start 1m", position: "0"},
+
+	// A raised trigger is kept, even if only the stop's cancel shows it.
+	{steps: "quick-tick raise-trigger hold-half 15s raised", position: "0.05"},
+	{steps: "quick-tick raise-trigger climb quick-tick 15s raised", position: "0.1"},
+	{steps: "raise-trigger cancel 20s raised", position: "0.1"},
+	{steps: "quick-tick lower-trigger hold-half 15s fall 1s sold 15s", position: "0"},
 }
 
 var handSteps = map[string]func(*Venue){
@@ -127,6 +133,7 @@ var handSteps = map[string]func(*Venue){
 	"deposit":    func(v *Venue) { v.Owner.Deposit(fixed.One / 10) },
 	"empty":      func(v *Venue) { v.Inject[EmptyAccount](core.Action{}) },
 	"dip":        func(v *Venue) { v.Move(9850) },
+	"climb":      func(v *Venue) { v.Move(10_150) },
 	"rise":       func(v *Venue) { v.Move(12_000) },
 	"fall":       func(v *Venue) { v.Move(9600) },
 	"lag":        func(v *Venue) { v.Inject[LaggingLists](core.Action{}) },
@@ -146,6 +153,11 @@ var handSteps = map[string]func(*Venue){
 	"raise-quantity": amend(func(qty, _, _ *fixed.Value) { *qty *= 2 }),
 	"replaced": func(v *Venue) {
 		v.within(0, "a second stop", func() bool { return v.Protected() && len(v.Books().Orders) == 3 })
+	},
+	"raised": func(v *Venue) {
+		v.within(0, "a stop at the raised trigger", func() bool {
+			return v.Protected() && v.State().Stop().Trigger == 1980*fixed.One
+		})
 	},
 	"unrejected": func(v *Venue) {
 		v.within(0, "no rejected order", func() bool {
