@@ -26,6 +26,18 @@ func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	return max(bid, 0)
 }
 
+// exitPrice returns the price by which the venue judges the size of an exit. The last price may be old
+// or false, so the venue's bid is read before that price can make the position too small.
+func (e *Executor) exitPrice(ctx context.Context) fixed.Value {
+	s := e.State
+	if s.Stop() == nil || !s.TooLittle(s.Position.Qty, s.LastPrice) {
+		return s.LastPrice
+	}
+	ctx, cancel := e.Clock.WithTimeout(ctx, bidTimeout)
+	defer cancel()
+	return max(s.LastPrice, e.Bid(ctx))
+}
+
 // HasBid reports whether the venue has a bid of its own.
 func (e *Executor) HasBid() bool {
 	_, ok := e.Venue.(venue.Bidder)

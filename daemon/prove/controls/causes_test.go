@@ -622,6 +622,14 @@ var causes = []cause{
 		},
 	},
 	{
+		name: "a position below the venue's minimum", parts: "orders", exits: reason.StopLoss,
+		traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) {
+			w.exitUnderStop(0, 90*one, 88*one, false)
+			w.s.Refusals = core.Refusals{TooSmall: true, MS: w.o.MS}
+		},
+	},
+	{
 		name: "a pending burn", parts: "orders", blocks: reason.BurnPending, traits: flatOnly,
 		set: func(w *world) {
 			w.s.BurnArmed = true

@@ -256,6 +256,8 @@ func (v *Venue) play(steps string) {
 		switch d, err := time.ParseDuration(step); {
 		case handSteps[step] != nil:
 			handSteps[step](v)
+		case minimumSteps[step] != nil:
+			minimumSteps[step](v)
 		case err == nil:
 			v.Idle(d)
 		case !v.Owner.Sell(fixed.MustParse(step), 1700*fixed.One):

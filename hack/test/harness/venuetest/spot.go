@@ -66,6 +66,7 @@ var spotCases = map[string]func(*Venue){
 // be 2000, and the minimum order value 5.
 func RunSpot(t *testing.T, open func(*testing.T) *Venue) {
 	t.Run("by hand", func(t *testing.T) { runByHand(t, open) })
+	t.Run("minimum order", func(t *testing.T) { runMinimums(t, open) })
 	for name, run := range spotCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
