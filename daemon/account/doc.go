@@ -8,7 +8,7 @@
 // # Guarantees
 //
 // An agent that halts, panics or hangs does not stop another. No edit of an account's file drops the
-// guard of a Live position, as long as the file keeps its path.
+// guard of a Live position, as long as the file keeps its path, or moves together with its data folder.
 //
 // # Limitations
 //

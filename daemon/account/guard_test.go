@@ -43,6 +43,7 @@ var trustTestServers = sync.OnceFunc(func() {
 type hostAgent struct {
 	t        *testing.T
 	dir      string
+	file     string // file is the manifest's name in dir.
 	machine  config.Machine
 	manifest string
 	exchange *krakentest.Server
@@ -64,7 +65,7 @@ notifications: {receivers: [{format: JSON, url: "%[1]s/owner"}]}
 func newHostAgent(t *testing.T) *hostAgent {
 	const key = "KEYkeyKEYkeyKEYkeyKEYkey"
 	const secret = "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
-	h := &hostAgent{t: t, dir: t.TempDir(), told: make(chan notify.Notification, 100)}
+	h := &hostAgent{t: t, dir: t.TempDir(), file: "agent.yaml", told: make(chan notify.Notification, 100)}
 	h.machine.Listen = "127.0.0.1:0"
 	h.exchange = krakentest.New(krakentest.Options{
 		Key: key, Secret: secret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2,
@@ -129,7 +130,7 @@ func (h *hostAgent) runUntil(event notify.Event) (string, error) {
 	ended := make(chan error)
 	go func() {
 		ended <- account.Run(ctx, h.machine, agent.Options{
-			Manifest: filepath.Join(h.dir, "agent.yaml"), Host: agent.Host{Log: io.Discard}, Lease: lease.FromEnv,
+			Manifest: filepath.Join(h.dir, h.file), Host: agent.Host{Log: io.Discard}, Lease: lease.FromEnv,
 			Warnings: func(context.Context, *agent.Setup) []string { return nil },
 		})
 	}()
@@ -199,5 +200,57 @@ func TestHolderThatCannotStartTellsItsOwnerOnce(t *testing.T) {
 				t.Errorf("want an error and no second notification, got %v after %q", err, told)
 			}
 		})
+	}
+}
+
+// move moves the agent's folder, with its manifest, its Secrets and its data.
+func (h *hostAgent) move() {
+	moved := filepath.Join(h.t.TempDir(), "moved")
+	if err := os.Rename(h.dir, moved); err != nil {
+		h.t.Fatal(err)
+	}
+	h.dir = moved
+}
+
+func TestHolderInAMovedFolderIsGuardedDespiteATypo(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	h.move()
+	h.put("agent.yaml", strings.Replace(h.manifest, "stopLossBps", "stopLosBps", 1))
+	h.setPrice(2200)
+	if told, err := h.runUntil(notify.Sold); !strings.Contains(told, "take-profit") {
+		t.Errorf("want a sale at the take-profit, got %v after %q", err, told)
+	}
+}
+
+func TestHolderWhoseFileIsRenamedAndInvalidTellsItsOwnerOnce(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	if err := os.Remove(filepath.Join(h.dir, h.file)); err != nil {
+		t.Fatal(err)
+	}
+	h.file = "renamed.yaml"
+	h.put(h.file, strings.Replace(h.manifest, "stopLossBps", "stopLosBps", 1))
+	told, err := h.runUntil(notify.Started)
+	if err == nil || strings.Count(told, "Halted") != 1 || !strings.Contains(told, "Holding 1 ETH") {
+		t.Errorf("want an error and one notification with the position, got %v after %q", err, told)
+	}
+	if told, err := h.runUntil(notify.Started); err == nil || told != "" {
+		t.Errorf("want an error and no second notification, got %v after %q", err, told)
+	}
+}
+
+// The original may be running, and two daemons would sell the position twice.
+func TestHolderIsNotGuardedFromACopyOfItsFolder(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	original := h.dir
+	h.move()
+	if err := os.CopyFS(original, os.DirFS(h.dir)); err != nil {
+		t.Fatal(err)
+	}
+	h.put("agent.yaml", strings.Replace(h.manifest, "stopLossBps", "stopLosBps", 1))
+	if told, err := h.runUntil(notify.Started); err == nil || told != "" {
+		t.Errorf("want an error and no notification, got %v after %q", err, told)
 	}
 }
