@@ -16,10 +16,23 @@ import (
 //     and the position is guarded as usual. Believing them would cancel the stop, and sell.
 //   - A buy that seems to have bought nothing stays open while its coins have arrived. Believing the
 //     status would leave those coins unguarded, and buy a second position.
+//   - A sell that seems to have sold nothing stays open while its coins have left. Believing the status
+//     would sell the owner's coins in their place. An exchange stop is doubted only if the bid has
+//     reached its trigger, because the owner may also have cancelled it to sell by hand.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.
 const buyPatience = time.Minute
+
+// sellPatience is how long a sell's status may contradict the balances. The owner may have sold or
+// withdrawn those coins, and the position could then never be sold.
+const sellPatience = time.Minute
+
+// doubtedOrder is the last order whose status the balances contradicted, and since when by Clock.Boot.
+type doubtedOrder struct {
+	id    string
+	since time.Duration
+}
 
 var errCoinsNotShown = errors.New("the exchange shows the stop order as open, but not the coins that it locks")
 
@@ -27,6 +40,47 @@ var errCoinsNotShown = errors.New("the exchange shows the stop order as open, bu
 // the exchange stop as open and unchanged.
 func (e *Executor) contradictsStop(a *core.Account, stop *venue.OrderStatus) bool {
 	return stop.Result == core.Pending && len(stop.Fills) == 0 && stop.Edited == 0 && e.State.Lacks(a)
+}
+
+// checkEmpty returns the status of the open order, given the venue's.
+func (e *Executor) checkEmpty(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
+	return e.checkEmptySell(ctx, e.checkEmptyBuy(ctx, status))
+}
+
+// checkEmptySell returns the status of the open order. That is not final, if the order is a sell that
+// has ended without a fill while the account has lost its quantity.
+func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
+	sell := e.State.Open
+	_, isExchange := e.Venue.(venue.OrderFinder)
+	ended := sell.Side == core.Sell && status.Result == core.Cancelled && !status.NotSent
+	ourCancel := sell.Trigger > 0 && !status.External
+	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see adopt.go
+	if !isExchange || !ended || ourCancel || comparing {
+		return status
+	}
+	if e.doubted.id != sell.ID && e.seemsSold(ctx, sell) {
+		e.doubted = doubtedOrder{sell.ID, e.Clock.Boot()}
+	}
+	const why = "the balances show a sale that its status lacks"
+	switch {
+	case e.doubted.id != sell.ID || e.Clock.Boot()-e.doubted.since > sellPatience:
+		return status
+	case sell.Trigger > 0: // Pending would confirm that it rests
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
+	}
+	return venue.OrderStatus{Result: core.Pending, Reason: why}
+}
+
+// seemsSold reports whether the account has lost about the sell's quantity, and has coins of the owner's
+// that a second sell would take.
+func (e *Executor) seemsSold(ctx context.Context, sell *core.Intent) bool {
+	spare := e.State.Covered.Spare
+	if spare < sell.Qty/50 || sell.Trigger > 0 && e.Bid(ctx) > sell.Trigger {
+		return false
+	}
+	a := e.Venue.Account(ctx)
+	lost := spare - a.Total() + e.State.Position.Qty
+	return a.Err == "" && max(lost-sell.Qty, sell.Qty-lost) <= sell.Qty/50
 }
 
 // checkEmptyBuy returns the status of the open order. That is Pending in place of the venue's, if the
@@ -39,7 +93,13 @@ func (e *Executor) checkEmptyBuy(ctx context.Context, status venue.OrderStatus) 
 	if !isExchange || !ended || !empty || -e.inFlightFor(buy) > buyPatience {
 		return status
 	}
-	if a := e.Venue.Account(ctx); a.Err == "" && a.Total()-e.State.Covered.Spare > buy.Qty/50 {
+	a := e.Venue.Account(ctx)
+	if a.Err == "" && a.Total()-e.State.Covered.Spare > buy.Qty/50 {
+		e.doubted = doubtedOrder{buy.ID, e.Clock.Boot()}
+	} else if a.Err == "" {
+		e.doubted = doubtedOrder{}
+	}
+	if e.doubted.id == buy.ID { // balances that are unknown, as at Kraken's rate limit, end no doubt
 		return venue.OrderStatus{Result: core.Pending, Reason: "the balances show coins that its status lacks"}
 	}
 	return status
