@@ -89,7 +89,7 @@ func (w *world) noteCauses(b books) {
 		stops := &p.config.Params.Risk.Stops
 		s.stopBps = cmp.Or(stops.LossBps, stops.TrailingBps, s.stopBps)
 	}
-	held := b.coins-w.dust > 0
+	held := b.coins-w.dust > 0 && len(b.orders) > 0
 	nextTick := w.interval + reactionTime
 	switch {
 	case w.has("signal"):

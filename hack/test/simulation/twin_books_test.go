@@ -37,6 +37,8 @@ type app interface {
 	amendStops(edit func(qty, trigger, limit *fixed.Value))
 	// hideBalances sets whether the account wrongly lists no free balance.
 	hideBalances(bool)
+	// placeForeign places an order of another client.
+	placeForeign(foreignOrder)
 }
 
 // twinMarket divides a market's coins and cash between the agent and the owner. The owner's sells use
@@ -49,6 +51,8 @@ type twinMarket struct {
 	buyFeeInCoins bool
 
 	own atomic.Int64 // the owner's coins
+	// others are the coins of another program.
+	others fixed.Value
 	// proceeds is the agent's share of the sales by hand, after fees.
 	proceeds fixed.Value
 	// cancelled is set once the owner has cancelled a stop. saleKinds describe the sale that
@@ -60,7 +64,7 @@ type twinMarket struct {
 }
 
 func (m *twinMarket) owners() fixed.Value { return fixed.Value(m.own.Load()) }
-func (m *twinMarket) agents() fixed.Value { return m.balance(m.coin) - m.owners() }
+func (m *twinMarket) agents() fixed.Value { return m.balance(m.coin) - m.owners() - m.others }
 func (m *twinMarket) holds() bool         { return m.agents() >= smallestPosition }
 
 func (m *twinMarket) roundDown(qty fixed.Value) fixed.Value { return qty - qty%m.step }
