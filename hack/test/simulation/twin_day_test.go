@@ -215,6 +215,8 @@ type day struct {
 	// ownCoins is what the owner has of each coin at first.
 	ownCoins fixed.Value
 	acts     []act
+	// neighbours adds another program and another market's agent to the account.
+	neighbours bool
 	// script, if set, is called each second. The day ends when it returns false.
 	script func(*twin) bool
 	// driver and strategy, if set, replace twin.play and twin.serveStrategy.
@@ -232,7 +234,7 @@ func seconds(r *rand.Rand, from, to int) time.Duration {
 // because a daemon that works takes far more of the test's time than one that sleeps.
 func drawDay(seed uint64) day {
 	r := rand.New(rand.NewPCG(seed, 2))
-	d := day{setUp: setUps[seed/4%uint64(len(setUps))], streams: seed%7 == 1}
+	d := day{setUp: setUps[seed/4%uint64(len(setUps))], streams: seed%7 == 1, neighbours: hasNeighbours(seed)}
 	d.venue = []string{"kraken", "binance"}[seed%2]
 	owner := rand.New(rand.NewPCG(seed, 3))
 	var sale handSale

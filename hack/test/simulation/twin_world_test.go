@@ -74,6 +74,10 @@ type twin struct {
 	// markChecks those during one, and joins the buys that found a remainder.
 	done                          []string
 	flatChecks, markChecks, joins int
+	// otherMarket is a market of the account that none of the day's agents trades. neighbourOrders
+	// counts the orders of the other program.
+	otherMarket     app
+	neighbourOrders int
 
 	mu sync.Mutex // guards all that follows
 	// routes has the connections to each host, as a process whose death cuts them.
@@ -141,6 +145,9 @@ func (w *twin) openMarkets() {
 	for _, m := range w.markets {
 		m.transferCoins(w.ownCoins)
 	}
+	if w.neighbours {
+		w.openNeighbours()
+	}
 	w.sources = map[string]streamtest.Exchange{}
 	for _, name := range []string{"kraken", "binance", "coinbase", "bitstamp"} {
 		for _, coin := range w.coins() {
@@ -169,6 +176,7 @@ func (w *twin) openKraken() {
 		})
 	}
 	all[0].Add("ZUSD", twinDeposit)
+	w.otherMarket = kraken{Server: all[0], pair: "XBTUSD"}
 	w.exchange = all
 }
 
@@ -187,6 +195,7 @@ func (w *twin) openBinance() {
 		m := &twinMarket{app: binance{Server: all[i]}, coin: coin, quoteAsset: "USDT", step: step}
 		w.markets = append(w.markets, m)
 	}
+	w.otherMarket = binance{Server: all[0].Market("BTC", apiKey)}
 	w.exchange = all
 }
 
@@ -252,6 +261,9 @@ func (w *twin) during(troubles ...trouble) bool { return w.left(troubles...) > 0
 // begin does what happens once, at the start of a spell.
 func (w *twin) begin(s spell) {
 	w.network.logf("EVENT %s", s)
+	if w.neighbours { // so that the next start finds them in the list of orders
+		w.placeNeighbourOrders(true)
+	}
 	if s.trouble == upgrade {
 		w.version++
 	}

@@ -134,6 +134,9 @@ func (w *twin) inspect() {
 		if r := s.Report; r.Phase == v1alpha1.PhaseHalted || r.Quarantine.Release == v1alpha1.ReleaseManual {
 			w.find(manualSteps, dayTime(), "%s waits for a command: %s%s", coin, r.Reason, r.Quarantine.Reason)
 		}
+		if s.Report.HasBlock(orderUnrecorded) {
+			w.find(manualSteps, dayTime(), "%s has paused itself: %v", coin, s.Report.Blocks)
+		}
 		if !w.isTrading(i) {
 			w.inspectBooks(w.markets[i], s.Report.Position.RealizedPnL)
 			wrong = append(wrong, w.wrongMoney(i, &s)...)
