@@ -88,6 +88,35 @@ func TestAccountSellsAllMarketsWithin10sLong(t *testing.T) {
 	TestAccountSellsAllMarketsWithin10s(t)
 }
 
+// holdFour returns once four markets have held their positions for a minute.
+func (a *accountWorld) holdFour() {
+	a.start(fourCoins...)
+	a.awaitHeld(4, time.Minute)
+	a.buying.Store(false)
+	time.Sleep(time.Minute)
+}
+
+func TestFourMarketsOnOneKrakenKeyStartInAGap(t *testing.T) {
+	runAccount(t, oneKrakenKey, func(a *accountWorld) {
+		a.holdFour()
+		a.kill()
+		a.setPrice(1800, fourCoins...)
+		a.start(fourCoins...)
+		t.Logf("all sold after %v", a.awaitHeld(0, 10*time.Second))
+	})
+}
+
+func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
+	runAccount(t, oneKrakenKey, func(a *accountWorld) {
+		a.holdFour()
+		a.overload(true)
+		a.setPrice(1800, fourCoins...)
+		time.Sleep(time.Minute)
+		a.overload(false)
+		t.Logf("all sold after %v", a.awaitHeld(0, 25*time.Second))
+	})
+}
+
 func TestAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 	tier.Long(t)
 	killed := accountHistories[2]

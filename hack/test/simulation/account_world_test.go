@@ -97,6 +97,8 @@ type accountWorld struct {
 	buying  atomic.Bool
 	process *process
 	running sync.WaitGroup
+	// overloaded is set while Kraken may respond that it is busy.
+	overloaded atomic.Bool
 
 	exchange http.Handler
 	markets  map[string]exchange
@@ -276,6 +278,14 @@ func (a *accountWorld) setPrice(whole fixed.Value, coins ...string) {
 	}
 }
 
+// overload sets whether the exchange refuses orders, cancels and queries in all markets.
+func (a *accountWorld) overload(on bool) {
+	a.overloaded.Store(on)
+	for _, market := range a.markets {
+		market.refuse(on)
+	}
+}
+
 // held returns the coins that the exchange has a balance of.
 func (a *accountWorld) held() []string {
 	return slices.DeleteFunc(slices.Clone(fiveCoins), func(coin string) bool { return a.balance(coin) == 0 })
@@ -371,6 +381,7 @@ func (a *accountWorld) serveExchange(rw http.ResponseWriter, r *http.Request, bo
 	has := func(part string) bool { return strings.Contains(text, part) }
 	expected := has("EOrder:Invalid order") || has("EOrder:Unknown order") || has("-2013") || has("-2043") ||
 		has("Insufficient funds") && bytes.Contains(body, []byte("validate=true"))
+	expected = expected || has("EService:Busy") && a.overloaded.Load()
 	if (reply.Code != http.StatusOK || has(`"error":["`)) && !expected {
 		a.t.Errorf("expected no refusal, found %s for %s after %v", text, r.URL.Path, time.Since(a.network.begun))
 	}
