@@ -64,6 +64,9 @@
 // stop and sell all, a part or more than the position, up to 150 s later. That uses up their own
 // coins first. Their orders fill at once. TestSalesByHand has such a sale in each seed, and no twin.
 //
+// On two other days of five, another program and another market's agent use the account. Each has a
+// resting stop order, and cancels one more at every event. The program's order IDs are UUIDs.
+//
 // Some events meet a move of the trailing stop, or an exit. The exchange then refuses stops, frees
 // the coins late, fails the new stop once, or ignores a cancel. By its books, the coins may lack a
 // stop for a second, a few more if they are not free, and 36 after a server error. The test prints
@@ -111,6 +114,30 @@
 // test counts the runs that sell coins of the owner's, by the documented case that explains each.
 //
 //	go test ./hack/test/simulation -v -run OwnerWho -seeds 0-150
+//
+// # Disagreements
+//
+// In disagreement_test.go, the account also holds coins of the owner, and a seed draws some of these,
+// with ticks from 15 s to 24 h, and with or without an exchange stop:
+//
+//   - An old copy of the data folder, or none, after the agent has bought, sold or moved its stop.
+//   - A key of another account for a while, perhaps with restarts and a fall meanwhile.
+//   - A rotated key of the same account.
+//   - One kind of response that is wrong for a while: empty balances, empty lists of orders, or a
+//     status that says cancelled, unfilled or not found.
+//
+// By the exchange's books, the agent never holds two positions, never sells the owner's coins, sends
+// the other account no order, and leaves no stop order without a position. It sells only for a fall or
+// a signal, and then within 15 s, or 90 s around a trouble. If its ledger lacked an order, it shows
+// that and buys nothing. Otherwise it never pauses, and it never halts. A wrong key shows as Stalled,
+// with one message from each process. Each run ends with a buy, if the agent may buy, and a gap.
+//
+// The exceptions are the known limitations in disagreement_judge_test.go, and the test prints how often
+// each applied. With ticks of an hour or more, signals are pushed, and a restart stands in for the wait
+// for a tick. A snapshot with memory is a marked stop order that appears while the daemon runs.
+//
+//	go test ./hack/test/simulation -v -run 'Disagreements$' -seeds 0-150
+//	go test ./hack/test/simulation -run DisagreementScript -disagreement 'kraken 1m stop: buy key=empty'
 //
 // # Single errors
 //
@@ -181,8 +208,9 @@
 //
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
 // it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and only
-// twin runs and the swarm use the ports of the daemon. A crash loses no write that was not synced:
-// see hack/test/integration/crash for that. The rate limit is judged only until the first restart.
+// twin runs, the swarm and the disagreements use the ports of the daemon. A crash loses no write that
+// was not synced: see hack/test/integration/crash for that. The rate limit is judged only until the
+// first restart.
 //
 // A script does not fix the jitter of a source's retries, nor the order of things that are due at
 // the same instant. Those change the order IDs, from which a flaky paper venue draws its faults. So a
