@@ -2,7 +2,6 @@ package verb
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -13,15 +12,14 @@ type Position string
 
 const positionPrefix = "position="
 
-var positionArgument = regexp.MustCompile(`^` + positionPrefix + `[0-9a-f]{8}$`)
-
 // Argument returns a text such as "position=3f9c01ab".
 func (p Position) Argument() string { return positionPrefix + string(p) }
 
 // ParsePosition reads what Position.Argument returns. It returns an error for any other text.
 func ParsePosition(argument string) (Position, error) {
-	if !positionArgument.MatchString(argument) {
+	id, named := strings.CutPrefix(argument, positionPrefix)
+	if !named || len(id) != 8 || strings.Trim(id, "0123456789abcdef") != "" {
 		return "", fmt.Errorf("expected the position's ID, such as position=3f9c01ab, found %q", argument)
 	}
-	return Position(strings.TrimPrefix(argument, positionPrefix)), nil
+	return Position(id), nil
 }

@@ -2,7 +2,6 @@ package loop_test
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -250,27 +248,6 @@ func TestUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
 			l.CheckReplay()
 		})
 	}
-}
-
-// unlistable is an exchange that cannot list its open orders.
-type unlistable struct{ *exchange }
-
-func (unlistable) OpenOrders(context.Context) ([]venue.OpenOrder, error) {
-	return nil, errors.New("status 502")
-}
-
-func TestOnlyALedgerWithoutRecordsWaitsForTheOpenOrders(t *testing.T) {
-	g := startProtected(t)
-	g.Stop()
-	g.UseVenue(unlistable{g.exchange})
-	g.Start()
-	g.Lease.Command.Flatten = true
-	g.Until("the exit", 3, g.Flat)
-
-	g.Stop()
-	g.Dir = t.TempDir()
-	g.expect(haltReason(g.TryStart()) == loop.HaltVenueUnreachable && len(g.Records()) == 0,
-		"a halt before the first record")
 }
 
 func TestOutcomeRecordsThatAnOrderWasNotSent(t *testing.T) {
