@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -30,6 +31,9 @@ type keyCheck struct {
 	err     error
 	tried   string
 	triedAt time.Time
+	// absent has the orders that an unfinished check of that key has not found. Kraken's rate limit may
+	// allow only one lookup at a time, so a check that began again each time would never end.
+	absent []string
 }
 
 // CheckKeys implements venue.KeyChecker.
@@ -58,9 +62,7 @@ func (e *Engine) checkKey(ctx context.Context) error {
 	case digest == k.Proven:
 		k.err = nil
 	case digest != k.tried || !venue.Within(e.now(), k.triedAt, k.pause()):
-		k.err = e.findAny(ctx, orders)
-		k.tried = digest
-		k.triedAt = e.now()
+		e.tryKey(ctx, digest, orders)
 	}
 	if k.err != nil {
 		return k.err
@@ -80,15 +82,34 @@ func (k *keyCheck) pause() time.Duration {
 	return pauseAfterError
 }
 
-// findAny returns nil if the account has one of the orders with these client order IDs.
+// tryKey looks for the orders on the account of the key with that digest, and notes the result. A
+// lookup that fails does not undo an earlier finding that the account is another one.
+func (e *Engine) tryKey(ctx context.Context, digest string, orders []string) {
+	k := &e.key
+	if digest != k.tried {
+		*k = keyCheck{KeyCheck: k.KeyCheck, tried: digest}
+	}
+	switch err := e.findAny(ctx, orders); {
+	case err == nil, errors.Is(err, errAnotherAccount):
+		k.err = err
+		k.absent = nil
+	case !errors.Is(k.err, errAnotherAccount):
+		k.err = fmt.Errorf("the API key has changed, and its account is not known yet: %w", err)
+	}
+	k.triedAt = e.now()
+}
+
+// findAny returns nil if the account has one of the orders with these client order IDs, and
+// errAnotherAccount if it has none.
 func (e *Engine) findAny(ctx context.Context, ids []string) error {
 	for _, id := range ids {
-		switch found, err := e.driver.HasOrder(ctx, id); {
-		case err != nil:
-			return fmt.Errorf("the API key has changed, and its account is not known yet: %w", err)
-		case found:
-			return nil
+		if slices.Contains(e.key.absent, id) {
+			continue
 		}
+		if found, err := e.driver.HasOrder(ctx, id); found || err != nil {
+			return err
+		}
+		e.key.absent = append(e.key.absent, id)
 	}
 	return errAnotherAccount
 }

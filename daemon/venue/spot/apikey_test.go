@@ -2,6 +2,7 @@ package spot_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,8 @@ type keyed struct {
 	key string
 	// trade has the trade's orders, and onAccount those of the current key's account.
 	trade, onAccount []string
+	// failsFor is the order whose lookup fails, or "".
+	failsFor string
 }
 
 func newKeyed(t *testing.T) *keyed {
@@ -40,7 +43,10 @@ type orderFinder struct {
 
 func (f orderFinder) HasOrder(_ context.Context, id string) (bool, error) {
 	f.keyed.calls = append(f.keyed.calls, "Has "+id)
-	return slices.Contains(f.keyed.onAccount, id), f.keyed.err("HasOrder")
+	if id == f.keyed.failsFor {
+		return false, errors.New("no room")
+	}
+	return slices.Contains(f.keyed.onAccount, id), nil
 }
 
 func TestChangedKeyMustFindAnOrderOfTheTrade(t *testing.T) {
@@ -52,19 +58,30 @@ func TestChangedKeyMustFindAnOrderOfTheTrade(t *testing.T) {
 		known, another bool
 	}{
 		{"the same key", func() {}, "", "first", true, false},
-		{"another account", func() { k.key = "other" }, "Has stop, Has buy", "first", false, true},
+		{"another account, and room for one lookup", func() {
+			k.key = "other"
+			k.failsFor = "buy"
+		}, "Has stop, Has buy", "first", false, false},
+		{"room for the next", func() {
+			k.failsFor = "stop"
+			k.age += 3 * time.Second
+		}, "Has buy", "first", false, true},
+		{"a lookup that fails", func() { k.age += time.Minute }, "Has stop", "first", false, true},
 		{"within the pause", func() { k.age += time.Minute - ms }, "", "first", false, true},
-		{"after the pause", func() { k.age += ms }, "Has stop, Has buy", "first", false, true},
+		{"after the pause", func() {
+			k.failsFor = ""
+			k.age += ms
+		}, "Has stop, Has buy", "first", false, true},
 		{"an unreadable key", func() { k.key = "" }, "", "first", false, true},
 		{"the first key again", func() { k.key = "first" }, "", "first", true, false},
 		{"the other key again", func() { k.key = "other" }, "Has stop, Has buy", "first", false, true},
 		{"a rotated key in an outage", func() {
 			k.key = "second"
 			k.onAccount = []string{"buy"}
-			k.fail("HasOrder", spot.Unknown)
+			k.failsFor = "stop"
 		}, "Has stop", "first", false, false},
 		{"the end of the outage", func() {
-			delete(k.fails, "HasOrder")
+			k.failsFor = ""
 			k.age += 3 * time.Second
 		}, "Has stop, Has buy", "second", true, false},
 		{"any key between two trades", func() {
