@@ -125,6 +125,20 @@ func TestOwnOrderThatHasJustEndedIsNoStray(t *testing.T) {
 	}
 }
 
+func TestOrderThatWasLeftBehindIsAStrayAtOnce(t *testing.T) {
+	r := newRig()
+	v := r.useExchange()
+	r.open(core.Sell).ID = core.OrderIDMark + strings.Repeat("0", 26)
+	v.open = []venue.OpenOrder{{ID: r.State.Open.ID}}
+	r.status.Result = core.NotFound
+	r.now = time.Minute
+	must(t, r.Poll(t.Context()))
+	r.CheckOpenOrders(t.Context())
+	if r.State.Open != nil || r.Unrecorded().ID == "" {
+		t.Errorf("want an order that has ended, and is a stray, got %+v and %+v", r.State.Open, r.Unrecorded())
+	}
+}
+
 func TestBuyWaitsForTheListOfOpenOrders(t *testing.T) {
 	r := newRig()
 	v := r.useExchange()

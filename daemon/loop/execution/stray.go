@@ -17,7 +17,8 @@ import (
 //     loss would count in no limit.
 //   - If the list can't be read, the buy is not submitted either. Its signal then waits as during
 //     startup reconciliation, until a poll has read the list.
-//   - An order of ours that has just ended may still be listed, and is ignored for endedGrace.
+//   - An order of ours whose end the venue has just confirmed may still be listed, and is ignored for
+//     endedGrace.
 
 const endedGrace = time.Minute
 
