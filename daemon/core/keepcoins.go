@@ -11,7 +11,8 @@ import (
 // This file holds the complete rule for flatten --keep-coins, with which the owner ends a position
 // without a sale. The owner wants to keep the coins, has sold them by hand, or has lost the account.
 //
-//  1. The command names one position, and is refused for any other.
+//  1. The command names one position, and is refused for any other. A later flatten replaces it
+//     while it waits.
 //  2. The exchange stop is cancelled. A command record states the cancel before it is sent. Until the
 //     stop's status is final, the request waits and no order is submitted: see loop/execution/keepcoins.go.
 //  3. A second command record writes the position off at its mark, which is usually the venue's bid.

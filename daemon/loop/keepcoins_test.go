@@ -102,6 +102,23 @@ func TestKeepCoinsWaitsForTheCancelAndHoldsBackEverySale(t *testing.T) {
 	}
 }
 
+func TestKeepCoinsGivesWayToALaterFlatten(t *testing.T) {
+	g := newGuarded(t, withStop)
+	data := t.TempDir()
+	inbox, err := command.Open(data)
+	g.Must(err)
+	g.Local = inbox
+	g.Start()
+	g.Until("a stop", 1, g.Protected)
+	keep := request(g.Agent, data, command.Request{Verb: verb.KeepCoins, Argument: g.State().PositionID().Argument()})
+	request(g.Agent, data, command.Request{Verb: verb.Flatten})
+	g.Tick(2)
+	if got := answered(g.Agent, keep); got.Done || !strings.Contains(got.Text, "a later flatten") {
+		t.Errorf("want a refusal, got %+v", got)
+	}
+	g.expectSold()
+}
+
 func TestKeepCoinsStaysQueuedWhileOrdersAreCompared(t *testing.T) {
 	for _, halted := range []bool{false, true} {
 		a, v := newListed(t)
