@@ -31,6 +31,8 @@ func TestTieIsTimedWhateverTheIntervals(t *testing.T) {
 		g.expect(g.Holding() && g.State().Exit == "", "no exit within the minute, with stop checks every "+interval)
 		g.Idle(11 * time.Second)
 		g.expectSold()
+		g.tick()
+		g.expect(len(g.LastTick().Facts.Warnings) == 0, "no warning about the bid at which it has sold")
 	}
 }
 
