@@ -48,18 +48,19 @@ func (e *Executor) checkEmpty(ctx context.Context, status venue.OrderStatus) ven
 }
 
 // checkEmptySell returns the status of the open order. That is not final, if the order is a sell that
-// has ended without a fill while the account has lost its quantity.
+// has ended without a fill, or a stop that is not found, while the account has lost its quantity.
 func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
 	sell := e.State.Open
 	_, isExchange := e.Venue.(venue.OrderFinder)
-	ended := sell.Side == core.Sell && status.Result == core.Cancelled && !status.NotSent
-	ourCancel := sell.Trigger > 0 && !status.External
+	cancelled := sell.Side == core.Sell && status.Result == core.Cancelled && !status.NotSent
+	vanished := sell.Trigger > 0 && status.Result == core.NotFound
+	ourCancel := cancelled && sell.Trigger > 0 && !status.External
 	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see adopt.go
-	if !isExchange || !ended || ourCancel || comparing {
+	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
-	if e.doubted.id != sell.ID && e.seemsSold(ctx, sell) {
-		e.doubted = doubtedOrder{sell.ID, e.Clock.Boot()}
+	if e.doubted.id == sell.ID || e.mayHaveFilled(ctx, sell) {
+		e.doubtSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
@@ -71,16 +72,25 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	return venue.OrderStatus{Result: core.Pending, Reason: why}
 }
 
-// seemsSold reports whether the account has lost about the sell's quantity, and has coins of the owner's
-// that a second sell would take.
-func (e *Executor) seemsSold(ctx context.Context, sell *core.Intent) bool {
-	spare := e.State.Covered.Spare
-	if spare < sell.Qty/50 || sell.Trigger > 0 && e.Bid(ctx) > sell.Trigger {
-		return false
-	}
+// mayHaveFilled reports whether a sell may have filled, on an account with coins of the owner's that a
+// second sell would take.
+func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
+	return e.State.Covered.Spare >= sell.Qty/50 && (sell.Trigger == 0 || e.Bid(ctx) <= sell.Trigger)
+}
+
+// doubtSell begins the doubt about a sell if the account has lost about its quantity, and ends the doubt
+// if it has not. Unknown balances end no doubt. They begin one if the sell is a stop that has vanished,
+// because the search for that stop has often used up Kraken's rate limit.
+func (e *Executor) doubtSell(ctx context.Context, sell *core.Intent, vanished bool) {
 	a := e.Venue.Account(ctx)
-	lost := spare - a.Total() + e.State.Position.Qty
-	return a.Err == "" && max(lost-sell.Qty, sell.Qty-lost) <= sell.Qty/50
+	lost := e.State.Covered.Spare - a.Total() + e.State.Position.Qty
+	known := a.Err == ""
+	switch {
+	case known && max(lost-sell.Qty, sell.Qty-lost) > sell.Qty/50:
+		e.doubted = doubtedOrder{}
+	case e.doubted.id != sell.ID && (known || vanished):
+		e.doubted = doubtedOrder{sell.ID, e.Clock.Boot()}
+	}
 }
 
 // checkEmptyBuy returns the status of the open order. That is Pending in place of the venue's, if the

@@ -233,6 +233,7 @@ func TestWrongStatusSellsNoneOfTheOwnersCoins(t *testing.T) {
 		"a resting stop seems cancelled": "1h stop: buy wrong=cancelled wait=30s fall=700",
 		"a filled stop seems unfilled":   "1h stop: buy wrong=unfilled fall=350 wait=10s",
 		"a filled sell seems unfilled":   "1h stop: buy wrong=unfilled fall=700 wait=10s",
+		"a filled stop is not found":     "1h stop: buy wrong=notfound fall=350 wait=25s",
 		"a filled buy seems unfilled":    "15s stop: wrong=unfilled buy wait=40s",
 	})
 }
