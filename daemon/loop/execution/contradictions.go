@@ -48,28 +48,36 @@ func (e *Executor) checkEmpty(ctx context.Context, status venue.OrderStatus) ven
 }
 
 // checkEmptySell returns the status of the open order. That is not final, if the order is a sell that
-// has ended without a fill, or a stop that is not found, while the account has lost its quantity.
+// has ended without a fill, or is not found, while the account has lost its quantity.
 func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
 	sell := e.State.Open
 	_, isExchange := e.Venue.(venue.OrderFinder)
 	cancelled := sell.Side == core.Sell && status.Result == core.Cancelled && !status.NotSent
-	vanished := sell.Trigger > 0 && status.Result == core.NotFound
+	notFound := sell.Side == core.Sell && status.Result == core.NotFound
 	ourCancel := cancelled && sell.Trigger > 0 && !status.External
 	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see adopt.go
-	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
+	if !isExchange || !cancelled && !notFound || ourCancel || comparing {
 		return status
 	}
 	if e.doubted.id == sell.ID || e.mayHaveFilled(ctx, sell) {
-		e.doubtSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
+		e.doubtSell(ctx, sell, notFound && e.wasAccepted(sell))
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
 	case e.doubted.id != sell.ID || e.Clock.Boot()-e.doubted.since > sellPatience:
 		return status
-	case sell.Trigger > 0: // Pending would confirm that it rests
+	case sell.Trigger > 0 || notFound: // Pending would confirm that the exchange has it
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
 	}
 	return venue.OrderStatus{Result: core.Pending, Reason: why}
+}
+
+// wasAccepted reports whether the exchange is known to have received a sell.
+func (e *Executor) wasAccepted(sell *core.Intent) bool {
+	if sell.Trigger > 0 {
+		return sell.Stop.State != core.StopPendingNew
+	}
+	return e.outcomes[sell.ID] && !sell.Ambiguous
 }
 
 // mayHaveFilled reports whether a sell may have filled, on an account with coins of the owner's that a
@@ -79,8 +87,8 @@ func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
 }
 
 // doubtSell begins the doubt about a sell if the account has lost about its quantity, and ends the doubt
-// if it has not. Unknown balances end no doubt. They begin one if the sell is a stop that has vanished,
-// because the search for that stop has often used up Kraken's rate limit.
+// if it has not. Unknown balances end no doubt. They begin one if the sell was accepted and has then
+// vanished, because the search for it has often used up Kraken's rate limit.
 func (e *Executor) doubtSell(ctx context.Context, sell *core.Intent, vanished bool) {
 	a := e.Venue.Account(ctx)
 	lost := e.State.Covered.Spare - a.Total() + e.State.Position.Qty

@@ -234,6 +234,7 @@ func TestWrongStatusSellsNoneOfTheOwnersCoins(t *testing.T) {
 		"a filled stop seems unfilled":   "1h stop: buy wrong=unfilled fall=350 wait=10s",
 		"a filled sell seems unfilled":   "1h stop: buy wrong=unfilled fall=700 wait=10s",
 		"a filled stop is not found":     "1h stop: buy wrong=notfound fall=350 wait=25s",
+		"a filled sell is not found":     "1h stop: buy wrong=notfound sell wait=20s wrong=none wait=80s",
 		"an old copy's stop is not found": "15s stop: buy wait=5s copy=running rise rise fall=700 wrong=notfound " +
 			"restore wait=20s wrong=none buy wait=80s resume",
 		"a filled buy seems unfilled": "15s stop: wrong=unfilled buy wait=40s",
