@@ -38,7 +38,9 @@ type Agent struct {
 	Mark            v1alpha1.MarkReport
 	ExchangeStop    *v1alpha1.ExchangeStopReport
 	UnresolvedOrder *v1alpha1.UnresolvedOrder
-	Capital         string
+	// AnotherAccount is true if the API key is not of the position's account.
+	AnotherAccount bool
+	Capital        string
 	// Losses is nil if they are unknown.
 	Losses *v1alpha1.LossReport
 	// Specs is nil if they are unknown.
@@ -204,8 +206,11 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	if o := a.UnresolvedOrder; o != nil {
 		rounded := *o
 		rounded.Quantity = u.Quantity(o.Quantity)
-		t.add("unresolved", rounded.Describe(now),
-			"if that lasts, look it up at the exchange, then run "+a.Command("resolve", o.ID))
+		advice := "if that lasts, look it up at the exchange, then run " + a.Command("resolve", o.ID)
+		if a.AnotherAccount {
+			advice = "the agent reads its status again once the right API key is back"
+		}
+		t.add("unresolved", rounded.Describe(now), advice)
 	}
 	t.add("unguarded", Unguarded(u, p))
 	if p.ExitPending {
