@@ -170,9 +170,10 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 	for _, h := range losesToken {
 		d.awaitSuccessor(h)
 	}
-	d.await("renamed", "a halt for the stop order of its old name", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StateHalted &&
-			strings.Contains(condition(td, v1alpha1.ConditionReady).Message, "open stop order")
+	oldStop := deleted[0].before.Status.ExchangeStop.OrderID
+	d.await("renamed", "a pause for the stop order of its old name", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.State == v1alpha1.StatePaused &&
+			strings.Contains(condition(td, v1alpha1.ConditionReady).Message, oldStop)
 	})
 
 	for _, h := range deleted {
