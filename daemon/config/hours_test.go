@@ -122,7 +122,8 @@ tick: {interval: 24h}
 oracle: {sources: null, exchanges: [Kraken, Coinbase]}
 strategy: {signal: null, http: {url: "http://127.0.0.1:1/"}}
 `
-		office = "from: '09:00', to: '15:00', timeZone: Europe/Berlin"
+		office       = "from: '09:00', to: '15:00', timeZone: Europe/Berlin"
+		betweenHours = "from: '09:10', to: '09:50'"
 	)
 	for name, c := range map[string]struct {
 		hours, edit string
@@ -131,8 +132,8 @@ strategy: {signal: null, http: {url: "http://127.0.0.1:1/"}}
 		"daily ticks":             {office, "", true},
 		"on some days":            {office + ", days: [Mon, Sun]", "", true},
 		"ticks every four hours":  {office, "tick: {interval: 4h}", false},
-		"between hourly ticks":    {"from: '09:10', to: '09:50'", "tick: {interval: 1h}", true},
-		"a zone at half past":     {"from: '09:10', to: '09:50', timeZone: Asia/Kolkata", "tick: {interval: 1h}", false},
+		"between hourly ticks":    {betweenHours, "tick: {interval: 1h}", true},
+		"a zone at half past":     {betweenHours + ", timeZone: Asia/Kolkata", "tick: {interval: 1h}", false},
 		"they begin at the tick":  {"from: '00:00', to: '00:01'", "", false},
 		"they end at the tick":    {"from: '00:01', to: '00:00'", "", true},
 		"overnight into Thursday": {"from: '23:00', to: '01:00', days: [Wed]", "", false},

@@ -49,7 +49,7 @@ func (s *State) keepCoins(c *Command) {
 	if m.err != nil || booked <= 0 || worth <= booked {
 		return
 	}
-	if peak := m.mulDiv(s.Peak, booked, worth, fixed.Ceil); m.err == nil {
+	if peak, err := fixed.MulDiv(s.Peak, booked, worth, fixed.Ceil); err == nil {
 		s.Peak = max(peak, booked)
 	}
 }

@@ -33,7 +33,7 @@ func (s *State) Tied(p *Params, r Reading) bool {
 	if !v.bidIgnored() {
 		return false
 	}
-	agree, contradict := 0, 0
+	var agree, contradict int
 	for _, price := range p.Freshness.ExitPrices(r.Quotes, r.MS) {
 		// A source contradicts the bid if the bid would be ignored with that source as the market.
 		if r.Bid < s.floor(p, prices{market: price}, false) {

@@ -133,7 +133,8 @@ func TestVenueOverrulesASingleSourceThatFallsAlone(t *testing.T) {
 		{name: "two sources fall", sources: "80 80", bid: "99", want: valuation{"80", "78.4", true}},
 		{name: "a pool has no say", sources: "80", bid: "99", pool: true, want: valuation{"80", "78.4", true}},
 		{
-			name: "a flatten sells even if the venue's ticker is the false one", sources: "80", bid: "99", flatten: true,
+			name:    "a flatten sells even if the venue's ticker is the false one",
+			sources: "80", bid: "99", flatten: true,
 			want: valuation{Mark: "99", Limit: "79.92"},
 		},
 	} {

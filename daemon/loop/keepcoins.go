@@ -39,7 +39,7 @@ func (l *Loop) poll(ctx context.Context) error {
 func (l *Loop) awaitKeepCoins(ctx context.Context) error {
 	for range haltedPolls {
 		if l.state.Halted == "" || !l.control.KeepCoinsWaits() || ctx.Err() != nil {
-			break
+			return nil //nolint:nilerr // after a shutdown, the request stays queued too
 		}
 		l.pause(ctx, haltedPause)
 		l.Leadership.Progress()

@@ -97,8 +97,9 @@ func TestChangedKeyMustFindAnOrderOfTheTrade(t *testing.T) {
 			t.Errorf("%s: want the calls %q and known balances: %t, got %q and %t",
 				step.name, step.calls, step.known, calls, known)
 		}
-		if proven, another := k.engine.ProvenKey(), k.engine.AnotherAccount(); proven != step.proven ||
-			another != step.another {
+		proven := k.engine.ProvenKey()
+		another := k.engine.AnotherAccount()
+		if proven != step.proven || another != step.another {
 			t.Errorf("%s: want the proven key %q and another account: %t, got %q and %t",
 				step.name, step.proven, step.another, proven, another)
 		}

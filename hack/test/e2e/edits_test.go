@@ -190,7 +190,8 @@ func anotherAccountsKey(e *editor) {
 	e.awaitTicks(25) // long enough for a stop that the exchange can't find to count as gone
 	e.putKey(e.namespace + "-" + e.name)
 	after := e.await(e.name, "the end of the stall", e.guards)
-	if got, want := after.Status.ExchangeStop.OrderID, e.before.Status.ExchangeStop.OrderID; got != want {
+	want := e.before.Status.ExchangeStop.OrderID
+	if got := after.Status.ExchangeStop.OrderID; got != want {
 		e.Errorf("expected the stop order %s, found %s", want, got)
 	}
 	if orders := other.Orders(); len(orders) > 0 {

@@ -132,12 +132,12 @@ func (s *swarmWorld) holds() bool {
 
 // buyTime returns the time in which a standing long must buy.
 func (s *swarmWorld) buyTime() time.Duration {
-	every := time.Duration(min(agentspec.Strategy(s.spec).Every, 100))
+	every := min(agentspec.Strategy(s.spec).Every, 100)
 	if s.interval < time.Minute {
-		return max((every+4)*s.interval, 20*time.Second)
+		return max(time.Duration(every+4)*s.interval, 20*time.Second)
 	}
 	// A run begins three minutes before midnight, when candles of every length close.
-	return (every+1)*s.interval + 4*time.Minute
+	return time.Duration(every+1)*s.interval + 4*time.Minute
 }
 
 // awaitBuy reports whether the agent buys in time, after a cooldown.
