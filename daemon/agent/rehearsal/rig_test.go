@@ -60,7 +60,7 @@ type rig struct {
 	at func(point string)
 
 	mu       sync.Mutex
-	change   change
+	changes  []change
 	changing bool
 }
 
@@ -124,18 +124,21 @@ func (r *rig) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	map[string]http.Handler{"kraken": r.kraken, "binance": r.binance}[r.name].ServeHTTP(response, request)
 	body := response.Body.String()
 	r.mu.Lock()
-	if r.changing && strings.Contains(request.Method+" "+request.URL.Path, r.change.request) {
-		body = regexp.MustCompile(r.change.pattern).ReplaceAllString(body, r.change.with)
+	for _, c := range r.changes {
+		if r.changing && strings.Contains(request.Method+" "+request.URL.Path, c.request) {
+			body = regexp.MustCompile(c.pattern).ReplaceAllString(body, c.with)
+		}
 	}
 	r.mu.Unlock()
 	w.WriteHeader(response.Code)
 	fmt.Fprint(w, body)
 }
 
-func (r *rig) set(c change) {
+// set replaces the changes. All of them begin at the step of the first one.
+func (r *rig) set(changes ...change) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.change = c
+	r.changes = changes
 	r.changing = false
 }
 
@@ -264,7 +267,7 @@ func (r *rig) run(ctx context.Context) (result string) {
 		Confirm: func(string) bool { return !r.declines },
 		OnStep: func(name string) {
 			r.mu.Lock()
-			r.changing = r.changing || name == r.change.from
+			r.changing = r.changing || len(r.changes) > 0 && name == r.changes[0].from
 			r.mu.Unlock()
 			record.Step(name)
 			r.at(name)

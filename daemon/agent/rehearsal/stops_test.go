@@ -117,10 +117,16 @@ func TestHiddenFillOfTheStopSellsNoCoinsOfTheOwner(t *testing.T) {
 func TestCleanUpCancelsAStopThatWasMisreadAsCancelled(t *testing.T) {
 	onBoth(t, "in a move", func(r *rig) {
 		r.own(0)
-		r.set(map[string]change{
-			"kraken":  {"move stop", "QueryOrders", `"status":"open"`, `"status":"canceled"`},
-			"binance": {"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`},
-		}[r.name])
+		r.set(map[string][]change{ // the open orders must lack the stop too, or its status is not believed
+			"kraken": {
+				{"move stop", "QueryOrders", `"status":"open"`, `"status":"canceled"`},
+				{"move stop", "OpenOrders", `(?s).+`, `{"error":[],"result":{"open":{}}}`},
+			},
+			"binance": {
+				{"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`},
+				{"move stop", "openOrders", `(?s).+`, `[]`},
+			},
+		}[r.name]...)
 		r.before("clean up", func() { r.set(change{}) })
 		r.expect(r.run(r.t.Context()), `failed at the step "move stop"`)
 		r.expectClean()
@@ -163,6 +169,10 @@ func TestInferredStatusWarnsAndShowsItsDelay(t *testing.T) {
 	on(t, "binance", "a cancel", func(r *rig) {
 		r.set(change{"exit", "/order", `"CANCELED"`, `"REMOVED"`})
 		r.passes("warning inferred", "warning without a stop for at most 13")
+	})
+	on(t, "binance", "an open stop", func(r *rig) {
+		r.set(change{"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`})
+		r.passes("warning inferred", "reported as ended, but listed as open")
 	})
 }
 
