@@ -153,7 +153,7 @@ func TestSuccessorBooksASaleThatWasMadeWhileItWaitedLong(t *testing.T) {
 	}
 	for trait, want := range map[string]outcome{
 		"archive": {"buy sell", "buy sell", "spare Running, flat", 0},
-		"":        {"buy sell", "buy sell", "spare Halted HaltOrdered, flat", 0},
+		"":        {"buy sell", "buy sell", "spare Running, paused, flat", 0},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
 			var got outcome

@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -99,6 +100,9 @@ func (w *world) reported() string {
 	var r v1alpha1.Report
 	check(json.Unmarshal([]byte(w.cluster.lease.Annotations[v1alpha1.AnnotationReport]), &r))
 	text := strings.TrimSpace(r.PodUID + " " + string(r.Phase) + " " + r.Reason)
+	if r.HasBlock(string(reason.OrderUnrecorded)) {
+		text += ", paused"
+	}
 	switch {
 	case time.Since(time.UnixMilli(r.UnixMilli)) > 30*time.Second:
 		return "stale"
