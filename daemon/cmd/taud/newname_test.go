@@ -70,10 +70,17 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = daemon.Process.Kill() }) // if the wait fails
-		waitFor(t, "the daily limit of "+name, func() bool {
-			_, status, _ := exited(t, h.taud("status", "--json"))
-			return strings.Contains(status, `"MaxDailyLoss"`)
-		})
+		await := func(block string) {
+			waitFor(t, block+" of "+name, func() bool {
+				_, status, _ := exited(t, h.taud("status", "--json"))
+				return strings.Contains(status, `"`+block+`"`)
+			})
+		}
+		if len(flags) > 0 { // a new ledger finds the orders of its predecessor
+			await("OrderUnrecorded")
+			h.expect("resume --agent "+name+"/live-ETH-USD", 0)
+		}
+		await("MaxDailyLoss")
 		if err := errors.Join(daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()); err != nil {
 			t.Fatalf("%v: %s", err, &log)
 		}
