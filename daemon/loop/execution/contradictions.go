@@ -53,31 +53,24 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	sell := e.State.Open
 	_, isExchange := e.Venue.(venue.OrderFinder)
 	cancelled := sell.Side == core.Sell && status.Result == core.Cancelled && !status.NotSent
-	notFound := sell.Side == core.Sell && status.Result == core.NotFound
+	// A sell without a response has usually not arrived, and its successor needs the rate limit.
+	vanished := status.Result == core.NotFound && (sell.Trigger > 0 || sell.Side == core.Sell && e.accepted == sell.ID)
 	ourCancel := cancelled && sell.Trigger > 0 && !status.External
 	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see adopt.go
-	if !isExchange || !cancelled && !notFound || ourCancel || comparing {
+	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
 	if e.doubted.id == sell.ID || e.mayHaveFilled(ctx, sell) {
-		e.doubtSell(ctx, sell, notFound && e.wasAccepted(sell))
+		e.doubtSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
 	case e.doubted.id != sell.ID || e.Clock.Boot()-e.doubted.since > sellPatience:
 		return status
-	case sell.Trigger > 0 || notFound: // Pending would confirm that the exchange has it
+	case sell.Trigger > 0 || vanished: // Pending would confirm that the exchange has it
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
 	}
 	return venue.OrderStatus{Result: core.Pending, Reason: why}
-}
-
-// wasAccepted reports whether the exchange is known to have received a sell.
-func (e *Executor) wasAccepted(sell *core.Intent) bool {
-	if sell.Trigger > 0 {
-		return sell.Stop.State != core.StopPendingNew
-	}
-	return e.outcomes[sell.ID] && !sell.Ambiguous
 }
 
 // mayHaveFilled reports whether a sell may have filled, on an account with coins of the owner's that a
