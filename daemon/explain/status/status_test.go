@@ -60,7 +60,7 @@ func TestRows(t *testing.T) {
 		{"a remainder", status.Agent{Position: position{Remainder: "0.009"}}, "0.009 ETH, too little", true},
 		{"no stop is configured", status.Agent{Position: position{Quantity: "1"}}, unguarded, false},
 		{"an unresolved order", status.Agent{UnresolvedOrder: order}, "then run tool resolve 3f9c", true},
-		{"an order behind a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},
+		{"a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},
 		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},
 		{"an approved request", status.Agent{BuyRequest: request(now.Add(time.Second), true)}, "tool approve", false},
 		{"an expired request", status.Agent{BuyRequest: request(now, false)}, "request", false},
