@@ -137,6 +137,7 @@ func (o *Opening) apply(before *State, ms int64) State {
 	s := books.State()
 	s.Config = before.Config
 	s.Specs = before.Specs
+	s.IntervalMS = before.IntervalMS
 	s.Admitted = before.Admitted
 	s.Journal = rules.Incomplete(ms)
 	s.Latch.Incidents++
@@ -147,6 +148,9 @@ func (o *Opening) apply(before *State, ms int64) State {
 		s.Words = specs.Words
 		s.Echo = specs.Echo
 		s.Cooldown = specs.Cooldown
+		if s.Cooldown.Left > 0 {
+			s.CooldownRest = s.Cooldown.Left + 1
+		}
 		s.LateAnomaly = specs.LateAnomaly
 	case s.Position.Qty > 0 && s.Exit == "":
 		s.Exit = reason.LedgerLost

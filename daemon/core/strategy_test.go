@@ -84,6 +84,7 @@ func TestProposalBecomesATargetPosition(t *testing.T) {
 						i+1, step.want, f.Want, f.WantWhy)
 				}
 				s, _ = core.Decide(&p, s, &o, f, &core.Verdicts{Err: "not asked here"})
+				s.Exit = "" // The missing verdict must not begin a sale.
 			}
 		})
 	}

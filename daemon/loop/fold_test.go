@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 // expectLevels checks the strategy's stop and target, such as "98 120".
@@ -39,27 +40,28 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 		stop    = ". The strategy's stop will be 98"
 		half    = "sells 2, so that the agent holds 50 % of what it bought"
 		updates = "updates the position's exit prices"
-		buys    = "buys, unless something blocks it by then"
+		buys    = "buys, unless something blocks it by then. If an outage delays the buy, the long waits for up to 5 minutes"
 	)
 	for _, c := range []struct {
 		earlier, signals, message string
-		urgent                    core.Want
+		urgent                    bool
 		held, levels              string
 	}{
-		{"long", "keep&hold=0.5 keep&stop=98", half + stop, core.Keep, "2", "98 0"},
-		{"long", "keep&stop=98 keep&hold=0.5", half + stop, core.Keep, "2", "98 0"},
-		{"long", "keep&stop=98 keep", updates + stop, core.Keep, "4", "98 0"},
-		{"long", "keep&stop=98 long", "buys nothing while a position is held" + stop, core.Long, "4", "98 0"},
-		{"long&stop=98", "keep&stop=90&target=120", updates + stop + ", and its target 120", core.Keep, "4", "98 120"},
-		{"long&stop=98", "keep", "changes nothing, because the proposal is keep" + stop, "", "4", "98 0"},
+		{"long", "keep&hold=0.5 keep&stop=98", half + stop, true, "2", "98 0"},
+		{"long", "keep&stop=98 keep&hold=0.5", half + stop, true, "2", "98 0"},
+		{"long", "keep&stop=98 keep", updates + stop, true, "4", "98 0"},
+		{"long", "keep&stop=98 long",
+			"buys nothing while the position is held, and buys only if it has been sold by then" + stop, true, "4", "98 0"},
+		{"long&stop=98", "keep&stop=90&target=120", updates + stop + ", and its target 120", true, "4", "98 120"},
+		{"long&stop=98", "keep", "changes nothing, because the proposal is keep" + stop, false, "4", "98 0"},
 		{"long", "flat keep&stop=98", "sells the position, because a flat since the last tick overrides a keep",
-			core.Flat, "0", "0 0"},
-		{"keep", "long keep&target=120", buys + ". The strategy's target will be 120", core.Long, "4", "0 120"},
-		{"keep", "keep&stop=98 long", buys, core.Long, "4", "0 0"},
+			true, "0", "0 0"},
+		{"keep", "long keep&target=120", buys + ". The strategy's target will be 120", true, "4", "0 120"},
+		{"keep", "keep&stop=98 long", buys, true, "4", "0 0"},
 		{"keep", "keep&stop=98", "changes nothing, because there is no position or long for a stop or a target",
-			"", "0", "0 0"},
-		{"long&below=99", "keep&stop=98", "leaves the earlier long in force" + stop, core.Keep, "0", "0 0"},
-		{"long&below=99&stop=98", "keep", "leaves the earlier long in force" + stop, "", "0", "0 0"},
+			false, "0", "0 0"},
+		{"long&below=99", "keep&stop=98", "leaves the earlier long in force" + stop, true, "0", "0 0"},
+		{"long&below=99&stop=98", "keep", "leaves the earlier long in force" + stop, false, "0", "0 0"},
 	} {
 		t.Run(c.earlier+" then "+c.signals, func(t *testing.T) {
 			a := newPusher(t)
@@ -69,8 +71,8 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 				response = a.push("want=" + signal)
 			}
 			a.expectMessage(response, c.message)
-			if got := a.Inbox.Urgent(); got != c.urgent {
-				t.Errorf("want %q to start a tick, got %q", c.urgent, got)
+			if got := !a.Inbox.Plan(strategy.Schedule{Early: time.Now(), Exit: time.Now()}).IsZero(); got != c.urgent {
+				t.Errorf("want an early tick to be %t, got %t", c.urgent, got)
 			}
 			a.Tick(1)
 			a.expectHeld(c.held)

@@ -74,7 +74,7 @@ func TestStatusShowsACooldownFromTheSaleToItsLastTick(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 2}")
 	r.decide("long", "a")
 	r.decide("flat", "b")
-	r.expect("get_status", `{}`, `"canBuy":false`, "has 2 ticks left")
+	r.expect("get_status", `{}`, `"canBuy":false`, "has 2 seconds left")
 	r.tick(1)
 	r.propose("long", "c", `"reason":"Cooldown"`)
 	r.tick(1)

@@ -35,8 +35,8 @@ func forModel(b v1alpha1.Block, quotes *history.Quotes) v1alpha1.Block {
 	return out
 }
 
-// knownDenial returns the denial of a long that the status already shows as blocked, or nil. Such a long
-// starts no tick, so the model would otherwise wait up to an interval to hear the same.
+// knownDenial returns the denial of a long that the status already shows as blocked, or nil. Unlike a
+// webhook's sender, a model reads the reply, and can decide again when the block has ended.
 func (in *proposeInput) knownDenial(s *report.Status) *proposal {
 	r := s.Report
 	setsLevels := r.Position.Cost != "" && (in.Stop != nil || in.Target != nil)

@@ -80,5 +80,8 @@ func TestLongRightAfterATradeIsToldThatItMayStillCount(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 0}")
 	r.decide("long", "a")
 	r.decide("flat", "b")
-	r.decide("long", "c", `"reason":"NonceSet"`, "If an unfilled buy has a try left")
+	r.history.Now = r.Clock.Now
+	r.decide("long", "c", `"outcome":"delayed"`, "can still buy within 5 minutes")
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "c"}`, `"outcome":"ordered"`)
 }

@@ -46,7 +46,7 @@ type status struct {
 	LastDecision     string `json:"lastDecision"`
 
 	ScaleOut    string `json:"scaleOut,omitempty" jsonschema:"the share to hold that is in force; only a lower one sells more"`
-	WaitingLong string `json:"waitingLong,omitempty" jsonschema:"the long that waits for its price; a flat or another long withdraws it"`
+	WaitingLong string `json:"waitingLong,omitempty" jsonschema:"the long that waits for its price or its try; a flat or another long withdraws it"`
 
 	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
 	TimeLimit string `json:"timeLimit,omitempty" jsonschema:"a position is sold after at most this much more time"`

@@ -122,7 +122,7 @@ func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
 	return explain.Sentences("the strategy keeps "+explain.ShareHeld(hold), progress)
 }
 
-// WaitingLong describes a long that waits for its price, in whole sentences. It returns "" if none waits now.
+// WaitingLong describes a long that waits, in whole sentences. It returns "" if none waits now.
 func WaitingLong(u explain.Units, r *v1alpha1.WaitingLongReport, now time.Time) string {
 	if r == nil || !now.Before(r.Expires.Time) {
 		return ""
@@ -130,6 +130,9 @@ func WaitingLong(u explain.Units, r *v1alpha1.WaitingLongReport, now time.Time) 
 	var amount string
 	if r.Amount != "" {
 		amount = "it spends at most " + u.Money(r.Amount)
+	}
+	if r.Below == "" {
+		return explain.Sentences(u.Waiting("", r.Expires.UnixMilli()), amount)
 	}
 	return explain.Sentences(u.Waiting(r.Below, r.Expires.UnixMilli()), amount,
 		"the agent checks the price at each tick, and no order rests at the exchange")

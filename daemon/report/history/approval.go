@@ -1,7 +1,6 @@
 package history
 
 import (
-	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -12,8 +11,9 @@ import (
 
 // waiting is the request that a pushed long has opened.
 type waiting struct {
-	id      string
-	tick    uint64
+	id string
+	// long is the ID of that long.
+	long    string
 	expires time.Time
 	denied  bool
 }
@@ -45,34 +45,19 @@ func (l *Log) follow(t *core.Tick) {
 		l.waiting = nil
 	}
 	if opensRequest(t) {
-		l.waiting = &waiting{id: t.Request.ID, tick: t.Tick, expires: time.UnixMilli(t.Request.Expires)}
+		l.waiting = &waiting{id: t.Request.ID, long: t.Request.Long, expires: time.UnixMilli(t.Request.Expires)}
 	}
 }
 
 // settle gives the long in ticks its final outcome. orderTick is the tick that ordered the buy, or 0 if
 // the request has lapsed.
 func (w *waiting) settle(ticks []Tick, orderTick uint64) {
-	at := slices.IndexFunc(ticks, func(t Tick) bool { return t.Tick == w.tick })
-	if at < 0 {
-		return
+	outcome := Proposal{Outcome: Denied, Message: "its request for approval has lapsed"}
+	switch {
+	case orderTick > 0:
+		outcome = Proposal{Outcome: Ordered, OrderTick: orderTick}
+	case w.denied:
+		outcome.Message = "the owner has denied it"
 	}
-	proposals := slices.Clone(ticks[at].Proposals) // a response in flight may hold the old ones
-	for i := range proposals {
-		switch p := &proposals[i]; {
-		case p.Outcome != AwaitingApproval:
-		case orderTick > 0:
-			p.Outcome = Ordered
-			p.Reason = ""
-			p.Message = ""
-			p.OrderTick = orderTick
-		default:
-			p.Outcome = Denied
-			p.Reason = ""
-			p.Message = "its request for approval has lapsed"
-			if w.denied {
-				p.Message = "the owner has denied it"
-			}
-		}
-	}
-	ticks[at].Proposals = proposals
+	setOutcome(ticks, w.long, outcome)
 }

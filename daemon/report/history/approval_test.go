@@ -24,7 +24,7 @@ func TestDeniedLongIsToldFromOneThatLapsed(t *testing.T) {
 			Tick:    1,
 			Obs:     &core.Observation{RequestID: "request", Pushed: []core.Proposal{{ID: "long", Want: core.Long}}},
 			Facts:   &core.Facts{Counted: "long"},
-			Request: &core.BuyRequest{ID: "request"},
+			Request: &core.BuyRequest{ID: "request", Long: "long"},
 		})
 		log.Command(&c.command)
 		log.Tick(3, &core.Tick{Tick: 2, Obs: &core.Observation{}, Facts: &core.Facts{}})

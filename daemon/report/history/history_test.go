@@ -29,7 +29,8 @@ func TestOutcomesFollowFoldedProposalsAndLaterTries(t *testing.T) {
 		Facts:   &core.Facts{Counted: "meanwhile"},
 		Request: &core.BuyRequest{ID: "request"},
 	})
-	log.Tick(4, &core.Tick{Tick: 3, Obs: &core.Observation{}, Facts: &core.Facts{}, Act: buy})
+	again := &core.WaitingLong{Proposal: core.Proposal{ID: "long"}, Expires: 1}
+	log.Tick(4, &core.Tick{Tick: 3, Obs: &core.Observation{}, Facts: &core.Facts{Waiting: again}, Act: buy})
 
 	served := httptest.NewRecorder()
 	log.ServeHTTP(served, httptest.NewRequest(http.MethodGet, "/ticks", nil))

@@ -109,7 +109,7 @@ func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	signal := n.units.Signal(t)
 	next := status.NextCandle(e.NextCandle())
 	switch got := t.Obs.Proposal; {
-	case e.Boot.Params.Strategy.Kind == "inbox":
+	case e.Boot.Params.Strategy.Kind == core.Inbox:
 	case e.NextCandle().UnixMilli() <= t.Obs.MS, e.State.Strategy.Awaits(), got != nil && got.Missing != "":
 		return false // The signal is yet to come.
 	case got == nil:

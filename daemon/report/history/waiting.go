@@ -8,20 +8,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
-// This file tracks a pushed long that waits for its price. The proposal stays listed under its original
-// tick, and each later tick updates its outcome.
+// This file tracks a pushed long that waits for its price or its try. The proposal stays listed under its
+// original tick, and each later tick updates its outcome.
 
-// followPrice updates the outcome of the long that waits at t, the newest tick.
-func (l *Log) followPrice(t *core.Tick) {
+// followLong updates the outcome of the long that waits at t, the newest tick.
+func (l *Log) followLong(t *core.Tick) {
 	w := t.Facts.Waiting
-	if l.priced != nil && (w == nil || w.ID != l.priced.ID) {
+	if l.long != nil && (w == nil || w.ID != l.long.ID) {
 		why := reason.NewerLong
-		if !l.priced.Waits(t.Obs.MS) {
+		if !l.long.Waits(t.Obs.MS) {
 			why = reason.LongExpired
 		}
-		setOutcome(l.ticks, l.priced.ID, denial(why))
+		setOutcome(l.ticks, l.long.ID, denial(why))
 	}
-	l.priced = nil
+	l.long = nil
 	if w == nil || w.ID == "" {
 		return
 	}
@@ -33,11 +33,16 @@ func (l *Log) followPrice(t *core.Tick) {
 		now = Proposal{Outcome: Ordered, OrderTick: t.Tick}
 	case t.Request != nil:
 		now = Proposal{Outcome: AwaitingApproval, Reason: reason.AwaitingApproval}
-		l.priced = w
+		if w.Below > 0 {
+			l.long = w
+		}
+	case w.Below == 0:
+		now = Proposal{Outcome: Delayed, Reason: t.Blocked, Message: l.agent.Units().Delay(t)}
+		l.long = w
 	default:
 		now.Reason = t.Facts.Decisive(t.Blocked)
 		now.Message = l.agent.Units().InTick(now.Reason, t)
-		l.priced = w
+		l.long = w
 	}
 	if !setOutcome(l.ticks, w.ID, now) { // a long can wait for more ticks than the Log keeps
 		newest := &l.ticks[len(l.ticks)-1]
