@@ -37,3 +37,20 @@ func TestOrderThatNoSignalAskedForFailsTheAudit(t *testing.T) {
 		expectFailure(t, edited(t, a.Records(), c.pattern, c.replacement), c.want)
 	}
 }
+
+// pushesLate responds with a long that was pushed just under five minutes ago.
+type pushesLate struct{ alwaysLong }
+
+func (pushesLate) Ask(context.Context, *strategy.Request) core.Proposal {
+	return core.Proposal{Want: core.Long, ID: "a", AgeMS: 299_999}
+}
+
+func TestBuyFiveMinutesAfterItsPushFailsTheAudit(t *testing.T) {
+	a := agenttest.New(t, spec, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	a.Strategy = pushesLate{}
+	a.Start()
+	a.Tick(1)
+	a.CheckReplay()
+	records := edited(t, a.Records(), `"facts":\{`, `"facts":{"counted":"a",`)
+	expectFailure(t, edited(t, records, `"age":299999`, `"age":300000`), "5 minutes after the long arrived")
+}
