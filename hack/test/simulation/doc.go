@@ -82,6 +82,22 @@
 // A day has one trade in each market, or two without a cooldown. The strategy is a service. Timers
 // keep running in sleep, as after SIGSTOP, and a closed terminal is a stop whose log fails.
 //
+// # Timed twins
+//
+// A seed of timing_test.go has two runs in the twins' world. Five seeds of seven tick hourly or
+// daily. The runs are judged by the exchange's books and by the notifications that arrive:
+//
+//   - Restarts, sleep, pushes, commands and an edit of tick.interval never bring a timed exit or the
+//     end of a cooldown forward, compared with a twin that is left alone. Downtime may delay a limit
+//     by its own length, up to one interval, and an edit by one new interval.
+//   - Each accepted long buys within six minutes of running time, or the owner is told why not. The
+//     script must confirm that reason. No long buys after five minutes, or after such a message.
+//
+// The test counts the limits and the longs that it has judged and excused. To save CPU time, both daily
+// twins are stopped while nothing is due, except with -nonstop. No clock is wrong in these runs.
+//
+//	go test ./hack/test/simulation -v -run 'TimedTwins$' -seeds 0-200 -timeout 1h
+//
 // # Signals
 //
 // A signal run checks that every closed candle and every accepted push has a visible end: it is

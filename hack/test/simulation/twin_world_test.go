@@ -330,7 +330,7 @@ func (w *twin) start() {
 	w.running.Wait()
 	w.network.logf("START")
 	w.write("agent.yaml", w.text)
-	p := &process{world: w.network}
+	p := &process{world: w.network, started: time.Now()}
 	p.life, p.kill = context.WithCancel(context.Background())
 	ctx, terminate := context.WithCancel(p.life)
 	p.terminate = terminate
@@ -481,7 +481,7 @@ func (w *twin) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		w.receive(body)
 	case w.inMaintenance(r.Host):
 		rw.WriteHeader(http.StatusServiceUnavailable)
-	case inPath("/candles") || inPath("/klines"):
+	case inPath("/candles") || inPath("/klines") || inPath("/OHLC"):
 		w.serveCandles(rw, r)
 	case source == w.venue && !streamtest.IsHandshake(r):
 		w.serveExchange(rw, r, body)
