@@ -114,9 +114,8 @@
 //   - A position has every stop that was pushed for it, whatever keep follows.
 //   - A strategy is shown as down, with one message, only and always after two minutes of failure.
 //
-// Two documented cases are excused and counted. A restart drops a long that waits for its next try.
-// Candles that miss in a row share one message for half an hour.
-// No signal sells a part, or waits for a price or an approval.
+// One documented case is excused and counted: candles that miss in a row share one message for half
+// an hour. No signal sells a part, or waits for a price or an approval.
 //
 //	go test ./hack/test/simulation -v -run VisibleEnd -seeds 0-150
 //

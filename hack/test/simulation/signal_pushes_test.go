@@ -5,12 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
 // judgePushes checks that a tick has taken each accepted push, and returns the longs and flats that
@@ -60,8 +58,7 @@ func (s *signalRun) judgePushes() (all []givenSignal) {
 	return all
 }
 
-// mayDrop reports whether a restart may drop a push: it asks for nothing, a flat overrides it, or it
-// is a buy of whose loss the owner is told.
+// mayDrop reports whether a restart may drop a push: it asks for nothing, or a flat overrides it.
 func (s *signalRun) mayDrop(p plannedPush) bool {
 	end := s.uptimeAt(p.at).to
 	if p.want != core.Long || s.heldAt(p.at) {
@@ -72,23 +69,13 @@ func (s *signalRun) mayDrop(p plannedPush) bool {
 			return true
 		}
 	}
-	return s.toldOfDrop(end)
-}
-
-// toldOfDrop reports whether the owner hears of a dropped buy, or of a crash, after a run's end.
-func (s *signalRun) toldOfDrop(end time.Duration) bool {
-	for _, n := range s.messages {
-		if n.Time.Sub(firstClose) >= end-tickTime && (n.Event == notify.Stopped || n.Event == notify.Started) {
-			return strings.Contains(n.Text, "is dropped") || strings.Contains(n.Text, "did not shut down cleanly")
-		}
-	}
 	return false
 }
 
 // awaitsTry reports whether a signal has missed by a time, and still has a try left.
 func (s *signalRun) awaitsTry(g givenSignal, at time.Duration) bool {
 	tries := len(s.ordersIn(period{g.from, at}, core.Buy))
-	return tries > 0 && tries < maxTries && !s.heldAt(at) && s.uptimeAt(g.from).has(at)
+	return tries > 0 && tries < maxTries && !s.heldAt(at)
 }
 
 // intentOf returns what the pushes between two ticks ask for. A flat wins, and a keep takes nothing

@@ -56,8 +56,7 @@ const (
 	replacedSignal signalCase = "signals that were replaced"
 
 	missedAgain     signalCase = "excused: candles that missed soon after a message about an earlier miss"
-	queuedAtRestart signalCase = "pushes that a restart has dropped, with a message unless they had no effect"
-	buyingAtRestart signalCase = "excused: longs whose next try a restart has prevented"
+	queuedAtRestart signalCase = "pushes without an effect that a restart has dropped"
 )
 
 // givenSignal is an answer or a push. Its period ends with its candle, or at the next long or flat.
@@ -112,6 +111,11 @@ func (s *signalRun) judgeLong(g givenSignal) {
 	if n := len(tries); n > 0 {
 		next = period{tries[n-1].at, tries[n-1].at + s.retryTime()}
 	}
+	for i, up := range s.uptimes[1:] { // a restart only delays the try
+		if next.has(s.uptimes[i].to) {
+			next.to = up.from + s.retryTime()
+		}
+	}
 	bought := slices.ContainsFunc(tries, timedOrder.filled)
 	denial := s.denialOf(g, next)
 	switch {
@@ -127,8 +131,6 @@ func (s *signalRun) judgeLong(g givenSignal) {
 		s.seen[denial]++
 	case next.to > g.to && len(tries) < maxTries:
 		s.seen[replacedSignal]++
-	case next.to > s.uptimeAt(g.from).to:
-		s.seen[buyingAtRestart]++
 	case len(tries) > 0:
 		s.find(silentMisses, next.from, "found %d orders, and then nothing", len(tries))
 	default:
@@ -150,17 +152,13 @@ func (s *signalRun) retryTime() time.Duration {
 func (s *signalRun) denialOf(g givenSignal, p period) signalCase {
 	p.from -= tickTime
 	for _, t := range only(s.ticks, func(t timedTick) bool { return p.has(t.at) }) {
-		blocked := func(code reason.Code, after core.Side, ticks int) bool {
-			recently := period{t.at - time.Duration(ticks)*s.interval - actionTime, t.at}
-			return t.Facts.Want == core.Long && t.Blocked == code && len(s.ordersIn(recently, after)) > 0
-		}
+		recently := period{t.at - time.Duration(s.plot.cooldownTicks+1)*s.interval - actionTime, t.at}
+		coolsDown := s.plot.cooldownTicks > 0 && len(s.ordersIn(recently, core.Sell)) > 0
 		switch why := t.Facts.WantWhy; {
 		case why == reason.StaleCandle && t.at+tickTime > g.buyBy:
 			return longTooLate
 		case why == reason.LevelReached && s.plot.meets(aboveTarget, t.at-tickTime, t.at),
-			s.plot.cooldownTicks > 0 && blocked(reason.Cooldown, core.Sell, s.plot.cooldownTicks+1),
-			s.pushed() && blocked(reason.NonceSet, core.Sell, 1),
-			s.pushed() && t.at == g.from && blocked(reason.NonceSet, core.Buy, 2):
+			coolsDown && t.Facts.Want == core.Long && t.Blocked == reason.Cooldown:
 			return longDenied
 		}
 	}

@@ -447,7 +447,7 @@ func (w *twin) call(method, url, body string) ([]byte, error) {
 	return io.ReadAll(response.Body)
 }
 
-// push repeats the signal until it has its trade, because a pushed signal stands for only one tick.
+// push repeats the signal until it has its trade, because an event can outlast a pushed long.
 func (w *twin) push() {
 	story := w.storyAt(0, dayTime())
 	want := story.want(dayTime())
