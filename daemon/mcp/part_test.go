@@ -30,7 +30,7 @@ func TestWaitingLongIsFollowedToItsEnd(t *testing.T) {
 	r := newRig(t)
 	r.Clock.Advance(time.Since(r.Clock.Now()))
 	r.history.Now = r.Clock.Now
-	r.signal("first", `"want": "long", "below": 90`, `"outcome":"awaiting_price"`, "no order rests")
+	r.signal("first", `"want": "long", "below": 90, "valid": "7d"`, `"outcome":"awaiting_price"`, "no order rests")
 	r.expect("get_status", `{}`, `"waitingLong":"Waiting to buy at or below 90 USD`)
 	r.signal("second", `"want": "long", "below": 90, "valid": "1m"`, `"outcome":"awaiting_price"`)
 	r.expect("get_proposal", `{"id": "first"}`, `"outcome":"denied"`, `"reason":"NewerLong"`)
@@ -54,6 +54,7 @@ func TestMisplacedTermIsRefused(t *testing.T) {
 		`"want": "keep"`:                               "keep needs hold",
 		`"want": "long", "valid": "1h"`:                "valid: expected only together with below",
 		`"want": "long", "below": 9, "valid": "169h"`:  "from 1s to 168h",
+		`"want": "long", "below": 9, "valid": "7d1s"`:  "from 1s to 168h",
 		`"want": "long", "below": 9, "valid": "today"`: "from 1s to 168h",
 		`"want": "long", "below": 9, "stop": 9`:        "stop: expected a price under below",
 		`"want": "long", "below": 9, "target": 9`:      "target: expected a price over below",

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/taudaemon/taudaemon/daemon/sys/span"
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
@@ -184,6 +185,14 @@ var expected = map[string]string{
 // flag with a parser of its own.
 func Expected(f *pflag.Flag) string { return expected[f.Value.Type()] }
 
+// Hint returns the end of an error that says what to write in place of a flag's invalid value, or "".
+func Hint(f *pflag.Flag, value string) string {
+	if f.Value.Type() != "duration" {
+		return ""
+	}
+	return span.HoursHint(value)
+}
+
 func flagError(c *cobra.Command, err error) error {
 	// If an unknown subcommand precedes the flag, report that instead: the flag probably belongs to
 	// the intended command.
@@ -201,10 +210,11 @@ func flagError(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w; see %s --help", err, c.CommandPath())
 	}
 	f := invalid.GetFlag()
+	value := invalid.GetValue()
 	if Expected(f) == "" {
 		return fmt.Errorf("--%s: %w", f.Name, invalid.Unwrap())
 	}
-	return fmt.Errorf("--%s: expected %s, found %q", f.Name, Expected(f), invalid.GetValue())
+	return fmt.Errorf("--%s: expected %s, found %q%s", f.Name, Expected(f), value, Hint(f, value))
 }
 
 func unknownFlag(c *cobra.Command, e *pflag.NotExistError) error {
