@@ -14,6 +14,7 @@ quarantine: {failHoldTicks: 3}
 var meantEffects = map[string][]effect{
 	"risk.exchangeStop":          {movesStop},
 	"risk.maxDrawdownBps":        {sells, movesStop},
+	"risk.maxHoldingTime":        {sells},
 	"risk.maxPositionTicks":      {sells},
 	"risk.rules.then":            {sells},
 	"risk.stopLossBps":           {movesStop},
@@ -67,6 +68,8 @@ var editedWith = map[string]string{
 	"oracle.sources.simulated":          withSource("simulated: {}"),
 	"oracle.sources.uniswapV2": withSource(
 		"uniswapV2: {" + onChain + ", minReserve: 5, pair: " + address1 + ", base: " + address2 + "}"),
+	"risk.cooldown":              "risk: {cooldownTicks: null}",
+	"risk.maxHoldingTime":        "risk: {maxPositionTicks: null}",
 	"risk.maxPositionQuantity":   "economics: {tradeQuantity: '0.05'}",
 	"risk.rules":                 "risk: {rules: [{name: rule, when: 'count(bought, 1h) >= 1'}]}",
 	"risk.rules.tau":             "risk: {rules: [{name: rule}]}",
@@ -187,10 +190,12 @@ var editValues = map[string]string{
 
 	"risk.approval.bandBps":      "1, 1000",
 	"risk.approval.timeout":      "1m, 1h",
+	"risk.cooldown":              "0s, 15m",
 	"risk.cooldownTicks":         "0, 1023",
 	"risk.emergencySlippageBps":  "100, 5000",
 	"risk.exchangeStop":          "false",
 	"risk.maxDrawdownBps":        "100, 9000",
+	"risk.maxHoldingTime":        "1s, 3d",
 	"risk.maxLossPerDay":         "1, 100",
 	"risk.maxPositionQuantity":   "'0.05', 1",
 	"risk.maxPositionTicks":      "1, 1000000",

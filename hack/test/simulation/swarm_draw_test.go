@@ -154,6 +154,10 @@ func (c trial) allows(s setting) bool {
 		return c.value("economics.tradeQuantity") == ""
 	case "oracle.minQuorum":
 		return int(number(s.value)) <= len(c.sources)
+	case "risk.cooldownTicks":
+		return c.value("risk.cooldown") == ""
+	case "risk.maxPositionTicks":
+		return c.value("risk.maxHoldingTime") == ""
 	case "risk.exchangeStop":
 		return c.venue != poolVenue
 	case "strategy.series":

@@ -104,7 +104,7 @@ func (s *swarmWorld) tradeAgain() bool {
 		return false
 	}
 	s.want = core.Long
-	s.verdict.boughtTwice = s.awaitBuy(time.Duration(*s.spec.Risk.CooldownTicks) * s.interval)
+	s.verdict.boughtTwice = s.awaitBuy(time.Duration(s.effective.Risk.CooldownTicks) * s.interval)
 	return s.verdict.boughtTwice && s.holds()
 }
 

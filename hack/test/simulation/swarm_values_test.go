@@ -45,10 +45,12 @@ var swarmValues = map[string]fieldValues{
 	"quarantine.release":       {usual: "Manual"},
 
 	"risk.approval":             {"{}, {timeout: 1m, bandBps: 100}", "{timeout: 10s, bandBps: 1}, {timeout: 24h}"},
+	"risk.cooldown":             {"0s, 90s, 5m", "1ms, 5d"},
 	"risk.cooldownTicks":        {"0, 5, 20", "1023"},
 	"risk.emergencySlippageBps": {"100, 300, 500", "1500, 2500, 5000"},
 	"risk.exchangeStop":         {usual: "false, false, true"},
 	"risk.maxDrawdownBps":       {"200, 500, 2000, 2500", "1, 10, 10000"},
+	"risk.maxHoldingTime":       {"5m, 90m, 7d", "1ms, 20s"},
 	"risk.maxLossPerDay":        {"'10', '58', '400'", "'1', '100000000'"},
 	"risk.maxPositionQuantity":  {"'0.05', '10'", "'0.003'"},
 	"risk.maxPositionTicks":     {"12, 48, 40320", "1, 2"},

@@ -149,6 +149,9 @@ func (s setUp) manifest() string {
 		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
 	text = regexp.MustCompile(`interval: \d+h`).
 		ReplaceAllString(text, fmt.Sprintf("interval: %.0fh", s.candle().Hours()))
+	// A run has its own interval, so the file's durations become the ticks that they stand for.
+	text = strings.NewReplacer("cooldown: 20h", "cooldownTicks: 5", "cooldown: 5d", "cooldownTicks: 5",
+		"cooldown: 5m", "cooldownTicks: 20", "maxHoldingTime: 7d", "maxPositionTicks: 40320").Replace(text)
 	if s.twice {
 		text = regexp.MustCompile(`cooldownTicks: \d+`).ReplaceAllString(text, "cooldownTicks: 0")
 	}

@@ -29,7 +29,6 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  cooldownTicks: 8
   emergencySlippageBps: 200
   stopCheckInterval: 10s
 tick:

@@ -34,7 +34,6 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  cooldownTicks: 8
   emergencySlippageBps: 200
   maxLossPerDay: "30"
   maxTotalLoss: "150"

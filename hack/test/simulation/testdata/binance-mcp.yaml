@@ -28,5 +28,5 @@ items:
       maxDrawdownBps: 2000
       stopLossBps: 500
       maxTradesPerDay: 5
-      cooldownTicks: 20
-      maxPositionTicks: 40320
+      cooldown: 5m
+      maxHoldingTime: 7d

@@ -34,4 +34,4 @@ items:
       maxDrawdownBps: 2500
       stopLossBps: 500
       trailingStopBps: 800
-      cooldownTicks: 5
+      cooldown: 20h

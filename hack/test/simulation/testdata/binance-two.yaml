@@ -34,7 +34,7 @@ items:
       maxDrawdownBps: 2500
       stopLossBps: 500
       trailingStopBps: 800
-      cooldownTicks: 5
+      cooldown: 20h
 - <<: *agent
   metadata:
     name: "sol"

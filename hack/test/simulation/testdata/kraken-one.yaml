@@ -34,4 +34,4 @@ items:
       maxDrawdownBps: 2500
       stopLossBps: 1000
       trailingStopBps: 1500
-      cooldownTicks: 5
+      cooldown: 5d

@@ -34,7 +34,7 @@ items:
       maxDrawdownBps: 2500
       stopLossBps: 1000
       trailingStopBps: 1500
-      cooldownTicks: 5
+      cooldown: 5d
 - <<: *agent
   metadata:
     name: "sol"

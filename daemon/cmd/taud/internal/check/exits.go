@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -15,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/sys/span"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -36,19 +38,37 @@ func longestHold(s *agent.Setup) uint64 {
 const noHoldingLimit = 1_000_000
 
 // holdingPeriod describes the longest time that a position is held.
-func holdingPeriod(ticks uint64, interval time.Duration) string {
+func holdingPeriod(s *agent.Setup) string {
+	c := s.Config
+	ticks := longestHold(s)
+	interval := c.Tick.Interval
 	if ticks == noHoldingLimit && inDays(ticks, interval) > 365 { // with fast ticks, a position can reach it
 		return "no limit"
 	}
-	return "at most " + inWords(ticks, interval)
+	text := "at most " + inWords(ticks, interval)
+	written := c.Spans.MaxHoldingTime
+	if written != "" && ticks < c.Params.Risk.MaxPositionTicks {
+		return fmt.Sprintf("%s, and not %s, because this strategy sells within %d ticks", text, written, ticks)
+	}
+	return text + rounding(written, interval)
 }
 
 // cooldown describes the pause after a sell.
-func cooldown(ticks uint64, interval time.Duration) string {
+func cooldown(c *config.Config) string {
+	ticks := c.Params.CooldownTicks
 	if ticks == 0 {
 		return "none"
 	}
-	return "buying resumes " + inWords(ticks, interval) + " after a sale"
+	interval := c.Tick.Interval
+	return "buying resumes " + inWords(ticks, interval) + " after a sale" + rounding(c.Spans.Cooldown, interval)
+}
+
+// rounding returns a remark if a duration in the manifest is not a whole number of ticks.
+func rounding(written v1alpha1.Span, interval time.Duration) string {
+	if ms, _ := span.Parse(string(written)); ms%interval.Milliseconds() == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s, rounded up to whole ticks)", written)
 }
 
 // inWords returns the length of n intervals in its largest unit, such as "1.5 hours".

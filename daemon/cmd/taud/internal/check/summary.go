@@ -62,8 +62,8 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	lines = append(lines, underTopic("round trip", roundTrip(c, full))...)
 	lines = append(lines, [][2]string{
 		{"position limit", largest},
-		{"holding period", holdingPeriod(longestHold(s), c.Tick.Interval)},
-		{"cooldown", cooldown(c.Params.CooldownTicks, c.Tick.Interval)},
+		{"holding period", holdingPeriod(s)},
+		{"cooldown", cooldown(c)},
 		{"stops", stops(c)},
 		{"drawdown limit", drawdownLimit(c)},
 		{"stop check", stopCheck(s)},

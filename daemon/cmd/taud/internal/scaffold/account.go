@@ -119,17 +119,19 @@ func (v startingVenue) setIn(text []byte) []byte {
 
 // pace sets the example strategy's candle interval to suit the venue's fees. The strategy trades
 // about once in 90 candles. Each interval is the shortest at which a year's fees are less than a
-// third of the total loss limit.
+// third of the total loss limit. The cooldown lasts five candles.
 func (v startingVenue) pace(text []byte) []byte {
 	switch {
 	case v.feeBps <= 5:
 		return withSetting(text, "interval", "1h")
 	case v.feeBps <= 20:
+		text = withSetting(text, "cooldown", "20h")
 		return withSetting(text, "interval", "4h")
 	}
 	// Coins often move 5 % in a day, so the template's stops would end nearly every trade.
 	text = withSetting(text, "stopLossBps", "1000")
 	text = withSetting(text, "trailingStopBps", "1500")
+	text = withSetting(text, "cooldown", "5d")
 	return withSetting(text, "interval", "24h")
 }
 

@@ -41,4 +41,4 @@ spec:
     maxDrawdownBps: 2500     # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price at a tick since then
-    cooldownTicks: 5         # after a sale, wait this many intervals before the next buy
+    cooldownTicks: 5         # after a sale, wait 5 recorded days; with real prices, write cooldown: 5d

@@ -38,4 +38,4 @@ spec:
     maxDrawdownBps: 2500 # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500 # sell this far below the entry price; 100 is 1 %
     trailingStopBps: 800 # sell this far below the highest price at a tick, such as a daily close
-    cooldownTicks: 5 # after a sale, wait this many intervals before the next buy
+    cooldown: 5h # after a sale, wait this long before the next buy

@@ -29,5 +29,5 @@ spec:
     maxDrawdownBps: 2000 # this far below the highest equity, sell and wait for you; 100 is 1 %
     stopLossBps: 500 # sell 5 % below the entry price
     maxTradesPerDay: 5
-    cooldownTicks: 20 # no new entry for 5 minutes after a sell
-    maxPositionTicks: 40320 # sell after 7 days, in case the model never comes back
+    cooldown: 5m # after a sale, wait this long before the next buy
+    maxHoldingTime: 7d # sell after this long, in case the model never comes back
