@@ -11,6 +11,7 @@ import "cmp"
 //     a position was held since the candle's tick. So a candle never buys back what a stop or a
 //     take-profit has sold.
 //   - The candle counts once towards StrategyParams.SilentTicks, however often its request fails.
+//   - A candle that the exchange has not delivered does not count, because the strategy was not asked.
 
 // Response describes how Observation.Proposal relates to the newest live candle. It is zero if the
 // strategy answered the candle within the candle's own tick.
@@ -24,6 +25,8 @@ type Response struct {
 	// Overdue is true if the awaited proposal has been missing for too long. At a tick with a new
 	// candle, it refers to the candle before.
 	Overdue bool `json:"overdue,omitempty"`
+	// NoCandle is true if the proposal is missing because the exchange is late with the candle.
+	NoCandle bool `json:"no_candle,omitempty"`
 }
 
 // Unanswered describes the live candles that still lack a response. It is zero if there are none.
@@ -83,9 +86,9 @@ func (f *Facts) trackCandle(s *State, o *Observation) {
 // heldLately reports whether a position is held, or was held after the last tick.
 func (s *State) heldLately() bool { return s.Holds() || s.Kernel.Holding }
 
-// excusesWait reports whether an awaited response does not count as missed at this tick.
+// excusesWait reports whether an awaited candle or response does not count as missed at this tick.
 func (s *StrategyState) excusesWait(o *Observation) bool {
-	return o.Response.Awaited && (!o.Response.Overdue || s.Unanswered.Counted)
+	return o.Response.NoCandle || o.Response.Awaited && (!o.Response.Overdue || s.Unanswered.Counted)
 }
 
 // tooLateToBuy reports whether the tick's proposal is for a candle that may no longer open a position.

@@ -158,11 +158,8 @@ func TestUnansweredCandleThatIsFetchedAgainCountsAsNoMissingResponse(t *testing.
 	a.down.Store(true)
 	a.Restart()
 	a.tickNow()
-	if p := a.LastTick().Obs.Proposal; p != nil {
-		t.Errorf("want no missing response for the same candle, got %+v", p)
-	}
-	if a.Tick(1); a.State().Strategy.Silent != 1 {
-		t.Errorf("want the next candle to count as missing, got %+v", a.State().Strategy)
+	if own := a.State().Strategy; own.Silent != 0 || !own.Awaits() {
+		t.Errorf("want an unanswered candle and no missed response, got %+v", own)
 	}
 }
 

@@ -297,24 +297,6 @@ func TestSleepBeforeASaleCountsTowardsNoCooldown(t *testing.T) {
 	}
 }
 
-func TestMaintenanceCountsNoLateCandleAsSilence(t *testing.T) {
-	a := newCandleAgent(t, core.Long, "strategy: {silentTicks: 2}")
-	a.Stop()
-	market := &closable{Market: a.UseMarket(paper.Config{})}
-	a.UseVenue(market)
-	a.Start()
-	a.poll()
-	a.Until("a position", 2, a.Holding)
-	a.down.Store(true)
-	market.account = &core.Account{Err: "503"}
-	a.Tick(4)
-	if !a.Holding() || a.State().Exit != "" {
-		t.Fatalf("want the position without an exit, got %t and %q", a.Holding(), a.State().Exit)
-	}
-	market.account = nil
-	a.Until("the sale for candles that stay away", 2, func() bool { return !a.Holding() })
-}
-
 func TestMissionsFileSellsAtTheFirstTickWithoutAQuorum(t *testing.T) {
 	a := agenttest.New(t)
 	mission, err := manifest.Load("../../config/samples/19-original-daemon/tau_daemon.toml", config.Machine{})

@@ -33,10 +33,8 @@ func (c *Collector) TakeCandles(obs *core.Observation) {
 		c.noteNoCandle(obs.MS, err)
 	}
 	c.lookedForCandles = true
-	// An unanswered candle that is being fetched again after a restart must not count twice.
-	own := &c.State.Strategy
-	seen := own.Awaits() && obs.MS < own.LastSeen(c.IntervalMS)+2*c.IntervalMS
-	if err != nil && obs.Account.Open() && !seen {
+	if err != nil && obs.Account.Open() {
+		obs.Response.NoCandle = true
 		obs.Proposal = &core.Proposal{Missing: core.Clip(err.Error())}
 	}
 }

@@ -23,7 +23,7 @@ import (
 //  4. A late long may buy for a tenth of the interval, and at least for RequestLife, from this run's
 //     first request.
 //  5. A response is overdue after RequestLife, or when the next candle arrives.
-//  6. If the next candle overtakes a valid flat, a keep for that candle counts as the flat. The
+//  6. If the next candle overtakes a valid response, both are folded by core.FoldOvertaken. The
 //     strategy can't know that its response came too late, and may signal an exit only once.
 
 const (
@@ -51,7 +51,7 @@ type openCandle struct {
 	failure string
 	// response is the valid response that no tick has taken yet, or nil.
 	response *core.Proposal
-	// earlier is the newest long or flat for an earlier candle that no tick has taken, or zero.
+	// earlier folds the responses to earlier candles that no tick has taken. It may be zero.
 	earlier core.Proposal
 	// followsOverdue is true if the candle before this one ended without a response.
 	followsOverdue bool
@@ -59,19 +59,11 @@ type openCandle struct {
 	recordedOverdue bool
 }
 
-// overtake takes the valid response to an earlier candle. got may be nil.
-func (o *openCandle) overtake(got *core.Proposal) {
-	if got != nil && got.Want != core.Keep {
-		o.earlier = *got
+// overtake takes the valid response to a candle before the open one. got may be nil.
+func (c *Collector) overtake(got *core.Proposal) {
+	if got != nil {
+		c.open.earlier = core.FoldOvertaken(c.open.earlier, *got, c.State.Holds())
 	}
-}
-
-// signal returns the proposal that counts for a candle that has its response.
-func (o *openCandle) signal() core.Proposal {
-	if o.response.Want == core.Keep && o.earlier.Want == core.Flat {
-		return o.earlier
-	}
-	return *o.response
 }
 
 // call is a request in flight. Until it has ended, only its goroutine may use the Strategy.
@@ -110,7 +102,7 @@ func (c *Collector) awaitResponse(ms int64) {
 		return
 	}
 	next.earlier = last.earlier
-	next.overtake(last.response)
+	c.overtake(last.response)
 	// A candle that this run got just before its end has given the strategy no fair chance.
 	if now-last.since >= life/2 {
 		next.followsOverdue = last.response == nil
@@ -137,14 +129,13 @@ func (c *Collector) askLive(ctx context.Context, obs *core.Observation, facts *c
 		c.send(ctx, obs, facts)
 		c.waitForCall(ctx)
 	}
+	obs.Response.NoCandle = false // The open candle's result takes the place of a late next candle.
 	switch o := c.open; {
 	case o.response != nil:
-		c.proposal = o.signal()
+		c.proposal = core.FoldOvertaken(o.earlier, *o.response, c.State.Holds())
 		c.open = nil
 		c.health.respond()
 		obs.Response.Stale = obs.Candles == nil && obs.MS > o.buyUntilMS
-	case obs.Proposal != nil: // The next candle is overdue, which this tick records instead.
-		return
 	case wait == WaitInTick && obs.Candles != nil:
 		c.proposal = core.Proposal{Missing: cmp.Or(o.failure, c.tooSlow())}
 		c.open = nil
@@ -240,7 +231,7 @@ func (c *Collector) keepResponse(o *openCandle, got *core.Proposal) {
 	switch {
 	case c.open == nil:
 	case c.open != o:
-		c.open.overtake(got)
+		c.overtake(got)
 	case c.Clock.Wall().UnixMilli() < c.latest.MS+2*c.IntervalMS:
 		c.health.respond() // The strategy works, even if that tick has to wait for prices.
 	}
