@@ -47,6 +47,9 @@ func (a *settings) describe(head *replay.Replayer) (clauses []string) {
 		clauses = append(clauses, "the exchange accepts no stop that low, so its order still sells at "+
 			a.units().Price(s.Stop().Trigger.String()))
 	}
+	if s.SuspendsSilentTicks(&a.config.Params) {
+		clauses = append(clauses, "until the edited strategy has sent a signal, strategy.silentTicks sells nothing")
+	}
 	if len(a.waiting) > 0 {
 		clauses = append(clauses, "after this trade, the agent switches to "+strings.Join(a.waiting, " and "))
 	}

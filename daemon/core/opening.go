@@ -102,6 +102,7 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 	if w := o.Strategy.Waiting; w != nil { // these books only let a new ledger announce its end
 		o.Strategy.Waiting = &WaitingLong{Proposal: Proposal{Below: w.Below}, Ended: reason.LedgerRestored}
 	}
+	o.Strategy.Working = "" // a report has no room for it
 	o.Halted = clipJSON(o.Halted, maxReportedHalt)
 	return o
 }

@@ -140,7 +140,8 @@ func TestPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 				}
 				p := c.Params
 				if c.Resource.Spec.Strategy.Program != nil {
-					p.Strategy.Kind = "" // a pipe on this machine, and HTTP in a pod
+					p.Strategy.Kind = ""   // a pipe on this machine, and HTTP in a pod
+					p.Strategy.Digest = "" // a pod's daemon does not get the program's variables
 				}
 				return []any{
 					p, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Candles, c.Report.LeaseDuration,
