@@ -17,21 +17,25 @@ import (
 // ErrWrongSources means that edited price sources are too far from the venue's own price.
 var ErrWrongSources = errors.New("the edited sources in spec.oracle seem to quote another market")
 
+// ErrDeadSources means that edited price sources have not had a quorum yet.
+var ErrDeadSources = errors.New("the edited sources in spec.oracle have given no quorum yet; " +
+	"try them with taud check --venue, or undo the edit")
+
 // unknownSources is the core.Boot.Sources of a ledger whose accepted sources were never recorded.
 const unknownSources = "unknown"
 
 // checkSources compares edited sources with the venue, and notes the accepted ones for the boot record.
-// last is the previous boot record, or nil. The error wraps ErrWrongSources, and is returned only if
+// last is the previous boot record, or nil. The error is that of wrongSources, and is returned only if
 // the caller has other sources with which to guard the position.
 func (l *Loop) checkSources(ctx context.Context, last *core.Boot) error {
-	if l.Check == nil || !l.Executor.HasBid() {
+	if l.Check == nil {
 		return nil
 	}
 	l.boot.Sources = l.Config.Oracle.Digest
 	if last == nil || last.Sources == l.boot.Sources || last.Sources == "" && last.Config == l.boot.Config {
 		return nil
 	}
-	l.prices.edited = watch.EditedSources{Unconfirmed: true, LastPrice: l.state.LastPrice}
+	l.prices.edited = watch.EditedSources{Unconfirmed: l.Executor.HasBid(), NoQuorum: true, LastPrice: l.state.LastPrice}
 	ctx, cancel := l.Clock.WithTimeout(ctx, l.InputTime())
 	defer cancel()
 	r := l.prices.newReading()
@@ -62,10 +66,14 @@ func (p *prices) vet(r core.Reading) {
 	p.edited.Vet(p.params.Freshness, r, p.state.Holds())
 }
 
-// wrongSources returns an error that wraps ErrWrongSources while the sources are rejected, or else nil.
+// wrongSources returns an error that wraps ErrWrongSources while the sources are rejected,
+// ErrDeadSources until they have had a quorum, or else nil.
 func (l *Loop) wrongSources() error {
 	if l.prices.edited.Settled() {
 		return nil
+	}
+	if e := &l.prices.edited; e.NoQuorum && e.Mismatch.Source == "" {
+		return ErrDeadSources
 	}
 	return WrongSources(l.prices.edited.Mismatch, explain.UnitsAt(&l.boot))
 }

@@ -18,6 +18,8 @@ import (
 //     see core.Observation.SourcesUnconfirmed.
 //  4. A source that was far off or down when the others were accepted is not used until it is near the
 //     bid too. With a small quorum, it could otherwise set the price while the others are down.
+//  5. Sources that have given no quorum since the edit are reported as a bad edit, also if the venue has
+//     no price to compare them with. For core they are an outage, so an edit never switches off that exit.
 
 // MaxSourceGapBps is how far edited sources may be from the venue's own price, in basis points.
 const MaxSourceGapBps = 1500
@@ -40,6 +42,8 @@ type Mismatch struct {
 type EditedSources struct {
 	// Unconfirmed is true until the sources are accepted.
 	Unconfirmed bool
+	// NoQuorum is true until the sources have had a quorum, at whatever price.
+	NoQuorum bool
 	// LastPrice is the ledger's last price at the start.
 	LastPrice fixed.Value
 	// Mismatch is why the sources are rejected, or zero.
@@ -49,11 +53,15 @@ type EditedSources struct {
 }
 
 // Settled reports whether every source is accepted.
-func (e *EditedSources) Settled() bool { return !e.Unconfirmed && e.suspects == 0 }
+func (e *EditedSources) Settled() bool { return !e.Unconfirmed && !e.NoQuorum && e.suspects == 0 }
 
 // Vet compares a reading's quotes with its bid, which must be the venue's own or 0. It then replaces each
 // quote that must not be used with a failed one, in place. holds is true if there is a position to guard.
 func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds bool) {
+	if e.NoQuorum {
+		fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow is no quorum.
+		e.NoQuorum = !fresh.OK
+	}
 	if e.Unconfirmed && r.Bid > 0 {
 		e.compare(limits, r)
 	}

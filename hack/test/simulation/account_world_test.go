@@ -99,6 +99,8 @@ type accountWorld struct {
 	running sync.WaitGroup
 	// overloaded is set while Kraken may respond that it is busy.
 	overloaded atomic.Bool
+	// strategyDown is set while the strategy gives no valid response.
+	strategyDown atomic.Bool
 
 	exchange http.Handler
 	markets  map[string]exchange
@@ -358,6 +360,9 @@ func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	case "a.example", "b.example":
 		fmt.Fprintf(rw, `{"price": "%s", "time": %d}`, price, time.Now().UnixMilli())
 	case "strategy.example":
+		if a.strategyDown.Load() {
+			return
+		}
 		var request struct{ Tick uint64 }
 		check(json.Unmarshal(body, &request))
 		want := core.Keep
