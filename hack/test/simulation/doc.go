@@ -88,7 +88,7 @@
 // daily. The runs are judged by the exchange's books and by the notifications that arrive:
 //
 //   - Restarts, sleep, pushes, commands and an edit of tick.interval never bring a timed exit or the
-//     end of a cooldown forward, compared with a twin that is left alone. Downtime may delay a limit
+//     end of a cooldown forward, compared with a twin that is left alone. Each downtime may delay a limit
 //     by its own length, up to one interval, and an edit by one new interval.
 //   - Each accepted long buys within six minutes of running time, or the owner is told why not. The
 //     script must confirm that reason. No long buys after five minutes, or after such a message.

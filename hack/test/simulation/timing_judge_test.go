@@ -59,14 +59,19 @@ func (r *timingRun) judgeLimit(name string, got period, alone, credit time.Durat
 	}
 }
 
-// allowedDelay returns how late a limit may end. Downtime may add its length, but at most an
+// allowedDelay returns how late a limit may end. Each downtime may add its length, but at most an
 // interval. An edit rounds the limit up to ticks of the new interval.
 func (r *timingRun) allowedDelay(p period) (delay time.Duration) {
 	edited := r.intervalAt(p.to)
 	if edited != r.interval {
 		delay = edited
 	}
-	return delay + min(r.lengthOf(p, stoppages...), max(r.interval, edited))
+	for _, s := range r.plan.spells {
+		if down := min(s.to, p.to) - max(s.from, p.from); down > 0 && slices.Contains(stoppages, s.trouble) {
+			delay += min(down, max(r.interval, edited))
+		}
+	}
+	return delay
 }
 
 func (r *timingRun) intervalAt(at time.Duration) time.Duration {
