@@ -40,7 +40,8 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 		stop    = ". The strategy's stop will be 98"
 		half    = "sells 2, so that the agent holds 50 % of what it bought"
 		updates = "updates the position's exit prices"
-		buys    = "buys, unless something blocks it by then. If an outage delays the buy, the long waits for up to 5 minutes"
+		buys    = "buys, unless something blocks it by then. " +
+			"If an outage delays the buy, the long waits for up to 5 minutes"
 	)
 	for _, c := range []struct {
 		earlier, signals, message string
@@ -51,7 +52,8 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 		{"long", "keep&stop=98 keep&hold=0.5", half + stop, true, "2", "98 0"},
 		{"long", "keep&stop=98 keep", updates + stop, true, "4", "98 0"},
 		{"long", "keep&stop=98 long",
-			"buys nothing while the position is held, and buys only if it has been sold by then" + stop, true, "4", "98 0"},
+			"buys nothing while the position is held, and buys only if it has been sold by then" + stop,
+			true, "4", "98 0"},
 		{"long&stop=98", "keep&stop=90&target=120", updates + stop + ", and its target 120", true, "4", "98 120"},
 		{"long&stop=98", "keep", "changes nothing, because the proposal is keep" + stop, false, "4", "98 0"},
 		{"long", "flat keep&stop=98", "sells the position, because a flat since the last tick overrides a keep",
