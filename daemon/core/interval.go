@@ -39,10 +39,22 @@ func (s *State) SetInterval(intervalMS int64, onCloses bool) {
 		s.convertAge(oldMS, onCloses)
 	}
 	if s.CooldownRest > 1 {
-		restMS := int64(s.CooldownRest-1) * oldMS
-		s.CooldownRest = uint64((restMS+intervalMS-1)/intervalMS) + 1
-		s.CooldownConverted = true
+		s.convertCooldown(oldMS, onCloses)
 	}
+}
+
+// convertCooldown counts the rest of the cooldown, which is in ticks of oldMS, in ticks of
+// State.IntervalMS. If it can, it moves the regular ticks so that one falls on the cooldown's end.
+// Otherwise a change to daily ticks would turn five minutes into a day.
+func (s *State) convertCooldown(oldMS int64, onCloses bool) {
+	endMS := s.RegularMS + int64(s.CooldownRest-1)*oldMS
+	ticksFrom := func(ms int64) int64 { return (endMS - ms + s.IntervalMS - 1) / s.IntervalMS }
+	if !onCloses && !s.Holds() && s.RegularMS > 0 {
+		lastTickMS := min(max(s.Journal.MS, s.RegularMS), s.RegularMS+oldMS)
+		s.RegularMS = endMS - ticksFrom(lastTickMS)*s.IntervalMS
+	}
+	s.CooldownRest = uint64(ticksFrom(s.RegularMS)) + 1
+	s.CooldownConverted = true
 }
 
 // convertAge counts the position's age, which is in ticks of oldMS, in ticks of State.IntervalMS.

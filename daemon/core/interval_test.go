@@ -68,3 +68,17 @@ func TestNewIntervalKeepsTheRestOfTheCooldown(t *testing.T) {
 		}
 	}
 }
+
+func TestCooldownKeepsItsEndThroughAnEditAndItsReversal(t *testing.T) {
+	const sold = 1_700_000_000_000
+	s := core.State{IntervalMS: 60_000, RegularMS: sold, CooldownRest: 6}
+	s.Journal.MS = sold + 10_000
+	s = core.ApplyBoot(s, &core.Boot{IntervalMS: 86_400_000})
+	if next := s.RegularMS + s.IntervalMS - sold; s.CooldownLeft() != 1 || next != 300_000 {
+		t.Errorf("want one daily tick, 300000 ms after the sale, got %d after %d ms", s.CooldownLeft(), next)
+	}
+	s = core.ApplyBoot(s, &core.Boot{IntervalMS: 60_000})
+	if s.CooldownLeft() != 5 || s.RegularMS != sold {
+		t.Errorf("want 5 ticks from the sale, got %d from %d ms later", s.CooldownLeft(), s.RegularMS-sold)
+	}
+}
