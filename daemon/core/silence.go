@@ -23,3 +23,15 @@ func (s *StrategyState) noteResponse(p *Params) {
 	s.Silent = 0
 	s.Working = p.Strategy.Digest
 }
+
+// noteFirstStrategy sets StrategyState.Working if the ledger lacks it, as a new one does, or one of
+// another version. An edit of such a ledger's configuration may be an edit of its strategy.
+func (s *State) noteFirstStrategy(b *Boot) {
+	switch {
+	case s.Strategy.Working != "":
+	case s.Holds() && s.Config != "" && s.Config != b.Config:
+		s.Strategy.Working = "unknown"
+	default:
+		s.Strategy.Working = b.Params.Strategy.Digest
+	}
+}
