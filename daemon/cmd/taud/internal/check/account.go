@@ -57,11 +57,17 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	for line := range strings.SplitSeq(table, "\n") {
 		p.Linef("%s", strings.TrimRight(line, " "))
 	}
-	var orders, ticks, limits, costs, outages, approvals Findings
+	var orders, ticks, holds, cooldowns, limits, costs, outages, approvals Findings
 	loads := map[string]agent.Load{}
 	for _, s := range setups {
 		orders.Add(s.Config, whereOrdersGo(s.Config))
 		ticks.Add(s.Config, tickInterval(s.Config))
+		if rounding(s.Config.Spans.MaxHoldingTime, s.Config.Tick.Interval) != "" {
+			holds.Add(s.Config, holdingPeriod(s))
+		}
+		if rounding(s.Config.Spans.Cooldown, s.Config.Tick.Interval) != "" {
+			cooldowns.Add(s.Config, cooldown(s.Config))
+		}
 		limits.Add(s.Config, whenLimitsHold(s.Config))
 		full, _ := fullWorth(ctx, s)
 		costs.Add(s.Config, roundTrip(s.Config, full)...)
@@ -76,6 +82,8 @@ func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, s
 	printTopics(p, slices.Concat(
 		underTopic("orders", orders.Lines(len(setups))),
 		underTopic("tick interval", ticks.Lines(len(setups))),
+		underTopic("holding period", holds.Lines(len(setups))),
+		underTopic("cooldown", cooldowns.Lines(len(setups))),
 		underTopic("loss limits", limits.Lines(len(setups))),
 		total.ExposureLines(UnitsOf(setups[0].Config)),
 		underTopic("round trip", costs.Lines(len(setups))),
