@@ -63,6 +63,7 @@ func TestPushedLongWaitsForOneTry(t *testing.T) {
 		{"", "down long&stop=101 well 1m", "0", []reason.Code{reason.LevelReached}},
 		{"", "down long&below=100 4s well 20s", "4", nil},
 		{"", "long flat long&size=0.5 2s", "2", nil},
+		{"", "long&size=0.5 down long well 1m", "2", []reason.Code{reason.PositionOpen}},
 		{"", "thin long 1m", "0", []reason.Code{reason.NotFilled}},
 		{"risk: {cooldownTicks: 5}", "thin long 5s crash well 1m", "4", nil},
 		{"risk: {cooldownTicks: 5}", "long flat long", "0", []reason.Code{reason.Cooldown}},

@@ -72,8 +72,8 @@ func (in *proposeInput) deniedBy(b v1alpha1.Block) bool {
 		return in.Size == nil && in.Amount == nil
 	case code == reason.StopTooWide:
 		return in.Stop == nil
-	case b.Kind == v1alpha1.BlockTrade: // the others may be over by the next tick
-		return code == reason.PositionOpen || code == reason.Cooldown
+	case b.Kind == v1alpha1.BlockTrade: // the others may be over by the next tick, even the position
+		return code == reason.Cooldown
 	}
 	return true
 }

@@ -309,7 +309,7 @@ func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 		`"quantity":"0.5"`)
 	r.expect("get_status", `{}`, `"position":"0.5"`, `"price":"100"`, `"realMoney":false`, `"equity":"unknown"`)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"PositionOpen"`)
-	r.propose("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
+	r.decide("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
 	r.expect("propose", `{"want": "long", "id": "overridden", "why": "a test", "stop": 90}`, `"outcome":"pending"`)
 	r.decide("flat", "sell", `"outcome":"ordered"`, `"side":"sell"`, `"status":"filled"`)
 	r.expect("get_proposal", `{"id": "overridden"}`, `"outcome":"superseded"`)

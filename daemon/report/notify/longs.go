@@ -30,8 +30,8 @@ func (d denials) repeats(why reason.Code, now time.Time) bool {
 }
 
 // announceEndedWait announces a long that has ended without a buy, unless the strategy itself has ended
-// it. It leaves out a response that was denied on arrival, because a strategy that is asked sees the
-// position, and may repeat its long at every tick.
+// it or has its position. It leaves out a response that was denied on arrival, because a strategy that is
+// asked sees the position, and may repeat its long at every tick.
 func (n *Notifier) announceEndedWait(e *loop.TickEvent, now time.Time) {
 	f := &e.Decision.Facts
 	w := f.Waiting
@@ -48,7 +48,7 @@ func (n *Notifier) announceEndedWait(e *loop.TickEvent, now time.Time) {
 	}
 	switch {
 	case w == nil || w.Ended == "" || e.MissedBuy.Tries > 0:
-	case w.Ended == reason.NewerLong || w.Ended == reason.LongWithdrawn:
+	case w.Ended == reason.NewerLong || w.Ended == reason.LongWithdrawn || w.Ended == reason.PositionOpen:
 	case w.ID == "" && w.Ended != reason.LedgerRestored && (!waited || w.Below == 0):
 	case f.IsNew(w) && n.denials.repeats(w.Ended, now):
 	default:

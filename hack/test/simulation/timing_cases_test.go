@@ -40,6 +40,9 @@ func TestPushedLongHasItsTry(t *testing.T) {
 		{"before long downtime", "binance", "offline=4s long powercut=5m1s wait=6m", 0, "LongExpired"},
 		{"after a sale", "binance", "long wait=20s flat wait=2s long wait=40s", 2, ""},
 		{"between a sale and a restart", "kraken", "long wait=20s flat wait=2s long restart=5s wait=1m", 2, ""},
+		{"after a start in an outage", "binance", "offline=22s powercut=5s wait=20s long wait=90s", 1, ""},
+		{"after an unseen sale", "binance", "long wait=21s byhand maintenance=4s long wait=90s", 2, ""},
+		{"after an unseen sale", "kraken", "long wait=21s byhand wait=1s long wait=90s", 2, ""},
 		{"after a sale by hand", "binance", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
 		{"after a sale by hand", "kraken", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
 	} {

@@ -31,6 +31,7 @@ const (
 	boughtLater    signalCase = "longs that waited and then bought"
 	endAnnounced   signalCase = "longs whose end was announced: "
 	endKnown       signalCase = "excused: longs that met a block which the last message had named"
+	pushAtStart    signalCase = "excused: pushes that a starting daemon did not accept"
 	longWhileHolds signalCase = "excused: longs that found a position"
 )
 

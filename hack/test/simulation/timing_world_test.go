@@ -228,6 +228,8 @@ func (r *timingRun) send(form string) {
 	r.network.logf("PUSH %s: %s %v", form, body, err)
 	var reply struct{ Message string }
 	switch {
+	case err != nil && time.Since(r.process.started) < 15*time.Second: // The inbox opens after the first tick.
+		r.seen[pushAtStart]++
 	case err != nil || json.Unmarshal(body, &reply) != nil || reply.Message == "":
 		r.find(lostSignals, at, "expected %s to be accepted, found %q and %v", form, body, err)
 	case form == "want=long":
