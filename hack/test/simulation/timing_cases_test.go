@@ -43,6 +43,7 @@ func TestPushedLongHasItsTry(t *testing.T) {
 		{"after a start in an outage", "binance", "offline=22s powercut=5s wait=20s long wait=90s", 1, ""},
 		{"after an unseen sale", "binance", "long wait=21s byhand maintenance=4s long wait=90s", 2, ""},
 		{"after an unseen sale", "kraken", "long wait=21s byhand wait=1s long wait=90s", 2, ""},
+		{"after an unseen stop", "kraken", "long wait=34s price=1895 wait=100ms long wait=90s", 2, ""},
 		{"after a sale by hand", "binance", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
 		{"after a sale by hand", "kraken", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
 	} {
