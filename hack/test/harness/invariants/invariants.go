@@ -24,6 +24,7 @@ type Found struct {
 // Check reads the ledger in dir as an auditor would. It fails the test at the first tick that
 // breaks a discipline.
 func Check(t testing.TB, dir string) (found Found) {
+	var long core.Proposal // the last long or flat that counted
 	t.Helper()
 	pending := 0     // ticks in a row with a position that must be sold
 	reconciling := 0 // such ticks since the last boot that waited for the venue
@@ -46,9 +47,12 @@ func Check(t testing.TB, dir string) (found Found) {
 		}
 		found.proposals(t, &k, seen)
 		f := k.Facts
+		if p := k.Signal(); p != nil && (p.Want == core.Long || p.Want == core.Flat) {
+			long = *p
+		}
 		if k.Act != nil && k.Act.Side == core.Buy {
 			found.Buys++
-			if f.Want != core.Long || !wanted(&k) {
+			if f.Want != core.Long || !wanted(&k, &long) {
 				t.Fatalf("%s: nobody wanted this buy", explain.Tick(&k))
 			}
 			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable ||
@@ -80,8 +84,12 @@ func Check(t testing.TB, dir string) (found Found) {
 	return found
 }
 
-// wanted reports whether the tick's record has a proposal for its buy.
-func wanted(k *core.Tick) bool {
+// wanted reports whether the tick's record has a proposal for its buy, or whether the last long has
+// waited for this tick.
+func wanted(k *core.Tick, last *core.Proposal) bool {
+	if w := k.Facts.Waiting; w.Waits(k.Obs.MS) {
+		return last.Want == core.Long && (w.ID == last.ID || w.Missed.Tries > 0)
+	}
 	if p := k.Obs.Proposal; p != nil {
 		return p.Want == core.Long && p.Missing == ""
 	}
@@ -97,14 +105,20 @@ func wanted(k *core.Tick) bool {
 func (found *Found) proposals(t testing.TB, k *core.Tick, seen map[string]bool) {
 	t.Helper()
 	leaves := false
-	for _, p := range k.Obs.Pushed {
-		found.Pushed++
-		if seen[p.ID] && p.ID == k.Facts.Counted {
-			t.Fatalf("tick %d: proposal %s counts again", k.Tick, p.ID)
-		}
-		leaves = leaves || p.Want == core.Flat && !seen[p.ID]
+	var flatAgeMS int64
+	if seen[k.Facts.Counted] {
+		t.Fatalf("tick %d: proposal %s counts again", k.Tick, k.Facts.Counted)
 	}
 	for _, p := range k.Obs.Pushed {
+		found.Pushed++
+		switch {
+		case seen[p.ID]:
+		case p.Want == core.Flat:
+			leaves = true
+			flatAgeMS = p.AgeMS
+		case p.Want == core.Long && flatAgeMS-p.AgeMS > 1000 && (k.Position == 0 || k.Exit != ""):
+			leaves = false // The flat had nothing left to do.
+		}
 		seen[p.ID] = true
 	}
 	if leaves && k.Facts.Want != core.Flat {
