@@ -18,6 +18,8 @@ import (
 //   - A newer long takes over the remaining tries, unless it is pushed with a price. Otherwise a strategy
 //     that repeats its long would never reach the third try.
 //   - The built-in signal is computed again at each tick, so its waiting long only counts the tries.
+//   - A backtest has a single try. It runs no extra ticks, so another try would come much later than in
+//     a real run.
 
 const maxTries = 3
 
@@ -35,6 +37,9 @@ type Missed struct {
 func (t *tickContext) prepareRetry() {
 	own := &t.next.Strategy
 	long := &own.Opened
+	if t.p.SingleTry {
+		return
+	}
 	long.MS = t.o.MS
 	if w := t.Facts.Waiting; w.Waits(t.o.MS) {
 		long.ID = w.ID
@@ -63,6 +68,9 @@ func (s *State) endTries(why reason.Code) {
 func (s *State) waitAgain(buy *Intent, out *Outcome) {
 	own := &s.Strategy
 	long := &own.Opened
+	if long.Expires == 0 { // No retry was prepared.
+		return
+	}
 	w := &WaitingLong{Expires: long.Expires, Due: true, Missed: long.Missed, Ended: long.Ended}
 	w.Proposal = Proposal{
 		Want: Long, ID: long.ID, Why: long.Why, Size: long.Size, Amount: long.Amount, Below: long.Below,
