@@ -52,7 +52,8 @@
 // Some events are covered by these choices without being named. A guard error is an external
 // anomaly with the same spec inputs. One warning represents all warnings that block a buy. A pushed
 // flat stays in effect until the position is closed, which is the same as a strategy proposing flat
-// at every tick. Fees and rounding change only amounts. StopRejected is modeled as a stop that
+// at every tick. A long that waits for its try is the same as one that is proposed at that tick.
+// Fees and rounding change only amounts. StopRejected is modeled as a stop that
 // would have triggered at once, with an external anomaly at the next tick.
 //
 // # Abstractions, and why they are sound
