@@ -15,11 +15,11 @@ import (
 type whys struct{ entry, part, exit string }
 
 // Decided notes the strategy's reasons in a tick. Call it before the outcomes of the tick's order.
-// It reads Obs, Facts, Act and Request. A tick that neither changes the books nor has a Request may
+// It reads Obs, Facts, Position, Act and Request. A tick that neither changes the books nor has a Request may
 // be left out.
 func (j *Journal) Decided(t *core.Tick) {
 	p := t.Signal()
-	if w := t.Facts.Waiting; w != nil && w.Ended == "" {
+	if w := t.Facts.Waiting; w != nil && w.Ended == "" && t.Position == 0 {
 		p = &w.Proposal
 	}
 	if p == nil {
@@ -27,7 +27,7 @@ func (j *Journal) Decided(t *core.Tick) {
 	}
 	opensRequest := t.Request != nil && t.Request.ID == t.Obs.RequestID
 	buysAtOnce := t.Act != nil && t.Act.Side == core.Buy && t.Facts.Approved == ""
-	exposed := t.Facts.TicksHeld > 0 || t.Obs.Unresolved != nil
+	exposed := t.Position > 0 || t.Facts.BeganWithPosition() || t.Obs.Unresolved != nil
 	switch {
 	case opensRequest || buysAtOnce:
 		j.whys.entry = p.Why
