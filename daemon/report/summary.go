@@ -147,10 +147,17 @@ func rowOf(s *Status) Row {
 }
 
 // Verdict returns whether the user must act, with times in the zone of now.
-func (s *Status) Verdict(now time.Time) status.Verdict {
-	return status.Judge(&status.Situation{
+func (s *Status) Verdict(now time.Time) status.Verdict { return status.Judge(s.situation(now)) }
+
+// FurtherProblems returns the problems that are not the subject of the verdict.
+func (s *Status) FurtherProblems(now time.Time) []v1alpha1.Problem {
+	return status.FurtherProblems(s.situation(now))
+}
+
+func (s *Status) situation(now time.Time) *status.Situation {
+	return &status.Situation{
 		Units: explain.UnitsOf(s.Market), Report: s.Report, NotReady: s.NotReady, Now: now, Command: s.command,
-	})
+	}
 }
 
 // command returns a command line for the agent. Only a daemon in a cluster has a Lease.

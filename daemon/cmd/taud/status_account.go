@@ -133,6 +133,9 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 // notesOn returns what the owner should know about a ready agent besides its row. blocked is why it
 // may not buy, or "".
 func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked string) (all []string) {
+	for _, p := range s.Report.Problems {
+		all = append(all, p.String())
+	}
 	if blocked != "" {
 		all = append(all, blocked)
 		if v := agentStatus(of, s).Verdict; v.Command != "" {

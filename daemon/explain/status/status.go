@@ -26,6 +26,8 @@ type Agent struct {
 	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
 	Verdict                       Verdict
 	LimitWarning, StrategyWarning string
+	// Problems are those that no other row describes: see FurtherProblems.
+	Problems []v1alpha1.Problem
 	// Blocks has a sentence for each thing that blocks buys.
 	Blocks []string
 	// Decision summarizes the last tick.
@@ -96,6 +98,9 @@ func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	t.add("cause", a.Verdict.Cause())
 	t.add("to do", a.Verdict.NextStep())
+	for _, p := range a.Problems {
+		t.add("problem", cmp.Or(p.String(), p.Code))
+	}
 	t.add("warning", a.StrategyWarning)
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)

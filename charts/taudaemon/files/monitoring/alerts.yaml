@@ -121,7 +121,7 @@ spec:
         description: 'Either the cause persists, or the quarantine needs a manual release.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonquarantineprolonged
     - alert: TauDaemonUnhealthy
-      expr: 'taud_health == 0 unless taud_strategy_down == 1'
+      expr: 'taud_health == 0 unless ignoring (code, needs_fix, endangers) taud_problem_since_timestamp_seconds'
       for: 5m
       labels: {severity: warning}
       annotations:
@@ -171,14 +171,13 @@ spec:
         summary: 'The agent {{ $labels.pod }} has lost its Lease, or is waiting for it'
         description: 'Without the Lease it submits no order. Only an exchange stop guards a position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonleasethin
-    - alert: TauDaemonStrategyDown
-      # The daemon has already waited for two minutes.
-      expr: 'taud_strategy_down == 1'
+    - alert: TauDaemonProblem
+      expr: 'time() - taud_problem_since_timestamp_seconds > 120'
       labels: {severity: warning}
       annotations:
-        summary: 'The strategy of the agent {{ $labels.pod }} gives no signals'
-        description: 'The strategy keeps failing, or gets no candles. The stops still guard a position.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonstrategydown
+        summary: 'The agent {{ $labels.pod }} has had the problem {{ $labels.code }} for {{ $value | humanizeDuration }}'
+        description: 'Something that the agent depends on does not work. Its status has the last error.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonproblem
     - alert: TauDaemonDiskLow
       expr: 'taud_disk_low == 1'
       labels: {severity: warning}

@@ -54,6 +54,9 @@ const (
 	leader   = `name="taudaemon-operator",namespace="taudaemon-system",pod="taudaemon-manager"`
 )
 
+const strategyDown = `taud_problem_since_timestamp_seconds{code="StrategyDown",endangers="false",needs_fix="true",` +
+	agent + `} 1x60`
+
 // causes has, for each alert, series that differ from the healthy ones.
 var causes = map[string][]string{
 	"TauDaemonHalted":      {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
@@ -79,7 +82,7 @@ var causes = map[string][]string{
 	"TauDaemonTickSlow":            {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
 	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":           {`taud_lease_margin_seconds{` + agent + `} 0x60`},
-	"TauDaemonStrategyDown":        {`taud_strategy_down{` + agent + `} 1x60`},
+	"TauDaemonProblem":             {strategyDown},
 	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
 	"TauDaemonArchiveLagging":      {`taud_archive_lag_seconds{` + agent + `} 0+60x60`},
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
@@ -121,6 +124,8 @@ var cases = []struct {
 	fires       bool
 	series      []string
 }{
+	{"a problem has its own alert", "TauDaemonUnhealthy", false,
+		[]string{`taud_health{` + agent + `} 0x60`, strategyDown}},
 	{"a loss leaves room for a buy", "TauDaemonLossLimitReached", false, losing("20", "0")},
 	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("30", "1")},
 	{"ticks wait for the archive", "TauDaemonArchiveLagging", false,

@@ -1,0 +1,72 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// This file shows a report's problems. The worst one usually becomes the verdict, and each other one
+// gets a row.
+
+// problemActions has what the user should do about a problem, by its code.
+var problemActions = map[string]string{
+	string(reason.SellNotPermitted): "Correct the API key or its permissions",
+	v1alpha1.ReasonStrategyDown:     checkStrategy,
+	v1alpha1.ReasonNoCandles:        "Check the network and the exchange",
+	v1alpha1.ReasonSignalRefused:    "Correct the sender's message, and send the signal again",
+}
+
+// problems returns the problems of a running daemon whose report is current.
+func (s *Situation) problems() []v1alpha1.Problem {
+	if s.Report == nil || s.Report.Phase != v1alpha1.PhaseRunning || s.NotReady.Code != "" {
+		return nil
+	}
+	return s.Report.Problems
+}
+
+// leadingProblem returns the problem that replaces the verdict v, or nil. An alarm stays, unless it is a
+// symptom of that problem.
+func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
+	all := s.problems()
+	if len(all) == 0 {
+		return nil
+	}
+	worst := &all[0]
+	delaysExit := worst.Endangers && TopicOf(s.Report, s.NotReady) == TopicSelling
+	if v.MustAct() && worst.Code != string(reason.SellNotPermitted) && !delaysExit {
+		return nil
+	}
+	return worst
+}
+
+func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
+	v := Verdict{Level: LevelBad, Action: problemActions[p.Code]}
+	switch {
+	case v.Action != "":
+	case p.NeedsFix:
+		v.Action = "Correct the cause"
+	default:
+		v.Action = "If this lasts, find out why"
+		v.Command = s.Command("why")
+	}
+	v.Headline = strings.TrimSuffix(explain.Sentences(cmp.Or(p.Message, p.Code)), ".")
+	v.Text = explain.Sentences(p.Detail)
+	if !p.Endangers {
+		v.Text = explain.Sentences(p.Detail, s.remainingStop())
+	}
+	return v
+}
+
+// FurtherProblems returns the problems that are not the subject of the verdict of [Judge].
+func FurtherProblems(s *Situation) []v1alpha1.Problem {
+	all := slices.Clone(s.problems())
+	if s.leadingProblem(s.ofTopic()) != nil {
+		return all[1:]
+	}
+	return all
+}

@@ -1,0 +1,64 @@
+package status_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+)
+
+func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
+	type problems = []v1alpha1.Problem
+	key := v1alpha1.Problem{Code: "SellNotPermitted", Message: "no key", Detail: "why", NeedsFix: true, Endangers: true}
+	outage := v1alpha1.Problem{Code: "Outage", Message: "no exchange", Endangers: true}
+	secret := v1alpha1.Problem{Code: "NotNotifying", Message: "no Secret", NeedsFix: true}
+	held := v1alpha1.PositionReport{Quantity: "2", StopPrice: "97"}
+	selling := v1alpha1.PositionReport{Quantity: "2", StopPrice: "97", ExitPending: true}
+	for name, c := range map[string]struct {
+		report v1alpha1.Report
+		// want has the cause, the next step, and the codes of the further problems.
+		want []string
+	}{
+		"a wrong key comes before its symptom, and promises no sale": {
+			v1alpha1.Report{
+				Problems:        problems{key, secret},
+				Position:        held,
+				UnresolvedOrder: &v1alpha1.UnresolvedOrder{LastError: "refused"},
+			},
+			[]string{"No key. Why.", "Correct the API key or its permissions", "NotNotifying"},
+		},
+		"an outage explains a pending exit": {
+			v1alpha1.Report{Problems: problems{outage}, Position: selling},
+			[]string{"No exchange.", "If this lasts, find out why: why"},
+		},
+		"a mild problem hides no pending exit": {
+			v1alpha1.Report{Problems: problems{secret}, Position: selling},
+			[]string{
+				"Trying to sell. It keeps trying until the position is sold.", "If this lasts, find out why: why",
+				"NotNotifying",
+			},
+		},
+		"a mild problem leaves the stop": {
+			v1alpha1.Report{Problems: problems{secret}, Position: held},
+			[]string{"No Secret. The position is still sold if the price falls to 97 USD.", "Correct the cause"},
+		},
+	} {
+		c.report.Phase = v1alpha1.PhaseRunning
+		c.report.Healthy = true
+		s := &status.Situation{
+			Units: explain.UnitsOf("ETH/USD"), Report: &c.report, Now: noon,
+			Command: func(name string, _ ...string) string { return name },
+		}
+		v := status.Judge(s)
+		got := []string{v.Cause(), v.NextStep()}
+		for _, p := range status.FurtherProblems(s) {
+			got = append(got, p.Code)
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
