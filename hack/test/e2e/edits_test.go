@@ -185,10 +185,10 @@ func anotherAccountsKey(e *editor) {
 		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{"XETH": 5 * fixed.One},
 	})
 	e.other.Store(other)
-	e.putKey(otherKey)
+	e.putSecret("api-key", otherKey)
 	e.awaitStall(v1alpha1.ReasonAnotherAccount, "another account", 2*time.Minute)
 	e.awaitTicks(25) // long enough for a stop that the exchange can't find to count as gone
-	e.putKey(e.namespace + "-" + e.name)
+	e.putSecret("api-key", e.namespace+"-"+e.name)
 	after := e.await(e.name, "the end of the stall", e.guards)
 	want := e.before.Status.ExchangeStop.OrderID
 	if got := after.Status.ExchangeStop.OrderID; got != want {
@@ -201,12 +201,12 @@ func anotherAccountsKey(e *editor) {
 	e.expectSamePod()
 }
 
-// putKey replaces the API key in the agent's Secret. A change to the pod makes the kubelet update its
+// putSecret replaces a value in the agent's Secret. A change to the pod makes the kubelet update its
 // files at once.
-func (e *editor) putKey(key string) {
+func (e *editor) putSecret(key, value string) {
 	e.Helper()
-	e.kubectl("patch", "secret", e.name, "--type=merge", "-p", "stringData: {api-key: "+key+"}")
-	e.kubectl("annotate", "--overwrite", "pod", e.name+"-taud-0", "test/key="+key)
+	e.kubectl("patch", "secret", e.name, "--type=merge", "-p", fmt.Sprintf("stringData: {%s: %q}", key, value))
+	e.kubectl("annotate", "--overwrite", "pod", e.name+"-taud-0", "test/key="+value)
 }
 
 // lateSecret also checks what the trial pod mounts.
