@@ -43,8 +43,9 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 		s.Report.Blocks = []v1alpha1.Block{
 			{Code: match[1], Kind: v1alpha1.BlockLimit, Message: explain.Reason(code), Remedy: forTheOwner},
 		}
+		s.Report.Problems = []v1alpha1.Problem{{Code: "Broken", Message: forTheOwner, Detail: forTheOwner}}
 		r.status.Store(&s)
-		r.call("get_status", `{}`, match[1], "Do not try to change")
+		r.call("get_status", `{}`, match[1], "Do not try to change", `"code":"Broken"`, `"healthy":false`)
 		r.call("explain_tick", `{}`)
 		r.call("get_proposal", fmt.Sprintf(`{"id": %q}`, code), `"outcome"`)
 		r.call("propose", `{"want": "long", "id": "new", "why": "a test"}`, `"outcome":"denied"`, match[1])

@@ -237,6 +237,7 @@ func TestMetricsGolden(t *testing.T) {
 	n.Report.Archive = &v1alpha1.ArchiveReport{}
 	n.Report.Preflight = v1alpha1.PreflightFailed
 	n.Report.Policy = &v1alpha1.PolicyReport{KillSwitch: v1alpha1.KillSwitchFlatten, Verdict: v1alpha1.PolicyCompliant}
+	n.Report.Problems = []v1alpha1.Problem{{Code: "StrategyDown", Since: metav1.Unix(1_800_000_000, 0), NeedsFix: true}}
 	n.Equity = "10000.5"
 	n.DiskLow = true
 	n.Anomalies = []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
