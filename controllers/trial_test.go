@@ -95,6 +95,54 @@ func TestFailedEditOfALimitIsRetriedAndBuysNothingMeanwhile(t *testing.T) {
 	}
 }
 
+// expectTrialInputs checks the values of the variables that tell the trial pod what to try.
+func (w *world) expectTrialInputs(want ...string) {
+	w.t.Helper()
+	w.settle()
+	var got []string
+	for _, v := range w.trialPod().Spec.Containers[0].Env {
+		if strings.HasPrefix(v.Name, "TAUD_TRIAL_") {
+			got = append(got, v.Value)
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		w.t.Errorf("the trial's inputs (-want +got):\n%s", diff)
+	}
+}
+
+func TestHeldLimitCountsAsEditedUntilItIsForced(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holdsTrials = true
+	w.running(func(s *v1alpha1.TauDaemonSpec) {
+		s.Risk.MaxDrawdownBps = new(int32(5))
+		s.Strategy = &v1alpha1.StrategySpec{HTTP: &v1alpha1.HTTPStrategy{URL: "https://model.test/old"}}
+	})
+	w.edit(tighterStop)
+	w.expectTrialInputs("stopLossBps")
+	w.failTrial("For 3 %, write 300")
+	w.expectReplaced("held", false)
+	w.expectStalled(v1alpha1.ReasonTrialFailed, "set spec.suspend to true, and to false once the agent is Suspended")
+
+	w.restartOperator()
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Strategy.HTTP.URL = "https://model.test/new" })
+	w.expectTrialInputs("stopLossBps,url", "https://model.test/old")
+	w.failTrial("For 3 %, write 300")
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
+	w.settle()
+	w.endPod()
+	w.settle()
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = false })
+	w.settle()
+	w.report(w.goodReport(w.startPod()))
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionTrue, v1alpha1.ReasonUpToDate)
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.TakeProfitBps = new(int32(900)) })
+	w.expectTrialInputs("takeProfitBps")
+}
+
 func TestRevertLeavesNothingOfAFailedTrial(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -76,6 +76,17 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string, 
 	return a, nil
 }
 
+// RenderedSpec returns the spec in a ConfigMap of Render, or nil if it has none that can be read.
+func RenderedSpec(cm *corev1.ConfigMap) *v1alpha1.TauDaemonSpec {
+	var manifest struct {
+		Spec *v1alpha1.TauDaemonSpec `json:"spec"`
+	}
+	if yaml.Unmarshal([]byte(cm.Data[configFile]), &manifest) != nil {
+		return nil
+	}
+	return manifest.Spec
+}
+
 // BuildScript returns the operator's copy of the ConfigMap that spec.strategy.program.configMapRef
 // names. The strategy's pod mounts this copy. So an edit of the user's ConfigMap is a new template, and
 // the running strategy can start again after that ConfigMap was edited or deleted.

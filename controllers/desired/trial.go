@@ -43,6 +43,14 @@ type TrialChecks struct {
 	StrategyIP string
 	// URL requires a response from the strategy's URL.
 	URL bool
+	// EarlierURL is the strategy's URL before the edit, or "". The status 404 or 410 from the new
+	// URL passes only if this URL responds with the same.
+	EarlierURL string
+	// Candles requires the exchange to serve the strategy's candles.
+	Candles bool
+	// Limits are the edited limits, which must not look like percentages: see
+	// agentspec.EditedLimits.
+	Limits []string
 	// Archive requires a response from the archive.
 	Archive bool
 	// Notifications requires the Secrets of the notifications.
@@ -54,7 +62,7 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 	if !t.Prices {
 		c.Args = append(c.Args, "--skip-prices")
 	}
-	var parts []string
+	parts := slices.Clone(t.Limits)
 	add := func(part string, wanted bool) {
 		if wanted {
 			parts = append(parts, part)
@@ -63,9 +71,13 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 	add(agentspec.TrySources, t.Sources)
 	add(agentspec.TryProgram, t.StrategyIP != "")
 	add(agentspec.TryURL, t.URL)
+	add(agentspec.TryCandles, t.Candles)
 	add(agentspec.TryArchive, t.Archive)
 	add(agentspec.TryNotifications, t.Notifications)
 	c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialChecks, Value: strings.Join(parts, ",")})
+	if t.EarlierURL != "" {
+		c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialEarlierURL, Value: literal(t.EarlierURL)})
+	}
 	host := t.StrategyIP
 	if strings.Contains(host, ":") { // IPv6
 		host = "[" + host + "]"

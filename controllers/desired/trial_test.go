@@ -79,18 +79,22 @@ func trialPods(t *testing.T, checks desired.TrialChecks) (td *v1alpha1.TauDaemon
 }
 
 func TestTrialChecksNeedNoFlagThatAnOlderDaemonLacks(t *testing.T) {
-	for checks, want := range map[desired.TrialChecks]string{
+	for checks, want := range map[*desired.TrialChecks]string{
 		{Prices: true}:                                     "",
 		{Prices: true, Sources: true, URL: true}:           "sources,url",
 		{Prices: true, Archive: true, Notifications: true}: "archive,notifications",
 		{Prices: true, StrategyIP: "10.0.0.7"}:             "10.0.0.7:8082 program",
 		{Prices: true, StrategyIP: "fd00::7"}:              "[fd00::7]:8082 program",
+
+		{Prices: true, Candles: true, Limits: []string{"stopLossBps"}}: "stopLossBps,candles",
+		{Prices: true, URL: true, EarlierURL: "http://a/$(B)"}:         "url http://a/$$(B)",
 	} {
-		_, pod, _ := trialPods(t, checks)
+		_, pod, _ := trialPods(t, *checks)
 		c := pod.Spec.Containers[0]
 		words := c.Args[2:]
 		for _, v := range c.Env {
-			if v.Name == "TAUD_TRIAL_CHECKS" || v.Name == "TAUD_STRATEGY_ADDRESS" && checks.StrategyIP != "" {
+			forTrial := strings.HasPrefix(v.Name, "TAUD_TRIAL_")
+			if forTrial || v.Name == "TAUD_STRATEGY_ADDRESS" && checks.StrategyIP != "" {
 				words = append(words, v.Value)
 			}
 		}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -45,6 +47,8 @@ type TrialChecks struct {
 	// Parts is the list in agentspec.EnvTrialChecks. A part that the configuration lacks is
 	// skipped.
 	Parts []string
+	// EarlierURL is the strategy's URL before the edit, or "".
+	EarlierURL string
 	// Patience is how long a request that has failed is repeated.
 	Patience time.Duration
 }
@@ -55,6 +59,9 @@ func (t TrialChecks) has(part string) bool { return slices.Contains(t.Parts, par
 // checks, it reads the credentials, and compares a Tau binary with the embedded engine.
 func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 	c := s.Config
+	if err := MistypedLimits(c, checks.Parts).Err(); err != nil {
+		return err
+	}
 	live, err := newLiveVenue(c, loop.SystemClock())
 	if err != nil {
 		return err
@@ -98,7 +105,10 @@ func (s *Setup) attempts(checks TrialChecks, live venue.Venue) (all []trialAttem
 	case own.Image != "" && checks.has(agentspec.TryProgram):
 		all = append(all, s.tryPod)
 	case own.Image == "" && own.HTTP != "" && checks.has(agentspec.TryURL):
-		all = append(all, s.tryURL)
+		all = append(all, func(ctx context.Context) (bool, error) { return s.tryURL(ctx, checks.EarlierURL) })
+	}
+	if checks.has(agentspec.TryCandles) {
+		all = append(all, s.tryCandles)
 	}
 	if s.Config.Ledger.Archive != "" && checks.has(agentspec.TryArchive) {
 		all = append(all, s.tryArchive)
@@ -182,9 +192,29 @@ func (s *Setup) tryPod(ctx context.Context) (again bool, _ error) {
 }
 
 // tryURL makes no test call, because the service may keep state, and may serve the running daemon.
-func (s *Setup) tryURL(ctx context.Context) (again bool, _ error) {
-	if err := httpx.Reach(ctx, s.Config.Strategy.HTTP); err != nil {
+func (s *Setup) tryURL(ctx context.Context, earlierURL string) (again bool, _ error) {
+	status, err := httpx.Reach(ctx, s.Config.Strategy.HTTP)
+	if err != nil {
 		return true, fmt.Errorf("spec.strategy.http.url: %w", err)
+	}
+	if status != http.StatusNotFound && status != http.StatusGone {
+		return false, nil
+	}
+	// Some servers respond like this to every method but POST, even at the right path.
+	if earlier, err := httpx.Reach(ctx, earlierURL); err == nil && earlier == status {
+		return false, nil
+	}
+	return true, fmt.Errorf("spec.strategy.http.url: the server responded to an OPTIONS request with %d %s; "+
+		"check the URL's path", status, http.StatusText(status))
+}
+
+// tryCandles also fails while the exchange is down, because that looks the same as an exchange that
+// this cluster can never reach.
+func (s *Setup) tryCandles(ctx context.Context) (again bool, _ error) {
+	for check := range rehearsal.Candles(ctx, s.Config) {
+		if check.Verdict == preflight.Fail {
+			return true, errors.New(check.Text)
+		}
 	}
 	return false, nil
 }

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -105,10 +107,57 @@ func TestTrialComparesSourcesWithThePublicPriceOfTheVenue(t *testing.T) {
 func TestTrialOnlyReachesAChangedURL(t *testing.T) {
 	at := func(url string) string { return folder(t, fmt.Sprintf("strategy: {http: {url: %q}}", url)) }
 	redirect := http.RedirectHandler(nobodyListens, http.StatusFound).ServeHTTP
-	expectTrial(t, at(serveOnly(t, http.NotFound, "OPTIONS /")), "<nil>", "url", "program")
+	expectTrial(t, at(serveOnly(t, respondWith(""), "OPTIONS /")), "<nil>", "url", "program")
 	expectTrial(t, at(serveOnly(t, redirect, "OPTIONS /")), "<nil>", "url")
 	expectTrial(t, at(nobodyListens), "^spec.strategy.http.url: .*connection refused", "url")
 	expectTrial(t, at(nobodyListens), "<nil>")
+}
+
+func TestTrialFailsOnAMissingPathUnlessTheEarlierURLRespondsTheSame(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		status, _ := strconv.Atoi(r.URL.Path[1:])
+		w.WriteHeader(status)
+	}))
+	defer server.Close()
+	at := server.URL + "/"
+	for _, c := range []struct{ earlier, edited, want string }{
+		{at + "405", at + "404", "^spec.strategy.http.url: .* 404 Not Found; check the URL's path$"},
+		{at + "200", at + "410", "410 Gone"},
+		{at + "404", at + "410", "410 Gone"},
+		{nobodyListens, at + "404", "404 Not Found"},
+		{"", at + "404", "404 Not Found"},
+		{at + "404", at + "404", "<nil>"},
+		{at + "410", at + "410", "<nil>"},
+		{at + "200", at + "401", "<nil>"},
+		{at + "200", at + "405", "<nil>"},
+		{at + "200", at + "501", "<nil>"},
+	} {
+		spec := fmt.Sprintf("strategy: {http: {url: %q}}", c.edited)
+		s := &Setup{Config: configtest.New(t, config.Machine{}, configtest.Simulated, spec)}
+		expectMatch(t, s.Trial(t.Context(), TrialChecks{Parts: []string{"url"}, EarlierURL: c.earlier}), c.want)
+	}
+}
+
+func TestTrialReadsOnlyEditedCandles(t *testing.T) {
+	up := httptest.NewServer(&candletest.Exchange{At: candletest.Wave, Now: time.Now})
+	defer up.Close()
+	unknown := httptest.NewServer(respondWith(`{"error":["EQuery:Unknown asset pair"]}`))
+	defer unknown.Close()
+	const spec = `
+market: ETH/USD
+tick: {interval: 1m}
+strategy: {http: {url: "https://model.test"}, candles: Kraken, series: [{name: btc, market: BTCC/USD}]}`
+	for _, c := range []struct{ own, series, part, want string }{
+		{up.URL, up.URL, "candles", "<nil>"},
+		{nobodyListens, up.URL, "candles", "^the candles of ETH/USD at Kraken can't be read"},
+		{up.URL, unknown.URL, "candles", "^the candles of BTCC/USD at Kraken .* the series btc"},
+		{nobodyListens, nobodyListens, "stopLossBps", "<nil>"},
+	} {
+		s := &Setup{Config: configtest.New(t, config.Machine{}, configtest.Simulated, spec)}
+		s.Config.Strategy.Candles.URL = c.own
+		s.Config.Strategy.Series[0].Source.URL = c.series
+		expectMatch(t, s.Trial(t.Context(), TrialChecks{Parts: []string{c.part}}), c.want)
+	}
 }
 
 func TestTrialOnlyListsAChangedArchive(t *testing.T) {
@@ -139,7 +188,7 @@ func TestTrialOnlyListsAChangedArchive(t *testing.T) {
 }
 
 func TestTrialSkipsWhatTheSpecLacks(t *testing.T) {
-	expectTrial(t, folder(t), "<nil>", "program", "url", "archive", "notifications", "of a later version")
+	expectTrial(t, folder(t), "<nil>", "program", "url", "candles", "archive", "notifications", "of a later version")
 }
 
 func TestTrialWaitsForALateNetworkButNotForever(t *testing.T) {

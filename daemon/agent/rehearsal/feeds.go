@@ -3,6 +3,8 @@ package rehearsal
 import (
 	"context"
 	"fmt"
+	"iter"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -34,14 +36,22 @@ func Feeds(ctx context.Context, c *config.Config) (result preflight.Result) {
 		}
 		result = append(result, check)
 	}
-	if c.Strategy.Candles != nil {
-		result = append(result, readCandles(ctx, c.Strategy.Candles,
-			"spec.oracle.exchanges (or spec.strategy.candles, if you set that)"))
+	return slices.AppendSeq(result, Candles(ctx, c))
+}
+
+// Candles reads the strategy's sources of candles one after the other, and yields a check of each.
+func Candles(ctx context.Context, c *config.Config) iter.Seq[preflight.Check] {
+	const ownField = "spec.oracle.exchanges (or spec.strategy.candles, if you set that)"
+	return func(yield func(preflight.Check) bool) {
+		if own := c.Strategy.Candles; own != nil && !yield(readCandles(ctx, own, ownField)) {
+			return
+		}
+		for _, series := range c.Strategy.Series {
+			if !yield(readCandles(ctx, series.Source, "the series "+series.Name)) {
+				return
+			}
+		}
 	}
-	for _, series := range c.Strategy.Series {
-		result = append(result, readCandles(ctx, series.Source, "the series "+series.Name))
-	}
-	return result
 }
 
 func awaitQuote(ctx context.Context, s *config.Source) error {
@@ -73,8 +83,8 @@ func readCandles(ctx context.Context, s *config.CandleSource, field string) pref
 	check := preflight.Check{Name: "candles", Verdict: preflight.Pass, Text: s.Exchange + " serves " + s.Symbol}
 	if _, err := exchange.NewClient(s).Latest(ctx, time.Now(), 100); err != nil {
 		check.Verdict = preflight.Fail
-		check.Text = fmt.Sprintf("%s at %s can't be read (%v); check %s and the network",
-			s.Symbol, s.Exchange, err, field)
+		check.Text = fmt.Sprintf("the candles of %s at %s can't be read (%v); check %s and the network",
+			s.Market, s.Exchange, err, field)
 	}
 	return check
 }

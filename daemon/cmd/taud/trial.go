@@ -49,6 +49,9 @@ func runTrial(ctx context.Context, a *cli.AgentFlags, skipPrices bool) error {
 		return err
 	}
 	return s.Trial(ctx, agent.TrialChecks{
-		Prices: !skipPrices, Parts: strings.Split(os.Getenv(agentspec.EnvTrialChecks), ","), Patience: trialPatience,
+		Prices:     !skipPrices,
+		Parts:      strings.Split(os.Getenv(agentspec.EnvTrialChecks), ","),
+		EarlierURL: os.Getenv(agentspec.EnvTrialEarlierURL),
+		Patience:   trialPatience,
 	})
 }

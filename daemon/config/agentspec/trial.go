@@ -1,10 +1,22 @@
 package agentspec
 
+import (
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
 // EnvTrialChecks is the variable in which the operator lists, with commas, the parts that a trial
 // pod must try. It is not a flag, because an agent may be pinned to an older daemon, which would
 // fail every trial over a flag that it does not know. For the same reason, a daemon skips a part
 // that it does not know.
 const EnvTrialChecks = "TAUD_TRIAL_CHECKS"
+
+// EnvTrialEarlierURL is the variable with the strategy's URL before the edit, if there was one.
+const EnvTrialEarlierURL = "TAUD_TRIAL_EARLIER_URL"
 
 // These are the parts in EnvTrialChecks. With TrySources, the price sources are compared with the
 // venue. With TryProgram, EnvStrategyAddress is that of the strategy's trial pod.
@@ -12,6 +24,58 @@ const (
 	TrySources       = "sources"
 	TryProgram       = "program"
 	TryURL           = "url"
+	TryCandles       = "candles"
 	TryArchive       = "archive"
 	TryNotifications = "notifications"
 )
+
+// These are the limits of spec.risk that can sell a position at once if the user writes percent in
+// place of basis points. Each is also a part in EnvTrialChecks.
+const (
+	StopLossBps     = "stopLossBps"
+	TrailingStopBps = "trailingStopBps"
+	TakeProfitBps   = "takeProfitBps"
+	MaxDrawdownBps  = "maxDrawdownBps"
+)
+
+// EditedLimits returns which of StopLossBps, TrailingStopBps, TakeProfitBps and MaxDrawdownBps an
+// edit sets to a new value. A limit that the edit removes is not among them.
+func EditedLimits(before, after *v1alpha1.TauDaemonSpec) (fields []string) {
+	compare := func(field string, was, is *int32) {
+		if is != nil && !ptr.Equal(was, is) {
+			fields = append(fields, field)
+		}
+	}
+	compare(StopLossBps, before.Risk.StopLossBps, after.Risk.StopLossBps)
+	compare(TrailingStopBps, before.Risk.TrailingStopBps, after.Risk.TrailingStopBps)
+	compare(TakeProfitBps, before.Risk.TakeProfitBps, after.Risk.TakeProfitBps)
+	compare(MaxDrawdownBps, before.Risk.MaxDrawdownBps, after.Risk.MaxDrawdownBps)
+	return fields
+}
+
+// NeedsNewCandles reports whether an edit gives the strategy candles of an exchange, a market or an
+// interval that it did not get before. An edit of oracle.exchanges or tick.interval can do that
+// too.
+func NeedsNewCandles(before, after *v1alpha1.TauDaemonSpec) bool {
+	known := candleFeeds(before)
+	return slices.ContainsFunc(candleFeeds(after), func(f candleFeed) bool { return !slices.Contains(known, f) })
+}
+
+type candleFeed struct {
+	exchange v1alpha1.CandleSource
+	market   v1alpha1.Market
+	interval time.Duration
+}
+
+// candleFeeds returns all candles that the strategy gets from an exchange.
+func candleFeeds(s *v1alpha1.TauDaemonSpec) []candleFeed {
+	exchange := candles(s)
+	if exchange == "" || exchange == v1alpha1.CandlesSampled {
+		return nil
+	}
+	all := []candleFeed{{exchange, s.Market, s.Tick.Interval.Value()}}
+	for _, series := range Series(s) {
+		all = append(all, candleFeed{exchange, series.Market, series.Interval.Value()})
+	}
+	return all
+}

@@ -69,7 +69,8 @@ func Try(ctx context.Context, dir credential.Dir, agent string) error {
 		if err != nil {
 			return &RefusedError{err}
 		}
-		return httpx.Reach(ctx, address.String())
+		_, err = httpx.Reach(ctx, address.String())
+		return err
 	}
 	a, err := open(secret, agent)
 	if err != nil {

@@ -59,7 +59,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	full := FullWorthAt(&c.Params, price)
 	most, _ := fullWorth(ctx, s)
 	exposure := CutWorth(&c.Params, most)
-	all = append(all, TinyLimits(&c.Params, exposure)...)
+	all = append(all, agent.TinyLimits(c, exposure).Warnings()...)
 	switch {
 	case tiny || source != "" && full < leastWorth:
 		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange (%s)",
