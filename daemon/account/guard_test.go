@@ -254,3 +254,21 @@ func TestHolderIsNotGuardedFromACopyOfItsFolder(t *testing.T) {
 		t.Errorf("want an error and no notification, got %v after %q", err, told)
 	}
 }
+
+func TestLimitInPercentIsHeldInARenamedFileAndStartsNoFlatAgent(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	h.file = "renamed.yaml"
+	h.put(h.file, strings.Replace(h.manifest, "stopLossBps: 300", "stopLossBps: 3", 1))
+	h.setPrice(2200)
+	if told, err := h.runUntil(notify.Sold); err != nil || strings.Contains(told, "stop price rises") {
+		t.Fatalf("want a sale with the earlier limits, got %v after %q", err, told)
+	}
+	if _, err := h.runUntil(notify.Started); !strings.HasSuffix(fmt.Sprint(err), "--accept-limits stopLossBps=3") {
+		t.Errorf("want an error that names the flag, got %v", err)
+	}
+	h.machine.AcceptLimits = []string{"stopLossBps=3"}
+	if told, err := h.runUntil(notify.Started); err != nil {
+		t.Errorf("want a start with the flag, got %v after %q", err, told)
+	}
+}

@@ -56,11 +56,17 @@ func (d *daemon) useEarlierSources(r sourceRefusal) {
 	if r.why == nil {
 		return
 	}
-	kept := *d.member.Kept
-	if kept.Params.Strategy.Digest != d.member.Config.Params.Strategy.Digest {
-		kept.Params.Strategy.SilentTicks = 0 // The user may have shut down the strategy that the edit replaces.
+	kept := Fallback(d.member.Kept, d.member.Config)
+	d.load = func() (*config.Config, error) { return kept, nil }
+}
+
+// Fallback returns a copy of kept, to guard a position with while edited is held back.
+func Fallback(kept, edited *config.Config) *config.Config {
+	c := *kept
+	if c.Params.Strategy.Digest != edited.Params.Strategy.Digest {
+		c.Params.Strategy.SilentTicks = 0 // The user may have shut down the strategy that the edit replaces.
 	}
-	d.load = func() (*config.Config, error) { return &kept, nil }
+	return &c
 }
 
 // refuseSources returns errRestart if err says that the sources can't be used, and otherwise err.

@@ -76,6 +76,44 @@ func TestTrialIgnoresAMissingSecretOfUnchangedNotifications(t *testing.T) {
 	}
 }
 
+func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
+	const (
+		tiny = "risk: {stopLossBps: 3, maxDrawdownBps: 50}"
+		live = configtest.Live + "market: ETH/USD\nvenue: {kraken: {secretRef: {name: key}}}\n" +
+			"oracle: {exchanges: [Kraken]}\neconomics: {tradeQuantity: '0.02'}\nstrategy: {signal: {}}"
+	)
+	dir := t.TempDir()
+	put(t, dir, "agent.yaml", configtest.Manifest(live, tiny))
+	put(t, dir, "data/test/live-ETH-USD/manifest.yaml", configtest.Manifest(live))
+	_, stdout, warnings := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"))
+	for _, want := range []string{"is held back", "stopLossBps=3,maxDrawdownBps=50"} {
+		if !strings.Contains(stdout, want) {
+			t.Errorf("expected taud check to print %q, found %s%s", want, stdout, warnings)
+		}
+	}
+	code, stdout, _ := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"),
+		"--accept-limits", "stopLossBps=3,maxDrawdownBps=50")
+	if code != 0 || strings.Contains(stdout, "is held back") {
+		t.Errorf("expected the flag to force the edit, found the exit code %d and %s", code, stdout)
+	}
+	for _, field := range []string{"stopLossBps", "maxDrawdownBps"} {
+		t.Setenv(agentspec.EnvTrialChecks, field)
+		if got := trial(t, prices(t), tiny); !strings.Contains(got, field) || !strings.Contains(warnings, got) {
+			t.Errorf("expected the warning about %s among %q, found %q", field, warnings, got)
+		}
+	}
+}
+
+func TestTrialGetsTheEarlierURLFromTheOperator(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	t.Setenv(agentspec.EnvTrialChecks, "url")
+	t.Setenv(agentspec.EnvTrialEarlierURL, server.URL+"/old")
+	if got := trial(t, prices(t), fmt.Sprintf("strategy: {http: {url: %q}}", server.URL+"/new")); got != "" {
+		t.Errorf("expected a pass, found %q", got)
+	}
+}
+
 func TestTrialFailsWithoutPricesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

@@ -94,6 +94,7 @@ type accountWorld struct {
 	dir     string
 	spec    string                   // added to each agent's
 	edit    func(text string) string // changes the whole file, unless it is nil
+	machine config.Machine
 	buying  atomic.Bool
 	process *process
 	running sync.WaitGroup
@@ -239,9 +240,11 @@ func (a *accountWorld) start(coins ...string) {
 	o.Manifest = filepath.Join(a.dir, "agent.yaml")
 	o.Host.Log = a
 	o.Host.WrapLedger = func(l loop.Ledger) loop.Ledger { return mortalLedger{l, p} }
+	m := a.machine
+	m.Listen = takenAddress
 	a.running.Go(func() {
 		defer p.kill()
-		if err := account.Run(ctx, config.Machine{Listen: takenAddress}, o); err != nil && !p.dead() {
+		if err := account.Run(ctx, m, o); err != nil && !p.dead() {
 			a.t.Errorf("expected the account to run, found %v", err)
 		}
 	})

@@ -119,7 +119,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 		return err
 	}
 	if a.secrets == nil { // otherwise the ledgers are in a cluster
-		printEdits(p, c.ErrOrStderr(), setups)
+		a.printEdits(p, c.ErrOrStderr(), setups)
 	}
 	printTopics(p, binaries)
 	printTopics(p, sharedKeyLines(configs))

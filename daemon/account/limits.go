@@ -1,0 +1,79 @@
+package account
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// This file holds back an edit that gives a Live agent a limit in percent instead of basis points,
+// as the trial does in a cluster. A holder guards with its kept manifest, and a flat agent does not
+// start.
+
+// CheckEditedLimits returns why Run would not apply the edit that has made c, or nil. c is an agent
+// of the file at path. It is compared with the agent's kept manifest, even if that came from
+// another file.
+func CheckEditedLimits(path string, m config.Machine, c *config.Config) error {
+	m.Dir = cmp.Or(m.Dir, filepath.Dir(path)) // The paths of a kept manifest start at the original's folder.
+	if guard := guardAgainstLimits(c, m); guard != nil {
+		return guard.Fault
+	}
+	return nil
+}
+
+// holdMistypedLimits gives a Fault to each agent whose edited limits must not apply.
+func (p *plan) holdMistypedLimits(m config.Machine) {
+	for i, edited := range p.members {
+		switch guard := guardAgainstLimits(edited.Config, m); {
+		case guard == nil:
+		case edited.MayHold() && guard.Config.CheckFilesForExit() == nil:
+			p.members[i] = guard
+		default:
+			edited.Fault = guard.Fault
+		}
+	}
+}
+
+// guardAgainstLimits returns the agent with its kept manifest if edited has a mistyped limit, and
+// otherwise nil.
+func guardAgainstLimits(edited *config.Config, m config.Machine) *agent.Member {
+	kept, err := readKept(state.Of(edited), m)
+	if err != nil {
+		return nil // A first start is no edit.
+	}
+	fields := agentspec.EditedLimits(&kept.Config.Resource.Spec, &edited.Resource.Spec)
+	fault := requireAccepted(agent.MistypedLimits(edited, fields), m.AcceptLimits)
+	if fault == nil {
+		return nil
+	}
+	c := agent.Fallback(kept.Config, edited)
+	// A typo in an agent must not hold back the file's RiskPolicy, or its kill switch.
+	c.Policy = edited.Policy
+	c.BadPolicy = edited.BadPolicy
+	return &agent.Member{Config: c, Fault: fault}
+}
+
+// requireAccepted returns an error unless flag, the value of --accept-limits, lists all limits. The
+// flag names each value, so that it lets no later typo through if it stays in a service's command
+// line.
+func requireAccepted(limits agent.Limits, flag []string) error {
+	var settings []string
+	accepted := true
+	for _, limit := range limits {
+		setting := fmt.Sprintf("%s=%d", limit.Field, limit.Bps)
+		settings = append(settings, setting)
+		accepted = accepted && slices.Contains(flag, setting)
+	}
+	if accepted {
+		return nil
+	}
+	return fmt.Errorf("%w. Correct the file and restart, or force the edit with taud run --accept-limits %s",
+		limits.Err(), strings.Join(settings, ","))
+}

@@ -1,0 +1,112 @@
+package simulation
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// limitPolicy takes a kill switch and the Unix time. It allows only a tiny stop.
+const limitPolicy = `---
+apiVersion: taudaemon.io/v1alpha1
+kind: RiskPolicy
+metadata: {name: default, annotations: {taudaemon.io/kill-switch: "%s %d"}}
+spec:
+  budget: "1000"
+  limits: {stopLossBps: 30}
+  allocations:
+  - {name: eth, market: ETH/USDT, secretRef: {name: eth}, capital: "250",
+     maxLossPerDay: "100000000", maxTotalLoss: "100000000"}
+`
+
+// limitEditor edits the limits of a Live holder on a host, which has bought ETH at 2000 with a stop
+// of 3 %.
+type limitEditor struct{ sourceEditor }
+
+// do carries out one word of a script. An edit applies at the next "restart".
+func (e limitEditor) do(word string) {
+	switch verb, value, _ := strings.Cut(word, "="); verb {
+	case "stop":
+		e.spec += "\nrisk: {stopLossBps: " + value + "}"
+	case "drawdown":
+		e.spec += "\nrisk: {maxDrawdownBps: " + value + "}"
+	case "policy":
+		e.edit = func(text string) string { return text + fmt.Sprintf(limitPolicy, value, time.Now().Unix()) }
+	case "accept":
+		e.machine.AcceptLimits = strings.Fields(value)
+	case "price":
+		e.setPrice(fixed.Value(number(value)), "ETH")
+		time.Sleep(15 * time.Second)
+	case "long":
+		e.buying.Store(true)
+	case "restart":
+		e.stop()
+		e.start("ETH")
+		time.Sleep(30 * time.Second)
+	default:
+		e.sourceEditor.do(word)
+	}
+}
+
+func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
+	const (
+		typo   = "price=1990 stop=3 restart holds "
+		force  = "accept=stopLossBps=3 restart "
+		forced = "price=2020 stop=3 " + force + "accept= "
+		// The stop sells, and then the strategy wants to buy again.
+		again = "price=1930 sold long 1m "
+	)
+	for name, script := range map[string]string{
+		"it guards and buys nothing":    typo + again + "sold",
+		"the drawdown":                  "price=1990 drawdown=5 restart holds",
+		"a second edit":                 typo + "drawdown=8000 restart holds",
+		"a revert":                      typo + "stop=300 restart holds " + again + "holds",
+		"a deliberate stop":             "price=1960 holds stop=100 restart sold",
+		"the flag forces it":            typo + force + "sold",
+		"the flag forces no other":      typo + "drawdown=5 " + force + "holds drawdown=9000 stop=4 restart holds",
+		"a forced value stays":          forced + "drawdown=8000 restart holds price=1990 sold",
+		"the old strategy is shut down": "move stop=3 silence restart holds",
+		"a policy's tiny stop acts":     typo + "price=1998 policy=Off restart holds price=1990 sold",
+		"the kill switch acts":          typo + "price=1998 policy=Flatten restart sold",
+	} {
+		t.Run(name, func(t *testing.T) {
+			runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+				a.spec = "strategy: {silentTicks: 2}"
+				a.start("ETH")
+				time.Sleep(20 * time.Second)
+				a.buying.Store(false)
+				for word := range strings.FieldsSeq("holds " + script) {
+					limitEditor{sourceEditor{a}}.do(word)
+				}
+			})
+		})
+	}
+}
+
+func TestLimitInPercentForSeveralMarketsSendsNoOrder(t *testing.T) {
+	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+		orders := func() int { return strings.Count(a.logged(), " POST /api/v3/order ") }
+		a.start("BTC", "ETH")
+		time.Sleep(20 * time.Second)
+		a.awaitHeld(2, 0)
+		a.buying.Store(false)
+		a.setPrice(1930, "BTC")
+		a.setPrice(1990, "ETH")
+		time.Sleep(30 * time.Second)
+		a.awaitHeld(1, 0)
+		a.stop()
+		before := orders()
+		a.spec = "risk: {stopLossBps: 3}"
+		a.buying.Store(true)
+		a.start("BTC", "ETH")
+		time.Sleep(time.Minute)
+		if got := orders(); got != before || before == 0 {
+			t.Errorf("want the %d orders from before the edit, got %d", before, got)
+		}
+		a.expectLog("For 3 %, write 300. Correct the file and restart, or force the edit with " +
+			"taud run --accept-limits stopLossBps=3")
+	})
+}
