@@ -137,7 +137,9 @@ func runEdits(t *testing.T, cases map[string]func(*editor)) {
 
 func TestBadEditTakesNoDaemonAway(t *testing.T) {
 	t.Parallel()
-	runEdits(t, map[string]func(*editor){"image-sole": missingImage, "secret": lateSecret, "key": anotherAccountsKey})
+	runEdits(t, map[string]func(*editor){
+		"image-sole": missingImage, "secret": lateSecret, "key": anotherAccountsKey, "percent": limitsInPercent,
+	})
 }
 
 // TestEveryKindOfBadEditTakesNoDaemonAway is not parallel, because it runs many agents.
@@ -147,15 +149,64 @@ func TestEveryKindOfBadEditTakesNoDaemonAway(t *testing.T) {
 	runEdits(t, map[string]func(*editor){
 		"tau": mistake(`engine: {type: Tau, tau: {image: "localhost/tau:missing"}}`, "localhost/tau:missing",
 			"engine: {type: Embedded, tau: null}"),
-		"memory":  mistake("pod: {resources: {limits: {memory: 5Mi}}}", "exited with code", noResources),
-		"cpu":     mistake(`pod: {resources: {requests: {cpu: "200"}}}`, "Insufficient cpu", noResources),
-		"node":    nodeWithoutTheVolume,
-		"host":    mistypedPriceHost,
-		"script":  badScript,
-		"quota":   noSpareQuota,
-		"storage": evictionLoop,
-		"policy":  killSwitchAfterAFailedTrial,
+		"memory":    mistake("pod: {resources: {limits: {memory: 5Mi}}}", "exited with code", noResources),
+		"cpu":       mistake(`pod: {resources: {requests: {cpu: "200"}}}`, "Insufficient cpu", noResources),
+		"node":      nodeWithoutTheVolume,
+		"host":      mistypedPriceHost,
+		"script":    badScript,
+		"quota":     noSpareQuota,
+		"storage":   evictionLoop,
+		"policy":    killSwitchAfterAFailedTrial,
+		"path":      wrongPathAndCandles,
+		"forced":    forcedLimit,
+		"slow-sole": starvedDaemon,
 	})
+}
+
+// limitsInPercent makes two typos that would sell at 99, and then tightens the stop on purpose.
+func limitsInPercent(e *editor) {
+	e.setPrice(99)
+	e.fails("risk: {stopLossBps: 3}", "spec.risk.stopLossBps: 3 is only 0.03 %")
+	e.fails("risk: {maxTradesPerDay: 99}", "spec.risk.stopLossBps: 3 is only 0.03 %")
+	e.fails("risk: {stopLossBps: 300, maxDrawdownBps: 5}", "spec.risk.maxDrawdownBps: 5 is only 0.05 %")
+	e.await(e.name, "no buys under the old limits", func(td v1alpha1.TauDaemon) bool {
+		return condition(td, v1alpha1.ConditionCanBuy).Reason == "ReduceOnly"
+	})
+	e.setPrice(98)
+	e.reverts("risk: {maxDrawdownBps: 9000, maxTradesPerDay: null}")
+	e.edit("risk: {stopLossBps: 100, cooldownTicks: 1000}") // The strategy would buy again at once.
+	e.awaitSale()
+}
+
+// forcedLimit follows the advice in the message of the failed trial.
+func forcedLimit(e *editor) {
+	e.setPrice(99)
+	e.fails("risk: {stopLossBps: 3, cooldownTicks: 1000}", "set spec.suspend to true")
+	e.skipTrial()
+	e.awaitSale()
+}
+
+// wrongPathAndCandles relies on a cluster that can't reach a real exchange.
+func wrongPathAndCandles(e *editor) {
+	url := func(path string) string { return fmt.Sprintf("http: {url: %q}", e.service+path) }
+	e.fails("strategy: {"+url("/v2/holds")+"}", "404 Not Found")
+	e.fails("tick: {interval: 1m}, strategy: {candles: Kraken, "+url("/holds")+"}", "ETH/USD at Kraken")
+	e.reverts("tick: {interval: 1s}, strategy: {candles: null}")
+}
+
+// starvedDaemon gives the daemon too little CPU. Whether that passes the trial depends on the
+// machine, but the position must stay until its stop is hit.
+func starvedDaemon(e *editor) {
+	e.edit("pod: {resources: {requests: {cpu: 10m}, limits: {cpu: 10m}}}, risk: {cooldownTicks: 1000}")
+	e.await(e.name, "the trial's result", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Rollout.Trial.Failures > 0 || e.podUID("taud") != e.pod
+	})
+	e.await(e.name, "a daemon", func(td v1alpha1.TauDaemon) bool {
+		return e.podUID("taud") == e.pod || epoch(td) > epoch(e.before)
+	})
+	e.expectNoOrder(e.holder)
+	e.setPrice(96)
+	e.awaitSale()
 }
 
 // missingImage also restarts and flattens the agent while it is Stalled.
@@ -294,12 +345,18 @@ func noSpareQuota(e *editor) {
 	e.await(e.name, "no buys under the old limits", func(td v1alpha1.TauDaemon) bool {
 		return condition(td, v1alpha1.ConditionCanBuy).Reason == "ReduceOnly"
 	})
+	e.skipTrial()
+	e.awaitSuccessor(e.holder)
+}
+
+// skipTrial forces an edit that is held back.
+func (e *editor) skipTrial() {
+	e.Helper()
 	e.edit("suspend: true")
 	e.await(e.name, "its suspension", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateSuspended
 	})
 	e.edit("suspend: false")
-	e.awaitSuccessor(e.holder)
 }
 
 // evictionLoop makes a mistake that may pass its trial, because the kubelet checks a pod's storage only
