@@ -65,9 +65,6 @@ func (r *Reconciler) readSpecs(
 		return known, nil
 	}
 	specs := plan.UserSpecs{UID: cm.UID, ResourceVersion: cm.ResourceVersion, Own: plan.HashJSON(cm.Data)}
-	if files := desired.IntendedRules(cm); len(files) > 0 {
-		specs.Rules = plan.HashJSON(files)
-	}
 	if len(cm.BinaryData) > 0 { // kubectl puts a file there if it is not in UTF-8. That is an edit too.
 		specs.Own = plan.HashJSON([]any{cm.Data, cm.BinaryData})
 	}

@@ -113,6 +113,7 @@ func TestBrokenRuleFileBlocksBuysAndKeepsThePod(t *testing.T) {
 	}{
 		{"two-losses.tau", strings.ReplaceAll(configtest.TwoLosses, "ofire", "ofier"), false, "the output ofire"},
 		{"new.tau", "ofire (", false, "spec.engine.specs: new.tau:1:"},
+		{"kernel.tau", "garbage", false, "kernel.tau"},
 		{"new.tau", "garbage", false, "key new.tau: expected"},
 		{"new.txt", configtest.TwoLosses, false, "key new.txt: expected"},
 		{"new.tau", "\xff", true, "found bytes under binaryData"},
@@ -133,5 +134,22 @@ func TestBrokenRuleFileBlocksBuysAndKeepsThePod(t *testing.T) {
 	}
 	if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil {
 		t.Error("expected the same pod, found it replaced")
+	}
+}
+
+func TestMissingConfigMapOfFirstSpecsBlocksBuys(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(nil)
+	w.edit(withMySpecs)
+	w.settle()
+	w.expectStalled(v1alpha1.ReasonInvalidConfig, "nothing is bought until the new ones are")
+	if commands, _ := w.commands(); !commands.ReduceOnly || commands.Flatten {
+		t.Errorf("want neither buys nor a sale, got %+v", commands)
+	}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = nil })
+	w.settle()
+	if commands, _ := w.commands(); commands.ReduceOnly {
+		t.Error("want buys once the edit is undone")
 	}
 }

@@ -399,7 +399,7 @@ func TestHeldLimitsGetOneWarningWithTheStopPriceAndTheWaysOut(t *testing.T) {
 	holding := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten }))
 	holding.Position = v1alpha1.PositionReport{Quantity: "2", StopPrice: "97.123456789"}
 	w.report(holding)
-	w.edit(withMySpecs)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "high" })
 	w.settle()
 	w.events()
 	expectOneWarning := func(phrases ...string) {
@@ -416,9 +416,9 @@ func TestHeldLimitsGetOneWarningWithTheStopPriceAndTheWaysOut(t *testing.T) {
 	}
 
 	w.edit(tighterStop) // the agent is Stalled already
-	expectOneWarning("Warning InvalidConfig")
+	expectOneWarning("Warning NotAllowed")
 
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = nil })
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "" })
 	w.settle()
 	w.failTrial(strings.Repeat("a long cause ", 100))
 	expectOneWarning("Warning TrialFailed", "a long cause", "set spec.suspend", "That sells any position")

@@ -11,7 +11,6 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
-	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
@@ -49,20 +48,6 @@ func CheckRules(td *v1alpha1.TauDaemon, set map[string]string) error {
 	nine := specsOf(td, set)
 	maps.DeleteFunc(nine, agentspec.IsRuleFile)
 	return agentspec.CheckRulesFit(proven, slices.Collect(maps.Values(nine)))
-}
-
-// IntendedRules returns the files of the user's ConfigMap that may be meant as rules, by their name or
-// by their text. It includes those that ReplaceSpecs rejects, so that they block buys too.
-func IntendedRules(own *corev1.ConfigMap) map[string]string {
-	files := map[string]string{}
-	maps.Copy(files, own.Data)
-	for name, data := range own.BinaryData {
-		files[name] = string(data)
-	}
-	maps.DeleteFunc(files, func(name, text string) bool {
-		return agentspec.IsSpecFile(name) || !rules.IsFile(name) && !agentspec.ResemblesRule(text)
-	})
-	return files
 }
 
 // kernelOf returns the file name of the kernel in a set of specs.
