@@ -16,7 +16,7 @@ import (
 // This file finds out whether another agent uses the same API key. plan/apikey.go has the rules.
 
 // keyClaims holds the API keys that this operator has assigned, by resource. It keeps two workers
-// from assigning the same key before either has written status.apiKeyID.
+// from assigning the same key before either has written status.internal.apiKeyID.
 type keyClaims struct {
 	mu sync.Mutex
 	of map[types.UID]string
@@ -31,7 +31,8 @@ func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error 
 	claims.mu.Lock()
 	defer claims.mu.Unlock()
 	o.APIKey.ID = id
-	if id == "" || id == td.Status.APIKeyID && desired.Cleared(o.Lease) {
+	stored := id == td.Status.APIKeyID && !o.Memory.Pruned
+	if id == "" || stored && desired.Cleared(o.Lease) {
 		delete(claims.of, td.UID)
 		return nil
 	}

@@ -171,15 +171,28 @@ func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 
 	r.Ledger = w.book.Head(8) // the last head of the previous pod, which had another archive
 	r.Archive.Error = "the store is down"
+	failing := []v1alpha1.Problem{{
+		Code:    v1alpha1.ReasonArchiveFailing,
+		Since:   metav1.NewTime(r.Time().Add(-v1alpha1.ProblemGrace)),
+		Message: "nothing is bought until the ledger's archive works",
+		Detail:  r.Archive.Error,
+	}}
+	r.Problems = failing
 	w.report(r)
 	w.settle()
 	w.expectStalled(v1alpha1.ReasonArchiveFailing, "has not worked yet")
 
 	r.Ledger = w.book.Head(9)
 	r.Archive.Error = ""
-	w.report(r)
-	w.settle()
+	r.Problems = nil
+	for range 2 {
+		r.Tick++
+		w.later(plan.Recovery)
+		w.report(r)
+		w.settle()
+	}
 	w.events()
+	r.Problems = failing
 	r.Archive.Error = "the store is down"
 	for range 5 {
 		r.Tick++

@@ -1,6 +1,10 @@
 package v1alpha1
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // The reasons of a TradeEvent.
 const (
@@ -51,4 +55,11 @@ type RecordedEvents struct {
 	// may buy again.
 	// +optional
 	Limit string `json:"limit,omitempty"`
+	// problems has the codes in status.problems that have had their Event.
+	// +listType=atomic
+	// +optional
+	Problems []string `json:"problems,omitempty"`
+	// problemTime is when the last Event about a problem was recorded.
+	// +optional
+	ProblemTime metav1.Time `json:"problemTime,omitzero"`
 }

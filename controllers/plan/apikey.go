@@ -14,7 +14,7 @@ import (
 //
 //  1. A Live daemon publishes a digest of its API key on its Lease. Before its first call to the
 //     exchange, it waits until the operator has cleared that Lease.
-//  2. The operator records the key in status.apiKeyID and clears the Lease, unless the status of
+//  2. The operator records the key in status.internal.apiKeyID and clears the Lease, unless the status of
 //     another resource has that key. If both have it, as after a restore with status, the older
 //     resource keeps it.
 //  3. Any other user of the key is Stalled. If its daemon already runs, it is ordered to halt.
@@ -32,7 +32,7 @@ type APIKey struct {
 	User string
 }
 
-// Claimed returns the value of status.apiKeyID.
+// Claimed returns the value of status.internal.apiKeyID.
 func (k APIKey) Claimed() string {
 	if k.User != "" {
 		return ""

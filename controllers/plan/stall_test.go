@@ -60,7 +60,7 @@ func waitsFor(reason string) func(*observed) {
 
 // timeline observes the daemon's pod every 30 s, in the states that the letters name. A | begins a new pod,
 // and a + a new template. It returns S for each observation at which the agent is Stalled, and otherwise a dot.
-func timeline(t *testing.T, letters string, before ...metav1.Condition) (stalls string, last plan.Outage) {
+func timeline(t *testing.T, letters string, noted v1alpha1.Stalls) (stalls string, last plan.Outage) {
 	t.Helper()
 	begin := plantest.New(t).Now
 	now := begin
@@ -80,7 +80,7 @@ func timeline(t *testing.T, letters string, before ...metav1.Condition) (stalls 
 			continue
 		}
 		o := plantest.New(t).Observed()
-		o.TauDaemon.Status.Conditions = before
+		o.TauDaemon.Status.Stalls = noted
 		o.Now = now
 		o.Applied.Digest = template
 		o.Pod.UID = types.UID(fmt.Sprint(pods))
@@ -119,7 +119,7 @@ func TestAgentIsStalledAfterTwoMinutesWithoutProgress(t *testing.T) {
 		"three starts, and then well":  {"e|e|wwwwww", ".|.|......"},
 		"an edit starts the clock":     {"ccccc+|ccccc", "....S+|....S"},
 	} {
-		if got, _ := timeline(t, c.pod); got != c.want {
+		if got, _ := timeline(t, c.pod, v1alpha1.Stalls{}); got != c.want {
 			t.Errorf("%s: for the pod %q, want %q, got %q", name, c.pod, c.want, got)
 		}
 	}
@@ -130,21 +130,20 @@ func TestEvictionLoopKeepsItsCauseWhileTheNextPodRuns(t *testing.T) {
 		"e|e|w":   "pod eth-usd-taud-0 was evicted (low on disk)",
 		"gd|gd|w": "pod eth-usd-taud-0 was evicted by its node",
 	} {
-		if _, outage := timeline(t, letters); !strings.Contains(outage.Loop(), want) {
+		if _, outage := timeline(t, letters, v1alpha1.Stalls{}); !strings.Contains(outage.Loop(), want) {
 			t.Errorf("%s: want a description with %q, got %q", letters, want, outage.Loop())
 		}
 	}
 }
 
 func TestStallOutlastsARestartOfTheOperator(t *testing.T) {
-	for reason, want := range map[string]string{
-		v1alpha1.ReasonPodFailed:     "SS+.",
-		plan.ReasonNoQuorum:          "SS+.",
-		v1alpha1.ReasonInvalidConfig: "..+.",
+	for noted, want := range map[v1alpha1.Stalls]string{
+		{Daemon: "first"}:   "SS+.",
+		{Daemon: "earlier"}: "..+.",
+		{Strategy: "first"}: "..+.",
 	} {
-		stalled := metav1.Condition{Type: v1alpha1.ConditionStalled, Reason: reason}
-		if got, _ := timeline(t, "cc+c", stalled); got != want {
-			t.Errorf("Stalled with %s: want %q, got %q", reason, want, got)
+		if got, _ := timeline(t, "cc+c", noted); got != want {
+			t.Errorf("with the notes %+v: want %q, got %q", noted, want, got)
 		}
 	}
 }

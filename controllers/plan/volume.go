@@ -15,7 +15,7 @@ import (
 // whether the claim's node is gone.
 //
 // This concerns only an agent that gets no spare (failover.go). It is Stalled until the user runs
-// kubectl tau recover, which deletes the claim. Its anchors wait in status.lostVolume for the next one.
+// kubectl tau recover, which deletes the claim. Its anchors wait in status.internal.lostVolume for the next one.
 
 // NodePoll is how often the operator looks for the node of a pod's volume while that pod has no node.
 // It may not watch nodes.
@@ -64,7 +64,7 @@ func (o *Observed) Restorable() bool {
 	return archive != "" && seen != nil && seen.WitnessedIn == archive && o.HeadState.Rejected == nil
 }
 
-// LostVolume returns status.lostVolume. It stays until the next claim has the anchors.
+// LostVolume returns status.internal.lostVolume. It stays until the next claim has the anchors.
 func (o *Observed) LostVolume() *v1alpha1.LostVolume {
 	if o.DeletedNode != "" {
 		return &v1alpha1.LostVolume{

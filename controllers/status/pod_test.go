@@ -108,3 +108,17 @@ func TestReadyNamesARecreatedServiceAccount(t *testing.T) {
 		t.Errorf("want Ready Unknown with its cause, got %+v", ready)
 	}
 }
+
+func TestStalledPodIsNotedForTheNextOperator(t *testing.T) {
+	s := plantest.New(t)
+	s.NoPod = true
+	s.Now = s.Now.Add(plan.LongestFailure)
+	pass(s)
+	next := plantest.New(t) // its operator has only just seen that the pod is missing
+	next.NoPod = true
+	next.TD.Status.Internal = s.TD.Status.Internal
+	pass(next)
+	if got := next.TD.Status.State; got != "Stalled" {
+		t.Errorf("want Stalled, got %s", got)
+	}
+}

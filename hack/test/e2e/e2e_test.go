@@ -190,7 +190,7 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 		return condition(td, v1alpha1.ConditionCanBuy).Reason == "Quarantined"
 	})
 	ready := condition(td, v1alpha1.ConditionReady)
-	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonPaused ||
+	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonQuarantined ||
 		td.Status.Quarantine.Reason != string(core.OracleStale) ||
 		!strings.Contains(condition(td, v1alpha1.ConditionCanBuy).Message, "StalePrices") ||
 		td.Status.State != v1alpha1.StateQuarantined {

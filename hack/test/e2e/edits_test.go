@@ -237,10 +237,13 @@ func anotherAccountsKey(e *editor) {
 	})
 	e.other.Store(other)
 	e.putSecret("api-key", otherKey)
-	e.awaitStall(v1alpha1.ReasonAnotherAccount, "another account", 2*time.Minute)
+	// TestHolderThatCannotSellIsStalled waits for the stall and the Event that follow such a problem.
+	e.await(e.name, "the problem", func(td v1alpha1.TauDaemon) bool {
+		return !isReady(td) && condition(td, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonAnotherAccount
+	})
 	e.awaitTicks(25) // long enough for a stop that the exchange can't find to count as gone
 	e.putSecret("api-key", e.namespace+"-"+e.name)
-	after := e.await(e.name, "the end of the stall", e.guards)
+	after := e.await(e.name, "the end of the problem", e.guards)
 	want := e.before.Status.ExchangeStop.OrderID
 	if got := after.Status.ExchangeStop.OrderID; got != want {
 		e.Errorf("expected the stop order %s, found %s", want, got)
@@ -248,7 +251,6 @@ func anotherAccountsKey(e *editor) {
 	if orders := other.Orders(); len(orders) > 0 {
 		e.Errorf("expected no order on the other account, found %+v", orders)
 	}
-	e.expectOneWarning(v1alpha1.ReasonAnotherAccount)
 	e.expectSamePod()
 }
 

@@ -29,7 +29,7 @@ status:
     message: the agent is quarantined after a fault (OracleStale); it ends automatically
       once the fault is over
     observedGeneration: 3
-    reason: Paused
+    reason: Quarantined
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"

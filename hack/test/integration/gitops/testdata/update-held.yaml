@@ -11,7 +11,7 @@ status:
     reason: Allowed
     status: "True"
     type: CanBuy
-  - lastTransitionTime: null
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon found no fault, and has fresh prices from enough sources
     observedGeneration: 3
     reason: AsReported
