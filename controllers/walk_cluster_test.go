@@ -57,6 +57,8 @@ type walk struct {
 	suspended, ticked bool
 	// backupLost: the StatefulSet and the Role were gone at the same time.
 	backupLost bool
+	// outdatedSince is since when no pod has had the operator's image, or zero.
+	outdatedSince time.Time
 }
 
 func newWalk(t *testing.T, agent string) *walk {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -24,12 +25,13 @@ import (
 )
 
 // This file is a simulation of rollouts. A walk is a list of events, which it plays against the reconciler and a
-// real API server. It checks four promises:
+// real API server. It checks five promises:
 //
 //  1. No template is approved without a passed trial, apart from the exceptions in mayApproveUntried.
-//  2. While edited limits are not in force, the agent buys nothing, and is not UpToDate.
+//  2. While edited limits or specs are not in force, the agent buys nothing, and is not UpToDate.
 //  3. The approved template has its ConfigMaps, unless a user deleted one that the spec no longer gives.
 //  4. Once the user has corrected everything, the agent becomes Ready, and nothing is left over.
+//  5. A new version waits a day for a sole guard, however long an edit was held before.
 //
 // The first word of a walk names the agent, and each further word an event. After an event the operator
 // reconciles until it has nothing to do. With the suffix /0 or /1, it reconciles only that often.
@@ -70,6 +72,7 @@ var walkEvents = map[string]func(*walk){
 	"pods":    (*walk).runPods,
 	"trial":   (*walk).runTrial,
 	"wait":    func(w *walk) { w.wait(plan.LongestRetry) },
+	"days":    func(w *walk) { w.wait(2 * plan.LongestWait) },
 	"buy":     func(w *walk) { w.hold("2") },
 	"sell":    func(w *walk) { w.hold("0") },
 	"crash":   (*walk).crash,
@@ -106,6 +109,7 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 	t.Parallel()
 	for _, events := range []string{
 		"live buy typo crash restart pods trial scale-0/0 pods tighten invalid",
+		"live buy typo trial days upgrade fix days invalid",
 		"live not-allowed scale-0 tighten delete-set",
 		"paper-script bad-script trial trial delete-strategy delete-set/0 pods pods orphan",
 		"paper tighten typo delete-role/0 orphan trial",
@@ -147,7 +151,7 @@ func playSeeds(t *testing.T, first, count int) {
 func drawWalk(seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 0))
 	kinds := slices.DeleteFunc(slices.Sorted(maps.Keys(walkEvents)), func(string) bool { return r.IntN(3) > 0 })
-	kinds = append(kinds, "tighten", "typo", "trial", "trial", "trial", "pods", "pods", "pods")
+	kinds = append(kinds, "days", "tighten", "typo", "trial", "trial", "trial", "pods", "pods", "pods")
 	words := []string{walkAgents[r.IntN(len(walkAgents))]}
 	for range 20 {
 		words = append(words, kinds[r.IntN(len(kinds))]+[]string{"", "", "/0", "/1"}[r.IntN(4)])
@@ -203,7 +207,7 @@ func (w *walk) fail(promise string) {
 	w.t.Fatalf("%s\nrepeat it with -run 'TestRolloutWalks$' -walk '%s'", promise, strings.Join(w.played, " "))
 }
 
-// reconcile runs one reconcile, checks the first two promises, and reports whether the operator wrote anything.
+// reconcile runs one reconcile, checks promises 1, 2 and 5, and reports whether the operator wrote anything.
 func (w *walk) reconcile() (wrote bool) {
 	before := w.snapshot()
 	w.r.Allowed.TauClaims = []string{w.ns + "/tau"}
@@ -220,18 +224,20 @@ func (w *walk) reconcile() (wrote bool) {
 		w.checkApproval(before, set)
 	}
 	w.checkLimits(before.pod)
+	w.checkWait(before)
 	return len(writes) > 0
 }
 
 // snapshot is what a reconcile finds.
 type snapshot struct {
-	pod *corev1.Pod
+	pod   *corev1.Pod
+	phase v1alpha1.RolloutPhase
 	// recordLost: the StatefulSet is gone, and so is its backup or its ConfigMap.
 	recordLost bool
 }
 
 func (w *walk) snapshot() snapshot {
-	s := snapshot{pod: child[corev1.Pod](w, daemonName+"-0")}
+	s := snapshot{pod: child[corev1.Pod](w, daemonName+"-0"), phase: w.resource().Status.Rollout.Phase}
 	if child[appsv1.StatefulSet](w, daemonName) == nil {
 		w.backupLost = w.backupLost || child[rbacv1.Role](w, daemonName) == nil
 		s.recordLost = w.backupLost || child[corev1.ConfigMap](w, w.approved.ConfigMap) == nil
@@ -264,14 +270,29 @@ func (w *walk) mayApproveUntried(before snapshot, template *desired.Template) bo
 func (w *walk) checkLimits(pod *corev1.Pod) {
 	td := w.resource()
 	stop := fmt.Sprint("stopLossBps: ", *td.Spec.Risk.StopLossBps)
-	if plan.PodTrouble(pod) != "" || strings.Contains(w.mounted[pod.UID], stop) {
-		return
+	if plan.PodTrouble(pod) != "" || strings.Contains(w.mounted[pod.UID], stop) && td.Spec.Engine.Specs == nil {
+		return // the ConfigMap of spec.engine.specs never exists, so no pod has those specs
 	}
 	if commands, _ := w.commands(); !commands.ReduceOnly {
 		w.fail("the agent may buy under the old limits")
 	}
 	if !td.Spec.Suspend && meta.IsStatusConditionTrue(td.Status.Conditions, v1alpha1.ConditionUpToDate) {
 		w.fail("the agent is UpToDate with the old limits")
+	}
+}
+
+// checkWait checks the fifth promise. No agent of a walk has an exchange stop.
+func (w *walk) checkWait(before snapshot) {
+	if before.pod != nil && before.pod.Spec.Containers[0].Image == w.r.Settings.Image {
+		w.outdatedSince = time.Time{}
+		return
+	}
+	w.outdatedSince = cmp.Or(w.outdatedSince, w.clock.Now())
+	s := w.resource().Status
+	guards := w.daemon() != nil && s.Mode == v1alpha1.ModeLive && s.Position != nil && s.Position.Quantity == "2"
+	begins := before.phase == "" && s.Rollout.Phase != ""
+	if guards && begins && before.pod.DeletionTimestamp == nil && w.clock.Since(w.outdatedSince) < plan.LongestWait {
+		w.fail("a sole guard is upgraded before it has waited a day")
 	}
 }
 
