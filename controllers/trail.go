@@ -49,7 +49,7 @@ func (t *trails) follow(lease client.Object) {
 		Proof  *v1alpha1.ConsistencyProof `json:"proof"`
 	}
 	encoded := lease.GetAnnotations()[v1alpha1.AnnotationReport]
-	if len(encoded) > v1alpha1.MaxReportBytes || json.Unmarshal([]byte(encoded), &report) != nil {
+	if len(encoded) > v1alpha1.MaxEncodedReportBytes || json.Unmarshal([]byte(encoded), &report) != nil {
 		return // the reconcile reports that
 	}
 	if report.Ledger != nil {
