@@ -9,6 +9,7 @@
 //
 // Between ticks, the loop polls orders, checks the stops and retries a pending exit: see schedule.go.
 // It runs extra ticks during an outage and after passing trouble: see outage.go and recheck.go.
+// Probes keep the status current between ticks that are far apart: see probe.go.
 //
 // # Guarantees
 //

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/watch"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
@@ -29,6 +30,9 @@ type prices struct {
 	tie    watch.Tie
 	// edited tracks sources that have yet to agree with the venue: see sources.go.
 	edited watch.EditedSources
+	// noQuorum is Dependencies.NoQuorum, as of the reading that ended at readAt on Clock.Boot.
+	noQuorum string
+	readAt   time.Duration
 }
 
 // checksStops reports whether prices are read between ticks.
@@ -46,6 +50,7 @@ func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 		p.heartbeat()
 		r, found, _ = p.readWithin(ctx, p.InputTime())
 	}
+	p.noteQuorum(r.Quotes, r.MS, found.Fresh.OK)
 	for _, warning := range found.Warnings {
 		if warning.Code == core.BidBelowFloor {
 			p.warn(warning)
@@ -63,8 +68,40 @@ func (p *prices) refresh(ctx context.Context) {
 	r.Quotes = p.Check(ctx, r.MS)
 	p.vet(r)
 	if fresh, _ := guard.Freshness(p.params.Freshness, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+		p.noteQuorum(r.Quotes, r.MS, true)
 		p.watch.NoteMark(r, fresh.Median)
 		p.heartbeat()
+	}
+}
+
+// probe reads the sources while no position is held, only to learn whether they have a quorum. A source
+// may have a quota, so it is asked no more often than for the stop checks.
+func (p *prices) probe(ctx context.Context) {
+	if !p.checksStops() || p.Clock.Boot()-p.readAt < max(p.Config.Tick.StopCheck, probeInterval/2) {
+		return
+	}
+	ctx, cancel := p.Clock.WithTimeout(ctx, p.InputTime())
+	defer cancel()
+	ms := p.Clock.Wall().UnixMilli()
+	quotes := p.Check(ctx, ms)
+	fresh, _ := guard.Freshness(p.params.Freshness, quotes, ms) // an overflow is no quorum
+	p.noteQuorum(quotes, ms, fresh.OK)
+	p.Leadership.Progress()
+}
+
+// noteQuorum remembers whether the quotes that were requested at the Unix time ms had a quorum.
+func (p *prices) noteQuorum(quotes []guard.Quote, ms int64, ok bool) {
+	p.readAt = p.Clock.Boot()
+	p.noQuorum = ""
+	if ok {
+		return
+	}
+	p.noQuorum = "the sources do not agree"
+	for i := range quotes {
+		if why := explain.Source(&p.params.Freshness, i, &quotes[i], ms); why != "" {
+			p.noQuorum = "source " + quotes[i].Source + ": " + why
+			return
+		}
 	}
 }
 
@@ -102,6 +139,7 @@ func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Dur
 	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r)
 	*facts = core.Assess(p.params, p.state, obs)
 	p.outage.Note(watch.Time(begun), !facts.Fresh.OK)
+	p.noteQuorum(obs.Quotes, obs.MS, facts.Fresh.OK)
 	if !facts.Fresh.OK && p.state.Holds() {
 		obs.StaleMS = p.outage.MS()
 		obs.LastMark = p.watch.Mark().Price

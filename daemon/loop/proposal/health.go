@@ -19,8 +19,8 @@ import (
 
 const (
 	downAfter = v1alpha1.StrategyDownAfter
-	// longestCandleWait is how late a candle may be. An exchange may publish a candle only with the
-	// next trade, so a quiet market gets more time than a strategy does.
+	// longestCandleWait is how late a candle may be while its requests succeed. An exchange may publish
+	// a candle only with the next trade, so a quiet market gets more time than a strategy does.
 	longestCandleWait = 15 * time.Minute
 )
 
@@ -72,7 +72,7 @@ type health struct {
 
 // candleWait is the wait for a candle that is due. It is zero if no candle is due.
 type candleWait struct {
-	until time.Duration
+	since, until time.Duration
 	// first is true if the wait began at the first tick of this run.
 	first bool
 	cause string
@@ -113,12 +113,15 @@ func (c *Collector) Health() Health {
 	now := c.Clock.Boot()
 	overdue := now-h.since >= downAfter
 	first := h.waits && !h.responded
-	switch {
+	switch failure := c.candleFailure(now); {
 	case overdue && h.failures > 0:
 		out.Condition = Down
 	case h.candles.until != 0 && now >= h.candles.until:
 		out.Condition = NoCandles
 		out.Error = h.candles.cause
+	case failure != nil:
+		out.Condition = NoCandles
+		out.Error = failure.Error()
 	case h.candles.first, first && !overdue:
 		out.Condition = Starting
 		if h.loading {
@@ -126,6 +129,16 @@ func (c *Collector) Health() Health {
 		}
 	}
 	return out
+}
+
+// candleFailure returns why the requests fail for a candle that has been due for downAfter, or nil.
+func (c *Collector) candleFailure(now time.Duration) error {
+	w := &c.health.candles
+	feed, ok := c.Candles.(interface{ Failure() error })
+	if !ok || w.until == 0 || now-w.since < downAfter {
+		return nil
+	}
+	return feed.Failure()
 }
 
 // noteResponse tracks c.proposal, the result of a request that was sent at the given time and ended
@@ -153,8 +166,9 @@ func (c *Collector) noteNoCandle(ms int64, err error) {
 	switch now := c.Clock.Boot(); {
 	case w.until != 0:
 	case !c.lookedForCandles:
-		*w = candleWait{until: now + downAfter, first: true}
+		*w = candleWait{since: now, until: now + downAfter, first: true}
 	default:
+		w.since = now
 		w.until = now + min(2*time.Duration(c.IntervalMS)*time.Millisecond, longestCandleWait)
 	}
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 //
 //  1. A tick waits for strategy.timeout, but its request stays open for RequestLife. The loop checks
 //     the stops meanwhile, and an extra tick takes the late response.
-//  2. Only a request that has failed is repeated: after firstRepeat, doubling to maxRepeat, and at
+//  2. Only a request that has failed is repeated: after firstRepeat, growing to maxRepeat, and at
 //     each start of the daemon. The strategy then starts over, with the whole history.
 //  3. A repeat needs no tick. Ticks raise a trailing stop, so a strategy that is down would otherwise
 //     bring a sale forward.
@@ -28,6 +28,7 @@ import (
 
 const (
 	firstRepeat = 20 * time.Second
+	slowRepeat  = 80 * time.Second
 	maxRepeat   = 15 * time.Minute
 	// connectPause replaces the back-off while the strategy's own pod does not listen. Such a request
 	// costs the strategy nothing, and the pod may be ready at any moment.
@@ -220,9 +221,18 @@ func (c *Collector) Collect() {
 		c.health.failToStart(o.since, got.Missing)
 		return
 	}
-	o.pause = min(max(2*o.pause, firstRepeat), maxRepeat)
+	o.pause = nextRepeat(o.pause)
 	o.sendAt = c.Clock.Boot() + o.pause
 	c.health.fail(o.since, got.Missing)
+}
+
+// nextRepeat returns the back-off after the last one, which is 0 at first. From slowRepeat on it grows
+// slowly, so that a strategy that was down for some minutes is asked soon after its repair.
+func nextRepeat(last time.Duration) time.Duration {
+	if last < slowRepeat {
+		return max(2*last, firstRepeat)
+	}
+	return min(last+last/8, maxRepeat).Truncate(time.Second)
 }
 
 // keepResponse keeps the valid response to the candle o until a tick takes it.

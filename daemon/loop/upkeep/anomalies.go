@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
 // AppendAnomalies appends the anomalies of the ledger and its disk for a tick. It also logs a new
@@ -36,18 +37,40 @@ func (u *Upkeep) checkSpace() (detail string) {
 		return ""
 	}
 	s, err := u.Ledger.Space()
+	u.diskFull = whyFull(s, err)
+	detail = u.diskFull
+	if detail == "" && s.Warn && !u.diskLow {
+		detail = freeSpace(s) + " free for the ledger, below the warning threshold"
+	}
+	u.diskLow = err != nil || s.Warn
+	return detail
+}
+
+// DiskFull returns why the disk had too little room for a buy at the last tick or ProbeSpace, or "".
+func (u *Upkeep) DiskFull() string { return u.diskFull }
+
+// ProbeSpace updates DiskFull between ticks.
+func (u *Upkeep) ProbeSpace() {
+	if u.WatchDisk {
+		u.diskFull = whyFull(u.Ledger.Space())
+	}
+}
+
+// whyFull returns why a result of Ledger.Space allows no buy, or "".
+func whyFull(s ledger.Space, err error) string {
+	switch {
+	case err != nil:
+		return "free space of the ledger's disk: " + err.Error()
+	case s.Stop:
+		return freeSpace(s) + " free for the ledger, below the stop threshold"
+	}
+	return ""
+}
+
+func freeSpace(s ledger.Space) string {
 	free := fmt.Sprintf("%d MiB", s.Free>>20)
 	if s.FewInodes {
 		free += " but few inodes"
 	}
-	switch {
-	case err != nil:
-		detail = "free space of the ledger's disk: " + err.Error()
-	case s.Stop:
-		detail = free + " free for the ledger, below the stop threshold"
-	case s.Warn && !u.diskLow:
-		detail = free + " free for the ledger, below the warning threshold"
-	}
-	u.diskLow = err != nil || s.Warn
-	return detail
+	return free
 }

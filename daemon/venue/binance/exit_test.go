@@ -289,7 +289,7 @@ func TestOutageExceedsNoRateLimitLong(t *testing.T) {
 }
 
 func TestRequestsPerMinuteCountsWhatTheLoopSends(t *testing.T) {
-	for interval, want := range map[time.Duration]int{5 * time.Second: 39, 15 * time.Second: 19, time.Minute: 11} {
+	for interval, want := range map[time.Duration]int{5 * time.Second: 40, 15 * time.Second: 20, time.Minute: 12} {
 		p := newPosition(t, fmt.Sprintf("tick: {interval: %v}\nrisk: {stopCheckInterval: 5s}", interval))
 		p.Wait = func() {}
 		for range 2 { // the first minute follows the start

@@ -101,6 +101,7 @@ func (x *exchange) Market() spot.Market                         { return x.marke
 func (x *exchange) ServerTime() time.Time                       { return x.wall().Add(x.skew) }
 func (x *exchange) Balances(context.Context, bool) core.Account { return x.account }
 func (x *exchange) Room(spot.Lookup) error                      { return x.err("Room") }
+func (x *exchange) AccessLog() *spot.AccessLog                  { return new(spot.AccessLog) }
 func (x *exchange) Describe(context.Context) venue.Facts        { return venue.Facts{} }
 
 func (x *exchange) Open(context.Context, spot.Need) ([]spot.Report, error) { return x.list, nil }

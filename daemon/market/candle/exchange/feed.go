@@ -166,6 +166,13 @@ func (f *Feed) overdue(ms int64) bool {
 	return max(f.newest, f.seen)+2*f.client.step <= f.shifted(ms)
 }
 
+// Failure returns why the last request for candles has failed, or nil.
+func (f *Feed) Failure() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.failure
+}
+
 // Arrived returns a channel that fires when Ready may have become true.
 func (f *Feed) Arrived() <-chan struct{} { return f.arrived }
 

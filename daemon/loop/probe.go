@@ -1,0 +1,70 @@
+package loop
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file keeps the status of the venue, the price sources and the disk current, although the
+// next tick may be a day away. A probe only reads. It runs no tick, so it can't cause a sale or a
+// quarantine, and it never runs while an exit or an order is under way.
+
+// probeInterval is the time between two probes. With v1alpha1.ProblemGrace added, a fault shows in
+// the resource within three minutes.
+const probeInterval = 30 * time.Second
+
+// firstProbe returns the time from the first tick to the first probe. It differs between agents, so
+// that a fleet does not probe at once. It also keeps the probes apart from the test sells, which have
+// the same interval, so that no stop check waits for both.
+func firstProbe(t *config.Tick) time.Duration {
+	return probeInterval + readingTime + t.Phase.Of(probeInterval/2)
+}
+
+// Dependencies holds what is known to be wrong with the things that the loop depends on.
+type Dependencies struct {
+	// Venue is zero unless the venue is a venue.Prober.
+	Venue venue.Access
+	// AnotherAccount is set if the API key belongs to another account than the position.
+	AnotherAccount bool
+	// NoQuorum is why the last reading had no quorum of fresh prices, or "".
+	NoQuorum string
+	// DiskFull is why the ledger's disk has too little room for a buy, or "".
+	DiskFull string
+}
+
+// Dependencies returns the result of the latest requests, ticks and probes. Call it on the loop's
+// goroutine.
+func (s Status) Dependencies() (d Dependencies) {
+	l := s.loop
+	if l == nil || l.Executor == nil {
+		return d
+	}
+	if prober, ok := l.Executor.Venue.(venue.Prober); ok {
+		d.Venue = prober.Access()
+	}
+	d.AnotherAccount = l.Executor.AnotherAccount()
+	d.NoQuorum = l.prices.noQuorum
+	d.DiskFull = l.upkeep.DiskFull()
+	return d
+}
+
+// probe reads what no tick and no stop check has read lately. flat is true without a position or an
+// order that may be open.
+func probe(ctx context.Context, p *prices, at venue.Venue, flat bool) {
+	if prober, ok := at.(venue.Prober); ok && p.Leadership.Margin() > 0 {
+		limit := readingTime // A stop check may be waiting.
+		if flat {
+			limit = p.InputTime()
+		}
+		limited, cancel := p.Clock.WithTimeout(ctx, limit)
+		prober.Probe(limited, flat)
+		cancel()
+		p.Leadership.Progress()
+	}
+	if flat {
+		p.probe(ctx)
+	}
+}

@@ -1,0 +1,22 @@
+package venue
+
+import "context"
+
+// Access describes how an exchange has responded to the latest requests. The zero value means that
+// nothing is known to be wrong. The texts may quote the exchange, and contain no credentials.
+type Access struct {
+	// Refusal is why a private request was refused for a cause that waiting does not end, such as a
+	// wrong key or a missing permission.
+	Refusal string
+	// Outage is why the exchange does not serve requests, or why the market is closed.
+	Outage string
+}
+
+// Prober is a venue that tracks its Access. No decision depends on it.
+type Prober interface {
+	// Access makes no request.
+	Access() Access
+	// Probe brings Access up to date. It reads the market's status. If flat is set and no private
+	// request was made lately, it also reads the balances.
+	Probe(ctx context.Context, flat bool)
+}

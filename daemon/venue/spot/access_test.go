@@ -1,0 +1,39 @@
+package spot
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+func TestAccessAfterARefusedCancel(t *testing.T) {
+	refused := venue.Access{Refusal: "denied"}
+	for name, c := range map[string]struct {
+		after   time.Duration
+		request string
+		result  *Error
+		want    venue.Access
+	}{
+		"a cancel succeeds":       {time.Second, "cancel", nil, venue.Access{}},
+		"a cancel finds no order": {time.Second, "cancel", &Error{Kind: Gone}, venue.Access{}},
+		"a query succeeds":        {59 * time.Second, "query", nil, refused},
+		"a late query succeeds":   {61 * time.Second, "query", nil, venue.Access{}},
+		"a late sell lacks coins": {61 * time.Second, "sell", &Error{Kind: NoFunds}, venue.Access{}},
+		"the key is locked out": {
+			time.Hour, "cancel", &Error{Kind: TryLater, Text: "lockout"},
+			venue.Access{Refusal: "denied", Outage: "lockout"},
+		},
+	} {
+		var log AccessLog
+		start := time.Unix(1.8e9, 0)
+		log.NotePrivate(start, "query", &Error{Text: "timeout"})
+		log.NotePrivate(start, "cancel", &Error{Kind: Rejected, Text: "denied"})
+		log.NotePrivate(start.Add(c.after), c.request, c.result)
+		if diff := cmp.Diff(c.want, log.access); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
