@@ -294,6 +294,7 @@ func (a *archiving) connect(deps *loop.Deps, r *report.Reporter, last int64) {
 	deps.Boot.Archive = filepath.Base(string(deps.Config.Ledger.Archive))
 	deps.Boot.Restored = deps.Boot.Restored || last > 0 && deps.Leadership.Epoch() > last+1
 	r.Archive = a.report
+	r.ArchiveRefused = func() bool { return errors.As(a.Err(), new(*archive.RefusedError)) }
 }
 
 // Err implements loop.Archive.

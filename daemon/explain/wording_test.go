@@ -5,6 +5,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -72,7 +74,7 @@ func TestEveryCodeHasASentence(t *testing.T) {
 
 const pageIntro = `# Reason codes
 
-*This page is generated from daemon/explain/wording.go by ` + "`make generate`" + `.*
+*This page is generated from wording.go and problems.go in daemon/explain by ` + "`make generate`" + `.*
 
 A reason code says why an agent acted, or why it did not. You see the codes in the status, in notifications and
 in the ledger. Let scripts match on the code, because a later version may reword its message. A word in braces
@@ -86,6 +88,23 @@ and buys nothing, unless its kind is "warning". The quarantine ends as
 
 | code | meaning | message | kind |
 | --- | --- | --- | --- |
+`
+
+const problemsIntro = `
+## Problems
+
+A problem is something that does not work now. The status lists at most eight, the worst first, and leaves out the
+symptoms of a listed cause. Listing a problem never causes a sale, and an entry ends by itself when its cause does.
+Only a problem that needs a fix makes the agent Stalled.
+
+The daemon checks its Secrets, its disk, and Kraken or Binance every 30 seconds, however long its ticks are. It also
+reads the price sources, but no more often than it would check a stop. An outage of the exchange or the sources is
+listed once it has lasted 40 seconds. A fault of the strategy, the candles, the Tau binary or a receiver of
+notifications shows only when the daemon next uses it. So does a key that may read but not trade, unless the agent
+holds a position. An agent without a position may need five minutes to notice that Kraken has closed its market.
+
+| code | meaning | message |
+| --- | --- | --- |
 `
 
 func TestReferencePageIsUpToDate(t *testing.T) {
@@ -109,6 +128,10 @@ func TestReferencePageIsUpToDate(t *testing.T) {
 		for _, c := range g.codes {
 			fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", c, reasons[c].meaning, reasons[c].message)
 		}
+	}
+	b.WriteString(problemsIntro)
+	for _, code := range slices.Sorted(maps.Keys(problems)) {
+		fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", code, problems[code].meaning, problems[code].message)
 	}
 	golden.Compare(t, "../../docs/reference/reasons.md", b.String())
 }

@@ -241,7 +241,7 @@ func (w *Writer) attempt(ctx context.Context, idle bool) error {
 func (w *Writer) locate(ctx context.Context) error {
 	secret, err := w.secret.Archive()
 	if err != nil {
-		return err
+		return &RefusedError{err}
 	}
 	if w.archive == nil || w.archive.secret.Reveal() != secret.Reveal() {
 		next, err := open(secret, w.agent)
@@ -264,7 +264,7 @@ func (w *Writer) locate(ctx context.Context) error {
 	case err != nil:
 		return err
 	case !w.ledger.SignsWith(w.archive.key):
-		return errors.New("the ledger is signed by another key than the Secret's ledger-key: " +
+		return refused("the ledger is signed by another key than the Secret's ledger-key: " +
 			"restart the daemon to change to it")
 	}
 	w.located = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/checktest"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -198,7 +199,11 @@ func (b blockers) nameASetting() bool {
 			return true
 		}
 	}
-	return settingName.MatchString(b.PreflightFindings + b.StrategyOutage.Detail)
+	report := v1alpha1.Report{Problems: b.Problems}
+	if p := report.NoSignals(); p != nil && settingName.MatchString(p.Detail) {
+		return true
+	}
+	return settingName.MatchString(b.PreflightFindings)
 }
 
 func (e *exception) allows(v *violation) bool {

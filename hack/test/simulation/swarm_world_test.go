@@ -337,7 +337,7 @@ func (s *swarmWorld) callDaemon(method, url, body string) []byte {
 type blockers struct {
 	Blocks            []v1alpha1.Block
 	PreflightFindings string
-	StrategyOutage    struct{ Detail string }
+	Problems          []v1alpha1.Problem
 }
 
 func (s *swarmWorld) blockers() blockers {

@@ -1,0 +1,54 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/report"
+)
+
+// secretsPoll is how often the Secrets are checked.
+const secretsPoll = 30 * time.Second
+
+// watchSecrets keeps the reports up to date on the Secrets. A missing one would otherwise show only
+// when it is needed: at a notification, at a pushed exit, or at the next start. The files are read
+// in the background, so that a disk that hangs delays no sale.
+func (d *daemon) watchSecrets(ctx context.Context) {
+	c := d.Config
+	if len(c.Credentials()) == 0 {
+		return
+	}
+	reporter := d.reporter
+	reporter.NoteSecrets(unusableSecrets(c))
+	d.closers.startJob(ctx, secretsWatch, func(ctx context.Context) {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(secretsPoll):
+				reporter.NoteSecrets(unusableSecrets(c))
+			}
+		}
+	})
+}
+
+func unusableSecrets(c *config.Config) report.UnusableSecrets {
+	ofStrategy := func(each config.Credential) bool { return each.File == c.Strategy.HTTPToken }
+	other := func(each config.Credential) bool { return !each.Webhook && !each.OwnHost && !ofStrategy(each) }
+	return report.UnusableSecrets{
+		Strategy:      firstFieldError(c.CheckCredentials(ofStrategy)),
+		Notifications: firstFieldError(c.CheckNotifications()),
+		Other:         firstFieldError(c.CheckCredentials(other)),
+	}
+}
+
+// firstFieldError describes the first field that err names, or returns "".
+func firstFieldError(err error) string {
+	if first, found := errors.AsType[*agentspec.Error](err); found {
+		return first.Path + ": " + first.Message
+	}
+	return ""
+}
