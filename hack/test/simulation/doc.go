@@ -208,6 +208,22 @@
 //	go test ./hack/test/simulation -v -run 'Swarm$' -seeds 0-1500 -timeout 1h
 //	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap none; stuck@1; risk.stopLossBps=300'
 //
+// # Broken dependencies
+//
+// In dependency_test.go, one dependency breaks for five minutes, with ticks of 15 s and of 24 h. The agent
+// is flat or holds a position. It may also restart, or hit its stop, just as the fault begins. The
+// operator's pure packages compute the resource from the daemon's Lease.
+//
+//   - From the third minute on, /statusz and the resource name the cause, with at most one problem.
+//   - The agent is Stalled if the user must fix the fault. Any other fault never changes Ready.
+//   - Three minutes after the repair, both are green. Only a stop or a broken disk has sold.
+//
+// The table in dependency_faults_test.go says which faults the user must fix, and which can't be probed.
+// The Tau binary is its double. Most of its cases, and the restarts with ticks of 15 s, run only in
+// make test-full.
+//
+//	go test ./hack/test/simulation -run 'BrokenDependency/private-key-wrong,kraken,24h' -args -trace
+//
 // # Failures
 //
 // A failing script or trial is printed as the command that repeats it with a trace. Unless it is a
@@ -222,8 +238,8 @@
 // # Limitations
 //
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
-// it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and only
-// twin runs, the swarm and the disagreements use the ports of the daemon. A crash loses no write that
+// it is judged by the fills in the ledger. There is no Uniswap, real Tau binary or running
+// operator, and scripts do not use the ports of the daemon. A crash loses no write that
 // was not synced: see hack/test/integration/crash for that. The rate limit is judged only until the
 // first restart.
 //

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/hack/test/harness/losstest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -37,6 +38,9 @@ const (
 var takenAddress string
 
 func TestMain(m *testing.M) {
+	if double.Asked() {
+		double.Main()
+	}
 	taken := must(net.Listen("tcp", "127.0.0.1:0"))
 	defer taken.Close()
 	takenAddress = taken.Addr().String()

@@ -1,0 +1,173 @@
+package simulation
+
+import (
+	"encoding/base64"
+	"net/http"
+	"os"
+	"time"
+)
+
+// dependencyFault is one way to break one dependency.
+type dependencyFault struct {
+	name string
+	// begin breaks the dependency. dependencyRun.repair undoes all that a fault can do.
+	begin func(*dependencyRun)
+	// names is a pattern for the cause, which the host's status and the resource must both show.
+	names string
+	// mustFix is true if only the user can end the fault. The agent must then be Stalled. Any other
+	// fault must not change Ready.
+	mustFix bool
+
+	// spec is what the fault adds to the manifest.
+	spec string
+	// bothVenues runs the fault against Binance too.
+	bothVenues bool
+	// atTick marks a dependency that can't be probed without a side effect, so that its fault shows
+	// only when a tick uses it. With daily ticks, the fault begins just before one.
+	atTick bool
+	// only selects the cases in which the fault can be noticed. nil selects all.
+	only func(dependencyCase) bool
+	// halts is true if the daemon sells and halts. The user restarts it after the repair.
+	halts bool
+	// delaysStart is true if a restarted agent is Pending for the two minutes that a start may take.
+	delaysStart bool
+}
+
+const (
+	candlesSpec = "strategy: {candles: Coinbase, history: 2}"
+	tokenSpec   = "strategy: {http: {secretRef: {name: strategy}}}"
+	pushedSpec  = "strategy: {http: null, inbox: {secretRef: {name: inbox}}}"
+	hookSpec    = "notifications: {receivers: [{format: JSON, secretRef: {name: hook}}]}"
+	pingSpec    = "notifications: {heartbeat: {url: 'https://hook.example/heartbeat'}}"
+	keyedSpec   = `oracle:
+  sources:
+  - {name: a, http: {url: "https://a.example/$(token)", price: $.price, secretRef: {name: source}}}
+  - {name: b, http: {url: "https://b.example", price: $.price}}
+  - {name: c, http: {url: "https://c.example", price: $.price}}`
+
+	otherAPIKey = "OTHERotherOTHERotherOTHER"
+	// wrongValue is well-formed for most keys of a Secret, and no server accepts it.
+	wrongValue = "0badc0de1a2b3c4d5e6f7a8b9c0d1e2f"
+	tauFault   = "tau-crashes"
+)
+
+// dependencyFaults lacks one fault that no daemon can notice. If the inbox's token is replaced by
+// another valid one, a sender with the old token looks like any stranger.
+var dependencyFaults = []dependencyFault{
+	// The exchange's Secret.
+	{name: "exchange-missing", begin: without("exchange"), names: `Secret "exchange"`, mustFix: true},
+	{name: "api-key-missing", begin: without("exchange/api-key"), names: "api-key", mustFix: true},
+	{name: "private-key-missing", begin: without("exchange/private-key"), names: "private-key", mustFix: true},
+	{
+		name: "api-key-wrong", begin: withValue("exchange/api-key", wrongValue),
+		names: "Invalid key|API key is unknown", mustFix: true, bothVenues: true,
+	},
+	{
+		name:  "private-key-wrong",
+		begin: withValue("exchange/private-key", base64.StdEncoding.EncodeToString([]byte(wrongValue))),
+		names: "(?i)invalid signature", mustFix: true, bothVenues: true,
+	},
+	{
+		name: "allowed-hosts-wrong", begin: withValue("exchange/allowed-hosts", "elsewhere.example"),
+		names: "allowed-hosts", mustFix: true, bothVenues: true,
+	},
+	// A flat agent may change its account.
+	{
+		name: "another-account", begin: withValue("exchange/api-key", otherAPIKey),
+		names: "another account", mustFix: true, bothVenues: true, only: dependencyCase.holds,
+	},
+	// A flat agent has no sell to test, so only its preflight or its next buy shows this.
+	{
+		name: "may-not-trade", begin: func(r *dependencyRun) { r.readOnlyKey = true },
+		names: "Permission denied|lacks a permission", mustFix: true, bothVenues: true,
+		only: func(c dependencyCase) bool { return c.holds() || c.restarts() },
+	},
+
+	// The venue, the sources and the candles.
+	{name: "venue-down", begin: inCondition(outage), names: "(?i)exchange is unavailable|balances", bothVenues: true},
+	// Kraken's public rate limit is too low to poll the status, so a flat agent reads it every five minutes.
+	{
+		name: "market-closed", begin: inCondition(closed), names: "cancel_only|halt", bothVenues: true,
+		only: func(c dependencyCase) bool { return c.venue != "kraken" || c.moment != whileFlat },
+	},
+	{
+		name: "bid-below-floor", begin: func(r *dependencyRun) { r.basis = -5000 },
+		names: "bid", only: dependencyCase.hitsStop,
+	},
+	{name: "sources-down", begin: inCondition(noQuorum), names: "(?i)fresh|stale"},
+	{name: "source-token-missing", begin: without("source/token"), names: "token", mustFix: true, spec: keyedSpec},
+	// Ticks of 15 seconds have no candles.
+	{
+		name: "candles-down", begin: failing(candlesHost, http.StatusServiceUnavailable), names: "no candles",
+		atTick: true, only: dependencyCase.daily, delaysStart: true,
+	},
+
+	// The strategy. A request may change its state, or cost money.
+	{
+		name: "strategy-fails", begin: failing(strategyHost, http.StatusInternalServerError),
+		names: "strategy.*500", mustFix: true, atTick: true,
+	},
+	{name: "strategy-hangs", begin: inCondition(noStrategy), names: "no valid response", mustFix: true, atTick: true},
+	{name: "strategy-token-missing", begin: without("strategy/token"), names: "token", mustFix: true, spec: tokenSpec},
+	{
+		name: "strategy-token-wrong", begin: withValue("strategy/token", wrongValue),
+		names: "strategy.*401", mustFix: true, spec: tokenSpec, atTick: true,
+	},
+	{name: "inbox-token-missing", begin: without("inbox/token"), names: "token", mustFix: true, spec: pushedSpec},
+
+	// The archive.
+	{name: "store-down", begin: inCondition(storeDown), names: "archive.*503", spec: archiveSpec},
+	{name: "archive-missing", begin: without("archive"), names: "archive", mustFix: true, spec: archiveSpec},
+	{
+		name: "archive-url-wrong", begin: withValue("archive/url", "https://"+storeHost+"/typo/prod"),
+		names: "bucket does not exist", mustFix: true, spec: archiveSpec,
+	},
+	{
+		name: "access-key-id-wrong", begin: withValue("archive/access-key-id", wrongValue),
+		names: "access-key-id", mustFix: true, spec: archiveSpec,
+	},
+	{
+		name: "secret-access-key-missing", begin: without("archive/secret-access-key"),
+		names: "secret-access-key", mustFix: true, spec: archiveSpec,
+	},
+	{
+		name: "ledger-key-wrong", begin: withValue("archive/ledger-key", wrongValue),
+		names: "ledger-key", mustFix: true, spec: archiveSpec,
+	},
+
+	// The notifications. A probe of a receiver would be a message to the owner, so a receiver that is
+	// down shows only when there is something to tell, such as a start or a sale.
+	{
+		name: "notify-url-missing", begin: without("hook/notify-url"),
+		names: "notifications", mustFix: true, spec: hookSpec,
+	},
+	{
+		name: "receiver-down", begin: failing("hook.example", http.StatusBadGateway), names: "notifications.*502",
+		spec: hookSpec, only: func(c dependencyCase) bool { return c.restarts() || c.hitsStop() },
+	},
+	{name: "heartbeat-down", begin: failing("hook.example", http.StatusBadGateway), names: "heartbeat", spec: pingSpec},
+
+	// The machine. A step of the Tau binary changes its state, and a write adds a record.
+	{name: tauFault, begin: (*dependencyRun).crashTau, names: "Tau binary", atTick: true},
+	{name: "disk-full", begin: inCondition(diskFull), names: "disk"},
+	{name: "disk-broken", begin: inCondition(diskBroken), names: "ledger", mustFix: true, atTick: true, halts: true},
+}
+
+// without removes a Secret, or a key of one.
+func without(path string) func(*dependencyRun) {
+	return func(r *dependencyRun) { check(os.RemoveAll(r.dir + "/secrets/" + path)) }
+}
+
+// withValue sets a key of a Secret.
+func withValue(path, value string) func(*dependencyRun) {
+	return func(r *dependencyRun) { r.writeKey(path, value) }
+}
+
+func inCondition(c condition) func(*dependencyRun) {
+	return func(r *dependencyRun) { r.until[c] = time.Now().Add(never) }
+}
+
+// failing makes a host respond to each request with an HTTP status.
+func failing(host string, status int) func(*dependencyRun) {
+	return func(r *dependencyRun) { r.statusOf[host] = status }
+}

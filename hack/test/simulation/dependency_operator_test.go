@@ -1,0 +1,85 @@
+package simulation
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+const reconcileInterval = 10 * time.Second
+
+// operatorView computes the resource's status from the Lease of a real daemon, with the operator's pure
+// packages. It carries their memory and the status from one reconcile to the next.
+type operatorView struct {
+	observed *plan.Observed
+	// head replaces the reported one, because no command asks the daemon for a proof.
+	head *v1alpha1.LedgerReport
+	// warnings has the reason of each warning Event.
+	warnings []string
+	// intervention describes the last plan that would sell, or restart the daemon.
+	intervention string
+}
+
+func newOperatorView(t *testing.T, hasArchive bool) *operatorView {
+	scene := plantest.New(t)
+	if hasArchive {
+		scene = plantest.Silent(t)
+	}
+	scene.Live()
+	scene.TD.Status.Daemon = nil
+	return &operatorView{observed: scene.Observed(), head: scene.Report.Ledger}
+}
+
+func (v *operatorView) status() *v1alpha1.TauDaemonStatus { return &v.observed.TauDaemon.Status }
+
+func (v *operatorView) reconcile(lease *coordinationv1.Lease) {
+	o := v.observed
+	o.Now = time.Now()
+	o.Lease = lease.DeepCopy()
+	var r v1alpha1.Report
+	if json.Unmarshal([]byte(lease.Annotations[v1alpha1.AnnotationReport]), &r) == nil {
+		r.Ledger = v.head
+		o.Lease.Annotations[v1alpha1.AnnotationReport] = string(must(json.Marshal(r)))
+	}
+	o.Memory.ReportSeen = r.Time().Time
+	o.ObserveReport()
+	o.ObserveOutages()
+	o.ObserveHead(true)
+	decided := plan.Decide(o)
+	if c := decided.Commands; c.Flatten || c.Halt != "" || decided.DeletePod != "" || decided.Replicas == 0 {
+		v.intervention = fmt.Sprintf("%+v", decided)
+	}
+	next := status.Compute(o, decided, status.Result{})
+	for _, event := range status.Transitions(v.status(), next) {
+		if event.Type == corev1.EventTypeWarning {
+			v.warnings = append(v.warnings, event.Reason)
+		}
+	}
+	*v.status() = *next
+}
+
+func (v *operatorView) is(condition string) bool {
+	return meta.IsStatusConditionTrue(v.status().Conditions, condition)
+}
+
+// screen returns what the conditions Ready and Healthy show.
+func (v *operatorView) screen() statusScreen {
+	s := statusScreen{name: "the resource", state: v.status().State}
+	for _, condition := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
+		if !v.is(condition) {
+			s.alarm = true
+			s.text += meta.FindStatusCondition(v.status().Conditions, condition).Message + " | "
+		}
+	}
+	return s
+}
