@@ -35,7 +35,9 @@ func (l *Loop) checkSources(ctx context.Context, last *core.Boot) error {
 	if last == nil || last.Sources == l.boot.Sources || last.Sources == "" && last.Config == l.boot.Config {
 		return nil
 	}
-	l.prices.edited = watch.EditedSources{Unconfirmed: l.Executor.HasBid(), NoQuorum: true, LastPrice: l.state.LastPrice}
+	l.prices.edited = watch.EditedSources{
+		Unconfirmed: l.Executor.HasBid(), NoQuorum: true, LastPrice: l.state.LastPrice,
+	}
 	ctx, cancel := l.Clock.WithTimeout(ctx, l.InputTime())
 	defer cancel()
 	r := l.prices.newReading()
