@@ -32,7 +32,7 @@ func (d *driver) notePause(err error) {
 // marketStatus returns "" while the market is open, and otherwise why it is closed.
 func (d *driver) marketStatus() string {
 	if d.within(d.pausedAt, pauseAge) {
-		return cmp.Or(d.symbol.closed(), "API trading is paused")
+		return cmp.Or(d.symbol.closed(), "paused for the API")
 	}
 	return d.symbol.closed()
 }

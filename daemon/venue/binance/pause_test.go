@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 func TestPauseOfTheAPIDelaysAnExitWithoutAQuarantine(t *testing.T) {
@@ -30,6 +31,10 @@ func TestPauseOfTheAPIDelaysAnExitWithoutAQuarantine(t *testing.T) {
 				}
 			}
 			p.expectOrders(resting)
+			want := venue.Access{Outage: "the market's status is paused for the API"}
+			if got := p.Loop.Status().Dependencies().Venue; got != want {
+				t.Errorf("want %+v, got %+v", want, got)
+			}
 			p.Heal()
 			p.propose(core.Proposal{Want: core.Flat})
 			p.settle()
