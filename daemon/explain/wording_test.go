@@ -131,7 +131,7 @@ func TestReferencePageIsUpToDate(t *testing.T) {
 	}
 	b.WriteString(problemsIntro)
 	for _, code := range slices.Sorted(maps.Keys(problems)) {
-		fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", code, problems[code].meaning, problems[code].message)
+		fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", code, problems[code].meaning, problems[code].Message())
 	}
 	golden.Compare(t, "../../docs/reference/reasons.md", b.String())
 }

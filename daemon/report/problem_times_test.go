@@ -5,7 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func TestProblemsListACauseWithoutItsSymptom(t *testing.T) {
@@ -35,6 +41,15 @@ func TestProblemsListACauseWithoutItsSymptom(t *testing.T) {
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("at second %d: %s", step.second, diff)
+		}
+	}
+}
+
+func TestEveryCheckHasAWording(t *testing.T) {
+	r := NewReporter(start(t), nil, nil, &core.State{}, logr.Discard())
+	for _, c := range r.checks(loop.Status{State: &core.State{}, Boot: &core.Boot{}}, &v1alpha1.Report{}) {
+		if w := explain.Problem(c.code); w.Cause == "" || w.Remedy == "" {
+			t.Errorf("%s: expected a cause and a remedy, found %+v", c.code, w)
 		}
 	}
 }

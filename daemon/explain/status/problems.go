@@ -2,7 +2,6 @@ package status
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -12,14 +11,6 @@ import (
 
 // This file shows a report's problems. The worst one usually becomes the verdict, and each other one
 // gets a row.
-
-// problemActions has what the user should do about a problem, by its code.
-var problemActions = map[string]string{
-	string(reason.SellNotPermitted): "Correct the API key or its permissions",
-	v1alpha1.ReasonStrategyDown:     checkStrategy,
-	v1alpha1.ReasonNoCandles:        "Check the network and the exchange",
-	v1alpha1.ReasonSignalRefused:    "Correct the sender's message, and send the signal again",
-}
 
 // problems returns the problems of a running daemon whose report is current.
 func (s *Situation) problems() []v1alpha1.Problem {
@@ -37,7 +28,8 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 		return nil
 	}
 	worst := &all[0]
-	delaysExit := worst.Endangers && TopicOf(s.Report, s.NotReady) == TopicSelling
+	delaysExit := worst.Endangers && worst.Code != v1alpha1.ReasonExitPending &&
+		TopicOf(s.Report, s.NotReady) == TopicSelling
 	if v.MustAct() && worst.Code != string(reason.SellNotPermitted) && !delaysExit {
 		return nil
 	}
@@ -45,16 +37,13 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 }
 
 func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
-	v := Verdict{Level: LevelBad, Action: problemActions[p.Code]}
-	switch {
-	case v.Action != "":
-	case p.NeedsFix:
-		v.Action = "Correct the cause"
-	default:
-		v.Action = "If this lasts, find out why"
-		v.Command = s.Command("why")
+	line := func(clause string) string { return strings.TrimSuffix(explain.Sentences(clause), ".") }
+	words := explain.Problem(p.Code) // A newer daemon may list a problem that this program does not know.
+	v := Verdict{
+		Level:    LevelBad,
+		Action:   line(cmp.Or(words.Remedy, seeLog)),
+		Headline: line(cmp.Or(words.Cause, p.Message, p.Code)),
 	}
-	v.Headline = strings.TrimSuffix(explain.Sentences(cmp.Or(p.Message, p.Code)), ".")
 	v.Text = explain.Sentences(p.Detail)
 	if !p.Endangers {
 		v.Text = explain.Sentences(p.Detail, s.remainingStop())
@@ -64,7 +53,7 @@ func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
 
 // FurtherProblems returns the problems that are not the subject of the verdict of [Judge].
 func FurtherProblems(s *Situation) []v1alpha1.Problem {
-	all := slices.Clone(s.problems())
+	all := s.problems()
 	if s.leadingProblem(s.ofTopic()) != nil {
 		return all[1:]
 	}

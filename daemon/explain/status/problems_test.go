@@ -12,9 +12,9 @@ import (
 
 func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 	type problems = []v1alpha1.Problem
-	key := v1alpha1.Problem{Code: "SellNotPermitted", Message: "no key", Detail: "why", NeedsFix: true, Endangers: true}
+	key := v1alpha1.Problem{Code: "SellNotPermitted", Detail: "why", NeedsFix: true, Endangers: true}
 	outage := v1alpha1.Problem{Code: "Outage", Message: "no exchange", Endangers: true}
-	secret := v1alpha1.Problem{Code: "NotNotifying", Message: "no Secret", NeedsFix: true}
+	secret := v1alpha1.Problem{Code: "NotNotifying", NeedsFix: true}
 	held := v1alpha1.PositionReport{Quantity: "2", StopPrice: "97"}
 	selling := v1alpha1.PositionReport{Quantity: "2", StopPrice: "97", ExitPending: true}
 	for name, c := range map[string]struct {
@@ -28,11 +28,14 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				Position:        held,
 				UnresolvedOrder: &v1alpha1.UnresolvedOrder{LastError: "refused"},
 			},
-			[]string{"No key. Why.", "Correct the API key or its permissions", "NotNotifying"},
+			[]string{
+				"The exchange refuses the agent's requests, so the agent can't sell. Why.",
+				"Check the API key and its permissions", "NotNotifying",
+			},
 		},
 		"an outage explains a pending exit": {
 			v1alpha1.Report{Problems: problems{outage}, Position: selling},
-			[]string{"No exchange.", "If this lasts, find out why: why"},
+			[]string{"No exchange.", "See the daemon's log"},
 		},
 		"a mild problem hides no pending exit": {
 			v1alpha1.Report{Problems: problems{secret}, Position: selling},
@@ -43,7 +46,10 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 		},
 		"a mild problem leaves the stop": {
 			v1alpha1.Report{Problems: problems{secret}, Position: held},
-			[]string{"No Secret. The position is still sold if the price falls to 97 USD.", "Correct the cause"},
+			[]string{
+				"Not all notifications can be sent. The position is still sold if the price falls to 97 USD.",
+				"Check spec.notifications and its Secrets",
+			},
 		},
 	} {
 		c.report.Phase = v1alpha1.PhaseRunning
