@@ -5,7 +5,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 // healthy returns the condition Healthy. The last tick may be a day old, so the problems count too.
@@ -48,7 +47,7 @@ func awaitsRelease(v view) (string, string, bool) {
 
 // tickAnomaly: the last tick had an anomaly that is more than a warning.
 func tickAnomaly(v view) (string, string, bool) {
-	if a := v.o.ReportState.Current().Anomaly; a == nil || core.Code(a.Code).Warning() {
+	if a := v.o.ReportState.Current().Anomaly; a == nil || a.Warning {
 		return "", "", false
 	}
 	return unhealthyTick(v)

@@ -47,7 +47,7 @@ func TestProblemsListACauseWithoutItsSymptom(t *testing.T) {
 
 func TestEveryCheckHasAWording(t *testing.T) {
 	r := NewReporter(start(t), nil, nil, &core.State{}, logr.Discard())
-	for _, c := range r.checks(loop.Status{State: &core.State{}, Boot: &core.Boot{}}, &v1alpha1.Report{}) {
+	for _, c := range r.appendChecks(nil, loop.Status{State: &core.State{}, Boot: &core.Boot{}}, &v1alpha1.Report{}) {
 		if w := explain.Problem(c.code); w.Cause == "" || w.Remedy == "" {
 			t.Errorf("%s: expected a cause and a remedy, found %+v", c.code, w)
 		}

@@ -61,7 +61,7 @@ func TestMaintenanceAtTheExchangeFailsNoSync(t *testing.T) {
 func inMaintenance(r v1alpha1.Report, position v1alpha1.PositionReport, since time.Time) *v1alpha1.Report {
 	r.Position = position
 	r.Healthy = false
-	r.Anomaly = &v1alpha1.AnomalyReport{Code: "VenueUnreachable"}
+	r.Anomaly = &v1alpha1.AnomalyReport{Code: "VenueUnreachable", Warning: true}
 	r.Blocks = []v1alpha1.Block{{Code: "Warning", Kind: v1alpha1.BlockLimit}}
 	r.Problems = []v1alpha1.Problem{
 		{Code: "VenueUnavailable", Since: metav1.NewTime(since), Endangers: position.Quantity != "0"},
