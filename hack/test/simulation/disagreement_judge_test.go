@@ -235,12 +235,14 @@ func (d *disagreement) judgeStatus() {
 		d.expect(paused, notReported, "expected the block %s, found %s", orderUnrecorded, d.describeStatus())
 	}
 
-	stalled := d.showsBlock(anotherAccount) && r.State() == "Stalled"
-	d.keyShown = d.keyShown || stalled
+	// TestBrokenDependency checks that Pending turns into Stalled.
+	shown := d.showsBlock(anotherAccount) && r.Problem(anotherAccount) != nil &&
+		(r.State() == "Pending" || r.State() == "Stalled")
+	d.keyShown = d.keyShown || shown
 	if used := d.accounts.otherUsed; d.wrongKey && !used.IsZero() && d.process != nil {
 		const noticeTime = 45 * time.Second
 		early := time.Since(used) < noticeTime || time.Since(d.process.started) < noticeTime
-		d.expect(stalled || early, notReported, "expected Stalled for %s, found %s", anotherAccount, d.describeStatus())
+		d.expect(shown || early, notReported, "expected the problem %s, found %s", anotherAccount, d.describeStatus())
 	}
 	if time.Since(d.troubled) > settleTime {
 		d.expect(!d.showsBlock(anotherAccount), notReported, "the key is right, and the status is %s",
