@@ -272,3 +272,17 @@ func TestLimitInPercentIsHeldInARenamedFileAndStartsNoFlatAgent(t *testing.T) {
 		t.Errorf("want a start with the flag, got %v after %q", err, told)
 	}
 }
+
+func TestLimitInPercentIsHeldAlthoughTheKeptSecretIsGone(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	if err := os.Rename(filepath.Join(h.dir, "secrets/kraken"), filepath.Join(h.dir, "secrets/moved")); err != nil {
+		t.Fatal(err)
+	}
+	edit := strings.NewReplacer("stopLossBps: 300", "stopLossBps: 3", "name: kraken", "name: moved")
+	h.put(h.file, edit.Replace(h.manifest))
+	h.setPrice(2200)
+	if told, err := h.runUntil(notify.Sold); err != nil || strings.Contains(told, "stop price rises") {
+		t.Fatalf("want a sale with the earlier limits, got %v after %q", err, told)
+	}
+}

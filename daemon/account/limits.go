@@ -33,7 +33,7 @@ func (p *plan) holdMistypedLimits(m config.Machine) {
 	for i, edited := range p.members {
 		switch guard := guardAgainstLimits(edited.Config, m); {
 		case guard == nil:
-		case edited.MayHold() && guard.Config.CheckFilesForExit() == nil:
+		case edited.MayHold():
 			p.members[i] = guard
 		default:
 			edited.Fault = guard.Fault
@@ -57,6 +57,9 @@ func guardAgainstLimits(edited *config.Config, m config.Machine) *agent.Member {
 	// A typo in an agent must not hold back the file's RiskPolicy, or its kill switch.
 	c.Policy = edited.Policy
 	c.BadPolicy = edited.BadPolicy
+	if c.CheckFilesForExit() != nil { // The edit may have moved the key to another Secret.
+		c.Venue = edited.Venue
+	}
 	return &agent.Member{Config: c, Fault: fault}
 }
 
