@@ -11,25 +11,63 @@ import (
 // This file holds the complete rule for venue.Access. It follows from the requests that are made
 // anyway, so it is also current during a start or an exit, when no test sell may run.
 //
-//   - A refusal ends when a refused kind of request is served. A key may lack only one permission,
-//     so another kind of request ends only a refusal that has not been repeated for refusalAge.
+//   - A refusal or an outage ends when a kind of request that it has met is served. A key may lack one
+//     permission, and an exchange may fail only its orders. So another kind of request ends only a
+//     fault that has not been repeated lately.
 //   - An outage never ends a refusal, because an exchange may lock out a key that keeps failing.
-//   - An outage ends when the exchange serves or refuses any private request.
+//   - The rejection of a buy or a stop order is no refusal, because the agent may still be able to sell.
 
 const (
 	// refusalAge exceeds the time between two tries of anything that the loop retries.
 	refusalAge = time.Minute
+	// outageAge exceeds the time between two test sells. It is shorter than the time after which an
+	// outage is reported, so that a single failed request is not.
+	outageAge = 36 * time.Second
 	// ProbeAge is how long a response makes the same request of a probe unnecessary.
 	ProbeAge = 20 * time.Second
 )
 
+// BuyOrStop is the kind of request that places or validates a buy or a stop order.
+const BuyOrStop = "buy or stop"
+
+// requestFault is a refusal or an outage. It is zero if there is none.
+type requestFault struct {
+	text string
+	// requests has the kinds of requests that it has met, the last one at the time at.
+	requests []string
+	at       time.Time
+	// partial is true if another kind of request was served since then.
+	partial bool
+}
+
+func (f *requestFault) note(now time.Time, request, text string) {
+	f.text = text
+	f.at = now
+	f.partial = false
+	if !slices.Contains(f.requests, request) {
+		f.requests = append(f.requests, request)
+	}
+}
+
+func (f *requestFault) noteServed(request string) {
+	f.partial = true
+	if slices.Contains(f.requests, request) {
+		*f = requestFault{}
+	}
+}
+
+// current returns the fault's text, or "" if it has ended.
+func (f *requestFault) current(now time.Time, age time.Duration) string {
+	if f.partial && !venue.Within(now, f.at, age) {
+		return ""
+	}
+	return f.text
+}
+
 // AccessLog collects the results of the requests that trading depends on. A Driver leaves out the
 // optional requests, and those that its own rate limiter holds back. The zero value is ready for use.
 type AccessLog struct {
-	access venue.Access
-	// refused has the kinds of requests that were refused, the last one at refusedAt.
-	refused   []string
-	refusedAt time.Time
+	refusal, outage requestFault
 	// privateAt is when the last private request ended.
 	privateAt time.Time
 }
@@ -38,33 +76,33 @@ type AccessLog struct {
 // success.
 func (l *AccessLog) NotePrivate(now time.Time, request string, err *Error) {
 	l.privateAt = now
+	if err.isOutage() {
+		l.outage.note(now, request, err.Text)
+		return
+	}
+	l.outage.noteServed(request)
 	switch {
-	case err.isOutage():
-		l.access.Outage = err.Text
-	case err != nil && err.Kind == Rejected:
-		l.access = venue.Access{Refusal: err.Text}
-		l.refusedAt = now
-		if !slices.Contains(l.refused, request) {
-			l.refused = append(l.refused, request)
-		}
-	case slices.Contains(l.refused, request), !venue.Within(now, l.refusedAt, refusalAge):
-		l.access = venue.Access{}
-		l.refused = nil
-	default:
-		l.access.Outage = ""
+	case err == nil || err.Kind != Rejected:
+		l.refusal.noteServed(request)
+	case request != BuyOrStop:
+		l.refusal.note(now, request, err.Text)
 	}
 }
 
 // NoteNoMarket takes why the market's rules can't be read for the first time. No private request is
-// made without them.
-func (l *AccessLog) NoteNoMarket(err error) { l.access.Outage = err.Error() }
+// made without them, so any that is served ends this outage.
+func (l *AccessLog) NoteNoMarket(err error) { l.outage = requestFault{text: err.Error()} }
+
+func (l *AccessLog) accessAt(now time.Time) venue.Access {
+	return venue.Access{Refusal: l.refusal.current(now, refusalAge), Outage: l.outage.current(now, outageAge)}
+}
 
 // isOutage reports whether the exchange has not judged the request. e may be nil.
 func (e *Error) isOutage() bool { return e != nil && !e.Kind.Lasting() && e.Kind != Gone && !e.Replay }
 
 // Access implements venue.Prober.
 func (e *Engine) Access() venue.Access {
-	access := e.driver.AccessLog().access
+	access := e.driver.AccessLog().accessAt(e.now())
 	if status := e.driver.Market().Status; status != "" {
 		access.Outage = "the market's status is " + status
 	}

@@ -29,10 +29,32 @@ func TestAccessAfterARefusedCancel(t *testing.T) {
 	} {
 		var log AccessLog
 		start := time.Unix(1.8e9, 0)
-		log.NotePrivate(start, "query", &Error{Text: "timeout"})
+		log.NotePrivate(start, "cancel", &Error{Text: "timeout"})
 		log.NotePrivate(start, "cancel", &Error{Kind: Rejected, Text: "denied"})
 		log.NotePrivate(start.Add(c.after), c.request, c.result)
-		if diff := cmp.Diff(c.want, log.access); diff != "" {
+		if diff := cmp.Diff(c.want, log.accessAt(start.Add(c.after))); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
+
+func TestAccessWhileOnlyQueriesAreServed(t *testing.T) {
+	for name, c := range map[string]struct {
+		request string
+		kind    Kind
+		after   time.Duration
+		want    venue.Access
+	}{
+		"until the next test sell": {"sell", Unknown, 35 * time.Second, venue.Access{Outage: "why"}},
+		"a single failure":         {"sell", Unknown, 39 * time.Second, venue.Access{}},
+		"a rejected sell":          {"sell", Rejected, time.Second, venue.Access{Refusal: "why"}},
+		"a rejected buy":           {BuyOrStop, Rejected, time.Second, venue.Access{}},
+	} {
+		var log AccessLog
+		start := time.Unix(1.8e9, 0)
+		log.NotePrivate(start, c.request, &Error{Kind: c.kind, Text: "why"})
+		log.NotePrivate(start, "query", nil)
+		if diff := cmp.Diff(c.want, log.accessAt(start.Add(c.after))); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}

@@ -85,6 +85,11 @@ var dependencyFaults = []dependencyFault{
 
 	// The venue, the sources and the candles.
 	{name: "venue-down", begin: inCondition(outage), names: "(?i)exchange is unavailable|balances", bothVenues: true},
+	// A flat agent sends no order that could fail.
+	{
+		name: "orders-fail", begin: func(r *dependencyRun) { r.failsOrders = true },
+		names: "503", bothVenues: true, only: dependencyCase.holds,
+	},
 	// Kraken's public rate limit is too low to poll the status, so a flat agent reads it every five minutes.
 	{
 		name: "market-closed", begin: inCondition(closed), names: "cancel_only|halt", bothVenues: true,

@@ -31,6 +31,7 @@ type dependencyRun struct {
 	// statusOf has the HTTP status with which a broken host responds.
 	statusOf    map[string]int
 	readOnlyKey bool
+	failsOrders bool
 	// otherAccount is that of otherAPIKey.
 	otherAccount exchange
 }
@@ -78,6 +79,7 @@ func (r *dependencyRun) repair() {
 	clear(r.until)
 	clear(r.statusOf)
 	r.readOnlyKey = false
+	r.failsOrders = false
 	r.basis = 0
 	check(os.Unsetenv("TAU_DOUBLE_FAULT"))
 	check(os.RemoveAll(r.dir + "/secrets/exchange/allowed-hosts"))
@@ -116,7 +118,7 @@ func (r *dependencyRun) serve(rw http.ResponseWriter, request *http.Request, bod
 	return true
 }
 
-// serveFaultyKey serves the requests of a key that may not trade, or is of another account.
+// serveFaultyKey serves the requests of a key that can't trade now, or is of another account.
 func (r *dependencyRun) serveFaultyKey(rw http.ResponseWriter, request *http.Request, body []byte) bool {
 	switch key := cmp.Or(request.Header.Get("API-Key"), request.Header.Get("X-Mbx-Apikey")); {
 	case key == otherAPIKey:
@@ -125,12 +127,14 @@ func (r *dependencyRun) serveFaultyKey(rw http.ResponseWriter, request *http.Req
 		request.Body = io.NopCloser(bytes.NewReader(body))
 		r.otherAccount.ServeHTTP(rw, request)
 		return true
-	case key == "" || !r.readOnlyKey:
+	case key == "" || !r.readOnlyKey && !r.failsOrders:
 		return false
 	}
 	switch class, _ := classify(request, body); {
 	case class == "read", class == "query":
 		return false
+	case r.failsOrders:
+		rw.WriteHeader(http.StatusServiceUnavailable)
 	case r.venue == "kraken":
 		fmt.Fprint(rw, `{"error": ["EGeneral:Permission denied"]}`)
 	default:
