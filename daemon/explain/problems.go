@@ -59,7 +59,8 @@ var problems = map[string]ProblemWording{
 	"StrategyDown": {
 		"the strategy gives no valid response",
 		"check the strategy and its log",
-		"The strategy has failed for two minutes, or the Secret with its token can't be used. Needs a fix.",
+		"The strategy has failed for two minutes, or has failed its test call, or the Secret with its token can't " +
+			"be used. Needs a fix.",
 	},
 	"SecretUnusable": {
 		"a Secret can't be used",

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 )
 
 func TestProblemsListACauseWithoutItsSymptom(t *testing.T) {
@@ -50,6 +51,30 @@ func TestEveryCheckHasAWording(t *testing.T) {
 	for _, c := range r.appendChecks(nil, loop.Status{State: &core.State{}, Boot: &core.Boot{}}, &v1alpha1.Report{}) {
 		if w := explain.Problem(c.code); w.Cause == "" || w.Remedy == "" {
 			t.Errorf("%s: expected a cause and a remedy, found %+v", c.code, w)
+		}
+	}
+}
+
+func TestStrategyIsDownAtOnceIfAStartKnowsThatItIsBroken(t *testing.T) {
+	failing := proposal.Health{Error: "it exited"}
+	for name, c := range map[string]struct {
+		silent         uint64
+		health         proposal.Health
+		testCall, want string
+	}{
+		"a first failure":            {1, failing, "", ""},
+		"it failed before the start": {2, failing, "", "it exited"},
+		"it has not been asked yet":  {2, proposal.Health{}, "", ""},
+		"it has worked in between":   {2, proposal.Health{Error: "it exited", Responded: true}, "", ""},
+		"a failed test call":         {0, proposal.Health{}, "no module", "no module"},
+		"a response after that call": {0, proposal.Health{Responded: true}, "no module", ""},
+	} {
+		s := &core.State{Strategy: core.StrategyState{Silent: c.silent}}
+		r := NewReporter(nil, nil, nil, s, logr.Discard())
+		r.NoteTestCall(c.testCall)
+		got := r.strategyCheck(&loop.Status{State: s, Boot: &core.Boot{}, Strategy: c.health}, "")
+		if got.detail != c.want || got.failed {
+			t.Errorf("%s: expected the detail %q, found %+v", name, c.want, got)
 		}
 	}
 }
