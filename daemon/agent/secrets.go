@@ -22,6 +22,7 @@ func (d *daemon) watchSecrets(ctx context.Context) {
 		return
 	}
 	reporter := d.reporter
+	notifier := d.notifier
 	reporter.NoteSecrets(unusableSecrets(c))
 	d.closers.startJob(ctx, secretsWatch, func(ctx context.Context) {
 		for {
@@ -29,6 +30,7 @@ func (d *daemon) watchSecrets(ctx context.Context) {
 			case <-ctx.Done():
 				return
 			case <-time.After(secretsPoll):
+				notifier.ForgetReplacedURLs()
 				reporter.NoteSecrets(unusableSecrets(c))
 			}
 		}

@@ -150,6 +150,10 @@ var dependencyFaults = []dependencyFault{
 		name: "receiver-down", begin: failing("hook.example", http.StatusBadGateway), names: "notifications.*502",
 		spec: hookSpec, only: func(c dependencyCase) bool { return c.restarts() || c.hitsStop() },
 	},
+	{
+		name: "notify-url-wrong", begin: withValue("hook/notify-url", "https://hook.example/"+wrongValue),
+		names: "notifications.*401", spec: hookSpec, only: dependencyCase.restarts,
+	},
 	{name: "heartbeat-down", begin: failing("hook.example", http.StatusBadGateway), names: "heartbeat", spec: pingSpec},
 
 	// The machine. A step of the Tau binary changes its state, and a write adds a record.

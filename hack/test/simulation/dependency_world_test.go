@@ -95,7 +95,7 @@ func (r *dependencyRun) repair() {
 
 // serve is world.intercept.
 func (r *dependencyRun) serve(rw http.ResponseWriter, request *http.Request, body []byte) bool {
-	unauthorized := strings.Contains(request.Header.Get("Authorization"), wrongValue)
+	unauthorized := strings.Contains(request.Header.Get("Authorization")+request.URL.Path, wrongValue)
 	switch {
 	case r.statusOf[request.Host] != 0:
 		rw.WriteHeader(r.statusOf[request.Host])
