@@ -77,6 +77,6 @@ func requireAccepted(limits agent.Limits, flag []string) error {
 	if accepted {
 		return nil
 	}
-	return fmt.Errorf("%w. Correct the file and restart, or force the edit with taud run --accept-limits %s",
+	return fmt.Errorf("%w. Or force the edit with taud run --accept-limits %s",
 		limits.Err(), strings.Join(settings, ","))
 }

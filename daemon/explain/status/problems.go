@@ -28,9 +28,10 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 		return nil
 	}
 	worst := &all[0]
-	delaysExit := worst.Endangers && worst.Code != v1alpha1.ReasonExitPending &&
-		TopicOf(s.Report, s.NotReady) == TopicSelling
-	if v.MustAct() && worst.Code != string(reason.SellNotPermitted) && !delaysExit {
+	topic := TopicOf(s.Report, s.NotReady)
+	delaysExit := worst.Endangers && worst.Code != v1alpha1.ReasonExitPending && topic == TopicSelling
+	blocksBuys := worst.Code == v1alpha1.ReasonEditHeld && topic == TopicNotBuying
+	if v.MustAct() && worst.Code != string(reason.SellNotPermitted) && !delaysExit && !blocksBuys {
 		return nil
 	}
 	return worst

@@ -33,6 +33,16 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				"Check the API key and its permissions", "NotNotifying",
 			},
 		},
+		"a held edit explains its block": {
+			v1alpha1.Report{
+				Problems: problems{{Code: "EditHeld"}},
+				Blocks:   []v1alpha1.Block{{Code: "ReduceOnly", Kind: v1alpha1.BlockPause}},
+			},
+			[]string{
+				"An edit can't be applied, so the agent only guards its position.",
+				"Correct the file, and restart the daemon",
+			},
+		},
 		"an outage explains a pending exit": {
 			v1alpha1.Report{Problems: problems{outage}, Position: selling},
 			[]string{"No exchange.", "See the daemon's log"},
