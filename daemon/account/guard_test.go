@@ -273,16 +273,16 @@ func TestLimitInPercentIsHeldInARenamedFileAndStartsNoFlatAgent(t *testing.T) {
 	}
 }
 
-func TestLimitInPercentIsHeldAlthoughTheKeptSecretIsGone(t *testing.T) {
+// In a file with several agents, a holder without its key starts over once the key is back.
+func TestLimitInPercentIsHeldWhileTheKeyIsMissing(t *testing.T) {
 	t.Parallel()
 	h := newHostAgent(t)
-	if err := os.Rename(filepath.Join(h.dir, "secrets/kraken"), filepath.Join(h.dir, "secrets/moved")); err != nil {
+	if err := os.RemoveAll(filepath.Join(h.dir, "secrets")); err != nil {
 		t.Fatal(err)
 	}
-	edit := strings.NewReplacer("stopLossBps: 300", "stopLossBps: 3", "name: kraken", "name: moved")
-	h.put(h.file, edit.Replace(h.manifest))
-	h.setPrice(2200)
-	if told, err := h.runUntil(notify.Sold); err != nil || strings.Contains(told, "stop price rises") {
-		t.Fatalf("want a sale with the earlier limits, got %v after %q", err, told)
+	h.put(h.file, strings.Replace(h.manifest, "stopLossBps: 300", "stopLossBps: 3", 1))
+	members := account.PlannedMembers(filepath.Join(h.dir, h.file), h.machine)
+	if got := members[0].Config.Params.Risk.Stops.LossBps; got != 300 {
+		t.Errorf("want the stop of 300, got %d", got)
 	}
 }

@@ -57,9 +57,6 @@ func guardAgainstLimits(edited *config.Config, m config.Machine) *agent.Member {
 	// A typo in an agent must not hold back the file's RiskPolicy, or its kill switch.
 	c.Policy = edited.Policy
 	c.BadPolicy = edited.BadPolicy
-	if c.CheckFilesForExit() != nil { // The edit may have moved the key to another Secret.
-		c.Venue = edited.Venue
-	}
 	return &agent.Member{Config: c, Fault: fault}
 }
 

@@ -1,0 +1,9 @@
+package account
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+)
+
+// PlannedMembers returns the agents that Run would start for the file at path.
+func PlannedMembers(path string, m config.Machine) []*agent.Member { return newPlan(path, m).members }
