@@ -15,7 +15,8 @@ import (
 //     permission, and an exchange may fail only its orders. So another kind of request ends only a
 //     fault that has not been repeated lately.
 //   - An outage never ends a refusal, because an exchange may lock out a key that keeps failing.
-//   - The rejection of a buy or a stop order is no refusal, because the agent may still be able to sell.
+//   - The rejection of a buy or a stop order is a refusal only if it is about the key, because the
+//     agent may otherwise still be able to sell.
 
 const (
 	// refusalAge exceeds the time between two tries of anything that the loop retries.
@@ -84,7 +85,7 @@ func (l *AccessLog) NotePrivate(now time.Time, request string, err *Error) {
 	switch {
 	case err == nil || err.Kind != Rejected:
 		l.refusal.noteServed(request)
-	case request != BuyOrStop:
+	case request != BuyOrStop || err.KeyRefused:
 		l.refusal.note(now, request, err.Text)
 	}
 }
