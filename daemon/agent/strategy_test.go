@@ -46,10 +46,12 @@ func TestStartMakesATestCallOnlyIfTheNewestCandleIsAnswered(t *testing.T) {
 		}
 	}
 	status := l.Status()
-	warning := func() string { return d.reporter.Report(status, v1alpha1.PhaseRunning).StrategyWarning }
-	waitFor(t, "a warning", func() bool { return strings.Contains(warning(), "KeyError: 'Close'") })
+	problem := func() *v1alpha1.Problem { return new(d.reporter.Report(status, v1alpha1.PhaseRunning)).NoSignals() }
+	waitFor(t, "a problem", func() bool {
+		return problem() != nil && strings.Contains(problem().Detail, "KeyError: 'Close'")
+	})
 	status.Strategy.Responded = true
-	if got := warning(); got != "" {
-		t.Errorf("want no warning after a real response, got %q", got)
+	if got := problem(); got != nil {
+		t.Errorf("want no problem after a real response, got %q", got)
 	}
 }
