@@ -24,7 +24,7 @@ func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func()
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		var wrong []string
 		for _, row := range Summarize(statuses()).Agents {
-			if !row.Ready {
+			if !row.Status.Ready() {
 				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, row.Problem))
 			}
 		}

@@ -71,8 +71,9 @@ func AddOthers(a *status.Amounts, others []Other, quote string) {
 type Row struct {
 	Status
 	State v1alpha1.State `json:"state"`
-	Ready bool           `json:"ready"`
-	// Problem is why the agent is not ready or may not buy, for people.
+	// Ready is true if the daemon is ready, and the agent is not Stalled.
+	Ready bool `json:"ready"`
+	// Problem is why the daemon is not ready, or why the agent may not buy, for people.
 	Problem string `json:"problem,omitempty"`
 	// MustAct is true if the agent needs the user.
 	MustAct bool           `json:"mustAct"`
@@ -127,13 +128,13 @@ func rowOf(s *Status) Row {
 	row := Row{
 		Status:    *s,
 		State:     s.State(),
-		Ready:     s.Ready(),
+		Ready:     s.Failure() == "",
 		Problem:   s.NotReady.String(),
 		StopPrice: v1alpha1.QuantityUnknown,
 		MustAct:   s.Verdict(time.Now()).MustAct(),
 		Amounts:   status.AmountsOf(nil, ""),
 	}
-	if !row.Ready {
+	if !s.Ready() {
 		return row
 	}
 	if b := r.Blocked(); b.Kind != "" {
@@ -144,6 +145,18 @@ func rowOf(s *Status) Row {
 		row.StopPrice = r.Position.StopPrice
 	}
 	return row
+}
+
+// Failure returns why a health check of the agent must fail, or "". Unlike /readyz, which decides
+// whether the pod receives webhooks, it also fails while the agent is Stalled.
+func (s *Status) Failure() string {
+	switch {
+	case !s.Ready():
+		return cmp.Or(s.NotReady.String(), "the daemon has made no report yet")
+	case s.State() == v1alpha1.StateStalled:
+		return "the agent is Stalled until you fix the cause"
+	}
+	return ""
 }
 
 // Verdict returns whether the user must act, with times in the zone of now.

@@ -80,3 +80,19 @@ func TestSummaryAddsThePnLOfARemovedMarket(t *testing.T) {
 		t.Errorf("want a total of 3, got %s", got)
 	}
 }
+
+func TestRowIsNotReadyWhileStalledButKeepsItsAmounts(t *testing.T) {
+	for needsFix, wantReady := range map[bool]bool{true: false, false: true} {
+		s := report.Status{Equity: "250", Report: &v1alpha1.Report{
+			Phase:       v1alpha1.PhaseRunning,
+			OracleFresh: true,
+			Position:    v1alpha1.PositionReport{Quantity: "0"},
+			Problems:    []v1alpha1.Problem{{Code: v1alpha1.ReasonArchiveFailing, NeedsFix: needsFix}},
+		}}
+		row := report.Summarize([]report.Status{s}).Agents[0]
+		if row.Ready != wantReady || row.Amounts.Equity != "250" {
+			t.Errorf("needsFix %t: want ready %t and the equity 250, got %t and %s",
+				needsFix, wantReady, row.Ready, row.Amounts.Equity)
+		}
+	}
+}

@@ -34,8 +34,8 @@ func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_
 	asked.Wait()
 	idle := state.Among(a.Idle(agents))
 	for i := range statuses {
-		if s := &statuses[i]; !s.Ready() && !idle(agents[i]) {
-			notReady = cli.CheckError{Err: errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.NotReady))}
+		if s := &statuses[i]; s.Failure() != "" && !idle(agents[i]) {
+			notReady = cli.CheckError{Err: errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.Failure()))}
 		}
 	}
 	return report.Summarize(statuses, otherResults(a, agents)...), notReady
@@ -70,7 +70,7 @@ func showAccount(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) err
 	p.Linef("%d markets, %s", len(agents), agents[0].Mode)
 	err := summary.Print(out)
 	for i, row := range summary.Agents {
-		if row.Ready {
+		if row.Status.Ready() {
 			for _, note := range notesOn(a, agents[i], &row.Status, row.Problem) {
 				p.Linef("%s: %s", row.Name, note)
 			}

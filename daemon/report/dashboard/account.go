@@ -214,7 +214,7 @@ func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
 		if price, err := fixed.Parse(rows[i].Price.Value); err == nil {
 			o.Agents[i].Prices = append(o.Agents[i].Prices, price)
 		}
-		if n := len(curves[i]); n > 0 && !rows[i].Ready { // its equity since then is unknown
+		if n := len(curves[i]); n > 0 && !rows[i].Status.Ready() { // its equity since then is unknown
 			until = min(until, curves[i][n-1].ms)
 		}
 		curves[i] = withLatest(curves[i], &rows[i])
