@@ -295,3 +295,24 @@ func TestBuiltInSignalLastsWhileItsBuyAwaitsApproval(t *testing.T) {
 		}
 	}
 }
+
+// A strategy may repeat its signal at every tick, but each pushed long is a new decision.
+func TestDenialSilencesARepeatedSignalButNoPushedOne(t *testing.T) {
+	for _, pushed := range []bool{false, true} {
+		w := newWorld(t, ownStrategy())
+		w.params.Approval.TimeoutMS = 60_000
+		w.tick(w.observe("100"))
+		o := w.observe("100")
+		o.RequestID = "0123456789ab"
+		w.state.DeniedUntil = o.MS + 60_000
+		if pushed {
+			o.Pushed = []core.Proposal{{Want: core.Long, ID: "new"}}
+		} else {
+			o.Proposal = &core.Proposal{Want: core.Long}
+		}
+		w.tick(o)
+		if asks := w.state.Request != nil; asks != pushed {
+			t.Errorf("pushed %t: want a request to be %t, got %+v", pushed, pushed, w.state.Request)
+		}
+	}
+}
