@@ -24,17 +24,11 @@ func (d *daemon) watchSecrets(ctx context.Context) {
 	reporter := d.reporter
 	notifier := d.notifier
 	reporter.NoteSecrets(unusableSecrets(c))
-	d.closers.startJob(ctx, secretsWatch, func(ctx context.Context) {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(secretsPoll):
-				notifier.ForgetReplacedURLs()
-				reporter.NoteSecrets(unusableSecrets(c))
-			}
-		}
-	})
+	d.closers.startJob(ctx, secretsWatch, repeatProbe(secretsPoll, func(context.Context) time.Duration {
+		notifier.ForgetReplacedURLs()
+		reporter.NoteSecrets(unusableSecrets(c))
+		return secretsPoll
+	}))
 }
 
 func unusableSecrets(c *config.Config) report.UnusableSecrets {

@@ -59,8 +59,8 @@ var problems = map[string]ProblemWording{
 	"StrategyDown": {
 		"the strategy gives no valid response",
 		"check the strategy and its log",
-		"The strategy has failed for two minutes, or has failed its test call, or the Secret with its token can't " +
-			"be used. Needs a fix.",
+		"The strategy has failed or been unreachable for two minutes, or has failed its test call, or the Secret " +
+			"with its token can't be used. Needs a fix.",
 	},
 	"SecretUnusable": {
 		"a Secret can't be used",
@@ -71,7 +71,7 @@ var problems = map[string]ProblemWording{
 	"NoCandles": {
 		"the strategy gets no candles from the exchange",
 		"check the network and spec.strategy.candles",
-		"A candle is overdue, so the strategy can't be asked.",
+		"A candle is overdue, or the requests for candles fail. Without its candle, the strategy can't be asked.",
 	},
 	"EngineUnavailable": {
 		"the Tau binary does not work",

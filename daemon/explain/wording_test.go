@@ -97,11 +97,14 @@ A problem is something that does not work now. The status lists at most eight, t
 symptoms of a listed cause. Listing a problem never causes a sale, and an entry ends by itself when its cause does.
 Only a problem that needs a fix makes the agent Stalled.
 
-The daemon checks its Secrets, its disk, and Kraken or Binance every 30 seconds, however long its ticks are. It also
+However long its ticks are, the daemon checks its Secrets, its disk, and Kraken or Binance every 30 seconds. It also
 reads the price sources, but no more often than it would check a stop. An outage of the exchange or the sources is
-listed once it has lasted 40 seconds. A fault of the strategy, the candles, the Tau binary or a receiver of
-notifications shows only when the daemon next uses it. So does a key that may read but not trade, unless the agent
-holds a position. An agent without a position may need five minutes to notice that Kraken has closed its market.
+listed once it has lasted 40 seconds. At least once a minute, the daemon also requests candles, and opens a connection
+to a strategy's URL. Their faults are listed after two minutes.
+
+An error inside the strategy, or a fault of the Tau binary or of a receiver of notifications, shows only when the daemon
+next uses that part. So does a key that may read but not trade, unless the agent holds a position. An agent without a
+position may need five minutes to notice that Kraken has closed its market.
 
 | code | meaning | message |
 | --- | --- | --- |

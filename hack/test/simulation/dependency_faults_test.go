@@ -104,10 +104,18 @@ var dependencyFaults = []dependencyFault{
 	// Ticks of 15 seconds have no candles.
 	{
 		name: "candles-down", begin: failing(candlesHost, http.StatusServiceUnavailable), names: "no candles",
+		only: dependencyCase.daily,
+	},
+	{
+		name: "candle-overdue", begin: failing(candlesHost, http.StatusServiceUnavailable), names: "no candles",
 		atTick: true, only: dependencyCase.daily, delaysStart: true,
 	},
 
 	// The strategy. A request may change its state, or cost money.
+	{
+		name: "strategy-dead", begin: (*dependencyRun).killStrategy,
+		names: "strategy.*could not be reached", mustFix: true,
+	},
 	{
 		name: "strategy-fails", begin: failing(strategyHost, http.StatusInternalServerError),
 		names: "strategy.*500", mustFix: true, atTick: true,

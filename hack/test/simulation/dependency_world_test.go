@@ -74,10 +74,13 @@ func (r *dependencyRun) writeKey(path, value string) {
 	(&accountWorld{dir: r.dir}).write("secrets/"+path, value)
 }
 
+func (r *dependencyRun) killStrategy() { r.deadHost = strategyHost }
+
 // repair ends every fault.
 func (r *dependencyRun) repair() {
 	clear(r.until)
 	clear(r.statusOf)
+	r.deadHost = ""
 	r.readOnlyKey = false
 	r.failsOrders = false
 	r.basis = 0
@@ -97,6 +100,8 @@ func (r *dependencyRun) repair() {
 func (r *dependencyRun) serve(rw http.ResponseWriter, request *http.Request, body []byte) bool {
 	unauthorized := strings.Contains(request.Header.Get("Authorization")+request.URL.Path, wrongValue)
 	switch {
+	case request.Host == r.deadHost: // on a connection that was already open
+		panic(http.ErrAbortHandler)
 	case r.statusOf[request.Host] != 0:
 		rw.WriteHeader(r.statusOf[request.Host])
 	case unauthorized && request.Host == storeHost:

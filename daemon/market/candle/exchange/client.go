@@ -68,6 +68,15 @@ func (c *Client) Latest(ctx context.Context, now time.Time, count int) ([]candle
 	return all[max(0, len(all)-count):], err
 }
 
+// Probe makes one small request for candles, and returns why it has failed, or nil. A quiet market's
+// empty response is no failure.
+func (c *Client) Probe(ctx context.Context) error {
+	defer c.http.CloseIdleConnections()
+	now := time.Now().UnixMilli()
+	_, err := c.page(ctx, now-2*c.step, now)
+	return err
+}
+
 // since returns the closed candles whose open times lie between from and ms, in Unix milliseconds.
 func (c *Client) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
 	most := 2*(ms-from)/c.step + c.api.page // generous, for candles off the grid
