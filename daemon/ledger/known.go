@@ -31,6 +31,8 @@ type mark struct {
 	leaf, root Hash
 	origin     string // the ledger's origin at its end; "" is not compared
 	by         string // where this state is known from, for errors
+
+	saved *SavedHead // set for an auditor's head, whose failure need not be damage
 }
 
 func (h Head) mark() mark {
@@ -53,6 +55,9 @@ func (m *mark) compare(leaf, root Hash) error {
 }
 
 func (m *mark) differs(what string, want, got Hash) error {
+	if m.saved != nil {
+		return &missedHeadError{head: m.saved, records: m.size}
+	}
 	return &CorruptionError{
 		Seq:      m.size - 1,
 		Problem:  "the ledger was rewritten: " + what + " at size " + strconv.FormatUint(m.size, 10),
@@ -96,6 +101,9 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 
 // complete returns an error if the ledger is shorter than the known head m, or has another origin.
 func (m *mark) complete(size uint64, founder Hash) error {
+	if size < m.size && m.saved != nil {
+		return &missedHeadError{head: m.saved, records: size}
+	}
 	if size < m.size {
 		return &CorruptionError{
 			Seq:      size,

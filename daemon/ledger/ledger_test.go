@@ -204,7 +204,7 @@ func TestVerifyAtAnEarlierSizeGivesTheHeadOfThatTime(t *testing.T) {
 		}
 	}
 	var damage *CorruptionError
-	if _, err := Verify(dir, VerifyOptions{Size: 32}); !errors.As(err, &damage) {
+	if _, err := Verify(dir, VerifyOptions{Size: 32}); err == nil || errors.As(err, &damage) {
 		t.Errorf("a size the ledger does not have: %v", err)
 	}
 }

@@ -18,8 +18,9 @@ type VerifyOptions struct {
 	Size uint64
 	// Known is an externally known head; see Options.Known.
 	Known Head
-	// Checkpoint is an externally stored signed checkpoint. The ledger must contain its records.
-	Checkpoint []byte
+	// Saved are an auditor's heads. The ledger must contain each of them. If they name keys and Key
+	// is empty, the ledger must have one of those keys, or the key that one of them was rotated to.
+	Saved []SavedHead
 	// Key is the pinned verifier key (the content of ledger.pub). With it, the ledger must have the
 	// key's origin and a checkpoint of that key, and is read up to that checkpoint even if Size is
 	// smaller. Without it, Verify uses the folder's own key. That detects corruption, but not an
@@ -49,20 +50,24 @@ type VerifyResult struct {
 	From     uint64          `json:"from"`     // the first record that was read; not 0 with SinceMS
 	Pruned   uint64          `json:"pruned"`   // records deleted by retention; the root still covers them
 	TornTail *TornTail       `json:"tornTail,omitempty"`
+	Matches  []Match         `json:"matches,omitempty"` // one for each of VerifyOptions.Saved
 }
 
 // Verify checks every byte of the ledger in dir, its signatures and its tree. It changes nothing,
 // needs no lock and may run concurrently with the writer. A torn tail is not corruption, because
 // the next Open truncates it; the result reports it, and the number of pruned records.
 //
-// Errors: [*CorruptionError] for corruption, [*SignatureError] for a given checkpoint or key that
-// does not match, [*PrunedError] for a given head or size inside a pruned range. It also fails if
-// dir has no ledger, if o.Size is set and below o.Known.Size, if there is no key to check
-// o.Checkpoint with, and on a file system error.
+// Errors: [*CorruptionError] for corruption, [*SignatureError] for a given key that does not match,
+// [*MismatchError] for a saved head that does not, [*PrunedError] for a given head or size inside a
+// pruned range. It also fails if dir has no ledger, if o.Size is beyond the ledger or below a given
+// head, if a saved head is provably wrong itself, and on a file system error.
 func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 	if o.Size != 0 && o.Known.Size > o.Size {
 		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d",
 			o.Known.Size, o.Size)
+	}
+	if len(o.Saved) > 0 {
+		return readFolder(dir, func(f *folder) (VerifyResult, error) { return f.verifySaved(o) })
 	}
 	return readFolder(dir, func(f *folder) (VerifyResult, error) { return f.verify(o) })
 }
@@ -86,20 +91,10 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		signed = c.Size
 		j.marks = append(j.marks, c.mark("signed checkpoint in the folder"))
 	}
-	if o.Checkpoint != nil {
-		if key == "" {
-			return VerifyResult{}, errors.New("verify: a verifier key is required, because there is no " + publicName +
-				" in the folder")
-		}
-		c, err := ParseCheckpoint(o.Checkpoint, key)
-		if err != nil {
-			return VerifyResult{}, err
-		}
-		j.marks = append(j.marks, c.mark("supplied signed checkpoint"))
-		signed = max(signed, c.Size)
+	for _, s := range o.Saved {
+		j.marks = append(j.marks, mark{size: s.Size, leaf: s.Leaf, root: s.Root, by: s.Name, saved: &s})
 	}
-	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && o.Checkpoint == nil &&
-		f.checkpoint == nil {
+	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && f.checkpoint == nil {
 		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none",
 			f.dir, segmentName(0))
 	}
@@ -112,8 +107,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		return VerifyResult{}, err
 	}
 	if o.Size > j.tally.tree.size {
-		m := mark{size: o.Size, by: "requested"}
-		return VerifyResult{}, m.complete(j.tally.tree.size, Hash{})
+		return VerifyResult{}, f.endsBefore(o.Size, j)
 	}
 	if err := j.complete(); err != nil {
 		return VerifyResult{}, err
@@ -142,6 +136,18 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 			fmt.Sprintf("none: no signature covers the %d records", result.Head.Size)}
 	}
 	return result, nil
+}
+
+// endsBefore returns the error for a ledger with fewer records than were requested. That is damage
+// only if a checkpoint or a head shows that there were more.
+func (f *folder) endsBefore(size uint64, j *joiner) error {
+	if f.checkpoint != nil {
+		j.marks = append(j.marks, f.checkpoint.mark("signed checkpoint in the folder"))
+	}
+	if err := j.complete(); err != nil {
+		return err
+	}
+	return fmt.Errorf("you asked to verify %d records, but the ledger has only %d", size, j.tally.tree.size)
 }
 
 // parts returns the segments to check. With SinceMS, it skips the older segments and advances j

@@ -21,7 +21,7 @@ func (e CheckError) Unwrap() error { return e.Err }
 // else.
 func AsCheckFailure(err error) error {
 	if errors.As(err, new(*ledger.CorruptionError)) || errors.As(err, new(*ledger.SignatureError)) ||
-		errors.As(err, new(*ledger.RecordError)) ||
+		errors.As(err, new(*ledger.RecordError)) || errors.As(err, new(*ledger.MismatchError)) ||
 		errors.As(err, new(*replay.DivergedError)) || errors.As(err, new(*audit.Error)) {
 		return CheckError{Err: err}
 	}
