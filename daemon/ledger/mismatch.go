@@ -84,14 +84,14 @@ func (f *folder) explainPruned(s *SavedHead, gone *PrunedError) error {
 		"the archive or an older copy", s.Name, gone)
 }
 
-// place is where a hash occurs in a ledger. The zero value is nowhere.
-type place struct {
+// occurrence is where a hash occurs in a ledger. The zero value is nowhere.
+type occurrence struct {
 	size uint64
 	root bool
 }
 
-// String describes the place in a sentence.
-func (p place) String() string {
+// String describes the occurrence in a sentence.
+func (p occurrence) String() string {
 	switch {
 	case p.size == 0:
 		return "not in the ledger"
@@ -134,8 +134,8 @@ func (f *folder) copyingMistake(s *SavedHead) error {
 }
 
 // locate finds hashes among the heads that end in a readable record. It stops at any damage.
-func (f *folder) locate(wanted ...Hash) map[Hash]place {
-	places := map[Hash]place{}
+func (f *folder) locate(wanted ...Hash) map[Hash]occurrence {
+	places := map[Hash]occurrence{}
 	var tree frontier
 	read := func() { // up to the next pruned range
 		for r, err := range Scan(f.dir, tree.size) {
@@ -144,10 +144,10 @@ func (f *folder) locate(wanted ...Hash) map[Hash]place {
 			}
 			tree.push(r.Leaf)
 			if root := tree.root(); slices.Contains(wanted, root) {
-				places[root] = place{size: tree.size, root: true}
+				places[root] = occurrence{size: tree.size, root: true}
 			}
 			if slices.Contains(wanted, r.Leaf) {
-				places[r.Leaf] = place{size: tree.size}
+				places[r.Leaf] = occurrence{size: tree.size}
 			}
 		}
 	}
