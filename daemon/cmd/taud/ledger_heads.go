@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -52,10 +53,22 @@ func (h *headFlags) split(args []string) (files, others []string) {
 	return files, others
 }
 
-// read returns the heads of the flags, and those in more files.
-func (h *headFlags) read(c *cobra.Command, more []string) ([]ledger.SavedHead, error) {
+// checkOutside refuses the ledger's own checkpoint, which even a forged ledger matches.
+func (h *headFlags) checkOutside(dir string) error {
+	own, _ := os.Stat(filepath.Join(dir, "checkpoint")) // SameFile is false for nil
+	for _, file := range h.files {
+		if info, err := os.Stat(file); err == nil && os.SameFile(own, info) {
+			return fmt.Errorf("--checkpoint: %s is part of this ledger, so it proves nothing; "+
+				"pass a head that you saved earlier", file)
+		}
+	}
+	return nil
+}
+
+// read returns the heads that the flags name.
+func (h *headFlags) read(c *cobra.Command) ([]ledger.SavedHead, error) {
 	var heads []ledger.SavedHead
-	for _, file := range slices.Concat(h.files, more) {
+	for _, file := range h.files {
 		found, err := readHeads(file, c.InOrStdin())
 		if err != nil {
 			return nil, fmt.Errorf("--checkpoint: %w", err)
@@ -107,7 +120,7 @@ func readHeads(file string, stdin io.Reader) ([]ledger.SavedHead, error) {
 	return heads, nil
 }
 
-var errNoHead = errors.New("expected a ledger's head, found none (a status has none until the agent has started)")
+var errNoHead = errors.New("expected a ledger's head, found none (the agent may not be running yet)")
 
 // parseHeads reads every document in text, because a user may append each day's head to one file.
 func parseHeads(text []byte) ([]ledger.SavedHead, error) {
@@ -149,14 +162,19 @@ type headDocument struct {
 	Items  []headDocument `json:"items"`
 	Status *headDocument  `json:"status"`
 	Ledger *headDocument  `json:"ledger"`
+
+	// These are in the output of taud status --json.
+	Agents []headDocument `json:"agents"`
+	Report *headDocument  `json:"report"`
 }
 
 func (d *headDocument) parse() (head ledger.SavedHead, err error) {
-	switch inner := cmp.Or(d.Status, d.Ledger); {
-	case len(d.Items) > 1:
-		return head, fmt.Errorf("expected one agent, found a list of %d", len(d.Items))
-	case len(d.Items) == 1:
-		return d.Items[0].parse()
+	agents := slices.Concat(d.Items, d.Agents)
+	switch inner := cmp.Or(d.Status, d.Report, d.Ledger); {
+	case len(agents) > 1:
+		return head, fmt.Errorf("expected one agent, found a list of %d", len(agents))
+	case len(agents) == 1:
+		return agents[0].parse()
 	case inner != nil:
 		return inner.parse()
 	case d.Head == "" && d.Root == "":

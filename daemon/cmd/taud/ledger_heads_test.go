@@ -135,6 +135,7 @@ func (s auditScene) writeHeads() *strings.Replacer {
 	s.save("status.json", td.Status)
 	s.save("one.yaml", v1alpha1.TauDaemonList{Items: []v1alpha1.TauDaemon{td}})
 	s.save("two.json", v1alpha1.TauDaemonList{Items: []v1alpha1.TauDaemon{td, td}})
+	s.save("host.json", map[string]any{"agents": []any{map[string]any{"report": v1alpha1.Report{Ledger: head}}}})
 	s.save("pending.json", v1alpha1.TauDaemon{})
 	s.save("edited.json", edited)
 	s.save("empty.json")
@@ -148,6 +149,7 @@ var auditCases = map[int]map[string]string{
 		"copy --checkpoint head.json":        "one\nThe first 114 records match the head in head.json.\n",
 		"copy --checkpoint td.json":          "newer     2 records",
 		"copy --checkpoint td.yaml":          "The first 114 records match",
+		"copy --checkpoint host.json":        "The first 114 records match",
 		"copy --checkpoint one.yaml":         "The first 114 records match",
 		"copy --checkpoint status.json":      "The first 114 records match",
 		"copy --checkpoint short/checkpoint": "The first 40 records match",
@@ -203,6 +205,7 @@ var auditCases = map[int]map[string]string{
 		"copy --checkpoint pending.json":      "expected a ledger's head, found none",
 		"copy --checkpoint two.json":          "expected one agent",
 		"copy --checkpoint copy/ledger.pub":   "found other content",
+		"copy --checkpoint copy/checkpoint":   "so it proves nothing",
 		"copy --checkpoint=":                  "expected a value",
 		"copy forged --checkpoint head.json":  `unexpected argument "forged"`,
 		"nothing --checkpoint head.json":      "no ledger in nothing",
