@@ -115,6 +115,7 @@ agentCA: ""
 archiveRoles: {}
 
 # Additional arguments for the operator. `manager --help` lists them.
+# An argument with a single value overrides the one that the chart sets.
 extraArgs: []
 
 # The number of replicas. One is leader. With more than one, a PodDisruptionBudget is created.

@@ -13,6 +13,7 @@ const commandsIntro = `[taud](#taud) runs and inspects an agent on a host. [kube
 controls the agents of a cluster. A flag with a variable can also be set in the environment, and the
 flag wins. Both programs also have the commands help and completion. A flag that several commands
 share links to its description. The connection flags of kubectl tau are those of kubectl.
+Only a flag that takes a list may be repeated with different values.
 `
 
 // The lines of cobra's help.

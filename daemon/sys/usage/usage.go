@@ -23,7 +23,7 @@ func Execute(ctx context.Context, root *cobra.Command, args []string) error {
 	root.SetArgs(args)
 	root.SetFlagErrorFunc(flagError)
 	Walk(root, checkArgs)
-	if err := checkDashes(root, args); err != nil {
+	if err := cmp.Or(checkDashes(root, args), checkRepeats(root, args)); err != nil {
 		return err
 	}
 	return plain(root.ExecuteContext(ctx))

@@ -1,0 +1,13 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/usagetest"
+)
+
+func TestFlagsNeverDropARepeatedValue(t *testing.T) {
+	usagetest.RepeatFlags(t, func() *cobra.Command { return newRoot(&plugin{}) })
+}
