@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
@@ -22,6 +23,9 @@ import (
 //  2. An agent whose inbox began alone in its process also has the path without a name. It keeps that
 //     when markets are added, and none of those inherits it.
 //  3. Any other request is denied. It is logged too, because many senders show no response.
+//
+// The MCP endpoint is /mcp below each of an agent's paths, but never /inbox/mcp. By rule 1, an agent
+// named mcp keeps /mcp for its webhooks, so a model that calls there trades no market at all.
 
 func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
 	mux := http.NewServeMux()
@@ -34,7 +38,7 @@ func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
 			mux.Handle(m.Inbox.Path+"/", m.Inbox)
 		}
 	}
-	const expected = "expected the path /NAME or /NAME/TOKEN, with the name of an agent that has an inbox"
+	const expected = "expected the path /NAME, /NAME/TOKEN or /NAME/mcp, with the name of an agent that has an inbox"
 	warning := rate.Sometimes{Interval: time.Minute}
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		if root != nil && !namesAgent(r) {
@@ -44,7 +48,20 @@ func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
 		warning.Do(func() { logging.Warn(log, "a pushed proposal reached no agent: "+expected) })
 		http.Error(w, expected, http.StatusNotFound)
 	})
-	return mux
+	return withoutPublishedMCP(mux)
+}
+
+// withoutPublishedMCP refuses /inbox/mcp, even for an agent named inbox. A proxy that publishes /inbox/
+// for webhooks must not publish the position too.
+func withoutPublishedMCP(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if rest, published := strings.CutPrefix(r.URL.Path, "/inbox"); published && strategy.IsMCPPath(rest) {
+			http.Error(w, "MCP is never served below /inbox/. Use /mcp, or /NAME/mcp with another name",
+				http.StatusNotFound)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 func hasInbox(m *agent.Member) bool { return m.Config.Strategy.Inbox != nil }
@@ -63,11 +80,12 @@ func (p *plan) rootInbox() *agent.Member {
 	return owners[0]
 }
 
-// namesAgent reports whether a request's path has more than the prefix /inbox and the token.
+// namesAgent reports whether a request's path has more than the prefix /inbox and the token, and
+// is not /mcp.
 func namesAgent(r *http.Request) bool {
 	rest := strings.Trim(strings.TrimPrefix(r.URL.Path+"/", "/inbox/"), "/")
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	// Without a Bearer header, the inbox treats the whole path as the token, so a path with a name
 	// fails authentication anyway.
-	return strings.EqualFold(scheme, "Bearer") && rest != "" && rest != token
+	return strings.EqualFold(scheme, "Bearer") && rest != "" && rest != token && !strategy.IsMCPPath(r.URL.Path)
 }

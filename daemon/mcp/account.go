@@ -3,13 +3,13 @@ package mcp
 import (
 	"context"
 	"strings"
-	"sync"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // This file holds get_status and get_trades for several markets.
@@ -92,7 +92,7 @@ func (a *agent) addOthers(total *wording.Amounts) []report.Other {
 // eachMarket calls m for all markets concurrently, so that the timeouts of hung agents do not add up.
 func eachMarket[In, Out any](ctx context.Context, a *agent, m method[In, Out], in In) []row[Out] {
 	rows := make([]row[Out], len(a.Markets))
-	var wg sync.WaitGroup
+	var wg task.Group
 	for i, market := range a.Markets {
 		wg.Go(func() {
 			r := &rows[i]

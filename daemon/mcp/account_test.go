@@ -17,9 +17,8 @@ func TestOneServerCoversAllMarketsAndALostOneIsARow(t *testing.T) {
 		Others: func() []report.Other {
 			return []report.Other{{Market: "XRP/USD", RealizedPnL: "-2"}, {Market: "XRP/EUR", RealizedPnL: "7"}}
 		},
-		Find: func(market string, o *mcp.Options) error {
-			*o = map[string]*rig{"BTC/USD": btc, "ETH/USD": eth}[market].options
-			return nil
+		Find: func(market string) (mcp.Link, error) {
+			return map[string]*rig{"BTC/USD": btc, "ETH/USD": eth}[market].link, nil
 		},
 	}}
 	client.connect()

@@ -72,7 +72,7 @@ func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
 
 func TestStatusSaysThatAnEditWaits(t *testing.T) {
 	r := newRig(t)
-	r.options.EditWaits = func() bool { return true }
+	r.link.EditWaits = func() bool { return true }
 	r.connect()
 	r.expect("get_status", `{}`, "until its next restart")
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
@@ -15,6 +17,23 @@ import (
 // exchangeTimeout bounds the requests to one exchange. Trying all four exchanges then stays below
 // the 60 s after which MCP clients commonly time out.
 const exchangeTimeout = 10 * time.Second
+
+// A process may fetch candles fetchBurst times, and once more for each fetchPeriod.
+const (
+	fetchBurst  = 30
+	fetchPeriod = 10 * time.Second
+)
+
+// exchangeLimit limits the fetches of candles. Exchanges count requests by IP address, and a model
+// in a loop must not use up the rate limit that the agent's exits need.
+type exchangeLimit struct {
+	budget   *rate.Limiter
+	fetching chan struct{} // holds a value during a fetch, and the pause after it
+}
+
+func newExchangeLimit() *exchangeLimit {
+	return &exchangeLimit{rate.NewLimiter(rate.Every(fetchPeriod), fetchBurst), make(chan struct{}, 1)}
+}
 
 // fromExchange fills out with the latest closed candles of the first of the agent's exchanges that
 // serves them. If none does, it says why in out.Note, and returns false.
@@ -26,6 +45,11 @@ func (a *agent) fromExchange(
 		if err != nil {
 			out.Note += fmt.Sprintf("%s has no candles of %v. ", name, interval)
 			continue
+		}
+		if !a.exchanges.budget.Allow() {
+			out.Note += fmt.Sprintf("Candles were requested too often, so %s can be asked again only in %v. ",
+				name, fetchPeriod)
+			return false
 		}
 		source.URL = cmp.Or(a.ExchangeURL, source.URL)
 		out.Candles, err = a.fetch(ctx, source, count)
@@ -40,14 +64,13 @@ func (a *agent) fromExchange(
 	return false
 }
 
-// fetch makes one request at a time, each after ExchangePause. The agent may share this machine's
-// address, and a model in a loop must not use up the rate limit that its exits need.
+// fetch makes one request at a time, each after ExchangePause.
 func (a *agent) fetch(ctx context.Context, source *config.CandleSource, count int) ([]candle, error) {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 	defer cancel()
 	select {
-	case a.fetching <- struct{}{}:
-		defer func() { time.AfterFunc(a.ExchangePause, func() { <-a.fetching }) }()
+	case a.exchanges.fetching <- struct{}{}:
+		defer func() { time.AfterFunc(a.ExchangePause, func() { <-a.exchanges.fetching }) }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

@@ -41,6 +41,7 @@ const token = "a-token-of-enough-characters"
 type rig struct {
 	*agenttest.Agent
 	options mcp.Options
+	link    *mcp.Remote
 	port    *httptest.Server
 	history *history.Log
 	shown   int // the records that history has
@@ -76,11 +77,12 @@ func newRig(t *testing.T, spec ...string) *rig {
 	})
 	r.port = httptest.NewServer(mux)
 	t.Cleanup(r.port.Close)
-	r.options = mcp.Options{
+	r.link = &mcp.Remote{
 		StatusURL: r.port.URL,
 		InboxURL:  "http://" + inbox.Listener().Addr().String(),
 		Token:     credential.File(file),
 	}
+	r.options.Find = func(string) (mcp.Link, error) { return r.link, nil }
 	r.options.ExchangeURL = r.port.URL // which has no candles
 	r.Start()
 	r.tick(3)
@@ -89,10 +91,8 @@ func newRig(t *testing.T, spec ...string) *rig {
 }
 
 func (r *rig) connect() {
-	server, err := mcp.New(r.options)
-	r.Must(err)
 	near, far := sdk.NewInMemoryTransports()
-	_, err = server.Connect(r.T.Context(), far, nil)
+	_, err := mcp.New(r.options).Connect(r.T.Context(), far, nil)
 	r.Must(err)
 	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(r.T.Context(), near, nil)
 	r.Must(err)
@@ -388,22 +388,12 @@ func TestTokenIsNeverDisclosed(t *testing.T) {
 			fmt.Fprintf(w, `{"error": %q}`, request.Header.Get("Authorization"))
 		}))
 		t.Cleanup(echo.Close)
-		r.options.InboxURL = echo.URL
+		r.link.InboxURL = echo.URL
 		r.connect()
 		r.propose("long", "a", "error: ", want)
 	}
-	for i, mistake := range []func(*mcp.Options){
-		func(o *mcp.Options) { o.InboxURL += "/" + token },
-		func(o *mcp.Options) { o.InboxURL = "http://inbox.example" },
-		func(o *mcp.Options) { o.StatusURL = "http://user:" + token + "@localhost" },
-		func(o *mcp.Options) { o.Token = token },
-	} {
-		o := r.options
-		mistake(&o)
-		if _, err := mcp.New(o); err == nil || strings.Contains(err.Error(), token) {
-			t.Errorf("mistake %d: want an error without the token, got %v", i, err)
-		}
-	}
+	r.link.InboxURL = "http://inbox.example"
+	r.call("propose", `{"want": "flat"}`, "error: nothing was proposed", "expected an https URL")
 }
 
 func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
@@ -518,13 +508,6 @@ func TestNewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 	const note = "The request to Kraken failed: untrusted_text_1. The closed candles of Binance."
 	if n := strings.Count(got, `"high":"4"`); n != 100 || !strings.Contains(got, note) {
 		t.Errorf("want 100 candles and the note %q, got %d in %s", note, n, got)
-	}
-}
-
-func TestShortTokenFileNameLeavesTheErrorReadable(t *testing.T) {
-	_, err := mcp.New(mcp.Options{StatusURL: "http://127.0.0.1:8080", InboxURL: "http://127.0.0.1:8081", Token: "x"})
-	if want := "token: FILE: expected a readable file"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("want %q, got %v", want, err)
 	}
 }
 

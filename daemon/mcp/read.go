@@ -122,7 +122,7 @@ func (a *agent) getStatus(
 		LastDecision:     lastDecision(&h.Ticks[0]),
 		CanBuy:           r.Ticked() && len(r.Blocks) == 0,
 		Limits:           s.Limits,
-		Untrusted:        h.Ticks[0].Untrusted,
+		Untrusted:        slices.Clone(h.Ticks[0].Untrusted), // addProblems adds to it
 	}
 	if holds := r.Position.Cost != ""; holds || r.OracleFresh {
 		out.Price = cmp.Or(s.Price.Value, unknown)
@@ -147,7 +147,7 @@ func (a *agent) getStatus(
 	if kind := h.Agent.ArtificialPrices; kind != "" {
 		out.Warnings = append(out.Warnings, "the prices are "+kind+", and not those of the real market")
 	}
-	if a.EditWaits != nil && a.EditWaits() {
+	if a.editWaits() {
 		out.Warnings = append(out.Warnings,
 			"the agent's file has been edited, but the settings shown here stay in force until its next restart")
 	}

@@ -43,8 +43,8 @@ type trade struct {
 func (a *agent) getTrades(
 	ctx context.Context, _ *sdk.CallToolRequest, in tradesInput,
 ) (*sdk.CallToolResult, *tradeList, error) {
-	var list trades.List
-	if err := a.get(ctx, "/trades", &list); err != nil {
+	list, err := a.trades(ctx)
+	if err != nil {
 		return nil, nil, err
 	}
 	out := &tradeList{

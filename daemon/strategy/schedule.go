@@ -65,7 +65,7 @@ func (i *Inbox) earlyTick() time.Time {
 
 // addDelay adds the time of the next tick to a reply, unless that tick is about to run. The caller
 // holds mu.
-func (i *Inbox) addDelay(r *reply) {
+func (i *Inbox) addDelay(r *Reply) {
 	at := i.schedule.Regular
 	if early := i.earlyTick(); !early.IsZero() && early.Before(at) {
 		at = early

@@ -18,34 +18,36 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestMCPNeedsOnlyTheURLsAndTheTokenLong trades through a taud mcp process that has no manifest, no
-// ledger and no environment.
-func TestMCPNeedsOnlyTheURLsAndTheTokenLong(t *testing.T) {
+// bearer is a transport that adds a token to each request.
+type bearer string
+
+func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Authorization", "Bearer "+string(b))
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+func TestMCPIsServedOverHTTPAndOnStdioLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const token = "a-token-of-enough-characters"
 	addresses := [2]string{port.Free(t), port.Free(t)}
 	// Slow ticks may cause an anomaly, which would deny the long. The test accepts either decision.
 	dir := folder(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}")
-	empty := t.TempDir()
 	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)
-	put(t, empty, "token", token)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"), "--listen", addresses[0],
 		"--inbox-listen", addresses[1])
 
-	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1],
-		"--token-file", "token")
-	// Only what makes the test binary run as taud.
-	server.Dir = empty
-	server.Env = server.Env[len(server.Env)-2:]
-	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(),
-		&sdk.CommandTransport{Command: server}, nil)
+	byURL := &sdk.StreamableClientTransport{
+		Endpoint: "http://" + addresses[1] + "/mcp", HTTPClient: &http.Client{Transport: bearer(token)},
+	}
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), byURL, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = session.Close() }()
-	call := func(tool, arguments string) string {
+	call := func(session *sdk.ClientSession, tool, arguments string) string {
 		t.Helper()
 		result, err := session.CallTool(t.Context(), &sdk.CallToolParams{
 			Name:      tool,
@@ -56,11 +58,11 @@ func TestMCPNeedsOnlyTheURLsAndTheTokenLong(t *testing.T) {
 		}
 		return fmt.Sprintf("error %v: %s", result.IsError, result.Content[0].(*sdk.TextContent).Text)
 	}
-	if got := call("get_status", `{}`); !strings.Contains(got, `"acceptsProposals":true`) ||
+	if got := call(session, "get_status", `{}`); !strings.Contains(got, `"acceptsProposals":true`) ||
 		!strings.Contains(got, `"realMoney":false`) {
 		t.Errorf("want a paper agent with an inbox, got %s", got)
 	}
-	got := call("propose", `{"want": "long", "id": "a", "why": "a test"}`)
+	got := call(session, "propose", `{"want": "long", "id": "a", "why": "a test"}`)
 	if !strings.Contains(got, `"status":"filled"`) && !strings.Contains(got, `"outcome":"denied"`) {
 		t.Errorf("want propose to wait for the decision, got %s", got)
 	}
@@ -78,7 +80,7 @@ func TestMCPNeedsOnlyTheURLsAndTheTokenLong(t *testing.T) {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}
 	end()
-	if got := call("get_status", `{}`); !strings.HasPrefix(got, "error true: the agent is unreachable") {
+	if got := call(second, "get_status", `{}`); !strings.HasPrefix(got, "error true: ") {
 		t.Errorf("want an error without a daemon, got %s", got)
 	}
 }
@@ -90,12 +92,8 @@ func TestMCPMayStartBeforeTheAgent(t *testing.T) {
 	if err := findInbox(&flags, &o); err != nil {
 		t.Fatal(err)
 	}
-	server, err := mcp.New(o)
-	if err != nil {
-		t.Fatal(err)
-	}
 	near, far := sdk.NewInMemoryTransports()
-	if _, err := server.Connect(t.Context(), far, nil); err != nil {
+	if _, err := mcp.New(o).Connect(t.Context(), far, nil); err != nil {
 		t.Fatal(err)
 	}
 	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), near, nil)

@@ -131,18 +131,23 @@ func (t *closedTrade) overrun(u explain.Units) string {
 // Trades serves the latest trades as a [trades.List] in JSON.
 func (p *Page) Trades() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		p.mu.Lock()
-		list := p.trades.List()
-		if p.last.Tick == nil {
-			list.Behind = true
-			list.Warnings = append(list.Warnings,
-				"the agent has no tick to show yet, and may still be reading its ledger")
-		}
-		p.mu.Unlock()
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
-		_ = json.NewEncoder(w).Encode(list) // the client may be gone
+		_ = json.NewEncoder(w).Encode(p.TradeList()) // the client may be gone
 	})
+}
+
+// TradeList returns what Trades serves.
+func (p *Page) TradeList() *trades.List {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	list := p.trades.List()
+	if p.last.Tick == nil {
+		list.Behind = true
+		list.Warnings = append(list.Warnings,
+			"the agent has no tick to show yet, and may still be reading its ledger")
+	}
+	return list
 }
 
 // newTrades returns the reader of the page's trades.
