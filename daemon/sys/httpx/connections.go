@@ -6,17 +6,34 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // maxConnections is the size of each of a server's two pools. A connection takes about 20 KiB.
 const maxConnections = 128
 
+// While a pool is full, a server accepts crowdedRate connections a second, and the others wait in the
+// kernel's backlog. A connection then has about 100 ms to show its token. Without this limit, clients
+// that reconnect at once would displace each other as fast as the CPU allows.
+const (
+	crowdedRate  = 1000
+	crowdedBurst = 16
+)
+
 // connLimit limits the open connections of a server. A full pool closes its oldest connection to
 // admit a new one, so that idle connections can't lock clients out. Authenticated connections have
-// their own pool. A fast flood can still close a connection before its headers have been read.
+// their own pool. A flood can still close a connection whose headers arrive late.
 type connLimit struct {
+	crowded *rate.Limiter
+
 	mu                 sync.Mutex
 	strangers, trusted pool
+}
+
+func newConnLimit() *connLimit {
+	return &connLimit{crowded: rate.NewLimiter(crowdedRate, crowdedBurst)}
 }
 
 // pool holds connections, the oldest first.
@@ -43,8 +60,17 @@ func (p *pool) add(c *connection) {
 	*p = append(*p, c)
 }
 
-// accept is the server's http.Server.ConnContext.
+func (l *connLimit) hasFullPool() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return max(len(l.strangers), len(l.trusted)) == maxConnections
+}
+
+// accept is the server's http.Server.ConnContext. The server accepts nothing until it returns.
 func (l *connLimit) accept(ctx context.Context, conn net.Conn) context.Context {
+	if l.hasFullPool() {
+		time.Sleep(l.crowded.Reserve().Delay())
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	c := &connection{conn, l, cancel}
 	l.mu.Lock()

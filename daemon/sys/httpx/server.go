@@ -13,7 +13,7 @@ const ReadTime = 5 * time.Second
 
 // NewServer returns a server that bounds the time, the headers and the connections of its clients.
 func NewServer(h http.Handler, log logr.Logger) *http.Server {
-	limit := new(connLimit)
+	limit := newConnLimit()
 	return &http.Server{
 		Handler:        h,
 		ReadTimeout:    ReadTime,
