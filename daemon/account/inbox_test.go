@@ -35,6 +35,15 @@ func TestProposalReachesOnlyTheAgentThatItIsFor(t *testing.T) {
 		"the added market is gone":   {agents{"eth": alone}, "/btc", "bearer T", ""},
 		"two that began together":    {agents{"eth": fresh, "btc": fresh}, "/T", "", ""},
 		"two files that were merged": {agents{"eth": alone, "btc": alone}, "/T", "", ""},
+		"MCP of an agent alone":      {agents{"eth": fresh}, "/mcp", "Bearer T", "eth /mcp"},
+		"MCP by name":                {agents{"eth": alone, "btc": named}, "/btc/mcp", "Bearer T", "btc /mcp"},
+		"MCP without a name":         {agents{"eth": fresh, "btc": fresh}, "/mcp", "Bearer T", ""},
+		"MCP of a removed market":    {agents{"eth": alone}, "/btc/mcp", "Bearer T", ""},
+		"MCP behind a proxy":         {agents{"eth": alone}, "/inbox/mcp", "Bearer T", ""},
+		"a webhook for agent mcp":    {agents{"eth": alone, "mcp": named}, "/mcp", "Bearer T", "mcp /"},
+		"MCP of agent mcp":           {agents{"eth": alone, "mcp": named}, "/mcp/mcp", "Bearer T", "mcp /mcp"},
+		"MCP of agent inbox":         {agents{"inbox": fresh}, "/mcp", "Bearer T", "inbox /mcp"},
+		"agent inbox by name":        {agents{"inbox": fresh}, "/inbox/%6dcp/", "Bearer T", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var p plan

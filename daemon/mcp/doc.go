@@ -1,13 +1,12 @@
-// Package mcp is the Model Context Protocol server of taud mcp. It lets a language model read a
-// running agent's status, limits, trades and explanations and its exchange's candles, and propose a
-// target position.
+// Package mcp is TauDaemon's Model Context Protocol server. It lets a language model read a running
+// agent's status, limits, trades and explanations and its exchange's candles, and propose a target
+// position. taud mcp serves it on stdio with [New], and the daemon over HTTP with [NewEndpoint].
 //
 // # Guarantees
 //
-// The server is an HTTP client of the agent's status port and inbox. It needs their URLs and the
-// inbox's token, and nothing else. A model therefore has the powers of a webhook sender: it cannot
-// place an order, change a limit or release a quarantine. The token is sent only to the inbox, and
-// appears in no result.
+// The tools reach an agent only through a [Link], which reads its published views and pushes to its
+// inbox. A model therefore trades with the powers of a webhook sender: it cannot place an order,
+// change a limit or release a quarantine. The inbox's token appears in no result.
 //
 // A proposal's outcome is read from the record of the tick that decided it, so a model never hears
 // of an order that was not made. The exception is a long that the status already shows as blocked.
@@ -16,11 +15,11 @@
 // get_status and get_trades give that error in the market's row, and the total is unknown.
 //
 // Text from a sender or an exchange is returned in fields of its own, and never within a sentence
-// of the daemon, where a model might take it for an instruction. Candles are fetched from the
-// exchange's public API by this process, not by the agent.
+// of the daemon, where a model might take it for an instruction.
 //
 // # Limitations
 //
 // The server keeps no state. It knows only the ticks that package history holds. It does not
-// restrict the model's other tools, such as a shell.
+// restrict the model's other tools, such as a shell. The endpoint recovers from a panic in any
+// method, but not from one in the SDK's own goroutines.
 package mcp
