@@ -54,6 +54,9 @@ var sampleLines = map[string]int{
 	"17-risk-policy/5-higher-limit.yaml":             12,
 	"18-freqtrade-protections/agent.yaml":            22,
 	"19-original-daemon/agent.yaml":                  21,
+	"20-ai-model/agent.yaml":                         15,
+	"20-ai-model/client.yaml":                        23,
+	"20-ai-model/network-policy.yaml":                11,
 }
 
 // TestSamplesAreAccepted applies every sample to the API server, as its reader would. It counts

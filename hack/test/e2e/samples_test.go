@@ -50,6 +50,7 @@ var stories = map[string]func(story, *internet){
 	"17-risk-policy":                riskPolicy,
 	"18-freqtrade-protections":      protections,
 	"19-original-daemon":            originalDaemon,
+	"20-ai-model":                   aiModel,
 }
 
 // TestSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -82,6 +83,9 @@ func binanceDemo(s story, _ *internet) { s.run("kubectl apply --dry-run=server -
 // originalDaemon only has the manifest admitted, because its deadline of a second is too short for a
 // machine that starts ten agents at once. The tests of taud run it.
 func originalDaemon(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
+
+// aiModel only has the manifests admitted, because the test of docs/kubernetes/model.md runs them.
+func aiModel(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f .") }
 
 // riskPolicy has the agents admitted, and the kill switch seen by the operator. It starts no pod,
 // because other tests trade under a policy.
