@@ -169,9 +169,10 @@ func (d *daemon) restore(ctx context.Context, keepIn string) error {
 		return err
 	}
 	begun := time.Now()
-	err = a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known, proveFrom)
+	restored, err := a.Restore(ctx, d.Config.Paths.LedgerDir, keepIn, known, proveFrom)
 	if err == nil {
-		d.log.Info("restored the ledger from its archive", "took", time.Since(begun).Round(time.Millisecond).String())
+		d.log.Info("restored the ledger from its archive", "took", time.Since(begun).Round(time.Millisecond).String(),
+			"checkedHeads", restored.Checked, "uncheckedBeforeRecord", restored.Base)
 	}
 	return err
 }

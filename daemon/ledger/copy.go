@@ -12,8 +12,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// This file gives an archive what it needs to copy an open ledger piece by piece. refill.go puts the
-// pieces together again.
+// This file gives an archive what it needs to copy an open ledger piece by piece. builder.go puts
+// the pieces together again.
 
 // Files are files of a ledger's folder, by name.
 type Files map[string][]byte

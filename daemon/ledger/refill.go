@@ -1,9 +1,7 @@
 package ledger
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,56 +13,6 @@ const (
 	// refillName is the subfolder in which Refill builds the new ledger.
 	refillName = "refill"
 )
-
-// Builder puts a ledger together in an empty folder, from what [Ledger.Base], [Ledger.Lines] and
-// [Ledger.Signed] have returned. It checks only the names of the files, so Verify must follow.
-type Builder struct {
-	Dir   string
-	first uint64
-	lines bytes.Buffer
-}
-
-// Write ends the current segment, and writes files. It fails if a name is not that of a ledger's
-// file, and on a file system error.
-func (b *Builder) Write(files Files) error {
-	if err := b.endSegment(); err != nil {
-		return err
-	}
-	for name, content := range files {
-		_, _, numbered := parseName(name)
-		signed := name == checkpointName || name == publicName || name == rotationName || name == manifestName
-		if !numbered && !signed || name != filepath.Base(name) {
-			return fmt.Errorf("expected the name of a ledger's file, found %.64q", name)
-		}
-		if err := replace(osDisk{}, b.Dir, name, content, filePerm); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Append buffers lines, of which the first is record number first. Call Write afterwards to flush
-// the buffer. Append fails if the buffer is full and can't be written as a segment.
-func (b *Builder) Append(first uint64, lines []byte) error {
-	if b.lines.Len()+len(lines) > DefaultSegmentBytes {
-		if err := b.endSegment(); err != nil {
-			return err
-		}
-	}
-	if b.lines.Len() == 0 {
-		b.first = first
-	}
-	b.lines.Write(lines)
-	return nil
-}
-
-func (b *Builder) endSegment() error {
-	if b.lines.Len() == 0 {
-		return nil
-	}
-	defer b.lines.Reset()
-	return replace(osDisk{}, b.Dir, segmentName(b.first), b.lines.Bytes(), filePerm)
-}
 
 // Refill replaces the ledger in dir by the one that fill builds in an empty folder. If fill fails,
 // nothing is changed. The old files move to the new subfolder keepIn, or are deleted if that is "".

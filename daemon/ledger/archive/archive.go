@@ -15,7 +15,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
-	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
 // ErrEmpty reports that the archive has no record.
@@ -28,7 +27,7 @@ var errAnotherKey = errors.New("expected the signature of this agent's ledger-ke
 type Archive struct {
 	store  *store
 	secret credential.Hidden[credential.Archive]
-	// key is nil for an auditor, who verifies the fetched ledger instead of each object.
+	// key is nil for an auditor, who verifies each object with the key that it names.
 	key ed25519.PrivateKey
 }
 
@@ -82,8 +81,8 @@ func Try(ctx context.Context, dir credential.Dir, agent string) error {
 }
 
 // OpenToRead returns the archive at a URL that ends with the agent's path. It needs no LedgerKey, and
-// only [Archive.Fetch] may be called. It returns a [*RefusedError] if the URL is malformed, or if
-// the cloud role is not set up.
+// only [Archive.Fetch] and [Archive.Audit] may be called. It returns a [*RefusedError] if the URL
+// is malformed, or if the cloud role is not set up.
 func OpenToRead(at credential.Archive) (*Archive, error) {
 	s, err := newStore(at, "")
 	if err != nil {
@@ -166,8 +165,12 @@ func (a *Archive) newest(ctx context.Context) (newest *object, sinceBase int, er
 	return newest, len(names) - 1, err
 }
 
-func (a *Archive) read(ctx context.Context, name string) (o *object, err error) {
-	err = a.store.get(ctx, name, func(body io.Reader) (err error) {
+func (a *Archive) read(ctx context.Context, name string) (*object, error) {
+	return a.readVersion(ctx, name, "")
+}
+
+func (a *Archive) readVersion(ctx context.Context, name, version string) (o *object, err error) {
+	err = a.store.get(ctx, name, version, func(body io.Reader) (err error) {
 		o, err = decode(a.key, name, body)
 		return err
 	})
@@ -205,80 +208,4 @@ func (a *Archive) chain(ctx context.Context, most uint64) ([]string, error) {
 func (a *Archive) chainFrom(ctx context.Context, base uint64) ([]string, error) {
 	logs, err := a.store.list(ctx, logFolder, objectName(logFolder, max(base, 1)-1))
 	return append([]string{objectName(baseFolder, base)}, logs...), err
-}
-
-// Fetch fills the empty folder dir with every record that the archive has, and verifies it. The
-// error is [ErrEmpty] if the archive has no records, and a [*RefusedError] if the store denies
-// access or the archive is damaged. Any other error is transient.
-func (a *Archive) Fetch(ctx context.Context, dir string) (ledger.VerifyResult, error) {
-	return a.fetch(ctx, dir, 0, ledger.Head{})
-}
-
-// Restore replaces the ledger in dir by the archived one, which must contain the head known unless
-// that is zero. It reads only a base (restore point) and the objects after it. The restored ledger
-// can prove consistency with known, and with the first proveFrom records unless that is 0. See
-// [ledger.Refill] for keepIn and the folder's state afterwards. The errors are those of Fetch and
-// of Refill, and leave the folder as it was.
-func (a *Archive) Restore(ctx context.Context, dir, keepIn string, known ledger.Head, proveFrom uint64) error {
-	if err := a.store.check(ctx); err != nil {
-		return err
-	}
-	most := uint64(math.MaxUint64)
-	if known.Size > 0 { // Whoever knows that head will want a proof from there.
-		most = known.Size
-	}
-	if proveFrom > 0 {
-		most = min(most, proveFrom)
-	}
-	return ledger.Refill(dir, keepIn, func(work string) error {
-		_, err := a.fetch(ctx, work, most, known)
-		return err
-	})
-}
-
-func (a *Archive) fetch(ctx context.Context, dir string, most uint64, known ledger.Head) (ledger.VerifyResult, error) {
-	names, err := a.chain(ctx, most)
-	if err != nil {
-		return ledger.VerifyResult{}, err
-	}
-	if len(names) == 0 {
-		return ledger.VerifyResult{}, ErrEmpty
-	}
-	if err := a.build(ctx, dir, names); err != nil {
-		return ledger.VerifyResult{}, err
-	}
-	result, err := ledger.Verify(dir, ledger.VerifyOptions{Known: known})
-	if err != nil {
-		return result, refused("the archived ledger: %w", err)
-	}
-	return result, nil
-}
-
-// build writes the objects' content to dir. Each must begin where the one before it ends.
-func (a *Archive) build(ctx context.Context, dir string, names []string) error {
-	b := &ledger.Builder{Dir: dir}
-	var last header
-	for batch := range slices.Chunk(names, parallel) {
-		objects := make([]*object, len(batch))
-		errs := make([]error, len(batch))
-		var reading task.Group
-		for i, name := range batch {
-			reading.Go(func() { objects[i], errs[i] = a.read(ctx, name) })
-		}
-		reading.Wait()
-		for i, o := range objects {
-			if errs[i] != nil {
-				return errs[i]
-			}
-			size := last.Head.Size
-			if next := objectName(logFolder, size); o.Name != next && (size > 0 || !o.Base) {
-				return refused("expected the object %s, found none before %s", next, o.Name)
-			}
-			if err := o.addTo(b, size); err != nil {
-				return err
-			}
-			last = o.header
-		}
-	}
-	return b.Write(last.Files)
 }

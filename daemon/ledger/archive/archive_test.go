@@ -171,17 +171,22 @@ func (d *daemon) age() {
 	}
 }
 
+func (w *world) restore(dir, keepIn string, known ledger.Head) error {
+	_, err := w.open().Restore(w.Context(), dir, keepIn, known, 0)
+	return err
+}
+
 func (w *world) restored(known ledger.Head) *daemon {
 	dir := w.TempDir()
-	w.must(w.open().Restore(w.Context(), dir, "", known, 0))
+	w.must(w.restore(dir, "", known))
 	return w.start(dir)
 }
 
-func (w *world) fetch() (ledger.VerifyResult, error) {
+func (w *world) fetch() (archive.Fetched, error) {
 	a, err := archive.OpenToRead(credential.Archive{URL: address + "/" + archivetest.Bucket + "/" + prefix})
 	w.must(err)
 	defer a.Close()
-	return a.Fetch(w.Context(), w.TempDir())
+	return a.Fetch(w.Context(), w.TempDir(), nil)
 }
 
 func logName(n int) string { return fmt.Sprintf("%slog/%020d", prefix, n) }
@@ -502,7 +507,7 @@ func TestBadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 				segment := filepath.Join(d.dir, "00000000000000000000.log")
 				before, err := os.ReadFile(segment)
 				w.must(err)
-				err = w.open().Restore(w.Context(), d.dir, "damaged", d.ledger.Head(), 0)
+				err = w.restore(d.dir, "damaged", d.ledger.Head())
 				if !errors.As(err, new(*archive.RefusedError)) || !strings.Contains(err.Error(), c.want) {
 					w.Errorf("expected a refusal with %q, found %v", c.want, err)
 				}
@@ -517,18 +522,18 @@ func TestBadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 func TestRestoreKeepsTheDamagedFilesAndSparesAnOpenLedger(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.start(w.TempDir())
-		if err := w.open().Restore(w.Context(), w.TempDir(), "", ledger.Head{}, 0); !errors.Is(err, archive.ErrEmpty) {
+		if err := w.restore(w.TempDir(), "", ledger.Head{}); !errors.Is(err, archive.ErrEmpty) {
 			w.Errorf("expected an empty archive, found %v", err)
 		}
 		d.commit(ledger.KindBoot)
-		err := w.open().Restore(w.Context(), d.dir, "", ledger.Head{}, 0)
+		err := w.restore(d.dir, "", ledger.Head{})
 		if !errors.As(err, new(*ledger.LockedError)) {
 			w.Errorf("expected a locked ledger, found %v", err)
 		}
 		d.close()
 		const name = "00000000000000000000.log"
 		w.must(os.WriteFile(filepath.Join(d.dir, name), []byte("damage\n"), 0o600))
-		w.must(w.open().Restore(w.Context(), d.dir, "damaged", ledger.Head{}, 0))
+		w.must(w.restore(d.dir, "damaged", ledger.Head{}))
 		w.must(ledger.Confirm(d.dir))
 		kept, _ := os.ReadFile(filepath.Join(d.dir, "damaged", name))
 		if again := w.start(d.dir); string(kept) != "damage\n" || again.ledger.Head() != d.ledger.Head() {

@@ -26,7 +26,17 @@
 // An archive that has a gap, or an object that is misplaced, edited or signed by another key, is a
 // [*RefusedError]. So is one that contradicts a head that the caller knows.
 //
+// A ledger is rebuilt by appending only. A base can only be the first object, a header's files only
+// sign its head, and all objects have one key. After each object, the ledger must have the head that
+// the object states. So not even the key's holder can change a record by adding a log object.
+//
+// [Archive.Audit] also reads a versioned bucket's history, which shows an object that was replaced
+// or deleted, and when each record arrived.
+//
 // # Limitations
+//
+// A restore must be quick, so it reads only one object before its base. It trusts the key's holder
+// for the older ones, which only [Archive.Fetch] and Audit compare with the ledger.
 //
 // Whoever can write to the bucket can block a writer and a restore, and can delete the newest
 // objects. Only a head that is known from elsewhere shows that. A deleted name can be created again,

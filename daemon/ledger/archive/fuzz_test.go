@@ -8,11 +8,33 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
+// signedHeader adds to h the head of a ledger with one record, which key signs.
+func signedHeader(t testing.TB, key ed25519.PrivateKey, h header) header {
+	dir := t.TempDir()
+	if err := ledger.UseKey(dir, key, nil); err != nil {
+		t.Fatal(err)
+	}
+	l, _, err := ledger.Open(dir, ledger.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if _, err := l.Commit(ledger.KindBoot, 1, 1, nil); err != nil {
+		t.Fatal(err)
+	}
+	h.Origin = l.Origin()
+	h.Head, h.Files, err = l.Signed(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
 // TestObjectIsReadOnlyAsFarAsItIsSigned appends to an object, as whoever can write to the bucket may.
 func TestObjectIsReadOnlyAsFarAsItIsSigned(t *testing.T) {
 	const name = "log/00000000000000000000"
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	valid, err := encode(key, header{Name: name}, []byte("line\n"))
+	valid, err := encode(key, signedHeader(t, key, header{Name: name}), []byte("line\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +54,8 @@ func FuzzObject(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	valid, err := encode(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), header{Name: name, Base: true}, files)
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	valid, err := encode(key, signedHeader(f, key, header{Name: name, Base: true}), files)
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"golang.org/x/mod/sumdb/note"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -32,7 +33,7 @@ func objectName(folder string, n uint64) string { return fmt.Sprintf("%s%0*d", f
 func parseName(folder, name string) (uint64, error) {
 	n, err := strconv.ParseUint(strings.TrimPrefix(name, folder), 10, 64)
 	if err != nil || objectName(folder, n) != name {
-		return 0, refused("expected only numbered objects in %s, found another: delete it", folder)
+		return 0, broken("expected only numbered objects in %s, found another: delete it", folder)
 	}
 	return n, nil
 }
@@ -89,12 +90,14 @@ func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
 type object struct {
 	header
 	frame []byte
+	// signer is the verifier key, with the origin as its name, that signs the header and the head.
+	signer string
 }
 
 // decode checks that r was written under that name, by the holder of key unless that is nil. It reads
 // only as much content as the header states, so a stranger's object can't exhaust the daemon's memory.
 func decode(key ed25519.PrivateKey, name string, r io.Reader) (*object, error) {
-	malformed := refused("%s: expected an object of an archive, found other bytes", name)
+	malformed := broken("%s: expected an object of an archive, found other bytes", name)
 	b, err := io.ReadAll(io.LimitReader(r, largestHeader))
 	if err != nil {
 		return nil, explain("reading "+name, err)
@@ -108,45 +111,76 @@ func decode(key ed25519.PrivateKey, name string, r io.Reader) (*object, error) {
 	}
 	text := b[headerAt:end]
 	if key != nil && !ed25519.Verify(key.Public().(ed25519.PublicKey), text, b[signatureAt:headerAt]) {
-		return nil, refused("%s: %w", name, errAnotherKey)
+		return nil, broken("%s: %w", name, errAnotherKey)
 	}
 	o := &object{}
 	switch {
 	case json.Unmarshal(text, &o.header) != nil:
 		return nil, malformed
 	case o.Name != name:
-		return nil, refused("%s: expected the object of that name, found %.32q", name, o.Name)
+		return nil, broken("%s: expected the object of that name, found %.32q", name, o.Name)
+	}
+	if err := o.checkHeader(text, b[signatureAt:headerAt]); err != nil {
+		return nil, err
 	}
 	content := io.MultiReader(bytes.NewReader(b[end:]), r)
-	o.frame, err = io.ReadAll(io.LimitReader(content, min(o.Bytes, largestObject)+1)) // 1 shows appended bytes
+	o.frame, err = io.ReadAll(io.LimitReader(content, min(o.Bytes, o.largest())+1)) // 1 shows appended bytes
 	if err != nil {
 		return nil, explain("reading "+name, err)
 	}
 	if o.SHA256 != sha256.Sum256(o.frame) {
-		return nil, refused("%s: expected the content that was signed, found other bytes", name)
+		return nil, broken("%s: expected the content that was signed, found other bytes", name)
 	}
 	return o, nil
 }
 
-// addTo adds the object's content to a ledger that has `size` records so far.
-func (o *object) addTo(b *ledger.Builder, size uint64) error {
-	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(largestObject))
+// checkHeader checks what the header shows alone, and sets o.signer. text is the header's JSON.
+func (o *object) checkHeader(text, signature []byte) (err error) {
+	if !o.hasItsPlace() {
+		return broken("%s: expected records in %s and each base under its size in %s, found a misplaced object",
+			o.Name, logFolder, baseFolder)
+	}
+	o.signer, err = o.Files.Signer(o.Head)
 	if err != nil {
-		return err
+		return broken("%s: %w", o.Name, err)
+	}
+	verifier, err := note.NewVerifier(o.signer)
+	if err != nil || verifier.Name() != o.Origin || !verifier.Verify(text, signature) {
+		return broken("%s: expected the signature of the ledger's key, found another", o.Name)
+	}
+	return nil
+}
+
+// hasItsPlace reports whether a writer would store such an object under its name. A base amid the
+// log objects would replace the records before it.
+func (h *header) hasItsPlace() bool {
+	if h.Base {
+		return h.Name == objectName(baseFolder, h.Head.Size) || h.Name == objectName(logFolder, 0)
+	}
+	_, err := parseName(logFolder, h.Name)
+	return err == nil
+}
+
+// largest returns the bound of the object's content, packed or not, in bytes.
+func (h *header) largest() int64 {
+	if h.Base {
+		return largestObject
+	}
+	return largestLog
+}
+
+// unpack returns the object's content.
+func (o *object) unpack() ([]byte, error) {
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(uint64(o.largest())))
+	if err != nil {
+		return nil, err
 	}
 	defer decoder.Close()
 	content, err := decoder.DecodeAll(o.frame, nil)
 	if err != nil {
-		return refused("%s: %w", o.Name, err)
+		return nil, broken("%w", err)
 	}
-	if !o.Base {
-		return b.Append(size, content)
-	}
-	files, err := untar(content)
-	if err != nil {
-		return refused("%s: %w", o.Name, err)
-	}
-	return b.Write(files)
+	return content, nil
 }
 
 func toTar(files ledger.Files) ([]byte, error) {

@@ -346,7 +346,7 @@ func (w *world) fetchArchive() (string, error) {
 	defer a.Close()
 	dir := must(os.MkdirTemp(w.dir, "fetched"))
 	w.mu.Unlock()
-	fetched, err := a.Fetch(context.Background(), dir)
+	fetched, err := a.Fetch(context.Background(), dir, nil)
 	w.mu.Lock()
 	if err != nil {
 		return "", err

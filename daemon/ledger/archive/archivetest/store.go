@@ -1,5 +1,5 @@
 // Package archivetest is an S3-compatible store in memory, for tests. It has one bucket, and only the
-// three requests that an archive makes. It checks no signature.
+// three requests that a daemon makes. It checks no signature. [Object] forges objects for any store.
 package archivetest
 
 import (
@@ -18,6 +18,8 @@ import (
 
 // Bucket is the name of the store's bucket.
 const Bucket = "ledgers"
+
+const ledgerKey = "9f27c4e1b0d8365a7e42c9f1a6038bd5"
 
 // pageSize is small, so that tests list more than one page.
 const pageSize = 50
@@ -60,7 +62,7 @@ func WriteSecret(dir, address string) error {
 	}
 	for name, value := range map[string]string{
 		"url": address + "/" + Bucket + "/prod", "access-key-id": "test-key-id", "secret-access-key": "test-secret-key",
-		"ledger-key": "9f27c4e1b0d8365a7e42c9f1a6038bd5",
+		"ledger-key": ledgerKey,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(value+"\n"), 0o600); err != nil {
 			return err

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// punctual is the longest delay of an order's record that an audit does not warn of. An agent
+// uploads such a record at once, and retries after 5 s.
+const punctual = 10 * time.Second
+
+// auditArchive copies the archive at url to the new folder dir, checks the bucket's history, and
+// replays the copy. It keeps a copy that fails only the replay, as evidence.
+func auditArchive(c *cobra.Command, url, dir string) error {
+	var found archive.Audited
+	err := downloadArchive(url, dir, func(a *archive.Archive) (err error) {
+		found, err = a.Audit(c.Context(), dir, objectProgress(c.ErrOrStderr()))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	p := terminal.NewPrinter(c.OutOrStdout())
+	p.Linef("key       %s", found.Key)
+	p.Linef("head      %s", found.Head.Leaf)
+	p.Linef("root      %s", found.Head.Root)
+	printObjects(p, &found.Fetched)
+	printArrivals(p, &found.Arrivals)
+	replayed, err := replay.Ledger(dir, progress(c.ErrOrStderr()))
+	if err != nil {
+		return cli.AsCheckFailure(err)
+	}
+	printReplayed(p, &replayed, replayedTheSame)
+	switch {
+	case found.Doubt != "":
+		return errors.New(found.Doubt)
+	case len(replayed.Followed) > 0:
+		return errors.New("the archive holds one history, but some records have another rules version " +
+			"and were not replayed")
+	}
+	p.Linef("%s", auditPassed(&found))
+	return p.Err()
+}
+
+func printArrivals(p *terminal.Printer, a *archive.Arrivals) {
+	if a.First.IsZero() {
+		return
+	}
+	orders := "there was no order, every record arrived"
+	if a.HasOrders {
+		orders = fmt.Sprintf("an order arrived within %v, every record", wholeSeconds(a.Order))
+	}
+	p.Linef("stored    from %s to %s; %s within %v, and the longest silence was %v",
+		a.First.UTC().Format(time.RFC3339), a.Last.UTC().Format(time.RFC3339), orders,
+		wholeSeconds(a.Record), wholeSeconds(a.Silence))
+}
+
+// wholeSeconds rounds a duration to the resolution of a store's clock.
+func wholeSeconds(d time.Duration) time.Duration { return max(d.Round(time.Second), time.Second) }
+
+// auditPassed returns the last line of an audit that has passed. A late order does not fail the
+// audit, because an honest agent sells while the store is down.
+func auditPassed(found *archive.Audited) string {
+	history := fmt.Sprintf("the archive holds one history of %d records up to %s",
+		found.Head.Size, found.Last.UTC().Format(time.RFC3339))
+	if delay := wholeSeconds(found.Order); delay > punctual {
+		return fmt.Sprintf("The audit passed with a warning: %s, but an order arrived %v from its recorded time, "+
+			"and may have been chosen with hindsight.", history, delay)
+	}
+	return "The audit passed: " + history + ", and every decision in it replays."
+}
+
+// auditNotPassed turns an audit's error into its last line. It keeps only the text of the cause,
+// which describeWrong would split into two lines.
+func auditNotPassed(err error) error {
+	switch {
+	case err == nil, errors.Is(err, context.Canceled):
+		return err
+	case errors.As(err, new(cli.CheckError)):
+		return cli.CheckError{Err: errors.New("The audit failed: " + err.Error() + ".")}
+	}
+	return errors.New("The audit is incomplete: " + err.Error() + ".")
+}
