@@ -19,12 +19,25 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// The store's only bucket and its only credentials.
+// The store's bucket, and its administrator's credentials.
 const (
 	Bucket          = "ledgers"
 	AccessKeyID     = "test-access-key"
 	SecretAccessKey = "test-secret-key"
 )
+
+// A second user, who has only the rights that a bucket's policy gives to OwnerARN.
+const (
+	OwnerKeyID     = "test-owner-key"
+	OwnerSecretKey = "test-owner-secret"
+	OwnerARN       = "arn:aws:iam::000000000000:user/owner"
+)
+
+const users = `{"identities": [
+  {"name": "admin", "actions": ["Admin"],
+   "credentials": [{"accessKey": "` + AccessKeyID + `", "secretKey": "` + SecretAccessKey + `"}]},
+  {"name": "owner", "credentials": [{"accessKey": "` + OwnerKeyID + `", "secretKey": "` + OwnerSecretKey + `"}]}
+]}`
 
 // Store is a running server.
 type Store struct {
@@ -58,6 +71,10 @@ func Launch(ctx context.Context, dir string) (*Store, error) {
 	args := []string{
 		"server", "-dir=.", "-ip=127.0.0.1", "-filer", "-s3", "-s3.port.iceberg=0", "-master.volumeSizeLimitMB=256",
 		"-volume.max=32", "-volume.minFreeSpace=0", "-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock",
+		"-s3.config=users.json",
+	}
+	if err := os.WriteFile(filepath.Join(dir, "users.json"), []byte(users), 0o600); err != nil {
+		return nil, err
 	}
 	urls := map[string]string{}
 	for _, part := range []string{"master", "volume", "filer", "s3"} {
@@ -77,7 +94,6 @@ func Launch(ctx context.Context, dir string) (*Store, error) {
 	defer log.Close()
 	s := &Store{URL: urls["s3.port"], process: exec.CommandContext(ctx, filepath.Join(found.Dir, "weed"), args...)}
 	s.process.Dir = dir
-	s.process.Env = append(os.Environ(), "AWS_ACCESS_KEY_ID="+AccessKeyID, "AWS_SECRET_ACCESS_KEY="+SecretAccessKey)
 	s.process.Stdout = log
 	s.process.Stderr = log
 	if err := s.process.Start(); err != nil {
