@@ -48,7 +48,7 @@ func open(secret credential.Hidden[credential.Archive], agent string) (*Archive,
 	if err != nil {
 		return nil, &RefusedError{err}
 	}
-	s, err := newStore(values, agent)
+	s, err := newStore(values, agent, 1) // A daemon retries after it has listed the archive again.
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func Try(ctx context.Context, dir credential.Dir, agent string) error {
 // only [Archive.Fetch] and [Archive.Audit] may be called. It returns a [*RefusedError] if the URL
 // is malformed, or if the cloud role is not set up.
 func OpenToRead(at credential.Archive) (*Archive, error) {
-	s, err := newStore(at, "")
+	s, err := newStore(at, "", 4) // One failure among thousands of requests must not end a download.
 	if err != nil {
 		return nil, err
 	}

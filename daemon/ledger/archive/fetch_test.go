@@ -3,8 +3,10 @@ package archive_test
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -148,6 +150,22 @@ func TestRestoreNeedsNoObjectBeforeItsBase(t *testing.T) {
 		w.upload(archivetest.Base(honest, 3))
 		w.store.Edit(func(objects map[string][]byte) { objects[logName(2)] = []byte("damage") })
 		w.must(w.restore(w.TempDir(), "", ledger.Head{}))
+	})
+}
+
+func TestFetchRetriesAFailedRequest(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.forked()
+		var requests atomic.Int64
+		w.handler = http.HandlerFunc(func(response http.ResponseWriter, r *http.Request) {
+			if requests.Add(1) == 4 {
+				response.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			w.store.ServeHTTP(response, r)
+		})
+		_, err := w.fetch()
+		w.must(err)
 	})
 }
 

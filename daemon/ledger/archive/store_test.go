@@ -29,7 +29,7 @@ func TestStoreTakesTheUsualAddresses(t *testing.T) {
 		{"https://" + privateLink + "/ledgers/p", "", "https://ledgers." + privateLink + "/p/eth/x"},
 		{"https://minio.minio.svc:9000/ledgers/p", "", "https://minio.minio.svc:9000/ledgers/p/eth/x"},
 	} {
-		s, err := newStore(credential.Archive{URL: test.url, Region: test.region}, "eth")
+		s, err := newStore(credential.Archive{URL: test.url, Region: test.region}, "eth", 1)
 		if err != nil {
 			t.Fatalf("%s: %v", test.url, err)
 		}
