@@ -275,7 +275,8 @@ func forgeriesFailTheAudit(t *testing.T, b *auditedBucket) {
 	b.upload("older-rules", archivetest.Log(older, 0, 1))
 	b.expect("older-rules", 2, "another rules version")
 
-	// On SeaweedFS, this upload hides an object from the plain listing, but not from that of versions.
+	// On SeaweedFS, this upload hides an object from the plain listing, but not from that of
+	// versions.
 	b.upload("hidden", first, second)
 	b.put("hidden/"+second.Name+".versions/", nil)
 	b.expect("hidden", 0, "one history of 20 records")

@@ -55,8 +55,8 @@ func fetchArchive(c *cobra.Command, url, dir string) error {
 	return printVerified(c.OutOrStdout(), fetched.VerifyResult, false)
 }
 
-// downloadArchive creates the folder dir, and calls fill with the archive at url. If fill fails, the
-// folder is removed, so that a partial download is not mistaken for the whole ledger.
+// downloadArchive creates the folder dir, and calls fill with the archive at url. If fill fails,
+// the folder is removed, so that a partial download is not mistaken for the whole ledger.
 func downloadArchive(url, dir string, fill func(*archive.Archive) error) error {
 	a, err := archive.OpenToRead(credential.Archive{
 		URL:             url,

@@ -58,8 +58,8 @@ func (a *Arrivals) add(r *ledger.Record, stored time.Time) {
 // and reads exactly those, so an upload during the audit changes nothing. While it lists, it calls
 // progress with a total of 0. progress must not be nil.
 //
-// It fails as Fetch does. A log object that was replaced or deleted is a [*BrokenError] too. A bucket
-// without versions is only a [*RefusedError].
+// It fails as Fetch does. A log object that was replaced or deleted is a [*BrokenError] too. A
+// bucket without versions is only a [*RefusedError].
 func (a *Archive) Audit(ctx context.Context, dir string, progress Progress) (Audited, error) {
 	all, err := a.store.histories(ctx, func(n int) { progress(n, 0) })
 	if err != nil {
@@ -90,8 +90,8 @@ func (a *Archive) Audit(ctx context.Context, dir string, progress Progress) (Aud
 	return result, err
 }
 
-// checkDeletions fails if a log object was deleted, unless a lifecycle rule can explain that. Such a
-// rule deletes the oldest objects, and leaves a base after them.
+// checkDeletions fails if a log object was deleted, unless a lifecycle rule can explain that. Such
+// a rule deletes the oldest objects, and leaves a base after them.
 func (all histories) checkDeletions() error {
 	_, expiredBefore := firstBase(all.live(baseFolder), all.live(logFolder))
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -103,7 +103,8 @@ func (all histories) checkDeletions() error {
 }
 
 // readHistory reads every version of an object. All must state the same, as they do after an upload
-// that was retried. Their ETags can't show that, because an owner can make two objects with one MD5.
+// that was retried. Their ETags can't show that, because an owner can make two objects with one
+// MD5.
 func (a *Archive) readHistory(ctx context.Context, name string, h *history) (o *object, _ error) {
 	for _, id := range h.ids {
 		version, err := a.readVersion(ctx, name, id)

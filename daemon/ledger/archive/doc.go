@@ -27,8 +27,8 @@
 // [*RefusedError]. So is one that contradicts a head that the caller knows.
 //
 // A ledger is rebuilt by appending only. A base can only be the first object, a header's files only
-// sign its head, and all objects have one key. After each object, the ledger must have the head that
-// the object states. So not even the key's holder can change a record by adding a log object.
+// sign its head, and all objects have one key. After each object, the ledger must have the head
+// that the object states. So not even the key's holder can change a record by adding a log object.
 //
 // [Archive.Audit] also reads a versioned bucket's history, which shows an object that was replaced
 // or deleted, and when each record arrived.

@@ -18,7 +18,7 @@ const (
 	lookBack = 1000
 	// An auditor unpacks freeBytes, and beyond that at most largestRatio times the bytes that were
 	// downloaded. So a few small objects can't fill the auditor's disk.
-	freeBytes    = 256 << 20
+	freeBytes    = 64 << 20
 	largestRatio = 200
 )
 
@@ -27,9 +27,9 @@ type Fetched struct {
 	ledger.VerifyResult
 	// Base is the size of the base (restore point) that the ledger was rebuilt from, or 0.
 	Base uint64
-	// Checked is the number of objects whose head the ledger has. Unchecked counts the objects whose
-	// head could not be compared, because the base has pruned those records. Neither counts the
-	// objects that a restore does not read.
+	// Checked is the number of objects whose head the ledger has. Unchecked counts the objects
+	// whose head could not be compared, because the base has pruned those records. Neither counts
+	// the objects that a restore does not read.
 	Checked, Unchecked int
 }
 
@@ -132,9 +132,9 @@ func (a *Archive) newDownload(dir string, progress Progress) *download {
 	}
 }
 
-// firstBase returns the index of the base from which the most records can be rebuilt, and the name of
-// the log object that would follow that base. That is -1 and the first log object, unless that object
-// has expired.
+// firstBase returns the index of the base from which the most records can be rebuilt, and the name
+// of the log object that would follow that base. That is -1 and the first log object, unless that
+// object has expired.
 func firstBase(bases, logs []string) (index int, next string) {
 	index = -1
 	next = objectName(logFolder, 0)
@@ -234,7 +234,8 @@ func (d *download) addAll(ctx context.Context, chain []string) error {
 	return d.builder.Finish(d.last.Files)
 }
 
-// add adds an object, which must begin where the last one ends, and lead to the head that it states.
+// add adds an object, which must begin where the last one ends, and lead to the head that it
+// states.
 func (d *download) add(o *object) error {
 	next := objectName(logFolder, d.builder.Head().Size)
 	if o.Name != next && !o.Base {

@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// forked returns a ledger of four records, of which three are archived in an object each. The fork has
-// the same key and first record, and 24 other records, of which its bases prune some.
+// forked returns a ledger of four records, of which three are archived in an object each. The fork
+// has the same key and first record, and 24 other records, of which its bases prune some.
 func (w *world) forked() (honest, fork *ledger.Ledger) {
 	d := w.start(w.TempDir())
 	d.commit(ledger.KindBoot)
@@ -178,7 +178,7 @@ func TestFetchStopsAnArchiveThatWouldFillTheDiskLong(t *testing.T) {
 		w.must(err)
 		defer l.Close()
 		body := fmt.Appendf(nil, `{"pad":%q}`, strings.Repeat("0", 250_000))
-		for from := uint64(0); from < 1280; from += 32 {
+		for from := uint64(0); from < 320; from += 32 {
 			for range 32 {
 				_, err := l.Commit(ledger.KindBoot, 1, 1, body)
 				w.must(err)

@@ -28,7 +28,8 @@ type Object struct {
 	Content []byte       `json:"-"`
 }
 
-// Key returns the signing key that the Secret of [WriteSecret] gives an agent, such as eth/live-ETH-USD.
+// Key returns the signing key that the Secret of [WriteSecret] gives an agent, such as
+// eth/live-ETH-USD.
 func Key(agent string) ed25519.PrivateKey {
 	seed, err := hkdf.Key(sha256.New, []byte(ledgerKey), nil, "taudaemon ledger key "+agent, ed25519.SeedSize)
 	must(err)
