@@ -14,9 +14,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// punctual is the longest delay of an order's record that an audit does not warn of. An agent
-// uploads such a record at once, and retries after 5 s.
-const punctual = 10 * time.Second
+// An audit warns of longer delays than these. An agent uploads an order's record at once and any
+// other within a minute, and retries after 5 s.
+const (
+	punctualOrder  = 10 * time.Second
+	punctualRecord = 2 * time.Minute
+)
 
 // auditArchive copies the archive at url to the new folder dir, checks the bucket's history, and
 // replays the copy. It keeps a copy that fails only the replay, as evidence.
@@ -72,9 +75,13 @@ func wholeSeconds(d time.Duration) time.Duration { return max(d.Round(time.Secon
 func auditPassed(found *archive.Audited) string {
 	history := fmt.Sprintf("the archive holds one history of %d records up to %s",
 		found.Head.Size, found.Last.UTC().Format(time.RFC3339))
-	if delay := wholeSeconds(found.Order); delay > punctual {
-		return fmt.Sprintf("The audit passed with a warning: %s, but an order arrived %v from its recorded time, "+
-			"and may have been chosen with hindsight.", history, delay)
+	const warning = "The audit passed with a warning: %s, but %s arrived %v from its recorded time, " +
+		"and may have been chosen with hindsight."
+	if delay := wholeSeconds(found.Order); delay > punctualOrder {
+		return fmt.Sprintf(warning, history, "an order", delay)
+	}
+	if delay := wholeSeconds(found.Record); delay > punctualRecord { // Not to trade is a choice too.
+		return fmt.Sprintf(warning, history, "a record", delay)
 	}
 	return "The audit passed: " + history + ", and every decision in it replays."
 }

@@ -26,12 +26,13 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestAuditWarnsOfALateOrder(t *testing.T) {
-	for delay, want := range map[time.Duration]string{
-		10 * time.Second: "The audit passed: ",
-		13 * time.Second: "but an order arrived 13s from its recorded time",
+func TestAuditWarnsOfLateRecords(t *testing.T) {
+	for want, delay := range map[string]archive.Arrivals{
+		"The audit passed: ":        {Order: 10 * time.Second, Record: 2 * time.Minute},
+		"but an order arrived 13s":  {Order: 13 * time.Second, Record: time.Hour},
+		"but a record arrived 3m0s": {Record: 3 * time.Minute},
 	} {
-		got := auditPassed(&archive.Audited{Arrivals: archive.Arrivals{Order: delay}})
+		got := auditPassed(&archive.Audited{Arrivals: delay})
 		if !strings.Contains(got, want) {
 			t.Errorf("%v: expected %q, found %q", delay, want, got)
 		}
