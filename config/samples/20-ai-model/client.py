@@ -32,6 +32,7 @@ def call(tool, **arguments):
 print("Asking to buy for 1,000,000 USD.")
 # The id stays the same, so a second run of this script can't buy again.
 proposal = call("propose", want="long", amount="1000000", id="first-trade", why="a script tests the limits")
-print(proposal["explanation"])
-fills = proposal.get("order", {}).get("fills", [])
+fills = proposal.get("order", {}).get("fills")
+if not fills:
+    sys.exit(proposal["explanation"])
 print(f"The agent bought for {sum(float(f['price']) * float(f['quantity']) for f in fills):,.2f} USD.")
