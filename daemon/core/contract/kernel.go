@@ -2,6 +2,7 @@ package contract
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
@@ -161,6 +162,28 @@ func (o KernelOutputs) Bits() string {
 		s[k] = '0' + byte(bit(*kernelOutputs[k].get(&o)))
 	}
 	return string(s)
+}
+
+// Names returns the names of the streams that are 1, such as "volume trend".
+func (i KernelInputs) Names() string {
+	var names []string
+	for _, stream := range kernelInputs {
+		if *stream.get(&i) {
+			names = append(names, strings.TrimSuffix(stream.port.File, ".in"))
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+// Names returns the names of the streams that are 1, such as "state holding lock".
+func (o KernelOutputs) Names() string {
+	var names []string
+	for _, stream := range kernelOutputs {
+		if *stream.get(&o) {
+			names = append(names, strings.TrimSuffix(stream.port.File, ".out"))
+		}
+	}
+	return strings.Join(names, " ")
 }
 
 // ParseKernelOutputs parses the format of KernelOutputs.Bits. It fails unless s has exactly one 0

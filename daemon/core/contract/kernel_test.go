@@ -197,6 +197,8 @@ func TestBitsAreInTheDocumentedOrder(t *testing.T) {
 		{contract.KernelOutputs{Sell: true}.Bits(), "001000000000000000"},
 		{contract.KernelOutputs{Progress: true}.Bits(), "000000000000010000"},
 		{contract.KernelOutputs{ObsNonceEffect: true}.Bits(), "000000000000000001"},
+		{contract.KernelInputs{VolumeFresh: true, TrendUp: true}.Names(), "volume trend"},
+		{contract.KernelOutputs{Sell: true, Burn: true}.Names(), "sell_signal burn_event"},
 	} {
 		if c.got != c.want {
 			t.Errorf("expected %s, found %s", c.want, c.got)
