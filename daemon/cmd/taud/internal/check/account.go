@@ -122,6 +122,8 @@ type Stakes struct {
 	// unlimited: an agent has no loss limits. unpriced: no price is known, so the field buy is an
 	// upper bound. cut: the loss limits reduce a buy. stopped: the buy's size assumes a stop.
 	unlimited, unpriced, cut, stopped bool
+	// followsPrice is true if a buy has a fixed quantity, so that it costs more at a higher price.
+	followsPrice bool
 }
 
 // StakesOf returns the stakes of one agent. full and known are as from fullWorth.
@@ -130,13 +132,18 @@ func StakesOf(p *core.Params, full fixed.Value, known bool) Stakes {
 	return Stakes{
 		Capital: p.Capital, PerDay: p.Budget.PerDay, Total: p.Budget.Total, buy: buy,
 		unlimited: !p.Budget.IsSet(), unpriced: !known, cut: buy < full, stopped: p.SizingStopBps() > 0,
+		followsPrice: p.TradeShareBps == 0 && buy == full && full < p.Capital,
 	}
 }
 
 // ExposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
 func (s *Stakes) ExposureLines(u explain.Units) [][2]string {
 	buy := u.Money(s.buy.String())
-	invested := "at most " + buy + " at once, of a capital of " + u.Money(s.Capital.String())
+	invested := "at most " + buy + " at once"
+	if s.followsPrice {
+		invested = buy + " at today's price"
+	}
+	invested += ", of a capital of " + u.Money(s.Capital.String())
 	if s.cut {
 		invested += "; your loss limits cap each buy"
 	}
@@ -159,6 +166,7 @@ func (s *Stakes) Add(other Stakes) error {
 	s.buy, errs[3] = s.buy.Add(other.buy)
 	s.unlimited = s.unlimited || other.unlimited
 	s.unpriced = s.unpriced || other.unpriced
+	s.followsPrice = s.followsPrice || other.followsPrice
 	s.cut = s.cut || other.cut
 	s.stopped = s.stopped || other.stopped
 	return cmp.Or(errs[:]...)
