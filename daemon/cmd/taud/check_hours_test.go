@@ -18,4 +18,8 @@ risk: {tradingHours: {from: "09:00", to: "15:00", timeZone: Europe/Berlin}}`)
 	if code != 2 || !strings.Contains(stderr, want) {
 		t.Errorf("expected exit 2 and %q, found exit %d and %s", want, code, stderr)
 	}
+	_, _, stderr = command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily")
+	if !strings.Contains(stderr, want) {
+		t.Errorf("expected a backtest to warn %q, found %s", want, stderr)
+	}
 }
