@@ -92,3 +92,36 @@ func TestJournalHasOneEventForEachEndOfATrade(t *testing.T) {
 		t.Errorf("want %+v, got %+v", want, s.Journal.Events)
 	}
 }
+
+func TestPriceFallSellsOnlyAtAPriceWithAQuorum(t *testing.T) {
+	p := testParams()
+	p.Outage.GraceMS = 60_000
+	p.OwnerRules, _ = rules.Compile([]rules.Source{{Name: "fell", When: "fall(price, 24h) >= 5%", Exit: true}},
+		&rules.Agent{TickMS: 1000})
+	for name, c := range map[string]struct {
+		prices [3]fixed.Value
+		edited bool
+		want   reason.Code
+	}{
+		"a quorum":              {prices: [3]fixed.Value{94, 94, 100}, want: reason.OwnerRule},
+		"one low source":        {prices: [3]fixed.Value{90, 100, 100}},
+		"one high source":       {prices: [3]fixed.Value{200, 100, 100}},
+		"one low source alone":  {prices: [3]fixed.Value{90}},
+		"one high source alone": {prices: [3]fixed.Value{200}},
+		"no source":             {},
+		"unconfirmed sources":   {prices: [3]fixed.Value{94, 94, 94}, edited: true},
+	} {
+		w := newWorld(t, p)
+		w.enter()
+		o := w.observe("100")
+		o.SourcesUnconfirmed = c.edited
+		for i, price := range c.prices {
+			o.Quotes[i].Price = price * one
+		}
+		w.tick(o)
+		w.tick(w.observe("100"))
+		if w.state.Exit != c.want {
+			t.Errorf("%s: want the exit %q, got %q", name, c.want, w.state.Exit)
+		}
+	}
+}

@@ -19,6 +19,16 @@ func IsFact(path string) bool {
 	return err == nil
 }
 
+// CheckFile returns the first mistake in a rule file that can be found without knowing its agent.
+func CheckFile(name, text string) error {
+	source := Source{Name: name, Tau: text}
+	r, _, err := source.Translate()
+	if err != nil {
+		return err
+	}
+	return r.CheckLookback()
+}
+
 // checkFileText refuses the texts that only a file can have. A boot record is JSON, so it would store
 // another text in place of invalid UTF-8, and the ledger would not replay.
 func checkFileText(text string) error {

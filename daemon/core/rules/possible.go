@@ -59,6 +59,10 @@ func (s *subject) limits(f *fact) (low, high int64, why string) {
 		return math.MinInt64, one - 1, "a loss is less than 100%"
 	case f.form == gain:
 		return 1 - one, math.MaxInt64, "a gain is above -100%"
+	case f.form == priceFall && !f.spansTwoTicks(s.TickMS):
+		return 0, 0, "a fall needs two ticks in its window: lengthen the window, or shorten spec.tick.interval"
+	case f.form == priceFall:
+		return 0, one - 1, "a fall is at least 0% and less than 100%"
 	case f.form == spread:
 		return 0, s.MaxSpreadBps * one / 10_000,
 			fmt.Sprintf("the spread of a usable price is 0 to %d bps", s.MaxSpreadBps)
@@ -123,9 +127,21 @@ func (s *subject) compareAll(f *fact, v int64) (mask, in uint8) {
 
 // implies reports whether f and g are counts, and g is true whenever f is.
 func (f *fact) implies(g *fact) bool {
-	sameEvents := f.kind&^g.kind == 0 || f.kind == Stopped && g.kind == sold
+	sameEvents := f.kind&^g.kind == 0 || f.kind.outcomes()&^g.kind == 0
 	inWindow := f.span == g.span || f.length() <= g.span
 	return f.form == count && g.form == count && sameEvents && inWindow && f.bound >= g.bound
+}
+
+// outcomes returns which of Won and Lost can accompany a special kind of sale, and otherwise k.
+func (k Kind) outcomes() Kind {
+	switch k {
+	case Stopped, TimedOut:
+		return sold
+	case Burned:
+		return Won
+	default:
+		return k
+	}
 }
 
 // offsets returns the UTC offsets that the rule's zone has in a year, in milliseconds.

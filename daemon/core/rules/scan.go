@@ -12,6 +12,7 @@ type scanner struct {
 	text  string
 	token string // the current one; empty at the end
 	at    int    // its offset
+	inTau bool   // the text is the path of an input, and not a when
 	err   error
 }
 

@@ -13,8 +13,8 @@ func UnreadOutputs(all []Rule) (warnings []string) {
 		r := &all[i]
 		used := []int{r.fire}
 		for _, f := range r.facts {
-			if f.form == within {
-				used = append(used, f.output)
+			if f.form == within && f.inner == nil {
+				used = append(used, f.watched)
 			}
 		}
 		equations := r.program.Equations()

@@ -15,9 +15,10 @@ type editedRules struct {
 	differ bool
 	// zones has each rule's time zone.
 	zones []rules.Zone
-	// runs is the rules' memory after the tick with the number tick.
-	runs []rules.Run
-	tick uint64
+	// runs and highs are the rules' memory after the tick with the number tick.
+	runs  []rules.Run
+	highs []rules.High
+	tick  uint64
 }
 
 func (e *editedRules) load(edit *Edit, boot *core.Boot) error {
@@ -43,6 +44,7 @@ func (e *editedRules) prepare(s *core.State, recorded *core.Observation) *core.O
 	}
 	if e.tick == s.Tick {
 		s.Journal.Runs = e.runs
+		s.Journal.Highs = e.highs
 	}
 	o := *recorded
 	o.ZoneOffsets = nil
@@ -58,5 +60,6 @@ func (e *editedRules) prepare(s *core.State, recorded *core.Observation) *core.O
 // remember keeps the rules' memory from the state after a tick.
 func (e *editedRules) remember(s *core.State) {
 	e.runs = s.Journal.Runs
+	e.highs = s.Journal.Highs
 	e.tick = s.Tick
 }
