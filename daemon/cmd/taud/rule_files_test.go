@@ -55,6 +55,20 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 	}
 }
 
+func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
+	for text, want := range map[string]string{
+		twoLosses(): "a.tau: valid",
+		twoLosses("& olast[t-1]", "& olast[t-8]"): "[t-8] does not mean 8 ticks ago",
+		twoLosses(`"won"`, `"wonn"`):              "did you mean won?",
+	} {
+		dir := t.TempDir()
+		put(t, dir, "a.tau", text)
+		if _, out, stderr := command(t, "spec", "check", filepath.Join(dir, "a.tau")); !strings.Contains(out, want) {
+			t.Errorf("expected %q, found %s%s", want, out, stderr)
+		}
+	}
+}
+
 func TestCheckWarnsOfALookbackInAManifestsRule(t *testing.T) {
 	for back, want := range map[string]bool{"& olast[t-1]": false, "& olast[t-2]": true} {
 		dir := folder(t, inlineRule(twoLosses("& olast[t-1]", back)))
@@ -94,6 +108,21 @@ func TestReplayTriesRuleFilesOnALedgerWithoutThem(t *testing.T) {
 	}
 }
 
+func TestReplayTriesARuleOnThePriceOnALedgerWithoutOne(t *testing.T) {
+	a := agenttest.New(t)
+	a.Start()
+	a.Tick(1)
+	a.Price = agenttest.At("97")
+	a.Tick(10)
+	a.Stop()
+	dir := t.TempDir()
+	put(t, dir, "fell.tau", "i1 : sbf := in file(\"fall(price, 1h) >= 3%\").\n"+
+		"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t].")
+	if _, out, stderr := command(t, "replay", a.Dir, "--specs-dir", dir); !strings.Contains(out, "rule fell.tau") {
+		t.Errorf("expected the rule to block a buy, found %s%s", out, stderr)
+	}
+}
+
 func TestReplaySaysThatItDidNotTryAManifestsRules(t *testing.T) {
 	recorded := losingLedger(t, inlineRule(twoLosses()))
 	for rule, want := range map[string]string{
@@ -114,7 +143,7 @@ func TestWhyShowsEachStepOfARule(t *testing.T) {
 	a.Start()
 	a.Until("the rule to fire", 60, func() bool { return a.State().Tick > 0 && len(a.LastTick().Facts.Rules) > 0 })
 	a.Stop()
-	const want = `rule inline, at an event (sold, lost)
+	const want = `rule inline, at an event (sold, lost, timed_out)
   in   "lost"=1 "won"=0 "within(ostart, 24h)"=0
   out  olast=1 ostart=1 ofire=1
 rule inline
