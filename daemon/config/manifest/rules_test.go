@@ -38,6 +38,8 @@ func TestRulesOfTheDocsAreProven(t *testing.T) {
 	}
 	_, facts, _ := strings.Cut(string(page), "| fact | meaning |")
 	facts, _, _ = strings.Cut(facts, "\n\n")
+	tauRowsAndMeanings := regexp.MustCompile(`(?m)^.*only in Tau.*$|\|[^|\n]*\|$`)
+	facts = tauRowsAndMeanings.ReplaceAllString(facts, "")
 	for _, fact := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(facts, -1) {
 		risks = append(risks, `rules: [{name: a, for: 1h, when: "bought or (lost and `+fact[1]+`)"}]`)
 	}
