@@ -10,4 +10,7 @@
 //
 // The tests compare each spec with a model in Go. The models follow the description in the file's
 // head, not its equations. They also produced the test vectors in testdata.
+//
+// The file kernel/theorems.repl is no spec. Its ending keeps it out of every search for .tau files,
+// and its folder keeps it out of a ConfigMap that is made from this one.
 package specs
