@@ -131,3 +131,18 @@ func TestExitAdapterThatIgnoresFlatOnlyInProfitIsRefuted(t *testing.T) {
 		t.Errorf("expected %s to be refuted, found it proven over %d states", d, r.States)
 	}
 }
+
+func TestAddedInvariantGetsItsOwnResult(t *testing.T) {
+	t.Parallel()
+	set := withEdit(t, contract.InvariantMonitor,
+		"om_nonce      :", "ono_buy : sbf := out file(\"no_buy.out\").\nom_nonce :",
+		"(oall[t] = ", "(ono_buy[t] = ibuy[t]') && (oall[t] = ono_buy[t] & ")
+	want := []Invariant{
+		{"exclusive", "open"}, {"fresh_exec", "open"}, {"burn_profit", "open"}, {"nonce_ok", "open"},
+		{"timeout_exit", "open"}, {"fresh_exit", "open"}, {"echo_exit", "open"},
+		{"no_buy", "refuted"}, {"all", "refuted"},
+	}
+	if got := prove(t, set, shortest, Options{Only: new(Agreement)}).Invariants; !slices.Equal(got, want) {
+		t.Errorf("expected %v, found %v", want, got)
+	}
+}

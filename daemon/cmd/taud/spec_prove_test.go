@@ -58,6 +58,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testi
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
 		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ",
+		"proven    exclusive\n", "proven    echo_exit\nproven    all\n",
 		"The proof leaves out the loss and trade limits, ",
 	} {
 		if !strings.Contains(stdout, want) {
@@ -89,6 +90,7 @@ func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 		"a buy of 2 is submitted\n",
 		"the process crashes, and recovers from the ledger\n", "  tick 2: no source responds",
 		": the kernel holds, InvariantBroken, ", "proven    nonce ",
+		"REFUTED   fresh_exec ", "open      nonce_ok ",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
@@ -212,5 +214,17 @@ func TestKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
 		if refused := want != ""; refused != (code == 2) || refused && !strings.Contains(stderr, want) {
 			t.Errorf("%s ticks: expected %q, found exit %d, %s", ticks, want, code, stderr)
 		}
+	}
+}
+
+func TestSpecProveHasNothingToProveForRuleFiles(t *testing.T) {
+	dir := filepath.Dir(write(t, "mine.tau", twoLosses()))
+	code, _, stderr := command(t, "spec", "prove", dir)
+	if code != 0 || !strings.Contains(stderr, "needs no proof") || strings.Count(stderr, "\n") != 1 {
+		t.Errorf("expected exit 0 and only the note, found exit %d, %q", code, stderr)
+	}
+	put(t, dir, "kernal.tau", specs.Bundled()["v35_integrated.tau"]+"# edited\n")
+	if code, _, stderr := command(t, "spec", "prove", dir); code != 2 {
+		t.Errorf("expected exit 2 for a misnamed kernel, found exit %d, %q", code, stderr)
 	}
 }

@@ -65,6 +65,18 @@ func (b *Binding) failedAdded(outputs []uint64) (failed Bits) {
 	return failed
 }
 
+// Invariants returns the names of the invariants of spec 04: the bundled ones, the added ones, and
+// then "all", which also covers any condition that has no name.
+func (b *Binding) Invariants() (names []string) {
+	for i := range allAt {
+		names = append(names, InvariantMonitor.Output(i))
+	}
+	for _, added := range b.added {
+		names = append(names, added.name)
+	}
+	return append(names, InvariantMonitor.Output(allAt))
+}
+
 // FailedInvariants returns the names of the added invariants that fail in a verdict of spec 04.
 func (b *Binding) FailedInvariants(verdict Bits) (names []string) {
 	for i, added := range b.added {
