@@ -28,6 +28,8 @@ type Result struct {
 	// that version can replay them. The audit is then incomplete: a forger could claim another
 	// version to skip the replay.
 	Followed []Range `json:"followed,omitempty"`
+	// RuleFiles lists the rule files that were in force during the replayed records.
+	RuleFiles []RuleFilePeriod `json:"rule_files"`
 	// Money is the result of the audit of the replayed records.
 	Money audit.Report `json:"money"`
 	// Symbol is BASE/QUOTE of the last boot record, or empty.
@@ -152,6 +154,7 @@ func (a *pass) count(rec *ledger.Record) {
 	switch last := len(r.Followed) - 1; {
 	case !a.replayer.Follows():
 		r.Records++
+		a.noteRuleFiles(rec.Seq)
 		if rec.Kind == ledger.KindTick {
 			r.Ticks++
 		}
