@@ -17,7 +17,7 @@ import (
 func withRule(when string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {
 		s.Risk.Rules = []v1alpha1.Rule{
-			{Name: "two-losses", When: when, For: "1h", Prove: []string{"is ignored"}},
+			{Name: "two-losses", When: when, For: "1h"},
 		}
 	}
 }

@@ -45,11 +45,13 @@ func dropped(released, current []string) []string {
 	return slices.DeleteFunc(slices.Clone(released), func(field string) bool { return slices.Contains(current, field) })
 }
 
-// retired reports whether a field of the status was removed on purpose. These only repeated the spec or the
-// Lease, so nothing is lost with them. No field of a spec may be listed.
+// retired reports whether a field was removed on purpose, because nothing is lost with it. Those of
+// the status only repeated the spec or the Lease, and prove never changed what a rule does. No field
+// that affects trading may be listed.
 func retired(field string) bool {
 	const status = "TauDaemon/v1alpha1.status."
-	return strings.HasPrefix(field, status+"effective") || field == status+"daemon.engine string"
+	return strings.HasPrefix(field, status+"effective") || field == status+"daemon.engine string" ||
+		strings.HasPrefix(field, "TauDaemon/v1alpha1.spec.risk.rules[].prove")
 }
 
 // The API server prunes a stored field that its schema no longer has, without an error. An agent would

@@ -40,7 +40,7 @@ var fieldsWithoutACheck = map[string]string{
 		risk.maxTotalLoss risk.maxTradesPerDay risk.rules.for risk.rules.name risk.rules.tau risk.rules.then
 		risk.rules.when risk.stopCheckInterval risk.takeProfitAfter.bps risk.takeProfitAfter.ticks
 		risk.tradingHours.days risk.tradingHours.from risk.tradingHours.timeZone risk.tradingHours.to
-		risk.trailingStartBps risk.rules.prove
+		risk.trailingStartBps
 		strategy.signal.bandBps strategy.signal.bandWindow strategy.signal.minVolume strategy.signal.targetBps
 		strategy.signal.trendWindow strategy.signal.volumeWindow strategy.silentTicks
 		venue.paper.latency venue.paper.slippageBps venue.uniswapV2.burnAddress venue.uniswapV2.confirmations

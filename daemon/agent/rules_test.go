@@ -3,9 +3,11 @@ package agent
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
@@ -132,5 +134,16 @@ func TestSpecsDirIsRequiredOnlyForRuleFilesOnAHost(t *testing.T) {
 		if err := d.checkSpecsDirGiven(); (err != nil) != c.required {
 			t.Errorf("%T with the rule %s: expected an error: %t, found %v", c.platform, c.rule, c.required, err)
 		}
+	}
+}
+
+func TestReportNamesRuleFilesWithTheirHashes(t *testing.T) {
+	active := settings{config: &config.Config{}}
+	active.config.Params.OwnerRules = []rules.Rule{{Name: "inline", Spec: "x"}, {Name: "a.tau", Spec: "abc"}}
+	want := []v1alpha1.RuleFile{
+		{Name: "a.tau", SHA256: "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"},
+	}
+	if got := active.describeSpecs(); *got.RuleFileCount != 1 || !slices.Equal(got.RuleFiles, want) {
+		t.Errorf("expected %v, found %d: %v", want, *got.RuleFileCount, got.RuleFiles)
 	}
 }

@@ -251,7 +251,7 @@ func longest() v1alpha1.Report {
 		Phase:        v1alpha1.PhaseHalted,
 		Reason:       "LedgerUnreadable",
 		ConfigDigest: "sha256:" + hash,
-		Specs:        &v1alpha1.SpecsReport{Digest: hash[:16]},
+		Specs:        &v1alpha1.SpecsReport{Digest: hash[:16], RuleFileCount: new(int32(12))},
 		Engine:       "tau+embedded 0.7.0-alpha (Release build) 2b4f1c9",
 		Tick:         1 << 40,
 		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q1099511627776", Reason: "EngineDisagreement",

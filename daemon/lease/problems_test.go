@@ -57,3 +57,31 @@ func TestChangeOfProblemsIsUrgent(t *testing.T) {
 		}
 	}
 }
+
+func TestRuleFilesGetOnlyTheSpaceThatIsLeft(t *testing.T) {
+	file := v1alpha1.RuleFile{Name: strings.Repeat("n", 32), SHA256: strings.Repeat("a", 64)}
+	problem := v1alpha1.Problem{Code: "ArchiveFailing", Detail: strings.Repeat("d", 260)}
+	for _, c := range []struct{ problems, listed int }{{0, 12}, {1, 12}, {5, 0}} {
+		r := longest()
+		r.Proof.Hashes = r.Proof.Hashes[:22]
+		r.Books = strings.Repeat("b", 1260)
+		r.Message = `"specs":{`
+		r.Problems = slices.Repeat([]v1alpha1.Problem{problem}, c.problems)
+		r.Specs.RuleFiles = slices.Repeat([]v1alpha1.RuleFile{file}, 12)
+		encoded, err := encode(r)
+		var got v1alpha1.Report
+		if err == nil {
+			err = json.Unmarshal([]byte(encoded), &got)
+		}
+		if err != nil || len(encoded) > v1alpha1.MaxEncodedReportBytes || got.Books != r.Books {
+			t.Fatalf("%+v: want a report that fits and has the books, got %s and %v", c, encoded, err)
+		}
+		counts := []int{len(got.Problems), len(got.Specs.RuleFiles), int(*got.Specs.RuleFileCount)}
+		if diff := cmp.Diff([]int{c.problems, c.listed, 12}, counts); diff != "" {
+			t.Errorf("problems, listed files and their count (-want +got):\n%s", diff)
+		}
+		if len(r.Specs.RuleFiles) != 12 {
+			t.Error("want the list unchanged, because reports share it")
+		}
+	}
+}

@@ -31,7 +31,7 @@ const notation = `
   each side of the point.
 - A duration is a number with the unit ms, s, m or h, such as 250ms, 1.5s or 5m.
 - 100 basis points (bps) are 1 %.
-- The page leaves out deprecated fields, and those that the operator keeps for its own use.
+- The page leaves out the fields that the operator keeps for its own use.
 `
 
 // firstSections are the sections that every user needs. The others follow in alphabetical order.
@@ -119,10 +119,10 @@ func fields(path string, object schema) string {
 }
 
 // isHidden reports whether the page leaves a field out, with all fields in it. Such a field's
-// description begins with "NAME is internal." or "NAME is deprecated.".
+// description begins with "NAME is internal.".
 func isHidden(name string, field schema) bool {
 	sentence, _, _ := strings.Cut(field.Description, ".")
-	return sentence == name+" is internal" || sentence == name+" is deprecated"
+	return sentence == name+" is internal"
 }
 
 // entry returns a line with a field's type, default and valid values, and then its description.

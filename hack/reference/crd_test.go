@@ -6,10 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestFieldsLeavesOutInternalAndDeprecatedOnes(t *testing.T) {
+func TestFieldsLeavesOutInternalOnes(t *testing.T) {
 	object := schema{Properties: map[string]schema{
 		"books": {Description: "books is internal. It is a copy.", Properties: map[string]schema{"text": {}}},
-		"prove": {Description: "prove is deprecated. It has no effect."},
 		"url":   {Type: "string", Description: "url is internal or public.\n\nIt has no path."},
 	}}
 	want := "\n#### status.url\n\n*string*\n\n`url` is internal or public.\n\nIt has no path.\n"

@@ -185,35 +185,6 @@ spec:
   policyName: taudaemon-on-call
   validationActions: [Deny]
 ---
-# Lets kubectl print a warning for a field that no longer has an effect. It refuses nothing.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: taudaemon-deprecations
-spec:
-  failurePolicy: Ignore
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-    resourceRules:
-    - apiGroups: [taudaemon.io]
-      apiVersions: ["*"]
-      resources: [taudaemons]
-      operations: [CREATE, UPDATE]
-      scope: "*"
-  validations:
-  - expression: object.spec.?risk.?rules.orValue([]).all(r, !has(r.prove))
-    message: spec.risk.rules[].prove is deprecated and ignored, so remove it. To see what a rule does, use taud backtest
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: taudaemon-deprecations
-spec:
-  policyName: taudaemon-deprecations
-  validationActions: [Warn]
----
 # Never install this role without the policy above: it could then edit every spec and limit.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -29,9 +29,9 @@ func TestCheckListsRulesAndShowPrintsTheirTau(t *testing.T) {
 
 func TestCheckDescribesOrRefusesARule(t *testing.T) {
 	for _, c := range []struct{ rule, want, not string }{
-		{`when: "between('13:00', '13:10')"`, "r: blocks buys while between", "deprecated"},
-		{`when: "count(lost, 720h) >= 3"`, "above 512 trades in the window of count(lost, 720h) >= 3", "deprecated"},
-		{`when: sold, for: 10m, prove: ["anything"]`, "rules[0].prove is deprecated and ignored", "anything"},
+		{`when: "between('13:00', '13:10')"`, "r: blocks buys while between", "above 512"},
+		{`when: "count(lost, 720h) >= 3"`, "above 512 trades in the window of count(lost, 720h) >= 3", "is never true"},
+		{`when: sold, for: 10m, prove: ["anything"]`, "rules[0].prove: unknown field", "anything"},
 		{`when: "between('13:25', '13:35')"`, "is never true at a tick", "blocks buys"},
 	} {
 		_, out, stderr := command(t, "check", "--config", write(t, "agent.yaml", `

@@ -1,6 +1,8 @@
 package manifest_test
 
 import (
+	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -102,5 +104,44 @@ func TestForgottenSpecsDirStillLetsADaemonGuard(t *testing.T) {
 	c, err := manifest.LoadToRun(path, config.Machine{})
 	if err != nil || c.BadRules == nil || !strings.Contains(c.BadRules.Error(), "set --specs-dir") {
 		t.Errorf("expected BadRules to name the flag, found %v and %+v", err, c)
+	}
+}
+
+// A kept manifest is read in the same way. Version 0.4.0 accepted the field prove.
+func TestUnknownFieldOfARuleStillLetsAnAccountGuard(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "agent.yaml")
+	text := strings.Replace(twoMarkets, "300", "300, rules: [{name: a, when: lost, for: 1h, prove: [x]}]", 1)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	a, err := manifest.ReadAccount(path, config.Machine{})
+	if err == nil {
+		a, err = a.Select("eth")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	configs, err := a.ConfigsToRun()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if bad := configs[0].BadRules; bad == nil || !strings.Contains(bad.Error(), "rules[0].prove: unknown field") {
+		t.Errorf("expected BadRules to name the field, found %v", bad)
+	}
+}
+
+func TestUnknownFieldOfARuleStillLetsAPodGuard(t *testing.T) {
+	path := withRisk(t, "rules: [{name: a, when: lost, for: 1h}]")
+	c, err := manifest.Load(path, config.Machine{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	withDefaults, err := json.Marshal(c.Resource)
+	text := strings.Replace(string(withDefaults), `"when":`, `"prove":["x"],"when":`, 1)
+	if err := errors.Join(err, os.WriteFile(path, []byte(text), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if c, err := manifest.LoadToRun(path, config.Machine{Admitted: true}); err != nil || c.BadRules == nil {
+		t.Errorf("expected BadRules, found %v and %+v", err, c)
 	}
 }

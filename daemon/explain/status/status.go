@@ -118,9 +118,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	if a.Details {
 		t.add("engine", a.Engine)
 	}
-	if s := a.Specs; s != nil && !s.Bundled {
-		t.add("specs", "your own, with the digest "+s.Digest)
-	}
+	a.addSpecs(&t)
 	return t
 }
 

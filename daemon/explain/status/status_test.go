@@ -32,6 +32,16 @@ func TestRows(t *testing.T) {
 	}{
 		{"a pending exit", status.Agent{Position: position{ExitPending: true}},
 			"exit pending   the sell is retried until the position is flat", true},
+		{"a rule file", status.Agent{Specs: &v1alpha1.SpecsReport{
+			RuleFileCount: new(int32(1)), RuleFiles: []v1alpha1.RuleFile{{Name: "a.tau", SHA256: "3f9c"}},
+		}}, "rule file      a.tau sha256:3f9c", true},
+		{"unreported rule files", status.Agent{Specs: &v1alpha1.SpecsReport{}}, "rule files     unknown", true},
+		{"a dropped list", status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32(2))}},
+			"rule files     2 in force", true},
+		{"no rule files", status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32)}}, "rule file", false},
+		{"no rule files, in detail",
+			status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32)}, Details: true},
+			"rule files     none", true},
 		{"no archive", status.Agent{}, "archive", false},
 		{"an archive that has caught up", status.Agent{Archive: &v1alpha1.ArchiveReport{}},
 			"archive        no record is waiting", true},

@@ -399,7 +399,7 @@ func TestTwoReleasesShareTheAdmissionPoliciesLong(t *testing.T) {
 	release(owner, "install", "taudaemon", chart, "--take-ownership", "--set", "watchNamespaces={"+owner+"}")
 	release(team, "upgrade", "taudaemon", chart, "--reuse-values")
 	release(team, "uninstall", "taudaemon")
-	expect("a full install", 7)
+	expect("a full install", 5)
 	// It would conflict with Helm if the file left out a default.
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
 	release(owner, "uninstall", "taudaemon")

@@ -1,0 +1,25 @@
+package status
+
+import "fmt"
+
+// addSpecs adds the user's own specs, and each rule file with its hash.
+func (a *Agent) addSpecs(t *table) {
+	s := a.Specs
+	if s == nil {
+		return
+	}
+	if !s.Bundled {
+		t.add("specs", "your own, with the digest "+s.Digest)
+	}
+	switch count := s.RuleFileCount; {
+	case count == nil:
+		t.add("rule files", "unknown: the daemon has not reported them")
+	case int(*count) != len(s.RuleFiles):
+		t.add("rule files", fmt.Sprintf("%d in force, but the daemon's report had no space for the list", *count))
+	case *count == 0 && a.Details:
+		t.add("rule files", "none")
+	}
+	for _, file := range s.RuleFiles {
+		t.add("rule file", file.Name+" sha256:"+file.SHA256)
+	}
+}
