@@ -50,16 +50,18 @@ type Range struct {
 // It returns a [*DivergedError] for a record that does not replay, an [*audit.Error] for one whose
 // money is wrong, and a [*ledger.CorruptionError] for corruption.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
-	return run(dir, progress, nil)
+	return run(&pass{dir: dir}, progress)
 }
 
-// run is Ledger, with edited specs beside the recorded ones unless e is nil.
-func run(dir string, progress func(done, total int64), e *edit) (Result, error) {
+// run is Ledger, for a new pass that may also run edited specs or the Tau binary.
+func run(a *pass, progress func(done, total int64)) (Result, error) {
+	dir := a.dir
 	total, err := ledger.Bytes(dir)
 	if err != nil {
 		return Result{}, err
 	}
-	a := pass{dir: dir, edit: e, started: true, auditor: audit.Auditor{Rules: core.Rules}}
+	a.started = true
+	a.auditor = audit.Auditor{Rules: core.Rules}
 	read := func(n int) {
 		a.done += int64(n)
 		if progress != nil && a.done-a.reported >= progressBytes {
@@ -104,6 +106,7 @@ const progressBytes = 1 << 20
 type pass struct {
 	dir      string
 	edit     *edit
+	tau      *tauCheck
 	replayer Replayer
 	auditor  audit.Auditor
 	started  bool // started is set once the replayer has a state to continue from.
@@ -135,6 +138,7 @@ func (a *pass) replayFrom(from uint64, read func(int)) error {
 
 func (a *pass) apply(rec *ledger.Record) error {
 	a.replayer.edit = a.edit
+	a.replayer.tau = a.tau
 	closing := bootInvariantsOf(&a.replayer.State)
 	if err := a.replayer.Apply(rec); err != nil {
 		return err
@@ -145,7 +149,13 @@ func (a *pass) apply(rec *ledger.Record) error {
 			return err
 		}
 	}
-	return a.auditor.Apply(rec)
+	if err := a.auditor.Apply(rec); err != nil {
+		return err
+	}
+	if a.tau != nil && rec.Kind == ledger.KindTick {
+		return a.tau.applied(&a.replayer, rec.Seq)
+	}
+	return nil
 }
 
 // count adds a record to the result.

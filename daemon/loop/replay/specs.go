@@ -110,7 +110,7 @@ type Edit struct {
 // exit or anomaly. Other streams may differ earlier without any effect.
 func Edited(dir string, edited Edit, progress func(done, total int64)) (Comparison, error) {
 	e := &edit{read: edited}
-	r, err := run(dir, progress, e)
+	r, err := run(&pass{dir: dir, edit: e}, progress)
 	if errors.Is(err, errDiffers) {
 		err = nil
 	}

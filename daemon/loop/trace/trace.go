@@ -80,7 +80,9 @@ func Of(specs *engine.Set, p *core.Params, s *core.State, o *core.Observation) (
 	}
 	t := &Tick{Tick: s.Tick + 1, Guards: guards(p, &facts), Specs: r.steps}
 	for _, step := range facts.RuleSteps(p, s, o) {
-		t.Rules = append(t.Rules, ruleStep(&step))
+		if !step.CatchUp {
+			t.Rules = append(t.Rules, ruleStep(&step))
+		}
 	}
 	return t, nil
 }
