@@ -27,6 +27,7 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 		want       string
 	}{
 		{"09_two_losses.tau", twoLosses(), 0, "09_two_losses.tau: blocks buys while"},
+		{"a.tau", twoLosses(), 0, "rules always run in the embedded engine"},
 		{"a.tau", twoLosses("fire", "fier"), 2, "--specs-dir: a.tau: expected the output ofire"},
 		{"a.tau", "ofire (", 2, "--specs-dir: a.tau:"},
 		{"a.tau", "# cut short", 2, "--specs-dir: a.tau:"},

@@ -113,7 +113,7 @@ func TestFileThatIsNoSpecIsNotShown(t *testing.T) {
 		file := filepath.Join(dir, name)
 		for _, args := range [][]string{
 			{"spec", "check", file}, {"spec", "check", "--json", file}, {"spec", "run", file, "--inputs", file},
-			{"check", "--config", file},
+			{"spec", "show", file}, {"check", "--config", file},
 			{"backtest", "--config", file, "--data", file, "--ledger", filepath.Join(dir, "ledger")},
 			{"ledger", "verify-proof", file, "--key", "a+b"},
 		} {

@@ -27,8 +27,10 @@ type output struct {
 
 // Text returns a spec as the binary gets it at its start, but with the spec's own file paths. So it
 // has an output that mirrors each input. Without one, the binary skips an input at a step where it
-// cannot matter, and reads the rest of that file a step late. Text fails if package lang rejects
-// the spec, or the text that is made from it.
+// cannot matter, and reads the rest of that file a step late. A stream of the console gets a
+// file with the stream's name. The first line is a comment with the command that runs the text.
+//
+// Text fails if package lang rejects the spec, or the text that is made from it.
 func Text(name string, src []byte) (string, error) {
 	spec, err := lang.Parse(name, src)
 	if err != nil {
@@ -44,13 +46,18 @@ func Text(name string, src []byte) (string, error) {
 	}
 	r.decls = nil
 	for _, s := range r.inputs {
+		s.Path = cmp.Or(s.Path, s.Name)
 		r.decls = append(r.decls, lang.Decl{Stream: s, Dir: lang.In}.String())
 	}
 	for _, o := range r.outputs {
 		o.Path = cmp.Or(o.Path, o.Name)
 		r.decls = append(r.decls, lang.Decl{Stream: o.Stream, Dir: lang.Out}.String())
 	}
-	return r.file(), nil
+	usage := "# Save as " + specFile + ", and run: tau " + strings.Join(r.args(), " ")
+	if r.words {
+		return usage + " <" + specFile + "\n" + r.commands(), nil
+	}
+	return usage + "\n" + r.file(), nil
 }
 
 // render writes the spec so that it continues from state after its initial rows. Paths are relative

@@ -294,7 +294,7 @@ func TestTextIsWhatTheBinaryGetsButForThePaths(t *testing.T) {
 		t.Fatal(err)
 	}
 	paths := strings.NewReplacer("in/ia", "lost", "in/ib", "new_day", "out/om_", "om_", "out/os", "seen")
-	want := paths.Replace(r.file())
+	want := "# Save as spec.tau, and run: tau spec.tau -q -S error -b false\n" + paths.Replace(r.file())
 	if got, err := Text("rule", src); err != nil || got != want || !strings.Contains(got, "(om_ib[t] = ib[t])") {
 		t.Errorf("expected\n%s\nfound\n%s%v", want, got, err)
 	}

@@ -279,5 +279,12 @@ func specLines(s *agent.Setup) [][2]string {
 		}
 	}
 	digest := core.DigestOfSpecs(core.SpecDigests(s.Texts))
-	return underTopic("specs", append(lines, fmt.Sprintf("digest %s, engine %s", digest, s.Config.Engine.Type)))
+	lines = append(lines, fmt.Sprintf("digest %s, engine %s", digest, s.Config.Engine.Type))
+	if s.Config.Engine.Type != config.EngineEmbedded && s.Config.Engine.KernelOnly {
+		lines = append(lines, "the Tau binary runs only the kernel")
+	}
+	if len(s.Config.Params.OwnerRules) > 0 {
+		lines = append(lines, "rules always run in the embedded engine; taud replay --tau-bin checks them in Tau")
+	}
+	return underTopic("specs", lines)
 }
