@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/process"
 )
@@ -37,6 +38,9 @@ type Mismatch struct {
 // only in its sandbox and in a folder of its own, whatever o has, because the specs may come from a
 // stranger's ledger. The caller must close the Checker.
 func NewChecker(o process.Options, starting func(spec string)) (*Checker, error) {
+	if err := sandbox.Check(); err != nil {
+		return nil, fmt.Errorf("the Tau binary runs only in a sandbox, but %w", err)
+	}
 	dir, err := os.MkdirTemp("", "tau-replay-*")
 	if err != nil {
 		return nil, err

@@ -190,3 +190,31 @@ func TestInTauLeavesNoFolderWhenInterrupted(t *testing.T) {
 		t.Errorf("want no files, got %v and %v", left, err)
 	}
 }
+
+func TestCheckerFollowsAResetButNotAWrongMemory(t *testing.T) {
+	o := doubleOptions(t)
+	checker, err := engine.NewChecker(o.Process, o.Starting)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const latch = "ia : sbf := in console.\noa : sbf := out console.\nalways oa[t] = oa[t-1] | ia[t]."
+	for _, c := range []struct {
+		before, in, out, after uint64
+		want                   []engine.Mismatch
+	}{
+		{1, 0, 1, 1, nil},
+		{0, 0, 0, 0, nil},
+		{0, 1, 1, 0, []engine.Mismatch{{Spec: "latch", Stream: "oa[t-1]", Tau: 1}}},
+	} {
+		got, err := checker.Check(t.Context(), &engine.Step{
+			Name: "latch", Text: latch,
+			Before: []uint64{c.before}, In: []uint64{c.in}, Out: []uint64{c.out}, After: []uint64{c.after},
+		})
+		if diff := cmp.Diff(c.want, got); diff != "" || err != nil {
+			t.Errorf("%v: got the error %v, and (-want +got)\n%s", c, err, diff)
+		}
+	}
+	if err := checker.Close(); err != nil {
+		t.Error(err)
+	}
+}
