@@ -177,9 +177,10 @@ func (s *Store) list(w http.ResponseWriter, r *http.Request) {
 		Contents              []item
 	}
 	query := r.URL.Query()
+	// Unlike Amazon S3, it repeats the name to start after, as SeaweedFS does in a versioned bucket.
 	after := max(query.Get("start-after"), query.Get("continuation-token"))
 	for _, name := range s.Names("") {
-		if !strings.HasPrefix(name, query.Get("prefix")) || name <= after {
+		if !strings.HasPrefix(name, query.Get("prefix")) || name < after {
 			continue
 		}
 		if len(page.Contents) == pageSize {
