@@ -25,6 +25,9 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
+	if !status.Reconciling { // It may have ended since the last tick, and the next one may be a day away.
+		obs.Reconciling = ""
+	}
 	units := explain.UnitsAt(status.Boot)
 	losses := wording.LossesOf(units, report, report.Time().UTC())
 	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
