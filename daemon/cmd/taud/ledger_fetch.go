@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -80,6 +81,8 @@ func downloadArchive(url, dir string, fill func(*archive.Archive) error) error {
 		err = cli.CheckError{Err: err}
 	case errors.Is(err, archive.ErrEmpty):
 		err = fmt.Errorf("%w: the URL must end with /NAME/MODE-MARKET, such as /eth/paper-ETH-USD", err)
+	case strings.HasPrefix(url, "s3://") && os.Getenv("AWS_ACCESS_KEY_ID") != "":
+		err = fmt.Errorf("%w (s3:// means Amazon S3; for another store, write https://HOST/BUCKET/...)", err)
 	case os.Getenv("AWS_ACCESS_KEY_ID") == "":
 		err = fmt.Errorf("%w (no key was sent, because AWS_ACCESS_KEY_ID is not set)", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -104,10 +105,14 @@ func readHeads(file string, stdin io.Reader) ([]ledger.SavedHead, error) {
 	default:
 		text, err = os.ReadFile(file)
 	}
+	if errors.Is(err, syscall.EISDIR) {
+		return nil, fmt.Errorf("expected a file, found the folder %s; for all its files, write %s",
+			file, filepath.Join(file, "*"))
+	}
 	if err != nil {
 		return nil, err
 	}
-	heads, err := parseHeads(text)
+	heads, err := parseHeads(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))) // A head may come by mail.
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w. %s", file, err, saveStatus)
 	}

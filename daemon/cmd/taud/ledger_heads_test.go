@@ -163,6 +163,9 @@ var auditCases = map[int]map[string]string{
 		"rotated-backup --checkpoint head.json":             "The first 114 records match",
 		"rotated-twice --checkpoint head.json twice.json":   "All 2 heads match",
 		"restored --checkpoint head.json restored.json":     "All 2 heads match",
+
+		"restored --checkpoint copy/checkpoint --key restored/ledger.pub": "The first 116 records match",
+		"new-key --checkpoint copy/checkpoint --key new-key/ledger.pub":   "The first 116 records match",
 	},
 	exitWrong: {
 		"forged --checkpoint head.json":         "was rewritten after",
@@ -206,6 +209,7 @@ var auditCases = map[int]map[string]string{
 		"copy --checkpoint two.json":          "expected one agent",
 		"copy --checkpoint copy/ledger.pub":   "found other content",
 		"copy --checkpoint copy/checkpoint":   "so it proves nothing",
+		"copy --checkpoint nothing":           "write nothing/*",
 		"copy --checkpoint=":                  "expected a value",
 		"copy forged --checkpoint head.json":  `unexpected argument "forged"`,
 		"nothing --checkpoint head.json":      "no ledger in nothing",
