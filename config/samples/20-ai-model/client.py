@@ -32,6 +32,8 @@ def call(tool, **arguments):
 print("Asking to buy for 1,000,000 USD.")
 # The id stays the same, so a second run of this script can't buy again.
 proposal = call("propose", want="long", amount="1000000", id="first-trade", why="a script tests the limits")
+if proposal.get("repeat"):
+    print("The agent has seen this id before, so it only repeats its earlier result.")
 fills = proposal.get("order", {}).get("fills")
 if not fills:
     sys.exit(proposal["explanation"])
