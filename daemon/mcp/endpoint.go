@@ -157,9 +157,10 @@ func (e *endpoint) forward(w http.ResponseWriter, r *http.Request, body []byte, 
 	defer httpx.Pin(r)()
 	// The server's own deadline is shorter than the wait of propose. Only a closed connection fails.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(responseTime))
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), responseTime)
+	request := r.Context()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(request), responseTime)
 	defer cancel()
-	onEnd := func(f func()) func() bool { return context.AfterFunc(r.Context(), f) }
+	onEnd := func(f func()) func() bool { return context.AfterFunc(request, f) }
 	inner := r.WithContext(context.WithValue(ctx, admissionKey{}, admission{q, onEnd}))
 	inner.Body = io.NopCloser(bytes.NewReader(body))
 	e.transport().ServeHTTP(w, inner)
