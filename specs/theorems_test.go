@@ -63,6 +63,7 @@ func TestTheoremsAreConfirmedByTheRealBinary(t *testing.T) {
 		t.Skip("TAUD_TAU_BINARY names no Tau binary")
 	}
 	tau := exec.CommandContext(t.Context(), binary, "-c", "false", "-s", "false", "-b", "false")
+	tau.Dir = t.TempDir() // for the history of its REPL
 	tau.Stdin = strings.NewReader(readTheorems(t))
 	out, err := tau.CombinedOutput()
 	if err != nil || strings.Contains(string(out), "Error") {
