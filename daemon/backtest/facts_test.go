@@ -2,6 +2,7 @@ package backtest_test
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -71,6 +72,25 @@ func TestFactsBlockABuyInABacktest(t *testing.T) {
 		}
 		if got := strings.Join(missed, ", "); got != c.want {
 			t.Errorf("%+v: found %q in %s", c, got, story(s))
+		}
+	}
+}
+
+func TestBacktestWarnsOfAWindowThatIsShorterThanAGap(t *testing.T) {
+	csv := "ts_ms,open,high,low,close,volume\n"
+	for _, day := range []int{0, 1, 2, 3, 4, 7, 8, 9} { // with a weekend
+		csv += fmt.Sprintf("%d,100,100,100,100,9\n", 1_704_067_200_000+day*86_400_000)
+	}
+	for window, want := range map[string]int{"3d": 0, "24h": 1, "1h": 7, "today": 7} {
+		s, _ := scripted(t, read(t, csv), ".", "risk: {rules: [{name: mine, when: 'fall(price, "+window+") > 3%'}]}")
+		got := 0
+		for _, w := range s.Warnings {
+			if w.Code == "short window" {
+				got = w.Count
+			}
+		}
+		if got != want {
+			t.Errorf("%s: expected a warning of %d candles, found %v", window, want, s.Warnings)
 		}
 	}
 }

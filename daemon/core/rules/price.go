@@ -32,6 +32,17 @@ func (r *Rule) ReadsPrice() bool {
 	return slices.ContainsFunc(r.facts, func(f fact) bool { return f.form == priceFall })
 }
 
+// MissesFall reports whether a window of prices is too short for a fall between two ticks that are
+// gapMS apart. intervalMS is the tick interval.
+func (r *Rule) MissesFall(gapMS, intervalMS int64) bool {
+	return slices.ContainsFunc(r.facts, func(f fact) bool {
+		if f.span == today { // It is meant to leave out the day before.
+			return f.form == priceFall && !f.spansTwoTicks(intervalMS)
+		}
+		return f.form == priceFall && f.priceWindowStart(&Now{MS: gapMS, IntervalMS: intervalMS}) > 0
+	})
+}
+
 // notePrice adds the tick's price to j.Highs.
 func (j *Journal) notePrice(all []Rule, now *Now) {
 	start, read := earliestPriceRead(all, now)
