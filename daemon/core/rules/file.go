@@ -19,14 +19,11 @@ func IsFact(path string) bool {
 	return err == nil
 }
 
-// CheckFile returns the first mistake in a rule file that can be found without knowing its agent.
-func CheckFile(name, text string) error {
-	source := Source{Name: name, Tau: text}
-	r, _, err := source.Translate()
-	if err != nil {
-		return err
-	}
-	return r.CheckLookback()
+// CheckFile returns the first mistake in a rule file that can be found without knowing its agent. It
+// assumes ticks of a second and any spread, with which the most facts can be true. zone is Agent.Zone.
+func CheckFile(name, text string, zone func(string) Zone) error {
+	_, _, err := compile(&Source{Name: name, Tau: text}, &Agent{TickMS: 1000, MaxSpreadBps: 10_000, Zone: zone})
+	return err
 }
 
 // checkFileText refuses the texts that only a file can have. A boot record is JSON, so it would store

@@ -14,15 +14,19 @@ import (
 
 // within parses "(output, duration)" or "(fact, duration)".
 func (s *scanner) within(f *fact) {
+	const useOutput = ": compute the condition in an output, and name that output here"
 	s.need("(")
 	switch {
 	case s.token == "within", s.token == "not":
-		s.expected("an output or a single fact", ": compute the condition in an output, and name that output here")
+		s.expected("an output or a single fact", useOutput)
 	case strings.HasPrefix(s.token, "o"): // Every output begins with it, and no fact does.
 		f.of = s.next()
 	default:
 		f.inner = new(s.fact())
 		f.of = f.inner.text
+	}
+	if slices.Contains([]string{"'", "&", "|", "and", "or"}, s.token) {
+		s.expected("an output or a single fact", useOutput)
 	}
 	s.need(",")
 	f.text += "(" + f.of + ", " + s.token + ")"
