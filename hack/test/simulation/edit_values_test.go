@@ -203,7 +203,6 @@ var editValues = map[string]string{
 	"risk.maxTradesPerDay":       "1, 1000",
 	"risk.rules.for":             "1m, 240h",
 	"risk.rules.name":            otherName,
-	"risk.rules.prove":           "[other]",
 	"risk.rules.tau":             tauRule,
 	"risk.rules.then":            "Block, Exit",
 	"risk.rules.when":            "'count(lost, 1h) >= 1', 'count(bought, 2h) >= 1'",

@@ -100,7 +100,6 @@ var decisionlessFields = map[string]string{
 	"oracle.sources.http.headers":   "They only say how a source is reached.",
 	"oracle.sources.http.secretRef": "It only says how a source is reached.",
 	"pod":                           "Only Kubernetes reads it.",
-	"risk.rules.prove":              "Only the prover reads it.",
 	"strategy.http.secretRef":       "It only says how the strategy is reached.",
 	"strategy.program":              "It only says how the strategy is started. Its proposals are a service's.",
 	"suspend":                       "Only the operator reads it.",
