@@ -86,7 +86,7 @@ type TauDifference struct {
 // The result is always valid. The error explains the outcome TauUnchecked, and may be one of Ledger.
 func InTau(ctx context.Context, dir string, o TauOptions) (TauResult, error) {
 	c := &tauCheck{ctx: ctx, options: o, result: TauResult{Outcome: TauUnchecked}}
-	err := c.run(dir)
+	err := c.run(dir) //nolint:contextcheck // c has the context, which only the binary's steps need
 	r := c.result
 	switch {
 	case r.Difference != nil:
