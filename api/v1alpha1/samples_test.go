@@ -56,7 +56,7 @@ var sampleLines = map[string]int{
 	"19-original-daemon/agent.yaml":                  21,
 	"20-ai-model/agent.yaml":                         15,
 	"20-ai-model/client.yaml":                        23,
-	"20-ai-model/network-policy.yaml":                11,
+	"20-ai-model/network-policy.yaml":                12,
 }
 
 // TestSamplesAreAccepted applies every sample to the API server, as its reader would. It counts

@@ -11,4 +11,6 @@ spec:
       # If the client is in another namespace, apply this policy there, and name the agent's namespace:
       # namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: trading}}
     ports: [{port: 8081}]
-  - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+  # A policy sees the port of the DNS pod, which is 1053 or 5353 in some clusters.
+  - ports: [{port: 53, protocol: UDP}, {port: 1053, protocol: UDP}, {port: 5353, protocol: UDP}]
+  - ports: [{port: 53}, {port: 1053}, {port: 5353}]
