@@ -60,3 +60,21 @@ func TestFloodClosesOnlyConnectionsOfItsOwnPool(t *testing.T) {
 		})
 	}
 }
+
+func TestConnectionKeepsItsPlaceUntilItEnds(t *testing.T) {
+	for state, wantDisplaced := range map[http.ConnState]bool{
+		http.StateActive: true, http.StateIdle: true, http.StateClosed: false, http.StateHijacked: false,
+	} {
+		server := httpx.NewServer(nil, logr.Discard())
+		oldest := &fakeConn{}
+		server.ConnContext(t.Context(), oldest)
+		for range 128 {
+			conn := &fakeConn{}
+			server.ConnContext(t.Context(), conn)
+			server.ConnState(conn, state)
+		}
+		if oldest.closed != wantDisplaced {
+			t.Errorf("after 128 connections that are %v: want the oldest closed to be %t", state, wantDisplaced)
+		}
+	}
+}
