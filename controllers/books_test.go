@@ -64,7 +64,7 @@ func TestBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
 		w.create(change)
 		// With an empty claim, an agent gets a pod even if it is outside the policy.
 		w.must(w.c.Apply(w.ctx,
-			desired.BuildVolumeClaim(w.resource(), &w.r.Settings, desired.ChildName(agentName), nil),
+			desired.BuildVolumeClaim(w.resource(), desired.ChildName(agentName), nil),
 			client.FieldOwner(FieldOwner)))
 		w.settle()
 		pod = w.startPod()

@@ -61,6 +61,7 @@ func (a *applier) content(ctx context.Context, cached client.Object) (client.Obj
 type applyConfiguration[T any] interface {
 	runtime.ApplyConfiguration
 	WithAnnotations(map[string]string) T
+	WithLabels(map[string]string) T
 	GetKind() *string
 	GetName() *string
 }
@@ -75,14 +76,14 @@ func applyChild[T applyConfiguration[T]](
 	if a.notOurs(kind, name) {
 		return done
 	}
-	digest, err := desired.Digest(want)
+	digest, err := desired.Digest(want.WithLabels(a.adminLabels()))
 	if err != nil {
 		return failed(err)
 	}
 	want.WithAnnotations(map[string]string{desired.AnnotationApplied: digest})
 	wanted := digest
 	if kind == "ConfigMap" {
-		wanted = name // it is a digest of the content, and configMap knows it without computing one
+		wanted = a.wantedConfigMap(name)
 	}
 	if !isNil(live) {
 		if a.compared(kind, live, wanted) {
@@ -114,6 +115,10 @@ func applyChild[T applyConfiguration[T]](
 	}
 	return status.Join(done, wrote(err, "apply %s %s", kind, name))
 }
+
+// wantedConfigMap identifies what a ConfigMap should be. Its name is a digest of its content, so the
+// content is not needed.
+func (a *applier) wantedConfigMap(name string) string { return fmt.Sprint(name, a.adminLabels()) }
 
 // adopt makes the operator the field manager of a child, and removes the owner reference of an
 // earlier resource.

@@ -93,7 +93,8 @@ func (a *applier) configMaps(ctx context.Context) status.Result {
 	o := a.observed
 	done := a.configMap(ctx, o.Wanted.ConfigMap)
 	name := o.Wanted.Template.Script
-	if cached := o.ConfigMap(name); name == "" || cached != nil && a.compared("ConfigMap", cached, name) {
+	cached := o.ConfigMap(name)
+	if name == "" || cached != nil && a.compared("ConfigMap", cached, a.wantedConfigMap(name)) {
 		return done
 	}
 	script, err := a.readScript(ctx, o.TauDaemon)
@@ -114,7 +115,7 @@ func (a *applier) configMap(ctx context.Context, want *applycore.ConfigMapApplyC
 	if cached == nil {
 		return applyChild(ctx, a, cached, want)
 	}
-	if a.compared("ConfigMap", cached, cached.Name) {
+	if a.compared("ConfigMap", cached, a.wantedConfigMap(cached.Name)) {
 		return status.Result{}
 	}
 	live := &corev1.ConfigMap{}

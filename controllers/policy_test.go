@@ -104,7 +104,7 @@ func TestAgentOutsideThePolicyGetsAPodOnlyForAnOldLedgerLong(t *testing.T) {
 		t.Errorf("expected no child, found %s", wrote)
 	}
 	// A deleted agent leaves such a claim.
-	claim := desired.BuildVolumeClaim(w.resource(), &w.r.Settings, desired.ChildName(agentName), nil)
+	claim := desired.BuildVolumeClaim(w.resource(), desired.ChildName(agentName), nil)
 	w.must(w.c.Apply(w.ctx, claim, client.FieldOwner(FieldOwner)))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)

@@ -108,7 +108,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	lease.Name = desired.ChildName(agentName)
 	lease.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
-	claim := desired.BuildVolumeClaim(s.TD, &desired.Settings{}, desired.ChildName(s.TD.Name), nil).
+	claim := desired.BuildVolumeClaim(s.TD, desired.ChildName(s.TD.Name), nil).
 		WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
 	for _, object := range []struct {
 		content any

@@ -43,8 +43,8 @@ allowedTolerations: []
 # Labels allowed in spec.pod.labels, as KEY for any value or as KEY=VALUE.
 allowedPodLabels: []
 
-# Labels for every pod and volume claim of an agent, also for its strategy and its proof: KEY=VALUE,
-# or KEY for its value in spec.pod.labels. A change reaches the agents like a new version of the daemon.
+# Labels for every object that the operator creates, except Events: KEY=VALUE, or KEY for its value
+# in spec.pod.labels. A change reaches running pods like a new version of the daemon.
 agentPodLabels: []
 
 # Annotations allowed in spec.pod.annotations, as KEY for any value or as KEY=VALUE.

@@ -62,7 +62,10 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string, 
 	if settings.CABundle != "" {
 		data[operatorsFile] = settings.CABundle
 	}
-	a := &Agent{ConfigMap: buildConfigMap(td, ChildName(td.Name), data, nil), podLabels: settings.PodLabels.of(td)}
+	a := &Agent{
+		ConfigMap: buildConfigMap(td, ChildName(td.Name), data, nil),
+		podLabels: settings.PodLabels.Resolve(td.Spec.Pod.Labels),
+	}
 	if HasStrategyPod(td) {
 		a.Strategy, err = strategyPod(td, &settings, script)
 		if err != nil {

@@ -78,7 +78,7 @@ func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 		"rolebinding.yaml":    desired.BuildRoleBinding(td),
 		"serviceaccount.yaml": desired.BuildServiceAccount(td),
 		"service.yaml":        desired.BuildService(td, desired.ChildName(td.Name), nil),
-		"claim.yaml":          desired.BuildVolumeClaim(td, &settings, desired.ChildName(td.Name), nil),
+		"claim.yaml":          desired.BuildVolumeClaim(td, desired.ChildName(td.Name), nil),
 		"lease.yaml":          desired.BuildLease(td, 30*time.Second, true),
 		"networkpolicy.yaml": desired.BuildNetworkPolicy(td, agent.Addresses(),
 			desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil),
@@ -260,7 +260,7 @@ func TestClaimNeverShrinksAndIsOwnedOnlyWithOnDeleteDelete(t *testing.T) {
 		Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{
 			Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("40Gi")}}},
 	}
-	claim := desired.BuildVolumeClaim(td, &settings, desired.ChildName(td.Name), live)
+	claim := desired.BuildVolumeClaim(td, desired.ChildName(td.Name), live)
 	if got := (*claim.Spec.Resources.Requests)[corev1.ResourceStorage]; got.String() != "40Gi" {
 		t.Errorf("expected 40Gi, found %s", got.String())
 	}
@@ -270,7 +270,7 @@ func TestClaimNeverShrinksAndIsOwnedOnlyWithOnDeleteDelete(t *testing.T) {
 		corev1.ClaimBound:   "80Gi",
 	} {
 		live.Status.Phase = phase
-		claim := desired.BuildVolumeClaim(td, &settings, live.Name, live)
+		claim := desired.BuildVolumeClaim(td, live.Name, live)
 		got := (*claim.Spec.Resources.Requests)[corev1.ResourceStorage]
 		if got.String() != want {
 			t.Errorf("%s claim: expected %s, found %s", phase, want, got.String())
@@ -280,7 +280,7 @@ func TestClaimNeverShrinksAndIsOwnedOnlyWithOnDeleteDelete(t *testing.T) {
 		t.Errorf("onDelete Retain: expected no owner, found %v", claim.OwnerReferences)
 	}
 	td.Spec.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete
-	got := desired.BuildVolumeClaim(td, &settings, "claim", nil).OwnerReferences
+	got := desired.BuildVolumeClaim(td, "claim", nil).OwnerReferences
 	if len(got) != 1 || *got[0].UID != td.UID {
 		t.Errorf("onDelete Delete: expected the resource as owner, found %v", got)
 	}
@@ -309,14 +309,14 @@ func TestClaimThatHeldALiveLedgerNeverGetsAnOwner(t *testing.T) {
 	td := sample()
 	td.Spec.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete
 	td.Spec.Mode = v1alpha1.ModeLive
-	live := desired.BuildVolumeClaim(td, &settings, desired.ChildName(td.Name), nil)
+	live := desired.BuildVolumeClaim(td, desired.ChildName(td.Name), nil)
 	if len(live.OwnerReferences) != 0 {
 		t.Errorf("Live: expected no owner, found %v", live.OwnerReferences)
 	}
 	// A resource on paper takes the volume over.
 	td.Spec.Mode = v1alpha1.ModePaper
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Annotations: live.Annotations}}
-	got := desired.BuildVolumeClaim(td, &settings, desired.ChildName(td.Name), claim)
+	got := desired.BuildVolumeClaim(td, desired.ChildName(td.Name), claim)
 	if len(got.OwnerReferences) != 0 || got.Annotations[desired.AnnotationHeldLive] == "" {
 		t.Errorf("Paper after Live: expected no owner and the mark, found %+v", got)
 	}

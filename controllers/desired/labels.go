@@ -9,9 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// PodLabels are the labels that the administrator gives to every pod of an agent: the daemon's, the
-// strategy's and the prover's. Its volume claims get them too. An entry is KEY=VALUE, or KEY for its
-// value in spec.pod.labels. On the daemon's pod, spec.pod.labels takes precedence.
+// PodLabels are the labels that the administrator gives to every object that the operator creates,
+// because a cluster's admission policy may require them. They are never part of a selector. An
+// entry is KEY=VALUE, or KEY for its value in spec.pod.labels. On the daemon's pod, spec.pod.labels
+// takes precedence.
 type PodLabels []string
 
 // Add appends comma-separated entries. It rejects an invalid label, and one that the operator sets.
@@ -29,13 +30,15 @@ func (l *PodLabels) Add(text string) error {
 	return nil
 }
 
-// of returns a new map with the labels for the pods of td.
-func (l *PodLabels) of(td *v1alpha1.TauDaemon) map[string]string {
+// Resolve returns a new map with the labels. An entry without a value takes it from the first of
+// sources that has a valid one, and is left out if none has.
+func (l *PodLabels) Resolve(sources ...map[string]string) map[string]string {
 	labels := map[string]string{}
 	for _, entry := range *l {
 		key, value, found := strings.Cut(entry, "=")
-		if !found {
-			value, found = td.Spec.Pod.Labels[key]
+		for i := 0; i < len(sources) && !found; i++ {
+			value, found = sources[i][key]
+			found = found && len(validation.IsValidLabelValue(value)) == 0
 		}
 		if found {
 			labels[key] = value

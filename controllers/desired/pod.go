@@ -78,7 +78,7 @@ func buildTemplate(
 		return nil, err
 	}
 
-	labels := settings.PodLabels.of(td)
+	labels := settings.PodLabels.Resolve(td.Spec.Pod.Labels)
 	annotations := map[string]string{}
 	maps.Copy(labels, p.Labels)
 	maps.Copy(labels, Labels(td.Name))

@@ -20,7 +20,7 @@ type Settings struct {
 	Image string
 	// PullSecrets name image pull Secrets in each agent's namespace, for every pod of the agent.
 	PullSecrets []string
-	// PodLabels are for every pod of an agent.
+	// PodLabels are for every object that the operator creates.
 	PodLabels PodLabels
 	// Proxy has the operator's own proxy variables, such as HTTPS_PROXY.
 	Proxy []v1alpha1.EnvVar

@@ -182,10 +182,3 @@ func TestScriptIsNamedByAllItsFiles(t *testing.T) {
 		t.Errorf("expected four names, found %v", names)
 	}
 }
-
-func TestClaimHasTheAdministratorsLabels(t *testing.T) {
-	s := desired.Settings{PodLabels: desired.PodLabels{"backup=daily"}}
-	if got := desired.BuildVolumeClaim(sample(), &s, "spare", nil).Labels; got["backup"] != "daily" {
-		t.Errorf("expected the label backup=daily, found %v", got)
-	}
-}

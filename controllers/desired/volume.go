@@ -13,10 +13,8 @@ import (
 // The claim outlives the resource, so a new resource of the same name finds its ledger again. It
 // gets an owner, and is deleted with the resource, only with onDelete: Delete and only if it never
 // held a live ledger.
-//
-// The claim has the administrator's PodLabels, by which a backup tool can select it.
 func BuildVolumeClaim(
-	td *v1alpha1.TauDaemon, settings *Settings, instance string, live *corev1.PersistentVolumeClaim,
+	td *v1alpha1.TauDaemon, instance string, live *corev1.PersistentVolumeClaim,
 ) *applycore.PersistentVolumeClaimApplyConfiguration {
 	v := td.Spec.Ledger.Volume
 	size := v.Size
@@ -37,7 +35,6 @@ func BuildVolumeClaim(
 		spec.WithStorageClassName(*v.StorageClassName)
 	}
 	ac := applycore.PersistentVolumeClaim(instance, td.Namespace).
-		WithLabels(settings.PodLabels.of(td)).
 		WithLabels(Labels(td.Name)).
 		WithSpec(spec)
 	if td.Status.Ledger != nil && live == nil || LostLedger(td, live) {
