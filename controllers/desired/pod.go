@@ -79,7 +79,7 @@ func buildTemplate(
 	}
 
 	labels := settings.PodLabels.Resolve(td.Spec.Pod.Labels)
-	annotations := map[string]string{}
+	annotations := map[string]string{annotationDefaultContainer: ContainerName}
 	maps.Copy(labels, p.Labels)
 	maps.Copy(labels, Labels(td.Name))
 	maps.Copy(annotations, p.Annotations)

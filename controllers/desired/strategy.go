@@ -191,12 +191,18 @@ func BuildStrategyStatefulSet(
 				WithLabels(map[string]string{labelApp: appName + "-strategy"}).
 				WithLabels(strategySelector(td)).
 				WithLabels(a.revision()).
-				WithAnnotations(map[string]string{AnnotationTemplateDigest: a.Template.Digest}).
+				WithAnnotations(map[string]string{
+					AnnotationTemplateDigest:   a.Template.Digest,
+					annotationDefaultContainer: StrategyContainerName,
+				}).
 				WithSpec(a.Strategy)))
 }
 
 // BuildStrategyService returns the Service through which the daemon calls its strategy. It has a
 // cluster IP, so that a new pod is reachable without waiting for a DNS cache.
+//
+// The Service also publishes a pod that is not ready. The pod may connect to nothing, so an
+// injected sidecar may never become ready, while the strategy works.
 func BuildStrategyService(td *v1alpha1.TauDaemon, a *Agent) *applycore.ServiceApplyConfiguration {
 	return applycore.Service(StrategyName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
@@ -204,6 +210,8 @@ func BuildStrategyService(td *v1alpha1.TauDaemon, a *Agent) *applycore.ServiceAp
 		WithSpec(applycore.ServiceSpec().
 			WithSelector(strategySelector(td)).
 			WithSelector(a.revision()).
+			WithSelector(map[string]string{appsv1.StatefulSetPodNameLabel: StrategyName(td.Name) + "-0"}).
+			WithPublishNotReadyAddresses(true).
 			WithPorts(servicePort(StrategyContainerName, agentspec.StrategyPort)))
 }
 

@@ -18,8 +18,8 @@ import (
 // for a trial are in plan/trial.go.
 
 // neverReady is a readiness gate that nothing opens. A trial pod keeps the labels of the real pod, so
-// that the same NetworkPolicies apply to it. As it is never ready, it gets no traffic from a Service, and
-// it does not count as a second guard in the PodDisruptionBudget.
+// that the same NetworkPolicies apply to it. As it is never ready, it does not count as a second
+// guard in the PodDisruptionBudget. The Services select the real pods by name.
 const neverReady = "taudaemon.io/never-ready"
 
 // probeDelaySeconds is longer than a trial, so the kubelet never probes the daemon's trial pod,

@@ -28,6 +28,83 @@ func Container(pod *corev1.Pod) corev1.ContainerStatus {
 	return corev1.ContainerStatus{}
 }
 
+// blockingInit returns the init container for which the pod's own container waits, or nil. Our pods
+// have none, unless an admission webhook has added it.
+func blockingInit(pod *corev1.Pod) *corev1.ContainerStatus {
+	if own := Container(pod).State.Waiting; own == nil || Stuck(own) {
+		return nil
+	}
+	// Init containers start in order, and a sidecar among them keeps running. So the last one that
+	// has begun is the one that counts.
+	for _, c := range slices.Backward(pod.Status.InitContainerStatuses) {
+		switch {
+		case c.Ready:
+			return nil
+		case c.State.Waiting == nil || Stuck(c.State.Waiting):
+			return &c
+		}
+	}
+	return nil
+}
+
+// initFails reports whether an injected init container has crashed, or can't start.
+func initFails(pod *corev1.Pod) bool {
+	c := blockingInit(pod)
+	return c != nil && (c.State.Running == nil || c.RestartCount > 0)
+}
+
+// InitFailure describes the injected init container that holds the pod up, or returns "". The text
+// begins with "pod".
+func InitFailure(pod *corev1.Pod) string {
+	c := blockingInit(pod)
+	if c == nil {
+		return ""
+	}
+	state := "is still running"
+	next := fmt.Sprintf("kubectl logs -n %s %s -c %s", pod.Namespace, pod.Name, c.Name)
+	if ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated); ended != nil {
+		state = fmt.Sprintf("exited with code %d", ended.ExitCode)
+	} else if c.State.Waiting != nil {
+		state = fmt.Sprintf("can't start (%s)", c.State.Waiting.Reason)
+		next = fmt.Sprintf("kubectl describe pod -n %s %s", pod.Namespace, pod.Name)
+	}
+	return fmt.Sprintf("pod %s waits for the init container %s, which your cluster has added. That container %s; see %s",
+		pod.Name, c.Name, state, next)
+}
+
+// startMemory is the memory in bytes below which a container runtime may fail to start any process.
+const startMemory = 16 << 20
+
+// MemoryFailure names the memory limit if that limit has ended the pod's own container, or keeps it
+// from starting. Otherwise it returns "". The text begins with "pod".
+func MemoryFailure(pod *corev1.Pod) string {
+	c := Container(pod)
+	limits := ownLimits(pod)
+	limit := limits.Memory()
+	ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated, &corev1.ContainerStateTerminated{})
+	// A runtime that runs out of memory reports anything, such as "cannot start a stopped process".
+	neverStarted := ended.Reason == "StartError" || ended.Reason == "" && c.State.Waiting != nil
+	tooLow := ended.Reason == "OOMKilled" || neverStarted && limit.Value() < startMemory
+	if limit.IsZero() || !tooLow {
+		return ""
+	}
+	field := "spec.pod"
+	if c.Name == desired.StrategyContainerName {
+		field = "spec.strategy.program"
+	}
+	return fmt.Sprintf("pod %s needs more memory than its limit of %s (%s); raise %s.resources.limits.memory",
+		pod.Name, limit, cmp.Or(ended.Reason, "not started"), field)
+}
+
+func ownLimits(pod *corev1.Pod) corev1.ResourceList {
+	for _, c := range pod.Spec.Containers {
+		if c.Name == Container(pod).Name {
+			return c.Resources.Limits
+		}
+	}
+	return nil
+}
+
 // failsToRun reports whether the container is stuck, as after crashes or for an image that can't be pulled.
 func failsToRun(pod *corev1.Pod) bool { return Stuck(Container(pod).State.Waiting) }
 
@@ -43,7 +120,8 @@ func Stuck(w *corev1.ContainerStateWaiting) bool {
 // reason, ContainerCreating, but the kubelet mounts all volumes before it is ready to start containers.
 func pullsImage(pod *corev1.Pod) bool {
 	waiting := Container(pod).State.Waiting
-	return waiting != nil && !Stuck(waiting) && slices.ContainsFunc(pod.Status.Conditions, readyToStart)
+	return waiting != nil && !Stuck(waiting) && !initFails(pod) &&
+		slices.ContainsFunc(pod.Status.Conditions, readyToStart)
 }
 
 func readyToStart(c corev1.PodCondition) bool {
@@ -75,6 +153,7 @@ func PodTrouble(pod *corev1.Pod) string {
 	}
 	c := Container(pod)
 	in := fmt.Sprintf("in pod %s, container %s", pod.Name, c.Name)
+	known := cmp.Or(InitFailure(pod), MemoryFailure(pod))
 	switch last := c.LastTerminationState.Terminated; {
 	case pod.Status.Reason == "Evicted":
 		return fmt.Sprintf("pod %s was evicted (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
@@ -87,6 +166,8 @@ func PodTrouble(pod *corev1.Pod) string {
 		return fmt.Sprintf("pod %s has failed (%s)", pod.Name, strings.Trim(pod.Status.Message, ". "))
 	case c.State.Running != nil:
 		return ""
+	case known != "":
+		return known
 	case failsToPull(c.State.Waiting):
 		return fmt.Sprintf("pod %s can't pull its image (%s); %s. The node reports: %s", pod.Name,
 			c.State.Waiting.Reason, pullAdvice(pod), c.State.Waiting.Message)
@@ -143,7 +224,7 @@ func secretsNeeded(pod *corev1.Pod) string {
 			names = append(names, source.Secret.Name+" with "+strings.Join(keys, ", "))
 		}
 	}
-	if names == nil {
+	if mounted := slices.ContainsFunc(pod.Status.Conditions, readyToStart); mounted || names == nil {
 		return ""
 	}
 	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
@@ -181,6 +262,14 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 			RestartCount:         c.RestartCount,
 			LastTerminationState: c.LastTerminationState,
 		}}
+	}
+	if blocking := blockingInit(pod); blocking != nil {
+		bare.Status.InitContainerStatuses = []corev1.ContainerStatus{*blocking}
+	}
+	if MemoryFailure(pod) != "" {
+		bare.Spec.Containers = []corev1.Container{
+			{Name: c.Name, Resources: corev1.ResourceRequirements{Limits: ownLimits(pod)}},
+		}
 	}
 	if failsToPull(c.State.Waiting) {
 		bare.Spec.ImagePullSecrets = pod.Spec.ImagePullSecrets

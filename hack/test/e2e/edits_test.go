@@ -149,7 +149,7 @@ func TestEveryKindOfBadEditTakesNoDaemonAway(t *testing.T) {
 	runEdits(t, map[string]func(*editor){
 		"tau": mistake(`engine: {type: Tau, tau: {image: "localhost/tau:missing"}}`, "localhost/tau:missing",
 			"engine: {type: Embedded, tau: null}"),
-		"memory":    mistake("pod: {resources: {limits: {memory: 5Mi}}}", "exited with code", noResources),
+		"memory":    mistake("pod: {resources: {limits: {memory: 5Mi}}}", "its limit of 5Mi", noResources),
 		"cpu":       mistake(`pod: {resources: {requests: {cpu: "200"}}}`, "Insufficient cpu", noResources),
 		"node":      nodeWithoutTheVolume,
 		"host":      mistypedPriceHost,
