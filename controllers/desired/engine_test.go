@@ -82,7 +82,16 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 		"all nine": {func(*v1alpha1.TauDaemonSpec) {}, "1072Mi", "1568Mi"},
 		"named": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Resources.Requests = v1alpha1.ResourceList{corev1.ResourceMemory: "1Gi"}
-		}, "1Gi", "0"},
+		}, "1Gi", "1568Mi"},
+		"a request above the default limit": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Pod.Resources.Requests = v1alpha1.ResourceList{corev1.ResourceMemory: "2Gi"}
+		}, "2Gi", "2Gi"},
+		"a limit below the default request": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Pod.Resources.Limits = v1alpha1.ResourceList{corev1.ResourceMemory: "1Gi"}
+		}, "1Gi", "1Gi"},
+		"only a CPU limit": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Pod.Resources.Limits = v1alpha1.ResourceList{corev1.ResourceCPU: "1"}
+		}, "1072Mi", "1568Mi"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			td := withBinary()

@@ -19,11 +19,10 @@ func TestGoMemoryLimitFollowsTheContainersLimit(t *testing.T) {
 		resources v1alpha1.Resources
 		want      string
 	}{
-		"the default":    {td: sample(), want: "64MiB"},
-		"a higher limit": {sample(), limit("1Gi"), "512MiB"},
-		"a lower limit":  {sample(), limit("96Mi"), "48MiB"},
-		"no limit": {sample(), v1alpha1.Resources{Requests: limit("1Gi").Limits},
-			""},
+		"the default":                        {td: sample(), want: "64MiB"},
+		"a higher limit":                     {sample(), limit("1Gi"), "512MiB"},
+		"a lower limit":                      {sample(), limit("96Mi"), "48MiB"},
+		"no limit":                           {sample(), limit("0"), ""},
 		"the default with the binary":        {td: withBinary(), want: "64MiB"},
 		"a higher limit with the binary":     {withBinary(), limit("2Gi"), "304MiB"},
 		"less than the binary's usual share": {withBinary(), limit("1Gi"), "64MiB"},

@@ -295,25 +295,31 @@ const (
 	ownMemoryAtMost = 128 << 20
 )
 
-// resources returns the spec's resources, or small defaults plus an allowance for the Tau binary.
-// There is no CPU limit, because throttling would stretch a tick past its deadline.
+// resources returns the spec's resources. Each value that the spec omits gets a small default, plus
+// an allowance for the Tau binary. No default puts a request above its limit. There is no default
+// CPU limit, because throttling would stretch a tick past its deadline.
 func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
-	r, _ := s.Pod.Resources.Requirements() // checkPod has reported any error
-	if len(r.Requests) == 0 && len(r.Limits) == 0 {
-		request, limit := binaryMemory(s.Engine.Tau)
-		limit += needsOf(s).memory
-		cpu := ownCPU
-		if s.Engine.Tau != nil {
-			cpu = binaryCPU
-		}
-		r.Requests = corev1.ResourceList{
+	given, _ := s.Pod.Resources.Requirements() // checkPod has reported any error
+	request, limit := binaryMemory(s.Engine.Tau)
+	limit = max(ownMemoryAtMost+limit+needsOf(s).memory, given.Requests.Memory().Value())
+	cpu := ownCPU
+	if s.Engine.Tau != nil {
+		cpu = binaryCPU
+	}
+	r := corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{
 			corev1.ResourceCPU:    resource.MustParse(cpu),
 			corev1.ResourceMemory: *resource.NewQuantity(ownMemory+request, resource.BinarySI),
-		}
-		r.Limits = corev1.ResourceList{
-			corev1.ResourceMemory: *resource.NewQuantity(ownMemoryAtMost+limit, resource.BinarySI),
+		},
+		Limits: corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(limit, resource.BinarySI)},
+	}
+	for name, most := range given.Limits {
+		r.Limits[name] = most
+		if most.Cmp(r.Requests[name]) < 0 {
+			r.Requests[name] = most
 		}
 	}
+	maps.Copy(r.Requests, given.Requests)
 	return r
 }
 
