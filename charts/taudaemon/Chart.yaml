@@ -1,6 +1,8 @@
 apiVersion: v2
 name: taudaemon
 description: The TauDaemon operator. It runs trading agents that take on risk only where a formal specification allows it.
+home: https://github.com/taudaemon/taudaemon
+sources: [https://github.com/taudaemon/taudaemon]
 type: application
 version: 0.4.0
 appVersion: 0.4.0

@@ -32,7 +32,15 @@ annotations:
 {{- define "taudaemon.image" -}}
 {{- $name := index . 0 }}
 {{- with index . 1 }}
-{{- .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ required (printf "%s.tag: expected a tag, or %s.digest; found neither" $name $name) .tag }}{{ end }}
+{{- $tag := .tag }}
+{{- /* A commit's hash may have only digits. Helm reads it from a file as a float, and would print an exponent. */}}
+{{- if kindIs "float64" $tag }}
+{{- $tag = int64 $tag }}
+{{- if lt $tag 10 }}
+{{- fail (printf "%s.tag: put the tag in quotes, because YAML reads both %d and %d.0 as this number" $name $tag $tag) }}
+{{- end }}
+{{- end }}
+{{- .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ required (printf "%s.tag: expected a tag, or %s.digest; found neither" $name $name) $tag }}{{ end }}
 {{- end }}
 {{- end }}
 

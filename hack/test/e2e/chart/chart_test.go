@@ -435,3 +435,12 @@ func TestCRDOutlivesTheOperator(t *testing.T) {
 		}
 	}
 }
+
+func TestTagMayHaveOnlyDigits(t *testing.T) {
+	text := must(t, "template", chart, "--set", "image.tag=5176135", "--set-json", "agentImage.tag=5176136")
+	for _, want := range []string{"localhost/taudaemon:5176135\n", "localhost/taud:5176136\n"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("expected the image %q, found none", want)
+		}
+	}
+}
