@@ -68,8 +68,8 @@ func InitFailure(pod *corev1.Pod) string {
 		state = fmt.Sprintf("can't start (%s)", c.State.Waiting.Reason)
 		next = fmt.Sprintf("kubectl describe pod -n %s %s", pod.Namespace, pod.Name)
 	}
-	return fmt.Sprintf("pod %s waits for the init container %s, which your cluster has added. That container %s; see %s",
-		pod.Name, c.Name, state, next)
+	return fmt.Sprintf("pod %s waits for the init container %s, which your cluster has added. "+
+		"That container %s; see %s", pod.Name, c.Name, state, next)
 }
 
 // startMemory is the memory in bytes below which a container runtime may fail to start any process.

@@ -1,8 +1,9 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 6478e94926b955af856dc22cd752e03cd4bed08ac1b0a7c6cd608f142931a66b
+    taudaemon.io/template-digest: 04ff87ce070908f780a4518d3f67d0fa606b02ce72f3a36230cef188538bf1f4
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,8 +1,9 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 61a181c131c06f941e14d652d47a6e2e95f3befa461d08257a8e7c8d83c0a514
+    taudaemon.io/template-digest: 7725924d7b2b157bbe041245efd74a6e796d091a9471d0c565a0c70d297cf73d
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,8 +1,9 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: 6e50ee87fba1eb7a7fc4e41f3b436d0b494873bac2e9a9ee81b061ae5668f181
-    taudaemon.io/template-digest: 0cf0e284319fe59c0589387df2f7981a6d7757b434c79347c24b78185d3a8e59
+    taudaemon.io/template-digest: 0702da92f142ef131d7b588efab5fd14f4a87f36071d45992f5b56a4fa1e9b4a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,7 +1,8 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 06fe84be39e99e1fb265229401a9eee6fd77ba157a926179189d7c58d7d736ab
+    taudaemon.io/template-digest: 624c77cd4db97dd3c1f3235ca03f909aa7f44773f0b25c96d8ed9527a25d400a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -1,7 +1,8 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 74b10ce8f9f2ed0dbb257a879b49f9f72e9cce337cbb75e8fa5a30cce6619ad8
+    taudaemon.io/template-digest: f5d6be267ed89469146313c65e662825805fca84e43202bb4a92303dc07d699f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -25,6 +25,7 @@
     template:
       metadata:
         annotations:
+          kubectl.kubernetes.io/default-container: strategy
           taudaemon.io/template-digest: DIGEST
         labels:
           app.kubernetes.io/name: taudaemon-strategy
@@ -107,7 +108,9 @@
     - name: strategy
       port: 8082
       protocol: TCP
+    publishNotReadyAddresses: true
     selector:
+      statefulset.kubernetes.io/pod-name: eth-usd-strategy-0
       taudaemon.io/name: eth-usd_strategy
       taudaemon.io/revision: REVISION
 - apiVersion: networking.k8s.io/v1

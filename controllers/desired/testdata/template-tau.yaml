@@ -1,7 +1,8 @@
 metadata:
   annotations:
+    kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 5cfb92af0d3fa08d8ee6388d96bf60dfc12884523491eac77103ac28d47d33b3
+    taudaemon.io/template-digest: 276f0d1abf4bc21d4ea6f7bab04e0bf2db1ca8bf85919e68f6480f4f4b4506cc
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

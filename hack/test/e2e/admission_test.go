@@ -45,7 +45,7 @@ webhooks:
 - name: inject.example.com
   admissionReviewVersions: [v1]
   sideEffects: None
-  clientConfig: {url: "%[2]s", caBundle: %[3]s}
+  clientConfig: {url: "https://%[2]s/", caBundle: %[3]s}
   namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}
   rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
 `
@@ -94,7 +94,7 @@ func TestAgentWorksWithRequiredLabelsAndInjectedContainers(t *testing.T) {
 		return err != nil && strings.Contains(err.Error(), "a team is required")
 	}, nil)
 
-	e.begin(append(e.holder.edits(), withField("pod: {labels: {team: a}}")...)...)
+	e.begin(withField("pod: {labels: {team: a}}")...)
 	e.switchToScript()
 	for pod, want := range map[string]string{"taud": "setup proxy taud", "strategy": "setup proxy strategy"} {
 		got := e.kubectl("get", "pod", name+"-"+pod+"-0", "-o",
@@ -112,6 +112,6 @@ func TestAgentWorksWithRequiredLabelsAndInjectedContainers(t *testing.T) {
 	exitCode.Store(3)
 	e.fails("pod: {labels: {team: b}}", "the init container setup")
 	e.fails("pod: {labels: null}", "a team is required")
-	e.kubectl("annotate", "taudaemon", name, "taudaemon.io/control=flatten")
+	e.kubectl("annotate", "taudaemon", name, "taudaemon.io/verb=1798300800 flatten")
 	e.awaitSale()
 }
