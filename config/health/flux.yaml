@@ -5,6 +5,7 @@ apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 spec:
   wait: true
+  timeout: 3m # Flux applies no other commit while it waits
   healthCheckExprs:
   - apiVersion: taudaemon.io/v1alpha1
     kind: TauDaemon

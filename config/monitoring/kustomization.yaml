@@ -11,3 +11,5 @@ configMapGenerator:
 generatorOptions:
   disableNameSuffixHash: true
   labels: {grafana_dashboard: "1"}
+  # Flux would replace Grafana's variables with empty text.
+  annotations: {kustomize.toolkit.fluxcd.io/substitute: disabled}

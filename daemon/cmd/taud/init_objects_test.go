@@ -15,7 +15,8 @@ import (
 func wantConfigMap(t *testing.T, dir, name string, agents int) (hash string) {
 	t.Helper()
 	text, stderr, err := envtest.Kustomize(t, dir)
-	found := regexp.MustCompile(`: IgnoreExtraneous\n  name: (` + name + `-(\w{10}))\n`).FindStringSubmatch(text)
+	const annotations = `: IgnoreExtraneous\n.*/substitute: disabled\n`
+	found := regexp.MustCompile(annotations + `  name: (` + name + `-(\w{10}))\n`).FindStringSubmatch(text)
 	if err != nil || stderr != "" || found == nil {
 		t.Fatalf("want the ConfigMap %s with a hash and Argo CD's option, got %v: %s%s", name, err, stderr, text)
 	}

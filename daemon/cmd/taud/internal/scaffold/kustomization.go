@@ -22,8 +22,11 @@ configMapGenerator:
   # List every file that the strategy reads.
   files: [%s, taud.py]
   options:
-    # Each edit creates a new ConfigMap. This keeps Argo CD in sync while the old ones exist.
-    annotations: {argocd.argoproj.io/compare-options: IgnoreExtraneous}
+    annotations:
+      # Each edit creates a new ConfigMap. This keeps Argo CD in sync while the old ones exist.
+      argocd.argoproj.io/compare-options: IgnoreExtraneous
+      # This keeps Flux from substituting its variables in your script.
+      kustomize.toolkit.fluxcd.io/substitute: disabled
 configurations: [kustomizeconfig.yaml]
 `
 
