@@ -71,6 +71,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: taudaemon-dashboards
+  annotations: {kustomize.toolkit.fluxcd.io/substitute: disabled}
   namespace: {{ .Release.Namespace }}
   # Grafana's sidecar looks for this label.
   labels: {{ merge (dict "grafana_dashboard" "1") $labels | toJson }}
