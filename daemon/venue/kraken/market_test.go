@@ -110,7 +110,7 @@ func TestOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
 	} {
 		for late, want := range map[time.Duration]core.Result{
 			17 * time.Second: core.Filled,
-			20 * time.Second: core.Ambiguous,
+			20 * time.Second: core.Rejected,
 		} {
 			m := newMarket(t, nil)
 			m.server.Change(func(r *krakentest.Rules) { r.Skew = skew })

@@ -184,7 +184,8 @@ func TestValidateStop(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
 	for qty, want := range map[string]venue.Fact[string]{
-		"1": venue.Known(""), "2": {}, "0.001": venue.Known("EGeneral:Invalid arguments:volume minimum not met"),
+		"1": venue.Known(""), "2": venue.Known(""),
+		"0.001": venue.Known("EGeneral:Invalid arguments:volume minimum not met"),
 	} {
 		if got := m.venue.ValidateStop(m.ctx(), m.stop(qty, "1920")); got != want || len(m.server.Orders()) > 0 {
 			t.Errorf("%s of 1 coin: expected %+v and no order, found %+v", qty, want, got)

@@ -72,15 +72,12 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return nil, []string{"EOrder:Cost minimum not met"}
 	}
 	if text := form.Get("deadline"); text != "" {
-		// The exchange's example has whole seconds, and nobody has shown that it accepts fractions.
+		// Only this form is known to work on a real account.
 		deadline, err := time.Parse(time.RFC3339, text)
-		if err != nil || strings.Contains(text, ".") {
+		if err != nil || !strings.HasSuffix(text, ".000Z") {
 			return invalid("deadline")
 		}
-		switch lead := deadline.Sub(now); {
-		case lead <= 0:
-			return nil, []string{"EService:Deadline elapsed"}
-		case lead < 2*time.Second || lead > time.Minute:
+		if lead := deadline.Sub(now); lead < 2*time.Second || lead > time.Minute {
 			return invalid("deadline")
 		}
 	}
@@ -102,7 +99,8 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	if !slices.Contains([]string{"cancel-newest", "cancel-oldest", "cancel-both"}, o.selfTrade) {
 		return invalid("stptype")
 	}
-	if need, asset := s.need(o); s.balances[asset]-s.held(asset) < need {
+	testSell := side == "sell" && form.Get("validate") == "true" // It passes without the coins.
+	if need, asset := s.need(o); !testSell && s.balances[asset]-s.held(asset) < need {
 		return nil, []string{"EOrder:Insufficient funds"}
 	}
 	if form.Get("validate") == "true" {
