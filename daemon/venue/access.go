@@ -10,6 +10,9 @@ type Access struct {
 	Refusal string
 	// Outage is why the exchange does not serve requests, or why the market is closed.
 	Outage string
+	// Unlisted is true if the exchange does not know the market, and Restricted if it does not serve
+	// the country of this IP address. Each is the cause of the Refusal or the Outage.
+	Unlisted, Restricted bool
 }
 
 // Prober is a venue that tracks its Access. No decision depends on it.

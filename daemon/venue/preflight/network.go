@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 const (
@@ -41,6 +42,25 @@ func (r *run) request(ctx context.Context) (context.Context, func(bool)) {
 		if responded {
 			r.requests.took = append(r.requests.took, r.Boot()-begun)
 		}
+	}
+}
+
+const unlistedMarket = "the exchange does not list it; set spec.market to one that it does, " +
+	"such as BTC/USDT on Binance or BTC/USD on Kraken and Binance.US"
+
+// noAccount records why the balances can't be read.
+func (r *run) noAccount(v venue.Venue, why string) {
+	var access venue.Access
+	if prober, ok := v.(venue.Prober); ok {
+		access = prober.Access()
+	}
+	switch {
+	case access.Unlisted:
+		r.add("market", Fail, unlistedMarket)
+	case access.Restricted: // The error has the next step, and trying again does not help.
+		r.add("account", Fail, "%s", why)
+	default:
+		r.add("account", Fail, "%s; %s", why, r.advice())
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -33,7 +34,7 @@ const BuyOrStop = "buy or stop"
 
 // requestFault is a refusal or an outage. It is zero if there is none.
 type requestFault struct {
-	text string
+	cause Error
 	// requests has the kinds of requests that it has met, the last one at the time at.
 	requests []string
 	at       time.Time
@@ -41,8 +42,8 @@ type requestFault struct {
 	partial bool
 }
 
-func (f *requestFault) note(now time.Time, request, text string) {
-	f.text = text
+func (f *requestFault) note(now time.Time, request string, cause *Error) {
+	f.cause = *cause
 	f.at = now
 	f.partial = false
 	if !slices.Contains(f.requests, request) {
@@ -57,12 +58,12 @@ func (f *requestFault) noteServed(request string) {
 	}
 }
 
-// current returns the fault's text, or "" if it has ended.
-func (f *requestFault) current(now time.Time, age time.Duration) string {
+// current returns the fault's cause, which is zero if it has ended.
+func (f *requestFault) current(now time.Time, age time.Duration) Error {
 	if f.partial && !venue.Within(now, f.at, age) {
-		return ""
+		return Error{}
 	}
-	return f.text
+	return f.cause
 }
 
 // AccessLog collects the results of the requests that trading depends on. A Driver leaves out the
@@ -77,8 +78,8 @@ type AccessLog struct {
 // success.
 func (l *AccessLog) NotePrivate(now time.Time, request string, err *Error) {
 	l.privateAt = now
-	if err.isOutage() {
-		l.outage.note(now, request, err.Text)
+	if err.isOutage() || err != nil && err.Unlisted { // An unknown market is no fault of the key.
+		l.outage.note(now, request, err)
 		return
 	}
 	l.outage.noteServed(request)
@@ -86,16 +87,23 @@ func (l *AccessLog) NotePrivate(now time.Time, request string, err *Error) {
 	case err == nil || err.Kind != Rejected:
 		l.refusal.noteServed(request)
 	case request != BuyOrStop || err.KeyRefused:
-		l.refusal.note(now, request, err.Text)
+		l.refusal.note(now, request, err)
 	}
 }
 
 // NoteNoMarket takes why the market's rules can't be read for the first time. No private request is
 // made without them, so any that is served ends this outage.
-func (l *AccessLog) NoteNoMarket(err error) { l.outage = requestFault{text: err.Error()} }
+func (l *AccessLog) NoteNoMarket(err *Error) { l.outage = requestFault{cause: *err} }
 
 func (l *AccessLog) accessAt(now time.Time) venue.Access {
-	return venue.Access{Refusal: l.refusal.current(now, refusalAge), Outage: l.outage.current(now, outageAge)}
+	refusal := l.refusal.current(now, refusalAge)
+	outage := l.outage.current(now, outageAge)
+	return venue.Access{
+		Refusal:    refusal.Text,
+		Outage:     outage.Text,
+		Unlisted:   outage.Unlisted,
+		Restricted: refusal.Restricted || outage.Restricted,
+	}
 }
 
 // isOutage reports whether the exchange has not judged the request. e may be nil.
@@ -106,6 +114,7 @@ func (e *Engine) Access() venue.Access {
 	access := e.driver.AccessLog().accessAt(e.now())
 	if status := e.driver.Market().Status; status != "" {
 		access.Outage = "the market's status is " + status
+		access.Unlisted = status == core.Delisted
 	}
 	return access
 }
