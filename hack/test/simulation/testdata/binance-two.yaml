@@ -17,7 +17,7 @@ items:
       tradeShareBps: 9000
       feeBpsBuy: 10
       feeBpsSell: 10
-    oracle:
+    oracle: &oracle
       exchanges: [Binance, Kraken, Coinbase]
     strategy:
       program:
@@ -41,3 +41,6 @@ items:
   spec:
     <<: *spec
     market: SOL/USDT
+    oracle:
+      <<: *oracle
+      exchanges: [Binance, Kraken, Coinbase]

@@ -17,7 +17,7 @@ items:
       tradeShareBps: 9000
       feeBpsBuy: 80
       feeBpsSell: 80
-    oracle:
+    oracle: &oracle
       exchanges: [Coinbase, Kraken, Bitstamp]
     strategy:
       program:
@@ -41,3 +41,6 @@ items:
   spec:
     <<: *spec
     market: SOL/USD
+    oracle:
+      <<: *oracle
+      exchanges: [Coinbase, Kraken, Bitstamp]

@@ -58,8 +58,8 @@ func checkMarkets(markets []string) error {
 
 // forMarkets turns the manifest of one agent into a List with an agent for each market, named after
 // its coin. Later items refer to the first, and repeat only the name, spec.market and its aliases,
-// and the Secret once a Kraken key has all the markets that it can serve. Without markets, it returns
-// the text. shares are comment lines that show how the amounts were divided.
+// the exchanges, and the Secret once a Kraken key has all the markets that it can serve. Without markets,
+// it returns the text. shares are comment lines that show how the amounts were divided.
 func forMarkets(text []byte, markets []string, shares string) ([]byte, error) {
 	if len(markets) == 0 {
 		return text, nil
@@ -88,6 +88,9 @@ func forMarkets(text []byte, markets []string, shares string) ([]byte, error) {
 	secret := fieldAt(agent, "spec.venue.kraken.secretRef.name")
 	for _, other := range markets[1:] {
 		own := map[*yaml.Node]string{name: agentNameFor(other), market: other}
+		if exchanges := fieldAt(agent, "spec.oracle.exchanges"); exchanges != nil {
+			own[exchanges] = "" // Few markets are listed everywhere, so an edit of one list must change no other.
+		}
 		if key := 1 + len(items)/kraken.MarketsPerKey; secret != nil && key > 1 {
 			own[secret] = fmt.Sprintf("%s-%d", secret.Value, key)
 		}
@@ -131,14 +134,15 @@ func fieldAt(n *yaml.Node, path string) *yaml.Node {
 }
 
 // variant returns a copy of n with the scalars in values replaced, or nil if n contains none of
-// them. Unchanged parts become YAML aliases into n, which gains the anchors. The copy keeps n's
-// style, because kustomize fails on a flow mapping that merges a block with comments.
+// them. A list in values is repeated as it is. Unchanged parts become YAML aliases into n, which
+// gains the anchors. The copy keeps n's style, because kustomize fails on a flow mapping that merges
+// a block with comments.
 func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
 	}
 	if value, ok := values[n]; ok {
-		return &yaml.Node{Kind: yaml.ScalarNode, Value: value, Style: n.Style}
+		return &yaml.Node{Kind: n.Kind, Value: value, Style: n.Style, Content: n.Content}
 	}
 	own := &yaml.Node{Kind: n.Kind, Style: n.Style}
 	if n.Kind == yaml.SequenceNode {
@@ -164,7 +168,8 @@ func variant(n *yaml.Node, anchor string, values map[*yaml.Node]string) *yaml.No
 	if len(own.Content) == 0 {
 		return nil
 	}
-	if len(own.Content) < len(n.Content) {
+	// A setting that the user adds to the first oracle later must apply to all markets too.
+	if len(own.Content) < len(n.Content) || anchor == "oracle" {
 		own.Content = slices.Insert(own.Content, 0, &yaml.Node{Kind: yaml.ScalarNode, Value: "<<"}, aliasOf(n, anchor))
 	}
 	return own
