@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
@@ -17,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/market/listing"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -55,6 +57,8 @@ type TrialChecks struct {
 
 func (t TrialChecks) has(part string) bool { return slices.Contains(t.Parts, part) }
 
+func (t TrialChecks) needsQuorum() bool { return t.Prices || t.has(agentspec.TrySources) }
+
 // Trial returns why a daemon would not work with this configuration, or nil. Besides the selected
 // checks, it reads the credentials, and compares a Tau binary with the embedded engine.
 func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
@@ -76,7 +80,7 @@ func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 			return fmt.Errorf("spec.ledger.archive: %w", err)
 		}
 	}
-	if err := tryAll(ctx, s.attempts(checks, live), checks.Patience); err != nil {
+	if err := s.tryNetwork(ctx, checks, live); err != nil {
 		return err
 	}
 	if c.Engine.Type != config.EngineEmbedded {
@@ -85,6 +89,24 @@ func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 		}
 	}
 	return nil
+}
+
+// tryNetwork runs the checks that use the network. If they fail because an exchange does not list the
+// market, it returns that cause in place of their errors.
+func (s *Setup) tryNetwork(ctx context.Context, checks TrialChecks, live venue.Venue) error {
+	end := time.Now().Add(trialTimeout)
+	err := tryAll(ctx, s.attempts(checks, live), checks.Patience)
+	candles := checks.has(agentspec.TryCandles)
+	if err == nil || !checks.needsQuorum() && !candles {
+		return err
+	}
+	ctx, cancel := context.WithDeadline(ctx, end)
+	defer cancel()
+	found := listing.Diagnose(ctx, listing.Public{}, s.Config)
+	if found.NoQuorum && checks.needsQuorum() || found.NoCandles && candles {
+		return errors.New(strings.TrimSuffix(found.Text(), "."))
+	}
+	return err
 }
 
 // trialAttempt makes one attempt of a check that uses the network. again is true if another attempt
@@ -97,7 +119,7 @@ func (s *Setup) attempts(checks TrialChecks, live venue.Venue) (all []trialAttem
 	if checks.has(agentspec.TrySources) {
 		bidder, _ = live.(venue.Bidder)
 	}
-	if checks.Prices || checks.has(agentspec.TrySources) {
+	if checks.needsQuorum() {
 		edited := &watch.EditedSources{Unconfirmed: true} // A mismatch stays if a later attempt gets no bid.
 		all = append(all, func(ctx context.Context) (bool, error) { return s.tryPrices(ctx, bidder, edited) })
 	}

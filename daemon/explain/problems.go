@@ -23,6 +23,17 @@ var problems = map[string]ProblemWording{
 		"check the API key and its permissions",
 		"The exchange has refused a private request for a cause that waiting does not end. Needs a fix.",
 	},
+	"RestrictedLocation": {
+		"the exchange does not serve the country of this IP address, so the agent can't trade",
+		"use an exchange that serves your country, and manage any open position by hand",
+		"Binance has responded with the HTTP status 451. The API key is not the cause. Needs a fix.",
+	},
+	"MarketNotListed": {
+		"an exchange does not list the market",
+		"edit the manifest as the status describes",
+		"The venue, the source of the candles or too many price sources do not list the market. The detail " +
+			"names them, and has the line to paste. Needs a fix.",
+	},
 	"VenueUnavailable": {
 		"the exchange is unavailable",
 		"if this lasts, check its status page and your network",

@@ -32,7 +32,7 @@ func Feeds(ctx context.Context, c *config.Config) (result preflight.Result) {
 		if err := awaitQuote(ctx, &source); err != nil {
 			check.Verdict = preflight.Warn
 			check.Text = fmt.Sprintf("%s sent no price (%v), so it would be polled and stops would react later; "+
-				"check that the network allows WebSockets, or replace it in spec.oracle.exchanges", source.Name, err)
+				"check that the network allows WebSockets", source.Name, err)
 		}
 		result = append(result, check)
 	}

@@ -30,8 +30,10 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 	worst := &all[0]
 	topic := TopicOf(s.Report, s.NotReady)
 	delaysExit := worst.Endangers && worst.Code != v1alpha1.ReasonExitPending && topic == TopicSelling
-	blocksBuys := worst.Code == v1alpha1.ReasonEditHeld && topic == TopicNotBuying
-	if v.MustAct() && worst.Code != string(reason.SellNotPermitted) && !delaysExit && !blocksBuys {
+	blocksBuys := topic == TopicNotBuying &&
+		(worst.Code == v1alpha1.ReasonEditHeld || worst.Code == v1alpha1.ReasonMarketNotListed)
+	refused := worst.Code == string(reason.SellNotPermitted) || worst.Code == v1alpha1.ReasonRestrictedLocation
+	if v.MustAct() && !refused && !delaysExit && !blocksBuys {
 		return nil
 	}
 	return worst
@@ -48,6 +50,9 @@ func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
 	v.Text = explain.Sentences(p.Detail)
 	if !p.Endangers {
 		v.Text = explain.Sentences(p.Detail, s.remainingStop())
+	}
+	if p.Endangers && p.Code == v1alpha1.ReasonMarketNotListed {
+		v.Text = explain.Sentences(p.Detail, s.Report.OutagePlan)
 	}
 	return v
 }

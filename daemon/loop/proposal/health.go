@@ -16,6 +16,7 @@ import (
 //   - A slow start is not shown as an error before that.
 //   - A strategy that has no request to answer is neither starting nor down. That includes an inbox.
 //   - Candles that the exchange does not deliver are reported too, but not as the strategy's fault.
+//   - A failed request for the first candles ends the start, because an outage must not change Ready.
 
 const (
 	downAfter = v1alpha1.StrategyDownAfter
@@ -46,6 +47,8 @@ type Health struct {
 	Error string
 	// Responded is true once the strategy has given a valid response.
 	Responded bool
+	// Recent is true for NoCandles that has not lasted for downAfter yet.
+	Recent bool
 }
 
 // remote is implemented by a Strategy that runs in another process.
@@ -68,6 +71,8 @@ type health struct {
 	failure  string
 	loading  bool
 	candles  candleWait
+	// startEnded is true once an outage of the candles was reported.
+	startEnded bool
 }
 
 // candleWait is the wait for a candle that is due. It is zero if no candle is due.
@@ -122,20 +127,25 @@ func (c *Collector) Health() Health {
 	case failure != nil:
 		out.Condition = NoCandles
 		out.Error = failure.Error()
+		out.Recent = now-h.candles.since < downAfter
 	case h.candles.first, first && !overdue:
-		out.Condition = Starting
+		if !h.startEnded {
+			out.Condition = Starting
+		}
 		if h.loading {
 			out.Error = ""
 		}
 	}
+	h.startEnded = h.startEnded || out.Condition == NoCandles
 	return out
 }
 
-// candleFailure returns why the requests fail for a candle that has been due for downAfter, or nil.
+// candleFailure returns why the requests fail for the first candles, or for one that has been due for
+// downAfter. Otherwise it returns nil.
 func (c *Collector) candleFailure(now time.Duration) error {
 	w := &c.health.candles
 	feed, ok := c.Candles.(interface{ Failure() error })
-	if !ok || w.until == 0 || now-w.since < downAfter {
+	if !ok || w.until == 0 || !w.first && now-w.since < downAfter {
 		return nil
 	}
 	return feed.Failure()

@@ -78,9 +78,23 @@ func Limited(r *http.Response, body []byte) *Failure {
 func Open(
 	ctx context.Context, client *http.Client, address string, header http.Header,
 ) (*http.Response, int64, *Failure) {
+	response, f := Send(ctx, client, address, header)
+	if f != nil {
+		return nil, 0, f
+	}
+	serverMS := serverClock(response.Header)
+	if response.StatusCode != http.StatusOK {
+		defer func() { _ = response.Body.Close() }()
+		return nil, serverMS, StatusFailure(response)
+	}
+	return response, serverMS, nil
+}
+
+// Send is Open for a response of any status.
+func Send(ctx context.Context, client *http.Client, address string, header http.Header) (*http.Response, *Failure) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, 0, &Failure{Code: Connect, Detail: "the URL is not usable"}
+		return nil, &Failure{Code: Connect, Detail: "the URL is not usable"}
 	}
 	request.Header.Set("Accept", "application/json")
 	request.Header.Set("User-Agent", "taud")
@@ -89,14 +103,9 @@ func Open(
 	}
 	response, err := client.Do(request)
 	if err != nil {
-		return nil, 0, Worded(err)
+		return nil, Worded(err)
 	}
-	serverMS := serverClock(response.Header)
-	if response.StatusCode != http.StatusOK {
-		defer func() { _ = response.Body.Close() }()
-		return nil, serverMS, statusFailure(response)
-	}
-	return response, serverMS, nil
+	return response, nil
 }
 
 // serverClock reads the Date header. It returns 0 for a cached response, whose date is stale.
@@ -119,8 +128,8 @@ func statusText(status int) string {
 	return strconv.Itoa(status)
 }
 
-// statusFailure returns the failure for a status other than 200.
-func statusFailure(r *http.Response) *Failure {
+// StatusFailure returns the failure for a status other than 200.
+func StatusFailure(r *http.Response) *Failure {
 	var body []byte
 	if r.StatusCode == http.StatusBadRequest { // the only other status whose meaning depends on the body
 		body, _ = io.ReadAll(io.LimitReader(r.Body, MaxDocumentBytes)) // a part of it names no limit

@@ -36,7 +36,7 @@ func Dial(ctx context.Context, client *http.Client, address string, limit int64)
 	case response == nil:
 		return nil, Worded(err)
 	}
-	f := statusFailure(response)
+	f := StatusFailure(response)
 	f.Detail = "expected a WebSocket handshake, found status " + statusText(response.StatusCode)
 	return nil, f
 }

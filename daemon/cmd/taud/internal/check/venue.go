@@ -107,7 +107,7 @@ func venueChecks(
 	if byDaemon {
 		notes = []string{"a daemon is using this key, so this is the result of its last preflight"}
 	}
-	result = append(result, rehearsal.Feeds(ctx, s.Config)...)
+	result = withFeeds(ctx, s.Config, result)
 	if rehearsal.Unfinished(s.Config.Paths.StateDir) {
 		result = append(result, preflight.Check{Name: "rehearsal", Verdict: preflight.Warn, Text: rehearsal.Leftovers})
 	}

@@ -1,0 +1,26 @@
+package config
+
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// Written holds what the manifest says, but its canonical form in Config.Resource does not show.
+type Written struct {
+	// Quorum is true if oracle.minQuorum is set, and Candles if strategy.candles is.
+	Quorum, Candles bool
+	// Venue is the exchange in spec.venue, also on paper. It is "" if that can't be a price source.
+	Venue v1alpha1.Exchange
+}
+
+func newWritten(s *v1alpha1.TauDaemonSpec) Written {
+	w := Written{Quorum: s.Oracle.MinQuorum != nil, Candles: agentspec.Strategy(s).Candles != ""}
+	switch account := s.Venue.Exchange(); {
+	case account == nil || account.US:
+	case s.Venue.Kraken != nil:
+		w.Venue = v1alpha1.ExchangeKraken
+	default:
+		w.Venue = v1alpha1.ExchangeBinance
+	}
+	return w
+}

@@ -1,0 +1,108 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/listing"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file reports the causes that look like an outage, but that waiting does not end.
+
+// adviceBytes is the room for a listing.Finding, whose line to paste must not be cut off.
+const adviceBytes = 768
+
+// SuspectsListing reports whether prices or candles fail as they do for an unlisted market. Any
+// goroutine may call it.
+func (r *Reporter) SuspectsListing() bool { return r.suspectsListing.Load() }
+
+// NoteListing takes the latest diagnosis of those failures, or nil. Any goroutine may call it.
+func (r *Reporter) NoteListing(f *listing.Finding) { r.listing.Store(f) }
+
+// noteFeeds updates SuspectsListing. It takes why there is no quorum and why there are no candles.
+func (r *Reporter) noteFeeds(noQuorum, noCandles string) {
+	suspect := mayBeUnlisted(noQuorum) || mayBeUnlisted(noCandles)
+	if tick := r.last.record; tick != nil {
+		for i := range tick.Obs.Quotes {
+			suspect = suspect || mayBeUnlisted(tick.Obs.Quotes[i].Err)
+		}
+	}
+	r.suspectsListing.Store(suspect)
+}
+
+// mayBeUnlisted reports whether failures include the code of a response without a price. A lost
+// connection or a rate limit is no reason for more requests.
+func mayBeUnlisted(failures string) bool {
+	return strings.Contains(failures, string(remote.Status+":")) ||
+		strings.Contains(failures, string(remote.Price+":")) || strings.Contains(failures, string(remote.Size+":"))
+}
+
+// listingCheck never advises another market to an agent with a position, because that edit would sell
+// the position or be refused.
+func (r *Reporter) listingCheck(status *loop.Status, deps *loop.Dependencies) check {
+	c := check{code: v1alpha1.ReasonMarketNotListed, needsFix: true, room: adviceBytes}
+	found := orZero(r.listing.Load())
+	candles := r.candlesCheck(status.Strategy)
+	r.noteFeeds(deps.NoQuorum, candles.detail)
+	holds := status.State.Position.Qty > 0 || status.State.Open != nil
+	exitMattersMore := deps.Venue != venue.Access{} || deps.AnotherAccount || status.State.Exit != ""
+	stillFails := deps.NoQuorum != "" || candles.present() || deps.Venue.Unlisted
+	switch {
+	case holds && (found.WrongMarket || exitMattersMore):
+	case deps.Venue.Unlisted && !found.WrongMarket:
+		c.detail = "The exchange in spec.venue does not list it. Set spec.market to a market that it lists."
+		c.delay = outageDelay
+	case found.Blocks() && stillFails:
+		c.detail = found.Text()
+		c.endangers = holds && found.NoQuorum
+	}
+	return c
+}
+
+// explainedBlocks has, for a problem, the blocks whose own remedies would mislead beside it.
+var explainedBlocks = map[string][]reason.Code{
+	v1alpha1.ReasonMarketNotListed: {
+		reason.StalePrices, reason.MarketClosed, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
+	},
+	v1alpha1.ReasonRestrictedLocation: {
+		reason.SellNotPermitted, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
+	},
+}
+
+// explainBlocks gives each block that a problem explains that problem's cause and remedy. It does
+// the same for the findings of a failed preflight.
+func explainBlocks(out *v1alpha1.Report) {
+	for _, p := range out.Problems {
+		words := explain.Problem(p.Code)
+		for i := range out.Blocks {
+			if b := &out.Blocks[i]; slices.Contains(explainedBlocks[p.Code], reason.Code(b.Code)) {
+				b.Detail = words.Cause
+				b.Remedy = words.Remedy
+			}
+		}
+		if explainedBlocks[p.Code] != nil && out.Preflight == v1alpha1.PreflightFailed {
+			out.PreflightFindings = words.Cause
+		}
+	}
+}
+
+// withListing returns the sources with the cause in place of the error of each unlisted one.
+func (r *Reporter) withListing(sources []Source) []Source {
+	found := r.listing.Load()
+	if found == nil {
+		return sources
+	}
+	sources = slices.Clone(sources)
+	for i := range sources {
+		if s := &sources[i]; !s.OK && found.Names(s.Name) {
+			s.Why = "it does not list the market"
+		}
+	}
+	return sources
+}

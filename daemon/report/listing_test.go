@@ -1,0 +1,41 @@
+package report
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/listing"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+func TestListingProblem(t *testing.T) {
+	sources := &listing.Finding{Cause: "unlisted", NoQuorum: true}
+	market := &listing.Finding{Cause: "unlisted", NoQuorum: true, WrongMarket: true}
+	noQuorum := loop.Dependencies{NoQuorum: "why"}
+	delisted := loop.Dependencies{Venue: venue.Access{Outage: "delisted", Unlisted: true}}
+	for name, c := range map[string]struct {
+		found *listing.Finding
+		deps  loop.Dependencies
+		held  fixed.Value
+		want  bool
+	}{
+		"unlisted sources":          {sources, noQuorum, 0, true},
+		"unlisted sources, holding": {sources, noQuorum, 1, true},
+		"the quorum is back":        {sources, loop.Dependencies{}, 0, false},
+		"an outage":                 {&listing.Finding{}, noQuorum, 0, false},
+		"no exchange":               {market, noQuorum, 0, true},
+		"no exchange, holding":      {market, noQuorum, 1, false},
+		"the venue":                 {nil, delisted, 0, true},
+		"the venue, holding":        {nil, delisted, 1, false},
+	} {
+		var r Reporter
+		r.NoteListing(c.found)
+		status := loop.Status{State: &core.State{}}
+		status.State.Position.Qty = c.held
+		if got := r.listingCheck(&status, &c.deps); got.present() != c.want {
+			t.Errorf("%s: want present=%v, got %+v", name, c.want, got)
+		}
+	}
+}
