@@ -34,6 +34,12 @@ var problems = map[string]ProblemWording{
 		"The venue, the source of the candles or too many price sources do not list the market. The detail " +
 			"names them, and has the line to paste. Needs a fix.",
 	},
+	"MarketDelisted": {
+		"the exchange no longer lists the market, so the agent can't sell",
+		"read the exchange's announcements, and sell or withdraw the coins by hand if the market is gone for good",
+		"The venue denies the market of an open position. The agent keeps the position, and carries on if the " +
+			"market returns.",
+	},
 	"VenueUnavailable": {
 		"the exchange is unavailable",
 		"if this lasts, check its status page and your network",

@@ -70,6 +70,7 @@ var explainedBlocks = map[string][]reason.Code{
 	v1alpha1.ReasonMarketNotListed: {
 		reason.StalePrices, reason.MarketClosed, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
 	},
+	v1alpha1.ReasonMarketDelisted: {reason.StalePrices, reason.MarketClosed},
 	v1alpha1.ReasonRestrictedLocation: {
 		reason.SellNotPermitted, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
 	},

@@ -33,7 +33,9 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 	blocksBuys := topic == TopicNotBuying &&
 		(worst.Code == v1alpha1.ReasonEditHeld || worst.Code == v1alpha1.ReasonMarketNotListed)
 	refused := worst.Code == string(reason.SellNotPermitted) || worst.Code == v1alpha1.ReasonRestrictedLocation
-	if v.MustAct() && !refused && !delaysExit && !blocksBuys {
+	// The verdict on a write-off has the next step after a delisting, so it stays.
+	delisted := worst.Code == v1alpha1.ReasonMarketDelisted && !s.Report.Quarantine.Active
+	if v.MustAct() && !refused && !delisted && !delaysExit && !blocksBuys {
 		return nil
 	}
 	return worst
