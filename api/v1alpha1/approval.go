@@ -23,7 +23,7 @@ type Approval struct {
 	// timeout is how long a proposed buy stays valid. If it has not been approved and ordered
 	// within this time, the agent drops it. Default: 10m.
 	// +kubebuilder:default="10m"
-	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10s') && duration(self) <= duration('24h')",message="must be from 10s to 24h"
+	// +kubebuilder:validation:XValidation:rule="self.contains('d') ? self == '1d' : duration(self) >= duration('10s') && duration(self) <= duration('24h')",message="must be from 10s to 24h"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 

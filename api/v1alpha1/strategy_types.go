@@ -53,7 +53,7 @@ type StrategySpec struct {
 	// timeout is how long a tick waits for the strategy's response. The default is half of
 	// tick.deadline. If the candles come from an exchange, the daemon still acts on a later
 	// response that arrives within a minute.
-	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('d') && duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 
@@ -102,7 +102,7 @@ type CandleSeries struct {
 	// interval is the length of one candle, such as 4h. It must be a multiple of tick.interval,
 	// which is also the default. If the exchange has no candles of that length, the daemon builds
 	// them from shorter ones.
-	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1m') && duration(self) <= duration('24h')",message="must be from 1m to 24h"
+	// +kubebuilder:validation:XValidation:rule="self.contains('d') ? self == '1d' : duration(self) >= duration('1m') && duration(self) <= duration('24h')",message="must be from 1m to 24h"
 	// +optional
 	Interval Duration `json:"interval,omitempty"`
 

@@ -29,7 +29,7 @@ const notation = `
 - A required field must be set only if the object that contains it is.
 - A decimal is a whole number, or a number in quotes such as "0.02". It has at most nine digits on
   each side of the point.
-- A duration is a number with the unit ms, s, m or h, such as 250ms, 1.5s or 5m.
+- A duration is a number with the unit ms, s, m, h or d, such as 1.5s, 5m or 30d. A day is 24 hours.
 - 100 basis points (bps) are 1 %.
 - The page leaves out the fields that the operator keeps for its own use.
 `

@@ -25,7 +25,7 @@ func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
 			want: "a volume of 100Gi in about 5 years\n",
 		},
 		"a short retention": {
-			spec: fast + "ledger: {retention: 2160h}",
+			spec: fast + "ledger: {retention: 90d}",
 			want: "retention keeps about 4.8 GiB, which fits in a volume of 10Gi\n",
 		},
 		"a long retention": {

@@ -69,12 +69,10 @@ func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"flatten eth":         `unexpected argument "eth"; to name an agent, write --agent eth`,
 		"spec check": "an argument is missing; usage: taud spec check FILE...; for example: " +
 			"taud spec check kernel.tau",
-		"backtest -c FILE":     "missing --data; run taud download in this folder first",
-		"backtest --data":      "--data needs a value: files of candles",
-		"backtest --from 2010": `--from: expected a date such as 2025-01-31, found "2010"`,
-		"pause --wait 3d": `--wait: expected a duration in s, m or h, such as 30s or 24h, ` +
-			`found "3d": write 72h`,
-		"pause --wait 5":                `--wait: expected a duration in s, m or h, such as 30s or 24h, found "5"`,
+		"backtest -c FILE":              "missing --data; run taud download in this folder first",
+		"backtest --data":               "--data needs a value: files of candles",
+		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
+		"pause --wait 5":                `--wait: expected a duration in s, m, h or d, such as 30s or 2d, found "5"`,
 		"resolve a --quantity 1":        "missing --price; for example: taud resolve ORDER-ID --quantity",
 		"spec check gone.tau":           "gone.tau: no such file or directory",
 		"backtest -c FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",

@@ -1,5 +1,5 @@
-// Package span parses the durations that users write in limits, rules and signals. The notation is
-// Go's, with the units d, h, m, s and ms. A day is always 24 hours.
+// Package span parses the durations that users write in limits, rules, signals and flags. The
+// notation is Go's, with the units d, h, m, s and ms. A day is always 24 hours.
 package span
 
 import (
@@ -36,21 +36,4 @@ func Parse(text string) (ms int64, ok bool) {
 		ms += int64(part)
 	}
 	return ms, text != ""
-}
-
-// HoursHint returns the end of an error for an input that accepts no days, such as ": write 72h"
-// for 3d. It returns "" unless text is a duration with days.
-func HoursHint(text string) string {
-	days, rest, found := strings.Cut(text, "d")
-	if _, ok := Parse(text); !ok || !found {
-		return ""
-	}
-	hours := days + "d"
-	if more, after, found := strings.Cut(rest, "h"); found {
-		hours += more + "h"
-		rest = after
-	}
-	ms, _ := Parse(hours)
-	count, _ := fixed.Value(ms).Div(hourMS, fixed.Floor) // longestMS rules out an overflow
-	return ": write " + count.String() + "h" + rest
 }

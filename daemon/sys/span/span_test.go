@@ -21,14 +21,3 @@ func TestParse(t *testing.T) {
 		}
 	}
 }
-
-func TestHoursHint(t *testing.T) {
-	for text, want := range map[string]string{
-		"3d": ": write 72h", "0.1d": ": write 2.4h", "1d12h": ": write 36h", "1d20m": ": write 24h20m",
-		"72h": "", "today": "",
-	} {
-		if got := span.HoursHint(text); got != want {
-			t.Errorf("%s: expected %q, found %q", text, want, got)
-		}
-	}
-}

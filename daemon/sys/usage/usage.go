@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/taudaemon/taudaemon/daemon/sys/span"
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
@@ -23,6 +22,7 @@ func Execute(ctx context.Context, root *cobra.Command, args []string) error {
 	root.SetArgs(args)
 	root.SetFlagErrorFunc(flagError)
 	Walk(root, checkArgs)
+	Walk(root, acceptDays)
 	if err := cmp.Or(checkDashes(root, args), checkRepeats(root, args)); err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func unknownCommand(parent *cobra.Command, word string) error {
 // expected describes the values of each type of flag.
 var expected = map[string]string{
 	"bool":           "true or false",
-	"duration":       "a duration in s, m or h, such as 30s or 24h",
+	"duration":       "a duration in s, m, h or d, such as 30s or 2d",
 	"time":           "a date such as 2025-01-31",
 	"int":            "a whole number",
 	"int64":          "a whole number",
@@ -184,14 +184,6 @@ var expected = map[string]string{
 // Expected describes the values that a flag accepts, such as "a whole number". It returns "" for a
 // flag with a parser of its own.
 func Expected(f *pflag.Flag) string { return expected[f.Value.Type()] }
-
-// Hint returns the end of an error that says what to write in place of a flag's invalid value, or "".
-func Hint(f *pflag.Flag, value string) string {
-	if f.Value.Type() != "duration" {
-		return ""
-	}
-	return span.HoursHint(value)
-}
 
 func flagError(c *cobra.Command, err error) error {
 	// If an unknown subcommand precedes the flag, report that instead: the flag probably belongs to
@@ -214,7 +206,7 @@ func flagError(c *cobra.Command, err error) error {
 	if Expected(f) == "" {
 		return fmt.Errorf("--%s: %w", f.Name, invalid.Unwrap())
 	}
-	return fmt.Errorf("--%s: expected %s, found %q%s", f.Name, Expected(f), value, Hint(f, value))
+	return fmt.Errorf("--%s: expected %s, found %q", f.Name, Expected(f), value)
 }
 
 func unknownFlag(c *cobra.Command, e *pflag.NotExistError) error {

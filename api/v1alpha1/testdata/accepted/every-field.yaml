@@ -19,7 +19,7 @@ engine:
 lease:
   duration: 30s
 ledger:
-  retention: 2160h
+  retention: 90d
   volume:
     accessMode: ReadWriteOncePod
     onDelete: Retain

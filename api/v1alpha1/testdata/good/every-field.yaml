@@ -76,7 +76,7 @@ spec:
     tau: {image: "registry.example/tau:1", path: /usr/bin/tau, protocol: Session, runs: All}
     specs: {configMapRef: {name: my-specs}}
   ledger:
-    retention: 2160h
+    retention: 90d
     volume: {size: 10Gi, storageClassName: fast, accessMode: ReadWriteOncePod, onDelete: Retain}
   lease:
     duration: 30s

@@ -91,8 +91,7 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 	c.PreRunE = func(*cobra.Command, []string) (err error) {
 		flags.VisitAll(func(f *pflag.Flag) {
 			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
-				err = fmt.Errorf("%s: expected %s, as for --%s%s",
-					variable(f), usage.Expected(f), f.Name, usage.Hint(f, value))
+				err = fmt.Errorf("%s: expected %s, as for --%s", variable(f), usage.Expected(f), f.Name)
 			}
 		})
 		a.FileGiven = flags.Changed("config") || a.File != DefaultManifest
