@@ -12,7 +12,11 @@ import (
 // it with --field-manager=taudaemon-cli.
 const AnnotationApprove = "taudaemon.io/approve"
 
-// ParseApproval returns the parts of a value of AnnotationApprove.
+// AnnotationDeny on a TauDaemon denies a buy. Its value is like that of AnnotationApprove. If the two
+// name the same buy, the denial wins, unless the order is already submitted.
+const AnnotationDeny = "taudaemon.io/deny"
+
+// ParseApproval returns the parts of a value of AnnotationApprove or AnnotationDeny.
 func ParseApproval(value string) (id, by string) {
 	id, by, _ = strings.Cut(strings.TrimSpace(value), " ")
 	return id, by
@@ -83,16 +87,19 @@ func (r *BuyRequest) At(now time.Time) *BuyRequest {
 	return r
 }
 
-// ApprovalReport is the daemon's response to the last approval that it recorded since its start.
+// ApprovalReport is the daemon's response to the last approval or denial since its start.
 type ApprovalReport struct {
-	// id identifies the proposed buy that was approved.
+	// id identifies the proposed buy that was approved or denied.
 	// +optional
 	ID string `json:"id,omitempty"`
-	// response says in words what the agent did after the approval.
+	// response says in words what the agent did after the approval or denial.
 	// +optional
 	Response string `json:"response,omitempty"`
 	// done is true if, when the daemon responded, the agent had bought, had an order pending, or was
 	// waiting for the price to come back. It is false or absent if the request had ended without a buy.
 	// +optional
 	Done bool `json:"done,omitempty"`
+	// denied is true if the buy was denied, so that nothing was bought.
+	// +optional
+	Denied bool `json:"denied,omitempty"`
 }

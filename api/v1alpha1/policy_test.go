@@ -171,6 +171,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 keep-coins position=3f9c01ab"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"taudaemon.io/ledger/`+strings.Repeat("a", 64)+`"}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/deny":"f370f75ab1f6 ada"}}}`,
 		`{"metadata":{"annotations":{"taudaemon.io/approve":"f370f75ab1f6 ada"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`,
 		`{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)

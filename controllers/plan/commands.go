@@ -6,7 +6,9 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // generation, so GitOps tools do not treat them as a change of the spec.
 
 // CommandAnnotations lists the annotations that the operator acts on.
-var CommandAnnotations = []string{v1alpha1.AnnotationVerb, v1alpha1.AnnotationApprove, v1alpha1.AnnotationAcceptLedger}
+var CommandAnnotations = []string{
+	v1alpha1.AnnotationVerb, v1alpha1.AnnotationApprove, v1alpha1.AnnotationDeny, v1alpha1.AnnotationAcceptLedger,
+}
 
 // longestCommand bounds an annotation's value, in bytes. All commands must fit on the Lease.
 const longestCommand = 128

@@ -9,13 +9,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
-// The help of approve, in taud and in kubectl tau.
+// The help of approve and deny, in taud and in kubectl tau.
 const (
 	ApproveShort = "Approve the buy that waits under an ID"
 	ApproveLong  = "Approve a buy of an agent that has risk.approval. The status and the notification show its ID.\n" +
 		"The agent buys at once if the price is within risk.approval.bandBps of the price in the request.\n" +
 		"At worst, you pay that much more, plus economics.slippageBpsLimit.\n" +
 		"An approval is good for this one buy. The ledger records your user name, but does not verify it."
+	DenyShort = "Deny the buy that waits under an ID"
+	DenyLong  = "Deny a buy that waits for your approval, or that you approved and that still waits for its price.\n" +
+		"The agent does not ask again until the request would have expired, unless a webhook or an\n" +
+		"AI client sends a new proposal."
 )
 
 // Question asks for the approval of a buy, as in "Buy 224 USD of XRP?". Its arguments are decimals.

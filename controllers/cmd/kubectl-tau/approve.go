@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -14,14 +13,31 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
-	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// approveCommand takes one agent and an ID, so that nobody approves a buy that they have not seen.
-func approveCommand(p *plugin) *cobra.Command {
-	var patience time.Duration
+// buyAnswer is one of the two answers to a buy that waits for approval.
+type buyAnswer struct {
+	verb, participle, noun string
+	annotation             string
+	short, long            string
+}
+
+var (
+	approval = buyAnswer{
+		verb: "approve", participle: "approved", noun: "approval",
+		annotation: v1alpha1.AnnotationApprove, short: explain.ApproveShort, long: explain.ApproveLong,
+	}
+	denial = buyAnswer{
+		verb: "deny", participle: "denied", noun: "denial",
+		annotation: v1alpha1.AnnotationDeny, short: explain.DenyShort, long: explain.DenyLong,
+	}
+)
+
+// answerCommand takes one agent and an ID, so that nobody approves a buy that they have not seen.
+func answerCommand(p *plugin, a buyAnswer) *cobra.Command {
+	var r request
 	c := &cobra.Command{
-		Use: "approve NAME ID", Short: explain.ApproveShort, Long: explain.ApproveLong, ValidArgsFunction: p.names,
+		Use: a.verb + " NAME ID", Short: a.short, Long: a.long, ValidArgsFunction: p.names,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
 				return fmt.Errorf("expected the agent's name and the ID that kubectl tau status NAME shows, found %q",
@@ -30,61 +46,79 @@ func approveCommand(p *plugin) *cobra.Command {
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			response, err := p.approve(c.Context(), args[0], args[1], patience)
+			response, err := p.answer(c.Context(), a, args[0], args[1], r.patience)
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", args[0], terminal.Line(response))
+			text, err := r.format(response)
+			if err != nil {
+				return err
+			}
+			if !r.json {
+				text = args[0] + ": " + text
+			}
+			_, err = fmt.Fprintln(c.OutOrStdout(), text)
 			return err
 		},
 	}
-	c.Flags().DurationVar(&patience, "wait", time.Minute, "how long to wait for the daemon's response")
+	c.Flags().DurationVar(&r.patience, "wait", time.Minute, "how long to wait for the daemon's response")
+	c.Flags().BoolVar(&r.json, "json", false, "print the response as JSON")
 	return c
 }
 
-// approve delivers an approval, and returns the daemon's response.
-func (p *plugin) approve(ctx context.Context, name, id string, patience time.Duration) (string, error) {
+// answer delivers an approval or a denial, and returns the daemon's response.
+func (p *plugin) answer(ctx context.Context, a buyAnswer, name, id string, patience time.Duration) (response, error) {
 	td, err := p.agent(ctx, name)
 	if err != nil {
-		return "", err
+		return response{}, err
 	}
 	request, _ := p.approvals(ctx, td)
 	switch request = request.At(time.Now()); {
 	case request == nil || request.ID != id:
-		return "", fmt.Errorf("nothing was approved, because no buy waits as %q. It has lapsed or was used, "+
-			"or the ID is wrong. See kubectl tau status %s", id, name)
-	case request.Approved:
-		return status.Request(explain.UnitsOf(string(td.Spec.Market)), request), nil
+		return response{}, fmt.Errorf("nothing was %s, because no buy waits as %q. It has lapsed or was used, "+
+			"or the ID is wrong. See kubectl tau status %s", a.participle, id, name)
+	case request.Approved && a == approval:
+		return response{Done: true, Text: status.Request(explain.UnitsOf(string(td.Spec.Market)), request)}, nil
 	}
-	if err := p.annotate(ctx, td, v1alpha1.AnnotationApprove, strings.TrimSpace(id+" "+p.userName(ctx))); err != nil {
-		return "", err
+	if err := p.annotate(ctx, td, a.annotation, strings.TrimSpace(id+" "+p.userName(ctx))); err != nil {
+		return response{}, err
 	}
+	return p.awaitAnswer(ctx, a, td, id, patience)
+}
 
+// awaitAnswer waits until the daemon responds to an answer, or its request ends.
+func (p *plugin) awaitAnswer(
+	ctx context.Context, a buyAnswer, td *v1alpha1.TauDaemon, id string, patience time.Duration,
+) (response, error) {
+	var request *v1alpha1.BuyRequest
 	var last v1alpha1.ApprovalReport
-	err = wait.PollUntilContextTimeout(ctx, time.Second/4, patience, true, func(ctx context.Context) (bool, error) {
-		td, err := p.agent(ctx, name)
+	// The response to an earlier approval of the same buy is not that to a denial.
+	responded := func() bool { return last.ID == id && (a == approval || last.Denied) }
+	err := wait.PollUntilContextTimeout(ctx, time.Second/4, patience, true, func(ctx context.Context) (bool, error) {
+		td, err := p.agent(ctx, td.Name)
 		if err != nil {
 			return false, err
 		}
 		request, last = p.approvals(ctx, td)
-		return last.ID == id || request == nil || request.ID != id, nil
+		return responded() || request == nil || request.ID != id, nil
 	})
 	switch {
 	case wait.Interrupted(err):
-		return "", fmt.Errorf("no response yet, and the approval counts if it reaches the daemon before its request "+
-			"lapses. Without an operator, run: %s", inPod(td, "approve "+id))
+		return response{}, fmt.Errorf("no response yet, and the %s counts if it reaches the daemon before its "+
+			"request lapses. To give it to the daemon directly, run: %s", a.noun, inPod(td, a.verb+" "+id))
 	case err != nil:
-		return "", err
+		return response{}, err
 	case last.ID != id:
-		return "", fmt.Errorf("the request has ended without a response to the approval. It lapsed first, "+
-			"or the daemon stopped. See kubectl tau status %s", name)
-	case !last.Done:
-		return "", errors.New(terminal.Line(last.Response))
+		return response{}, fmt.Errorf("the request has ended without a response to the %s. It lapsed first, "+
+			"or the daemon stopped. See kubectl tau status %s", a.noun, td.Name)
+	case !responded():
+		return response{}, fmt.Errorf("the denial came too late for the approved buy. "+
+			"To see whether the agent has bought, run kubectl tau status %s", td.Name)
 	}
-	return last.Response, nil
+	return response{Done: last.Done || a == denial, Text: last.Response}, nil
 }
 
-// approvals returns the daemon's open request, and its response to the last approval. The Lease has
+// approvals returns the daemon's open request, and its response to the last answer. The Lease has
 // them sooner than the status, but not every user may read it.
 func (p *plugin) approvals(
 	ctx context.Context, td *v1alpha1.TauDaemon,

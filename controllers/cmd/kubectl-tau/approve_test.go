@@ -99,3 +99,26 @@ func TestStatusShowsARequestUntilItExpires(t *testing.T) {
 		}
 	}
 }
+
+func TestDenySucceedsOnlyIfTheDaemonHasDenied(t *testing.T) {
+	for want, last := range map[string]v1alpha1.ApprovalReport{
+		"eth: denied\n":   {ID: "3f9c", Response: "denied", Denied: true},
+		"came too late":   {ID: "3f9c", Response: "bought", Done: true},
+		"It lapsed first": {ID: "older"},
+	} {
+		td := asking(time.Hour)
+		td.Status.BuyRequest.Approved = true
+		p := clusterOf(t, interceptor.Funcs{Patch: func(
+			ctx context.Context, cluster client.WithWatch, o client.Object, patch client.Patch, _ ...client.PatchOption,
+		) error {
+			if err := cluster.Patch(ctx, o, patch); err != nil || o.GetAnnotations()["taudaemon.io/deny"] != "3f9c" {
+				t.Fatalf("want the denial in the annotations, got %v and %v", o.GetAnnotations(), err)
+			}
+			td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
+			td.Status.BuyRequest = nil
+			td.Status.Approval = last
+			return cluster.Update(ctx, td)
+		}}, td)
+		expect(t, p, "deny eth 3f9c", last.Denied, want)
+	}
+}

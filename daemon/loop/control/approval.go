@@ -38,7 +38,7 @@ func (k *Handler) RequestExpiry() time.Duration {
 	return k.Clock.Boot() + time.UnixMilli(open.Expires).Sub(k.Clock.Wall())
 }
 
-// LastApproval returns the response to the last approval.
+// LastApproval returns the response to the last approval or denial.
 func (k *Handler) LastApproval() v1alpha1.ApprovalReport { return k.lastApproval }
 
 // OpenRequest returns the unexpired request to approve a buy, or nil.
@@ -50,15 +50,27 @@ func (k *Handler) OpenRequest() *core.BuyRequest {
 	return k.State.RequestAt(k.Clock.Wall().UnixMilli())
 }
 
-// annotatedApproval returns the approval in the Lease's annotation. ok is true if it names the open
-// request, and that is not approved yet.
-func (k *Handler) annotatedApproval(c *v1alpha1.Commands) (request command.Request, ok bool) {
+// annotatedAnswer returns the denial or else the approval in the Lease's annotation. ok is true if
+// the answer names the open request, and would change it.
+func (k *Handler) annotatedAnswer(c *v1alpha1.Commands) (request command.Request, ok bool) {
 	open := k.OpenRequest()
-	if open == nil || open.Approved {
+	if open == nil {
 		return command.Request{}, false
 	}
+	if id, by := v1alpha1.ParseApproval(c.Deny); id == open.ID {
+		return command.Request{Deny: id, By: by}, true
+	}
 	id, by := v1alpha1.ParseApproval(c.Approve)
-	return command.Request{Approve: id, By: by}, id == open.ID
+	return command.Request{Approve: id, By: by}, id == open.ID && !open.Approved
+}
+
+// answerRecord returns the ledger's record of a request that approves or denies the buy with that ID.
+func answerRecord(id string, request command.Request) core.Approval {
+	answer := core.Approval{ID: id, Via: core.ViaLease, ClaimedBy: request.By}
+	if request.Queued() {
+		answer.Via = core.ViaFile
+	}
+	return answer
 }
 
 // takeApproval records an approval and queues the response, or refuses it at once.
@@ -72,10 +84,7 @@ func (k *Handler) takeApproval(ms int64, request command.Request) error {
 	if open.Approved {
 		return nil
 	}
-	approval := core.Approval{ID: open.ID, Via: core.ViaLease, ClaimedBy: request.By}
-	if request.Queued() {
-		approval.Via = core.ViaFile
-	}
+	approval := answerRecord(open.ID, request)
 	logging.Narrated(k.Log).Info("a buy is approved",
 		"id", approval.ID, "via", string(approval.Via), "claimedBy", approval.ClaimedBy)
 	return k.Commit(ms, &core.Command{Approval: &approval})
@@ -89,11 +98,12 @@ func (k *Handler) takeDenial(ms int64, request command.Request) error {
 		return nil
 	}
 	logging.Narrated(k.Log).Info("a buy is denied", "id", request.Deny, "claimedBy", request.By)
-	denial := core.Approval{ID: request.Deny, Via: core.ViaFile, ClaimedBy: request.By}
+	denial := answerRecord(request.Deny, request)
 	if err := k.Commit(ms, &core.Command{Denial: &denial}); err != nil {
 		return err
 	}
 	denied := command.Response{Done: true, Text: "denied, and nothing was bought"}
+	k.lastApproval = v1alpha1.ApprovalReport{ID: request.Deny, Response: denied.Text, Denied: true}
 	k.responses = append(k.responses, response{Response: denied, request: request})
 	return nil
 }
@@ -114,7 +124,9 @@ func (k *Handler) confirmApprovals(t *Tick) {
 		if t != nil {
 			r = k.approvalResult(request.Approve, t)
 		}
-		k.lastApproval = v1alpha1.ApprovalReport{ID: request.Approve, Response: r.Text, Done: r.Done}
+		if deniedSince := k.lastApproval.Denied && k.lastApproval.ID == request.Approve; !deniedSince {
+			k.lastApproval = v1alpha1.ApprovalReport{ID: request.Approve, Response: r.Text, Done: r.Done}
+		}
 		k.reply(request, r)
 	}
 	k.approvals = nil

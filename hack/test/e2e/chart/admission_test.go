@@ -279,6 +279,7 @@ func admittedCommandsParse(d *desk) {
 	for _, after := range []string{"", " ", " ada", "\tada", ",ada", "0"} {
 		id, _ := v1alpha1.ParseApproval(requestID + after)
 		compare(d.agent, approveKey, requestID+after, id == requestID, id == requestID)
+		compare(d.agent, v1alpha1.AnnotationDeny, requestID+after, id == requestID, id == requestID)
 	}
 }
 
