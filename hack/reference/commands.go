@@ -39,12 +39,17 @@ func (d descriptions) first(text, name string) string {
 // commandsPage returns the help of all commands. It asks the programs in a folder, because a main
 // package can't be imported.
 func commandsPage(folder string) (string, error) {
-	taud, err := descriptions{}.command(filepath.Join(folder, "taud"), "taud")
-	if err != nil {
-		return "", err
+	var taud strings.Builder
+	seen := descriptions{}
+	for _, name := range []string{"taud", "taud schema", "taud allowance"} { // taud --help omits the last two
+		section, err := seen.command(filepath.Join(folder, "taud"), name, strings.Fields(name)[1:]...)
+		if err != nil {
+			return "", err
+		}
+		taud.WriteString(section)
 	}
 	plugin, err := descriptions{}.command(filepath.Join(folder, "kubectl-tau"), "kubectl tau")
-	return head("Commands", "the programs' own help") + commandsIntro + taud + plugin, err
+	return head("Commands", "the programs' own help") + commandsIntro + taud.String() + plugin, err
 }
 
 // command returns the section of a command, followed by those of its subcommands. name is what a

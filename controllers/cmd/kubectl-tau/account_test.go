@@ -55,7 +55,7 @@ func TestTradesAndOpenTakeAllAgents(t *testing.T) {
 	create(live("slow", 0))
 	expect(t, *p, "trades", false, "3.25", "(without slow)", "the trades of slow are missing")
 	expect(t, *p, "open --port=1", false, "expected one agent with --port, found 2")
-	if out, _ := execute(t, *p, "open"); !strings.Contains(out, "slow FAILED: slow has no pod") {
+	if out, _ := execute(t, *p, "dashboard"); !strings.Contains(out, "slow FAILED: slow has no pod") {
 		t.Errorf("expected a line for each agent, found %s", out)
 	}
 	create(&corev1.Pod{ObjectMeta: named("slow-taud-0")})

@@ -69,14 +69,22 @@ func (p *plugin) batchCommand(use, short string, do action) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], result)
-			return err
+			return printResult(c, args[0], result)
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "all agents of the namespace")
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "with --all or -l, the agents of all namespaces")
 	p.selectorFlag(c)
 	return c
+}
+
+// printResult prints the result of a command to one agent. With --json, result is JSON.
+func printResult(c *cobra.Command, name, result string) error {
+	if asJSON, _ := c.Flags().GetBool("json"); !asJSON {
+		result = name + ": " + result + "."
+	}
+	_, err := fmt.Fprintln(c.OutOrStdout(), result)
+	return err
 }
 
 // batch runs do for the selected agents, and prints each result as it arrives.

@@ -82,9 +82,21 @@ func (f *format) write(out io.Writer, v any) error {
 	return errors.Join(e.Encode(object.Object), e.Close())
 }
 
-// outputFlag adds the flag --output to commands.
+// outputFlag adds the flags --output and --json to commands.
 func (p *plugin) outputFlag(commands ...*cobra.Command) {
 	for _, c := range commands {
 		c.Flags().VarP(&p.output, "output", "o", "output format: "+formats)
+		p.jsonFlag(c)
+	}
+}
+
+// jsonFlag adds taud's flag --json to a command that has kubectl's --output.
+func (p *plugin) jsonFlag(c *cobra.Command) {
+	asJSON := c.Flags().Bool("json", false, "print JSON")
+	c.MarkFlagsMutuallyExclusive("json", "output")
+	c.PreRun = func(*cobra.Command, []string) {
+		if *asJSON {
+			p.output = format{name: formatJSON}
+		}
 	}
 }

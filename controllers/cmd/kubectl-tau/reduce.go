@@ -32,8 +32,7 @@ func reduceCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], result)
-			return err
+			return printResult(c, args[0], result)
 		},
 	}
 	r.addFlags(c)

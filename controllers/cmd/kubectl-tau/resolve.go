@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -11,6 +12,7 @@ import (
 
 // resolveCommand runs taud resolve in the agent's pod, which validates the statement and responds.
 func resolveCommand(p *plugin) *cobra.Command {
+	var patience time.Duration
 	c := &cobra.Command{
 		Use: "resolve NAME ORDER-ID", Short: "State the outcome of an order whose status the venue does not report",
 		Long: "State the outcome of the order that kubectl tau status shows as unresolved. " +
@@ -26,14 +28,8 @@ func resolveCommand(p *plugin) *cobra.Command {
 			if err := p.client.Create(c.Context(), review); err != nil {
 				return fmt.Errorf("look up your user name for the ledger: %w", err)
 			}
-			// The wait is long because the daemon may poll for requests only six times per lease
-			// duration, which can be minutes.
-			request := []string{"resolve", "--wait=2m", "--by=" + review.Status.UserInfo.Username}
-			for _, name := range []string{"not-executed", "quantity", "price", "fee", "base-fee"} {
-				if f := c.Flags().Lookup(name); f.Changed {
-					request = append(request, "--"+name+"="+f.Value.String())
-				}
-			}
+			request := []string{"resolve", "--wait=" + patience.String(), "--by=" + review.Status.UserInfo.Username}
+			request = append(request, givenFlags(c, "not-executed", "quantity", "price", "fee", "base-fee", "json")...)
 			return p.taud(c, args[0], append(request, "--", args[1])...)
 		},
 	}
@@ -43,6 +39,10 @@ func resolveCommand(p *plugin) *cobra.Command {
 	c.Flags().String("fee", "",
 		"the fees and gas paid in the quote currency, such as USD (0 if you give only --base-fee)")
 	c.Flags().String("base-fee", "", "the fee that the exchange took in the traded coin, such as ETH")
+	// The wait is long because the daemon may poll for requests only six times per lease duration,
+	// which can be minutes.
+	c.Flags().DurationVar(&patience, "wait", 2*time.Minute, "how long to wait for the daemon's response")
+	c.Flags().Bool("json", false, "print the response as JSON")
 	c.MarkFlagsOneRequired("not-executed", "quantity")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
 	c.MarkFlagsRequiredTogether("quantity", "price")

@@ -37,7 +37,7 @@ func TestReportHasTheLinesOfAStrategyOrSaysWhyNot(t *testing.T) {
 	const script = "import taud\ntaud.run(lambda c: taud.plot('mine', c['close']) or ['keep'] * len(c['time']), 1)"
 	run := func(flags ...string) reportedChart {
 		file := filepath.Join(t.TempDir(), "report.html")
-		if code, _, stderr := backtestScript(t, folder(t), script, append(flags, "--report", file)...); code != 0 {
+		if code, _, stderr := backtestScript(t, folder(t), script, append(flags, "--html", file)...); code != 0 {
 			t.Fatalf("exit %d: %s", code, stderr)
 		}
 		return chartOfReport(t, file)
@@ -56,7 +56,7 @@ func TestFreqtradePlotConfigIsDrawn(t *testing.T) {
 	dir := freqtradeAgent(t, standInPython(t), freqtradeSource(t,
 		`    plot_config = {"main_plot": {"close": {"color": "red"}, "typo": {}}, "subplots": {"V": {"volume": {}}}}`))
 	file := filepath.Join(dir, "report.html")
-	if code, _, stderr := backtestIn(t, dir, "--report", file); code != 0 || !strings.Contains(stderr, "plot_config") {
+	if code, _, stderr := backtestIn(t, dir, "--html", file); code != 0 || !strings.Contains(stderr, "plot_config") {
 		t.Fatalf("want a report and a warning about the missing column, got exit %d: %s", code, stderr)
 	}
 	got := chartOfReport(t, file)

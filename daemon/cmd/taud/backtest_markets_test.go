@@ -92,7 +92,7 @@ func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 		code int
 		want string
 	}{
-		{bothMarkets + "--report r.html", 0, "total 2,000 USD"},
+		{bothMarkets + "--html r.html", 0, "total 2,000 USD"},
 		{bothMarkets + "--set economics.capital=700", 0, "eth ETH/USD 700 USD"},
 		{bothMarkets + "--csv", 0, ",ETH,USD,"},
 		{bothMarkets + "--from 2024-01-10", 2, "btc: --from and --to"},

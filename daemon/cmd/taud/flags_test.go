@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -20,6 +21,38 @@ func TestRepeatedFlagIsRefusedOnlyIfAValueWouldBeLost(t *testing.T) {
 		"ledger show --limit=1 -- --limit=2":        "--limit=2",
 		"__complete ledger verify --size 1 --check": "--checkpoint\t",
 		"__complete status -c a -c b --js":          "--json\t",
+	} {
+		if _, stdout, stderr := command(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
+			t.Errorf("%s: want %q, got %q", line, want, stdout+stderr)
+		}
+	}
+}
+
+func TestHelpListsOnlyTheFlagsThatAUserNeeds(t *testing.T) {
+	for line, want := range map[string]string{
+		"check": "accept-limits agent config help manifest-only secrets-dir specs-dir tau-bin trade " +
+			"unconfined-strategy venue",
+		"download":          "agent config dir exchange from help to",
+		"spec show":         "agent config help",
+		"ledger rotate-key": "agent config help json",
+	} {
+		_, help, _ := command(t, strings.Fields(line+" --help")...)
+		var names []string
+		for _, match := range regexp.MustCompile(`(?m)^  (?:-\w,|   ) --(\S+)`).FindAllStringSubmatch(help, -1) {
+			names = append(names, match[1])
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("taud %s: want %s, got %s", line, want, got)
+		}
+	}
+}
+
+func TestDurationsTakeDays(t *testing.T) {
+	t.Chdir(folder(t, "tick: {interval: 1d}", "ledger: {retention: 30d12h}", "risk: {approval: {timeout: 1d}}"))
+	for line, want := range map[string]string{
+		"check":                         "8 days",
+		"check --tau-start-deadline 2d": "got 48h",
+		"ledger show gone --since 7d":   "gone",
 	} {
 		if _, stdout, stderr := command(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%s: want %q, got %q", line, want, stdout+stderr)

@@ -67,7 +67,7 @@ func TestPluginForKubectl(t *testing.T) {
 			t.Errorf("expected %s in the report, found:\n%s", file, files)
 		}
 	}
-	page(t, command("open", name))
+	page(t, command("dashboard", name))
 
 	// A request may lapse on a busy cluster, or the price may have left its band. The agent then asks again.
 	var response []byte
@@ -101,7 +101,7 @@ func TestPluginForKubectl(t *testing.T) {
 	replayed(t, name)
 }
 
-// page reads the address that `kubectl tau open` prints, and fetches the agent's page from there.
+// page reads the address that `kubectl tau dashboard` prints, and fetches the agent's page from there.
 func page(t *testing.T, open *exec.Cmd) {
 	t.Helper()
 	out, err := open.StdoutPipe()
@@ -114,7 +114,7 @@ func page(t *testing.T, open *exec.Cmd) {
 	defer func() { _ = open.Process.Kill(); _ = open.Wait() }()
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
-		t.Fatalf("kubectl tau open: expected an address, found %q, %v", line, err)
+		t.Fatalf("kubectl tau dashboard: expected an address, found %q, %v", line, err)
 	}
 	answer, err := http.Get(regexp.MustCompile(`http://\S+`).FindString(line))
 	if err != nil {

@@ -42,7 +42,7 @@ make() {
 # hack/test/e2e/install does the same in earnest.
 kubectl() {
   case "$*" in
-    port-forward* | "tau open"*) background 'grep 127.0.0.1 "$OUT/background"' kubectl "$@" ;;
+    port-forward* | "tau dashboard"*) background 'grep 127.0.0.1 "$OUT/background"' kubectl "$@" ;;
     get\ *) command kubectl "$@" ;;
     *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces* | *" -A"* | drain\ * | *" node "*)
       [[ $* != *--server-side* ]] || set -- "$@" --force-conflicts

@@ -29,7 +29,9 @@ type flagGroup func(*AgentFlags, *pflag.FlagSet)
 func locationFlags(a *AgentFlags, f *pflag.FlagSet) {
 	m := &a.Machine
 	f.StringVarP(&a.File, "config", "c", DefaultManifest, "the TauDaemon manifest")
-	f.StringVar(&m.DataDir, "data-dir", "", "the folder with each agent's state (default: data, next to the manifest)")
+	f.StringVar(&m.DataDir, "data-dir", "",
+		"the folder with each agent's state; if you set it, pass it to the other commands too "+
+			"(default: data, next to the manifest)")
 	f.StringVar(&m.Listen, "listen", "",
 		"where taud run serves the dashboard and the metrics (default: a port of 127.0.0.1, from 8080 on)")
 	f.BoolVar(&m.Admitted, "admitted", false,

@@ -54,7 +54,7 @@ func (f *freqtradeFlags) register(c *cobra.Command) {
 	c.Flags().StringVar(&f.class, "class", "", "with --freqtrade: the class, if the file has several")
 	c.Flags().StringVar(&f.Python, "python", "python3",
 		"with --freqtrade: the Python that has freqtrade, such as .venv/bin/python")
-	c.Flags().StringVar(&f.Market, "market", "BTC/USDT", "with --freqtrade: the pair to trade")
+	f.Market = "BTC/USDT" // unless --markets names others
 	c.Flags().IntVar(&f.FeeBps, "fee-bps", 0,
 		"with --freqtrade: the fee of a buy and of a sell, in basis points (default: the venue's taker fee)")
 	c.Flags().BoolVar(&f.allowNetwork, "allow-network", false,
@@ -63,7 +63,7 @@ func (f *freqtradeFlags) register(c *cobra.Command) {
 
 // checkUnused returns an error if a flag is set that needs --freqtrade.
 func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
-	for _, name := range []string{"freqtrade", "class", "python", "market", "fee-bps", "allow-network"} {
+	for _, name := range []string{"freqtrade", "class", "python", "fee-bps", "allow-network"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s: expected --freqtrade with the strategy's file, found none", name)
 		}

@@ -97,7 +97,6 @@ func Command() *cobra.Command {
 	c.Flags().BoolVar(&forMCP, "mcp", false,
 		"write an agent for an AI model instead, with a token and the JSON for an MCP client")
 	freqtrade.register(c)
-	c.MarkFlagsMutuallyExclusive("markets", "market")
 	for _, name := range []string{"markets", "venue", "capital", "max-loss-per-day"} {
 		c.MarkFlagsMutuallyExclusive(name, "from")
 	}

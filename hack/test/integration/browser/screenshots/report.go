@@ -30,7 +30,7 @@ func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string)
 	}
 	html := filepath.Join(work, "report.html")
 	run := exec.CommandContext(ctx, taud, "backtest", "--config", filepath.Join(work, "agent.yaml"),
-		"--data", "sp500-daily", "--report", html)
+		"--data", "sp500-daily", "--html", html)
 	if printed, err := run.CombinedOutput(); err != nil {
 		return fmt.Errorf("taud backtest: %w: %s", err, printed)
 	}
