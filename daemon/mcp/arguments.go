@@ -19,8 +19,8 @@ import (
 
 // This file adapts the arguments of every tool before the SDK validates them. Some models send null
 // for each argument that they don't use, and many send numbers as strings. Nothing else is converted
-// or dropped: an amount of "50 USD" or a stop of "" is refused, because a buy without it would be
-// larger or less guarded than the model meant.
+// or dropped from a long: an amount of "50 USD" or a stop of "" is refused, because a buy without
+// it would be larger or less guarded than the model meant.
 
 // properties are the arguments in a tool's schema, by name.
 type properties map[string]struct{ Type string }
@@ -83,14 +83,23 @@ func (p properties) normalize(text json.RawMessage) json.RawMessage {
 	return text
 }
 
-// completeExit adds the id and the reason that a flat or a keep lacks, so that neither prevents a
-// sale. A long must bring its own id, or a retry could buy twice.
+// blank matches the JSON values with which a model fills an argument that it does not use.
+var blank = regexp.MustCompile(`^("\s*"|"0[smhd]?"|-?0(\.0+)?|false)$`)
+
+// completeExit drops the blank arguments of a flat or a keep, and adds the id and the reason that
+// it lacks, so that none of them prevents a sale.
+// A long must bring its own id, or a retry could buy twice.
 func completeExit(arguments map[string]json.RawMessage) {
 	var want core.Want
 	_ = json.Unmarshal(arguments["want"], &want) // The SDK refuses an invalid one.
 	if want != core.Flat && want != core.Keep {
 		return
 	}
+	maps.DeleteFunc(arguments, func(name string, value json.RawMessage) bool {
+		isID := name == "id" && strings.HasPrefix(string(value), `"0`)
+		mayMeanSellAll := name == "hold" && want == core.Keep && string(value) != `""`
+		return blank.Match(value) && !isID && !mayMeanSellAll
+	})
 	if arguments["id"] == nil {
 		arguments["id"] = fmt.Appendf(nil, "%q", rand.Text())
 	}

@@ -33,7 +33,11 @@ func TestEveryToolTakesNullsAndDecimalStrings(t *testing.T) {
 func TestSaleIsNotPreventedByANullOrALongReason(t *testing.T) {
 	const nulls = `"id": null, "why": null, "market": null, "size": null, "amount": null, "below": null,
 		"valid": null, "stop": null, "target": null, "unknown": null`
+	const blanks = `"id": "", "why": "", "market": "", "size": 0, "amount": 0.0, "below": "0",
+		"valid": "", "stop": "", "target": 0`
 	for _, c := range []struct{ members, reply, left string }{
+		{`"want": "flat", "hold": 0, ` + blanks, "pending", "0"},
+		{`"want": "keep", "hold": 0.5, ` + blanks, "pending", "0.5"},
 		{`"want": "flat", "hold": null, ` + nulls, "pending", "0"},
 		{`"want": "keep", "hold": "0.5", ` + nulls, "pending", "0.5"},
 		{`"want": "flat", "size": "1", "why": "` + strings.Repeat("é", 20_000) + `"`, "cut to 280 characters", "0"},
@@ -50,10 +54,10 @@ func TestLongKeepsTheTermsThatComeAsStrings(t *testing.T) {
 	r := newRig(t)
 	why := strings.Repeat("é", 280)
 	r.expect("propose", `{"want": "long", "id": "1", "why": "`+why+`", "size": "0.5", "amount": "0.01",
-		"below": "99.50", "stop": "90", "target": null, "valid": "1s"}`, "pending")
+		"below": "99.50", "stop": "90", "target": null, "valid": "2d"}`, "pending")
 	want := []core.Proposal{{
 		Want: core.Long, ID: "1", Why: why, Size: fixed.One / 2, Amount: fixed.One / 100,
-		Below: fixed.MustParse("99.5"), Stop: 90 * fixed.One, ValidMS: 1000,
+		Below: fixed.MustParse("99.5"), Stop: 90 * fixed.One, ValidMS: 172_800_000,
 	}}
 	got := r.Inbox.Take()
 	for i := range got {
@@ -81,6 +85,7 @@ func TestDoubtfulProposalIsRefused(t *testing.T) {
 		`"want": "flat", "target": "120"`:            "takes no stop or target",
 		`"want": "flat", "hold": "0.5"`:              "hold: expected only with want keep",
 		`"want": "flat", "size": "0.5"`:              "a flat sells everything",
+		`"want": "keep", "stop": 90, "hold": 0`:      "hold must be above 0",
 		`"want": "keep", "stop": null`:               "keep needs hold, stop or target",
 		`"want": "keep", "stop": 90, "size": 0.5`:    "takes no size",
 	} {

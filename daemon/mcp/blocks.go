@@ -35,6 +35,28 @@ func forModel(b v1alpha1.Block, quotes *history.Quotes) v1alpha1.Block {
 	return out
 }
 
+// publicCode returns the code that a model sees. The kernel's own steps after a trade are a short
+// cooldown to it.
+func publicCode(code reason.Code) reason.Code {
+	if code == reason.NonceSet || code == reason.BurnPending {
+		return reason.Cooldown
+	}
+	return code
+}
+
+// mergeCooldowns returns the blocks with at most one cooldown, which is the owner's if that applies.
+func mergeCooldowns(blocks []v1alpha1.Block) []v1alpha1.Block {
+	isCooldown := func(b v1alpha1.Block) bool { return reason.Code(b.Code) == reason.Cooldown }
+	isInternal := func(b v1alpha1.Block) bool { return publicCode(reason.Code(b.Code)) != reason.Code(b.Code) }
+	public := slices.DeleteFunc(slices.Clone(blocks), isInternal)
+	if len(public) == len(blocks) || slices.ContainsFunc(public, isCooldown) {
+		return public
+	}
+	return append(public, v1alpha1.Block{
+		Code: string(reason.Cooldown), Kind: v1alpha1.BlockTrade, Message: explain.Reason(reason.NonceSet),
+	})
+}
+
 // knownDenial returns the denial of a long that the status already shows as blocked, or nil. Unlike a
 // webhook's sender, a model reads the reply, and can decide again when the block has ended.
 func (in *proposeInput) knownDenial(s *report.Status) *proposal {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,4 +86,14 @@ func TestLongRightAfterATradeIsToldThatItMayStillCount(t *testing.T) {
 	r.decide("long", "c", `"outcome":"delayed"`, "can still buy within 5 minutes")
 	r.tick(1)
 	r.expect("get_proposal", `{"id": "c"}`, `"outcome":"ordered"`)
+}
+
+func TestStatusShowsOneCooldownAfterASale(t *testing.T) {
+	r := newRig(t)
+	r.decide("long", "buy")
+	r.decide("flat", "sell")
+	got := r.call("get_status", `{}`)
+	if strings.Count(got, `"code":`) != 1 || !strings.Contains(got, `"code":"Cooldown"`) {
+		t.Errorf("want only the block Cooldown, got %s", got)
+	}
 }

@@ -178,7 +178,7 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 	for _, p := range r.Problems {
 		s.Problems = append(s.Problems, problem{p.Code, p.Since.UTC(), p.NeedsFix, p.Endangers})
 	}
-	for _, b := range r.Blocks {
+	for _, b := range mergeCooldowns(r.Blocks) {
 		s.Blocks = append(s.Blocks, forModel(b, &s.Untrusted))
 	}
 	if r.Quarantine.Active {
