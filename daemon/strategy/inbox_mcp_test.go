@@ -73,7 +73,7 @@ func TestMCPNeedsItsPathAndTheCurrentTokenInTheHeader(t *testing.T) {
 func TestWebhookFloodIsSlowedDownButItsFlatIsNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i, _ := offline(t)
-		for range 116 { // 16 fill the queue
+		for range 112 { // 12 are queued
 			postTo(t, i, "/"+token, "", "want=keep")
 		}
 		for _, c := range []struct{ body, want string }{{"want=flat", "0s 202"}, {"want=keep", "1s 429"}} {
@@ -84,4 +84,16 @@ func TestWebhookFloodIsSlowedDownButItsFlatIsNot(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestFloodOfKeepsLeavesRoomForAStopALongAndAFlat(t *testing.T) {
+	i, _ := offline(t)
+	for _, body := range []string{"want=keep", "want=keep&stop=90", "want=long", "want=flat"} {
+		if status, reply := i.Push([]byte(body)); status != 202 {
+			t.Errorf("%s: want 202, got %d and %+v", body, status, reply)
+		}
+		for range 20 {
+			i.Push([]byte(body))
+		}
+	}
 }
