@@ -44,6 +44,11 @@ const networkHint = "the strategy has no network in this command; if you trust i
 // shellPathHint is for a program that may rely on the daemon's PYTHONPATH.
 const shellPathHint = "the shell's PYTHONPATH is ignored; if the strategy needs it, set it in spec.strategy.program.env"
 
+// runHint is for a Python script that ends without an error.
+const runHint = "a Python strategy must end with a call such as taud.run(wants), which keeps it running"
+
+func isPythonScript(arg string) bool { return strings.HasSuffix(arg, ".py") }
+
 // logged copies a program's standard error to the log, line by line.
 type logged struct {
 	log      logr.Logger
