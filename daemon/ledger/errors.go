@@ -3,6 +3,7 @@ package ledger
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 var (
@@ -37,6 +38,15 @@ func (e *CorruptionError) Describe(separator string) string {
 	}
 	return fmt.Sprintf("ledger damaged at record %d (%s, offset %d)%s%s: expected %s, found %s",
 		e.Seq, where, e.Offset, separator, e.Problem, e.Expected, e.Found)
+}
+
+// DescribeError returns the text of any error for a terminal. Damage to a ledger gets one line for
+// where it is, and one for what it is.
+func DescribeError(err error) string {
+	if damage, ok := errors.AsType[*CorruptionError](err); ok {
+		return strings.Replace(err.Error(), damage.Error(), damage.Describe("\n"), 1)
+	}
+	return err.Error()
 }
 
 // LockedError reports that another process, or another Ledger of this process, has the ledger
