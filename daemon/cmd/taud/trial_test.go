@@ -85,13 +85,16 @@ func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", configtest.Manifest(live, tiny))
 	put(t, dir, "data/test/live-ETH-USD/manifest.yaml", configtest.Manifest(live))
-	_, stdout, warnings := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"))
+	code, stdout, warnings := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"))
+	if code != exitWrong {
+		t.Errorf("expected the exit code 1 for an edit that is held back, found %d", code)
+	}
 	for _, want := range []string{"is held back", "stopLossBps=3,maxDrawdownBps=50"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected taud check to print %q, found %s%s", want, stdout, warnings)
 		}
 	}
-	code, stdout, _ := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"),
+	code, stdout, _ = command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"),
 		"--accept-limits", "stopLossBps=3,maxDrawdownBps=50")
 	if code != 0 || strings.Contains(stdout, "is held back") {
 		t.Errorf("expected the flag to force the edit, found the exit code %d and %s", code, stdout)

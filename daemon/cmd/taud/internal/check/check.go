@@ -39,7 +39,8 @@ func Command() *cobra.Command {
 			"If the file has several agents, each gets one row. Use --agent to see one of them in full.\n\n" +
 			"The command also tries what the manifest names. It calls a strategy program once with made-up prices,\n" +
 			"contacts the ledger's archive, and compares a Tau binary with the built-in engine.\n" +
-			"If the file has a RiskPolicy, each agent is checked against it.\n\n" +
+			"If the file has a RiskPolicy, each agent is checked against it.\n" +
+			"The exit code is 1 if taud run would hold back an edit of the file.\n\n" +
 			"--venue also checks your API key, fees and balance at the exchange, and exits with 1 if that fails.\n" +
 			"If you add --trade, it then offers one small trade with real money, and shows the cost first.\n" +
 			"With --secrets-dir -, a cluster's Secrets are read from the standard input, and stay off the disk.",
@@ -118,8 +119,9 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	var held error
 	if a.secrets == nil { // otherwise the ledgers are in a cluster
-		a.printEdits(p, c.ErrOrStderr(), setups)
+		held = a.printEdits(p, c.ErrOrStderr(), setups)
 	}
 	printTopics(p, binaries)
 	printTopics(p, sharedKeyLines(configs))
@@ -127,6 +129,13 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if a.secrets != nil {
 		p.Linef("%-15s %s", "not checked", "the strategy's program, the archive, and whether a pod is using this key")
 	}
+	return errors.Join(a.tryVenues(c, p, setups, configs), held)
+}
+
+// tryVenues runs the checks of --venue and --trade, if they were asked for.
+func (a *checkFlags) tryVenues(
+	c *cobra.Command, p *terminal.Printer, setups []*agent.Setup, configs []*config.Config,
+) error {
 	if a.trade {
 		answers := c.InOrStdin()
 		if a.secrets != nil {
