@@ -19,8 +19,8 @@ func BuildDisruptionBudget(td *v1alpha1.TauDaemon) *applypolicy.PodDisruptionBud
 		WithLabels(Labels(td.Name)).
 		WithAnnotations(map[string]string{
 			"kubernetes.io/description": fmt.Sprintf("The daemon of TauDaemon %[1]s is the sole guard of a "+
-				"position. To drain its node, run kubectl tau flatten %[1]s, "+
-				"or keep the position with kubectl drain --disable-eviction.", td.Name),
+				"position. To drain its node, run kubectl tau flatten %[1]s -n %[2]s, "+
+				"or keep the position with kubectl drain --disable-eviction.", td.Name, td.Namespace),
 		}).
 		WithOwnerReferences(owner(td)).
 		WithSpec(applypolicy.PodDisruptionBudgetSpec().

@@ -176,9 +176,9 @@ func (s *Status) situation(now time.Time) *status.Situation {
 // command returns a command line for the agent. Only a daemon in a cluster has a Lease.
 func (s *Status) command(name string, args ...string) string {
 	if s.LeaseMarginMillis != nil {
-		return strings.Join(append([]string{"kubectl tau", name, s.Name}, args...), " ")
+		return strings.Join(append([]string{"kubectl tau", name, s.Name}, args...), " ") + s.CommandFlags
 	}
-	return strings.Join(append([]string{"taud", name}, args...), " ") + " --agent " + s.Name
+	return strings.Join(append([]string{"taud", name}, args...), " ") + " --agent " + s.Name + s.CommandFlags
 }
 
 // OpenResult returns the result of the position for a list of trades, or "" if there is none or it is

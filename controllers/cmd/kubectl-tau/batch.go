@@ -108,7 +108,7 @@ func (p *plugin) batch(c *cobra.Command, everywhere bool, do action) error {
 			result, err := do(c.Context(), &there, agents[i].Name, func(text string) {
 				printing.Lock()
 				defer printing.Unlock()
-				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", name, text)
+				fmt.Fprintf(c.ErrOrStderr(), "warning for %s: %s\n", name, inNamespace(text, &agents[i]))
 			})
 			printing.Lock()
 			defer printing.Unlock()
@@ -121,7 +121,7 @@ func (p *plugin) batch(c *cobra.Command, everywhere bool, do action) error {
 				result = err.Error()
 				failed = append(failed, name)
 			}
-			out.Linef("%s: %s.", label, strings.ReplaceAll(result, "\n", "; "))
+			out.Linef("%s: %s.", label, strings.ReplaceAll(inNamespace(result, &agents[i]), "\n", "; "))
 		})
 	}
 	running.Wait()

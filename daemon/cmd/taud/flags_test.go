@@ -59,3 +59,13 @@ func TestDurationsTakeDays(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceRepeatsTheFlagsThatFindTheAgent(t *testing.T) {
+	file := folder(t) + "/agent.yaml"
+	_, _, got := command(t, "status", "-f", file, "--agent", "test")
+	for _, want := range []string{"taud run --config " + file + ",", "taud why --agent test --config " + file} {
+		if !strings.Contains(got, want) {
+			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/paste"
 )
 
 func runCommand() *cobra.Command {
@@ -32,6 +33,7 @@ func runCommand() *cobra.Command {
 				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
 				defer stop()
 			}
+			a.Machine.CommandFlags = paste.Join(agentFlags(c, c)...)
 			o.Manifest = a.File
 			o.Token = pageToken()
 			err := account.Run(ctx, a.Machine, o)

@@ -103,7 +103,7 @@ func lastHeld(of *state.Agent) string {
 		text += " and an open order, which may have filled since"
 	}
 	if s.Halted != "" {
-		text += ". It was halted (" + s.Halted + "), so run taud resume before taud run"
+		text += ". It was halted (" + s.Halted + "), so run taud resume --agent " + of.Path() + " before taud run"
 	}
 	return text + "."
 }

@@ -102,7 +102,7 @@ func (n *Notifier) describeRequest(s loop.Status, ms int64) Notification {
 	m.question = n.units.Question(m.Quantity, m.Price)
 	m.Text = strings.TrimSpace(m.question + " " + explain.Quotation(explain.Excerpt(r.Why)))
 	m.Text += "\n" + status.Terms(n.units, report.BuyRequest(s))
-	command := "taud approve " + r.ID
+	command := "taud approve " + r.ID + n.commandFlags
 	if n.inCluster {
 		command = n.command("approve") + " " + r.ID
 	}

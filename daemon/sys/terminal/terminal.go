@@ -39,12 +39,18 @@ func Line(text string) string { return strings.ReplaceAll(Clean(text), "\n", `\n
 // Writer applies Clean to a stream. It is safe for concurrent use.
 type Writer struct {
 	out     io.Writer
+	rewrite func(string) string // may be nil
 	mu      sync.Mutex
 	partial []byte // the start of a character that the next Write may complete
 }
 
 // NewWriter returns a Writer that writes to out.
 func NewWriter(out io.Writer) *Writer { return &Writer{out: Unwrap(out)} }
+
+// Rewriting returns a Writer that first passes the text of each Write through rewrite.
+func Rewriting(out io.Writer, rewrite func(string) string) *Writer {
+	return &Writer{out: Unwrap(out), rewrite: rewrite}
+}
 
 // Write implements io.Writer, with one Write to the underlying writer.
 func (w *Writer) Write(p []byte) (int, error) {
@@ -57,7 +63,11 @@ func (w *Writer) Write(p []byte) (int, error) {
 		end += size
 	}
 	w.partial = text[end:]
-	if _, err := io.WriteString(w.out, Clean(string(text[:end]))); err != nil {
+	complete := string(text[:end])
+	if w.rewrite != nil {
+		complete = w.rewrite(complete)
+	}
+	if _, err := io.WriteString(w.out, Clean(complete)); err != nil {
 		return 0, err
 	}
 	return len(p), nil

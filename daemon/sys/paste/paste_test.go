@@ -1,0 +1,49 @@
+package paste_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+)
+
+// In these cases, ^ marks where the namespace belongs, and $ the context.
+func TestKubectlAddsEachMissingFlagOnce(t *testing.T) {
+	for _, c := range []string{
+		"run kubectl tau resume eth --incident m3,q41^$. Then wait",
+		"kubectl tau pause eth^$, or kubectl tau flatten eth -n other$ to sell",
+		"kubectl tau trades^$ lists all trades",
+		"kubectl tau approve eth f370f75ab1f6^$",
+		"kubectl tau ledger backup eth FOLDER^$",
+		"kubectl tau kill-switch Off^$ lifts it",
+		"kubectl tau why eth^$ --unknown value",
+		"(see kubectl describe pod eth-taud-0^$)",
+		"see kubectl events --for taudaemon/eth^$\nnext",
+		"kubectl exec -n other eth-taud-0$ -- /taud pause",
+		"run kubectl delete node a.example$.",
+		"kubectl rollout restart restarts nothing",
+	} {
+		got := strings.NewReplacer("^", "", "$", "").Replace(c)
+		want := strings.NewReplacer("^", " -n desk", "$", " --context 'my prod'").Replace(c)
+		for range 2 {
+			got = paste.Kubectl(got, "eth", paste.Namespace("desk"), paste.Flag{Name: "--context", Value: "my prod"})
+			if got != want {
+				t.Errorf("want %q, got %q", want, got)
+			}
+		}
+	}
+}
+
+func TestTaudNeverChangesWhichAgentsACommandNames(t *testing.T) {
+	flags := func([]string) []paste.Flag { return []paste.Flag{{Name: "--agent", Value: "eth"}} }
+	for text, want := range map[string]string{
+		"see taud why.":            "see taud why --agent eth.",
+		"taud flatten --agent btc": "taud flatten --agent btc",
+		"taud flatten --all.":      "taud flatten --all.",
+		"pod eth-taud runs":        "pod eth-taud runs",
+	} {
+		if got := paste.Taud(text, flags); got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}
