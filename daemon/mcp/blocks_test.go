@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -92,7 +94,7 @@ func TestStatusShowsOneCooldownAfterASale(t *testing.T) {
 	r := newRig(t)
 	r.decide("long", "buy")
 	r.decide("flat", "sell")
-	got := r.call("get_status", `{}`)
+	got := r.call("get_status", `{}`).Content[0].(*sdk.TextContent).Text
 	if strings.Count(got, `"code":`) != 1 || !strings.Contains(got, `"code":"Cooldown"`) {
 		t.Errorf("want only the block Cooldown, got %s", got)
 	}

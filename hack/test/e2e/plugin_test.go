@@ -55,8 +55,8 @@ func TestPluginForKubectl(t *testing.T) {
 	if out, code := taud(t, "replay", filepath.Join(dir, "copy")); code != 0 {
 		t.Errorf("taud replay of the backup: exit %d: %s", code, out)
 	}
-	says("boot", "ledger", "show", name, "--", "--kind", "boot")
-	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--", "--kind", "boot")
+	says("boot", "ledger", "show", name, "--kind", "boot")
+	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--kind", "boot")
 	says("Wrote "+name+"-support.tar.gz", "support-bundle", name)
 	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-support.tar.gz"))
 	for _, file := range []string{
@@ -79,7 +79,7 @@ func TestPluginForKubectl(t *testing.T) {
 		response, _ = command("approve", name, request.ID).CombinedOutput() // the text decides
 		return strings.Contains(string(response), name+": approved, and bought 2 ")
 	}, func() string { return string(response) })
-	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--", "--kind", "command")
+	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--kind", "command")
 	says(",2,", "trades", name, "--csv") // the quantity bought
 
 	says("paused with a position", "pause", name)
