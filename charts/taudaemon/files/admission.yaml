@@ -42,10 +42,12 @@ spec:
   # In an emergency, a mistyped key that is accepted would look like success.
   - expression: >-
       variables.changed.all(k, !k.matches('^(?i)taudaemon[.]io/') ||
-      k in ['taudaemon.io/verb', 'taudaemon.io/approve', 'taudaemon.io/accept-ledger', 'taudaemon.io/kill-switch'])
+      k in ['taudaemon.io/verb', 'taudaemon.io/approve', 'taudaemon.io/deny', 'taudaemon.io/accept-ledger',
+      'taudaemon.io/kill-switch'])
     message: >-
       an annotation that begins with taudaemon.io/ must be taudaemon.io/kill-switch on a RiskPolicy, or
-      taudaemon.io/verb, taudaemon.io/approve or taudaemon.io/accept-ledger on a TauDaemon; any other does nothing
+      taudaemon.io/verb, taudaemon.io/approve, taudaemon.io/deny or taudaemon.io/accept-ledger on a TauDaemon;
+      any other does nothing
   - expression: >-
       variables.labelsAfter.all(k, !k.matches('^(?i)taudaemon[.]io/') ||
       k in variables.labelsBefore && variables.labelsBefore[k] == variables.labelsAfter[k])
@@ -79,6 +81,12 @@ spec:
       variables.after['taudaemon.io/approve'].matches('^[0-9a-f]{12}( |$)')
     message: >-
       taudaemon.io/approve must be on a TauDaemon, and be the 12 hex digits of status.buyRequest.id,
+      optionally followed by your name, such as "f370f75ab1f6 ada"
+  - expression: >-
+      !('taudaemon.io/deny' in variables.changed) || request.kind.kind == 'TauDaemon' &&
+      variables.after['taudaemon.io/deny'].matches('^[0-9a-f]{12}( |$)')
+    message: >-
+      taudaemon.io/deny must be on a TauDaemon, and be the 12 hex digits of status.buyRequest.id,
       optionally followed by your name, such as "f370f75ab1f6 ada"
   - expression: >-
       !('taudaemon.io/accept-ledger' in variables.changed) || request.kind.kind == 'TauDaemon' &&
