@@ -47,7 +47,9 @@ func publicCode(code reason.Code) reason.Code {
 // mergeCooldowns returns the blocks with at most one cooldown, which is the owner's if that applies.
 func mergeCooldowns(blocks []v1alpha1.Block) []v1alpha1.Block {
 	isCooldown := func(b v1alpha1.Block) bool { return reason.Code(b.Code) == reason.Cooldown }
-	isInternal := func(b v1alpha1.Block) bool { return publicCode(reason.Code(b.Code)) != reason.Code(b.Code) }
+	isInternal := func(b v1alpha1.Block) bool {
+		return b.Kind == v1alpha1.BlockTrade && publicCode(reason.Code(b.Code)) != reason.Code(b.Code)
+	}
 	public := slices.DeleteFunc(slices.Clone(blocks), isInternal)
 	if len(public) == len(blocks) || slices.ContainsFunc(public, isCooldown) {
 		return public

@@ -43,7 +43,7 @@ Paper USD  unknown  60 USD   +1 USD    -4 USD   +3 USD   5 of 30 USD
 	}
 }
 
-func TestTradesAndOpenTakeAllAgents(t *testing.T) {
+func TestTradesAndDashboardTakeAllAgents(t *testing.T) {
 	p := withPod(t, live("eth", 0), func(string) string {
 		return `{"mode":"live","base":"ETH","quote":"USD","realized_pnl":"3.25"}`
 	})
@@ -54,7 +54,7 @@ func TestTradesAndOpenTakeAllAgents(t *testing.T) {
 	}
 	create(live("slow", 0))
 	expect(t, *p, "trades", false, "3.25", "(without slow)", "the trades of slow are missing")
-	expect(t, *p, "open --port=1", false, "expected one agent with --port, found 2")
+	expect(t, *p, "dashboard --port=1", false, "expected one agent with --port, found 2")
 	if out, _ := execute(t, *p, "dashboard"); !strings.Contains(out, "slow FAILED: slow has no pod") {
 		t.Errorf("expected a line for each agent, found %s", out)
 	}
@@ -82,7 +82,7 @@ func TestStallHidesNoQuarantineAndIsShownByOpen(t *testing.T) {
 	p := clusterOf(t, interceptor.Funcs{}, td)
 	expect(t, p, "status", true, "a is 0", "also quarantined (RiskHalted); kubectl tau resume eth --incident q4709")
 	var warning strings.Builder
-	open := openCommand(&p)
+	open := dashboardCommand(&p)
 	open.SetErr(&warning)
 	open.SetContext(t.Context())
 	err := p.open(open, []string{"eth"}, 0)

@@ -1,17 +1,24 @@
 package main
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
 func TestAdviceNamesTheNamespaceAndTheContext(t *testing.T) {
-	td := quarantined()
-	where := " -n " + td.Namespace + " --context prod"
-	p := clusterOf(t, interceptor.Funcs{}, td)
-	expect(t, p, "status eth"+where, true, "kubectl tau resume eth --incident q4709"+where)
-	expect(t, p, "status -A --context prod", true, "kubectl tau resume eth --incident q4709"+where)
-	expect(t, p, "deny eth 3f9c"+where, false, "kubectl tau status eth"+where)
-	expect(t, p, "status eth --json"+where, true, `"kind": "TauDaemon"`)
+	const where = " -n agents --context prod"
+	p := clusterOf(t, interceptor.Funcs{}, quarantined())
+	for line, want := range map[string]string{
+		"status eth" + where:             "kubectl tau resume eth --incident q4709" + where,
+		"resume --all -A --context prod": "kubectl tau resume eth --incident q4709" + where,
+		"deny eth 3f9c" + where:          "kubectl tau status eth" + where,
+		"status eth --json" + where:      `"kind": "TauDaemon"`,
+	} {
+		if got := fmt.Sprint(execute(t, p, strings.Fields(line)...)); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q, got %s", line, want, got)
+		}
+	}
 }

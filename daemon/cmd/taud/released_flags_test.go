@@ -31,6 +31,7 @@ func TestFlagsThatPodsPluginsAndUnitsPassStillExist(t *testing.T) {
 		"resume --incident=q1" + request,
 		"reduce --keep=50% --entry-tick=1" + request,
 		"resolve --wait=2m --by=b --not-executed=true --quantity=1 --price=1 --fee=1 --base-fee=1 --json -- id",
+		"spec gate result",
 		"trades dir --json",
 		"ledger show dir --kind=boot --from=1 --limit=1 --from-tick=1 --to-tick=1 --since=1h --until=1h --follow",
 		"ledger show dir --json",

@@ -40,13 +40,14 @@ var (
 		`delete node [\w.-]*\w|(annotate|describe|get|delete|patch) [a-z][\w/,-]*\w)\b`)
 	clusterWide = regexp.MustCompile(`^kubectl (drain|apply|\w+ (node|storageclass))`)
 	taudCommand = regexp.MustCompile(`(^|[\s(])taud (ledger )?[a-z][a-z-]*`)
+	needsID     = regexp.MustCompile(` (approve|deny|resolve)$`)
 
 	// nextWord matches a word without the punctuation after it. A flag that takes a value includes it.
 	nextWord = regexp.MustCompile(
 		`^ (?:(-n|--(?:incident|keep|for|agent|config|accept-limits)) )?('[^']*'|\S*[^\s.,;:)"])`)
 	// knownWord matches a flag without a value, a placeholder, a position of the kill switch, or an ID.
 	knownWord = regexp.MustCompile(`^(--(all|details|keep-coins|not-executed|previous|show-labels|specs|strategy|` +
-		`trade|venue)|[A-Z-]{2,}|Off|Pause|Flatten|[0-9a-f]{12,})$`)
+		`trade|venue)|[A-Z][A-Z-]+|Off|Pause|Flatten|[0-9a-f]{12,})$`)
 	clauseEnd = regexp.MustCompile(`[.,;)](\s|$)|\n| kubectl | taud | -- |$`)
 )
 
@@ -75,9 +76,10 @@ func complete(text string, command *regexp.Regexp, agent string, flagsFor func(s
 		given := strings.Fields(rest[:clauseEnd.FindStringIndex(rest)[0]])
 		end := at[1] + argumentsLength(rest, agent)
 		out.WriteString(text[:end])
+		onlyMentioned := len(given) == 0 && needsID.MatchString(text[:at[1]])
 		for _, f := range flagsFor(text[at[0]:at[1]]) {
 			conflicts := f.Name == "--agent" && slices.Contains(given, "--all")
-			if !conflicts && !slices.Contains(given, f.Name) {
+			if !onlyMentioned && !conflicts && !slices.Contains(given, f.Name) {
 				out.WriteString(Join(f))
 			}
 		}

@@ -7,14 +7,14 @@ status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0
+      See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0
+      See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
@@ -28,14 +28,14 @@ status:
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0
+      See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0
+      See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "True"

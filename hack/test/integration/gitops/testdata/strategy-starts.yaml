@@ -7,7 +7,7 @@ status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0
+      describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "False"
@@ -27,14 +27,14 @@ status:
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0
+      describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0
+      describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "True"
