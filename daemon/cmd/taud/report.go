@@ -12,9 +12,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 func reportCommand() *cobra.Command {
+	var a cli.AgentFlags
 	var html string
 	var asJSON bool
 	show := func(c *cobra.Command, s *backtest.Summary) error {
@@ -31,7 +33,7 @@ func reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "report LEDGER", Short: "Show the agent's returns and statistics, as a backtest does",
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := backtest.FromLedger(c.Context(), args[0])
+			s, err := backtest.FromLedger(c.Context(), args[0], currentPrice(c.Context(), &a, args[0]))
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
@@ -40,8 +42,8 @@ func reportCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
 	jsonFlag(c, &asJSON)
-	return new(cli.AgentFlags).OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
-		s, err := sumLedgers(c.Context(), named, others, html != "")
+	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+		s, err := sumLedgers(c.Context(), &a, named, others, html != "")
 		if err != nil {
 			return cli.AsCheckFailure(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))
 		}
@@ -49,9 +51,26 @@ func reportCommand() *cobra.Command {
 	})
 }
 
+// currentPrice returns the price at which the status values the position of a ledger, or 0 if no
+// running daemon holds one.
+func currentPrice(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (price fixed.Value) {
+	agents, _ := a.Agents() // the ledger may be any folder
+	for _, each := range agents {
+		if each.LedgerDir != ledgerDir {
+			continue
+		}
+		if s := statusOf(ctx, a, each); s.Ready() && s.Report.Mark.Price != "" {
+			price, _ = fixed.Parse(s.Price.Value)
+		}
+	}
+	return price
+}
+
 // sumLedgers returns the combined result of the ledgers of agents and others. It skips those in
 // others with a different quote currency, and fails if any remaining ledger is unreadable.
-func sumLedgers(ctx context.Context, agents, others []*state.Agent, chart bool) (*backtest.Summary, error) {
+func sumLedgers(
+	ctx context.Context, a *cli.AgentFlags, agents, others []*state.Agent, chart bool,
+) (*backtest.Summary, error) {
 	for i, each := range agents {
 		for _, earlier := range agents[:i] { // one may still run from an older version of the file
 			if conflict := each.Conflict(earlier.Identity); conflict != nil {
@@ -70,7 +89,7 @@ func sumLedgers(ctx context.Context, agents, others []*state.Agent, chart bool) 
 		if err := cli.CheckLedger(each); err != nil {
 			return nil, err
 		}
-		s, err := backtest.FromLedger(ctx, each.LedgerDir)
+		s, err := backtest.FromLedger(ctx, each.LedgerDir, currentPrice(ctx, a, each.LedgerDir))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", each.Name, err)
 		}

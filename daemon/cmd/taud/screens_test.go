@@ -147,6 +147,7 @@ func TestScreensAgreeWithTheExchangeBetweenTwoTicksLong(t *testing.T) {
 	s.expect("status --json", s.command("status", "--json"),
 		`"total":{"equity":"490.4","held":"192","openPnl":"-9.6","pnlToday":"-9.6","pnl":"-9.6"`)
 	s.expect("the operator's report", s.get("/statusz"), `"value": "192"`, `"pnl": "-9.6"`, `"markTime"`)
+	s.expect("report", s.command("report"), "-9.60")
 	s.expect("trades", s.command("trades"), "-9.60 USD (-4.76 %)")
 	s.expect("dashboard", s.get("/events"), `"equity":"490.40"`, `"name":"Today","value":"-9.60"`,
 		`"name":"Open trade","value":"-9.60 USD","small":"0.1 ETH (-4.76 %)"`, `,490.4],`,
