@@ -153,7 +153,7 @@ func mostStream(c *config.Config) bool {
 func exchangeStop(c *config.Config) string {
 	p := &c.Params
 	if p.StopStepBps == 0 {
-		return "none, so nothing sells while taud is down; see risk.exchangeStop"
+		return noExchangeStop(&c.Resource.Spec)
 	}
 	order := fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
 		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
@@ -174,6 +174,17 @@ func exchangeStop(c *config.Config) string {
 		return "none if no fall would reach a stop or the drawdown limit, and otherwise " + order
 	}
 	return order
+}
+
+// noExchangeStop describes an agent that places no stop order.
+func noExchangeStop(s *v1alpha1.TauDaemonSpec) string {
+	switch {
+	case s.Risk.ExchangeStop != nil || s.Venue.Exchange() == nil:
+		return "none, so nothing sells while taud is down; see risk.exchangeStop"
+	case s.Venue.Binance != nil:
+		return "none on paper; in mode Live, one is placed at Binance"
+	}
+	return "none on paper; in mode Live, one is placed at Kraken"
 }
 
 // stopIsOptional reports whether the agent buys even if the exchange would not accept its stop order.

@@ -41,9 +41,12 @@ func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 
 func TestExchangeStopIsNotPromisedIfItMayNotExist(t *testing.T) {
 	for edit, want := range map[string]string{
-		"":                          "a stop-limit order that triggers",
-		"risk: {stopLossBps: 2500}": "the agent does not buy if its stop price is that low",
-		"risk: {stopLossBps: null}": "none if no fall would reach a stop or the drawdown limit",
+		"": "a stop-limit order that triggers",
+		"mode: Paper\nrisk: {exchangeStop: null}":  "none on paper; in mode Live, one is placed at Binance",
+		"mode: Paper\nrisk: {exchangeStop: false}": "nothing sells while taud is down",
+
+		"risk: {stopLossBps: 2500}":                     "the agent does not buy if its stop price is that low",
+		"risk: {stopLossBps: null}":                     "none if no fall would reach a stop or the drawdown limit",
 		"risk: {stopLossBps: null, exchangeStop: null}": "otherwise the agent buys without one",
 	} {
 		if got := exchangeStop(configtest.New(t, config.Machine{}, binance, edit)); !strings.Contains(got, want) {
