@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -24,6 +25,8 @@ func (u Units) Outcome(o *core.Outcome) string {
 	switch {
 	case o.ByHand:
 		return u.describeOutcome("your own sell at the exchange", o)
+	case o.TooSmall && len(o.Fills) == 0:
+		return Sentences(Reason(reason.PositionTooSmall))
 	case o.Edited > 0 && len(o.Fills) == 0:
 		return Sentences("the exchange stop was edited, but not by this agent", "its trigger is "+u.price(o.Edited))
 	case o.External && o.Result == core.Cancelled:

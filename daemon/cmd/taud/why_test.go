@@ -55,3 +55,14 @@ func TestWhyExplainsABuyThatEndedUnfilled(t *testing.T) {
 		t.Errorf("expected a buy and %q, found %s%s", want, out, stderr)
 	}
 }
+
+func TestWhyTellsTheRetriesOfATooSmallPositionOnce(t *testing.T) {
+	var lines []whyLine
+	for range 3 {
+		lines = appendLine(lines, whyLine{superseded: "Cancelling", uncancelled: "It must sell"})
+		lines = appendLine(lines, whyLine{latest: "Too small", keepsStop: true})
+	}
+	if len(lines) != 2 || lines[0].superseded != "It must sell" || lines[1].latest != "Too small" {
+		t.Errorf("want the exit and its obstacle, got %+v", lines)
+	}
+}
