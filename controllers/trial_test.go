@@ -122,7 +122,7 @@ func TestHeldLimitCountsAsEditedUntilItIsForced(t *testing.T) {
 	w.expectTrialInputs("stopLossBps")
 	w.failTrial("For 3 %, write 300")
 	w.expectReplaced("held", false)
-	w.expectStalled(v1alpha1.ReasonTrialFailed, "set spec.suspend to true, and to false once the agent is Suspended")
+	w.expectStalled(v1alpha1.ReasonTrialFailed, "until you correct that")
 
 	w.restartOperator()
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Strategy.HTTP.URL = "https://model.test/new" })
