@@ -58,8 +58,8 @@ func unhealthyTick(v view) (string, string, bool) {
 	case r.Healthy:
 		return "", "", false
 	case r.Anomaly != nil:
-		return asReason(r.Anomaly.Code, plan.ReasonAsReported), r.Anomaly.Detail, true
+		return asReason(v1alpha1.FaultReason(r.Anomaly.Code), plan.ReasonAsReported), r.Anomaly.Detail, true
 	}
 	return plan.ReasonAsReported,
-		"the daemon found a fault, or could not read the balances. See kubectl tau why " + v.o.TauDaemon.Name, true
+		"the last tick had a fault. See kubectl tau why " + v.o.TauDaemon.Name, true
 }

@@ -269,8 +269,9 @@ func TestUnlockTick(t *testing.T) {
 		"follows the sale":      {"risk: {}", "", 9},
 		"waits for a late fill": {late + "oracle: {maxAge: 5s}", "", 9},
 		"needs fresh quotes": {late + "oracle: {maxAge: 900ms}",
-			"it has only just sold or tried to buy", 8},
-		"shortens no cooldown": {"risk: {cooldownTicks: 1}", "the cooldown after the last sale has 1 hour left", 8},
+			"its last order has only just ended", 8},
+		"shortens no cooldown": {"risk: {cooldownTicks: 1}",
+			"the cooldown after the last sale has at most 1 hour left", 8},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, asked := scripted(t, readFile(t, "testdata/reentry.csv"), "L.FL", c.spec)

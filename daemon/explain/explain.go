@@ -30,6 +30,8 @@ func Reason(c reason.Code) string { return new(values).reason(c) }
 // QuarantineCause is the [Meaning] of a quarantine's reason, with the names from [core.Quarantine.Culprit].
 func QuarantineCause(code core.Code, spec, invariants string) string {
 	switch {
+	case code == core.Code(reason.MaxDrawdown): // see v1alpha1.FaultReason
+		return Meaning(core.RiskHalted)
 	case invariants != "":
 		return "the specs broke the safety rule " + invariants + " of " + spec
 	case spec != "" && code == core.WitnessDisagreement:
@@ -198,6 +200,8 @@ func (v *values) blocked(c reason.Code) string {
 		return "too few sources agree on a fresh price"
 	case c == reason.FailureEcho:
 		return "it waits briefly after a recent fault"
+	case c == reason.ReduceOnly && v.obs != nil && blockDetail(v.obs, c) != "": // not the operator's order
+		return "the agent may only sell for now"
 	case c == reason.OwnerRule && len(v.rules) > 0:
 		return describeRules(v.rules)
 	}
@@ -292,7 +296,7 @@ func (v *values) lookupInTick(name string) string {
 	case name == "orders":
 		return v.obs.Reconciling
 	case name == "cooldown":
-		return v.units.Span(v.cooldownLeft)
+		return v.units.timeLeft(v.cooldownLeft)
 	case name == "risk":
 		return cmp.Or(Because(v.risk, ""), "a risk limit is breached")
 	case name == "balance":

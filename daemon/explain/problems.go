@@ -118,7 +118,7 @@ var problems = map[string]ProblemWording{
 		"A request with the inbox's token had an invalid body.",
 	},
 	"NotListening": {
-		"the daemon can't open the port of its dashboard or inbox",
+		"the daemon can't open one of its ports",
 		"free that port, or choose another",
 		"Usually another program has the port. The daemon keeps trying.",
 	},

@@ -40,6 +40,18 @@ func (u Units) Span(ticks uint64) string {
 	return Duration(int64(ticks) * u.TickMS)
 }
 
+// SlowTicks reports whether whole ticks are too coarse for a remaining time.
+func (u Units) SlowTicks() bool { return u.TickMS > 60_000 }
+
+// timeLeft is Span for a countdown. A tick's record does not show how much of its interval has
+// passed.
+func (u Units) timeLeft(ticks uint64) string {
+	if u.SlowTicks() {
+		return "at most " + u.Span(ticks)
+	}
+	return u.Span(ticks)
+}
+
 // Duration rounds milliseconds up to one unit of time, such as "90 seconds" or "1 day".
 func Duration(ms int64) string {
 	for _, unit := range []struct {

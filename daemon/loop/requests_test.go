@@ -275,7 +275,7 @@ func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	}
 	given := request(r, data, command.Request{Verb: verb.Resume})
 	r.Tick(1)
-	want := "the pause has ended; the quarantine (RiskHalted) stays in effect, and resume --incident " +
+	want := "the pause has ended; the quarantine (MaxDrawdown) stays in effect, and resume --incident " +
 		before.Quarantine.Incident + " ends it"
 	if a := answered(r, given); !a.Done || a.Text != want {
 		t.Errorf("expected %q, found %+v", want, a)

@@ -138,7 +138,7 @@ func (a *agent) getStatus(
 		}
 	}
 	if s.Limits != nil {
-		out.TimeLimit = explain.Units{TickMS: h.Agent.IntervalMillis}.Span(s.Limits.HoldTicksLeft)
+		out.TimeLimit = s.HoldingTimeLeft(h.Agent.IntervalMillis, time.Now())
 	}
 	out.ScaleOut = wording.ScaleOut(explain.UnitsOf(out.Market), r.ScaleOut)
 	out.WaitingLong = wording.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -25,6 +26,8 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
+	// The user may have resumed since the last tick, so only the state counts for their flatten.
+	obs.Flatten = obs.Flatten && status.Flatten
 	if !status.Reconciling { // It may have ended since the last tick, and the next one may be a day away.
 		obs.Reconciling = ""
 	}
@@ -47,6 +50,11 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 			b.Message = withDrawdownLimit(b.Message, status.Boot.Params.Risk.MaxDrawdownBps)
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
+		case reason.Cooldown:
+			if units.SlowTicks() {
+				end := regularTick(status, status.State.CooldownLeft()).Add(time.Minute - time.Millisecond)
+				b.Message = "the cooldown after the last sale ends at " + wording.Clock(end, report.Time().UTC())
+			}
 		case reason.PreflightNotPassed:
 			b.AddDetail(report.PreflightFindings)
 		case reason.PolicyViolated, reason.PolicyUnreadable:
@@ -63,6 +71,16 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		})
 	}
 	return all
+}
+
+// regularTick returns when the nth regular tick from now is due.
+func regularTick(status loop.Status, n uint64) time.Time {
+	interval := status.Boot.IntervalMS
+	start := status.State.RegularMS
+	if status.Boot.OnCloses && interval > 0 {
+		start -= start % interval
+	}
+	return time.UnixMilli(start + int64(n)*interval)
 }
 
 // withDrawdownLimit adds the setting and its current value to a message whose cause is the drawdown

@@ -21,6 +21,8 @@ type Snapshot struct {
 	Equity string
 	// NextCandle is loop.Status.NextCandle.
 	NextCandle time.Time
+	// NextTick is when the next regular tick is due.
+	NextTick time.Time
 	// Limits is nil before the first tick.
 	Limits *Limits
 	// Sources are the price sources at the last tick.

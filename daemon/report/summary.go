@@ -162,6 +162,12 @@ func (s *Status) Failure() string {
 // Verdict returns whether the user must act, with times in the zone of now.
 func (s *Status) Verdict(now time.Time) status.Verdict { return status.Judge(s.situation(now)) }
 
+// FurtherBlocks returns the blocks of a ready agent that neither the verdict nor a problem
+// explains.
+func (s *Status) FurtherBlocks(now time.Time) []v1alpha1.Block {
+	return s.situation(now).Told().With(s.Report.Problems).Blocks(s.Report)
+}
+
 // FurtherProblems returns the problems that are not the subject of the verdict.
 func (s *Status) FurtherProblems(now time.Time) []v1alpha1.Problem {
 	return status.FurtherProblems(s.situation(now))

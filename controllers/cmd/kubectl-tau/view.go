@@ -21,7 +21,7 @@ type view struct {
 	report v1alpha1.Report
 	// unread is why the Lease could not be read, or nil.
 	unread error
-	// details is set if the user has asked for the engine, the bars and the ledger.
+	// details is set if the user has asked for all rows.
 	details bool
 }
 

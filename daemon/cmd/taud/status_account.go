@@ -133,7 +133,7 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 // notesOn returns what the owner should know about a ready agent besides its row. blocked is why it
 // may not buy, or "".
 func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked string) (all []string) {
-	for _, p := range s.Report.Problems {
+	for _, p := range (status.Told{s.Report.Blocked().Code}).Problems(s.Report.Problems) {
 		all = append(all, p.String())
 	}
 	if blocked != "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/screentest"
 )
 
 // TestAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
@@ -21,7 +22,7 @@ func TestAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 
-	const why = "the account's balance of 5"
+	const why = "account's balance of 5"
 	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
 		// Until the first tick.
@@ -81,7 +82,7 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q7", Reason: "PositionGone", Release: "Manual"},
 	}
 	var out strings.Builder
-	if err := printStatus(&out, nil, &state.Agent{Identity: id}, &report.Status{Report: r}, false); err != nil {
+	if err := printStatus(&out, nil, &state.Agent{Identity: id}, &report.Status{Report: r}, true); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -94,5 +95,19 @@ func TestStatusShowsAPendingExitAndHowAQuarantineEnds(t *testing.T) {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("expected %q, found\n%s", want, &out)
 		}
+	}
+}
+
+func TestStatusTellsACauseOnce(t *testing.T) {
+	id, _ := agentspec.ParseIdentity("eth/live-ETH-USD")
+	for _, c := range screentest.Cases(t) {
+		t.Run(c.Name, func(t *testing.T) {
+			var out strings.Builder
+			s := &report.Status{Report: &c.Report}
+			if err := printStatus(&out, &v1alpha1.TauDaemon{}, &state.Agent{Identity: id}, s, false); err != nil {
+				t.Fatal(err)
+			}
+			c.Check(t, out.String())
+		})
 	}
 }

@@ -46,8 +46,6 @@ type LossText struct {
 	// Day and Total say what is used of each limit, such as "daily loss limit: 28.40 of 30 USD used".
 	// They are empty if the losses are unknown, or have no limit. Unknown then says why.
 	Day, Total, Unknown string
-	// Mark says from which loss the daily limit blocks buys.
-	Mark string
 	// AtRisk gives the worst planned loss of the position.
 	AtRisk string
 	// Exceeded explains how a loss can be above its limit, if one is.
@@ -58,15 +56,12 @@ type LossText struct {
 	Until string
 
 	daily, spent string // why the daily and the total limit deny a buy, as clauses
+	tooLittle    string // what is left of a daily limit that denies a buy, as a clause
 }
 
 // LossesOf returns the losses of a report in words, with times in the zone of now.
 func LossesOf(u explain.Units, r *v1alpha1.Report, now time.Time) LossText {
-	t := DescribeLosses(u, r.Losses, now, "flatten")
-	if t.Day != "" && r.BuyNeeds != "" {
-		t.Mark = "buying stops once more than " + u.Money(PausesAbove(r.Losses.MaxLossPerDay, r.BuyNeeds)) + " is used"
-	}
-	return t
+	return DescribeLosses(u, r.Losses, now, "flatten")
 }
 
 // DescribeBudget is LossesOf for a reader of the ledger. It returns no text if b is nil.
@@ -74,11 +69,8 @@ func DescribeBudget(u explain.Units, b *core.BudgetStatus, now time.Time) LossTe
 	if b == nil {
 		return LossText{}
 	}
-	return LossesOf(u, &v1alpha1.Report{Losses: ReportLosses(b), BuyNeeds: b.BuyNeeds.String()}, now)
+	return DescribeLosses(u, ReportLosses(b), now, "flatten")
 }
-
-// PausesAbove returns the loss above which a limit denies buys, given v1alpha1.Report.BuyNeeds.
-func PausesAbove(limit, buyNeeds string) string { return AddAmounts(limit, "-"+buyNeeds) }
 
 // DescribeLosses returns r in words, with times in the zone of now. r is nil if it is unknown. flatten
 // is the command line that sells the position.
@@ -103,6 +95,10 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 	}
 	if Exceeds(r.MaxTotalLoss, r.LostInTotal) {
 		t.spent += ", which leaves too little for another buy"
+	}
+	if Exceeds(r.MaxLossPerDay, r.LostInDay) {
+		left := AddAmounts(r.MaxLossPerDay, "-"+r.LostInDay)
+		t.tooLittle = "that leaves " + u.Money(left) + ", too little for another trade"
 	}
 	if !r.RoomBack.IsZero() {
 		t.Until = "the next fresh price"
@@ -176,7 +172,7 @@ func (t LossText) NotBuying(code reason.Code) string {
 	case code == reason.MaxTotalLoss:
 		return explain.Sentences("trading has stopped, because "+t.Block(code), t.Exceeded)
 	case t.Until == "":
-		return explain.Sentences("not buying, because "+t.daily, t.Mark, t.Exceeded)
+		return explain.Sentences("not buying, because "+t.daily, t.tooLittle, t.Exceeded)
 	}
-	return explain.Sentences("no buys until "+t.Until+", because "+t.daily, t.Mark, t.Exceeded)
+	return explain.Sentences("no buys until "+t.Until+", because "+t.daily, t.tooLittle, t.Exceeded)
 }

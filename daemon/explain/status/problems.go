@@ -61,9 +61,5 @@ func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
 
 // FurtherProblems returns the problems that are not the subject of the verdict of [Judge].
 func FurtherProblems(s *Situation) []v1alpha1.Problem {
-	all := s.problems()
-	if s.leadingProblem(s.ofTopic()) != nil {
-		return all[1:]
-	}
-	return all
+	return s.Told().Problems(s.problems())
 }

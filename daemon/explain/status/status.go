@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -26,6 +25,8 @@ type Agent struct {
 	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
 	Verdict                       Verdict
 	LimitWarning, StrategyWarning string
+	// Told is what the row "cause" tells. Only Details repeats it.
+	Told Told
 	// Problems are those that no other row describes: see FurtherProblems.
 	Problems []v1alpha1.Problem
 	// Blocks has a sentence for each thing that blocks buys.
@@ -55,7 +56,7 @@ type Agent struct {
 	Archive *v1alpha1.ArchiveReport
 	// Engine runs the specs now, such as "embedded". It is "" if that is unknown.
 	Engine string
-	// Details asks for the rows that are otherwise shown only if something is wrong with them.
+	// Details asks for all rows, also those that repeat the cause or follow from it.
 	Details bool
 	// Command returns the command line that runs a subcommand, such as resume, on this agent.
 	Command func(name string, args ...string) string
@@ -81,12 +82,38 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Blocks returns Agent.Blocks for a report. Of the routine blocks it has only a cooldown and an
-// edit that waits, which can last days. resume is the command line that resumes this agent.
-func Blocks(r *v1alpha1.Report, resume string) (all []string) {
-	for _, b := range r.Blocks {
+// Judge sets the verdict, and the problems that it leaves out.
+func (a *Agent) Judge(s *Situation) {
+	a.Verdict = Judge(s)
+	a.Told = s.Told()
+	a.Problems = FurtherProblems(s)
+}
+
+// omits reports whether a row about that code would repeat the cause or a problem.
+func (a *Agent) omits(code reason.Code) bool { return !a.Details && a.Told.With(a.Problems).Has(code) }
+
+// Explained returns what the cause and the rows of problems, a quarantine and a pause tell.
+func (a *Agent) Explained() Told {
+	told := a.Told.With(a.Problems)
+	if q := a.Quarantine; q != nil {
+		told = append(told, string(reason.Quarantined), q.Reason)
+	}
+	if a.Incident != "" {
+		told = append(told, string(reason.Paused))
+	}
+	return told
+}
+
+// BlocksOf returns Agent.Blocks for a report, once the other fields are set. Of the routine blocks
+// it has only a cooldown and an edit that waits, which can last days.
+func (a *Agent) BlocksOf(r *v1alpha1.Report) (all []string) {
+	blocks := r.Blocks
+	if !a.Details {
+		blocks = a.Explained().Blocks(r)
+	}
+	for _, b := range blocks {
 		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) || b.Code == string(reason.EditWaits) {
-			b.Remedy = strings.ReplaceAll(b.Remedy, explain.Resume, resume)
+			b.Remedy = strings.ReplaceAll(b.Remedy, explain.Resume, a.Command("resume"))
 			all = append(all, b.String())
 		}
 	}
@@ -98,20 +125,19 @@ func Rows(a *Agent, now time.Time) []Row {
 	var t table
 	t.add("cause", a.Verdict.Cause())
 	t.add("to do", a.Verdict.NextStep())
+	a.addQuarantine(&t)
 	for _, p := range a.Problems {
 		t.add("problem", cmp.Or(p.String(), p.Code))
 	}
-	t.add("warning", a.StrategyWarning)
+	if a.Verdict.Level != LevelHeld { // or else the cause ends with it
+		t.add("warning", a.StrategyWarning)
+	}
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
+	a.addExit(&t, now)
 	a.addMoney(&t, now)
 	a.addLosses(&t, now)
-	if q := a.Quarantine; q != nil {
-		cause := fmt.Sprintf("because %s (%s, at tick %d)",
-			explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant), q.Reason, q.SinceTick)
-		t.add("quarantine", cause, a.QuarantineEnd())
-	}
-	if a.Incident != "" {
+	if a.Incident != "" && !a.omits(reason.Paused) {
 		t.add("paused", "until you run "+a.Command("resume")+" (the ID of this pause is "+a.Incident+")")
 	}
 	a.addArchive(&t, now)
@@ -135,16 +161,24 @@ func (a *Agent) addArchive(t *table, now time.Time) {
 		lag += fmt.Sprintf(", the oldest for %d s", max(now.Sub(r.PendingSince.Time), 0)/time.Second)
 	}
 	t.add("archive", lag)
-	if r.Error != "" {
+	if r.Error != "" && !a.omits(reason.NotArchived) {
 		t.add("", explain.WithDetail("failing, so nothing is bought", r.Error))
 	}
+}
+
+// decisionRepeats reports whether the last decision would only tell the cause again. That of a
+// pending exit adds why the agent sells, and why it has not sold yet.
+func (a *Agent) decisionRepeats() bool {
+	return a.Quarantine != nil || len(a.Told) > 0 && !a.Position.ExitPending
 }
 
 func (a *Agent) addDecision(t *table, now time.Time) {
 	for _, block := range a.Blocks {
 		t.add("buys blocked", block)
 	}
-	t.add("last decision", a.Decision)
+	if a.Details || !a.decisionRepeats() {
+		t.add("last decision", a.Decision)
+	}
 	t.add("waiting long", WaitingLong(explain.UnitsOf(a.Market), a.WaitingLong, now))
 	if r := a.BuyRequest.At(now); r != nil {
 		u := explain.UnitsOf(a.Market)
@@ -206,7 +240,14 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	} else if stop != nil && holds && p.Missing == "" {
 		t.add("exchange stop", NoStop(stop))
 	}
-	if o := a.UnresolvedOrder; o != nil {
+}
+
+// addExit adds what stands between the position and its sale.
+func (a *Agent) addExit(t *table, now time.Time) {
+	p := &a.Position
+	u := explain.UnitsOf(a.Market)
+	isCause := !a.Details && a.Told.Has(reason.OrderUnresolved) && a.Verdict.Command != ""
+	if o := a.UnresolvedOrder; o != nil && !isCause {
 		rounded := *o
 		rounded.Quantity = u.Quantity(o.Quantity)
 		advice := "if that lasts, look it up at the exchange, then run " + a.Command("resolve", o.ID)
@@ -215,8 +256,10 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		}
 		t.add("unresolved", rounded.Describe(now), advice)
 	}
-	t.add("unguarded", Unguarded(u, p))
-	if p.ExitPending {
+	if !a.omits(reason.CoinsMissing) {
+		t.add("unguarded", Unguarded(u, p))
+	}
+	if p.ExitPending && !a.omits(v1alpha1.ReasonExitPending) {
 		t.add("exit pending", "the sell is retried until the position is flat")
 	}
 }
@@ -241,11 +284,18 @@ func (a *Agent) addMoney(t *table, now time.Time) {
 func (a *Agent) addLosses(t *table, now time.Time) {
 	u := explain.UnitsOf(a.Market)
 	text := DescribeLosses(u, a.Losses, now.UTC(), a.Command("flatten"))
+	if a.omits(reason.MaxDailyLoss) {
+		text.Day = ""
+	} else if a.omits(reason.MaxTotalLoss) {
+		text.Total = ""
+	}
 	t.add("loss limits", text.Lines()...)
-	if text.Day != "" && a.Losses.Reserved != "0" && a.Position.StopPrice != "" {
+	if text.Unknown == "" && a.Losses.Reserved != "0" && a.Position.StopPrice != "" {
 		t.add("", u.Gap(a.Position.Value))
 	}
-	t.add("warning", a.LimitWarning)
+	if !a.brief() {
+		t.add("warning", a.LimitWarning)
+	}
 }
 
 // Equity returns the capital plus the PnL, less what was burned, or "" if that is unknown. It is the
@@ -260,20 +310,6 @@ func Equity(capitalText string, p *v1alpha1.PositionReport) string {
 		return ""
 	}
 	return rest.String()
-}
-
-// QuarantineEnd describes how the quarantine ends. a.Quarantine must not be nil.
-func (a *Agent) QuarantineEnd() string {
-	switch q := a.Quarantine; {
-	case q.Reason == string(core.OrderAmbiguous) && a.UnresolvedOrder != nil:
-		return "it cannot end until the order has a final status"
-	case a.Position.Missing != "" && q.Reason != string(core.PositionGone):
-		return writeOffSoon
-	case q.Release == v1alpha1.ReleaseManual:
-		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
-	default:
-		return "it ends automatically once the fault is over"
-	}
 }
 
 // Stop describes the open exchange stop of a position, and when the exchange last confirmed it.

@@ -133,18 +133,19 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 		text = append(text, "the pause has ended")
 	}
 	r.Done = len(text) > 0
+	cause := v1alpha1.FaultReason(string(k.State.Quarantine.Reason))
 	switch q := &k.State.Quarantine; {
 	case named != "" && q.Active && named == q.Incident:
 		r.Done = true
 		r.releases = true
 		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d",
-			q.Incident, q.Reason, k.State.Tick+1))
+			q.Incident, cause, k.State.Tick+1))
 	case named == "" && q.Active:
 		text = append(text, fmt.Sprintf("the quarantine (%s) stays in effect, and resume --incident %s %s",
-			q.Reason, q.Incident, explain.Release(q.Reason)))
+			cause, q.Incident, explain.Release(q.Reason)))
 	case named != "" && q.Active:
 		text = append(text, fmt.Sprintf("nothing was released, because the incident is %s (%s), not %s",
-			q.Incident, q.Reason, named))
+			q.Incident, cause, named))
 	case named != "":
 		text = append(text, "the agent is not quarantined, so there is no incident "+named)
 	case !r.Done:

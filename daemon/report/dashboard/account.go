@@ -148,6 +148,8 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 		out.Note = out.Action
 	} else if status.Exceeds(row.StopPrice, "0") {
 		out.Note = "Stop at " + u.Price(row.StopPrice)
+	} else if out.Daily.Level != "" {
+		out.Note = "Too little is left of its daily loss limit"
 	}
 	return out
 }

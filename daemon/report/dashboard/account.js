@@ -61,7 +61,7 @@
 
   follow(() => `events?${zoneQuery}`, now => {
     agents = now.agents;
-    at("barKey").hidden = !agents.some(a => a.daily.mark);
+    at("barKey").hidden = !agents.some(a => a.daily.atRisk > a.daily.used);
     units = now.units;
     nameCurrency(units);
     navigation("./", agents);

@@ -83,10 +83,10 @@ func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
 	}
 	o := a.overview(noon)
 	m := o.Money
-	got := []string{o.Headline, o.Action, m.Equity, m.Note, m.Bars[1].Text, m.Bars[1].MarkText, o.Agents[0].Daily.Text}
+	got := []string{o.Headline, o.Action, m.Equity, m.Note, m.Bars[1].Text, o.Agents[0].Daily.Text}
 	want := []string{
 		"3 markets are trading", status.NothingToDo, "1,464",
-		"Valued at a price that is 3 h old. A price gap can cost all that is invested.", "15 of 300 USD used", "",
+		"Valued at a price that is 3 h old. A price gap can cost all that is invested.", "15 of 300 USD used",
 		"2 of 20 USD used, 12 at risk",
 	}
 	if !slices.Equal(got, want) {

@@ -29,6 +29,22 @@ func (c *curve) tick(t *core.Tick) {
 	}
 }
 
+// rebase moves the equity that has been drawn so far by a change of capital, so that a deposit does
+// not look like a gain. A capital of 0 is unknown. The caller holds p.mu.
+func (p *Page) rebase(before, after fixed.Value) {
+	if before == after || before == 0 || after == 0 {
+		return
+	}
+	deposit := after - before
+	for i := range p.equity.points {
+		p.equity.points[i].equity += deposit
+	}
+	p.plots.newest.Equity += deposit
+	p.plots.latest.ShiftEquity(deposit)
+	p.plots.whole.ShiftEquity(deposit)
+	p.plots.sampled.ShiftEquity(deposit)
+}
+
 // add appends a point. It drops later ones, which exist if the clock was set back.
 func (c *curve) add(p point) {
 	n := len(c.points)

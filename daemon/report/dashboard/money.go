@@ -36,12 +36,9 @@ type bar struct {
 	Text string `json:"text"`
 	// Level is held if the limit blocks buys, bad if it is exceeded, and otherwise "".
 	Level status.Level `json:"level"`
-	// Used, AtRisk and Mark are where the solid part and the hatched part end, and where the mark is, in
-	// percent of the bar. A Mark of 0 is not drawn.
-	Used     float64 `json:"used"`
-	AtRisk   float64 `json:"atRisk"`
-	Mark     float64 `json:"mark"`
-	MarkText string  `json:"markText"`
+	// Used and AtRisk are where the solid part and the hatched part end, in percent of the bar.
+	Used   float64 `json:"used"`
+	AtRisk float64 `json:"atRisk"`
 }
 
 // moneyOf returns the totals of the agents in s, which must have at least one.
@@ -72,7 +69,7 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 	if oldest != nil {
 		m.Note = explain.Sentences("valued "+status.OldPrice(oldest, now), m.Note)
 	}
-	own := &v1alpha1.Report{} // Each market has its own budget, so summed bars have no mark.
+	own := &v1alpha1.Report{} // Each market has its own budget, so a summed bar blocks no buy.
 	if len(s.Agents) == 1 {
 		own = cmp.Or(s.Agents[0].Report, own)
 	}
@@ -90,10 +87,10 @@ func (m *money) addLimits(u explain.Units, losses *v1alpha1.LossReport, own *v1a
 	}
 	atRisk := losses.Reserved
 	if atRisk != "0" {
-		m.AtRisk = "At risk now: " + u.Money(atRisk)
+		m.AtRisk = "If sold as planned, open trades lose at most " + u.Money(atRisk)
 	} else if r := own.BuyRequest; r != nil && r.WorstLoss != "" {
 		atRisk = r.WorstLoss
-		m.AtRisk = "If you approve: " + u.Money(atRisk)
+		m.AtRisk = "At risk if you approve: " + u.Money(atRisk)
 	}
 	barOf := func(name string, block reason.Code, lost, limit string) bar {
 		b := bar{Name: name, Text: status.Used(u, lost, limit) + " used", Used: percentOf(lost, limit)}
@@ -101,14 +98,8 @@ func (m *money) addLimits(u explain.Units, losses *v1alpha1.LossReport, own *v1a
 		if own.HasBlock(string(block)) {
 			b.Level = status.LevelHeld
 		}
-		switch mark := status.PausesAbove(limit, own.BuyNeeds); {
-		case status.Exceeds(lost, limit):
+		if status.Exceeds(lost, limit) {
 			b.Level = status.LevelBad
-			b.Mark = percentOf(limit, lost)
-			b.MarkText = "The mark is the limit"
-		case own.BuyNeeds != "":
-			b.Mark = percentOf(mark, limit)
-			b.MarkText = "Buying stops at a loss of " + u.Bare(u.Money(mark))
 		}
 		return b
 	}

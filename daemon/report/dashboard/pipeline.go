@@ -72,13 +72,20 @@ func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
 	if monitors.Level != "" { // the guards only follow from a broken rule
 		guards.Level = ""
 	}
+	strategy := t.strategy()
+	decision := t.decision()
+	unexplained := cmp.Or(guards.Level, strategy.Level, monitors.Level, decision.Level) == ""
+	if why := u.Refusal(t.Tick); why != "" && unexplained { // as by a pause, which is no guard
+		decision.Level = status.LevelHeld
+		decision.Note = plain(explain.Sentences(why))
+	}
 	return &pipeline{
 		Record: t.seq,
 		When:   fmt.Sprintf("%s, tick %d", status.Clock(at, now), t.Tick.Tick),
 		Says:   plain(u.TickWithLosses(t.Tick, losses.NotBuying).Text()),
 		Rules:  t.rules(),
 		Stages: []stage{
-			t.prices(u), guards, t.strategy(), t.kernelStage(), monitors, t.decision(),
+			t.prices(u), guards, strategy, t.kernelStage(), monitors, decision,
 			{Name: "Ledger", Result: fmt.Sprint("Record ", t.seq), Note: fmt.Sprintf("Hash %.12s", t.hash)},
 		},
 	}
@@ -123,7 +130,11 @@ func (t *recordedTick) guards(u explain.Units) stage {
 	}
 	s.Items = append(s.Items, profit)
 	add("Failure echo", !f.Echo, "no recent fault", status.LevelBad, reason.FailureEcho)
-	add("Cooldown", f.CooldownLeft == 0, "finished", status.LevelHeld, reason.Cooldown)
+	if t.Position > 0 {
+		s.Items = append(s.Items, item{"Cooldown", "after the sale", status.LevelIdle})
+	} else {
+		add("Cooldown", f.CooldownLeft == 0, "finished", status.LevelHeld, reason.Cooldown)
+	}
 	level := status.LevelHeld
 	if f.Risk.NoEntry == reason.MaxTotalLoss {
 		level = status.LevelBad
@@ -135,6 +146,7 @@ func (t *recordedTick) guards(u explain.Units) stage {
 
 func (t *recordedTick) strategy() stage {
 	s := stage{Name: "Strategy", Result: "No signal"}
+	got := t.Signal()
 	switch f := t.Facts; {
 	case f.Market.AboveTarget:
 		s.Result = "Wants to sell"
@@ -146,8 +158,17 @@ func (t *recordedTick) strategy() stage {
 		s.Result = "Wants to buy"
 	case f.WantWhy == reason.AwaitingPrice:
 		s.Result = "Waits for a price"
+	case f.WantWhy == reason.StaleCandle:
+		s.Result = "Wants to buy, but the candle is too old"
+		s.Level = status.LevelHeld
+	case got != nil && got.Want == core.Long:
+		s.Result = "Wants to buy"
+	case got != nil && got.Want == core.Flat:
+		s.Result = "Wants no position"
+	case got != nil && got.Want == core.Keep:
+		s.Result = "Wants no change"
 	}
-	if got := t.Signal(); got != nil {
+	if got != nil {
 		s.Note = quoted(got.Why)
 	}
 	return s

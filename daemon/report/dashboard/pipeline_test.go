@@ -69,3 +69,28 @@ func TestMonitorsShowAnAddedInvariantThatFails(t *testing.T) {
 		}
 	}
 }
+
+func TestStrategyStageShowsTheAnswerToAnOldCandle(t *testing.T) {
+	tick := recordedTick{Tick: &core.Tick{
+		Obs:   &core.Observation{Proposal: &core.Proposal{Want: core.Long}},
+		Facts: &core.Facts{WantWhy: reason.StaleCandle},
+	}}
+	if got := tick.strategy(); got.Result != "Wants to buy, but the candle is too old" || got.Level != "held" {
+		t.Errorf("want a highlighted signal to buy, got %+v", got)
+	}
+}
+
+func TestDepositIsNotDrawnAsAGain(t *testing.T) {
+	a := agenttest.New(t)
+	a.Start()
+	a.Tick(6)
+	a.Spec += `economics: {capital: "5000"}` + "\n"
+	a.Restart()
+	a.Tick(1)
+	p := New(Options{LedgerDir: a.Dir})
+	p.catchUp(t.Context(), uint64(len(a.Records())))
+	points, _, _ := p.past(noon)
+	if points[0].equity.String() != "5000" || points[len(points)-1].equity.String() != "4999.8" {
+		t.Errorf("want a curve from 5000 to 4999.8, got %v", points)
+	}
+}

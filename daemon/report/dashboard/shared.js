@@ -53,21 +53,18 @@ function track(b) {
     e.hidden = !percent;
     return e;
   };
-  const parts = group("div", part("risk", b.atRisk), part("used", b.used), part("mark", b.mark));
+  const parts = group("div", part("risk", b.atRisk), part("used", b.used));
   return Object.assign(parts, { className: `track ${b.level}`, ariaHidden: "true" });
 }
 
 function bar(b) {
-  const caption = make("small", b.markText);
-  caption.style.width = `min(100%, ${b.mark}% + 7em)`;
-  return classed(`limit ${b.level}`, group("div", make("h3", b.name), make("p", b.text), track(b), caption));
+  return classed(`limit ${b.level}`, group("div", make("h3", b.name), make("p", b.text), track(b)));
 }
 
 function showMoney(m) {
   for (const id of ["equity", "currency", "note", "noBars", "atRisk", "warning"]) write(id, m[id]);
   change("figures", m.facts, (e, all) => e.replaceChildren(...all.map(fact)));
   change("bars", m.bars ?? [], (e, all) => e.replaceChildren(...all.map(bar)));
-  at("counting").hidden = !m.bars;
 }
 
 function trades(e, [table, others, zone]) {

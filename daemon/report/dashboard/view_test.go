@@ -21,7 +21,7 @@ func holding(age time.Duration) report.Status {
 	return report.Status{
 		Name: "eth", Market: "ETH/USD", Equity: "488", Price: report.Price{Value: "2256", Time: noon.Add(-age)},
 		Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, Healthy: true, BuyNeeds: "10",
+			Phase: v1alpha1.PhaseRunning, Healthy: true,
 			Position: v1alpha1.PositionReport{
 				Quantity: "0.0625", Cost: "148", Value: "141", PnL: "-12", PnLToday: "-9",
 				MarkTime: metav1.NewTime(noon.Add(-age)),
@@ -40,10 +40,10 @@ func TestMoneyIsAtTheMarkAndNamesItsAge(t *testing.T) {
 		Facts:    []fact{{"Today", "-9", ""}, {"Since start", "-12", ""}, {"Invested", "141", ""}},
 		Note:     "Valued at a price that is 5 min old. A price gap can cost all that is invested.",
 		Bars: []bar{
-			{"Daily loss limit", "2 of 20 USD used", "", 10, 70, 50, "Buying stops at a loss of 10"},
-			{"Total loss limit", "5 of 100 USD used", "", 5, 17, 90, "Buying stops at a loss of 90"},
+			{"Daily loss limit", "2 of 20 USD used", "", 10, 70},
+			{"Total loss limit", "5 of 100 USD used", "", 5, 17},
 		},
-		AtRisk: "At risk now: 12 USD",
+		AtRisk: "If sold as planned, open trades lose at most 12 USD",
 	}
 	p := New(Options{Market: "ETH/USD"})
 	if diff := gocmp.Diff(want, p.contents(new(holding(5*time.Minute)), noon).Money); diff != "" {
@@ -64,11 +64,11 @@ func TestMoneyOfAnAgentThatIsNotReadyIsUnknown(t *testing.T) {
 }
 
 func TestBarsNeverExceedTheirLimit(t *testing.T) {
-	for lost, want := range map[string]string{"15": "75 100 50 ", "25": "100 100 80 bad", "-45": "0 60 50 "} {
+	for lost, want := range map[string]string{"15": "75 100 ", "25": "100 100 bad", "-45": "0 60 "} {
 		s := holding(0)
 		s.Report.Losses.LostInDay = lost
 		b := New(Options{}).contents(&s, noon).Money.Bars[0]
-		if got := fmt.Sprintf("%v %v %v %s", b.Used, b.AtRisk, b.Mark, b.Level); got != want {
+		if got := fmt.Sprintf("%v %v %s", b.Used, b.AtRisk, b.Level); got != want {
 			t.Errorf("%s lost: want %q, got %q", lost, want, got)
 		}
 	}

@@ -16,7 +16,7 @@ func flatTick(d core.Decision, pushed ...core.Proposal) *loop.TickEvent {
 }
 
 func TestDeniedLongIsAnnouncedUnlessItsSenderKeepsRepeatingIt(t *testing.T) {
-	const dropped = "Dropped the signal to buy, because the agent was paused, flattened or halted."
+	const dropped = "Dropped the signal to buy, because the agent was told to stop buying."
 	w := &core.WaitingLong{Proposal: core.Proposal{ID: "a"}, Ended: reason.AgentStopped}
 	r := newRecorder(t)
 	now := time.Now()

@@ -89,6 +89,7 @@ var scenes = []struct {
 			{Code: "Rule", Kind: v1alpha1.BlockLimit, Message: strings.Repeat("W", 200), Remedy: s.Name},
 		}
 	}},
+	{"late", func(*report.Status) {}}, // see recordCandles
 	{"starting", func(s *report.Status) {
 		*s = report.Status{Name: s.Name, Mode: s.Mode, Market: s.Market,
 			NotReady: status.NotReady{Code: status.Starting}}
@@ -102,7 +103,7 @@ func flat(name string) report.Status {
 		NextCandle: time.Now().Truncate(time.Hour).Add(time.Hour),
 		Sources:    []report.Source{{Name: "kraken", OK: true, Price: "2256"}, {Name: "coinbase", Why: "status 503"}},
 		Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Capital: "500", BuyNeeds: "6.25",
+			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Capital: "500",
 			Position: v1alpha1.PositionReport{Quantity: "0", Value: "0", PnL: "12.3", PnLToday: "3.1",
 				RealizedPnL: "12.3"},
 			Losses: &v1alpha1.LossReport{
@@ -188,7 +189,15 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Repo
 		tick.Monitors[contract.InvariantMonitor] = "11111111"
 		switch {
 		case n < 50:
+		case p.Name == "late":
+			tick.Facts.WantWhy = reason.StaleCandle
+			tick.Obs.Proposal.Want = core.Long
+		case r.HasBlock("Paused"):
+			tick.Blocked = reason.Paused
+			tick.Facts.Want = core.Long
+			tick.Obs.Proposal.Want = core.Long
 		case r.Quarantine.Active:
+			tick.Blocked = reason.Quarantined
 			tick.Monitors[contract.InvariantMonitor] = "11110110"
 			tick.Quarantine = core.Quarantine{Active: true, Reason: core.InvariantBroken}
 		case r.HasBlock("MaxDailyLoss"), r.HasBlock("MaxTotalLoss"):

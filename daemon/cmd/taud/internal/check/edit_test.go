@@ -43,14 +43,14 @@ func TestEditIsComparedWithTheLedger(t *testing.T) {
 		},
 		"economics: {capital: 40}": {
 			keeps, stays, waits + "the capital of 40",
-			"test stops trading if its position is sold at the stop price, until you resume it (RiskHalted); " +
+			"test stops trading if its position is sold at the stop price, until you resume it (MaxDrawdown); " +
 				"with a capital of 40, the fall from its peak equity reaches the drawdown limit of 9 %",
 		},
 		"risk: {maxDrawdownBps: 10}": {
 			"sells test's position of 1, which is past a stop or a take-profit at the last recorded price of 100",
 			"the stop price rises from 97 to 100.999",
 			"test stops trading if its position is sold at the last recorded price, until you resume it " +
-				"(RiskHalted); with a capital of 1,000, the fall from its peak equity reaches the drawdown " +
+				"(MaxDrawdown); with a capital of 1,000, the fall from its peak equity reaches the drawdown " +
 				"limit of 0.1 %",
 		},
 		"risk: {maxPositionTicks: 2}": {"sells test's position of 1, which has reached risk.maxPositionTicks", stays},

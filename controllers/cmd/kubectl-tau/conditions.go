@@ -1,0 +1,69 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+)
+
+// conditionRows returns the conditions that show a problem which no other row tells.
+func conditionRows(v *view, a *status.Agent) (rows []status.Row) {
+	// A daemon that is not reporting shows up in several conditions. The last ones, such as Stalled
+	// and Ready, are the most informative.
+	shown := map[string]bool{}
+	if ready := operatorsCause(v.TauDaemon); ready != nil {
+		shown[ready.Message] = true
+	}
+	for _, c := range slices.Backward(v.Status.Conditions) {
+		if !wrong(c) || shown[c.Message] || !v.details && repeats(c, a) {
+			continue
+		}
+		shown[c.Message] = true
+		lines := strings.Split(c.Message, "\n")
+		rows = append(rows, status.Row{Topic: c.Type, Text: fmt.Sprintf("%s, %s (%s)", c.Status, lines[0], c.Reason)})
+		for _, line := range lines[1:] {
+			rows = append(rows, status.Row{Text: line})
+		}
+	}
+	return rows
+}
+
+// repeats reports whether a condition only shows what the rows of the agent a tell.
+func repeats(c metav1.Condition, a *status.Agent) bool {
+	alarmed := a.Verdict.Level == status.LevelBad
+	switch {
+	case slices.Contains(a.Explained(), c.Reason):
+		return true
+	case c.Type == v1alpha1.ConditionProtected: // see the row "exchange stop"
+		return alarmed
+	case c.Type != v1alpha1.ConditionHealthy:
+		return false
+	case c.Status == metav1.ConditionUnknown: // The cause says why no daemon reports a tick.
+		return len(a.Told) > 0
+	}
+	return c.Status == metav1.ConditionFalse && (alarmed || a.Quarantine != nil)
+}
+
+// wrong reports whether a condition indicates a problem. CanBuy is printed separately.
+func wrong(c metav1.Condition) bool {
+	switch c.Type {
+	case v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled, v1alpha1.ConditionVolumeKept:
+		return c.Status == metav1.ConditionTrue
+	case v1alpha1.ConditionCanBuy:
+		return false
+	case v1alpha1.ConditionLedgerConsistent: // the row of the archive shows what waits
+		return c.Status != metav1.ConditionTrue && c.Reason != v1alpha1.ReasonNoArchivedHead
+	case v1alpha1.ConditionProtected: // an open order is printed separately, and Ready explains an Unknown
+		return c.Reason == v1alpha1.ReasonNoExchangeStop
+	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow
+		return c.Reason != v1alpha1.ReasonUpToDate
+	case v1alpha1.ConditionHealthy: // it is True as long as the other sources form a quorum
+		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonSourceExcluded
+	}
+	return c.Status != metav1.ConditionTrue
+}
