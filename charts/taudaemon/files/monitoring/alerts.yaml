@@ -100,8 +100,7 @@ spec:
         description: 'Buys are blocked, and a kill switch cannot make it sell. Its stops still work.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpolicyunreadable
     - alert: TauDaemonQuarantined
-      # A daemon of 0.2.0 exports no cause, and may keep running after an upgrade of these rules.
-      expr: 'taud_quarantine_cause == 1 or ignoring (reason, spec, invariant) taud_quarantine == 1'
+      expr: 'taud_quarantine_cause == 1'
       labels: {severity: warning}
       annotations:
         summary: >-

@@ -163,8 +163,6 @@ var cases = []struct {
 	}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
 		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
-	{"an older daemon exports no cause", "TauDaemonQuarantined", true,
-		[]string{`taud_quarantine{` + agent + `} 1x60`}},
 	{"the cause of a quarantine lasts", "TauDaemonQuarantineProlonged", true,
 		[]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x60`}},
 	{"a quarantine counts long clean ticks", "TauDaemonQuarantineProlonged", false,

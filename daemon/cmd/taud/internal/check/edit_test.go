@@ -20,7 +20,7 @@ risk: {stopLossBps: 300, exchangeStop: true, maxDrawdownBps: 900, maxPositionTic
 
 // The ledger is of an earlier rules version, so each edit comes with an upgrade.
 func TestEditIsComparedWithTheLedger(t *testing.T) {
-	head, err := replay.Head("../../../../loop/testdata/rules-17")
+	head, err := replay.Head("../../../../loop/testdata/rules-19")
 	if err != nil {
 		t.Fatal(err)
 	}
