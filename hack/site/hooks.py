@@ -98,14 +98,14 @@ def on_files(files, config):
 
 
 def on_page_content(html, page, **_):
-    """Lays out the README as a home page, with its introduction next to its first picture."""
+    """Lays out the README as a home page, with its introduction next to its first manifest."""
     if "```mermaid" in page.markdown:
         log.warning("%s: expected an SVG file, found a Mermaid diagram, which needs a CDN", page.file.src_uri)
     if not page.is_homepage:
         return html
     page.meta["hide"] = ["navigation", "toc"]
-    pitch, picture, rest = re.split(r"(<p><img.*?</p>)", html, maxsplit=1, flags=re.DOTALL)
-    return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{picture}</div>{rest}</div>'
+    pitch, manifest, rest = re.split(r'(<div class="[^"]*highlight">.*?</div>)', html, maxsplit=1, flags=re.DOTALL)
+    return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{manifest}</div>{rest}</div>'
 
 
 def on_post_page(html, **_):
