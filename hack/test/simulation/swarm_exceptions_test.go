@@ -67,7 +67,7 @@ func (v violation) String() string {
 type exception struct {
 	name    string
 	excuses []property
-	// limitation is a part of the sentence in known-limitations.md that admits the case.
+	// limitation quotes the sentence in known-limitations.md or rare-cases.md that admits the case.
 	limitation string
 	applies    func(v *violation, w witnesses) bool
 }
@@ -235,11 +235,12 @@ func (v *verdict) failure() *violation {
 }
 
 func TestSwarmExceptionsAreKnownLimitations(t *testing.T) {
-	const page = "../../../docs/reference/known-limitations.md"
-	text := strings.Join(strings.Fields(string(must(os.ReadFile(page)))), " ")
+	ordinary := string(must(os.ReadFile("../../../docs/reference/known-limitations.md")))
+	rare := string(must(os.ReadFile("../../../docs/internals/rare-cases.md")))
+	text := strings.Join(strings.Fields(ordinary+rare), " ")
 	for _, e := range exceptions {
 		if !strings.Contains(text, e.limitation) {
-			t.Errorf("%s: want %q in %s, got no such text", e.name, e.limitation, page)
+			t.Errorf("%s: want %q in known-limitations.md or rare-cases.md, got no such text", e.name, e.limitation)
 		}
 	}
 }
