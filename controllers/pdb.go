@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// This file keeps the PodDisruptionBudget. plan/soleguard.go has the rule.
+// This file keeps the PodDisruptionBudget. plan/drain_protection.go has the rule.
 //
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 

@@ -13,7 +13,7 @@ import (
 
 // BuildDisruptionBudget returns the PodDisruptionBudget that blocks the eviction of the daemon's
 // pod. A pod that is not ready may still be evicted, which needs no operator.
-// plan/soleguard.go decides when it exists.
+// plan/drain_protection.go decides when it exists.
 func BuildDisruptionBudget(td *v1alpha1.TauDaemon) *applypolicy.PodDisruptionBudgetApplyConfiguration {
 	return applypolicy.PodDisruptionBudget(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).

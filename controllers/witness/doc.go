@@ -20,7 +20,7 @@
 //
 // A head without a signature or proof, or with a proof from another size, is Unproven. The previous
 // head remains, and the daemon is sent the size to prove from (v1alpha1.Witnessed). After
-// MaxUnproven more reports without that proof, the head is rejected. judge.go lists all reasons for
+// MaxUnproven more reports without that proof, the head is rejected. verify_ledger_head.go lists all reasons for
 // a rejection.
 //
 // # Key rotation

@@ -18,7 +18,7 @@ import (
 )
 
 // This file holds the daemon's side of the rule that no two agents use one API key: see
-// controllers/plan/apikey.go.
+// controllers/plan/api_key_conflicts.go.
 
 // keyDigest returns the digest of the API key that is in the Secret now. It returns "" if the agent
 // has no such key, or can't read it.

@@ -59,9 +59,9 @@ type Memory struct {
 	WithPosition *v1alpha1.TauDaemon
 	// ImageVolume is the last dry run of a template with an image volume.
 	ImageVolume ImageVolumeCheck
-	// Daemon and Strategy measure how long the two pods have not worked: see stall.go.
+	// Daemon and Strategy measure how long the two pods have not worked: see stall_detection.go.
 	Daemon, Strategy Outage
-	// Problems are the daemon's problems: see problems.go. The list is nil only after a restart.
+	// Problems are the daemon's problems: see problem_timers.go. The list is nil only after a restart.
 	Problems []Tracked
 	// ProofStarted is Learned.ProofStarted of the last reconcile.
 	ProofStarted bool

@@ -36,9 +36,9 @@ type Observed struct {
 	NoSlot *Problem
 	// NotAllowed lists the fields of the spec that the operator's allow lists reject, or is nil.
 	NotAllowed error
-	// Violation lists how the spec is outside the namespace's RiskPolicy, or is nil: see policy.go.
+	// Violation lists how the spec is outside the namespace's RiskPolicy, or is nil: see risk_policy_violation.go.
 	Violation error
-	// PolicyBooks is the copy of the agent's books that the RiskPolicy keeps, or nil: see books.go.
+	// PolicyBooks is the copy of the agent's books that the RiskPolicy keeps, or nil: see books_copies.go.
 	PolicyBooks *v1alpha1.BooksCopy
 
 	// The children that are ours, or nil.
@@ -59,7 +59,7 @@ type Observed struct {
 	ConfigMaps []corev1.ConfigMap
 	// Pod is the one that our StatefulSet controls, or that a deleted one has left, or nil.
 	Pod *corev1.Pod
-	// TrialPods are the trial pods that exist: see trial.go.
+	// TrialPods are the trial pods that exist: see trial_pods.go.
 	TrialPods []*corev1.Pod
 	// Strategy has the children that run spec.strategy.program.
 	Strategy Strategy
@@ -69,7 +69,7 @@ type Observed struct {
 	Instance int
 	Others   map[int]Instance
 
-	// DeletedNode names the deleted node that had the claim's volume, or is "": see volume.go.
+	// DeletedNode names the deleted node that had the claim's volume, or is "": see lost_volume.go.
 	DeletedNode string
 
 	// NoNetworkPolicy is true if the agent should have a NetworkPolicy, and none has its name.

@@ -15,7 +15,7 @@ import (
 )
 
 // This file builds the trial pods, which try a new template while the old pods keep running. The rules
-// for a trial are in plan/trial.go.
+// for a trial are in plan/trial_pods.go.
 
 // neverReady is a readiness gate that nothing opens. A trial pod keeps the labels of the real pod, so
 // that the same NetworkPolicies apply to it. As it is never ready, it does not count as a second

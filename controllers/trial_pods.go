@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// This file observes, creates and deletes the trial pods. plan/trial.go has the rules.
+// This file observes, creates and deletes the trial pods. plan/trial_pods.go has the rules.
 
 // observeTrialPods sets o.TrialPods.
 func (r *Reconciler) observeTrialPods(ctx context.Context, o *plan.Observed) error {

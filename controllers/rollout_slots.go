@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// This file assigns rollout slots for a new version of the daemon. plan/update.go has the rules.
+// This file assigns rollout slots for a new version of the daemon. plan/pod_rollout.go has the rules.
 
 // rolloutSlots tracks the agents that this operator is updating to a new version. Their status is
 // written later, so concurrent workers can't count the slots from it.

@@ -14,7 +14,7 @@ import (
 // decideStop how. With Flatten the position is sold first, within FlattenLimit. With Keep it is
 // kept. If the pod is evicted before the sale, the next pod sells.
 //
-// With Flatten, a finalizer makes a deletion wait for the sale: see controllers/finalize.go. If the
+// With Flatten, a finalizer makes a deletion wait for the sale: see controllers/finalizer.go. If the
 // user removes the finalizer, the daemon sells on its own when it sees its Lease being deleted: see
 // Loop.sellIfDeleted.
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// This file shows the daemon's problems, which plan/problems.go has timed. A problem that needs a
+// This file shows the daemon's problems, which plan/problem_timers.go has timed. A problem that needs a
 // fix makes the agent Pending at once, and Stalled when it lasts. Any other problem is an outage,
 // which leaves Ready as it is, so that an exchange's maintenance fails no sync.
 

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// This file finds out whether another agent uses the same API key. plan/apikey.go has the rules.
+// This file finds out whether another agent uses the same API key. plan/api_key_conflicts.go has the rules.
 
 // keyClaims holds the API keys that this operator has assigned, by resource. It keeps two workers
 // from assigning the same key before either has written status.internal.apiKeyID.

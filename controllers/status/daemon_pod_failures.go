@@ -21,7 +21,7 @@ func podMissing(v view) (string, string, bool) {
 	return "", "", false
 }
 
-// notWorking: the daemon has not worked for too long. plan/stall.go has the rules. A new template, or one
+// notWorking: the daemon has not worked for too long. plan/stall_detection.go has the rules. A new template, or one
 // on its first trial, may be the correction, so the agent is Pending while that lasts.
 func notWorking(v view) (string, string, bool) {
 	outage := &v.o.Memory.Daemon

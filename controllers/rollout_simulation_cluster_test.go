@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
 
-// This file plays everybody but the operator for walk_test.go: the StatefulSet controller, the garbage
+// This file plays everybody but the operator for rollout_simulation_test.go: the StatefulSet controller, the garbage
 // collector, the scheduler, the kubelets and the daemon.
 
 // A daemon with that image or memory limit crashes. That script listens, and fails when it is called.

@@ -11,11 +11,11 @@ import (
 )
 
 // This file holds all the rules for replacing a pod. The template changes either because the user
-// edited the resource, or because a new operator brings a new version of the daemon. edit.go
+// edited the resource, or because a new operator brings a new version of the daemon. edit_or_upgrade.go
 // distinguishes the two.
 //
-// An edit replaces the pod as soon as it has passed its trial (trial.go). Before its trial, a new version
-// waits for a sole guard (soleguard.go), for at most a day, and not if the last update failed. A pod
+// An edit replaces the pod as soon as it has passed its trial (trial_pods.go). Before its trial, a new version
+// waits for a sole guard (drain_protection.go), for at most a day, and not if the last update failed. A pod
 // that is evicted or deleted during a wait comes back with the old template. An edit that replaces the
 // pod also installs a new version that was waiting.
 //
@@ -42,7 +42,7 @@ import (
 //   - The new template fails its trial.
 //
 // A trial can't predict a failure that comes later, or only with the ledger. The agent is then Stalled
-// until the user acts: see stall.go. Besides decideLostToken, nothing else replaces a pod. stop.go
+// until the user acts: see stall_detection.go. Besides decideLostToken, nothing else replaces a pod. suspend_delete.go
 // covers stopping one without a replacement.
 
 const (
