@@ -6,7 +6,7 @@ package verb
 // Verb is one of the verbs, or empty for none.
 type Verb string
 
-// The verbs. daemon/core/verb.go implements their effects.
+// The verbs. daemon/core/control_commands.go implements their effects.
 const (
 	// Pause blocks buys.
 	Pause Verb = "pause"
@@ -17,10 +17,10 @@ const (
 	// Resume ends the other three. It ends a quarantine only if the user names its incident.
 	Resume Verb = "resume"
 	// Reduce sells a part of one position, and neither begins nor ends a pause, a flatten or a halt.
-	// Its argument is a Reduction, and daemon/core/reduce.go implements it.
+	// Its argument is a Reduction, and daemon/core/exit_reduce_command.go implements it.
 	Reduce Verb = "reduce"
 	// KeepCoins is flatten --keep-coins, which ends one position without a sale. Its argument is a
-	// Position, and daemon/core/keepcoins.go implements it. It is no argument of Flatten, because an
+	// Position, and daemon/core/flatten_keep_coins.go implements it. It is no argument of Flatten, because an
 	// older daemon ignores that argument in an annotation, and would sell.
 	KeepCoins Verb = "keep-coins"
 )

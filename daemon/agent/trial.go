@@ -171,7 +171,7 @@ func (attempt trialAttempt) repeat(ctx context.Context, until time.Time) error {
 
 // tryPrices requires a quorum of the sources, and compares them with bidder unless that is nil. A
 // venue that is down fails no trial. The next daemon then makes the comparison: see
-// core/watch/edited.go.
+// core/watch/edited_price_sources.go.
 func (s *Setup) tryPrices(ctx context.Context, bidder venue.Bidder, edited *watch.EditedSources) (again bool, _ error) {
 	c := s.Config
 	a := s.withQuotes(ctx, preflight.Agent{Params: &c.Params, State: &core.State{}})

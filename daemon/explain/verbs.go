@@ -11,7 +11,7 @@ type VerbHelp struct {
 	Short, Long, Flag, Default, Usage string
 }
 
-// Verbs are the four verbs that stop and resume an agent: see core/verb.go.
+// Verbs are the four verbs that stop and resume an agent: see core/control_commands.go.
 var Verbs = []VerbHelp{
 	{
 		Verb: verb.Pause, Short: "Buy nothing until resume; stops and the strategy still sell",
@@ -53,7 +53,7 @@ func Release(reason core.Code) string {
 	return "ends it"
 }
 
-// Reduce is the help of the verb that sells a part: see core/reduce.go.
+// Reduce is the help of the verb that sells a part: see core/exit_reduce_command.go.
 var Reduce = VerbHelp{
 	Verb: verb.Reduce, Short: "Sell a part of the position now, and go on trading",
 	Long: "Sell a part of the position now. --keep is the share of the bought quantity that stays: " +
@@ -64,7 +64,7 @@ var Reduce = VerbHelp{
 	Flag: "keep", Usage: "how much of the bought quantity to keep, from 1% to 99%",
 }
 
-// KeepCoinsUsage is the help of the flag --keep-coins of flatten: see core/keepcoins.go.
+// KeepCoinsUsage is the help of the flag --keep-coins of flatten: see core/flatten_keep_coins.go.
 const KeepCoinsUsage = "sell nothing; cancel the stop order, and leave the position's coins to you"
 
 // KeepCoins tells the user what flatten --keep-coins is about to do. quantity and cost are those of the

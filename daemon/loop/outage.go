@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/watch"
 )
 
-// This file times an outage of the prices while a position is held. core/outage.go says when it sells.
+// This file times an outage of the prices while a position is held. core/price_outage.go says when it sells.
 //
 //   - The time runs from the first reading without a quorum. Sleep and downtime do not count.
 //   - An extra tick runs when the position must be sold.

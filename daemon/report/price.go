@@ -28,7 +28,7 @@ func (r *Reporter) latestPrice(status loop.Status, ms int64) (read Price) {
 	return read
 }
 
-// outagePlan says what the rule in core/outage.go does with the position of s.
+// outagePlan says what the rule in core/price_outage.go does with the position of s.
 func outagePlan(p *core.Params, s *core.State) string {
 	const kept = "the outage does not sell the position, because "
 	switch outlasts := s.OutlastsOutage(p); {

@@ -74,7 +74,7 @@ func (a term) without(b term) string {
 
 func (a term) allFacts() string { return a.without(term{}) }
 
-const preamble = `; Generated from formula.go by proof_test.go. To check it: z3 budget.smt2
+const preamble = `; Generated from worst_case_loss.go by proof_test.go. To check it: z3 budget.smt2
 ; Each step must answer sat (its facts can hold), and then unsat (its claim cannot fail).
 (define-fun unit () Real 0.000000001)
 (define-fun up ((r Real) (x Real)) Bool (and (<= x r) (< r (+ x unit))))

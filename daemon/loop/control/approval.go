@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
-// This file delivers approvals to the rule in core/approval.go. An approval is a manual request, so a
+// This file delivers approvals to the rule in core/entry_approval.go. An approval is a manual request, so a
 // tick follows at once, however long the interval is. Its response is sent after that tick's order.
 
 // DrawRequestID gives the tick an ID to use if its buy has to wait for approval. The ID is random,

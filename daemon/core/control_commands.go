@@ -1,0 +1,99 @@
+package core
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/api/verb"
+)
+
+// This file holds the complete rule for the four verbs with which a user stops an agent.
+//
+//	         buys  sells
+//	pause    no    by stops and strategy
+//	flatten  no    now, and keeps running
+//	halt     no    no; the exchange stop stays
+//	resume   yes
+//
+// Each of the first three replaces the one before, begins a new incident, and latches: it lasts
+// across restarts, edits and upgrades, until a resume names that incident.
+//
+// A daemon pauses itself if the venue has an agent's order that the ledger lacked, and halts itself if
+// its position may be wrong. Only a resume ends that halt, because only a resume confirms the books.
+//
+// A fifth verb sells a part of the position, and stops nothing: see exit_reduce_command.go. A sixth is a
+// flatten that sells nothing: see flatten_keep_coins.go.
+
+// Latch is the lasting effect of pause, flatten and halt. A halt's reason is in State.Halted.
+type Latch struct {
+	// Paused is true after a pause.
+	Paused bool `json:"paused,omitempty"`
+	// Unrecorded is the ID of the order for which the daemon has paused itself, or "".
+	Unrecorded string `json:"unrecorded,omitempty"`
+	// Flattened is true after a flatten.
+	Flattened bool `json:"flattened,omitempty"`
+	// HaltVerb is true if State.Halted is a user's halt, and not the daemon's own.
+	HaltVerb bool `json:"halt_verb,omitempty"`
+	// Incidents counts the pauses, flattens and halts.
+	Incidents uint64 `json:"incidents,omitzero"`
+	// Serial is the highest serial number of any user command so far. It keeps a command from being
+	// applied twice.
+	Serial int64 `json:"serial,omitzero"`
+}
+
+// Incident returns the ID of the pause, flatten or halt in force, such as "m3", or "".
+func (s *State) Incident() string {
+	if !s.Latch.Paused && !s.Latch.Flattened && s.Halted == "" {
+		return ""
+	}
+	return "m" + strconv.FormatUint(s.Latch.Incidents, 10)
+}
+
+// Names reports whether the command lists this incident ID. It is false for "".
+func (c *Command) Names(incident string) bool {
+	return incident != "" && slices.Contains(strings.Split(c.Incidents, ","), incident)
+}
+
+// applyVerb applies the command's verb, if it has one.
+func (s *State) applyVerb(c *Command) {
+	s.Latch.Serial = max(s.Latch.Serial, c.Serial)
+	switch {
+	case c.Verb == verb.Resume && c.Names(s.Incident()):
+		s.Latch.Paused = false
+		s.Latch.Unrecorded = ""
+		s.Latch.Flattened = false
+		s.Latch.HaltVerb = false
+		s.Halted = ""
+	case c.Verb == verb.Pause || c.Verb == verb.Flatten || c.KeepsCoins():
+		s.Latch.Incidents++
+		s.Latch.Paused = c.Verb == verb.Pause
+		s.Latch.Flattened = c.Verb != verb.Pause
+		s.Refusals = Refusals{} // the user may have removed the cause
+		if s.Latch.HaltVerb {
+			s.Latch.HaltVerb = false
+			s.Halted = ""
+		}
+	case c.Verb == verb.Reduce && c.Hold > 0:
+		s.Strategy.ScaleOut.ask(c.Hold)
+	case c.Unrecorded && c.Halt == "":
+		s.Latch.Incidents++
+		s.Latch.Paused = !s.Latch.Flattened
+		s.Latch.Unrecorded = c.OrderID
+	case c.Unrecorded:
+		s.haltItself(c.Halt)
+	case c.Verb == verb.Halt && c.Halt != "":
+		s.Latch.Incidents++
+		if s.Halted == "" || s.Latch.HaltVerb {
+			s.Latch.HaltVerb = true
+			s.Halted = c.Halt
+		}
+	}
+}
+
+// haltItself starts a halt that the daemon decided on, and not the user.
+func (s *State) haltItself(why string) {
+	s.Latch.Incidents++
+	s.Latch.HaltVerb = false
+	s.Halted = why
+}

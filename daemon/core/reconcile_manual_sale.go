@@ -1,0 +1,103 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the complete rule for a sale by hand. loop/execution/byhand.go finds such sales.
+//
+// While the available balance covers the position, nothing that the owner does at the exchange
+// changes the position. Coins are booked as sold only if the balance and the venue's list of orders
+// agree, within the smallest order, on how many have left:
+//
+//   - The total balance, which includes the coins in orders, is short of the position.
+//   - The venue lists filled sells that ended after the balance last covered the position, and that
+//     exceed the owner's coins. Those are what the owner had then, and has bought since. A sell that
+//     ended while the exchange stop still locked the position is not booked.
+//
+// A sale that leaves too little for an order counts as a stop for the strategy and the owner's
+// rules. Any other rest gets a new exchange stop. For an unexplained shortfall, see reconcile_write_off.go.
+
+// Covered describes the last tick at which the available balance covered the position, and what has
+// happened since. Quantities are in base units.
+type Covered struct {
+	// MS is the tick's Unix time in milliseconds, or 0 if there was no such tick.
+	MS int64 `json:"ms"`
+	// Spare is the total balance that the account had beyond the position.
+	Spare fixed.Value `json:"spare,omitzero"`
+	// Booked is how much has since been booked as sold by hand, so that no sale counts twice.
+	Booked fixed.Value `json:"booked,omitzero"`
+	// UnlockedMS is when an exchange stop was last cancelled, in Unix milliseconds on the venue's
+	// clock. It is 0 if none was, or if that time is unknown.
+	UnlockedMS int64 `json:"unlocked_ms,omitzero"`
+	// Stop is the ID of an exchange stop that the venue could not find. If the venue lists that
+	// order as filled after all, its fills are booked.
+	Stop string `json:"stop,omitempty"`
+}
+
+// Sale is a finished sell order from the venue's list, with its fills merged into one.
+type Sale struct {
+	// MS is the Unix time in milliseconds at which it was placed, on the venue's clock. EndMS is
+	// when it ended, or 0 if that is unknown.
+	MS    int64 `json:"ms"`
+	EndMS int64 `json:"end_ms,omitzero"`
+	Fill
+}
+
+// Total returns the base balance, including the coins in open orders.
+func (a *Account) Total() fixed.Value { return a.Base + min(a.Held, fixed.Max-max(a.Base, 0)) }
+
+// Gone returns how far the total balance is short of the position. It is 0 if that is unknown, or
+// may be due to an open order of ours. a may be nil.
+func (s *State) Gone(a *Account) fixed.Value {
+	if s.Open != nil || s.Covered.MS == 0 || !s.Lacks(a) {
+		return 0
+	}
+	return max(s.Position.Qty-max(a.Total(), 0), 0)
+}
+
+// SaleAdoption returns the Adoption for qty of the sale with that ID, or nil if its fill is invalid.
+// It sets no price band, because the ledger's last price may be days older than the sale.
+func (p *Params) SaleAdoption(s *State, id string, sale Sale, qty fixed.Value) *Adoption {
+	for _, fee := range []*fixed.Value{&sale.Fee, &sale.BaseFee, &sale.OtherFee} {
+		*fee, _ = fixed.MulDiv(*fee, qty, sale.Qty, fixed.Floor) // it shrinks, so it can't overflow
+	}
+	sale.Qty = qty
+	if sale.invalid() {
+		return nil
+	}
+	why := reason.SoldByHand
+	if id == s.Covered.Stop {
+		why = p.stopOrder(s).Reason
+	}
+	return &Adoption{ID: id, Action: Action{Side: Sell, Qty: qty, Reference: sale.Price, ByHand: sale, Reason: why}}
+}
+
+// adoptSale makes a listed sale the open intent at the Unix time ms, if it fits into the position and
+// no order is open.
+func (s *State) adoptSale(a *Adoption, ms int64) {
+	if s.Open != nil || a.Qty > s.Position.Qty {
+		return
+	}
+	s.Open = &Intent{Action: a.Action, ID: a.ID, Tick: s.Tick}
+	s.Position.Missing.Qty = max(s.Position.Missing.Qty-a.Qty, 0)
+	s.noteBought()
+	s.BurnArmed = false
+	s.forgetRejections()
+	if a.ID == s.Covered.Stop {
+		s.Covered.Stop = ""
+		s.stopOut(breachOf(a.Reason), ms)
+		return
+	}
+	s.Covered.Booked += a.Qty
+	if s.TooLittle(s.Position.Qty-a.Qty-a.ByHand.BaseFee, a.Reference) {
+		s.stopOut(breachOf(reason.SoldByHand), ms)
+	}
+}
+
+// TooLittle reports whether the venue takes no sell of qty at that price.
+func (s *State) TooLittle(qty, price fixed.Value) bool {
+	lot := &s.StopTerms.Lot
+	return qty < max(s.Precision.Dust(), 1) || !lot.MeetsMinimum(lot.RoundDown(qty), price)
+}
