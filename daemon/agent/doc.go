@@ -1,11 +1,11 @@
 // Package agent is the lifecycle of the daemon's process. [Run] loads the configuration, recovers
 // the ledger, takes the Lease, runs the loop, and then stops or stays halted. Start reading at
-// start.go, which has the phases in their order.
+// startup.go, which has the phases in their order.
 //
 // Package recovery chooses between the ledger on the volume, its archive and the reported books,
-// and recover.go carries that out. archive.go has the rules for a ledger with an archive, and
-// takeover.go checks the account before a restored ledger may trade. What differs between a pod and
-// a host is behind the interface in platform.go.
+// and ledger_recovery.go carries that out. ledger_archive.go has the rules for a ledger with an archive, and
+// ledger_takeover.go checks the account before a restored ledger may trade. What differs between a pod and
+// a host is behind the interface in pod_or_host.go.
 //
 // # Guarantees
 //

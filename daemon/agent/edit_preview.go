@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
-// Edit is what a start does to an open position. The rule is in specs.go.
+// Edit is what a start does to an open position. The rule is in edit_deferral.go.
 type Edit struct {
 	// Params are in force until the position is closed.
 	Params *core.Params

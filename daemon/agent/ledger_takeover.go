@@ -19,7 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// This file holds the steps by which a restored ledger takes over. archive.go has the rules.
+// This file holds the steps by which a restored ledger takes over. ledger_archive.go has the rules.
 
 // restoring reports whether the ledger is restored or about to be, and has not taken over yet.
 func (d *daemon) restoring() bool { return d.provisional.Load() }

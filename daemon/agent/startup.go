@@ -48,7 +48,7 @@ type daemon struct {
 	token   *dashboard.Token
 	// manifest is Options.Text, until the state folder has it.
 	manifest []byte
-	// refusal is about edited price sources. Run passes it to the next run: see sources.go.
+	// refusal is about edited price sources. Run passes it to the next run: see edit_price_sources.go.
 	refusal sourceRefusal
 	// sandboxErr is why strategy programs can't be sandboxed on this machine, or nil.
 	sandboxErr error
@@ -114,7 +114,7 @@ type Options struct {
 // Run runs the agent until ctx is done. It starts over within the process after the Lease is lost
 // or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError, with two exceptions.
 // A disk failure while a position may be held is retried: see retriesHalt. A Member that has
-// panicked or shares its process halts without returning: see member.go.
+// panicked or shares its process halts without returning: see supervise.go.
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	var refusal sourceRefusal
@@ -212,7 +212,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 }
 
 // configure loads the configuration and the specs, and sets the log's level. It returns a Setup
-// despite a fault if there may be a position to guard: see guard.go.
+// despite a fault if there may be a position to guard: see config_faults.go.
 func (d *daemon) configure() (*Setup, error) {
 	c, err := d.load()
 	if err != nil {
