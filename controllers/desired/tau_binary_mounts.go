@@ -22,7 +22,7 @@ const (
 // Memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process used 71 to
 // 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/internals/tau-binary.md). The request
 // covers all of that, so a node under memory pressure does not evict this pod first. The limits add
-// room for each process to grow by 24 MiB, and for one successor: see daemon/loop/engine/renew.go.
+// room for each process to grow by 24 MiB, and for one successor: see daemon/loop/engine/tau_process_recycling.go.
 // The binary's peak usage was not measured, so pod.resources may have to be higher.
 const (
 	processMemory     = 112 << 20

@@ -5,7 +5,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the complete rule for a sale by hand. loop/execution/byhand.go finds such sales.
+// This file holds the complete rule for a sale by hand. loop/execution/manual_sales.go finds such sales.
 //
 // While the available balance covers the position, nothing that the owner does at the exchange
 // changes the position. Coins are booked as sold only if the balance and the venue's list of orders

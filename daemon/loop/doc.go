@@ -7,9 +7,9 @@
 //	l, err := loop.New(ctx, deps, recovered)      // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
-// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see schedule.go.
-// It runs extra ticks during an outage and after passing trouble: see outage.go and recheck.go.
-// Probes keep the status current between ticks that are far apart: see probe.go.
+// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see work_schedule.go.
+// It runs extra ticks during an outage and after passing trouble: see price_outage_timer.go and transient_fault_recheck.go.
+// Probes keep the status current between ticks that are far apart: see dependency_probes.go.
 //
 // # Guarantees
 //
@@ -19,7 +19,7 @@
 // idle, denied or failed. A normal start and crash recovery use the same code path.
 //
 // Exits do not depend on the engine. An order's time to live starts after the specs have run, and
-// the embedded engine stands in for a Tau binary that is away: see engines.go.
+// the embedded engine stands in for a Tau binary that is away: see tau_engine_fallback.go.
 //
 // A failed ledger write halts the daemon, after at most one pre-authorized exit. The Lease is
 // renewed only while the loop's goroutine makes progress, so that a hung daemon can be replaced.

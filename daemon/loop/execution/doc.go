@@ -1,14 +1,14 @@
 // Package execution submits, polls, cancels and reconciles an agent's orders, and submits the
 // fallback exit. It decides nothing: it carries out the open intent in core's state and records
 // what the venue reports. It knows nothing of ticks. Between them, Execute runs core's execution
-// steps, which sell and manage the exchange stop: see step.go and stop.go.
+// steps, which sell and manage the exchange stop: see between_ticks.go and exchange_stop.go.
 //
 // # Guarantees
 //
 // An order is submitted once, and never after the Lease has expired. If its status is unknown, the
-// venue is polled until it is known, or until the user states it: see orders.go and unresolved.go.
+// venue is polled until it is known, or until the user states it: see order_reconciliation.go and unresolved_orders.go.
 // Sending the order again after a timeout could execute it twice. The only order without its own
-// intent record is the fallback exit, which an earlier record authorized: see fallback.go.
+// intent record is the fallback exit, which an earlier record authorized: see ledger_failure_exit.go.
 //
 // # Limitations
 //

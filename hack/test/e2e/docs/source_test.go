@@ -167,7 +167,7 @@ func TestTroubleshootingBeginsWithWhatTheProgramsPrint(t *testing.T) {
 	}
 
 	reasons := regexp.MustCompile(`HaltReason = "(\w+)"`)
-	halts, err := os.ReadFile(root + "/daemon/loop/halt.go")
+	halts, err := os.ReadFile(root + "/daemon/loop/halt_reasons.go")
 	if err != nil {
 		t.Fatal(err)
 	}

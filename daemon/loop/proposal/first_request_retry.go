@@ -11,7 +11,7 @@ import (
 // run, if the strategy's pod does not listen yet. That pod starts together with the daemon's, and
 // the next bar may be a day away.
 //
-//  1. The request is repeated as for a live candle (see live.go), until the next bar is due.
+//  1. The request is repeated as for a live candle (see live_candle_requests.go), until the next bar is due.
 //  2. It counts as a missed response only after RequestLife.
 //  3. A late long buys for as long as that of a live candle, and never buys back a position that
 //     was sold meanwhile.

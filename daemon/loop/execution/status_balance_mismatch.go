@@ -56,7 +56,7 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	// A sell without a response has usually not arrived, and its successor needs the rate limit.
 	vanished := status.Result == core.NotFound && (sell.Trigger > 0 || sell.Side == core.Sell && e.accepted == sell.ID)
 	ourCancel := cancelled && sell.Trigger > 0 && !status.External
-	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see adopt.go
+	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see unrecorded_orders.go
 	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}

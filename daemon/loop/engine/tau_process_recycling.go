@@ -11,7 +11,7 @@ import (
 // This file holds the rule for a process of the Tau binary that grows. Tau keeps every number that it
 // has read, which is 7 KiB a tick in the profit witness.
 //
-// A process that has grown by maxGrowth gets a successor, which starts and catches up as in launch.go.
+// A process that has grown by maxGrowth gets a successor, which starts and catches up as in tau_binary_restart.go.
 // The old process gives the verdicts until then, so no tick differs. One is replaced at a time, to
 // bound the memory. If successors fail until a process has grown twice as much, all start again.
 

@@ -9,7 +9,7 @@ import (
 )
 
 // This file holds what the loop does while the Tau binary is starting or has failed. The embedded
-// engine then decides, and nothing is bought: see engine/launch.go.
+// engine then decides, and nothing is bought: see engine/tau_binary_restart.go.
 
 // chooseEngine lets the Tau binary run this tick if it is ready, and else records its absence.
 func (l *Loop) chooseEngine(obs *core.Observation) error {

@@ -14,7 +14,7 @@ import (
 )
 
 // prices reads the sources and the venue's bid, at ticks and between them. It remembers what the readings
-// have shown, and decides nothing. stream.go has its methods for streamed prices.
+// have shown, and decides nothing. price_streams.go has its methods for streamed prices.
 type prices struct {
 	*Deps
 	state    *core.State
@@ -28,7 +28,7 @@ type prices struct {
 	watch  *watch.Watch
 	outage watch.Timer
 	tie    watch.Tie
-	// edited tracks sources that have yet to agree with the venue: see sources.go.
+	// edited tracks sources that have yet to agree with the venue: see edited_price_sources.go.
 	edited watch.EditedSources
 	// noQuorum is Dependencies.NoQuorum, as of the reading that ended at readAt on Clock.Boot.
 	noQuorum string

@@ -4,7 +4,7 @@
 // A tick is atomic: if any verdict is missing, the engines that already stepped are rolled back. A
 // Set is not safe for concurrent use.
 //
-// While the Tau binary is unavailable, the embedded engine runs the specs: see launch.go.
+// While the Tau binary is unavailable, the embedded engine runs the specs: see tau_binary_restart.go.
 package engine
 
 import (

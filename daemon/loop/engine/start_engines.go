@@ -21,7 +21,7 @@ import (
 // state. The Tau binary's processes run until Close, in folders under runDir, which is emptied before
 // each start of the binary.
 //
-// Start does not wait for the binary, which starts in the background: see launch.go.
+// Start does not wait for the binary, which starts in the background: see tau_binary_restart.go.
 func Start(
 	c *config.Config, set [contract.Count]core.Spec, recovered *core.State, runDir string, log *slog.Logger,
 ) (*Set, error) {

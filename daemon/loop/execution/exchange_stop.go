@@ -17,7 +17,7 @@ import (
 //   - "Not found" is final only after the request's deadline, and only if the venue returns it
 //     twice, at least venue.ListsLag apart.
 //   - After a failed ledger write, a working stop is kept, and no fallback exit is submitted.
-//   - A stop whose record was lost is adopted: see adopt.go.
+//   - A stop whose record was lost is adopted: see unrecorded_orders.go.
 
 // unlisted is an exchange stop that the venue could not find after its request's deadline.
 type unlisted struct {

@@ -32,7 +32,7 @@ import (
 // step 2. It also reconciles orders that the ledger may be missing: see Reconcile.
 //
 // A manual release does not resolve the order. If the venue never responds, the agent cannot sell
-// until the user states the outcome: see unresolved.go.
+// until the user states the outcome: see unresolved_orders.go.
 
 // startupReconciliation tracks the orders, other than the open intent, that a previous process may
 // have submitted. Only the venue can resolve them.
@@ -49,7 +49,7 @@ type startupReconciliation struct {
 }
 
 // Reconcile begins startup reconciliation, which Poll then advances. No ledger can know that it is an
-// old copy, so every start compares it with the venue's list of orders: see adopt.go. A fallback exit
+// old copy, so every start compares it with the venue's list of orders: see unrecorded_orders.go. A fallback exit
 // is looked for too, unless the last process shut down gracefully without an open buy.
 func (e *Executor) Reconcile(r *replay.Replayer, b *core.Boot) {
 	s := &e.startup

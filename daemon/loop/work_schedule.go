@@ -50,7 +50,7 @@ type situation struct {
 	due    *schedule
 	// validationAt is when the next check that the API key may still sell is due, or Never.
 	validationAt time.Duration
-	// probes is true if the dependencies are probed between ticks: see probe.go.
+	// probes is true if the dependencies are probed between ticks: see dependency_probes.go.
 	probes bool
 
 	now, lastTick, pollAt, streamAt, gateAt, outageAt, tieAt, recheckAt, followUpAt time.Duration
@@ -97,13 +97,13 @@ func (s *situation) next() Task {
 	)
 }
 
-// unlocks reports whether the extra tick that resets the kernel after a sale is due: see unlock.go.
+// unlocks reports whether the extra tick that resets the kernel after a sale is due: see reentry_tick.go.
 func (s *situation) unlocks() bool {
 	return s.due.sale != nil && s.state.Locked(s.params) && s.resolved && !s.anomalies
 }
 
 // longAt returns when the waiting long needs an extra tick, for its try or to announce its end. The end
-// of any trouble gets a tick anyway: see recheck.go.
+// of any trouble gets a tick anyway: see transient_fault_recheck.go.
 func (s *situation) longAt() time.Duration {
 	w := s.long
 	switch {

@@ -82,7 +82,7 @@ func (s *Set) Absence(protected bool) (cause string, anomalies []core.Anomaly) {
 
 // Adopt switches to the Tau binary if it has caught up, and reports whether it did. The caller must
 // then record the new Info before the next Consult. Adopt also replaces a process that uses too
-// much memory: see renew.go.
+// much memory: see tau_process_recycling.go.
 func (s *Set) Adopt() bool {
 	if !s.Away() {
 		s.renew()

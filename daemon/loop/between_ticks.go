@@ -47,7 +47,7 @@ type schedule struct {
 	// step is the latest execution step since the last tick, or nil.
 	step *core.Step
 	// sale holds the quotes at which the position was just sold, or nil. The unlock tick reuses
-	// them: see unlock.go.
+	// them: see reentry_tick.go.
 	sale []guard.Quote
 	// requestExpires is when the buy that awaits approval expires, or Never. The status is
 	// published again then.
