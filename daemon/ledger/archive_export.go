@@ -12,7 +12,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// This file gives an archive what it needs to copy an open ledger piece by piece. builder.go puts
+// This file gives an archive what it needs to copy an open ledger piece by piece. archive_import.go puts
 // the pieces together again.
 
 // Files are files of a ledger's folder, by name.
