@@ -10,7 +10,7 @@
 //
 // A proposal's outcome is read from the record of the tick that decided it, so a model never hears
 // of an order that was not made. The exception is a long that the status already shows as blocked.
-// That long is denied at once and is not sent on, so it can't buy later: see blocks.go. An agent
+// That long is denied at once and is not sent on, so it can't buy later: see buy_block_messages.go. An agent
 // that is unreachable, halted or stale is an error. A flat is sent even then. With several markets,
 // get_status and get_trades give that error in the market's row, and the total is unknown.
 //

@@ -44,7 +44,7 @@
 //     responses.
 //   - Any number of execution steps may happen between two ticks, with or without a confirmed
 //     breach, a risen trailing stop, a signal to sell a part, and any balance and Lease. Each may
-//     place an exchange stop or not, so one proof covers agents with and without one. See step.go.
+//     place an exchange stop or not, so one proof covers agents with and without one. See model_between_ticks.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.
@@ -83,12 +83,12 @@
 // coordinator from the first boot with its concrete state.
 //
 // Long limits. Shorter ones represent them, so a quarantine of 100,000 ticks takes no longer to
-// check than one of ten. See cut.go for the argument. Options.Exact and every search for a trace
+// check than one of ten. See counter_abstraction.go for the argument. Options.Exact and every search for a trace
 // use the real limits.
 //
 // # What is proven
 //
-// Most disciplines are safety properties that are checked at each tick: see judge.go. Three are
+// Most disciplines are safety properties that are checked at each tick: see safety_checks.go. Three are
 // liveness properties and need the whole state graph. No position is trapped if the subgraph in
 // which an exit is possible has no cycle, and the longest path through it is the reported bound.
 // The same goes for a pending exit, whose bound is three ticks. A quarantine ends if its subgraph

@@ -1,6 +1,6 @@
 // Package dashboard serves the dashboard of a running agent, and that of an account: one HTML page each. Its
 // first screen says whether the user must act (see status.Judge), what they have, and how much of their
-// limits is used (money.go). Below it are the chart, the latest tick (pipeline.go), the trades and the sources.
+// limits is used (balances_and_limits.go). Below it are the chart, the latest tick (tick_pipeline.go), the trades and the sources.
 //
 //	p := dashboard.New(dashboard.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
@@ -14,7 +14,7 @@
 //
 // All that the page shows of ticks and orders comes from the ledger's records. So it shows the same
 // after a restart, as far back as it reads the ledger. Money comes only from the status, which is at the
-// latest mark. The strategy's lines are in no record, and have a file of their own (lines.go).
+// latest mark. The strategy's lines are in no record, and have a file of their own (indicator_lines.go).
 //
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all

@@ -1,7 +1,7 @@
 // Package notify tells an agent's owner what it does, through the receivers and the heartbeat of
 // spec.notifications. It works in the same way on a host and in a cluster.
 //
-// Start reading at events.go. An owner who gets too many messages stops reading them. So a problem
+// Start reading at event_messages.go. An owner who gets too many messages stops reading them. So a problem
 // has a beginning and an end, and all that an outage causes in the agents of a process is one
 // problem.
 //

@@ -4,7 +4,7 @@
 //
 // # Generated spec
 //
-// The binary does not get the user's text. It gets a spec that render.go writes from it:
+// The binary does not get the user's text. It gets a spec that render_spec.go writes from it:
 //
 //   - All paths lie within a folder of our own.
 //   - The formula is on one line.
@@ -36,7 +36,7 @@
 // retried here: package engine starts the binary again.
 //
 // No error quotes what the binary prints or writes. Known messages are reported in our own words
-// (diagnose.go). An error may show a number that was valid for its stream.
+// (failure_diagnosis.go). An error may show a number that was valid for its stream.
 //
 // Every wait has a deadline. Close leaves no process, pipe, folder or goroutine behind. If this
 // process is killed, the binary is killed too, but its folder in RunDir stays.

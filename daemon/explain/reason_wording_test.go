@@ -74,7 +74,7 @@ func TestEveryCodeHasASentence(t *testing.T) {
 
 const pageIntro = `# Reason codes
 
-*This page is generated from wording.go and problems.go in daemon/explain by ` + "`make generate`" + `.*
+*This page is generated from reason_wording.go and problem_wording.go in daemon/explain by ` + "`make generate`" + `.*
 
 A reason code says why an agent acted, or why it did not. You see the codes in the status, in notifications and
 in the ledger. Let scripts match on the code, because a later version may reword its message. A word in braces

@@ -27,7 +27,7 @@ func TestSameStateComparesEveryField(t *testing.T) {
 			t.Fatalf("%s is a %s, which this test can't change yet", path, v.Kind())
 		}
 		if sameState(&a, &b) {
-			t.Errorf("sameState ignores %s; add it in same.go", path)
+			t.Errorf("sameState ignores %s; add it in state_equality.go", path)
 		}
 		v.SetZero()
 	})

@@ -72,7 +72,7 @@ type status struct {
 	from *report.Status
 }
 
-// problem is a v1alpha1.Problem without its texts, which are meant for the owner: see blocks.go.
+// problem is a v1alpha1.Problem without its texts, which are meant for the owner: see buy_block_messages.go.
 type problem struct {
 	Code      string    `json:"code"`
 	Since     time.Time `json:"since"`

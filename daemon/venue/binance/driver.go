@@ -49,7 +49,7 @@ type driver struct {
 	earn        fixed.Value         // the base asset's balance in Simple Earn
 	average     fixed.Value         // what the percent filters refer to; 0 if it is unknown or not needed
 	preparedAt  time.Time           // of the reads before a swap; zero once an order has followed
-	pausedAt    time.Time           // of the last refusal for a pause: see pause.go
+	pausedAt    time.Time           // of the last refusal for a pause: see trading_pause.go
 	priced      pricedOrder
 }
 

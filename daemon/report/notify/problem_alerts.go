@@ -17,7 +17,7 @@ import (
 // This file holds the rule for problems. One is announced when it has lasted for its grace period, and
 // again only if its remedy changes. Its end is announced at once. If it then returns within quietTime,
 // it is flapping: its next end is announced only when it has been absent for quietTime. The symptoms
-// of an outage follow outage.go instead.
+// of an outage follow outage_grouping.go instead.
 
 const (
 	// usualGrace is long enough to ignore the transient problems of a start, an update or an exit.

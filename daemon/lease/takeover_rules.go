@@ -85,7 +85,7 @@ type decision struct {
 // seen is when this process received the first response that showed the current version of the
 // Lease, and now is the current time on the same clock. The time of the request would be unsafe as
 // seen, because the holder may have renewed the Lease between request and response. A notice or a
-// command does not count as a version: see once.go.
+// command does not count as a version: see notice.go.
 func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decision {
 	if len(l.OwnerReferences) == 0 {
 		return decision{

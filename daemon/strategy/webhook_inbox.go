@@ -60,7 +60,7 @@ type Inbox struct {
 	MCP http.Handler
 
 	token    credential.File
-	stateDir string // see saved.go
+	stateDir string // see webhook_persistence.go
 	interval time.Duration
 	listener *httpx.Listener
 	// serve begins to serve a handler, and release ends that.

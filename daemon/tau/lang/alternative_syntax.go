@@ -7,7 +7,7 @@ import (
 
 // This file handles alternative Tau syntax. Syntax that is equivalent to the plain form is dropped
 // while parsing, so the binary never sees it. Any other is rejected with an error that names it.
-// definitions.go and logic.go have the forms that are rewritten.
+// function_expansion.go and desugar_logic.go have the forms that are rewritten.
 
 const (
 	noQuantifiers = "the subset has no quantifiers: define each output by an equation"

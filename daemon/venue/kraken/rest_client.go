@@ -37,7 +37,7 @@ type client struct {
 	tap                 *transcript.Tap
 	access              spot.AccessLog
 
-	// These are for a shared key: see key.go. key is nil otherwise.
+	// These are for a shared key: see shared_api_key.go. key is nil otherwise.
 	key        *Key
 	pair       string
 	need       need
@@ -100,7 +100,7 @@ func (c *client) call(ctx context.Context, keep reserve, method string, form url
 	}
 }
 
-// allows reports whether the rate limit has room for calls of that cost: see counter.go.
+// allows reports whether the rate limit has room for calls of that cost: see rate_limit.go.
 func (c *client) allows(cost int, keep reserve) bool { return c.counter.allows(c.now(), cost, keep) }
 
 // signed calls a signed method once, if the rate limit has room.
