@@ -1,5 +1,5 @@
 # Proposes updates of dependencies. This file has not run yet. Dependabot can't see the versions in
-# hack/programs/sets.go, that of govulncheck in workflows/ci.yaml, or uPlot: update those by hand.
+# hack/programs/pinned_versions.go, that of govulncheck in workflows/ci.yaml, or uPlot: update those by hand.
 version: 2
 updates:
   - package-ecosystem: gomod

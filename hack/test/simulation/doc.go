@@ -29,7 +29,7 @@
 // it. Step 3 judges the fetched archive. The user repeats a command only if it was lost before it
 // was archived.
 //
-// Each exit needs a cause that is in force, or has just ended: see sales_test.go.
+// Each exit needs a cause that is in force, or has just ended: see exit_causes_test.go.
 // Stale prices are none while an exchange stop rests.
 // A fault can extend that time, but does not begin it. The built-in signal's sells are not judged.
 //
@@ -121,7 +121,7 @@
 //
 // # The owner
 //
-// In owner_test.go, an owner acts in the exchange's app three to seven times while the agent holds a
+// In manual_trading_test.go, an owner acts in the exchange's app three to seven times while the agent holds a
 // position, also while the daemon is down or offline. The balance sometimes reads too low for a
 // minute. By the exchange's books, a position that the available balance covers must have its stop
 // within a minute, and a flatten or a fall must sell it. Any other position must be announced, and
@@ -147,7 +147,7 @@
 // that and buys nothing. Otherwise it never pauses, and it never halts. A wrong key shows as Stalled,
 // with one message from each process. Each run ends with a buy, if the agent may buy, and a gap.
 //
-// The exceptions are the known limitations in disagreement_judge_test.go, and the test prints how often
+// The exceptions are the known limitations in disagreement_checks_test.go, and the test prints how often
 // each applied. With ticks of an hour or more, signals are pushed, and a restart stands in for the wait
 // for a tick. A snapshot with memory is a marked stop order that appears while the daemon runs.
 //
@@ -156,7 +156,7 @@
 //
 // # Single errors
 //
-// In errors_test.go, the exchange refuses one order of a trade with one of the errors that its
+// In exchange_errors_test.go, the exchange refuses one order of a trade with one of the errors that its
 // driver knows, or with an unknown one. Its books must end as they do without the error, unless the
 // error is a duplicate ID, or a stop that would trigger at once. The same holds if it frees the
 // coins of a cancelled stop up to 20 s late. make test-full tries every error, also on validations,
@@ -174,7 +174,7 @@
 // By the exchange's books, no run may buy twice, sell the owner's coins, or have two stops. One
 // that leaves coins without a stop for a minute must notify the owner, and its change must fail the
 // preflight or the rehearsal. Lesser harms, such as no buy or a blocked exit, are allowed only for
-// the members in sweep_needed_test.go. The other members are changed in groups, except with -alone
+// the members in response_sweep_required_test.go. The other members are changed in groups, except with -alone
 // and in make test-full. The earlier tiers run samples.
 //
 //	go test ./hack/test/simulation -v -run 'Sweep$' -sweep . -timeout 1h
@@ -232,7 +232,7 @@
 //	go test ./hack/test/simulation -run Simulation -seeds 0-5000 -timeout 1h
 //	go test ./hack/test/simulation -run Script -script 'kraken 1m stop: hold silence'
 //
-// To extend it, add a row to a table: traits in script_test.go, kinds in events_test.go, invariants
+// To extend it, add a row to a table: traits in fault_script_test.go, kinds in fault_events_test.go, invariants
 // in invariants_test.go. Add the script of a bug that it found to TestRegressions.
 //
 // # Limitations

@@ -1,5 +1,5 @@
 # An agent without a cooldown. Its stops are out of the price's reach, unless a round lets that fall.
-# judge.go knows the interval, the quantity, the lease duration, and the deadline that follows.
+# invariant_checks.go knows the interval, the quantity, the lease duration, and the deadline that follows.
 apiVersion: v1
 kind: Secret
 metadata: {name: ACCOUNT, namespace: chaos}

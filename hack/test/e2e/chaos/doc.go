@@ -3,7 +3,7 @@
 //
 // A round is one agent with an exchange account of its own and one thing that goes wrong. Rounds
 // that need the same fault of the whole cluster run concurrently, as a group. The rounds are
-// listed in rounds.go. The exchange runs in this process (exchange.go), and judge.go counts.
+// listed in fault_scenarios.go. The exchange runs in this process (fake_exchange.go), and invariant_checks.go counts.
 //
 // The exit code is 0 if nothing was wrong. It is 1 if a count is above 0 or if a round shows
 // nothing. It is 2 if the command could not run.

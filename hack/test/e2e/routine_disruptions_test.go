@@ -18,7 +18,7 @@ import (
 )
 
 // These tests let routine events happen to Live agents that hold a position, and expect no order. A
-// new version is in upgrade_test.go, a bad edit in edits_test.go, and an API server that is away in the
+// new version is in upgrade_test.go, a bad edit in bad_edits_test.go, and an API server that is away in the
 // chaos rounds.
 
 // holder is a Live agent with a position. If its name ends in "sole", it has no exchange stop.

@@ -96,7 +96,7 @@ func (d *day) drawActs(r *rand.Rand) {
 		d.ownCoins = pick(r, fixed.One/20, fixed.One, 10*fixed.One)
 		deeds = append(deeds, sellOwnCoins, sellOwnCoins)
 	}
-	// A transfer since the last tick leaves a sale by hand unexplained. owner_test.go has such days.
+	// A transfer since the last tick leaves a sale by hand unexplained. manual_trading_test.go has such days.
 	if d.ownCoins > 0 && d.acts == nil {
 		deeds = append(deeds, depositCoins, withdrawCoins)
 	}

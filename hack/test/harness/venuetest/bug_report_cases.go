@@ -58,7 +58,7 @@ var reports = []report{
 	{"is shown", (*Venue).unknownError, false, []Fault{UnknownError}},
 }
 
-// runReports runs the cases of the faults in exchange.go.
+// runReports runs the cases of the faults in exchange_quirks.go.
 func runReports(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string) {
 	for _, r := range reports {
 		for _, fault := range r.faults {
