@@ -39,7 +39,8 @@ type Collector struct {
 	// Candles delivers the strategy's price bars. It is nil if they are built from the ticks'
 	// prices.
 	Candles Candles
-	// Live is true if the Candles arrive in real time. A request may then outlast its tick: see live_candle_requests.go.
+	// Live is true if the Candles arrive in real time. A request may then outlast its tick: see
+	// live_candle_requests.go.
 	Live bool
 	// Timeout is strategy.timeout.
 	Timeout time.Duration

@@ -1,6 +1,7 @@
 // Package dashboard serves the dashboard of a running agent, and that of an account: one HTML page each. Its
 // first screen says whether the user must act (see status.Judge), what they have, and how much of their
-// limits is used (balances_and_limits.go). Below it are the chart, the latest tick (tick_pipeline.go), the trades and the sources.
+// limits is used (balances_and_limits.go). Below it are the chart, the latest tick
+// (tick_pipeline.go), the trades and the sources.
 //
 //	p := dashboard.New(dashboard.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
