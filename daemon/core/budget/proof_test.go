@@ -157,7 +157,8 @@ func TestProofIsOfTheCurrentFormulas(t *testing.T) {
 		}
 	}
 	if got, err := os.ReadFile(path); err != nil || string(got) != want {
-		t.Errorf("expected %s to match worst_case_loss.go, found it different (%v); run this package's tests with -update",
+		t.Errorf("expected %s to match worst_case_loss.go, found it different (%v); "+
+			"run this package's tests with -update",
 			path, err)
 	}
 }
