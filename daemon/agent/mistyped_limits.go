@@ -15,7 +15,7 @@ import (
 
 // This file finds limits that were probably written in percent instead of basis points. taud check
 // warns of them. An edit that gives one to a Live agent is held back: in a cluster by the trial,
-// and on a host by package account.
+// and on a host by package portfolio.
 
 // mostMistypedBps is the highest value of a limit that can hold an edit back. A higher value is
 // hardly a percentage, so a deliberate stop of 1 % applies whatever the fees are.

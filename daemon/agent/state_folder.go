@@ -107,7 +107,7 @@ func (d *daemon) inboxPath() string {
 }
 
 // keepManifest saves the manifest that the agent started with, unless the configuration has a
-// fault. Package account uses this copy to guard the position if an edit breaks the file.
+// fault. Package portfolio uses this copy to guard the position if an edit breaks the file.
 func (d *daemon) keepManifest(text []byte) {
 	if text == nil || d.fault != nil {
 		return

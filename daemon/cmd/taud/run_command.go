@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/paste"
 )
 
@@ -36,7 +36,7 @@ func runCommand() *cobra.Command {
 			a.Machine.CommandFlags = paste.Join(agentFlags(c, c)...)
 			o.Manifest = a.File
 			o.Token = pageToken()
-			err := account.Run(ctx, a.Machine, o)
+			err := portfolio.Run(ctx, a.Machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return cli.AsCheckFailure(err)
 			}

@@ -11,13 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -47,7 +47,7 @@ func otherResults(a *cli.AgentFlags, agents []*state.Agent) []report.Other {
 	if !a.NamesAccount() || len(agents) == 0 {
 		return nil
 	}
-	return account.Others(a.DataDir(), agents)()
+	return portfolio.Others(a.DataDir(), agents)()
 }
 
 // showJSON prints one report.Summary, whether the agents run or not.

@@ -22,9 +22,9 @@ import (
 )
 
 var (
-	//go:embed account.html
+	//go:embed portfolio.html
 	accountLayout string
-	//go:embed account.js
+	//go:embed portfolio.js
 	accountScript string
 
 	accountDocument = sync.OnceValue(func() *document { return assemble(accountLayout, accountScript) })

@@ -18,13 +18,13 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/verb"
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
@@ -139,7 +139,7 @@ func (s *siblings) start(text string) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	machine := config.Machine{Listen: takenAddress, SegmentBytes: segmentBytes}
-	run := task.Async(func() error { return account.Run(ctx, machine, options) })
+	run := task.Async(func() error { return portfolio.Run(ctx, machine, options) })
 	s.stop = func() error {
 		cancel()
 		return run.Wait()

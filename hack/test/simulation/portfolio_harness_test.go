@@ -22,7 +22,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -30,6 +29,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
@@ -80,7 +80,7 @@ func (k keying) secret(coin string) string {
 	return strings.ToLower(coin)
 }
 
-// accountWorld is everything around account.Run. The exchange has the capital of five agents and its
+// accountWorld is everything around portfolio.Run. The exchange has the capital of five agents and its
 // lowest rate limit, and takes the fee of a buy in coins.
 type accountWorld struct {
 	// detour is added to each round trip.
@@ -244,7 +244,7 @@ func (a *accountWorld) start(coins ...string) {
 	m.Listen = takenAddress
 	a.running.Go(func() {
 		defer p.kill()
-		if err := account.Run(ctx, m, o); err != nil && !p.dead() {
+		if err := portfolio.Run(ctx, m, o); err != nil && !p.dead() {
 			a.t.Errorf("expected the account to run, found %v", err)
 		}
 	})

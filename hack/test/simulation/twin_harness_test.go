@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/verb"
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -30,6 +29,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
@@ -45,7 +45,7 @@ const (
 	twinDeposit   = 10_000 * fixed.One
 )
 
-// twin is everything around one account.Run on an ordinary day.
+// twin is everything around one portfolio.Run on an ordinary day.
 type twin struct {
 	// inspectAgain is when an excused status must be right, unless another event has begun.
 	inspectAgain time.Duration
@@ -348,7 +348,7 @@ func (w *twin) start() {
 	}}
 	w.running.Go(func() {
 		defer p.kill()
-		err := account.Run(ctx, config.Machine{Listen: statusAddress, InboxListen: inboxAddress}, o)
+		err := portfolio.Run(ctx, config.Machine{Listen: statusAddress, InboxListen: inboxAddress}, o)
 		if ctx.Err() == nil && !w.during(halted) {
 			w.find(manualSteps, dayTime(), "the daemon has exited: %v", err)
 			time.Sleep(recoveryTime / 2)

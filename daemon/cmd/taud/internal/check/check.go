@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -77,7 +77,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(whole.CheckPolicy(), account.Check(configs)); err != nil {
+	if err := errors.Join(whole.CheckPolicy(), portfolio.Check(configs)); err != nil {
 		return err
 	}
 	selected, err := whole.Select(a.Agent)
@@ -106,8 +106,8 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	}
 	p := terminal.NewPrinter(c.OutOrStdout())
 	p.Linef("%s is valid", a.File)
-	p.Linef("%s", account.DescribeSums(configs))
-	if rise := account.DescribeRise(a.File, a.Machine, configs); rise != "" {
+	p.Linef("%s", portfolio.DescribeSums(configs))
+	if rise := portfolio.DescribeRise(a.File, a.Machine, configs); rise != "" {
 		p.Linef("%s", rise)
 	}
 	p.Linef("")

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -16,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -24,7 +24,7 @@ import (
 func (a *checkFlags) printEdits(p *terminal.Printer, warnings io.Writer, setups []*agent.Setup) (failure error) {
 	for _, s := range setups {
 		c := s.Config
-		if err := account.CheckEditedLimits(a.File, a.Machine, c); err != nil {
+		if err := portfolio.CheckEditedLimits(a.File, a.Machine, c); err != nil {
 			held := []string{"is held back, so " + c.Name + " buys nothing", err.Error()}
 			printTopics(p, underTopic("this edit", held))
 			failure = errEditHeld

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -245,7 +245,7 @@ func unusedAllocations(file []*config.Config) (all []string) {
 func sharedKeyLines(file []*config.Config) (lines [][2]string) {
 	var keys Findings
 	for _, c := range file {
-		if i := slices.IndexFunc(file, func(first *config.Config) bool { return account.SameKey(first, c) }); i >= 0 {
+		if i := slices.IndexFunc(file, func(first *config.Config) bool { return portfolio.SameKey(first, c) }); i >= 0 {
 			keys.Add(c, file[i].Name)
 		}
 	}

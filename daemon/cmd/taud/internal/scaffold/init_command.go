@@ -15,11 +15,11 @@ import (
 
 	"github.com/taudaemon/taudaemon/config/crd"
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/strategy/python"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
@@ -121,7 +121,7 @@ func printNextStep(out io.Writer, path, command string) error {
 		}
 	}
 	p := terminal.NewPrinter(out)
-	p.Linef("%s", account.DescribeSums(configs))
+	p.Linef("%s", portfolio.DescribeSums(configs))
 	for _, line := range total.ExposureLines(check.UnitsOf(configs[0])) {
 		p.Linef("%s: %s", line[0], line[1])
 	}

@@ -1,4 +1,4 @@
-package account_test
+package portfolio_test
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -30,7 +30,7 @@ oracle: {sources: [{name: feed, http: {url: "https://feed.example", price: $.p}}
 venue: {%s: {secretRef: {name: exchange}}}
 risk: {stopLossBps: 300, exchangeStop: %t}
 `, c.venue, c.stop))
-		err := account.Check(slices.Repeat([]*config.Config{one}, c.markets))
+		err := portfolio.Check(slices.Repeat([]*config.Config{one}, c.markets))
 		if !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("expected %+v, found %v", c, err)
 		}

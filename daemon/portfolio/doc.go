@@ -1,4 +1,4 @@
-// Package account runs all agents of one file in one process, on a host. Each keeps its own loop,
+// Package portfolio runs all agents of one file in one process, on a host. Each keeps its own loop,
 // ledger, capital and limits. They share two ports and the heartbeat. Every file is an account,
 // also one with a single agent.
 //
@@ -13,4 +13,4 @@
 // # Limitations
 //
 // Running out of memory ends all agents. One that hangs is reported, and is not restarted.
-package account
+package portfolio

@@ -1,6 +1,6 @@
 //go:debug x509usefallbackroots=1
 
-package account_test
+package portfolio_test
 
 import (
 	"context"
@@ -19,11 +19,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/account"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
@@ -129,7 +129,7 @@ func (h *hostAgent) runUntil(event notify.Event) (string, error) {
 	defer stop()
 	ended := make(chan error)
 	go func() {
-		ended <- account.Run(ctx, h.machine, agent.Options{
+		ended <- portfolio.Run(ctx, h.machine, agent.Options{
 			Manifest: filepath.Join(h.dir, h.file), Host: agent.Host{Log: io.Discard}, Lease: lease.FromEnv,
 			Warnings: func(context.Context, *agent.Setup) []string { return nil },
 		})
@@ -281,7 +281,7 @@ func TestLimitInPercentIsHeldWhileTheKeyIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.put(h.file, strings.Replace(h.manifest, "stopLossBps: 300", "stopLossBps: 3", 1))
-	members := account.PlannedMembers(filepath.Join(h.dir, h.file), h.machine)
+	members := portfolio.PlannedMembers(filepath.Join(h.dir, h.file), h.machine)
 	if got := members[0].Config.Params.Risk.Stops.LossBps; got != 300 {
 		t.Errorf("want the stop of 300, got %d", got)
 	}
