@@ -95,7 +95,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 			ArtificialPrices: c.ArtificialPrices(),
 		})
 	}
-	shown.InAccount = d.member.InAccount
+	shown.InPortfolio = d.member.InPortfolio
 	shown.Others = d.member.Others
 	dashboard := dashboard.New(shown)
 	server.Handle("GET /{$}", dashboard.Document())

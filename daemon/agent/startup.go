@@ -105,7 +105,7 @@ type Options struct {
 	// Host replaces the log, the clock and the ledger in a simulation. Otherwise it is the zero
 	// value.
 	Host Host
-	// Member is the agent's part of its account on a host. Without one it opens its own ports.
+	// Member is the agent's part of its portfolio on a host. Without one it opens its own ports.
 	Member *Member
 	// Token unlocks the dashboard's controls. Without one, the dashboard is read-only.
 	Token *dashboard.Token

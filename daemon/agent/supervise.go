@@ -42,10 +42,10 @@ type Member struct {
 	Keys Keys
 	// Dashboard and Inbox are its paths on the two ports. Inbox is nil if it takes no proposals.
 	Dashboard, Inbox *httpx.Mount
-	// InAccount is set if the dashboard's root is the account's page. Otherwise Others is set, and
+	// InPortfolio is set if the dashboard's root is the portfolio's page. Otherwise Others is set, and
 	// returns the results of agents that are not in the file: see state.Others.
-	InAccount bool
-	Others    func() []report.Other
+	InPortfolio bool
+	Others      func() []report.Other
 	// InboxAtRoot is set if the agent also gets the proposals that name no agent.
 	InboxAtRoot bool
 	// Heartbeats and Outages are shared by all agents of the process.

@@ -22,10 +22,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
-// Search runs many configurations over the recordings of an account, without ledgers. The last part
+// Search runs many configurations over the recordings of a portfolio, without ledgers. The last part
 // of the recordings is out of sample, and is split into folds that are run separately. This exposes
 // results that are overfitted to the in-sample part. All markets are split at the same times, and a
-// candidate is judged by their [Sum].
+// candidate is judged by their [Portfolio].
 type Search struct {
 	Markets []Recording
 	// Keys are the settings that differ, such as risk.stopLossBps.
@@ -354,7 +354,7 @@ func (w worker) run(ctx context.Context, s *Search, c *Candidate, p part) (Resul
 			Specs:           c.Agents[i].Specs,
 			RestartStrategy: s.RestartStrategy,
 			ReleaseAfter:    s.ReleaseAfter,
-			Summed:          len(p) > 1,
+			InPortfolio:     len(p) > 1,
 			noCurve:         true,
 			track:           &equity,
 		})
@@ -415,7 +415,7 @@ func (r *Result) count(s *Summary) {
 	}
 }
 
-// measure takes the PnL and the curve of a run, or of a sum.
+// measure takes the PnL and the curve of a run, or of a portfolio.
 func (r *Result) measure(s *Summary, equity *track) {
 	r.Net = s.PnL.Net
 	r.Fees = s.PnL.Fees

@@ -62,7 +62,7 @@ func Report(w io.Writer, name string, s *Summary) error {
 	}
 	panes := chart.HTML
 	if s.Markets != nil {
-		panes = chart.SumHTML
+		panes = chart.PortfolioHTML
 	}
 	style := chart.Style(reportStyle)
 	script := chart.Script(reportScript)
@@ -137,7 +137,7 @@ func (s *Summary) chart() *chart.Chart {
 	c.Units = chart.UnitsOf(s.units)
 	if s.Markets != nil {
 		if s.hasBenchmark() {
-			c.Hold = &chart.Hold{Qty: fixed.One} // the price of a sum is its benchmark's equity
+			c.Hold = &chart.Hold{Qty: fixed.One} // the price of a portfolio is its benchmark's equity
 		}
 		return c
 	}

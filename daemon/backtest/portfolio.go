@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-// Market is the result of one agent of an account.
+// Market is the result of one agent of a portfolio.
 type Market struct {
 	// Name and Market are the agent's metadata.name and spec.market.
 	Name   string `json:"name"`
@@ -19,13 +19,13 @@ type Market struct {
 	*Summary
 }
 
-// Sum returns the result of an account. Its markets must be from [FromLedger], or from [Run] with
-// Options.Summed. With chart, the result can be given to [Report].
+// Portfolio returns the result of a portfolio. Its markets must be from [FromLedger], or from [Run] with
+// Options.InPortfolio. With chart, the result can be given to [Report].
 //
-// Agents share nothing, so the account's equity at any time is the sum of what each was last worth.
+// Agents share nothing, so the portfolio's equity at any time is the sum of what each was last worth.
 // Before its period a market counts with its capital, and after it with its final equity. Drawdown
 // and ratios are those of that curve. Fields about one coin or one recording are left empty.
-func Sum(markets []Market, chart bool) (*Summary, error) {
+func Portfolio(markets []Market, chart bool) (*Summary, error) {
 	s, err := addTotals(markets, 0)
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func Sum(markets []Market, chart bool) (*Summary, error) {
 		s.Agent = strings.Join(agents, "; ")
 	}
 	if slices.ContainsFunc(markets, func(m Market) bool { return m.history.thinned }) {
-		s.Notes = append(s.Notes, "a ledger is long, so the account's drawdown takes its equity once a minute")
+		s.Notes = append(s.Notes, "a ledger is long, so the portfolio's drawdown takes its equity once a minute")
 	}
 	s.Measure()
 	if len(markets) == 1 { // It keeps the figures that have no sum.

@@ -9,13 +9,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
-// DailyEquity is an account's equity at the end of a UTC day, with burned amounts added back.
+// DailyEquity is a portfolio's equity at the end of a UTC day, with burned amounts added back.
 type DailyEquity struct {
 	Day    string      `json:"day"`
 	Equity fixed.Value `json:"equity"`
 }
 
-// history is what [Sum] needs of a run, apart from its figures.
+// history is what [Portfolio] needs of a run, apart from its figures.
 type history struct {
 	marks   []mark
 	results []result
@@ -68,7 +68,7 @@ func (c *cursor) knownMS() int64 {
 	return min(c.left[0].ms+c.of.Data.SpacingMS, c.left[1].ms)
 }
 
-// marks yields the account's equity whenever a candle of any market closes. Ordering by close time
+// marks yields the portfolio's equity whenever a candle of any market closes. Ordering by close time
 // keeps a long candle's close from counting before it is known. A mark's time is the latest open so
 // far, and its price is the benchmark's equity.
 func (s *Summary) marks(m *checked) iter.Seq[mark] {
@@ -110,7 +110,7 @@ func (s *Summary) marks(m *checked) iter.Seq[mark] {
 	}
 }
 
-// addCurves sets the account's daily curve, its drawdown and the benchmark's ratios, and draws s.plot
+// addCurves sets the portfolio's daily curve, its drawdown and the benchmark's ratios, and draws s.plot
 // if there is one. It returns the track of the equity.
 func (s *Summary) addCurves() (track, error) {
 	var m checked

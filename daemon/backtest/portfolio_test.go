@@ -25,10 +25,10 @@ func agents(t testing.TB, configs ...*config.Config) (all []backtest.Agent) {
 	return all
 }
 
-// summed runs one market for a sum.
-func summed(t *testing.T, name string, o backtest.Options) backtest.Market {
+// runMarket runs one market for a portfolio.
+func runMarket(t *testing.T, name string, o backtest.Options) backtest.Market {
 	t.Helper()
-	o.Summed = true
+	o.InPortfolio = true
 	o.DailyCurve = true
 	s, err := backtest.Run(t.Context(), o)
 	if err != nil {
@@ -37,9 +37,9 @@ func summed(t *testing.T, name string, o backtest.Options) backtest.Market {
 	return backtest.Market{Name: name, Summary: s}
 }
 
-func sumOf(t *testing.T, markets ...backtest.Market) *backtest.Summary {
+func portfolioOf(t *testing.T, markets ...backtest.Market) *backtest.Summary {
 	t.Helper()
-	s, err := backtest.Sum(markets, true)
+	s, err := backtest.Portfolio(markets, true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestMarketsAddUpAtTheTimesOfTheirCloses(t *testing.T) {
 			}
 			csv += fmt.Sprintf("%d,%[2]d,%[2]d,%[2]d,%[2]d,9\n", 1_704_067_200_000+3_600_000*hour, price)
 		}
-		return summed(t, name,
+		return runMarket(t, name,
 			backtest.Options{Config: c, Specs: set, Data: read(t, csv), Strategy: &script{signals: fields[0]}})
 	}
 	for _, tc := range []struct{ name, a, b, want string }{
@@ -82,7 +82,7 @@ func TestMarketsAddUpAtTheTimesOfTheirCloses(t *testing.T) {
 	} {
 		a := market("a", tc.a)
 		b := market("b", tc.b)
-		for _, s := range []*backtest.Summary{sumOf(t, a, b), sumOf(t, b, a)} {
+		for _, s := range []*backtest.Summary{portfolioOf(t, a, b), portfolioOf(t, b, a)} {
 			got := fmt.Sprintf("net %s, drawdown %s, worst %s, %v", s.PnL.Net, s.MaxDrawdown, s.WorstDay, s.Days)
 			if got != tc.want {
 				t.Errorf("%s: expected %s, found %s", tc.name, tc.want, got)
@@ -92,7 +92,7 @@ func TestMarketsAddUpAtTheTimesOfTheirCloses(t *testing.T) {
 }
 
 func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
-	one := summed(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 200)})
+	one := runMarket(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 200)})
 	ratios := func(s *backtest.Summary) string {
 		st := s.Statistics
 		return fmt.Sprintf("%d %.6f", s.MaxDrawdownBps, []float64{
@@ -100,14 +100,14 @@ func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
 			*st.Months[1].Return, *s.Hold.Sharpe, *s.Hold.MaxDrawdown,
 		})
 	}
-	both := sumOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
+	both := portfolioOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
 	want := ratios(one.Summary)
 	if got := ratios(both); got != want {
 		t.Errorf("expected %s, found %s", want, got)
 	}
 }
 
-func TestSearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
+func TestSearchOverMarketsFindsWhatTheirPortfolioFinds(t *testing.T) {
 	long := daily(t, 300)
 	late := daily(t, 90) // other prices, on the last 90 days
 	for i := range late.Rows {
@@ -138,9 +138,9 @@ func TestSearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 				t.Fatal(err)
 			}
 			markets = append(markets,
-				summed(t, m.Name, backtest.Options{Config: configs[tried.Values[0]], Specs: bundled(t), Data: part}))
+				runMarket(t, m.Name, backtest.Options{Config: configs[tried.Values[0]], Specs: bundled(t), Data: part}))
 		}
-		sum := sumOf(t, markets...)
+		sum := portfolioOf(t, markets...)
 		out := tried.OutOfSample
 		want := []any{sum.PnL.Net, len(sum.Trades), sum.MaxDrawdownBps, *sum.Statistics.Sharpe, markets[1].PnL.Net}
 		got := []any{out.Net, out.Trades, out.MaxDrawdownBps, *out.Sharpe, out.Markets[1].Net}
@@ -157,8 +157,8 @@ func TestSearchOverMarketsFindsWhatTheirSumFinds(t *testing.T) {
 }
 
 func TestChartOfASumHasItsBenchmark(t *testing.T) {
-	one := summed(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 50)})
-	both := sumOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
+	one := runMarket(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 50)})
+	both := portfolioOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
 	var page strings.Builder
 	if err := backtest.Report(&page, "both", both); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ type Kind string
 const (
 	Trades  Kind = "trades"
 	Candles Kind = "candles"
-	// Several is the kind of a [Sum] of markets, each of which has its own recording.
+	// Several is the kind of a [Portfolio] of markets, each of which has its own recording.
 	Several Kind = "several"
 )
 

@@ -244,7 +244,7 @@ func TestOmittedTicksChangeNoResult(t *testing.T) {
 				o.ReleaseAfter = pick(draw, 0, 10*r.spacing)
 				o.DailyCurve = draw.IntN(3) == 0
 				o.Chart = draw.IntN(2) == 0
-				o.Summed = draw.IntN(2) == 0
+				o.InPortfolio = draw.IntN(2) == 0
 				got, ran := r.run(t, o, seed)
 				o.Dir = t.TempDir()
 				want, all := r.run(t, o, seed)

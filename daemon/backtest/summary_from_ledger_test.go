@@ -53,7 +53,7 @@ func TestChangeOfCapitalIsNoReturn(t *testing.T) {
 	}
 }
 
-func TestSumOfLedgersIncludesTheFeeOfTheLastTicksOrder(t *testing.T) {
+func TestPortfolioOfLedgersIncludesTheFeeOfTheLastTicksOrder(t *testing.T) {
 	a := agenttest.New(t)
 	a.Start()
 	for i := 0; i < 10 && a.State().Position.Qty == 0; i++ {
@@ -61,7 +61,7 @@ func TestSumOfLedgersIncludesTheFeeOfTheLastTicksOrder(t *testing.T) {
 	}
 	s, err := backtest.FromLedger(t.Context(), a.Dir, 0)
 	a.Must(err)
-	both := sumOf(t, backtest.Market{Name: "a", Summary: s}, backtest.Market{Name: "b", Summary: s})
+	both := portfolioOf(t, backtest.Market{Name: "a", Summary: s}, backtest.Market{Name: "b", Summary: s})
 	if got := both.Curve[len(both.Curve)-1].Equity; got != val("1999.8") {
 		t.Errorf("want a curve that ends at 1999.8, got %s", got)
 	}

@@ -35,9 +35,9 @@ type Options struct {
 	// Find returns the link to an agent before each call of a tool, so that the server may start
 	// before the agent. Its error is the tool's result. market is one of Markets, or "" without them.
 	Find func(market string) (Link, error)
-	// Markets names the agents of a server for an account. It is nil for a single agent.
+	// Markets names the agents of a server for a portfolio. It is nil for a single agent.
 	Markets []string
-	// Others, if set, returns the results of the account's ledgers that are not in Markets, such as
+	// Others, if set, returns the results of the portfolio's ledgers that are not in Markets, such as
 	// those of removed agents.
 	Others func() []report.Other
 	// Wait is how long propose waits for the tick that decides a proposal.

@@ -21,13 +21,13 @@ type row[T any] struct {
 	Error  string `json:"error,omitempty" jsonschema:"why agent is absent; the market may still hold a position"`
 }
 
-type accountStatus struct {
+type portfolioStatus struct {
 	Markets []row[status]   `json:"markets"`
 	Others  []report.Other  `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
 	Total   wording.Amounts `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
 }
 
-type accountTrades struct {
+type portfolioTrades struct {
 	Markets []row[tradeList] `json:"markets"`
 	Others  []report.Other   `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
 	Total   struct {
@@ -35,11 +35,11 @@ type accountTrades struct {
 	} `json:"total" jsonschema:"the sum over the rows; it is unknown if one term is"`
 }
 
-func (a *agent) getAccountStatus(
+func (a *agent) getPortfolioStatus(
 	ctx context.Context, r *sdk.CallToolRequest, in struct{},
-) (*sdk.CallToolResult, *accountStatus, error) {
+) (*sdk.CallToolResult, *portfolioStatus, error) {
 	a = a.selected(marketOf(r))
-	out := &accountStatus{Markets: eachMarket(ctx, a, (*agent).getStatus, in)}
+	out := &portfolioStatus{Markets: eachMarket(ctx, a, (*agent).getStatus, in)}
 	statuses := make([]report.Status, len(out.Markets))
 	for i, r := range out.Markets {
 		if r.Agent != nil {
@@ -51,11 +51,11 @@ func (a *agent) getAccountStatus(
 	return nil, out, nil
 }
 
-func (a *agent) getAccountTrades(
+func (a *agent) getPortfolioTrades(
 	ctx context.Context, r *sdk.CallToolRequest, in tradesInput,
-) (*sdk.CallToolResult, *accountTrades, error) {
+) (*sdk.CallToolResult, *portfolioTrades, error) {
 	a = a.selected(marketOf(r))
-	out := &accountTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
+	out := &portfolioTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
 	var total wording.Amounts
 	total.PnL = sum(out.Markets, func(l *tradeList) (string, string) {
 		return l.RealizedPnL, l.Mode + " " + l.Quote
@@ -77,7 +77,7 @@ func (a *agent) selected(market string) *agent {
 	return &one
 }
 
-// addOthers adds to total the PnL of the account's other ledgers, such as those of removed agents,
+// addOthers adds to total the PnL of the portfolio's other ledgers, such as those of removed agents,
 // and returns them.
 func (a *agent) addOthers(total *wording.Amounts) []report.Other {
 	if a.Others == nil {

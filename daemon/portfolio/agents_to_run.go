@@ -112,7 +112,7 @@ func (p *plan) leaveOut(format string, args ...any) {
 
 // read adds the agents of a file, or returns why it is invalid.
 func (p *plan) read(path string, m config.Machine) error {
-	file, err := manifest.ReadAccount(path, m)
+	file, err := manifest.ReadPortfolio(path, m)
 	if err != nil {
 		return err
 	}
@@ -158,7 +158,7 @@ func hasOtherSources(kept, edited *config.Config) bool {
 
 // readKept returns an agent with the manifest that it last ran with.
 func readKept(a *state.Agent, m config.Machine) (*agent.Member, error) {
-	file, err := manifest.ReadAccount(a.KeptManifest(), m)
+	file, err := manifest.ReadPortfolio(a.KeptManifest(), m)
 	if err != nil {
 		return nil, err
 	}

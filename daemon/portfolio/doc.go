@@ -1,5 +1,5 @@
 // Package portfolio runs all agents of one file in one process, on a host. Each keeps its own loop,
-// ledger, capital and limits. They share two ports and the heartbeat. Every file is an account,
+// ledger, capital and limits. They share two ports and the heartbeat. Every file is a portfolio,
 // also one with a single agent.
 //
 // Start reading at [Run]. The file alone does not decide which agents run: deleting a market from
@@ -7,7 +7,7 @@
 //
 // # Guarantees
 //
-// An agent that halts, panics or hangs does not stop another. No edit of an account's file drops the
+// An agent that halts, panics or hangs does not stop another. No edit of a portfolio's file drops the
 // guard of a Live position, as long as the file keeps its path, or moves together with its data folder.
 //
 // # Limitations

@@ -68,10 +68,10 @@ func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
 		return report.RequireLocalHost(mux)
 	}
 	for _, m := range p.members {
-		m.InAccount = true
+		m.InPortfolio = true
 	}
-	dashboard.HandleAccount(mux, shown, others, p.missing)
-	report.HandleAccount(mux, p.servers, p.statuses, others)
+	dashboard.HandlePortfolio(mux, shown, others, p.missing)
+	report.HandlePortfolio(mux, p.servers, p.statuses, others)
 	return report.RequireLocalHost(mux)
 }
 

@@ -96,7 +96,7 @@ func lastSums(path string, m config.Machine, file []*config.Config) (_ sums, ok 
 		return sums{}, false
 	}
 	m.Dir = cmp.Or(m.Dir, filepath.Dir(path)) // The paths of a kept manifest start at the original's folder.
-	kept, err := manifest.ReadAccount(newest, m)
+	kept, err := manifest.ReadPortfolio(newest, m)
 	if err != nil {
 		return sums{}, false
 	}

@@ -8,10 +8,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// HandleAccount registers /livez, /readyz, /statusz and /metrics of a process with several agents.
+// HandlePortfolio registers /livez, /readyz, /statusz and /metrics of a process with several agents.
 // servers returns the latest Server of each agent that has one. The probes succeed only
 // if every agent's do, /statusz is a [Summary], and the agents' metrics have the label "agent".
-func HandleAccount(mux *http.ServeMux, servers func() []*Server, statuses func() []Status, others func() []Other) {
+func HandlePortfolio(mux *http.ServeMux, servers func() []*Server, statuses func() []Status, others func() []Other) {
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		var wrong []string
 		for _, s := range servers() {

@@ -24,7 +24,7 @@ type Summary struct {
 	Total status.Amounts `json:"total"`
 }
 
-// Other is the PnL of an account's ledger whose agent is not in the manifest. Amounts are decimals
+// Other is the PnL of a portfolio's ledger whose agent is not in the manifest. Amounts are decimals
 // in the market's quote currency, or "unknown".
 type Other struct {
 	Name        string `json:"name"`
@@ -82,7 +82,7 @@ type Row struct {
 	StopPrice string `json:"stopPrice,omitempty"`
 }
 
-// Summarize returns the table of an account's agents. For one that does not respond, pass a Status with
+// Summarize returns the table of a portfolio's agents. For one that does not respond, pass a Status with
 // only Name, Mode, Market and NotReady.
 func Summarize(agents []Status, others ...Other) Summary {
 	s := Summary{Others: others}

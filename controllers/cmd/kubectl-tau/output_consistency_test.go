@@ -228,12 +228,12 @@ func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 	succeed(t, printTotals(&totals, views, false, time.Now()))
 	succeed(t, list(&rows, views, false, 0, time.Now()))
 	mux := http.NewServeMux()
-	dashboard.HandleAccount(mux, members, func() []report.Other { return nil }, nil)
+	dashboard.HandlePortfolio(mux, members, func() []report.Other { return nil }, nil)
 	all := map[string]figures{
-		"taud status":        lastRow(taud.String()),
-		"the plugin's total": completeTotals(totals.String()),
-		"the account's page": pageFigures(t, mux),
-		"get_status":         toolFigures(t, agents),
+		"taud status":          lastRow(taud.String()),
+		"the plugin's total":   completeTotals(totals.String()),
+		"the portfolio's page": pageFigures(t, mux),
+		"get_status":           toolFigures(t, agents),
 	}
 	if len(agents) == 1 {
 		all["the plugin's row"] = firstRow(rows.String())

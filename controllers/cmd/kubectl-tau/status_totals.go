@@ -27,17 +27,17 @@ func amountsOf(v *view, now time.Time) status.Amounts {
 
 // printTotals prints the agents' sums, with a row for each mode and quote currency.
 func printTotals(out io.Writer, agents []*view, everywhere bool, now time.Time) error {
-	accounts := map[string][]*view{}
+	groups := map[string][]*view{}
 	for _, v := range agents {
 		mode := cmp.Or(v.Status.Environment, string(v.Status.Mode), string(v.Spec.Mode))
 		name := strings.TrimSpace(mode + " " + explain.UnitsOf(string(v.Spec.Market)).Quote)
-		accounts[name] = append(accounts[name], v)
+		groups[name] = append(groups[name], v)
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nTOTAL\t"+strings.Join(status.Headings, "\t"))
 	var notes []string
-	for _, name := range slices.Sorted(maps.Keys(accounts)) {
-		cells, leftOut := totalCells(accounts[name], everywhere, now)
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		cells, leftOut := totalCells(groups[name], everywhere, now)
 		fmt.Fprintln(w, name+"\t"+strings.Join(cells, "\t"))
 		if len(leftOut) > 0 {
 			notes = append(notes, "* "+name+" leaves out the unknown figures of "+strings.Join(leftOut, ", ")+".\n")

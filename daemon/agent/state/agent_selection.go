@@ -22,7 +22,7 @@ import (
 //  4. A manifest that is invalid or gone names the agents that it started, so that a bad edit cannot
 //     disable the kill switch.
 //  5. Without any manifest, the command is for the only process that runs, or the only one that ran.
-//  6. A command that adds up also reads the rest of the account's history: see [Others].
+//  6. A command that adds up also reads the rest of the portfolio's history: see [Others].
 
 // Selector is how a command names its agents.
 type Selector struct {
@@ -93,14 +93,14 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 		started = all
 	}
 	if running := Filter(started, (*Agent).Running); len(running) > 0 {
-		// Include the account's stopped agents. Flat ones do not run while the file is invalid, but
+		// Include the portfolio's stopped agents. Flat ones do not run while the file is invalid, but
 		// a flatten must reach them too.
 		started = Filter(started, func(each *Agent) bool {
-			sibling := isAccount([]*Agent{running[0], each})
+			sibling := isPortfolio([]*Agent{running[0], each})
 			return Among(running)(each) || sibling && !s.removed(each, running[0].KeptManifest())
 		})
 	}
-	if !isAccount(started) {
+	if !isPortfolio(started) {
 		return nil, Unclear(all, errors.Join(invalid, unreadable))
 	}
 	return started, nil
@@ -108,7 +108,7 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 
 // validate returns why the file is invalid, or nil.
 func (s *Selector) validate() error {
-	file, err := manifest.ReadAccount(s.File, s.Machine)
+	file, err := manifest.ReadPortfolio(s.File, s.Machine)
 	if err == nil {
 		_, err = file.ConfigsToRun()
 	}
@@ -142,11 +142,11 @@ func (s *Selector) removed(agent *Agent, file string) bool {
 	return invalid == nil && !slices.Contains(ids, agent.Identity) && agent.Holding() == ""
 }
 
-// NamesAccount reports whether the command is for the account of a file on this host.
-func (s *Selector) NamesAccount() bool { return s.Agent == "" && !s.All && !InPod() }
+// NamesPortfolio reports whether the command is for the portfolio of a file on this host.
+func (s *Selector) NamesPortfolio() bool { return s.Agent == "" && !s.All && !InPod() }
 
-// isAccount reports whether the agents last ran from one file, in one mode.
-func isAccount(agents []*Agent) bool {
+// isPortfolio reports whether the agents last ran from one file, in one mode.
+func isPortfolio(agents []*Agent) bool {
 	return len(agents) > 0 && !slices.ContainsFunc(agents, func(each *Agent) bool {
 		first := agents[0]
 		return each.Mode != first.Mode || each.Daemon.Manifest != first.Daemon.Manifest

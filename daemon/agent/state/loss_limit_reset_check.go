@@ -42,7 +42,7 @@ func CheckBudget(c *config.Config) error {
 // The day's loss is taken as of its last tick, because a loss expires only at a tick whose clock
 // was confirmed.
 func (a *Agent) lossWithKeyOf(c *config.Config) string {
-	if a.Mode != agentspec.Live || slices.Contains(c.Account, a.Identity) {
+	if a.Mode != agentspec.Live || slices.Contains(c.Portfolio, a.Identity) {
 		return ""
 	}
 	head, err := replay.Head(a.LedgerDir)

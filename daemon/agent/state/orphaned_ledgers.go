@@ -69,7 +69,7 @@ func (a *Agent) Holding() string {
 // strays, nor are the others that start with it.
 func CheckStrays(c *config.Config, starting ...agentspec.Identity) (warnings []string, err error) {
 	blocked := false
-	for _, s := range Strays(c.Paths.DataRoot, c.Paths.LedgerDir, slices.Concat(c.Account, starting)...) {
+	for _, s := range Strays(c.Paths.DataRoot, c.Paths.LedgerDir, slices.Concat(c.Portfolio, starting)...) {
 		warnings = append(warnings, s.Text)
 		blocked = blocked || s.blocks
 	}

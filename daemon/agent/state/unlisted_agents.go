@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
-// Other is an agent whose ledger counts in an account's results, although the account's file does
+// Other is an agent whose ledger counts in a portfolio's results, although the portfolio's file does
 // not list it.
 type Other struct {
 	*Agent
@@ -16,14 +16,14 @@ type Other struct {
 	State *core.State
 }
 
-// Others returns the agents in the data folder root that have the account's mode but are not in it.
+// Others returns the agents in the data folder root that have the portfolio's mode but are not in it.
 // It leaves out a ledger that has never seen a price, and a restored one that may be another
-// account's.
-func Others(root string, account []*Agent) (others []Other) {
+// portfolio's.
+func Others(root string, portfolio []*Agent) (others []Other) {
 	all, _ := List(root) // Unreadable folders belong to another user.
 	for _, a := range all {
 		same := func(b *Agent) bool { return Canonical(a.LedgerDir) == Canonical(b.LedgerDir) }
-		if a.Mode != account[0].Mode || slices.ContainsFunc(account, same) || ledger.Provisional(a.LedgerDir) {
+		if a.Mode != portfolio[0].Mode || slices.ContainsFunc(portfolio, same) || ledger.Provisional(a.LedgerDir) {
 			continue
 		}
 		switch head, err := replay.Head(a.LedgerDir); {

@@ -80,7 +80,7 @@ func seriesKey(agentName, series string) string { return agentName + ":" + serie
 
 // parseData sorts the values of --data by their keys. A value is KEY=FILE, where KEY is the name or
 // the market of an agent in the file, or else of a series. A single agent needs no key.
-func parseData(values []string, file *manifest.Account, markets []*testedMarket) (all recordings, _ error) {
+func parseData(values []string, file *manifest.Portfolio, markets []*testedMarket) (all recordings, _ error) {
 	for _, value := range values {
 		key, path, keyed := strings.Cut(value, "=")
 		at := slices.IndexFunc(file.Agents, func(f *manifest.File) bool { return f.Identity().Matches(key) })
@@ -142,14 +142,14 @@ func seriesKeys(key string, markets []*testedMarket) (keys []string, market stri
 }
 
 // isOfUntested reports whether a key names a series of an agent that --agent has left out.
-func isOfUntested(key string, file *manifest.Account, markets []*testedMarket) bool {
+func isOfUntested(key string, file *manifest.Portfolio, markets []*testedMarket) bool {
 	return slices.ContainsFunc(file.Agents, func(f *manifest.File) bool {
 		return strings.HasPrefix(key, seriesKey(f.Identity().Name, "")) &&
 			!slices.ContainsFunc(markets, func(m *testedMarket) bool { return m.file == f })
 	})
 }
 
-func unknownKey(value string, file *manifest.Account, markets []*testedMarket) error {
+func unknownKey(value string, file *manifest.Portfolio, markets []*testedMarket) error {
 	var agents, series []string
 	for _, f := range file.Agents {
 		agents = append(agents, f.Identity().Name)

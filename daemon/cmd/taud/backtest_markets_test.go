@@ -21,7 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 )
 
-const testedAccount = `
+const testedPortfolio = `
 apiVersion: v1
 kind: List
 items:
@@ -39,11 +39,11 @@ items:
 
 const bothMarkets = "backtest --data btc=btc.csv --data ETH/USD=e*.csv "
 
-// enterTestedAccount changes to a folder with two markets, whose candles differ in range and length.
-func enterTestedAccount(t *testing.T) {
+// enterTestedPortfolio changes to a folder with two markets, whose candles differ in range and length.
+func enterTestedPortfolio(t *testing.T) {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	put(t, ".", "agent.yaml", testedAccount)
+	put(t, ".", "agent.yaml", testedPortfolio)
 	random := rand.New(rand.NewPCG(1, 2))
 	for n, name := range []string{"btc.csv", "eth.csv"} {
 		csv := "ts_ms,open,high,low,close,volume"
@@ -67,7 +67,7 @@ func summaryOfCommand(t *testing.T, line string) *backtest.Summary {
 }
 
 func TestEachMarketOfAJointBacktestTradesAsOnItsOwn(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	joint := summaryOfCommand(t, bothMarkets)
 	btc := summaryOfCommand(t, bothMarkets+"--agent BTC/USD")
 	eth := summaryOfCommand(t, "backtest --agent eth --data eth.csv")
@@ -85,7 +85,7 @@ func TestEachMarketOfAJointBacktestTradesAsOnItsOwn(t *testing.T) {
 }
 
 func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	const grid = bothMarkets + "--set strategy.signal.bandBps=0,20 --folds 2 "
 	for _, tc := range []struct {
 		line string
@@ -116,7 +116,7 @@ func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 }
 
 func TestReportAddsTheLedgersOfAFile(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	want := summaryOfCommand(t, bothMarkets+"--ledger ledgers")
 	agents, err := (&cli.AgentFlags{Selector: state.Selector{File: cli.DefaultManifest}}).Agents()
 	if err != nil {
@@ -137,7 +137,7 @@ func TestReportAddsTheLedgersOfAFile(t *testing.T) {
 }
 
 func TestDownloadContinuesAfterAMarketThatFails(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, "ETH-USD") {
 			http.NotFound(w, r)

@@ -15,7 +15,7 @@ func wantTotalLimitFirst(t *testing.T, name, text string) {
 	t.Helper()
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", text)
-	file, err := manifest.ReadAccount(filepath.Join(dir, "agent.yaml"), config.Machine{})
+	file, err := manifest.ReadPortfolio(filepath.Join(dir, "agent.yaml"), config.Machine{})
 	if err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}

@@ -66,7 +66,7 @@ func TestFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	}
 }
 
-func TestCheckAndRunSayIfTheAccountsSumsRose(t *testing.T) {
+func TestCheckAndRunSayIfThePortfoliosSumsRose(t *testing.T) {
 	const (
 		btc = `apiVersion: v1
 kind: List

@@ -95,7 +95,7 @@ func wantSeries(files []*wantedFile, key string, s *config.Series) []*wantedFile
 
 // candleSources returns the candles and series of each agent at an exchange, or by default at its own.
 func candleSources(a *cli.AgentFlags, exchangeName string) (sources []*wantedFile, _ error) {
-	named, err := a.Account()
+	named, err := a.Portfolio()
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func candleSources(a *cli.AgentFlags, exchangeName string) (sources []*wantedFil
 // of --data. It uses the first exchange whose files are all present, and tries the manifest's
 // exchange first.
 func downloadedFiles(a *cli.AgentFlags) ([]string, error) {
-	named, err := a.Account()
+	named, err := a.Portfolio()
 	if err != nil {
 		return nil, err
 	}

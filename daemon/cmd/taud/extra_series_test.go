@@ -175,7 +175,7 @@ func TestTwoSeriesAndACallbackGiveTheLiveSignalsInABacktest(t *testing.T) {
 }
 
 func TestSeriesFindsItsFileOrNamesTheFlag(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var q struct{ Tick int }
 		_ = json.NewDecoder(r.Body).Decode(&q) // a wrong tick fails the backtest
@@ -224,7 +224,7 @@ func TestSeriesCountAsRequests(t *testing.T) {
 }
 
 func TestEachCandidateHasItsOwnCandlesAndChecks(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	const line = "backtest --agent btc --data btc.csv --set "
 	if s := summaryOfCommand(t, line+"tick.interval=4h"); s.Data.Rows != 36 || s.Warnings != nil {
 		t.Errorf("expected 36 whole candles and no warning, found %d and %v", s.Data.Rows, s.Warnings)
@@ -247,7 +247,7 @@ func TestEachCandidateHasItsOwnCandlesAndChecks(t *testing.T) {
 }
 
 func TestShortFileThatFitsSwappedColumnsGetsAWarning(t *testing.T) {
-	enterTestedAccount(t)
+	enterTestedPortfolio(t)
 	const swapped = "2024-01-01,104,105,99,100,5\n2024-01-02,108,109,103,104,5\n2024-01-03,103,109,102,108,5\n"
 	const usual = "2024-01-01,100,105,99,104,5\n2024-01-02,104,109,103,108,5\n2024-01-03,108,109,102,103,5\n"
 	const header = "date,open,high,low,close,volume\n"

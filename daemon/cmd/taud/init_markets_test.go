@@ -19,12 +19,12 @@ import (
 // wantShares compares each agent of a file: its name, market, amounts, and its program's variables.
 func wantShares(t *testing.T, file string, want ...string) {
 	t.Helper()
-	account, err := manifest.ReadAccount(file, config.Machine{})
+	portfolio, err := manifest.ReadPortfolio(file, config.Machine{})
 	if err != nil {
 		t.Fatalf("%v\n%s", err, readText(t, file))
 	}
 	var got []string
-	for _, f := range account.Agents {
+	for _, f := range portfolio.Agents {
 		c, err := f.Config()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, readText(t, file))
@@ -151,7 +151,7 @@ func TestFirstCommandsOnSeveralMarketsGiveAdviceThatWorks(t *testing.T) {
 	}
 }
 
-func TestInitRefusesMarketsThatAreNoAccount(t *testing.T) {
+func TestInitRefusesMarketsThatAreNoPortfolio(t *testing.T) {
 	for markets, want := range map[string]string{
 		"":                "found none",
 		"btc":             `found "btc"`,
@@ -255,7 +255,7 @@ func TestInitCommentShowsEditsThatKeepTheLimits(t *testing.T) {
 	t.Chdir(t.TempDir())
 	command(t, "init", "--markets", "BTC/USD,ETH/USD", "--capital", "2000", "--max-loss-per-day", "50")
 	text := readText(t, "agent.yaml")
-	if want := "maxLossPerDay: 50 for the account, 25 for each market"; !strings.Contains(text, want) {
+	if want := "maxLossPerDay: 50 for the portfolio, 25 for each market"; !strings.Contains(text, want) {
 		t.Errorf("expected %q, found\n%s", want, text)
 	}
 	ownStop := regexp.MustCompile(`risk: {<<.*\n`).FindString(text)

@@ -74,7 +74,7 @@ func sumLedgers(
 	for i, each := range agents {
 		for _, earlier := range agents[:i] { // one may still run from an older version of the file
 			if conflict := each.Conflict(earlier.Identity); conflict != nil {
-				return nil, fmt.Errorf("%s and %s are not one account: %w", earlier.Identity, each.Identity, conflict)
+				return nil, fmt.Errorf("%s and %s are not one portfolio: %w", earlier.Identity, each.Identity, conflict)
 			}
 		}
 	}
@@ -95,7 +95,7 @@ func sumLedgers(
 		}
 		markets = append(markets, backtest.Market{Name: each.Name, Market: string(each.Market), Summary: s})
 	}
-	sum, err := backtest.Sum(markets, chart)
+	sum, err := backtest.Portfolio(markets, chart)
 	if err != nil {
 		return nil, err
 	}

@@ -32,11 +32,11 @@ func withoutRuleFiles(all []rules.Rule) []rules.Rule {
 // hasUntriedRules reports whether the command has a manifest whose rules are not the latest ones of
 // the ledger in dir. triesFiles is set if the replay tries the rule files.
 func hasUntriedRules(a *cli.AgentFlags, dir string, triesFiles bool) bool {
-	account, err := a.Account()
+	portfolio, err := a.Portfolio()
 	if err != nil {
 		return a.FileGiven
 	}
-	agents := account.Agents
+	agents := portfolio.Agents
 	if i := slices.IndexFunc(agents, func(f *manifest.File) bool { return ownsLedger(f, dir) }); i >= 0 {
 		agents = agents[i : i+1]
 	} else if !a.FileGiven {

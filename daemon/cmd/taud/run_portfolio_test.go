@@ -32,7 +32,7 @@ items:
     strategy: {inbox: {secretRef: {name: inbox}}}
 - {<<: *agent, metadata: {name: eth}, spec: {<<: *spec, market: ETH/USD}}`
 
-func TestAccountWithNothingToGuardDoesNotStartInPart(t *testing.T) {
+func TestPortfolioWithNothingToGuardDoesNotStartInPart(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
 	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
@@ -101,7 +101,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 	shows("replay", 0, "replayed.*replayed")
 }
 
-func TestEditHidesNoAgentOfAnAccountFromAFlatten(t *testing.T) {
+func TestEditHidesNoAgentOfAPortfolioFromAFlatten(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "agent.yaml")
 	put(t, dir, "agent.yaml", "a bad edit: [")

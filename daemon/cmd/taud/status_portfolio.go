@@ -42,9 +42,9 @@ func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_
 }
 
 // otherResults returns the results of agents that share the data folder and mode but are not in the
-// account. It returns nil unless the command is for a whole account.
+// portfolio. It returns nil unless the command is for a whole portfolio.
 func otherResults(a *cli.AgentFlags, agents []*state.Agent) []report.Other {
-	if !a.NamesAccount() || len(agents) == 0 {
+	if !a.NamesPortfolio() || len(agents) == 0 {
 		return nil
 	}
 	return portfolio.Others(a.DataDir(), agents)()
@@ -56,9 +56,9 @@ func showJSON(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error 
 	return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(summary), notReady)
 }
 
-// showAccount prints a row for each agent of a file, and their total. It returns a cli.CheckError
+// showPortfolio prints a row for each agent of a file, and their total. It returns a cli.CheckError
 // if one is not ready.
-func showAccount(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
+func showPortfolio(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error {
 	summary, notReady := summarize(c.Context(), a, agents)
 	out := c.OutOrStdout()
 	p := terminal.NewPrinter(out)

@@ -19,7 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-func TestStoppedPaperAccountShowsWhatItHeldWithoutAWarning(t *testing.T) {
+func TestStoppedPaperPortfolioShowsWhatItHeldWithoutAWarning(t *testing.T) {
 	held := agenttest.New(t)
 	held.Start()
 	held.Until("a position", 21, held.Holding)
@@ -56,7 +56,7 @@ func TestStatusClaimsNoPositionOfALedgerThatHasNotTakenOver(t *testing.T) {
 	}
 }
 
-func TestAccountsStatusHasTheCommandThatApproves(t *testing.T) {
+func TestPortfoliosStatusHasTheCommandThatApproves(t *testing.T) {
 	t.Chdir(t.TempDir())
 	eth, stop := standIn(t, "agent.yaml", "eth/paper-ETH-USD")
 	defer stop()

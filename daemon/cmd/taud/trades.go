@@ -17,7 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-// tradeList is a trades.List or a trades.Account.
+// tradeList is a trades.List or a trades.Portfolio.
 type tradeList interface {
 	Print(out io.Writer) error
 	WriteCSV(out, warn io.Writer) error
@@ -41,7 +41,7 @@ func tradesIn(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (*trades
 }
 
 // readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
-func readTrades(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (*trades.Account, error) {
+func readTrades(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (*trades.Portfolio, error) {
 	lists := []*trades.List{} // JSON has a list, even if no ledger can be read.
 	var unread []string
 	var failed error

@@ -74,7 +74,7 @@ func (id Identity) Matches(selector string) bool {
 	return selector == id.Name || selector == id.Path() || strings.EqualFold(selector, string(id.Market))
 }
 
-// Conflict returns why the agent can't be in one account with other, or nil. An account's agents
+// Conflict returns why the agent can't be in one portfolio with other, or nil. A portfolio's agents
 // must share a mode and a quote currency, so that their figures add up, and must differ in name and
 // coin.
 func (id Identity) Conflict(other Identity) *Error {

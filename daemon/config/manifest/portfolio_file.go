@@ -16,17 +16,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
-// Account is a file with one TauDaemon or more, as YAML documents or as the items of a List.
-type Account struct {
+// Portfolio is a file with one TauDaemon or more, as YAML documents or as the items of a List.
+type Portfolio struct {
 	// Agents are in the order of the file. There is at least one.
 	Agents []*File
 	// Text is the file as it was read.
 	Text []byte
 }
 
-// ReadAccount parses the file at path. A name that ends in .toml is read as the mission's TOML. It
-// fails if two of the agents can't be in one account: see [agentspec.Identity.Conflict].
-func ReadAccount(path string, m config.Machine) (*Account, error) {
+// ReadPortfolio parses the file at path. A name that ends in .toml is read as the mission's TOML. It
+// fails if two of the agents can't be in one portfolio: see [agentspec.Identity.Conflict].
+func ReadPortfolio(path string, m config.Machine) (*Portfolio, error) {
 	text, err := readFile(path)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func ReadAccount(path string, m config.Machine) (*Account, error) {
 		return nil, err
 	}
 	whole := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
-	a := &Account{Agents: []*File{whole}, Text: text}
+	a := &Portfolio{Agents: []*File{whole}, Text: text}
 	if filepath.Ext(path) == ".toml" {
 		err = whole.parseTOML(text, dir)
 	} else {
@@ -56,18 +56,18 @@ func ReadAccount(path string, m config.Machine) (*Account, error) {
 
 // Configs returns the configuration of each agent, as File.Config does. A mistake in a part that
 // several agents share is reported once.
-func (a *Account) Configs(settings ...Setting) ([]*config.Config, error) {
+func (a *Portfolio) Configs(settings ...Setting) ([]*config.Config, error) {
 	return a.configs(func(f *File) (*config.Config, error) { return f.Config(settings...) })
 }
 
 // ConfigsToRun is Configs for a daemon: see [LoadToRun].
-func (a *Account) ConfigsToRun() ([]*config.Config, error) {
+func (a *Portfolio) ConfigsToRun() ([]*config.Config, error) {
 	return a.configs((*File).configToRun)
 }
 
 // configs loads each agent, and fails if only some of them have loss limits. A YAML merge is
 // shallow, so a market that gets its own stop would otherwise lose its limits unnoticed.
-func (a *Account) configs(load func(*File) (*config.Config, error)) ([]*config.Config, error) {
+func (a *Portfolio) configs(load func(*File) (*config.Config, error)) ([]*config.Config, error) {
 	all, err := each(a.Agents, load)
 	limited := slices.IndexFunc(all, func(c *config.Config) bool { return c.Params.Budget.IsSet() })
 	unlimited := slices.IndexFunc(all, func(c *config.Config) bool { return !c.Params.Budget.IsSet() })
@@ -81,9 +81,9 @@ func (a *Account) configs(load func(*File) (*config.Config, error)) ([]*config.C
 	return nil, problems.Err(a.Agents[unlimited].origin)
 }
 
-// Select returns the account with only the agent that selector names: see
+// Select returns the portfolio with only the agent that selector names: see
 // [agentspec.Identity.Matches]. An empty selector names all.
-func (a *Account) Select(selector string) (*Account, error) {
+func (a *Portfolio) Select(selector string) (*Portfolio, error) {
 	if selector == "" {
 		return a, nil
 	}
@@ -94,7 +94,7 @@ func (a *Account) Select(selector string) (*Account, error) {
 			return nil, err
 		}
 		if id.Matches(selector) {
-			return &Account{Agents: []*File{f}, Text: a.Text}, nil
+			return &Portfolio{Agents: []*File{f}, Text: a.Text}, nil
 		}
 		names = append(names, id.Name)
 	}
@@ -102,8 +102,8 @@ func (a *Account) Select(selector string) (*Account, error) {
 		a.Agents[0].origin.File, strings.Join(names, ", "), selector)
 }
 
-// Only returns the account's agent, or an error if it has several.
-func (a *Account) Only() (*File, error) {
+// Only returns the portfolio's agent, or an error if it has several.
+func (a *Portfolio) Only() (*File, error) {
 	first := a.Agents[0]
 	if len(a.Agents) > 1 {
 		return nil, fmt.Errorf("%s: expected one agent, found %d; name one, as in --agent %s",
@@ -112,15 +112,15 @@ func (a *Account) Only() (*File, error) {
 	return first, nil
 }
 
-// join gives each agent the identities of all the account's agents, and returns any conflicts
+// join gives each agent the identities of all the portfolio's agents, and returns any conflicts
 // between them.
-func (a *Account) join() error {
+func (a *Portfolio) join() error {
 	if len(a.Agents) == 1 {
 		return nil
 	}
 	ids, err := each(a.Agents, (*File).identity)
 	for i, id := range ids {
-		a.Agents[i].account = ids
+		a.Agents[i].portfolio = ids
 		var problems agentspec.Problems
 		if id.Market == "" {
 			problems.Add("spec.market", "is required in a file with several agents")
@@ -136,7 +136,7 @@ func (a *Account) join() error {
 }
 
 // Identity returns the agent's name, mode and market. It is zero if they are invalid, which
-// ReadAccount rules out for a file with several agents.
+// ReadPortfolio rules out for a file with several agents.
 func (f *File) Identity() agentspec.Identity {
 	id, _ := f.identity() // Config reports the error.
 	return id

@@ -33,7 +33,7 @@ func configsOf(t *testing.T, text string) ([]*config.Config, error) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	a, err := manifest.ReadAccount(path, config.Machine{})
+	a, err := manifest.ReadPortfolio(path, config.Machine{})
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func TestListIsExpandedAsKubectlExpandsIt(t *testing.T) {
 	}
 }
 
-func TestMistakeInAnAccountIsReportedOnceWithItsLine(t *testing.T) {
+func TestMistakeInAPortfolioIsReportedOnceWithItsLine(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"300", "-3", "11: spec.risk.stopLossBps: must be"},
 		{"300", "0300", "11: spec.risk.stopLossBps: must not begin with 0"},

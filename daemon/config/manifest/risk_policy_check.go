@@ -27,7 +27,7 @@ func (f *File) CheckPolicy() (*v1alpha1.RiskPolicy, error) {
 }
 
 // CheckPolicy is [File.CheckPolicy] for all agents. It reports each problem once.
-func (a *Account) CheckPolicy() error {
+func (a *Portfolio) CheckPolicy() error {
 	_, err := each(a.Agents, (*File).CheckPolicy)
 	return err
 }

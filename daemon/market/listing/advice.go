@@ -61,7 +61,7 @@ func (s *survey) advise(ctx context.Context, sources []v1alpha1.Exchange, blocke
 func (s *survey) edits(sources []v1alpha1.Exchange, candles candleChoice) (clauses []string) {
 	c := s.config
 	agent := ""
-	if len(c.Account) > 1 {
+	if len(c.Portfolio) > 1 {
 		agent = " of the agent " + c.Resource.Name
 	}
 	set := func(block, line string) {

@@ -49,11 +49,11 @@ type Options struct {
 	Freezes bool
 	// Candle is the length of the exchange's candles that the agent ticks on, or 0.
 	Candle time.Duration
-	// InAccount is set if the account's overview page is served at this page's parent path.
-	InAccount bool
+	// InPortfolio is set if the portfolio's overview page is served at this page's parent path.
+	InPortfolio bool
 	// Hourly returns the market's hourly candles for the overview. It is nil without an exchange.
 	Hourly LatestCandles
-	// Others, if set, returns the PnL of the account's ledgers whose agents are not in the
+	// Others, if set, returns the PnL of the portfolio's ledgers whose agents are not in the
 	// manifest.
 	Others func() []report.Other
 	// LedgerDir is the ledger's folder. It is needed only with Wrap.

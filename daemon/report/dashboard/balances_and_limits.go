@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// money is what the user has, and how much of their limits is used, for one agent or an account. All of
+// money is what the user has, and how much of their limits is used, for one agent or a portfolio. All of
 // it is at the latest marks. Its amounts are in Currency.
 type money struct {
 	Currency string `json:"currency"`
@@ -190,7 +190,7 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 	return all
 }
 
-// othersNotes returns a sentence for each ledger of an account that has no agent.
+// othersNotes returns a sentence for each ledger of a portfolio that has no agent.
 func othersNotes(others []report.Other) (notes []string) {
 	for _, other := range others {
 		notes = append(notes, other.String())

@@ -1,4 +1,4 @@
-// Package dashboard serves the dashboard of a running agent, and that of an account: one HTML page each. Its
+// Package dashboard serves the dashboard of a running agent, and that of a portfolio: one HTML page each. Its
 // first screen says whether the user must act (see status.Judge), what they have, and how much of their
 // limits is used (balances_and_limits.go). Below it are the chart, the latest tick
 // (tick_pipeline.go), the trades and the sources.

@@ -28,7 +28,7 @@ var (
 	sharedScript string
 )
 
-// document is a dashboard's static HTML. It is the same for every agent or account, because the
+// document is a dashboard's static HTML. It is the same for every agent or portfolio, because the
 // data arrives as server-sent events.
 type document struct {
 	text []byte

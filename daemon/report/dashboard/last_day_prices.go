@@ -16,13 +16,13 @@ type LatestCandles func(ctx context.Context, now time.Time, count int) ([]candle
 
 // Viewers need no token, so they must not use up the exchange's rate limit, which exits need too.
 const (
-	// accountPause is the shortest time between two requests for hourly candles.
-	accountPause = 2 * time.Second
+	// portfolioPause is the shortest time between two requests for hourly candles.
+	portfolioPause = 2 * time.Second
 	// marketPause is that time for one market.
 	marketPause = 15 * time.Minute
 )
 
-// lastDay has the hourly candles of an account's markets, for the column "24 hours". The ledger
+// lastDay has the hourly candles of a portfolio's markets, for the column "24 hours". The ledger
 // can't fill that column, because a daily agent records one price a day.
 type lastDay struct {
 	mu      sync.Mutex
@@ -47,7 +47,7 @@ func (d *lastDay) closes(market string, hourly LatestCandles, now time.Time) (cl
 		d.markets[market] = &marketDay{}
 	}
 	m := d.markets[market]
-	if hourly != nil && now.Sub(d.asked) >= accountPause && now.Sub(m.asked) >= marketPause {
+	if hourly != nil && now.Sub(d.asked) >= portfolioPause && now.Sub(m.asked) >= marketPause {
 		d.asked = now
 		m.asked = now
 		task.Go(task.Crash, func() { d.fetch(m, hourly, now) })

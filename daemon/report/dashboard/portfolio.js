@@ -1,5 +1,5 @@
 
-// The page of an account.
+// The page of a portfolio.
 (() => {
   let plot, units, agents = [];
   write("pause", "Pause all");

@@ -23,14 +23,14 @@ import (
 
 var (
 	//go:embed portfolio.html
-	accountLayout string
+	portfolioLayout string
 	//go:embed portfolio.js
-	accountScript string
+	portfolioScript string
 
-	accountDocument = sync.OnceValue(func() *document { return assemble(accountLayout, accountScript) })
+	portfolioDocument = sync.OnceValue(func() *document { return assemble(portfolioLayout, portfolioScript) })
 )
 
-// Member is an agent of an account.
+// Member is an agent of a portfolio.
 type Member struct {
 	// Path is that of the agent's own page, such as /eth.
 	Path   string
@@ -39,15 +39,15 @@ type Member struct {
 	Page func() *Page
 }
 
-// HandleAccount serves the page of an account at / and its contents at /events. There must be at
+// HandlePortfolio serves the page of a portfolio at / and its contents at /events. There must be at
 // least one member. missing explains why some agents in the manifest are not members, or is nil.
-func HandleAccount(mux *http.ServeMux, members []Member, others func() []report.Other, missing error) {
-	a := &account{members: members, others: others, missing: missing}
-	mux.Handle("GET /{$}", accountDocument())
+func HandlePortfolio(mux *http.ServeMux, members []Member, others func() []report.Other, missing error) {
+	a := &portfolio{members: members, others: others, missing: missing}
+	mux.Handle("GET /{$}", portfolioDocument())
 	mux.Handle("GET /events", events(a.text))
 }
 
-type account struct {
+type portfolio struct {
 	members []Member
 	others  func() []report.Other
 	missing error
@@ -56,7 +56,7 @@ type account struct {
 	day    lastDay
 }
 
-// overview is what the script of the account's page shows.
+// overview is what the script of the portfolio's page shows.
 type overview struct {
 	answers
 	Agents []agentRow `json:"agents"`
@@ -82,16 +82,16 @@ type agentRow struct {
 }
 
 // text returns the overview as JSON, with times in the zone of now.
-func (a *account) text(_ bool, now time.Time) ([]byte, error) { return json.Marshal(a.overview(now)) }
+func (a *portfolio) text(_ bool, now time.Time) ([]byte, error) { return json.Marshal(a.overview(now)) }
 
-func (a *account) overview(now time.Time) *overview {
+func (a *portfolio) overview(now time.Time) *overview {
 	var statuses []report.Status
 	for _, m := range a.members {
 		statuses = append(statuses, m.Status())
 	}
 	summary := report.Summarize(statuses, a.others()...)
 	o := &overview{Units: chart.UnitsOf(explain.UnitsOf(statuses[0].Market)), answers: answers{
-		Document: accountDocument().id,
+		Document: portfolioDocument().id,
 		Name:     "Overview",
 		Zone:     now.Format("MST"),
 		Mode:     statuses[0].Mode,
@@ -197,7 +197,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 }
 
 // addHistory adds what the agents' pages have read from their ledgers.
-func (a *account) addHistory(o *overview, rows []report.Row, now time.Time) {
+func (a *portfolio) addHistory(o *overview, rows []report.Row, now time.Time) {
 	curves := make([][]point, len(rows))
 	until := int64(math.MaxInt64)
 	for i, m := range a.members {

@@ -41,7 +41,7 @@ func TestLongCurveKeepsItsEnds(t *testing.T) {
 }
 
 func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
-	a := account{others: func() []report.Other { return []report.Other{{Name: "xrp", RealizedPnL: "-2"}} }}
+	a := portfolio{others: func() []report.Other { return []report.Other{{Name: "xrp", RealizedPnL: "-2"}} }}
 	for _, s := range []report.Status{
 		{Name: "btc", Market: "BTC/USD", NotReady: status.NotReady{Code: status.Halted},
 			Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted}},
@@ -76,7 +76,7 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 }
 
 func TestOverviewAddsTheMarketsAtTheirMarks(t *testing.T) {
-	a := account{others: func() []report.Other { return nil }}
+	a := portfolio{others: func() []report.Other { return nil }}
 	for _, age := range []time.Duration{2 * time.Minute, 3 * time.Hour, 0} {
 		status := func() report.Status { return holding(age) }
 		a.members = append(a.members, Member{Status: status, Page: func() *Page { return nil }})
@@ -125,7 +125,7 @@ func TestOverviewDrawsHourlyClosesWithFewRequests(t *testing.T) {
 				{MS: noon.Add(-24 * time.Hour).UnixMilli(), Close: 2200 * fixed.One},
 			}, nil
 		}})
-		a := account{others: func() []report.Other { return nil }}
+		a := portfolio{others: func() []report.Other { return nil }}
 		for _, path := range []string{"/eth", "/sol"} {
 			a.members = append(a.members,
 				Member{path, func() report.Status { return holding(0) }, func() *Page { return p }})

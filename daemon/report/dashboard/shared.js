@@ -1,5 +1,5 @@
 
-// These are the parts that the pages of an agent and of an account share.
+// These are the parts that the pages of an agent and of a portfolio share.
 const at = id => document.getElementById(id);
 const make = (name, text, of = "") => Object.assign(document.createElement(name), { textContent: text, className: of });
 const group = (name, ...parts) => { const e = make(name, ""); e.append(...parts); return e; };
@@ -78,7 +78,7 @@ function trades(e, [table, others, zone]) {
   if (table.rows || !notes.length) e.append(table.rows ? rows : make("p", "No trade has been closed yet."));
 }
 
-// navigation links the account's page, which is at the relative URL base, and the page of each market.
+// navigation links the portfolio's page, which is at the relative URL base, and the page of each market.
 function navigation(base, agents) {
   const links = agents.map(a => [a.market.split("/")[0], base + a.url, `icon ${a.level}`]);
   change("nav", [["Overview", base], ...links], (e, all) => e.replaceChildren(...all.map(([text, href, of]) => {

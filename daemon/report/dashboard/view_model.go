@@ -18,7 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
-// answers is what the pages of an agent and of an account both show. Its texts are human-readable.
+// answers is what the pages of an agent and of a portfolio both show. Its texts are human-readable.
 type answers struct {
 	// Document identifies the version of the page's HTML, so that a browser reloads it after an
 	// upgrade.
@@ -42,8 +42,8 @@ type answers struct {
 // contents is what the script of an agent's page shows.
 type contents struct {
 	answers
-	// InAccount is Options.InAccount.
-	InAccount bool `json:"inAccount"`
+	// InPortfolio is Options.InPortfolio.
+	InPortfolio bool `json:"inPortfolio"`
 	// Why is what the strategy says and when it is asked next, or how a trade has exceeded its plan.
 	Why string `json:"why"`
 	// Spent is set once the total loss limit is reached.
@@ -173,17 +173,17 @@ func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other)
 			Others:    othersNotes(others),
 			Request:   requestOf(s, ""),
 		},
-		InAccount:  p.InAccount,
-		Why:        p.why(s, now),
-		Spent:      s.Ready() && s.Report.HasBlock(string(reason.MaxTotalLoss)),
-		Position:   positionFacts(p.units, &summary.Agents[0], now),
-		Latest:     p.last.pipeline(p.units, now),
-		Blocked:    p.blocked.pipeline(p.units, now),
-		Blocks:     furtherBlocks(s, now),
-		Sources:    sources(p.units, s.Sources),
-		Activities: p.activities,
-		Details:    details(p.units, s.Report, now),
-		Audit:      ledgerFacts(s),
+		InPortfolio: p.InPortfolio,
+		Why:         p.why(s, now),
+		Spent:       s.Ready() && s.Report.HasBlock(string(reason.MaxTotalLoss)),
+		Position:    positionFacts(p.units, &summary.Agents[0], now),
+		Latest:      p.last.pipeline(p.units, now),
+		Blocked:     p.blocked.pipeline(p.units, now),
+		Blocks:      furtherBlocks(s, now),
+		Sources:     sources(p.units, s.Sources),
+		Activities:  p.activities,
+		Details:     details(p.units, s.Report, now),
+		Audit:       ledgerFacts(s),
 	}
 	list := p.trades.List()
 	c.Trades.add(list, now)

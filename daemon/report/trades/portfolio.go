@@ -14,8 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Account is the trades of several agents.
-type Account struct {
+// Portfolio is the trades of several agents.
+type Portfolio struct {
 	Agents []*List `json:"agents"`
 	// Unread names the agents whose trades are unknown.
 	Unread []string `json:"unread,omitempty"`
@@ -25,9 +25,9 @@ type Account struct {
 	Fees        *fixed.Value `json:"fees"`
 }
 
-// Merge returns the account of the agents that were read, and of those that were not.
-func Merge(agents []*List, unread ...string) *Account {
-	a := &Account{Agents: agents, Unread: unread}
+// Merge returns the portfolio of the agents that were read, and of those that were not.
+func Merge(agents []*List, unread ...string) *Portfolio {
+	a := &Portfolio{Agents: agents, Unread: unread}
 	var m checked
 	var pnl, fees fixed.Value
 	for _, l := range agents {
@@ -46,7 +46,7 @@ func Merge(agents []*List, unread ...string) *Account {
 
 // merged returns the rows of all agents in the order in which they ended, with the open positions
 // last, and the agent of each. An agent's own rows keep their order, even if its clock stepped back.
-func (a *Account) merged() (all *List, of []*List) {
+func (a *Portfolio) merged() (all *List, of []*List) {
 	type row struct {
 		trade *Trade
 		of    *List
@@ -82,18 +82,18 @@ func (l *List) market() string {
 }
 
 // label returns an agent's market, with its name if another agent has that market too.
-func (a *Account) label(l *List) string {
+func (a *Portfolio) label(l *List) string {
 	if slices.ContainsFunc(a.Agents, func(other *List) bool { return other != l && other.market() == l.market() }) {
 		return l.market() + " (" + line(l.Name) + ")"
 	}
 	return l.market()
 }
 
-func (a *Account) mixesModes() bool {
+func (a *Portfolio) mixesModes() bool {
 	return slices.ContainsFunc(a.Agents, func(l *List) bool { return l.Mode != a.Agents[0].Mode })
 }
 
-func (a *Account) heading() string {
+func (a *Portfolio) heading() string {
 	var text strings.Builder
 	for _, l := range a.Agents {
 		text.WriteString(l.heading())
@@ -103,7 +103,7 @@ func (a *Account) heading() string {
 
 // Table is [List.Table] for all agents, with the market in the first column. If the agents differ in their
 // mode, that is the second column.
-func (a *Account) Table() [][]string {
+func (a *Portfolio) Table() [][]string {
 	all, of := a.merged()
 	table := all.table(of)
 	if a.mixesModes() {
@@ -120,7 +120,7 @@ func (a *Account) Table() [][]string {
 }
 
 // Print writes the trades for a terminal, with the sums of each market and their total.
-func (a *Account) Print(out io.Writer) error {
+func (a *Portfolio) Print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, a.heading())
 	for _, row := range a.Table() {
@@ -152,10 +152,10 @@ func (a *Account) Print(out io.Writer) error {
 	return w.Flush()
 }
 
-// parts returns an account for each mode and quote currency, or only a if all agents are unread.
-func (a *Account) parts() (parts []*Account) {
+// parts returns a portfolio for each mode and quote currency, or only a if all agents are unread.
+func (a *Portfolio) parts() (parts []*Portfolio) {
 	if len(a.Agents) == 0 && len(a.Unread) > 0 {
-		return []*Account{a}
+		return []*Portfolio{a}
 	}
 	lists := map[string][]*List{}
 	for _, l := range a.Agents {

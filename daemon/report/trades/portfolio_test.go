@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
+func TestPortfolioIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 	btc := &trades.List{Base: "BTC", Quote: "USD", RealizedPnL: val("30"), Fees: val("1"), Rows: []trades.Trade{
 		{Status: trades.Closed, ExitMS: 2, Cost: val("100")}, {Status: trades.Open, EntryMS: 3},
 	}}
@@ -16,7 +16,7 @@ func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 		{Status: trades.Closed, ExitMS: 1}, {Status: trades.Closed, ExitMS: 4},
 	}}
 	both := trades.Merge([]*trades.List{btc, eth})
-	for want, account := range map[string]*trades.Account{
+	for want, portfolio := range map[string]*trades.Portfolio{
 		`ETH/USD +closed.*\nBTC/USD +closed.*\nETH/USD +closed.*\nBTC/USD +open`: both,
 
 		`total +realized PnL 20.00 USD; fees paid 3.00 USD`: both,
@@ -27,7 +27,7 @@ func TestAccountIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 		`total .* EUR\ntotal .* USD`:   trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),
 	} {
 		var out strings.Builder
-		if err := account.Print(&out); err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
+		if err := portfolio.Print(&out); err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
 			t.Errorf("want %s, got %v and\n%s", want, err, &out)
 		}
 	}
@@ -48,7 +48,7 @@ func TestStrategysReasonIsNoFormulaAndStaysInItsCell(t *testing.T) {
 	}
 }
 
-func TestAccountKeepsPaperApartFromLive(t *testing.T) {
+func TestPortfolioKeepsPaperApartFromLive(t *testing.T) {
 	rows := []trades.Trade{{Status: trades.Closed, Cost: val("100")}}
 	var out strings.Builder
 	err := trades.Merge([]*trades.List{

@@ -30,7 +30,7 @@ func Time(ms int64) string {
 func (l *List) WriteCSV(out, warn io.Writer) error { return Merge([]*List{l}).WriteCSV(out, warn) }
 
 // WriteCSV is [List.WriteCSV] for all agents.
-func (a *Account) WriteCSV(out, warn io.Writer) error {
+func (a *Portfolio) WriteCSV(out, warn io.Writer) error {
 	if _, err := io.WriteString(warn, a.heading()); err != nil {
 		return err
 	}

@@ -37,10 +37,10 @@ items:
 - {<<: *agent, metadata: {name: sol}, spec: {<<: *spec, market: SOL/USD}}
 `
 
-func TestFileOfAnAccountRunsInACluster(t *testing.T) {
+func TestFileOfAPortfolioRunsInACluster(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "list")
-	file := filepath.Join(t.TempDir(), "account.yaml")
+	file := filepath.Join(t.TempDir(), "portfolio.yaml")
 	if err := os.WriteFile(file, []byte(listOfAgents), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ func (r *dependencyRun) adjustConfig(c *config.Config) {
 func (*dependencyRun) crashTau() { check(os.Setenv("TAU_DOUBLE_FAULT", "crash")) }
 
 func (r *dependencyRun) writeKey(path, value string) {
-	(&accountWorld{dir: r.dir}).write("secrets/"+path, value)
+	(&portfolioWorld{dir: r.dir}).write("secrets/"+path, value)
 }
 
 func (r *dependencyRun) killStrategy() { r.deadHost = strategyHost }

@@ -109,7 +109,7 @@ func (d *disagreement) prepare(w *world) {
 }
 
 func (d *disagreement) writeSecret(name, text string) {
-	(&accountWorld{dir: d.dir}).write("secrets/"+name, text)
+	(&portfolioWorld{dir: d.dir}).write("secrets/"+name, text)
 }
 
 func (d *disagreement) step(e event) {

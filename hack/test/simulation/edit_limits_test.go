@@ -73,7 +73,7 @@ func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 		"the kill switch acts":          typo + "price=1998 policy=Flatten restart sold",
 	} {
 		t.Run(name, func(t *testing.T) {
-			runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+			runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 				a.spec = "strategy: {silentTicks: 2}"
 				a.start("ETH")
 				time.Sleep(20 * time.Second)
@@ -87,7 +87,7 @@ func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 }
 
 func TestLimitInPercentForSeveralMarketsSendsNoOrder(t *testing.T) {
-	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		orders := func() int { return strings.Count(a.logged(), " POST /api/v3/order ") }
 		a.start("BTC", "ETH")
 		time.Sleep(20 * time.Second)

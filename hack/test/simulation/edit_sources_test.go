@@ -17,7 +17,7 @@ const (
 
 // sourceEditor edits the path of the source b of a holder of ETH on a host. Both of the holder's sources
 // are needed for a quorum.
-type sourceEditor struct{ *accountWorld }
+type sourceEditor struct{ *portfolioWorld }
 
 func (e sourceEditor) holds() bool {
 	ledgers := must(filepath.Glob(filepath.Join(e.dir, "data", "eth", "*", "ledger")))
@@ -82,7 +82,7 @@ func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPrice(t *testing.T) {
 		"a good edit is kept":            {"", "edit=new 5s up=new 30s edit=typo 45s holds down=new 1m sold"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+			runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 				e := sourceEditor{a}
 				a.spec = sellsWithoutPrices + c.spec
 				a.start("ETH")

@@ -37,8 +37,8 @@ import (
 )
 
 const (
-	accountRoundTrip = 150 * time.Millisecond
-	agentCapital     = 250 * fixed.One
+	portfolioRoundTrip = 150 * time.Millisecond
+	agentCapital       = 250 * fixed.One
 )
 
 var (
@@ -80,9 +80,9 @@ func (k keying) secret(coin string) string {
 	return strings.ToLower(coin)
 }
 
-// accountWorld is everything around portfolio.Run. The exchange has the capital of five agents and its
+// portfolioWorld is everything around portfolio.Run. The exchange has the capital of five agents and its
 // lowest rate limit, and takes the fee of a buy in coins.
-type accountWorld struct {
+type portfolioWorld struct {
 	// detour is added to each round trip.
 	detour time.Duration
 	// rotated replaces the servers' certificate, and ends the connections that have the old one.
@@ -114,16 +114,16 @@ type accountWorld struct {
 	requests int
 }
 
-// certificateKey holds accountWorld.rotated as it was when a connection began.
+// certificateKey holds portfolioWorld.rotated as it was when a connection began.
 type certificateKey struct{}
 
-func runAccount(t *testing.T, k keying, play func(*accountWorld)) {
+func runPortfolio(t *testing.T, k keying, play func(*portfolioWorld)) {
 	t.Setenv(lease.EnvPodUID, "")
 	runtime.GC() // twice: see runWith
 	runtime.GC()
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(time.Date(2026, time.March, 1, 12, 0, 0, 0, time.UTC)))
-		a := &accountWorld{
+		a := &portfolioWorld{
 			keying: k, t: t, dir: t.TempDir(), network: &world{listener: newListener(), begun: time.Now()},
 			markets: map[string]exchange{}, prices: map[string]fixed.Value{},
 		}
@@ -155,7 +155,7 @@ func runAccount(t *testing.T, k keying, play func(*accountWorld)) {
 	})
 }
 
-func (a *accountWorld) openKraken() {
+func (a *portfolioWorld) openKraken() {
 	named := strings.NewReplacer("BTC", "XBT").Replace
 	var all krakentest.Exchange
 	for i, coin := range fiveCoins {
@@ -179,7 +179,7 @@ func (a *accountWorld) openKraken() {
 	}
 }
 
-func (a *accountWorld) openBinance() {
+func (a *portfolioWorld) openBinance() {
 	var all binancetest.Exchange
 	for i, coin := range fiveCoins {
 		s := binancetest.New(apiKey+a.secret(coin), apiSecret, time.Now)
@@ -202,18 +202,18 @@ func (a *accountWorld) openBinance() {
 	}
 }
 
-func (a *accountWorld) write(name, text string) {
+func (a *portfolioWorld) write(name, text string) {
 	path := filepath.Join(a.dir, name)
 	check(os.MkdirAll(filepath.Dir(path), 0o700))
 	check(os.WriteFile(path, []byte(text), 0o600))
 }
 
-func (a *accountWorld) stateDir(coin string) string {
+func (a *portfolioWorld) stateDir(coin string) string {
 	return filepath.Join(a.dir, "data", strings.ToLower(coin), "live-"+coin+"-USDT")
 }
 
 // prepare writes the file of these coins, and connects a new process.
-func (a *accountWorld) prepare(coins ...string) {
+func (a *portfolioWorld) prepare(coins ...string) {
 	var documents []string
 	for _, coin := range coins {
 		text := configtest.Manifest(baseSpec, fmt.Sprintf(memberSpec, coin, a.venue, a.secret(coin)), a.spec)
@@ -231,7 +231,7 @@ func (a *accountWorld) prepare(coins ...string) {
 }
 
 // start runs a file of these coins.
-func (a *accountWorld) start(coins ...string) {
+func (a *portfolioWorld) start(coins ...string) {
 	a.prepare(coins...)
 	p := a.process
 	ctx, terminate := context.WithCancel(p.life)
@@ -245,17 +245,17 @@ func (a *accountWorld) start(coins ...string) {
 	a.running.Go(func() {
 		defer p.kill()
 		if err := portfolio.Run(ctx, m, o); err != nil && !p.dead() {
-			a.t.Errorf("expected the account to run, found %v", err)
+			a.t.Errorf("expected the portfolio to run, found %v", err)
 		}
 	})
 }
 
-func (a *accountWorld) stop() {
+func (a *portfolioWorld) stop() {
 	a.process.terminate()
 	a.running.Wait()
 }
 
-func (a *accountWorld) kill() {
+func (a *portfolioWorld) kill() {
 	a.process.kill()
 	a.running.Wait()
 }
@@ -273,7 +273,7 @@ func (l mortalLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []by
 	return l.Ledger.Commit(kind, ms, epoch, body)
 }
 
-func (a *accountWorld) setPrice(whole fixed.Value, coins ...string) {
+func (a *portfolioWorld) setPrice(whole fixed.Value, coins ...string) {
 	fmt.Fprintln(a, "PRICE", whole*fixed.One, coins)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -284,7 +284,7 @@ func (a *accountWorld) setPrice(whole fixed.Value, coins ...string) {
 }
 
 // overload sets whether the exchange refuses orders, cancels and queries in all markets.
-func (a *accountWorld) overload(on bool) {
+func (a *portfolioWorld) overload(on bool) {
 	a.overloaded.Store(on)
 	for _, market := range a.markets {
 		market.refuse(on)
@@ -292,12 +292,12 @@ func (a *accountWorld) overload(on bool) {
 }
 
 // held returns the coins that the exchange has a balance of.
-func (a *accountWorld) held() []string {
+func (a *portfolioWorld) held() []string {
 	return slices.DeleteFunc(slices.Clone(fiveCoins), func(coin string) bool { return a.balance(coin) == 0 })
 }
 
 // awaitHeld returns how long it took until n coins were held.
-func (a *accountWorld) awaitHeld(n int, limit time.Duration) time.Duration {
+func (a *portfolioWorld) awaitHeld(n int, limit time.Duration) time.Duration {
 	a.t.Helper()
 	begun := time.Now()
 	for ; len(a.held()) != n; time.Sleep(100 * time.Millisecond) {
@@ -309,7 +309,7 @@ func (a *accountWorld) awaitHeld(n int, limit time.Duration) time.Duration {
 }
 
 // checkBooks compares the ledgers with the exchange's balances.
-func (a *accountWorld) checkBooks() {
+func (a *portfolioWorld) checkBooks() {
 	var cash fixed.Value
 	for _, coin := range fiveCoins {
 		s := must(replay.Head(filepath.Join(a.stateDir(coin), "ledger"))).State
@@ -324,27 +324,27 @@ func (a *accountWorld) checkBooks() {
 }
 
 // Write takes the daemon's log.
-func (a *accountWorld) Write(line []byte) (int, error) {
+func (a *portfolioWorld) Write(line []byte) (int, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	fmt.Fprintf(&a.log, "%8.3f ", time.Since(a.network.begun).Seconds())
 	return a.log.Write(line)
 }
 
-func (a *accountWorld) logged() string {
+func (a *portfolioWorld) logged() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.log.String()
 }
 
-func (a *accountWorld) expectLog(text string) {
+func (a *portfolioWorld) expectLog(text string) {
 	if !strings.Contains(a.logged(), text) {
 		a.t.Errorf("expected %q in the log, found it nowhere", text)
 	}
 }
 
 // ServeHTTP serves every host that the agents contact.
-func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+func (a *portfolioWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	if r.Context().Value(certificateKey{}) != a.rotated.Load() {
 		panic(http.ErrAbortHandler)
 	}
@@ -358,7 +358,7 @@ func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	there := time.Duration(55+a.requests*17%41) * time.Millisecond // so a request can overtake another
 	a.mu.Unlock()
 	time.Sleep(there)
-	defer time.Sleep(accountRoundTrip + a.detour - there)
+	defer time.Sleep(portfolioRoundTrip + a.detour - there)
 	switch r.Host {
 	case "a.example", "b.example":
 		fmt.Fprintf(rw, `{"price": "%s", "time": %d}`, price, time.Now().UnixMilli())
@@ -380,7 +380,7 @@ func (a *accountWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 
 // serveExchange fails the test if the exchange refuses a request. It may only say that it has no such
 // order or reference price, or that a validation lacks the coins.
-func (a *accountWorld) serveExchange(rw http.ResponseWriter, r *http.Request, body []byte) {
+func (a *portfolioWorld) serveExchange(rw http.ResponseWriter, r *http.Request, body []byte) {
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	reply := httptest.NewRecorder()
 	a.exchange.ServeHTTP(reply, r)

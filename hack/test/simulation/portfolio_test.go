@@ -20,26 +20,26 @@ var keyings = []keying{
 	{venue: "kraken"}, oneKrakenKey, {venue: "binance"}, {venue: "binance", oneKey: true},
 }
 
-// accountStep is something that happens to an account.
-type accountStep struct {
+// portfolioStep is something that happens to a portfolio.
+type portfolioStep struct {
 	name string
-	do   func(*accountWorld)
+	do   func(*portfolioWorld)
 }
 
-var accountHistories = []accountStep{
-	{"running", func(*accountWorld) {}},
-	{"restarted", func(a *accountWorld) { a.stop(); a.start(fourCoins...) }},
-	{"killed", func(a *accountWorld) { a.kill(); a.start(fourCoins...) }},
-	{"added", func(a *accountWorld) { a.stop(); a.start(fiveCoins...) }},
-	{"removed", func(a *accountWorld) { a.stop(); a.start(fourCoins[1:]...) }},
+var portfolioHistories = []portfolioStep{
+	{"running", func(*portfolioWorld) {}},
+	{"restarted", func(a *portfolioWorld) { a.stop(); a.start(fourCoins...) }},
+	{"killed", func(a *portfolioWorld) { a.kill(); a.start(fourCoins...) }},
+	{"added", func(a *portfolioWorld) { a.stop(); a.start(fiveCoins...) }},
+	{"removed", func(a *portfolioWorld) { a.stop(); a.start(fourCoins[1:]...) }},
 }
 
-var accountExits = []accountStep{
+var portfolioExits = []portfolioStep{
 	// The exchange stops fill.
-	{"fall", func(a *accountWorld) { a.setPrice(1935, fiveCoins...) }},
+	{"fall", func(a *portfolioWorld) { a.setPrice(1935, fiveCoins...) }},
 	// The price is below their limits, so the daemon must swap them for sells.
-	{"gap", func(a *accountWorld) { a.setPrice(1800, fiveCoins...) }},
-	{"flatten", func(a *accountWorld) {
+	{"gap", func(a *portfolioWorld) { a.setPrice(1800, fiveCoins...) }},
+	{"flatten", func(a *portfolioWorld) {
 		for _, coin := range a.held() {
 			must(command.Submit(a.stateDir(coin), command.Request{Verb: verb.Flatten}))
 		}
@@ -47,7 +47,7 @@ var accountExits = []accountStep{
 }
 
 // exit buys four coins, and expects all that are held 15 s after history to be sold within 10 s.
-func (a *accountWorld) exit(history, exit accountStep) {
+func (a *portfolioWorld) exit(history, exit portfolioStep) {
 	a.start(fourCoins...)
 	a.awaitHeld(4, time.Minute)
 	time.Sleep(3 * time.Second) // the rate limit has not recovered from the buys
@@ -64,10 +64,10 @@ func (a *accountWorld) exit(history, exit accountStep) {
 	a.checkBooks()
 }
 
-func TestAccountSellsAllMarketsWithin10s(t *testing.T) {
+func TestPortfolioSellsAllMarketsWithin10s(t *testing.T) {
 	for _, k := range keyings {
-		for _, history := range accountHistories {
-			for _, exit := range accountExits {
+		for _, history := range portfolioHistories {
+			for _, exit := range portfolioExits {
 				if !tier.Runs(t, history.name == "killed" && exit.name == "gap") {
 					continue
 				}
@@ -76,20 +76,20 @@ func TestAccountSellsAllMarketsWithin10s(t *testing.T) {
 					if !hardest {
 						tier.Full(t)
 					}
-					runAccount(t, k, func(a *accountWorld) { a.exit(history, exit) })
+					runPortfolio(t, k, func(a *portfolioWorld) { a.exit(history, exit) })
 				})
 			}
 		}
 	}
 }
 
-func TestAccountSellsAllMarketsWithin10sLong(t *testing.T) {
+func TestPortfolioSellsAllMarketsWithin10sLong(t *testing.T) {
 	tier.Long(t)
-	TestAccountSellsAllMarketsWithin10s(t)
+	TestPortfolioSellsAllMarketsWithin10s(t)
 }
 
 // holdFour returns once four markets have held their positions for a minute.
-func (a *accountWorld) holdFour() {
+func (a *portfolioWorld) holdFour() {
 	a.start(fourCoins...)
 	a.awaitHeld(4, time.Minute)
 	a.buying.Store(false)
@@ -97,7 +97,7 @@ func (a *accountWorld) holdFour() {
 }
 
 func TestFourMarketsOnOneKrakenKeyStartInAGap(t *testing.T) {
-	runAccount(t, oneKrakenKey, func(a *accountWorld) {
+	runPortfolio(t, oneKrakenKey, func(a *portfolioWorld) {
 		a.holdFour()
 		a.kill()
 		a.setPrice(1800, fourCoins...)
@@ -107,7 +107,7 @@ func TestFourMarketsOnOneKrakenKeyStartInAGap(t *testing.T) {
 }
 
 func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
-	runAccount(t, oneKrakenKey, func(a *accountWorld) {
+	runPortfolio(t, oneKrakenKey, func(a *portfolioWorld) {
 		a.holdFour()
 		a.overload(true)
 		a.setPrice(1800, fourCoins...)
@@ -117,10 +117,10 @@ func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
 	})
 }
 
-func TestAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
+func TestPortfolioSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 	tier.Long(t)
-	killed := accountHistories[2]
-	gaps := accountStep{"gaps", func(a *accountWorld) {
+	killed := portfolioHistories[2]
+	gaps := portfolioStep{"gaps", func(a *portfolioWorld) {
 		for _, coin := range fourCoins {
 			a.setPrice(1800, coin)
 			time.Sleep(1300 * time.Millisecond) // so that no two exits are at the same step
@@ -136,7 +136,7 @@ func TestAccountSellsAfterAKillWithOtherSettingsLong(t *testing.T) {
 				continue
 			}
 			t.Run(fmt.Sprintf("%s/%s", k, name), func(t *testing.T) {
-				runAccount(t, k, func(a *accountWorld) {
+				runPortfolio(t, k, func(a *portfolioWorld) {
 					a.spec = spec
 					a.exit(killed, gaps)
 				})
@@ -149,7 +149,7 @@ func TestWithdrawalBlocksOnlyBuysThatTheCashCannotPayForLong(t *testing.T) {
 	tier.Long(t)
 	for _, k := range keyings {
 		t.Run(k.String(), func(t *testing.T) {
-			runAccount(t, k, func(a *accountWorld) {
+			runPortfolio(t, k, func(a *portfolioWorld) {
 				a.deposit(-260 * fixed.One)
 				a.start(fourCoins...)
 				a.awaitHeld(4, time.Minute)
@@ -170,7 +170,7 @@ func TestWithdrawalBlocksOnlyBuysThatTheCashCannotPayForLong(t *testing.T) {
 
 func TestSubaccountsNeedOnlyTheirOwnCash(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
-		runAccount(t, keying{venue: venue, subaccounts: true}, func(a *accountWorld) {
+		runPortfolio(t, keying{venue: venue, subaccounts: true}, func(a *portfolioWorld) {
 			a.start("BTC", "ETH")
 			a.awaitHeld(2, time.Minute)
 			if strings.Contains(a.logged(), "in cash of the account's agents") {
@@ -185,7 +185,7 @@ func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
 		if !k.oneKey {
 			continue
 		}
-		runAccount(t, k, func(a *accountWorld) {
+		runPortfolio(t, k, func(a *portfolioWorld) {
 			a.write("secrets/btc/allowed-markets", strings.Join(fourCoins, "/USDT ")+"/USDT")
 			a.write("secrets/btc/max-daily-buys", "500 USDT")
 			a.start(fourCoins...)
@@ -201,7 +201,7 @@ func TestKrakenSellsAfterAKillDuringTheExitsLong(t *testing.T) {
 	tier.Long(t)
 	limits := map[keying]time.Duration{{venue: "kraken"}: 30 * time.Second, oneKrakenKey: 90 * time.Second}
 	for k, limit := range limits {
-		runAccount(t, k, func(a *accountWorld) {
+		runPortfolio(t, k, func(a *portfolioWorld) {
 			a.start(fourCoins...)
 			a.awaitHeld(4, time.Minute)
 			a.buying.Store(false)
@@ -219,7 +219,7 @@ func TestKrakenSellsAfterAKillDuringTheExitsLong(t *testing.T) {
 
 func TestPreflightPassesFarFromTheExchange(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
-		runAccount(t, keying{venue: venue}, func(a *accountWorld) {
+		runPortfolio(t, keying{venue: venue}, func(a *portfolioWorld) {
 			a.detour = 350 * time.Millisecond
 			a.spec = "tick: {interval: 1h, deadline: null}"
 			a.start("BTC", "ETH")

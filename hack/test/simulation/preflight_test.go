@@ -26,7 +26,7 @@ import (
 const hourlyTicks = "tick: {interval: 1h, deadline: null}"
 
 // checkVenue runs the preflight of taud check --venue for a lone agent.
-func (a *accountWorld) checkVenue() preflight.Result {
+func (a *portfolioWorld) checkVenue() preflight.Result {
 	a.prepare("BTC")
 	defer a.process.kill()
 	s := must(agent.NewSetup(must(manifest.Load(filepath.Join(a.dir, "agent.yaml"), config.Machine{}))))
@@ -38,9 +38,9 @@ func (a *accountWorld) checkVenue() preflight.Result {
 func TestPreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
 		for _, spec := range []string{"", "\nrisk: {exchangeStop: false}"} {
-			runAccount(t, keying{venue: venue}, func(a *accountWorld) {
+			runPortfolio(t, keying{venue: venue}, func(a *portfolioWorld) {
 				a.spec = hourlyTicks + spec
-				a.detour = time.Second - accountRoundTrip
+				a.detour = time.Second - portfolioRoundTrip
 				r := a.checkVenue()
 				_, text, _ := strings.Cut(r.Summary(), "takes 1000 ms, so an exit takes about ")
 				var predicted float64
@@ -62,7 +62,7 @@ func TestPreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
 }
 
 func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T) {
-	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		a.spec = hourlyTicks
 		var healed atomic.Bool
 		exchange := a.exchange
@@ -85,7 +85,7 @@ func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T)
 }
 
 func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
-	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		a.spec = hourlyTicks
 		var slow, repeating atomic.Bool
 		exchange := a.exchange
@@ -120,7 +120,7 @@ func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
 // The world fails the test if Kraken refuses a request.
 func TestCheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
 	for _, checks := range []int{1, 3} {
-		runAccount(t, keying{venue: "kraken"}, func(a *accountWorld) {
+		runPortfolio(t, keying{venue: "kraken"}, func(a *portfolioWorld) {
 			a.spec = hourlyTicks
 			for range checks {
 				if r := a.checkVenue(); !r.Passed() {
@@ -137,7 +137,7 @@ func TestCheckAndThenARunStayWithinKrakensRateLimit(t *testing.T) {
 }
 
 func TestHolderSellsAfterItsCAWasRotated(t *testing.T) {
-	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		trust := func(der []byte) {
 			a.write("ca/ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
 		}

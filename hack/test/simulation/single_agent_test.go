@@ -63,7 +63,7 @@ func TestSingleAgentKeepsItsGuardLive(t *testing.T) {
 	for form, write := range forms {
 		for _, venue := range []string{"kraken", "binance"} {
 			t.Run(form+"/"+venue, func(t *testing.T) {
-				runAccount(t, keying{venue: venue}, func(a *accountWorld) {
+				runPortfolio(t, keying{venue: venue}, func(a *portfolioWorld) {
 					a.edit = write
 					a.start("ETH")
 					a.awaitHeld(1, time.Minute)
@@ -85,7 +85,7 @@ func TestSingleAgentKeepsItsGuardLive(t *testing.T) {
 }
 
 func TestSingleAgentKeepsItsGuardAfterAnEditToBinanceUS(t *testing.T) {
-	runAccount(t, keying{venue: "binance"}, func(a *accountWorld) {
+	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		a.start("ETH")
 		a.awaitHeld(1, time.Minute)
 		time.Sleep(3 * time.Second)

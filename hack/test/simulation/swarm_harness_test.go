@@ -80,7 +80,7 @@ func (s *swarmWorld) prepare(w *world) {
 	if s.trial.has(priceOf100) {
 		w.price = 100 * fixed.One
 	}
-	(&accountWorld{dir: w.dir}).write("secrets/inbox/token", inboxToken)
+	(&portfolioWorld{dir: w.dir}).write("secrets/inbox/token", inboxToken)
 	s.feeds = make([]*streamtest.Server, len(s.trial.sources))
 	for n, letter := range []byte(s.trial.sources) {
 		if name, found := exchangeSources[letter]; found {

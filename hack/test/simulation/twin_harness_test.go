@@ -132,7 +132,7 @@ func runTwin(t *testing.T, d day, trace io.Writer) *twin {
 	return w
 }
 
-func (w *twin) write(name, text string) { (&accountWorld{dir: w.dir}).write(name, text) }
+func (w *twin) write(name, text string) { (&portfolioWorld{dir: w.dir}).write(name, text) }
 
 func (w *twin) openMarkets() {
 	quote := "USD"

@@ -104,7 +104,7 @@ func TestDashboardIsAccessibleAndAnswersOnItsFirstScreen(t *testing.T) {
 	const connected = `document.getElementById("state").textContent !== "Connecting…"`
 	const drawn = connected + ` && document.querySelector("canvas")`
 	a.must(a.Open(url+"/#token=unlocks-the-buttons", 390, firstScreen, false))
-	a.audit("account", url+"/few/", drawn, "#bars")
+	a.audit("portfolio", url+"/few/", drawn, "#bars")
 	a.audit("twenty", url+"/", connected, "#verdict")
 	for _, s := range scenes {
 		ready := drawn

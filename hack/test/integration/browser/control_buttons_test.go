@@ -39,7 +39,7 @@ func TestButtonsInABrowser(t *testing.T) {
 		StateDir: dir})
 	mux := http.NewServeMux()
 	member := dashboard.Member{Path: "/xrp", Status: status, Page: func() *dashboard.Page { return p }}
-	dashboard.HandleAccount(mux, []dashboard.Member{member}, func() []report.Other { return nil }, nil)
+	dashboard.HandlePortfolio(mux, []dashboard.Member{member}, func() []report.Other { return nil }, nil)
 	mux.Handle("GET /xrp/", p.Document())
 	mux.Handle("GET /xrp/events", p.Events())
 	mux.Handle("POST /xrp/control", p.Control())

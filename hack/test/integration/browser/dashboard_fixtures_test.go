@@ -124,7 +124,7 @@ func hold(s *report.Status) {
 	}
 }
 
-// serveScenes serves the page of each scene at /NAME/, an account of twenty markets at /, and one
+// serveScenes serves the page of each scene at /NAME/, a portfolio of twenty markets at /, and one
 // of three at /few/.
 func serveScenes(t *testing.T) (url string) {
 	mux := http.NewServeMux()
@@ -137,7 +137,7 @@ func serveScenes(t *testing.T) (url string) {
 		}
 		dir := t.TempDir()
 		p := dashboard.New(dashboard.Options{
-			Name: s.name, Market: current().Market, RealMoney: s.name != "limit", Candle: time.Hour, InAccount: true,
+			Name: s.name, Market: current().Market, RealMoney: s.name != "limit", Candle: time.Hour, InPortfolio: true,
 			LedgerDir: dir, Status: current, Token: dashboard.NewToken(nil),
 		})
 		go p.Run(t.Context())
@@ -152,8 +152,8 @@ func serveScenes(t *testing.T) (url string) {
 	few := http.NewServeMux()
 	mux.Handle("GET /few/", http.StripPrefix("/few", few))
 	noOthers := func() []report.Other { return nil }
-	dashboard.HandleAccount(few, []dashboard.Member{members[0], members[1], members[3]}, noOthers, nil)
-	dashboard.HandleAccount(mux, slices.Repeat(members, 2)[:20], noOthers, nil)
+	dashboard.HandlePortfolio(few, []dashboard.Member{members[0], members[1], members[3]}, noOthers, nil)
+	dashboard.HandlePortfolio(mux, slices.Repeat(members, 2)[:20], noOthers, nil)
 	server := httptest.NewServer(mux)
 	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
 	return server.URL

@@ -69,7 +69,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 		}
 		a.secrets = secrets
 	}
-	whole, err := manifest.ReadAccount(a.File, a.Machine)
+	whole, err := manifest.ReadPortfolio(a.File, a.Machine)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if len(setups) == 1 && !a.atVenue {
 		err = a.describeAgent(c.Context(), p, selected.Agents[0], setups[0])
 	} else {
-		err = a.describeAccount(c.Context(), p, setups)
+		err = a.describePortfolio(c.Context(), p, setups)
 	}
 	if err != nil {
 		return err
@@ -205,7 +205,7 @@ func (a *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*confi
 	}
 	lines := slices.Concat(found.Lines(len(setups)), unusedAllocations(file))
 	if readsLedgers {
-		for _, stray := range state.Strays(a.DataDir(), file[0].Paths.LedgerDir, file[0].Account...) {
+		for _, stray := range state.Strays(a.DataDir(), file[0].Paths.LedgerDir, file[0].Portfolio...) {
 			lines = append(lines, stray.Text)
 		}
 	}

@@ -48,8 +48,8 @@ func (f *Findings) Lines(all int) (lines []string) {
 	return lines
 }
 
-// describeAccount prints a row for each agent and what they add up to, and tries their archives.
-func (a *checkFlags) describeAccount(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
+// describePortfolio prints a row for each agent and what they add up to, and tries their archives.
+func (a *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
 	table, total, err := amountsTable(ctx, setups)
 	if err != nil {
 		return err

@@ -117,9 +117,9 @@ func (a *AgentFlags) SpecPaths() (_ *config.Paths, err error) {
 	return &config.Paths{SpecsRoot: m.SpecsDir, KernelSpec: m.Kernel}, err
 }
 
-// Account reads the manifest's agents, or the one that --agent names.
-func (a *AgentFlags) Account() (*manifest.Account, error) {
-	all, err := manifest.ReadAccount(a.File, a.Machine)
+// Portfolio reads the manifest's agents, or the one that --agent names.
+func (a *AgentFlags) Portfolio() (*manifest.Portfolio, error) {
+	all, err := manifest.ReadPortfolio(a.File, a.Machine)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func (a *AgentFlags) Account() (*manifest.Account, error) {
 
 // Load reads and validates the manifest, for a command that takes one agent.
 func (a *AgentFlags) Load() (*config.Config, error) {
-	named, err := a.Account()
+	named, err := a.Portfolio()
 	if err != nil {
 		return nil, err
 	}

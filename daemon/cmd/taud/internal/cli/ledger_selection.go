@@ -60,7 +60,7 @@ func (a *AgentFlags) OnLedgers(
 			return err
 		}
 		var others []*state.Agent
-		if a.NamesAccount() {
+		if a.NamesPortfolio() {
 			for _, other := range state.Others(a.DataDir(), named) {
 				others = append(others, other.Agent)
 			}

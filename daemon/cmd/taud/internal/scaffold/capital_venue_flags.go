@@ -16,15 +16,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// accountFlags are the flags of taud init that apply to every template.
-type accountFlags struct {
+// portfolioFlags are the flags of taud init that apply to every template.
+type portfolioFlags struct {
 	markets []string
 	venue   string
 	// capital and perDay are sums for the whole file, or 0 without their flag.
 	capital, perDay fixed.Value
 }
 
-func (a *accountFlags) register(c *cobra.Command) {
+func (a *portfolioFlags) register(c *cobra.Command) {
 	c.Flags().StringSliceVar(&a.markets, "markets", nil,
 		"write an agent for each of these, such as BTC/USD,ETH/USD")
 	c.Flags().StringVar(&a.venue, "venue", "", venueChoices+" (default: kraken, but for USDT and USDC binance, "+
@@ -37,7 +37,7 @@ func (a *accountFlags) register(c *cobra.Command) {
 }
 
 // parse validates the flags, and reads the amounts.
-func (a *accountFlags) parse(c *cobra.Command) error {
+func (a *portfolioFlags) parse(c *cobra.Command) error {
 	var errs [3]error
 	if c.Flags().Changed("markets") {
 		errs[0] = checkMarkets(a.markets)
@@ -81,7 +81,7 @@ const venueChoices = "binance, binance-us or kraken"
 
 // venueFor returns the exchange that --venue names, or else the usual one for the market's
 // currency.
-func (a *accountFlags) venueFor(market string) (startingVenue, error) {
+func (a *portfolioFlags) venueFor(market string) (startingVenue, error) {
 	_, quote, _ := strings.Cut(market, "/")
 	usual := "kraken"
 	sources := "[Coinbase, Kraken, Bitstamp]" // these serve the countries that Binance does not
@@ -144,7 +144,7 @@ func withSetting(text []byte, key, value string) []byte {
 // resourceOf returns a template with the flags' markets, each with an equal share of the amounts.
 // Shares are rounded down, to cents unless the currency is a coin. It also returns the name of the
 // first agent.
-func (a *accountFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ error) {
+func (a *portfolioFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ error) {
 	var template struct {
 		Metadata struct{ Name string }
 		Spec     struct {
@@ -191,7 +191,7 @@ func (a *accountFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ e
 		}
 		text = withSetting(text, amount.key, strconv.Quote(share.String()))
 		shares[amount.key] = share
-		fmt.Fprintf(&comment, "#   %s: %s for the account, %s for each market\n", amount.key, amount.sum, share)
+		fmt.Fprintf(&comment, "#   %s: %s for the portfolio, %s for each market\n", amount.key, amount.sum, share)
 	}
 	// The template's drawdown limit must not stop the agent before the limit that the user chose.
 	totalBps, _ := fixed.MulDiv(shares["maxTotalLoss"], fixed.BpsScale, shares["capital"], fixed.Ceil) // at most 100 %
@@ -206,7 +206,7 @@ func (a *accountFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ e
 
 // scaled returns the file's capital and loss limits. A limit without a flag is scaled in the
 // template's proportion.
-func (a *accountFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
+func (a *portfolioFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
 	sums.Capital = cmp.Or(a.capital, template.Capital)
 	sums.PerDay, err = fixed.MulDiv(sums.Capital, template.PerDay, template.Capital, fixed.Floor)
 	if err != nil {

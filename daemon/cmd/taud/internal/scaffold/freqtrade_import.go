@@ -72,8 +72,8 @@ func (*freqtradeFlags) checkUnused(c *cobra.Command) error {
 }
 
 // write writes the agent into dir, or nothing if the strategy is refused.
-func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFlags) error {
-	venue, err := account.venueFor(f.Market)
+func (f *freqtradeFlags) write(c *cobra.Command, dir string, portfolio *portfolioFlags) error {
+	venue, err := portfolio.venueFor(f.Market)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	if err := f.locate(c.Context(), scratch); err != nil {
 		return err
 	}
-	class, err := f.describe(c.Context(), scratch, account.markets, c.ErrOrStderr())
+	class, err := f.describe(c.Context(), scratch, portfolio.markets, c.ErrOrStderr())
 	if err != nil {
 		return fmt.Errorf("%s could not be loaded: %w", f.File, err)
 	}
@@ -103,7 +103,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, account *accountFla
 	if len(agent.Refused) > 0 {
 		return fmt.Errorf("%s is refused, and nothing was written:\n  %s", f.File, strings.Join(agent.Refused, "\n  "))
 	}
-	text, firstAgent, err := account.resourceOf(venue.setIn(agent.Manifest))
+	text, firstAgent, err := portfolio.resourceOf(venue.setIn(agent.Manifest))
 	if err != nil {
 		return err
 	}
@@ -246,10 +246,10 @@ func checkManifest(scratch string, text []byte) (*config.Config, error) {
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		return nil, err
 	}
-	account, err := manifest.ReadAccount(path, config.Machine{})
+	portfolio, err := manifest.ReadPortfolio(path, config.Machine{})
 	var all []*config.Config
 	if err == nil {
-		all, err = account.Configs()
+		all, err = portfolio.Configs()
 	}
 	if err != nil {
 		return nil, errors.New(strings.ReplaceAll(err.Error(), path, cli.DefaultManifest))

@@ -38,7 +38,7 @@ __pycache__/
 func Command() *cobra.Command {
 	var from string
 	var forMCP bool
-	var flags accountFlags
+	var flags portfolioFlags
 	var freqtrade freqtradeFlags
 	c := &cobra.Command{
 		Use:   "init [FOLDER]",
@@ -106,7 +106,7 @@ func Command() *cobra.Command {
 
 // printNextStep prints what a new manifest puts at stake, and the command to run next.
 func printNextStep(out io.Writer, path, command string) error {
-	file, err := manifest.ReadAccount(path, config.Machine{})
+	file, err := manifest.ReadPortfolio(path, config.Machine{})
 	if err != nil {
 		return err
 	}

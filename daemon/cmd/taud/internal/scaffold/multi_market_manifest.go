@@ -23,7 +23,7 @@ const (
 	listHeader  = "apiVersion: v1\nkind: List\n"
 	listComment = `# Each market has its own agent and its own budget. taud init divided your amounts equally:
 %s#
-# To add a market, add an item like this one. Its capital and loss limits add to the account's,
+# To add a market, add an item like this one. Its capital and loss limits add to the portfolio's,
 # so lower the amounts below if the sums should stay the same. taud check shows the sums.
 #   - {<<: *agent, metadata: {name: ltc}, spec: {<<: *spec, market: LTC/%s}}
 # To change one risk setting of a later market, add a line like this to its spec. Without
@@ -37,7 +37,7 @@ const maxCoin = 16
 
 var marketName = regexp.MustCompile(`^[A-Z0-9]+(\.[A-Z0-9]+)*/[A-Z0-9.]{1,16}$`)
 
-// checkMarkets returns an error unless the markets can be those of one account.
+// checkMarkets returns an error unless the markets can be those of one portfolio.
 func checkMarkets(markets []string) error {
 	if len(markets) == 0 {
 		return errors.New("--markets: expected markets such as BTC/USD,ETH/USD, found none")
