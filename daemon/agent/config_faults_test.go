@@ -133,7 +133,8 @@ func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 	o := localOptions(listeningOn(dir, "127.0.0.1:0"))
 	next := func(before *daemon) *daemon {
 		return alone(&daemon{
-			load: o.Load, home: before.home, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(),
+			load: o.Load, stateFolder: before.stateFolder,
+			logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(),
 			known: leaseHistory{report: before.retried},
 		})
 	}
@@ -143,7 +144,7 @@ func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 		t.Fatal(err)
 	}
 	second := next(first)
-	defer second.home.unlock()
+	defer second.stateFolder.unlock()
 	if err := second.run(t.Context(), &o); !errors.Is(err, errRestart) || second.retried.Position.Quantity != "1" {
 		t.Fatalf("want another restart for the position of 1, got %v and %+v", err, second.retried)
 	}

@@ -43,7 +43,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 	options := report.Options{
 		Listen:          addr,
 		Mount:           d.member.Dashboard,
-		AgentID:         d.home.id(),
+		AgentID:         d.stateFolder.id(),
 		Interval:        tick.Interval,
 		Deadline:        tick.Deadline,
 		Version:         d.version,

@@ -39,13 +39,13 @@ import (
 // halt in any phase of startup, and then reports what the earlier phases have found.
 type daemon struct {
 	// These fields are set before startup begins.
-	load    func() (*config.Config, error)
-	version string
-	host    Host
-	home    home
-	member  *Member // member is empty in a pod.
-	bootID  string
-	token   *dashboard.Token
+	load        func() (*config.Config, error)
+	version     string
+	host        Host
+	stateFolder stateFolder
+	member      *Member // member is empty in a pod.
+	bootID      string
+	token       *dashboard.Token
 	// manifest is Options.Text, until the state folder has it.
 	manifest []byte
 	// refusal is about edited price sources. Run passes it to the next run: see edit_price_sources.go.
@@ -120,11 +120,11 @@ func Run(ctx context.Context, o Options) error {
 	var refusal sourceRefusal
 	logQueue := o.Host.NewLogQueue()
 	defer logQueue.Close()
-	var held home
+	var held stateFolder
 	defer held.unlock()
 	for {
 		d := &daemon{
-			load: o.Load, home: held, version: o.Version, host: o.Host, logQueue: logQueue,
+			load: o.Load, stateFolder: held, version: o.Version, host: o.Host, logQueue: logQueue,
 			bootID: lease.NewBootID(), member: cmp.Or(o.Member, &Member{}),
 		}
 		d.token = o.Token
@@ -139,7 +139,7 @@ func Run(ctx context.Context, o Options) error {
 			run = d.supervise
 		}
 		err := run(ctx, &o)
-		held = d.home
+		held = d.stateFolder
 		if !errors.Is(err, errRestart) {
 			return err
 		}

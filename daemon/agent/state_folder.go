@@ -11,27 +11,27 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
-// home is the agent's state folder outside Kubernetes. The process keeps it locked across all its
-// runs.
-type home struct {
+// stateFolder is the agent's state folder outside Kubernetes. The process keeps it locked across
+// all its runs.
+type stateFolder struct {
 	agent   *state.Agent // agent is nil until the state folder is locked.
 	release func()
 }
 
 // unlock releases the state folder, if it was locked.
-func (h *home) unlock() {
-	if h.agent != nil {
-		h.release()
+func (f *stateFolder) unlock() {
+	if f.agent != nil {
+		f.release()
 	}
 }
 
 // id returns the agent ID that clients send with their requests, or "" if no state folder is
 // locked.
-func (h *home) id() string {
-	if h.agent == nil {
+func (f *stateFolder) id() string {
+	if f.agent == nil {
 		return ""
 	}
-	return h.agent.Daemon.ID
+	return f.agent.Daemon.ID
 }
 
 // occupy does nothing, because the Lease keeps other daemons away.
@@ -40,22 +40,22 @@ func (inPod) occupy(*daemon, string) error { return nil }
 // occupy locks the agent's state folder, and records this daemon in it. It does nothing if this process
 // still holds the folder from an earlier run.
 func (onHost) occupy(d *daemon, manifest string) error {
-	h := &d.home
-	if h.agent != nil && h.agent.Running() {
+	f := &d.stateFolder
+	if f.agent != nil && f.agent.Running() {
 		return nil
 	}
-	h.unlock() // The lock of a folder that was deleted keeps no other daemon out.
-	h.agent = nil
+	f.unlock() // The lock of a folder that was deleted keeps no other daemon out.
+	f.agent = nil
 	warnings, err := state.CheckStrays(d.Config, d.member.Process...)
 	if err := errors.Join(err, state.CheckBudget(d.Config)); err != nil {
 		return err
 	}
 	own := state.Of(d.Config)
-	h.release, err = own.Hold()
+	f.release, err = own.Hold()
 	if err != nil {
 		return err
 	}
-	h.agent = own
+	f.agent = own
 	if rehearsal.Unfinished(own.Dir) {
 		warnings = append(warnings, rehearsal.Leftovers)
 	}
@@ -69,10 +69,10 @@ func (onHost) occupy(d *daemon, manifest string) error {
 
 // publishAddresses records where the daemon listens, and warns if that has changed.
 func (d *daemon) publishAddresses() {
-	if d.home.agent == nil {
+	if d.stateFolder.agent == nil {
 		return
 	}
-	own := &d.home.agent.Daemon
+	own := &d.stateFolder.agent.Daemon
 	warnIfMoved := func(what, before, now string) {
 		if before != "" && before != now {
 			logging.Warn(d.log, fmt.Sprintf("the %s has moved from %s to %s; update what points to it",
@@ -112,7 +112,7 @@ func (d *daemon) keepManifest(text []byte) {
 	if text == nil || d.fault != nil {
 		return
 	}
-	path := d.home.agent.KeptManifest()
+	path := d.stateFolder.agent.KeptManifest()
 	err := bounded.Run(path, bounded.FileTime, func() error { return durable.Replace(path, text) })
 	if err != nil {
 		d.log.Error(err, "the manifest was not saved, so flatten this agent before you edit its file")
@@ -122,7 +122,7 @@ func (d *daemon) keepManifest(text []byte) {
 // record saves the daemon's PID and addresses in the state folder. A failure is only logged,
 // because a full disk must not keep the daemon from guarding a position.
 func (d *daemon) record() {
-	if err := d.home.agent.Record(); err != nil {
+	if err := d.stateFolder.agent.Record(); err != nil {
 		d.log.Error(err, "the daemon could not record its address, so taud status may not find it")
 	}
 }

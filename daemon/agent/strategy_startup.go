@@ -111,7 +111,7 @@ func (d *daemon) listenForProposals() (*strategy.Inbox, error) {
 		return nil, err
 	}
 	d.closers.add(proposalInbox, "the inbox", inbox.Close)
-	inbox.AgentID = d.home.id()
+	inbox.AgentID = d.stateFolder.id()
 	inbox.OnUnauthorized = d.server.Metrics().InboxUnauthorized
 	inbox.OnSignal = d.server.NoteSignal
 	link := &mcp.Local{

@@ -17,9 +17,9 @@ import (
 //
 //  1. A valid file's agents run. Of an invalid file, nothing is used.
 //  2. An agent that the file has started, that holds a position, and that the file now lacks or can't
-//     start, runs with the last manifest that worked. It buys nothing.
-//  3. An agent of the file that conflicts with such a guard waits. But a position that is not real
-//     money holds up no agent of another mode.
+//     start, runs with the last manifest that worked. It is reduce-only: it buys nothing.
+//  3. An agent of the file that conflicts with a reduce-only one waits. But a position that is not
+//     real money holds up no agent of another mode.
 //  4. If one agent can't start and none has a position to guard, none starts.
 //  5. A holder whose file is gone may have belonged to another file, so it is not started. If the
 //     process then refuses to start, that holder's owner is notified.
@@ -50,21 +50,21 @@ func newPlan(path string, m config.Machine) *plan {
 			continue
 		}
 		at := slices.IndexFunc(p.members, func(each *agent.Member) bool { return each.Config.Identity() == a.Identity })
-		guard, unreadable := readKept(a, m)
+		reduceOnly, unreadable := readKept(a, m)
 		switch {
 		case at >= 0 && unreadable == nil:
-			guard.Fault = brokenByEdit(guard.Config, p.members[at].Config)
-			if guard.Fault != nil && a.Holding() != "" {
-				p.members[at] = guard
-			} else if hasOtherSources(guard.Config, p.members[at].Config) {
-				p.members[at].Kept = guard.Config
+			reduceOnly.Fault = brokenByEdit(reduceOnly.Config, p.members[at].Config)
+			if reduceOnly.Fault != nil && a.Holding() != "" {
+				p.members[at] = reduceOnly
+			} else if hasOtherSources(reduceOnly.Config, p.members[at].Config) {
+				p.members[at].Kept = reduceOnly.Config
 			}
 		case at >= 0 || a.Holding() == "":
 		case unreadable != nil:
 			p.leaveOut("%s %s, and can't be started: %w", a.Identity, a.Holding(), unreadable)
 		default:
-			guard.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s", a.Name, path))
-			p.addGuard(guard)
+			reduceOnly.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s", a.Name, path))
+			p.addReduceOnly(reduceOnly)
 		}
 	}
 	p.holdMistypedLimits(m)
@@ -173,13 +173,13 @@ func readKept(a *state.Agent, m config.Machine) (*agent.Member, error) {
 	return &agent.Member{Config: configs[0]}, nil
 }
 
-// addGuard adds an agent that only guards its position, and drops the agents that conflict with it
+// addReduceOnly adds an agent that only guards its position, and drops the agents that conflict with it
 // (rule 3 above).
-func (p *plan) addGuard(guard *agent.Member) {
-	id := guard.Config.Identity()
+func (p *plan) addReduceOnly(reduceOnly *agent.Member) {
+	id := reduceOnly.Config.Identity()
 	conflicts := func(m *agent.Member) bool {
 		return id.Conflict(m.Config.Identity()) != nil ||
-			m.Fault == nil && Check([]*config.Config{guard.Config, m.Config}) != nil
+			m.Fault == nil && Check([]*config.Config{reduceOnly.Config, m.Config}) != nil
 	}
 	if id.Mode != agentspec.Live && len(p.members) > 0 && p.members[0].Config.Identity().Mode != id.Mode {
 		return // It is a stray, of which every command warns.
@@ -190,7 +190,7 @@ func (p *plan) addGuard(guard *agent.Member) {
 				"run taud flatten --agent %s, and restart", m.Config.Identity(), id, id.Path())
 		}
 	}
-	p.members = append(slices.DeleteFunc(p.members, conflicts), guard)
+	p.members = append(slices.DeleteFunc(p.members, conflicts), reduceOnly)
 }
 
 // refusal returns why the process does not start, or nil.

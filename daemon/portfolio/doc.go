@@ -7,8 +7,9 @@
 //
 // # Guarantees
 //
-// An agent that halts, panics or hangs does not stop another. No edit of a portfolio's file drops the
-// guard of a Live position, as long as the file keeps its path, or moves together with its data folder.
+// An agent that halts, panics or hangs does not stop another. No edit of a portfolio's file leaves
+// a Live position without a daemon, as long as the file keeps its path, or moves together with its
+// data folder.
 //
 // # Limitations
 //

@@ -14,16 +14,16 @@ import (
 )
 
 // This file holds back an edit that gives a Live agent a limit in percent instead of basis points,
-// as the trial does in a cluster. A holder guards with its kept manifest, and a flat agent does not
-// start.
+// as the trial does in a cluster. A holder runs reduce-only with its kept manifest, and a flat
+// agent does not start.
 
 // CheckEditedLimits returns why Run would not apply the edit that has made c, or nil. c is an agent
 // of the file at path. It is compared with the agent's kept manifest, even if that came from
 // another file.
 func CheckEditedLimits(path string, m config.Machine, c *config.Config) error {
 	m.Dir = cmp.Or(m.Dir, filepath.Dir(path)) // The paths of a kept manifest start at the original's folder.
-	if guard := guardAgainstLimits(c, m); guard != nil {
-		return guard.Fault
+	if reduceOnly := keptIfMistyped(c, m); reduceOnly != nil {
+		return reduceOnly.Fault
 	}
 	return nil
 }
@@ -31,19 +31,19 @@ func CheckEditedLimits(path string, m config.Machine, c *config.Config) error {
 // holdMistypedLimits gives a Fault to each agent whose edited limits must not apply.
 func (p *plan) holdMistypedLimits(m config.Machine) {
 	for i, edited := range p.members {
-		switch guard := guardAgainstLimits(edited.Config, m); {
-		case guard == nil:
+		switch reduceOnly := keptIfMistyped(edited.Config, m); {
+		case reduceOnly == nil:
 		case edited.MayHold():
-			p.members[i] = guard
+			p.members[i] = reduceOnly
 		default:
-			edited.Fault = guard.Fault
+			edited.Fault = reduceOnly.Fault
 		}
 	}
 }
 
-// guardAgainstLimits returns the agent with its kept manifest if edited has a mistyped limit, and
+// keptIfMistyped returns the agent with its kept manifest if edited has a mistyped limit, and
 // otherwise nil.
-func guardAgainstLimits(edited *config.Config, m config.Machine) *agent.Member {
+func keptIfMistyped(edited *config.Config, m config.Machine) *agent.Member {
 	kept, err := readKept(state.Of(edited), m)
 	if err != nil {
 		return nil // A first start is no edit.

@@ -212,7 +212,7 @@ func (h *hostAgent) move() {
 	h.dir = moved
 }
 
-func TestHolderInAMovedFolderIsGuardedDespiteATypo(t *testing.T) {
+func TestHolderInAMovedFolderRunsReduceOnlyDespiteATypo(t *testing.T) {
 	t.Parallel()
 	h := newHostAgent(t)
 	h.move()
@@ -241,7 +241,7 @@ func TestHolderWhoseFileIsRenamedAndInvalidTellsItsOwnerOnce(t *testing.T) {
 }
 
 // The original may be running, and two daemons would sell the position twice.
-func TestHolderIsNotGuardedFromACopyOfItsFolder(t *testing.T) {
+func TestHolderIsNotStartedFromACopyOfItsFolder(t *testing.T) {
 	t.Parallel()
 	h := newHostAgent(t)
 	original := h.dir

@@ -108,7 +108,7 @@ func TestForgottenSpecsDirStillLetsADaemonGuard(t *testing.T) {
 }
 
 // A kept manifest is read in the same way. Version 0.4.0 accepted the field prove.
-func TestUnknownFieldOfARuleStillLetsAPortfolioGuard(t *testing.T) {
+func TestUnknownFieldOfARuleStillLetsAPortfolioRunReduceOnly(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "agent.yaml")
 	text := strings.Replace(twoMarkets, "300", "300, rules: [{name: a, when: lost, for: 1h, prove: [x]}]", 1)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
