@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -59,7 +60,7 @@ func NewUncheckedSetup(c *config.Config) (*Setup, error) {
 // readSetup is NewSetup without the checks of the files and the sandbox. If the user's rules
 // fail checkRules, it drops them and sets Config.BadRules.
 func readSetup(c *config.Config) (*Setup, error) {
-	set, err := SpecFilesOf(c).Read()
+	set, err := specfiles.Of(c).Read()
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/loop/riskpolicy"
@@ -46,7 +47,7 @@ func CheckPolicy(c *config.Config) error {
 	if !c.Bound() {
 		return c.BadPolicy
 	}
-	texts, err := SpecFilesOf(c).Read()
+	texts, err := specfiles.Of(c).Read()
 	if err != nil {
 		return err
 	}

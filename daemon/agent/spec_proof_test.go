@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
@@ -23,7 +24,7 @@ func withOwnSpecs(t *testing.T, dir string) *daemon {
 	c := configtest.New(t, config.Machine{DataDir: dir, LedgerDir: dir},
 		configtest.Simulated, fmt.Sprintf(krakenVenue, "https://api.kraken.com"),
 		"oracle: {sources: [{name: feed, http: {url: 'https://feed.example/', price: $.p}}]}")
-	texts, err := SpecFilesOf(c).Read()
+	texts, err := specfiles.Of(c).Read()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +105,7 @@ func TestEditedWitnessNeverBuysLiveWhateverWasProvenBefore(t *testing.T) {
 func TestSpecsThatAFolderLacksAreTheBundledOnes(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, specs.EntryAdapter, "mine")
-	set, err := SpecFilesOf(&config.Config{Paths: config.Paths{SpecsRoot: dir}}).Read()
+	set, err := specfiles.Of(&config.Config{Paths: config.Paths{SpecsRoot: dir}}).Read()
 	if err != nil || set[6].Text != "mine\n" || set[7].Text != specs.Bundled()[specs.ExitAdapter] {
 		t.Errorf("expected my 07 and the bundled 08, found %q, %q and %v", set[6].Text, set[7].Text, err)
 	}
@@ -114,7 +115,7 @@ func TestPaperAndBundledSpecsNeedNoProof(t *testing.T) {
 	paper := withOwnSpecs(t, t.TempDir())
 	bundled := withOwnSpecs(t, t.TempDir())
 	paper.Config.Mode = config.ModePaper
-	bundled.Texts, _ = SpecFilesOf(bundled.Config).Read()
+	bundled.Texts, _ = specfiles.Of(bundled.Config).Read()
 	for name, d := range map[string]*daemon{"paper": paper, "bundled": bundled} {
 		if allowed, ran := gated(t, d, proof.Refuted); !allowed || ran {
 			t.Errorf("%s: found buys allowed %t, prover ran %t", name, allowed, ran)

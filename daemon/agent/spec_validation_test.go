@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
@@ -32,7 +33,7 @@ func TestPositionKeepsSpecsThatOnlyAnEarlierVersionAccepted(t *testing.T) {
 		dir := t.TempDir()
 		put(t, dir, specs.InvariantPack, strings.NewReplacer(edits...).Replace(specs.Bundled()[specs.InvariantPack]))
 		h.configured = func(s *Setup) (err error) {
-			s.Texts, _ = FindSpecs(&config.Paths{SpecsRoot: dir}, false).readTexts() // An empty text fails below.
+			s.Texts, _ = specfiles.Find(&config.Paths{SpecsRoot: dir}, false).Read() // It returns refused texts too.
 			s.Specs, err = engine.Embedded(s.Texts)
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -126,7 +126,7 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 	compared, err := replay.Edited(r.Dir, replay.Edit{
 		Rules: func(*core.Boot) ([]rules.Rule, error) { return nil, nil },
 		Specs: func(*core.Params) ([contract.Count]core.Spec, error) {
-			return agent.FindSpecs(&config.Paths{}, false).Read()
+			return specfiles.Find(&config.Paths{}, false).Read()
 		},
 	}, nil)
 	if err != nil || compared.Difference != nil || compared.Ticks != found.Ticks || compared.Pruned != found.Pruned {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/specs"
@@ -38,7 +38,7 @@ func tradedLedger(t *testing.T) (dir string) {
 func TestAddedInvariantIsNamed(t *testing.T) {
 	dir := withInvariant(t, "omine[t] & ")
 	a := agenttest.New(t)
-	set, err := agent.FindSpecs(&config.Paths{SpecsRoot: dir}, false).Read()
+	set, err := specfiles.Find(&config.Paths{SpecsRoot: dir}, false).Read()
 	a.Must(err)
 	a.Specs = &set
 	a.Start()

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -83,7 +83,7 @@ func TestQuarantineNamesTheInvariantThatAKernelBreaks(t *testing.T) {
 		"fresh_exec, fresh_exit, echo_exit": {holdsWhileStale, 4},
 	} {
 		a := agenttest.New(t)
-		set, err := agent.FindSpecs(&config.Paths{SpecsRoot: editedKernel(t, c.edits...)}, false).Read()
+		set, err := specfiles.Find(&config.Paths{SpecsRoot: editedKernel(t, c.edits...)}, false).Read()
 		a.Must(err)
 		a.Specs = &set
 		a.Price = pricedUnless(func(tick uint64) bool { return c.staleFrom != 0 && tick >= c.staleFrom })

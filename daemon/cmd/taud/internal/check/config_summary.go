@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -270,7 +271,7 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 
 // specLines says where each of the nine specs comes from, and which engine runs them.
 func specLines(s *agent.Setup) [][2]string {
-	files := agent.SpecFilesOf(s.Config)
+	files := specfiles.Of(s.Config)
 	lines := []string{"all nine are bundled with taud; " + s.Texts[contract.Kernel].Name + " decides the trades"}
 	if !files.Bundled() {
 		lines = nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -28,7 +29,7 @@ const (
 // Warnings returns what the user should know before the daemon trades, one line each.
 func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
-	all := slices.Concat(c.Warnings, agent.SpecFilesOf(c).Warnings(), gitWarnings(ctx, c))
+	all := slices.Concat(c.Warnings, specfiles.Of(c).Warnings(), gitWarnings(ctx, c))
 	all = append(all, rules.UnreadOutputs(c.Params.OwnerRules)...)
 	if err := c.CheckHours(); err != nil { // taud check refuses such hours, but a daemon starts with them
 		all = append(all, err.Error())

@@ -1,4 +1,4 @@
-package agent
+package specfiles
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 )
 
 // Read reads the nine specs, and refuses what [contract.ID.CheckConfigured] refuses.
-func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
+func (f *Set) Read() ([contract.Count]core.Spec, error) {
 	set, err := f.readTexts()
 	if err == nil {
 		_, err = checkConfigured(set)
@@ -18,7 +18,7 @@ func (f *SpecFiles) Read() ([contract.Count]core.Spec, error) {
 }
 
 // unreadOutputs returns a warning for each spec that has outputs without an effect.
-func (f *SpecFiles) unreadOutputs() []string {
+func (f *Set) unreadOutputs() []string {
 	set, _ := f.readTexts() // Read reports both errors.
 	warnings, _ := checkConfigured(set)
 	return warnings

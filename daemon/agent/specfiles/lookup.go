@@ -1,4 +1,4 @@
-package agent
+package specfiles
 
 import (
 	"errors"
@@ -20,23 +20,21 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// This file holds the one rule by which every command finds the specs, so that what is proven is what runs.
-
-// SpecFiles says where each of the nine specs comes from.
-type SpecFiles struct {
+// Set says where each of the nine specs comes from.
+type Set struct {
 	// Paths has the file of each spec, or "" for a bundled one.
 	Paths [contract.Count]string
 	// dir is the user's folder, or "". bundledKernel is the kernel's path in specs.FS.
 	dir, bundledKernel string
 }
 
-// FindSpecs finds the specs in the folder at.SpecsRoot. Any that the folder lacks is a bundled one.
+// Find finds the specs in the folder at.SpecsRoot. Any that the folder lacks is a bundled one.
 //
 // The kernel is at.KernelSpec, or else kernel.tau. Without either, it is the file with the name of the bundled
 // kernel, as in a copy of the project's folder specs. longHold chooses that name: a user's strategy needs the
 // kernel that can hold for long.
-func FindSpecs(at *config.Paths, longHold bool) *SpecFiles {
-	f := &SpecFiles{dir: at.SpecsRoot, bundledKernel: specs.KernelV35}
+func Find(at *config.Paths, longHold bool) *Set {
+	f := &Set{dir: at.SpecsRoot, bundledKernel: specs.KernelV35}
 	if longHold {
 		f.bundledKernel = specs.KernelLongHold
 	}
@@ -50,11 +48,11 @@ func FindSpecs(at *config.Paths, longHold bool) *SpecFiles {
 	return f
 }
 
-// SpecFilesOf is [FindSpecs] for an agent.
-func SpecFilesOf(c *config.Config) *SpecFiles { return FindSpecs(&c.Paths, c.Strategy.Kind() != "") }
+// Of is [Find] for an agent.
+func Of(c *config.Config) *Set { return Find(&c.Paths, c.Strategy.Kind() != "") }
 
 // first returns the path of the first of these files that the folder has, or "".
-func (f *SpecFiles) first(names ...string) string {
+func (f *Set) first(names ...string) string {
 	for _, name := range names {
 		// Lstat finds a broken link, so that it causes an error instead of counting as an absent file.
 		file := filepath.Join(f.dir, name)
@@ -66,10 +64,10 @@ func (f *SpecFiles) first(names ...string) string {
 }
 
 // Bundled reports whether no spec comes from a file.
-func (f *SpecFiles) Bundled() bool { return f.Paths == [contract.Count]string{} }
+func (f *Set) Bundled() bool { return f.Paths == [contract.Count]string{} }
 
 // readTexts reads the nine specs.
-func (f *SpecFiles) readTexts() ([contract.Count]core.Spec, error) {
+func (f *Set) readTexts() ([contract.Count]core.Spec, error) {
 	supporting := func(name string) ([]byte, error) {
 		if file := f.first(name); file != "" {
 			return os.ReadFile(file)
@@ -84,7 +82,7 @@ func (f *SpecFiles) readTexts() ([contract.Count]core.Spec, error) {
 
 // Warnings names each .tau file that is not used, down to three levels below the folder. A copy of a bundled
 // spec needs no warning, because no edit is lost with it. It also names the outputs without an effect.
-func (f *SpecFiles) Warnings() (all []string) {
+func (f *Set) Warnings() (all []string) {
 	all = f.unreadOutputs()
 	if f.dir == "" {
 		return all
@@ -114,7 +112,7 @@ var declaresOutput = regexp.MustCompile(`(?m)^\w+\s*:.*:=\s*out\s+file`)
 
 // misnamed warns of each spec or rule in the folder that lacks the ending .tau, as when an editor has
 // appended .txt. Other endings, such as .bak, show that the file is not meant to be used.
-func (f *SpecFiles) misnamed() (all []string) {
+func (f *Set) misnamed() (all []string) {
 	const largest = 1 << 20
 	entries, _ := os.ReadDir(f.dir) // Reading the rule files reports this error.
 	for _, entry := range entries {
@@ -134,7 +132,7 @@ func (f *SpecFiles) misnamed() (all []string) {
 }
 
 // remedy says how the file with this base name would be used.
-func (f *SpecFiles) remedy(name string) string {
+func (f *Set) remedy(name string) string {
 	isKernel := name == path.Base(specs.KernelV35) || name == path.Base(specs.KernelLongHold)
 	if isKernel && name != path.Base(f.bundledKernel) {
 		return fmt.Sprintf("an agent with a strategy runs %s, and one without runs %s; --config names the agent",
@@ -145,7 +143,7 @@ func (f *SpecFiles) remedy(name string) string {
 		f.dir, specs.EntryAdapter)
 }
 
-func (f *SpecFiles) uses(file string) bool {
+func (f *Set) uses(file string) bool {
 	info, err := os.Stat(file)
 	return err == nil && slices.ContainsFunc(f.Paths[:], func(used string) bool {
 		other, err := os.Stat(used)

@@ -1,0 +1,3 @@
+// Package specfiles finds, reads and validates the nine Tau specs of an agent. Every command finds
+// them by this one rule, so that what is proven is what runs.
+package specfiles
