@@ -1,4 +1,4 @@
-package main
+package speccmd
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"runtime/debug"
 	"strings"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sys/unix"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -131,7 +129,7 @@ func toProve(
 			return set, limits, err
 		}
 	}
-	at, ruleFiles, err := findEdited(a)
+	at, ruleFiles, err := cli.FindEdited(a)
 	if err != nil {
 		return set, limits, err
 	}
@@ -144,37 +142,8 @@ func toProve(
 	if files := specfiles.Find(at, longHold); len(ruleFiles) > 0 && files.Bundled() && len(files.Warnings()) == 0 {
 		return set, limits, errOnlyRules
 	}
-	set, err = readEdited(warnings, at, longHold, false)
+	set, err = cli.ReadEdited(warnings, at, longHold, false)
 	return set, prove.LimitsOf(c.Params), err
-}
-
-// findEdited returns where taud run would look for specs with these flags, and the rule files there.
-func findEdited(a *cli.AgentFlags) (*config.Paths, []v1alpha1.Rule, error) {
-	at, err := a.SpecPaths()
-	if err != nil {
-		return nil, nil, err
-	}
-	if _, err := os.ReadDir(at.SpecsRoot); err != nil && at.SpecsRoot != "" {
-		return nil, nil, err
-	}
-	files, err := config.ReadRuleFiles(at.SpecsRoot, at.KernelSpec)
-	return at, files, err
-}
-
-// readEdited reads the nine specs. The command examines an edit, so at least one must come from a file,
-// unless the command also tries rule files. longHold is as for specfiles.Find.
-func readEdited(
-	warnings io.Writer, at *config.Paths, longHold, triesRules bool,
-) (set [prove.SpecCount]core.Spec, err error) {
-	files := specfiles.Find(at, longHold)
-	for _, warning := range files.Warnings() {
-		fmt.Fprintln(warnings, "warning:", warning)
-	}
-	if files.Bundled() && !triesRules {
-		return set, fmt.Errorf("%s: expected kernel.tau or a supporting spec such as %s, found none",
-			at.SpecsRoot, specs.EntryAdapter)
-	}
-	return files.Read()
 }
 
 func printProof(w io.Writer, p timedReport, asJSON bool) error {

@@ -1,4 +1,4 @@
-package main
+package speccmd
 
 import (
 	"encoding/csv"
@@ -21,7 +21,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 )
 
-func specCommand() *cobra.Command {
+// Command returns taud spec.
+func Command() *cobra.Command {
 	c := &cobra.Command{Use: "spec", Short: "Check, run and prove Tau specs"}
 	c.AddCommand(specCheckCommand(), specRunCommand(), specShowCommand(), specProveCommand(), specGateCommand())
 	return c
