@@ -41,7 +41,7 @@ func reportCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
-	jsonFlag(c, &asJSON)
+	cli.JSONFlag(c, &asJSON)
 	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
 		s, err := sumLedgers(c.Context(), &a, named, others, html != "")
 		if err != nil {

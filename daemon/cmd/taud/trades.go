@@ -80,7 +80,7 @@ func tradesCommand() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&asCSV, "csv", false, "print CSV with exact amounts, for a spreadsheet or a tax tool")
-	jsonFlag(c, &asJSON)
+	cli.JSONFlag(c, &asJSON)
 	c.MarkFlagsMutuallyExclusive("csv", "json")
 	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
 		all, err := readTrades(c.Context(), &a, slices.Concat(named, others))

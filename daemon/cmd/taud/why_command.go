@@ -52,7 +52,7 @@ func whyCommand() *cobra.Command {
 	c.Flags().StringVar(&dir, "ledger", "", "a ledger's folder, to read it without a manifest")
 	c.Flags().Uint64Var(&q.tick, "tick", 0, "the tick's number (default: the last one)")
 	c.Flags().BoolVar(&q.specs, "specs", false, "also show the guards, and the inputs and outputs of each spec")
-	jsonFlag(c, &q.asJSON)
+	cli.JSONFlag(c, &q.asJSON)
 	return c
 }
 

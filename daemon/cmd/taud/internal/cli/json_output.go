@@ -72,3 +72,6 @@ func (a *AgentFlags) listLedgers(c *cobra.Command, run func(*cobra.Command, []st
 	}
 	return errors.Join(failures, list.Print(out))
 }
+
+// JSONFlag adds --json to a command.
+func JSONFlag(c *cobra.Command, into *bool) { c.Flags().BoolVar(into, "json", false, "print JSON") }

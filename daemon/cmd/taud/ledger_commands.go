@@ -1,0 +1,72 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/mod/sumdb/note"
+
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/span"
+)
+
+func ledgerCommand() *cobra.Command {
+	c := &cobra.Command{Use: "ledger", Short: "Verify, inspect, prove, back up and restore a ledger"}
+	c.AddCommand(verifyCommand(), cli.OnLedger(showCommand(), 1, 0),
+		cli.OnLedger(rotateKeyCommand(), 1, 0), cli.OnLedger(backupCommand(), 2, 0),
+		cli.OnLedger(restoreCommand(), 2, 1))
+	// prove's LEDGER must stay required: config/policy/who-may-go-live.yaml forbids --out by
+	// counting the arguments.
+	c.AddCommand(fetchCommand(), proveCommand(), verifyProofCommand())
+	return c
+}
+
+// parseSince reads a time or an age.
+func parseSince(text string, now time.Time) (time.Time, error) {
+	if ms, ok := span.Parse(text); ok {
+		return now.Add(-time.Duration(ms) * time.Millisecond), nil
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("--since: expected a time such as 2026-01-02T15:04:05Z or an age such as "+
+			"24h or 7d, found %q", text)
+	}
+	return at, nil
+}
+
+// keyFlag returns a verifier key. The flag holds the key itself, or the name of a file with it. The
+// content of any other kind of file is not returned, because errors quote the key.
+func keyFlag(text string) (string, error) {
+	if _, err := note.NewVerifier(text); text == "" || err == nil {
+		return text, nil
+	}
+	b, err := os.ReadFile(text)
+	if err != nil && strings.Contains(text, "+") {
+		return "", errors.New("--key: expected a public key as in ledger.pub, found one that is incomplete or mistyped")
+	}
+	if err != nil {
+		return "", err
+	}
+	key := strings.TrimSpace(string(b))
+	if _, err := note.NewVerifier(key); err != nil {
+		return "", fmt.Errorf("--key: %s does not contain a verifier key", text)
+	}
+	return key, nil
+}
+
+// progress prints to w at most every two seconds. So it prints nothing for a small ledger.
+func progress(w io.Writer) ledger.Progress {
+	last := time.Now()
+	return func(read, total int64) {
+		if now := time.Now(); now.Sub(last) >= 2*time.Second {
+			last = now
+			fmt.Fprintf(w, "%d of %d MiB\n", read>>20, total>>20)
+		}
+	}
+}

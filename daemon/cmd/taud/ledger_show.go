@@ -1,0 +1,81 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// recordKinds are the values of --kind.
+var recordKinds = []string{
+	string(ledger.KindBoot), string(ledger.KindTick), string(ledger.KindStep), string(ledger.KindOutcome),
+	string(ledger.KindCommand), string(ledger.KindSnapshot), string(ledger.KindShutdown),
+}
+
+func showCommand() *cobra.Command {
+	var f ledger.ShowFilter
+	var kinds []string
+	var since, until string
+	var follow bool
+	c := &cobra.Command{
+		Use: "show LEDGER", Short: "Print a ledger's records", Args: cobra.ExactArgs(1),
+		Annotations: map[string]string{cli.JSONLines: "true"},
+		RunE: func(c *cobra.Command, args []string) error {
+			for _, k := range kinds {
+				if !slices.Contains(recordKinds, k) {
+					return fmt.Errorf("--kind: expected one of %s, found %q", strings.Join(recordKinds, ", "), k)
+				}
+				f.Kinds = append(f.Kinds, ledger.Kind(k))
+			}
+			for _, t := range []struct {
+				text string
+				into *int64
+			}{{since, &f.SinceMS}, {until, &f.UntilMS}} {
+				if t.text == "" {
+					continue
+				}
+				at, err := parseSince(t.text, time.Now())
+				if err != nil {
+					return err
+				}
+				*t.into = at.UnixMilli()
+			}
+			out := c.OutOrStdout()
+			if f.JSON {
+				out = terminal.Exact(out)
+			}
+			if follow {
+				return cli.AsCheckFailure(ledger.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
+			}
+			if isEmpty(args[0]) {
+				return fmt.Errorf("%s is not a ledger: expected records in it, found none", args[0])
+			}
+			return cli.AsCheckFailure(ledger.Show(out, args[0], f))
+		},
+	}
+	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: "+strings.Join(recordKinds, ", "))
+	c.Flags().Uint64Var(&f.From, "from", 0, "the number of the first record to print")
+	c.Flags().Uint64Var(&f.Limit, "limit", 0, "maximum number of records (0: all)")
+	c.Flags().Uint64Var(&f.FromTick, "from-tick", 0, "only records of this tick and later")
+	c.Flags().Uint64Var(&f.ToTick, "to-tick", 0, "only records of this tick and earlier (0: no limit)")
+	c.Flags().StringVar(&since, "since", "", "only records at or after a time (2026-01-02T15:04:05Z) or an age (24h)")
+	c.Flags().StringVar(&until, "until", "", "only records up to this time or age")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow new records until interrupted")
+	c.Flags().BoolVar(&f.JSON, "json", false, "print the raw JSON lines")
+	return c
+}
+
+// isEmpty reports whether a folder can be read, and has no record.
+func isEmpty(dir string) bool {
+	for range ledger.Scan(dir, 0) {
+		return false
+	}
+	return true
+}
