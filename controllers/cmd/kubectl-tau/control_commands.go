@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -288,4 +289,12 @@ func podCommand(given v1alpha1.VerbRequest) []string {
 		args = append(args, fmt.Sprintf("--keep=%d%%", asked.KeepPercent), fmt.Sprint("--entry-tick=", asked.EntryTick))
 	}
 	return args
+}
+
+// halted reports whether the agent's daemon refuses to tick.
+func halted(td *v1alpha1.TauDaemon) bool {
+	// Check the Healthy condition too, because status.state may hide a halt, for example during a
+	// change of mode.
+	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
+	return td.Status.State == v1alpha1.StateHalted || healthy != nil && healthy.Reason == v1alpha1.ReasonHalted
 }
