@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/ledger/show"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -20,7 +21,7 @@ var recordKinds = []string{
 }
 
 func showCommand() *cobra.Command {
-	var f ledger.ShowFilter
+	var f show.Filter
 	var kinds []string
 	var since, until string
 	var follow bool
@@ -52,12 +53,12 @@ func showCommand() *cobra.Command {
 				out = terminal.Exact(out)
 			}
 			if follow {
-				return cli.AsCheckFailure(ledger.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
+				return cli.AsCheckFailure(show.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
 			}
 			if isEmpty(args[0]) {
 				return fmt.Errorf("%s is not a ledger: expected records in it, found none", args[0])
 			}
-			return cli.AsCheckFailure(ledger.Show(out, args[0], f))
+			return cli.AsCheckFailure(show.Records(out, args[0], f))
 		},
 	}
 	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: "+strings.Join(recordKinds, ", "))

@@ -1,4 +1,5 @@
-package ledger
+// Package show prints the records of a ledger, as a table or as the lines of its segments.
+package show
 
 import (
 	"bufio"
@@ -11,13 +12,15 @@ import (
 	"strconv"
 	"time"
 	"unicode/utf8"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// ShowFilter selects records for Show. The zero value shows all records as a table.
-type ShowFilter struct {
-	Kinds []Kind // empty means every kind
-	From  uint64 // the first sequence number to look at
-	Limit uint64 // at most that many records; 0 means no limit
+// Filter selects records for Records. The zero value shows all records as a table.
+type Filter struct {
+	Kinds []ledger.Kind // empty means every kind
+	From  uint64        // the first sequence number to look at
+	Limit uint64        // at most that many records; 0 means no limit
 	// FromTick and ToTick select records whose body has a member "tick" from FromTick to ToTick. If
 	// both are 0, records without a tick are shown too.
 	FromTick uint64
@@ -27,18 +30,18 @@ type ShowFilter struct {
 	JSON     bool   // write the exact lines of the segments instead of a table
 }
 
-// Show writes records of the ledger in dir to w, oldest first. It skips pruned records, and notes
+// Records writes records of the ledger in dir to w, oldest first. It skips pruned records, and notes
 // that in the table. It returns the error that Scan ends with, after it has written all records
 // before it. It also fails if a write to w does.
-func Show(w io.Writer, dir string, filter ShowFilter) error {
+func Records(w io.Writer, dir string, filter Filter) error {
 	s := recordPrinter{filter: filter, out: bufio.NewWriter(w)}
 	s.header()
 	return errors.Join(s.all(dir, filter.From), s.out.Flush())
 }
 
-// Follow does what Show does, and then writes new records until ctx is done. It polls for them at
-// the interval every. It fails as [Show] does. The end of ctx is not an error.
-func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, every time.Duration) error {
+// Follow does what Records does, and then writes new records until ctx is done. It polls for them at
+// the interval every. It fails as [Records] does. The end of ctx is not an error.
+func Follow(ctx context.Context, w io.Writer, dir string, filter Filter, every time.Duration) error {
 	s := recordPrinter{filter: filter, out: bufio.NewWriter(w), next: filter.From}
 	s.header()
 	look := time.NewTicker(every)
@@ -57,7 +60,7 @@ func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, eve
 
 // recordPrinter writes the records that a filter selects.
 type recordPrinter struct {
-	filter ShowFilter
+	filter Filter
 	out    *bufio.Writer
 	shown  uint64
 	next   uint64 // the sequence number after the last record looked at
@@ -76,7 +79,7 @@ func (s *recordPrinter) full() bool { return s.filter.Limit > 0 && s.shown == s.
 func (s *recordPrinter) all(dir string, from uint64) error {
 	for {
 		err := s.some(dir, from)
-		var pruned *PrunedError
+		var pruned *ledger.PrunedError
 		if !errors.As(err, &pruned) {
 			return err
 		}
@@ -88,7 +91,7 @@ func (s *recordPrinter) all(dir string, from uint64) error {
 }
 
 func (s *recordPrinter) some(dir string, from uint64) error {
-	for r, err := range Scan(dir, from) {
+	for r, err := range ledger.Scan(dir, from) {
 		if err != nil {
 			return err
 		}
@@ -113,7 +116,7 @@ func (s *recordPrinter) some(dir string, from uint64) error {
 }
 
 // tickOf returns the tick number in the body's member "tick", or nil if there is none.
-func tickOf(r *Record) *uint64 {
+func tickOf(r *ledger.Record) *uint64 {
 	var body struct {
 		Tick json.RawMessage `json:"tick"`
 	}
@@ -127,7 +130,7 @@ func tickOf(r *Record) *uint64 {
 	return &tick
 }
 
-func (f *ShowFilter) admits(r *Record, tick *uint64) bool {
+func (f *Filter) admits(r *ledger.Record, tick *uint64) bool {
 	if len(f.Kinds) > 0 && !slices.Contains(f.Kinds, r.Kind) {
 		return false
 	}
@@ -140,7 +143,7 @@ func (f *ShowFilter) admits(r *Record, tick *uint64) bool {
 	return tick != nil && *tick >= f.FromTick && (f.ToTick == 0 || *tick <= f.ToTick)
 }
 
-func writeRow(w io.Writer, r *Record, tick *uint64) error {
+func writeRow(w io.Writer, r *ledger.Record, tick *uint64) error {
 	number := "-"
 	if tick != nil {
 		number = strconv.FormatUint(*tick, 10)
