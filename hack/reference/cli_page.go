@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -13,22 +14,23 @@ const commandsIntro = `[taud](#taud) runs and inspects an agent on a host. [kube
 controls the agents of a cluster. A flag with a variable can also be set in the environment, and the
 flag wins. Both programs also have the commands help and completion. A flag that several commands
 share links to its description. The connection flags of kubectl tau are those of kubectl.
-Only a flag that takes a list may be repeated with different values.
+Only a flag that takes a list may be repeated with different values. For examples, run a command of
+taud with --help.
 `
 
 // The lines of cobra's help.
 var (
 	sectionTitle = regexp.MustCompile(`(?m)^([A-Z][A-Za-z ]*):\n`)
-	commandLine  = regexp.MustCompile(`^  ([a-z][a-z-]*) +(.+)$`)
+	commandLine  = regexp.MustCompile(`^  ([a-z][a-z-]*) +.+$`)
 	flagLine     = regexp.MustCompile(`^ +((?:-\w, )?(--\S+)(?: \S+)?)  +(.+)$`)
 	variable     = regexp.MustCompile(` \[\$(\w+)\]`)
 	indentedLine = regexp.MustCompile(`\n  .*`)
 )
 
-// descriptions maps each flag and paragraph to the first command that has it. Later ones link there.
+// descriptions maps each text to the first command or field that has it. Later ones link there.
 type descriptions map[string]string
 
-// first returns the first command with a text, which is name if the text is new.
+// first returns the first command or field with a text, which is name if the text is new.
 func (d descriptions) first(text, name string) string {
 	if d[text] == "" {
 		d[text] = name
@@ -48,7 +50,7 @@ func commandsPage(folder string) (string, error) {
 		}
 		taud.WriteString(section)
 	}
-	plugin, err := descriptions{}.command(filepath.Join(folder, "kubectl-tau"), "kubectl tau")
+	plugin, err := seen.command(filepath.Join(folder, "kubectl-tau"), "kubectl tau")
 	return head("Commands", "the programs' own help") + commandsIntro + taud.String() + plugin, err
 }
 
@@ -79,12 +81,11 @@ func (d descriptions) command(program, name string, args ...string) (string, err
 		case "Global Flags": // listed with the command that declares them
 		case "Usage":
 			if !strings.Contains(bodies[i], "[command]") && strings.TrimSpace(bodies[i]) != name+" [flags]" {
-				page.WriteString(block(lines))
+				page.WriteString(code(lines))
 			}
-		case "Examples", "Aliases":
-			if strings.TrimSpace(bodies[i]) != name {
-				page.WriteString("\n" + title + ":\n" + block(lines))
-			}
+		case "Examples": // left to --help and the guides
+		case "Aliases":
+			page.WriteString("\nAliases:" + code(lines))
 		case "Flags":
 			table, err := d.flags(name, lines, len(args) == 0)
 			if err != nil {
@@ -92,7 +93,7 @@ func (d descriptions) command(program, name string, args ...string) (string, err
 			}
 			page.WriteString(table)
 		default:
-			fmt.Fprintf(&page, "\n**%s**\n\n", strings.TrimPrefix(title, "Available "))
+			var links []string
 			for _, line := range lines {
 				listed := commandLine.FindStringSubmatch(line)
 				if listed == nil {
@@ -106,39 +107,45 @@ func (d descriptions) command(program, name string, args ...string) (string, err
 				if err != nil {
 					return "", err
 				}
-				page.WriteString("- " + link(word, name+" "+word))
-				if len(args) == 0 { // in a smaller group, the sections follow at once
-					page.WriteString(": " + escape(listed[2]))
-				}
-				page.WriteString("\n")
+				links = append(links, link(word, name+" "+word))
 				subcommands.WriteString(section)
 			}
+			fmt.Fprintf(&page, "\n**%s:** %s.\n", strings.TrimPrefix(title, "Available "), strings.Join(links, ", "))
 		}
 	}
 	return page.String() + subcommands.String(), nil
 }
 
 // paragraphs returns a command's description. A paragraph with indented lines keeps its layout.
-// One that differs from an earlier command's only in those lines becomes a link.
+// Paragraphs of several lines that an earlier command has too, apart from the indented lines, become
+// one link.
 func (d descriptions) paragraphs(name, text string) string {
-	var out strings.Builder
+	var out []string
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		first := d.first(indentedLine.ReplaceAllString(paragraph, ""), name)
+		isRepeated := first != name && strings.Contains(paragraph, "\n")
+		isIndented := strings.Contains("\n"+paragraph, "\n  ")
 		switch {
-		case !strings.Contains("\n"+paragraph, "\n  "):
-			out.WriteString("\n" + escape(strings.TrimSuffix(paragraph, ".")) + ".\n")
-		case first != name:
-			out.WriteString("\nThe notes on " + link(first, first) + " apply too.\n")
+		case isRepeated && isIndented:
+			out = append(out, "\nThe notes on "+link(first, first)+" apply too.\n")
+		case isRepeated:
+			out = append(out, "\nThis command has the same effect as "+link(first, first)+".\n")
+		case isIndented:
+			out = append(out, "\n```text\n"+paragraph+"\n```\n")
 		default:
-			out.WriteString("\n```text\n" + paragraph + "\n```\n")
+			out = append(out, "\n"+escape(strings.TrimSuffix(paragraph, "."))+".\n")
 		}
 	}
-	return out.String()
+	return strings.Join(slices.Compact(out), "")
 }
 
-// block returns indented lines of the help as a code block.
-func block(lines []string) string {
-	return "\n```text" + strings.ReplaceAll("\n"+strings.Join(lines, "\n"), "\n  ", "\n") + "\n```\n"
+// code returns each line of the help as a paragraph of code, without its [flags].
+func code(lines []string) string {
+	var out strings.Builder
+	for _, line := range lines {
+		out.WriteString("\n`" + strings.TrimSuffix(strings.TrimSpace(line), " [flags]") + "`\n")
+	}
+	return out.String()
 }
 
 // flags returns a table of a command's new flags other than --help, and links to the others. It only

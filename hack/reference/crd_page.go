@@ -13,15 +13,14 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const manifestIntro = `This page lists the fields of a TauDaemon, the manifest of one agent. The same file serves a
-backtest, a host and a cluster. You write [spec](#spec), and in a cluster the operator writes
-[status](#status). For a first manifest, see the [quick start](../start/quick-start.md).
+const manifestIntro = `This page lists the settings of a TauDaemon, the manifest of one agent. The same file serves a
+backtest, a host and a cluster. For a first manifest, see the [quick start](../start/quick-start.md).
 
 An *address* is 0x and 40 hex digits, in quotes. A *JSON path* begins with &#36;, such as
 &#36;.result.c[0], and has at most 256 characters.
 `
 
-const policyIntro = `This page lists the fields of a RiskPolicy, which limits the agents of a namespace or a file.
+const policyIntro = `This page lists the settings of a RiskPolicy, which limits the agents of a namespace or a file.
 [A risk policy](../kubernetes/risk-policy.md) shows how to use one.
 `
 
@@ -31,7 +30,6 @@ const notation = `
   each side of the point.
 - A duration is a number with the unit ms, s, m, h or d, such as 1.5s, 5m or 30d. A day is 24 hours.
 - 100 basis points (bps) are 1 %.
-- The page leaves out the fields that the operator keeps for its own use.
 `
 
 // firstSections are the sections that every user needs. The others follow in alphabetical order.
@@ -56,8 +54,8 @@ var formats = map[string]string{
 // repeated matches the sentences for kubectl explain that the page shows with the type.
 var repeated = regexp.MustCompile(` Default: \S+\.$| A whole number, or a decimal in quotes: "0\.5"\.`)
 
-// crdPage returns the page of the CRD in a file: a section for each object, and in it a heading for
-// each field, so that the site's search finds the field.
+// crdPage returns the page of the spec of the CRD in a file: a section for each object, and in it a
+// heading for each field, so that the site's search finds the field.
 func crdPage(title, intro, file string) (string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -70,15 +68,15 @@ func crdPage(title, intro, file string) (string, error) {
 	if len(crd.Spec.Versions) != 1 {
 		return "", fmt.Errorf("%s: expected a CRD with one version, found %d", file, len(crd.Spec.Versions))
 	}
-	page := head(title, "the comments in api/v1alpha1") + intro + notation
-	for _, name := range []string{"spec", "status"} {
-		page += "\n## " + name + "\n" + fields(name, crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[name])
-	}
-	return page, nil
+	status := "\nIn a cluster, the operator also writes a status. `kubectl explain " + crd.Spec.Names.Singular +
+		".status` describes its fields.\n"
+	spec := descriptions{}.fields("spec", crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"])
+	return head(title, "the comments in api/v1alpha1") + intro + notation + status + "\n## spec\n" + spec, nil
 }
 
-// fields returns links to an object's sections, its plain fields, and then those sections.
-func fields(path string, object schema) string {
+// fields returns an object's plain fields, and then its sections. The spec itself begins with links
+// to its sections. A field that repeats an earlier one links there.
+func (d descriptions) fields(path string, object schema) string {
 	rank := func(name string) int {
 		if i := slices.Index(firstSections, path+"."+name); i >= 0 {
 			return i - len(firstSections)
@@ -96,33 +94,26 @@ func fields(path string, object schema) string {
 	var plain, sections strings.Builder
 	for _, name := range names {
 		field := object.Properties[name]
-		if isHidden(name, field) {
-			continue
-		}
 		inner := path + "." + name
 		text := entry(name, field, slices.Contains(object.Required, name))
 		if !hasSection(name, element(field)) {
+			if first := d.first(text, inner); first != inner {
+				text = "\nLike " + link(first, first) + ".\n"
+			}
 			fmt.Fprintf(&plain, "\n#### %s\n%s", inner, text)
 			continue
 		}
 		level := "###"
 		if path == "spec" {
 			level = "##"
+			links = append(links, link(name, inner))
 		}
-		links = append(links, link(name, inner))
-		fmt.Fprintf(&sections, "\n%s %s\n%s%s", level, inner, text, fields(inner, element(field)))
+		fmt.Fprintf(&sections, "\n%s %s\n%s%s", level, inner, text, d.fields(inner, element(field)))
 	}
 	if len(links) == 0 {
-		return plain.String()
+		return plain.String() + sections.String()
 	}
 	return "\nSections: " + strings.Join(links, " · ") + "\n" + plain.String() + sections.String()
-}
-
-// isHidden reports whether the page leaves a field out, with all fields in it. Such a field's
-// description begins with "NAME is internal.".
-func isHidden(name string, field schema) bool {
-	sentence, _, _ := strings.Cut(field.Description, ".")
-	return sentence == name+" is internal"
 }
 
 // entry returns a line with a field's type, default and valid values, and then its description.
@@ -197,11 +188,15 @@ func describe(name string, field schema) (kind string, valid []string) {
 		}
 	}
 	valid = append(valid, bounds(s.Minimum, s.Maximum, "")...)
-	if kind == "string" {
+	if kind == "string" && hasTightLength(s) {
 		valid = append(valid, bounds(s.MinLength, s.MaxLength, " characters")...)
 	}
 	return plural(field, kind, valid)
 }
+
+// hasTightLength reports whether a user may well reach a string's maximum length. Larger maximums
+// only bound the cost of validation, and the error names them.
+func hasTightLength(s schema) bool { return s.MaxLength != nil && *s.MaxLength < 128 }
 
 // plural turns the description of an element into that of the field, which may be a list.
 func plural(field schema, kind string, valid []string) (string, []string) {

@@ -6,13 +6,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestFieldsLeavesOutInternalOnes(t *testing.T) {
-	object := schema{Properties: map[string]schema{
-		"books": {Description: "books is internal. It is a copy.", Properties: map[string]schema{"text": {}}},
-		"url":   {Type: "string", Description: "url is internal or public.\n\nIt has no path."},
+func TestFieldsLinkToAnIdenticalOne(t *testing.T) {
+	object := schema{Required: []string{"a"}, Properties: map[string]schema{
+		"a": {Type: "string", Description: "A URL."},
+		"b": {Type: "string", Description: "A URL."},
+		"c": {Properties: map[string]schema{"d": {Type: "string", Description: "A URL."}}},
 	}}
-	want := "\n#### status.url\n\n*string*\n\n`url` is internal or public.\n\nIt has no path.\n"
-	if diff := cmp.Diff(want, fields("status", object)); diff != "" {
+	want := "\n#### spec.x.a\n\n*string* · **required**\n\nA URL.\n" +
+		"\n#### spec.x.b\n\n*string*\n\nA URL.\n" +
+		"\n### spec.x.c\n\n*object*\n" +
+		"\n#### spec.x.c.d\n\nLike [spec.x.b](#specxb).\n"
+	if diff := cmp.Diff(want, descriptions{}.fields("spec.x", object)); diff != "" {
 		t.Errorf("fields (-want +got):\n%s", diff)
 	}
 }
