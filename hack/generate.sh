@@ -33,7 +33,6 @@ generated=(
 	docs/reference/commands.md
 	docs/reference/configuration.md
 	docs/reference/metrics.md
-	docs/reference/reasons.md
 	docs/reference/risk-policy-reference.md
 )
 
@@ -72,10 +71,6 @@ cd "$root"
 mkdir -p "$work/tree/docs/reference"
 go build -ldflags '-s -w' -o "$work/" ./hack/reference ./daemon/cmd/taud ./controllers/cmd/kubectl-tau
 "$work/reference" "$work" "$work/tree"
-# The wording of the reason codes is private to its package, so a test there writes their page.
-go test -c -vet=off -o "$work/explain.test" ./daemon/explain
-(cd "$work/tree/daemon/explain" && "$work/explain.test" -test.run TestReferencePageIsUpToDate -update) >"$work/log" ||
-	{ cat "$work/log" >&2 && exit 1; }
 go run ./hack/crdschema <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/config/crd/taudaemon.schema.json"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"

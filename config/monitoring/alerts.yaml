@@ -1,4 +1,4 @@
-# Alerts for the Prometheus operator. docs/reference/runbooks.md has a section for each. The chart
+# Alerts for the Prometheus operator. docs/reference/troubleshooting.md has a row for each. The chart
 # installs the same rules with monitoring.enabled.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -15,7 +15,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} is halted: {{ $labels.reason }}'
         description: 'It neither buys nor sells, and needs manual intervention.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonhalted
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonhalted
     - alert: TauDaemonExitPending
       expr: 'taud_exit_pending == 1'
       for: 5m
@@ -23,14 +23,14 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} has had an exit pending for 5 minutes'
         description: 'A stop, a timeout or a quarantine triggered the exit. The sell is retried until the position is flat.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonexitpending
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonexitpending
     - alert: TauDaemonOrderUnresolved
       expr: 'taud_unresolved_order_age_seconds > 180'
       labels: {severity: critical}
       annotations:
         summary: 'The {{ $labels.side }} {{ $labels.id }} of the agent {{ $labels.pod }} has no final status'
         description: 'The position is unknown, and no other order is submitted, not even an exit.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonorderunresolved
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonorderunresolved
     - alert: TauDaemonNoExitPossible
       expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
       for: 3m
@@ -38,35 +38,35 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} holds {{ $value }} and cannot sell it'
         description: 'The daemon is halted, the venue is unreachable, or the account holds less than the position.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonnoexitpossible
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonnoexitpossible
     - alert: TauDaemonMaxLossExceeded
       expr: 'taud_loss_quote > taud_loss_limit_quote'
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has lost {{ $value | printf "%.2f" }}, more than its {{ $labels.limit }} limit'
         description: 'The price fell through the stop before a sale, an exit cost more than configured, or the limit was lowered.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonmaxlossexceeded
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonmaxlossexceeded
     - alert: TauDaemonLossLimitReached
       expr: 'taud_loss_quote and taud_loss_limit_reached == 1'
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has stopped buying at its {{ $labels.limit }} limit, with a loss of {{ $value | printf "%.2f" }}'
         description: 'A loss counts against the day limit for 24 hours. Only an edit raises the total limit.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonlosslimitreached
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonlosslimitreached
     - alert: TauDaemonHighTurnover
       expr: 'increase(taud_turnover_quote_total[1h]) / taud_capital_quote > 20'
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} traded {{ $value | printf "%.0f" }} times its capital in an hour'
         description: 'Fees and slippage are paid on all of it.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonhighturnover
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonhighturnover
     - alert: TauDaemonInboxUnauthorized
       expr: 'increase(taud_inbox_unauthorized_total[10m]) > 10'
       labels: {severity: warning}
       annotations:
         summary: 'The inbox of the agent {{ $labels.pod }} keeps receiving wrong tokens'
         description: 'An attacker is guessing the token, or a sender has an old one and its signals are lost.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemoninboxunauthorized
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemoninboxunauthorized
     - alert: TauDaemonPreflightFailing
       # Pending is no fault: the preflight does not run while a position is held.
       expr: 'taud_preflight{state="Failed"} == 1'
@@ -75,14 +75,14 @@ spec:
       annotations:
         summary: 'The preflight of the agent {{ $labels.pod }} has been failing for 10 minutes'
         description: 'Buys are blocked until it passes. Exits are not affected.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpreflightfailing
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpreflightfailing
     - alert: TauDaemonKillSwitch
       expr: 'taud_policy_kill_switch == 1'
       labels: {severity: warning}
       annotations:
         summary: 'The kill switch of the agent {{ $labels.pod }} is set to {{ $labels.mode }}'
         description: 'Buys are blocked until the owner of the RiskPolicy sets it to Off. Flatten also sells.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonkillswitch
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonkillswitch
     - alert: TauDaemonPolicyViolated
       expr: 'taud_policy{verdict=~"Violated|Required"} == 1'
       for: 1m
@@ -90,7 +90,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} is outside its RiskPolicy: {{ $labels.verdict }}'
         description: 'Buys are blocked. If its own configuration has changed, it also sells its position.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpolicyviolated
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpolicyviolated
     - alert: TauDaemonPolicyUnreadable
       expr: 'taud_policy{verdict="Unreadable"} == 1'
       for: 2m
@@ -98,7 +98,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} cannot read its RiskPolicy'
         description: 'Buys are blocked, and a kill switch cannot make it sell. Its stops still work.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpolicyunreadable
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpolicyunreadable
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine_cause == 1'
       labels: {severity: warning}
@@ -106,7 +106,7 @@ spec:
         summary: >-
           The agent {{ $labels.pod }} is quarantined{{ with $labels.reason }} for {{ . }}{{ end }}{{ with $labels.spec }} by {{ . }}{{ end }}{{ with $labels.invariant }}, which found {{ . }} broken{{ end }}
         description: 'Buys are blocked after an anomaly. Most quarantines end automatically after enough clean ticks.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonquarantined
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonquarantined
     - alert: TauDaemonQuarantineProlonged
       # A failed scrape must not reset the hour. With long ticks, a quarantine needs more than an
       # hour of clean ticks, which is no reason to alert.
@@ -118,7 +118,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} has been in quarantine for an hour'
         description: 'Either the cause persists, or the quarantine needs a manual release.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonquarantineprolonged
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonquarantineprolonged
     - alert: TauDaemonUnhealthy
       expr: 'taud_health == 0 unless ignoring (code, needs_fix, endangers) taud_problem_since_timestamp_seconds'
       for: 5m
@@ -126,7 +126,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no clean tick for 5 minutes'
         description: 'Each tick had an anomaly, a warning that blocks buys or no quorum, or the Tau binary is down.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonunhealthy
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonunhealthy
     - alert: TauDaemonAnomalies
       # Half an hour has too few ticks if they are five minutes apart, or more.
       expr: >-
@@ -137,14 +137,14 @@ spec:
       annotations:
         summary: 'More than a tenth of the ticks of the agent {{ $labels.pod }} had an anomaly or a warning'
         description: 'Most of them block buys, so the agent trades less than it could.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonanomalies
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonanomalies
     - alert: TauDaemonTickLate
       expr: 'time() - taud_last_tick_timestamp_seconds > 3 * taud_tick_interval_seconds + 60 and on (namespace, pod) taud_halted == 0'
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has not ticked for {{ $value | humanizeDuration }}'
         description: 'There was no tick for more than three intervals. Any open position is unguarded.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonticklate
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonticklate
     - alert: TauDaemonTickSlow
       expr: 'increase(taud_anomalies_total{code="TickOverrun"}[10m]) > 0'
       for: 5m
@@ -152,7 +152,7 @@ spec:
       annotations:
         summary: 'Ticks of the agent {{ $labels.pod }} take longer than their deadline'
         description: 'A slow tick decides on stale prices.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemontickslow
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemontickslow
     - alert: TauDaemonOracleStale
       expr: 'taud_oracle_fresh == 0'
       for: 5m
@@ -160,7 +160,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no quorum of fresh prices for 5 minutes'
         description: 'Buys are blocked. A position without an exchange stop is sold after `oracle.maxAgeHeld`.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonoraclestale
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonoraclestale
     - alert: TauDaemonLeaseThin
       # In mode Live without an exchange stop, every first start waits 332 s.
       expr: taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
@@ -169,21 +169,21 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.pod }} has lost its Lease, or is waiting for it'
         description: 'Without the Lease it submits no order. Only an exchange stop guards a position.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonleasethin
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonleasethin
     - alert: TauDaemonProblem
       expr: 'time() - taud_problem_since_timestamp_seconds > 120'
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had the problem {{ $labels.code }} for {{ $value | humanizeDuration }}'
         description: 'Something that the agent depends on does not work. Its status has the last error.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonproblem
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonproblem
     - alert: TauDaemonDiskLow
       expr: 'taud_disk_low == 1'
       labels: {severity: warning}
       annotations:
         summary: 'The ledger of the agent {{ $labels.pod }} is running out of disk space'
         description: 'When the disk is full, nothing can be recorded, and the agent stops trading.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemondisklow
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemondisklow
     - alert: TauDaemonArchiveLagging
       # Ticks wait for up to 60 s.
       expr: 'taud_archive_lag_seconds > 60'
@@ -192,7 +192,7 @@ spec:
       annotations:
         summary: 'The archive of the agent {{ $labels.pod }} lags by {{ $value | humanizeDuration }}'
         description: 'Buys are blocked, and exits are not. Only the volume has the latest records.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonarchivelagging
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonarchivelagging
     # Every operator pod exports the metrics below. `max by` deduplicates them.
     - alert: TauDaemonPositionUnguarded
       expr: 'max by (namespace, name) (taudaemon_position_unguarded) == 1'
@@ -201,7 +201,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded or unknown position'
         description: 'No daemon enforces its stops. The pod is not running, the daemon is halted, or a flatten did not sell.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpositionunguarded
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpositionunguarded
     - alert: TauDaemonExchangeStopMissing
       expr: 'max by (namespace, name) (taudaemon_exchange_stop_missing) == 1'
       for: 3m
@@ -209,7 +209,7 @@ spec:
       annotations:
         summary: 'The position of {{ $labels.namespace }}/{{ $labels.name }} has no working exchange stop'
         description: 'If the daemon or its node fails now, nothing limits the loss.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonexchangestopmissing
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonexchangestopmissing
     - alert: TauDaemonPending
       # A daemon that runs for a moment between two crashes must not reset the timer.
       expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Pending"}[2m])) == 1'
@@ -218,14 +218,14 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has been Pending for 20 minutes'
         description: 'Its pod does not start, or mode Paper waits until a live position is sold.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonpending
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpending
     - alert: TauDaemonLedgerRejected
       expr: 'max by (namespace, name) (taudaemon_ledger_rejected) == 1'
       labels: {severity: critical}
       annotations:
         summary: 'The ledger of {{ $labels.namespace }}/{{ $labels.name }} failed verification'
         description: 'The reported head is inconsistent with the witnessed one. The daemon is ordered to halt.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonledgerrejected
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonledgerrejected
     - alert: TauDaemonReportStale
       expr: 'max by (namespace, name) (taudaemon_state{state="Unknown"}) == 1'
       for: 3m
@@ -233,7 +233,7 @@ spec:
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has stopped reporting'
         description: 'Its state is unknown. Its node may be down.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonreportstale
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonreportstale
     - alert: TauDaemonStalled
       # As in TauDaemonPending, a moment between two crashes must not reset the timer.
       expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Stalled"}[2m]) or taudaemon_other_operator) == 1'
@@ -242,7 +242,7 @@ spec:
       annotations:
         summary: 'The operator cannot reconcile {{ $labels.namespace }}/{{ $labels.name }}'
         description: 'The resource needs manual intervention. See its Stalled condition, or its Event OtherOperator.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonstalled
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonstalled
     - alert: TauDaemonOperatorDown
       expr: 'absent(leader_election_master_status{name="taudaemon-operator", namespace="taudaemon-system"} == 1)'
       for: 5m
@@ -250,4 +250,4 @@ spec:
       annotations:
         summary: 'The TauDaemon operator is down'
         description: 'Agents keep trading, but are not updated, and receive no commands or configuration changes.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/runbooks.md#taudaemonoperatordown
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonoperatordown

@@ -111,7 +111,7 @@ type Anomaly struct {
 }
 
 // Args are the values that an anomaly's message shows, such as prices and quantities.
-// docs/reference/reasons.md lists which of them each code uses.
+// The messages in package explain show which of them each code uses.
 type Args struct {
 	// Name identifies a spec, its outputs, or the value that could not be computed.
 	Name string `json:"name,omitempty"`

@@ -184,8 +184,8 @@ func (u Units) tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine
 }
 
 func (v *values) reason(c reason.Code) string {
-	if w, ok := reasons[c]; ok {
-		return v.fill(w.message)
+	if message, ok := reasons[c]; ok {
+		return v.fill(message)
 	}
 	return string(c)
 }

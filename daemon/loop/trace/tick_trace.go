@@ -47,7 +47,7 @@ type RuleStep struct {
 type Guard struct {
 	Name   string `json:"name"`
 	Passed bool   `json:"passed"`
-	// Reason is the code of why it did not pass, if it has one: see docs/reference/reasons.md.
+	// Reason is the code of why it did not pass, if it has one.
 	Reason  reason.Code `json:"reason,omitempty"`
 	Figures []Value     `json:"figures"`
 }

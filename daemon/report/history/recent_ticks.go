@@ -109,7 +109,7 @@ const (
 	Superseded Outcome = "superseded"
 )
 
-// Proposal is a pushed proposal with its outcome. Reason is a code of docs/reference/reasons.md, and Message
+// Proposal is a pushed proposal with its outcome. Reason is a code of package reason, and Message
 // its text.
 type Proposal struct {
 	ID      string      `json:"id"`

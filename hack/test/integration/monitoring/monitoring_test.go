@@ -252,7 +252,7 @@ func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
 }
 
 func TestEachAlertHasACauseARunbookAndASeverity(t *testing.T) {
-	const page = "docs/reference/runbooks.md"
+	const page = "docs/reference/troubleshooting.md"
 	runbooks, err := os.ReadFile(filepath.Join(root, page))
 	if err != nil {
 		t.Fatal(err)
@@ -261,10 +261,10 @@ func TestEachAlertHasACauseARunbookAndASeverity(t *testing.T) {
 		if causes[a.Alert] == nil {
 			t.Errorf("%s: expected a cause in this file, found none", a.Alert)
 		}
-		// The alert links to the heading, and the fleet dashboard to the id.
-		heading := `<a id="` + a.Alert + "\"></a>\n\n### " + a.Alert + "\n"
-		if !strings.Contains(string(runbooks), heading) {
-			t.Errorf("%s: expected %q in %s, found none", a.Alert, heading, page)
+		// The alert links to the first id, and the fleet dashboard to the second.
+		row := `| <a id="` + strings.ToLower(a.Alert) + `"></a><a id="` + a.Alert + `"></a>` + a.Alert + " |"
+		if !strings.Contains(string(runbooks), row) {
+			t.Errorf("%s: expected %q in %s, found none", a.Alert, row, page)
 		}
 		link := page + "#" + strings.ToLower(a.Alert)
 		if url := a.Annotations["runbook_url"]; !strings.HasSuffix(url, "/"+link) {
