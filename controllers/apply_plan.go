@@ -62,7 +62,7 @@ func (a *applier) run(ctx context.Context, steps []step) (done status.Result) {
 	for _, s := range steps {
 		done = status.Join(done, s(&next, ctx))
 		next.before = status.Join(a.before, done)
-		next.plan = a.plan.After(a.observed, done.Setback)
+		next.plan = a.plan.After(a.observed, done.Failures)
 	}
 	return done
 }

@@ -127,14 +127,14 @@ func (a *applier) prepareTemplate(ctx context.Context) status.Result {
 		return status.Result{}
 	}
 	done := a.configMaps(ctx)
-	done.Setback.Template = done.Err != nil
+	done.Failures.Template = done.Err != nil
 	return done
 }
 
 // checkStart keeps later steps from starting the agent if an earlier step failed, because the pod
 // may need that step's child. See plan.Plan.After for the exceptions.
 func (a *applier) checkStart(context.Context) status.Result {
-	return status.Result{Setback: plan.Setback{Children: a.before.Err != nil}}
+	return status.Result{Failures: plan.ApplyFailures{Children: a.before.Err != nil}}
 }
 
 // daemon applies the StatefulSet.
@@ -150,7 +150,7 @@ func (a *applier) daemon(ctx context.Context) status.Result {
 	if !rejected(done.Err) {
 		return done
 	}
-	done.Setback.Template = true
+	done.Failures.Template = true
 	return status.Join(done, a.stop(ctx)) // the agent must still stop on request
 }
 

@@ -40,7 +40,7 @@ func (a *applier) resetLease(ctx context.Context) status.Result {
 			client.FieldOwner(FieldOwner))
 	}
 	done := wrote(err, "prepare Lease %s for ledger %s", lease.Name, a.plan.Template.Ledger)
-	done.Setback.Template = err != nil
+	done.Failures.Template = err != nil
 	return done
 }
 

@@ -56,7 +56,7 @@ func (a *applier) trial(ctx context.Context) (done status.Result) {
 	}
 	// As an error, a rejection would be retried ever more slowly. The name may be taken by a foreign pod.
 	if podRejected(created.Err) || apierrors.IsAlreadyExists(created.Err) {
-		created.Setback.Trial = created.Err.Error()
+		created.Failures.Trial = created.Err.Error()
 		created.Err = nil
 	}
 	return status.Join(done, created)

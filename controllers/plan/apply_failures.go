@@ -2,8 +2,8 @@ package plan
 
 import "cmp"
 
-// Setback records the failures in applying a plan that affect which pod may run.
-type Setback struct {
+// ApplyFailures records the failures in applying a plan that affect which pod may run.
+type ApplyFailures struct {
 	// Template: no pod of the plan's template could start.
 	Template bool
 	// Children: a step before the StatefulSet failed.
@@ -12,26 +12,26 @@ type Setback struct {
 	Trial string
 }
 
-// Or returns the setbacks of both.
-func (s Setback) Or(t Setback) Setback {
-	return Setback{
-		Template: s.Template || t.Template,
-		Children: s.Children || t.Children,
-		Trial:    cmp.Or(s.Trial, t.Trial),
+// Or returns the failures of both.
+func (f ApplyFailures) Or(other ApplyFailures) ApplyFailures {
+	return ApplyFailures{
+		Template: f.Template || other.Template,
+		Children: f.Children || other.Children,
+		Trial:    cmp.Or(f.Trial, other.Trial),
 	}
 }
 
-// After returns p without the actions that the setback rules out. It does not modify p.
-func (p *Plan) After(o *Observed, s Setback) *Plan {
-	if s == (Setback{}) {
+// After returns p without the actions that the failures rule out. It does not modify p.
+func (p *Plan) After(o *Observed, f ApplyFailures) *Plan {
+	if f == (ApplyFailures{}) {
 		return p
 	}
 	left := *p
-	if s.Trial != "" {
-		left.Trial.fail(o, s.Trial)
+	if f.Trial != "" {
+		left.Trial.fail(o, f.Trial)
 		left.Held = o.trialProblem(&left.Trial)
 	}
-	if s.Template {
+	if f.Template {
 		left.Template = o.Approved()
 		left.DeletePod = ""
 		left.NewLedger = false
@@ -40,7 +40,7 @@ func (p *Plan) After(o *Observed, s Setback) *Plan {
 	starts := o.LiveReplicas() == 0 && o.Pod == nil && !ShowsPosition(o.TauDaemon)
 	// An agent whose change of mode or market failed stays stopped, rather than restart on its old
 	// ledger.
-	if s.Children && starts || s.Template && p.NewLedger {
+	if f.Children && starts || f.Template && p.NewLedger {
 		left.Replicas = 0
 	}
 	return &left

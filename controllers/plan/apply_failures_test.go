@@ -11,21 +11,21 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-func TestPlanDoesLessAfterASetback(t *testing.T) {
+func TestPlanDoesLessAfterApplyFailures(t *testing.T) {
 	wanted := &desired.Template{Digest: "wanted"}
 	whole := plan.Plan{Template: wanted, Replicas: 1, DeletePod: "pod"}
 	stopped := plan.Plan{Template: wanted, DeletePod: "pod"}
 	for name, c := range map[string]struct {
-		setback                   plan.Setback
+		failures                  plan.ApplyFailures
 		running, holds, newLedger bool
 		want                      plan.Plan
 	}{
 		"none":                     {want: whole},
-		"the template":             {setback: plan.Setback{Template: true}, want: plan.Plan{Replicas: 1}},
-		"a new ledger":             {setback: plan.Setback{Template: true}, running: true, newLedger: true},
-		"a child, before a start":  {setback: plan.Setback{Children: true}, want: stopped},
-		"a child, while it runs":   {setback: plan.Setback{Children: true}, running: true, want: whole},
-		"a child, with a position": {setback: plan.Setback{Children: true}, holds: true, want: whole},
+		"the template":             {failures: plan.ApplyFailures{Template: true}, want: plan.Plan{Replicas: 1}},
+		"a new ledger":             {failures: plan.ApplyFailures{Template: true}, running: true, newLedger: true},
+		"a child, before a start":  {failures: plan.ApplyFailures{Children: true}, want: stopped},
+		"a child, while it runs":   {failures: plan.ApplyFailures{Children: true}, running: true, want: whole},
+		"a child, with a position": {failures: plan.ApplyFailures{Children: true}, holds: true, want: whole},
 	} {
 		o := &plan.Observed{TauDaemon: &v1alpha1.TauDaemon{}} // it has no approved template
 		if c.running {
@@ -38,7 +38,7 @@ func TestPlanDoesLessAfterASetback(t *testing.T) {
 		p := whole
 		p.NewLedger = c.newLedger
 		before := p
-		got := p.After(o, plan.Setback{}.Or(c.setback).Or(plan.Setback{}))
+		got := p.After(o, plan.ApplyFailures{}.Or(c.failures).Or(plan.ApplyFailures{}))
 		if diff := cmp.Diff([]plan.Plan{before, c.want}, []plan.Plan{p, *got}); diff != "" {
 			t.Errorf("%s: the plan, and what is left of it (-want +got):\n%s", name, diff)
 		}

@@ -16,8 +16,8 @@ import (
 type Result struct {
 	// Wrote: at least one write request was sent.
 	Wrote bool
-	// Setback says which part of the plan could not be carried out.
-	Setback plan.Setback
+	// Failures says which part of the plan could not be carried out.
+	Failures plan.ApplyFailures
 	// Rejected is a permanent rejection by the API server, or nil.
 	Rejected *plan.Problem
 	// PodRejected is why the API server rejects the daemon's missing pod, or "".
@@ -47,7 +47,7 @@ func Join(results ...Result) (all Result) {
 	for i := range results {
 		r := &results[i]
 		all.Wrote = all.Wrote || r.Wrote
-		all.Setback = all.Setback.Or(r.Setback)
+		all.Failures = all.Failures.Or(r.Failures)
 		all.Rejected = cmp.Or(all.Rejected, r.Rejected)
 		all.PodRejected = cmp.Or(all.PodRejected, r.PodRejected)
 		all.StrategyRejected = cmp.Or(all.StrategyRejected, r.StrategyRejected)
