@@ -186,7 +186,7 @@ func (l *Loop) between(running context.Context) (err error) {
 		}
 	case Probe:
 		d.probeAt = now + probeInterval
-		l.upkeep.ProbeSpace()
+		l.maintenance.ProbeSpace()
 		probe(running, &l.prices, l.Executor.Venue, l.idle())
 	case ExpireRequest:
 		d.requestExpires = l.control.RequestExpiry() // Never, unless the wall clock ran slow

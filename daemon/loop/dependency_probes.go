@@ -47,7 +47,7 @@ func (s Status) Dependencies() (d Dependencies) {
 	}
 	d.AnotherAccount = l.Executor.AnotherAccount()
 	d.NoQuorum = l.prices.noQuorum
-	d.DiskFull = l.upkeep.DiskFull()
+	d.DiskFull = l.maintenance.DiskFull()
 	return d
 }
 

@@ -77,7 +77,7 @@ func (l *Loop) commitSnapshot() error {
 	}
 	_, err := l.records.commit(ledger.KindSnapshot, ms, snapshot, nil)
 	if err == nil {
-		l.upkeep.Snapshot(ms)
+		l.maintenance.Snapshot(ms)
 	}
 	return err
 }

@@ -120,7 +120,7 @@ func (l *Loop) Status() Status {
 		Boot:    &l.boot,
 		Step:    l.due.step,
 		Flatten: l.flatten,
-		DiskLow: l.upkeep.DiskLow(),
+		DiskLow: l.maintenance.DiskLow(),
 		Blocks:  l.obs.Blocks,
 		Policy:  l.policy.Status(),
 	}

@@ -70,7 +70,7 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	if err := l.checkPosition(obs); err != nil {
 		return err
 	}
-	l.events = l.upkeep.AppendAnomalies(l.events)
+	l.events = l.maintenance.AppendAnomalies(l.events)
 	if l.state.Position.Qty == 0 { // this warning was about a position that has been sold since
 		l.events = slices.DeleteFunc(l.events, func(a core.Anomaly) bool { return a.Code == core.BidBelowFloor })
 	}

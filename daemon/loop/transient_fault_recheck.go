@@ -81,7 +81,7 @@ func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
 	note(clockStepped, o.ClockStepMS != 0)
 	note(notReady, len(o.Blocks) > 0 || o.Lease != core.LeaseHeld)
 	note(reconciling, o.Reconciling != "")
-	note(diskFull, l.upkeep.DiskFull() != "")
+	note(diskFull, l.maintenance.DiskFull() != "")
 	note(recovering, l.recovers())
 	return found
 }

@@ -1,6 +1,6 @@
-// Package upkeep scrubs and prunes a ledger in the background, and watches its disk. What it finds
+// Package maintenance scrubs and prunes a ledger in the background, and watches its disk. What it finds
 // reaches the loop as anomalies. It can't read or change the loop's state.
-package upkeep
+package maintenance
 
 import (
 	"context"
@@ -24,7 +24,7 @@ type Ledger interface {
 	Prune(ctx context.Context, o ledger.PruneOptions) (ledger.Pruned, error)
 }
 
-// Deps is what an Upkeep needs.
+// Deps is what a Maintainer needs.
 type Deps struct {
 	Ledger Ledger
 	Config *config.Ledger
@@ -38,8 +38,8 @@ type Deps struct {
 	Log       logr.Logger
 }
 
-// Upkeep maintains one ledger. Create one with New.
-type Upkeep struct {
+// Maintainer maintains one ledger. Create one with New.
+type Maintainer struct {
 	Deps
 	// Damage passes corruption that was found in the background to the next tick.
 	Damage chan error
@@ -53,9 +53,9 @@ type Upkeep struct {
 	sealError error  // sealError is the last logged failure to compress a ledger segment.
 }
 
-// New returns an Upkeep. Nothing runs in the background until Start is called.
-func New(d Deps) *Upkeep {
-	return &Upkeep{Deps: d, Damage: make(chan error, 1), snapshots: make(chan int64, 1)}
+// New returns a Maintainer. Nothing runs in the background until Start is called.
+func New(d Deps) *Maintainer {
+	return &Maintainer{Deps: d, Damage: make(chan error, 1), snapshots: make(chan int64, 1)}
 }
 
 const (
@@ -77,33 +77,33 @@ type retention struct {
 
 // Start scrubs and prunes the ledger in the background until ctx is done or stop is
 // called. stop waits for both goroutines.
-func (u *Upkeep) Start(ctx context.Context) (stop func()) {
+func (m *Maintainer) Start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	running := task.Group{OnPanic: task.Supervisor(ctx)}
-	running.Go(func() { u.scrub(ctx) })
-	running.Go(func() { u.Retain(ctx) })
+	running.Go(func() { m.scrub(ctx) })
+	running.Go(func() { m.Retain(ctx) })
 	return func() { cancel(); running.Wait() }
 }
 
 // sendDamage passes a corruption error to the next tick.
-func (u *Upkeep) sendDamage(ctx context.Context, damage error) {
+func (m *Maintainer) sendDamage(ctx context.Context, damage error) {
 	select {
-	case u.Damage <- damage:
+	case m.Damage <- damage:
 	case <-ctx.Done():
 	}
 }
 
 // scrub periodically verifies the sealed segments until ctx is done, to detect bit rot in data that
 // is otherwise never read.
-func (u *Upkeep) scrub(ctx context.Context) {
+func (m *Maintainer) scrub(ctx context.Context) {
 	for {
-		err := u.Ledger.Scrub(ctx, scrubRate)
+		err := m.Ledger.Scrub(ctx, scrubRate)
 		if ctx.Err() != nil {
 			return
 		}
 		if err != nil {
-			u.Log.Error(err, "the scrubber found damage in the ledger")
-			u.sendDamage(ctx, err)
+			m.Log.Error(err, "the scrubber found damage in the ledger")
+			m.sendDamage(ctx, err)
 			return
 		}
 		select {
@@ -116,9 +116,9 @@ func (u *Upkeep) scrub(ctx context.Context) {
 
 // Snapshot notifies the pruner of a snapshot taken at ms, in Unix milliseconds. It does not
 // block: a busy pruner catches up at the next snapshot.
-func (u *Upkeep) Snapshot(ms int64) {
+func (m *Maintainer) Snapshot(ms int64) {
 	select {
-	case u.snapshots <- ms:
+	case m.snapshots <- ms:
 	default:
 	}
 }
@@ -127,27 +127,27 @@ func (u *Upkeep) Snapshot(ms int64) {
 // only records that precede an externally stored checkpoint. Ages are measured at the snapshot, by
 // the records' timestamps. It returns when ctx is done, or when it finds a corrupt segment, to
 // preserve the remaining records as evidence.
-func (u *Upkeep) Retain(ctx context.Context) {
+func (m *Maintainer) Retain(ctx context.Context) {
 	lastError := ""
 	for {
 		var ms int64
 		select {
 		case <-ctx.Done():
 			return
-		case ms = <-u.snapshots:
+		case ms = <-m.snapshots:
 		}
-		done, err := u.Prune(ctx, ms)
+		done, err := m.Prune(ctx, ms)
 		switch {
 		case ctx.Err() != nil:
 			return
 		case errors.As(err, new(*ledger.CorruptionError)):
-			u.Log.Error(err, "a segment that was to be pruned is damaged; nothing more is pruned")
-			u.sendDamage(ctx, err)
+			m.Log.Error(err, "a segment that was to be pruned is damaged; nothing more is pruned")
+			m.sendDamage(ctx, err)
 			return
 		case err != nil && err.Error() != lastError:
-			u.Log.Error(err, "the ledger is not pruned")
+			m.Log.Error(err, "the ledger is not pruned")
 		case done.Segments > 0:
-			u.Log.Info("pruned the ledger", "segments", done.Segments, "records", done.Records, "bytes", done.Bytes)
+			m.Log.Info("pruned the ledger", "segments", done.Segments, "records", done.Records, "bytes", done.Bytes)
 		}
 		if lastError = ""; err != nil {
 			lastError = err.Error()
@@ -156,12 +156,12 @@ func (u *Upkeep) Retain(ctx context.Context) {
 }
 
 // Prune deletes the records that are too old at a snapshot's time, a Unix time in milliseconds.
-func (u *Upkeep) Prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
-	r, err := u.retention()
+func (m *Maintainer) Prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
+	r, err := m.retention()
 	if err != nil || r.keepMS == 0 {
 		return ledger.Pruned{}, err
 	}
-	return u.Ledger.Prune(ctx, ledger.PruneOptions{
+	return m.Ledger.Prune(ctx, ledger.PruneOptions{
 		BeforeMS:       ms - r.keepMS,
 		Anchor:         r.anchor,
 		BytesPerSecond: scrubRate,
@@ -171,8 +171,8 @@ func (u *Upkeep) Prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
 // retention returns the policy from the operator's command, if there is one. Its anchor is the head
 // that the operator witnessed: see controllers/plan/ledger_head.go. Otherwise it returns the configured
 // policy, whose anchor is the archived head. Only records before the anchor may be deleted.
-func (u *Upkeep) retention() (r retention, err error) {
-	if c := u.Commands().Retention; c.KeepMillis != 0 {
+func (m *Maintainer) retention() (r retention, err error) {
+	if c := m.Commands().Retention; c.KeepMillis != 0 {
 		if c.KeepMillis < minRetention.Milliseconds() {
 			return r, fmt.Errorf("retention: expected a command for at least %d ms, found one for %d",
 				minRetention.Milliseconds(), c.KeepMillis)
@@ -186,11 +186,11 @@ func (u *Upkeep) retention() (r retention, err error) {
 		}
 		return r, nil
 	}
-	if u.Archived != nil {
-		r.anchor = u.Archived()
+	if m.Archived != nil {
+		r.anchor = m.Archived()
 	}
 	if r.anchor.Size > 0 {
-		r.keepMS = u.Config.Retention.Milliseconds()
+		r.keepMS = m.Config.Retention.Milliseconds()
 	}
 	return r, nil
 }

@@ -1,4 +1,4 @@
-package upkeep
+package maintenance
 
 import (
 	"errors"
@@ -10,49 +10,49 @@ import (
 
 // AppendAnomalies appends the anomalies of the ledger and its disk for a tick. It also logs a new
 // failure to compress a segment.
-func (u *Upkeep) AppendAnomalies(all []core.Anomaly) []core.Anomaly {
-	if detail := u.checkSpace(); detail != "" {
+func (m *Maintainer) AppendAnomalies(all []core.Anomaly) []core.Anomaly {
+	if detail := m.checkSpace(); detail != "" {
 		all = append(all, core.Anomaly{Code: core.DiskLow, Detail: detail})
 	}
 	select {
-	case err := <-u.Damage:
+	case err := <-m.Damage:
 		all = append(all, core.Anomaly{Code: core.LedgerDamaged, Detail: err.Error()})
 	default:
 	}
-	if err := u.Ledger.SealError(); err != nil && !errors.Is(err, u.sealError) {
-		u.sealError = err
-		u.Log.Error(err, "full segments stay uncompressed; their records are safe")
+	if err := m.Ledger.SealError(); err != nil && !errors.Is(err, m.sealError) {
+		m.sealError = err
+		m.Log.Error(err, "full segments stay uncompressed; their records are safe")
 	}
 	return all
 }
 
 // DiskLow reports whether free space was unknown or below the warning threshold at the last tick.
-func (u *Upkeep) DiskLow() bool { return u.diskLow }
+func (m *Maintainer) DiskLow() bool { return m.diskLow }
 
 // checkSpace returns a message about low disk space: once when it falls below the warning
 // threshold, and on every tick below the stop threshold. The latter prevents a buy when there may
 // be no room to record its sell.
-func (u *Upkeep) checkSpace() (detail string) {
-	if !u.WatchDisk {
+func (m *Maintainer) checkSpace() (detail string) {
+	if !m.WatchDisk {
 		return ""
 	}
-	s, err := u.Ledger.Space()
-	u.diskFull = whyFull(s, err)
-	detail = u.diskFull
-	if detail == "" && s.Warn && !u.diskLow {
+	s, err := m.Ledger.Space()
+	m.diskFull = whyFull(s, err)
+	detail = m.diskFull
+	if detail == "" && s.Warn && !m.diskLow {
 		detail = freeSpace(s) + " free for the ledger, below the warning threshold"
 	}
-	u.diskLow = err != nil || s.Warn
+	m.diskLow = err != nil || s.Warn
 	return detail
 }
 
 // DiskFull returns why the disk had too little room for a buy at the last tick or ProbeSpace, or "".
-func (u *Upkeep) DiskFull() string { return u.diskFull }
+func (m *Maintainer) DiskFull() string { return m.diskFull }
 
 // ProbeSpace updates DiskFull between ticks.
-func (u *Upkeep) ProbeSpace() {
-	if u.WatchDisk {
-		u.diskFull = whyFull(u.Ledger.Space())
+func (m *Maintainer) ProbeSpace() {
+	if m.WatchDisk {
+		m.diskFull = whyFull(m.Ledger.Space())
 	}
 }
 
