@@ -23,5 +23,5 @@ func (l *Loop) unlock(ctx context.Context) error {
 	if !core.Check(&l.boot.Params, &l.state, sale).Fresh.OK {
 		return nil
 	}
-	return l.tick(ctx, occasion{sale: sale})
+	return l.tick(ctx, tickReason{sale: sale})
 }

@@ -20,7 +20,7 @@ func (d *Deps) InputTime() time.Duration { return d.Config.Tick.Deadline - d.Con
 // gather fills in the tick's observation. It queries the sources and the venue concurrently, and
 // reserves a seventh of the input time for the strategy. A failed query is recorded in the
 // observation and is not an error.
-func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, why occasion) error {
+func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, why tickReason) error {
 	wall := l.Clock.Wall()
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.InputTime()*6/7)

@@ -165,11 +165,11 @@ func (l *Loop) observeAgain(ctx context.Context) *core.Observation {
 }
 
 // extraTick runs a tick between the regular ones.
-func (l *Loop) extraTick(ctx context.Context) error { return l.tick(ctx, occasion{extra: true}) }
+func (l *Loop) extraTick(ctx context.Context) error { return l.tick(ctx, tickReason{extra: true}) }
 
 // isExtra reports whether a tick is an extra one: see core/tick_counting.go. On live candles, that is every
 // tick but the first of its interval, whatever has caused it.
-func (l *Loop) isExtra(o *core.Observation, why occasion) bool {
+func (l *Loop) isExtra(o *core.Observation, why tickReason) bool {
 	s := &l.state
 	switch {
 	case l.boot.OnCloses:

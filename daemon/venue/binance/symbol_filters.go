@@ -133,7 +133,7 @@ func (d *driver) Market() spot.Market {
 }
 
 // Refresh implements spot.Driver.
-func (d *driver) Refresh(ctx context.Context, why spot.Occasion) error {
+func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 	switch why {
 	case spot.Anytime:
 		return d.learn(ctx)

@@ -17,9 +17,9 @@ type showing struct {
 	x *order
 }
 
-func (showing) Refresh(context.Context, spot.Occasion) error { return nil }
-func (showing) Market() spot.Market                          { return spot.Market{Lot: core.Lot{Step: 1}} }
-func (showing) ServerTime() time.Time                        { return time.Time{} }
+func (showing) Refresh(context.Context, spot.RefreshReason) error { return nil }
+func (showing) Market() spot.Market                               { return spot.Market{Lot: core.Lot{Step: 1}} }
+func (showing) ServerTime() time.Time                             { return time.Time{} }
 
 func (showing) Rests(context.Context, string, string) (bool, *spot.Error) {
 	return false, &spot.Error{}

@@ -69,7 +69,7 @@ func (d *driver) Market() spot.Market {
 }
 
 // Refresh implements spot.Driver. If the clock cannot be read, the earlier reading or our own applies.
-func (d *driver) Refresh(ctx context.Context, why spot.Occasion) error {
+func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 	switch why {
 	case spot.ForProbe:
 		if d.pair != nil && d.checkRateLimit() == nil {

@@ -18,10 +18,10 @@ type Driver interface {
 	// Record adds all further requests to a transcript, and returns the tap that does so.
 	Record(*transcript.Transcript) *transcript.Tap
 
-	// Refresh reads the market's rules and the exchange's clock, as far as the occasion needs them.
-	// It fails if a needed read fails and no cached data may replace it: see [Occasion]. For
+	// Refresh reads the market's rules and the exchange's clock, as far as the reason requires them.
+	// It fails if a needed read fails and no cached data may replace it: see [RefreshReason]. For
 	// BeforeBuy it may also fail because the rate limit has no room.
-	Refresh(context.Context, Occasion) error
+	Refresh(context.Context, RefreshReason) error
 	// Market returns the rules as they were last read. It makes no request.
 	Market() Market
 	// AccessLog returns the log in which the Driver notes the results of its requests.
@@ -87,12 +87,12 @@ type Timing struct {
 	StopAge time.Duration
 }
 
-// Occasion is why the Engine calls Refresh.
-type Occasion int
+// RefreshReason is why the Engine calls Refresh.
+type RefreshReason int
 
-// The occasions. If a read fails, Refresh falls back on cached data, except for AfterRejection.
+// The reasons for a refresh. If a read fails, Refresh falls back on cached data, except for AfterRejection.
 const (
-	Anytime Occasion = iota // any reading of the rules will do
+	Anytime RefreshReason = iota // any reading of the rules will do
 	BeforeBuy
 	BeforeSell
 	BeforeSwap     // read all that the next sell needs, so that it is the next request after the cancel

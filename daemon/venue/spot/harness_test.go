@@ -44,10 +44,10 @@ type exchange struct {
 	// fails holds the error of a method, by its name.
 	fails map[string]*spot.Error
 
-	occasion spot.Occasion // of the last Refresh
-	calls    []string
-	terms    spot.Terms  // of the last order or validation
-	lookup   spot.Lookup // of the last Find
+	refreshReason spot.RefreshReason // of the last Refresh
+	calls         []string
+	terms         spot.Terms  // of the last order or validation
+	lookup        spot.Lookup // of the last Find
 }
 
 func newExchange(t *testing.T) *exchange {
@@ -112,8 +112,8 @@ func (x *exchange) Since(context.Context, int64, spot.Need) ([]spot.Report, erro
 
 func (x *exchange) Ended(context.Context, int64) ([]spot.Report, error) { return x.list, nil }
 
-func (x *exchange) Refresh(_ context.Context, why spot.Occasion) error {
-	x.occasion = why
+func (x *exchange) Refresh(_ context.Context, why spot.RefreshReason) error {
+	x.refreshReason = why
 	if why == spot.AfterRejection {
 		x.newRules(&x.market)
 		return x.err("AfterRejection")

@@ -60,11 +60,11 @@ func (e *Engine) prepare(ctx context.Context, o venue.Order) (t Terms, denial *v
 	if err := e.checkKey(ctx); err != nil {
 		return t, deniedForNow(err)
 	}
-	occasion := BeforeBuy
+	refreshReason := BeforeBuy
 	if o.Side == core.Sell {
-		occasion = BeforeSell
+		refreshReason = BeforeSell
 	}
-	if err := e.driver.Refresh(ctx, occasion); err != nil {
+	if err := e.driver.Refresh(ctx, refreshReason); err != nil {
 		return t, deniedForNow(err)
 	}
 	m := e.driver.Market()

@@ -248,9 +248,9 @@ func TestSellThatMissesNamesThePriceBand(t *testing.T) {
 func TestDoReadsTheRulesForItsSide(t *testing.T) {
 	x := newExchange(t)
 	x.do(x.buy(), core.Pending)
-	x.equal("a buy", spot.BeforeBuy, x.occasion)
+	x.equal("a buy", spot.BeforeBuy, x.refreshReason)
 	x.do(x.sell(), core.Pending)
-	x.equal("a sell", spot.BeforeSell, x.occasion)
+	x.equal("a sell", spot.BeforeSell, x.refreshReason)
 	x.fail("Refresh", spot.Unknown)
 	x.equal("without rules", true, x.do(x.sell(), core.Rejected).Transient)
 }
