@@ -381,7 +381,7 @@ func TestWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
 			l := newLab(t, f.edit...)
 			l.Tick(2)
 			f.inject(l)
-			n := l.calm(1)
+			n := l.faultFreeTicks(1)
 			if len(l.Market.Sent) != 0 {
 				t.Fatalf("%+v left", l.Market.Sent)
 			}
@@ -394,7 +394,7 @@ func TestWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
 
 			l = holding(t, f.edit...)
 			f.inject(l)
-			if tick := l.calm(20); tick.Position != fixed.One || len(l.Market.Sent) != 1 {
+			if tick := l.faultFreeTicks(20); tick.Position != fixed.One || len(l.Market.Sent) != 1 {
 				t.Fatalf("expected the position to be kept, found the orders %+v", l.Market.Sent)
 			}
 			l.CheckReplay()
@@ -413,7 +413,7 @@ func TestOrderThatFails(t *testing.T) {
 				t.Fatalf("no buy: %+v", buy)
 			}
 			if f.code == core.OrderAmbiguous {
-				l.calm(3) // until the order has expired, and a quorum would have
+				l.faultFreeTicks(3) // until the order has expired, and a quorum would have
 			}
 			n := l.step()
 			n1 := l.step()

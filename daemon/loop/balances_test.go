@@ -35,8 +35,8 @@ func holding(t *testing.T, edit ...string) *lab {
 	return l
 }
 
-// calm runs ticks, and fails the test at an anomaly. It returns the last tick.
-func (l *lab) calm(ticks int) (last core.Tick) {
+// faultFreeTicks runs ticks, and fails the test at an anomaly. It returns the last tick.
+func (l *lab) faultFreeTicks(ticks int) (last core.Tick) {
 	l.T.Helper()
 	for range ticks {
 		if last = l.step(); len(last.Anomalies) > 0 || last.Quarantine.Active {
@@ -56,11 +56,11 @@ func TestFailedReadIsRepeatedWithinTheTick(t *testing.T) {
 			noBalances(a)
 		}
 	}
-	if tick := l.calm(1); !tick.Healthy || tick.Obs.Account.Base != fixed.One {
+	if tick := l.faultFreeTicks(1); !tick.Healthy || tick.Obs.Account.Base != fixed.One {
 		t.Errorf("expected the balances of the third read, found %+v", tick.Obs.Account)
 	}
 	reads, l.account = 0, func(a *core.Account) { reads++; noBalances(a) }
-	if l.calm(3); reads != 3+1+1 {
+	if l.faultFreeTicks(3); reads != 3+1+1 {
 		t.Errorf("expected repetitions only at the first tick of an outage, found %d reads in 3 ticks", reads)
 	}
 }
@@ -74,7 +74,7 @@ func TestFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
 	}
 	l.Tick(1)
 	l.failedQueries = 2
-	if tick := l.calm(1); tick.Position != fixed.One {
+	if tick := l.faultFreeTicks(1); tick.Position != fixed.One {
 		t.Errorf("expected the fill from the third query, found a position of %s", tick.Position)
 	}
 }
@@ -87,7 +87,7 @@ func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 			quotes[i].Err = "down"
 		}
 	}
-	l.calm(8) // maxAgeHeld is 7.5 s
+	l.faultFreeTicks(8) // maxAgeHeld is 7.5 s
 	if tick := l.step(); !sold(tick) || tick.Act.Reason != reason.StalePrices {
 		t.Fatalf("expected a sell for stale prices, found %s", explain.Tick(&tick))
 	}
@@ -103,11 +103,11 @@ func TestAccountBlocksBuysWithoutAnAnomaly(t *testing.T) {
 			l.useOwnMarket()
 			l.UseVenue(&faulty{l.Market, l}) // also for the first boot
 			l.start()
-			if tick := l.calm(6); len(l.Market.Sent) > 0 || tick.Blocked != why {
+			if tick := l.faultFreeTicks(6); len(l.Market.Sent) > 0 || tick.Blocked != why {
 				t.Fatalf("expected no buy for %s, found %q and the orders %+v", why, tick.Blocked, l.Market.Sent)
 			}
 			l.account = nil
-			if tick := l.calm(1); !bought(tick) {
+			if tick := l.faultFreeTicks(1); !bought(tick) {
 				t.Fatalf("expected a buy at once, found %s", explain.Tick(&tick))
 			}
 		})
@@ -125,7 +125,7 @@ func TestShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 	l := holding(t)
 	cost := l.State().Position.Cost
 	l.account = lacks(unit - 1)
-	if l.calm(3); l.State().Position.Qty != fixed.One-unit+1 || l.State().Position.Cost != cost {
+	if l.faultFreeTicks(3); l.State().Position.Qty != fixed.One-unit+1 || l.State().Position.Cost != cost {
 		t.Errorf("expected the account's quantity at the same cost, found %+v", l.State().Position)
 	}
 	l.CheckReplay()
@@ -168,12 +168,12 @@ func TestFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
 		}
 		return status
 	}
-	l.calm(3)
+	l.faultFreeTicks(3)
 	if s := l.State(); s.Position.Qty != credited || s.Stop() == nil || s.Stop().Qty != credited {
 		t.Fatalf("expected a position and a stop of %s, found %s and %+v", credited, s.Position.Qty, s.Stop())
 	}
 	l.cancels = true
-	l.calm(3) // the kernel's time is up
+	l.faultFreeTicks(3) // the kernel's time is up
 	if s := l.State(); s.Position.Qty != 0 || s.RealizedPnL != s.Cash-s.Capital || s.RealizedPnL > -fixed.One {
 		t.Fatalf("expected no position, and the loss of 0.01 coins in the PnL, found %+v, PnL %s, cash %s",
 			s.Position, s.RealizedPnL, s.Cash)
@@ -192,18 +192,18 @@ func TestSellIsSubmittedAlthoughTheBalanceShowsNothing(t *testing.T) {
 func TestBuyThatIsCancelledUnfilledIsNoAnomaly(t *testing.T) {
 	l := newLongLab(t, "risk: {cooldownTicks: 0}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled})
-	if tick := l.calm(1); !bought(tick) {
+	if tick := l.faultFreeTicks(1); !bought(tick) {
 		t.Fatalf("expected a buy, found %s", explain.Tick(&tick))
 	}
 	l.heal()
-	if tick := l.calm(1); l.State().Kernel.Holding || tick.Act != nil {
+	if tick := l.faultFreeTicks(1); l.State().Kernel.Holding || tick.Act != nil {
 		t.Fatalf("expected the kernel to leave without an order, found %s", explain.Tick(&tick))
 	}
 	const unfilled = "The last buy ended unfilled. No offer met its limit price in time."
 	if why := l.Report(v1alpha1.PhaseRunning).Decision; !strings.HasSuffix(why, unfilled) {
 		t.Errorf("expected %q, found %q", unfilled, why)
 	}
-	if l.calm(2); l.State().Position.Qty == 0 {
+	if l.faultFreeTicks(2); l.State().Position.Qty == 0 {
 		t.Fatalf("expected the next buy, found %s", explain.Tick(l.LastTick()))
 	}
 	if why := l.Report(v1alpha1.PhaseRunning).Decision; strings.Contains(why, unfilled) {
@@ -216,7 +216,7 @@ func TestMissedSellIsAnAnomaly(t *testing.T) {
 	l := holding(t, "risk: {stopLossBps: 100, stopCheckInterval: 0s}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled})
 	l.Price = agenttest.At("98.5")
-	if tick := l.calm(1); !sold(tick) || tick.Act.Limit != fixed.MustParse("97.02") {
+	if tick := l.faultFreeTicks(1); !sold(tick) || tick.Act.Limit != fixed.MustParse("97.02") {
 		t.Fatalf("expected the stop's first sell at the floor of 97.02, found %s", explain.Tick(&tick))
 	}
 	if tick := l.step(); tick.Quarantine.Reason != core.PositionMismatch {
@@ -253,7 +253,7 @@ func TestUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
 func TestOutcomeRecordsThatAnOrderWasNotSent(t *testing.T) {
 	l := newLongLab(t, "risk: {cooldownTicks: 0}")
 	l.answers(venue.OrderStatus{Result: core.Cancelled}.Unsent("no route"))
-	l.calm(1)
+	l.faultFreeTicks(1)
 	if got := l.Outcomes()[0]; !got.NotSent {
 		t.Errorf("want an order that was not sent, got %+v", got)
 	}

@@ -116,7 +116,7 @@ func (l *Loop) Next() Task {
 	if w := l.state.Strategy.Waiting; w != nil && l.Rechecks {
 		s.long = w
 		s.longExpires = s.now + time.UnixMilli(w.Expires).Sub(l.Clock.Wall())
-		s.mayBuy = l.idle() && l.trouble.calm()
+		s.mayBuy = l.idle() && l.trouble.faultFree()
 	}
 	return s.next()
 }
@@ -229,8 +229,8 @@ func (l *Loop) queryStop(ctx context.Context) error {
 // tick could not do that. The next tick may be a day away.
 func (l *Loop) retryMove(ctx context.Context) error {
 	d := &l.due
-	calm := guards(&l.state) && l.state.Protected() && l.Executor.Unresolved() == nil
-	if !calm || l.Clock.Boot() < d.moveAt {
+	settled := guards(&l.state) && l.state.Protected() && l.Executor.Unresolved() == nil
+	if !settled || l.Clock.Boot() < d.moveAt {
 		return nil
 	}
 	var o core.StepObservation

@@ -39,8 +39,8 @@ const (
 	needsAccount = venueDown | clockSkewed
 )
 
-// calm reports whether none of the problems makes a signal wait.
-func (t trouble) calm() bool { return t&^(sourceDown|diskFull) == 0 }
+// faultFree reports whether none of the problems makes a signal wait.
+func (t trouble) faultFree() bool { return t&^(sourceDown|diskFull) == 0 }
 
 const (
 	// recheckPause is the time between two rechecks. remotePause replaces it if a recheck needs a
@@ -99,7 +99,7 @@ func (l *Loop) recovers() bool {
 func (l *Loop) takeCandles(obs *core.Observation) {
 	if l.Rechecks {
 		l.trouble = l.troubleIn(obs)
-		obs.Trouble = !l.trouble.calm()
+		obs.Trouble = !l.trouble.faultFree()
 	}
 	if l.candlesWait() {
 		l.proposals.WithholdCandles()
@@ -111,7 +111,7 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 // candlesWait reports whether new candles are withheld from the strategy until the last tick's
 // transient problems end.
 func (l *Loop) candlesWait() bool {
-	return !l.trouble.calm() && !l.Executor.Exposed() && l.rechecks()
+	return !l.trouble.faultFree() && !l.Executor.Exposed() && l.rechecks()
 }
 
 // recheckAt returns when recheck is due, or Never.

@@ -61,9 +61,9 @@ type edge struct {
 	// echo must still be set.
 	broken [3]mask
 	// These flags classify the transition. canExit means that nothing external prevents an exit,
-	// and calm that there is no fault. anomalous marks a tick with an anomaly, resetsAge a venue
+	// and faultFree that there is no fault. anomalous marks a tick with an anomaly, resetsAge a venue
 	// response that opens or closes a position, and ordered a tick that opens an intent.
-	canExit, calm, tick, anomalous, resetsAge, ordered bool
+	canExit, faultFree, tick, anomalous, resetsAge, ordered bool
 	// events records what notable things happen on this transition, such as a buy or a burn.
 	events events
 }
@@ -264,7 +264,10 @@ func (x *explorer) responsesOf(b, c uint32) ([]edge, error) {
 		if err != nil {
 			return nil, err
 		}
-		e := edge{book: x.books.intern(next.book), canExit: a.canExit(&n.book), calm: a.calm(&n.book), broken: broken}
+		e := edge{
+			book: x.books.intern(next.book), canExit: a.canExit(&n.book),
+			faultFree: a.faultFree(&n.book), broken: broken,
+		}
 		e.resetsAge = n.qty == 0 || next.qty == 0
 		if err := x.keepsCounts(&n, &next, e.resetsAge); err != nil {
 			return nil, err
@@ -336,7 +339,9 @@ func (x *explorer) fallbacksOf(b, c uint32) ([]edge, error) {
 		if err != nil {
 			return nil, err
 		}
-		e := edge{book: x.books.intern(next.book), resetsAge: next.qty == 0, broken: broken}
+		e := edge{
+			book: x.books.intern(next.book), resetsAge: next.qty == 0, broken: broken,
+		}
 		if err := x.keepsCounts(&n, &next, e.resetsAge); err != nil {
 			return nil, err
 		}
@@ -434,7 +439,7 @@ func (x *explorer) tickEdges(b, c uint32, pendingAnomaly uint8) (list []edge, er
 				broken:    e.broken,
 				ordered:   e.ordered,
 				canExit:   o.canExit,
-				calm:      o.calm,
+				faultFree: o.faultFree,
 				tick:      true,
 				anomalous: e.summary.class != noAnomaly,
 				move:      tickMove(o.raw, out.market),

@@ -13,7 +13,7 @@
 //   - A node is an abstract state. It consists of a book, or trading state (position, orders and
 //     kernel), and counts, or tick counters (everything that counts ticks).
 //   - A move is a transition: a tick, an execution step, a venue response or a restart. A choice is
-//     what the environment does in a move. A calm choice has no fault.
+//     what the environment does in a move. A choice without a fault is marked faultFree.
 //
 // # What is explored
 //

@@ -211,9 +211,9 @@ func (o conditions) canExit(cancellable bool) bool {
 // closed reports whether the market is closed, at least for buys.
 func (o conditions) closed() bool { return o.hindrance == marketClosed || o.hindrance == sellsRejected }
 
-// calm reports whether the conditions and the market are free of faults that would cause an
+// faultFree reports whether the conditions and the market are free of faults that would cause an
 // anomaly.
-func (o conditions) calm(m market) bool {
+func (o conditions) faultFree(m market) bool {
 	return o.event == noAnomaly && o.risk == riskFine && (o.balance == balanceWhole || o.balance == balanceUnknown) &&
 		o.lease == leaseHeld && o.verdict == verdictGiven && m.fresh == fresh && !o.reconciling &&
 		o.hindrance != sellsRejected

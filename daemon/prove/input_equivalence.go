@@ -288,9 +288,9 @@ type options struct {
 	// marketsID is the same for all options that try the same prices and signals.
 	marketsID uint32
 	// distinct caches the markets that remain once equivalent ones are removed.
-	distinct      map[[4]uint32][]market
-	canExit, calm bool
-	known         bool // known is set if the tick finds an anomaly before the kernel runs.
+	distinct           map[[4]uint32][]market
+	canExit, faultFree bool
+	known              bool // known is set if the tick finds an anomaly before the kernel runs.
 	// triesAllProposals is set if every proposal is tried, not just one each for long, flat and
 	// none.
 	triesAllProposals bool
@@ -325,7 +325,7 @@ var commonConditions = sync.OnceValue(func() map[bool][]conditions {
 func optionsIn(s situation) (list []options) {
 	all := commonConditions()[s.cancellable]
 	seen := map[move]bool{}
-	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
+	for _, rank := range []struct{ faultFree, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
 			if o.canExit(s.cancellable) != rank.canExit || o.released && !s.quarantined ||
 				o.sellExpired && !s.openSell || o.reconciling && s.open && !s.cancellable ||
@@ -336,7 +336,7 @@ func optionsIn(s situation) (list []options) {
 			}
 			for _, f := range []uint8{fresh, noSource, belowQuorum, inGrace} {
 				plain := market{fresh: f}
-				if o.calm(plain) != rank.calm {
+				if o.faultFree(plain) != rank.faultFree {
 					continue
 				}
 				r, stands := reduce(s, o, plain)
@@ -350,7 +350,7 @@ func optionsIn(s situation) (list []options) {
 					raw:               o,
 					markets:           marketsIn(s, o, f),
 					canExit:           rank.canExit,
-					calm:              rank.calm,
+					faultFree:         rank.faultFree,
 					known:             known(s, r, f),
 					triesAllProposals: s.triesAllProposals(o, f),
 					edited:            s.edited,

@@ -41,7 +41,7 @@ const maxExitTicks = 3
 // checked separately.
 var quarantineRegion = region{
 	within: func(n *node) bool { return n.quarantined && !n.manual },
-	along:  func(e *edge) bool { return e.calm },
+	along:  func(e *edge) bool { return e.faultFree },
 	until:  func(e *edge) bool { return e.anomalous },
 }
 

@@ -131,8 +131,8 @@ func (o *stepChoice) canExit(b *book) bool {
 	return o.conditions().canExit(b.cancellable()) && (b.phase == atStep || o.tried&triedSell == 0)
 }
 
-// calm reports whether nothing happens that would be an anomaly at a tick.
-func (o *stepChoice) calm(b *book) bool {
+// faultFree reports whether nothing happens that would be an anomaly at a tick.
+func (o *stepChoice) faultFree(b *book) bool {
 	return o.canExit(b) && o.lease == leaseHeld && o.balance == balanceWhole
 }
 
@@ -300,10 +300,10 @@ func (x *explorer) step(b uint32, n *node, o *stepChoice) (next node, e edge, er
 	var j judgement
 	j.step(o, &s, &after, &d)
 	e = edge{
-		book:    x.books.intern(next.book),
-		canExit: o.canExit(&n.book),
-		calm:    o.calm(&n.book),
-		broken:  x.checkStoppedKept(&after, j.broken),
+		book:      x.books.intern(next.book),
+		canExit:   o.canExit(&n.book),
+		faultFree: o.faultFree(&n.book),
+		broken:    x.checkStoppedKept(&after, j.broken),
 	}
 	e.events.add(StepExit, d.Began)
 	e.events.add(ExchangeStop, d.Act != nil && d.Act.Trigger > 0)
@@ -335,7 +335,7 @@ func (x *explorer) stepsOf(b, c uint32) ([]edge, error) {
 		}
 		covers := func(known edge) bool {
 			return known.book == e.book && known.broken == e.broken && (known.canExit || !e.canExit) &&
-				(known.calm || !e.calm)
+				(known.faultFree || !e.faultFree)
 		}
 		if (e.book != b || e.broken[0] != 0) && !slices.ContainsFunc(list, covers) {
 			e.move = moveStep | move(i)<<kindBits

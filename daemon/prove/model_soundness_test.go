@@ -116,7 +116,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 	}
 	for w.x.awaitsVenue(b) {
 		i := rng.IntN(len(responses))
-		if m := moveResponse | move(i)<<kindBits; w.fits(m) && (responses[i].calm(&k) || rng.IntN(3) == 0) {
+		if m := moveResponse | move(i)<<kindBits; w.fits(m) && (responses[i].faultFree(&k) || rng.IntN(3) == 0) {
 			return m
 		}
 	}

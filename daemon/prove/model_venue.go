@@ -91,10 +91,10 @@ func (a *response) canExit(b *book) bool {
 	return a.result.Final()
 }
 
-// calm reports whether the response is fault-free, which normally means a complete fill within the
+// faultFree reports whether the response is fault-free, which normally means a complete fill within the
 // limit price. A sell that can no longer be filled is cancelled instead. An exchange stop may also
 // stay open, or be cancelled.
-func (a *response) calm(b *book) bool {
+func (a *response) faultFree(b *book) bool {
 	if b.stop != noStop && (a.result == core.Cancelled || b.cancellable() && *a == response{result: core.Pending}) {
 		return true
 	}

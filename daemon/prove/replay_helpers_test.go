@@ -423,16 +423,16 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 			}
 		}
 	case v.Bound > 0: // the path is too long, although nothing new happens
-		calm := r.ticks[len(r.ticks)-int(v.Bound):]
-		for _, k := range calm {
+		faultFree := r.ticks[len(r.ticks)-int(v.Bound):]
+		for _, k := range faultFree {
 			if len(k.record.Obs.Events) > 0 || !k.record.Facts.Fresh.OK || !k.before.Quarantine.Active {
 				t.Errorf("tick %d: expected an Auto quarantine without new anomalies, found %+v",
 					k.after.Tick, k.record)
 			}
 		}
-		if len(calm[len(calm)-1].record.Anomalies) == 0 || int(v.Bound) <= int(l.FailHoldTicks) {
+		if len(faultFree[len(faultFree)-1].record.Anomalies) == 0 || int(v.Bound) <= int(l.FailHoldTicks) {
 			t.Errorf("expected an anomaly after more than %d ticks, found %+v",
-				l.FailHoldTicks, calm[len(calm)-1].record)
+				l.FailHoldTicks, faultFree[len(faultFree)-1].record)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
-// cause is one change of the calm tick, with its effect.
+// cause is one change of the baseline tick, with its effect.
 type cause struct {
 	name string
 	// parts lists the inputs that the cause changes or relies on, separated by spaces. Causes that

@@ -186,7 +186,7 @@ func (c *checker) fail(why string) {
 
 // try runs the current set of causes.
 func (c *checker) try() {
-	w := calm(c.held)
+	w := baselineTick(c.held)
 	c.w = w
 	c.blocks = ""
 	c.exits = ""

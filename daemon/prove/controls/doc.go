@@ -2,7 +2,7 @@
 // Core enforces those whatever the specs say, so no history is needed, and the result holds for any
 // specs. They are no part of taud spec prove.
 //
-// The tests start from a baseline tick, called calm, at which every limit is just short of being
+// The tests start from a baseline tick, at which every limit is just short of being
 // reached. A cause is one change to that tick, such as a breached limit. The table in
 // causes_test.go states each cause in literal numbers, with its expected effect and reason code,
 // and calls no guard. Core's Assess, Decide and Execute run on every small set of causes, with and

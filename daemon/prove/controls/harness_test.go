@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// The amounts of the baseline tick that calm returns. tiny is the smallest positive fixed.Value.
+// The amounts of the tick that baselineTick returns. tiny is the smallest positive fixed.Value.
 const (
 	one    = fixed.One
 	cent   = fixed.One / 100
@@ -25,7 +25,7 @@ const (
 	today      = 20_000
 	now        = today*dayMS + 3_600_000
 	dayMS      = 86_400_000
-	// The calm buy reserves worstCase: twice 101.0101 less 79.184, and the allowance for rounding. With
+	// The baseline buy reserves worstCase: twice 101.0101 less 79.184, and the allowance for rounding. With
 	// roomForOne, it is cut to one coin.
 	worstCase  = 43_652_200_012 * tiny
 	roomForOne = 21_826_100_009 * tiny
@@ -46,8 +46,8 @@ type world struct {
 	}
 }
 
-// calm returns a tick with a long signal, at which every limit is just short of being reached.
-func calm(held bool) *world {
+// baselineTick returns a tick with a long signal, at which every limit is just short of being reached.
+func baselineTick(held bool) *world {
 	quote := guard.Quote{Source: "s", Price: price, Published: now - 5000, Received: now}
 	w := &world{
 		p: core.Params{
@@ -236,7 +236,7 @@ func firing(exit bool) func() []rules.Rule {
 	})
 }
 
-// The terms of an approval, and the request that the calm tick opens under them.
+// The terms of an approval, and the request that the baseline tick opens under them.
 var (
 	approval = core.ApprovalParams{TimeoutMS: 1000, BandBps: 200}
 	opened   = core.BuyRequest{ID: "new", Qty: qty, Ask: price, Expires: now + 1000}

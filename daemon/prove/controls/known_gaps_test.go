@@ -17,7 +17,7 @@ func gaps() []gap {
 			"Policy.Limits.SlippageBps", "Policy.Limits.EmergencySlippageBps", "Policy.Untrusted",
 			"Observation.TieMS", "Params.VenueIsSource",
 		}},
-		{"not proven: other values than the calm tick's", []string{
+		{"not proven: other values than the baseline tick's", []string{
 			"Params.Freshness.ToleranceBps", "Params.Freshness.MaxAgeMS",
 		}},
 		{"not proven: the time of an owner's rules", []string{

@@ -61,7 +61,7 @@ func (h *holder) checkSold() {
 // The stop fills at the first bid below its trigger, as it would for a dead daemon.
 func TestOverloadInAFallLeavesTheSaleToTheStop(t *testing.T) {
 	const orders = krakentest.Orders | krakentest.Validations
-	calm := func(*holder) {}
+	noFault := func(*holder) {}
 	flat := func(h *holder) { h.want = core.Flat; h.Tick(1) }
 	move := func(h *holder) { h.move(150); h.Tick(1) }
 	for _, test := range []struct {
@@ -69,12 +69,12 @@ func TestOverloadInAFallLeavesTheSaleToTheStop(t *testing.T) {
 		refused krakentest.Requests
 		before  func(*holder)
 	}{
-		{"no fault", 0, calm},
+		{"no fault", 0, noFault},
 		{"one busy response", 0, func(h *holder) {
 			h.server.Fail(krakentest.Fault{Method: "AddOrder", Unexecuted: true, Errors: []string{"EService:Busy"}})
 		}},
-		{"no orders, although they validate", krakentest.Orders, calm},
-		{"no queries", krakentest.Queries, calm},
+		{"no orders, although they validate", krakentest.Orders, noFault},
+		{"no queries", krakentest.Queries, noFault},
 		{"flat, and no orders", orders, flat},
 		{"flat, and no queries", krakentest.Queries, flat},
 		{"flat, and no cancels", krakentest.Cancels, flat},

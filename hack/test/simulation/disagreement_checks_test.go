@@ -32,7 +32,7 @@ const (
 const (
 	// settleTime is how long the daemon may take to agree with the exchange after a trouble.
 	settleTime = 75 * time.Second
-	// promptSale is how long a sale may take on a calm day: a stop check, a cancel and an order.
+	// promptSale is how long a sale may take on a day without faults: a stop check, a cancel and an order.
 	promptSale = checkInterval + 5*time.Second
 	// statusPatience is how long the daemon doubts an order's status that the balances contradict.
 	statusPatience = time.Minute

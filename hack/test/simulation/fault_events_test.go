@@ -26,7 +26,7 @@ type kind struct {
 	streams, approval, rules, archive bool
 	// undrawn kinds get into a script only by hand, by addLimits or by drawFall.
 	undrawn bool
-	// harmless kinds are the only ones in a calm script.
+	// harmless kinds are the only ones in a fault-free script.
 	harmless bool
 	apply    func(w *world, arg string)
 }

@@ -118,11 +118,11 @@ func draw(seed uint64) script {
 	if *longLeaseFlag && !s.has("cluster") {
 		s.traits = append(s.traits, "cluster")
 	}
-	calm := r.IntN(8) == 0
+	faultFree := r.IntN(8) == 0
 	var mix []*kind
 	for i := range kinds {
 		k := &kinds[i]
-		if !k.undrawn && k.fits(&s) && (k.harmless || !calm) && (k.weight > 0 || r.IntN(2) == 0) {
+		if !k.undrawn && k.fits(&s) && (k.harmless || !faultFree) && (k.weight > 0 || r.IntN(2) == 0) {
 			mix = append(mix, slices.Repeat([]*kind{k}, max(k.weight, 1))...)
 		}
 	}

@@ -62,11 +62,11 @@ type meddler struct {
 	// stop is the agent's first exchange stop, and status its latest report.
 	stop   order
 	status report.Status
-	// calm is when the owner last acted, or a trouble last held the daemon up. guarded is when the
+	// disturbed is when the owner last acted, or a trouble last held the daemon up. guarded is when the
 	// position last had its stop, and hiddenUntil is when the balances are right again.
-	calm, guarded, hiddenUntil time.Duration
-	enlarged, wasMissing       bool
-	lostBefore                 []fixed.Value
+	disturbed, guarded, hiddenUntil time.Duration
+	enlarged, wasMissing            bool
+	lostBefore                      []fixed.Value
 }
 
 // meddlings are the owner's acts. One that the exchange rejects changes nothing.
@@ -217,12 +217,12 @@ func (m *meddler) second(w *twin) bool {
 		meddlings[name](m)
 		m.quote()
 		m.done = append(m.done, name)
-		m.calm = now
+		m.disturbed = now
 	}
 	m.market.hideBalances(now < m.hiddenUntil)
 	m.shortfall = max(m.shortfall, m.net()-m.market.balance(m.market.coin))
 	if now < m.hiddenUntil || m.during(restart, powerCut, offline) {
-		m.calm = now
+		m.disturbed = now
 	} else if now > 0 && now%(5*time.Second) == 0 && m.readStatus() && now <= m.finale {
 		m.judgeGuard()
 	}
@@ -265,7 +265,7 @@ func (m *meddler) judgeGuard() {
 	}
 	shown := m.status.Verdict(time.Time{}).Headline == "Coins of the position are missing" &&
 		r.Position.StopPrice == "" && r.Losses.Reserved == "0"
-	switch unguarded := now - max(m.guarded, m.calm); {
+	switch unguarded := now - max(m.guarded, m.disturbed); {
 	case covered && unguarded > time.Minute:
 		m.find(leftWithoutStop, now, "%s is covered, and the open orders are %+v", held, open)
 	case unguarded > tellTime && !m.wasTold():

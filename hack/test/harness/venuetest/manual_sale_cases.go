@@ -77,7 +77,7 @@ var handCases = []struct {
 	{steps: "lag cancel 0.1 tick 1m", position: "0"},
 	{steps: "lag cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "lag cancel 0.05 flatten 1m", position: "0"},
-	{steps: "5m no-history cancel 0.1 1m calm heal 1m", position: "0"},
+	{steps: "5m no-history cancel 0.1 1m no-anomaly heal 1m", position: "0"},
 	{steps: "no-history cancel 0.1 15s quick-tick 15s quick-tick 15s quick-tick heal 15s", position: "0"},
 	{steps: "no-history cancel 0.05 15s fall 30s sold heal 1m", position: "0"},
 	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
@@ -100,7 +100,7 @@ var handCases = []struct {
 	{steps: "no-history cancel 0.1 5m heal 1m", position: "0", quarantine: core.PositionGone},
 
 	// Balances that lack the coins of a stop which still rests are unknown, and sell nothing.
-	{steps: "empty tick 40s tick 40s tick calm guarded heal 1m", position: "0.1"},
+	{steps: "empty tick 40s tick 40s tick no-anomaly guarded heal 1m", position: "0.1"},
 
 	// A sell that ended while our stop rested was not the position's, whatever the balance reads later.
 	{steps: "deposit 0.1 5s empty tick 15s tick heal 2m", position: "0.1", ownSale: true},
@@ -164,7 +164,7 @@ var handSteps = map[string]func(*Venue){
 			return !slices.ContainsFunc(v.Outcomes(), func(o core.Outcome) bool { return o.Result == core.Rejected })
 		})
 	},
-	"calm": func(v *Venue) { v.within(0, "no anomaly", func() bool { return len(v.Anomalies(0)) == 0 }) },
+	"no-anomaly": func(v *Venue) { v.within(0, "no anomaly", func() bool { return len(v.Anomalies(0)) == 0 }) },
 	"sold": func(v *Venue) {
 		v.within(0, "an account without coins", func() bool { return v.Books().Base == -fixed.One })
 	},

@@ -17,7 +17,7 @@ var minimumCases = []struct {
 	dust bool
 }{
 	// The stop outlasts every order that is below a raised minimum, and can still sell.
-	{steps: "raise-minimum flatten 30s kept explained 30m kept explained calm fall 30s"},
+	{steps: "raise-minimum flatten 30s kept explained 30m kept explained no-anomaly fall 30s"},
 	{steps: "raise-minimum tick flatten 30s kept explained fall 30s"},
 	{steps: "raise-minimum flatten 30s crash start 30s kept explained fall 30s"},
 	{steps: "raise-minimum hold-half 2m kept fall 30s"},

@@ -96,8 +96,8 @@ func (v *Venue) within(limit time.Duration, what string, done func() bool) {
 	}
 }
 
-// flattenCalmly requires that a flatten sells in time, and that nothing so far was an anomaly.
-func (v *Venue) flattenCalmly(limit time.Duration) {
+// flattenWithoutAnomaly requires that a flatten sells in time, and that nothing so far was an anomaly.
+func (v *Venue) flattenWithoutAnomaly(limit time.Duration) {
 	v.T.Helper()
 	v.checkExecuted(0, 1)
 	v.Lease.Command.Flatten = true
@@ -123,13 +123,13 @@ func (v *Venue) estimateFee() {
 	if !slices.ContainsFunc(v.Outcomes(), estimated) {
 		v.T.Errorf("want a record of the estimate, got %+v", v.Outcomes())
 	}
-	v.flattenCalmly(time.Minute)
+	v.flattenWithoutAnomaly(time.Minute)
 }
 
 func (v *Venue) cancelAgain() {
 	v.protect()
 	v.Inject[IgnoredCancel](core.Action{})
-	v.flattenCalmly(20 * time.Second)
+	v.flattenWithoutAnomaly(20 * time.Second)
 	v.Books().Check(v.Agent)
 }
 
@@ -168,7 +168,7 @@ func (v *Venue) missStop() {
 	v.Heal()
 	v.within(30*time.Second, "the stop's status", v.Resolved)
 	v.checkStop(stop)
-	v.flattenCalmly(10 * time.Second)
+	v.flattenWithoutAnomaly(10 * time.Second)
 	v.Books().Check(v.Agent)
 }
 
@@ -252,7 +252,7 @@ func (v *Venue) keepStop() {
 	v.Move(10_300)
 	v.Tick(3)
 	v.checkStop(first)
-	v.flattenCalmly(0)
+	v.flattenWithoutAnomaly(0)
 	v.Books().Check(v.Agent)
 }
 
@@ -284,7 +284,7 @@ func (v *Venue) moveWithLateCoins() {
 	v.within(FreeLag+time.Second, "a higher stop", func() bool {
 		return v.Protected() && v.State().Stop().Trigger > first.Trigger
 	})
-	v.flattenCalmly(2 * FreeLag)
+	v.flattenWithoutAnomaly(2 * FreeLag)
 	v.Owner.Deposit(fixed.One)
 	v.Books().Check(v.Agent)
 }
@@ -293,7 +293,7 @@ func (v *Venue) exitWithLateCoins() {
 	v.Inject[LateCoins](core.Action{})
 	v.Owner.Deposit(-fixed.One)
 	v.protect()
-	v.flattenCalmly(FreeLag + time.Second)
+	v.flattenWithoutAnomaly(FreeLag + time.Second)
 	v.Owner.Deposit(fixed.One)
 	v.Books().Check(v.Agent)
 }
@@ -301,6 +301,6 @@ func (v *Venue) exitWithLateCoins() {
 func (v *Venue) tradeWithUnknownStatus() {
 	v.Inject[UnknownStatus](core.Action{})
 	v.protect()
-	v.flattenCalmly(20 * time.Second)
+	v.flattenWithoutAnomaly(20 * time.Second)
 	v.Books().Check(v.Agent)
 }

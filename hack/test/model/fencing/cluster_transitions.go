@@ -43,7 +43,7 @@ func (m *model) statefulSet(s *state, i int, all *moves) {
 		return
 	}
 	for _, longer := range []bool{false, true} {
-		if longer && (s.calm || !m.durations) {
+		if longer && (s.faultFree || !m.durations) {
 			continue
 		}
 		n := *s
@@ -53,7 +53,7 @@ func (m *model) statefulSet(s *state, i int, all *moves) {
 			n.lease[r].holder = other // the holder's name held the old pod's UID
 		}
 		all.add(n, "pod %d is made", i)
-		if m.unreadable && !s.calm && !longer {
+		if m.unreadable && !s.faultFree && !longer {
 			n.process[i].unreadable = true
 			all.add(n, "pod %d is made, with a configuration that cannot be read", i)
 		}
@@ -112,7 +112,7 @@ func (m *model) reconcile(s *state, r int, all *moves) {
 		}
 		n.leaseChanged(m, uint8(r))
 		all.addPromptly(n, "the operator makes the Lease of resource %d", r)
-		if m.lateOperator && s.lateLease == 0 && !s.calm {
+		if m.lateOperator && s.lateLease == 0 && !s.faultFree {
 			n = *s
 			n.lateLease = uint8(r) + 1
 			all.addPromptly(n, "an operator decides to make the Lease of resource %d and is held up", r)

@@ -196,7 +196,7 @@ func (m *model) write(s *state, i int, name string, all *moves) {
 	for slowClock := range uint8(2) {
 		n := *s
 		n.process[i].sent = 1 + n.process[i].duration() + slowClock
-		if m.slowRequests && !s.calm {
+		if m.slowRequests && !s.faultFree {
 			all.add(n, "pod %d sends a request to write the Lease", i)
 			continue
 		}

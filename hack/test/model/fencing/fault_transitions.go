@@ -2,7 +2,7 @@ package fencing
 
 // trouble calls to for everything that can go wrong in s, and for the end of all trouble.
 func (m *model) trouble(s *state, to func(state, step)) {
-	to(m.calmDown(*s), step{"from now on all is well", 0})
+	to(m.endFaults(*s), step{"from now on all is well", 0})
 	for i := range s.process {
 		if m.pods[i] != none && s.process[i].phase != off {
 			m.breakProcess(s, i, to)
@@ -39,9 +39,9 @@ func (m *model) trouble(s *state, to func(state, step)) {
 	}
 }
 
-// calmDown returns s as it is when nothing fails any more.
-func (m *model) calmDown(s state) state {
-	s.calm = true
+// endFaults returns s as it is when nothing fails any more.
+func (m *model) endFaults(s state) state {
+	s.faultFree = true
 	s.operator = true
 	freeSlot := false
 	for i, p := range s.process {

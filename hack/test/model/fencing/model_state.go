@@ -92,7 +92,7 @@ type state struct {
 	oldest      uint8 // the resource that was made first
 	maxDuration uint8 // the longest lease duration of the account that the operator knows
 
-	calm       bool // from now on nothing fails and nobody interferes
+	faultFree  bool // from now on nothing fails and nobody interferes
 	position   bool // resource 0 holds a position
 	alone      uint8
 	epochStays bool // a daemon acts with an epoch that is not above all before
@@ -105,7 +105,7 @@ type model struct {
 }
 
 func (m *model) start() state {
-	s := state{operator: true, ledgerEpoch: true, statusEpoch: true, calm: m.forever}
+	s := state{operator: true, ledgerEpoch: true, statusEpoch: true, faultFree: m.forever}
 	for r := range s.resource {
 		s.resource[r] = m.has(r)
 	}
@@ -145,13 +145,13 @@ func (m *model) next(s state, to func(state, step)) {
 	all := &moves{to: to}
 	m.daemons(&s, all)
 	m.cluster(&s, all)
-	if s.calm && all.any {
+	if s.faultFree && all.any {
 		return // what can be done is done before time passes
 	}
 	if !m.promptly || !all.promptly {
 		to(m.later(s), timePasses)
 	}
-	if !s.calm {
+	if !s.faultFree {
 		m.trouble(&s, to)
 	} else if m.forever && s.position {
 		m.interfere(&s, to)
@@ -170,7 +170,7 @@ func (m *model) later(s state) state {
 			p.sent--
 		}
 	}
-	if !s.calm {
+	if !s.faultFree {
 		return s
 	}
 	accountElsewhere := m.oneAccount && (s.oldest == 1 && s.resource[1] || s.lease[1].exists && !s.resource[1])
