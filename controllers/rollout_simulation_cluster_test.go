@@ -319,7 +319,7 @@ func (w *walk) hold(quantity string) {
 // daemon returns the daemon's pod if it runs and has a Lease, or else nil.
 func (w *walk) daemon() *corev1.Pod {
 	pod := child[corev1.Pod](w, daemonName+"-0")
-	if plan.PodTrouble(pod) != "" || child[coordinationv1.Lease](w, daemonName) == nil {
+	if plan.PodFailure(pod) != "" || child[coordinationv1.Lease](w, daemonName) == nil {
 		return nil
 	}
 	return pod

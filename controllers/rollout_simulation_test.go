@@ -262,7 +262,7 @@ func (w *walk) checkApproval(before snapshot, set *appsv1.StatefulSet) {
 
 // mayApproveUntried lists the exceptions that docs/reference/drains.md documents.
 func (w *walk) mayApproveUntried(before snapshot, template *desired.Template) bool {
-	podFails := plan.PodTrouble(before.pod) != "" && (before.pod != nil || w.clock.Since(w.reported) > 2*time.Minute)
+	podFails := plan.PodFailure(before.pod) != "" && (before.pod != nil || w.clock.Since(w.reported) > 2*time.Minute)
 	return w.suspended || before.recordLost && before.pod == nil ||
 		w.onTrial != template.Digest && (podFails || !w.ticked)
 }
@@ -270,7 +270,7 @@ func (w *walk) mayApproveUntried(before snapshot, template *desired.Template) bo
 func (w *walk) checkLimits(pod *corev1.Pod) {
 	td := w.resource()
 	stop := fmt.Sprint("stopLossBps: ", *td.Spec.Risk.StopLossBps)
-	if plan.PodTrouble(pod) != "" || strings.Contains(w.mounted[pod.UID], stop) && td.Spec.Engine.Specs == nil {
+	if plan.PodFailure(pod) != "" || strings.Contains(w.mounted[pod.UID], stop) && td.Spec.Engine.Specs == nil {
 		return // the ConfigMap of spec.engine.specs never exists, so no pod has those specs
 	}
 	if commands, _ := w.commands(); !commands.ReduceOnly {

@@ -146,8 +146,8 @@ func pullAdvice(pod *corev1.Pod) string {
 		strings.Join(names, " or "))
 }
 
-// PodTrouble returns why the pod's container is not running, or "" if it is. pod may be nil.
-func PodTrouble(pod *corev1.Pod) string {
+// PodFailure returns why the pod's container is not running, or "" if it is. pod may be nil.
+func PodFailure(pod *corev1.Pod) string {
 	if pod == nil {
 		return "the pod has not been created yet"
 	}

@@ -46,7 +46,7 @@ func TestPodMessageNamesTheContainerOrLimitThatFails(t *testing.T) {
 		pod.Spec.Containers[1].Resources.Limits = corev1.ResourceList{"memory": resource.MustParse(c.memory)}
 		pod.Status.InitContainerStatuses = c.init
 		pod.Status.ContainerStatuses = containers{waitingFor("sidecar", "CrashLoopBackOff"), c.own}
-		if got := plan.PodTrouble(plan.SlimPod(pod)); !strings.HasSuffix(got, c.want) {
+		if got := plan.PodFailure(plan.SlimPod(pod)); !strings.HasSuffix(got, c.want) {
 			t.Errorf("want the ending %q, got %q", c.want, got)
 		}
 	}

@@ -137,7 +137,7 @@ func (o *Observed) NewVersion() bool {
 func (o *Observed) WhyNotInterrupt() *Problem {
 	why := o.SoleGuard()
 	end := o.WantedSince().Add(LongestWait)
-	cannotStart := o.Approved() == nil && PodTrouble(o.Pod) != ""
+	cannotStart := o.Approved() == nil && PodFailure(o.Pod) != ""
 	if why == "" || !o.Now.Before(end) || o.Rollout().Phase == v1alpha1.RolloutFailed || cannotStart {
 		return nil
 	}

@@ -108,7 +108,7 @@ func (o *Observed) outageOf(known Outage, set *appsv1.StatefulSet, stalledWith s
 func (o *Observed) daemonActivity() activity {
 	running := Container(o.Pod).State.Running
 	switch {
-	case PodTrouble(o.Pod) != "":
+	case PodFailure(o.Pod) != "":
 		return o.activityBeforeStart(o.Pod)
 	case o.firstTickHeldUp():
 		return starting
@@ -175,7 +175,7 @@ func (u *Outage) notePod(pod *corev1.Pod) {
 	}
 	stopsOnRequest := pod.DeletionTimestamp != nil && pod.Status.Reason == ""
 	if !stopsOnRequest && (pod.Status.Phase == corev1.PodFailed || exited(pod) || failsToRun(pod)) {
-		u.lastFailure = PodTrouble(pod)
+		u.lastFailure = PodFailure(pod)
 	}
 }
 

@@ -79,12 +79,12 @@ func (o *Observed) StoredTrial() *Trial {
 }
 
 // needsTrial reports whether the wanted template would replace one that works. An agent that is stopped,
-// has never ticked, or whose pod can't start has nothing to lose. But the trouble of a pod may pass, so it
+// has never ticked, or whose pod can't start has nothing to lose. But the failure of a pod may pass, so it
 // does not let a template through whose trial may have begun.
 func (o *Observed) needsTrial(p *Plan) bool {
 	statusLost := o.TauDaemon.Status.ObservedGeneration <= 0 || o.TauDaemon.Undecoded.Status != ""
 	begun := statusLost || o.StoredTrial().Digest != "" || slices.ContainsFunc(o.TrialPods, o.hasWanted)
-	broken := failsToRun(o.Pod) || o.Memory.Daemon.Stalled && PodTrouble(o.Pod) != ""
+	broken := failsToRun(o.Pod) || o.Memory.Daemon.Stalled && PodFailure(o.Pod) != ""
 	return !o.wantedIsApproved() && !p.Stopped && (begun || !broken && !o.neverTicked())
 }
 
@@ -131,7 +131,7 @@ func (t *Trial) advance(o *Observed) (passed bool) {
 			t.Create = name
 		}
 		if result == trialLate || result == trialFailed {
-			t.fail(o, o.trialTrouble(pod))
+			t.fail(o, o.describeTrialFailure(pod))
 		}
 		passed = passed && result == trialPassed
 		failed = failed || result == trialFailed
@@ -205,25 +205,25 @@ func (o *Observed) judgeTrial(pod *corev1.Pod) trialResult {
 	return trialFailed // it may be tied to a node that has died, or that the daemon has left
 }
 
-// trialTrouble describes a trial pod that has failed or is late.
-func (o *Observed) trialTrouble(pod *corev1.Pod) string {
-	trouble := PodTrouble(pod)
+// describeTrialFailure describes a trial pod that has failed or is late.
+func (o *Observed) describeTrialFailure(pod *corev1.Pod) string {
+	failure := PodFailure(pod)
 	daemon := pod.Name == desired.DaemonTrialName(o.TauDaemon.Name)
 	ended := Container(pod).State.Terminated
 	switch {
 	case daemon && ended != nil && ended.Reason == "Error" && ended.Message != "":
 		return lastWords(ended) // The check has failed, and not its pod.
-	case trouble == "" && daemon:
+	case failure == "" && daemon:
 		return fmt.Sprintf("pod %s has not finished its checks in time, and may have too little CPU", pod.Name)
-	case trouble == "":
+	case failure == "":
 		return fmt.Sprintf("pod %s is not listening on $HOST:$PORT; see kubectl logs %[1]s", pod.Name)
 	case !daemon && ended != nil:
-		return trouble + "; see kubectl logs " + pod.Name
+		return failure + "; see kubectl logs " + pod.Name
 	case daemon && pod.Spec.NodeName == "" && !o.MayFailOver():
 		return fmt.Sprintf("%s. It needs a node that can mount the ledger's volume, which is on node %s",
-			trouble, o.Node())
+			failure, o.Node())
 	}
-	return trouble
+	return failure
 }
 
 // trialProblem returns the reason and the message of UpToDate while the wanted template waits for a trial.

@@ -437,7 +437,7 @@ func TestFailedPodGivesItsMessage(t *testing.T) {
 	pod := observeChange(t, editPlacement).Pod
 	pod.Status.Phase = corev1.PodFailed
 	pod.Status.Message = "Node didn't have enough resource: cpu."
-	if got := plan.PodTrouble(pod); !strings.HasSuffix(got, "has failed (Node didn't have enough resource: cpu)") {
+	if got := plan.PodFailure(pod); !strings.HasSuffix(got, "has failed (Node didn't have enough resource: cpu)") {
 		t.Errorf("want the kubelet's message, got %q", got)
 	}
 }

@@ -15,8 +15,8 @@ func podMissing(v view) (string, string, bool) {
 	if v.p.Replicas == 0 && v.o.Pod == nil {
 		return "", "", false
 	}
-	if trouble := plan.PodTrouble(v.o.Pod); trouble != "" {
-		return v1alpha1.ReasonWaitingForPod, trouble + unboundClaim(v.o), true
+	if failure := plan.PodFailure(v.o.Pod); failure != "" {
+		return v1alpha1.ReasonWaitingForPod, failure + unboundClaim(v.o), true
 	}
 	return "", "", false
 }

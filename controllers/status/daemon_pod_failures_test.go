@@ -26,9 +26,9 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		}
 	}
 	pending := func(s *scene) { s.Pod.Status = corev1.PodStatus{Phase: corev1.PodPending} }
-	after := func(d time.Duration, trouble func(*scene)) func(*scene) {
+	after := func(d time.Duration, failure func(*scene)) func(*scene) {
 		return func(s *scene) {
-			trouble(s)
+			failure(s)
 			s.Now = s.Now.Add(d)
 		}
 	}

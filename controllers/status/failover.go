@@ -32,7 +32,7 @@ func failoverStuck(v view) (string, string, bool) {
 	r := v.o.ReportOf(v.o.Others[v.p.Failover.Spare].Pod)
 	refuses := r != nil && r.Phase == v1alpha1.PhaseHalted && !r.Retrying
 	patience := plan.LongestStart
-	if plan.PodTrouble(v.o.Others[v.p.Failover.Spare].Pod) != "" && v.o.Memory.Daemon.Stalled {
+	if plan.PodFailure(v.o.Others[v.p.Failover.Spare].Pod) != "" && v.o.Memory.Daemon.Stalled {
 		patience = 0 // neither the agent's pod nor its spare can start
 	}
 	stuck := refuses || v.done.SpareRejected != "" || v.o.Silence() >= patience
@@ -41,8 +41,8 @@ func failoverStuck(v view) (string, string, bool) {
 
 func silentDaemon(o *plan.Observed) string {
 	text := "the daemon on node " + o.Node() + " is silent"
-	if trouble := plan.PodTrouble(o.Pod); trouble != "" {
-		text += ", and " + trouble
+	if failure := plan.PodFailure(o.Pod); failure != "" {
+		text += ", and " + failure
 	}
 	return text
 }
@@ -58,8 +58,8 @@ func spareProgress(v view) string {
 		return "can't be created (" + v.done.Err.Error() + ")"
 	case spare.Set == nil:
 		return "is about to be created"
-	case plan.PodTrouble(spare.Pod) != "":
-		return "does not run yet: " + plan.PodTrouble(spare.Pod)
+	case plan.PodFailure(spare.Pod) != "":
+		return "does not run yet: " + plan.PodFailure(spare.Pod)
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
 		return "is halted" + haltCause(r)
 	}

@@ -17,20 +17,20 @@ import (
 
 // strategyDown: the strategy's pod has failed, can't be created, or has not become ready in time.
 func strategyDown(v view) (string, string, bool) {
-	trouble, failed := strategyTrouble(v)
-	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + trouble, failed
+	problem, failed := strategyProblem(v)
+	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + problem, failed
 }
 
 // strategyStarting: the strategy's pod is not ready yet.
 func strategyStarting(v view) (string, string, bool) {
-	trouble, failed := strategyTrouble(v)
-	return v1alpha1.ReasonWaitingForStrategy, "the daemon is running, but its strategy's " + trouble,
-		trouble != "" && !failed
+	problem, failed := strategyProblem(v)
+	return v1alpha1.ReasonWaitingForStrategy, "the daemon is running, but its strategy's " + problem,
+		problem != "" && !failed
 }
 
-// strategyTrouble returns why the strategy's pod is not ready, and whether it has failed. It returns
+// strategyProblem returns why the strategy's pod is not ready, and whether it has failed. It returns
 // "" if the pod is ready, or if the running daemon needs none.
-func strategyTrouble(v view) (trouble string, failed bool) {
+func strategyProblem(v view) (problem string, failed bool) {
 	o := v.o
 	pod := o.Strategy.Pod
 	outage := &o.Memory.Strategy
@@ -49,12 +49,12 @@ func strategyTrouble(v view) (trouble string, failed bool) {
 	case runsWanted && pod.Annotations[desired.AnnotationTemplateDigest] != o.PodDigest():
 		return "pod " + pod.Name + " is being replaced", false // its crashes say nothing about the edit
 	}
-	return strategyPodTrouble(pod, o.Now, outage.Stalled)
+	return strategyPodProblem(pod, o.Now, outage.Stalled)
 }
 
-// strategyPodTrouble is strategyTrouble for a pod that is not being replaced. It omits the
+// strategyPodProblem is strategyProblem for a pod that is not being replaced. It omits the
 // termination message, because the untrusted strategy writes that.
-func strategyPodTrouble(pod *corev1.Pod, now time.Time, overdue bool) (trouble string, failed bool) {
+func strategyPodProblem(pod *corev1.Pod, now time.Time, overdue bool) (problem string, failed bool) {
 	c := plan.Container(pod)
 	serve := "It must keep serving HTTP on $HOST:$PORT. See kubectl logs " + pod.Name
 	describe := "See kubectl describe pod " + pod.Name

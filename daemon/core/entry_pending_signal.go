@@ -257,5 +257,5 @@ func (t *tickContext) delaysBuy() bool {
 	s := t.before
 	trades := s.Holds() || t.Action != nil || unresolved(s, t.o)
 	kernelResets := t.Blocked == reason.NonceSet || s.StoppedOut.Reason != "" || s.ResetsAfterUnfilledBuy()
-	return t.o.Trouble || trades || kernelResets
+	return t.o.TransientFault || trades || kernelResets
 }

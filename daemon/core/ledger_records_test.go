@@ -731,7 +731,7 @@ var (
 				TieMS:            whole.Draw(t, "tie"),
 				StaleMS:          whole.Draw(t, "stale"),
 				Extra:            flag.Draw(t, "extra"),
-				Trouble:          flag.Draw(t, "trouble"),
+				TransientFault:   flag.Draw(t, "trouble"),
 				HoldSkipped:      rapid.Uint64Range(0, 1024).Draw(t, "slept"),
 				CooldownSkipped:  rapid.Uint64Range(0, 1024).Draw(t, "skipped"),
 				Events:           rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "events"),

@@ -134,9 +134,9 @@ type Observation struct {
 	Candles *Candles `json:"candle,omitempty"`
 	// Extra marks a tick between the regular ones: see extra_ticks.go.
 	Extra bool `json:"extra,omitempty"`
-	// Trouble is true if a problem that can pass by itself, such as an outage, blocks buys. A long
+	// TransientFault is true if a problem that can pass by itself, such as an outage, blocks buys. A long
 	// then waits for its try: see entry_pending_signal.go.
-	Trouble bool `json:"trouble,omitempty"`
+	TransientFault bool `json:"trouble,omitempty"`
 	// CooldownSkipped is the number of ticks to deduct from the cooldown because they never ran,
 	// for example while the machine was asleep.
 	CooldownSkipped uint64 `json:"cooldown_skipped,omitzero"`

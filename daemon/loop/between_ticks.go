@@ -116,7 +116,7 @@ func (l *Loop) Next() Task {
 	if w := l.state.Strategy.Waiting; w != nil && l.Rechecks {
 		s.long = w
 		s.longExpires = s.now + time.UnixMilli(w.Expires).Sub(l.Clock.Wall())
-		s.mayBuy = l.idle() && l.trouble.faultFree()
+		s.mayBuy = l.idle() && l.faults.faultFree()
 	}
 	return s.next()
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// TestTradingIsNoTrouble: the list is empty exactly when core's entry checks pass, and what belongs
+// TestTradingIsNoFault: the list is empty exactly when core's entry checks pass, and what belongs
 // to a trade never counts as a limit.
-func TestTradingIsNoTrouble(t *testing.T) {
+func TestTradingIsNoFault(t *testing.T) {
 	t.Parallel()
 	a := agenttest.New(t)
 	a.Start()

@@ -8,7 +8,7 @@
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
 // Between ticks, the loop polls orders, checks the stops and retries a pending exit: see work_schedule.go.
-// It runs extra ticks during an outage and after passing trouble: see price_outage_timer.go and
+// It runs extra ticks during an outage and after a transient fault: see price_outage_timer.go and
 // transient_fault_recheck.go. Probes keep the status current between ticks that are far apart: see
 // dependency_probes.go.
 //

@@ -150,9 +150,9 @@ type life struct {
 	temper                      int // selects the strategy
 	// past holds the prices of the last slots, oldest first.
 	past []float64
-	// trouble is what is wrong now, if anything. clockStep is how far the wall clock has been set.
-	trouble   trouble
-	clockStep time.Duration
+	// disruption is what is wrong now, if anything. clockStep is how far the wall clock has been set.
+	disruption disruption
+	clockStep  time.Duration
 
 	// witness is what reports the true time.
 	witness int
@@ -258,7 +258,7 @@ func (l *life) outage() int {
 // disturb sometimes changes the sources, the clock or the account's balance.
 func (l *life) disturb() {
 	if l.one(6) {
-		l.trouble = l.sourceTrouble()
+		l.disruption = l.sourceDisruption()
 	}
 	if l.one(3 * slotsPerDay) {
 		l.misadjustClock()
@@ -312,16 +312,16 @@ func (l *life) idle() {
 	}
 }
 
-// trouble changes what the daemon sees. The zero value changes nothing.
-type trouble struct {
+// disruption changes what the daemon sees. The zero value changes nothing.
+type disruption struct {
 	quotes  func([]guard.Quote)
 	account func(*core.Account)
 	bid     func(price float64) (float64, error)
 }
 
 // showing makes each source show its own price, and fail if that is 0.
-func (l *life) showing(prices func() [3]float64) trouble {
-	return trouble{quotes: func(quotes []guard.Quote) {
+func (l *life) showing(prices func() [3]float64) disruption {
+	return disruption{quotes: func(quotes []guard.Quote) {
 		for i, price := range prices() {
 			quotes[i].Price = decimal(price)
 			quotes[i].Ask = decimal(price * l.ask() / l.price)
@@ -333,12 +333,12 @@ func (l *life) showing(prices func() [3]float64) trouble {
 }
 
 // times makes each source show a multiple of the venue's price.
-func (l *life) times(a, b, c float64) trouble {
+func (l *life) times(a, b, c float64) disruption {
 	return l.showing(func() [3]float64 { return [3]float64{l.price * a, l.price * b, l.price * c} })
 }
 
-// sourceTrouble draws how the sources behave for a while.
-func (l *life) sourceTrouble() trouble {
+// sourceDisruption draws how the sources behave for a while.
+func (l *life) sourceDisruption() disruption {
 	apart := pick(l, 0.006, 0.06)
 	differ := l.times(1-apart, 1, 1+apart)
 	lag := l.showing(func() [3]float64 { return [3]float64{l.past[0], l.past[0], l.past[len(l.past)/2]} })
@@ -347,7 +347,8 @@ func (l *life) sourceTrouble() trouble {
 		market := min(max(from, l.price*0.9), l.price*1.1)
 		return [3]float64{market, market, market}
 	})
-	return pick(l, trouble{}, trouble{}, trouble{}, differ, lag, stand, stand, l.times(0, 1, 1), l.times(0, 0, 1),
+	return pick(l, disruption{}, disruption{}, disruption{}, differ, lag, stand, stand,
+		l.times(0, 1, 1), l.times(0, 0, 1),
 		l.times(0, 0, 0))
 }
 
@@ -466,17 +467,17 @@ func (l *life) quotes(ms int64) []guard.Quote {
 		q.Server = l.trueMS()
 	}
 	quotes := []guard.Quote{q, q, q}
-	if l.trouble.quotes != nil {
-		l.trouble.quotes(quotes)
+	if l.disruption.quotes != nil {
+		l.disruption.quotes(quotes)
 	}
 	return quotes
 }
 
 func (l *life) Bid(context.Context, fixed.Value) (fixed.Value, error) {
-	if l.trouble.bid == nil {
+	if l.disruption.bid == nil {
 		return decimal(l.price), nil
 	}
-	price, err := l.trouble.bid(l.price)
+	price, err := l.disruption.bid(l.price)
 	return decimal(price), err
 }
 
@@ -524,8 +525,8 @@ func (l *life) Account(context.Context) core.Account {
 		a.Asked = a.Server + l.clockStep.Milliseconds()
 		a.Received = a.Asked
 	}
-	if l.trouble.account != nil {
-		l.trouble.account(&a)
+	if l.disruption.account != nil {
+		l.disruption.account(&a)
 	}
 	return a
 }

@@ -223,7 +223,7 @@ func TestPartThatFindsItsCoinsOnHoldUsesOneTry(t *testing.T) {
 	}
 }
 
-func TestPartWaitsWithItsStopUntilTroubleEnds(t *testing.T) {
+func TestPartWaitsWithItsStopUntilAFaultEnds(t *testing.T) {
 	t.Parallel()
 	account := func(edit func(*core.Account)) func(*pusher) { return func(a *pusher) { a.venue.edit = edit } }
 	for name, begin := range map[string]func(*pusher){

@@ -10,23 +10,23 @@ import (
 
 // This file holds the complete rule by which a bad minute lasts only a minute, even on daily candles:
 //
-//  1. If a tick meets trouble that can pass, the loop keeps checking for it. As soon as a part of it is
+//  1. If a tick meets transient faults, the loop keeps checking for them. As soon as one of them is
 //     over, an extra tick runs: see core/extra_ticks.go.
 //  2. A flat agent gets the clean ticks that it needs after an anomaly or an unfilled buy as extra ticks.
-//  3. A flat agent leaves its candle for the first tick without trouble, as if the candle were late.
+//  3. A flat agent leaves its candle for the first tick without a fault, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
-//  4. A late response waits for a tick without trouble too: see strategy_follow_up.go. So does a long that
+//  4. A late response waits for a tick without a fault too: see strategy_follow_up.go. So does a long that
 //     was pushed, or whose buy ended unfilled: see core/entry_pending_signal.go.
 //  5. No cooldown follows an unfilled buy. With a user strategy, sleep and downtime count towards a
 //     cooldown, and towards the age of a position.
 
-// trouble is a bit set of transient problems that block buys and end without user action.
-type trouble uint16
+// transientFaults is a bit set of transient problems that block buys and end without user action.
+type transientFaults uint16
 
 const (
-	noQuorum    trouble = 1 << iota
-	venueDown           // The balances are unknown, or the market is closed.
-	clockSkewed         // Our clock differs from the others.
+	noQuorum    transientFaults = 1 << iota
+	venueDown                   // The balances are unknown, or the market is closed.
+	clockSkewed                 // Our clock differs from the others.
 	clockStepped
 	notReady    // A gate, the Lease or the Tau binary blocks buys.
 	recovering  // Only clean ticks end the effects of an anomaly or an unfilled buy.
@@ -40,7 +40,7 @@ const (
 )
 
 // faultFree reports whether none of the problems makes a signal wait.
-func (t trouble) faultFree() bool { return t&^(sourceDown|diskFull) == 0 }
+func (t transientFaults) faultFree() bool { return t&^(sourceDown|diskFull) == 0 }
 
 const (
 	// recheckPause is the time between two rechecks. remotePause replaces it if a recheck needs a
@@ -63,9 +63,9 @@ func (l *Loop) rechecks() bool {
 // time. Both count every tick, so a position then gets no extra ticks.
 func (l *Loop) ticksTimePosition() bool { return !l.Specs.LongHold() || !l.boot.Params.HoldIsProgress }
 
-// troubleIn returns the transient problems, such as a lost quorum, that the observation shows.
-func (l *Loop) troubleIn(o *core.Observation) (found trouble) {
-	note := func(t trouble, present bool) {
+// faultsIn returns the transient problems, such as a lost quorum, that the observation shows.
+func (l *Loop) faultsIn(o *core.Observation) (found transientFaults) {
+	note := func(t transientFaults, present bool) {
 		if present {
 			found |= t
 		}
@@ -98,8 +98,8 @@ func (l *Loop) recovers() bool {
 // problems defer them to a later tick.
 func (l *Loop) takeCandles(obs *core.Observation) {
 	if l.Rechecks {
-		l.trouble = l.troubleIn(obs)
-		obs.Trouble = !l.trouble.faultFree()
+		l.faults = l.faultsIn(obs)
+		obs.TransientFault = !l.faults.faultFree()
 	}
 	if l.candlesWait() {
 		l.proposals.WithholdCandles()
@@ -111,16 +111,16 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 // candlesWait reports whether new candles are withheld from the strategy until the last tick's
 // transient problems end.
 func (l *Loop) candlesWait() bool {
-	return !l.trouble.faultFree() && !l.Executor.Exposed() && l.rechecks()
+	return !l.faults.faultFree() && !l.Executor.Exposed() && l.rechecks()
 }
 
 // recheckAt returns when recheck is due, or Never.
 func (l *Loop) recheckAt() time.Duration {
-	if !l.rechecks() || l.trouble == 0 && !l.recovers() {
+	if !l.rechecks() || l.faults == 0 && !l.recovers() {
 		return Never
 	}
 	anomalyLasts := len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
-	if l.trouble&(needsPrices|needsAccount) != 0 || anomalyLasts {
+	if l.faults&(needsPrices|needsAccount) != 0 || anomalyLasts {
 		return l.due.checked + remotePause
 	}
 	return l.due.checked + recheckPause
@@ -130,7 +130,7 @@ func (l *Loop) recheckAt() time.Duration {
 // a tick can end it.
 func (l *Loop) recheck(running context.Context) error {
 	l.due.checked = l.Clock.Boot()
-	if !l.recovers() && l.trouble&^l.troubleIn(l.observeAgain(running)) == 0 {
+	if !l.recovers() && l.faults&^l.faultsIn(l.observeAgain(running)) == 0 {
 		return nil
 	}
 	l.prepareGates(running)
@@ -149,10 +149,10 @@ func (l *Loop) observeAgain(ctx context.Context) *core.Observation {
 		Reconciling: l.Executor.Reconciling(),
 	}
 	account := func() core.Account { return core.Account{} }
-	if l.trouble&needsAccount != 0 {
+	if l.faults&needsAccount != 0 {
 		account = async(l.Clock, func() core.Account { return l.Executor.Venue.Account(ctx) })
 	}
-	if l.trouble&needsPrices != 0 {
+	if l.faults&needsPrices != 0 {
 		o.Quotes = l.prices.pollSources(ctx, o.MS, func(ctx context.Context) []guard.Quote {
 			return l.Check(ctx, o.MS)
 		})

@@ -14,17 +14,17 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// hiccups returns the kinds of trouble that do not endanger a position.
-func (l *life) hiccups() map[string]trouble {
-	each := func(change func(*guard.Quote)) trouble {
-		return trouble{quotes: func(quotes []guard.Quote) {
+// hiccups returns the kinds of disruption that do not endanger a position.
+func (l *life) hiccups() map[string]disruption {
+	each := func(change func(*guard.Quote)) disruption {
+		return disruption{quotes: func(quotes []guard.Quote) {
 			for i := range quotes {
 				change(&quotes[i])
 			}
 		}}
 	}
 	noBid := func(float64) (float64, error) { return 0, errors.New("down") }
-	return map[string]trouble{
+	return map[string]disruption{
 		"one source fails":     l.times(0, 1, 1),
 		"two sources fail":     l.times(0, 0, 1),
 		"all sources fail":     l.times(0, 0, 0),
@@ -93,7 +93,7 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 		l.price = 100 + math.Sin(float64(at)/50)
 		switch {
 		case at == ends:
-			l.trouble = trouble{}
+			l.disruption = disruption{}
 		case at > ends && at%every == 0 && l.one(20):
 			name = "a restart"
 			l.boot()
@@ -101,7 +101,7 @@ func (l *life) holdThroughHiccups(seen map[string]int) {
 		case at > ends && l.one(3):
 			name = pick(l, names...)
 			ends = at + 1 + l.rng.IntN(maxAgeHeld-1)
-			l.trouble = hiccups[name]
+			l.disruption = hiccups[name]
 			seen[name]++
 		}
 		if at%every == 0 {

@@ -22,7 +22,7 @@ const (
 	QueryStop     Work = "query the exchange stop"
 	TimeOutage    Work = "time the outage"
 	TimeTie       Work = "time the tie between the sources and the venue"
-	Recheck       Work = "check whether the trouble is over"
+	Recheck       Work = "check whether the fault is over"
 	FollowUp      Work = "follow up on the strategy's response"
 	TryLong       Work = "try or end the waiting long"
 	CheckStops    Work = "check the stops"
@@ -69,7 +69,7 @@ type situation struct {
 	// anomalies is true if an anomaly, other than a warning, is queued for the next tick.
 	anomalies bool
 	// long is the waiting long if it may start extra ticks, or nil. longExpires is its expiry. mayBuy is
-	// true if no position, order or trouble is known to delay it.
+	// true if no position, order or fault is known to delay it.
 	long        *core.WaitingLong
 	longExpires time.Duration
 	mayBuy      bool
@@ -103,7 +103,7 @@ func (s *situation) unlocks() bool {
 }
 
 // longAt returns when the waiting long needs an extra tick, for its try or to announce its end. The end
-// of any trouble gets a tick anyway: see transient_fault_recheck.go.
+// of any transient fault gets a tick anyway: see transient_fault_recheck.go.
 func (s *situation) longAt() time.Duration {
 	w := s.long
 	switch {

@@ -83,7 +83,7 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoicesLong(t *testing.T) {
 		markets := marketsOf(uint8(rng.IntN(len(allMarkets))), true)
 		o := x.memo.conditions[rng.IntN(len(x.memo.conditions))]
 		m := markets[rng.IntN(len(markets))]
-		// Most draws have so much trouble that one hides another. Without a verdict, no spec steps.
+		// Most draws have so many faults that one hides another. Without a verdict, no spec steps.
 		o = conditions{
 			event:       o.event * coin(rng),
 			risk:        o.risk * coin(rng),

@@ -169,5 +169,5 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 	case s.Report.Position.ExitPending:
 		all = append(all, "it is trying to sell"+see)
 	}
-	return append(all, troubles(resourceOf(a, of), of, s.Report)...)
+	return append(all, statusWarnings(resourceOf(a, of), of, s.Report)...)
 }

@@ -84,7 +84,7 @@ const (
 	WaitForLate Wait = iota
 	// WaitInTick means that no extra tick may run, because a kernel's own timer would count it.
 	WaitInTick
-	// Postpone means that trouble blocks buys, so that a long would be lost if a tick took it now.
+	// Postpone means that a transient fault blocks buys, so that a long would be lost if a tick took it now.
 	Postpone
 )
 

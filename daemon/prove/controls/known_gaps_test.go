@@ -35,7 +35,7 @@ func gaps() []gap {
 		}},
 		{"not proven: a long's amount, its wait, and the denial of a part", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
-			"LedgerRestored", "StrategyChanged", "NotFilled", "Observation.Trouble", "Params.SingleTry",
+			"LedgerRestored", "StrategyChanged", "NotFilled", "Observation.TransientFault", "Params.SingleTry",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
 		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},

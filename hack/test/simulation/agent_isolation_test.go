@@ -181,7 +181,7 @@ func (l *siblingLedger) SealError() error {
 	return nil
 }
 
-func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
+func TestOneAgentsFaultLeavesTheOthersTheirGuard(t *testing.T) {
 	const all = "ada btc eth sol"
 	const others = "ada btc sol"
 	t.Setenv(lease.EnvPodUID, "")
@@ -258,9 +258,9 @@ func TestOneAgentsTroubleLeavesTheOthersTheirGuard(t *testing.T) {
 	}
 }
 
-func TestOneAgentsTroubleLeavesTheOthersTheirGuardLong(t *testing.T) {
+func TestOneAgentsFaultLeavesTheOthersTheirGuardLong(t *testing.T) {
 	tier.Long(t)
-	TestOneAgentsTroubleLeavesTheOthersTheirGuard(t)
+	TestOneAgentsFaultLeavesTheOthersTheirGuard(t)
 }
 
 // withSiblings calls test on virtual time, once the named agents of a file hold a position.

@@ -30,7 +30,7 @@ const (
 )
 
 const (
-	// settleTime is how long the daemon may take to agree with the exchange after a trouble.
+	// settleTime is how long the daemon may take to agree with the exchange after a disruption.
 	settleTime = 75 * time.Second
 	// promptSale is how long a sale may take on a day without faults: a stop check, a cancel and an order.
 	promptSale = checkInterval + 5*time.Second
@@ -57,8 +57,8 @@ type disagreementEvidence struct {
 	salesJudged int
 	seconds     int
 
-	// troubled is when the daemon last started, or last had a wrong key or a wrong response.
-	troubled time.Time
+	// disrupted is when the daemon last started, or last had a wrong key or a wrong response.
+	disrupted time.Time
 	// hampered is the same without empty balances, which are no reason to delay a sale.
 	hampered time.Time
 	// saleDue is since when the position has had to be sold, or zero.
@@ -133,12 +133,12 @@ func (d *disagreement) buys() int {
 	return len(slices.DeleteFunc(d.accounts.books().orders, func(o order) bool { return o.side != core.Buy }))
 }
 
-// noteTroubles remembers what is wrong now.
-func (d *disagreement) noteTroubles(b books) {
+// noteDisruptions remembers what is wrong now.
+func (d *disagreement) noteDisruptions(b books) {
 	now := time.Now()
 	wrong := d.accounts.wrong
-	if d.inTrouble() {
-		d.troubled = now
+	if d.isDisrupted() {
+		d.disrupted = now
 	}
 	if d.wrongKey || wrong != "" && wrong != emptyBalances {
 		d.hampered = now
@@ -166,7 +166,7 @@ func (d *disagreement) noteTroubles(b books) {
 // judgeBooks judges the exchange's books.
 func (d *disagreement) judgeBooks() {
 	b := d.accounts.books()
-	d.noteTroubles(b)
+	d.noteDisruptions(b)
 	var offered fixed.Value
 	for _, o := range b.open() {
 		if o.side == core.Sell {
@@ -193,7 +193,7 @@ func (d *disagreement) judgeBooks() {
 
 // saleDeadline returns by when the sale that is due must be made.
 func (d *disagreement) saleDeadline() time.Time {
-	if d.saleDue.Sub(d.troubled) > settleTime {
+	if d.saleDue.Sub(d.disrupted) > settleTime {
 		return d.saleDue.Add(promptSale)
 	}
 	return slices.MaxFunc([]time.Time{d.saleDue, d.hampered}, time.Time.Compare).Add(exitTime)
@@ -231,7 +231,7 @@ func (d *disagreement) judgeStatus() {
 	d.expect(!halted, needlessStop, "expected no halt, found %v", d.halts)
 	d.expect(!paused || d.mustPause || time.Now().Before(d.mayPause), needlessStop,
 		"expected no pause, found %s", d.describeStatus())
-	if d.mustPause && !d.pauseDue.IsZero() && time.Since(d.troubled) > settleTime {
+	if d.mustPause && !d.pauseDue.IsZero() && time.Since(d.disrupted) > settleTime {
 		d.expect(paused, notReported, "expected the block %s, found %s", orderUnrecorded, d.describeStatus())
 	}
 
@@ -244,7 +244,7 @@ func (d *disagreement) judgeStatus() {
 		early := time.Since(used) < noticeTime || time.Since(d.process.started) < noticeTime
 		d.expect(shown || early, notReported, "expected the problem %s, found %s", anotherAccount, d.describeStatus())
 	}
-	if time.Since(d.troubled) > settleTime {
+	if time.Since(d.disrupted) > settleTime {
 		d.expect(!d.showsBlock(anotherAccount), notReported, "the key is right, and the status is %s",
 			d.describeStatus())
 	}

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// troubledStepTime is how long a step waits for a trade while the key or a response is wrong.
-	troubledStepTime = 15 * time.Second
+	// disruptedStepTime is how long a step waits for a trade while the key or a response is wrong.
+	disruptedStepTime = 15 * time.Second
 	// buyTime is how long a buy may take, apart from its ticks. Kraken's rate limit may be used up.
 	buyTime = 2 * time.Minute
 	// ticksToBuy is how many ticks may pass between a trade and the next buy, with a quarantine.
@@ -126,7 +126,7 @@ func (d *disagreement) end() {
 		d.step(event{"key", "own"})
 	}
 	d.step(event{"wrong", "none"})
-	d.run(settleTime+10*time.Second-time.Since(d.troubled), nil)
+	d.run(settleTime+10*time.Second-time.Since(d.disrupted), nil)
 	d.run(exitTime, func() bool { return d.saleDue.IsZero() })
 	if !d.holds() {
 		d.step(event{name: "buy"})
@@ -199,14 +199,14 @@ func (d *disagreement) signalTime() time.Duration {
 // holds reports whether the account has coins of the agent's.
 func (d *disagreement) holds() bool { return d.accounts.books().coins >= smallestPosition }
 
-// inTrouble reports whether the key or a response is wrong now.
-func (d *disagreement) inTrouble() bool { return d.wrongKey || d.accounts.wrong != "" }
+// isDisrupted reports whether the key or a response is wrong now.
+func (d *disagreement) isDisrupted() bool { return d.wrongKey || d.accounts.wrong != "" }
 
 // buy signals a long. The agent must follow it, unless it has a reason not to.
 func (d *disagreement) buy() {
 	switch {
-	case d.inTrouble() || d.mustPause:
-		d.signalLong(2*d.signalTime() + troubledStepTime)
+	case d.isDisrupted() || d.mustPause:
+		d.signalLong(2*d.signalTime() + disruptedStepTime)
 	case !d.holds():
 		d.signalLong(4*d.signalTime() + buyTime)
 		for ticks := 0; ticks < ticksToBuy && d.pushed() && !d.holds(); ticks++ {
@@ -231,7 +231,7 @@ func (d *disagreement) signalLong(limit time.Duration) {
 func (d *disagreement) sell() {
 	d.want = core.Flat
 	d.awaitSale(d.signalTime())
-	d.run(exitTime, func() bool { return d.inTrouble() || d.saleDue.IsZero() })
+	d.run(exitTime, func() bool { return d.isDisrupted() || d.saleDue.IsZero() })
 	if d.saleDue.IsZero() {
 		d.want = core.Keep
 	}
@@ -254,8 +254,8 @@ func (d *disagreement) awaitSale(delay time.Duration) {
 		d.saleDue = time.Now().Add(delay)
 	}
 	limit := exitTime + 5*time.Second
-	if d.inTrouble() || d.lacksPosition {
-		limit = troubledStepTime
+	if d.isDisrupted() || d.lacksPosition {
+		limit = disruptedStepTime
 	}
 	d.run(delay+limit, func() bool { return !d.holds() })
 	d.run(checkInterval+2*time.Second, nil) // for the daemon to book the sale
@@ -265,7 +265,7 @@ func (d *disagreement) rise() {
 	before := len(d.accounts.books().orders)
 	d.price = scale(d.price, 150)
 	d.skipToTick()
-	d.run(d.signalTime()+troubledStepTime, func() bool { return len(d.accounts.books().orders) > before })
+	d.run(d.signalTime()+disruptedStepTime, func() bool { return len(d.accounts.books().orders) > before })
 }
 
 // resume ends a pause, unless the account has a position that the ledger lacks.
@@ -288,7 +288,7 @@ func (d *disagreement) whileDown(kill bool, f func()) {
 		d.sleep(100 * time.Millisecond)
 	}
 	f()
-	d.troubled = time.Now()
+	d.disrupted = time.Now()
 	d.run(5*time.Second, nil)
 }
 

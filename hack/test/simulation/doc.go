@@ -143,7 +143,7 @@
 //
 // By the exchange's books, the agent never holds two positions, never sells the owner's coins, sends
 // the other account no order, and leaves no stop order without a position. It sells only for a fall or
-// a signal, and then within 15 s, or 90 s around a trouble. If its ledger lacked an order, it shows
+// a signal, and then within 15 s, or 90 s around a disruption. If its ledger lacked an order, it shows
 // that and buys nothing. Otherwise it never pauses, and it never halts. A wrong key shows as Stalled,
 // with one message from each process. Each run ends with a buy, if the agent may buy, and a gap.
 //

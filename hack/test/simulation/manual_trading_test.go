@@ -62,7 +62,7 @@ type meddler struct {
 	// stop is the agent's first exchange stop, and status its latest report.
 	stop   order
 	status report.Status
-	// disturbed is when the owner last acted, or a trouble last held the daemon up. guarded is when the
+	// disturbed is when the owner last acted, or a disruption last held the daemon up. guarded is when the
 	// position last had its stop, and hiddenUntil is when the balances are right again.
 	disturbed, guarded, hiddenUntil time.Duration
 	enlarged, wasMissing            bool
@@ -190,7 +190,7 @@ func drawMeddler(seed uint64) (*meddler, day) {
 	m := &meddler{r: r, plan: map[time.Duration]string{}, falls: r.IntN(2) == 0}
 	d := day{setUp: setUp{venue: []string{"kraken", "binance"}[seed%2], file: pick(r, "one", "mcp")}, script: m.second}
 	d.ownCoins = pick(r, 0, 0, fixed.One/10, 10*fixed.One)
-	addSpell := func(t trouble, from, to time.Duration) {
+	addSpell := func(t disruption, from, to time.Duration) {
 		d.incidents = append(d.incidents, incident{from: from, to: to, spells: []spell{{t, from, to}}})
 	}
 	addSpell(powerCut, dayBegins+5*time.Second, -100*time.Second) // it saves time

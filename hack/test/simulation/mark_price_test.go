@@ -31,63 +31,63 @@ func deepWick(w *world) {
 }
 
 // TestMarks reserves all of maxLossPerDay for a position, with a stop of 2 % and hourly ticks. No
-// trouble may then cost more than that amount.
+// disruption may then cost more than that amount.
 func TestMarks(t *testing.T) {
 	for _, c := range []struct {
 		name, traits string
-		trouble      func(*world)
+		disruption   func(*world)
 		kept         bool
 	}{
-		{name: "the market slides", trouble: func(w *world) { w.slide(w.move) }},
-		{name: "it slides with the sources 0.6 % apart", trouble: func(w *world) {
+		{name: "the market slides", disruption: func(w *world) { w.slide(w.move) }},
+		{name: "it slides with the sources 0.6 % apart", disruption: func(w *world) {
 			w.apart = 57
 			w.slide(w.move)
 		}},
-		{name: "it slides and one reading fails", trouble: func(w *world) {
+		{name: "it slides and one reading fails", disruption: func(w *world) {
 			w.until[noQuorum] = time.Now().Add(12 * time.Second)
 			w.slide(w.move)
 		}},
 		// At the full speed, a bid that needs a second reading can pass from above the stop to
 		// below the floor.
-		{name: "it slides and no source responds", trouble: func(w *world) {
+		{name: "it slides and no source responds", disruption: func(w *world) {
 			w.firstSource = "down"
 			w.until[noQuorum] = time.Now().Add(time.Hour)
 			w.slide(func(bps int64) { w.move(bps * 3 / 4) })
 		}},
 		{
-			name:    "only the venue slides",
-			trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) },
+			name:       "only the venue slides",
+			disruption: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) },
 		},
 		{
-			name:    "only the venue slides, with an exchange stop",
-			traits:  "stop",
-			trouble: func(w *world) { w.slide(w.moveVenue) },
+			name:       "only the venue slides, with an exchange stop",
+			traits:     "stop",
+			disruption: func(w *world) { w.slide(w.moveVenue) },
 		},
-		{name: "only the venue slides, and responds slowly", trouble: func(w *world) {
+		{name: "only the venue slides, and responds slowly", disruption: func(w *world) {
 			w.slowness = 1200 * time.Millisecond
 			w.slide(func(bps int64) { w.moveVenue(bps / 4) })
 		}},
-		{name: "the market slides, and everything responds more slowly than a reading waits", trouble: func(w *world) {
+		{name: "it slides, and everything responds more slowly than a reading waits", disruption: func(w *world) {
 			w.slowness = time.Second
 			w.sourceSlowness = 2 * time.Second
 			w.slide(func(bps int64) { w.move(bps / 4) })
 		}},
-		{name: "the clock is an hour ahead for 15 s", kept: true, trouble: func(w *world) {
+		{name: "the clock is an hour ahead for 15 s", kept: true, disruption: func(w *world) {
 			w.clockError.Store(int64(time.Hour))
 			w.pass(15 * time.Second)
 			w.clockError.Store(0)
 			w.pass(time.Minute)
 		}},
-		{name: "the venue has a wick of 87 %", trouble: deepWick, kept: true},
-		{name: "the wick meets an exchange stop", traits: "stop", trouble: deepWick},
-		{name: "it slides and the daemon is dead", traits: "stop", trouble: func(w *world) {
+		{name: "the venue has a wick of 87 %", disruption: deepWick, kept: true},
+		{name: "the wick meets an exchange stop", traits: "stop", disruption: deepWick},
+		{name: "it slides and the daemon is dead", traits: "stop", disruption: func(w *world) {
 			w.kill()
 			w.slide(w.move)
 		}},
 		{
 			name:   "the market takes only cancels at a flatten, and then the daemon dies",
 			traits: "stop cluster",
-			trouble: func(w *world) {
+			disruption: func(w *world) {
 				w.until[closed] = time.Now().Add(30 * time.Second)
 				w.operate("flatten")
 				w.pass(25 * time.Second)
@@ -105,7 +105,7 @@ func TestMarks(t *testing.T) {
 				var kept bool
 				r := runWith(t, must(parse(venue+" 1h allin "+c.traits+": hold")), nil, func(w *world) {
 					w.pass(time.Second)
-					c.trouble(w)
+					c.disruption(w)
 					b := w.exchange.books()
 					loss = -b.cash - must(b.coins.Mul(scale(w.price, w.basis), fixed.Floor))
 					kept = w.holding()

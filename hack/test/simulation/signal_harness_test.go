@@ -180,7 +180,7 @@ func (s *signalRun) sendPushes(at time.Duration) {
 	}
 }
 
-// answer is the strategy. Only the trouble aboveTarget reaches the target of its long.
+// answer is the strategy. Only the disruption aboveTarget reaches the target of its long.
 func (s *signalRun) answer(rw http.ResponseWriter, r *http.Request, body []byte) {
 	var request struct {
 		Tick    uint64

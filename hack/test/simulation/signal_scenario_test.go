@@ -12,15 +12,15 @@ import (
 // midnight is a close of every interval, as a time of the twins' day.
 const midnight = time.Hour
 
-// The troubles of a signal run, besides a restart and a power cut.
+// The disruptions of a signal run, besides a restart and a power cut.
 const (
-	strategyStarts  trouble = "strategy starts slowly" // it answers when the spell ends
-	strategySlow    trouble = "strategy is slow"       // each answer takes signalPlot.slowness
-	strategyHangs   trouble = "strategy hangs"
-	strategyRaises  trouble = "strategy raises an error"
-	strategyCrashes trouble = "strategy crashes"
-	venueDearer     trouble = "venue asks more than a buy's limit"
-	aboveTarget     trouble = "price is above the strategy's target"
+	strategyStarts  disruption = "strategy starts slowly" // it answers when the spell ends
+	strategySlow    disruption = "strategy is slow"       // each answer takes signalPlot.slowness
+	strategyHangs   disruption = "strategy hangs"
+	strategyRaises  disruption = "strategy raises an error"
+	strategyCrashes disruption = "strategy crashes"
+	venueDearer     disruption = "venue asks more than a buy's limit"
+	aboveTarget     disruption = "price is above the strategy's target"
 )
 
 // signalPlot is all that determines a signal run.
@@ -107,7 +107,7 @@ func (p *signalPlot) drawRestart(r *rand.Rand, at time.Duration) {
 	p.add(pick(r, restart, powerCut), at, at+seconds(r, 6, 30))
 }
 
-// drawCandles draws four closes with troubles. Between long candles the daemon is stopped once it
+// drawCandles draws four closes with disruptions. Between long candles the daemon is stopped once it
 // has had the time to recover, because a whole day would take seconds of real time.
 func (p *signalPlot) drawCandles(r *rand.Rand) {
 	step := max(p.interval, 5*time.Minute)
@@ -117,7 +117,7 @@ func (p *signalPlot) drawCandles(r *rand.Rand) {
 			at += pick(r, 0, 0, 0, 0, 10*time.Minute, p.interval-time.Hour)
 			p.stopUntil(at - 20*time.Second)
 		}
-		p.drawTroubles(r, at)
+		p.drawDisruptions(r, at)
 	}
 	p.wants = map[time.Duration]core.Want{}
 	turns := []core.Want{core.Flat, core.Long}
@@ -134,9 +134,9 @@ func (p *signalPlot) stopUntil(at time.Duration) {
 	}
 }
 
-// drawTroubles draws what meets the first request for a candle, which is due at about the given
+// drawDisruptions draws what meets the first request for a candle, which is due at about the given
 // time.
-func (p *signalPlot) drawTroubles(r *rand.Rand, at time.Duration) {
+func (p *signalPlot) drawDisruptions(r *rand.Rand, at time.Duration) {
 	fault := pick(r, "", strategyStarts, strategySlow, strategyHangs, strategyRaises, strategyCrashes)
 	length := seconds(r, 8, 55)
 	if fault != "" && fault != strategyStarts && fault != strategySlow {
@@ -161,10 +161,10 @@ func (p *signalPlot) drawTroubles(r *rand.Rand, at time.Duration) {
 	p.to = max(p.to, recovered)
 }
 
-// meets reports whether a trouble is in force at any time from one to the other.
-func (p *signalPlot) meets(t trouble, from, to time.Duration) bool {
+// meets reports whether a disruption is in force at any time from one to the other.
+func (p *signalPlot) meets(t disruption, from, to time.Duration) bool {
 	for _, s := range p.spells {
-		if s.trouble == t && s.from <= to && from <= s.to {
+		if s.disruption == t && s.from <= to && from <= s.to {
 			return true
 		}
 	}

@@ -187,7 +187,7 @@ func (s *signalRun) judgeOrders(signals []givenSignal) {
 // judgeTargets checks that prices are watched, also while a request is open.
 func (s *signalRun) judgeTargets() {
 	for _, each := range s.plot.spells {
-		if each.trouble != aboveTarget || !s.heldAt(each.from) || s.uptimeAt(each.from).to < each.to {
+		if each.disruption != aboveTarget || !s.heldAt(each.from) || s.uptimeAt(each.from).to < each.to {
 			continue
 		}
 		s.seen[targetSold]++

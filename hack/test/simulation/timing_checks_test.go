@@ -35,8 +35,8 @@ const (
 	longWhileHolds signalCase = "excused: longs that found a position"
 )
 
-// stoppages are the troubles during which the daemon does not run.
-var stoppages = append([]trouble{asleep}, downtimes...)
+// stoppages are the disruptions during which the daemon does not run.
+var stoppages = append([]disruption{asleep}, downtimes...)
 
 // judgeLimit compares the length of a position or a cooldown with its length in the undisturbed twin.
 // credit is how much shorter it may be.
@@ -68,7 +68,7 @@ func (r *timingRun) allowedDelay(p period) (delay time.Duration) {
 		delay = edited
 	}
 	for _, s := range r.plan.spells {
-		if down := min(s.to, p.to) - max(s.from, p.from); down > 0 && slices.Contains(stoppages, s.trouble) {
+		if down := min(s.to, p.to) - max(s.from, p.from); down > 0 && slices.Contains(stoppages, s.disruption) {
 			delay += min(down, max(r.interval, edited))
 		}
 	}
@@ -89,7 +89,7 @@ func (r *timingRun) intervalAt(at time.Duration) time.Duration {
 func (r *timingRun) afterRunning(from, length time.Duration) time.Duration {
 	end := from + length
 	for _, s := range r.plan.spells {
-		if slices.Contains(stoppages, s.trouble) && s.from < end && s.to > from {
+		if slices.Contains(stoppages, s.disruption) && s.from < end && s.to > from {
 			end += s.to - max(s.from, from)
 		}
 	}
@@ -163,7 +163,7 @@ func endReason(n notify.Notification) string {
 // for a long that was pushed at a time.
 func (r *timingRun) bearsOut(n notify.Notification, at time.Duration) bool {
 	life := period{at, at + longLife}
-	outlasted := r.lengthOf(life, remoteTroubles...)+r.lengthOf(life, stoppages...) > longLife-recoveryTime
+	outlasted := r.lengthOf(life, remoteDisruptions...)+r.lengthOf(life, stoppages...) > longLife-recoveryTime
 	switch reason.Code(endReason(n)) {
 	case reason.Cooldown:
 		return r.limits.cooldown > 0 && slices.ContainsFunc(r.positions, func(p period) bool {

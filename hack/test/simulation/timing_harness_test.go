@@ -47,9 +47,9 @@ type cue struct {
 	name, arg string
 }
 
-// timingTroubles are the steps whose argument is their length. They begin without delaying the next
+// timingDisruptions are the steps whose argument is their length. They begin without delaying the next
 // step.
-var timingTroubles = map[string]trouble{
+var timingDisruptions = map[string]disruption{
 	"restart": restart, "powercut": powerCut, "upgrade": upgrade, "sleep": asleep, "offline": offline,
 	"maintenance": maintenance, "closed": cancelOnly, "nosources": sourcesDown, "dearer": venueDearer,
 }
@@ -72,7 +72,7 @@ type timingRun struct {
 }
 
 // runTiming runs a script such as "long wait=5s restart=10s wait=1h", and then ending, if that is
-// set. See timingTroubles and timingRun.apply for the steps.
+// set. See timingDisruptions and timingRun.apply for the steps.
 func runTiming(t *testing.T, s timingSetUp, script string, ending func(*timingRun)) *timingRun {
 	r := &timingRun{limits: s, seen: map[signalCase]int{}}
 	r.schedule(script)
@@ -97,7 +97,7 @@ func runTiming(t *testing.T, s timingSetUp, script string, ending func(*timingRu
 
 func (r *timingRun) schedule(script string) {
 	at := midnight
-	add := func(t trouble, length time.Duration) {
+	add := func(t disruption, length time.Duration) {
 		r.plan.add(t, at, at+length)
 		r.cues = append(r.cues, cue{at: at + length, name: "wait"})
 	}
@@ -108,8 +108,8 @@ func (r *timingRun) schedule(script string) {
 			at += must(time.ParseDuration(arg))
 		case name == "interval":
 			add(restart, editTime)
-		case timingTroubles[name] != "":
-			add(timingTroubles[name], must(time.ParseDuration(arg)))
+		case timingDisruptions[name] != "":
+			add(timingDisruptions[name], must(time.ParseDuration(arg)))
 		}
 		r.cues = append(r.cues, cue{at, name, arg})
 	}
@@ -201,12 +201,12 @@ func (r *timingRun) apply(c cue) {
 		r.setInterval(must(time.ParseDuration(c.arg)))
 		r.begin(spell{restart, c.at, c.at + editTime})
 	default:
-		check(expect(timingTroubles[c.name] != "", "expected a step, found %q", c.name))
-		r.begin(spell{timingTroubles[c.name], c.at, c.at + must(time.ParseDuration(c.arg))})
+		check(expect(timingDisruptions[c.name] != "", "expected a step, found %q", c.name))
+		r.begin(spell{timingDisruptions[c.name], c.at, c.at + must(time.ParseDuration(c.arg))})
 	}
 }
 
-// settle brings the exchange and the process in line with the troubles that are in force.
+// settle brings the exchange and the process in line with the disruptions that are in force.
 func (r *timingRun) settle() {
 	r.premiumBps = 0
 	if r.during(venueDearer) {
@@ -288,10 +288,10 @@ func (r *timingRun) lastSalePrice() (price fixed.Value) {
 	return price
 }
 
-// lengthOf adds up how long the troubles lasted within a period.
-func (r *timingRun) lengthOf(p period, troubles ...trouble) (sum time.Duration) {
+// lengthOf adds up how long the disruptions lasted within a period.
+func (r *timingRun) lengthOf(p period, disruptions ...disruption) (sum time.Duration) {
 	for _, s := range r.plan.spells {
-		if slices.Contains(troubles, s.trouble) {
+		if slices.Contains(disruptions, s.disruption) {
 			sum += max(min(s.to, p.to)-max(s.from, p.from), 0)
 		}
 	}

@@ -214,7 +214,7 @@ func (w *twin) play() {
 			if s.from == at {
 				w.begin(s)
 			}
-			if s.to == at && s.trouble == halted {
+			if s.to == at && s.disruption == halted {
 				w.request(command.Request{Verb: verb.Resume})
 			}
 		}
@@ -245,18 +245,18 @@ func (w *twin) play() {
 	}
 }
 
-// left returns how long one of the troubles will still last, or 0.
-func (w *twin) left(troubles ...trouble) time.Duration {
+// left returns how long one of the disruptions will still last, or 0.
+func (w *twin) left(disruptions ...disruption) time.Duration {
 	now := dayTime()
 	for _, s := range w.incidentAt(now).spells {
-		if s.from <= now && now < s.to && slices.Contains(troubles, s.trouble) {
+		if s.from <= now && now < s.to && slices.Contains(disruptions, s.disruption) {
 			return s.to - now
 		}
 	}
 	return 0
 }
 
-func (w *twin) during(troubles ...trouble) bool { return w.left(troubles...) > 0 }
+func (w *twin) during(disruptions ...disruption) bool { return w.left(disruptions...) > 0 }
 
 // begin does what happens once, at the start of a spell.
 func (w *twin) begin(s spell) {
@@ -264,27 +264,27 @@ func (w *twin) begin(s spell) {
 	if w.neighbours { // so that the next start finds them in the list of orders
 		w.placeNeighbourOrders(true)
 	}
-	if s.trouble == upgrade {
+	if s.disruption == upgrade {
 		w.version++
 	}
-	if s.trouble == edit {
+	if s.disruption == edit {
 		w.text = strings.Replace(w.text, "cooldownTicks: 5", "cooldownTicks: 4", 1)
 		w.text = strings.Replace(w.text, "maxTradesPerDay: 5", "maxTradesPerDay: 6", 1)
 	}
-	if s.trouble == halted {
+	if s.disruption == halted {
 		w.request(command.Request{Verb: verb.Halt, Argument: "to sell by hand"})
 	}
-	if s.trouble == powerCut {
+	if s.disruption == powerCut {
 		w.process.kill()
 	}
-	if slices.Contains(downtimes, s.trouble) {
+	if slices.Contains(downtimes, s.disruption) {
 		w.process.terminate()
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for host, route := range w.routes {
 		switch {
-		case s.trouble == packetsLost && host != strategyHost:
+		case s.disruption == packetsLost && host != strategyHost:
 			(&world{process: route}).silence()
 			time.AfterFunc(s.to-s.from+2*recoveryTime, route.kill)
 			delete(w.routes, host)

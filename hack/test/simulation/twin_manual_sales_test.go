@@ -27,11 +27,11 @@ const (
 	sellPosition  deed = "sells the position"
 )
 
-// The circumstances of a sale by hand that are no trouble otherwise.
+// The circumstances of a sale by hand that are no disruption otherwise.
 const (
-	daemonRuns trouble = "daemon runs"
-	exitIsNear trouble = "exit is near"
-	halted     trouble = "halt"
+	daemonRuns disruption = "daemon runs"
+	exitIsNear disruption = "exit is near"
+	halted     disruption = "halt"
 )
 
 // act is what the owner does in the exchange's app.
@@ -46,7 +46,7 @@ type act struct {
 
 // handSale is the owner's plan to cancel the stop, and to sell after a delay.
 type handSale struct {
-	during  trouble
+	during  disruption
 	market  int
 	percent fixed.Value
 	delay   time.Duration
@@ -179,7 +179,7 @@ func (w *twin) sellPosition(a act, stopIsBack bool) {
 	}
 	m.saleKinds = []string{
 		fmt.Sprintf("%s: %s %s", a.deed, size, when),
-		fmt.Sprintf("%s (%s)", a.deed, w.incidentAt(a.at).spells[0].trouble),
+		fmt.Sprintf("%s (%s)", a.deed, w.incidentAt(a.at).spells[0].disruption),
 	}
 	w.done = append(w.done, m.saleKinds...)
 	if share > 0 {

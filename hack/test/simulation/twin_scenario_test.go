@@ -161,40 +161,40 @@ func (s setUp) manifest() string {
       heartbeat: {url: "https://hook.example/heartbeat"}`, 1)
 }
 
-// trouble is one thing that an ordinary day brings.
-type trouble string
+// disruption is one thing that an ordinary day brings.
+type disruption string
 
 const (
-	offline      trouble = "no network"
-	packetsLost  trouble = "lost packets" // the connections of before stay silent
-	noDNS        trouble = "no DNS"       // open connections still work
-	sourceDown   trouble = "one source down"
-	sourcesDown  trouble = "both other sources down"
-	maintenance  trouble = "maintenance" // the venue responds with 503
-	cancelOnly   trouble = "closed market"
-	strategyAway trouble = "strategy restarts"
-	asleep       trouble = "sleep"
-	clockBehind  trouble = "clock behind"
-	restart      trouble = "restart"
-	powerCut     trouble = "power cut"
-	hangUp       trouble = "closed terminal"
-	upgrade      trouble = "upgrade"
-	edit         trouble = "edit"
+	offline      disruption = "no network"
+	packetsLost  disruption = "lost packets" // the connections of before stay silent
+	noDNS        disruption = "no DNS"       // open connections still work
+	sourceDown   disruption = "one source down"
+	sourcesDown  disruption = "both other sources down"
+	maintenance  disruption = "maintenance" // the venue responds with 503
+	cancelOnly   disruption = "closed market"
+	strategyAway disruption = "strategy restarts"
+	asleep       disruption = "sleep"
+	clockBehind  disruption = "clock behind"
+	restart      disruption = "restart"
+	powerCut     disruption = "power cut"
+	hangUp       disruption = "closed terminal"
+	upgrade      disruption = "upgrade"
+	edit         disruption = "edit"
 )
 
 var (
-	remoteTroubles = []trouble{offline, packetsLost, noDNS, sourceDown, sourcesDown, maintenance, cancelOnly}
+	remoteDisruptions = []disruption{offline, packetsLost, noDNS, sourceDown, sourcesDown, maintenance, cancelOnly}
 	// downtimes end the process. A new one starts when they are over.
-	downtimes = []trouble{restart, powerCut, hangUp, upgrade, edit}
+	downtimes = []disruption{restart, powerCut, hangUp, upgrade, edit}
 )
 
-// spell is a trouble, and when it lasts.
+// spell is a disruption, and when it lasts.
 type spell struct {
-	trouble  trouble
-	from, to time.Duration
+	disruption disruption
+	from, to   time.Duration
 }
 
-func (s spell) String() string { return fmt.Sprintf("%s from %v to %v", s.trouble, s.from, s.to) }
+func (s spell) String() string { return fmt.Sprintf("%s from %v to %v", s.disruption, s.from, s.to) }
 
 // incident is an ordinary event, or two at once.
 type incident struct {
@@ -203,12 +203,12 @@ type incident struct {
 	events   int
 }
 
-func (i *incident) add(t trouble, from, to time.Duration) {
+func (i *incident) add(t disruption, from, to time.Duration) {
 	i.spells = append(i.spells, spell{t, from, to})
 	i.to = max(i.to, to)
 }
 
-func (i *incident) restarts() bool { return slices.Contains(downtimes, i.spells[0].trouble) }
+func (i *incident) restarts() bool { return slices.Contains(downtimes, i.spells[0].disruption) }
 
 // day is all that determines a twin run.
 type day struct {
@@ -250,8 +250,8 @@ func drawDay(seed uint64) day {
 		d.incidents = append(d.incidents, i)
 		free = i.to + recoveryTime + seconds(r, 2, 12)
 	}
-	add := func(t trouble, from, to time.Duration) { schedule(drawIncident(r, t, from, to)) }
-	short := slices.Concat(remoteTroubles, remoteTroubles, downtimes, []trouble{strategyAway, asleep, asleep})
+	add := func(t disruption, from, to time.Duration) { schedule(drawIncident(r, t, from, to)) }
+	short := slices.Concat(remoteDisruptions, remoteDisruptions, downtimes, []disruption{strategyAway, asleep, asleep})
 	addShort := func() {
 		add(pick(r, short...), free, free+pick(r, seconds(r, 2, 15), seconds(r, 2, 15), seconds(r, 15, 90)))
 	}
@@ -261,13 +261,13 @@ func drawDay(seed uint64) day {
 		overslept += lastClose // a signal of one candle would be missed
 	}
 	for at := time.Duration(0); at <= lastClose; at += time.Hour {
-		_, troubles := d.swapAt(at)
+		_, disruptions := d.swapAt(at)
 		switch {
 		case free >= at:
 		case sale.during == exitIsNear && at == saleStory.exit:
 			schedule(d.planSale(owner, sale, max(free, d.beforeExit(owner, sale, at))))
-		case troubles != nil && overslept != at-time.Hour && r.IntN(3) > 0: // or a late buy might be due
-			schedule(swapIncident(pick(r, troubles...), at, seconds(r, 45, 150)))
+		case disruptions != nil && overslept != at-time.Hour && r.IntN(3) > 0: // or a late buy might be due
+			schedule(swapIncident(pick(r, disruptions...), at, seconds(r, 45, 150)))
 		default:
 			add(pick(r, short...), at+seconds(r, -20, 6), at+seconds(r, 10, 150))
 		}
@@ -278,7 +278,7 @@ func drawDay(seed uint64) day {
 			addShort()
 		}
 		if at == time.Hour { // longer than oracle.maxAgeHeld
-			add(pick(r, remoteTroubles...), free, free+seconds(r, 310, 400))
+			add(pick(r, remoteDisruptions...), free, free+seconds(r, 310, 400))
 		}
 		end := at + time.Hour - 3*time.Minute
 		if at+time.Hour == overslept {
@@ -296,8 +296,8 @@ func drawDay(seed uint64) day {
 	return d
 }
 
-// drawIncident returns a trouble with what may come with it, which ends up to 50 s later.
-func drawIncident(r *rand.Rand, t trouble, from, to time.Duration) incident {
+// drawIncident returns a disruption with what may come with it, which ends up to 50 s later.
+func drawIncident(r *rand.Rand, t disruption, from, to time.Duration) incident {
 	i := incident{from: from, events: 1}
 	if t == asleep && to-from > 2*time.Minute && r.IntN(2) == 0 {
 		nap := ((to - from) / 4).Truncate(time.Second)
@@ -313,7 +313,7 @@ func drawIncident(r *rand.Rand, t trouble, from, to time.Duration) incident {
 	case t == restart || t == powerCut:
 		i.add(pick(r, offline, offline, noDNS, clockBehind), to, to+seconds(r, 0, 50))
 	case r.IntN(5) == 0:
-		i.add(pick(r, remoteTroubles...), to-min(to-from, seconds(r, 1, 60)), to+seconds(r, 0, 50))
+		i.add(pick(r, remoteDisruptions...), to-min(to-from, seconds(r, 1, 60)), to+seconds(r, 0, 50))
 		i.events++
 	}
 	return i

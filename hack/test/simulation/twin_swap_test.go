@@ -13,22 +13,22 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// The troubles of a swap, in which the exchange stop is cancelled for a higher one, or for a sell.
+// The disruptions of a swap, in which the exchange stop is cancelled for a higher one, or for a sell.
 const (
-	stopsRefused  trouble = "stops refused" // also in a validation
-	coinsHeld     trouble = "coins freed late"
-	noFundsOnce   trouble = "insufficient funds once"
-	unavailable   trouble = "service unavailable once"
-	serverError   trouble = "HTTP 500 once"
-	cancelIgnored trouble = "cancel accepted and ignored"
-	cancelMissed  trouble = "cancel finds nothing"
+	stopsRefused  disruption = "stops refused" // also in a validation
+	coinsHeld     disruption = "coins freed late"
+	noFundsOnce   disruption = "insufficient funds once"
+	unavailable   disruption = "service unavailable once"
+	serverError   disruption = "HTTP 500 once"
+	cancelIgnored disruption = "cancel accepted and ignored"
+	cancelMissed  disruption = "cancel finds nothing"
 )
 
 var (
-	exitTroubles = []trouble{stopsRefused, coinsHeld, cancelIgnored, cancelMissed}
-	swapTroubles = append([]trouble{noFundsOnce, unavailable, serverError}, exitTroubles...)
-	// stopGaps is how long a trouble may leave coins without a stop, beyond the usual second.
-	stopGaps = map[trouble]time.Duration{
+	exitDisruptions = []disruption{stopsRefused, coinsHeld, cancelIgnored, cancelMissed}
+	swapDisruptions = append([]disruption{noFundsOnce, unavailable, serverError}, exitDisruptions...)
+	// stopGaps is how long a disruption may leave coins without a stop, beyond the usual second.
+	stopGaps = map[disruption]time.Duration{
 		coinsHeld:   holdTime + 5*time.Second,
 		noFundsOnce: 5 * time.Second,
 		unavailable: 35 * time.Second,
@@ -51,8 +51,8 @@ func (s setUp) trails(market int) bool {
 
 func (s story) rally() time.Duration { return s.entry + time.Hour }
 
-// swapAt returns the swaps of a close, and the troubles for them. One with a buy has none.
-func (s setUp) swapAt(at time.Duration) (name string, troubles []trouble) {
+// swapAt returns the swaps of a close, and the disruptions for them. One with a buy has none.
+func (s setUp) swapAt(at time.Duration) (name string, disruptions []disruption) {
 	var names []string
 	for market := range s.coins() {
 		switch story := s.storyAt(market, at); {
@@ -60,17 +60,17 @@ func (s setUp) swapAt(at time.Duration) (name string, troubles []trouble) {
 			return "", nil
 		case at == story.exit:
 			names = append(names, "an exit")
-			troubles = append(troubles, exitTroubles...)
+			disruptions = append(disruptions, exitDisruptions...)
 		case at == story.rally() && s.trails(market):
 			names = append(names, "a move")
-			troubles = append(troubles, swapTroubles...)
+			disruptions = append(disruptions, swapDisruptions...)
 		}
 	}
-	return strings.Join(names, " and "), troubles
+	return strings.Join(names, " and "), disruptions
 }
 
-// swapIncident returns a trouble for the swap that is due at a time.
-func swapIncident(t trouble, at, length time.Duration) incident {
+// swapIncident returns a disruption for the swap that is due at a time.
+func swapIncident(t disruption, at, length time.Duration) incident {
 	i := incident{from: at - 2*time.Second, events: 1}
 	i.add(t, i.from, at+length)
 	return i
@@ -86,21 +86,21 @@ type swapEvidence struct {
 	gaps map[spell]time.Duration
 }
 
-// swapSpell returns the spell of the last incident, and whether it is a trouble of a swap.
+// swapSpell returns the spell of the last incident, and whether it is a disruption of a swap.
 func (w *twin) swapSpell() (spell, bool) {
 	spells := w.incidentAt(dayTime()).spells
 	if len(spells) == 0 {
 		return spell{}, false
 	}
-	return spells[0], slices.Contains(swapTroubles, spells[0].trouble)
+	return spells[0], slices.Contains(swapDisruptions, spells[0].disruption)
 }
 
-// serveExchange responds in the exchange's place if a trouble hits the request.
+// serveExchange responds in the exchange's place if a disruption hits the request.
 func (w *twin) serveExchange(rw http.ResponseWriter, r *http.Request, body []byte) {
 	w.network.logf("%s %s %.160s", r.Method, r.URL.Path, body)
-	if s, ok := w.swapSpell(); ok && w.during(s.trouble) && w.hits(s, r, body) {
-		w.network.logf("FAULT %s", s.trouble)
-		response := swapResponses[w.venue][s.trouble]
+	if s, ok := w.swapSpell(); ok && w.during(s.disruption) && w.hits(s, r, body) {
+		w.network.logf("FAULT %s", s.disruption)
+		response := swapResponses[w.venue][s.disruption]
 		rw.WriteHeader(response.status)
 		_, _ = io.WriteString(rw, response.body) // the daemon may have given up
 		return
@@ -118,7 +118,7 @@ func (w *twin) hits(s spell, r *http.Request, body []byte) (hit bool) {
 	if class == "cancel" {
 		w.swaps.cancelled = time.Now()
 	}
-	switch s.trouble {
+	switch s.disruption {
 	case stopsRefused:
 		hit = isStop
 	case coinsHeld:
@@ -130,7 +130,7 @@ func (w *twin) hits(s spell, r *http.Request, body []byte) (hit bool) {
 	}
 	// An exit sends no stop, and neither does a move that has read the market's status.
 	passes := class == "cancel" || strings.HasSuffix(r.URL.Path, "/AssetPairs")
-	if hit || s.trouble == stopsRefused && passes {
+	if hit || s.disruption == stopsRefused && passes {
 		w.swaps.met[s] = true
 	}
 	return hit
@@ -141,7 +141,7 @@ const (
 	binanceNoFunds = `{"code": -2010, "msg": "Account has insufficient balance for requested action."}`
 )
 
-var swapResponses = map[string]map[trouble]struct {
+var swapResponses = map[string]map[disruption]struct {
 	status int
 	body   string
 }{
@@ -165,7 +165,7 @@ var swapResponses = map[string]map[trouble]struct {
 	},
 }
 
-// timeStopGaps reads from the exchange's books how long coins lack a stop in the trouble of a swap.
+// timeStopGaps reads from the exchange's books how long coins lack a stop in the disruption of a swap.
 func (w *twin) timeStopGaps() {
 	s, ok := w.swapSpell()
 	w.mu.Lock()
@@ -187,7 +187,7 @@ func (w *twin) timeStopGaps() {
 	}
 }
 
-// inspectSwap judges the trouble of a swap, a minute after its end.
+// inspectSwap judges the disruption of a swap, a minute after its end.
 func (w *twin) inspectSwap() {
 	s, ok := w.swapSpell()
 	if !ok {
@@ -197,7 +197,7 @@ func (w *twin) inspectSwap() {
 	w.mu.Lock()
 	gap := w.swaps.gaps[s]
 	w.mu.Unlock()
-	if limit := stopGaps[s.trouble] + time.Second; gap > limit {
+	if limit := stopGaps[s.disruption] + time.Second; gap > limit {
 		w.find(longStopGaps, dayTime(), "expected at most %v without a stop, found %v", limit, gap)
 	}
 	trailing := map[int64]int64{500: 800, 1000: 1500}[w.stopLossBps()] // trailingStopBps
@@ -211,7 +211,7 @@ func (w *twin) inspectSwap() {
 	}
 }
 
-// swapTally counts the troubles of swaps, by venue, trouble and kind of swap.
+// swapTally counts the disruptions of swaps, by venue, disruption and kind of swap.
 type swapTally map[string]struct {
 	drawn, met int
 	longestGap time.Duration
@@ -220,11 +220,11 @@ type swapTally map[string]struct {
 func (tally swapTally) add(w *twin) {
 	for _, i := range w.incidents {
 		s := i.spells[0]
-		if !slices.Contains(swapTroubles, s.trouble) {
+		if !slices.Contains(swapDisruptions, s.disruption) {
 			continue
 		}
 		swap, _ := w.swapAt(s.to.Truncate(time.Hour))
-		name := fmt.Sprintf("%s, %s in %s", w.venue, s.trouble, swap)
+		name := fmt.Sprintf("%s, %s in %s", w.venue, s.disruption, swap)
 		row := tally[name]
 		row.drawn++
 		if w.swaps.met[s] {
@@ -235,16 +235,16 @@ func (tally swapTally) add(w *twin) {
 	}
 }
 
-// TestTwinSwaps gives each trouble a move, and an exit if it can meet one.
+// TestTwinSwaps gives each disruption a move, and an exit if it can meet one.
 func TestTwinSwaps(t *testing.T) {
 	var days []day
 	for _, venue := range []string{"kraken", "binance"} {
-		for _, trouble := range swapTroubles {
+		for _, disruption := range swapDisruptions {
 			d := day{setUp: setUp{venue: venue, file: "one"}}
 			for _, at := range []time.Duration{time.Hour, 2 * time.Hour} {
-				if _, troubles := d.swapAt(at); slices.Contains(troubles, trouble) {
+				if _, disruptions := d.swapAt(at); slices.Contains(disruptions, disruption) {
 					off := ordinaryDay(spell{powerCut, at - 57*time.Minute, at - 2*time.Minute}) // it saves time
-					d.incidents = append(d.incidents, off.incidents[0], swapIncident(trouble, at, time.Minute))
+					d.incidents = append(d.incidents, off.incidents[0], swapIncident(disruption, at, time.Minute))
 				}
 			}
 			days = append(days, d)
@@ -258,7 +258,7 @@ func TestTwinSwaps(t *testing.T) {
 		// The buy is one trade, and an exit the second.
 		if len(w.swaps.met) != swaps || len(w.trades[0]) != swaps || w.findings != nil {
 			t.Errorf("%s, %s: expected %d swaps to meet it without harm, found %d, the trades %v and %v",
-				d.venue, d.incidents[1].spells[0].trouble, swaps, len(w.swaps.met), w.trades[0], w.findings)
+				d.venue, d.incidents[1].spells[0].disruption, swaps, len(w.swaps.met), w.trades[0], w.findings)
 		}
 	}
 }

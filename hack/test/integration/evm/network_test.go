@@ -36,8 +36,8 @@ var (
 	cutRequest  = func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }
 )
 
-// trouble is one fault of the network during one transaction.
-type trouble struct {
+// disruption is one fault of the network during one transaction.
+type disruption struct {
 	name string
 	// accepted happens when the node has the transaction, before its reply. leaving happens after
 	// the responses to all earlier requests. before happens before the first request.
@@ -49,7 +49,7 @@ type trouble struct {
 	arrives bool
 }
 
-var troubles = []trouble{
+var disruptions = []disruption{
 	{
 		name:     "the reply is cut off after the node had it",
 		accepted: cutResponse,
@@ -90,7 +90,7 @@ var troubles = []trouble{
 // TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork tries each fault at a buy
 // and at a sell. The test moves the chain's time; calls take the machine's time.
 func TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
-	for _, tr := range troubles {
+	for _, tr := range disruptions {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
 			t.Run(fmt.Sprintf("%s, %s", tr.name, side), func(t *testing.T) {
 				t.Parallel()
@@ -100,7 +100,7 @@ func TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 	}
 }
 
-func (tr *trouble) happen(t *testing.T, side core.Side) {
+func (tr *disruption) happen(t *testing.T, side core.Side) {
 	c := startUniswap(t)
 	p := standing(t, c.url)
 	l := network.Serve(t, "node", p)

@@ -118,7 +118,7 @@ var slowly = []string{
 	`taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`,
 }
 
-// cases are further troubles. fires says whether the alert must fire for them.
+// cases are further disruptions. fires says whether the alert must fire for them.
 var cases = []struct {
 	name, alert string
 	fires       bool

@@ -11,8 +11,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/integration/network"
 )
 
-// trouble is one fault of the network during one order.
-type trouble struct {
+// disruption is one fault of the network during one order.
+type disruption struct {
 	name string
 	// accepted happens after the exchange has accepted the order, and before its reply. leaving
 	// happens before the order is sent. Exactly one is set.
@@ -25,7 +25,7 @@ type trouble struct {
 	arrives bool
 }
 
-var troubles = []trouble{
+var disruptions = []disruption{
 	{
 		name:   "the reply is cut off after the order was accepted",
 		reason: core.OrderAmbiguous,
@@ -78,7 +78,7 @@ var troubles = []trouble{
 // a sell. It tries each again with the daemon killed meanwhile.
 func TestOrderIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 	t.Parallel()
-	for _, tr := range troubles {
+	for _, tr := range disruptions {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
 			for _, killed := range []bool{false, true} {
 				name := fmt.Sprintf("%s, %s", tr.name, side)
@@ -91,7 +91,7 @@ func TestOrderIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 	}
 }
 
-func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
+func (tr *disruption) happen(d *trader, side core.Side, killed bool) {
 	d.T.Helper()
 	d.Until("a good start", patience, d.well)
 	if side == core.Sell {

@@ -1,7 +1,7 @@
 package fencing
 
-// trouble calls to for everything that can go wrong in s, and for the end of all trouble.
-func (m *model) trouble(s *state, to func(state, step)) {
+// disrupt calls to for everything that can go wrong in s, and for the end of all disruptions.
+func (m *model) disrupt(s *state, to func(state, step)) {
 	to(m.endFaults(*s), step{"from now on all is well", 0})
 	for i := range s.process {
 		if m.pods[i] != none && s.process[i].phase != off {

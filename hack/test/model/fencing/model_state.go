@@ -152,7 +152,7 @@ func (m *model) next(s state, to func(state, step)) {
 		to(m.later(s), timePasses)
 	}
 	if !s.faultFree {
-		m.trouble(&s, to)
+		m.disrupt(&s, to)
 	} else if m.forever && s.position {
 		m.interfere(&s, to)
 	}
