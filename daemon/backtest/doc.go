@@ -5,7 +5,7 @@
 //
 // # The data
 //
-// Package candle reads the files, and [NewData] makes a recording of them. Doubts about the
+// Package candle reads the files, and [NewData] makes a recording of them. Quality problems in the
 // data become warnings, which stand next to the return and mark the trades that they touch.
 //
 // # A run on candles

@@ -45,23 +45,23 @@ type Data struct {
 	Digest string
 	// Notes report what the reader detected and repaired.
 	Notes []string
-	// BaseVolume is set if the candles have volumes in base units. Doubts lists the candles that
+	// BaseVolume is set if the candles have volumes in base units. QualityWarnings lists the candles that
 	// may be wrong.
-	BaseVolume bool
-	Doubts     []candle.Doubt
+	BaseVolume      bool
+	QualityWarnings []candle.QualityWarning
 }
 
 // NewData returns the recording of a series.
 func NewData(s *candle.Series) *Data {
 	d := &Data{
-		Kind:       Candles,
-		SpacingMS:  s.Interval.Milliseconds(),
-		Digest:     s.Digest,
-		Notes:      s.Notes,
-		BaseVolume: s.BaseVolume,
-		Doubts:     s.Doubts,
-		Candles:    s.Candles,
-		Rows:       make([]Row, 0, len(s.Candles)+len(s.Trades)),
+		Kind:            Candles,
+		SpacingMS:       s.Interval.Milliseconds(),
+		Digest:          s.Digest,
+		Notes:           s.Notes,
+		BaseVolume:      s.BaseVolume,
+		QualityWarnings: s.QualityWarnings,
+		Candles:         s.Candles,
+		Rows:            make([]Row, 0, len(s.Candles)+len(s.Trades)),
 	}
 	for _, t := range s.Trades {
 		d.Kind = Trades

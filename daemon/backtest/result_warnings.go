@@ -32,7 +32,7 @@ type Warning struct {
 	Open   bool  `json:"open_position,omitempty"`
 }
 
-// These warning codes are used in addition to the values of candle.DoubtKind.
+// These warning codes are used in addition to the values of candle.WarningKind.
 const (
 	otherInterval = "interval"
 	aboveVolume   = "above volume"
@@ -103,16 +103,16 @@ func (s *Summary) warn(d *Data, c *config.Config) {
 			"tested on candles of %s, but spec.tick.interval is %s, so the agent will trade differently",
 			span(d.SpacingMS), span(tick.Milliseconds()))})
 	}
-	doubts := slices.SortedStableFunc(slices.Values(d.Doubts), func(a, b candle.Doubt) int {
+	warnings := slices.SortedStableFunc(slices.Values(d.QualityWarnings), func(a, b candle.QualityWarning) int {
 		return cmp.Compare(a.MS, b.MS)
 	})
 	lastMS := d.openMS(max(d.rowAt(s.Period.ToMS), 0))
-	for _, doubt := range doubts {
-		inRun := doubt.MS >= s.Period.FromMS && doubt.MS < s.Period.ToMS
-		if doubt.Kind == candle.Columns {
-			s.addWarning(string(doubt.Kind), "")
+	for _, warning := range warnings {
+		inRun := warning.MS >= s.Period.FromMS && warning.MS < s.Period.ToMS
+		if warning.Kind == candle.Columns {
+			s.addWarning(string(warning.Kind), "")
 		} else if inRun {
-			s.warnOfCandle(doubt, doubt.MS == lastMS)
+			s.warnOfCandle(warning, warning.MS == lastMS)
 		}
 	}
 	s.warnOfSeries(d)
@@ -147,22 +147,22 @@ func (s *Summary) warnOfWindows(d *Data, c *config.Config) {
 // warnOfCandle warns of a suspect candle. A single bad price, such as a spike, affects only the
 // fills in that candle, and the open position's value if isLast. Any other defect affects every
 // position held at that time, and the benchmark.
-func (s *Summary) warnOfCandle(doubt candle.Doubt, isLast bool) {
-	onlyFills := doubt.Kind == candle.Spike || doubt.Kind == candle.Widened
+func (s *Summary) warnOfCandle(warning candle.QualityWarning, isLast bool) {
+	onlyFills := warning.Kind == candle.Spike || warning.Kind == candle.Widened
 	var touched []int
-	i := sort.Search(len(s.Trades), func(i int) bool { return s.Trades[i].ExitMS >= doubt.MS })
-	for ; i < len(s.Trades) && s.Trades[i].EntryMS <= doubt.MS; i++ {
-		sold := slices.ContainsFunc(s.Trades[i].Parts, func(t trades.Trade) bool { return t.ExitMS == doubt.MS })
-		if !onlyFills || s.Trades[i].EntryMS == doubt.MS || s.Trades[i].ExitMS == doubt.MS || sold {
+	i := sort.Search(len(s.Trades), func(i int) bool { return s.Trades[i].ExitMS >= warning.MS })
+	for ; i < len(s.Trades) && s.Trades[i].EntryMS <= warning.MS; i++ {
+		sold := slices.ContainsFunc(s.Trades[i].Parts, func(t trades.Trade) bool { return t.ExitMS == warning.MS })
+		if !onlyFills || s.Trades[i].EntryMS == warning.MS || s.Trades[i].ExitMS == warning.MS || sold {
 			touched = append(touched, i)
 		}
 	}
-	if s.OpenQty > 0 && (isLast || s.OpenMS == doubt.MS || !onlyFills && s.OpenMS < doubt.MS) {
+	if s.OpenQty > 0 && (isLast || s.OpenMS == warning.MS || !onlyFills && s.OpenMS < warning.MS) {
 		touched = append(touched, len(s.Trades))
 	}
 	if touched != nil || !onlyFills {
-		s.addWarning(string(doubt.Kind), fmt.Sprintf("%s: %s against %s",
-			s.clock(doubt.MS), amount(doubt.Price), amount(doubt.Reference)), touched...)
+		s.addWarning(string(warning.Kind), fmt.Sprintf("%s: %s against %s",
+			s.clock(warning.MS), amount(warning.Price), amount(warning.Reference)), touched...)
 	}
 }
 

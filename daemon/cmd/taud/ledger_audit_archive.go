@@ -44,8 +44,8 @@ func auditArchive(c *cobra.Command, url, dir string) error {
 	}
 	printReplayed(p, &replayed, replayedTheSame)
 	switch {
-	case found.Doubt != "":
-		return errors.New(found.Doubt)
+	case found.Inconclusive != "":
+		return errors.New(found.Inconclusive)
 	case len(replayed.Followed) > 0:
 		return errors.New("the archive holds one history, but some records have another rules version " +
 			"and were not replayed")

@@ -17,9 +17,9 @@ import (
 type Audited struct {
 	Fetched
 	Arrivals
-	// Doubt is why the store can't vouch for the whole history although nothing contradicts that
-	// history, or "". An honest agent can cause each doubt, but a forger could hide behind it.
-	Doubt string
+	// Inconclusive is why the store can't vouch for the whole history although nothing contradicts that
+	// history, or "". An honest agent can cause each such case, but a forger could hide behind it.
+	Inconclusive string
 }
 
 // Arrivals describes when the store received the records. It leaves out the records of a base.
@@ -74,17 +74,18 @@ func (a *Archive) Audit(ctx context.Context, dir string, progress Progress) (Aud
 	d.visit = func(o *object, r *ledger.Record) {
 		result.add(r, all[o.Name].stored)
 		switch {
-		case result.Doubt != "":
+		case result.Inconclusive != "":
 		case all[o.Name].unversioned():
-			result.Doubt = o.Name + " was stored while the bucket kept no versions, so it may have replaced another"
+			result.Inconclusive = o.Name +
+				" was stored while the bucket kept no versions, so it may have replaced another"
 		case setsBooks(r):
-			result.Doubt = fmt.Sprintf("record %d sets new balances, as after a lost ledger, "+
+			result.Inconclusive = fmt.Sprintf("record %d sets new balances, as after a lost ledger, "+
 				"and no replay can check them", r.Seq)
 		}
 	}
 	result.Fetched, err = d.all(ctx, all.live(baseFolder), all.live(logFolder))
 	if result.Base > 0 {
-		result.Doubt = fmt.Sprintf("the archive has no history of the first %d records, "+
+		result.Inconclusive = fmt.Sprintf("the archive has no history of the first %d records, "+
 			"which were pruned, have expired or were deleted", result.Base)
 	}
 	return result, err

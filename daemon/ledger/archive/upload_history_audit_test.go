@@ -63,7 +63,7 @@ func (w *world) audit(bucket versions) (archive.Audited, error) {
 	return a.Audit(w.Context(), w.TempDir(), func(int, int) {})
 }
 
-func TestAuditTellsABrokenHistoryFromADoubtfulOne(t *testing.T) {
+func TestAuditTellsABrokenHistoryFromAnInconclusiveOne(t *testing.T) {
 	inWorld(t, func(w *world) {
 		honest, fork := w.forked()
 		_, err := honest.Commit(ledger.KindCommand, 1, 1, []byte(`{"OPENING":{}}`))
@@ -76,8 +76,8 @@ func TestAuditTellsABrokenHistoryFromADoubtfulOne(t *testing.T) {
 			return slices.Concat(versions{{object: first}, {object: second}}, more)
 		}
 		for name, c := range map[string]struct {
-			bucket        versions
-			broken, doubt string
+			bucket               versions
+			broken, inconclusive string
 		}{
 			"honest":            {bucket: with(version{object: base})},
 			"uploaded twice":    {bucket: with(version{object: second})},
@@ -100,8 +100,9 @@ func TestAuditTellsABrokenHistoryFromADoubtfulOne(t *testing.T) {
 			if c.broken == "" && err != nil || c.broken != "" && !isBroken(err, c.broken) {
 				w.Errorf("%s: expected the error %q, found %v", name, c.broken, err)
 			}
-			if (got.Doubt == "") != (c.doubt == "") || !strings.Contains(got.Doubt, c.doubt) {
-				w.Errorf("%s: expected the doubt %q, found %q", name, c.doubt, got.Doubt)
+			if (got.Inconclusive == "") != (c.inconclusive == "") ||
+				!strings.Contains(got.Inconclusive, c.inconclusive) {
+				w.Errorf("%s: expected an inconclusive audit with %q, found %q", name, c.inconclusive, got.Inconclusive)
 			}
 		}
 	})

@@ -17,7 +17,7 @@ import (
 //   - A buy that seems to have bought nothing stays open while its coins have arrived. Believing the
 //     status would leave those coins unguarded, and buy a second position.
 //   - A sell that seems to have sold nothing stays open while its coins have left. Believing the status
-//     would sell the owner's coins in their place. An exchange stop is doubted only if the bid has
+//     would sell the owner's coins in their place. An exchange stop is disputed only if the bid has
 //     reached its trigger, because the owner may also have cancelled it to sell by hand.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
@@ -28,8 +28,8 @@ const buyPatience = time.Minute
 // withdrawn those coins, and the position could then never be sold.
 const sellPatience = time.Minute
 
-// doubtedOrder is the last order whose status the balances contradicted, and since when by Clock.Boot.
-type doubtedOrder struct {
+// disputedOrder is the last order whose status the balances contradicted, and since when by Clock.Boot.
+type disputedOrder struct {
 	id    string
 	since time.Duration
 }
@@ -60,12 +60,12 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
-	if e.doubted.id == sell.ID || e.mayHaveFilled(ctx, sell) {
-		e.doubtSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
+	if e.disputed.id == sell.ID || e.mayHaveFilled(ctx, sell) {
+		e.disputeSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
-	case e.doubted.id != sell.ID || e.Clock.Boot()-e.doubted.since > sellPatience:
+	case e.disputed.id != sell.ID || e.Clock.Boot()-e.disputed.since > sellPatience:
 		return status
 	case sell.Trigger > 0 || vanished: // Pending would confirm that the exchange has it
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
@@ -79,18 +79,18 @@ func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
 	return e.State.Covered.Spare >= sell.Qty/50 && (sell.Trigger == 0 || e.Bid(ctx) <= sell.Trigger)
 }
 
-// doubtSell begins the doubt about a sell if the account has lost about its quantity, and ends the doubt
-// if it has not. Unknown balances end no doubt. They begin one if the sell was accepted and has then
+// disputeSell begins the dispute about a sell if the account has lost about its quantity, and ends the dispute
+// if it has not. Unknown balances end no dispute. They begin one if the sell was accepted and has then
 // vanished, because the search for it has often used up Kraken's rate limit.
-func (e *Executor) doubtSell(ctx context.Context, sell *core.Intent, vanished bool) {
+func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, vanished bool) {
 	a := e.Venue.Account(ctx)
 	lost := e.State.Covered.Spare - a.Total() + e.State.Position.Qty
 	known := a.Err == ""
 	switch {
 	case known && max(lost-sell.Qty, sell.Qty-lost) > sell.Qty/50:
-		e.doubted = doubtedOrder{}
-	case e.doubted.id != sell.ID && (known || vanished):
-		e.doubted = doubtedOrder{sell.ID, e.Clock.Boot()}
+		e.disputed = disputedOrder{}
+	case e.disputed.id != sell.ID && (known || vanished):
+		e.disputed = disputedOrder{sell.ID, e.Clock.Boot()}
 	}
 }
 
@@ -106,11 +106,11 @@ func (e *Executor) checkEmptyBuy(ctx context.Context, status venue.OrderStatus) 
 	}
 	a := e.Venue.Account(ctx)
 	if a.Err == "" && a.Total()-e.State.Covered.Spare > buy.Qty/50 {
-		e.doubted = doubtedOrder{buy.ID, e.Clock.Boot()}
+		e.disputed = disputedOrder{buy.ID, e.Clock.Boot()}
 	} else if a.Err == "" {
-		e.doubted = doubtedOrder{}
+		e.disputed = disputedOrder{}
 	}
-	if e.doubted.id == buy.ID { // balances that are unknown, as at Kraken's rate limit, end no doubt
+	if e.disputed.id == buy.ID { // balances that are unknown, as at Kraken's rate limit, end no dispute
 		return venue.OrderStatus{Result: core.Pending, Reason: "the balances show coins that its status lacks"}
 	}
 	return status

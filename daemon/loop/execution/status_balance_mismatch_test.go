@@ -75,7 +75,7 @@ func TestEmptyBuyStaysOpenWhileItsCoinsHaveArrived(t *testing.T) {
 		{"no coins have arrived", 5 * fixed.One, 0, false},
 		{"too few to matter", 5*fixed.One + fixed.One/50, 0, false},
 		{"some have arrived", 5*fixed.One + fixed.One/50 + 1, 0, true},
-		{"the last moment of doubt", 6 * fixed.One, last, true},
+		{"the last moment of the dispute", 6 * fixed.One, last, true},
 		{"they are the owner's after all", 6 * fixed.One, last + 1, false},
 	} {
 		r := newRig()

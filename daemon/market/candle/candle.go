@@ -3,7 +3,7 @@
 //
 // [ReadFiles] detects the format from the content. It reports what it detected and each repair, and
 // refuses a file that it could only read by guessing. It adjusts splits, removes prices that could
-// not be traded, and lists the candles that it doubts. It does not know a file's time zone unless the
+// not be traded, and lists the candles that may be wrong. It does not know a file's time zone unless the
 // file names one, and it cannot tell whether a plausible price is true. docs/reference/price-files.md has the rules.
 package candle
 
@@ -69,8 +69,8 @@ type Series struct {
 	// BaseVolume is set if the candles have volumes in base units, rather than counts of price
 	// changes (tick volume).
 	BaseVolume bool
-	// Doubts are the candles that may be wrong, in no particular order.
-	Doubts []Doubt
+	// QualityWarnings lists the candles that may be wrong, in no particular order.
+	QualityWarnings []QualityWarning
 	// Notes report what was detected and repaired, one finding each.
 	Notes []string
 	// Digest is "sha256:" and the hex digest of the files' bytes.

@@ -50,9 +50,9 @@ func (r *reader) checkGuesses(name string, candles []Candle) error {
 		return refuse(name, 0,
 			"the column after the close behaves like a price, not like a volume; add a header that names the columns")
 	case r.evidence.headerless && swapped.other > swapped.ours:
-		r.doubtColumns("open and close may be swapped")
+		r.warnOfColumns("open and close may be swapped")
 	case priceAsVolume.other > priceAsVolume.ours:
-		r.doubtColumns("the column after the close may be a price, not a volume")
+		r.warnOfColumns("the column after the close may be a price, not a volume")
 	}
 	for _, layout := range []string{"2006010215", "0601021504"} {
 		isNoDate := func(c Candle) bool {
@@ -72,8 +72,8 @@ func (r *reader) checkGuesses(name string, candles []Candle) error {
 	return nil
 }
 
-func (r *reader) doubtColumns(note string) {
-	r.evidence.doubts = append(r.evidence.doubts, Doubt{Kind: Columns})
+func (r *reader) warnOfColumns(note string) {
+	r.evidence.warnings = append(r.evidence.warnings, QualityWarning{Kind: Columns})
 	r.notes.add(note)
 }
 
@@ -100,8 +100,8 @@ func (r *reader) moveToOpenTimes(s *Series) {
 		for i := range s.Candles {
 			s.Candles[i].MS += short - interval
 		}
-		for i := range s.Doubts {
-			s.Doubts[i].MS += short - interval
+		for i := range s.QualityWarnings {
+			s.QualityWarnings[i].MS += short - interval
 		}
 		r.notes.add("the times are close times, and were moved to the candles' opens")
 	}

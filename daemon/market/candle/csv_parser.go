@@ -406,7 +406,7 @@ func (t *table) readPrices(r *row, fields []string) error {
 
 // widen makes a candle's high and low include its open and close.
 func (t *table) widen(r *row, high, low fixed.Value) {
-	d := Doubt{Widened, r.MS, high, r.High}
+	d := QualityWarning{Widened, r.MS, high, r.High}
 	if ratio(r.Low, low) > ratio(high, r.High) {
 		d.Price = low
 		d.Reference = r.Low
@@ -416,8 +416,8 @@ func (t *table) widen(r *row, high, low fixed.Value) {
 		t.tooWide = refuse(t.name, r.line,
 			"expected open and close within 5 %% of the low of %s to the high of %s, found %s; fix or delete the line",
 			r.Low, r.High, d.Price)
-	case by > doubtfulWidening:
-		t.evidence.doubts = append(t.evidence.doubts, d)
+	case by > suspiciousWidening:
+		t.evidence.warnings = append(t.evidence.warnings, d)
 	}
 	r.High = high
 	r.Low = low

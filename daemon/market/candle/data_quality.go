@@ -9,43 +9,43 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// DoubtKind names a reason to distrust a candle.
-type DoubtKind string
+// WarningKind names a reason to distrust a candle.
+type WarningKind string
 
 // The kinds.
 const (
 	// Jump is an open so far from the previous close that it may be a split or another symbol.
-	Jump DoubtKind = "price jump"
+	Jump WarningKind = "price jump"
 	// BadOpen is a candle that was skipped, because it opens far from the prices on both sides.
-	BadOpen DoubtKind = "bad open"
+	BadOpen WarningKind = "bad open"
 	// BadHigh is a high that was cut to the open or close.
-	BadHigh DoubtKind = "bad high"
+	BadHigh WarningKind = "bad high"
 	// Spike is a high or low far beyond both neighbours, or a wick far longer than is usual in its file.
-	Spike DoubtKind = "spike"
+	Spike WarningKind = "spike"
 	// Widened is an open or close outside the low to high that the file states.
-	Widened DoubtKind = "outside range"
+	Widened WarningKind = "outside range"
 	// Columns means that a file without a header fits another column order better, but not clearly
-	// enough to refuse it. Such a Doubt has no prices.
-	Columns DoubtKind = "doubtful columns"
+	// enough to refuse it. Such a QualityWarning has no prices.
+	Columns WarningKind = "doubtful columns"
 )
 
-// Doubt is a reason to distrust a candle that may yet be true, so the file is not refused.
-type Doubt struct {
-	Kind DoubtKind
+// QualityWarning is a reason to distrust a candle that may yet be true, so the file is not refused.
+type QualityWarning struct {
+	Kind WarningKind
 	// MS is the candle's open time.
 	MS int64
-	// Price is the doubtful price, and Reference the one that it was compared with.
+	// Price is the suspicious price, and Reference the one that it was compared with.
 	Price, Reference fixed.Value
 }
 
 // These thresholds are ratios of two prices.
 const (
-	// A candle's range is widened to include its open and close. Less than doubtfulWidening counts
+	// A candle's range is widened to include its open and close. Less than suspiciousWidening counts
 	// as rounding, and more than maxWidening is refused.
-	doubtfulWidening = 1.001
-	maxWidening      = 1.05
-	spikeFactor      = 1.2
-	badPriceFactor   = 2
+	suspiciousWidening = 1.001
+	maxWidening        = 1.05
+	spikeFactor        = 1.2
+	badPriceFactor     = 2
 	// maxJump exceeds any real price move, but still catches the factor of 1,000 from a misread
 	// thousands separator.
 	maxJump = 500
@@ -58,7 +58,7 @@ const wickRanges = 10
 // evidence is what the files reveal besides their candles, such as splits and suspicious prices.
 type evidence struct {
 	adjustments []adjustment
-	doubts      []Doubt
+	warnings    []QualityWarning
 	// These report whether any file has an adjusted close, a split column, a tick volume or no
 	// header.
 	adjustedClose, splitColumn, tickVolume, headerless bool
@@ -86,13 +86,13 @@ func (r *reader) examine(name string, s *Series) error {
 	if err := r.checkJumps(name, s); err != nil {
 		return err
 	}
-	s.Doubts = r.evidence.doubts
+	s.QualityWarnings = r.evidence.warnings
 	r.moveToOpenTimes(s)
 	return nil
 }
 
-func (r *reader) doubt(d Doubt, note string) {
-	r.evidence.doubts = append(r.evidence.doubts, d)
+func (r *reader) warn(d QualityWarning, note string) {
+	r.evidence.warnings = append(r.evidence.warnings, d)
 	r.notes.count(note, when(d.MS), 0)
 }
 
@@ -126,7 +126,7 @@ func (r *reader) skipBadOpens(candles []Candle) []Candle {
 		isBad := ratio(c.Open, max(before, after)) > badPriceFactor ||
 			ratio(min(before, after), c.Open) > badPriceFactor
 		if isBad {
-			r.doubt(Doubt{BadOpen, c.MS, c.Open, before}, "candles with a bad open skipped")
+			r.warn(QualityWarning{BadOpen, c.MS, c.Open, before}, "candles with a bad open skipped")
 			continue
 		}
 		kept = append(kept, c)
@@ -148,16 +148,16 @@ func (r *reader) checkWicks(candles []Candle, interval time.Duration) {
 		top := max(c.Open, c.Close)
 		bottom := min(c.Open, c.Close)
 		if ratio(c.High, top) >= badPriceFactor {
-			r.doubt(Doubt{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
+			r.warn(QualityWarning{BadHigh, c.MS, c.High, top}, "bad highs cut to the open or close")
 			c.High = top
 		}
 		high, low := rangeAround(candles, i)
 		isShort := interval <= day // a market moves by spikeFactor within a week
 		switch {
 		case isShort && ratio(c.High, high) > spikeFactor, ratio(c.High, top) > longWick:
-			r.doubt(Doubt{Spike, c.MS, c.High, min(high, top)}, spikes)
+			r.warn(QualityWarning{Spike, c.MS, c.High, min(high, top)}, spikes)
 		case isShort && ratio(low, c.Low) > spikeFactor, ratio(bottom, c.Low) > longWick:
-			r.doubt(Doubt{Spike, c.MS, c.Low, max(low, bottom)}, spikes)
+			r.warn(QualityWarning{Spike, c.MS, c.Low, max(low, bottom)}, spikes)
 		}
 	}
 }
@@ -196,7 +196,7 @@ func (r *reader) checkJumps(name string, s *Series) error {
 				before, c.Open, when(c.MS), splitName(nearest(fall, whole, 1/whole)))
 		}
 		if r.evidence.mayBeSplit(fall) {
-			r.doubt(Doubt{Jump, c.MS, c.Open, before}, "price jumps that may be a split or another symbol")
+			r.warn(QualityWarning{Jump, c.MS, c.Open, before}, "price jumps that may be a split or another symbol")
 		}
 	}
 	return nil

@@ -135,8 +135,8 @@ func (t *table) detectNotation() error {
 	if t.separator == ',' && !strings.Contains(t.text, `"`) {
 		return nil
 	}
-	doubt := ""
-	doubtLine := 0
+	ambiguous := ""
+	ambiguousLine := 0
 	for line, row := range t.body() {
 		for _, column := range append(t.prices[:], t.volume) {
 			field := at(row, column)
@@ -152,16 +152,16 @@ func (t *table) detectNotation() error {
 				}
 				return nil
 			}
-			if point && doubt == "" && strings.Contains(field, ",") {
-				doubt = field
-				doubtLine = line
+			if point && ambiguous == "" && strings.Contains(field, ",") {
+				ambiguous = field
+				ambiguousLine = line
 			}
 		}
 	}
-	if doubt != "" {
-		return refuse(t.name, doubtLine,
+	if ambiguous != "" {
+		return refuse(t.name, ambiguousLine,
 			"the comma in %s may mark decimals or thousands; export numbers with a decimal point and no grouping",
-			quote(doubt))
+			quote(ambiguous))
 	}
 	return nil
 }

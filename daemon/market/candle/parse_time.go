@@ -193,8 +193,8 @@ func isTime(s string) bool {
 
 // detectDayOrder finds the first date that can only be read in one order of day and month.
 func (t *table) detectDayOrder() error {
-	doubt := ""
-	doubtLine := 0
+	ambiguous := ""
+	ambiguousLine := 0
 	for line, row := range t.body() {
 		field := t.timeText(row)
 		if !isTime(field) {
@@ -214,15 +214,15 @@ func (t *table) detectDayOrder() error {
 			t.order = monthFirst
 			t.notes.add("dates have the month before the day")
 			return nil
-		case doubt == "":
-			doubt = field
-			doubtLine = line
+		case ambiguous == "":
+			ambiguous = field
+			ambiguousLine = line
 		}
 	}
-	if doubt != "" {
-		return refuse(t.name, doubtLine,
+	if ambiguous != "" {
+		return refuse(t.name, ambiguousLine,
 			"%s may have the day or the month first, and no other row decides it; write dates as 2024-01-31",
-			quote(doubt))
+			quote(ambiguous))
 	}
 	return nil
 }

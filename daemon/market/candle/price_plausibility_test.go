@@ -17,7 +17,7 @@ func daily(more, rows string) string {
 	return text
 }
 
-// Each case has the candles that it must yield, and its doubts as kind@day.
+// Each case has the candles that it must yield, and its warnings as kind@day.
 func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 	const (
 		before   = "150,153,147,150,4"
@@ -26,7 +26,7 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 		adjusted = "100,102,98,100,6 " + after
 	)
 	calm := strings.Repeat("100,100,99,100,5 ", 20) + after
-	for _, c := range []struct{ name, more, rows, want, doubts, note string }{
+	for _, c := range []struct{ name, more, rows, want, warnings, note string }{
 		{"Alpha Vantage", ",adjusted_close,split_coefficient", before + ",100,1 " + after + ",100,1.5", adjusted, "",
 			"split of 1.5 for 1 on 2024-01-02"},
 		{"Quandl", ",Split Ratio,Adj. Open,Adj. Close", before + ",1,90,90 " + after + ",1.5,90,90", adjusted,
@@ -73,15 +73,15 @@ func TestOnlyPricesThatCouldBeTradedAreKept(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var got, doubts []string
+			var got, warnings []string
 			for _, k := range s.Candles {
 				got = append(got, fmt.Sprintf("%s,%s,%s,%s,%s", k.Open, k.High, k.Low, k.Close, k.Volume))
 			}
-			for _, d := range s.Doubts {
-				doubts = append(doubts, fmt.Sprint(d.Kind, "@", time.UnixMilli(d.MS).UTC().Day()))
+			for _, d := range s.QualityWarnings {
+				warnings = append(warnings, fmt.Sprint(d.Kind, "@", time.UnixMilli(d.MS).UTC().Day()))
 			}
-			if strings.Join(got, " ") != c.want || strings.Join(doubts, " ") != c.doubts {
-				t.Errorf("want %s with doubts %q\ngot  %s with doubts %q", c.want, c.doubts, got, doubts)
+			if strings.Join(got, " ") != c.want || strings.Join(warnings, " ") != c.warnings {
+				t.Errorf("want %s with warnings %q\ngot  %s with warnings %q", c.want, c.warnings, got, warnings)
 			}
 			wantNote(t, s, c.note)
 		})

@@ -77,9 +77,9 @@ func (s *Series) Resampled(interval time.Duration) *Series {
 	long.Candles = Resample(s.Candles, fromMS, interval.Milliseconds())
 	long.Notes = append(slices.Clip(s.Notes), fmt.Sprintf("%d candles of %s resampled into %d of %s",
 		len(s.Candles), IntervalName(s.Interval), len(long.Candles), IntervalName(interval)))
-	long.Doubts = slices.Clone(s.Doubts)
-	for i, doubt := range s.Doubts {
-		long.Doubts[i].MS = resampledOpen(doubt.MS, fromMS, interval.Milliseconds())
+	long.QualityWarnings = slices.Clone(s.QualityWarnings)
+	for i, warning := range s.QualityWarnings {
+		long.QualityWarnings[i].MS = resampledOpen(warning.MS, fromMS, interval.Milliseconds())
 	}
 	return &long
 }

@@ -34,7 +34,7 @@ const (
 	settleTime = 75 * time.Second
 	// promptSale is how long a sale may take on a day without faults: a stop check, a cancel and an order.
 	promptSale = checkInterval + 5*time.Second
-	// statusPatience is how long the daemon doubts an order's status that the balances contradict.
+	// statusPatience is how long the daemon disputes an order's status that the balances contradict.
 	statusPatience = time.Minute
 )
 

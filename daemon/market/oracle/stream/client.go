@@ -23,9 +23,9 @@ const MaxLag = 3 * time.Second
 // These are timeouts, in seconds without a usable price. Heartbeats alone can't distinguish a
 // broken feed from a quiet market.
 const (
-	renewAfter = 8  // the subscription is renewed, where that brings a snapshot
-	doubtAfter = 10 // heartbeats no longer date the price
-	closeAfter = 30 // the connection is closed
+	renewAfter    = 8  // the subscription is renewed, where that brings a snapshot
+	distrustAfter = 10 // heartbeats no longer date the price
+	closeAfter    = 30 // the connection is closed
 )
 
 var errNoPrice = fmt.Errorf("no usable price for %d s", closeAfter)
@@ -103,7 +103,7 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 		if top.apply(m) {
 			quiet.Store(0)
 		}
-		heartbeat := m.timeMS != 0 && quiet.Load() < doubtAfter
+		heartbeat := m.timeMS != 0 && quiet.Load() < distrustAfter
 		news := m.hasPrice || heartbeat
 		if !news || !top.known() {
 			continue
