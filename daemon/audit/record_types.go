@@ -47,7 +47,7 @@ type settings struct {
 	}
 }
 
-// books are the member "books" of a record, the state of a snapshot, or an opening.
+// books are the member "books" of a record, the state of a snapshot, or opening balances.
 type books struct {
 	Position              position
 	Cash, Capital, Burned number

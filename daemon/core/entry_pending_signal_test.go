@@ -24,8 +24,10 @@ func TestWaitingLongSurvivesAnUpgradeAndEndsWithACommandOrAQuarantine(t *testing
 		"a new policy":        {after(core.Command{Policy: &core.Policy{}}), ""},
 		"the kill switch":     {after(core.Command{Policy: &core.Policy{KillSwitch: "Pause"}}), reason.KillSwitch},
 		"the operator's halt": {after(core.Command{Halt: "why"}), reason.AgentStopped},
-		"a lost ledger":       {after(core.Command{Opening: s.Opening(&core.Boot{}, 1)}), reason.LedgerRestored},
-		"a quarantine":        {anomalous.Facts.Waiting, reason.Quarantined},
+		"a lost ledger": {
+			after(core.Command{OpeningBalances: s.OpeningBalances(&core.Boot{}, 1)}), reason.LedgerRestored,
+		},
+		"a quarantine": {anomalous.Facts.Waiting, reason.Quarantined},
 	} {
 		if c.got.Ended != c.want || c.got.Waits(8) != (c.want == "") || c.got.Waits(9) {
 			t.Errorf("%s: want the end %q, got %+v", name, c.want, c.got)

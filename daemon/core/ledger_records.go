@@ -259,10 +259,10 @@ type Command struct {
 	Policy *Policy `json:"policy,omitempty"`
 	// Violation describes, for PolicyViolated, which settings are outside the policy.
 	Violation string `json:"violation,omitempty"`
-	// Opening sets the opening books of a new or restored ledger: see opening_balances.go. Lost identifies
+	// OpeningBalances sets the opening books of a new or restored ledger: see opening_balances.go. Lost identifies
 	// the lost ledger that this one replaces, if its head is known.
-	Opening *Opening   `json:"opening,omitempty"`
-	Lost    LostLedger `json:"lost,omitzero"`
+	OpeningBalances *OpeningBalances `json:"opening,omitempty"`
+	Lost            LostLedger       `json:"lost,omitzero"`
 	// Adopt is a sell found at the venue, which becomes the open intent: see reconcile_unrecorded_sell.go.
 	Adopt *Adoption `json:"adopt,omitempty"`
 }
@@ -270,8 +270,8 @@ type Command struct {
 // ApplyCommand returns the state after a command. The end of a quarantine and OperatorFlatten take
 // effect with the next tick's observation.
 func ApplyCommand(s State, c *Command) State {
-	if c.Opening != nil {
-		return c.Opening.apply(&s, c.MS)
+	if c.OpeningBalances != nil {
+		return c.OpeningBalances.apply(&s, c.MS)
 	}
 	if c.Adopt != nil {
 		s.adopt(c.Adopt, c.MS)

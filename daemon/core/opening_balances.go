@@ -12,10 +12,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Opening holds opening balances: the part of the Books that a daemon publishes in its report, so
+// OpeningBalances holds the part of the Books that a daemon publishes in its report, so
 // that it survives the loss of the ledger's volume. A new or restored ledger starts from it: see
 // package agent/recovery. Other versions read it, so its keys are as stable as those of the Books.
-type Opening struct {
+type OpeningBalances struct {
 	// MS is the Unix time in milliseconds up to which these books include every order.
 	MS int64 `json:"ms"`
 	// Market and Secret identify the market and the account. They are copied from the boot record.
@@ -37,7 +37,7 @@ type Opening struct {
 
 // MissingLoss returns how much more these books have lost in total than s, in quote money. It is 0 up to
 // a hundred-thousandth of the capital, because a sale that is found again may be rounded differently.
-func (o *Opening) MissingLoss(s *State) fixed.Value {
+func (o *OpeningBalances) MissingLoss(s *State) fixed.Value {
 	missing := (o.Burned - o.RealizedPnL) - (s.Burned - s.RealizedPnL)
 	if missing <= o.Capital/100_000 {
 		return 0
@@ -57,7 +57,7 @@ type SpecState struct {
 	LateAnomaly bool                   `json:"late_anomaly,omitempty"`
 }
 
-// LostLedger is the last known head of the ledger that an Opening replaces.
+// LostLedger is the last known head of the ledger that the OpeningBalances replace.
 type LostLedger struct {
 	Origin string `json:"origin"`
 	// Size is the number of its records, and Head is the hash of the last one, in hex.
@@ -65,7 +65,7 @@ type LostLedger struct {
 	Head string `json:"head"`
 }
 
-// maxReportedHalt limits the reason for a halt in an Opening, in bytes of JSON.
+// maxReportedHalt limits the reason for a halt in OpeningBalances, in bytes of JSON.
 const maxReportedHalt = 48
 
 // SpecsDigest returns 16 hex digits that identify the specs of the last boot.
@@ -77,9 +77,9 @@ func DigestOfSpecs(digests [contract.Count]string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// Opening returns the books to report at the time ms, under the boot record b.
-func (s *State) Opening(b *Boot, ms int64) *Opening {
-	o := &Opening{
+// OpeningBalances returns the books to report at the time ms, under the boot record b.
+func (s *State) OpeningBalances(b *Boot, ms int64) *OpeningBalances {
+	o := &OpeningBalances{
 		MS:        ms,
 		Market:    b.Market,
 		Secret:    b.Secret,
@@ -109,10 +109,10 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 
 // Text returns the books as JSON of at most limit bytes, without the specs' state if that does not
 // fit. It returns "" if they are still too long.
-func (o *Opening) Text(limit int) string {
+func (o *OpeningBalances) Text(limit int) string {
 	bare := *o
 	bare.Specs = nil
-	for _, books := range []*Opening{o, &bare} {
+	for _, books := range []*OpeningBalances{o, &bare} {
 		if text, err := Encode(books); err == nil && len(text) <= limit {
 			return string(text)
 		}
@@ -125,7 +125,7 @@ func (o *Opening) Text(limit int) string {
 //
 // The agent is paused, as a new incident. A flatten or a halt in the books stays in force. The
 // journal is lost, so the owner's rules assume the worst: see rules.Incomplete.
-func (o *Opening) apply(before *State, ms int64) State {
+func (o *OpeningBalances) apply(before *State, ms int64) State {
 	books := Books{
 		Accounts:  o.Accounts,
 		Open:      o.Open,

@@ -13,7 +13,7 @@ import (
 // restore. That finds the status of the open order, the exchange stop and the fallback exit, and any order
 // since the report, before another order is submitted. The specs continue from their reported state, so a
 // position is kept and guarded as before.
-func (l *Loop) open(o *core.Opening) error {
+func (l *Loop) open(o *core.OpeningBalances) error {
 	reported := &core.State{Position: o.Position, Open: o.Open}
 	if err := checkSecret(l.Config, &core.Boot{Secret: o.Secret}, reported); err != nil {
 		return err
@@ -31,7 +31,7 @@ func (l *Loop) open(o *core.Opening) error {
 			return &HaltError{HaltEngineState, err}
 		}
 	}
-	if err := l.command(ms, &core.Command{Opening: o, Lost: l.LostLedger}); err != nil {
+	if err := l.command(ms, &core.Command{OpeningBalances: o, Lost: l.LostLedger}); err != nil {
 		return err
 	}
 	if o.Tick == 0 {

@@ -20,9 +20,9 @@ import (
 )
 
 // reportBooks keeps the present books for every later process, as the Lease does, and returns them.
-func (g *guarded) reportBooks(edits ...func(*core.Opening)) *core.Opening {
+func (g *guarded) reportBooks(edits ...func(*core.OpeningBalances)) *core.OpeningBalances {
 	g.Idle(time.Second)
-	o := g.State().Opening(g.Loop.Status().Boot, g.Clock.Now().UnixMilli())
+	o := g.State().OpeningBalances(g.Loop.Status().Boot, g.Clock.Now().UnixMilli())
 	for _, edit := range edits {
 		edit(o)
 	}
@@ -110,10 +110,10 @@ func TestOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
 }
 
 func TestPositionWhoseSpecsCannotContinueIsSoldAsLedgerLost(t *testing.T) {
-	for name, edit := range map[string]func(*core.Opening){
-		"too large":   func(o *core.Opening) { o.Specs.Words[0] = make([]uint64, v1alpha1.MaxBooksBytes) },
-		"other specs": func(o *core.Opening) { o.Specs.Digest = "other" },
-		"invalid":     func(o *core.Opening) { o.Specs.Words[contract.Kernel] = []uint64{1} },
+	for name, edit := range map[string]func(*core.OpeningBalances){
+		"too large":   func(o *core.OpeningBalances) { o.Specs.Words[0] = make([]uint64, v1alpha1.MaxBooksBytes) },
+		"other specs": func(o *core.OpeningBalances) { o.Specs.Digest = "other" },
+		"invalid":     func(o *core.OpeningBalances) { o.Specs.Words[contract.Kernel] = []uint64{1} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := startProtected(t)
@@ -159,7 +159,7 @@ func TestLostVolumeEndsNoPauseOfARule(t *testing.T) {
 
 func TestHaltOutlivesTheVolume(t *testing.T) {
 	g := startProtected(t)
-	g.reportBooks(func(o *core.Opening) { o.Halted = "maintenance" })
+	g.reportBooks(func(o *core.OpeningBalances) { o.Halted = "maintenance" })
 	g.loseVolume(t.TempDir())
 	g.expectRequests("", func() { g.expect(haltReason(g.TryStart()) == loop.HaltOrdered, "the halt") })
 	r := g.Report(v1alpha1.PhaseHalted)
@@ -195,7 +195,7 @@ func TestOrderAfterTheLastReportHalts(t *testing.T) {
 	}
 }
 
-func TestResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
+func TestResumeAfterOpeningBalancesKeepsItsQuarantine(t *testing.T) {
 	g := startGuarded(t, "quarantine: {release: Manual}", "oracle: {maxAgeHeld: 0s}")
 	g.move("100")
 	g.Price = func(uint64) string { return "" }
@@ -215,7 +215,7 @@ func TestResumeAfterAnOpeningKeepsItsQuarantine(t *testing.T) {
 func TestLargeBooksFitAReportWithTheBundledSpecs(t *testing.T) {
 	g := startProtected(t)
 	v := fixed.MustParse("1234567.123456789")
-	o := g.reportBooks(func(o *core.Opening) {
+	o := g.reportBooks(func(o *core.OpeningBalances) {
 		o.Secret = strings.Repeat("s", 63)
 		o.Market = strings.Repeat("m", 64)
 		o.Tick = 1e9
@@ -252,7 +252,7 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 	g.LedgerOptions = ledger.Options{}
 	g.Start()
 	g.tick()
-	g.reportBooks(func(o *core.Opening) { o.Tick = 1000 })
+	g.reportBooks(func(o *core.OpeningBalances) { o.Tick = 1000 })
 	g.Crash()
 	g.expect(haltReason(g.TryStart()) == loop.HaltLedgerDamaged, "a halt of the older ledger")
 	g.ReportedBooks = ""
@@ -272,9 +272,11 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 func TestReportedBooksThatDoNotFitHaltBeforeTheFirstRecord(t *testing.T) {
 	for want, spoil := range map[loop.HaltReason]func(*guarded){
 		loop.HaltAnotherMarket: func(g *guarded) {
-			g.reportBooks(func(o *core.Opening) { o.Market = "elsewhere" })
+			g.reportBooks(func(o *core.OpeningBalances) { o.Market = "elsewhere" })
 		},
-		loop.HaltAnotherSecret:     func(g *guarded) { g.reportBooks(func(o *core.Opening) { o.Secret = "another" }) },
+		loop.HaltAnotherSecret: func(g *guarded) {
+			g.reportBooks(func(o *core.OpeningBalances) { o.Secret = "another" })
+		},
 		loop.HaltUndecodableReport: func(g *guarded) { g.ReportedBooks = "{" },
 	} {
 		g := startGuarded(t)

@@ -41,7 +41,7 @@ type Reporter struct {
 	Books string
 	// Unbooked holds books with a loss that the ledger lacks, or nil. Reports carry these books, so that the
 	// cluster goes on remembering the loss. The Reporter clears the field once the ledger has caught up.
-	Unbooked *core.Opening
+	Unbooked *core.OpeningBalances
 	// Specs is Report.Specs. It must not be modified, because reports share it.
 	Specs *v1alpha1.SpecsReport
 	// Archive returns Report.Archive. It is nil without an archive.
@@ -401,7 +401,7 @@ func (r *Reporter) noteBooks(status loop.Status, ms int64) {
 		if r.last.record == nil || status.Reconciling {
 			return
 		}
-		books = status.State.Opening(status.Boot, ms)
+		books = status.State.OpeningBalances(status.Boot, ms)
 	}
 	if text := books.Text(v1alpha1.MaxBooksBytes); text != "" {
 		r.Books = text

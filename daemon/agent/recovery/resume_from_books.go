@@ -30,10 +30,10 @@ type Start struct {
 
 // Result says what the loop needs to know of the books. It is zero if the ledger continues as it is.
 type Result struct {
-	// Opening is what the ledger must adopt before its first tick, or nil.
-	Opening *core.Opening
+	// OpeningBalances is what the ledger must adopt before its first tick, or nil.
+	OpeningBalances *core.OpeningBalances
 	// Unbooked are books with a loss that the ledger lacks, or nil.
-	Unbooked *core.Opening
+	Unbooked *core.OpeningBalances
 }
 
 // Resume decides how a replayed ledger continues. Its error is a *loop.HaltError.
@@ -43,9 +43,9 @@ func Resume(s *Start) (Result, error) {
 	switch Choose(Situation{Volume: s.volume(), Archive: s.Archive, Books: age, Lease: s.Lease}) {
 	case FromBooks:
 		books.Unbooked = false
-		return Result{Opening: books}, nil
+		return Result{OpeningBalances: books}, nil
 	case FromNothing:
-		return Result{Opening: &core.Opening{MS: s.MS, Market: s.Config.Venue.Market()}}, nil
+		return Result{OpeningBalances: &core.OpeningBalances{MS: s.MS, Market: s.Config.Venue.Market()}}, nil
 	case CatchUp:
 		if books.MissingLoss(state) > 0 {
 			books.Unbooked = true
@@ -85,8 +85,8 @@ func (s *Start) volume() Volume {
 
 // readBooks decodes the books, and compares them with the ledger. The error says why they are Unusable.
 // Tick numbers continue from adopted books, so the same books are never Newer twice.
-func (s *Start) readBooks() (*core.Opening, Books, error) {
-	unusable := func(reason loop.HaltReason, err error) (*core.Opening, Books, error) {
+func (s *Start) readBooks() (*core.OpeningBalances, Books, error) {
+	unusable := func(reason loop.HaltReason, err error) (*core.OpeningBalances, Books, error) {
 		return nil, Unusable, &loop.HaltError{Reason: reason, Err: err}
 	}
 	if s.Books == "" {
@@ -96,7 +96,7 @@ func (s *Start) readBooks() (*core.Opening, Books, error) {
 		return unusable(loop.HaltUndecodableReport,
 			fmt.Errorf("the reported books: expected at most %d bytes, found %d", maxBooks, len(s.Books)))
 	}
-	books := &core.Opening{}
+	books := &core.OpeningBalances{}
 	if err := json.Unmarshal([]byte(s.Books), books); err != nil {
 		return unusable(loop.HaltUndecodableReport, fmt.Errorf("the reported books: %w", err))
 	}

@@ -18,10 +18,12 @@ func outcome(s *recovery.Start) string {
 	switch r, err := recovery.Resume(s); {
 	case err != nil:
 		return err.Error()
-	case r.Opening != nil:
-		return fmt.Sprintf("opens at tick %d and time %d, marked %t", r.Opening.Tick, r.Opening.MS, r.Opening.Unbooked)
+	case r.OpeningBalances != nil:
+		return fmt.Sprintf("opens at tick %d and time %d, marked %t",
+			r.OpeningBalances.Tick, r.OpeningBalances.MS, r.OpeningBalances.Unbooked)
 	case r.Unbooked != nil:
-		return fmt.Sprintf("lacks a loss, marked %t", r.Unbooked.Unbooked)
+		return fmt.Sprintf("lacks a loss, marked %t",
+			r.Unbooked.Unbooked)
 	}
 	return "continues"
 }

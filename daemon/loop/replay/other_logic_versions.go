@@ -256,9 +256,9 @@ func bootInvariantsOf(s *core.State) bootInvariants {
 	return c
 }
 
-// checkOpening returns an error if the books in a boot record differ from closing, the books just
+// checkOpeningBooks returns an error if the books in a boot record differ from closing, the books just
 // before that boot.
-func (r *Replayer) checkOpening(boot *ledger.Record, closing bootInvariants) error {
+func (r *Replayer) checkOpeningBooks(boot *ledger.Record, closing bootInvariants) error {
 	if opening := bootInvariantsOf(&r.State); opening != closing {
 		return &DivergedError{boot.Seq, "opening books", fmt.Sprintf("%+v", closing), fmt.Sprintf("%+v", opening)}
 	}

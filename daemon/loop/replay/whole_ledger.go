@@ -145,7 +145,7 @@ func (a *pass) apply(rec *ledger.Record) error {
 	}
 	a.count(rec)
 	if rec.Kind == ledger.KindBoot {
-		if err := a.replayer.checkOpening(rec, closing); err != nil {
+		if err := a.replayer.checkOpeningBooks(rec, closing); err != nil {
 			return err
 		}
 	}
