@@ -73,7 +73,7 @@ func (w *world) replaceWithoutNode(old *corev1.Pod) {
 	w.must(w.c.Create(w.ctx, next))
 }
 
-func TestDeletedNodeStallsOnlyAnAgentWithoutASpareLong(t *testing.T) {
+func TestDeletedNodeStallsOnlyAnAgentWithoutAStandbyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const command = "kubectl tau recover " + agentName

@@ -22,7 +22,7 @@ import (
 
 const (
 	originalName = agentName + "-taud"
-	spareName    = agentName + "-taud-1"
+	standbyName  = agentName + "-taud-1"
 )
 
 // witnessed starts an agent whose archive has a head.
@@ -35,17 +35,17 @@ func (w *world) witnessed() *v1alpha1.Report {
 	return r
 }
 
-// startSpare lets the agent fall silent, and gives its spare a volume and a pod.
-func (w *world) startSpare() *corev1.Pod {
+// startStandby lets the agent fall silent, and gives its standby a volume and a pod.
+func (w *world) startStandby() *corev1.Pod {
 	w.t.Helper()
 	w.later(20 * time.Second)
 	w.settle()
 	claim := &corev1.PersistentVolumeClaim{}
-	w.must(w.c.Get(w.ctx, w.key(spareName), claim))
+	w.must(w.c.Get(w.ctx, w.key(standbyName), claim))
 	claim.Spec.VolumeName = w.ns
 	w.must(w.c.Update(w.ctx, claim))
 	set := &appsv1.StatefulSet{}
-	w.must(w.c.Get(w.ctx, w.key(spareName), set))
+	w.must(w.c.Get(w.ctx, w.key(standbyName), set))
 	return bootPod(w.t, w.ctx, w.c, set)
 }
 
@@ -91,11 +91,11 @@ func (w *world) freezeLease() {
 	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{Get: get})
 }
 
-func TestSpareBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
+func TestStandbyBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	r := w.witnessed()
-	pod := w.startSpare()
+	pod := w.startStandby()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, plan.ReasonFailingOver)
 	r.PodUID = string(pod.UID)
 	r.Epoch++
@@ -105,13 +105,13 @@ func TestSpareBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 		w.restartOperator()
 		w.pass()
 	}
-	w.expectInstances(spareName, originalName, spareName)
+	w.expectInstances(standbyName, originalName, standbyName)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 
 	service := &corev1.Service{}
 	w.must(w.c.Get(w.ctx, w.key(originalName), service))
 	claim := &corev1.PersistentVolumeClaim{}
-	w.must(w.c.Get(w.ctx, w.key(spareName), claim))
+	w.must(w.c.Get(w.ctx, w.key(standbyName), claim))
 	terms := pod.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
 	got := map[string]string{
 		"status":  w.resource().Status.Daemon.Pod,
@@ -126,12 +126,12 @@ func TestSpareBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 		}
 	}
 	want := map[string]string{
-		"status":  spareName + "-0",
-		"service": spareName + "-0",
+		"status":  standbyName + "-0",
+		"service": standbyName + "-0",
 		"anchors": w.claim().Annotations[desired.AnnotationAnchors],
 		"avoids":  w.ns,
 		"advice":  "kubectl delete pvc --wait=false -n " + w.ns + " " + originalName,
-		"mounts":  spareName,
+		"mounts":  standbyName,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("after the failover (-want +got):\n%s", diff)
@@ -142,27 +142,27 @@ func TestSpareBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 	w.must(w.c.Update(w.ctx, claim))
 	recreated := &plan.Observed{TauDaemon: w.manifest()}
 	w.must(w.r.observeInstances(w.ctx, recreated))
-	if got := recreated.InstanceName(); got != spareName {
-		t.Errorf("expected a recreated resource to use %s, found %s", spareName, got)
+	if got := recreated.InstanceName(); got != standbyName {
+		t.Errorf("expected a recreated resource to use %s, found %s", standbyName, got)
 	}
 
 	w.must(w.c.Delete(w.ctx, w.claim()))
 	w.settle()
 	w.expectNo(v1alpha1.ConditionVolumeKept)
-	w.expectInstances(spareName, spareName)
+	w.expectInstances(standbyName, standbyName)
 }
 
-func TestStoppedSpareLosesItsClaimOnlyIfItNeverLedLong(t *testing.T) {
+func TestStoppedStandbyLosesItsClaimOnlyIfItNeverLedLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	for epochs, claims := range map[int32][]string{0: {originalName}, 2: {originalName, spareName}} {
+	for epochs, claims := range map[int32][]string{0: {originalName}, 2: {originalName, standbyName}} {
 		w := newWorld(t)
 		r := w.witnessed()
-		pod := w.startSpare()
+		pod := w.startStandby()
 		r.Tick++
 		w.report(r)
 		w.settle()
-		w.expectInstances(originalName, originalName, spareName)
+		w.expectInstances(originalName, originalName, standbyName)
 		w.freezeLease()
 		if lease := w.lease(); epochs > 0 {
 			lease.Spec.LeaseTransitions = &epochs
@@ -174,7 +174,7 @@ func TestStoppedSpareLosesItsClaimOnlyIfItNeverLedLong(t *testing.T) {
 	}
 }
 
-func TestSilenceThatTheOperatorDidNotWatchGetsNoSpareLong(t *testing.T) {
+func TestSilenceThatTheOperatorDidNotWatchGetsNoStandbyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -192,22 +192,22 @@ func TestSilenceThatTheOperatorDidNotWatchGetsNoSpareLong(t *testing.T) {
 	w.expectInstances(originalName, originalName)
 }
 
-func TestSpareTakesNoForeignClaimLong(t *testing.T) {
+func TestStandbyTakesNoForeignClaimLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
 	w.witnessed()
-	name := metav1.ObjectMeta{Namespace: w.ns, Name: spareName}
+	name := metav1.ObjectMeta{Namespace: w.ns, Name: standbyName}
 	w.must(w.c.Create(w.ctx, &corev1.PersistentVolumeClaim{ObjectMeta: name, Spec: w.claim().Spec}))
 	w.later(time.Minute)
 	_, err := w.tryPass()
 	if message := w.condition(v1alpha1.ConditionReady).Message; !strings.Contains(message, "is not owned") {
 		t.Errorf("expected the foreign claim in the status, found %q and %v", message, err)
 	}
-	w.expectInstances(originalName, originalName, spareName)
+	w.expectInstances(originalName, originalName, standbyName)
 }
 
-func TestSilentFleetGetsItsSparesGraduallyLong(t *testing.T) {
+func TestSilentFleetGetsItsStandbysGraduallyLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const agents = 12
@@ -224,20 +224,20 @@ func TestSilentFleetGetsItsSparesGraduallyLong(t *testing.T) {
 	var got []int
 	for _, wait := range []time.Duration{19 * time.Second, time.Second, time.Second, time.Second} {
 		first.later(wait)
-		spares := 0
+		standbys := 0
 		for _, w := range fleet {
 			w.pass()
 			first.events()
-			spares += len(w.instances().Claims) - 1
+			standbys += len(w.instances().Claims) - 1
 		}
-		got = append(got, spares)
+		got = append(got, standbys)
 	}
 	if diff := cmp.Diff([]int{0, 10, 10, 11}, got); diff != "" {
-		t.Errorf("spares after 19, 20, 21 and 22 s (-want +got):\n%s", diff)
+		t.Errorf("standbys after 19, 20, 21 and 22 s (-want +got):\n%s", diff)
 	}
 }
 
-func TestSpareBeyondAQuotaHoldsUpNoOtherLong(t *testing.T) {
+func TestStandbyBeyondAQuotaHoldsUpNoOtherLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
@@ -253,7 +253,7 @@ func TestSpareBeyondAQuotaHoldsUpNoOtherLong(t *testing.T) {
 	}
 	w.awaitAdmission(probe, true)
 	w.later(20 * time.Second)
-	for range sparesAtOnce + 1 {
+	for range standbysAtOnce + 1 {
 		w.pass()
 		w.expectStalled(plan.ReasonFailingOver, "exceeded quota: team")
 	}
@@ -261,7 +261,7 @@ func TestSpareBeyondAQuotaHoldsUpNoOtherLong(t *testing.T) {
 	w.awaitAdmission(probe, false)
 	for _, each := range []*world{other, w} {
 		each.pass()
-		if diff := cmp.Diff([]string{originalName, spareName}, each.instances().Claims); diff != "" {
+		if diff := cmp.Diff([]string{originalName, standbyName}, each.instances().Claims); diff != "" {
 			t.Errorf("claims in %s (-want +got):\n%s", each.ns, diff)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // An instance is a StatefulSet and a volume claim of the same name. An agent begins as instance 0, and
 // each failover moves it to a higher one.
 
-// AnnotationSpareAt holds, on a spare's claim, the Lease's UID/EPOCH when the claim was created. It
-// shows later whether the spare can have acquired the Lease.
+// AnnotationSpareAt holds, on a standby's claim, the Lease's UID/EPOCH when the claim was created. It
+// shows later whether the standby can have acquired the Lease.
 const AnnotationSpareAt = "taudaemon.io/spare-at"
 
 // AnnotationSuccessor names, on a claim left by a failover, the instance that took over. The old
@@ -21,7 +21,7 @@ const AnnotationSpareAt = "taudaemon.io/spare-at"
 // deleted.
 const AnnotationSuccessor = "taudaemon.io/successor"
 
-// unreachableSeconds is how long a spare's pod stays on a node that does not respond. Kubernetes'
+// unreachableSeconds is how long a standby's pod stays on a node that does not respond. Kubernetes'
 // default is 300.
 const unreachableSeconds = 10
 
@@ -42,11 +42,11 @@ func InstanceOf(name, child string) (n int, is bool) {
 	return n, true
 }
 
-// PlaceSpare keeps a spare's pod off the unresponsive daemon's node, which the scheduler may still
+// PlaceStandby keeps a standby's pod off the unresponsive daemon's node, which the scheduler may still
 // consider healthy. It also shortens the pod's toleration of an unreachable node, because only
-// eviction shows the operator that the spare's node died. Both settings remain until the pod is
+// eviction shows the operator that the standby's node died. Both settings remain until the pod is
 // replaced.
-func PlaceSpare(pod *applycore.PodSpecApplyConfiguration, silentNode string) {
+func PlaceStandby(pod *applycore.PodSpecApplyConfiguration, silentNode string) {
 	pod.WithTolerations(applycore.Toleration().
 		WithKey(corev1.TaintNodeUnreachable).
 		WithOperator(corev1.TolerationOpExists).

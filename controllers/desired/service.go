@@ -23,7 +23,7 @@ const (
 
 // BuildService returns the headless Service that gives the pod a name for users and scrapers. It
 // also publishes a pod that is not ready, because that is when its status page is needed most.
-// So it selects only the pod of the agent's instance, and no spare or pod on a dead node.
+// So it selects only the pod of the agent's instance, and no standby or pod on a dead node.
 //
 // before is the existing Service while the pod still runs another configuration, and nil otherwise.
 // Its inbox port stays open, because the update may be waiting for a proposal to sell.

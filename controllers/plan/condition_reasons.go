@@ -10,11 +10,11 @@ const (
 	ReasonVolumeLost = "VolumeLost"
 	// ReasonNodeDeleted: the only node that could mount the volume was deleted.
 	ReasonNodeDeleted = "NodeDeleted"
-	// ReasonFailingOver: the daemon is silent, and a spare competes for the Lease.
+	// ReasonFailingOver: the daemon is silent, and a standby competes for the Lease.
 	ReasonFailingOver = "FailingOver"
-	// ReasonFailedOver: a spare has taken over, or may have.
+	// ReasonFailedOver: a standby has taken over, or may have.
 	ReasonFailedOver = "FailedOver"
-	// ReasonFailoverLimit: the daemon is silent, and too many recent failovers prevent a spare.
+	// ReasonFailoverLimit: the daemon is silent, and too many recent failovers prevent a standby.
 	ReasonFailoverLimit = "FailoverLimit"
 	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"

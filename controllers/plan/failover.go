@@ -18,22 +18,22 @@ import (
 // This file holds all the rules for a failover. The operator can't know whether a node is dead, or
 // whether the archive will respond, so it takes nothing away until a successor runs.
 //
-//  1. An agent with a witnessed archive that misses two reports gets a spare: a second instance, on
+//  1. An agent with a witnessed archive that misses two reports gets a standby: a second instance, on
 //     another node. Only silence that this operator has watched counts.
-//  2. The Lease decides. If the original reports again, the spare stops. If the spare reports Running,
+//  2. The Lease decides. If the original reports again, the standby stops. If the standby reports Running,
 //     its claim gets the anchors, which makes it the agent, and the original stops.
 //  3. No claim is deleted whose daemon may have held the Lease, and no pod is force-deleted.
-//  4. A spare is replaced if no kubelet has it in time, or if the template changes.
-//  5. KeptPerDay kept claims that are younger than a day stop further spares.
+//  4. A standby is replaced if no kubelet has it in time, or if the template changes.
+//  5. KeptPerDay kept claims that are younger than a day stop further standbys.
 
 const (
-	// spareStart is how long the first spare may wait for a kubelet to accept its pod. The spare's
+	// standbyStart is how long the first standby may wait for a kubelet to accept its pod. The standby's
 	// node may be dead too.
-	spareStart = time.Minute
-	// sparePoll is how often a failover is reconciled without a watch event.
-	sparePoll = 2 * time.Second
+	standbyStart = time.Minute
+	// standbyPoll is how often a failover is reconciled without a watch event.
+	standbyPoll = 2 * time.Second
 	// KeptPerDay limits the volume claims that failovers may leave behind in a day, in case a fault
-	// recurs on every spare.
+	// recurs on every standby.
 	KeptPerDay = 5
 	// terminationSlack is how long a kubelet may need to remove a pod after its grace period.
 	terminationSlack = 30 * time.Second
@@ -50,14 +50,14 @@ type Instance struct {
 	Claim *corev1.PersistentVolumeClaim
 }
 
-// Failover is the plan for the spare and for earlier instances, by their numbers in
+// Failover is the plan for the standby and for earlier instances, by their numbers in
 // Observed.Others.
 type Failover struct {
-	// Spare is the number of the instance that must exist as a spare, or 0. If Won is set, it
+	// Standby is the number of the instance that must exist as a standby, or 0. If Won is set, it
 	// becomes the active instance.
-	Spare int
-	Won   bool
-	// Limited is true if only KeptPerDay prevents a spare.
+	Standby int
+	Won     bool
+	// Limited is true if only KeptPerDay prevents a standby.
 	Limited bool
 	// Stop lists the instances whose StatefulSet is deleted, and Unused those whose claim is. The
 	// claims in Kept stay until the user deletes them.
@@ -67,23 +67,23 @@ type Failover struct {
 func decideFailover(o *Observed, p *Plan) (f Failover) {
 	back := o.ReportState.LeaseHeld && o.Now.Sub(o.Memory.ReportSeen) < o.patience()
 	own := o.ReportState.Report
-	moved := own != nil && own.Reason == haltSuperseded // a spare would take the ledger back
+	moved := own != nil && own.Reason == haltSuperseded // a standby would take the ledger back
 	wanted := p.Replicas > 0 && o.Approved() != nil && o.Lease != nil && !back && !moved
 	recent := 0
 	for _, n := range slices.Sorted(maps.Keys(o.Others)) {
 		i := o.Others[n]
-		spare := i.Set != nil && n > o.Instance
+		standby := i.Set != nil && n > o.Instance
 		switch {
-		case spare && tookOver(o.ReportOf(i.Pod), p):
-			f.Spare = n
+		case standby && tookOver(o.ReportOf(i.Pod), p):
+			f.Standby = n
 			f.Won = true
-		case spare && f.Spare == 0 && wanted && o.mayStillWin(i):
-			f.Spare = n
+		case standby && f.Standby == 0 && wanted && o.mayStillWin(i):
+			f.Standby = n
 		case i.Set != nil:
 			f.Stop = append(f.Stop, n)
 		}
 		switch {
-		case n == f.Spare && spare || i.Claim == nil || i.Claim.DeletionTimestamp != nil:
+		case n == f.Standby && standby || i.Claim == nil || i.Claim.DeletionTimestamp != nil:
 		case !o.neverLed(i.Claim) || o.Stranded(i.Pod):
 			f.Kept = append(f.Kept, n)
 			if o.Now.Sub(i.Claim.CreationTimestamp.Time) < 24*time.Hour {
@@ -93,16 +93,16 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 			f.Unused = append(f.Unused, n)
 		}
 	}
-	if f.Spare == 0 && wanted && o.MayFailOver() && o.Silence() >= o.patience() {
+	if f.Standby == 0 && wanted && o.MayFailOver() && o.Silence() >= o.patience() {
 		f.Limited = recent >= KeptPerDay
 		if !f.Limited {
-			f.Spare = o.freeInstance()
+			f.Standby = o.freeInstance()
 		}
 	}
 	return f
 }
 
-// tookOver reports whether a spare's report, which may be nil, shows that the spare has taken over
+// tookOver reports whether a standby's report, which may be nil, shows that the standby has taken over
 // the ledger. A manual halt counts too, because that state was restored with the ledger.
 func tookOver(r *v1alpha1.Report, p *Plan) bool {
 	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == haltOrdered && p.Commands.Halt == "")
@@ -127,7 +127,7 @@ func (o *Observed) ReportOf(pod *corev1.Pod) *v1alpha1.Report {
 	return nil
 }
 
-// MayFailOver reports whether a spare could restore the ledger without missing a sell. Uniswap has
+// MayFailOver reports whether a standby could restore the ledger without missing a sell. Uniswap has
 // no order history, so there the last daemon must have stopped with all its records archived.
 func (o *Observed) MayFailOver() bool {
 	last := o.ReportState.Last
@@ -141,7 +141,7 @@ func (o *Observed) MayFailOver() bool {
 		last.Archive.PendingRecords == 0 && !o.leaseTakenAfter(last.Epoch)
 }
 
-// patience returns how long a daemon may be silent before it gets a spare: two report intervals.
+// patience returns how long a daemon may be silent before it gets a standby: two report intervals.
 func (o *Observed) patience() time.Duration { return 2 * reportInterval(o.TauDaemon, o.Lease) }
 
 // Silence returns how long the operator has been waiting for a report from the active pod.
@@ -212,19 +212,19 @@ func markedNotReady(c corev1.PodCondition) bool {
 		(c.Reason == "" || c.Reason == "NodeNotReady")
 }
 
-// mayStillWin reports whether a spare is worth keeping: it has the approved template, and a kubelet
-// has accepted its pod or still has time to. That time doubles with each spare, so that slow
+// mayStillWin reports whether a standby is worth keeping: it has the approved template, and a kubelet
+// has accepted its pod or still has time to. That time doubles with each standby, so that slow
 // storage succeeds and a full cluster wastes few volumes.
-func (o *Observed) mayStillWin(spare Instance) bool {
-	template, err := desired.ApprovedTemplate(spare.Set)
-	if err != nil || template.Digest != o.Applied.Digest || spare.Pod != nil && spare.Pod.DeletionTimestamp != nil {
+func (o *Observed) mayStillWin(standby Instance) bool {
+	template, err := desired.ApprovedTemplate(standby.Set)
+	if err != nil || template.Digest != o.Applied.Digest || standby.Pod != nil && standby.Pod.DeletionTimestamp != nil {
 		return false
 	}
-	accepted := spare.Pod != nil && len(spare.Pod.Status.ContainerStatuses) > 0
-	return accepted || o.Now.Sub(spare.Set.CreationTimestamp.Time) < max(spareStart, o.Silence()/2)
+	accepted := standby.Pod != nil && len(standby.Pod.Status.ContainerStatuses) > 0
+	return accepted || o.Now.Sub(standby.Set.CreationTimestamp.Time) < max(standbyStart, o.Silence()/2)
 }
 
-// AnchorsToMove returns the anchors to copy to a spare that took over. The spare restored only the
+// AnchorsToMove returns the anchors to copy to a standby that took over. The standby restored only the
 // current ledger. The anchors of other Live ledgers are copied too, so that those can't restart
 // empty. Those of other Paper ledgers are dropped.
 func (o *Observed) AnchorsToMove() desired.Anchors {
@@ -237,20 +237,20 @@ func (o *Observed) AnchorsToMove() desired.Anchors {
 	return moved
 }
 
-// SpareAt returns the value of desired.AnnotationSpareAt for a claim created epochsAgo epochs
+// StandbyAt returns the value of desired.AnnotationSpareAt for a claim created epochsAgo epochs
 // before the Lease's current one.
-func (o *Observed) SpareAt(epochsAgo int32) string {
+func (o *Observed) StandbyAt(epochsAgo int32) string {
 	return fmt.Sprintf("%s/%d", o.Lease.UID, ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)-epochsAgo)
 }
 
-// neverLed reports whether nothing can have been recorded on a spare's claim: it has no volume, or only
+// neverLed reports whether nothing can have been recorded on a standby's claim: it has no volume, or only
 // the agent's daemon has acquired the Lease since the claim was created.
 func (o *Observed) neverLed(claim *corev1.PersistentVolumeClaim) bool {
 	at := claim.Annotations[desired.AnnotationSpareAt]
 	if at == "" || claim.Annotations[desired.AnnotationAnchors] != "" || o.Lease == nil {
 		return false
 	}
-	return claim.Spec.VolumeName == "" || at == o.SpareAt(0) || at == o.SpareAt(1) && o.ReportState.LeaseHeld
+	return claim.Spec.VolumeName == "" || at == o.StandbyAt(0) || at == o.StandbyAt(1) && o.ReportState.LeaseHeld
 }
 
 // Node returns the node of the agent's pod, or else of its last report, or "".

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-func TestOnlyUnexplainedSilenceGetsASpare(t *testing.T) {
+func TestOnlyUnexplainedSilenceGetsAStandby(t *testing.T) {
 	type scene = plantest.Scene
 	ago := func(s *scene, d time.Duration) metav1.Time { return metav1.NewTime(s.Now.Add(-d)) }
 	ended := func(s *scene, phase v1alpha1.Phase) {
@@ -85,8 +85,8 @@ func TestOnlyUnexplainedSilenceGetsASpare(t *testing.T) {
 	} {
 		s := plantest.Silent(t)
 		c.change(s)
-		if got := plan.Decide(s.Observed()).Failover.Spare; got != c.want {
-			t.Errorf("%s: expected the spare %d, found %d", name, c.want, got)
+		if got := plan.Decide(s.Observed()).Failover.Standby; got != c.want {
+			t.Errorf("%s: expected the standby %d, found %d", name, c.want, got)
 		}
 	}
 }
@@ -117,11 +117,11 @@ func TestUniswapFailsOverOnlyAfterACleanStop(t *testing.T) {
 	}
 }
 
-func TestLeaseDecidesAboutASpare(t *testing.T) {
+func TestLeaseDecidesAboutAStandby(t *testing.T) {
 	type change func(*plan.Observed, *plan.Instance)
 	reports := func(phase v1alpha1.Phase) change {
 		return func(o *plan.Observed, _ *plan.Instance) {
-			o.ReportState = plan.ReportState{Last: &v1alpha1.Report{PodUID: "spare", Phase: phase}}
+			o.ReportState = plan.ReportState{Last: &v1alpha1.Report{PodUID: "standby", Phase: phase}}
 		}
 	}
 	epoch := func(n int32) change {
@@ -150,37 +150,37 @@ func TestLeaseDecidesAboutASpare(t *testing.T) {
 		changes []change
 		want    plan.Failover
 	}{
-		"it waits":               {[]change{later}, plan.Failover{Spare: 1}},
-		"it halts":               {[]change{halts, epoch(1)}, plan.Failover{Spare: 1}},
-		"the user's halt":        {[]change{halts, ordered}, plan.Failover{Spare: 1, Won: true}},
-		"the operator's halt":    {[]change{halts, ordered, keyInUse}, plan.Failover{Spare: 1}},
-		"it runs":                {[]change{reports(v1alpha1.PhaseRunning)}, plan.Failover{Spare: 1, Won: true}},
-		"no kubelet yet":         {[]change{pending}, plan.Failover{Spare: 1}},
-		"no kubelet in time":     {[]change{pending, later}, plan.Failover{Spare: 2, Stop: one}},
-		"a later one has longer": {[]change{pending, afterAnHour, later}, plan.Failover{Spare: 1}},
-		"its node dies":          {[]change{evicted, later}, plan.Failover{Spare: 2, Stop: one, Kept: one}},
-		"an edit":                {[]change{edited}, plan.Failover{Spare: 2, Stop: one}},
-		"a later one has won":    {[]change{overtaken}, plan.Failover{Spare: 3, Stop: one}},
+		"it waits":               {[]change{later}, plan.Failover{Standby: 1}},
+		"it halts":               {[]change{halts, epoch(1)}, plan.Failover{Standby: 1}},
+		"the user's halt":        {[]change{halts, ordered}, plan.Failover{Standby: 1, Won: true}},
+		"the operator's halt":    {[]change{halts, ordered, keyInUse}, plan.Failover{Standby: 1}},
+		"it runs":                {[]change{reports(v1alpha1.PhaseRunning)}, plan.Failover{Standby: 1, Won: true}},
+		"no kubelet yet":         {[]change{pending}, plan.Failover{Standby: 1}},
+		"no kubelet in time":     {[]change{pending, later}, plan.Failover{Standby: 2, Stop: one}},
+		"a later one has longer": {[]change{pending, afterAnHour, later}, plan.Failover{Standby: 1}},
+		"its node dies":          {[]change{evicted, later}, plan.Failover{Standby: 2, Stop: one, Kept: one}},
+		"an edit":                {[]change{edited}, plan.Failover{Standby: 2, Stop: one}},
+		"a later one has won":    {[]change{overtaken}, plan.Failover{Standby: 3, Stop: one}},
 		"the original is back":   {[]change{back}, plan.Failover{Stop: one}},
 		"the ledger has moved":   {[]change{moved}, plan.Failover{Stop: one}},
 		"its pod still runs":     {[]change{back, stopped}, plan.Failover{}},
 		"it never led":           {[]change{back, gone}, plan.Failover{Unused: one}},
 		"the original rebooted":  {[]change{back, gone, epoch(1)}, plan.Failover{Unused: one}},
-		"it led":                 {[]change{halts, gone, epoch(1)}, plan.Failover{Spare: 2, Kept: one}},
+		"it led":                 {[]change{halts, gone, epoch(1)}, plan.Failover{Standby: 2, Kept: one}},
 		"it may have led":        {[]change{back, gone, epoch(2)}, plan.Failover{Kept: one}},
 		"the Lease is new":       {[]change{back, gone, newLease}, plan.Failover{Kept: one}},
 		"it has no volume":       {[]change{back, gone, epoch(2), unbound}, plan.Failover{Unused: one}},
 	} {
 		o := plantest.Silent(t).Observed()
-		spare := plan.Instance{Set: o.StatefulSet.DeepCopy(), Pod: o.Pod.DeepCopy()}
-		spare.Set.CreationTimestamp.Time = o.Now
-		spare.Pod.UID = "spare"
-		spare.Claim = &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{VolumeName: "disk"}}
-		spare.Claim.Annotations = map[string]string{desired.AnnotationSpareAt: o.SpareAt(0)}
+		standby := plan.Instance{Set: o.StatefulSet.DeepCopy(), Pod: o.Pod.DeepCopy()}
+		standby.Set.CreationTimestamp.Time = o.Now
+		standby.Pod.UID = "standby"
+		standby.Claim = &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{VolumeName: "disk"}}
+		standby.Claim.Annotations = map[string]string{desired.AnnotationSpareAt: o.StandbyAt(0)}
 		for _, change := range c.changes {
-			change(o, &spare)
+			change(o, &standby)
 		}
-		o.Others = map[int]plan.Instance{1: spare}
+		o.Others = map[int]plan.Instance{1: standby}
 		if diff := cmp.Diff(c.want, plan.Decide(o).Failover); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
@@ -193,12 +193,12 @@ func TestSilenceIsCheckedWithoutAWatchEvent(t *testing.T) {
 		s.Now = s.Now.Add(-early)
 		o := s.Observed()
 		if got := plan.RequeueAfter(o, plan.Decide(o), &o.Memory); got != want {
-			t.Errorf("%s before a spare is due: expected a reconcile after %s, found %s", early, want, got)
+			t.Errorf("%s before a standby is due: expected a reconcile after %s, found %s", early, want, got)
 		}
 	}
 }
 
-func TestSpareGetsNoAnchorOfAnEarlierPaperLedger(t *testing.T) {
+func TestStandbyGetsNoAnchorOfAnEarlierPaperLedger(t *testing.T) {
 	o := plantest.Silent(t).Observed()
 	o.HeadState.Anchors = desired.Anchors{"paper": {}, "paper-BTC-USD": {}, "live-ETH-USD": {}}
 	if diff := cmp.Diff(desired.Anchors{"paper": {}, "live-ETH-USD": {}}, o.AnchorsToMove()); diff != "" {
@@ -206,9 +206,9 @@ func TestSpareGetsNoAnchorOfAnEarlierPaperLedger(t *testing.T) {
 	}
 }
 
-func TestNoticeOfASpareConfirmsNoPosition(t *testing.T) {
+func TestNoticeOfAStandbyConfirmsNoPosition(t *testing.T) {
 	s := plantest.Silent(t)
-	s.Report.PodUID = "spare"
+	s.Report.PodUID = "standby"
 	s.Report.Phase = v1alpha1.PhaseHalted
 	s.Report.Position.Quantity = "2"
 	if got := s.Observed().Position(&s.Report.Position).Quantity; got != v1alpha1.QuantityUnknown {
@@ -217,7 +217,7 @@ func TestNoticeOfASpareConfirmsNoPosition(t *testing.T) {
 }
 
 func TestOnlyTheAgentsOwnReportEndsItsSilence(t *testing.T) {
-	for pod, want := range map[string]time.Duration{"pod": 0, "spare": 20 * time.Second} {
+	for pod, want := range map[string]time.Duration{"pod": 0, "standby": 20 * time.Second} {
 		s := plantest.Silent(t)
 		s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
 		o := s.Observed()
@@ -231,19 +231,19 @@ func TestOnlyTheAgentsOwnReportEndsItsSilence(t *testing.T) {
 	}
 }
 
-func TestDrainedLiveAgentGetsASpareOfItsApprovedTemplate(t *testing.T) {
+func TestDrainedLiveAgentGetsAStandbyOfItsApprovedTemplate(t *testing.T) {
 	s := plantest.Silent(t)
 	s.Live()
 	s.Pod.Spec.NodeName = ""
 	s.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Message: "volume node affinity"}}
 	s.TD.Status.Daemon.Node = "drained"
 	o := s.Observed()
-	if spare := plan.Decide(o).Failover.Spare; spare != 1 || o.Node() != "drained" {
-		t.Errorf("expected the spare 1 to avoid the drained node, found %d and %q", spare, o.Node())
+	if standby := plan.Decide(o).Failover.Standby; standby != 1 || o.Node() != "drained" {
+		t.Errorf("expected the standby 1 to avoid the drained node, found %d and %q", standby, o.Node())
 	}
 	o.ConfigMaps = nil
-	if spare := plan.Decide(o).Failover.Spare; spare != 0 {
-		t.Errorf("expected no spare without the template's ConfigMap, found %d", spare)
+	if standby := plan.Decide(o).Failover.Standby; standby != 0 {
+		t.Errorf("expected no standby without the template's ConfigMap, found %d", standby)
 	}
 }
 

@@ -109,7 +109,7 @@ func (o *Observed) lastReportIsFinal() bool {
 	if r == nil || r.Position.Quantity == "" || r.Epoch < desired.Epoch(o.TauDaemon) {
 		return false
 	}
-	// A waiting spare republishes the last report under its own pod's UID, while the Lease's holder
+	// A waiting standby republishes the last report under its own pod's UID, while the Lease's holder
 	// may still sell. So check who holds the Lease.
 	holder := ptr.Deref(o.Lease.Spec.HolderIdentity, "")
 	last := holder == "" || strings.HasPrefix(holder, r.PodUID+"/")

@@ -14,7 +14,7 @@ import (
 // replaces its pods, and the next one finds no node. Only then does the operator ask package volume
 // whether the claim's node is gone.
 //
-// This concerns only an agent that gets no spare (failover.go). It is Stalled until the user runs
+// This concerns only an agent that gets no standby (failover.go). It is Stalled until the user runs
 // kubectl tau recover, which deletes the claim. Its anchors wait in status.internal.lostVolume for the next one.
 
 // NodePoll is how often the operator looks for the node of a pod's volume while that pod has no node.

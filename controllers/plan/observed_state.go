@@ -65,7 +65,7 @@ type Observed struct {
 	Strategy Strategy
 
 	// Instance is the number of the active StatefulSet and Claim, which a failover changes. Others
-	// holds the spare and the claims left by earlier failovers, by number.
+	// holds the standby and the claims left by earlier failovers, by number.
 	Instance int
 	Others   map[int]Instance
 

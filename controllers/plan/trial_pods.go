@@ -18,7 +18,7 @@ import (
 //
 //  1. A strategy whose pod has changed gets a trial pod first, which must listen. The daemon's trial pod
 //     then tries what the edit has changed, and passes by exiting with code 0.
-//  2. The approved template is the only record of a pass. Until then, every new pod and every spare gets
+//  2. The approved template is the only record of a pass. Until then, every new pod and every standby gets
 //     the old template.
 //  3. After a failure, the next attempt gets new pods, with a back-off. A pod that is only late counts as
 //     failed, but it stays while it can still pass.

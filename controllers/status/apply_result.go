@@ -24,8 +24,8 @@ type Result struct {
 	PodRejected string
 	// StrategyRejected is why the API server rejects the strategy's pod, or "".
 	StrategyRejected string
-	// SpareRejected is the API server's reason for rejecting a spare's StatefulSet or claim, or "".
-	SpareRejected string
+	// StandbyRejected is the API server's reason for rejecting a standby's StatefulSet or claim, or "".
+	StandbyRejected string
 	// OptionalRejected is why the API server rejected a child that the pod does not need, or "".
 	// Such a rejection is not part of Err.
 	OptionalRejected string
@@ -51,7 +51,7 @@ func Join(results ...Result) (all Result) {
 		all.Rejected = cmp.Or(all.Rejected, r.Rejected)
 		all.PodRejected = cmp.Or(all.PodRejected, r.PodRejected)
 		all.StrategyRejected = cmp.Or(all.StrategyRejected, r.StrategyRejected)
-		all.SpareRejected = cmp.Or(all.SpareRejected, r.SpareRejected)
+		all.StandbyRejected = cmp.Or(all.StandbyRejected, r.StandbyRejected)
 		all.ResizeError = cmp.Or(all.ResizeError, r.ResizeError)
 		all.Proof = cmp.Or(all.Proof, r.Proof)
 		all.Learned = all.Learned.Join(r.Learned)

@@ -13,29 +13,29 @@ import (
 
 // This file describes a failover, and a dead node without one. plan/failover.go has the rules.
 
-// failingOver: a spare competes for the Lease.
+// failingOver: a standby competes for the Lease.
 func failingOver(v view) (string, string, bool) {
-	if v.p.Failover.Spare == 0 {
+	if v.p.Failover.Standby == 0 {
 		return "", "", false
 	}
-	return plan.ReasonFailingOver, fmt.Sprintf("%s. The spare pod %s-0 %s", silentDaemon(v.o),
-		desired.InstanceName(v.o.TauDaemon.Name, v.p.Failover.Spare), spareProgress(v)), true
+	return plan.ReasonFailingOver, fmt.Sprintf("%s. The standby pod %s-0 %s", silentDaemon(v.o),
+		desired.InstanceName(v.o.TauDaemon.Name, v.p.Failover.Standby), standbyProgress(v)), true
 }
 
-// failoverStuck: the agent gets no further spare, or its spare is rejected, refuses to take over or is late.
+// failoverStuck: the agent gets no further standby, or its standby is rejected, refuses to take over or is late.
 func failoverStuck(v view) (string, string, bool) {
 	if v.p.Failover.Limited {
-		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. It gets no spare, because failovers have left %d volumes "+
+		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. It gets no standby, because failovers have left %d volumes "+
 			"within a day. Find the cause, and then run: %s", silentDaemon(v.o), plan.KeptPerDay, deleteKept(v)), true
 	}
 	reason, message, is := failingOver(v)
-	r := v.o.ReportOf(v.o.Others[v.p.Failover.Spare].Pod)
+	r := v.o.ReportOf(v.o.Others[v.p.Failover.Standby].Pod)
 	refuses := r != nil && r.Phase == v1alpha1.PhaseHalted && !r.Retrying
 	patience := plan.LongestStart
-	if plan.PodFailure(v.o.Others[v.p.Failover.Spare].Pod) != "" && v.o.Memory.Daemon.Stalled {
-		patience = 0 // neither the agent's pod nor its spare can start
+	if plan.PodFailure(v.o.Others[v.p.Failover.Standby].Pod) != "" && v.o.Memory.Daemon.Stalled {
+		patience = 0 // neither the agent's pod nor its standby can start
 	}
-	stuck := refuses || v.done.SpareRejected != "" || v.o.Silence() >= patience
+	stuck := refuses || v.done.StandbyRejected != "" || v.o.Silence() >= patience
 	return reason, message, is && !v.p.Failover.Won && stuck
 }
 
@@ -47,26 +47,26 @@ func silentDaemon(o *plan.Observed) string {
 	return text
 }
 
-func spareProgress(v view) string {
-	spare := v.o.Others[v.p.Failover.Spare]
-	switch r := v.o.ReportOf(spare.Pod); {
+func standbyProgress(v view) string {
+	standby := v.o.Others[v.p.Failover.Standby]
+	switch r := v.o.ReportOf(standby.Pod); {
 	case v.p.Failover.Won:
 		return "is taking over"
-	case v.done.SpareRejected != "":
-		return "is rejected by the API server (" + v.done.SpareRejected + ")"
-	case v.done.Err != nil && (spare.Set == nil || spare.Claim == nil):
+	case v.done.StandbyRejected != "":
+		return "is rejected by the API server (" + v.done.StandbyRejected + ")"
+	case v.done.Err != nil && (standby.Set == nil || standby.Claim == nil):
 		return "can't be created (" + v.done.Err.Error() + ")"
-	case spare.Set == nil:
+	case standby.Set == nil:
 		return "is about to be created"
-	case plan.PodFailure(spare.Pod) != "":
-		return "does not run yet: " + plan.PodFailure(spare.Pod)
+	case plan.PodFailure(standby.Pod) != "":
+		return "does not run yet: " + plan.PodFailure(standby.Pod)
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
 		return "is halted" + haltCause(r)
 	}
 	return "has started, and reports once it has restored the ledger and the old daemon can no longer trade"
 }
 
-// nodeUnreachable: the pod's node is dead or cut off, and no spare will come.
+// nodeUnreachable: the pod's node is dead or cut off, and no standby will come.
 func nodeUnreachable(v view) (string, string, bool) {
 	o := v.o
 	if !o.Stranded(o.Pod) || o.ReportState.Current() != nil || o.MayFailOver() && v.p.Replicas > 0 {

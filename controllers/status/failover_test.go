@@ -40,7 +40,7 @@ func TestStatusOfADeadNodeSaysWhatComesNext(t *testing.T) {
 		change func(*plan.Observed)
 		want   v1alpha1.State
 	}{
-		"worker-1 is silent. The spare pod eth-usd-taud-5":   {keeps(4, time.Hour), v1alpha1.StatePending},
+		"worker-1 is silent. The standby pod eth-usd-taud-5": {keeps(4, time.Hour), v1alpha1.StatePending},
 		"pod eth-usd-taud-6-0 is about to be created":        {keeps(5, 24*time.Hour), v1alpha1.StatePending},
 		"pvc --wait=false -n trading eth-usd-taud eth-usd-t": {keeps(5, 23*time.Hour), v1alpha1.StateStalled},
 		"pod eth-usd-taud-1-0 is halted":                     {retries, v1alpha1.StatePending},

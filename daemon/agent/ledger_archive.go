@@ -35,7 +35,7 @@ import (
 //  4. Lost sells are booked from the venue's list of orders: see package execution.
 //  5. The newest writer wins. A daemon that finds a successor's object sends nothing more, not even an
 //     exit, and halts until its folder is deleted. But a successor with the same Lease may have been a
-//     spare that has died since, so after that one the folder is restored, like a damaged one.
+//     standby that has died since, so after that one the folder is restored, like a damaged one.
 //  6. Only archived heads are reported, and never one below the last report. So a restore is no
 //     rollback.
 //  7. A restored ledger takes over only on its own account, and only if the agent has not moved: see

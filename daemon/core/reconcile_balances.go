@@ -112,7 +112,7 @@ func (s *State) noteAccount(o *Observation, f *Facts) {
 		s.Remainder = min(s.Remainder, f.Foreign)
 	}
 	if f.balanceCompared && covered && !a.Assumed {
-		s.Covered = Covered{MS: o.MS, Spare: max(a.Total()-s.Position.Qty, 0)}
+		s.Covered = Covered{MS: o.MS, Surplus: max(a.Total()-s.Position.Qty, 0)}
 	}
 	if a.Err == "" {
 		s.Precision = a.precision()
@@ -157,7 +157,7 @@ func (s *State) join(size fixed.Value) {
 	qty := min(max(size-s.Position.Qty, 0), s.Remainder)
 	s.Remainder -= qty
 	s.Foreign.Qty = max(s.Foreign.Qty-qty, 0)
-	s.Covered.Spare = max(s.Covered.Spare-qty, 0)
+	s.Covered.Surplus = max(s.Covered.Surplus-qty, 0)
 	s.Position.Qty += qty
 }
 

@@ -24,8 +24,8 @@ import (
 type Covered struct {
 	// MS is the tick's Unix time in milliseconds, or 0 if there was no such tick.
 	MS int64 `json:"ms"`
-	// Spare is the total balance that the account had beyond the position.
-	Spare fixed.Value `json:"spare,omitzero"`
+	// Surplus is the total balance that the account had beyond the position.
+	Surplus fixed.Value `json:"spare,omitzero"`
 	// Booked is how much has since been booked as sold by hand, so that no sale counts twice.
 	Booked fixed.Value `json:"booked,omitzero"`
 	// UnlockedMS is when an exchange stop was last cancelled, in Unix milliseconds on the venue's

@@ -112,10 +112,10 @@ func TestTickNotesWhetherThePositionIsCovered(t *testing.T) {
 	for name, c := range map[string]struct {
 		account   core.Account
 		unsettled bool
-		// spare is "" if the tick does not count as covered.
-		spare, missing string
+		// surplus is "" if the tick does not count as covered.
+		surplus, missing string
 	}{
-		"covered":             {account: core.Account{Base: 3 * one, Held: one}, spare: "3", missing: "0"},
+		"covered":             {account: core.Account{Base: 3 * one, Held: one}, surplus: "3", missing: "0"},
 		"in the owner's sell": {account: core.Account{Base: val("0.25"), Held: one}, missing: "0.75"},
 		"not yet listed":      {account: core.Account{}, unsettled: true, missing: "1"},
 		"assumed":             {account: core.Account{Base: one, Assumed: true}, missing: "0"},
@@ -129,8 +129,8 @@ func TestTickNotesWhetherThePositionIsCovered(t *testing.T) {
 		o.Account = c.account
 		o.BalanceUnsettled = c.unsettled
 		w.tick(o)
-		if c.spare != "" {
-			want = core.Covered{MS: o.MS, Spare: val(c.spare)}
+		if c.surplus != "" {
+			want = core.Covered{MS: o.MS, Surplus: val(c.surplus)}
 		}
 		if got := w.state.Position.Missing.Qty; w.state.Covered != want || got != val(c.missing) {
 			t.Errorf("%s: want %+v and %s missing, got %+v and %s", name, want, c.missing, w.state.Covered, got)
@@ -256,8 +256,8 @@ func TestRemainderJoinsWithinTheBalanceAndThePositionLimit(t *testing.T) {
 		if got := fmt.Sprint(p.Qty, w.state.Remainder, p.Cost, p.Entry); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
-		if got := w.state.Covered.Spare + p.Qty; got != o.Account.Total()+c.filled {
-			t.Errorf("%+v: want each coin to be either spare or in the position, got %s in all", c, got)
+		if got := w.state.Covered.Surplus + p.Qty; got != o.Account.Total()+c.filled {
+			t.Errorf("%+v: want each coin to be either surplus or in the position, got %s in all", c, got)
 		}
 	}
 }

@@ -582,10 +582,10 @@ func TestAnnouncerDisturbsNeitherACandidateNorAHolder(t *testing.T) {
 		cl.edit(heldBy("dead/b", 6, 60))
 		start := time.Now()
 		written := make(chan int, 100)
-		a := Announcer{API: &link{cluster: cl}, PodUID: "spare", Quiet: 30 * time.Second}
+		a := Announcer{API: &link{cluster: cl}, PodUID: "standby", Quiet: 30 * time.Second}
 		a.Notice = func(*coordinationv1.Lease) *v1alpha1.Report {
 			written <- int(time.Since(start).Seconds())
-			return &v1alpha1.Report{PodUID: "spare", Phase: v1alpha1.PhaseHalted, UnixMilli: time.Now().UnixMilli()}
+			return &v1alpha1.Report{PodUID: "standby", Phase: v1alpha1.PhaseHalted, UnixMilli: time.Now().UnixMilli()}
 		}
 		go func() {
 			defer close(written)

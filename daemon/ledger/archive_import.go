@@ -69,7 +69,7 @@ func (b *Builder) Begin(base, signatures Files) (unchecked int, err error) {
 	if err := runParts(parts, &VerifyOptions{}, j, &result); err != nil {
 		return 0, err
 	}
-	if result.TornTail != nil || len(f.spare) > 0 {
+	if result.TornTail != nil || len(f.leftovers) > 0 {
 		return 0, b.misfit("a base with only the ledger's records", "other bytes too")
 	}
 	b.tally = j.tally

@@ -20,7 +20,7 @@ type folder struct {
 	public     string // the verifier key in ledger.pub; "" if there is none
 	entries    []entry
 	tail       []segment   // the segments after the sealed ones, in order
-	spare      []string    // files that a crash left; the next Open removes them
+	leftovers  []string    // files that a crash left; the next Open removes them
 	missing    []entry     // sealed segments whose tree file is missing
 	checkpoint *Checkpoint // nil if there is none
 	signed     []byte      // the checkpoint's file
@@ -231,10 +231,11 @@ func (f *folder) checkSignatures(manifest *os.File) error {
 // arrange sorts the files into sealed segments, the tail and leftovers. It checks that the examined
 // entries have their files.
 func (f *folder) arrange(found files, examined []entry) error {
-	f.spare = found.temps
+	f.leftovers = found.temps
 	for _, s := range found.plain {
 		if s.first < f.sealedEnd() {
-			f.spare = append(f.spare, s.name) // a crash came between writing the manifest and removing the segment
+			// A crash came between writing the manifest and removing the segment.
+			f.leftovers = append(f.leftovers, s.name)
 		} else {
 			f.tail = append(f.tail, s)
 		}
@@ -251,7 +252,7 @@ func (f *folder) arrange(found files, examined []entry) error {
 			switch {
 			case listed:
 			case pruned, beingSealed:
-				f.spare = append(f.spare, s.name)
+				f.leftovers = append(f.leftovers, s.name)
 			default:
 				return &CorruptionError{Segment: s.name, Seq: s.first, Problem: "sealed segment not in the manifest",
 					Expected: "an entry in the manifest, or the segment's uncompressed file", Found: "neither"}

@@ -120,14 +120,14 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	}
 
 	// Everything is checked. Only from here on does Open change the folder.
-	if len(f.spare) > 0 {
+	if len(f.leftovers) > 0 {
 		// Before deleting the leftover files, make sure that the manifest that supersedes them is
 		// durable.
 		if err := l.disk.syncDir(l.dir); err != nil {
 			return nil, err
 		}
 	}
-	for _, name := range f.spare {
+	for _, name := range f.leftovers {
 		if err := l.disk.remove(filepath.Join(l.dir, name)); err != nil {
 			return nil, err
 		}

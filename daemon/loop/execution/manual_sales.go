@@ -123,12 +123,12 @@ func positionsShares(s *core.State, trades []venue.Trade, gone fixed.Value) []fi
 	var sold fixed.Value
 	for i, t := range trades {
 		if t.Side != core.Sell {
-			c.Spare = venue.AddBalances(c.Spare, t.Qty)
+			c.Surplus = venue.AddBalances(c.Surplus, t.Qty)
 			continue
 		}
-		owners := min(t.Qty, c.Spare)
+		owners := min(t.Qty, c.Surplus)
 		booked := min(t.Qty-owners, c.Booked)
-		c.Spare -= owners
+		c.Surplus -= owners
 		c.Booked -= booked
 		if t.EndMS >= c.UnlockedMS { // until then, our stop locked the position
 			shares[i] = min(t.Qty-owners-booked, max(gone-sold, 0))

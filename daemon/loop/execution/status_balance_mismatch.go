@@ -76,7 +76,7 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 // mayHaveFilled reports whether a sell may have filled, on an account with coins of the owner's that a
 // second sell would take.
 func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
-	return e.State.Covered.Spare >= sell.Qty/50 && (sell.Trigger == 0 || e.Bid(ctx) <= sell.Trigger)
+	return e.State.Covered.Surplus >= sell.Qty/50 && (sell.Trigger == 0 || e.Bid(ctx) <= sell.Trigger)
 }
 
 // disputeSell begins the dispute about a sell if the account has lost about its quantity, and ends the dispute
@@ -84,7 +84,7 @@ func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
 // vanished, because the search for it has often used up Kraken's rate limit.
 func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, vanished bool) {
 	a := e.Venue.Account(ctx)
-	lost := e.State.Covered.Spare - a.Total() + e.State.Position.Qty
+	lost := e.State.Covered.Surplus - a.Total() + e.State.Position.Qty
 	known := a.Err == ""
 	switch {
 	case known && max(lost-sell.Qty, sell.Qty-lost) > sell.Qty/50:
@@ -105,7 +105,7 @@ func (e *Executor) checkEmptyBuy(ctx context.Context, status venue.OrderStatus) 
 		return status
 	}
 	a := e.Venue.Account(ctx)
-	if a.Err == "" && a.Total()-e.State.Covered.Spare > buy.Qty/50 {
+	if a.Err == "" && a.Total()-e.State.Covered.Surplus > buy.Qty/50 {
 		e.disputed = disputedOrder{buy.ID, e.Clock.Boot()}
 	} else if a.Err == "" {
 		e.disputed = disputedOrder{}
@@ -123,7 +123,7 @@ func (e *Executor) checkAbsentBuy(ctx context.Context, notFound venue.OrderStatu
 		return notFound
 	}
 	a := e.Venue.Account(ctx)
-	unbooked := a.Total() - e.State.Covered.Spare - e.State.Position.Qty
+	unbooked := a.Total() - e.State.Covered.Surplus - e.State.Position.Qty
 	qty := e.State.Open.Qty
 	switch {
 	case a.Err != "":

@@ -80,7 +80,7 @@ func TestEmptyBuyStaysOpenWhileItsCoinsHaveArrived(t *testing.T) {
 	} {
 		r := newRig()
 		r.useExchange().base = c.base
-		r.State.Covered.Spare = 5 * fixed.One
+		r.State.Covered.Surplus = 5 * fixed.One
 		r.open(core.Buy)
 		r.crash()
 		r.status.Result = core.Cancelled

@@ -47,7 +47,7 @@ func (n *Notifier) announceSaleByHand(status loop.Status) {
 		return
 	}
 	if own.most == 0 {
-		own.most = n.last.Covered.Spare
+		own.most = n.last.Covered.Surplus
 		own.last = own.most
 	}
 	now := ownersBalance(status)
@@ -74,5 +74,5 @@ func ownersBalance(status loop.Status) fixed.Value {
 			return a.Total() - step.Position
 		}
 	}
-	return status.State.Covered.Spare
+	return status.State.Covered.Surplus
 }

@@ -38,7 +38,7 @@ func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
 		for _, balance := range c.balances {
 			s := held("1")
 			s.Position.EntryTick = 7
-			s.Covered.Spare = fixed.MustParse(balance)
+			s.Covered.Surplus = fixed.MustParse(balance)
 			r.see(s)
 		}
 		r.expect(c.want...)
@@ -46,7 +46,7 @@ func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
 
 	r := newRecorder(t)
 	s := held("1")
-	s.Covered.Spare = 5 * fixed.One
+	s.Covered.Surplus = 5 * fixed.One
 	r.Resume(&s, false)
 	newStop := &core.Step{
 		Position: fixed.One,

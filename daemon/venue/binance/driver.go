@@ -92,9 +92,9 @@ func (d *driver) within(t time.Time, age time.Duration) bool {
 	return venue.Within(d.now(), t, age)
 }
 
-// spare returns an error if the rest of this minute's request weight is reserved for exits. All
+// checkExitReserve returns an error if the rest of this minute's request weight is reserved for exits. All
 // programs at our IP address share that limit.
-func (d *driver) spare() error {
+func (d *driver) checkExitReserve() error {
 	if limit := d.weightLimit; d.weightLeftAtMost(limit / 5) {
 		return fmt.Errorf("this IP address has used %d of this minute's request weight of %d, "+
 			"and the rest is kept for exits", d.weight, limit)
@@ -138,7 +138,7 @@ func (d *driver) rejectsSells() string {
 }
 
 func (d *driver) read(ctx context.Context) (a core.Account, err error) {
-	if err := d.spare(); err != nil {
+	if err := d.checkExitReserve(); err != nil {
 		return a, err
 	}
 	if err := d.learn(ctx); err != nil {
@@ -193,7 +193,7 @@ func (d *driver) read(ctx context.Context) (a core.Account, err error) {
 // Bid implements venue.Bidder. It costs 2 request weight, and fails rather than use the reserve for
 // exits.
 func (d *driver) Bid(ctx context.Context, _ fixed.Value) (fixed.Value, error) {
-	if err := d.spare(); err != nil {
+	if err := d.checkExitReserve(); err != nil {
 		return 0, err
 	}
 	return d.bid(ctx, d.config.Pair)
@@ -201,7 +201,7 @@ func (d *driver) Bid(ctx context.Context, _ fixed.Value) (fixed.Value, error) {
 
 // Ask implements venue.Asker, at the same cost as Bid.
 func (d *driver) Ask(ctx context.Context) (fixed.Value, error) {
-	if err := d.spare(); err != nil {
+	if err := d.checkExitReserve(); err != nil {
 		return 0, err
 	}
 	return d.best(ctx, d.config.Pair, "ask")

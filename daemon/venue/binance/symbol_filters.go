@@ -142,7 +142,7 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 			return d.readSymbol(ctx)
 		}
 	case spot.BeforeBuy:
-		return cmp.Or(d.refresh(ctx, core.Buy), d.spare())
+		return cmp.Or(d.refresh(ctx, core.Buy), d.checkExitReserve())
 	case spot.BeforeSell:
 		return d.refresh(ctx, core.Sell)
 	case spot.AfterRejection:
@@ -176,7 +176,7 @@ func (d *driver) learn(ctx context.Context) error {
 // of the request weight reserved for exits.
 func (d *driver) readSymbol(ctx context.Context) error {
 	if d.symbol.status != "" {
-		if err := d.spare(); err != nil {
+		if err := d.checkExitReserve(); err != nil {
 			return err
 		}
 		var cancel context.CancelFunc

@@ -382,7 +382,7 @@ func TestOfTwoDaemonsOnOneArchiveOneBuys(t *testing.T) {
 		s := must(parse("binance 5s archive foreign: want=flat " + events))
 		r := runWith(t, s, nil, func(w *world) {
 			w.finished = true // neither daemon is started again
-			stop := w.startSpare(nil)
+			stop := w.startStandby(nil)
 			w.want = core.Long
 			w.sleep(90 * time.Second)
 			if halt := stop(); halt != "" {

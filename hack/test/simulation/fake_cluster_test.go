@@ -148,7 +148,7 @@ func call[T any](ctx context.Context, a api, f func(*cluster) (T, error)) (none 
 	switch {
 	case a.dead():
 		return none, errDead
-	case w.during(noAPI) && a.process == w.process: // a spare is on another node
+	case w.during(noAPI) && a.process == w.process: // a standby is on another node
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // a watch has no deadline
 		defer cancel()
 		w.wait(ctx.Done())

@@ -152,15 +152,15 @@ func TestSuccessorBooksASaleThatWasMadeWhileItWaitedLong(t *testing.T) {
 		Handovers int32
 	}
 	for trait, want := range map[string]outcome{
-		"archive": {"buy sell", "buy sell", "spare Running, flat", 0},
-		"":        {"buy sell", "buy sell", "spare Running, paused, flat", 0},
+		"archive": {"buy sell", "buy sell", "standby Running, flat", 0},
+		"":        {"buy sell", "buy sell", "standby Running, paused, flat", 0},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
 			var got outcome
 			text := venue + " 5s cluster stop foreign longlease " + trait + ": hold want=keep wait=15s noapi=7m"
 			runWith(t, must(parse(text)), nil, func(w *world) {
 				w.finished = true
-				defer w.startSpare(nil)()
+				defer w.startStandby(nil)()
 				w.sleep(4 * time.Minute)
 				w.drop(600)
 				w.sleep(20 * time.Second)

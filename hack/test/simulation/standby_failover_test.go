@@ -44,12 +44,12 @@ func (k keyring) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	account.ServeHTTP(rw, r)
 }
 
-// startSpare runs a second daemon on an empty volume, with some files of its Secrets replaced, and
+// startStandby runs a second daemon on an empty volume, with some files of its Secrets replaced, and
 // with its configuration edited. stop ends it, and returns the reason if it has exited with a halt.
 // The invariants do not see its records.
-func (w *world) startSpare(secrets map[string]string, edits ...func(*config.Config)) (stop func() loop.HaltReason) {
+func (w *world) startStandby(secrets map[string]string, edits ...func(*config.Config)) (stop func() loop.HaltReason) {
 	disconnect := w.connectOutsider()
-	home := filepath.Join(w.dir, "spare")
+	home := filepath.Join(w.dir, "standby")
 	w.writeSecrets(home, otherStoreHost)
 	for name, value := range secrets {
 		check(os.WriteFile(filepath.Join(home, "secrets", name), []byte(value), 0o600))
@@ -62,7 +62,7 @@ func (w *world) startSpare(secrets map[string]string, edits ...func(*config.Conf
 	options.Host.Log = io.Discard
 	options.Host.WrapLedger = func(l loop.Ledger) loop.Ledger { return counted{l, new(fleet)} }
 	if w.has("cluster") {
-		options.Lease = func(func(string) string) (lease.API, string, error) { return api{p}, "spare", nil }
+		options.Lease = func(func(string) string) (lease.API, string, error) { return api{p}, "standby", nil }
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -154,7 +154,7 @@ func TestRestoreNeedsTheLedgersAccountLong(t *testing.T) {
 			}
 			w.finished = true
 			foreign := w.addKeys()
-			stop := w.startSpare(map[string]string{"exchange/api-key": c.key})
+			stop := w.startStandby(map[string]string{"exchange/api-key": c.key})
 			w.sleep(15 * time.Second)
 			got.Second = stop()
 			got.Orders = w.sides()
@@ -171,20 +171,20 @@ func TestRestoreNeedsTheLedgersAccountLong(t *testing.T) {
 	}
 }
 
-// TestSpareAndOriginalShareALeaseLong starts a spare while the original holds a position and still
+// TestStandbyAndOriginalShareALeaseLong starts a standby while the original holds a position and still
 // leads. The original then loses the API server for two minutes.
-func TestSpareAndOriginalShareALeaseLong(t *testing.T) {
+func TestStandbyAndOriginalShareALeaseLong(t *testing.T) {
 	tier.Long(t)
 	// During and After are the reports at the end of the partition, and 40 s later.
 	type outcome struct{ During, After, Orders string }
-	sold := outcome{"spare Running, flat", "spare Running, flat", "buy sell"}
+	sold := outcome{"standby Running, flat", "standby Running, flat", "buy sell"}
 	for name, c := range map[string]struct {
 		secrets     map[string]string
 		atPartition func(*world)
 		want        outcome
 	}{
-		"a move":                           {want: outcome{"spare Running", "spare Running", "buy"}},
-		"a sale after the spare's restore": {want: sold, atPartition: func(w *world) { w.want = core.Flat }},
+		"a move":                             {want: outcome{"standby Running", "standby Running", "buy"}},
+		"a sale after the standby's restore": {want: sold, atPartition: func(w *world) { w.want = core.Flat }},
 		"an unarchived sale": {want: sold, atPartition: func(w *world) {
 			w.until[storeDown] = w.until[noAPI]
 			w.want = core.Flat
@@ -193,24 +193,24 @@ func TestSpareAndOriginalShareALeaseLong(t *testing.T) {
 		"the kill switch": {want: sold, atPartition: func(w *world) { w.cluster.setSwitch("Flatten") }},
 		"another account": {
 			secrets: map[string]string{"exchange/api-key": foreignKey},
-			want:    outcome{"spare Halted AnotherAccount", "pod Running", "buy"},
+			want:    outcome{"standby Halted AnotherAccount", "pod Running", "buy"},
 		},
 		"no venue": {
 			secrets: map[string]string{"exchange/api-key": "REVOKEDrevokedREVOKEDkey"},
-			want:    outcome{"spare Halted VenueUnreachable, retrying", "pod Running", "buy"},
+			want:    outcome{"standby Halted VenueUnreachable, retrying", "pod Running", "buy"},
 		},
 		"another ledger-key": {
 			secrets: map[string]string{"archive/ledger-key": "0b5c97a2e41f68d3c70a9e25b8146fd3"},
-			want:    outcome{"spare Halted ArchiveUnusable", "pod Running", "buy"},
+			want:    outcome{"standby Halted ArchiveUnusable", "pod Running", "buy"},
 		},
 		"no room for the boot record": {
 			atPartition: func(w *world) { w.otherStoreFull = true },
-			want:        outcome{"spare Halted ArchiveUnusable, retrying", "pod Running", "buy"},
+			want:        outcome{"standby Halted ArchiveUnusable, retrying", "pod Running", "buy"},
 		},
 		"a store that hangs": {
 			secrets:     map[string]string{"archive/url": "https://" + storeHost + "/" + archivetest.Bucket + "/prod"},
 			atPartition: func(w *world) { w.until[storeHangs] = time.Now().Add(time.Hour) },
-			want:        outcome{"spare Halted ArchiveUnusable, retrying", "pod Running", "buy"},
+			want:        outcome{"standby Halted ArchiveUnusable, retrying", "pod Running", "buy"},
 		},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
@@ -218,7 +218,7 @@ func TestSpareAndOriginalShareALeaseLong(t *testing.T) {
 			runWith(t, must(parse(venue+" 5s cluster archive foreign: hold wait=15s")), nil, func(w *world) {
 				w.finished = true
 				w.addKeys()
-				defer w.startSpare(c.secrets)()
+				defer w.startStandby(c.secrets)()
 				for range 70 { // The original archives and reports another head.
 					w.sleep(time.Second)
 					if r := w.reported(); r != "pod Running" {
@@ -243,8 +243,8 @@ func TestSpareAndOriginalShareALeaseLong(t *testing.T) {
 	}
 }
 
-// TestOriginalContinuesAfterASpareThatNeverReportedLong has the counterexamples of the fencing model.
-func TestOriginalContinuesAfterASpareThatNeverReportedLong(t *testing.T) {
+// TestOriginalContinuesAfterAStandbyThatNeverReportedLong has the counterexamples of the fencing model.
+func TestOriginalContinuesAfterAStandbyThatNeverReportedLong(t *testing.T) {
 	tier.Long(t)
 	type outcome struct{ Report, Orders string }
 	for _, c := range []struct {
@@ -264,7 +264,7 @@ func TestOriginalContinuesAfterASpareThatNeverReportedLong(t *testing.T) {
 			w.until[noAPI] = time.Now().Add(2 * time.Minute)
 			w.until[storeDown] = time.Now().Add(c.storeDown)
 			w.cluster.reportsLost = true
-			stop := w.startSpare(nil)
+			stop := w.startStandby(nil)
 			w.sleep(time.Minute)
 			w.want = c.signal
 			w.sleep(50 * time.Second)
@@ -288,7 +288,7 @@ func TestRemovedArchiveSkipsNoCheckOfTheAccountLong(t *testing.T) {
 		w.addKeys()
 		withoutArchive := func(c *config.Config) { c.Ledger.Archive = "" }
 		for _, edit := range []func(*config.Config){func(*config.Config) {}, withoutArchive} {
-			stop := w.startSpare(map[string]string{"exchange/api-key": foreignKey}, edit)
+			stop := w.startStandby(map[string]string{"exchange/api-key": foreignKey}, edit)
 			w.sleep(30 * time.Second)
 			got = append(got, stop())
 		}
@@ -307,9 +307,9 @@ func TestOnlyTheUserTakesBackAMovedAgentLong(t *testing.T) {
 		w.until[noAPI] = time.Now().Add(time.Hour)
 		run := func(emptyVolume bool) {
 			if emptyVolume {
-				check(os.RemoveAll(filepath.Join(w.dir, "spare")))
+				check(os.RemoveAll(filepath.Join(w.dir, "standby")))
 			}
-			defer w.startSpare(nil)()
+			defer w.startStandby(nil)()
 			w.sleep(time.Minute)
 			got = append(got, w.reported())
 		}
@@ -322,7 +322,7 @@ func TestOnlyTheUserTakesBackAMovedAgentLong(t *testing.T) {
 		run(false)
 		run(true)
 	})
-	want := []string{"spare Running", "spare Halted Superseded", "spare Halted Superseded", "spare Running"}
+	want := []string{"standby Running", "standby Halted Superseded", "standby Halted Superseded", "standby Running"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("elsewhere, here, after a restart, and on a new volume (-want +got):\n%s", diff)
 	}
@@ -340,7 +340,7 @@ func TestNamesakeNeedsAClearanceOfItsCurrentKeyLong(t *testing.T) {
 		w.cluster.lease.UID = "namesake"
 		w.cluster.lease.Labels = map[string]string{v1alpha1.LabelAccount: "account"}
 		w.setCommands(v1alpha1.Commands{ClearedLease: v1alpha1.Clearance("namesake", "its first key")})
-		defer w.startSpare(nil)()
+		defer w.startStandby(nil)()
 		for range 2 {
 			w.sleep(time.Minute)
 			l := w.cluster.lease
@@ -354,8 +354,8 @@ func TestNamesakeNeedsAClearanceOfItsCurrentKeyLong(t *testing.T) {
 	}
 }
 
-// TestSpareTakesOverAfterTheLeaseWasRecreatedLong lets the original archive records that it never reports.
-func TestSpareTakesOverAfterTheLeaseWasRecreatedLong(t *testing.T) {
+// TestStandbyTakesOverAfterTheLeaseWasRecreatedLong lets the original archive records that it never reports.
+func TestStandbyTakesOverAfterTheLeaseWasRecreatedLong(t *testing.T) {
 	tier.Long(t)
 	var got string
 	runWith(t, must(parse("kraken 5s cluster archive foreign: hold wait=15s")), nil, func(w *world) {
@@ -367,11 +367,11 @@ func TestSpareTakesOverAfterTheLeaseWasRecreatedLong(t *testing.T) {
 		w.sleep(2 * time.Minute)
 		w.until[noAPI] = time.Now().Add(time.Hour)
 		w.cluster.reportsLost = false
-		defer w.startSpare(nil)()
+		defer w.startStandby(nil)()
 		w.sleep(time.Minute)
 		got = w.reported()
 	})
-	if got != "spare Running" {
-		t.Errorf("expected the spare to run, found %s", got)
+	if got != "standby Running" {
+		t.Errorf("expected the standby to run, found %s", got)
 	}
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// failoverBound is how long a busy machine may take from a fault to a spare that guards and has a signal.
+// failoverBound is how long a busy machine may take from a fault to a standby that guards and has a signal.
 const failoverBound = 150 * time.Second
 
 // movable gives a round the agent of a failover: a holder with a local volume, an archive and a
@@ -50,7 +50,7 @@ func (c *cluster) createStrategy(ctx context.Context) error {
 	return client.IgnoreAlreadyExists(c.Create(ctx, &corev1.ConfigMap{ObjectMeta: name, Data: files}))
 }
 
-// failsOver waits for a spare, and checks by its ledger when it began to guard and to get signals.
+// failsOver waits for a standby, and checks by its ledger when it began to guard and to get signals.
 func failsOver(a *agent, ctx context.Context) error {
 	if err := restoresItself(a, ctx); err != nil {
 		return err
@@ -196,7 +196,7 @@ func withoutStore(do action) action {
 	}
 }
 
-// shortPartition lasts long enough for a spare to start, but not for it to get the Lease.
+// shortPartition lasts long enough for a standby to start, but not for it to get the Lease.
 func shortPartition(a *agent, ctx context.Context) error {
 	return cutOffDuring(sleep(35*time.Second))(a, ctx)
 }

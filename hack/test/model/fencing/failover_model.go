@@ -2,7 +2,7 @@ package fencing
 
 import "fmt"
 
-// failoverModel is an agent and a spare, each on its own volume, with one Lease, one archive and
+// failoverModel is an agent and a standby, each on its own volume, with one Lease, one archive and
 // one account. Each field but the last two is a part of the rules.
 //
 // It has no clock, and any step may be delayed for ever. That covers a pause, and a partition from
@@ -29,7 +29,7 @@ type failoverModel struct {
 	// freshLease: the epochs are read after the pod is gone, and not from a cache.
 	freshLease bool
 
-	// forced lets the user delete a stopped spare's pod by force.
+	// forced lets the user delete a stopped standby's pod by force.
 	forced bool
 	// only limits the search to one way of being wrong, unless it is "".
 	only string
@@ -43,10 +43,10 @@ const (
 	unguarded   = "the agent does not run again while all is well"
 )
 
-// Roles of an instance. The two swap when the spare wins.
+// Roles of an instance. The two swap when the standby wins.
 const (
 	agent = iota
-	spare
+	standby
 )
 
 type stage uint8
@@ -81,17 +81,17 @@ type instance struct {
 	ran       bool // the report on the Lease is this pod's, and says Running
 }
 
-// spareObjects is what the cluster has of the spare.
-type spareObjects struct {
+// standbyObjects is what the cluster has of the standby.
+type standbyObjects struct {
 	set, pod, claim bool
 
 	former       bool  // it was the agent, so its claim has anchors
 	epochs       uint8 // acquisitions since the claim was created, up to 2
-	cachedUnused bool  // neverLed, as of when the spare was stopped
+	cachedUnused bool  // neverLed, as of when the standby was stopped
 }
 
 type failover struct {
-	spareObjects
+	standbyObjects
 	of [2]instance
 
 	held, archivedPosition bool // the account has the position; the archive shows it
@@ -113,8 +113,8 @@ func (m failoverModel) next(s failover, to offer) {
 		s.fail(i, to)
 	}
 	// The operator may take any delay for silence.
-	s.addSpare(to)
-	m.stopSpare(s, to)
+	s.addStandby(to)
+	m.stopStandby(s, to)
 	if n := s; m.forced && s.pod && !s.set {
 		n.pod = false
 		to(n, step{name: "the user deletes pod 1 by force"})
@@ -131,7 +131,7 @@ func (m failoverModel) progress(s failover, to offer) {
 	m.operate(s, to)
 }
 
-// recovers reports whether progress alone leads from s to an agent that runs, and has no spare.
+// recovers reports whether progress alone leads from s to an agent that runs, and has no standby.
 func (m failoverModel) recovers(s failover) bool {
 	const longestRecovery = 100
 	for range longestRecovery {
@@ -156,7 +156,7 @@ func (m failoverModel) wrong(s failover) string {
 		return boughtTwice
 	case checks(soldTwice) && s.oversold:
 		return soldTwice
-	case checks(recordLost) && !s.claim && s.of[spare].pending:
+	case checks(recordLost) && !s.claim && s.of[standby].pending:
 		return recordLost
 	case checks(unguarded) && !m.recovers(s):
 		return unguarded
@@ -166,5 +166,5 @@ func (m failoverModel) wrong(s failover) string {
 
 func (m failoverModel) show(s failover) string {
 	stages := [...]string{"absent", "dark", "opening", "opened", "claiming", "running", "buying", "superseded"}
-	return fmt.Sprintf("pod 0 %s; pod 1 %s", stages[s.of[agent].stage], stages[s.of[spare].stage])
+	return fmt.Sprintf("pod 0 %s; pod 1 %s", stages[s.of[agent].stage], stages[s.of[standby].stage])
 }
