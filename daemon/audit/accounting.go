@@ -16,8 +16,8 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	}
 	if account.Err == "" {
 		a.own.Precision = precision{Step: account.Lot.Step, BaseUnit: account.BaseUnit}
-		a.byHand.lot = account.Lot
-		a.byHand.price = t.Facts.Price
+		a.manualSales.lot = account.Lot
+		a.manualSales.price = t.Facts.Price
 	}
 	if t.Facts.Fresh.OK || t.Facts.ExitQuorum {
 		a.repriceFallback(t.Facts.Price)
@@ -192,7 +192,7 @@ func (a *Auditor) bookFill(o *order, f fill) error {
 	if !f.Qty.above(f.BaseFee) || f.BaseFee.below(zero) {
 		return fmt.Errorf("fills: expected a quantity above its fee in coins, found %s and %s", f.Qty, f.BaseFee)
 	}
-	if sale := o.ByHand; sale.Qty.positive() && !f.equals(sale) {
+	if sale := o.ManualSale; sale.Qty.positive() && !f.equals(sale) {
 		return fmt.Errorf("fills: expected the adopted sale %+v, found %+v", sale, f)
 	}
 	a.trade.noteFill(o, f, a.own.Position)

@@ -13,7 +13,7 @@
 //   - the limit of a sell or an exchange stop is below the floor, or beyond the allowed slippage;
 //   - an exchange stop is not for the whole position, or its trigger is not the stop price;
 //   - an exchange stop is not placed or moved, although the ticks show nothing that prevents it;
-//   - a sale by hand exceeds the position, or is booked twice or at other fills than were adopted;
+//   - a manual sale exceeds the position, or is booked twice or at other fills than were adopted;
 //   - a burn is more than its share of the trade's profit;
 //   - a loss exceeds risk.maxLossPerDay or risk.maxTotalLoss although every condition held.
 //

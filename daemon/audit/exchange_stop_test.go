@@ -71,7 +71,7 @@ func TestMissingExchangeStopFailsTheAuditUnlessATickExcusesIt(t *testing.T) {
 func TestTimeWithoutAStopBeginsAtItsCancel(t *testing.T) {
 	a, m := holder(t, "exchangeStop: true")
 	a.Tick(1)
-	m.SellByHand("1", "101")
+	m.SellManually("1", "101")
 	a.Clock.Advance(time.Hour)
 	a.Tick(1)
 	got, err := run(a.Records())
@@ -81,10 +81,10 @@ func TestTimeWithoutAStopBeginsAtItsCancel(t *testing.T) {
 	}
 }
 
-func TestWrongSaleByHandFailsTheAudit(t *testing.T) {
+func TestWrongManualSaleFailsTheAudit(t *testing.T) {
 	a, m := holder(t, "exchangeStop: true")
 	for range 2 {
-		m.SellByHand("1", "101")
+		m.SellManually("1", "101")
 		a.Tick(1)
 	}
 	a.CheckReplay()
@@ -116,7 +116,7 @@ func TestTimeWithoutAStopBeginsAtTheLastTickIfItsCancelIsUndated(t *testing.T) {
 	a, m := holder(t, "exchangeStop: true")
 	a.Clock.Advance(5 * time.Hour)
 	a.Tick(1)
-	m.SellByHand("1", "101")
+	m.SellManually("1", "101")
 	a.Clock.Advance(time.Hour)
 	a.Tick(1)
 	got, err := run(edited(t, a.Records(), `"cancelled"(.*)"venue_ms":\d+`, `"not-found"$1"venue_ms":1`))
@@ -126,7 +126,7 @@ func TestTimeWithoutAStopBeginsAtTheLastTickIfItsCancelIsUndated(t *testing.T) {
 	}
 }
 
-func TestSaleByHandThatIsBookedTwiceFailsTheAudit(t *testing.T) {
+func TestManualSaleThatIsBookedTwiceFailsTheAudit(t *testing.T) {
 	// The smallest order is 0.1 coins, and all coins are sold at their cost of 100.
 	sale := func(qty, held, cost, cash string) []*ledger.Record {
 		fill := `{"qty":"` + qty + `","px":"100"}`
@@ -145,7 +145,7 @@ func TestSaleByHandThatIsBookedTwiceFailsTheAudit(t *testing.T) {
 	if _, err := run(sliver); err != nil {
 		t.Errorf("expected a sliver of the same sale to pass, found %v", err)
 	}
-	const want = "expected each sale by hand once, found A again"
+	const want = "expected each manual sale once, found A again"
 	expectFailure(t, slices.Concat(once, sale("1", "2", "200", "200")), want)
 	expectFailure(t, slices.Concat(sliver, sale("0.01", "2.9", "290", "110")), want)
 }

@@ -2,8 +2,8 @@ package audit
 
 import "fmt"
 
-// salesByHand is what the audit remembers to notice a sale by hand that is booked twice.
-type salesByHand struct {
+// manualSales is what the audit remembers to notice a manual sale that is booked twice.
+type manualSales struct {
 	// lot and price are those of the last tick that knew the account.
 	lot   lot
 	price number
@@ -14,7 +14,7 @@ type salesByHand struct {
 
 // smallestOrder returns a quantity from which the venue takes an order, both at the price of a sale
 // and at that of the last tick.
-func (s *salesByHand) smallestOrder(price number) number {
+func (s *manualSales) smallestOrder(price number) number {
 	if s.price.positive() {
 		price = lower(price, s.price)
 	}
@@ -24,20 +24,20 @@ func (s *salesByHand) smallestOrder(price number) number {
 	return higher(s.lot.MinQty, s.lot.MinNotional.div(price))
 }
 
-// adoptSaleByHand makes the owner's manual sale the open order.
-func (a *Auditor) adoptSaleByHand(o *order) error {
-	s := &a.byHand
+// adoptManualSale makes the owner's manual sale the open order.
+func (a *Auditor) adoptManualSale(o *order) error {
+	s := &a.manualSales
 	if s.unbooked == nil {
 		s.unbooked = map[string]number{}
 	}
-	sale := o.ByHand
+	sale := o.ManualSale
 	switch left, again := s.unbooked[o.ID]; {
 	case !again:
 		s.unbooked[o.ID] = s.smallestOrder(sale.Px).add(a.own.Precision.dust())
 	case sale.Qty.below(left):
 		s.unbooked[o.ID] = left.sub(sale.Qty)
 	default:
-		return fmt.Errorf("adopt: expected each sale by hand once, found %s again", o.ID)
+		return fmt.Errorf("adopt: expected each manual sale once, found %s again", o.ID)
 	}
 	a.own.Open = o
 	a.report.Orders++

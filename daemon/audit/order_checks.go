@@ -108,8 +108,8 @@ func (a *Auditor) adoptSell(o *order) error {
 	switch held := a.own.Position.Qty; {
 	case a.own.Open != nil:
 		return fmt.Errorf("adopt: expected none while order %s is open, found %s", a.own.Open.ID, o.ID)
-	case o.Side == sell && o.ByHand.Qty.positive():
-		return a.adoptSaleByHand(o)
+	case o.Side == sell && o.ManualSale.Qty.positive():
+		return a.adoptManualSale(o)
 	case o.Side == sell && o.isPart() && o.Qty.below(held): // its signal may be lost too
 		a.signals.lowerHold(held.sub(o.Qty).div(a.signals.bought))
 	case o.Side != sell || o.Qty.compare(held) != 0:

@@ -102,7 +102,7 @@ type order struct {
 	ID, Side, Tag, Why             string
 	Qty, Limit, Ref, Trigger, Best number
 	JoinsUpTo                      number `json:"joins_up_to"`
-	ByHand                         fill   `json:"by_hand"`
+	ManualSale                     fill   `json:"by_hand"`
 	Stop                           struct{ State string }
 	Forced                         bool
 	Reserve                        reserve

@@ -18,7 +18,7 @@ func TestTickAllocatesLittle(t *testing.T) {
 		name, band     string
 		objects, bytes float64
 	}{{"quiet", "5000", 1.1, 16}, {"busy", "-5000", 9.3, 3000}} {
-		config := byHand(t, `economics: {capital: "1000000"}`, "strategy: {signal: {bandBps: "+c.band+"}}")
+		config := handConfig(t, `economics: {capital: "1000000"}`, "strategy: {signal: {bandBps: "+c.band+"}}")
 		cost := func(candles int) (objects, bytes float64) {
 			o := backtest.Options{
 				Config: config, Specs: bundled(t), Data: read(t, zigzag(candles, time.Minute)), DailyCurve: true,

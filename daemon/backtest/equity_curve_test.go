@@ -37,7 +37,7 @@ func TestDailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
 		}
 		result := func(daily bool) (*backtest.Summary, string) {
 			s, err := backtest.Run(t.Context(), backtest.Options{
-				Config:     byHand(t),
+				Config:     handConfig(t),
 				Data:       d,
 				Specs:      bundled(t),
 				DailyCurve: daily,
@@ -72,7 +72,9 @@ func TestDailyCurveChangesNeitherFiguresNorReport(t *testing.T) {
 //	go test ./daemon/backtest -run '^$' -bench AMillionCandles -benchtime 1x -count 5
 func BenchmarkAMillionCandles(b *testing.B) {
 	csv := zigzag(1_000_000, time.Minute)
-	o := backtest.Options{Config: byHand(b, "strategy: {signal: {bandBps: 5000}}"), Specs: bundled(b), DailyCurve: true}
+	o := backtest.Options{
+		Config: handConfig(b, "strategy: {signal: {bandBps: 5000}}"), Specs: bundled(b), DailyCurve: true,
+	}
 	b.ReportAllocs()
 	for b.Loop() {
 		o.Data = read(b, csv)

@@ -27,7 +27,7 @@ func searched(t testing.TB, d *backtest.Data, folds int) *backtest.Search {
 	}
 	for _, band := range []string{"-20", "0", "20", "40"} {
 		for _, target := range []string{"20", "50", "100"} {
-			c := byHand(t, "strategy: {signal: {bandBps: "+band+", targetBps: "+target+"}}",
+			c := handConfig(t, "strategy: {signal: {bandBps: "+band+", targetBps: "+target+"}}",
 				"venue: {paper: {latency: 300ms}}")
 			c.Venue.Paper.Seed = 3
 			c.Venue.Paper.PartialBps = 2000
@@ -171,7 +171,7 @@ func daily(t *testing.T, n int) *backtest.Data {
 func TestSearchRanksAndSelectsByTheChosenFigure(t *testing.T) {
 	d := daily(t, 400)
 	s := searched(t, d, 1)
-	idle := byHand(t, "strategy: {signal: {bandBps: 9000}}") // it never trades, so it has no Sharpe ratio
+	idle := handConfig(t, "strategy: {signal: {bandBps: 9000}}") // it never trades, so it has no Sharpe ratio
 	s.Candidates = slices.Insert(s.Candidates[:9], 0, backtest.Candidate{
 		Values: []string{"idle", "1"},
 		Agents: agents(t, idle),

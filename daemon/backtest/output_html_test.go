@@ -11,7 +11,7 @@ import (
 // because the compiler does not check its field names.
 func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 	s, err := backtest.Run(t.Context(), backtest.Options{
-		Config:  byHand(t),
+		Config:  handConfig(t),
 		Data:    readFile(t, "testdata/trades.csv"),
 		Dir:     t.TempDir(),
 		Version: "test",

@@ -92,7 +92,7 @@ func TestMarketsAddUpAtTheTimesOfTheirCloses(t *testing.T) {
 }
 
 func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
-	one := runMarket(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 200)})
+	one := runMarket(t, "a", backtest.Options{Config: handConfig(t), Specs: bundled(t), Data: daily(t, 200)})
 	ratios := func(s *backtest.Summary) string {
 		st := s.Statistics
 		return fmt.Sprintf("%d %.6f", s.MaxDrawdownBps, []float64{
@@ -122,7 +122,7 @@ func TestSearchOverMarketsFindsWhatTheirPortfolioFinds(t *testing.T) {
 	}
 	configs := map[string]*config.Config{}
 	for _, band := range []string{"0", "20"} {
-		c := byHand(t, "strategy: {signal: {bandBps: "+band+"}}")
+		c := handConfig(t, "strategy: {signal: {bandBps: "+band+"}}")
 		configs[band] = c
 		s.Candidates = append(s.Candidates, backtest.Candidate{Values: []string{band}, Agents: agents(t, c, c)})
 	}
@@ -157,7 +157,7 @@ func TestSearchOverMarketsFindsWhatTheirPortfolioFinds(t *testing.T) {
 }
 
 func TestChartOfASumHasItsBenchmark(t *testing.T) {
-	one := runMarket(t, "a", backtest.Options{Config: byHand(t), Specs: bundled(t), Data: daily(t, 50)})
+	one := runMarket(t, "a", backtest.Options{Config: handConfig(t), Specs: bundled(t), Data: daily(t, 50)})
 	both := portfolioOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})
 	var page strings.Builder
 	if err := backtest.Report(&page, "both", both); err != nil {

@@ -29,7 +29,7 @@ func TestShippedSeriesAsCandlesLong(t *testing.T) {
 		}
 		fmt.Fprintf(&csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", at.UnixMilli(), row.Price)
 	}
-	c := byHand(t, `economics: {capital: "100000"}`)
+	c := handConfig(t, `economics: {capital: "100000"}`)
 	dir := t.TempDir()
 	s := run(t, c, read(t, csv.String()), dir)
 	if s.Data.SpacingMS != day.Milliseconds() {
@@ -63,7 +63,7 @@ func TestRecordedMarkets(t *testing.T) {
 				t.Skipf("no recorded market at %s", file)
 			}
 			dir := t.TempDir()
-			s := run(t, byHand(t, m.changes...), readFile(t, file), dir)
+			s := run(t, handConfig(t, m.changes...), readFile(t, file), dir)
 			if len(s.Trades) == 0 || s.EquityEnd != s.EquityStart+s.PnL.Net-s.Burned {
 				t.Errorf("%+v", s.PnL)
 			}

@@ -92,7 +92,7 @@ func TestEveryOutputShowsAWarning(t *testing.T) {
 func TestSearchShowsItsWarnings(t *testing.T) {
 	d := hours(t, strings.Repeat("100,101,99,100,1 ", 10)+strings.Repeat("50,51,49,50,1 ", 10))
 	search := backtest.Search{Markets: []backtest.Recording{{Data: d}}, HoldoutPercent: 50, Folds: 1,
-		Candidates: []backtest.Candidate{{Agents: agents(t, byHand(t, "tick: {interval: 1h}"))}}}
+		Candidates: []backtest.Candidate{{Agents: agents(t, handConfig(t, "tick: {interval: 1h}"))}}}
 	result, err := search.Run(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func (talkative) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 
 func TestCSVAndTheReportHaveTheStrategysReasons(t *testing.T) {
 	s, err := backtest.Run(t.Context(), backtest.Options{
-		Config:   byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"),
+		Config:   handConfig(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"),
 		Data:     walk(t, 20),
 		Specs:    bundled(t),
 		Strategy: talkative{},

@@ -27,7 +27,7 @@ func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 }
 
 func TestFirstMissingResponseEndsTheRun(t *testing.T) {
-	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	c := handConfig(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	own := &forgetful{}
 	_, err := backtest.Run(t.Context(), backtest.Options{
 		Config:   c,
@@ -43,7 +43,7 @@ func TestFirstMissingResponseEndsTheRun(t *testing.T) {
 
 // TestMissingAnswersAreCounted also checks that a result without trades has lists and no null.
 func TestMissingAnswersAreCounted(t *testing.T) {
-	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	c := handConfig(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	s, err := backtest.Run(t.Context(), backtest.Options{
 		Config:          c,
 		Data:            walk(t, 100),

@@ -12,7 +12,7 @@ import (
 
 func TestReportOfABacktestsLedgerHasItsTradesAndItsPnL(t *testing.T) {
 	dir := t.TempDir()
-	want := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), dir)
+	want := run(t, handConfig(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), dir)
 	got, err := backtest.FromLedger(t.Context(), dir, 0)
 	if err != nil {
 		t.Fatal(err)

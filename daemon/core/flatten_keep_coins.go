@@ -9,7 +9,7 @@ import (
 )
 
 // This file holds the complete rule for flatten --keep-coins, with which the owner ends a position
-// without a sale. The owner wants to keep the coins, has sold them by hand, or has lost the account.
+// without a sale. The owner wants to keep the coins, has sold them manually, or has lost the account.
 //
 //  1. The command names one position, and is refused for any other. A later flatten replaces it
 //     while it waits.
@@ -18,7 +18,7 @@ import (
 //  3. A second command record writes the position off at its mark, which is usually the venue's bid.
 //     The price is capped as in reconcile_write_off.go, so a loss counts against the limits, and a gain does not.
 //  4. The agent is then flattened, and buys nothing until a resume. The specs learn of the position's
-//     end as they do of a sale by hand.
+//     end as they do of a manual sale.
 //
 // A gain that the owner keeps is no drawdown, so peak equity shrinks in proportion. Otherwise keeping a
 // good position would breach the drawdown limit.

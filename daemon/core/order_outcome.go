@@ -119,8 +119,8 @@ type Outcome struct {
 	Replay bool `json:"replay,omitempty"`
 	// Resolution is set if the user stated this outcome, and not the venue: see reconcile_manual_resolution.go.
 	Resolution *Resolution `json:"resolution,omitempty"`
-	// ByHand is true if the order is the owner's manual sale. ID is then the venue's order ID.
-	ByHand bool `json:"by_hand,omitempty"`
+	// Manual is true if the order is the owner's manual sale. ID is then the venue's order ID.
+	Manual bool `json:"by_hand,omitempty"`
 	// Stop is true if the order is an exchange stop. WouldTrigger is true if the stop was rejected
 	// because it would have triggered at once. Transient is true if a venue outage or a rate limit
 	// left the order, of any type, rejected or unfilled.

@@ -223,7 +223,7 @@ func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *
 
 // markVerified notes that the venue has reported the final status of a manually resolved order, and
 // corrects the cash. If the user stated a wrong quantity, only a loss is booked, because the books
-// may already include coins that the user moved by hand.
+// may already include coins that the user moved manually.
 func (s *State) markVerified(id string, reported *Booked) error {
 	i := slices.IndexFunc(s.Resolved, func(r ResolvedOrder) bool { return r.ID == id && !r.Verified })
 	if i < 0 {

@@ -5,7 +5,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the complete rule for a sale by hand. loop/execution/manual_sales.go finds such sales.
+// This file holds the complete rule for a manual sale. loop/execution/manual_sales.go finds such sales.
 //
 // While the available balance covers the position, nothing that the owner does at the exchange
 // changes the position. Coins are booked as sold only if the balance and the venue's list of orders
@@ -26,7 +26,7 @@ type Covered struct {
 	MS int64 `json:"ms"`
 	// Surplus is the total balance that the account had beyond the position.
 	Surplus fixed.Value `json:"spare,omitzero"`
-	// Booked is how much has since been booked as sold by hand, so that no sale counts twice.
+	// Booked is how much has since been booked as sold manually, so that no sale counts twice.
 	Booked fixed.Value `json:"booked,omitzero"`
 	// UnlockedMS is when an exchange stop was last cancelled, in Unix milliseconds on the venue's
 	// clock. It is 0 if none was, or if that time is unknown.
@@ -71,7 +71,7 @@ func (p *Params) SaleAdoption(s *State, id string, sale Sale, qty fixed.Value) *
 	if id == s.Covered.Stop {
 		why = p.stopOrder(s).Reason
 	}
-	return &Adoption{ID: id, Action: Action{Side: Sell, Qty: qty, Reference: sale.Price, ByHand: sale, Reason: why}}
+	return &Adoption{ID: id, Action: Action{Side: Sell, Qty: qty, Reference: sale.Price, ManualSale: sale, Reason: why}}
 }
 
 // adoptSale makes a listed sale the open intent at the Unix time ms, if it fits into the position and
@@ -91,7 +91,7 @@ func (s *State) adoptSale(a *Adoption, ms int64) {
 		return
 	}
 	s.Covered.Booked += a.Qty
-	if s.TooLittle(s.Position.Qty-a.Qty-a.ByHand.BaseFee, a.Reference) {
+	if s.TooLittle(s.Position.Qty-a.Qty-a.ManualSale.BaseFee, a.Reference) {
 		s.stopOut(breachOf(reason.SoldByHand), ms)
 	}
 }

@@ -44,7 +44,7 @@ func apply(t *testing.T, s core.State, out core.Outcome) core.State {
 func TestSaleIsBookedWithItsShareOfTheFee(t *testing.T) {
 	for _, c := range []struct {
 		id, sold, qty string
-		want          string // position, remainder, cash, what is booked by hand, and why it ends
+		want          string // position, remainder, cash, what is booked as sold manually, and why it ends
 	}{
 		{"7", "0.5", "0.5", "0.5 0 74 0.5 "},
 		{"7", "0.9", "0.9", "0.1 0 134 0.9 "},
@@ -60,7 +60,7 @@ func TestSaleIsBookedWithItsShareOfTheFee(t *testing.T) {
 		s.Position.Missing.Qty = val(c.qty)
 		a := saleOf(&s, c.id, c.sold, c.qty)
 		s = core.ApplyCommand(s, &core.Command{Adopt: a})
-		s = apply(t, s, core.Outcome{Result: core.Filled, Fills: []core.Fill{a.ByHand.Fill}})
+		s = apply(t, s, core.Outcome{Result: core.Filled, Fills: []core.Fill{a.ManualSale.Fill}})
 		got := fmt.Sprintf("%s %s %s %s %s", s.Position.Qty, s.Remainder, s.Cash, s.Covered.Booked, s.StoppedOut.Reason)
 		if got != c.want || len(s.OutcomeAnomalies) > 0 || s.Position.Missing.Qty != 0 {
 			t.Errorf("%+v: got %q, %v and %+v", c, got, s.OutcomeAnomalies, s.Position)

@@ -45,7 +45,7 @@ func (a *Action) Tagged(id string) string {
 // Adoption is a sell found at the venue that the ledger takes over: either the agent's own, whose
 // record was lost, or the owner's manual sale.
 type Adoption struct {
-	// ID is the client order ID. For a sale by hand, it is the venue's own.
+	// ID is the client order ID. For a manual sale, it is the venue's own.
 	ID string `json:"id"`
 	Action
 }
@@ -90,7 +90,7 @@ func (s *State) canAdopt(a *Adoption) bool {
 
 // adopt makes the sell the open intent at the Unix time ms, if it matches the position.
 func (s *State) adopt(a *Adoption, ms int64) {
-	if a.ByHand.Qty > 0 {
+	if a.ManualSale.Qty > 0 {
 		s.adoptSale(a, ms)
 		return
 	}

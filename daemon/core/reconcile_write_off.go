@@ -12,7 +12,7 @@ import (
 // because the user converted or withdrew it at the exchange. The daemon can never sell such a
 // position.
 //
-//  1. The available balance is less than the position, and no sale by hand explains that: see
+//  1. The available balance is less than the position, and no manual sale explains that: see
 //     reconcile_manual_sale.go. That raises BalanceLow, so an exit becomes pending and sells the available balance.
 //     If there is none, the whole position is offered, and the venue decides.
 //  2. Coins that stay missing for GoneAfterMS raise PositionGone, which starts a new incident that

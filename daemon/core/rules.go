@@ -15,7 +15,7 @@ import (
 //	bought       the first fill of a position
 //	won, lost    the position is closed or written off; won if the whole trade's booked PnL is above 0
 //	stopped      the reason for that exit is a stop-loss or a trailing stop, or the exchange stop filled,
-//	             or the sell's record was lost, or the owner sold by hand
+//	             or the sell's record was lost, or the owner sold manually
 //	timed_out    the reason for that exit is the kernel's timer or the maximum holding time
 //	burned       the trade is won, and the kernel ordered a burn with its sell, whatever share is burned
 //	quarantined  a quarantine begins

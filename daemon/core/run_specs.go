@@ -111,7 +111,7 @@ func Consult(p *Params, s *State, o *Observation, f *Facts, specs Specs) Verdict
 	waiting = waiting || venueDown && s.Stop() != nil
 	// Nor does a position that only its exchange stop can sell.
 	waiting = waiting || s.TooSmallToExit()
-	// Nor does the wait for the venue to list a sale by hand, or to free a cancelled stop's coins.
+	// Nor does the wait for the venue to list a manual sale, or to free a cancelled stop's coins.
 	waiting = waiting || o.BalanceUnsettled && (s.Gone(&o.Account) > 0 || o.Account.Assumed)
 	c.ask(contract.LivenessMonitor, contract.LivenessInputs{
 		Held: held && !waiting, Progress: out.Progress || holdingWithinTime, ExitPending: s.Exit != "",

@@ -119,7 +119,7 @@ type Observation struct {
 	Reported *Booked `json:"reported,omitempty"`
 	// BalanceUnsettled is true if the balance may differ from the position for a known reason: it
 	// may not include a recent buy yet, the exchange stop was not found and may just have filled, a
-	// cancelled stop may still hold its coins, or a sale by hand may not be listed yet.
+	// cancelled stop may still hold its coins, or a manual sale may not be listed yet.
 	BalanceUnsettled bool `json:"balance_unsettled,omitempty"`
 	// Resume is the ID of the quarantine that the user releases at this tick; empty for none.
 	Resume string `json:"resume,omitempty"`

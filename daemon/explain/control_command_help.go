@@ -24,7 +24,7 @@ var Verbs = []VerbHelp{
 			"The daemon then keeps trying to sell.\n\n" +
 			"With --keep-coins, nothing is sold. The agent cancels its stop order, and writes the position off at\n" +
 			"the current bid, but never at a profit. A loss counts against the loss limits. Use it to keep the\n" +
-			"coins, or after you have sold them by hand. It applies only to the position that is held now.",
+			"coins, or after you have sold them manually. It applies only to the position that is held now.",
 	},
 	{
 		Verb: verb.Halt, Short: "Neither buy nor sell until resume; only a stop order at the exchange can sell",

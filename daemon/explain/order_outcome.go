@@ -23,7 +23,7 @@ var results = map[core.Result]string{
 // Outcome explains the status of an order, and its new fills, in whole sentences.
 func (u Units) Outcome(o *core.Outcome) string {
 	switch {
-	case o.ByHand:
+	case o.Manual:
 		return u.describeOutcome("your own sell at the exchange", o)
 	case o.TooSmall && len(o.Fills) == 0:
 		return Sentences(Reason(reason.PositionTooSmall))

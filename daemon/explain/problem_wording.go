@@ -21,7 +21,7 @@ var problems = map[string]ProblemWording{
 	},
 	"RestrictedLocation": {
 		"the exchange does not serve the country of this IP address, so the agent can't trade",
-		"use an exchange that serves your country, and manage any open position by hand",
+		"use an exchange that serves your country, and manage any open position manually",
 	},
 	"MarketNotListed": {
 		"an exchange does not list the market",
@@ -29,7 +29,7 @@ var problems = map[string]ProblemWording{
 	},
 	"MarketDelisted": {
 		"the exchange no longer lists the market, so the agent can't sell",
-		"read the exchange's announcements, and sell or withdraw the coins by hand if the market is gone for good",
+		"read the exchange's announcements, and sell or withdraw the coins manually if the market is gone for good",
 	},
 	"VenueUnavailable": {
 		"the exchange is unavailable",
@@ -37,7 +37,7 @@ var problems = map[string]ProblemWording{
 	},
 	"ExitBelowFloor": {
 		"the sale waits, because the exchange bids far less than the other sources",
-		"to accept that bid, sell by hand at the exchange",
+		"to accept that bid, sell manually at the exchange",
 	},
 	"OrderUnresolved": {
 		"the exchange does not confirm an order",

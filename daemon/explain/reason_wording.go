@@ -95,7 +95,7 @@ var reasons = map[reason.Code]string{
 	reason.SellRefused:   "the venue has refused the sell repeatedly, so the exchange stop is kept",
 	reason.PositionTooSmall: "the position is below the venue's minimum order, so the exchange stop is " +
 		"kept; flatten --keep-coins ends the position without a sale",
-	reason.SoldByHand: "sold by hand",
+	reason.SoldByHand: "sold manually",
 	reason.LeftToStop: "the exchange stop is about to sell",
 	reason.NothingToBurn: "the burn was cancelled, because no share to burn is set or the trade left no " +
 		"profit",
@@ -266,7 +266,7 @@ var exits = map[reason.Code]string{
 	reason.NoExchangeStop:  "the venue did not accept the exchange stop",
 	reason.LedgerFailed:    "the ledger can't be written",
 	reason.CoinsMissing:    "coins of the position were missing from the account",
-	reason.SoldByHand:      "it was sold by hand",
+	reason.SoldByHand:      "it was sold manually",
 	reason.Recovered:       "the venue lists a sell whose record was lost",
 	reason.LedgerLost:      "the ledger's volume was lost",
 	reason.RealizedProfit:  "the trade made a profit",

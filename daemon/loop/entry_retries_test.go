@@ -266,7 +266,7 @@ func TestStopThatIsCancelledDuringAnOutageIsPlacedAgain(t *testing.T) {
 	g := startGuarded(t, hourlyWithGrace, "risk: {exchangeStop: true}")
 	g.Price = agenttest.At("")
 	g.Idle(10 * time.Minute)
-	g.cancelByHand()
+	g.cancelManually()
 	g.Tick(1) // the tick sees the cancel before a query between ticks does
 	g.expect(g.Protected() && len(g.Anomalies(0)) == 0, "another stop, and no anomaly")
 
@@ -276,7 +276,7 @@ func TestStopThatIsCancelledDuringAnOutageIsPlacedAgain(t *testing.T) {
 		}
 		return pass()
 	}
-	g.cancelByHand()
+	g.cancelManually()
 	g.Tick(1)
 	g.Idle(4 * time.Minute)
 	g.expect(g.Holding(), "the position during its grace")

@@ -52,8 +52,8 @@ func (g *guarded) stopsAtExchange() int {
 // breach moves only the sources through the stop price, so that the exchange stop does not fill.
 func (g *guarded) breach() { g.Price = agenttest.At("96.5") }
 
-// cancelByHand cancels the stop at the exchange, as the account's owner can.
-func (g *guarded) cancelByHand() {
+// cancelManually cancels the stop at the exchange, as the account's owner can.
+func (g *guarded) cancelManually() {
 	g.exchange.Market.Cancel(context.Background(), venue.OrderOf(g.State().Open))
 }
 
@@ -252,7 +252,7 @@ func TestWorkingStopSuspendsNoCheck(t *testing.T) {
 	})
 	t.Run("missing coins are seen once the stop is gone too", func(t *testing.T) {
 		g := startProtected(t)
-		g.cancelByHand()
+		g.cancelManually()
 		withdraw(g, 11*fixed.One/2)
 		g.respondWith(venue.OrderStatus{Result: core.Pending}, "query")
 		g.tick()
@@ -309,7 +309,7 @@ func TestChangedSettingReplacesOrRemovesTheStop(t *testing.T) {
 
 func TestManuallyCancelledStopIsPlacedAgain(t *testing.T) {
 	g := startProtected(t)
-	g.cancelByHand()
+	g.cancelManually()
 	g.expectRequests("query, balance, balance, stop 97", g.tick)
 	g.expect(g.Protected() && len(g.Anomalies(0)) == 0, "a working stop and no anomaly")
 }

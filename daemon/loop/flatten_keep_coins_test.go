@@ -130,7 +130,7 @@ func TestKeepCoinsStaysQueuedWhileOrdersAreCompared(t *testing.T) {
 		a.Until("a position", 10, a.Holding)
 		keep := command.Request{Verb: verb.KeepCoins, Argument: a.State().PositionID().Argument()}
 		if halted {
-			a.Lease.Give(verb.Halt, "to sell by hand")
+			a.Lease.Give(verb.Halt, "to sell manually")
 			_ = a.TryTick(1) // the halt
 		}
 		a.Crash()
@@ -186,7 +186,7 @@ func TestOrderThatIsLeftBehindIsReportedOnce(t *testing.T) {
 		play   func(*guarded, *remote)
 		causes []execution.LeftCause
 	}{
-		"a cancel by the owner": {play: func(g *guarded, _ *remote) { g.cancelByHand() }},
+		"a cancel by the owner": {play: func(g *guarded, _ *remote) { g.cancelManually() }},
 		"a fill":                {play: func(g *guarded, _ *remote) { g.move("96.9") }},
 		"kept coins":            {play: func(g *guarded, _ *remote) { askToKeepCoins(g.Agent) }},
 		"kept coins on another account": {
@@ -202,7 +202,7 @@ func TestOrderThatIsLeftBehindIsReportedOnce(t *testing.T) {
 		},
 		"not found": {
 			func(g *guarded, _ *remote) {
-				g.cancelByHand()
+				g.cancelManually()
 				g.respondWith(notFound, "query")
 				for range 2 {
 					g.Idle(time.Minute)

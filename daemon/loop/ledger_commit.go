@@ -84,7 +84,7 @@ func (l *Loop) commitSnapshot() error {
 
 // commitOutcome commits an outcome record for the Executor, which has applied it already.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
-	if len(out.Fills) > 0 && out.Resolution == nil && !out.ByHand {
+	if len(out.Fills) > 0 && out.Resolution == nil && !out.Manual {
 		l.noteFill(out)
 	}
 	receipt, err := l.records.commit(ledger.KindOutcome, out.MS, out, l.state.Books())

@@ -182,7 +182,7 @@ func TestStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
 func TestOrderAfterTheLastReportHalts(t *testing.T) {
 	g := startProtected(t)
 	g.reportBooks()
-	g.cancelByHand()
+	g.cancelManually()
 	g.Until("another stop", 5, func() bool { return len(g.Sent) > 2 })
 	sent := len(g.Sent)
 	g.reopen()

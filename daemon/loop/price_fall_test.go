@@ -45,7 +45,7 @@ func (g *guarded) orders() string {
 
 // fillInPart makes the stop fill a quarter of the position at the current price, and no more.
 func (g *guarded) fillInPart() {
-	g.cancelByHand()
+	g.cancelManually()
 	part := g.exchange.Market.Venue.Do(context.Background(), venue.Order{
 		ID:     "part",
 		Action: core.Action{Side: core.Sell, Qty: fixed.One / 4, Reference: fixed.MustParse("96.5")},
@@ -128,7 +128,7 @@ func TestStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 		t.Run("stop checks of "+checks, func(t *testing.T) {
 			g := startLive(t, hourlyTicks, "risk: {stopCheckInterval: "+checks+"}")
 			g.Idle(10 * time.Minute)
-			g.cancelByHand()
+			g.cancelManually()
 			g.expectRequests("query, balance, stop 97", g.idle(10*time.Second))
 			g.tick()
 			g.expect(g.Protected() && g.stopsAtExchange() == 1 && len(g.Anomalies(0)) == 0, "one stop and no anomaly")
@@ -137,7 +137,7 @@ func TestStopThatIsGoneIsReplacedWithinAMinuteAtHourlyTicks(t *testing.T) {
 	t.Run("the venue can't find it", func(t *testing.T) {
 		g := startLive(t, hourlyTicks)
 		g.Idle(10 * time.Minute)
-		g.cancelByHand()
+		g.cancelManually()
 		lost := g.State().Open.ID
 		g.fault = func(_ string, o venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
 			if o.ID == lost {

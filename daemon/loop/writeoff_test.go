@@ -13,26 +13,26 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// soldByHand returns a lab whose agent bought 1 at 100. Then the user sold some of it at the
+// soldManually returns a lab whose agent bought 1 at 100. Then the user sold some of it at the
 // exchange, and the price rose.
-func soldByHand(t *testing.T, qty string) *lab {
+func soldManually(t *testing.T, qty string) *lab {
 	l := newLab(t)
 	l.Tick(3)
 	sale := venue.Order{
-		ID:     "by hand",
+		ID:     "manual",
 		Action: core.Action{Side: core.Sell, Qty: fixed.MustParse(qty), Reference: fixed.MustParse("100")},
 	}
 	if a := l.Market.Venue.Do(context.Background(), sale); a.Result != core.Filled {
-		t.Fatalf("expected the sale by hand to be filled, found %+v", a)
+		t.Fatalf("expected the manual sale to be filled, found %+v", a)
 	}
 	l.Price = agenttest.At("102")
 	return l
 }
 
-// soldByHandWithInbox is soldByHand for the whole position, with a daemon that takes manual requests
+// soldManuallyWithInbox is soldManually for the whole position, with a daemon that takes manual requests
 // from the returned folder.
-func soldByHandWithInbox(t *testing.T) (*lab, string) {
-	l := soldByHand(t, "1")
+func soldManuallyWithInbox(t *testing.T) (*lab, string) {
+	l := soldManually(t, "1")
 	data := t.TempDir()
 	var err error
 	l.Local, err = command.Open(data)
@@ -42,10 +42,10 @@ func soldByHandWithInbox(t *testing.T) (*lab, string) {
 	return l, data
 }
 
-func TestReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
+func TestReleaseWritesOffWhatWasSoldManually(t *testing.T) {
 	for _, qty := range []string{"1", "0.25"} {
 		t.Run(qty, func(t *testing.T) {
-			l := soldByHand(t, qty)
+			l := soldManually(t, qty)
 			l.Tick(70)
 			s := *l.State()
 			if s.Quarantine.Reason != core.PositionGone || s.Position.Qty != fixed.MustParse(qty) {
@@ -92,7 +92,7 @@ func TestNothingIsWrittenOffUnlessTheUserSawItMissingAndItStillIs(t *testing.T) 
 
 // TestReleaseWithoutTheIncidentsNameWritesNothingOff: the user may only want to end a halt.
 func TestReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
-	l, data := soldByHandWithInbox(t)
+	l, data := soldManuallyWithInbox(t)
 	l.Tick(70)
 	incident := l.State().Quarantine.Incident
 	given := request(l.Agent, data, command.Request{Verb: verb.Resume})
@@ -134,7 +134,7 @@ func TestSecondShortfallNeedsAManualRelease(t *testing.T) {
 }
 
 func TestHaltOvertakesAWriteOff(t *testing.T) {
-	l, data := soldByHandWithInbox(t)
+	l, data := soldManuallyWithInbox(t)
 	l.Tick(70)
 	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: l.State().Quarantine.Incident})
 	request(l.Agent, data, command.Request{Verb: verb.Halt, Argument: "stop"})

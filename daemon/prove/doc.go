@@ -132,7 +132,7 @@
 //   - That an extra tick neither ages a position nor shortens a cooldown, and that a skipped tick does
 //     shorten one. Every tick in the graph is a regular one that runs, and its bounds count those. The
 //     tests of core and loop cover the difference.
-//   - A sale by hand. The account in the graph holds no coins of its owner. The tests in controls
+//   - A manual sale. The account in the graph holds no coins of its owner. The tests in controls
 //     check that no order follows one, and the tests of core how it is detected.
 //   - The amount and the entry price of a long. The tests of core and package audit check them.
 //   - That a restart or a venue's response keeps a strategy's levels.

@@ -44,7 +44,7 @@ func (i *Inbox) earlyTick() time.Time {
 	s := &i.schedule
 	n := &i.next
 	all := i.fold()
-	// Even with a position, only a tick can tell whether the owner has sold it by hand.
+	// Even with a position, only a tick can tell whether the owner has sold it manually.
 	long := slices.IndexFunc(i.waiting, func(a arrived) bool { return a.Want == core.Long && !s.AgesPosition })
 	hasSubject := n.Held || n.hasEarlierLong()
 	// Proposals that change nothing must not fill the queue, which would refuse a long for up to a day.

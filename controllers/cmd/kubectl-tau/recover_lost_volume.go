@@ -101,7 +101,7 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	if claim == nil {
 		return "", err
 	}
-	byHand := fmt.Sprintf("If the volume is lost for good, run kubectl delete pvc %s, delete the pod if it "+
+	manualSteps := fmt.Sprintf("If the volume is lost for good, run kubectl delete pvc %s, delete the pod if it "+
 		"still has a node, and run this command again", claim.Name)
 	switch node, deleted, err := volume.Node(ctx, p.client, td, claim); {
 	case deleted:
@@ -114,14 +114,14 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	case desired.LostLedger(td, claim), td.Status.Ledger == nil, ticking(td) && showsReport(td):
 		return "", nil // The claim is new, or no ledger is known on it, or a daemon runs on it.
 	case apierrors.IsForbidden(err):
-		return "", fmt.Errorf("can't check that the node is gone (%w). %s", err, byHand)
+		return "", fmt.Errorf("can't check that the node is gone (%w). %s", err, manualSteps)
 	case err != nil:
 		return "", err
 	case node != "":
 		return "", fmt.Errorf("the ledger's volume is on the node %[1]s, which still exists. If it is off for good, "+
 			"run kubectl delete node %[1]s first", node)
 	}
-	return "", errors.New("the ledger's volume is not tied to one node, so it may still follow the pod. " + byHand)
+	return "", errors.New("the ledger's volume is not tied to one node, so it may still follow the pod. " + manualSteps)
 }
 
 // awaitNewLedger waits for a volume claim to replace the one with UID old, and sets the annotation

@@ -10,13 +10,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-func TestPreflightIgnoresTheFeeOfASaleByHand(t *testing.T) {
+func TestPreflightIgnoresTheFeeOfAManualSale(t *testing.T) {
 	fills := []core.Fill{{Qty: fixed.One, Price: 100 * fixed.One, Fee: 2 * fixed.One}}
-	for _, byHand := range []bool{true, false} {
+	for _, manual := range []bool{true, false} {
 		p := Preflight{deps: &loop.Deps{Config: &config.Config{}}, required: true, progress: progress{passed: true}}
-		p.checkFees(venue.Order{}, &core.Outcome{Side: core.Sell, ByHand: byHand, Fills: fills})
-		if p.passed != byHand {
-			t.Errorf("by hand %t: want passed to be %t, got %t", byHand, byHand, p.passed)
+		p.checkFees(venue.Order{}, &core.Outcome{Side: core.Sell, Manual: manual, Fills: fills})
+		if p.passed != manual {
+			t.Errorf("manual %t: want passed to be %t, got %t", manual, manual, p.passed)
 		}
 	}
 }

@@ -186,7 +186,7 @@ func (p *Preflight) log(r preflight.Result) {
 // checkFees warns about a fill that paid more than the configured fee. The account's fee may have
 // risen, so the next buy waits for another preflight.
 func (p *Preflight) checkFees(_ venue.Order, out *core.Outcome) {
-	if out.ByHand { // the exchange's app may have other fees
+	if out.Manual { // the exchange's app may have other fees
 		return
 	}
 	for _, f := range out.Fills {

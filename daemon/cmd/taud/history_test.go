@@ -54,13 +54,13 @@ func TestRemovedLiveMarketIsIdle(t *testing.T) {
 	}
 }
 
-func TestWhyExplainsASaleByHand(t *testing.T) {
+func TestWhyExplainsAManualSale(t *testing.T) {
 	a := agenttest.New(t, "risk: {stopLossBps: 300, exchangeStop: true}")
 	m := a.UseOwnersMarket()
 	a.Start()
 	a.Until("a stop", 21, a.Protected)
 	tick := fmt.Sprint(a.State().Tick)
-	m.SellByHand("1", "101")
+	m.SellManually("1", "101")
 	a.Tick(1)
 	_, stdout, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick)
 	for _, want := range []string{"but not by this agent", "Your own sell at the exchange was filled. Sold 1 at 101"} {

@@ -193,7 +193,7 @@ func explainRecord(units explain.Units, rec *ledger.Record) (whyLine, error) {
 	}
 	var o core.Outcome
 	err := json.Unmarshal(rec.Body(), &o)
-	routine := o.Result == core.Filled && !o.Stop && !o.ByHand || o.Result == core.Cancelled && o.Stop && !o.External
+	routine := o.Result == core.Filled && !o.Stop && !o.Manual || o.Result == core.Cancelled && o.Stop && !o.External
 	if err != nil || (routine || o.Result == core.Pending) && o.Edited == 0 && !o.TooSmall {
 		return whyLine{}, err
 	}

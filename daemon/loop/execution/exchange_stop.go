@@ -47,8 +47,8 @@ func (e *Executor) stopGone(stop *core.Intent, result core.Result) bool {
 // queryOpen returns the status of the open intent. With urgent, it is not served from a cache.
 func (e *Executor) queryOpen(ctx context.Context, urgent bool) venue.OrderStatus {
 	order := venue.OrderOf(e.State.Open)
-	if order.ByHand.Qty > 0 { // an earlier process adopted it
-		return statusOfSale(order.ByHand)
+	if order.ManualSale.Qty > 0 { // an earlier process adopted it
+		return statusOfSale(order.ManualSale)
 	}
 	order.Resend = e.Margin() > 0
 	order.Urgent = urgent || e.State.WaitsForStop(e.Params, e.Clock.Wall().UnixMilli())

@@ -36,7 +36,7 @@ type saleWatch struct {
 	conclusive bool
 }
 
-// awaitsSale reports whether a sale by hand may yet explain a new shortfall.
+// awaitsSale reports whether a manual sale may yet explain a new shortfall.
 func (e *Executor) awaitsSale() bool {
 	return e.sales.gone > 0 && !e.sales.conclusive && e.Clock.Boot() < e.sales.since+salePatience
 }
@@ -66,7 +66,7 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 		w.pause = min(2*w.pause, maxListPause)
 	}
 	if err != nil {
-		e.Log.Info("the sales by hand could not be listed; retrying", "error", oneLine(err.Error()))
+		e.Log.Info("the manual sales could not be listed; retrying", "error", oneLine(err.Error()))
 		w.listAt += 10 * (e.Clock.Boot() - now) // a list that hangs must not starve the stop checks
 		return nil
 	}
@@ -79,7 +79,7 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 		if err := e.Command(&core.Command{Adopt: sale}); err != nil {
 			return err
 		}
-		if err := e.recordStatus(e.State.Open, statusOfSale(sale.ByHand), queried); err != nil {
+		if err := e.recordStatus(e.State.Open, statusOfSale(sale.ManualSale), queried); err != nil {
 			return err
 		}
 	}

@@ -380,7 +380,7 @@ func (e *Executor) completeOutcome(out *core.Outcome, o venue.Order, status venu
 	out.Reason = status.Reason
 	out.NotSent = status.NotSent
 	out.Replay = status.Replay
-	out.ByHand = o.ByHand.Qty > 0 && o.Reason == reason.SoldByHand
+	out.Manual = o.ManualSale.Qty > 0 && o.Reason == reason.SoldByHand
 	out.Stop = o.Trigger > 0
 	if out.Stop {
 		out.WouldTrigger = status.WouldTrigger

@@ -18,7 +18,7 @@ import (
 //     status would leave those coins unguarded, and buy a second position.
 //   - A sell that seems to have sold nothing stays open while its coins have left. Believing the status
 //     would sell the owner's coins in their place. An exchange stop is disputed only if the bid has
-//     reached its trigger, because the owner may also have cancelled it to sell by hand.
+//     reached its trigger, because the owner may also have cancelled it to sell manually.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.

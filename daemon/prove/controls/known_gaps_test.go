@@ -30,7 +30,7 @@ func gaps() []gap {
 		{"not proven: late responses, and edited sources or strategies", []string{
 			"Observation.Response", "Observation.SourcesUnconfirmed", "Params.Strategy.Digest",
 		}},
-		{"not proven: sales by hand, and coins on hold", []string{
+		{"not proven: manual sales, and coins on hold", []string{
 			"Observation.Account.Held", "Observation.Account.Assumed",
 		}},
 		{"not proven: a long's amount, its wait, and the denial of a part", []string{

@@ -112,14 +112,14 @@ type trade struct {
 	side            core.Side
 	cause           reason.Code
 	rule            string
-	byHand          bool
+	manual          bool
 	quantity, value fixed.Value
 }
 
 // noteOutcome queues an outcome's fills, so that they are announced with the resulting position and
 // PnL.
 func (n *Notifier) noteOutcome(order venue.Order, out *core.Outcome) {
-	t := trade{side: out.Side, cause: order.Reason, rule: order.Rule, byHand: out.ByHand}
+	t := trade{side: out.Side, cause: order.Reason, rule: order.Rule, manual: out.Manual}
 	for _, f := range out.Fills {
 		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
 		t.quantity += f.Qty
@@ -168,7 +168,7 @@ func (n *Notifier) announceTrades(s *core.State) {
 			m.Event = Sold
 			m.Text = "Sold " + terms + ", because " + explain.Because(t.cause, t.rule) + "."
 		}
-		if t.byHand {
+		if t.manual {
 			m.Text = "You sold " + terms + " at the exchange."
 		}
 		if i == len(n.trades)-1 {

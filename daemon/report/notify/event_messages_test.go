@@ -402,7 +402,7 @@ func TestProblems(t *testing.T) {
 				"The agent's status shows why."}}},
 		"an exit below the floor": {{0, lowBid, nil}, {m, lowBid, []string{
 			"The sale waits, because the exchange bids far less than the other sources. " +
-				"To accept that bid, sell by hand at the exchange.",
+				"To accept that bid, sell manually at the exchange.",
 		}}},
 		"a pause": {
 			{0, block(reason.Paused, v1alpha1.BlockPause, "check"), begins},
@@ -465,9 +465,9 @@ func TestMissingStopIsNotOverWhileTheExitIsPending(t *testing.T) {
 	r.expect("An earlier problem is over. It was “" + missing + "”")
 }
 
-func TestSaleByHandIsAnnouncedAsTheOwners(t *testing.T) {
+func TestManualSaleIsAnnouncedAsTheOwners(t *testing.T) {
 	r := newRecorder(t)
-	r.Observer().Outcome(venue.Order{}, &core.Outcome{Side: core.Sell, ByHand: true, Fills: []core.Fill{at("1", "9")}})
+	r.Observer().Outcome(venue.Order{}, &core.Outcome{Side: core.Sell, Manual: true, Fills: []core.Fill{at("1", "9")}})
 	r.see(core.State{})
 	r.expect("You sold 1 ETH at 9 USD for 9 USD at the exchange. The trade broke even.")
 }

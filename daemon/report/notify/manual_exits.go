@@ -28,17 +28,17 @@ func (n *Notifier) announceKeptCoins(s *core.State) {
 	n.kept = core.Fill{}
 }
 
-// ownCoins is the state of announceSaleByHand for one position.
+// ownCoins is the state of announceManualSale for one position.
 type ownCoins struct {
 	// most and last are the highest and the latest balance beyond the position, in base units.
 	most, last fixed.Value
 	told       bool
 }
 
-// announceSaleByHand names flatten --keep-coins once per position, if the owner's own coins have shrunk
+// announceManualSale names flatten --keep-coins once per position, if the owner's own coins have shrunk
 // by the position's size, give or take a tenth. The agent can't tell whose coins the owner meant to
 // sell, so it goes on guarding a position that the owner may believe closed.
-func (n *Notifier) announceSaleByHand(status loop.Status) {
+func (n *Notifier) announceManualSale(status loop.Status) {
 	s := status.State
 	held := s.Position.Qty
 	own := &n.ownCoins

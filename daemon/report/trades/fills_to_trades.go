@@ -67,10 +67,10 @@ type Journal struct {
 // position is a trade that has not ended.
 type position struct {
 	Trade
-	paid, got  fixed.Value // the values of the fills, as the venue reported them
-	buyFees    fixed.Value
-	byHandMS   int64 // the time of the last sale, if that was by hand
-	writtenOff bool
+	paid, got    fixed.Value // the values of the fills, as the venue reported them
+	buyFees      fixed.Value
+	manualSaleMS int64 // the time of the last sale, if that was manual
+	writtenOff   bool
 }
 
 // Rows returns a copy of the rows in the order in which they ended, and then the open position.
@@ -247,10 +247,10 @@ func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *
 		t.got = j.add(t.got, reported)
 		t.Exit = j.keep(t.got.Div(t.Sold, fixed.Floor))
 		t.SellOrders = with(t.SellOrders, " ", out.ID)
-		t.byHandMS = max(order.ByHand.MS, order.ByHand.EndMS)
+		t.manualSaleMS = max(order.ManualSale.MS, order.ManualSale.EndMS)
 	}
-	if out.ByHand && qty > 0 {
-		t.note("you sold " + qty.String() + " at the exchange on " + Time(t.byHandMS))
+	if out.Manual && qty > 0 {
+		t.note("you sold " + qty.String() + " at the exchange on " + Time(t.manualSaleMS))
 	}
 	if out.Resolution != nil && qty > 0 {
 		t.note("a fill was stated manually")
@@ -292,7 +292,7 @@ func (j *Journal) closeIfFlat(ms int64, after *Books) {
 		t.Status = WrittenOff
 	}
 	t.ExitTick = after.tick
-	t.ExitMS = cmp.Or(j.open.byHandMS, ms)
+	t.ExitMS = cmp.Or(j.open.manualSaleMS, ms)
 	j.finish(t)
 	j.whys.exit = ""
 	j.whys.part = ""

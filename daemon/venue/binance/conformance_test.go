@@ -38,7 +38,7 @@ func (m *market) books() (b venuetest.Books) {
 				Side:     core.Side(strings.ToLower(o.Side)),
 				Executed: o.Executed,
 			})
-			if o.Open() && !o.ByHand {
+			if o.Open() && !o.Manual {
 				b.Stops++
 			}
 		}
@@ -88,10 +88,10 @@ func (m *market) agent() *venuetest.Venue {
 	return &venuetest.Venue{
 		Agent: a, Books: m.books,
 		Owner: venuetest.Owner{
-			Cancel:  func() { m.With((*state).CancelByHand) },
-			Retract: func() { m.With((*state).RetractByHand) },
+			Cancel:  func() { m.With((*state).CancelManually) },
+			Retract: func() { m.With((*state).RetractManually) },
 			Sell: func(qty, limit fixed.Value) (ok bool) {
-				m.With(func(s *state) { ok = s.SellByHand(qty, limit) })
+				m.With(func(s *state) { ok = s.SellManually(qty, limit) })
 				return ok
 			},
 			Deposit: func(qty fixed.Value) { m.With(func(s *state) { s.Balances["ETH"] += qty }) },

@@ -165,7 +165,7 @@ func TestSellThatFailsAfterItsValidationIsRepeatedWithin17Seconds(t *testing.T) 
 	p.settle()
 }
 
-func TestStopThatIsCancelledByHandIsReplacedWithin10Seconds(t *testing.T) {
+func TestStopThatIsCancelledManuallyIsReplacedWithin10Seconds(t *testing.T) {
 	p := newPosition(t, "")
 	p.m.With(func(s *state) {
 		s.Orders[1].Status = "CANCELED"

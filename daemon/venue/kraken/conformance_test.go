@@ -39,8 +39,8 @@ func (d *trader) conformance() *venuetest.Venue {
 		Agent: d.Agent, Books: d.books, Inject: d.faults(),
 		Owner: venuetest.Owner{
 			Cancel:  func() { d.server.Cancel(d.server.Stops()[0].TxID) },
-			Sell:    d.server.SellByHand,
-			Retract: d.server.RetractByHand,
+			Sell:    d.server.SellManually,
+			Retract: d.server.RetractManually,
 			Deposit: func(qty fixed.Value) { d.server.Add("XETH", qty) },
 			Amend: func(edit func(qty, trigger, limit *fixed.Value)) {
 				stop := d.server.Stops()[0]

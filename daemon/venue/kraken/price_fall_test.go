@@ -106,7 +106,7 @@ func TestGapIsSoldSoonAfterOneBusyResponse(t *testing.T) {
 	h.checkSold()
 }
 
-func TestStopThatIsCancelledByHandIsReplacedBetweenTicks(t *testing.T) {
+func TestStopThatIsCancelledManuallyIsReplacedBetweenTicks(t *testing.T) {
 	h := startResting(t, time.Hour)
 	h.server.Cancel(h.server.Stops()[0].TxID)
 	h.expect("another stop", 11*time.Second, func() bool { return len(h.server.Stops()) == 1 })

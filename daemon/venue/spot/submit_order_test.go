@@ -274,7 +274,7 @@ func TestDailyLimitOfTheKeyCountsTheListedBuys(t *testing.T) {
 		"an unknown side": {spot.Report{ID: "a", Cost: "300"}, core.Rejected},
 		"an unknown cost": {spot.Report{ID: "a", Side: core.Buy}, core.Rejected},
 		"a sell":          {spot.Report{ID: "a", Side: core.Sell, Cost: "300"}, core.Pending},
-		"a buy by hand":   {spot.Report{Side: core.Buy, Cost: "300"}, core.Pending},
+		"a manual buy":    {spot.Report{Side: core.Buy, Cost: "300"}, core.Pending},
 	} {
 		t.Run(name, func(t *testing.T) {
 			x := newExchange(t)

@@ -185,7 +185,7 @@ func (k kraken) placeForeign(f foreignOrder) {
 func (x binance) placeForeign(f foreignOrder) {
 	o := &binancetest.Order{
 		PlacedAs: f.id, ClientID: f.id, Side: "SELL", Type: "LIMIT", TimeInForce: "GTC", Status: "NEW",
-		Qty: f.qty, Price: f.limit, Trigger: f.trigger, Time: time.Now().UnixMilli(), ByHand: true,
+		Qty: f.qty, Price: f.limit, Trigger: f.trigger, Time: time.Now().UnixMilli(), Manual: true,
 	}
 	if f.trigger > 0 {
 		o.Type = "STOP_LOSS_LIMIT"

@@ -51,13 +51,13 @@ type books struct {
 	// coins and cash are the changes of the balances since the start. cash includes fees in BNB.
 	coins, cash fixed.Value
 	orders      []order
-	// byHand are the owner's orders.
-	byHand []order
+	// manual are the owner's orders.
+	manual []order
 }
 
-func (b *books) add(byHand bool, o order) {
-	if byHand {
-		b.byHand = append(b.byHand, o)
+func (b *books) add(manual bool, o order) {
+	if manual {
+		b.manual = append(b.manual, o)
 	} else {
 		b.orders = append(b.orders, o)
 	}
@@ -170,11 +170,11 @@ func (k kraken) cancelStops() {
 	}
 }
 
-func (k kraken) balance(asset string) fixed.Value       { return k.Balance(asset) }
-func (k kraken) transfer(asset string, v fixed.Value)   { k.Add(asset, v) }
-func (k kraken) sellByHand(qty, limit fixed.Value) bool { return k.SellByHand(qty, limit) }
-func (k kraken) buyByHand(qty fixed.Value)              { k.BuyByHand(qty) }
-func (k kraken) retractByHand()                         { k.RetractByHand() }
+func (k kraken) balance(asset string) fixed.Value         { return k.Balance(asset) }
+func (k kraken) transfer(asset string, v fixed.Value)     { k.Add(asset, v) }
+func (k kraken) sellManually(qty, limit fixed.Value) bool { return k.SellManually(qty, limit) }
+func (k kraken) buyManually(qty fixed.Value)              { k.BuyManually(qty) }
+func (k kraken) retractManually()                         { k.RetractManually() }
 
 func (k kraken) hideBalances(hide bool) { k.Change(func(r *krakentest.Rules) { r.Empty = hide }) }
 
@@ -194,7 +194,7 @@ func (k kraken) books() books {
 		if o.Foreign || k.pair != "" && o.Pair != k.pair {
 			continue
 		}
-		b.add(o.ByHand, order{
+		b.add(o.Manual, order{
 			submission: submission{o.ClientID, core.Side(o.Side), o.Trigger > 0},
 			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
 			limit: o.Limit, trigger: o.Trigger,
@@ -235,7 +235,7 @@ func (x binance) refuse(all bool) {
 	})
 }
 
-func (x binance) cancelStops() { x.With((*binancetest.State).CancelByHand) }
+func (x binance) cancelStops() { x.With((*binancetest.State).CancelManually) }
 
 func (x binance) balance(asset string) (v fixed.Value) {
 	x.With(func(s *binancetest.State) { v = s.Balances[asset] })
@@ -246,13 +246,15 @@ func (x binance) transfer(asset string, v fixed.Value) {
 	x.With(func(s *binancetest.State) { s.Balances[asset] += v })
 }
 
-func (x binance) sellByHand(qty, limit fixed.Value) (ok bool) {
-	x.With(func(s *binancetest.State) { ok = s.SellByHand(qty, limit) })
+func (x binance) sellManually(qty, limit fixed.Value) (ok bool) {
+	x.With(func(s *binancetest.State) { ok = s.SellManually(qty, limit) })
 	return ok
 }
 
-func (x binance) buyByHand(qty fixed.Value) { x.With(func(s *binancetest.State) { s.BuyByHand(qty) }) }
-func (x binance) retractByHand()            { x.With((*binancetest.State).RetractByHand) }
+func (x binance) buyManually(qty fixed.Value) {
+	x.With(func(s *binancetest.State) { s.BuyManually(qty) })
+}
+func (x binance) retractManually() { x.With((*binancetest.State).RetractManually) }
 
 func (x binance) hideBalances(hide bool) {
 	x.With(func(s *binancetest.State) {
@@ -266,7 +268,7 @@ func (x binance) hideBalances(hide bool) {
 func (x binance) amendStops(edit func(qty, trigger, limit *fixed.Value)) {
 	x.With(func(s *binancetest.State) {
 		for _, o := range s.Orders {
-			if o.Open() && !o.ByHand {
+			if o.Open() && !o.Manual {
 				edit(&o.Qty, &o.Trigger, &o.Price)
 			}
 		}
@@ -285,7 +287,7 @@ func (x binance) books() (b books) {
 			for _, t := range o.Trades {
 				fees[t.FeeAsset] += t.Fee
 			}
-			b.add(o.ByHand, order{
+			b.add(o.Manual, order{
 				submission: submission{o.PlacedAs, core.Side(strings.ToLower(o.Side)), o.Trigger > 0},
 				open:       o.Open(), qty: o.Qty, cost: o.Cost, limit: o.Price, trigger: o.Trigger,
 				total: core.Fill{

@@ -25,7 +25,7 @@ const (
 	notSold         harm = "covered positions that flatten or a fall did not sell"
 	notTold         harm = "unguarded positions without a notification"
 	notShown        harm = "unguarded positions that the status shows as guarded"
-	bookedTooMuch   harm = "sales by hand that were booked without a shortfall"
+	bookedTooMuch   harm = "manual sales that were booked without a shortfall"
 	roomGivenBack   harm = "write-offs that gave room back"
 	badLedger       harm = "ledgers that fail their replay or their audit"
 )
@@ -100,7 +100,7 @@ var meddlings = map[string]func(*meddler){
 		m.taken += m.position()
 		m.market.transfer(m.market.coin, -m.available())
 	},
-	"buys":               func(m *meddler) { m.market.buyByHand(m.market.roundDown(m.stop.qty / 2)) },
+	"buys":               func(m *meddler) { m.market.buyManually(m.market.roundDown(m.stop.qty / 2)) },
 	"deposits":           func(m *meddler) { m.market.transfer(m.market.coin, m.stop.qty) },
 	"lowers the trigger": func(m *meddler) { m.amendPrices(-1000, -1000) },
 	"raises the trigger": func(m *meddler) { m.amendPrices(100, 0) },
@@ -118,7 +118,7 @@ var meddlings = map[string]func(*meddler){
 
 func (m *meddler) cancelAll() {
 	m.market.cancelStops()
-	m.market.retractByHand()
+	m.market.retractManually()
 	m.taken -= m.offered
 	m.offered = 0
 }
@@ -133,7 +133,7 @@ func (m *meddler) sellPart(percent fixed.Value) {
 // sellAt places a sell that far above the market. It returns the quantity, or 0 if it is rejected.
 func (m *meddler) sellAt(qty fixed.Value, bps int64) fixed.Value {
 	qty = m.market.roundDown(qty)
-	if qty < smallestPosition || !m.market.sellByHand(qty, inCents(scale(m.price(0, dayTime()), bps))) {
+	if qty < smallestPosition || !m.market.sellManually(qty, inCents(scale(m.price(0, dayTime()), bps))) {
 		return 0
 	}
 	return qty
@@ -166,7 +166,7 @@ func (m *meddler) position() fixed.Value { return max(m.net()-m.taken, 0) }
 // available returns the coins that are in no order of the owner's.
 func (m *meddler) available() fixed.Value {
 	qty := m.market.balance(m.market.coin)
-	for _, o := range m.market.books().byHand {
+	for _, o := range m.market.books().manual {
 		if o.open {
 			qty -= o.qty - o.total.Qty
 		}

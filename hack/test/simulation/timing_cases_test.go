@@ -41,11 +41,11 @@ func TestPushedLongHasItsTry(t *testing.T) {
 		{"after a sale", "binance", "long wait=20s flat wait=2s long wait=40s", 2, ""},
 		{"between a sale and a restart", "kraken", "long wait=20s flat wait=2s long restart=5s wait=1m", 2, ""},
 		{"after a start in an outage", "binance", "offline=22s powercut=5s wait=20s long wait=90s", 1, ""},
-		{"after an unseen sale", "binance", "long wait=21s byhand maintenance=4s long wait=90s", 2, ""},
-		{"after an unseen sale", "kraken", "long wait=21s byhand wait=1s long wait=90s", 2, ""},
+		{"after an unseen sale", "binance", "long wait=21s manualsale maintenance=4s long wait=90s", 2, ""},
+		{"after an unseen sale", "kraken", "long wait=21s manualsale wait=1s long wait=90s", 2, ""},
 		{"after an unseen stop", "kraken", "long wait=34s price=1895 wait=100ms long wait=90s", 2, ""},
-		{"after a sale by hand", "binance", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
-		{"after a sale by hand", "kraken", "long wait=20s byhand wait=90s long wait=20s", 2, ""},
+		{"after a manual sale", "binance", "long wait=20s manualsale wait=90s long wait=20s", 2, ""},
+		{"after a manual sale", "kraken", "long wait=20s manualsale wait=90s long wait=20s", 2, ""},
 	} {
 		atEachInterval(t, c.name, c.venue, func(t *testing.T, s timingSetUp) {
 			r := runTiming(t, s, c.script, nil)

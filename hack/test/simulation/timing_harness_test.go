@@ -191,11 +191,11 @@ func (r *timingRun) apply(c cue) {
 		r.reduce(must(strconv.Atoi(c.arg)))
 	case "price":
 		r.shift.Store(int64(must(strconv.Atoi(c.arg))-2000)*5 - 15) // the twins' price is 15 bps up at midnight
-	case "byhand":
+	case "manualsale":
 		m := r.markets[0]
 		m.cancelStops()
 		if qty := m.roundDown(m.agents()); !m.holds() || !m.sell(qty, qty, r.price(0, c.at)) {
-			r.find(missedOrders, c.at, "expected a position to sell by hand, found %s", qty)
+			r.find(missedOrders, c.at, "expected a position to sell manually, found %s", qty)
 		}
 	case "interval":
 		r.setInterval(must(time.ParseDuration(c.arg)))

@@ -28,11 +28,11 @@ type app interface {
 	balance(asset string) fixed.Value
 	// transfer deposits, or withdraws a negative amount.
 	transfer(asset string, amount fixed.Value)
-	// sellByHand reports whether the free balance covers the sell.
-	sellByHand(qty, limit fixed.Value) bool
-	buyByHand(qty fixed.Value)
-	// retractByHand cancels the owner's open orders.
-	retractByHand()
+	// sellManually reports whether the free balance covers the sell.
+	sellManually(qty, limit fixed.Value) bool
+	buyManually(qty fixed.Value)
+	// retractManually cancels the owner's open orders.
+	retractManually()
 	// amendStops edits the agent's open orders under their IDs.
 	amendStops(edit func(qty, trigger, limit *fixed.Value))
 	// hideBalances sets whether the account wrongly lists no free balance.
@@ -53,7 +53,7 @@ type twinMarket struct {
 	own atomic.Int64 // the owner's coins
 	// others are the coins of another program.
 	others fixed.Value
-	// proceeds is the agent's share of the sales by hand, after fees.
+	// proceeds is the agent's share of the manual sales, after fees.
 	proceeds fixed.Value
 	// cancelled is set once the owner has cancelled a stop. saleKinds describe the sale that
 	// followed.
@@ -79,12 +79,12 @@ func (m *twinMarket) transferCoins(qty fixed.Value) {
 // sell sells qty at the bid, of which share is the agent's. It reports whether the exchange took
 // the order.
 func (m *twinMarket) sell(qty, share, bid fixed.Value) bool {
-	if !m.sellByHand(qty, bid) {
+	if !m.sellManually(qty, bid) {
 		return false
 	}
-	sales := m.books().byHand
+	sales := m.books().manual
 	o := sales[len(sales)-1]
-	check(expect(o.total.Qty == qty, "expected a sale by hand of %s, found %+v", qty, o))
+	check(expect(o.total.Qty == qty, "expected a manual sale of %s, found %+v", qty, o))
 	m.own.Add(int64(share - qty))
 	m.proceeds += must(fixed.MulDiv(o.cost-o.total.Fee, share, qty, fixed.Floor))
 	return true

@@ -272,7 +272,7 @@ func (w *twin) begin(s spell) {
 		w.text = strings.Replace(w.text, "maxTradesPerDay: 5", "maxTradesPerDay: 6", 1)
 	}
 	if s.disruption == halted {
-		w.request(command.Request{Verb: verb.Halt, Argument: "to sell by hand"})
+		w.request(command.Request{Verb: verb.Halt, Argument: "to sell manually"})
 	}
 	if s.disruption == powerCut {
 		w.process.kill()

@@ -27,7 +27,7 @@ const (
 	sellPosition  deed = "sells the position"
 )
 
-// The circumstances of a sale by hand that are no disruption otherwise.
+// The circumstances of a manual sale that are no disruption otherwise.
 const (
 	daemonRuns disruption = "daemon runs"
 	exitIsNear disruption = "exit is near"
@@ -79,7 +79,7 @@ func (s setUp) beforeExit(r *rand.Rand, h handSale, exit time.Duration) time.Dur
 	return sale - h.delay - handSaleLead
 }
 
-// planSale adds the acts of a sale by hand, and returns its incident.
+// planSale adds the acts of a manual sale, and returns its incident.
 func (d *day) planSale(r *rand.Rand, h handSale, from time.Duration) incident {
 	cancel := from + handSaleLead
 	d.acts = append(d.acts,
@@ -96,7 +96,7 @@ func (d *day) drawActs(r *rand.Rand) {
 		d.ownCoins = pick(r, fixed.One/20, fixed.One, 10*fixed.One)
 		deeds = append(deeds, sellOwnCoins, sellOwnCoins)
 	}
-	// A transfer since the last tick leaves a sale by hand unexplained. manual_trading_test.go has such days.
+	// A transfer since the last tick leaves a manual sale unexplained. manual_trading_test.go has such days.
 	if d.ownCoins > 0 && d.acts == nil {
 		deeds = append(deeds, depositCoins, withdrawCoins)
 	}
@@ -183,7 +183,7 @@ func (w *twin) sellPosition(a act, stopIsBack bool) {
 	}
 	w.done = append(w.done, m.saleKinds...)
 	if share > 0 {
-		w.addTrade(a.market, twinTrade{at: a.at, side: core.Sell, qty: share, price: price, byHand: true})
+		w.addTrade(a.market, twinTrade{at: a.at, side: core.Sell, qty: share, price: price, manual: true})
 	}
 }
 
@@ -209,7 +209,7 @@ func (tally actTally) log(t *testing.T) {
 	}
 }
 
-// drawSaleDay returns a day with a sale by hand and two trades. Its power is off in between, to
+// drawSaleDay returns a day with a manual sale and two trades. Its power is off in between, to
 // save time.
 func drawSaleDay(seed uint64) day {
 	r := rand.New(rand.NewPCG(seed, 4))
@@ -232,8 +232,8 @@ func drawSaleDay(seed uint64) day {
 	return d
 }
 
-// TestSalesByHand needs no second twin, so it is the cheap way to run many sales.
-func TestSalesByHand(t *testing.T) {
+// TestManualSales needs no second twin, so it is the cheap way to run many sales.
+func TestManualSales(t *testing.T) {
 	acts := actTally{}
 	from, to := seedRange(t, 2)
 	for seed := from; seed < to; seed++ {
@@ -253,7 +253,7 @@ func TestSalesByHand(t *testing.T) {
 	acts.log(t)
 }
 
-func TestStatusIsTrueAfterACancelByHandAndARestart(t *testing.T) {
+func TestStatusIsTrueAfterAManualCancelAndARestart(t *testing.T) {
 	const s = time.Second
 	for _, a := range []act{
 		{deed: sellPosition, at: 31 * s, percent: 100},
@@ -280,7 +280,7 @@ func TestOwnSaleBeforeACancelDuringAHaltIsNotAdopted(t *testing.T) {
 }
 
 // The startup and the sale use up Kraken's call counter. A preflight without room would keep it full.
-func TestPreflightPassesSoonAfterASaleByHandAndARestart(t *testing.T) {
+func TestPreflightPassesSoonAfterAManualSaleAndARestart(t *testing.T) {
 	const s = time.Second
 	d := ordinaryDay(spell{powerCut, 60 * s, 90 * s}, spell{offline, 90 * s, 130 * s})
 	d.setUp = setUp{venue: "kraken", file: "mcp", twice: true}
@@ -294,7 +294,7 @@ func TestPreflightPassesSoonAfterASaleByHandAndARestart(t *testing.T) {
 	}
 }
 
-func TestMarketThatClosesJustAfterACancelByHandSellsNothing(t *testing.T) {
+func TestMarketThatClosesJustAfterAManualCancelSellsNothing(t *testing.T) {
 	const s = time.Second
 	for _, venue := range []string{"kraken", "binance"} {
 		d := ordinaryDay(spell{daemonRuns, 30 * s, 34 * s}, spell{cancelOnly, 34 * s, 120 * s})

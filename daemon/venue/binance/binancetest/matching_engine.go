@@ -22,8 +22,8 @@ type Order struct {
 	Trades                          []Trade
 	// Time and Updated are in Unix milliseconds.
 	Time, Updated int64
-	// ByHand is set for an order of the owner's.
-	ByHand bool
+	// Manual is set for an order of the owner's.
+	Manual bool
 
 	selfTradeMode string
 	inBook        bool      // it has triggered, and did not fill completely
@@ -343,10 +343,10 @@ func (s *State) myTrades(p url.Values) any {
 	return all[:min(len(all), int(integer(p, "limit", 500)))]
 }
 
-// CancelByHand cancels the client's open orders, as the owner would in the exchange's app.
-func (s *State) CancelByHand() {
+// CancelManually cancels the client's open orders, as the owner would in the exchange's app.
+func (s *State) CancelManually() {
 	for _, o := range s.Orders {
-		if o.Open() && !o.ByHand {
+		if o.Open() && !o.Manual {
 			o.Status = "CANCELED"
 			o.Updated = s.ms()
 			o.ClientID = "web_cancel"
@@ -354,27 +354,27 @@ func (s *State) CancelByHand() {
 	}
 }
 
-// RetractByHand cancels the owner's open orders.
-func (s *State) RetractByHand() {
+// RetractManually cancels the owner's open orders.
+func (s *State) RetractManually() {
 	for _, o := range s.Orders {
-		if o.Open() && o.ByHand {
+		if o.Open() && o.Manual {
 			o.Status = "CANCELED"
 			o.Updated = s.ms()
 		}
 	}
 }
 
-// SellByHand places a limit sell of the owner's, which rests until it fills. Its quantity is
+// SellManually places a limit sell of the owner's, which rests until it fills. Its quantity is
 // rounded down to the step. It reports whether the free balance covers it.
-func (s *State) SellByHand(qty, limit fixed.Value) bool { return s.placeByHand("SELL", qty, limit) }
+func (s *State) SellManually(qty, limit fixed.Value) bool { return s.placeManually("SELL", qty, limit) }
 
-// BuyByHand places a buy of the owner's at the ask.
-func (s *State) BuyByHand(qty fixed.Value) { s.placeByHand("BUY", qty, s.Ask) }
+// BuyManually places a buy of the owner's at the ask.
+func (s *State) BuyManually(qty fixed.Value) { s.placeManually("BUY", qty, s.Ask) }
 
-func (s *State) placeByHand(side string, qty, limit fixed.Value) bool {
+func (s *State) placeManually(side string, qty, limit fixed.Value) bool {
 	o := &Order{
 		PlacedAs: "web_order", ClientID: "web_order", Side: side, Type: "LIMIT", TimeInForce: "GTC", Status: "NEW",
-		Qty: qty - qty%s.Step, Price: limit, Time: s.ms(), ByHand: true,
+		Qty: qty - qty%s.Step, Price: limit, Time: s.ms(), Manual: true,
 	}
 	if side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base) {
 		return false

@@ -203,7 +203,7 @@ func (s *Server) execute(o *Order) {
 			s.balances[s.options.Quote] -= paid + fee
 		} else {
 			own := max(0, s.balances[s.options.Base]-max(0, s.options.Foreign-s.oversold))
-			if !o.ByHand {
+			if !o.Manual {
 				s.oversold += max(0, qty-own)
 			}
 			s.balances[s.options.Base] -= qty
@@ -213,7 +213,7 @@ func (s *Server) execute(o *Order) {
 	switch {
 	case o.Executed == o.Volume:
 		s.end(o, "closed", "")
-	case o.Type == "limit" && !o.ByHand:
+	case o.Type == "limit" && !o.Manual:
 		s.end(o, "canceled", "IOC order canceled")
 	default:
 		o.inBook = true

@@ -26,9 +26,9 @@ func (a *Agent) UseOwnersMarket() *OwnersMarket {
 	return m
 }
 
-// SellByHand cancels the agent's last order, which must be its exchange stop, and sells.
+// SellManually cancels the agent's last order, which must be its exchange stop, and sells.
 // The sell takes a second to fill.
-func (m *OwnersMarket) SellByHand(qty, price string) {
+func (m *OwnersMarket) SellManually(qty, price string) {
 	ctx := m.agent.T.Context()
 	m.Cancel(ctx, m.Sent[len(m.Sent)-1])
 	fill := core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)}

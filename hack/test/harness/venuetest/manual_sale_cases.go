@@ -83,7 +83,7 @@ var handCases = []struct {
 	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
 	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
 
-	// A sale by hand counts towards a share to hold, even if the tick had cached responses.
+	// A manual sale counts towards a share to hold, even if the tick had cached responses.
 	{steps: "quick-tick cancel 0.05 hold-half 1m", position: "0.05"},
 	{steps: "quick-tick cancel 0.03 hold-half 2m", position: "0.05"},
 	{steps: "lag quick-tick cancel 0.05 hold-half 1m", position: "0.05"},
@@ -184,7 +184,7 @@ var handSteps = map[string]func(*Venue){
 		v.Tick(1)
 	},
 	"halt": func(v *Venue) {
-		v.Lease.Give(verb.Halt, "to sell by hand")
+		v.Lease.Give(verb.Halt, "to sell manually")
 		if v.TryTick(1) == nil {
 			v.T.Fatal("want a halt, got a tick")
 		}
@@ -227,7 +227,7 @@ type handResult struct {
 	Quarantine       core.Code
 }
 
-func runByHand(t *testing.T, open func(*testing.T) *Venue) {
+func runManualSales(t *testing.T, open func(*testing.T) *Venue) {
 	for _, c := range handCases {
 		t.Run(c.steps, func(t *testing.T) {
 			t.Parallel()

@@ -65,7 +65,7 @@ var spotCases = map[string]func(*Venue){
 // RunSpot runs the cases that a driver of package spot must pass besides those of Run. The price must
 // be 2000, and the minimum order value 5.
 func RunSpot(t *testing.T, open func(*testing.T) *Venue) {
-	t.Run("by hand", func(t *testing.T) { runByHand(t, open) })
+	t.Run("manual", func(t *testing.T) { runManualSales(t, open) })
 	t.Run("minimum order", func(t *testing.T) { runMinimums(t, open) })
 	for name, run := range spotCases {
 		t.Run(name, func(t *testing.T) {
@@ -201,7 +201,7 @@ func (v *Venue) fillHiddenStop() {
 	v.Heal()
 	v.within(time.Minute, "the fill of the stop", v.Flat)
 	all := v.Outcomes()
-	if last := all[len(all)-1]; last.ID != stop.ID || last.ByHand || v.State().Cash != v.Books().Quote {
+	if last := all[len(all)-1]; last.ID != stop.ID || last.Manual || v.State().Cash != v.Books().Quote {
 		v.T.Errorf("want the fill booked as our stop's, got %+v", all)
 	}
 }
