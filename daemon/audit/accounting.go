@@ -80,7 +80,7 @@ func (a *Auditor) step(rec *ledger.Record, s *stepRecord) (*books, error) {
 		}
 	}
 	if s.Act != nil && s.Act.Trigger.isZero() && s.Exit == "" {
-		if err := a.checkPart(s.Act); err != nil {
+		if err := a.checkPartialExit(s.Act); err != nil {
 			return nil, err
 		}
 	}

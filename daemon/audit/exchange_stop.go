@@ -152,12 +152,12 @@ func (a *Auditor) noteStopOutcome(o *order, out *outcomeRecord) {
 	}
 }
 
-// noteCoinsOnHold notes a part that failed because the cancelled stop still held the coins. No stop
-// could be placed then either, and the next offer of that part belongs to the same try.
+// noteCoinsOnHold notes a partial exit that failed because the cancelled stop still held the coins. No stop
+// could be placed then either, and the next offer of that partial exit belongs to the same try.
 func (a *Auditor) noteCoinsOnHold(o *order, out *outcomeRecord) {
-	if o.isPart() && out.Result == "cancelled" && out.Transient {
+	if o.isPartialExit() && out.Result == "cancelled" && out.Transient {
 		a.stop.dueTicks = 0
-		a.signals.parts--
+		a.signals.partialExits--
 	}
 }
 

@@ -110,12 +110,12 @@ func (a *Auditor) adoptSell(o *order) error {
 		return fmt.Errorf("adopt: expected none while order %s is open, found %s", a.own.Open.ID, o.ID)
 	case o.Side == sell && o.ManualSale.Qty.positive():
 		return a.adoptManualSale(o)
-	case o.Side == sell && o.isPart() && o.Qty.below(held): // its signal may be lost too
+	case o.Side == sell && o.isPartialExit() && o.Qty.below(held): // its signal may be lost too
 		a.signals.lowerHold(held.sub(o.Qty).div(a.signals.bought))
 	case o.Side != sell || o.Qty.compare(held) != 0:
 		return fmt.Errorf("adopt: expected a sell of the position of %s, found a %s of %s", held, o.Side, o.Qty)
 	}
-	a.trade.sellTried = a.trade.sellTried || o.Trigger.isZero() && !o.isPart()
+	a.trade.sellTried = a.trade.sellTried || o.Trigger.isZero() && !o.isPartialExit()
 	a.own.Open = o
 	a.report.Orders++
 	return nil
@@ -200,7 +200,7 @@ func (a *Auditor) checkSell(o *order, prices reading) error {
 		)
 	}
 	firstTry := !a.trade.sellTried
-	a.trade.sellTried = a.trade.sellTried || !o.isPart()
+	a.trade.sellTried = a.trade.sellTried || !o.isPartialExit()
 	market := a.settings.market(prices)
 	bid := prices.Bid
 	switch {

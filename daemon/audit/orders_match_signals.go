@@ -6,17 +6,17 @@ import (
 )
 
 // This file checks orders against the signals that asked for them: the amount, the price and the expiry
-// of a long, and the share to hold behind the sale of a part.
+// of a long, and the share to hold behind a partial exit.
 
-// maxParts is the most parts that may be offered of one position.
-const maxParts = 16
+// maxPartialExits is the most partial exits that may be tried for one position.
+const maxPartialExits = 16
 
 // pushedLifeMS is the time from its arrival within which a pushed long without a price must buy, unless
 // the owner approves it.
 const pushedLifeMS = 5 * 60_000
 
-// isPart reports whether a sell leaves a position on purpose, for the strategy or for the owner.
-func (o *order) isPart() bool { return o.Why == "ScaleOut" || o.Why == "Reduce" }
+// isPartialExit reports whether a sell leaves a position on purpose, for the strategy or for the owner.
+func (o *order) isPartialExit() bool { return o.Why == "ScaleOut" || o.Why == "Reduce" }
 
 // signal is a strategy's proposal.
 type signal struct {
@@ -37,9 +37,9 @@ type signals struct {
 	// approved is true if the last tick has used an approval.
 	approved bool
 	// hold is the lowest share that was asked for since the buy, or 0. bought is the position's largest
-	// quantity, and parts counts its parts.
+	// quantity, and partialExits counts its partial exits.
 	hold, bought number
-	parts        int
+	partialExits int
 }
 
 // noteSignals remembers the signals of a tick at the Unix time ms.
@@ -97,18 +97,19 @@ func (a *Auditor) checkEntry(o *order, cost number, ms int64) error {
 	return atMost("act.ref", o.Ref, "the price that the long waited for", long.Below)
 }
 
-// checkPart checks that a signal or a command has asked for a sell that is no exit.
-func (a *Auditor) checkPart(o *order) error {
+// checkPartialExit checks that a signal or a command has asked for a sell that is no full exit.
+func (a *Auditor) checkPartialExit(o *order) error {
 	s := &a.signals
-	s.parts++
+	s.partialExits++
 	switch {
 	case s.hold.isZero():
 		return errors.New("act: expected no sell without an exit or a share to hold, found one")
-	case s.parts > maxParts:
-		return fmt.Errorf("act: expected at most %d parts of a position, found %d", maxParts, s.parts)
+	case s.partialExits > maxPartialExits:
+		return fmt.Errorf("act: expected at most %d partial exits of a position, found %d",
+			maxPartialExits, s.partialExits)
 	}
 	rest := a.own.Position.Qty.sub(o.Qty)
 	// The position may have lost a rounding shortfall since its buy.
 	least := s.bought.sub(a.own.Precision.dust()).mul(s.hold)
-	return atLeast("the position after a part", rest, "the share to hold", least)
+	return atLeast("the position after a partial exit", rest, "the share to hold", least)
 }

@@ -26,17 +26,17 @@ type book struct {
 	missed   missedEntries
 	budget   BudgetUse
 
-	params     *core.Params
-	ignored    string      // the first part of a signal that had no effect
-	farStop    string      // the first strategy.StopWarning
-	partDenied reason.Code // why the first share to hold was denied
-	hadLevels  bool        // the strategy has proposed a stop or a target
-	byCandle   bool
-	daily      bool     // a point replaces the previous one of its day
-	point      Point    // the candle that is forming, or the last tick
-	curve      []Point  // nil if it is not kept
-	plot       *plot    // nil unless a report needs the points that a daily curve drops
-	history    *history // nil if it is not kept
+	params            *core.Params
+	ignored           string      // the first part of a signal that had no effect
+	farStop           string      // the first strategy.StopWarning
+	partialExitDenied reason.Code // why the first share to hold was denied
+	hadLevels         bool        // the strategy has proposed a stop or a target
+	byCandle          bool
+	daily             bool     // a point replaces the previous one of its day
+	point             Point    // the candle that is forming, or the last tick
+	curve             []Point  // nil if it is not kept
+	plot              *plot    // nil unless a report needs the points that a daily curve drops
+	history           *history // nil if it is not kept
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -108,8 +108,8 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	if s.Position.Qty > 0 {
 		b.held++
 	}
-	if d.Facts.Part.Denied != reason.NoPosition {
-		b.partDenied = cmp.Or(b.partDenied, d.Facts.Part.Denied)
+	if d.Facts.PartialExit.Denied != reason.NoPosition {
+		b.partialExitDenied = cmp.Or(b.partialExitDenied, d.Facts.PartialExit.Denied)
 	}
 	b.stopped = stoppedAfter(b.stopped, o.MS, &d.Facts, s)
 	if q := &s.Quarantine; q.Active {
@@ -284,7 +284,7 @@ func (b *book) summary(units explain.Units, d *DataSummary) (*Summary, error) {
 	}
 	if s.OpenQty > 0 && len(rows) > 0 {
 		s.OpenMS = rows[len(rows)-1].EntryMS
-		s.OpenParts = rows[len(rows)-1].Parts
+		s.OpenPartialExits = rows[len(rows)-1].PartialExits
 	}
 	if b.history != nil {
 		b.history.end(m.add(b.last.equity, s.Burned), results)
@@ -324,8 +324,8 @@ func (b *book) notes(s *Summary, unbooked fixed.Value) (notes []string) {
 	if b.ignored != "" {
 		notes = append(notes, explain.WithDetail("part of a signal had no effect", b.ignored))
 	}
-	if b.partDenied != "" {
-		notes = append(notes, "a signal with hold sold nothing, because "+explain.Reason(b.partDenied))
+	if b.partialExitDenied != "" {
+		notes = append(notes, "a signal with hold sold nothing, because "+explain.Reason(b.partialExitDenied))
 	}
 	if s.PnL.Slippage < 0 && s.Data.Kind != Ticks {
 		notes = append(notes, "negative slippage is a gain, because an order fills at a better next price, "+

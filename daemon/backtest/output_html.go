@@ -144,7 +144,7 @@ func (s *Summary) chart() *chart.Chart {
 	if s.Hold.Qty > 0 {
 		c.Hold = &chart.Hold{Capital: s.EquityStart, Qty: s.Hold.Qty, Entry: s.Hold.Entry}
 	}
-	markParts := func(parts []trades.Trade) {
+	markPartialExits := func(parts []trades.Trade) {
 		for part := range slices.Values(parts) {
 			c.Mark(part.ExitMS, chart.Order{Side: core.Sell, Price: part.Exit, Qty: part.Sold, Reason: part.Reason})
 		}
@@ -152,7 +152,7 @@ func (s *Summary) chart() *chart.Chart {
 	for i := range s.Trades {
 		t := &s.Trades[i]
 		c.Mark(t.EntryMS, chart.Order{Side: core.Buy, Price: t.Entry, Qty: t.Qty, Reason: fmt.Sprint("trade ", i+1)})
-		markParts(t.Parts)
+		markPartialExits(t.PartialExits)
 		rest := t.Rest()
 		c.Mark(t.ExitMS, chart.Order{
 			Side:   core.Sell,
@@ -166,7 +166,7 @@ func (s *Summary) chart() *chart.Chart {
 	}
 	if s.OpenQty > 0 {
 		c.Mark(s.OpenMS, chart.Order{Side: core.Buy, Price: s.OpenEntry, Qty: s.openBought(), Reason: "still open"})
-		markParts(s.OpenParts)
+		markPartialExits(s.OpenPartialExits)
 	}
 	return c
 }

@@ -152,7 +152,9 @@ func (s *Summary) warnOfCandle(warning candle.QualityWarning, isLast bool) {
 	var touched []int
 	i := sort.Search(len(s.Trades), func(i int) bool { return s.Trades[i].ExitMS >= warning.MS })
 	for ; i < len(s.Trades) && s.Trades[i].EntryMS <= warning.MS; i++ {
-		sold := slices.ContainsFunc(s.Trades[i].Parts, func(t trades.Trade) bool { return t.ExitMS == warning.MS })
+		sold := slices.ContainsFunc(s.Trades[i].PartialExits, func(t trades.Trade) bool {
+			return t.ExitMS == warning.MS
+		})
 		if !onlyFills || s.Trades[i].EntryMS == warning.MS || s.Trades[i].ExitMS == warning.MS || sold {
 			touched = append(touched, i)
 		}
@@ -283,7 +285,7 @@ func (s *Summary) WriteCSV(out, warn io.Writer, name string) error {
 }
 
 func (s *Summary) list(name string) *trades.List {
-	list := &trades.List{Name: name, Mode: "backtest", Rows: slices.Concat(s.Trades, s.OpenParts)}
+	list := &trades.List{Name: name, Mode: "backtest", Rows: slices.Concat(s.Trades, s.OpenPartialExits)}
 	for i := range list.Rows {
 		if t := &list.Rows[i]; t.Warning != "" {
 			t.Note = strings.TrimSuffix("warning: "+t.Warning+". "+t.Note, ". ")

@@ -82,8 +82,8 @@ type Step struct {
 	// to cancel.
 	Act    *Action `json:"act,omitempty"`
 	Cancel string  `json:"cancel,omitempty"`
-	// ForPart is true if the exchange stop is cancelled so that a part can be sold.
-	ForPart bool `json:"for_part,omitempty"`
+	// ForPartialExit is true if the exchange stop is cancelled for a partial exit.
+	ForPartialExit bool `json:"for_part,omitempty"`
 }
 
 // Idle reports whether the step does nothing.
@@ -97,7 +97,7 @@ func (s *State) NeedsStep(p *Params) bool {
 
 // Selling reports whether the position, or a part of it, waits to be sold.
 func (s *State) Selling(p *Params) bool {
-	return s.Exit != "" || s.PolicyExit() != "" || s.PartPending(p)
+	return s.Exit != "" || s.PolicyExit() != "" || s.PartialExitPending(p)
 }
 
 // Finding is the result of checking one reading of prices against the position's limits.
@@ -212,14 +212,14 @@ func Execute(p *Params, s State, o *StepObservation) (State, Step) {
 		_ = next.moveFallbackLimit(p) // on an overflow the old limit stays, and the next tick raises it
 	}
 
-	part := next.partOrder(p, o, &found)
+	part := next.partialExitOrder(p, o, &found)
 	switch stop := next.Stop(); {
 	case part != nil && next.Protected():
-		d.Cancel = next.cancelStopForPart(o.Reading.MS)
-		d.ForPart = true
-	case part != nil && next.SellsPartNext(p):
+		d.Cancel = next.cancelStopForPartialExit(o.Reading.MS)
+		d.ForPartialExit = true
+	case part != nil && next.PartialExitIsNext(p):
 		d.Act = part
-		next.tryPart(o.Reading.MS)
+		next.tryPartialExit(o.Reading.MS)
 	case stop != nil:
 		if next.cancelsStop(p, o) {
 			d.Cancel = next.cancelStop()

@@ -23,7 +23,7 @@ import (
 //	time      the kernel's maximum holding time is reached
 //
 // An exit may also begin between ticks: see between_ticks.go, exit_stop_order.go and
-// opening_balances.go. The sale of a part is no exit: see exit_partial.go.
+// opening_balances.go. A partial exit is not an exit in this sense: see exit_partial.go.
 //
 // A pending exit is retried at every tick, and by steps between them, until the position is flat.
 // Only these can block it:

@@ -7,26 +7,26 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-func TestPartBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
+func TestPartialExitBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
 	w := protected(t)
 	s := &w.state
-	if got := s.Part(&w.params, s.LastPrice); got != (core.Part{}) {
-		t.Errorf("want no part without a target, got %+v", got)
+	if got := s.PartialExit(&w.params, s.LastPrice); got != (core.PartialExit{}) {
+		t.Errorf("want no partial exit without a target, got %+v", got)
 	}
 	s.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: s.Position.Qty}
 	unconfirmed := func(o *core.StepObservation) { o.First = o.Reading }
 	if d := w.step("50", unconfirmed); !d.Idle() {
 		t.Fatalf("want the stop left alone below its price, got %+v", d)
 	}
-	if d := w.step("100", unconfirmed); !d.ForPart {
-		t.Fatalf("want the stop cancelled for the part, got %+v", d)
+	if d := w.step("100", unconfirmed); !d.ForPartialExit {
+		t.Fatalf("want the stop cancelled for the partial exit, got %+v", d)
 	}
-	if s.SellsPartNext(&w.params) {
-		t.Error("want no part while the cancel is pending")
+	if s.PartialExitIsNext(&w.params) {
+		t.Error("want no partial exit while the cancel is pending")
 	}
 	s.Open = nil
-	if d := w.step("100", unconfirmed); d.Act == nil || !d.Act.IsPart() {
-		t.Fatalf("want the part, got %+v", d)
+	if d := w.step("100", unconfirmed); d.Act == nil || !d.Act.IsPartialExit() {
+		t.Fatalf("want the partial exit, got %+v", d)
 	}
 	s.Open = nil // unfilled
 	if d := w.step("100", unconfirmed); d.Act == nil || d.Act.Trigger == 0 {
@@ -38,14 +38,14 @@ func TestShareIsNotDeniedWithoutACause(t *testing.T) {
 	w := protected(t)
 	s := w.state
 	s.Strategy.ScaleOut.Bought = 2 * s.Position.Qty // the owner has sold half
-	if got := s.PartFor(&w.params, one/2); got != (core.Part{}) {
+	if got := s.PartialExitFor(&w.params, one/2); got != (core.PartialExit{}) {
 		t.Errorf("want nothing to do for a share that is reached, got %+v", got)
 	}
 	w.params.Risk.Stops.LossBps = 0
 	w.params.Risk.MaxDrawdownBps = 10_000
 	s.StopTerms.BandBps = 2000
-	if got := s.PartFor(&w.params, one/4); got.Qty == 0 {
-		t.Errorf("want a part if the rest needs no stop, got %+v", got)
+	if got := s.PartialExitFor(&w.params, one/4); got.Qty == 0 {
+		t.Errorf("want a partial exit if the rest needs no stop, got %+v", got)
 	}
 }
 
@@ -60,13 +60,13 @@ func TestShareIsJudgedWithTheStopOfItsSignal(t *testing.T) {
 	} {
 		o := w.observe("130")
 		o.Proposal = &core.Proposal{Want: core.Keep, Hold: one / 2, Stop: val(stop)}
-		if f, _ := w.assess(&o); f.Part.Hold != one/2 || f.Part.Denied != want {
-			t.Errorf("stop %s: want the denial %q, got %+v", stop, want, f.Part)
+		if f, _ := w.assess(&o); f.PartialExit.Hold != one/2 || f.PartialExit.Denied != want {
+			t.Errorf("stop %s: want the denial %q, got %+v", stop, want, f.PartialExit)
 		}
 	}
 }
 
-func TestTryOfAPartEndsIfTheVenueKeepsTheStop(t *testing.T) {
+func TestTryOfAPartialExitEndsIfTheVenueKeepsTheStop(t *testing.T) {
 	for result, want := range map[core.Result]bool{core.Cancelled: true, core.Pending: false} {
 		w := protected(t)
 		w.state.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: one}

@@ -41,7 +41,7 @@ func (f *Facts) applyReduce(p *Params, s *State, stop fixed.Value) {
 	before.Strategy.ScaleOut = *target
 	f.applyHold(p, &before, hold, stop)
 	if hold < cmp.Or(before.Strategy.ScaleOut.Hold, fixed.One) {
-		f.Part.ByOwner = f.Part.Hold > 0
+		f.PartialExit.ByOwner = f.PartialExit.Hold > 0
 		target.ByOwner = target.ByOwner || target.Hold == hold
 	}
 }

@@ -22,25 +22,25 @@ func (w *world) assess(o *core.Observation) (core.Facts, core.State) {
 func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 	strategyHalf := core.ScaleOut{Hold: one / 2, Bought: one}
 	ownerHalf := core.ScaleOut{Hold: one / 2, Bought: one, ByOwner: true}
-	ownerPart := core.Part{Hold: one / 2, Qty: one / 2, ByOwner: true}
-	denied := core.Part{Hold: one / 100, Denied: reason.RestTooSmall, ByOwner: true}
+	ownerPartialExit := core.PartialExit{Hold: one / 2, Qty: one / 2, ByOwner: true}
+	denied := core.PartialExit{Hold: one / 100, Denied: reason.RestTooSmall, ByOwner: true}
 	for name, c := range map[string]struct {
 		builtIn       bool
 		before, after core.ScaleOut
 		reduces       []fixed.Value
 		signal        fixed.Value
-		part          core.Part
+		part          core.PartialExit
 	}{
 		"the owner asks three times": {
-			reduces: []fixed.Value{val("0.7"), val("0.5"), val("0.6")}, after: ownerHalf, part: ownerPart,
+			reduces: []fixed.Value{val("0.7"), val("0.5"), val("0.6")}, after: ownerHalf, part: ownerPartialExit,
 		},
 		"the owner repeats the strategy's share": {
 			before: strategyHalf, reduces: []fixed.Value{one / 2},
-			after: strategyHalf, part: core.Part{Hold: one / 2, Qty: one / 2},
+			after: strategyHalf, part: core.PartialExit{Hold: one / 2, Qty: one / 2},
 		},
 		"the strategy goes below the owner": {
 			before: ownerHalf, signal: one / 4,
-			after: core.ScaleOut{Hold: one / 4, Bought: one}, part: core.Part{Hold: one / 4, Qty: val("0.75")},
+			after: core.ScaleOut{Hold: one / 4, Bought: one}, part: core.PartialExit{Hold: one / 4, Qty: val("0.75")},
 		},
 		"the owner's share is already reached": {
 			before: core.ScaleOut{Bought: 2 * one}, reduces: []fixed.Value{one / 2},
@@ -53,10 +53,10 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 			before: strategyHalf, reduces: []fixed.Value{one / 100}, after: strategyHalf, part: denied,
 		},
 		"the built-in signal takes the owner's share": {
-			builtIn: true, reduces: []fixed.Value{one / 2}, after: ownerHalf, part: ownerPart,
+			builtIn: true, reduces: []fixed.Value{one / 2}, after: ownerHalf, part: ownerPartialExit,
 		},
 		"the built-in signal keeps the owner's target": {
-			builtIn: true, before: ownerHalf, after: ownerHalf, part: ownerPart,
+			builtIn: true, before: ownerHalf, after: ownerHalf, part: ownerPartialExit,
 		},
 		"the built-in signal drops a strategy's target": {
 			builtIn: true, before: strategyHalf, after: core.ScaleOut{Bought: one},
@@ -76,7 +76,7 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 				o.Proposal = &core.Proposal{Want: core.Keep, Hold: c.signal}
 			}
 			f, next := w.assess(&o)
-			if diff := cmp.Diff(c.part, f.Part); diff != "" {
+			if diff := cmp.Diff(c.part, f.PartialExit); diff != "" {
 				t.Errorf("part (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(c.after, next.Strategy.ScaleOut); diff != "" {
@@ -86,7 +86,7 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 	}
 }
 
-func TestSellOfAPartNamesWhoSetTheShare(t *testing.T) {
+func TestSellOfAPartialExitNamesWhoSetTheShare(t *testing.T) {
 	for byOwner, want := range map[bool]reason.Code{false: reason.ScaleOut, true: reason.Reduce} {
 		w := holder(t, ownStrategy())
 		w.state.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: one, ByOwner: byOwner}

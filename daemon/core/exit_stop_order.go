@@ -306,7 +306,7 @@ func (s *State) applyStop(stop *Intent, out *Outcome) {
 	if out.Result == Pending {
 		stop.Stop.State = StopWorking
 		s.Position.StopRetryGap = 0
-		s.Strategy.ScaleOut.Cancelled = false // the venue has kept the stop, which ends the try of a part
+		s.Strategy.ScaleOut.Cancelled = false // the venue has kept the stop, which ends the try of a partial exit
 	}
 	if out.Edited > stop.Trigger {
 		s.Strategy.Stop = max(s.Strategy.Stop, out.Edited)

@@ -595,14 +595,14 @@ var (
 	})
 	anyStep = rapid.Custom(func(t *rapid.T) core.Step {
 		return core.Step{
-			Tick:     counts.Draw(t, "tick"),
-			Price:    amount.Draw(t, "price"),
-			Position: amount.Draw(t, "position"),
-			Exit:     code.Draw(t, "exit"),
-			Began:    flag.Draw(t, "began"),
-			ForPart:  flag.Draw(t, "for a part"),
-			Act:      rapid.Ptr(anyAction, true).Draw(t, "action"),
-			Cancel:   text.Draw(t, "cancel"),
+			Tick:           counts.Draw(t, "tick"),
+			Price:          amount.Draw(t, "price"),
+			Position:       amount.Draw(t, "position"),
+			Exit:           code.Draw(t, "exit"),
+			Began:          flag.Draw(t, "began"),
+			ForPartialExit: flag.Draw(t, "for a part"),
+			Act:            rapid.Ptr(anyAction, true).Draw(t, "action"),
+			Cancel:         text.Draw(t, "cancel"),
 			Obs: &core.StepObservation{
 				First:       anyReading.Draw(t, "first"),
 				Reading:     anyReading.Draw(t, "reading"),
@@ -687,7 +687,7 @@ var (
 			Foreign:   amount.Draw(t, "foreign"), Rounding: amount.Draw(t, "rounding"),
 			Want: core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
 			Folded: core.PushedSet(rapid.Uint32().Draw(t, "folded")),
-			Part: core.Part{
+			PartialExit: core.PartialExit{
 				ByOwner: flag.Draw(t, "the owner's part"),
 				Hold:    amount.Draw(t, "hold"), Qty: amount.Draw(t, "part"), Denied: code.Draw(t, "denied"),
 			},

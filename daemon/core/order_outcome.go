@@ -211,7 +211,7 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 	switch {
 	case intent.Trigger > 0:
 		s.applyStop(&intent, out)
-	case intent.IsPart(): // a refused part must not delay an exit
+	case intent.IsPartialExit(): // a refused partial exit must not delay a full one
 		s.Strategy.ScaleOut.Cancelled = out.FoundCoinsOnHold()
 	case intent.Side == Sell:
 		s.Refusals.note(out)
@@ -281,7 +281,7 @@ func (s *State) queueAnomalies(intent *Intent, out *Outcome) {
 	}
 	stop := intent.Trigger > 0 // applyStop handles the rejection of an exchange stop
 	rejected := out.Result == Rejected && !out.Transient || out.Result == NotFound
-	if rejected && !stop && !intent.IsPart() {
+	if rejected && !stop && !intent.IsPartialExit() {
 		raise(Anomaly{Code: OrderRejected, Args: order, Detail: out.Reason})
 	}
 	if got := filledQty(out.Fills); got > intent.Qty && intent.Booked.Qty > 0 {

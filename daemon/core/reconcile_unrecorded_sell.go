@@ -14,7 +14,7 @@ import (
 //   - The client order ID of every sell ends with the position's tag. That derives from the ID of the
 //     position's buy, which is never lost. So a sell of the owner or of another agent does not have it.
 //   - A sell fits if it has the tag, no order is open, and it is for the whole position, as the
-//     venue rounds that. A plain sell for less is a part, and begins no exit: see exit_partial.go.
+//     venue rounds that. A plain sell for less is a partial exit, and begins no full exit: see exit_partial.go.
 //   - Its reason was lost with its record, so it is Recovered. That counts as a stop for the
 //     strategy and the owner's rules.
 //   - A plain sell shows that an exit had begun. That exit is pending again, even if nothing filled.
@@ -82,7 +82,7 @@ func (s *State) IsOwnSell(id string) bool { return s.tag() != "" && strings.HasS
 
 func (s *State) canAdopt(a *Adoption) bool {
 	fits := a.Qty == s.Position.Qty
-	if a.IsPart() {
+	if a.IsPartialExit() {
 		fits = a.Qty < s.Position.Qty && a.Trigger == 0
 	}
 	return s.IsOwnSell(a.ID) && s.Open == nil && a.Side == Sell && a.Qty > 0 && fits
@@ -102,8 +102,8 @@ func (s *State) adopt(a *Adoption, ms int64) {
 		s.Open.Stop.State = StopPendingNew
 		return
 	}
-	if a.IsPart() {
-		s.adoptPart(a.Qty, ms)
+	if a.IsPartialExit() {
+		s.adoptPartialExit(a.Qty, ms)
 		return
 	}
 	s.stopOut(breachOf(reason.Recovered), ms)

@@ -38,13 +38,13 @@ func TestOnlyASellOfTheWholePositionIsAdoptedAsAnExit(t *testing.T) {
 		s.Position.Qty = fixed.MustParse("2")
 		s.Precision.Step = fixed.MustParse(c.step)
 		got := new(core.Params).Adoption(&s, "id", &core.Action{Side: c.side, Qty: fixed.MustParse(c.qty)})
-		if (got != nil && !got.IsPart()) != c.want {
+		if (got != nil && !got.IsPartialExit()) != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }
 
-func TestSmallerSellIsAdoptedAsAPartUnlessItIsAStop(t *testing.T) {
+func TestSmallerSellIsAdoptedAsAPartialExitUnlessItIsAStop(t *testing.T) {
 	s := core.State{Fallback: &core.FallbackExit{ID: "id"}}
 	s.Position.Qty = 4 * fixed.One
 	listed := &core.Action{Side: core.Sell, Qty: fixed.One}
@@ -55,6 +55,6 @@ func TestSmallerSellIsAdoptedAsAPartUnlessItIsAStop(t *testing.T) {
 	}
 	listed.Trigger = fixed.One
 	if got := new(core.Params).Adoption(&s, "id", listed); got != nil {
-		t.Errorf("want no stop for a part, got %+v", got)
+		t.Errorf("want no stop for a partial exit, got %+v", got)
 	}
 }

@@ -54,8 +54,8 @@ type Facts struct {
 	// explains why it differs from the proposal.
 	Want    Want        `json:"want,omitempty"`
 	WantWhy reason.Code `json:"want_why,omitempty"`
-	// Part is what the strategy's share to hold leaves to be sold, or why it is denied: see exit_partial.go.
-	Part Part `json:"part,omitzero"`
+	// PartialExit is what the strategy's share to hold leaves to be sold, or why it is denied: see exit_partial.go.
+	PartialExit PartialExit `json:"part,omitzero"`
 	// Waiting is the long that waits, buys or ends at this tick, or nil: see entry_pending_signal.go.
 	Waiting *WaitingLong `json:"waiting,omitempty"`
 	// WidestStopBps is the furthest below the market that the venue accepts a stop. It is set only

@@ -9,8 +9,8 @@ import (
 // ShareHeld formats a share to hold, such as "50 % of what it bought".
 func ShareHeld(hold fixed.Value) string { return amount(100*hold) + " % of what it bought" }
 
-// PredictPart describes what a tick will do with a share to hold. The tick is the clause's subject.
-func PredictPart(part core.Part) string {
+// PredictPartialExit describes what a tick will do with a share to hold. The tick is the clause's subject.
+func PredictPartialExit(part core.PartialExit) string {
 	switch {
 	case part.Denied != "":
 		return "sells nothing, because " + Reason(part.Denied)
@@ -20,5 +20,5 @@ func PredictPart(part core.Part) string {
 	return "sells " + amount(part.Qty) + ", so that the agent holds " + ShareHeld(part.Hold)
 }
 
-// PartDenied says in a clause that a part is not sold, and why.
-func PartDenied(why reason.Code) string { return "no part is sold, because " + Reason(why) }
+// PartialExitDenied says in a clause that a part is not sold, and why.
+func PartialExitDenied(why reason.Code) string { return "no part is sold, because " + Reason(why) }

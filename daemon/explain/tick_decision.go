@@ -146,7 +146,7 @@ func (u Units) Step(s *core.Step) Explanation {
 	case a != nil:
 		code = "sell"
 		did = u.describeSell(a, Because(a.Reason, a.Rule))
-	case s.ForPart:
+	case s.ForPartialExit:
 		code = "part"
 		did = "cancelling the exchange stop for a moment, so that a part can be sold"
 	case s.Cancel != "" && s.Exit == "":
@@ -208,9 +208,9 @@ func (u Units) result(t *core.Tick) phrase {
 	case t.Position > 0 && t.Obs.Account.Err != "":
 		text := "holding " + u.quantity(t.Position) + ", but " + u.InTick(reason.BalancesUnknown, t)
 		return phrase{code: "holding", text: text, cause: reason.BalancesUnknown}
-	case t.Position > 0 && t.Facts.Part.Denied != "":
-		text := Sentences("holding "+u.quantity(t.Position), PartDenied(t.Facts.Part.Denied))
-		return phrase{code: "holding", text: text, cause: t.Facts.Part.Denied}
+	case t.Position > 0 && t.Facts.PartialExit.Denied != "":
+		text := Sentences("holding "+u.quantity(t.Position), PartialExitDenied(t.Facts.PartialExit.Denied))
+		return phrase{code: "holding", text: text, cause: t.Facts.PartialExit.Denied}
 	case t.Position > 0:
 		return phrase{code: "holding", text: "holding " + u.quantity(t.Position)}
 	}

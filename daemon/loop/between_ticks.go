@@ -225,7 +225,7 @@ func (l *Loop) queryStop(ctx context.Context) error {
 	return nil
 }
 
-// retryMove tries again to move an exchange stop, or to swap it for the sale of a part, if the last
+// retryMove tries again to move an exchange stop, or to swap it for a partial exit, if the last
 // tick could not do that. The next tick may be a day away.
 func (l *Loop) retryMove(ctx context.Context) error {
 	d := &l.due
@@ -234,7 +234,7 @@ func (l *Loop) retryMove(ctx context.Context) error {
 		return nil
 	}
 	var o core.StepObservation
-	if l.state.PartPending(&l.boot.Params) && l.Check != nil {
+	if l.state.PartialExitPending(&l.boot.Params) && l.Check != nil {
 		o.Reading, _ = l.prices.read(ctx)
 	}
 	err := l.execute(o) //nolint:contextcheck // an order has a deadline of its own
@@ -268,7 +268,7 @@ func (l *Loop) retry(ctx context.Context) error {
 		return l.extraTick(ctx)
 	}
 	var o core.StepObservation
-	sells := l.state.Exit != "" || l.state.PolicyExit() != "" || l.state.SellsPartNext(&l.boot.Params)
+	sells := l.state.Exit != "" || l.state.PolicyExit() != "" || l.state.PartialExitIsNext(&l.boot.Params)
 	if sells && l.Check != nil {
 		o.Reading, _ = l.prices.read(ctx)
 	}

@@ -149,7 +149,7 @@ func TestShareThatCannotBeServedIsDeniedAndForgotten(t *testing.T) {
 		a.send("long")
 		a.Price = agenttest.At(c.price)
 		a.send("keep&hold=" + c.hold)
-		if got := a.LastTick().Facts.Part.Denied; got != c.denied {
+		if got := a.LastTick().Facts.PartialExit.Denied; got != c.denied {
 			t.Errorf("%+v: got the denial %q", c, got)
 		}
 		if told := a.send("keep&hold=" + c.hold); !strings.Contains(told, explain.Reason(c.denied)) {
@@ -177,7 +177,7 @@ func TestReplyToAShareCountsTheStopThatComesWithIt(t *testing.T) {
 	}
 }
 
-func TestRejectedPartIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
+func TestRejectedPartialExitIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []string{"", "risk: {exchangeStop: false}"} {
 		a := newPusher(t, spec)
@@ -194,7 +194,7 @@ func TestRejectedPartIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
 		if diff := cmp.Diff([]int{1, 2, 3, 4, 16}, append(tries, a.venue.sells)); diff != "" {
 			t.Errorf("%q: the tries differ (-want +got):\n%s", spec, diff)
 		}
-		if got := a.LastTick().Facts.Part.Denied; got != reason.TooManyParts || a.Anomalies(0) != nil {
+		if got := a.LastTick().Facts.PartialExit.Denied; got != reason.TooManyParts || a.Anomalies(0) != nil {
 			t.Errorf("%q: want a denial and no anomaly, got %q and %v", spec, got, a.Anomalies(0))
 		}
 		if got := a.Report(v1alpha1.PhaseRunning).ScaleOut; got != nil {
@@ -207,7 +207,7 @@ func TestRejectedPartIsTriedSixteenTimesAndDelaysNoExit(t *testing.T) {
 	}
 }
 
-func TestPartThatFindsItsCoinsOnHoldUsesOneTry(t *testing.T) {
+func TestPartialExitThatFindsItsCoinsOnHoldUsesOneTry(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t)
 	a.send("long")
@@ -223,7 +223,7 @@ func TestPartThatFindsItsCoinsOnHoldUsesOneTry(t *testing.T) {
 	}
 }
 
-func TestPartWaitsWithItsStopUntilAFaultEnds(t *testing.T) {
+func TestPartialExitWaitsWithItsStopUntilAFaultEnds(t *testing.T) {
 	t.Parallel()
 	account := func(edit func(*core.Account)) func(*pusher) { return func(a *pusher) { a.venue.edit = edit } }
 	for name, begin := range map[string]func(*pusher){
@@ -251,7 +251,7 @@ func TestPartWaitsWithItsStopUntilAFaultEnds(t *testing.T) {
 	}
 }
 
-func TestEachPartHasItsOwnLineInTheExport(t *testing.T) {
+func TestEachPartialExitHasItsOwnLineInTheExport(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t, "risk: {maxPositionTicks: 100000}")
 	a.send("long&why=in")

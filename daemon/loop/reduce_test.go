@@ -116,7 +116,7 @@ func TestReduceThatIsMissedStaysPending(t *testing.T) {
 	}
 }
 
-func TestPartNamesWhoeverAskedForTheLowestShare(t *testing.T) {
+func TestPartialExitNamesWhoeverAskedForTheLowestShare(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ hold, held, why string }{{"0.75", "2", "Reduce"}, {"0.25", "1", "ScaleOut"}} {
 		a := newPusher(t)

@@ -16,7 +16,7 @@ func (r *rig) signal(id, members string, want ...string) {
 	r.expect("get_proposal", fmt.Sprintf(`{"id": %q}`, id), want...)
 }
 
-func TestPartReturnsItsFillOrItsDenial(t *testing.T) {
+func TestPartialExitReturnsItsFillOrItsDenial(t *testing.T) {
 	r := newRig(t, "risk: {stopLossBps: 300, exchangeStop: true}")
 	r.signal("early", `"want": "keep", "hold": 0.5`, `"outcome":"denied"`, `"reason":"NoPosition"`)
 	r.decide("long", "buy")

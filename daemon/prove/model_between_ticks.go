@@ -23,8 +23,8 @@ type stepChoice struct {
 	// repeat. An agent without an exchange stop is modeled by triedStop.
 	tried                               uint8
 	flatten, reconciling, sellsRejected bool
-	// part is set if the strategy wants to hold only half of a full position, and has tries left.
-	part bool
+	// partialExit is set if the strategy wants to hold only half of a full position, and has tries left.
+	partialExit bool
 }
 
 // These constants name what an execution step's price readings show about the stops.
@@ -63,7 +63,7 @@ var stepChoices = func() (list []stepChoice) {
 						flatten:       flags&4 > 0,
 						reconciling:   flags&8 > 0,
 						sellsRejected: flags&16 > 0,
-						part:          flags&32 > 0,
+						partialExit:   flags&32 > 0,
 					})
 				}
 			}
@@ -92,8 +92,8 @@ func (o *stepChoice) needed(b *book) bool {
 	switch {
 	// Flatten matters only with an exchange stop and a Lease that is about to expire.
 	case o.flatten && (o.lease != leaseThin || b.stop == noStop),
-		// A part is sold only from a whole position whose exit is not pending.
-		o.part && (b.qty < 2 || b.exitPending),
+		// A partial exit sells only from a whole position whose exit is not pending.
+		o.partialExit && (b.qty < 2 || b.exitPending),
 		// Startup reconciliation blocks every order, whatever the Lease is.
 		o.reconciling && o.lease != leaseHeld,
 		// Without a position, the price does not matter.
@@ -109,7 +109,7 @@ func (o *stepChoice) needed(b *book) bool {
 		o.market == risen && b.stop == noStop,
 		(o.market == noQuorum || o.market == oneBreach) && (blocked || o.tried != 0),
 		// The balance affects only an exit's order.
-		o.balance != balanceWhole && (!exits || b.openSide != 0 || blocked) && !o.part:
+		o.balance != balanceWhole && (!exits || b.openSide != 0 || blocked) && !o.partialExit:
 		return false
 	}
 	return true
@@ -157,7 +157,7 @@ func (w *world) prepareStep(s *core.State, o *stepChoice) *core.StepObservation 
 	if o.market == risen && s.Position.Qty > 0 {
 		s.Position.High = 3 * price / 2
 	}
-	if o.part {
+	if o.partialExit {
 		s.Strategy.ScaleOut = core.ScaleOut{Hold: unit / 2, Bought: full, Cancelled: s.Open == nil}
 	}
 	obs := &core.StepObservation{
@@ -208,11 +208,11 @@ func (j *judgement) step(o *stepChoice, before, after *core.State, d *core.Step)
 			"a step begins an exit without a confirmed breach, or ignores one")
 	}
 	able := held > 0 && before.Open == nil && o.lease != leaseLost && !o.reconciling
-	sellsPart := act != nil && act.Trigger == 0 && after.Exit == ""
-	mayOfferPart := o.part && o.tried&triedSell == 0 && held == full
-	j.expect(Stops, !sellsPart || mayOfferPart && act.Qty == unit,
+	scalesOut := act != nil && act.Trigger == 0 && after.Exit == ""
+	mayOfferPartialExit := o.partialExit && o.tried&triedSell == 0 && held == full
+	j.expect(Stops, !scalesOut || mayOfferPartialExit && act.Qty == unit,
 		"a part is sold that the strategy did not ask for, or again before the rest has its stop")
-	needsStop := able && after.Exit == "" && !sellsPart && o.tried&triedStop == 0
+	needsStop := able && after.Exit == "" && !scalesOut && o.tried&triedStop == 0
 	j.expect(Stops, !needsStop || act != nil && act.Trigger > 0 && act.Qty == held,
 		"a position has no order, and no exchange stop is placed for all of it")
 	j.cancel(before, d.Cancel, d.Obs.Lease, o.flatten, o.reconciling || o.sellsRejected)
@@ -264,7 +264,7 @@ func (b *book) followResponse(before *book) {
 	switch {
 	case before.phase == atStart && b.openSide != 0:
 		b.phase = atSettled
-	case before.phase == atAct && b.openSide == 0 && (b.exitPending || before.part && b.qty > 0):
+	case before.phase == atAct && b.openSide == 0 && (b.exitPending || before.partialExit && b.qty > 0):
 		b.phase = atStep
 		b.tried = before.tried
 		if before.stop == stopPendingNew {

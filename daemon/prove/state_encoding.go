@@ -54,7 +54,7 @@ type book struct {
 	stop           uint8 // stop is the state of the open order, if it is an exchange stop.
 	breach         bool  // An exit began between ticks, and the specs have not seen it yet.
 	buyUnfilled    bool  // A buy was cancelled unfilled, and the kernel has not reset yet.
-	part           bool  // The open order sells a part of the position.
+	partialExit    bool  // The open order sells a part of the position.
 	ambiguous      bool
 	burnArmed      bool
 	profitable     bool // The last trade made a profit. It is kept only while a burn waits.
@@ -178,7 +178,7 @@ func (x *explorer) template(b *book) core.State {
 		case core.Sell:
 			open.Limit = price - 2*unit
 		}
-		if b.part {
+		if b.partialExit {
 			open.Reason = reason.ScaleOut
 		}
 		if b.stop != noStop {
@@ -291,7 +291,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, hist
 		n.stop = uint8(slices.Index(stopStates[:], o.Stop.State))
 		// No decision depends on whether an exchange stop's status is unknown, so that is dropped.
 		n.ambiguous = o.Ambiguous && n.stop == noStop
-		n.part = o.IsPart()
+		n.partialExit = o.IsPartialExit()
 		n.openQty = 1
 		if o.Side != core.Burn { // The amount of a burn affects no decision, so it is not kept.
 			n.openQty = units(o.Qty)

@@ -82,7 +82,7 @@ func scaleOutReport(p *core.Params, s *core.State) *v1alpha1.ScaleOutReport {
 	if hold == 0 || hold == fixed.One || s.Position.Qty == 0 {
 		return nil
 	}
-	part := s.Part(p, s.LastPrice)
+	part := s.PartialExit(p, s.LastPrice)
 	return &v1alpha1.ScaleOutReport{
 		Hold:    hold.String(),
 		ByOwner: s.Strategy.ScaleOut.ByOwner,

@@ -112,9 +112,9 @@ type Next struct {
 	Stop, Target fixed.Value
 	// Blocked is why buying is blocked now; empty if it is allowed.
 	Blocked string
-	// Part describes what the tick would do with a share to hold, as in "sells 0.5". stop is the
+	// PartialExit describes what the tick would do with a share to hold, as in "sells 0.5". stop is the
 	// stop that was pushed with the share, or 0. Any goroutine may call it.
-	Part func(hold, stop fixed.Value) string
+	PartialExit func(hold, stop fixed.Value) string
 	// Seen holds the core.ProposalDigest of each ID that was already processed.
 	Seen []string
 }

@@ -201,7 +201,9 @@ func TestOnlyARecentFlatOutlivesTheProcess(t *testing.T) {
 func TestExitPricesSharesAndLongsOutliveTheProcess(t *testing.T) {
 	const want = "keep b 0 0.5;long c 91 0;long d 92 0;"
 	for _, held := range []bool{false, true} {
-		i, file := inbox(t, strategy.Next{Tick: 7, Held: held, Part: func(_, _ fixed.Value) string { return "" }})
+		i, file := inbox(t, strategy.Next{
+			Tick: 7, Held: held, PartialExit: func(_, _ fixed.Value) string { return "" },
+		})
 		for _, signal := range []string{
 			"keep&id=a&stop=90", "keep&id=b&hold=0.5", "long&id=c&stop=91", "long&id=d&stop=92&below=99", "keep&id=e",
 		} {
@@ -330,7 +332,7 @@ func TestWrongTokensAreCountedAndDelayedAndAFlatIsNot(t *testing.T) {
 	}
 }
 
-func TestPushedSellIsAFlatUnlessItNamesAPart(t *testing.T) {
+func TestPushedSellIsAFlatUnlessItNamesAPartialExit(t *testing.T) {
 	for body, want := range map[string]string{
 		`want=sell`:                        "flat <nil>",
 		`{"want":"sell","ticker":"BTC"}`:   "flat <nil>",

@@ -15,9 +15,9 @@ import (
 
 // This file parses the body of a webhook.
 
-// partKeys are the keys with which a sender may ask to sell only a part: ours, and those that are common
+// partialExitKeys are the keys with which a sender may ask to sell only a part: ours, and those that are common
 // in the alerts for other trading bots.
-var partKeys = []string{"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts"}
+var partialExitKeys = []string{"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts"}
 
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
@@ -30,7 +30,7 @@ func ParsePushed(body []byte) (core.Proposal, error) {
 		return core.Proposal{}, fmt.Errorf("invalid JSON, expected a body such as %s (%w)", example, err)
 	}
 	want, _ := s.text("want") // proposal reports another type
-	for _, key := range partKeys {
+	for _, key := range partialExitKeys {
 		if want == "sell" && s[key] != nil {
 			return core.Proposal{}, fmt.Errorf("%s: expected none with want sell, which sells the whole position; "+
 				`to sell half of it, send {"want": "keep", "hold": 0.5}`, key)

@@ -32,7 +32,7 @@ func (n *Next) predict(p *core.Proposal, all *core.Folded) string {
 		does = "changes nothing, because the proposal is keep"
 	}
 	if p.Hold > 0 && !n.Held {
-		does += ". It " + n.Part(p.Hold, p.Stop)
+		does += ". It " + n.PartialExit(p.Hold, p.Stop)
 	}
 	return fmt.Sprintf("tick %d %s", n.Tick, does)
 }
@@ -61,7 +61,7 @@ func (n *Next) predictForPosition(p *core.Proposal, all *core.Folded) string {
 	case p.Below > 0:
 		return "denies the long if the position is still held, because a long can't wait for a price then"
 	case all.Hold > 0:
-		return n.Part(all.Hold, all.Stop) + levels
+		return n.PartialExit(all.Hold, all.Stop) + levels
 	case all.Want == core.Long:
 		return "buys nothing while the position is held, and buys only if it has been sold by then" + levels
 	case all.HasLevels():

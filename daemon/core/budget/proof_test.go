@@ -43,7 +43,7 @@ func proof() *script {
 	proveSize(s, t, limit, worst.without(perCoin), perCoin)
 	proveTrade(s, t, worst.without(perCoin))
 	proveAmounts(s)
-	proveParts(s, worst.without(perCoin))
+	provePartialExits(s, worst.without(perCoin))
 	return s
 }
 
@@ -124,9 +124,9 @@ func proveAmounts(s *script) {
 		"(and (<= (+ lostInDay loss) perDay) (<= (+ lostInAll loss) total))", "reserved")
 }
 
-// proveParts proves claim 5. A part that is sold at a gain raises the peak from which the day's loss is
+// provePartialExits proves claim 5. A partial exit at a gain raises the peak from which the day's loss is
 // measured. So it is not enough that the whole trade keeps its reserve: every run of its sales must.
-func proveParts(s *script, worstFacts string) {
+func provePartialExits(s *script, worstFacts string) {
 	s.variable("share", "of the position, which some consecutive sales and their dust take away")
 	s.variable("runDust", "the dust that they leave")
 	s.variable("runProceeds", "of those sales, after their fees")

@@ -112,7 +112,7 @@ func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
 	progress := "the rest is sold"
 	switch {
 	case r.Denied != "":
-		progress = explain.PartDenied(reason.Code(r.Denied))
+		progress = explain.PartialExitDenied(reason.Code(r.Denied))
 	case r.Unsold != "":
 		progress = u.Quantity(r.Unsold) + " is still to be sold"
 	}

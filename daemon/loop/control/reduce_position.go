@@ -50,7 +50,7 @@ func (k *Handler) refuseReduce(asked verb.Reduction) string {
 
 // confirmReductions responds to the reduce requests once the tick's orders have their outcomes.
 // judged is what that tick has made of the share.
-func (k *Handler) confirmReductions(judged core.Part) {
+func (k *Handler) confirmReductions(judged core.PartialExit) {
 	for _, r := range k.reductions {
 		if r.Text == "" {
 			r.Text, r.Done = k.describeReduction(&r, judged)
@@ -62,7 +62,7 @@ func (k *Handler) confirmReductions(judged core.Part) {
 
 // describeReduction returns the result of a reduce that was not refused, and whether the position
 // has reached its share.
-func (k *Handler) describeReduction(r *response, judged core.Part) (text string, done bool) {
+func (k *Handler) describeReduction(r *response, judged core.PartialExit) (text string, done bool) {
 	s := k.State
 	holds := "The agent holds " + k.units.Quantity(s.Position.Qty.String())
 	sold := ""
@@ -70,7 +70,7 @@ func (k *Handler) describeReduction(r *response, judged core.Part) (text string,
 		sold = fmt.Sprintf("sold %s for %s after fees. ",
 			k.units.Quantity(qty.String()), k.units.Money((s.Cash - r.cash).String()))
 	}
-	switch left := s.Part(k.Params, s.LastPrice); {
+	switch left := s.PartialExit(k.Params, s.LastPrice); {
 	case s.Position.Qty == 0:
 		return "the whole position was closed for another reason. See the list of trades", false
 	case s.Halted != "":
@@ -78,7 +78,7 @@ func (k *Handler) describeReduction(r *response, judged core.Part) (text string,
 	case s.Exit != "":
 		return "the whole position is being sold, because " + explain.Because(s.Exit, s.ExitRule), false
 	case judged.ByOwner && judged.Denied != "":
-		return explain.PartDenied(judged.Denied) + ". " + holds, false
+		return explain.PartialExitDenied(judged.Denied) + ". " + holds, false
 	case left.Denied != "":
 		return sold + holds + ", and sells no more, because " + explain.Reason(left.Denied), false
 	case left.Qty > 0:

@@ -83,7 +83,7 @@ func (k *Handler) Resumed() string { return k.resumed }
 // AfterOrder sends the responses that depend on the outcome of the tick's order.
 func (k *Handler) AfterOrder(t Tick) {
 	k.confirmFlatten()
-	k.confirmReductions(t.Decision.Facts.Part)
+	k.confirmReductions(t.Decision.Facts.PartialExit)
 	k.confirmApprovals(&t)
 }
 
@@ -99,7 +99,7 @@ func (k *Handler) AfterHalt() {
 	}
 	k.AfterCommit()
 	k.confirmFlatten()
-	k.confirmReductions(core.Part{})
+	k.confirmReductions(core.PartialExit{})
 	k.confirmApprovals(nil)
 }
 

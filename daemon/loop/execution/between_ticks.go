@@ -57,7 +57,7 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 				o.Reading = step.Obs.Reading
 			}
 			err = e.Cancel()
-			// Someone else has ended the stop, and may have sold coins since those reads. A part would
+			// Someone else has ended the stop, and may have sold coins since those reads. A partial exit would
 			// then be sold a second time.
 			if e.stopFailed {
 				o.Account = nil
@@ -89,7 +89,7 @@ func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 		o.Expires = e.Expires(min(e.Tick.OrderLife(), stepOrderLife) + e.CommitTook())
 		o.Clip()
 		next, step := core.Execute(e.Params, *e.State, &o)
-		sells := step.Act != nil && (step.Exit != "" || step.Act.IsPart())
+		sells := step.Act != nil && (step.Exit != "" || step.Act.IsPartialExit())
 		cancelsStop := step.Cancel != "" && e.State.Stop() != nil
 		replacesStop := step.Act != nil && e.stopFailed
 		if o.Account != nil || !sells && !cancelsStop && !replacesStop {

@@ -253,10 +253,10 @@ func (c *Collector) ExpectPushed(obs *core.Observation) {
 		Selling: c.State.Exit != "", NeedsApproval: c.Params.Approval.Required(),
 		Seen: c.State.Strategy.Seen, Waiting: c.State.Strategy.Waiting.Waits(obs.MS),
 		Requested: c.State.Request != nil, Stop: stop, Target: target,
-		Part: func(hold, pushedStop fixed.Value) string {
+		PartialExit: func(hold, pushedStop fixed.Value) string {
 			raised := state
 			raised.Strategy.Stop = max(state.Strategy.Stop, pushedStop)
-			return explain.PredictPart(raised.PartFor(&params, hold))
+			return explain.PredictPartialExit(raised.PartialExitFor(&params, hold))
 		},
 	})
 }

@@ -33,13 +33,13 @@ func gaps() []gap {
 		{"not proven: manual sales, and coins on hold", []string{
 			"Observation.Account.Held", "Observation.Account.Assumed",
 		}},
-		{"not proven: a long's amount, its wait, and the denial of a part", []string{
+		{"not proven: a long's amount, its wait, and the denial of a partial exit", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
 			"LedgerRestored", "StrategyChanged", "NotFilled", "Observation.TransientFault", "Params.SingleTry",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
 		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},
-		{"not proven: the command that sells a part", []string{"Reduce"}},
+		{"not proven: the command for a partial exit", []string{"Reduce"}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",

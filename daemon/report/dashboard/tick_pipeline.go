@@ -150,8 +150,8 @@ func (t *recordedTick) strategy() stage {
 	switch f := t.Facts; {
 	case f.Market.AboveTarget:
 		s.Result = "Wants to sell"
-	case f.Part.Hold > 0 && !f.Part.ByOwner:
-		s.Result = "Wants to sell a part"
+	case f.PartialExit.Hold > 0 && !f.PartialExit.ByOwner:
+		s.Result = "Wants to scale out"
 	case t.Position > 0:
 		s.Result = "Wants to hold"
 	case explain.WantsBuy(t.Tick), f.WantWhy == reason.StoppedOut:
@@ -260,8 +260,8 @@ func (t *recordedTick) decision() stage {
 	switch {
 	case t.Exit != "":
 		s.Result = "Sell"
-	case t.Facts.Part.Qty > 0:
-		s.Result = "Sell a part"
+	case t.Facts.PartialExit.Qty > 0:
+		s.Result = "Scale out"
 	case t.Act != nil && t.Act.Side == core.Buy:
 		s.Result = "Buy"
 	case t.Act != nil:

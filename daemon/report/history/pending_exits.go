@@ -15,7 +15,7 @@ func (l *Log) followExit(t *core.Tick) {
 	if l.exiting == 0 && slices.ContainsFunc(l.ticks[len(l.ticks)-1].Proposals, waitsForSell) {
 		l.exiting = t.Tick
 	}
-	part := t.Facts.Part
+	part := t.Facts.PartialExit
 	if part.Qty > 0 {
 		l.hold = part.Hold
 	}

@@ -252,17 +252,17 @@ func (n *Notifier) withResult(m Notification, s *core.State) Notification {
 	return m
 }
 
-// announceDeniedPart announces why a share to hold is denied. A strategy may repeat its share at every
+// announceDeniedPartialExit announces why a share to hold is denied. A strategy may repeat its share at every
 // tick, so each reason is announced once for a position.
-func (n *Notifier) announceDeniedPart(part core.Part, s *core.State) {
+func (n *Notifier) announceDeniedPartialExit(part core.PartialExit, s *core.State) {
 	if s.Position.Qty == 0 {
-		n.partDenials = nil
+		n.partialExitDenials = nil
 		return
 	}
-	if part.Denied == "" || slices.Contains(n.partDenials, part.Denied) {
+	if part.Denied == "" || slices.Contains(n.partialExitDenials, part.Denied) {
 		return
 	}
-	n.partDenials = append(n.partDenials, part.Denied)
+	n.partialExitDenials = append(n.partialExitDenials, part.Denied)
 	wanted := "the strategy wanted to hold "
 	if part.ByOwner {
 		wanted = "you asked the agent to keep "
@@ -271,7 +271,8 @@ func (n *Notifier) announceDeniedPart(part core.Part, s *core.State) {
 		Event:    PartDenied,
 		Reason:   string(part.Denied),
 		Position: s.Position.Qty.String(),
-		Text:     explain.Sentences(wanted+explain.ShareHeld(part.Hold), explain.PartDenied(part.Denied), n.holding(s)),
+		Text: explain.Sentences(wanted+explain.ShareHeld(part.Hold), explain.PartialExitDenied(part.Denied),
+			n.holding(s)),
 	})
 }
 

@@ -9,10 +9,10 @@ import (
 //   - The entry has the why of the long that bought. With approvals, that is the long that opened the
 //     request, whatever the strategy has said since.
 //   - The exit has the why of the flat that sold. An exit for another reason, such as a stop, has none.
-//   - A part has the why of the keep that asked for it.
+//   - A partial exit has the why of the keep that asked for it.
 
-// whys are the strategy's reasons for the next entry, part and exit.
-type whys struct{ entry, part, exit string }
+// whys are the strategy's reasons for the next entry, partial exit and full exit.
+type whys struct{ entry, partialExit, exit string }
 
 // Decided notes the strategy's reasons in a tick. Call it before the outcomes of the tick's order.
 // It reads Obs, Facts, Position, Act and Request. A tick that neither changes the books nor has a Request may
@@ -31,11 +31,11 @@ func (j *Journal) Decided(t *core.Tick) {
 	switch {
 	case opensRequest || buysAtOnce:
 		j.whys.entry = p.Why
-	case t.Facts.Part.Qty > 0 && p.Hold == t.Facts.Part.Hold:
-		j.whys.part = p.Why
+	case t.Facts.PartialExit.Qty > 0 && p.Hold == t.Facts.PartialExit.Hold:
+		j.whys.partialExit = p.Why
 		for i := range t.Obs.Pushed {
 			if keep := &t.Obs.Pushed[i]; t.Counts(i) && keep.Hold == p.Hold {
-				j.whys.part = keep.Why
+				j.whys.partialExit = keep.Why
 			}
 		}
 	case p.Want == core.Flat && exposed:

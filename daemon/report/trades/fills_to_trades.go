@@ -256,8 +256,8 @@ func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *
 		t.note("a fill was stated manually")
 	}
 	gone := j.books.position.Qty - after.position.Qty
-	if order.IsPart() && qty > 0 {
-		j.addPart(ms, order.Reason, &before, out, after)
+	if order.IsPartialExit() && qty > 0 {
+		j.addPartialExit(ms, order.Reason, &before, out, after)
 	} else if out.Side == core.Sell && gone > 0 {
 		t.Reason = explain.Exit(order, &after.quarantine)
 		t.Forced = order.Forced
@@ -295,7 +295,7 @@ func (j *Journal) closeIfFlat(ms int64, after *Books) {
 	t.ExitMS = cmp.Or(j.open.manualSaleMS, ms)
 	j.finish(t)
 	j.whys.exit = ""
-	j.whys.part = ""
+	j.whys.partialExit = ""
 	j.open = nil
 }
 

@@ -13,39 +13,39 @@ import (
 
 // This file splits a trade that was sold in parts, so that each sale has its own date and result.
 
-// addPart lists the sale that has turned the open trade from before into its present state.
-func (j *Journal) addPart(ms int64, why reason.Code, before *Trade, out *core.Outcome, after *Books) {
+// addPartialExit lists the sale that has turned the open trade from before into its present state.
+func (j *Journal) addPartialExit(ms int64, why reason.Code, before *Trade, out *core.Outcome, after *Books) {
 	t := j.open
-	part := t.less(before)
-	part.Status = Part
-	part.ExitTick = after.tick
-	part.ExitMS = ms
-	part.Reason = explain.Reason(why)
-	part.ExitWhy = ""
+	sale := t.less(before)
+	sale.Status = PartialExit
+	sale.ExitTick = after.tick
+	sale.ExitMS = ms
+	sale.Reason = explain.Reason(why)
+	sale.ExitWhy = ""
 	if why == reason.ScaleOut {
-		part.ExitWhy = j.whys.part
+		sale.ExitWhy = j.whys.partialExit
 	}
-	part.SellOrders = out.ID
-	part.Qty = part.Sold + part.BaseFees
-	part.Left = 0
-	part.Joined = 0
-	part.WrittenOff = 0
-	part.Note = ""
+	sale.SellOrders = out.ID
+	sale.Qty = sale.Sold + sale.BaseFees
+	sale.Left = 0
+	sale.Joined = 0
+	sale.WrittenOff = 0
+	sale.Note = ""
 
 	// The cost basis that core has booked for these coins includes their share of the buy's fee.
 	basis := j.books.position.Cost - after.position.Cost
-	part.Cost = j.keep(fixed.MulDiv(basis, t.Cost, max(t.Cost+t.buyFees, 1), fixed.Floor))
-	part.Fees += basis - part.Cost
-	part.Gross = part.Proceeds - part.Cost + part.Slippage
+	sale.Cost = j.keep(fixed.MulDiv(basis, t.Cost, max(t.Cost+t.buyFees, 1), fixed.Floor))
+	sale.Fees += basis - sale.Cost
+	sale.Gross = sale.Proceeds - sale.Cost + sale.Slippage
 
-	t.Parts = append(slices.Clip(t.Parts), part) // a copy, because earlier lists share the slice
+	t.PartialExits = append(slices.Clip(t.PartialExits), sale) // a copy, because earlier lists share the slice
 	t.note("sold in parts")
 }
 
 // less returns t without the quantities and amounts of other, which it includes.
 func (t *Trade) less(other *Trade) Trade {
 	rest := *t
-	rest.Parts = nil
+	rest.PartialExits = nil
 	rest.Qty -= other.Qty
 	rest.Sold -= other.Sold
 	rest.Cost -= other.Cost
@@ -62,11 +62,11 @@ func (t *Trade) less(other *Trade) Trade {
 	return rest
 }
 
-// Sales returns the trade's parts, and then the trade without them. Their amounts add up to the trade's.
+// Sales returns the trade's partial exits, and then the trade without them. Their amounts add up to the trade's.
 func (t *Trade) Sales() iter.Seq[Trade] {
 	return func(yield func(Trade) bool) {
-		for i := range t.Parts {
-			if !yield(t.Parts[i]) {
+		for i := range t.PartialExits {
+			if !yield(t.PartialExits[i]) {
 				return
 			}
 		}
@@ -74,11 +74,11 @@ func (t *Trade) Sales() iter.Seq[Trade] {
 	}
 }
 
-// Rest returns the trade without its parts.
+// Rest returns the trade without its partial exits.
 func (t *Trade) Rest() Trade {
 	rest := *t
-	for i := range t.Parts {
-		rest = rest.less(&t.Parts[i])
+	for i := range t.PartialExits {
+		rest = rest.less(&t.PartialExits[i])
 	}
 	return rest
 }

@@ -97,7 +97,7 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 		if m.Status != "" { // a validation need not know what a restricted market rejects
 			return errors.New("the market's status is " + m.Status)
 		}
-		if err := m.checkSizes(&stop.Part, &stop.Successor); err != nil {
+		if err := m.checkSizes(&stop.PartialExit, &stop.Successor); err != nil {
 			return err
 		}
 		if f := e.validate(ctx, venue.Order{Action: stop.Successor}); f != nil && f.Kind != NoFunds {
@@ -134,7 +134,7 @@ func (e *Engine) confirmTooSmall(ctx context.Context, m *Market, stop venue.Orde
 	return fmt.Errorf("%w: it is %s", errTooSmall, why)
 }
 
-// checkSizes returns an error if a part, which may be zero, or the stop for the remaining coins is
+// checkSizes returns an error if a partial exit, which may be zero, or the stop for the remaining coins is
 // below the minimums. Those may have risen since core saw them, and a validation may report only
 // that the coins are on hold.
 func (m *Market) checkSizes(part, stop *core.Action) error {

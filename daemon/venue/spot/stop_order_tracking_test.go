@@ -193,14 +193,14 @@ func TestAccountCountsOnlyTheCoinsThatOurCancelHasYetToFree(t *testing.T) {
 	}
 }
 
-func TestCancelKeepsAStopIfThePartOrTheRestIsTooSmall(t *testing.T) {
+func TestCancelKeepsAStopIfThePartialExitOrTheRestIsTooSmall(t *testing.T) {
 	for qty, want := range map[string]core.Result{
 		"0.0024": core.Pending, "0.0025": core.Cancelled, "0.0973": core.Cancelled, "0.0974": core.Pending,
 	} {
 		x := newExchange(t)
 		o := x.rest()
 		o.Successor = x.stop().Action
-		o.Part = core.Action{Qty: val(qty), Reference: val("2000")}
+		o.PartialExit = core.Action{Qty: val(qty), Reference: val("2000")}
 		x.equal(qty, want, x.engine.Cancel(t.Context(), o).Result)
 	}
 }

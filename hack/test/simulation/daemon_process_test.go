@@ -312,18 +312,18 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 	if d.dead() || w.during(diskBroken) {
 		return ledger.Receipt{}, failed
 	}
-	var forPart bool
+	var forPartialExit bool
 	var decision core.Tick // a step has its order in the same field
 	if kind == ledger.KindTick || kind == ledger.KindStep {
 		check(json.Unmarshal(body, &struct {
-			Act        **core.Action
-			Exit       *reason.Code
-			Quarantine *core.Quarantine
-			Request    **core.BuyRequest
-			ForPart    *bool `json:"for_part"`
-		}{&decision.Act, &decision.Exit, &decision.Quarantine, &decision.Request, &forPart}))
+			Act            **core.Action
+			Exit           *reason.Code
+			Quarantine     *core.Quarantine
+			Request        **core.BuyRequest
+			ForPartialExit *bool `json:"for_part"`
+		}{&decision.Act, &decision.Exit, &decision.Quarantine, &decision.Request, &forPartialExit}))
 	}
-	fault := w.commitFault.take(decision.Act != nil || forPart)
+	fault := w.commitFault.take(decision.Act != nil || forPartialExit)
 	if fault != "" {
 		w.hit(fault, "a record of kind "+string(kind))
 	}

@@ -142,9 +142,9 @@ func hasAReasonToSell(w *world, s *submission) error {
 	if s.side != core.Sell || s.stop || w.sale.begun {
 		return nil
 	}
-	if w.partIsDue() && !time.Now().Before(w.sale.expires) { // tradesOnlyWhatIsAsked judges its size
+	if w.partialExitIsDue() && !time.Now().Before(w.sale.expires) { // tradesOnlyWhatIsAsked judges its size
 		w.parts.sells = append(w.parts.sells, s.id)
-		w.partSells++
+		w.partialExits++
 		return nil
 	}
 	w.sale.begun = true

@@ -53,7 +53,7 @@ var traits = []trait{
 	{name: "limits", spec: limitsSpec},                          // see addLimits
 	{name: "approval", spec: "risk: {approval: {timeout: 1m}}"}, // see addApproval
 	{name: "rules", spec: ruleVersions["first"]},                // never drawn: see TestRules
-	{name: "parts"},                                             // see addParts
+	{name: "parts"},                                             // see addPartialExits
 	{name: "archive", spec: archiveSpec},                        // see addArchive
 	// In a pod, with a Lease and a RiskPolicy.
 	{name: "cluster", percent: 50},
@@ -140,7 +140,7 @@ func draw(seed uint64) script {
 		s.addLimits(r)
 	}
 	if seed%partsEvery == 3 || *partsFlag {
-		s.addParts(r)
+		s.addPartialExits(r)
 	}
 	if seed%longLeaseEvery == 4 && s.has("cluster") || *longLeaseFlag {
 		s.addLongLease(r)

@@ -92,7 +92,7 @@ type world struct {
 	rule    ruleEvidence
 	losses  lossEvidence
 	fall    fallEvidence
-	parts   partEvidence
+	parts   partialExitEvidence
 	sale    saleEvidence
 	evidence
 }
@@ -179,7 +179,7 @@ func (w *world) play(ending func(*world)) result {
 	w.finished = true
 	w.crash(false)
 	r := result{
-		w.failure, w.exchange.books().orders, w.losses.Tally(), w.sales, w.archive.seen, w.partSells, w.waitedBuys,
+		w.failure, w.exchange.books().orders, w.losses.Tally(), w.sales, w.archive.seen, w.partialExits, w.waitedBuys,
 	}
 	w.mu.Unlock()
 

@@ -27,8 +27,8 @@ const (
 	coarsestStep = fixed.One / 10_000
 )
 
-// partEvidence is what the strategy of the trait parts wants, and has asked for.
-type partEvidence struct {
+// partialExitEvidence is what the strategy of the trait parts wants, and has asked for.
+type partialExitEvidence struct {
 	// hold is the share that the strategy wants to hold, and below the ask that it waits for. Each may be 0.
 	hold, below fixed.Value
 	// asked is the lowest share that it has sent since the last buy, or 0. waitsFor is the price in its last
@@ -39,8 +39,8 @@ type partEvidence struct {
 	sells  []string
 }
 
-// addParts gives a script the trait parts, and events for it.
-func (s *script) addParts(r *rand.Rand) {
+// addPartialExits gives a script the trait parts, and events for it.
+func (s *script) addPartialExits(r *rand.Rand) {
 	s.traits = append(s.traits, "parts")
 	for _, e := range []event{
 		{"part", "0.7"}, {"part", "0.5"}, {"part", pick(r, "0.25", "0.99", "0.01")}, {"below", pick(r, "50", "300")},
@@ -57,7 +57,7 @@ func (w *world) scaleOut(held bool) string {
 	case held && w.answered != core.Flat && p.hold > 0:
 		w.answered = core.Keep
 		p.asked = min(cmp.Or(p.asked, p.hold), p.hold)
-		p.bought = max(p.bought, w.position()) // the part may follow its buy before the next check
+		p.bought = max(p.bought, w.position()) // the partial exit may follow its buy before the next check
 		return fmt.Sprintf(`, "hold": %s`, p.hold)
 	case !held && w.answered == core.Long && p.below > 0:
 		p.waitsFor = p.below
@@ -74,8 +74,8 @@ func (w *world) scaleOut(held bool) string {
 	return ""
 }
 
-// partIsDue reports whether the account holds more than the strategy has asked for.
-func (w *world) partIsDue() bool {
+// partialExitIsDue reports whether the account holds more than the strategy has asked for.
+func (w *world) partialExitIsDue() bool {
 	return w.parts.asked > 0 && w.position() > must(w.parts.bought.Mul(w.parts.asked, fixed.Ceil))
 }
 
@@ -88,7 +88,7 @@ func buysAtItsPrice(w *world, s *submission) error {
 	if waited > 0 {
 		w.waitedBuys++
 	}
-	w.parts = partEvidence{hold: w.parts.hold, below: w.parts.below}
+	w.parts = partialExitEvidence{hold: w.parts.hold, below: w.parts.below}
 	// A buy that awaits approval keeps the terms of an earlier long.
 	return expect(waited == 0 || w.has("approval") || w.price <= scale(waited, 10),
 		"expected no buy above %s, found one at %s", waited, w.price)
@@ -143,9 +143,9 @@ func (w *world) expectHalfSold() {
 	w.judgeEnd()
 }
 
-// A part takes three requests: the cancel, the sell and the new stop. Each has a record before it, and one
+// A partial exit takes three requests: the cancel, the sell and the new stop. Each has a record before it, and one
 // after it. The daemon dies during and after each of those six.
-func TestPartIsSoldOnceWhateverFailsLong(t *testing.T) {
+func TestPartialExitIsSoldOnceWhateverFailsLong(t *testing.T) {
 	tier.Long(t)
 	faults := []string{
 		"wait=1s", "lostrequest=cancel", "lostreply=cancel", "lostrequest=order", "lostreply=order", "limited=order",
@@ -226,5 +226,5 @@ func (w *twin) signal(market int, at time.Duration, held bool) string {
 // part returns from when the strategy of a twin with parts wants to hold only half.
 func (s story) part() time.Duration { return s.entry + time.Hour }
 
-// partSide stands for the side of a twin's sale that leaves a position.
-const partSide core.Side = "part"
+// partialExitSide stands for the side of a twin's sale that leaves a position.
+const partialExitSide core.Side = "part"

@@ -452,8 +452,8 @@ func (w *twin) push() {
 	story := w.storyAt(0, dayTime())
 	want := story.want(dayTime())
 	last := w.lastTrade(0)
-	partDue := w.parts && dayTime() >= story.part() && last.side == core.Buy
-	if want == core.Long && (last.at < story.entry || partDue) || want == core.Flat && w.holds(0) {
+	partialExitDue := w.parts && dayTime() >= story.part() && last.side == core.Buy
+	if want == core.Long && (last.at < story.entry || partialExitDue) || want == core.Flat && w.holds(0) {
 		response, err := w.call(http.MethodPost, inboxAddress+"/"+inboxToken,
 			"{"+w.signal(0, dayTime(), w.holds(0))+"}")
 		w.network.logf("PUSH %s: %s %v", want, response, err)

@@ -71,8 +71,8 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		{"exchange stop", exchangeStop(c)},
 		{"without prices", outageRule(c)},
 	}...)
-	if limit := partsLimit(c); limit != "" {
-		lines = append(lines, [2]string{"selling parts", limit})
+	if limit := partialExitLimit(c); limit != "" {
+		lines = append(lines, [2]string{"partial exits", limit})
 	}
 	if c.Mode == config.ModeLive && c.Ledger.Archive == "" {
 		lines = append(lines, underTopic("a lost disk", []string{

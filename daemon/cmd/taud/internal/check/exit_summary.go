@@ -195,14 +195,14 @@ func stopIsOptional(c *config.Config) bool {
 // binanceBandBps is how far below the market Binance usually accepts the trigger of a stop.
 const binanceBandBps = 2000
 
-// partsLimit describes when the strategy's hold would be denied, whatever its share. It returns "" if
+// partialExitLimit describes when the strategy's hold would be denied, whatever its share. It returns "" if
 // it never would.
-func partsLimit(c *config.Config) string {
+func partialExitLimit(c *config.Config) string {
 	p := &c.Params
 	switch {
 	case p.Strategy.Kind == "":
 		return ""
-	case !p.SellsParts():
+	case !p.AllowsPartialExits():
 		return "not possible, because " + explain.Reason(reason.PartNeedsGas)
 	case p.StopStepBps == 0 || c.Resource.Spec.Venue.Binance == nil:
 		return ""

@@ -16,7 +16,7 @@ oracle: {exchanges: [Binance, Kraken, Coinbase]}
 economics: {tradeQuantity: 1}
 risk: {stopLossBps: 300, exchangeStop: true}`
 
-func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
+func TestPartialExitLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 	for edit, want := range map[string]string{
 		"":                                   "not possible after a rise of about 21 %",
 		"risk: {stopLossBps: 2000}":          "not possible with this stop",
@@ -24,7 +24,7 @@ func TestPartsLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 		"risk: {exchangeStop: false}":        "",
 		"economics: {gasUnitCost: '0.0001'}": "not possible",
 	} {
-		got, _, _ := strings.Cut(partsLimit(configtest.New(t, config.Machine{}, binance, edit)), ",")
+		got, _, _ := strings.Cut(partialExitLimit(configtest.New(t, config.Machine{}, binance, edit)), ",")
 		if got != want {
 			t.Errorf("%s: expected %q, found %q", edit, want, got)
 		}
