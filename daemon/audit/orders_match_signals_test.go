@@ -15,7 +15,7 @@ type scalesOut struct{ alwaysLong }
 
 func (scalesOut) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	if q.Position != nil {
-		return core.Proposal{Want: core.Keep, Hold: fixed.One / 2}
+		return core.Proposal{Want: core.Keep, KeepShare: fixed.One / 2}
 	}
 	return core.Proposal{Want: core.Long, Amount: 300 * fixed.One, Below: 100 * fixed.One, ValidMS: 1000}
 }

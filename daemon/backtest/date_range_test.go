@@ -43,7 +43,7 @@ func TestStrategyAndBuyAndHoldHaveOnePeriod(t *testing.T) {
 		}
 		got := fmt.Sprintf("hours %d to %d, %d points, hold %s to %s, entry %s",
 			time.UnixMilli(s.Period.FromMS).UTC().Hour(), time.UnixMilli(s.Period.ToMS).UTC().Hour(), len(s.Curve),
-			s.Hold.Entry, s.Hold.Exit, entry)
+			s.BuyAndHold.Entry, s.BuyAndHold.Exit, entry)
 		if got != c.want || len(s.MissedEntries) > 0 {
 			t.Errorf("%s: want %s and no missed entry, got %s and %v", name, c.want, got, s.MissedEntries)
 		}
@@ -79,7 +79,7 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 func TestBenchmarkBeyondTheRangeOfMoneyDoesNotFailTheRun(t *testing.T) {
 	s, _ := scripted(t, hourly(t, "5,5,5,5", "5,50000,5,50000"), "F",
 		`economics: {capital: "1000000", tradeQuantity: "200000"}`)
-	if s.Hold.Net != 9_999_000_000 {
-		t.Errorf("want a net of 9,999,000,000, got %v", s.Hold.Net)
+	if s.BuyAndHold.Net != 9_999_000_000 {
+		t.Errorf("want a net of 9,999,000,000, got %v", s.BuyAndHold.Net)
 	}
 }

@@ -124,10 +124,10 @@ type Result struct {
 	Sharpe  *float64    `json:"sharpe"`
 	Sortino *float64    `json:"sortino"`
 	Calmar  *float64    `json:"calmar"`
-	// Hold is the buy-and-hold PnL.
-	Hold   float64 `json:"hold,string"`
-	Trades int     `json:"trades"`
-	Won    int     `json:"won"`
+	// BuyAndHold is the buy-and-hold PnL.
+	BuyAndHold float64 `json:"hold,string"`
+	Trades     int     `json:"trades"`
+	Won        int     `json:"won"`
 	// MaxDrawdownBps is the largest of all runs.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
 	// Ended counts the runs that a limit has [Stopped].
@@ -420,7 +420,7 @@ func (r *Result) measure(s *Summary, equity *track) {
 	r.Net = s.PnL.Net
 	r.Fees = s.PnL.Fees
 	r.Return = float(s.PnL.Net) / float(s.EquityStart)
-	r.Hold = s.Hold.Net
+	r.BuyAndHold = s.BuyAndHold.Net
 	r.MaxDrawdownBps = s.MaxDrawdownBps
 	r.daily = equity.returns(s.Data.SpacingMS)
 	r.drawdown = equity.drawdown
@@ -479,7 +479,7 @@ func (r *Result) plus(o *Result, m *checked) {
 	r.Net = m.add(r.Net, o.Net)
 	r.Fees = m.add(r.Fees, o.Fees)
 	r.Return += o.Return
-	r.Hold += o.Hold
+	r.BuyAndHold += o.BuyAndHold
 	r.Trades += o.Trades
 	r.Won += o.Won
 	r.Ended += o.Ended

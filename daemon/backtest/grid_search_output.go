@@ -44,7 +44,8 @@ func (f *SearchResult) Print(w io.Writer) error {
 		for _, k := range others {
 			row = append(row, k.text(out))
 		}
-		cells(append(row, sign(out.Hold)+trades.Decimal(out.Hold, math.Abs(out.Hold)), strconv.Itoa(out.Trades),
+		cells(append(row, sign(out.BuyAndHold)+trades.Decimal(out.BuyAndHold, math.Abs(out.BuyAndHold)),
+			strconv.Itoa(out.Trades),
 			strconv.Itoa(out.Won), f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
 		if codes := joinCodes(c.InSample.Warning, out.Warning); codes != "" {
 			fmt.Fprint(t, "  warning: ", codes)
@@ -135,7 +136,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
-			row = append(row, r.Net.String(), field(&r.Hold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
+			row = append(row, r.Net.String(), field(&r.BuyAndHold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe),
 				field(r.Sortino), field(r.Calmar))
 			for i := range r.parts() {

@@ -84,13 +84,15 @@ func TestSearchFindsWhatSingleBacktestsFindLong(t *testing.T) {
 			got  backtest.Result
 		}{{&first, found.Tried[at].InSample}, {&last, found.Tried[at].OutOfSample}} {
 			alone := run(t, c.Agents[0].Config, part.data, t.TempDir())
-			want := backtest.Result{Net: alone.PnL.Net, Hold: alone.Hold.Net, Trades: len(alone.Trades), Won: alone.Won,
+			want := backtest.Result{Net: alone.PnL.Net, BuyAndHold: alone.BuyAndHold.Net,
+				Trades: len(alone.Trades), Won: alone.Won,
 				MaxDrawdownBps: alone.MaxDrawdownBps}
 			if alone.Ended != "" {
 				want.Ended = 1
 			}
 			want.Return = *alone.Statistics.Return
-			got := backtest.Result{Net: part.got.Net, Hold: part.got.Hold, Trades: part.got.Trades, Won: part.got.Won,
+			got := backtest.Result{Net: part.got.Net, BuyAndHold: part.got.BuyAndHold,
+				Trades: part.got.Trades, Won: part.got.Won,
 				MaxDrawdownBps: part.got.MaxDrawdownBps, Ended: part.got.Ended, Return: want.Return}
 			if !reflect.DeepEqual(got, want) || math.Abs(part.got.Return-want.Return) > 1e-12 {
 				t.Errorf("%v: expected %+v, found %+v", c.Values, want, part.got)

@@ -137,12 +137,12 @@ func (s *Summary) chart() *chart.Chart {
 	c.Units = chart.UnitsOf(s.units)
 	if s.Markets != nil {
 		if s.hasBenchmark() {
-			c.Hold = &chart.Hold{Qty: fixed.One} // the price of a portfolio is its benchmark's equity
+			c.BuyAndHold = &chart.BuyAndHold{Qty: fixed.One} // the price of a portfolio is its benchmark's equity
 		}
 		return c
 	}
-	if s.Hold.Qty > 0 {
-		c.Hold = &chart.Hold{Capital: s.EquityStart, Qty: s.Hold.Qty, Entry: s.Hold.Entry}
+	if s.BuyAndHold.Qty > 0 {
+		c.BuyAndHold = &chart.BuyAndHold{Capital: s.EquityStart, Qty: s.BuyAndHold.Qty, Entry: s.BuyAndHold.Entry}
 	}
 	markPartialExits := func(parts []trades.Trade) {
 		for part := range slices.Values(parts) {

@@ -206,13 +206,13 @@ func (s *Summary) keyFigures() []figure {
 		perYear = fmt.Sprintf("%.0f returns a year", *st.PeriodsPerYear)
 	}
 	sharpe := figureOf("Sharpe", st.Sharpe, plain, perYear, s.whyNotAnnual("daily returns do not vary"))
-	sharpe.Detail += "; holding " + plain(s.Hold.Sharpe)
+	sharpe.Detail += "; holding " + plain(s.BuyAndHold.Sharpe)
 	return []figure{
 		{"return", change(st.Return), fmt.Sprintf("equity %s to %s", s.money(s.EquityStart), s.money(s.EquityEnd)),
 			tone(st.Return)},
 		s.benchmark(),
 		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps),
-			Detail: "at most " + s.money(s.MaxDrawdown) + "; holding " + fall(s.Hold.MaxDrawdown)},
+			Detail: "at most " + s.money(s.MaxDrawdown) + "; holding " + fall(s.BuyAndHold.MaxDrawdown)},
 		sharpe,
 		figureOf("win rate", st.WinRate, rate, fmt.Sprintf("%d of %d trades", s.Won, len(s.Trades)), noTrade),
 	}
@@ -250,7 +250,7 @@ func (s *Summary) otherFigures() []figure {
 // markets have no common change, so their figure is the result of holding.
 func (s *Summary) benchmark() figure {
 	st := s.Statistics
-	net := sign(s.Hold.Net) + s.inQuote(s.Hold.Net)
+	net := sign(s.BuyAndHold.Net) + s.inQuote(s.BuyAndHold.Net)
 	detail := "holding the same quantity as one buy: " + change(st.HoldReturn) + ", or " + net
 	switch {
 	case !s.hasBenchmark():
@@ -369,7 +369,7 @@ func (s *Summary) inQuote(v float64) string {
 
 // typical returns the value of one buy, summed over all markets.
 func (s *Summary) typical() float64 {
-	worth := float(s.Hold.Entry) * float(s.Hold.Qty)
+	worth := float(s.BuyAndHold.Entry) * float(s.BuyAndHold.Qty)
 	for _, m := range s.Markets {
 		worth += m.typical()
 	}
@@ -378,7 +378,7 @@ func (s *Summary) typical() float64 {
 
 // price formats a price, with the same number of decimals throughout a result.
 func (s *Summary) price(v fixed.Value) string {
-	return trades.Decimal(float(v), float(min(s.Hold.Entry, s.Hold.Exit))/10)
+	return trades.Decimal(float(v), float(min(s.BuyAndHold.Entry, s.BuyAndHold.Exit))/10)
 }
 
 // gain is money with a sign.

@@ -58,7 +58,7 @@ func Portfolio(markets []Market, chart bool) (*Summary, error) {
 	s.Measure()
 	if len(markets) == 1 { // It keeps the figures that have no sum.
 		s.Data = markets[0].Data
-		s.Hold = markets[0].Hold
+		s.BuyAndHold = markets[0].BuyAndHold
 		s.Statistics = markets[0].Statistics
 	}
 	return s, nil
@@ -90,7 +90,7 @@ func addTotals(markets []Market, idle fixed.Value) (*Summary, error) {
 		s.PnL.Slippage = m.add(s.PnL.Slippage, of.PnL.Slippage)
 		s.PnL.Gas = m.add(s.PnL.Gas, of.PnL.Gas)
 		s.PnL.Net = m.add(s.PnL.Net, of.PnL.Net)
-		s.Hold.Net += of.Hold.Net
+		s.BuyAndHold.Net += of.BuyAndHold.Net
 		s.ExposureBps += of.ExposureBps
 		s.addCounts(of.Summary)
 		if of.Ended != "" {

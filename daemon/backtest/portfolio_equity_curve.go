@@ -94,7 +94,7 @@ func (s *Summary) marks(m *checked) iter.Seq[mark] {
 					sum.ms = max(sum.ms, own.ms)
 					sum.equity = m.add(sum.equity, m.sub(own.equity, c.equity))
 					c.equity = own.equity
-					c.hold = float(c.of.Hold.Qty) * float(own.price-c.of.Hold.Entry)
+					c.hold = float(c.of.BuyAndHold.Qty) * float(own.price-c.of.BuyAndHold.Entry)
 				}
 				hold += c.hold
 				next = min(next, c.knownMS())
@@ -141,8 +141,8 @@ func (s *Summary) addCurves() (track, error) {
 	s.MaxDrawdownBps = fall.mostBps
 	s.dailyCurveDrawdown = equity.drawdown
 	if s.hasBenchmark() {
-		s.Hold.Sharpe = hold.returns(s.Data.SpacingMS).sharpe()
-		s.Hold.MaxDrawdown = defined(hold.drawdown)
+		s.BuyAndHold.Sharpe = hold.returns(s.Data.SpacingMS).sharpe()
+		s.BuyAndHold.MaxDrawdown = defined(hold.drawdown)
 	}
 	return equity, tooLarge(m.err)
 }

@@ -97,7 +97,7 @@ func TestTwoEqualMarketsHaveTheRatiosOfOne(t *testing.T) {
 		st := s.Statistics
 		return fmt.Sprintf("%d %.6f", s.MaxDrawdownBps, []float64{
 			*st.Return, *st.CAGR, *st.Sharpe, *st.Sortino, *st.Calmar, *st.HoldReturn, *st.WinRate,
-			*st.Months[1].Return, *s.Hold.Sharpe, *s.Hold.MaxDrawdown,
+			*st.Months[1].Return, *s.BuyAndHold.Sharpe, *s.BuyAndHold.MaxDrawdown,
 		})
 	}
 	both := portfolioOf(t, one, backtest.Market{Name: "b", Summary: one.Summary})

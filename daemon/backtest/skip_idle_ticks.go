@@ -129,7 +129,8 @@ func (o *omitter) raiseHighs(s *core.State, price, equity fixed.Value) {
 func (o *omitter) wasIdle(s *core.State) bool {
 	obs := o.last.Obs
 	d := o.last.Decision
-	wantsOrder := s.Position.Qty == 0 && d.Facts.WantsEntry() || d.Facts.WantWhy != "" || d.Facts.PartialExit.Hold > 0
+	wantsOrder := s.Position.Qty == 0 && d.Facts.WantsEntry() || d.Facts.WantWhy != "" ||
+		d.Facts.PartialExit.KeepShare > 0
 	healthy := d.Healthy && !s.Quarantine.Active && len(d.Facts.Warnings) == 0 && len(obs.Blocks) == 0
 	if wantsOrder || !healthy || s.Open != nil || s.NeedsStep(o.params) || obs.Proposal == nil {
 		return false

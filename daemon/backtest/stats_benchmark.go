@@ -10,10 +10,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Hold is the buy-and-hold benchmark: the quantity of one buy, as the loss limits cut it, bought at
+// BuyAndHold is the buy-and-hold benchmark: the quantity of one buy, as the loss limits cut it, bought at
 // the first price of the period and sold at the last one. It is computed in floats, so it cannot
 // overflow and fail a run.
-type Hold struct {
+type BuyAndHold struct {
 	// Qty is 0 if no buy is possible. There is no benchmark then.
 	Qty   fixed.Value `json:"qty"`
 	Entry fixed.Value `json:"entry"`
@@ -27,11 +27,13 @@ type Hold struct {
 
 // hasBenchmark reports whether buy and hold could buy, in any market.
 func (s *Summary) hasBenchmark() bool {
-	return s.Hold.Qty > 0 || slices.ContainsFunc(s.Markets, func(m Market) bool { return m.Hold.Qty > 0 })
+	return s.BuyAndHold.Qty > 0 || slices.ContainsFunc(s.Markets, func(m Market) bool { return m.BuyAndHold.Qty > 0 })
 }
 
-// newHold returns the benchmark without costs. prices has at least one, each with its candle's open time.
-func newHold(p *core.Params, capital fixed.Value, spacingMS int64, prices iter.Seq2[int64, fixed.Value]) (h Hold) {
+// newBuyAndHold returns the benchmark without costs. prices has at least one, each with its candle's open time.
+func newBuyAndHold(
+	p *core.Params, capital fixed.Value, spacingMS int64, prices iter.Seq2[int64, fixed.Value],
+) (h BuyAndHold) {
 	t := newTrack(capital)
 	for ms, price := range prices {
 		if h.Entry == 0 {
@@ -51,9 +53,9 @@ func newHold(p *core.Params, capital fixed.Value, spacingMS int64, prices iter.S
 	return h
 }
 
-// hold returns the benchmark over all rows, with the costs of the paper venue.
-func (d *Data) hold(c *config.Config) Hold {
-	h := newHold(&c.Params, c.Params.Capital, d.SpacingMS, func(yield func(int64, fixed.Value) bool) {
+// buyAndHold returns the benchmark over all rows, with the costs of the paper venue.
+func (d *Data) buyAndHold(c *config.Config) BuyAndHold {
+	h := newBuyAndHold(&c.Params, c.Params.Capital, d.SpacingMS, func(yield func(int64, fixed.Value) bool) {
 		for i := 0; i < len(d.Rows) && yield(d.openMS(i), d.Rows[i].Price); {
 			i++
 		}

@@ -46,9 +46,9 @@ func TestBacktestCountsWhatTheLossLimitsDid(t *testing.T) {
 	} {
 		risk := "risk: {stopLossBps: 500, " + c.amounts + "}"
 		s, _ := scripted(t, d, "L..FLLF", risk)
-		if *s.Budget != c.want || !strings.HasPrefix(s.Hold.Qty.String(), c.hold) {
+		if *s.Budget != c.want || !strings.HasPrefix(s.BuyAndHold.Qty.String(), c.hold) {
 			t.Errorf("%s: expected %+v and a benchmark of %s, found %+v and %s after %s",
-				c.amounts, c.want, c.hold, *s.Budget, s.Hold.Qty, story(s))
+				c.amounts, c.want, c.hold, *s.Budget, s.BuyAndHold.Qty, story(s))
 		}
 	}
 }

@@ -64,10 +64,10 @@ type PeriodReturn struct {
 func (s *Summary) Measure() {
 	st := &Statistics{
 		Months:       s.periods(monthLayout),
-		MarketChange: ratio(float(s.Hold.Exit-s.Hold.Entry), float(s.Hold.Entry)),
+		MarketChange: ratio(float(s.BuyAndHold.Exit-s.BuyAndHold.Entry), float(s.BuyAndHold.Entry)),
 	}
 	if s.hasBenchmark() {
-		st.HoldReturn = ratio(s.Hold.Net, float(s.EquityStart))
+		st.HoldReturn = ratio(s.BuyAndHold.Net, float(s.EquityStart))
 	}
 	s.Statistics = st
 	st.measureTrades(s.Trades)

@@ -20,7 +20,7 @@ func measured(equity []fixed.Value, nets ...fixed.Value) *backtest.Summary {
 	step := (12 * time.Hour).Milliseconds()
 	begin := time.Date(2024, 1, 25, 0, 0, 0, 0, time.UTC).UnixMilli()
 	s := &backtest.Summary{EquityStart: val("1000"), Data: backtest.DataSummary{SpacingMS: step},
-		Hold: backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: 19}}
+		BuyAndHold: backtest.BuyAndHold{Qty: val("2"), Entry: val("100"), Exit: val("110"), Net: 19}}
 	for i, e := range equity {
 		if e != 0 {
 			s.Curve = append(s.Curve, backtest.Point{

@@ -60,7 +60,7 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 	}
 	// An undefined one is null.
 	s.Statistics = nil
-	s.Hold.Sharpe = new(0.0)
+	s.BuyAndHold.Sharpe = new(0.0)
 	text, err := json.Marshal(s)
 	if err != nil || len(s.Trades) > 0 || strings.Contains(string(text), "null") {
 		t.Errorf("expected no trades and no null, found %s, %v", text, err)

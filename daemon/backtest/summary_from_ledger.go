@@ -162,7 +162,7 @@ func (r *ledgerRun) summary(list *trades.List, price fixed.Value) (*Summary, err
 	if err != nil {
 		return nil, err
 	}
-	s.Hold = newHold(b.params, b.start, 0, r.prices)
+	s.BuyAndHold = newBuyAndHold(b.params, b.start, 0, r.prices)
 	totals, _ := r.reader.Totals() // summary has reported an overflow
 	if totals.MissingPnL != 0 {
 		s.Notes = append(s.Notes,

@@ -74,8 +74,8 @@ func (s *State) applyVerb(c *Command) {
 			s.Latch.HaltVerb = false
 			s.Halted = ""
 		}
-	case c.Verb == verb.Reduce && c.Hold > 0:
-		s.Strategy.ScaleOut.ask(c.Hold)
+	case c.Verb == verb.Reduce && c.KeepShare > 0:
+		s.Strategy.ScaleOut.ask(c.KeepShare)
 	case c.Unrecorded && c.Halt == "":
 		s.Latch.Incidents++
 		s.Latch.Paused = !s.Latch.Flattened

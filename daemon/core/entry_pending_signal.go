@@ -155,7 +155,7 @@ func newWaitingLong(o *Observation, got *Proposal, older *WaitingLong) *WaitingL
 	}
 	w := &WaitingLong{Proposal: *got, Due: pushed || got.Below == 0}
 	w.Why = clipJSON(got.Why, maxPushedText)
-	w.Hold = 0 // a keep may have added a share, which this tick denies
+	w.KeepShare = 0 // a keep may have added a share, which this tick denies
 	if got.Below == 0 {
 		w.ValidMS = LongLifeMS
 	}

@@ -34,8 +34,8 @@ const (
 
 // ScaleOut is the target for a position that is sold in parts.
 type ScaleOut struct {
-	// Hold is the share of Bought to keep, above 0 and at most 1. It is 0 without a target.
-	Hold fixed.Value `json:"hold,omitzero"`
+	// KeepShare is the share of Bought to keep, above 0 and at most 1. It is 0 without a target.
+	KeepShare fixed.Value `json:"hold,omitzero"`
 	// Bought is the position's quantity before its first sale, in base units.
 	Bought fixed.Value `json:"bought"`
 	// Tries counts the tries of this position. TriedMS is the Unix time in milliseconds of the last
@@ -45,7 +45,7 @@ type ScaleOut struct {
 	// Cancelled is true from the cancel of the exchange stop for a partial exit until the next order. It is
 	// true again if that order finds the coins still on hold.
 	Cancelled bool `json:"cancelled,omitempty"`
-	// ByOwner is true if the owner has set Hold, and not the strategy.
+	// ByOwner is true if the owner has set KeepShare, and not the strategy.
 	ByOwner bool `json:"by_owner,omitempty"`
 	// Asked is the owner's share that the next tick judges, or 0.
 	Asked fixed.Value `json:"asked,omitzero"`
@@ -53,8 +53,8 @@ type ScaleOut struct {
 
 // PartialExit is what a share to hold leaves to be sold.
 type PartialExit struct {
-	// Hold is the share.
-	Hold fixed.Value `json:"hold"`
+	// KeepShare is the share.
+	KeepShare fixed.Value `json:"hold"`
 	// Qty is the quantity to sell, in base units. It is 0 if the share is reached or denied.
 	Qty fixed.Value `json:"qty,omitzero"`
 	// Denied is why the share can't be served, or "".
@@ -69,11 +69,11 @@ func (a *Action) IsPartialExit() bool {
 }
 
 // lower adopts a share to hold if it is below the target, and reports whether it is.
-func (t *ScaleOut) lower(hold fixed.Value) bool {
-	if hold >= cmp.Or(t.Hold, fixed.One) {
+func (t *ScaleOut) lower(keepShare fixed.Value) bool {
+	if keepShare >= cmp.Or(t.KeepShare, fixed.One) {
 		return false
 	}
-	t.Hold = hold
+	t.KeepShare = keepShare
 	t.ByOwner = false
 	t.TriedMS = 0
 	return true
@@ -92,9 +92,9 @@ func (s *State) noteBought() {
 
 // applyHold judges the share that the tick's signals name, or else the target that is in force.
 // hold is 0 if no signal names a share, and stop is 0 if none names a stop.
-func (f *Facts) applyHold(p *Params, s *State, hold, stop fixed.Value) {
+func (f *Facts) applyHold(p *Params, s *State, keepShare, stop fixed.Value) {
 	f.PartialExit = PartialExit{}
-	if hold == 0 && s.Strategy.ScaleOut.Hold == 0 {
+	if keepShare == 0 && s.Strategy.ScaleOut.KeepShare == 0 {
 		return
 	}
 	now := *s
@@ -104,22 +104,22 @@ func (f *Facts) applyHold(p *Params, s *State, hold, stop fixed.Value) {
 	now.LastPrice = f.Price
 	f.PartialExit = now.PartialExit(p, f.Price)
 	if f.PartialExit.Denied != "" {
-		f.strategy.ScaleOut.Hold = f.strategy.ScaleOut.shareOf(s.Position.Qty)
+		f.strategy.ScaleOut.KeepShare = f.strategy.ScaleOut.shareOf(s.Position.Qty)
 	}
-	if hold == 0 {
+	if keepShare == 0 {
 		return
 	}
 	if s.Position.Qty == 0 || s.Open != nil && s.Open.Side == Buy {
-		f.PartialExit = PartialExit{Hold: hold, Denied: reason.NoPosition}
+		f.PartialExit = PartialExit{KeepShare: keepShare, Denied: reason.NoPosition}
 		return
 	}
 	now.noteBought()
-	if !now.Strategy.ScaleOut.lower(hold) {
+	if !now.Strategy.ScaleOut.lower(keepShare) {
 		return
 	}
 	f.PartialExit = now.PartialExit(p, f.Price)
 	if f.PartialExit == (PartialExit{}) && now.aboveTarget() > 0 { // it is less than the venue's step
-		f.PartialExit = PartialExit{Hold: hold, Denied: reason.PartTooSmall}
+		f.PartialExit = PartialExit{KeepShare: keepShare, Denied: reason.PartTooSmall}
 	}
 	if f.PartialExit.Denied == "" {
 		f.strategy.ScaleOut = now.Strategy.ScaleOut
@@ -127,24 +127,24 @@ func (f *Facts) applyHold(p *Params, s *State, hold, stop fixed.Value) {
 }
 
 // PartialExitFor returns what a tick at the last price would make of a signal with that share to hold.
-func (s *State) PartialExitFor(p *Params, hold fixed.Value) PartialExit {
+func (s *State) PartialExitFor(p *Params, keepShare fixed.Value) PartialExit {
 	f := Facts{Price: s.LastPrice, peak: s.Peak, strategy: s.Strategy}
-	f.applyHold(p, s, hold, 0)
+	f.applyHold(p, s, keepShare, 0)
 	return f.PartialExit
 }
 
 // aboveTarget returns how far the position exceeds the strategy's target, in base units.
 func (s *State) aboveTarget() fixed.Value {
 	t := &s.Strategy.ScaleOut
-	target, _ := t.Bought.Mul(t.Hold, fixed.Ceil) // a share cannot overflow
+	target, _ := t.Bought.Mul(t.KeepShare, fixed.Ceil) // a share cannot overflow
 	return s.Position.Qty - target
 }
 
 // PartialExit returns what the strategy's target leaves to be sold while the market is at price, or why
 // that can't be sold. It is zero if there is no target, the target is reached, or an exit is pending.
 func (s *State) PartialExit(p *Params, price fixed.Value) PartialExit {
-	hold := s.Strategy.ScaleOut.Hold
-	if hold == 0 || s.Exit != "" {
+	keepShare := s.Strategy.ScaleOut.KeepShare
+	if keepShare == 0 || s.Exit != "" {
 		return PartialExit{}
 	}
 	qty := s.StopTerms.Lot.RoundDown(s.aboveTarget())
@@ -152,9 +152,9 @@ func (s *State) PartialExit(p *Params, price fixed.Value) PartialExit {
 		return PartialExit{}
 	}
 	if why := s.partialExitDenied(p, qty, price); why != "" {
-		return PartialExit{Hold: hold, Denied: why, ByOwner: s.Strategy.ScaleOut.ByOwner}
+		return PartialExit{KeepShare: keepShare, Denied: why, ByOwner: s.Strategy.ScaleOut.ByOwner}
 	}
-	return PartialExit{Hold: hold, Qty: qty, ByOwner: s.Strategy.ScaleOut.ByOwner}
+	return PartialExit{KeepShare: keepShare, Qty: qty, ByOwner: s.Strategy.ScaleOut.ByOwner}
 }
 
 // partialExitDenied returns why qty can't be sold in a partial exit while the market is at price, or "".

@@ -13,7 +13,7 @@ func TestPartialExitBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
 	if got := s.PartialExit(&w.params, s.LastPrice); got != (core.PartialExit{}) {
 		t.Errorf("want no partial exit without a target, got %+v", got)
 	}
-	s.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: s.Position.Qty}
+	s.Strategy.ScaleOut = core.ScaleOut{KeepShare: one / 2, Bought: s.Position.Qty}
 	unconfirmed := func(o *core.StepObservation) { o.First = o.Reading }
 	if d := w.step("50", unconfirmed); !d.Idle() {
 		t.Fatalf("want the stop left alone below its price, got %+v", d)
@@ -59,8 +59,8 @@ func TestShareIsJudgedWithTheStopOfItsSignal(t *testing.T) {
 		"104":    "",
 	} {
 		o := w.observe("130")
-		o.Proposal = &core.Proposal{Want: core.Keep, Hold: one / 2, Stop: val(stop)}
-		if f, _ := w.assess(&o); f.PartialExit.Hold != one/2 || f.PartialExit.Denied != want {
+		o.Proposal = &core.Proposal{Want: core.Keep, KeepShare: one / 2, Stop: val(stop)}
+		if f, _ := w.assess(&o); f.PartialExit.KeepShare != one/2 || f.PartialExit.Denied != want {
 			t.Errorf("stop %s: want the denial %q, got %+v", stop, want, f.PartialExit)
 		}
 	}
@@ -69,7 +69,7 @@ func TestShareIsJudgedWithTheStopOfItsSignal(t *testing.T) {
 func TestTryOfAPartialExitEndsIfTheVenueKeepsTheStop(t *testing.T) {
 	for result, want := range map[core.Result]bool{core.Cancelled: true, core.Pending: false} {
 		w := protected(t)
-		w.state.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: one}
+		w.state.Strategy.ScaleOut = core.ScaleOut{KeepShare: one / 2, Bought: one}
 		w.step("100", nil)
 		w.settle(result, 0)
 		if got := w.state.Strategy.ScaleOut.Cancelled; got != want {

@@ -18,7 +18,7 @@ import (
 // Package loop/control records a share only for the position that the owner has named.
 
 // ask keeps the owner's share to hold for the next tick.
-func (t *ScaleOut) ask(hold fixed.Value) { t.Asked = min(hold, cmp.Or(t.Asked, hold)) }
+func (t *ScaleOut) ask(keepShare fixed.Value) { t.Asked = min(keepShare, cmp.Or(t.Asked, keepShare)) }
 
 // reason returns the reason of a sell for this target.
 func (t *ScaleOut) reason() reason.Code {
@@ -32,17 +32,17 @@ func (t *ScaleOut) reason() reason.Code {
 // after applyHold.
 func (f *Facts) applyReduce(p *Params, s *State, stop fixed.Value) {
 	target := &f.strategy.ScaleOut
-	hold := target.Asked
-	if hold == 0 {
+	keepShare := target.Asked
+	if keepShare == 0 {
 		return
 	}
 	target.Asked = 0
 	before := *s
 	before.Strategy.ScaleOut = *target
-	f.applyHold(p, &before, hold, stop)
-	if hold < cmp.Or(before.Strategy.ScaleOut.Hold, fixed.One) {
-		f.PartialExit.ByOwner = f.PartialExit.Hold > 0
-		target.ByOwner = target.ByOwner || target.Hold == hold
+	f.applyHold(p, &before, keepShare, stop)
+	if keepShare < cmp.Or(before.Strategy.ScaleOut.KeepShare, fixed.One) {
+		f.PartialExit.ByOwner = f.PartialExit.KeepShare > 0
+		target.ByOwner = target.ByOwner || target.KeepShare == keepShare
 	}
 }
 
@@ -53,7 +53,7 @@ func (f *Facts) reduceBuiltIn(p *Params, s *State) {
 	if s.Strategy.ScaleOut.ByOwner {
 		f.applyHold(p, s, 0, 0)
 	} else {
-		f.strategy.ScaleOut.Hold = 0
+		f.strategy.ScaleOut.KeepShare = 0
 	}
 	f.applyReduce(p, s, 0)
 }

@@ -20,10 +20,10 @@ func (w *world) assess(o *core.Observation) (core.Facts, core.State) {
 
 // The position is one unit, and the venue's smallest order is a tenth.
 func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
-	strategyHalf := core.ScaleOut{Hold: one / 2, Bought: one}
-	ownerHalf := core.ScaleOut{Hold: one / 2, Bought: one, ByOwner: true}
-	ownerPartialExit := core.PartialExit{Hold: one / 2, Qty: one / 2, ByOwner: true}
-	denied := core.PartialExit{Hold: one / 100, Denied: reason.RestTooSmall, ByOwner: true}
+	strategyHalf := core.ScaleOut{KeepShare: one / 2, Bought: one}
+	ownerHalf := core.ScaleOut{KeepShare: one / 2, Bought: one, ByOwner: true}
+	ownerPartialExit := core.PartialExit{KeepShare: one / 2, Qty: one / 2, ByOwner: true}
+	denied := core.PartialExit{KeepShare: one / 100, Denied: reason.RestTooSmall, ByOwner: true}
 	for name, c := range map[string]struct {
 		builtIn       bool
 		before, after core.ScaleOut
@@ -36,15 +36,16 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 		},
 		"the owner repeats the strategy's share": {
 			before: strategyHalf, reduces: []fixed.Value{one / 2},
-			after: strategyHalf, part: core.PartialExit{Hold: one / 2, Qty: one / 2},
+			after: strategyHalf, part: core.PartialExit{KeepShare: one / 2, Qty: one / 2},
 		},
 		"the strategy goes below the owner": {
 			before: ownerHalf, signal: one / 4,
-			after: core.ScaleOut{Hold: one / 4, Bought: one}, part: core.PartialExit{Hold: one / 4, Qty: val("0.75")},
+			after: core.ScaleOut{KeepShare: one / 4, Bought: one},
+			part:  core.PartialExit{KeepShare: one / 4, Qty: val("0.75")},
 		},
 		"the owner's share is already reached": {
 			before: core.ScaleOut{Bought: 2 * one}, reduces: []fixed.Value{one / 2},
-			after: core.ScaleOut{Hold: one / 2, Bought: 2 * one, ByOwner: true},
+			after: core.ScaleOut{KeepShare: one / 2, Bought: 2 * one, ByOwner: true},
 		},
 		"a denial leaves the owner's target": {
 			before: ownerHalf, reduces: []fixed.Value{one / 100}, after: ownerHalf, part: denied,
@@ -67,13 +68,13 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 			w.state.StopTerms.Lot.MinQty = one / 10
 			w.state.Strategy.ScaleOut = c.before
 			for _, hold := range c.reduces {
-				w.state = core.ApplyCommand(w.state, &core.Command{Verb: verb.Reduce, Hold: hold})
+				w.state = core.ApplyCommand(w.state, &core.Command{Verb: verb.Reduce, KeepShare: hold})
 			}
 			o := w.observe("100")
 			if c.builtIn {
 				w.params.Strategy = core.StrategyParams{}
 			} else {
-				o.Proposal = &core.Proposal{Want: core.Keep, Hold: c.signal}
+				o.Proposal = &core.Proposal{Want: core.Keep, KeepShare: c.signal}
 			}
 			f, next := w.assess(&o)
 			if diff := cmp.Diff(c.part, f.PartialExit); diff != "" {
@@ -89,7 +90,7 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 func TestSellOfAPartialExitNamesWhoSetTheShare(t *testing.T) {
 	for byOwner, want := range map[bool]reason.Code{false: reason.ScaleOut, true: reason.Reduce} {
 		w := holder(t, ownStrategy())
-		w.state.Strategy.ScaleOut = core.ScaleOut{Hold: one / 2, Bought: one, ByOwner: byOwner}
+		w.state.Strategy.ScaleOut = core.ScaleOut{KeepShare: one / 2, Bought: one, ByOwner: byOwner}
 		if d := w.step("100", nil); d.Act == nil || d.Act.Reason != want {
 			t.Errorf("want a sell for %s, got %+v", want, d.Act)
 		}

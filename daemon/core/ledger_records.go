@@ -236,8 +236,8 @@ type Command struct {
 	Incidents string `json:"incidents,omitempty"`
 	// Halt is the reason for a halt by the user, the operator or the daemon itself.
 	Halt string `json:"halt,omitempty"`
-	// Hold is the share of the bought quantity that a reduce keeps, or 0 if it was refused.
-	Hold fixed.Value `json:"hold,omitzero"`
+	// KeepShare is the share of the bought quantity that a reduce keeps, or 0 if it was refused.
+	KeepShare fixed.Value `json:"hold,omitzero"`
 	// OperatorFlatten is true while the operator orders the position closed, as before a deletion.
 	OperatorFlatten bool `json:"operator_flatten,omitempty"`
 	// Serial is the number of the annotation that delivered the verb, or 0.

@@ -321,19 +321,19 @@ var (
 	})
 	anyProposal = rapid.Custom(func(t *rapid.T) core.Proposal {
 		return core.Proposal{
-			Want:    core.Want(text.Draw(t, "wants")),
-			ID:      text.Draw(t, "id"),
-			Why:     text.Draw(t, "because"),
-			AgeMS:   whole.Draw(t, "age"),
-			Missing: text.Draw(t, "missing"),
-			Ignored: text.Draw(t, "ignored"),
-			Size:    amount.Draw(t, "size"),
-			Amount:  amount.Draw(t, "amount"),
-			Below:   amount.Draw(t, "below"),
-			ValidMS: whole.Draw(t, "valid"),
-			Hold:    amount.Draw(t, "hold"),
-			Stop:    amount.Draw(t, "stop"),
-			Target:  amount.Draw(t, "target"),
+			Want:      core.Want(text.Draw(t, "wants")),
+			ID:        text.Draw(t, "id"),
+			Why:       text.Draw(t, "because"),
+			AgeMS:     whole.Draw(t, "age"),
+			Missing:   text.Draw(t, "missing"),
+			Ignored:   text.Draw(t, "ignored"),
+			Size:      amount.Draw(t, "size"),
+			Amount:    amount.Draw(t, "amount"),
+			Below:     amount.Draw(t, "below"),
+			ValidMS:   whole.Draw(t, "valid"),
+			KeepShare: amount.Draw(t, "hold"),
+			Stop:      amount.Draw(t, "stop"),
+			Target:    amount.Draw(t, "target"),
 		}
 	})
 	anyMissed  = rapid.Make[core.Missed]()
@@ -521,9 +521,9 @@ var (
 					Amount: amount.Draw(t, "amount"), Below: amount.Draw(t, "below"), Expires: whole.Draw(t, "expires"),
 				},
 				ScaleOut: core.ScaleOut{
-					ByOwner: flag.Draw(t, "by the owner"),
-					Asked:   amount.Draw(t, "asked"),
-					Hold:    amount.Draw(t, "hold"), Bought: amount.Draw(t, "bought"),
+					ByOwner:   flag.Draw(t, "by the owner"),
+					Asked:     amount.Draw(t, "asked"),
+					KeepShare: amount.Draw(t, "hold"), Bought: amount.Draw(t, "bought"),
 					Tries:   rapid.Int().Draw(t, "tries"),
 					TriedMS: whole.Draw(t, "tried"), Cancelled: flag.Draw(t, "cancelled"),
 				},
@@ -688,8 +688,8 @@ var (
 			Want: core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
 			Folded: core.PushedSet(rapid.Uint32().Draw(t, "folded")),
 			PartialExit: core.PartialExit{
-				ByOwner: flag.Draw(t, "the owner's part"),
-				Hold:    amount.Draw(t, "hold"), Qty: amount.Draw(t, "part"), Denied: code.Draw(t, "denied"),
+				ByOwner:   flag.Draw(t, "the owner's part"),
+				KeepShare: amount.Draw(t, "hold"), Qty: amount.Draw(t, "part"), Denied: code.Draw(t, "denied"),
 			},
 			Waiting:    anyWaiting.Draw(t, "waiting"),
 			Rules:      rapid.SliceOfN(rapid.Make[rules.Verdict](), 0, 2).Draw(t, "rules"),

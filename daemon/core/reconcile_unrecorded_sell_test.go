@@ -49,7 +49,7 @@ func TestSmallerSellIsAdoptedAsAPartialExitUnlessItIsAStop(t *testing.T) {
 	s.Position.Qty = 4 * fixed.One
 	listed := &core.Action{Side: core.Sell, Qty: fixed.One}
 	after := core.ApplyCommand(s, &core.Command{MS: 7, Adopt: new(core.Params).Adoption(&s, "id", listed)})
-	want := core.ScaleOut{Hold: fixed.MustParse("0.75"), Bought: 4 * fixed.One, Tries: 1, TriedMS: 7}
+	want := core.ScaleOut{KeepShare: fixed.MustParse("0.75"), Bought: 4 * fixed.One, Tries: 1, TriedMS: 7}
 	if after.Strategy.ScaleOut != want || after.Exit != "" || after.Open.Qty != fixed.One {
 		t.Errorf("want %+v and no exit, got %+v", want, after)
 	}

@@ -96,7 +96,7 @@ func (f *Folded) add(i int, next *Proposal) {
 	}
 	f.Stop = sum.Stop
 	f.Target = sum.Target
-	f.Hold = min(cmp.Or(sum.Hold, next.Hold), cmp.Or(next.Hold, sum.Hold))
+	f.KeepShare = min(cmp.Or(sum.KeepShare, next.KeepShare), cmp.Or(next.KeepShare, sum.KeepShare))
 	f.Members |= 1 << i
 }
 

@@ -22,7 +22,7 @@ var pushable = map[string]core.Proposal{
 	"keep":    {Want: core.Keep},
 	"stop":    {Want: core.Keep, Stop: 97 * one},
 	"target":  {Want: core.Keep, Target: 120 * one},
-	"hold":    {Want: core.Keep, Hold: one / 2},
+	"hold":    {Want: core.Keep, KeepShare: one / 2},
 	"seen":    {Want: core.Flat, ID: "seen"},
 }
 
@@ -45,7 +45,7 @@ func effectOf(w *world, s core.State, pushed []core.Proposal) string {
 		own.Target = f.Waiting.Target
 	}
 	names := []string{"size", "amount", "stop", "target", "hold"}
-	for i, v := range []fixed.Value{own.Opened.Size, own.Opened.Amount, own.Stop, own.Target, own.ScaleOut.Hold} {
+	for i, v := range []fixed.Value{own.Opened.Size, own.Opened.Amount, own.Stop, own.Target, own.ScaleOut.KeepShare} {
 		if v != 0 {
 			words = append(words, fmt.Sprint(names[i], "=", v))
 		}
@@ -89,14 +89,14 @@ func TestFoldCanBeReadFromTheRecord(t *testing.T) {
 	s := core.State{Position: core.Position{Qty: one, Entry: 100 * one, Cost: 100 * one}}
 	o := newWorld(t, p).observe("100")
 	o.Pushed = []core.Proposal{
-		{Want: core.Keep, ID: "a", Hold: one / 2, Stop: 97 * one},
+		{Want: core.Keep, ID: "a", KeepShare: one / 2, Stop: 97 * one},
 		{Want: core.Long, ID: "b", Target: 120 * one, Why: "news"},
-		{Want: core.Keep, ID: "c", Hold: one / 4},
+		{Want: core.Keep, ID: "c", KeepShare: one / 4},
 		{Want: core.Long, ID: "d", Below: 99 * one, Stop: 98 * one},
-		{Want: core.Keep, ID: "e", Hold: one / 2, Why: "later"},
+		{Want: core.Keep, ID: "e", KeepShare: one / 2, Why: "later"},
 	}
 	tick := core.Tick{Obs: &o, Facts: new(core.Assess(&p, &s, &o))}
-	want := &core.Proposal{Want: core.Long, ID: "b", Hold: one / 4, Stop: 97 * one, Target: 120 * one, Why: "news"}
+	want := &core.Proposal{Want: core.Long, ID: "b", KeepShare: one / 4, Stop: 97 * one, Target: 120 * one, Why: "news"}
 	if diff := cmp.Diff(want, tick.Signal()); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -37,8 +37,8 @@ type Proposal struct {
 	// entry_pending_signal.go.
 	Below   fixed.Value `json:"below,omitzero"`
 	ValidMS int64       `json:"valid_ms,omitzero"`
-	// Hold is the share of the bought quantity that a Keep holds on to; 0 for no change. See exit_partial.go.
-	Hold fixed.Value `json:"hold,omitzero"`
+	// KeepShare is the share of the bought quantity that a Keep holds on to; 0 for no change. See exit_partial.go.
+	KeepShare fixed.Value `json:"hold,omitzero"`
 	// Stop and Target are prices at which the position is sold; 0 for no change.
 	Stop   fixed.Value `json:"stop,omitzero"`
 	Target fixed.Value `json:"target,omitzero"`
@@ -210,12 +210,12 @@ func (f *Facts) takeSignal(p *Params, s *State, o *Observation) *Proposal {
 	} else {
 		got = f.takeResponse(p, s, o)
 	}
-	var hold, stop fixed.Value
+	var keepShare, stop fixed.Value
 	if got != nil {
-		hold = got.Hold
+		keepShare = got.KeepShare
 		stop = got.Stop
 	}
-	f.applyHold(p, s, hold, stop)
+	f.applyHold(p, s, keepShare, stop)
 	f.applyReduce(p, s, stop)
 	if s.StoppedOut.Stop == "" {
 		f.strategy.noteStop(f.Risk.Stop)

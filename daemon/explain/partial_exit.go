@@ -17,7 +17,7 @@ func PredictPartialExit(part core.PartialExit) string {
 	case part.Qty == 0:
 		return "sells no part, because the agent holds no more than that share, or is selling everything"
 	}
-	return "sells " + amount(part.Qty) + ", so that the agent holds " + ShareHeld(part.Hold)
+	return "sells " + amount(part.Qty) + ", so that the agent holds " + ShareHeld(part.KeepShare)
 }
 
 // PartialExitDenied says in a clause that a part is not sold, and why.

@@ -52,9 +52,9 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 	if deniedAtOnce(got) {
 		text = "the strategy asked to buy while buying was blocked, and was denied at once"
 	}
-	if got.Hold > 0 && (got.Want == core.Keep || t.Position > 0) {
+	if got.KeepShare > 0 && (got.Want == core.Keep || t.Position > 0) {
 		code += "/hold"
-		text = "the strategy wanted to hold " + ShareHeld(got.Hold)
+		text = "the strategy wanted to hold " + ShareHeld(got.KeepShare)
 	}
 	if got.Amount > 0 {
 		text += " for at most " + u.money(got.Amount)

@@ -35,7 +35,7 @@ func TestSignalOfAFlatAgentNamesWhatABuyLacks(t *testing.T) {
 
 func TestShareToHoldIsNotGroupedWithAPlainKeep(t *testing.T) {
 	keep := explain.Units{}.Tick(pushedTick(core.Proposal{Want: core.Keep}))
-	hold := explain.Units{}.Tick(pushedTick(core.Proposal{Want: core.Keep, Hold: fixed.One / 2}))
+	hold := explain.Units{}.Tick(pushedTick(core.Proposal{Want: core.Keep, KeepShare: fixed.One / 2}))
 	if keep.Code == hold.Code {
 		t.Errorf("want different codes, got %q twice", keep.Code)
 	}

@@ -127,7 +127,7 @@ func (r *scriptedRun) Ask(ctx context.Context, q *strategy.Request) core.Proposa
 	case reply == "protect":
 		return core.Proposal{Want: core.Keep, Stop: 95 * fixed.One}
 	case reply == "halve":
-		return core.Proposal{Want: core.Keep, Hold: fixed.One / 2}
+		return core.Proposal{Want: core.Keep, KeepShare: fixed.One / 2}
 	default:
 		r.note("answered", fmt.Sprintf("history=%d missed=%d may=%t", len(q.History), q.Missed, q.May.Enter))
 		return core.Proposal{Want: core.Want(reply)}

@@ -158,7 +158,7 @@ func (w *world) prepareStep(s *core.State, o *stepChoice) *core.StepObservation 
 		s.Position.High = 3 * price / 2
 	}
 	if o.partialExit {
-		s.Strategy.ScaleOut = core.ScaleOut{Hold: unit / 2, Bought: full, Cancelled: s.Open == nil}
+		s.Strategy.ScaleOut = core.ScaleOut{KeepShare: unit / 2, Bought: full, Cancelled: s.Open == nil}
 	}
 	obs := &core.StepObservation{
 		Reading:     core.Reading{MS: nowMS, Quotes: slices.Clone(tick.Quotes)},

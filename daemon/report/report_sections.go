@@ -78,7 +78,7 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 
 // scaleOutReport returns the report of the share to hold, or nil if the agent holds everything.
 func scaleOutReport(p *core.Params, s *core.State) *v1alpha1.ScaleOutReport {
-	hold := s.Strategy.ScaleOut.Hold
+	hold := s.Strategy.ScaleOut.KeepShare
 	if hold == 0 || hold == fixed.One || s.Position.Qty == 0 {
 		return nil
 	}

@@ -113,7 +113,7 @@ func (s *Signals) foresight(row int) (move float64) {
 // differ in an indicator's last digit.
 func sameTarget(a, b conditional) bool {
 	sameCondition := a.hasFlatAbove == b.hasFlatAbove && a.flatAbove == b.flatAbove && a.entryOnly == b.entryOnly
-	sameSize := a.Size == b.Size && sameLevel(a.Amount, b.Amount) && sameLevel(a.Hold, b.Hold)
+	sameSize := a.Size == b.Size && sameLevel(a.Amount, b.Amount) && sameLevel(a.KeepShare, b.KeepShare)
 	sameLevels := sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target) && sameLevel(a.Below, b.Below)
 	return sameCondition && sameSize && sameLevels && a.Want == b.Want && a.ValidMS == b.ValidMS
 }
@@ -132,7 +132,7 @@ func target(p conditional) string {
 	add("size", p.Size)
 	add("amount", p.Amount)
 	add("below", p.Below)
-	add("hold", p.Hold)
+	add("hold", p.KeepShare)
 	add("stop", p.Stop)
 	add("target", p.Target)
 	if p.hasFlatAbove {

@@ -109,7 +109,8 @@ func (s signal) setHold(p *core.Proposal) (err error) {
 	if p.Want != core.Keep && s["hold"] != nil {
 		return fmt.Errorf("hold: expected only with want keep, which sells a part, found it with %s", p.Want)
 	}
-	p.Hold, err = s.number("hold", fixed.One, "a share above 0 and at most 1, such as 0.5 (a flat sells everything)")
+	p.KeepShare, err = s.number("hold", fixed.One,
+		"a share above 0 and at most 1, such as 0.5 (a flat sells everything)")
 	return err
 }
 

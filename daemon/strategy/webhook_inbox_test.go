@@ -213,7 +213,7 @@ func TestExitPricesSharesAndLongsOutliveTheProcess(t *testing.T) {
 		next.Restore(7, []string{core.ProposalDigest("a")}, false)
 		var got strings.Builder
 		for _, p := range next.Take() {
-			fmt.Fprintf(&got, "%s %s %s %s;", p.Want, p.ID, p.Stop, p.Hold)
+			fmt.Fprintf(&got, "%s %s %s %s;", p.Want, p.ID, p.Stop, p.KeepShare)
 		}
 		if got.String() != want {
 			t.Errorf("held=%t: expected %q, found %q", held, want, &got)

@@ -51,7 +51,9 @@ func (i *Inbox) save() error {
 	return i.write(savedFiles[newest.Want], all)
 }
 
-func (a *arrived) changesNothing() bool { return a.Want == core.Keep && !a.HasLevels() && a.Hold == 0 }
+func (a *arrived) changesNothing() bool {
+	return a.Want == core.Keep && !a.HasLevels() && a.KeepShare == 0
+}
 
 func (i *Inbox) write(name string, all []savedProposal) error {
 	var text bytes.Buffer

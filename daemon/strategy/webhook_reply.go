@@ -31,8 +31,8 @@ func (n *Next) predict(p *core.Proposal, all *core.Folded) string {
 	default:
 		does = "changes nothing, because the proposal is keep"
 	}
-	if p.Hold > 0 && !n.Held {
-		does += ". It " + n.PartialExit(p.Hold, p.Stop)
+	if p.KeepShare > 0 && !n.Held {
+		does += ". It " + n.PartialExit(p.KeepShare, p.Stop)
 	}
 	return fmt.Sprintf("tick %d %s", n.Tick, does)
 }
@@ -60,8 +60,8 @@ func (n *Next) predictForPosition(p *core.Proposal, all *core.Folded) string {
 	switch {
 	case p.Below > 0:
 		return "denies the long if the position is still held, because a long can't wait for a price then"
-	case all.Hold > 0:
-		return n.PartialExit(all.Hold, all.Stop) + levels
+	case all.KeepShare > 0:
+		return n.PartialExit(all.KeepShare, all.Stop) + levels
 	case all.Want == core.Long:
 		return "buys nothing while the position is held, and buys only if it has been sold by then" + levels
 	case all.HasLevels():

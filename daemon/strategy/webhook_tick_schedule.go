@@ -57,7 +57,7 @@ func (i *Inbox) earlyTick() time.Time {
 		return s.Exit
 	case long >= 0, crowded:
 		return s.Early
-	case hasSubject && (all.Want == core.Flat || all.HasLevels()), n.Held && all.Hold > 0:
+	case hasSubject && (all.Want == core.Flat || all.HasLevels()), n.Held && all.KeepShare > 0:
 		return s.Early
 	}
 	return time.Time{}

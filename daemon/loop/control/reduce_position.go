@@ -20,7 +20,7 @@ func (k *Handler) takeReduce(ms int64, request command.Request) error {
 	if why := k.refuseReduce(asked); why != "" {
 		r.Text = "no part is sold, because " + why
 	} else {
-		c.Hold = fixed.Value(asked.KeepPercent) * (fixed.One / 100)
+		c.KeepShare = fixed.Value(asked.KeepPercent) * (fixed.One / 100)
 	}
 	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
 	if err := k.Commit(ms, &c); err != nil {

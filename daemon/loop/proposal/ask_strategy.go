@@ -194,7 +194,7 @@ func (c *Collector) newRequest(obs *core.Observation, facts *core.Facts, withHis
 			Quantity: strategy.Number(held.Qty), Entry: strategy.Number(held.Entry), Ticks: facts.TicksHeld,
 			Profit: strategy.Number(profit.Profit), MarkedProfit: strategy.Number(marked.Profit),
 			OpenedMS: c.State.Strategy.Opened.MS, Why: c.State.Strategy.Opened.Why,
-			Stop: strategy.Number(c.State.Strategy.Stop), Hold: strategy.Number(c.State.Strategy.ScaleOut.Hold),
+			Stop: strategy.Number(c.State.Strategy.Stop), Hold: strategy.Number(c.State.Strategy.ScaleOut.KeepShare),
 		}
 		// Round down to the candle's open, so that live and backtest times match: live ticks run a
 		// few seconds later.

@@ -79,8 +79,8 @@ func (c *column) mark(o Order) {
 
 // Chart is the data of a run's charts. Use [New], [NewRolling] or [NewPeriodic].
 type Chart struct {
-	// Hold, if set, adds the buy-and-hold benchmark to the equity chart.
-	Hold *Hold
+	// BuyAndHold, if set, adds the buy-and-hold benchmark to the equity chart.
+	BuyAndHold *BuyAndHold
 	// Levels, if set, are drawn across the prices.
 	Levels *Levels
 	// Units label the amounts.
@@ -120,8 +120,8 @@ type Levels struct {
 	Floor  string `json:"floor"`
 }
 
-// Hold is a benchmark that buys Qty at the price Entry, out of Capital.
-type Hold struct {
+// BuyAndHold is a benchmark that buys Qty at the price Entry, out of Capital.
+type BuyAndHold struct {
 	Capital fixed.Value `json:"capital"`
 	Qty     fixed.Value `json:"qty"`
 	Entry   fixed.Value `json:"entry"`
@@ -266,7 +266,7 @@ func (c *Chart) MarshalJSON() ([]byte, error) {
 		"last":       c.last,
 		"width":      c.width,
 		"dropped":    (c.points+c.width-1)/c.width - len(c.columns),
-		"hold":       c.Hold,
+		"hold":       c.BuyAndHold,
 		"levels":     c.Levels,
 		"lines":      c.Lines.At(c.Times()),
 		"note":       c.Note,

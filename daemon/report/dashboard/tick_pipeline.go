@@ -150,7 +150,7 @@ func (t *recordedTick) strategy() stage {
 	switch f := t.Facts; {
 	case f.Market.AboveTarget:
 		s.Result = "Wants to sell"
-	case f.PartialExit.Hold > 0 && !f.PartialExit.ByOwner:
+	case f.PartialExit.KeepShare > 0 && !f.PartialExit.ByOwner:
 		s.Result = "Wants to scale out"
 	case t.Position > 0:
 		s.Result = "Wants to hold"

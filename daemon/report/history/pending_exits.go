@@ -17,14 +17,14 @@ func (l *Log) followExit(t *core.Tick) {
 	}
 	part := t.Facts.PartialExit
 	if part.Qty > 0 {
-		l.hold = part.Hold
+		l.hold = part.KeepShare
 	}
 	switch {
 	case t.Act != nil && t.Act.Side == core.Sell:
 		l.endExit(Proposal{Outcome: Ordered, OrderTick: t.Tick})
 	case t.Position == 0 && t.Obs.Unresolved == nil:
 		l.endExit(Proposal{Outcome: NoChange})
-	case t.Exit == "" && part.Denied != "" && part.Hold == l.hold:
+	case t.Exit == "" && part.Denied != "" && part.KeepShare == l.hold:
 		l.endExit(denial(part.Denied))
 	}
 }

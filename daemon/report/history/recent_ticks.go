@@ -212,9 +212,9 @@ func outcomeOf(t *core.Tick, i int) (Outcome, reason.Code) {
 	p := &t.Obs.Pushed[i]
 	ordered := func(side core.Side) bool { return t.Act != nil && t.Act.Side == side }
 	switch {
-	case p.Hold > 0 && p.Hold == t.Facts.PartialExit.Hold && t.Facts.PartialExit.Denied != "":
+	case p.KeepShare > 0 && p.KeepShare == t.Facts.PartialExit.KeepShare && t.Facts.PartialExit.Denied != "":
 		return Denied, t.Facts.PartialExit.Denied
-	case p.Hold > 0 && p.Hold == t.Facts.PartialExit.Hold:
+	case p.KeepShare > 0 && p.KeepShare == t.Facts.PartialExit.KeepShare:
 		return ExitPending, ""
 	case amendsLong(t, i):
 		return LevelsSet, ""

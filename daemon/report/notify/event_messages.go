@@ -271,7 +271,7 @@ func (n *Notifier) announceDeniedPartialExit(part core.PartialExit, s *core.Stat
 		Event:    PartDenied,
 		Reason:   string(part.Denied),
 		Position: s.Position.Qty.String(),
-		Text: explain.Sentences(wanted+explain.ShareHeld(part.Hold), explain.PartialExitDenied(part.Denied),
+		Text: explain.Sentences(wanted+explain.ShareHeld(part.KeepShare), explain.PartialExitDenied(part.Denied),
 			n.holding(s)),
 	})
 }

@@ -524,7 +524,7 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 			Status: loop.Status{State: &s}, Obs: &core.Observation{}, Decision: &core.Decision{Facts: f},
 		})
 	}
-	denied := core.Facts{PartialExit: core.PartialExit{Hold: fixed.One / 2, Denied: reason.PartTooSmall}}
+	denied := core.Facts{PartialExit: core.PartialExit{KeepShare: fixed.One / 2, Denied: reason.PartTooSmall}}
 	for _, qty := range []string{"1", "1", "0", "2"} {
 		tick(held(qty), denied)
 	}

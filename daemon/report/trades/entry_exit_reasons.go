@@ -31,10 +31,10 @@ func (j *Journal) Decided(t *core.Tick) {
 	switch {
 	case opensRequest || buysAtOnce:
 		j.whys.entry = p.Why
-	case t.Facts.PartialExit.Qty > 0 && p.Hold == t.Facts.PartialExit.Hold:
+	case t.Facts.PartialExit.Qty > 0 && p.KeepShare == t.Facts.PartialExit.KeepShare:
 		j.whys.partialExit = p.Why
 		for i := range t.Obs.Pushed {
-			if keep := &t.Obs.Pushed[i]; t.Counts(i) && keep.Hold == p.Hold {
+			if keep := &t.Obs.Pushed[i]; t.Counts(i) && keep.KeepShare == p.KeepShare {
 				j.whys.partialExit = keep.Why
 			}
 		}

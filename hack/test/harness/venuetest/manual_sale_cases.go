@@ -206,7 +206,7 @@ type scalesOut struct {
 
 func (s *scalesOut) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 	p := s.buysOnce.Ask(ctx, q)
-	p.Hold = s.hold
+	p.KeepShare = s.hold
 	return p
 }
 
