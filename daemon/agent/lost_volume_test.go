@@ -108,7 +108,7 @@ func TestLostLedgerWithoutBooksOpensPaused(t *testing.T) {
 	if err != nil || next.Verb.Incident != "m1" || next.Capital != last.Capital || len(h.exchange.Orders()) > 0 {
 		t.Errorf("want a pause with the whole capital and no order, got %+v and %v", next, err)
 	}
-	auditor := audit.Auditor{Rules: core.Rules}
+	auditor := audit.Auditor{LogicVersion: core.LogicVersion}
 	for record, err := range ledger.Scan(filepath.Join(h.dir, "data", "ledger"), 0) {
 		if err == nil {
 			err = auditor.Apply(record)

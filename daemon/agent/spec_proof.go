@@ -71,7 +71,7 @@ func (h onHost) prove(ctx context.Context, d *daemon, request *proof.Request) (u
 	// The proof covers the daemon's decision code, so a result holds for one version of it.
 	version := sha256.Sum256([]byte(d.version))
 	file := filepath.Join(d.Config.Paths.StateDir, fmt.Sprintf("proof-%s-rules%d-%x.json",
-		digest[:16], core.Rules, version[:4]))
+		digest[:16], core.LogicVersion, version[:4]))
 	saved, _ := os.ReadFile(file) // If no saved result can be read, the proof runs again.
 	if result := proof.ParseResult(saved, digest); result.Outcome.Final() {
 		logProof(log, result)

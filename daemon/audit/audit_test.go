@@ -36,7 +36,7 @@ func trade(t *testing.T, feeBps int64, price string) *agenttest.Agent {
 }
 
 func run(records []*ledger.Record) (audit.Report, error) {
-	a := audit.Auditor{Rules: core.Rules}
+	a := audit.Auditor{LogicVersion: core.LogicVersion}
 	for _, rec := range records {
 		if err := a.Apply(rec); err != nil {
 			return audit.Report{}, err

@@ -96,7 +96,7 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 	case o.Side == sell:
 		err = a.checkSell(o, prices)
 	}
-	o.ID = o.idIn(rec, a.rules)
+	o.ID = o.idIn(rec, a.version)
 	a.own.Open = o
 	a.report.Orders++
 	return err

@@ -75,7 +75,7 @@ func (r *ledgerRun) take(rec trades.Record) error {
 	return nil
 }
 
-// decode reads a record of any rules version. Members that have another type there stay empty.
+// decode reads a record of any logic version. Members that have another type there stay empty.
 func decode(rec trades.Record, into any) error {
 	if err := json.Unmarshal(rec.Body, into); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
 		return fmt.Errorf("record %d: %s: %w", rec.Seq, rec.Kind, err)

@@ -12,13 +12,13 @@ import (
 )
 
 // This file holds the books: the part of the state that survives an upgrade or a downgrade to
-// another Rules version. Every boot record, every outcome, and every other record that changes
+// another logic version. Every boot record, every outcome, and every other record that changes
 // money ends with the member "books". A daemon of another version reads the newest books and
 // recomputes nothing. So it needs no snapshot, and can take over even after a crash.
 //
 // A key of the books never changes its meaning, and a new key must be safe to ignore.
 
-// Books is the part of a State that survives a change of the rules version. Its fields and keys are
+// Books is the part of a State that survives a change of the logic version. Its fields and keys are
 // those of State. A new intent's ID and Seq, and a new fallback exit's Seq, are left empty, because
 // they derive from the enclosing record: see State.Named and State.Authorized.
 type Books struct {

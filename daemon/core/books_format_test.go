@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// notInTheBooks are the fields of State that start again under another rules version, or that follow
+// notInTheBooks are the fields of State that start again under another logic version, or that follow
 // from the boot record. docs/reference/drains.md names what a user can notice.
 var notInTheBooks = []string{
 	"SellTried", "Refusals", "Resolved", "Foreign",

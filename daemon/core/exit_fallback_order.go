@@ -42,8 +42,8 @@ type FallbackExit struct {
 // the owner and of other programs, whose IDs may have the same form.
 const OrderIDMark = "7a0dae"
 
-// firstMarkedRules is the first rules version whose order IDs have the mark.
-const firstMarkedRules = 20
+// firstMarkedVersion is the first logic version whose order IDs have the mark.
+const firstMarkedVersion = 20
 
 // OrderID returns the client order ID of the intent in a record: the first 16 bytes of the record's
 // leaf hash in hex, with OrderIDMark in place of the first digits. The hash covers epoch and sequence
@@ -52,9 +52,9 @@ func OrderID(leaf [32]byte) string {
 	return OrderIDMark + hex.EncodeToString(leaf[:16])[len(OrderIDMark):]
 }
 
-// OrderIDAt is OrderID for a record of any rules version. An upgrade needs it to find the open order.
-func OrderIDAt(rules int, leaf [32]byte) string {
-	if rules < firstMarkedRules {
+// OrderIDAt is OrderID for a record of any logic version. An upgrade needs it to find the open order.
+func OrderIDAt(version int, leaf [32]byte) string {
+	if version < firstMarkedVersion {
 		return hex.EncodeToString(leaf[:16])
 	}
 	return OrderID(leaf)

@@ -16,18 +16,18 @@ import (
 // This file holds the bodies of the ledger's records. They consist only of structs, encoded as by
 // encoding/json, so equal values always produce equal bytes.
 
-// Rules is the version of the decision rules and record formats. Increment it with every change
+// LogicVersion is the version of the decision rules and record formats. Increment it with every change
 // that makes an existing ledger replay to different bytes, and add the version's golden ledger: see
 // books_format.go and CONTRIBUTING.md.
-const Rules = 22
+const LogicVersion = 22
 
 // Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
 // all that a replay needs.
 type Boot struct {
 	// Version of the daemon.
 	Version string `json:"version"`
-	// Rules is the daemon's [Rules]. A record without it has version 0.
-	Rules int `json:"rules"`
+	// LogicVersion is the daemon's [LogicVersion]. A record without it has version 0.
+	LogicVersion int `json:"rules"`
 	// Name is the agent's name. PodUID is empty outside Kubernetes. BootID is random.
 	Name   string `json:"name"`
 	PodUID string `json:"pod_uid,omitempty"`

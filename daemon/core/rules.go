@@ -84,7 +84,7 @@ func (s *State) tickJournal(o *Observation, f *Facts) {
 }
 
 // NoteEvents adds to the journal the buy, sale or quarantine that led from before to s, dated at
-// the Unix time ms. It reads only the books, so it also works across rules versions.
+// the Unix time ms. It reads only the books, so it also works across logic versions.
 func (s *State) NoteEvents(before *State, ms int64) {
 	j := &s.Journal
 	was := before.Position.Qty > 0

@@ -47,7 +47,7 @@ func auditArchive(c *cobra.Command, url, dir string) error {
 	case found.Inconclusive != "":
 		return errors.New(found.Inconclusive)
 	case len(replayed.Followed) > 0:
-		return errors.New("the archive holds one history, but some records have another rules version " +
+		return errors.New("the archive holds one history, but some records have another logic version " +
 			"and were not replayed")
 	}
 	p.Linef("%s", auditPassed(&found))

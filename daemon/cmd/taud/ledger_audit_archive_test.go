@@ -274,7 +274,7 @@ func forgeriesFailTheAudit(t *testing.T, b *auditedBucket) {
 	_, err = older.Commit(ledger.KindBoot, 1, 1, append([]byte("{"), boot...))
 	b.must(err)
 	b.upload("older-rules", archivetest.Log(older, 0, 1))
-	b.expect("older-rules", 2, "another rules version")
+	b.expect("older-rules", 2, "another logic version")
 
 	// On SeaweedFS, this upload hides an object from the plain listing, but not from that of
 	// versions.

@@ -103,7 +103,7 @@ func printTauCoverage(p *terminal.Printer, r *replay.TauResult) {
 	for _, s := range r.Skipped {
 		why := "their records, or those that led to them, are pruned or lost"
 		if s.OtherVersion {
-			why = "they have another rules version, and need a taud of that version"
+			why = "they have another logic version, and need a taud of that version"
 		}
 		p.Linef("not checked  ticks %d to %d: %s", s.First, s.Last, why)
 	}

@@ -61,7 +61,7 @@ func (e *Event) UnmarshalJSON(data []byte) error {
 }
 
 // Journal holds the recent events and each rule's memory. It is part of core's state. Its methods
-// never modify a list in place, so a copy of a Journal is independent. Other rules versions read it
+// never modify a list in place, so a copy of a Journal is independent. Other logic versions read it
 // from snapshots, so its keys are as stable as those of the books.
 type Journal struct {
 	// Events holds the latest events, oldest first. Unseen is how many of the newest no tick has

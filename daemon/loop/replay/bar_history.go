@@ -57,7 +57,7 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 			}
 		}
 		if json.Unmarshal(rec.Line, &t) != nil {
-			// Skip a tick that can't be decoded: another rules version may use another format.
+			// Skip a tick that can't be decoded: another logic version may use another format.
 			continue
 		}
 		if !t.Facts.Fresh.OK && !t.Facts.ExitQuorum {

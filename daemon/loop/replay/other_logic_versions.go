@@ -12,15 +12,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// This file reads the records of another rules version. Nothing is recomputed: the state is taken
+// This file reads the records of another logic version. Nothing is recomputed: the state is taken
 // from the books that those records contain. See core/books_format.go. Besides the books, every version
 // keeps the format of the members that this file and Replayer.track read.
 
-// Follows reports whether the records since the last boot have another rules version, so that their
+// Follows reports whether the records since the last boot have another logic version, so that their
 // books are trusted instead of recomputed.
 func (r *Replayer) Follows() bool { return r.Boot != nil && r.isOtherVersion(r.Boot) }
 
-func (r *Replayer) isOtherVersion(b *core.Boot) bool { return b.Rules != core.Rules || r.FollowAll }
+func (r *Replayer) isOtherVersion(b *core.Boot) bool {
+	return b.LogicVersion != core.LogicVersion || r.FollowAll
+}
 
 // stableBoot returns the members of a boot record that every version has.
 func stableBoot(rec *ledger.Record) (*core.Boot, error) {
@@ -39,18 +41,18 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		return nil, err
 	}
 	boot := &core.Boot{
-		Rules:     b.Rules,
-		Mode:      b.Mode,
-		Market:    b.Market,
-		Secret:    b.Secret,
-		KeyDigest: b.KeyDigest,
-		Config:    b.Config,
-		PodUID:    b.PodUID,
-		LeaseMS:   b.LeaseMS,
-		Torn:      b.Torn,
-		Archive:   b.Archive,
-		Sources:   b.Sources,
-		Restored:  b.Restored,
+		LogicVersion: b.Rules,
+		Mode:         b.Mode,
+		Market:       b.Market,
+		Secret:       b.Secret,
+		KeyDigest:    b.KeyDigest,
+		Config:       b.Config,
+		PodUID:       b.PodUID,
+		LeaseMS:      b.LeaseMS,
+		Torn:         b.Torn,
+		Archive:      b.Archive,
+		Sources:      b.Sources,
+		Restored:     b.Restored,
 	}
 	copy(boot.Specs[:], b.Specs)
 	boot.Params.Strategy.Kind = strategyKind(rec)
@@ -103,7 +105,7 @@ func strategyKind(rec *ledger.Record) string {
 	return b.Params.Strategy.Kind
 }
 
-// follow applies a record of another rules version.
+// follow applies a record of another logic version.
 func (r *Replayer) follow(rec *ledger.Record) error {
 	switch rec.Kind {
 	case ledger.KindSnapshot:
@@ -129,11 +131,11 @@ func (r *Replayer) follow(rec *ledger.Record) error {
 	if r.Opened {
 		r.State.Journal = rules.Incomplete(rec.UnixMilli)
 	}
-	r.State = r.State.Named(rec.Seq, core.OrderIDAt(r.Boot.Rules, rec.Leaf)).Authorized(rec.Seq)
+	r.State = r.State.Named(rec.Seq, core.OrderIDAt(r.Boot.LogicVersion, rec.Leaf)).Authorized(rec.Seq)
 	return nil
 }
 
-// followSnapshot reads the books and the journal of past trades from a snapshot of another rules
+// followSnapshot reads the books and the journal of past trades from a snapshot of another logic
 // version. If the snapshot has no journal, the trades before it are unknown.
 func (r *Replayer) followSnapshot(rec *ledger.Record) error {
 	var snapshot struct {

@@ -26,8 +26,8 @@ func Trace(dir string, tick *ledger.Record) (*trace.Tick, error) {
 		return nil, fmt.Errorf("the specs' state before record %d can't be rebuilt: %w", tick.Seq, err)
 	}
 	if r.Follows() {
-		return nil, fmt.Errorf("record %d has rules version %d, so only a taud of that version can run its specs",
-			tick.Seq, r.Boot.Rules)
+		return nil, fmt.Errorf("record %d has logic version %d, so only a taud of that version can run its specs",
+			tick.Seq, r.Boot.LogicVersion)
 	}
 	// Replaying the tick on a copy shows that the streams are those that the daemon saw.
 	checked := *r

@@ -64,7 +64,7 @@ type TauResult struct {
 	Difference *TauDifference `json:"difference,omitempty"`
 }
 
-// Skipped is a run of ticks that have another rules version, or else are lost to pruning.
+// Skipped is a run of ticks that have another logic version, or else are lost to pruning.
 type Skipped struct {
 	First        uint64 `json:"first"`
 	Last         uint64 `json:"last"`

@@ -24,7 +24,7 @@ type Result struct {
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
 	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
-	// Followed lists the records of other rules versions. They were trusted, because only a taud of
+	// Followed lists the records of other logic versions. They were trusted, because only a taud of
 	// that version can replay them. The audit is then incomplete: a forger could claim another
 	// version to skip the replay.
 	Followed []Range `json:"followed,omitempty"`
@@ -36,11 +36,11 @@ type Result struct {
 	Symbol string `json:"-"`
 }
 
-// Range is a run of records with one rules version. First and Last are sequence numbers.
+// Range is a run of records with one logic version. First and Last are sequence numbers.
 type Range struct {
-	Rules int    `json:"rules"`
-	First uint64 `json:"first"`
-	Last  uint64 `json:"last"`
+	LogicVersion int    `json:"rules"`
+	First        uint64 `json:"first"`
+	Last         uint64 `json:"last"`
 }
 
 // Ledger replays and audits the ledger in dir, using only its records. It takes no lock, so it can run
@@ -61,7 +61,7 @@ func run(a *pass, progress func(done, total int64)) (Result, error) {
 		return Result{}, err
 	}
 	a.started = true
-	a.auditor = audit.Auditor{Rules: core.Rules}
+	a.auditor = audit.Auditor{LogicVersion: core.LogicVersion}
 	read := func(n int) {
 		a.done += int64(n)
 		if progress != nil && a.done-a.reported >= progressBytes {
@@ -72,7 +72,7 @@ func run(a *pass, progress func(done, total int64)) (Result, error) {
 	for from := uint64(0); ; {
 		err := a.replayFrom(from, read)
 		if err == nil && len(a.result.Followed) > 0 {
-			// Records of other rules versions were not replayed, so verify the signatures. Damage
+			// Records of other logic versions were not replayed, so verify the signatures. Damage
 			// can make a record look like one of another version, and the hash chain does not
 			// protect the last record.
 			_, err = ledger.Verify(dir, ledger.VerifyOptions{})
@@ -168,10 +168,12 @@ func (a *pass) count(rec *ledger.Record) {
 		if rec.Kind == ledger.KindTick {
 			r.Ticks++
 		}
-	case last >= 0 && r.Followed[last].Rules == a.replayer.Boot.Rules && r.Followed[last].Last+1 == rec.Seq:
+	case last >= 0 && r.Followed[last].LogicVersion == a.replayer.Boot.LogicVersion &&
+		r.Followed[last].Last+1 == rec.Seq:
 		r.Followed[last].Last = rec.Seq
 	default:
-		r.Followed = append(r.Followed, Range{Rules: a.replayer.Boot.Rules, First: rec.Seq, Last: rec.Seq})
+		r.Followed = append(r.Followed,
+			Range{LogicVersion: a.replayer.Boot.LogicVersion, First: rec.Seq, Last: rec.Seq})
 	}
 }
 

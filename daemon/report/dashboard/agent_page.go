@@ -231,7 +231,7 @@ func (p *Page) take(r record) {
 	p.rebase(capital, p.trades.State.Capital)
 	if r.kind == ledger.KindBoot {
 		p.boot = core.Boot{}
-		_ = json.Unmarshal(r.body, &p.boot) // the settings of another rules version may stay unknown
+		_ = json.Unmarshal(r.body, &p.boot) // the settings of another logic version may stay unknown
 		p.units.TickMS = p.boot.IntervalMS
 	}
 	if r.seq < p.detailed {

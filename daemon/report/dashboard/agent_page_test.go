@@ -86,7 +86,7 @@ func start(t *testing.T, dir string, reading bool, candle ...time.Duration) *age
 	}
 	t.Cleanup(a.stop)
 	if led.Head().Size == 0 {
-		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Rules: core.Rules})
+		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", LogicVersion: core.LogicVersion})
 	}
 	return a
 }

@@ -10,7 +10,7 @@
 // outcome records. A change that belongs to no trade has a row of its own, and so do records that
 // are missing.
 //
-// It reads the books, which every rules version states alike: see core/books_format.go.
+// It reads the books, which every logic version states alike: see core/books_format.go.
 //
 // # Limitations
 //

@@ -118,7 +118,7 @@ func (r *Reader) take(rec Record) error {
 }
 
 // tick reads the strategy's reasons from a tick record. They don't affect the books, so a record
-// that can't be decoded, as from another rules version, is not an error.
+// that can't be decoded, as from another logic version, is not an error.
 func (r *Reader) tick(rec Record) {
 	var t core.Tick
 	if json.Unmarshal(rec.Body, &t) != nil || t.Obs == nil || t.Facts == nil {

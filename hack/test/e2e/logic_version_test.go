@@ -17,7 +17,7 @@ import (
 )
 
 // aHolderGoesThroughNewRulesAndBack has an agent with an exchange stop, and a sole guard that keeps
-// its version. The images with the tag "rules" have the next rules version, and one more comment in a
+// its version. The images with the tag "rules" have the next logic version, and one more comment in a
 // bundled spec: see hack/test/e2e/run.
 func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	t.Parallel()
@@ -77,7 +77,7 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 		}
 		booted, got := bootsAndBooks(t, folder)
 		if !slices.Equal(booted, rules) {
-			t.Fatalf("%s: expected boot records of the rules versions %v, found %v", image, rules, booted)
+			t.Fatalf("%s: expected boot records of the logic versions %v, found %v", image, rules, booted)
 		}
 		// The position has aged by the ticks that the restart skipped.
 		got.Position.SkippedTicks = want.Position.SkippedTicks
@@ -94,12 +94,12 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 		}
 	}
 	release("upgrade", "charts/taudaemon", "--reset-then-reuse-values", "--set", "image.tag=rules,agentImage.tag=rules")
-	restarted("localhost/taud:rules", core.Rules, core.Rules+1)
+	restarted("localhost/taud:rules", core.LogicVersion, core.LogicVersion+1)
 	d.await("sole", "an update that waits", func(td v1alpha1.TauDaemon) bool {
 		return condition(td, v1alpha1.ConditionUpToDate).Reason == plan.ReasonHoldsPosition
 	})
 	release("rollback")
-	restarted(before.Status.Daemon.Image, core.Rules, core.Rules+1, core.Rules)
+	restarted(before.Status.Daemon.Image, core.LogicVersion, core.LogicVersion+1, core.LogicVersion)
 	if td := d.await("sole", "its position", sole.guards); epoch(td) != epoch(sole.before) {
 		t.Errorf("expected the sole guard to keep the epoch %d, found %d", epoch(sole.before), epoch(td))
 	}
@@ -110,14 +110,14 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	}
 }
 
-// bootsAndBooks returns the rules versions of a ledger's boot records, without repetitions, and its
+// bootsAndBooks returns the logic versions of a ledger's boot records, without repetitions, and its
 // newest books.
 func bootsAndBooks(t *testing.T, folder string) (rules []int, books core.Books) {
 	t.Helper()
 	var newest []byte
 	for _, rec := range scan(t, folder) {
 		if rec.Kind == ledger.KindBoot {
-			rules = append(rules, body[core.Boot](t, rec).Rules)
+			rules = append(rules, body[core.Boot](t, rec).LogicVersion)
 		}
 		if stated := core.StatedBooks(rec.Body()); stated != nil {
 			newest = stated

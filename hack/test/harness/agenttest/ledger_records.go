@@ -76,13 +76,13 @@ func (a *Agent) CheckQuarantine(code core.Code) {
 }
 
 // CheckReplay fails the test unless the ledger replays to the loop's state and passes the audit,
-// every intent has an order ID of its own, and another rules version would find the same money after
+// every intent has an order ID of its own, and another logic version would find the same money after
 // every record.
 func (a *Agent) CheckReplay() {
 	a.T.Helper()
 	var replayer replay.Replayer
 	other := replay.Replayer{FollowAll: true}
-	auditor := audit.Auditor{Rules: core.Rules}
+	auditor := audit.Auditor{LogicVersion: core.LogicVersion}
 	ids := map[string]bool{}
 	for _, rec := range a.Records() {
 		a.Must(replayer.Apply(rec))
@@ -91,7 +91,7 @@ func (a *Agent) CheckReplay() {
 		want := a.money(&replayer)
 		got := a.money(&other)
 		if got != want {
-			a.T.Fatalf("after record %d (%s), another rules version would find\n%s\nwant\n%s",
+			a.T.Fatalf("after record %d (%s), another logic version would find\n%s\nwant\n%s",
 				rec.Seq, rec.Kind, got, want)
 		}
 		if open := replayer.State.Open; open != nil && open.Seq == rec.Seq {

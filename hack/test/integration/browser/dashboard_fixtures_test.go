@@ -214,7 +214,7 @@ func recordCandles(t *testing.T, p *dashboard.Page, dir string, r *v1alpha1.Repo
 		text, err := json.Marshal(tick)
 		if n == 0 {
 			kind = ledger.KindBoot
-			text, err = json.Marshal(core.Boot{Name: "eth", Rules: core.Rules})
+			text, err = json.Marshal(core.Boot{Name: "eth", LogicVersion: core.LogicVersion})
 		}
 		if err == nil {
 			_, err = to.Commit(kind, closed.UnixMilli(), 1, text)

@@ -18,7 +18,7 @@ economics: {capital: 1000}
 strategy: {http: {url: 'http://127.0.0.1:1/'}}
 risk: {stopLossBps: 300, exchangeStop: true, maxDrawdownBps: 900, maxPositionTicks: 500}`
 
-// The ledger is of an earlier rules version, so each edit comes with an upgrade.
+// The ledger is of an earlier logic version, so each edit comes with an upgrade.
 func TestEditIsComparedWithTheLedger(t *testing.T) {
 	head, err := replay.Head("../../../../loop/testdata/rules-19")
 	if err != nil {
