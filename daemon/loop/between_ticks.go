@@ -229,7 +229,7 @@ func (l *Loop) queryStop(ctx context.Context) error {
 // tick could not do that. The next tick may be a day away.
 func (l *Loop) retryMove(ctx context.Context) error {
 	d := &l.due
-	settled := guards(&l.state) && l.state.Protected() && l.Executor.Unresolved() == nil
+	settled := holdsPosition(&l.state) && l.state.Protected() && l.Executor.Unresolved() == nil
 	if !settled || l.Clock.Boot() < d.moveAt {
 		return nil
 	}

@@ -32,7 +32,7 @@ func (l *Loop) checkStreams(now time.Duration) error {
 
 // watchesStreams reports whether a streamed price can begin an exit now.
 func (p *prices) watchesStreams() bool {
-	return p.Streams != nil && p.checksStops() && guards(p.state)
+	return p.Streams != nil && p.checksStops() && holdsPosition(p.state)
 }
 
 // streamChanged returns a channel that fires when a streamed reading becomes due, or nil.

@@ -40,7 +40,7 @@ func (v *sellValidation) ticked(now time.Duration, held bool) {
 // order, so as not to delay them. idle is true without a position or an order that may be open.
 func (v *sellValidation) next(e *execution.Executor, s *core.State, idle bool) time.Duration {
 	_, able := e.Venue.(venue.SellValidator)
-	wanted := guards(s) || idle && v.rejection != ""
+	wanted := holdsPosition(s) || idle && v.rejection != ""
 	return when(able && wanted && e.Resolved(), v.at)
 }
 

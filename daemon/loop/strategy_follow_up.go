@@ -34,7 +34,7 @@ func (l *Loop) followUpAt() time.Duration {
 	if !ok || l.responseWait() != proposal.WaitForLate {
 		return Never
 	}
-	trading := l.Executor.Exposed() && !guards(&l.state)
+	trading := l.Executor.Exposed() && !holdsPosition(&l.state)
 	// After the next close, a tick would take the place of that candle's regular tick.
 	closed := l.boot.OnCloses && !sameCandle(&l.state, l.Clock.Wall().UnixMilli())
 	return when(!trading && !closed, max(at, l.due.checked+followUpPause))

@@ -56,7 +56,7 @@ func (l *Loop) rechecks() bool {
 	if !l.Rechecks || l.Check == nil || l.Config.Tick.Interval <= outageStep {
 		return false
 	}
-	return !l.Executor.Exposed() || guards(&l.state) && !l.ticksTimePosition()
+	return !l.Executor.Exposed() || holdsPosition(&l.state) && !l.ticksTimePosition()
 }
 
 // ticksTimePosition reports whether a kernel's own timer or the liveness monitor limits the holding

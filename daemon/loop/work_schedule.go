@@ -81,8 +81,8 @@ func (s *situation) next() Task {
 		Task{RecordPolicy, when(s.newPolicy, s.lastTick)},
 		Task{Unlock, when(s.unlocks(), s.lastTick)},
 		Task{Retry, when(s.retries(), s.due.retryAt)},
-		Task{TimeOutage, when(guards(s.state), s.outageAt)},
-		Task{CheckStops, when(s.checksStops && guards(s.state), s.pollAt)},
+		Task{TimeOutage, when(holdsPosition(s.state), s.outageAt)},
+		Task{CheckStops, when(s.checksStops && holdsPosition(s.state), s.pollAt)},
 		Task{TimeTie, when(s.state.Position.Qty > 0, s.tieAt)},
 		Task{QueryStop, when(s.watchesStop(), s.due.stopAt)},
 		Task{CheckStreams, when(s.watchesStreams, s.streamAt)},
@@ -147,8 +147,8 @@ func nextPause(last time.Duration, s *core.State, p *core.Params, ms int64) time
 	return min(last+last/2, longest)
 }
 
-// guards reports whether a position is held that need not be sold yet.
-func guards(s *core.State) bool { return s.Position.Qty > 0 && s.Exit == "" }
+// holdsPosition reports whether a position is held that need not be sold yet.
+func holdsPosition(s *core.State) bool { return s.Position.Qty > 0 && s.Exit == "" }
 
 // ChecksPerTick returns how many stop checks lie between two ticks while they find no breach.
 func ChecksPerTick(t *config.Tick) int64 {

@@ -20,7 +20,7 @@ import (
 //     start, runs with the last manifest that worked. It is reduce-only: it buys nothing.
 //  3. An agent of the file that conflicts with a reduce-only one waits. But a position that is not
 //     real money holds up no agent of another mode.
-//  4. If one agent can't start and none has a position to guard, none starts.
+//  4. If one agent can't start and none has a position to protect, none starts.
 //  5. A holder whose file is gone may have belonged to another file, so it is not started. If the
 //     process then refuses to start, that holder's owner is notified.
 //  6. The file can't start a Live agent whose edited limit looks like a percentage: see mistyped_limits.go.
@@ -173,7 +173,7 @@ func readKept(a *state.Agent, m config.Machine) (*agent.Member, error) {
 	return &agent.Member{Config: configs[0]}, nil
 }
 
-// addReduceOnly adds an agent that only guards its position, and drops the agents that conflict with it
+// addReduceOnly adds an agent that only protects its position, and drops the agents that conflict with it
 // (rule 3 above).
 func (p *plan) addReduceOnly(reduceOnly *agent.Member) {
 	id := reduceOnly.Config.Identity()

@@ -103,7 +103,7 @@ func (p *plan) logSums(path string, m config.Machine, log logr.Logger) {
 }
 
 // watch runs one agent, and notifies the owner if it hangs. At shutdown it does not wait for such an
-// agent, because the others' positions are unguarded until the next process starts.
+// agent, because the others' positions are unprotected until the next process starts.
 func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
 	run := task.Async(func() error { return agent.Run(ctx, o) })
 	look := time.NewTicker(watchInterval)
