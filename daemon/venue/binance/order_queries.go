@@ -33,7 +33,7 @@ var errStopOnHold = errors.New("the exchange does not list the stop, but has its
 func idOf(x *sdk.Order) string { return strings.TrimPrefix(x.ClientOrderID, cancelPrefix) }
 
 // Find implements spot.Driver. It has no cache.
-func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.Report, *spot.Error) {
+func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.OrderReport, *spot.Error) {
 	switch x, err := d.find(ctx, l); {
 	case err == nil:
 		return d.ours(x, nil), nil
@@ -47,7 +47,7 @@ func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.Report, *spot.E
 		return nil, nil
 	case hasCode(err, codeArchived):
 		qty := spot.Amount(l.Qty.String())
-		return &spot.Report{State: spot.Closed, Reason: "archived without a fill", Qty: qty, Executed: "0"}, nil
+		return &spot.OrderReport{State: spot.Closed, Reason: "archived without a fill", Qty: qty, Executed: "0"}, nil
 	default:
 		return nil, translate(err)
 	}
@@ -55,7 +55,7 @@ func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.Report, *spot.E
 
 // search looks in the lists for an order that the query has denied. It returns nil and nil if they
 // lack it too.
-func (d *driver) search(ctx context.Context, l spot.Lookup) (*spot.Report, error) {
+func (d *driver) search(ctx context.Context, l spot.Lookup) (*spot.OrderReport, error) {
 	open, err := d.orders(ctx, d.api.NewListOpenOrdersService().Symbol(d.config.Pair).Do)
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func (d *driver) orders(ctx context.Context, do func(
 }
 
 // Open implements spot.Driver.
-func (d *driver) Open(ctx context.Context, _ spot.Need) ([]spot.Report, error) {
+func (d *driver) Open(ctx context.Context, _ spot.Need) ([]spot.OrderReport, error) {
 	open, err := d.orders(ctx, d.api.NewListOpenOrdersService().Symbol(d.config.Pair).Do)
 	return d.reports(open, 0), err
 }
@@ -177,7 +177,7 @@ func (d *driver) Rests(ctx context.Context, id, ref string) (bool, *spot.Error) 
 }
 
 // reports translates the orders that were placed since a time on the exchange's clock.
-func (d *driver) reports(orders []*sdk.Order, since int64) (all []spot.Report) {
+func (d *driver) reports(orders []*sdk.Order, since int64) (all []spot.OrderReport) {
 	for _, x := range orders {
 		if x.Time >= since {
 			all = append(all, d.report(x))
@@ -188,14 +188,14 @@ func (d *driver) reports(orders []*sdk.Order, since int64) (all []spot.Report) {
 
 // Ended implements spot.Driver. The exchange can't select orders by when they ended, so it misses one
 // that was placed before both that time and the newest page.
-func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.Report, error) {
+func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.OrderReport, error) {
 	all, _, err := d.history(ctx, ms)
 	closed := slices.DeleteFunc(all, func(x *sdk.Order) bool { return closedAs[x.Status] == "" })
 	return d.reports(closed, 0), err
 }
 
 // Since implements spot.Driver.
-func (d *driver) Since(ctx context.Context, ms int64, _ spot.Need) ([]spot.Report, error) {
+func (d *driver) Since(ctx context.Context, ms int64, _ spot.Need) ([]spot.OrderReport, error) {
 	all, since, err := d.history(ctx, ms)
 	return d.reports(all, since), err
 }

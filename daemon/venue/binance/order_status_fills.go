@@ -33,8 +33,8 @@ var openStatuses = []sdk.OrderStatusType{"NEW", "PENDING_NEW", "PARTIALLY_FILLED
 
 // report translates an order. The exchange gives every order a client order ID, so ID is set only
 // if it has an agent's format.
-func (d *driver) report(x *sdk.Order) spot.Report {
-	r := spot.Report{
+func (d *driver) report(x *sdk.Order) spot.OrderReport {
+	r := spot.OrderReport{
 		MS:       x.Time,
 		EndMS:    x.UpdateTime,
 		Side:     core.Side(strings.ToLower(string(x.Side))),
@@ -81,7 +81,7 @@ type pricedOrder struct {
 }
 
 // ours returns the report of our order in the last response. trades are those of that response, if any.
-func (d *driver) ours(x *sdk.Order, trades []*sdk.Fill) *spot.Report {
+func (d *driver) ours(x *sdk.Order, trades []*sdk.Fill) *spot.OrderReport {
 	r := d.report(x)
 	if why := d.expiryReason(); x.Status == sdk.OrderStatusTypeExpired && why != "" {
 		r.Reason += ": " + why

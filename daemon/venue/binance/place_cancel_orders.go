@@ -42,7 +42,7 @@ func (d *driver) Validate(ctx context.Context, t spot.Terms) *spot.Error {
 }
 
 // Place implements spot.Driver.
-func (d *driver) Place(ctx context.Context, t spot.Terms) (*spot.Report, *spot.Error) {
+func (d *driver) Place(ctx context.Context, t spot.Terms) (*spot.OrderReport, *spot.Error) {
 	d.accountAt = time.Time{}
 	d.deadline = t.Deadline
 	placed, err := d.request(t).NewClientOrderID(t.ID).NewOrderRespType(sdk.NewOrderRespTypeFULL).Do(ctx)
@@ -84,7 +84,7 @@ func (d *driver) explain(ctx context.Context, t spot.Terms, err error) *spot.Err
 }
 
 // CancelOrder implements spot.Driver.
-func (d *driver) CancelOrder(ctx context.Context, id string) (*spot.Report, *spot.Error) {
+func (d *driver) CancelOrder(ctx context.Context, id string) (*spot.OrderReport, *spot.Error) {
 	d.accountAt = time.Time{}
 	c, err := call(ctx, d.client, d.api.NewCancelOrderService().Symbol(d.config.Pair).OrigClientOrderID(id).
 		NewClientOrderID(cancelPrefix+id).Do)

@@ -25,7 +25,7 @@ func (showing) Rests(context.Context, string, string) (bool, *spot.Error) {
 	return false, &spot.Error{}
 }
 
-func (s showing) Find(_ context.Context, l spot.Lookup) (*spot.Report, *spot.Error) {
+func (s showing) Find(_ context.Context, l spot.Lookup) (*spot.OrderReport, *spot.Error) {
 	r := s.x.report("", l.Side)
 	r.ID = ""
 	return r, nil

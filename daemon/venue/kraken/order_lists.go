@@ -29,7 +29,7 @@ type listing struct {
 	from   int64  // the same on the exchange's clock
 	until  int64  // Unix seconds on the exchange's clock; 0 if that clock is unknown
 	seen   int64  // closed orders read so far, of any pair
-	orders []spot.Report
+	orders []spot.OrderReport
 }
 
 // add collects the pair's orders since l.since. state is the default for an order with an unknown
@@ -52,7 +52,7 @@ func (l *listing) add(p *pair, list map[string]order, state spot.State) error {
 }
 
 // Since implements spot.Driver.
-func (d *driver) Since(ctx context.Context, ms int64, need spot.Need) ([]spot.Report, error) {
+func (d *driver) Since(ctx context.Context, ms int64, need spot.Need) ([]spot.OrderReport, error) {
 	if need == spot.Flat {
 		defer d.client.needing(flat)()
 	}
@@ -65,7 +65,7 @@ func (d *driver) Since(ctx context.Context, ms int64, need spot.Need) ([]spot.Re
 }
 
 // Ended implements spot.Driver.
-func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.Report, error) {
+func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.OrderReport, error) {
 	return d.list(ctx, ms, byClose, ordinary)
 }
 
@@ -97,7 +97,7 @@ func (d *driver) begin(ctx context.Context, ms int64, by string, keep reserve) (
 // error, the next call for the same time resumes at the page that failed. Pages are newest first:
 // an order that closes meanwhile makes others appear twice, but none is skipped. The list ends
 // soon after the first call, so that a busy neighbour can't keep it growing.
-func (d *driver) list(ctx context.Context, ms int64, by string, keep reserve) ([]spot.Report, error) {
+func (d *driver) list(ctx context.Context, ms int64, by string, keep reserve) ([]spot.OrderReport, error) {
 	if l := d.listing; l == nil || l.since != ms || l.by != by || by == byClose && l.seen == 0 {
 		begun, err := d.begin(ctx, ms, by, keep)
 		if err != nil {
@@ -164,7 +164,7 @@ type openList struct {
 
 // Open implements spot.Driver. A start, its preflight and its first buy all need this list, and the
 // rate limit has room for it only once. So a list is reused for as long as a new one could lag.
-func (d *driver) Open(ctx context.Context, need spot.Need) (all []spot.Report, err error) {
+func (d *driver) Open(ctx context.Context, need spot.Need) (all []spot.OrderReport, err error) {
 	if need == spot.Flat {
 		defer d.client.needing(flat)()
 	}

@@ -16,8 +16,8 @@ var states = map[string]spot.State{
 }
 
 // report translates the order. side is the one that we sent, or else the order's own.
-func (x *order) report(txid string, side core.Side) *spot.Report {
-	r := &spot.Report{
+func (x *order) report(txid string, side core.Side) *spot.OrderReport {
+	r := &spot.OrderReport{
 		ID:       normal(x.ClientID),
 		Ref:      txid,
 		MS:       unixMilli(x.OpenTime),

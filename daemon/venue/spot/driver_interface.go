@@ -34,35 +34,35 @@ type Driver interface {
 
 	// Place sends an order once. It returns an [*Error] unless the exchange confirms the order. The
 	// error's Kind says whether the order may have been executed.
-	Place(context.Context, Terms) (*Report, *Error)
+	Place(context.Context, Terms) (*OrderReport, *Error)
 	// Validate has the exchange check an order without executing it. It returns an [*Error] if the
 	// exchange rejects the order, or if the check could not be made.
 	Validate(context.Context, Terms) *Error
 	// Find returns nil and nil only if a response that it understood shows no such order. It
 	// returns an [*Error] if the rate limit delays the lookup, or if a request fails or its
 	// response is unreadable.
-	Find(context.Context, Lookup) (*Report, *Error)
+	Find(context.Context, Lookup) (*OrderReport, *Error)
 	// Rests reports whether the open orders have one with that client order ID or that Ref, which may
 	// be empty. It returns false only for a list that it understood, and that is at most a second
 	// old. Without such a list, it returns an [*Error].
 	Rests(ctx context.Context, id, ref string) (bool, *Error)
-	// CancelOrder sends a cancel once. The Report is nil unless the response describes the order.
+	// CancelOrder sends a cancel once. The OrderReport is nil unless the response describes the order.
 	// It returns an [*Error] if the request fails, or if the exchange rejects the cancel.
-	CancelOrder(ctx context.Context, id string) (*Report, *Error)
+	CancelOrder(ctx context.Context, id string) (*OrderReport, *Error)
 	// Room returns why the rate limit would delay a Find of this order, or nil.
 	Room(Lookup) error
 
 	// Open returns the market's open orders, whoever placed them. It fails if the list can't be
 	// read completely, as in an outage or at the rate limit.
-	Open(context.Context, Need) ([]Report, error)
+	Open(context.Context, Need) ([]OrderReport, error)
 	// Since returns the market's orders since a Unix time in milliseconds. It may repeat one.
 	// Those among the open orders come first, and are Open unless their status says otherwise. It
 	// fails if the list can't be read completely, as in an outage or at the rate limit.
-	Since(ctx context.Context, ms int64, need Need) ([]Report, error)
+	Since(ctx context.Context, ms int64, need Need) ([]OrderReport, error)
 	// Ended returns the market's orders that have ended since a Unix time in milliseconds, whenever
 	// they were placed. It may repeat one, and include others. It fails if the list can't be read
 	// completely, as in an outage or at the rate limit.
-	Ended(ctx context.Context, ms int64) ([]Report, error)
+	Ended(ctx context.Context, ms int64) ([]OrderReport, error)
 	// Describe returns the facts about the key, the fee, the market and its ask.
 	Describe(context.Context) venue.Facts
 }
@@ -130,7 +130,7 @@ type Terms struct {
 type Lookup struct {
 	venue.Order
 	Need Need
-	// Ref and MS are those of the order's last Report, if this process has one.
+	// Ref and MS are those of the order's last OrderReport, if this process has one.
 	Ref string
 	MS  int64
 	// Cancelled is set once the exchange has accepted the cancel of this stop.
@@ -142,8 +142,8 @@ type Lookup struct {
 	Inherited bool
 }
 
-// Report is an order as the exchange describes it. What could not be read is left empty.
-type Report struct {
+// OrderReport is an order as the exchange describes it. What could not be read is left empty.
+type OrderReport struct {
 	// ID is the client order ID, and Ref the exchange's own.
 	ID, Ref string
 	// MS is the Unix time in milliseconds at which it was placed, and EndMS at which it was closed.

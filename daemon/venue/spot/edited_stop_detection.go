@@ -12,7 +12,7 @@ import (
 // This file detects that someone has edited our stop in the exchange's app, which keeps the order's IDs.
 
 // shown returns t with the quantity and the prices that r shows, as far as they can be read.
-func (r *Report) shown(t Terms) Terms {
+func (r *OrderReport) shown(t Terms) Terms {
 	qty, _ := r.Qty.Exact()
 	limit, _ := r.Limit.Exact()
 	trigger, _ := r.Trigger.Exact()
@@ -24,7 +24,7 @@ func (r *Report) shown(t Terms) Terms {
 
 // edited returns the trigger of our stop o if r shows other terms than it was placed with, and
 // otherwise 0.
-func (e *Engine) edited(ctx context.Context, o venue.Order, r *Report) fixed.Value {
+func (e *Engine) edited(ctx context.Context, o venue.Order, r *OrderReport) fixed.Value {
 	if o.Trigger == 0 {
 		return 0
 	}
@@ -50,7 +50,7 @@ func (e *Engine) edited(ctx context.Context, o venue.Order, r *Report) fixed.Val
 
 // upTo returns the report of an order as if it had executed at most qty. An enlarged stop also sells the
 // owner's coins, whose share of its proceeds and fees is not ours.
-func (r *Report) upTo(qty fixed.Value) *Report {
+func (r *OrderReport) upTo(qty fixed.Value) *OrderReport {
 	executed, err := r.Executed.Exact()
 	if err != nil || executed <= qty {
 		return r

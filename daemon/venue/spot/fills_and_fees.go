@@ -19,7 +19,7 @@ const feeTimeout = 3 * venue.ListsLag
 // unknown for feeTimeout is estimated, so that bought coins get their stop. A partly filled sell's
 // fee is estimated at once, so that the rest can be sold.
 func (e *Engine) withFill(
-	ctx context.Context, o venue.Order, r *Report, executed fixed.Value, status venue.OrderStatus,
+	ctx context.Context, o venue.Order, r *OrderReport, executed fixed.Value, status venue.OrderStatus,
 ) venue.OrderStatus {
 	total, unpriced := r.Totals(ctx, executed)
 	if unpriced == nil {
@@ -48,7 +48,7 @@ func (e *Engine) withFill(
 }
 
 // estimate returns the totals of an order, with the account's taker fee on what is not booked yet.
-func (e *Engine) estimate(o venue.Order, r *Report, executed fixed.Value) (core.Booked, error) {
+func (e *Engine) estimate(o venue.Order, r *OrderReport, executed fixed.Value) (core.Booked, error) {
 	var s Sums
 	m := e.driver.Market()
 	t := o.Booked

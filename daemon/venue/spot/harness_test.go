@@ -35,10 +35,10 @@ type exchange struct {
 	newRules func(*spot.Market)
 	account  core.Account
 	// report is what Place and Find return. Its fee is fee, or unreadable if that is empty.
-	report *spot.Report
+	report *spot.OrderReport
 	fee    spot.Amount
 	rests  bool
-	list   []spot.Report
+	list   []spot.OrderReport
 	// ignoresCancel keeps the report open after a cancel.
 	ignoresCancel bool
 	// fails holds the error of a method, by its name.
@@ -71,7 +71,7 @@ func (x *exchange) wall() time.Time { return time.Unix(1_700_000_000, 0).Add(x.a
 
 // show describes an order of 0.1, with fills at 2000.
 func (x *exchange) show(state spot.State, executed string) {
-	r := &spot.Report{Ref: "7", State: state, Qty: "0.1", Executed: spot.Amount(executed)}
+	r := &spot.OrderReport{Ref: "7", State: state, Qty: "0.1", Executed: spot.Amount(executed)}
 	r.Cost = spot.Amount((2000 * val(executed)).String())
 	r.Totals = func(_ context.Context, qty fixed.Value) (core.Booked, error) {
 		var s spot.Sums
@@ -104,13 +104,13 @@ func (x *exchange) Room(spot.Lookup) error                      { return x.err("
 func (x *exchange) AccessLog() *spot.AccessLog                  { return new(spot.AccessLog) }
 func (x *exchange) Describe(context.Context) venue.Facts        { return venue.Facts{} }
 
-func (x *exchange) Open(context.Context, spot.Need) ([]spot.Report, error) { return x.list, nil }
+func (x *exchange) Open(context.Context, spot.Need) ([]spot.OrderReport, error) { return x.list, nil }
 
-func (x *exchange) Since(context.Context, int64, spot.Need) ([]spot.Report, error) {
+func (x *exchange) Since(context.Context, int64, spot.Need) ([]spot.OrderReport, error) {
 	return x.list, nil
 }
 
-func (x *exchange) Ended(context.Context, int64) ([]spot.Report, error) { return x.list, nil }
+func (x *exchange) Ended(context.Context, int64) ([]spot.OrderReport, error) { return x.list, nil }
 
 func (x *exchange) Refresh(_ context.Context, why spot.RefreshReason) error {
 	x.refreshReason = why
@@ -121,7 +121,7 @@ func (x *exchange) Refresh(_ context.Context, why spot.RefreshReason) error {
 	return x.err("Refresh")
 }
 
-func (x *exchange) Place(_ context.Context, t spot.Terms) (*spot.Report, *spot.Error) {
+func (x *exchange) Place(_ context.Context, t spot.Terms) (*spot.OrderReport, *spot.Error) {
 	x.terms = t
 	return x.report, x.call("Place")
 }
@@ -131,7 +131,7 @@ func (x *exchange) Validate(_ context.Context, t spot.Terms) *spot.Error {
 	return x.call("Validate")
 }
 
-func (x *exchange) Find(_ context.Context, l spot.Lookup) (*spot.Report, *spot.Error) {
+func (x *exchange) Find(_ context.Context, l spot.Lookup) (*spot.OrderReport, *spot.Error) {
 	x.lookup = l
 	return x.report, x.call("Find")
 }
@@ -140,7 +140,7 @@ func (x *exchange) Rests(context.Context, string, string) (bool, *spot.Error) {
 	return x.rests, x.call("Rests")
 }
 
-func (x *exchange) CancelOrder(context.Context, string) (*spot.Report, *spot.Error) {
+func (x *exchange) CancelOrder(context.Context, string) (*spot.OrderReport, *spot.Error) {
 	err := x.call("Cancel")
 	if err == nil && !x.ignoresCancel {
 		x.rests = false

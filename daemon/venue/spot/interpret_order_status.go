@@ -33,7 +33,7 @@ func unclear(format string, args ...any) venue.OrderStatus {
 // settle returns the status of our order o, which the exchange described as r no earlier than asked. It
 // returns fills once the order is closed, and those of a stop also while it is open. If r contradicts o,
 // the result is ambiguous.
-func (e *Engine) settle(ctx context.Context, o venue.Order, r *Report, asked time.Time) venue.OrderStatus {
+func (e *Engine) settle(ctx context.Context, o venue.Order, r *OrderReport, asked time.Time) venue.OrderStatus {
 	e.noteReport(o, r)
 	if r.State == Accepted {
 		return venue.OrderStatus{Result: core.Pending, Reason: "accepted; its status is not known yet"}
@@ -88,7 +88,7 @@ func (e *Engine) settle(ctx context.Context, o venue.Order, r *Report, asked tim
 // listsEndedStop reports whether the open orders have a stop that r shows as ended, although we have not
 // cancelled it. If such a status were believed wrongly, the forgotten stop would sell the owner's coins.
 // A list that fails contradicts nothing.
-func (e *Engine) listsEndedStop(ctx context.Context, o venue.Order, r *Report) bool {
+func (e *Engine) listsEndedStop(ctx context.Context, o venue.Order, r *OrderReport) bool {
 	if o.Trigger == 0 || r.State != Closed || r.Searched || e.stop.id == o.ID && e.stop.cancelSent {
 		return false
 	}
@@ -97,7 +97,7 @@ func (e *Engine) listsEndedStop(ctx context.Context, o venue.Order, r *Report) b
 }
 
 // noteReport notes that the exchange has just described o.
-func (e *Engine) noteReport(o venue.Order, r *Report) {
+func (e *Engine) noteReport(o venue.Order, r *OrderReport) {
 	delete(e.conclusiveAt, o.ID)
 	if e.stop.id == o.ID {
 		e.stop.suspect = false
@@ -152,21 +152,21 @@ func (e *Engine) listsCaughtUp(o venue.Order, asked time.Time) bool {
 
 // contradicts reports whether r has an agent's client order ID other than o's, or the opposite
 // side. An unrecognized side is ignored.
-func (r *Report) contradicts(o venue.Order) bool {
+func (r *OrderReport) contradicts(o venue.Order) bool {
 	knownSide := r.Side == core.Buy || r.Side == core.Sell
 	return IsAgentID(r.ID) && r.ID != o.ID || knownSide && r.Side != o.Side
 }
 
 // MayBe reports whether r could be o, judging by its readable fields. While a lookup returns such
 // an order, o is not known to be absent.
-func (r *Report) MayBe(o venue.Order) bool {
+func (r *OrderReport) MayBe(o venue.Order) bool {
 	qty, err := r.Qty.Exact()
 	return !r.contradicts(o) && (err != nil || truncates(qty, o.Qty))
 }
 
 // submitted returns the quantity that was sent for o, and whether that is all of o apart from
 // rounding. It returns 0 if r's quantity can't have come from o.
-func (e *Engine) submitted(ctx context.Context, o venue.Order, r *Report) (sent fixed.Value, whole bool) {
+func (e *Engine) submitted(ctx context.Context, o venue.Order, r *OrderReport) (sent fixed.Value, whole bool) {
 	sent, unread := r.Qty.Exact()
 	// A fallback exit, whose expiry is not known, sold at most what the account held.
 	fallback := o.Side == core.Sell && o.Expires == 0

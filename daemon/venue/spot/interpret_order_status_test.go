@@ -11,7 +11,7 @@ import (
 )
 
 func TestReportSettlesASell(t *testing.T) {
-	type report = spot.Report
+	type report = spot.OrderReport
 	for name, c := range map[string]struct {
 		state    spot.State
 		executed string
@@ -239,7 +239,7 @@ func TestFeeOfAPartialSellIsEstimatedAtOnce(t *testing.T) {
 func TestReportMayBeOursOnlyWithOurQuantity(t *testing.T) {
 	x := newExchange(t)
 	for qty, want := range map[spot.Amount]bool{"0.1": true, "some": true, "0.2": false} {
-		r := spot.Report{Qty: qty}
+		r := spot.OrderReport{Qty: qty}
 		x.equal(string(qty), want, r.MayBe(x.sell()))
 	}
 }

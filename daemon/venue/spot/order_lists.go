@@ -37,13 +37,13 @@ func (e *Engine) openOrders(ctx context.Context, need Need) (all []venue.OpenOrd
 }
 
 // since returns each order with a client order ID once.
-func (e *Engine) since(ctx context.Context, ms int64, need Need) ([]Report, error) {
+func (e *Engine) since(ctx context.Context, ms int64, need Need) ([]OrderReport, error) {
 	if err := e.checkKey(ctx); err != nil {
 		return nil, err
 	}
 	all, err := e.driver.Since(ctx, ms, need)
 	seen := map[string]bool{"": true}
-	return slices.DeleteFunc(all, func(r Report) bool {
+	return slices.DeleteFunc(all, func(r OrderReport) bool {
 		omit := seen[r.ID]
 		seen[r.ID] = true
 		return omit
@@ -87,10 +87,10 @@ func (e *Engine) TradesSince(ctx context.Context, c core.Covered) (trades []venu
 	since := c.MS + e.driver.ServerTime().Sub(e.clock.Wall()).Milliseconds()
 	// If the stop had ended before that tick, the tick had cached responses, which hid later sales.
 	since = min(since, cmp.Or(c.UnlockedMS, since))
-	slices.SortFunc(reports, func(a, b Report) int {
+	slices.SortFunc(reports, func(a, b OrderReport) int {
 		return cmp.Or(cmp.Compare(a.endedAt(), b.endedAt()), cmp.Compare(a.Ref, b.Ref))
 	})
-	for _, r := range slices.CompactFunc(reports, func(a, b Report) bool { return a.Ref == b.Ref }) {
+	for _, r := range slices.CompactFunc(reports, func(a, b OrderReport) bool { return a.Ref == b.Ref }) {
 		ours := c.Stop != "" && r.ID == c.Stop
 		if r.State != Closed || !ours && (IsAgentID(r.ID) || r.endedAt() < since) {
 			continue
@@ -112,10 +112,10 @@ func (e *Engine) TradesSince(ctx context.Context, c core.Covered) (trades []venu
 }
 
 // endedAt returns when a closed order ended, or when it was placed if that is unknown.
-func (r *Report) endedAt() int64 { return max(r.MS, r.EndMS) }
+func (r *OrderReport) endedAt() int64 { return max(r.MS, r.EndMS) }
 
 // saleOf returns the fills of an ended sell as one.
-func saleOf(ctx context.Context, r *Report, executed fixed.Value) (core.Sale, error) {
+func saleOf(ctx context.Context, r *OrderReport, executed fixed.Value) (core.Sale, error) {
 	total, err := r.Totals(ctx, executed)
 	if err != nil {
 		return core.Sale{}, fmt.Errorf("order %s: %w", r.Ref, err)

@@ -42,7 +42,7 @@ func TestInspectValidatesOnlyAProbeWithAQuantity(t *testing.T) {
 func TestOpenOrdersTellAnAgentsStopFromTheOwners(t *testing.T) {
 	x := newExchange(t)
 	id := x.stop().ID
-	x.list = []spot.Report{
+	x.list = []spot.OrderReport{
 		{ID: id, Type: spot.StopLimit}, {ID: id}, {ID: "mine", Type: spot.StopLimit}, {Ref: "7", Type: spot.StopLimit},
 	}
 	got, _ := x.engine.OpenOrders(t.Context())

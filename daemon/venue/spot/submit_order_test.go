@@ -266,15 +266,15 @@ func TestLostStopDoesNotCountAsRejected(t *testing.T) {
 
 func TestDailyLimitOfTheKeyCountsTheListedBuys(t *testing.T) {
 	for name, c := range map[string]struct {
-		listed spot.Report
+		listed spot.OrderReport
 		want   core.Result
 	}{
-		"room":            {spot.Report{ID: "a", Side: core.Buy, Cost: "299"}, core.Pending},
-		"none":            {spot.Report{ID: "a", Side: core.Buy, Cost: "300"}, core.Rejected},
-		"an unknown side": {spot.Report{ID: "a", Cost: "300"}, core.Rejected},
-		"an unknown cost": {spot.Report{ID: "a", Side: core.Buy}, core.Rejected},
-		"a sell":          {spot.Report{ID: "a", Side: core.Sell, Cost: "300"}, core.Pending},
-		"a manual buy":    {spot.Report{Side: core.Buy, Cost: "300"}, core.Pending},
+		"room":            {spot.OrderReport{ID: "a", Side: core.Buy, Cost: "299"}, core.Pending},
+		"none":            {spot.OrderReport{ID: "a", Side: core.Buy, Cost: "300"}, core.Rejected},
+		"an unknown side": {spot.OrderReport{ID: "a", Cost: "300"}, core.Rejected},
+		"an unknown cost": {spot.OrderReport{ID: "a", Side: core.Buy}, core.Rejected},
+		"a sell":          {spot.OrderReport{ID: "a", Side: core.Sell, Cost: "300"}, core.Pending},
+		"a manual buy":    {spot.OrderReport{Side: core.Buy, Cost: "300"}, core.Pending},
 	} {
 		t.Run(name, func(t *testing.T) {
 			x := newExchange(t)
@@ -287,7 +287,7 @@ func TestDailyLimitOfTheKeyCountsTheListedBuys(t *testing.T) {
 			}
 			x.budget = account.SpendLimit()
 			x.restart()
-			x.list = []spot.Report{c.listed}
+			x.list = []spot.OrderReport{c.listed}
 			x.do(x.buy(), c.want)
 			x.do(x.sell(), core.Pending)
 		})
