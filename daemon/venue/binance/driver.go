@@ -33,7 +33,7 @@ const (
 )
 
 // driver implements spot.Driver. It is unexported, so that no caller can bypass the spending limits
-// that spot.Engine enforces.
+// that spot.Venue enforces.
 type driver struct {
 	*client
 	base, quote string
@@ -56,7 +56,7 @@ type driver struct {
 // New reads the credentials and makes no request. It fails if a credential is unreadable or
 // invalid, or may not be sent to the URL. The error names a credential's file and never shows its
 // content.
-func New(c config.ExchangeVenue, clock venue.Clock) (*spot.Engine, error) {
+func New(c config.ExchangeVenue, clock venue.Clock) (*spot.Venue, error) {
 	client, err := newClient(c, clock)
 	if err != nil {
 		return nil, err

@@ -83,7 +83,7 @@ func (m *market) preflight(qty string, changes ...func(*core.Params)) preflight.
 	}
 	quotes := []guard.Quote{{Source: "feed", Price: val("2000"), Published: ms, Received: ms}}
 	return preflight.Live(m.t.Context(), preflight.Agent{Params: p, State: &core.State{}, Quotes: quotes, MS: ms},
-		m.Engine)
+		m.Venue)
 }
 
 func TestPreflightPassesWithoutTheKeysDescription(t *testing.T) {

@@ -43,7 +43,7 @@ var val = fixed.MustParse
 // market is an exchange with its venue. The account has 1 ETH and 1000 USDT.
 type market struct {
 	*binancetest.Server
-	*spot.Engine
+	*spot.Venue
 	proxy  *venuetest.Proxy
 	t      *testing.T
 	clock  *agenttest.Clock
@@ -86,7 +86,7 @@ func (m *market) put(key, value string) {
 // restart forgets all that the process knew.
 func (m *market) restart() {
 	var err error
-	m.Engine, err = binance.New(m.config, m.clock.Machine())
+	m.Venue, err = binance.New(m.config, m.clock.Machine())
 	if err != nil {
 		m.t.Fatal(err)
 	}

@@ -44,12 +44,12 @@ var pollDelays = []time.Duration{0, 100 * time.Millisecond, 400 * time.Milliseco
 
 // Venue trades one pair. It is not safe for concurrent use.
 type Venue struct {
-	*spot.Engine
+	*spot.Venue
 	driver *driver
 }
 
 // driver implements spot.Driver. It is unexported, so that no caller can bypass the spending limits
-// that spot.Engine enforces.
+// that spot.Venue enforces.
 type driver struct {
 	config config.ExchangeVenue
 	client *client
@@ -87,7 +87,7 @@ func New(c config.ExchangeVenue, clock venue.Clock) (*Venue, error) {
 	}
 	d := &driver{config: c, client: client, begun: client.now(), assets: map[string]asset{}, takerRate: standardRate}
 	timing := spot.Timing{MinLife: minLead, MaxLife: maxLead, StopAge: stopAge}
-	return &Venue{Engine: spot.New(d, timing, c.SpendLimit(), clock), driver: d}, nil
+	return &Venue{Venue: spot.New(d, timing, c.SpendLimit(), clock), driver: d}, nil
 }
 
 // Warm implements venue.Warmer.

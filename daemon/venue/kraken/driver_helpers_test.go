@@ -33,6 +33,6 @@ func (s showing) Find(_ context.Context, l spot.Lookup) (*spot.OrderReport, *spo
 
 // settle returns the status of our order o, which the exchange describes as x.
 func settle(o venue.Order, x *order) venue.OrderStatus {
-	engine := spot.New(showing{x: x}, spot.Timing{}, credential.SpendLimit{}, new(agenttest.Clock).Machine())
-	return engine.Query(context.Background(), o)
+	v := spot.New(showing{x: x}, spot.Timing{}, credential.SpendLimit{}, new(agenttest.Clock).Machine())
+	return v.Query(context.Background(), o)
 }

@@ -110,9 +110,9 @@ func (l *AccessLog) accessAt(now time.Time) venue.Access {
 func (e *Error) isOutage() bool { return e != nil && !e.Kind.Lasting() && e.Kind != Gone && !e.Replay }
 
 // Access implements venue.Prober.
-func (e *Engine) Access() venue.Access {
-	access := e.driver.AccessLog().accessAt(e.now())
-	if status := e.driver.Market().Status; status != "" {
+func (v *Venue) Access() venue.Access {
+	access := v.driver.AccessLog().accessAt(v.now())
+	if status := v.driver.Market().Status; status != "" {
 		access.Outage = "the market's status is " + status
 		access.Unlisted = status == core.Delisted
 	}
@@ -120,9 +120,9 @@ func (e *Engine) Access() venue.Access {
 }
 
 // Probe implements venue.Prober.
-func (e *Engine) Probe(ctx context.Context, flat bool) {
-	if flat && !venue.Within(e.now(), e.driver.AccessLog().privateAt, ProbeAge) {
-		e.Account(ctx)
+func (v *Venue) Probe(ctx context.Context, flat bool) {
+	if flat && !venue.Within(v.now(), v.driver.AccessLog().privateAt, ProbeAge) {
+		v.Account(ctx)
 	}
-	_ = e.driver.Refresh(ctx, ForProbe) // After an error, the last status stands.
+	_ = v.driver.Refresh(ctx, ForProbe) // After an error, the last status stands.
 }

@@ -24,7 +24,7 @@ const (
 
 var errAnotherAccount = errors.New("the API key has changed, and belongs to another account than the position")
 
-// keyCheck is what the Engine knows about its API key.
+// keyCheck is what the Venue knows about its API key.
 type keyCheck struct {
 	venue.KeyCheck
 	// err is why the key with the digest tried was not accepted at triedAt.
@@ -37,19 +37,19 @@ type keyCheck struct {
 }
 
 // CheckKeys implements venue.KeyChecker.
-func (e *Engine) CheckKeys(c venue.KeyCheck) { e.key = keyCheck{KeyCheck: c} }
+func (v *Venue) CheckKeys(c venue.KeyCheck) { v.key = keyCheck{KeyCheck: c} }
 
 // ProvenKey implements venue.KeyChecker.
-func (e *Engine) ProvenKey() string { return e.key.Proven }
+func (v *Venue) ProvenKey() string { return v.key.Proven }
 
 // AnotherAccount implements venue.KeyChecker.
-func (e *Engine) AnotherAccount() bool {
-	return errors.Is(e.key.err, errAnotherAccount) && len(e.key.Orders()) > 0
+func (v *Venue) AnotherAccount() bool {
+	return errors.Is(v.key.err, errAnotherAccount) && len(v.key.Orders()) > 0
 }
 
 // checkKey returns why the current key must not be used, or nil.
-func (e *Engine) checkKey(ctx context.Context) error {
-	k := &e.key
+func (v *Venue) checkKey(ctx context.Context) error {
+	k := &v.key
 	if k.Current == nil {
 		return nil
 	}
@@ -61,8 +61,8 @@ func (e *Engine) checkKey(ctx context.Context) error {
 	case digest == "": // the driver keeps the last key that it could read
 	case digest == k.Proven:
 		k.err = nil
-	case digest != k.tried || !venue.Within(e.now(), k.triedAt, k.pause()):
-		e.tryKey(ctx, digest, orders)
+	case digest != k.tried || !venue.Within(v.now(), k.triedAt, k.pause()):
+		v.tryKey(ctx, digest, orders)
 	}
 	if k.err != nil {
 		return k.err
@@ -84,32 +84,32 @@ func (k *keyCheck) pause() time.Duration {
 
 // tryKey looks for the orders on the account of the key with that digest, and notes the result. A
 // lookup that fails does not undo an earlier finding that the account is another one.
-func (e *Engine) tryKey(ctx context.Context, digest string, orders []string) {
-	k := &e.key
+func (v *Venue) tryKey(ctx context.Context, digest string, orders []string) {
+	k := &v.key
 	if digest != k.tried {
 		*k = keyCheck{KeyCheck: k.KeyCheck, tried: digest}
 	}
-	switch err := e.findAny(ctx, orders); {
+	switch err := v.findAny(ctx, orders); {
 	case err == nil, errors.Is(err, errAnotherAccount):
 		k.err = err
 		k.absent = nil
 	case !errors.Is(k.err, errAnotherAccount):
 		k.err = fmt.Errorf("the API key has changed, and its account is not known yet: %w", err)
 	}
-	k.triedAt = e.now()
+	k.triedAt = v.now()
 }
 
 // findAny returns nil if the account has one of the orders with these client order IDs, and
 // errAnotherAccount if it has none.
-func (e *Engine) findAny(ctx context.Context, ids []string) error {
+func (v *Venue) findAny(ctx context.Context, ids []string) error {
 	for _, id := range ids {
-		if slices.Contains(e.key.absent, id) {
+		if slices.Contains(v.key.absent, id) {
 			continue
 		}
-		if found, err := e.driver.HasOrder(ctx, id); found || err != nil {
+		if found, err := v.driver.HasOrder(ctx, id); found || err != nil {
 			return err
 		}
-		e.key.absent = append(e.key.absent, id)
+		v.key.absent = append(v.key.absent, id)
 	}
 	return errAnotherAccount
 }

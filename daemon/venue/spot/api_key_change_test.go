@@ -27,7 +27,7 @@ type keyed struct {
 func newKeyed(t *testing.T) *keyed {
 	k := &keyed{exchange: newExchange(t), key: "first", trade: []string{"stop", "buy"}}
 	k.Driver = orderFinder{keyed: k}
-	k.engine.CheckKeys(venue.KeyCheck{
+	k.venue.CheckKeys(venue.KeyCheck{
 		Proven:  "first",
 		Current: func() string { return k.key },
 		Orders:  func() []string { return k.trade },
@@ -91,14 +91,14 @@ func TestChangedKeyMustFindAnOrderOfTheTrade(t *testing.T) {
 	} {
 		step.change()
 		k.calls = nil
-		known := k.engine.Account(t.Context()).Err == ""
+		known := k.venue.Account(t.Context()).Err == ""
 		calls := strings.Join(k.calls, ", ")
 		if calls != step.calls || known != step.known {
 			t.Errorf("%s: want the calls %q and known balances: %t, got %q and %t",
 				step.name, step.calls, step.known, calls, known)
 		}
-		proven := k.engine.ProvenKey()
-		another := k.engine.AnotherAccount()
+		proven := k.venue.ProvenKey()
+		another := k.venue.AnotherAccount()
 		if proven != step.proven || another != step.another {
 			t.Errorf("%s: want the proven key %q and another account: %t, got %q and %t",
 				step.name, step.proven, step.another, proven, another)
@@ -111,22 +111,22 @@ func TestAnotherAccountGetsNoRequestButTheCheck(t *testing.T) {
 	k.key = "other"
 	ctx := t.Context()
 	sell := venue.Order{ID: strings.Repeat("a", 32), Action: core.Action{Side: core.Sell, Qty: fixed.One}}
-	if got := k.engine.Do(ctx, sell); !got.NotSent || !got.Transient {
+	if got := k.venue.Do(ctx, sell); !got.NotSent || !got.Transient {
 		t.Errorf("Do: want a denial for now, got %+v", got)
 	}
 	for name, got := range map[string]venue.OrderStatus{
-		"Query": k.engine.Query(ctx, sell), "Cancel": k.engine.Cancel(ctx, sell),
+		"Query": k.venue.Query(ctx, sell), "Cancel": k.venue.Cancel(ctx, sell),
 	} {
 		if got.Result != core.Ambiguous {
 			t.Errorf("%s: want an unknown status, got %+v", name, got)
 		}
 	}
-	if got := k.engine.ValidateSell(ctx, sell); got.Known {
+	if got := k.venue.ValidateSell(ctx, sell); got.Known {
 		t.Errorf("ValidateSell: want no result, got %+v", got)
 	}
-	_, errOpen := k.engine.OpenOrders(ctx)
-	_, errOrders := k.engine.OrdersSince(ctx, 1)
-	_, errTrades := k.engine.TradesSince(ctx, core.Covered{})
+	_, errOpen := k.venue.OpenOrders(ctx)
+	_, errOrders := k.venue.OrdersSince(ctx, 1)
+	_, errTrades := k.venue.TradesSince(ctx, core.Covered{})
 	if errOpen == nil || errOrders == nil || errTrades == nil {
 		t.Errorf("want three lists to fail, got %v, %v and %v", errOpen, errOrders, errTrades)
 	}

@@ -16,40 +16,40 @@ var errTooSmall = errors.New("the position is too small to sell")
 
 // Cancel implements venue.Venue. It cancels the order once, and returns its status regardless of the
 // response. A stop is kept unless the next order can follow: see venue.StopOrders.
-func (e *Engine) Cancel(ctx context.Context, o venue.Order) (result venue.OrderStatus) {
-	defer e.tap.Order("Cancel", o, &result)()
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) Cancel(ctx context.Context, o venue.Order) (result venue.OrderStatus) {
+	defer v.tap.Order("Cancel", o, &result)()
+	if err := v.checkKey(ctx); err != nil {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: err.Error()}
 	}
 	switch {
-	case e.cancelAccepted(o):
-		return e.Query(ctx, o)
+	case v.cancelAccepted(o):
+		return v.Query(ctx, o)
 	case o.Trigger == 0:
-		if e.driver.Room(e.lookup(o, Ordinary)) != nil { // it ends by itself, and only its status matters
-			return e.Query(ctx, o)
+		if v.driver.Room(v.lookup(o, Ordinary)) != nil { // it ends by itself, and only its status matters
+			return v.Query(ctx, o)
 		}
 	case !o.Abandon:
-		if status, ready := e.prepareSwap(ctx, o); !ready {
+		if status, ready := v.prepareSwap(ctx, o); !ready {
 			return status
 		}
 	}
-	defer func() { e.stop.restingAt = time.Time{} }() // the cancel may still take effect
-	asked := e.now()
-	r, err := e.driver.CancelOrder(ctx, o.ID)
-	if e.stop.id == o.ID {
-		e.stop.cancelSent = err == nil || err.Kind == Unknown || err.Kind == Undocumented
+	defer func() { v.stop.restingAt = time.Time{} }() // the cancel may still take effect
+	asked := v.now()
+	r, err := v.driver.CancelOrder(ctx, o.ID)
+	if v.stop.id == o.ID {
+		v.stop.cancelSent = err == nil || err.Kind == Unknown || err.Kind == Undocumented
 	}
-	if e.stop.id == o.ID && (err == nil || err.Kind == Gone) {
-		e.stop.cancelledAt = e.now()
+	if v.stop.id == o.ID && (err == nil || err.Kind == Gone) {
+		v.stop.cancelledAt = v.now()
 	}
 	if err != nil {
-		return notCancelled(e.status(ctx, o, Unguarded), err)
+		return notCancelled(v.status(ctx, o, Unguarded), err)
 	}
-	delete(e.conclusiveAt, o.ID) // the exchange has it
+	delete(v.conclusiveAt, o.ID) // the exchange has it
 	if r == nil {
-		return e.status(ctx, o, JustCancelled)
+		return v.status(ctx, o, JustCancelled)
 	}
-	return e.track(o, e.settle(ctx, o, r, asked))
+	return v.track(o, v.settle(ctx, o, r, asked))
 }
 
 // notCancelled adds to a status why its order was not cancelled, unless the status is final.
@@ -63,21 +63,21 @@ func notCancelled(s venue.OrderStatus, why error) venue.OrderStatus {
 
 // prepareSwap runs the checks before a stop is cancelled, and reports whether the cancel may
 // follow. If not, status is what Cancel returns.
-func (e *Engine) prepareSwap(ctx context.Context, stop venue.Order) (status venue.OrderStatus, ready bool) {
+func (v *Venue) prepareSwap(ctx context.Context, stop venue.Order) (status venue.OrderStatus, ready bool) {
 	need := Move
 	if stop.Urgent {
 		need = Exit
 	}
 	routine := stop
 	routine.Urgent = false
-	if err := e.driver.Room(e.lookup(stop, need)); err != nil {
-		return notCancelled(e.Query(ctx, routine), err), false
+	if err := v.driver.Room(v.lookup(stop, need)); err != nil {
+		return notCancelled(v.Query(ctx, routine), err), false
 	}
-	err := e.checkNextOrder(ctx, stop)
-	if err != nil && e.driver.Room(e.lookup(stop, Ordinary)) != nil {
-		return notCancelled(e.Query(ctx, routine), err), false
+	err := v.checkNextOrder(ctx, stop)
+	if err != nil && v.driver.Room(v.lookup(stop, Ordinary)) != nil {
+		return notCancelled(v.Query(ctx, routine), err), false
 	}
-	status = e.status(ctx, stop, need)
+	status = v.status(ctx, stop, need)
 	if err == nil && status.Result == core.Pending {
 		return status, true
 	}
@@ -85,11 +85,11 @@ func (e *Engine) prepareSwap(ctx context.Context, stop venue.Order) (status venu
 }
 
 // checkNextOrder returns why the order that follows the cancel of a stop would fail, or nil.
-func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
-	if err := e.driver.Refresh(ctx, BeforeSwap); err != nil {
+func (v *Venue) checkNextOrder(ctx context.Context, stop venue.Order) error {
+	if err := v.driver.Refresh(ctx, BeforeSwap); err != nil {
 		return err
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	if m.NoSells != "" {
 		return errors.New(m.NoSells)
 	}
@@ -100,7 +100,7 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 		if err := m.checkSizes(&stop.PartialExit, &stop.Successor); err != nil {
 			return err
 		}
-		if f := e.validate(ctx, venue.Order{Action: stop.Successor}); f != nil && f.Kind != NoFunds {
+		if f := v.validate(ctx, venue.Order{Action: stop.Successor}); f != nil && f.Kind != NoFunds {
 			return fmt.Errorf("the exchange did not validate the new stop: %w", f)
 		}
 		return nil
@@ -111,11 +111,11 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 	// This is the stop's full quantity. What its fills leave may be worth cents, and becomes dust, so
 	// that the agent trades on.
 	if why := m.tooSmall(stop.Qty, stop.ExitPrice); why != "" && stop.ExitPrice > 0 {
-		return e.confirmTooSmall(ctx, &m, stop, why)
+		return v.confirmTooSmall(ctx, &m, stop, why)
 	}
 	// Some rejections are expected. The stop still locks the coins and an open-order slot. After a
 	// gap, the stop's limit, used here, may be outside the price band, unlike the real sell's.
-	if f := e.validate(ctx, sell); f != nil && f.Kind != NoFunds && f.Kind != OutOfBounds {
+	if f := v.validate(ctx, sell); f != nil && f.Kind != NoFunds && f.Kind != OutOfBounds {
 		return fmt.Errorf("the exchange did not validate a sell: %w", f)
 	}
 	return nil
@@ -124,10 +124,10 @@ func (e *Engine) checkNextOrder(ctx context.Context, stop venue.Order) error {
 // confirmTooSmall returns errTooSmall if the exchange objects to an exit's sell that is below the
 // minimums in m, for the reason why. The stop is then the only order that can still sell the coins.
 // The minimums alone do not suffice, because one wrong response would then block the exit.
-func (e *Engine) confirmTooSmall(ctx context.Context, m *Market, stop venue.Order, why string) error {
+func (v *Venue) confirmTooSmall(ctx context.Context, m *Market, stop venue.Order, why string) error {
 	if stop.Qty >= m.Lot.Step { // Do would submit no smaller sell
 		sell := core.Action{Side: core.Sell, Qty: stop.Qty, Limit: stop.ExitPrice, Reference: stop.ExitPrice}
-		if f := e.validate(ctx, venue.Order{Action: sell}); f == nil || f.Kind == NoFunds {
+		if f := v.validate(ctx, venue.Order{Action: sell}); f == nil || f.Kind == NoFunds {
 			return nil
 		}
 	}

@@ -67,7 +67,7 @@ type Driver interface {
 	Describe(context.Context) venue.Facts
 }
 
-// reads are the methods that involve no order logic, so the Engine passes them through.
+// reads are the methods that involve no order logic, so the Venue passes them through.
 type reads interface {
 	// Name is as for venue.Venue.
 	Name() string
@@ -87,7 +87,7 @@ type Timing struct {
 	StopAge time.Duration
 }
 
-// RefreshReason is why the Engine calls Refresh.
+// RefreshReason is why the Venue calls Refresh.
 type RefreshReason int
 
 // The reasons for a refresh. If a read fails, Refresh falls back on cached data, except for AfterRejection.

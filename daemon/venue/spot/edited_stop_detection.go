@@ -24,16 +24,16 @@ func (r *OrderReport) shown(t Terms) Terms {
 
 // edited returns the trigger of our stop o if r shows other terms than it was placed with, and
 // otherwise 0.
-func (e *Engine) edited(ctx context.Context, o venue.Order, r *OrderReport) fixed.Value {
+func (v *Venue) edited(ctx context.Context, o venue.Order, r *OrderReport) fixed.Value {
 	if o.Trigger == 0 {
 		return 0
 	}
-	placed, known := e.termsOf(o.ID)
+	placed, known := v.termsOf(o.ID)
 	if !known { // an earlier process placed it
-		if e.driver.Refresh(ctx, Anytime) != nil {
+		if v.driver.Refresh(ctx, Anytime) != nil {
 			return 0
 		}
-		m := e.driver.Market()
+		m := v.driver.Market()
 		placed, _ = m.fit(o) // after an error, the stop could not be replaced
 		if placed.Trigger == 0 {
 			return 0

@@ -18,20 +18,20 @@ const feeTimeout = 3 * venue.ListsLag
 // withFill adds to the live order's status what was executed beyond o.Booked. A fee that stays
 // unknown for feeTimeout is estimated, so that bought coins get their stop. A partly filled sell's
 // fee is estimated at once, so that the rest can be sold.
-func (e *Engine) withFill(
+func (v *Venue) withFill(
 	ctx context.Context, o venue.Order, r *OrderReport, executed fixed.Value, status venue.OrderStatus,
 ) venue.OrderStatus {
 	total, unpriced := r.Totals(ctx, executed)
 	if unpriced == nil {
-		e.live.unpricedSince = time.Time{}
+		v.live.unpricedSince = time.Time{}
 	} else {
-		e.live.unpricedSince = cmp.Or(e.live.unpricedSince, e.now())
-		estimate, err := e.estimate(o, r, executed)
+		v.live.unpricedSince = cmp.Or(v.live.unpricedSince, v.now())
+		estimate, err := v.estimate(o, r, executed)
 		leavesCoins := o.Side == core.Sell && status.Result != core.Filled
 		switch {
 		case err != nil:
 			return unclear("%v", unpriced)
-		case !leavesCoins && venue.Within(e.now(), e.live.unpricedSince, feeTimeout):
+		case !leavesCoins && venue.Within(v.now(), v.live.unpricedSince, feeTimeout):
 			return inconclusive(o, "executed, but its fees are not known yet: "+unpriced.Error())
 		}
 		total = estimate
@@ -48,9 +48,9 @@ func (e *Engine) withFill(
 }
 
 // estimate returns the totals of an order, with the account's taker fee on what is not booked yet.
-func (e *Engine) estimate(o venue.Order, r *OrderReport, executed fixed.Value) (core.Booked, error) {
+func (v *Venue) estimate(o venue.Order, r *OrderReport, executed fixed.Value) (core.Booked, error) {
 	var s Sums
-	m := e.driver.Market()
+	m := v.driver.Market()
 	t := o.Booked
 	t.Qty = executed
 	t.Notional = s.Keep(r.Cost.Down())

@@ -20,11 +20,11 @@ var val = fixed.MustParse
 
 const ms = time.Millisecond
 
-// exchange is a scripted driver, with the engine that uses it.
+// exchange is a scripted driver, with the spot.Venue that uses it.
 type exchange struct {
 	spot.Driver // what no test calls
 	t           *testing.T
-	engine      *spot.Engine
+	venue       *spot.Venue
 	age         time.Duration
 	skew        time.Duration
 	n           int
@@ -64,7 +64,7 @@ func newExchange(t *testing.T) *exchange {
 func (x *exchange) restart() {
 	timing := spot.Timing{MinLife: time.Second, MaxLife: time.Minute, StopAge: 8 * time.Second}
 	clock := venue.Clock{Wall: x.wall, Boot: func() time.Duration { return x.age }}
-	x.engine = spot.New(x, timing, x.budget, clock)
+	x.venue = spot.New(x, timing, x.budget, clock)
 }
 
 func (x *exchange) wall() time.Time { return time.Unix(1_700_000_000, 0).Add(x.age) }
@@ -175,19 +175,19 @@ func (x *exchange) rest() venue.Order {
 
 func (x *exchange) do(o venue.Order, want core.Result) venue.OrderStatus {
 	x.t.Helper()
-	return x.expect(x.engine.Do(x.t.Context(), o), want)
+	return x.expect(x.venue.Do(x.t.Context(), o), want)
 }
 
 // query lets some time pass first.
 func (x *exchange) query(after time.Duration, o venue.Order, want core.Result) venue.OrderStatus {
 	x.t.Helper()
 	x.age += after
-	return x.expect(x.engine.Query(x.t.Context(), o), want)
+	return x.expect(x.venue.Query(x.t.Context(), o), want)
 }
 
 func (x *exchange) cancel(o venue.Order, want core.Result) venue.OrderStatus {
 	x.t.Helper()
-	return x.expect(x.engine.Cancel(x.t.Context(), o), want)
+	return x.expect(x.venue.Cancel(x.t.Context(), o), want)
 }
 
 func (x *exchange) expect(got venue.OrderStatus, want core.Result) venue.OrderStatus {

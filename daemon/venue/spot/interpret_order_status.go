@@ -33,19 +33,19 @@ func unclear(format string, args ...any) venue.OrderStatus {
 // settle returns the status of our order o, which the exchange described as r no earlier than asked. It
 // returns fills once the order is closed, and those of a stop also while it is open. If r contradicts o,
 // the result is ambiguous.
-func (e *Engine) settle(ctx context.Context, o venue.Order, r *OrderReport, asked time.Time) venue.OrderStatus {
-	e.noteReport(o, r)
+func (v *Venue) settle(ctx context.Context, o venue.Order, r *OrderReport, asked time.Time) venue.OrderStatus {
+	v.noteReport(o, r)
 	if r.State == Accepted {
 		return venue.OrderStatus{Result: core.Pending, Reason: "accepted; its status is not known yet"}
 	}
 	if r.contradicts(o) {
 		return unclear("expected our %s, found another order", o.Side)
 	}
-	sent, whole := e.submitted(ctx, o, r)
-	edited := e.edited(ctx, o, r)
+	sent, whole := v.submitted(ctx, o, r)
+	edited := v.edited(ctx, o, r)
 	if shown, err := r.Qty.Exact(); edited > 0 && err == nil { // an order under our ID is ours, whatever its terms
 		sent = min(shown, o.Qty)
-		whole = o.Qty-shown < e.driver.Market().Lot.Step
+		whole = o.Qty-shown < v.driver.Market().Lot.Step
 		r = r.upTo(o.Qty)
 	}
 	if sent == 0 {
@@ -66,11 +66,11 @@ func (e *Engine) settle(ctx context.Context, o venue.Order, r *OrderReport, aske
 		status.Reason = "filled up to the exchange's maximum"
 	case r.State == Open:
 		status = venue.OrderStatus{Result: core.Pending, Reason: stillOpen, Edited: edited}
-	case e.listsEndedStop(ctx, o, r):
+	case v.listsEndedStop(ctx, o, r):
 		const why = "reported as ended, but listed as open"
 		status = venue.OrderStatus{Result: core.Pending, Reason: why, Edited: edited, Inferred: true}
 	case r.State != Closed:
-		status = e.inferStatus(ctx, o, asked)
+		status = v.inferStatus(ctx, o, asked)
 		if !status.Inferred {
 			return status
 		}
@@ -82,34 +82,34 @@ func (e *Engine) settle(ctx context.Context, o venue.Order, r *OrderReport, aske
 	if executed == o.Booked.Qty {
 		return status
 	}
-	return e.withFill(ctx, o, r, executed, status)
+	return v.withFill(ctx, o, r, executed, status)
 }
 
 // listsEndedStop reports whether the open orders have a stop that r shows as ended, although we have not
 // cancelled it. If such a status were believed wrongly, the forgotten stop would sell the owner's coins.
 // A list that fails contradicts nothing.
-func (e *Engine) listsEndedStop(ctx context.Context, o venue.Order, r *OrderReport) bool {
-	if o.Trigger == 0 || r.State != Closed || r.Searched || e.stop.id == o.ID && e.stop.cancelSent {
+func (v *Venue) listsEndedStop(ctx context.Context, o venue.Order, r *OrderReport) bool {
+	if o.Trigger == 0 || r.State != Closed || r.Searched || v.stop.id == o.ID && v.stop.cancelSent {
 		return false
 	}
-	rests, _ := e.driver.Rests(ctx, o.ID, e.live.ref)
+	rests, _ := v.driver.Rests(ctx, o.ID, v.live.ref)
 	return rests
 }
 
 // noteReport notes that the exchange has just described o.
-func (e *Engine) noteReport(o venue.Order, r *OrderReport) {
-	delete(e.conclusiveAt, o.ID)
-	if e.stop.id == o.ID {
-		e.stop.suspect = false
+func (v *Venue) noteReport(o venue.Order, r *OrderReport) {
+	delete(v.conclusiveAt, o.ID)
+	if v.stop.id == o.ID {
+		v.stop.suspect = false
 	}
-	if e.live.id != o.ID {
-		e.live = liveOrder{id: o.ID}
+	if v.live.id != o.ID {
+		v.live = liveOrder{id: o.ID}
 	}
-	e.live.ref = cmp.Or(r.Ref, e.live.ref)
-	e.live.ms = cmp.Or(r.MS, e.live.ms)
-	e.live.endMS = r.EndMS
+	v.live.ref = cmp.Or(r.Ref, v.live.ref)
+	v.live.ms = cmp.Or(r.MS, v.live.ms)
+	v.live.endMS = r.EndMS
 	if r.State == Open {
-		e.live.unlistedSince = time.Time{}
+		v.live.unlistedSince = time.Time{}
 	}
 }
 
@@ -117,14 +117,14 @@ func (e *Engine) noteReport(o venue.Order, r *OrderReport) {
 // string, by checking the open orders. That list and the executed quantity may lag. So the order
 // counts as ended only once it has been unlisted, and past its deadline or cancel, for
 // venue.ListsLag. Its fills may be booked only if the status is Inferred.
-func (e *Engine) inferStatus(ctx context.Context, o venue.Order, asked time.Time) venue.OrderStatus {
+func (v *Venue) inferStatus(ctx context.Context, o venue.Order, asked time.Time) venue.OrderStatus {
 	const why = "undocumented order status"
-	live := &e.live
+	live := &v.live
 	unlisted := !live.unlistedSince.IsZero()
-	if unlisted && !e.listsCaughtUp(o, asked) {
+	if unlisted && !v.listsCaughtUp(o, asked) {
 		return inconclusive(o, why)
 	}
-	rests, err := e.driver.Rests(ctx, o.ID, live.ref)
+	rests, err := v.driver.Rests(ctx, o.ID, live.ref)
 	switch {
 	case err != nil && err.Limited:
 		return inconclusive(o, why+"; "+err.Text)
@@ -136,18 +136,18 @@ func (e *Engine) inferStatus(ctx context.Context, o venue.Order, asked time.Time
 	case unlisted:
 		return venue.OrderStatus{Result: core.Partial, Reason: why + ", and no longer listed as open", Inferred: true}
 	}
-	live.unlistedSince = e.now()
+	live.unlistedSince = v.now()
 	return inconclusive(o, why)
 }
 
 // listsCaughtUp reports whether a response requested at asked is late enough to reflect the live
 // order's end, despite venue.ListsLag.
-func (e *Engine) listsCaughtUp(o venue.Order, asked time.Time) bool {
-	ended := e.now().Add(e.lifeLeft(o))
-	if e.cancelAccepted(o) {
-		ended = e.stop.cancelledAt
+func (v *Venue) listsCaughtUp(o venue.Order, asked time.Time) bool {
+	ended := v.now().Add(v.lifeLeft(o))
+	if v.cancelAccepted(o) {
+		ended = v.stop.cancelledAt
 	}
-	return min(asked.Sub(ended), asked.Sub(e.live.unlistedSince)) >= venue.ListsLag
+	return min(asked.Sub(ended), asked.Sub(v.live.unlistedSince)) >= venue.ListsLag
 }
 
 // contradicts reports whether r has an agent's client order ID other than o's, or the opposite
@@ -166,17 +166,17 @@ func (r *OrderReport) MayBe(o venue.Order) bool {
 
 // submitted returns the quantity that was sent for o, and whether that is all of o apart from
 // rounding. It returns 0 if r's quantity can't have come from o.
-func (e *Engine) submitted(ctx context.Context, o venue.Order, r *OrderReport) (sent fixed.Value, whole bool) {
+func (v *Venue) submitted(ctx context.Context, o venue.Order, r *OrderReport) (sent fixed.Value, whole bool) {
 	sent, unread := r.Qty.Exact()
 	// A fallback exit, whose expiry is not known, sold at most what the account held.
 	fallback := o.Side == core.Sell && o.Expires == 0
 	switch {
 	case sent > o.Qty:
 		return 0, false
-	case sent == o.Qty, unread == nil && fallback, e.driver.Refresh(ctx, Anytime) != nil:
+	case sent == o.Qty, unread == nil && fallback, v.driver.Refresh(ctx, Anytime) != nil:
 		return sent, true
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	if unread != nil {
 		return m.Lot.RoundDown(o.Qty), true
 	}

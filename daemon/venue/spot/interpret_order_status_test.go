@@ -223,7 +223,7 @@ func TestLookupTellsTheDriverWhatSavesRequests(t *testing.T) {
 	o = x.rest()
 	x.report = nil
 	x.query(time.Hour, o, core.NotFound)
-	x.engine.Account(t.Context())
+	x.venue.Account(t.Context())
 	x.query(0, o, core.NotFound)
 	x.equal("an unlisted stop", spot.Lookup{Order: o, Ref: "7", MS: 1, Missing: true}, x.lookup)
 }

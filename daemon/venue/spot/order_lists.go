@@ -15,16 +15,16 @@ import (
 )
 
 // OpenOrders implements venue.StopOrders.
-func (e *Engine) OpenOrders(ctx context.Context) ([]venue.OpenOrder, error) {
-	return e.openOrders(ctx, Ordinary)
+func (v *Venue) OpenOrders(ctx context.Context) ([]venue.OpenOrder, error) {
+	return v.openOrders(ctx, Ordinary)
 }
 
-func (e *Engine) openOrders(ctx context.Context, need Need) (all []venue.OpenOrder, err error) {
-	defer e.tap.List("OpenOrders", &err)()
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) openOrders(ctx context.Context, need Need) (all []venue.OpenOrder, err error) {
+	defer v.tap.List("OpenOrders", &err)()
+	if err := v.checkKey(ctx); err != nil {
 		return nil, err
 	}
-	open, err := e.driver.Open(ctx, need)
+	open, err := v.driver.Open(ctx, need)
 	for _, r := range open {
 		o := venue.OpenOrder{ID: cmp.Or(r.ID, r.Ref), Stop: r.Type == StopLimit && IsAgentID(r.ID)}
 		if r.Side == core.Buy {
@@ -37,11 +37,11 @@ func (e *Engine) openOrders(ctx context.Context, need Need) (all []venue.OpenOrd
 }
 
 // since returns each order with a client order ID once.
-func (e *Engine) since(ctx context.Context, ms int64, need Need) ([]OrderReport, error) {
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) since(ctx context.Context, ms int64, need Need) ([]OrderReport, error) {
+	if err := v.checkKey(ctx); err != nil {
 		return nil, err
 	}
-	all, err := e.driver.Since(ctx, ms, need)
+	all, err := v.driver.Since(ctx, ms, need)
 	seen := map[string]bool{"": true}
 	return slices.DeleteFunc(all, func(r OrderReport) bool {
 		omit := seen[r.ID]
@@ -51,9 +51,9 @@ func (e *Engine) since(ctx context.Context, ms int64, need Need) ([]OrderReport,
 }
 
 // OrdersSince implements venue.OrderLister.
-func (e *Engine) OrdersSince(ctx context.Context, ms int64) (all []venue.Listed, err error) {
-	defer e.tap.List("OrdersSince", &err)()
-	reports, err := e.since(ctx, ms, Ordinary)
+func (v *Venue) OrdersSince(ctx context.Context, ms int64) (all []venue.Listed, err error) {
+	defer v.tap.List("OrdersSince", &err)()
+	reports, err := v.since(ctx, ms, Ordinary)
 	for _, r := range reports {
 		var s Sums
 		o := venue.Listed{ID: r.ID, MS: r.MS, State: venue.StateOf(r.State == Open, s.Keep(r.Executed.Exact()))}
@@ -76,15 +76,15 @@ var plainRef = regexp.MustCompile(`^[A-Za-z0-9-]{1,24}$`)
 const staleness = 2 * time.Minute
 
 // TradesSince implements venue.SaleLister.
-func (e *Engine) TradesSince(ctx context.Context, c core.Covered) (trades []venue.Trade, _ error) {
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) TradesSince(ctx context.Context, c core.Covered) (trades []venue.Trade, _ error) {
+	if err := v.checkKey(ctx); err != nil {
 		return nil, err
 	}
-	reports, err := e.driver.Ended(ctx, c.MS-staleness.Milliseconds())
+	reports, err := v.driver.Ended(ctx, c.MS-staleness.Milliseconds())
 	if err != nil {
 		return nil, err
 	}
-	since := c.MS + e.driver.ServerTime().Sub(e.clock.Wall()).Milliseconds()
+	since := c.MS + v.driver.ServerTime().Sub(v.clock.Wall()).Milliseconds()
 	// If the stop had ended before that tick, the tick had cached responses, which hid later sales.
 	since = min(since, cmp.Or(c.UnlockedMS, since))
 	slices.SortFunc(reports, func(a, b OrderReport) int {
@@ -125,10 +125,10 @@ func saleOf(ctx context.Context, r *OrderReport, executed fixed.Value) (core.Sal
 }
 
 // spend counts a buy against the limits of the key's owner, or returns why it is denied.
-func (e *Engine) spend(ctx context.Context, o venue.Order) error {
-	return e.spender.Spend(e.spendLimit, e.clock.Wall(), o.ID, o.Qty, o.Limit,
+func (v *Venue) spend(ctx context.Context, o venue.Order) error {
+	return v.spender.Spend(v.spendLimit, v.clock.Wall(), o.ID, o.Qty, o.Limit,
 		func(ms int64) (buys []credential.Buy, err error) {
-			reports, err := e.since(ctx, ms, Flat)
+			reports, err := v.since(ctx, ms, Flat)
 			for _, r := range reports {
 				cost, err := r.Cost.Down()
 				if err != nil {

@@ -21,22 +21,22 @@ func Fact[T any](value T, err error) venue.Fact[T] {
 }
 
 // Inspect implements venue.Inspector.
-func (e *Engine) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
-	f := e.driver.Describe(ctx)
-	f.OpenOrders = Fact(e.openOrders(ctx, Flat))
+func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
+	f := v.driver.Describe(ctx)
+	f.OpenOrders = Fact(v.openOrders(ctx, Flat))
 	if probe.Qty > 0 {
-		f.Rejection = rejection(e.validate(ctx, probe))
-		f.Denial = e.spendLimit.Fits(probe.Qty, probe.Limit)
+		f.Rejection = rejection(v.validate(ctx, probe))
+		f.Denial = v.spendLimit.Fits(probe.Qty, probe.Limit)
 	}
 	return f
 }
 
 // ValidateStop implements venue.StopValidator.
-func (e *Engine) ValidateStop(ctx context.Context, stop venue.Order) venue.Fact[string] {
-	if err := e.driver.Refresh(ctx, BeforeSell); err != nil {
+func (v *Venue) ValidateStop(ctx context.Context, stop venue.Order) venue.Fact[string] {
+	if err := v.driver.Refresh(ctx, BeforeSell); err != nil {
 		return venue.Failed[string](err)
 	}
-	f := e.validate(ctx, stop)
+	f := v.validate(ctx, stop)
 	if f != nil && f.Kind == NoFunds { // the exchange misses the coins, and has not judged the stop
 		return venue.Fact[string]{}
 	}
@@ -44,17 +44,17 @@ func (e *Engine) ValidateStop(ctx context.Context, stop venue.Order) venue.Fact[
 }
 
 // ValidateSell implements venue.SellValidator.
-func (e *Engine) ValidateSell(ctx context.Context, sell venue.Order) venue.Fact[string] {
-	if err := e.driver.Refresh(ctx, Anytime); err != nil {
+func (v *Venue) ValidateSell(ctx context.Context, sell venue.Order) venue.Fact[string] {
+	if err := v.driver.Refresh(ctx, Anytime); err != nil {
 		return venue.Failed[string](err)
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	if m.NoSells != "" {
 		return venue.Fact[string]{Err: m.NoSells}
 	}
 	sell.ID = validationID
 	sell.Qty = max(sell.Qty, m.Lot.Step)
-	f := e.validate(ctx, sell)
+	f := v.validate(ctx, sell)
 	if f != nil && slices.Contains([]Kind{NoFunds, OutOfBounds, BadPrice}, f.Kind) {
 		return venue.Known("")
 	}
@@ -62,11 +62,11 @@ func (e *Engine) ValidateSell(ctx context.Context, sell venue.Order) venue.Fact[
 }
 
 // validate has the exchange check an order. One that does not fit the market's rules is Rejected.
-func (e *Engine) validate(ctx context.Context, o venue.Order) *Error {
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) validate(ctx context.Context, o venue.Order) *Error {
+	if err := v.checkKey(ctx); err != nil {
 		return &Error{Kind: Unsent, Text: err.Error()}
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	t, err := m.fit(o)
 	if err != nil {
 		return &Error{Kind: Rejected, Text: err.Error()}
@@ -74,9 +74,9 @@ func (e *Engine) validate(ctx context.Context, o venue.Order) *Error {
 	// The preflight's buy tries the deadline that real orders have. A test sell has none, so that a
 	// wrong clock can't hold up an exit before it has begun.
 	if o.Side == core.Buy {
-		t.Deadline = e.driver.ServerTime().Add(e.timing.MaxLife)
+		t.Deadline = v.driver.ServerTime().Add(v.timing.MaxLife)
 	}
-	return e.driver.Validate(ctx, t)
+	return v.driver.Validate(ctx, t)
 }
 
 // rejection returns why the exchange would reject an order, or "", given the result of its validation.

@@ -25,9 +25,9 @@ func TestValidationsJudgeOnlyWhatTheyAskAbout(t *testing.T) {
 		x := newExchange(t)
 		x.fail("Validate", kind)
 		x.equal(fmt.Sprint("buy, stop and sell after kind ", kind), want, [3]venue.Fact[string]{
-			x.engine.Inspect(t.Context(), x.buy()).Rejection,
-			x.engine.ValidateStop(t.Context(), x.stop()),
-			x.engine.ValidateSell(t.Context(), x.sell()),
+			x.venue.Inspect(t.Context(), x.buy()).Rejection,
+			x.venue.ValidateStop(t.Context(), x.stop()),
+			x.venue.ValidateSell(t.Context(), x.sell()),
 		})
 	}
 }
@@ -35,7 +35,7 @@ func TestValidationsJudgeOnlyWhatTheyAskAbout(t *testing.T) {
 func TestInspectValidatesOnlyAProbeWithAQuantity(t *testing.T) {
 	for qty, want := range map[string]bool{"0": false, "0.000000001": true} {
 		x := newExchange(t)
-		x.equal(qty, want, x.engine.Inspect(t.Context(), x.order(core.Buy, qty, "2010", "0")).Rejection.Known)
+		x.equal(qty, want, x.venue.Inspect(t.Context(), x.order(core.Buy, qty, "2010", "0")).Rejection.Known)
 	}
 }
 
@@ -45,20 +45,20 @@ func TestOpenOrdersTellAnAgentsStopFromTheOwners(t *testing.T) {
 	x.list = []spot.OrderReport{
 		{ID: id, Type: spot.StopLimit}, {ID: id}, {ID: "mine", Type: spot.StopLimit}, {Ref: "7", Type: spot.StopLimit},
 	}
-	got, _ := x.engine.OpenOrders(t.Context())
+	got, _ := x.venue.OpenOrders(t.Context())
 	x.equal("orders", []venue.OpenOrder{{ID: id, Stop: true}, {ID: id}, {ID: "mine"}, {ID: "7"}}, got)
 }
 
 func TestValidationWithAUsedNonceHasNoResult(t *testing.T) {
 	x := newExchange(t)
 	x.fails["Validate"] = &spot.Error{Kind: spot.Rejected, Replay: true}
-	x.equal("known", false, x.engine.ValidateSell(t.Context(), x.sell()).Known)
+	x.equal("known", false, x.venue.ValidateSell(t.Context(), x.sell()).Known)
 }
 
 func TestMarketWithoutSellsValidatesNoneAndShowsInTheAccount(t *testing.T) {
 	x := newExchange(t)
-	x.equal("open", venue.Known(""), x.engine.ValidateSell(t.Context(), x.sell()))
+	x.equal("open", venue.Known(""), x.venue.ValidateSell(t.Context(), x.sell()))
 	x.market.NoSells = "closed"
-	x.equal("closed", venue.Fact[string]{Err: "closed"}, x.engine.ValidateSell(t.Context(), x.sell()))
-	x.equal("sells rejected", true, x.engine.Account(t.Context()).SellsRejected)
+	x.equal("closed", venue.Fact[string]{Err: "closed"}, x.venue.ValidateSell(t.Context(), x.sell()))
+	x.equal("sells rejected", true, x.venue.Account(t.Context()).SellsRejected)
 }

@@ -31,14 +31,14 @@ type openStop struct {
 // from the balance, they still count for venue.ListsLag, because the stop's status may not show its
 // fill yet. Coins that our cancel has not freed yet count too, or the position would be
 // sold as missing.
-func (e *Engine) Account(ctx context.Context) (a core.Account) {
-	defer e.tap.Account(&a)()
-	if err := e.checkKey(ctx); err != nil {
+func (v *Venue) Account(ctx context.Context) (a core.Account) {
+	defer v.tap.Account(&a)()
+	if err := v.checkKey(ctx); err != nil {
 		return core.Account{Err: err.Error()}
 	}
-	stop := &e.stop
-	a = e.driver.Balances(ctx, stop.id != "")
-	m := e.driver.Market()
+	stop := &v.stop
+	a = v.driver.Balances(ctx, stop.id != "")
+	m := v.driver.Market()
 	a.SellsRejected = m.NoSells != ""
 	if a.Err != "" {
 		return a
@@ -46,7 +46,7 @@ func (e *Engine) Account(ctx context.Context) (a core.Account) {
 	ours := min(a.Held, stop.locked)
 	a.Base = venue.AddBalances(a.Base, ours)
 	a.Held -= ours
-	if late := min(a.Held, e.released-a.Base); late > 0 && e.freeing() {
+	if late := min(a.Held, v.released-a.Base); late > 0 && v.freeing() {
 		a.Base += late
 		a.Held -= late
 		a.Assumed = true
@@ -55,10 +55,10 @@ func (e *Engine) Account(ctx context.Context) (a core.Account) {
 	case a.Base >= m.Lot.RoundDown(stop.locked):
 		stop.uncoveredAt = time.Time{}
 	case stop.uncoveredAt.IsZero():
-		stop.uncoveredAt = e.now()
+		stop.uncoveredAt = v.now()
 		stop.suspect = true
 	}
-	if e.lags(stop.uncoveredAt) {
+	if v.lags(stop.uncoveredAt) {
 		a.Base = stop.locked
 		a.Assumed = true
 	}
@@ -66,94 +66,94 @@ func (e *Engine) Account(ctx context.Context) (a core.Account) {
 }
 
 // freeing reports whether the exchange may still hold the coins of a stop that we have cancelled.
-func (e *Engine) freeing() bool {
-	return e.released > 0 && venue.Within(e.now(), e.stopEndedAt, venue.FreeLag)
+func (v *Venue) freeing() bool {
+	return v.released > 0 && venue.Within(v.now(), v.stopEndedAt, venue.FreeLag)
 }
 
 // ExpectRelease implements venue.Releaser.
-func (e *Engine) ExpectRelease(qty fixed.Value) {
-	e.released = qty
-	e.stopEndedAt = e.now()
+func (v *Venue) ExpectRelease(qty fixed.Value) {
+	v.released = qty
+	v.stopEndedAt = v.now()
 }
 
 // noteReleased updates the quantity that our cancel has released, given the status of a sell.
-func (e *Engine) noteReleased(o venue.Order, status *venue.OrderStatus) {
+func (v *Venue) noteReleased(o venue.Order, status *venue.OrderStatus) {
 	cancelled := status.Result == core.Cancelled || status.Result == core.Partial
 	switch {
-	case cancelled && e.stop.id == o.ID && e.stop.cancelSent:
-		e.released = o.Qty - o.Booked.Qty
+	case cancelled && v.stop.id == o.ID && v.stop.cancelSent:
+		v.released = o.Qty - o.Booked.Qty
 	case o.Trigger > 0 && status.Result == core.Pending:
-		e.released = 0
+		v.released = 0
 	}
 	for _, f := range status.Fills {
-		e.released = max(e.released-f.Qty, 0)
+		v.released = max(v.released-f.Qty, 0)
 	}
 }
 
 // cancelAccepted reports whether o is our stop, and the exchange has accepted its cancel.
-func (e *Engine) cancelAccepted(o venue.Order) bool {
-	return e.stop.id == o.ID && !e.stop.cancelledAt.IsZero()
+func (v *Venue) cancelAccepted(o venue.Order) bool {
+	return v.stop.id == o.ID && !v.stop.cancelledAt.IsZero()
 }
 
 // track notes the status of o, and returns it.
-func (e *Engine) track(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
+func (v *Venue) track(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
 	if o.Trigger > 0 {
-		e.dateStop(o, &status)
+		v.dateStop(o, &status)
 	}
 	if o.Side == core.Sell {
-		e.noteReleased(o, &status)
+		v.noteReleased(o, &status)
 	}
 	final := status.Result.Final()
-	if final && status.Result != core.NotFound && e.live.id == o.ID { // the lists may lag
-		e.live = liveOrder{}
+	if final && status.Result != core.NotFound && v.live.id == o.ID { // the lists may lag
+		v.live = liveOrder{}
 	}
-	superseded := final && e.stop.id != o.ID && e.stop.id != ""
+	superseded := final && v.stop.id != o.ID && v.stop.id != ""
 	if o.Trigger == 0 || superseded {
 		return status
 	}
-	return e.trackStop(o, status)
+	return v.trackStop(o, status)
 }
 
 // dateStop sets External and MS in the status of a stop.
-func (e *Engine) dateStop(o venue.Order, status *venue.OrderStatus) {
-	if e.live.id != o.ID || status.Result != core.Cancelled && status.Result != core.Partial {
+func (v *Venue) dateStop(o venue.Order, status *venue.OrderStatus) {
+	if v.live.id != o.ID || status.Result != core.Cancelled && status.Result != core.Partial {
 		return
 	}
-	status.External = e.stop.id != o.ID || !e.stop.cancelSent
-	status.MS = e.live.endMS
+	status.External = v.stop.id != o.ID || !v.stop.cancelSent
+	status.MS = v.live.endMS
 }
 
-func (e *Engine) trackStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
-	if e.stop.id != o.ID {
-		e.stop = openStop{id: o.ID}
+func (v *Venue) trackStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
+	if v.stop.id != o.ID {
+		v.stop = openStop{id: o.ID}
 	}
 	switch {
 	case status.Result == core.NotFound: // it may have just closed
-		e.stop = openStop{id: o.ID, cancelledAt: e.stop.cancelledAt, cancelSent: e.stop.cancelSent}
-		if _, waiting := e.conclusiveAt[o.ID]; !waiting { // the loop needs this result twice
-			e.conclusiveAt[o.ID] = e.now().Add(venue.ListsLag)
+		v.stop = openStop{id: o.ID, cancelledAt: v.stop.cancelledAt, cancelSent: v.stop.cancelSent}
+		if _, waiting := v.conclusiveAt[o.ID]; !waiting { // the loop needs this result twice
+			v.conclusiveAt[o.ID] = v.now().Add(venue.ListsLag)
 		}
 		return status
 	case status.Result.Final():
 		if status.Result != core.Rejected {
-			e.stopEndedAt = e.now()
+			v.stopEndedAt = v.now()
 		}
-		e.stop = openStop{}
+		v.stop = openStop{}
 		return status
-	case status.Result == core.Pending && e.lags(e.stop.cancelledAt):
+	case status.Result == core.Pending && v.lags(v.stop.cancelledAt):
 		status.Result = core.Ambiguous
 		status.Reason = "cancelled, but still listed as open"
 	case status.Result == core.Pending: // no list lags that long, so another cancel must be possible
-		e.stop.cancelledAt = time.Time{}
-		e.stop.cancelSent = false
+		v.stop.cancelledAt = time.Time{}
+		v.stop.cancelSent = false
 	}
-	e.stop.locked = o.Qty - o.Booked.Qty
+	v.stop.locked = o.Qty - o.Booked.Qty
 	for _, f := range status.Fills {
-		e.stop.locked -= f.Qty
+		v.stop.locked -= f.Qty
 	}
-	e.stop.restingAt = time.Time{}
+	v.stop.restingAt = time.Time{}
 	if status.Result == core.Pending && len(status.Fills) == 0 {
-		e.stop.restingAt = e.now()
+		v.stop.restingAt = v.now()
 	}
 	return status
 }

@@ -114,7 +114,7 @@ func TestAccountCountsTheCoinsOfOurStop(t *testing.T) {
 	} {
 		x.age += c.after
 		x.account = core.Account{Base: val(c.free), Held: val(c.held)}
-		got := x.engine.Account(t.Context())
+		got := x.venue.Account(t.Context())
 		x.equal(c.name, c.want, fmt.Sprint(got.Base, got.Held))
 	}
 }
@@ -122,12 +122,12 @@ func TestAccountCountsTheCoinsOfOurStop(t *testing.T) {
 func TestMissingCoinsBypassTheCacheOnce(t *testing.T) {
 	x := newExchange(t)
 	o := x.rest()
-	x.engine.Account(t.Context())
+	x.venue.Account(t.Context())
 	x.query(0, x.buy(), core.Pending)
 	x.equal("another order is urgent", false, x.lookup.Urgent)
 	x.calls = nil
 	for range 2 {
-		x.engine.Account(t.Context())
+		x.venue.Account(t.Context())
 		x.query(0, o, core.Pending)
 		x.called("Find")
 	}
@@ -138,7 +138,7 @@ func TestQueryCachesNoStopWithUnbookedFills(t *testing.T) {
 	x.show(spot.Open, "0.04")
 	x.equal("fills", fill("0.04", "0.2"), x.query(0, x.rest(), core.Pending).Fills)
 	x.account.Held = val("1")
-	x.equal("the coins that it locks", val("0.06"), x.engine.Account(t.Context()).Base)
+	x.equal("the coins that it locks", val("0.06"), x.venue.Account(t.Context()).Base)
 }
 
 func TestNewStopReplacesOneThatWasNotFound(t *testing.T) {
@@ -151,7 +151,7 @@ func TestNewStopReplacesOneThatWasNotFound(t *testing.T) {
 	x.show(spot.Closed, "0")
 	x.query(0, first, core.Cancelled)
 	x.account.Held = val("0.1")
-	x.equal("the coins that it locks", val("0.1"), x.engine.Account(t.Context()).Base)
+	x.equal("the coins that it locks", val("0.1"), x.venue.Account(t.Context()).Base)
 }
 
 func TestCancelOfAnImmediateOrderNeedsRoomForItsStatus(t *testing.T) {
@@ -189,7 +189,7 @@ func TestAccountCountsOnlyTheCoinsThatOurCancelHasYetToFree(t *testing.T) {
 		x.cancel(x.rest(), core.Cancelled)
 		x.account = onHold
 		c.then(x)
-		x.equal(name, c.want, x.engine.Account(t.Context()))
+		x.equal(name, c.want, x.venue.Account(t.Context()))
 	}
 }
 
@@ -201,6 +201,6 @@ func TestCancelKeepsAStopIfThePartialExitOrTheRestIsTooSmall(t *testing.T) {
 		o := x.rest()
 		o.Successor = x.stop().Action
 		o.PartialExit = core.Action{Qty: val(qty), Reference: val("2000")}
-		x.equal(qty, want, x.engine.Cancel(t.Context(), o).Result)
+		x.equal(qty, want, x.venue.Cancel(t.Context(), o).Result)
 	}
 }

@@ -13,34 +13,34 @@ import (
 const remembered = 64
 
 // Do implements venue.Venue. It submits the order once.
-func (e *Engine) Do(ctx context.Context, o venue.Order) (result venue.OrderStatus) {
-	defer e.tap.Order("Do", o, &result)()
-	if _, sent := e.termsOf(o.ID); sent {
-		return e.Query(ctx, o)
+func (v *Venue) Do(ctx context.Context, o venue.Order) (result venue.OrderStatus) {
+	defer v.tap.Order("Do", o, &result)()
+	if _, sent := v.termsOf(o.ID); sent {
+		return v.Query(ctx, o)
 	}
-	t, denial := e.prepare(ctx, o)
+	t, denial := v.prepare(ctx, o)
 	if denial != nil {
 		return *denial
 	}
-	e.sent = append(e.sent[max(len(e.sent)+1-remembered, 0):], t)
-	r, err := e.driver.Place(ctx, t)
+	v.sent = append(v.sent[max(len(v.sent)+1-remembered, 0):], t)
+	r, err := v.driver.Place(ctx, t)
 	if err != nil {
-		return e.track(o, e.retryStop(o, e.failed(ctx, o, t, err)))
+		return v.track(o, v.retryStop(o, v.failed(ctx, o, t, err)))
 	}
-	e.stopsRejectedSince = time.Time{}
+	v.stopsRejectedSince = time.Time{}
 	// An exchange that shows a new stop with other terms would otherwise have it replaced without end.
-	e.sent[len(e.sent)-1] = r.shown(t)
-	status := e.settle(ctx, o, r, e.now())
+	v.sent[len(v.sent)-1] = r.shown(t)
+	status := v.settle(ctx, o, r, v.now())
 	missed := status.Result == core.Cancelled || status.Result == core.Partial
-	if m := e.driver.Market(); missed && o.Side == core.Sell && m.Floor > max(o.Limit, m.Tick) {
+	if m := v.driver.Market(); missed && o.Side == core.Sell && m.Floor > max(o.Limit, m.Tick) {
 		status.Reason += fmt.Sprintf("; the exchange's price band allows no limit below %s", m.down(m.Floor))
 	}
-	return e.track(o, status)
+	return v.track(o, status)
 }
 
 // termsOf returns the terms of an order, if this process has submitted it.
-func (e *Engine) termsOf(id string) (Terms, bool) {
-	for _, t := range e.sent {
+func (v *Venue) termsOf(id string) (Terms, bool) {
+	for _, t := range v.sent {
 		if t.ID == id {
 			return t, true
 		}
@@ -49,40 +49,40 @@ func (e *Engine) termsOf(id string) (Terms, bool) {
 }
 
 // prepare returns the order's terms, or its final status if it must not be submitted.
-func (e *Engine) prepare(ctx context.Context, o venue.Order) (t Terms, denial *venue.OrderStatus) {
+func (v *Venue) prepare(ctx context.Context, o venue.Order) (t Terms, denial *venue.OrderStatus) {
 	if !IsAgentID(o.ID) {
 		return t, denied(fmt.Errorf("expected a client order ID of 32 hex digits, found %q", o.ID))
 	}
-	expires := e.now().Add(e.timing.MaxLife)
+	expires := v.now().Add(v.timing.MaxLife)
 	if o.Expires != 0 { // before any request, because the wall clock may be set meanwhile
-		expires = e.now().Add(e.clock.Until(o.Expires))
+		expires = v.now().Add(v.clock.Until(o.Expires))
 	}
-	if err := e.checkKey(ctx); err != nil {
+	if err := v.checkKey(ctx); err != nil {
 		return t, deniedForNow(err)
 	}
 	refreshReason := BeforeBuy
 	if o.Side == core.Sell {
 		refreshReason = BeforeSell
 	}
-	if err := e.driver.Refresh(ctx, refreshReason); err != nil {
+	if err := v.driver.Refresh(ctx, refreshReason); err != nil {
 		return t, deniedForNow(err)
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	if o.Side == core.Sell && 0 < o.Qty && o.Qty < m.Lot.Step { // any larger sell is the exchange's to reject
 		return t, new(dust(o, fmt.Sprintf("below the exchange's quantity step of %s", m.Lot.Step)))
 	}
 	t, err := m.fit(o)
 	if err == nil && o.Side == core.Buy {
-		err = e.spend(ctx, o)
+		err = v.spend(ctx, o)
 	}
 	if err != nil {
 		return t, denied(err)
 	}
-	server := e.driver.ServerTime() // first, so that a pause of this process makes the deadline earlier
-	life := min(expires.Sub(e.now()), e.timing.MaxLife)
-	if life < e.timing.MinLife {
+	server := v.driver.ServerTime() // first, so that a pause of this process makes the deadline earlier
+	life := min(expires.Sub(v.now()), v.timing.MaxLife)
+	if life < v.timing.MinLife {
 		return t, deniedForNow(fmt.Errorf("it expires in %v, but the exchange needs a deadline at least %v ahead",
-			life.Round(time.Millisecond), e.timing.MinLife))
+			life.Round(time.Millisecond), v.timing.MinLife))
 	}
 	t.Deadline = server.Add(life)
 	return t, nil
@@ -102,7 +102,7 @@ func dust(o venue.Order, why string) venue.OrderStatus {
 
 // failed returns the status of an order whose submission failed. If the exchange objected to it, in
 // whatever words, the rules are read again. A sell is dust if it is below the minimums then.
-func (e *Engine) failed(ctx context.Context, o venue.Order, sent Terms, f *Error) venue.OrderStatus {
+func (v *Venue) failed(ctx context.Context, o venue.Order, sent Terms, f *Error) venue.OrderStatus {
 	status := venue.OrderStatus{Result: core.Ambiguous, Reason: f.Text, Replay: f.Replay}
 	switch {
 	case f.Kind == Unsent:
@@ -112,12 +112,12 @@ func (e *Engine) failed(ctx context.Context, o venue.Order, sent Terms, f *Error
 	case f.Kind != Undocumented:
 		return status
 	}
-	before := e.driver.Market()
-	refreshed := e.driver.Refresh(ctx, AfterRejection) == nil
+	before := v.driver.Market()
+	refreshed := v.driver.Refresh(ctx, AfterRejection) == nil
 	if f.Replay {
 		return status
 	}
-	m := e.driver.Market()
+	m := v.driver.Market()
 	knowsMinimums := refreshed && m.Status != core.Delisted
 	if why := m.tooSmall(o.Qty, o.Reference); why != "" && o.Side == core.Sell && knowsMinimums {
 		return dust(o, why)
@@ -125,8 +125,8 @@ func (e *Engine) failed(ctx context.Context, o venue.Order, sent Terms, f *Error
 	if status.Result != core.Rejected {
 		return status
 	}
-	onHold := f.Kind == NoFunds && e.freeing()
-	if isExit(o) && (onHold || f.Kind == NoFunds && e.lags(e.stopEndedAt)) {
+	onHold := f.Kind == NoFunds && v.freeing()
+	if isExit(o) && (onHold || f.Kind == NoFunds && v.lags(v.stopEndedAt)) {
 		return venue.OrderStatus{Result: core.Cancelled, Transient: true, Reason: f.Text}
 	}
 	again, _ := m.fit(o) // an error gives other terms too
@@ -146,15 +146,15 @@ func isExit(o venue.Order) bool { return o.Side == core.Sell && o.Trigger == 0 }
 // retryStop makes the rejection of a stop transient, until stops have been rejected for
 // venue.ListsLag. A final rejection sells the position, and the exchange may only be late in crediting
 // a buy. A rejection that is transient anyway, as for coins still on hold, ends the series.
-func (e *Engine) retryStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
+func (v *Venue) retryStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {
 	final := status.Result == core.Rejected && !status.Transient && !status.WouldTrigger
 	if o.Trigger == 0 || !final {
-		e.stopsRejectedSince = time.Time{}
+		v.stopsRejectedSince = time.Time{}
 		return status
 	}
-	if e.stopsRejectedSince.IsZero() {
-		e.stopsRejectedSince = e.now()
+	if v.stopsRejectedSince.IsZero() {
+		v.stopsRejectedSince = v.now()
 	}
-	status.Transient = e.lags(e.stopsRejectedSince)
+	status.Transient = v.lags(v.stopsRejectedSince)
 	return status
 }

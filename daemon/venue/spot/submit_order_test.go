@@ -89,7 +89,7 @@ func TestDoRoundsTowardsSafety(t *testing.T) {
 		x.market.MaxQty = val("0.5")
 		x.market.MaxNotional = val("1200")
 		x.market.Floor = val("400")
-		x.engine.Do(t.Context(), x.order(c.side, c.qty, c.limit, c.trigger))
+		x.venue.Do(t.Context(), x.order(c.side, c.qty, c.limit, c.trigger))
 		x.equal(fmt.Sprint(c), c.want, fmt.Sprint(x.terms.Qty, x.terms.Limit, x.terms.Trigger))
 	}
 }
@@ -156,7 +156,7 @@ func TestFailureDecidesTheResult(t *testing.T) {
 	} {
 		x := newExchange(t)
 		x.fail("Place", kind)
-		x.equal(fmt.Sprint("kind ", kind), want, x.engine.Do(t.Context(), x.sell()))
+		x.equal(fmt.Sprint("kind ", kind), want, x.venue.Do(t.Context(), x.sell()))
 	}
 }
 
@@ -240,7 +240,7 @@ func TestSellThatMissesNamesThePriceBand(t *testing.T) {
 		x := newExchange(t)
 		x.market.Floor = val("1800")
 		x.show(spot.Closed, c.executed)
-		got := x.engine.Do(t.Context(), x.order(c.side, "0.1", c.limit, "0"))
+		got := x.venue.Do(t.Context(), x.order(c.side, "0.1", c.limit, "0"))
 		x.equal(fmt.Sprint(c), c.want, strings.Contains(got.Reason, "no limit below 1800"))
 	}
 }

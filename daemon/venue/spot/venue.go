@@ -10,8 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
-// Engine trades one market through a Driver. It is not safe for concurrent use.
-type Engine struct {
+// Venue trades one market through a Driver. It is not safe for concurrent use.
+type Venue struct {
 	reads
 	driver     Driver
 	timing     Timing
@@ -38,20 +38,20 @@ type Engine struct {
 }
 
 var (
-	_ venue.Venue         = (*Engine)(nil)
-	_ venue.StopOrders    = (*Engine)(nil)
-	_ venue.OrderLister   = (*Engine)(nil)
-	_ venue.SaleLister    = (*Engine)(nil)
-	_ venue.KeyChecker    = (*Engine)(nil)
-	_ venue.Prober        = (*Engine)(nil)
-	_ venue.Inspector     = (*Engine)(nil)
-	_ venue.StopValidator = (*Engine)(nil)
-	_ venue.SellValidator = (*Engine)(nil)
+	_ venue.Venue         = (*Venue)(nil)
+	_ venue.StopOrders    = (*Venue)(nil)
+	_ venue.OrderLister   = (*Venue)(nil)
+	_ venue.SaleLister    = (*Venue)(nil)
+	_ venue.KeyChecker    = (*Venue)(nil)
+	_ venue.Prober        = (*Venue)(nil)
+	_ venue.Inspector     = (*Venue)(nil)
+	_ venue.StopValidator = (*Venue)(nil)
+	_ venue.SellValidator = (*Venue)(nil)
 )
 
-// New returns an Engine. It makes no request.
-func New(d Driver, t Timing, budget credential.SpendLimit, clock venue.Clock) *Engine {
-	return &Engine{
+// New returns a Venue. It makes no request.
+func New(d Driver, t Timing, budget credential.SpendLimit, clock venue.Clock) *Venue {
+	return &Venue{
 		reads:        d,
 		driver:       d,
 		timing:       t,
@@ -63,13 +63,13 @@ func New(d Driver, t Timing, budget credential.SpendLimit, clock venue.Clock) *E
 }
 
 // Record implements transcript.Recorder.
-func (e *Engine) Record(t *transcript.Transcript) { e.tap = e.driver.Record(t) }
+func (v *Venue) Record(t *transcript.Transcript) { v.tap = v.driver.Record(t) }
 
-func (e *Engine) now() time.Time { return e.clock.Monotonic() }
+func (v *Venue) now() time.Time { return v.clock.Monotonic() }
 
 // IsAgentID reports whether a client order ID has the form of core.OrderID.
 func IsAgentID(id string) bool { return len(id) == 32 && strings.Trim(id, "0123456789abcdef") == "" }
 
 // lags reports whether t is set and within venue.ListsLag, so that queries may not reflect an event
 // at t yet.
-func (e *Engine) lags(t time.Time) bool { return venue.Within(e.now(), t, venue.ListsLag) }
+func (v *Venue) lags(t time.Time) bool { return venue.Within(v.now(), t, venue.ListsLag) }
