@@ -17,47 +17,47 @@ type DailyEquity struct {
 
 // history is what [Portfolio] needs of a run, apart from its figures.
 type history struct {
-	marks   []mark
+	points  []equityPoint
 	results []result
-	// limit, if set, is the number of marks beyond which only the last of each minute is kept.
+	// limit, if set, is the number of points beyond which only the last of each minute is kept.
 	limit   int
 	thinned bool
 }
 
-// mark is the equity and the price at the close of the candle that opens at ms, or at a tick.
-type mark struct {
+// equityPoint is the equity and the price at the close of the candle that opens at ms, or at a tick.
+type equityPoint struct {
 	ms            int64
 	equity, price fixed.Value
 }
 
 func (h *history) add(p *Point) {
 	const minuteMS = 60_000
-	if n := len(h.marks); h.limit > 0 && n > h.limit && h.marks[n-1].ms/minuteMS == p.MS/minuteMS {
-		h.marks = h.marks[:n-1]
+	if n := len(h.points); h.limit > 0 && n > h.limit && h.points[n-1].ms/minuteMS == p.MS/minuteMS {
+		h.points = h.points[:n-1]
 		h.thinned = true
 	}
-	h.marks = append(h.marks, mark{p.MS, p.Equity, p.Close})
+	h.points = append(h.points, equityPoint{p.MS, p.Equity, p.Close})
 }
 
-// end sets the last mark to the run's final equity, which includes the last tick's order. It also
+// end sets the last point to the run's final equity, which includes the last tick's order. It also
 // keeps what the run has realized.
 func (h *history) end(equity fixed.Value, results []result) {
-	if n := len(h.marks); n > 0 {
-		h.marks[n-1].equity = equity
+	if n := len(h.points); n > 0 {
+		h.points[n-1].equity = equity
 	}
 	h.results = results
 }
 
-// cursor walks through the marks of one market.
+// cursor walks through the points of one market.
 type cursor struct {
 	of   *Summary
-	left []mark
-	// equity and hold, the benchmark's PnL, are those of the last mark that was taken.
+	left []equityPoint
+	// equity and hold, the benchmark's PnL, are those of the last point that was taken.
 	equity fixed.Value
 	hold   float64
 }
 
-// knownMS returns when the next mark becomes known, as Row.MS does. It is MaxInt64 after the last.
+// knownMS returns when the next point becomes known, as Row.MS does. It is MaxInt64 after the last.
 func (c *cursor) knownMS() int64 {
 	switch len(c.left) {
 	case 0:
@@ -68,22 +68,22 @@ func (c *cursor) knownMS() int64 {
 	return min(c.left[0].ms+c.of.Data.SpacingMS, c.left[1].ms)
 }
 
-// marks yields the portfolio's equity whenever a candle of any market closes. Ordering by close time
-// keeps a long candle's close from counting before it is known. A mark's time is the latest open so
+// equityPoints yields the portfolio's equity whenever a candle of any market closes. Ordering by close time
+// keeps a long candle's close from counting before it is known. A point's time is the latest open so
 // far, and its price is the benchmark's equity.
-func (s *Summary) marks(m *checked) iter.Seq[mark] {
-	return func(yield func(mark) bool) {
+func (s *Summary) equityPoints(m *checked) iter.Seq[equityPoint] {
+	return func(yield func(equityPoint) bool) {
 		cursors := make([]cursor, len(s.Markets))
 		now := int64(math.MaxInt64)
 		for i, of := range s.Markets {
-			left := of.history.marks
+			left := of.history.points
 			for len(left) > 0 && left[0].ms < of.Period.FromMS { // the warm-up
 				left = left[1:]
 			}
 			cursors[i] = cursor{of: of.Summary, left: left, equity: of.EquityStart}
 			now = min(now, cursors[i].knownMS())
 		}
-		sum := mark{ms: math.MinInt64, equity: s.EquityStart}
+		sum := equityPoint{ms: math.MinInt64, equity: s.EquityStart}
 		for now != math.MaxInt64 {
 			next := int64(math.MaxInt64)
 			hold := float(s.EquityStart)
@@ -117,7 +117,7 @@ func (s *Summary) addCurves() (track, error) {
 	equity := newTrack(s.EquityStart)
 	hold := newTrack(s.EquityStart)
 	fall := drawdown{peak: s.EquityStart}
-	for at := range s.marks(&m) {
+	for at := range s.equityPoints(&m) {
 		equity.add(at.ms, float(at.equity))
 		hold.add(at.ms, float(at.price))
 		fall.add(at.equity, &m)

@@ -16,8 +16,8 @@ type Builder struct {
 	Dir string
 
 	tally    tally
-	expected map[uint64][]mark // the heads that the ledger has not reached yet, by size
-	first    uint64            // the number of the first record in lines
+	expected map[uint64][]knownHead // the heads that the ledger has not reached yet, by size
+	first    uint64                 // the number of the first record in lines
 	lines    bytes.Buffer
 }
 
@@ -30,9 +30,9 @@ func (b *Builder) Head() Head {
 // Expect before adding any piece.
 func (b *Builder) Expect(head Head, by string) {
 	if b.expected == nil {
-		b.expected = map[uint64][]mark{}
+		b.expected = map[uint64][]knownHead{}
 	}
-	m := mark{size: head.Size, leaf: head.Leaf, root: head.Root, by: by}
+	m := knownHead{size: head.Size, leaf: head.Leaf, root: head.Root, by: by}
 	b.expected[m.size] = append(b.expected[m.size], m)
 }
 
@@ -54,11 +54,11 @@ func (b *Builder) Begin(base, signatures Files) (unchecked int, err error) {
 		return 0, err
 	}
 	j := &joiner{dir: b.Dir}
-	for size, marks := range b.expected {
+	for size, knownHeads := range b.expected {
 		if f.hasPruned(size - 1) {
-			unchecked += len(marks)
+			unchecked += len(knownHeads)
 		} else {
-			j.marks = append(j.marks, marks...)
+			j.knownHeads = append(j.knownHeads, knownHeads...)
 		}
 	}
 	result := VerifyResult{ByKind: map[Kind]uint64{}}
@@ -73,7 +73,7 @@ func (b *Builder) Begin(base, signatures Files) (unchecked int, err error) {
 		return 0, b.misfit("a base with only the ledger's records", "other bytes too")
 	}
 	b.tally = j.tally
-	maps.DeleteFunc(b.expected, func(size uint64, _ []mark) bool { return size <= b.tally.tree.size })
+	maps.DeleteFunc(b.expected, func(size uint64, _ []knownHead) bool { return size <= b.tally.tree.size })
 	return unchecked, nil
 }
 

@@ -150,12 +150,12 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 
 // examineAll runs the checks that Open documents. It fills found and the ledger's state.
 func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, error) {
-	j := joiner{dir: l.dir, marks: []mark{known.mark()}}
+	j := joiner{dir: l.dir, knownHeads: []knownHead{known.knownHead()}}
 	if f.checkpoint != nil {
-		j.marks = append(j.marks, f.checkpoint.mark("signed checkpoint in the folder"))
+		j.knownHeads = append(j.knownHeads, f.checkpoint.knownHead("signed checkpoint in the folder"))
 		l.signed = *f.checkpoint
 	}
-	j.marks = append(j.marks, mark{origin: f.origin(), by: publicName})
+	j.knownHeads = append(j.knownHeads, knownHead{origin: f.origin(), by: publicName})
 	if err := l.rebuildTrees(f); err != nil {
 		return nil, err
 	}
@@ -168,11 +168,11 @@ func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, 
 	torn, err := readAll(l.dir, f.tail, &c, func(r *Record) error {
 		found.note(r)
 		l.take(r)
-		for i := range j.marks {
-			if j.marks[i].size != l.tally.tree.size {
+		for i := range j.knownHeads {
+			if j.knownHeads[i].size != l.tally.tree.size {
 				continue
 			}
-			if err := j.marks[i].compare(r.Leaf, l.tally.tree.root()); err != nil {
+			if err := j.knownHeads[i].compare(r.Leaf, l.tally.tree.root()); err != nil {
 				return err
 			}
 		}
@@ -181,8 +181,8 @@ func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, 
 	if err != nil {
 		return nil, err
 	}
-	for i := range j.marks {
-		if err := j.marks[i].complete(l.tally.tree.size, l.tally.founder); err != nil {
+	for i := range j.knownHeads {
+		if err := j.knownHeads[i].complete(l.tally.tree.size, l.tally.founder); err != nil {
 			return nil, err
 		}
 	}

@@ -254,9 +254,9 @@ func (s *slowReader) Read(b []byte) (int, error) {
 
 // joiner joins checked parts, in the order of the ledger.
 type joiner struct {
-	dir   string
-	tally tally
-	marks []mark
+	dir        string
+	tally      tally
+	knownHeads []knownHead
 }
 
 // follows checks that the part's first record follows from the part before.
@@ -282,11 +282,11 @@ func (j *joiner) join(p *part) error {
 		whole := j.tally.tree.clone()
 		whole.join(&s.tree, nil)
 		root := whole.root()
-		for i := range j.marks {
-			if j.marks[i].size != s.size {
+		for i := range j.knownHeads {
+			if j.knownHeads[i].size != s.size {
 				continue
 			}
-			if err := j.marks[i].compare(s.leaf, root); err != nil {
+			if err := j.knownHeads[i].compare(s.leaf, root); err != nil {
 				return err
 			}
 		}
@@ -324,8 +324,8 @@ func (j *joiner) join(p *part) error {
 // complete checks, after the last segment, that the ledger has the size and origin that each known
 // head requires.
 func (j *joiner) complete() error {
-	for i := range j.marks {
-		if err := j.marks[i].complete(j.tally.tree.size, j.tally.founder); err != nil {
+	for i := range j.knownHeads {
+		if err := j.knownHeads[i].complete(j.tally.tree.size, j.tally.founder); err != nil {
 			return err
 		}
 	}

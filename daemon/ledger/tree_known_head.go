@@ -24,9 +24,9 @@ func (t *tally) push(r *Record, joined func(n node, start uint64)) {
 	}
 }
 
-// mark is an earlier state that the ledger must have passed through. A zero leaf or root is not
-// compared. A mark of size 0 requires nothing.
-type mark struct {
+// knownHead is an earlier state that the ledger must have passed through. A zero leaf or root is not
+// compared. A knownHead of size 0 requires nothing.
+type knownHead struct {
 	size       uint64
 	leaf, root Hash
 	origin     string // the ledger's origin at its end; "" is not compared
@@ -35,64 +35,64 @@ type mark struct {
 	saved *SavedHead // set for an auditor's head, whose failure need not be damage
 }
 
-func (h Head) mark() mark {
-	return mark{size: h.Size, leaf: h.Leaf, root: h.Root, by: "trusted or requested head"}
+func (h Head) knownHead() knownHead {
+	return knownHead{size: h.Size, leaf: h.Leaf, root: h.Root, by: "trusted or requested head"}
 }
 
-func (c *Checkpoint) mark(by string) mark {
-	return mark{size: c.Size, root: c.Root, origin: c.Origin, by: by}
+func (c *Checkpoint) knownHead(by string) knownHead {
+	return knownHead{size: c.Size, root: c.Root, origin: c.Origin, by: by}
 }
 
-// compare returns an error if the ledger's first size records differ from those of the mark.
-func (m *mark) compare(leaf, root Hash) error {
-	if !m.leaf.IsZero() && m.leaf != leaf {
-		return m.differs("leaf hash", m.leaf, leaf)
+// compare returns an error if the ledger's first size records differ from those of the known head.
+func (k *knownHead) compare(leaf, root Hash) error {
+	if !k.leaf.IsZero() && k.leaf != leaf {
+		return k.differs("leaf hash", k.leaf, leaf)
 	}
-	if !m.root.IsZero() && m.root != root {
-		return m.differs("root", m.root, root)
+	if !k.root.IsZero() && k.root != root {
+		return k.differs("root", k.root, root)
 	}
 	return nil
 }
 
-func (m *mark) differs(what string, want, got Hash) error {
-	if m.saved != nil {
-		return &missedHeadError{head: m.saved, records: m.size}
+func (k *knownHead) differs(what string, want, got Hash) error {
+	if k.saved != nil {
+		return &missedHeadError{head: k.saved, records: k.size}
 	}
 	return &CorruptionError{
-		Seq:      m.size - 1,
-		Problem:  "the ledger was rewritten: " + what + " at size " + strconv.FormatUint(m.size, 10),
-		Expected: want.String() + " (" + m.by + ")",
+		Seq:      k.size - 1,
+		Problem:  "the ledger was rewritten: " + what + " at size " + strconv.FormatUint(k.size, 10),
+		Expected: want.String() + " (" + k.by + ")",
 		Found:    got.String(),
 	}
 }
 
 // compareSealed checks the earlier head m using only stored hashes, without reading records. m must
 // not be larger than tree. The hashes must produce m's root, and prove that tree extends m.
-func (m *mark) compareSealed(h *hashes, tree *frontier) error {
-	leaf, err := h.leaf(m.size - 1)
+func (k *knownHead) compareSealed(h *hashes, tree *frontier) error {
+	leaf, err := h.leaf(k.size - 1)
 	if err != nil {
 		return err
 	}
-	root, err := h.root(m.size)
+	root, err := h.root(k.size)
 	if err != nil {
 		return err
 	}
-	if err := m.compare(leaf, root); err != nil {
+	if err := k.compare(leaf, root); err != nil {
 		return err
 	}
-	if m.root.IsZero() {
+	if k.root.IsZero() {
 		return nil
 	}
-	proof, err := tlog.ProveTree(int64(tree.size), int64(m.size), h)
+	proof, err := tlog.ProveTree(int64(tree.size), int64(k.size), h)
 	if err != nil {
 		return err
 	}
-	if tlog.CheckTree(proof, int64(tree.size), tlog.Hash(tree.root()), int64(m.size), tlog.Hash(m.root)) != nil {
+	if tlog.CheckTree(proof, int64(tree.size), tlog.Hash(tree.root()), int64(k.size), tlog.Hash(k.root)) != nil {
 		return &CorruptionError{
-			Seq: m.size - 1,
-			Problem: "stored hashes do not lead from size " + strconv.FormatUint(m.size,
+			Seq: k.size - 1,
+			Problem: "stored hashes do not lead from size " + strconv.FormatUint(k.size,
 				10) + " to " + strconv.FormatUint(tree.size, 10),
-			Expected: "a tree that begins with " + m.root.String() + " (" + m.by + ")",
+			Expected: "a tree that begins with " + k.root.String() + " (" + k.by + ")",
 			Found:    tree.root().String(),
 		}
 	}
@@ -100,22 +100,22 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 }
 
 // complete returns an error if the ledger is shorter than the known head m, or has another origin.
-func (m *mark) complete(size uint64, founder Hash) error {
-	if size < m.size && m.saved != nil {
-		return &missedHeadError{head: m.saved, records: size}
+func (k *knownHead) complete(size uint64, founder Hash) error {
+	if size < k.size && k.saved != nil {
+		return &missedHeadError{head: k.saved, records: size}
 	}
-	if size < m.size {
+	if size < k.size {
 		return &CorruptionError{
 			Seq:      size,
 			Problem:  "the ledger was truncated or rolled back",
-			Expected: "at least " + strconv.FormatUint(m.size, 10) + " records (" + m.by + ")",
+			Expected: "at least " + strconv.FormatUint(k.size, 10) + " records (" + k.by + ")",
 			Found:    strconv.FormatUint(size, 10),
 		}
 	}
-	if m.origin != "" && m.origin != Origin(founder) {
+	if k.origin != "" && k.origin != Origin(founder) {
 		return &CorruptionError{
 			Problem:  "origin mismatch",
-			Expected: m.origin + " (" + m.by + ")",
+			Expected: k.origin + " (" + k.by + ")",
 			Found:    Origin(founder),
 		}
 	}

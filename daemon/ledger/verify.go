@@ -78,7 +78,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 			Expected: "a signed note (the next start of taud signs a new one)", Found: "no bytes, or NUL bytes"}
 	}
 	j := &joiner{dir: f.dir}
-	j.marks = append(j.marks, o.Known.mark())
+	j.knownHeads = append(j.knownHeads, o.Known.knownHead())
 	key := f.public
 	if o.Key != "" {
 		key = o.Key
@@ -86,13 +86,13 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 			return VerifyResult{}, &SignatureError{publicName, "the key " + o.Key, f.public}
 		}
 	}
-	var signed uint64 // the records that a checkpoint among the marks covers
+	var signed uint64 // the records that a checkpoint among the known heads covers
 	if c := f.checkpoint; c != nil && (o.Size == 0 || c.Size <= o.Size) {
 		signed = c.Size
-		j.marks = append(j.marks, c.mark("signed checkpoint in the folder"))
+		j.knownHeads = append(j.knownHeads, c.knownHead("signed checkpoint in the folder"))
 	}
 	for _, s := range o.Saved {
-		j.marks = append(j.marks, mark{size: s.Size, leaf: s.Leaf, root: s.Root, by: s.Name, saved: &s})
+		j.knownHeads = append(j.knownHeads, knownHead{size: s.Size, leaf: s.Leaf, root: s.Root, by: s.Name, saved: &s})
 	}
 	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && f.checkpoint == nil {
 		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none",
@@ -142,7 +142,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 // only if a checkpoint or a head shows that there were more.
 func (f *folder) endsBefore(size uint64, j *joiner) error {
 	if f.checkpoint != nil {
-		j.marks = append(j.marks, f.checkpoint.mark("signed checkpoint in the folder"))
+		j.knownHeads = append(j.knownHeads, f.checkpoint.knownHead("signed checkpoint in the folder"))
 	}
 	if err := j.complete(); err != nil {
 		return err
@@ -173,7 +173,7 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 		entries = entries[n:]
 		result.From = j.tally.tree.size
 	}
-	sizes := sizesOf(j.marks)
+	sizes := sizesOf(j.knownHeads)
 	var parts []*part
 	for i := range entries {
 		e := &entries[i]
@@ -208,7 +208,7 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 }
 
 // startAt advances j past the first n sealed segments, using the manifest and the tree files
-// instead of their records. It checks the known earlier heads (marks) in that range.
+// instead of their records. It checks the known earlier heads in that range.
 func (f *folder) startAt(n int, j *joiner) error {
 	if n == 0 {
 		return nil
@@ -226,8 +226,8 @@ func (f *folder) startAt(n int, j *joiner) error {
 	if err != nil {
 		return err
 	}
-	for i := range j.marks {
-		if m := &j.marks[i]; m.size > 0 && m.size <= last.next() {
+	for i := range j.knownHeads {
+		if m := &j.knownHeads[i]; m.size > 0 && m.size <= last.next() {
 			err := m.compareSealed(h, &j.tally.tree)
 			if gone, pruned := errors.AsType[*PrunedError](err); pruned {
 				return errUncheckable(m.size, gone)
@@ -342,10 +342,10 @@ func (r *VerifyResult) take(p *part) {
 	}
 }
 
-// sizesOf returns the distinct ledger sizes at which a known earlier head (a mark) must be checked.
-func sizesOf(marks []mark) []uint64 {
+// sizesOf returns the distinct ledger sizes at which a known earlier head must be checked.
+func sizesOf(knownHeads []knownHead) []uint64 {
 	var sizes []uint64
-	for _, m := range marks {
+	for _, m := range knownHeads {
 		if m.size > 0 && !slices.Contains(sizes, m.size) {
 			sizes = append(sizes, m.size)
 		}
