@@ -118,8 +118,8 @@ type Finding struct {
 	risk guard.RiskResult
 }
 
-// Check evaluates a reading between ticks with the same guards that a tick applies to its prices.
-func Check(p *Params, state *State, r Reading) Finding {
+// CheckReading evaluates a reading between ticks with the same guards that a tick applies to its prices.
+func CheckReading(p *Params, state *State, r Reading) Finding {
 	if r.IsZero() {
 		return Finding{}
 	}
@@ -178,8 +178,8 @@ func (s *State) corroborated(p *Params, r Reading, mark fixed.Value) bool {
 	return sources >= 2 && shows(v.market) && shows(r.Bid)
 }
 
-// Breaches reports whether Check would find a breach in a reading whose quorum agrees on price. It
-// is much cheaper than Check, so a backtest can search a candle's range with it.
+// Breaches reports whether CheckReading would find a breach in a reading whose quorum agrees on price. It
+// is much cheaper than CheckReading, so a backtest can search a candle's range with it.
 func (s *State) Breaches(p *Params, price fixed.Value) bool {
 	equity, err := s.Equity(price)
 	if err != nil || s.Position.Qty == 0 {
@@ -197,13 +197,13 @@ func (s *State) Breaches(p *Params, price fixed.Value) bool {
 func Execute(p *Params, s State, o *StepObservation) (State, Step) {
 	next := s
 	d := Step{Tick: s.Tick, Obs: o, Position: s.Position.Qty}
-	found := Check(p, &s, o.Reading)
+	found := CheckReading(p, &s, o.Reading)
 	confirmed := found.Corroborated || s.BreachLasted(p, o.First, o.Reading)
 	switch why := s.PolicyExit(); {
 	case s.Exit != "":
 	case why != "":
 		next.stopOut(guard.RiskResult{Reason: why}, o.Reading.MS)
-	case found.Breach && confirmed && Check(p, &s, o.First).Breach:
+	case found.Breach && confirmed && CheckReading(p, &s, o.First).Breach:
 		next.stopOut(found.risk, o.Reading.MS)
 	}
 	d.Began = next.Exit != s.Exit

@@ -27,7 +27,7 @@ func TestBreachesAgreesWithCheck(t *testing.T) {
 		price := near(s.Position.Entry, "price")
 		o := w.observe(price.String())
 		r := core.Reading{MS: o.MS, Quotes: o.Quotes}
-		found := core.Check(&p, &s, r)
+		found := core.CheckReading(&p, &s, r)
 		fresh := found.Fresh
 		want := found.Breach
 		if got := s.Breaches(&p, price); got != want || !fresh.OK {

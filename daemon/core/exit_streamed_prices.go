@@ -31,7 +31,7 @@ func (s *State) streamsShowMarket(p *Params, r Reading) bool {
 			r.Quotes[i] = guard.Quote{Price: s.LastPrice, Published: r.MS, Received: r.MS}
 		}
 	}
-	return Check(p, s, r).Breach
+	return CheckReading(p, s, r).Breach
 }
 
 // QuoteBreaches reports whether the price of q would be a breach if all sources had it.

@@ -26,7 +26,7 @@ func TestRuleOrdersAnExitAndIsNamed(t *testing.T) {
 	if d := w.tick(w.observe("99.01")); d.Action != nil {
 		t.Fatalf("want no order above -1 %%, got %+v", d.Action)
 	}
-	if found := core.Check(&p, &w.state, new(w.observe("99")).Reading()); found.Breach {
+	if found := core.CheckReading(&p, &w.state, new(w.observe("99")).Reading()); found.Breach {
 		t.Error("want no rule to run between ticks")
 	}
 	d := w.tick(w.observe("99"))

@@ -120,7 +120,7 @@ func (p *prices) readWithin(
 	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
 	r.TieMS = p.tie.Note(begun, p.params, p.state, r)
 	p.simulate(r)
-	found = core.Check(p.params, p.state, r)
+	found = core.CheckReading(p.params, p.state, r)
 	p.outage.Note(begun, !found.Fresh.OK)
 	p.watch.NoteMark(r, found.Mark)
 	return r, found, ctx.Err() != nil
@@ -155,7 +155,7 @@ func (p *prices) notePrices(obs *core.Observation, facts *core.Facts) {
 		return
 	}
 	p.simulate(obs.Reading())
-	p.watch.NoteMark(obs.Reading(), core.Check(p.params, p.state, obs.Reading()).Mark)
+	p.watch.NoteMark(obs.Reading(), core.CheckReading(p.params, p.state, obs.Reading()).Mark)
 }
 
 // askBid asks the venue for its bid, unless one of the accepted sources is its ticker.

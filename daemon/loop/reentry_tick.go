@@ -20,7 +20,7 @@ import (
 func (l *Loop) unlock(ctx context.Context) error {
 	sale := core.Reading{MS: l.Clock.Wall().UnixMilli(), Quotes: l.due.sale}
 	l.due.sale = nil
-	if !core.Check(&l.boot.Params, &l.state, sale).Fresh.OK {
+	if !core.CheckReading(&l.boot.Params, &l.state, sale).Fresh.OK {
 		return nil
 	}
 	return l.tick(ctx, tickReason{sale: sale})

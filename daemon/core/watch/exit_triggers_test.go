@@ -145,8 +145,8 @@ func TestPolledPricesBeginAnExit(t *testing.T) {
 		h := newHolder()
 		first := reading(c.first, 0, false)
 		latest := reading(c.second, c.gapMS, false)
-		h.Polled(0, first, core.Check(&h.params, &h.state, first))
-		_, sells := h.Polled(second, latest, core.Check(&h.params, &h.state, latest))
+		h.Polled(0, first, core.CheckReading(&h.params, &h.state, first))
+		_, sells := h.Polled(second, latest, core.CheckReading(&h.params, &h.state, latest))
 		if next := h.PollAt(60 * second); sells != c.sells || next != c.next {
 			t.Errorf("%+v: got %t, and the next poll at %d ns", c, sells, next)
 		}

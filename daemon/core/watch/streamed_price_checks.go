@@ -67,5 +67,5 @@ func (w *Watch) CheckStreamed(r core.Reading) core.Finding {
 	if !slices.ContainsFunc(r.Quotes, func(q guard.Quote) bool { return w.state.QuoteBreaches(w.params, q) }) {
 		return core.Finding{}
 	}
-	return core.Check(w.params, w.state, r)
+	return core.CheckReading(w.params, w.state, r)
 }
