@@ -51,7 +51,7 @@ func TestReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	w.settle()
 	after := w.lease()
 	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"verb":"7 resume q1"}` {
-		t.Errorf("expected the verb, found %q", got)
+		t.Errorf("expected the command, found %q", got)
 	}
 	if got := w.resource().Generation; got != generation {
 		t.Errorf("expected generation %d as before, found %d", generation, got)
@@ -67,7 +67,7 @@ func TestReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	}
 }
 
-func TestApprovalTravelsBesideAVerb(t *testing.T) {
+func TestApprovalTravelsBesideAControlCommand(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	report := w.goodReport(w.running(nil))
@@ -85,7 +85,7 @@ func TestApprovalTravelsBesideAVerb(t *testing.T) {
 	w.settle()
 	const commands = `{"verb":"7 resume q1","approve":"3f9c ada","deny":"77ab bob"}`
 	if got := w.lease().Annotations[v1alpha1.AnnotationCommands]; got != commands {
-		t.Errorf("expected the verb, the approval and the denial, found %q", got)
+		t.Errorf("expected the command, the approval and the denial, found %q", got)
 	}
 	if got := w.resource().Status.BuyRequest; got == nil || got.ID != "3f9c" || got.WorstPrice != "2020" {
 		t.Errorf("expected the request in status, found %+v", got)

@@ -85,7 +85,7 @@ func TestFailedEditOfALimitIsRetriedAndBuysNothingMeanwhile(t *testing.T) {
 	w.annotate(v1alpha1.AnnotationVerb, "7 flatten")
 	w.expectReplaced("the trial has failed", false)
 	if c, _ := w.commands(); !c.ReduceOnly || c.Verb != "7 flatten" || w.configMap() != approved {
-		t.Errorf("expected the old template, reduce-only and with the verb, found %s and %+v", w.configMap(), c)
+		t.Errorf("expected the old template, reduce-only and with the command, found %s and %+v", w.configMap(), c)
 	}
 
 	w.holdsTrials = false

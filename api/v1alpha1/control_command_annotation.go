@@ -6,60 +6,60 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 )
 
-// AnnotationVerb on a TauDaemon delivers a VerbRequest, such as "1798300800 flatten". The daemon takes it
+// AnnotationVerb on a TauDaemon delivers a ControlRequest, such as "1798300800 flatten". The daemon takes it
 // only if its serial is higher than any before. So removing the annotation, or applying an old one,
 // changes nothing. Write it with --field-manager=taudaemon-cli.
 const AnnotationVerb = "taudaemon.io/verb"
 
-// VerbRequest is a value of AnnotationVerb.
+// ControlRequest is a value of AnnotationVerb.
 // +kubebuilder:object:generate=false
-type VerbRequest struct {
-	Serial int64
-	Verb   verb.Verb
+type ControlRequest struct {
+	Serial  int64
+	Control controlcmd.Name
 	// Argument is the reason for a halt, the comma-separated incidents that a resume ends, a
-	// verb.Reduction or a verb.Position.
+	// controlcmd.Reduction or a controlcmd.Position.
 	Argument string
 }
 
-func (v VerbRequest) String() string {
-	return strings.TrimSpace(fmt.Sprintf("%d %s %s", v.Serial, v.Verb, v.Argument))
+func (v ControlRequest) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%d %s %s", v.Serial, v.Control, v.Argument))
 }
 
-// ParseVerb reads a value of AnnotationVerb. An empty one is the zero VerbRequest.
-// It returns an error if the serial is not a positive number below 2^52, the verb is unknown, a
+// ParseControl reads a value of AnnotationVerb. An empty one is the zero ControlRequest.
+// It returns an error if the serial is not a positive number below 2^52, the control command is unknown, a
 // resume names no incident, or the argument of a flatten, a reduce or a keep-coins is invalid.
-func ParseVerb(value string) (VerbRequest, error) {
+func ParseControl(value string) (ControlRequest, error) {
 	if value == "" {
-		return VerbRequest{}, nil
+		return ControlRequest{}, nil
 	}
 	number, rest, _ := strings.Cut(value, " ")
 	name, argument, _ := strings.Cut(rest, " ")
 	serial, err := strconv.ParseInt(number, 10, 53)
-	v := VerbRequest{Serial: serial, Verb: verb.Verb(name), Argument: strings.TrimSpace(argument)}
-	known := v.Verb.Valid() && (v.Verb != verb.Resume || v.Argument != "")
+	v := ControlRequest{Serial: serial, Control: controlcmd.Name(name), Argument: strings.TrimSpace(argument)}
+	known := v.Control.Valid() && (v.Control != controlcmd.Resume || v.Argument != "")
 	if err != nil || !known || v.Serial < 1 {
-		return VerbRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
+		return ControlRequest{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, "+
 			"halt, reduce or resume INCIDENT, found %q", AnnotationVerb, value)
 	}
 	switch {
-	case v.Verb == verb.Reduce:
-		_, err = verb.ParseReduction(v.Argument)
-	case v.Verb == verb.KeepCoins:
-		_, err = verb.ParsePosition(v.Argument)
-	case v.Verb == verb.Flatten && strings.Contains(v.Argument, string(verb.KeepCoins)): // it would sell
+	case v.Control == controlcmd.Reduce:
+		_, err = controlcmd.ParseReduction(v.Argument)
+	case v.Control == controlcmd.KeepCoins:
+		_, err = controlcmd.ParsePosition(v.Argument)
+	case v.Control == controlcmd.Flatten && strings.Contains(v.Argument, string(controlcmd.KeepCoins)): // it would sell
 		err = fmt.Errorf("expected keep-coins position=ID in place of flatten, found %q", value)
 	}
 	if err != nil {
-		return VerbRequest{}, fmt.Errorf("annotation %s: %w", AnnotationVerb, err)
+		return ControlRequest{}, fmt.Errorf("annotation %s: %w", AnnotationVerb, err)
 	}
 	return v, nil
 }
 
 // CheckSerial returns an error for a serial that is more than a day ahead of now and above last+1,
-// where last is the highest so far. A huge serial would block every later verb, including flatten.
+// where last is the highest so far. A huge serial would block every later control command, including flatten.
 func CheckSerial(serial, last int64, now time.Time) error {
 	if serial > max(now.Add(24*time.Hour).Unix(), last+1) {
 		return fmt.Errorf("the verb's serial: expected the Unix time in seconds, found %d, "+
@@ -68,8 +68,8 @@ func CheckSerial(serial, last int64, now time.Time) error {
 	return nil
 }
 
-// VerbReport is the effect of the verbs on a daemon.
-type VerbReport struct {
+// ControlReport is the effect of the control commands on a daemon.
+type ControlReport struct {
 	// incident is the ID of the pause, flatten or halt command that is in force. To end it, run
 	// kubectl tau resume NAME --incident ID. A quarantine has a separate ID, in
 	// status.quarantine.incident.

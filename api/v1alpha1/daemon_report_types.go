@@ -135,7 +135,7 @@ type Report struct {
 	// draining: a Flatten command is in progress, or complete (then position.quantity is "0").
 	Draining bool `json:"draining,omitempty"`
 	// verb is the state of any pause, flatten or halt command.
-	Verb VerbReport `json:"verb,omitzero"`
+	Verb ControlReport `json:"verb,omitzero"`
 	// buyRequest is the buy that waits for approval, and approval the response to the last approval.
 	BuyRequest *BuyRequest    `json:"buyRequest,omitempty"`
 	Approval   ApprovalReport `json:"approval,omitzero"`
@@ -246,7 +246,7 @@ type QuarantineReport struct {
 	// active: the agent buys nothing.
 	Active bool `json:"active"`
 	// incident identifies the quarantine, uniquely within the ledger. It is the value for the
-	// verb resume.
+	// command resume.
 	// +optional
 	Incident string `json:"incident,omitempty"`
 	// reason code of the first anomaly, such as OracleStale.

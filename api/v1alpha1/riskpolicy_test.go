@@ -161,21 +161,21 @@ func TestOnlyARiskOfficerWritesAPolicy(t *testing.T) {
 	}
 }
 
-func FuzzParseVerb(f *testing.F) {
+func FuzzParseControl(f *testing.F) {
 	for _, seed := range []string{
 		"", "7 pause", "8 halt an audit", "9 resume m1,q4", "resume", "9 resume", "99999999999999999999 pause",
 	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, value string) {
-		v, err := v1alpha1.ParseVerb(value)
+		v, err := v1alpha1.ParseControl(value)
 		if err != nil || value == "" {
-			if v != (v1alpha1.VerbRequest{}) {
-				t.Errorf("%q: want no verb, got %+v", value, v)
+			if v != (v1alpha1.ControlRequest{}) {
+				t.Errorf("%q: want no command, got %+v", value, v)
 			}
 			return
 		}
-		if again, err := v1alpha1.ParseVerb(v.String()); err != nil || again != v {
+		if again, err := v1alpha1.ParseControl(v.String()); err != nil || again != v {
 			t.Errorf("%q: want %+v again, got %+v, %v", value, v, again, err)
 		}
 	})

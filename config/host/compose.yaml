@@ -3,7 +3,7 @@
 #   mkdir -p data empty
 #   TAUD_IMAGE=localhost/taud:dev OWNER=$(id -u):$(id -g) docker compose up --detach
 #
-# The containers have the host's network and paths, so taud status --all and the verbs work on
+# The containers have the host's network and paths, so taud status --all and the control commands work on
 # the host. This needs Linux. Elsewhere, run them with docker compose exec.
 x-agent: &agent
   build:

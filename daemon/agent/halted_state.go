@@ -141,7 +141,7 @@ func (h *halted) over() bool {
 		h.Log.Info("the halt command was withdrawn: starting over")
 		return true
 	case h.Delivers != nil && h.Leadership != nil && h.Leadership.Err() == nil && h.Delivers(h.Leadership.Commands()):
-		h.Log.Info("a verb has arrived: starting over")
+		h.Log.Info("a command has arrived: starting over")
 		return true
 	case h.Released != nil && h.Released():
 		h.Log.Info("the halt is over: starting over")

@@ -163,13 +163,13 @@ func TestHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 	}
 }
 
-func TestVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
+func TestControlCommandOnTheLeaseEndsAManualHalt(t *testing.T) {
 	f := &ordered{fence: newFence()}
 	h := halted{Leadership: f, Delivers: func(c v1alpha1.Commands) bool { return c.Verb != "" }}
-	for verb, want := range map[string]bool{"": false, "7 flatten": true} {
-		f.commands.Store(&v1alpha1.Commands{Verb: verb})
+	for annotation, want := range map[string]bool{"": false, "7 flatten": true} {
+		f.commands.Store(&v1alpha1.Commands{Verb: annotation})
 		if got := h.over(); got != want {
-			t.Errorf("verb %q: expected the daemon to start over: %t, found %t", verb, want, got)
+			t.Errorf("command %q: expected the daemon to start over: %t, found %t", annotation, want, got)
 		}
 	}
 }

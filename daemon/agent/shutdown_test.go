@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -151,7 +151,7 @@ func TestManualHaltInAPod(t *testing.T) {
 		}
 		return g
 	}
-	halt := order(command.Request{Verb: verb.Halt, Argument: "maintenance"})
+	halt := order(command.Request{Control: controlcmd.Halt, Argument: "maintenance"})
 	d := podDaemon(t, dir, api)
 	l, err := d.start(t.Context())
 	var ordered *loop.HaltError
@@ -172,7 +172,7 @@ func TestManualHaltInAPod(t *testing.T) {
 		r.Ledger.Head != head.Head || r.Tick == 0 {
 		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
 	}
-	release := order(command.Request{Verb: verb.Resume})
+	release := order(command.Request{Control: controlcmd.Resume})
 	if err := <-ended; !errors.Is(err, errRestart) {
 		t.Fatalf("expected to start over, found %v", err)
 	}

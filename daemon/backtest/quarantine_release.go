@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
@@ -17,17 +17,17 @@ type simulatedUser struct {
 	*lease.Unfenced
 	pause time.Duration
 
-	incident string // the incident that awaits release
-	since    int64  // in Unix milliseconds
-	released string
-	verb     string // that delivers the last release
-	releases int
-	ended    string // why the run ended
+	incident   string // the incident that awaits release
+	since      int64  // in Unix milliseconds
+	released   string
+	annotation string // that delivers the last release
+	releases   int
+	ended      string // why the run ended
 }
 
 // Commands returns the release, as the user would issue it.
 func (p *simulatedUser) Commands() v1alpha1.Commands {
-	return v1alpha1.Commands{Verb: p.verb}
+	return v1alpha1.Commands{Verb: p.annotation}
 }
 
 // look is called after each tick. It releases a manual quarantine when that is due, or ends the
@@ -50,6 +50,7 @@ func (p *simulatedUser) look(s *core.State, ms int64) {
 	case ms-p.since >= p.pause.Milliseconds() && p.released != q.Incident:
 		p.released = q.Incident
 		p.releases++
-		p.verb = v1alpha1.VerbRequest{Serial: int64(p.releases), Verb: verb.Resume, Argument: q.Incident}.String()
+		resume := v1alpha1.ControlRequest{Serial: int64(p.releases), Control: controlcmd.Resume, Argument: q.Incident}
+		p.annotation = resume.String()
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 )
 
-// This file holds the complete rule for the four verbs with which a user stops an agent.
+// This file holds the complete rule for the four control commands with which a user stops an agent.
 //
 //	         buys  sells
 //	pause    no    by stops and strategy
@@ -22,7 +22,7 @@ import (
 // A daemon pauses itself if the venue has an agent's order that the ledger lacked, and halts itself if
 // its position may be wrong. Only a resume ends that halt, because only a resume confirms the books.
 //
-// A fifth verb sells a part of the position, and stops nothing: see exit_reduce_command.go. A sixth is a
+// A fifth control command sells a part of the position, and stops nothing: see exit_reduce_command.go. A sixth is a
 // flatten that sells nothing: see flatten_keep_coins.go.
 
 // Latch is the lasting effect of pause, flatten and halt. A halt's reason is in State.Halted.
@@ -33,8 +33,8 @@ type Latch struct {
 	Unrecorded string `json:"unrecorded,omitempty"`
 	// Flattened is true after a flatten.
 	Flattened bool `json:"flattened,omitempty"`
-	// HaltVerb is true if State.Halted is a user's halt, and not the daemon's own.
-	HaltVerb bool `json:"halt_verb,omitempty"`
+	// ManualHalt is true if State.Halted is a user's halt, and not the daemon's own.
+	ManualHalt bool `json:"halt_verb,omitempty"`
 	// Incidents counts the pauses, flattens and halts.
 	Incidents uint64 `json:"incidents,omitzero"`
 	// Serial is the highest serial number of any user command so far. It keeps a command from being
@@ -55,26 +55,26 @@ func (c *Command) Names(incident string) bool {
 	return incident != "" && slices.Contains(strings.Split(c.Incidents, ","), incident)
 }
 
-// applyVerb applies the command's verb, if it has one.
-func (s *State) applyVerb(c *Command) {
+// applyControl applies the control command in c, if there is one.
+func (s *State) applyControl(c *Command) {
 	s.Latch.Serial = max(s.Latch.Serial, c.Serial)
 	switch {
-	case c.Verb == verb.Resume && c.Names(s.Incident()):
+	case c.Control == controlcmd.Resume && c.Names(s.Incident()):
 		s.Latch.Paused = false
 		s.Latch.Unrecorded = ""
 		s.Latch.Flattened = false
-		s.Latch.HaltVerb = false
+		s.Latch.ManualHalt = false
 		s.Halted = ""
-	case c.Verb == verb.Pause || c.Verb == verb.Flatten || c.KeepsCoins():
+	case c.Control == controlcmd.Pause || c.Control == controlcmd.Flatten || c.KeepsCoins():
 		s.Latch.Incidents++
-		s.Latch.Paused = c.Verb == verb.Pause
-		s.Latch.Flattened = c.Verb != verb.Pause
+		s.Latch.Paused = c.Control == controlcmd.Pause
+		s.Latch.Flattened = c.Control != controlcmd.Pause
 		s.Refusals = Refusals{} // the user may have removed the cause
-		if s.Latch.HaltVerb {
-			s.Latch.HaltVerb = false
+		if s.Latch.ManualHalt {
+			s.Latch.ManualHalt = false
 			s.Halted = ""
 		}
-	case c.Verb == verb.Reduce && c.KeepShare > 0:
+	case c.Control == controlcmd.Reduce && c.KeepShare > 0:
 		s.Strategy.ScaleOut.ask(c.KeepShare)
 	case c.Unrecorded && c.Halt == "":
 		s.Latch.Incidents++
@@ -82,10 +82,10 @@ func (s *State) applyVerb(c *Command) {
 		s.Latch.Unrecorded = c.OrderID
 	case c.Unrecorded:
 		s.haltItself(c.Halt)
-	case c.Verb == verb.Halt && c.Halt != "":
+	case c.Control == controlcmd.Halt && c.Halt != "":
 		s.Latch.Incidents++
-		if s.Halted == "" || s.Latch.HaltVerb {
-			s.Latch.HaltVerb = true
+		if s.Halted == "" || s.Latch.ManualHalt {
+			s.Latch.ManualHalt = true
 			s.Halted = c.Halt
 		}
 	}
@@ -94,6 +94,6 @@ func (s *State) applyVerb(c *Command) {
 // haltItself starts a halt that the daemon decided on, and not the user.
 func (s *State) haltItself(why string) {
 	s.Latch.Incidents++
-	s.Latch.HaltVerb = false
+	s.Latch.ManualHalt = false
 	s.Halted = why
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the rule for the verb reduce, with which the owner sells a part of a position.
+// This file holds the rule for the control command reduce, with which the owner sells a part of a position.
 //
 //   - The command names a share to hold. The next tick judges that share at its own price, exactly
 //     as it judges the strategy's: see exit_partial.go. That also works with the built-in signal.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -68,7 +68,7 @@ func TestLowestShareCountsAndNamesWhoSetIt(t *testing.T) {
 			w.state.StopTerms.Lot.MinQty = one / 10
 			w.state.Strategy.ScaleOut = c.before
 			for _, hold := range c.reduces {
-				w.state = core.ApplyCommand(w.state, &core.Command{Verb: verb.Reduce, KeepShare: hold})
+				w.state = core.ApplyCommand(w.state, &core.Command{Control: controlcmd.Reduce, KeepShare: hold})
 			}
 			o := w.observe("100")
 			if c.builtIn {

@@ -3,7 +3,7 @@ package core
 import (
 	"cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -24,7 +24,7 @@ import (
 // good position would breach the drawdown limit.
 
 // PositionID returns the ID of the position, or "" if there is none. The IDs of its sells end with it.
-func (s *State) PositionID() verb.Position { return verb.Position(s.tag()) }
+func (s *State) PositionID() controlcmd.Position { return controlcmd.Position(s.tag()) }
 
 // KeepCoins returns the command that writes the position off. mark is its current price, or 0 if that
 // is unknown. No order may be open.
@@ -34,11 +34,11 @@ func (s *State) KeepCoins(mark fixed.Value) Command {
 	if missing := s.Position.Missing; missing.Qty > 0 { // a later rise must not undo their loss
 		price = min(price, cmp.Or(missing.Price, price))
 	}
-	return Command{Verb: verb.KeepCoins, WriteOff: Fill{Qty: s.Position.Qty, Price: price}, Mark: mark}
+	return Command{Control: controlcmd.KeepCoins, WriteOff: Fill{Qty: s.Position.Qty, Price: price}, Mark: mark}
 }
 
 // KeepsCoins reports whether the command is a flatten --keep-coins that was not refused.
-func (c *Command) KeepsCoins() bool { return c.Verb == verb.KeepCoins && c.WriteOff.Qty > 0 }
+func (c *Command) KeepsCoins() bool { return c.Control == controlcmd.KeepCoins && c.WriteOff.Qty > 0 }
 
 // keepCoins prepares the state for the write-off of the command c.
 func (s *State) keepCoins(c *Command) {

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -230,8 +230,8 @@ func (t *Tick) Outputs() (contract.KernelOutputs, error) {
 type Command struct {
 	// MS is the Unix time in milliseconds. It is stored in the record's header.
 	MS int64 `json:"-"`
-	// Verb is the user's verb: see control_commands.go. It is empty in every other command.
-	Verb verb.Verb `json:"verb,omitempty"`
+	// Control is the user's control command: see control_commands.go. It is empty in every other command.
+	Control controlcmd.Name `json:"verb,omitempty"`
 	// Incidents lists, with commas, the incidents that a resume or a write-off names.
 	Incidents string `json:"incidents,omitempty"`
 	// Halt is the reason for a halt by the user, the operator or the daemon itself.
@@ -240,7 +240,7 @@ type Command struct {
 	KeepShare fixed.Value `json:"hold,omitzero"`
 	// OperatorFlatten is true while the operator orders the position closed, as before a deletion.
 	OperatorFlatten bool `json:"operator_flatten,omitempty"`
-	// Serial is the number of the annotation that delivered the verb, or 0.
+	// Serial is the number of the annotation that delivered the control command, or 0.
 	Serial int64 `json:"serial,omitzero"`
 	// Unrecorded is true if the daemon has found an order that the ledger lacked, and OrderID is that
 	// order's client order ID. The agent then pauses, or halts if Halt is set.
@@ -281,7 +281,7 @@ func ApplyCommand(s State, c *Command) State {
 		s.cancelStop()
 		return s
 	}
-	s.applyVerb(c)
+	s.applyControl(c)
 	s.applyApproval(c)
 	if c.Policy != nil {
 		s.takePolicy(c.Policy)

@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/budget"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -52,7 +52,7 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 	}))
 	t.Run("command", rapid.MakeCheck(func(t *rapid.T) {
 		sameBytes(t, core.Command{Incidents: text.Draw(t, "incidents"), OperatorFlatten: flag.Draw(t, "flatten"),
-			Halt: text.Draw(t, "halt"), Verb: verb.Verb(text.Draw(t, "verb"))})
+			Halt: text.Draw(t, "halt"), Control: controlcmd.Name(text.Draw(t, "verb"))})
 	}))
 	t.Run("shutdown", rapid.MakeCheck(func(t *rapid.T) {
 		sameBytes(t, core.Shutdown{

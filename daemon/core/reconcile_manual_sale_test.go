@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -225,7 +225,7 @@ func TestOnlyConsecutiveRefusalsCount(t *testing.T) {
 			t.Errorf("outcome %d: want %d, got %+v", i, c.want, s.Refusals)
 		}
 	}
-	if s = core.ApplyCommand(s, &core.Command{Verb: verb.Flatten}); s.Refusals.Count != 0 {
+	if s = core.ApplyCommand(s, &core.Command{Control: controlcmd.Flatten}); s.Refusals.Count != 0 {
 		t.Errorf("after a flatten: want 0, got %+v", s.Refusals)
 	}
 }

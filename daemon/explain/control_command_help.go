@@ -1,24 +1,24 @@
 package explain
 
 import (
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// VerbHelp is the help of a verb, which taud and kubectl tau share. Flag is its own flag, if it has one.
-type VerbHelp struct {
-	Verb                              verb.Verb
+// ControlHelp is the help of a control command, which taud and kubectl tau share. Flag is its own flag, if it has one.
+type ControlHelp struct {
+	Control                           controlcmd.Name
 	Short, Long, Flag, Default, Usage string
 }
 
-// Verbs are the four verbs that stop and resume an agent: see core/control_commands.go.
-var Verbs = []VerbHelp{
+// ControlCommands are the four control commands that stop and resume an agent: see core/control_commands.go.
+var ControlCommands = []ControlHelp{
 	{
-		Verb: verb.Pause, Short: "Buy nothing until resume; stops and the strategy still sell",
+		Control: controlcmd.Pause, Short: "Buy nothing until resume; stops and the strategy still sell",
 		Long: "Buy nothing until resume, even after a restart. Stops and the strategy still sell.",
 	},
 	{
-		Verb: verb.Flatten, Short: "Sell the position now, and buy nothing until resume",
+		Control: controlcmd.Flatten, Short: "Sell the position now, and buy nothing until resume",
 		Long: "Sell the position now, and buy nothing until resume, even after a restart.\n" +
 			"The command fails if coins or an open order remain after the next tick.\n" +
 			"The daemon then keeps trying to sell.\n\n" +
@@ -27,15 +27,16 @@ var Verbs = []VerbHelp{
 			"coins, or after you have sold them manually. It applies only to the position that is held now.",
 	},
 	{
-		Verb: verb.Halt, Short: "Neither buy nor sell until resume; only a stop order at the exchange can sell",
+		Control: controlcmd.Halt,
+		Short:   "Neither buy nor sell until resume; only a stop order at the exchange can sell",
 		Long: "Neither buy nor sell, even after a restart, until you run resume, pause or flatten.\n" +
 			"Orders that are already under way are settled. The position is KEPT, and the daemon no longer\n" +
 			"checks its stops. Only a stop order at the exchange, if there is one, can still sell it.",
 		Flag: "reason", Default: "ordered by the user", Usage: "the reason, for the ledger and the status; one line",
 	},
 	{
-		Verb:  verb.Resume,
-		Short: "End a pause, flatten or halt, or with --incident a quarantine",
+		Control: controlcmd.Resume,
+		Short:   "End a pause, flatten or halt, or with --incident a quarantine",
 		Long: "Let the agent trade again after the command pause, flatten or halt.\n" +
 			"To end a quarantine, pass --incident with the ID that the status shows.\n" +
 			"This command does not lift a RiskPolicy's kill switch, or a halt that the Kubernetes operator\n" +
@@ -53,9 +54,9 @@ func Release(reason core.Code) string {
 	return "ends it"
 }
 
-// Reduce is the help of the verb that sells a part: see core/exit_reduce_command.go.
-var Reduce = VerbHelp{
-	Verb: verb.Reduce, Short: "Sell a part of the position now, and go on trading",
+// Reduce is the help of the control command that sells a part: see core/exit_reduce_command.go.
+var Reduce = ControlHelp{
+	Control: controlcmd.Reduce, Short: "Sell a part of the position now, and go on trading",
 	Long: "Sell a part of the position now. --keep is the share of the bought quantity that stays: " +
 		"if the agent bought 4 ETH,\n" +
 		"--keep 75% sells 1 ETH. Repeating the command sells nothing more, " +

@@ -267,7 +267,7 @@ func longest() v1alpha1.Report {
 		},
 		OpenIntent: true,
 		Draining:   true,
-		Verb:       v1alpha1.VerbReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
+		Verb:       v1alpha1.ControlReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
 		Ledger: &v1alpha1.LedgerReport{
 			Origin:    origin,
 			Size:      1 << 40,

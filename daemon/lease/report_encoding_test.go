@@ -89,7 +89,7 @@ func TestUrgent(t *testing.T) {
 		{"another incident is", func(r *v1alpha1.Report) { r.Quarantine.Incident = "i2" }, true},
 		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual },
 			true},
-		{"a verb that was taken is", func(r *v1alpha1.Report) { r.Verb.Serial = 1 }, true},
+		{"a command that was taken is", func(r *v1alpha1.Report) { r.Verb.Serial = 1 }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
 		{"a pause is", func(r *v1alpha1.Report) {
 			r.Blocks = []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}}

@@ -99,7 +99,7 @@ func (l *Loop) blocks(policy riskpolicy.Copy, c *v1alpha1.Commands) (all []core.
 		all = append(all, core.Block{Code: reason.SellNotPermitted, Detail: why})
 	}
 	// Block buys if the user's command can't be parsed: it may be a mistyped pause or halt.
-	if _, err := l.control.ParseVerb(c); err != nil {
+	if _, err := l.control.ParseControl(c); err != nil {
 		all = append(all, core.Block{Code: reason.Paused, Detail: err.Error()})
 	}
 	return all

@@ -44,9 +44,9 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	return l.command(obs.MS, &core.Command{})
 }
 
-// Delivers reports whether the operator's commands c include a verb that is not recorded yet.
+// Delivers reports whether the operator's commands c include a control command that is not recorded yet.
 // A halted daemon then restarts its loop to apply it.
-func (l *Loop) Delivers(c v1alpha1.Commands) bool { return l.control.NewVerb(c).Serial != 0 }
+func (l *Loop) Delivers(c v1alpha1.Commands) bool { return l.control.NewCommand(c).Serial != 0 }
 
 // checkPosition raises PositionGone for coins that stay missing from the account or can't be sold,
 // or writes them off if the user has released that incident. See core/reconcile_write_off.go.

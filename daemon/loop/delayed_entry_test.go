@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -21,7 +21,7 @@ func (a *pusher) playLong(script string) {
 		"blind": func() { a.Price = agenttest.At("") },
 		"down":  func() { a.venue.edit = func(a *core.Account) { *a = core.Account{Err: "down"} } },
 		"thin":  func() { a.venue.answer.Result = core.Cancelled },
-		"pause": func() { commands(verb.Pause)(a) },
+		"pause": func() { commands(controlcmd.Pause)(a) },
 		"back":  func() { a.Loop.Clock.Wall = func() time.Time { return a.Clock.Now().Add(-10 * time.Second) } },
 		"well": func() {
 			a.Price = agenttest.At("100")

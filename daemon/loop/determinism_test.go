@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
@@ -60,7 +60,7 @@ func TestLiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 		r.Start()
 		for i := range 400 {
 			if q := r.State().Quarantine; q.Manual && q.Clean > 3 {
-				request(r, data, command.Request{Verb: verb.Resume, Argument: q.Incident})
+				request(r, data, command.Request{Control: controlcmd.Resume, Argument: q.Incident})
 			}
 			if i == 200 {
 				r.Stop()

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -519,7 +519,7 @@ func TestSellThatCannotBeBookedHaltsUntilItIsResumed(t *testing.T) {
 				g.Crash()
 			}
 			g.expect(g.Held() == 0 && len(g.Sent) == 3, "no further order")
-			request(g.Agent, data, command.Request{Verb: verb.Resume})
+			request(g.Agent, data, command.Request{Control: controlcmd.Resume})
 			g.Start()
 		})
 	}

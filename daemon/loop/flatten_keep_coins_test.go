@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -20,14 +20,14 @@ import (
 )
 
 func askToKeepCoins(a *agenttest.Agent) {
-	a.Lease.Give(verb.KeepCoins, a.State().PositionID().Argument())
+	a.Lease.Give(controlcmd.KeepCoins, a.State().PositionID().Argument())
 }
 
 // expectKept fails the test unless the position has ended without a sale or an anomaly.
 func (g *guarded) expectKept(response string) {
 	g.T.Helper()
 	g.Tick(3)
-	if got := g.Loop.Status().Verb; !got.Done || !strings.Contains(got.Response, response) {
+	if got := g.Loop.Status().Control; !got.Done || !strings.Contains(got.Response, response) {
 		g.T.Errorf("want a response with %q, got %+v", response, got)
 	}
 	g.expect(g.Flat() && g.State().Latch.Flattened && !g.State().Kernel.Holding, "a flattened agent")
@@ -66,9 +66,10 @@ func TestKeepCoinsNeverAppliesToAnotherPosition(t *testing.T) {
 	g.Clock.Advance(time.Minute)
 	g.Start()
 	g.Until("a stop", 1, g.Protected)
-	g.Lease.Give(verb.KeepCoins, earlier.State().PositionID().Argument())
+	g.Lease.Give(controlcmd.KeepCoins, earlier.State().PositionID().Argument())
 	g.Tick(2)
-	if got := g.Loop.Status().Verb; got.Done || got.Serial != 1 || !strings.Contains(got.Response, "another position") {
+	if got := g.Loop.Status().Control; got.Done || got.Serial != 1 ||
+		!strings.Contains(got.Response, "another position") {
 		t.Errorf("want a refusal that uses up the serial, got %+v", got)
 	}
 	g.expect(g.Protected() && g.State().Incident() == "", "an untouched position")
@@ -110,8 +111,9 @@ func TestKeepCoinsGivesWayToALaterFlatten(t *testing.T) {
 	g.Local = inbox
 	g.Start()
 	g.Until("a stop", 1, g.Protected)
-	keep := request(g.Agent, data, command.Request{Verb: verb.KeepCoins, Argument: g.State().PositionID().Argument()})
-	request(g.Agent, data, command.Request{Verb: verb.Flatten})
+	keep := request(g.Agent, data,
+		command.Request{Control: controlcmd.KeepCoins, Argument: g.State().PositionID().Argument()})
+	request(g.Agent, data, command.Request{Control: controlcmd.Flatten})
 	g.Tick(2)
 	if got := answered(g.Agent, keep); got.Done || !strings.Contains(got.Text, "a later flatten") {
 		t.Errorf("want a refusal, got %+v", got)
@@ -128,9 +130,9 @@ func TestKeepCoinsStaysQueuedWhileOrdersAreCompared(t *testing.T) {
 		a.Local = inbox
 		a.Start()
 		a.Until("a position", 10, a.Holding)
-		keep := command.Request{Verb: verb.KeepCoins, Argument: a.State().PositionID().Argument()}
+		keep := command.Request{Control: controlcmd.KeepCoins, Argument: a.State().PositionID().Argument()}
 		if halted {
-			a.Lease.Give(verb.Halt, "to sell manually")
+			a.Lease.Give(controlcmd.Halt, "to sell manually")
 			_ = a.TryTick(1) // the halt
 		}
 		a.Crash()

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -77,7 +77,7 @@ func TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 		t.Fatal("no position to begin with")
 	}
 	before := len(r.Records())
-	g := request(r, data, command.Request{Verb: verb.Halt, Argument: "the exchange is down for maintenance"})
+	g := request(r, data, command.Request{Control: controlcmd.Halt, Argument: "the exchange is down for maintenance"})
 	if !r.Loop.CommandsWait() {
 		t.Error("the halt waits for the beat")
 	}
@@ -96,7 +96,7 @@ func TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	if want := (core.Shutdown{Reason: "halted: the exchange is down for maintenance", Position: held}); end != want {
 		t.Errorf("expected %+v, found %+v", want, end)
 	}
-	want := []core.Command{{Halt: "the exchange is down for maintenance", Verb: verb.Halt}}
+	want := []core.Command{{Halt: "the exchange is down for maintenance", Control: controlcmd.Halt}}
 	if !slices.Equal(r.Commands(), want) {
 		t.Errorf("expected %+v, found %+v", want, r.Commands())
 	}
@@ -123,14 +123,14 @@ func TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 
 	// A second halt is a record too, and changes nothing.
 	r.UseVenue(m)
-	again := request(r, data, command.Request{Verb: verb.Halt, Argument: "still down"})
+	again := request(r, data, command.Request{Control: controlcmd.Halt, Argument: "still down"})
 	haltOrderedBy(t, r.TryStart(), "still down")
 	if a := answered(r, again); !a.Done {
 		t.Errorf("%+v", a)
 	}
 	r.Crash()
 
-	released := request(r, data, command.Request{Verb: verb.Resume})
+	released := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Start()
 	unanswered(r, released) // its record is durable, and its tick not yet
 	r.Tick(1)
@@ -165,7 +165,7 @@ func TestHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
 			r, data := ordering(t)
 			r.Start()
 			r.Tick(2) // flat: nothing leaves when the ledger fails
-			g := request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
+			g := request(r, data, command.Request{Control: controlcmd.Halt, Argument: "stop"})
 			r.Disk = agenttest.Disk{FailAt: at, Kept: kept}
 			if err := r.TryTick(1); !ledgerFailed(err) {
 				t.Fatalf("commit %d: expected the ledger to fail, found %v", at, err)
@@ -198,7 +198,7 @@ func TestManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 		if held == 0 {
 			t.Fatal("expected a position to begin with, found none")
 		}
-		request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
+		request(r, data, command.Request{Control: controlcmd.Halt, Argument: "stop"})
 		r.Disk = agenttest.Disk{FailAt: at}
 		if err := r.TryTick(1); !ledgerFailed(err) || !strings.Contains(err.Error(), "a halt was ordered") {
 			t.Errorf("record %d: expected a failed ledger and a kept position, found %v", at, err)
@@ -217,13 +217,13 @@ func TestReleaseOfAnIncident(t *testing.T) {
 		text     string
 		released bool
 	}{
-		"without its name": {command.Request{Verb: verb.Resume}, false,
+		"without its name": {command.Request{Control: controlcmd.Resume}, false,
 			"the quarantine (BalanceLow) stays in effect, and resume --incident q4 ends it", false},
-		"the named one": {command.Request{Verb: verb.Resume, Argument: "q4"}, true,
+		"the named one": {command.Request{Control: controlcmd.Resume, Argument: "q4"}, true,
 			"incident q4 (BalanceLow) is released at tick 7", true},
-		"one that it is not": {command.Request{Verb: verb.Resume, Argument: "q3"}, false,
+		"one that it is not": {command.Request{Control: controlcmd.Resume, Argument: "q3"}, false,
 			"nothing was released, because the incident is q4 (BalanceLow), not q3", false},
-		"one, as if it were a halt": {command.Request{Verb: verb.Resume, Argument: "halt"}, false,
+		"one, as if it were a halt": {command.Request{Control: controlcmd.Resume, Argument: "halt"}, false,
 			"nothing was released, because the incident is q4 (BalanceLow), not halt", false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -252,7 +252,7 @@ func TestReleaseOfAnIncident(t *testing.T) {
 			if active := r.State().Quarantine.Active; active == c.released {
 				t.Errorf("expected it released: %t, found %+v", c.released, r.State().Quarantine)
 			}
-			want := core.Command{Verb: verb.Resume, Incidents: c.order.Argument}
+			want := core.Command{Control: controlcmd.Resume, Incidents: c.order.Argument}
 			if !slices.Equal(r.Commands(), []core.Command{want}) {
 				t.Errorf("expected %+v once, found %+v", want, r.Commands())
 			}
@@ -268,12 +268,12 @@ func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	r.Start()
 	r.Tick(8)
 	before := *r.State()
-	request(r, data, command.Request{Verb: verb.Pause})
+	request(r, data, command.Request{Control: controlcmd.Pause})
 	r.Tick(1)
 	if got := r.Report(v1alpha1.PhaseRunning).Verb.Incident; got != "m1" {
 		t.Errorf("expected the report to offer only m1 to kubectl tau resume, found %q", got)
 	}
-	given := request(r, data, command.Request{Verb: verb.Resume})
+	given := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
 	want := "the pause has ended; the quarantine (MaxDrawdown) stays in effect, and resume --incident " +
 		before.Quarantine.Incident + " ends it"
@@ -294,7 +294,7 @@ func TestReleaseOfNothingSaysSo(t *testing.T) {
 		"":   "nothing to resume, because there is no pause, flatten, halt or quarantine",
 		"q1": "the agent is not quarantined, so there is no incident q1",
 	} {
-		g := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
+		g := request(r, data, command.Request{Control: controlcmd.Resume, Argument: incident})
 		r.Tick(1)
 		if a := answered(r, g); a != (command.Response{Text: want, NothingToResume: incident == ""}) {
 			t.Errorf("expected %q, found %+v", want, a)
@@ -312,8 +312,8 @@ func TestReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r.Loop.Damage() <- errors.New("a flipped bit")
 	r.Tick(2)
 	incident := r.State().Quarantine.Incident
-	release := request(r, data, command.Request{Verb: verb.Resume, Argument: incident})
-	halt := request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
+	release := request(r, data, command.Request{Control: controlcmd.Resume, Argument: incident})
+	halt := request(r, data, command.Request{Control: controlcmd.Halt, Argument: "stop"})
 	haltOrderedBy(t, r.TryTick(1), "stop")
 	if a := answered(r, release); a.Done || !strings.Contains(a.Text, "a halt was ordered before the next tick") {
 		t.Errorf("%+v", a)
@@ -322,7 +322,7 @@ func TestReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	r.Crash()
-	both := request(r, data, command.Request{Verb: verb.Resume, Argument: "m1," + incident})
+	both := request(r, data, command.Request{Control: controlcmd.Resume, Argument: "m1," + incident})
 	r.Start()
 	r.Tick(1)
 	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt has ended (stop); incident "+incident) ||
@@ -341,14 +341,14 @@ func TestHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	if r.State().Open == nil {
 		t.Fatalf("expected an open order, found %+v", r.LastTick())
 	}
-	request(r, data, command.Request{Verb: verb.Halt, Argument: "stop"})
+	request(r, data, command.Request{Control: controlcmd.Halt, Argument: "stop"})
 	haltOrderedBy(t, r.TryTick(1), "stop")
 	if r.State().Open == nil || len(m.Sent) != 1 {
 		t.Fatalf("open %+v, sent %+v", r.State().Open, m.Sent)
 	}
 	r.Crash()
 	r.Clock.Advance(10 * time.Second)
-	request(r, data, command.Request{Verb: verb.Resume})
+	request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Start()
 	r.Tick(1)
 	r.Market.CheckBooks()
@@ -369,7 +369,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
 	r.Until("a position", 21, r.Holding)
-	g := request(r, data, command.Request{Verb: verb.Flatten})
+	g := request(r, data, command.Request{Control: controlcmd.Flatten})
 	r.Tick(1)
 	if a := answered(r, g); !a.Done || !strings.HasPrefix(a.Text, "closed its position of 1") ||
 		!strings.Contains(a.Text, "nothing is bought until resume") {
@@ -387,7 +387,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after the request")
 	r.Restart()
 	idle("after a restart")
-	released := request(r, data, command.Request{Verb: verb.Resume})
+	released := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
 	if a := answered(r, released); !a.Done || a.Text != "the flatten has ended" {
 		t.Fatalf("expected a release, found %+v", a)
@@ -399,7 +399,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 func TestRequestWithASerialFarAheadIsDenied(t *testing.T) {
 	r, data := ordering(t)
 	r.Start()
-	g := request(r, data, command.Request{Verb: verb.Pause, Serial: 1<<63 - 1})
+	g := request(r, data, command.Request{Control: controlcmd.Pause, Serial: 1<<63 - 1})
 	r.Tick(1)
 	if a := answered(r, g); a.Done || r.State().Latch.Serial != 0 {
 		t.Errorf("expected a denial, found %+v and the serial %d", a, r.State().Latch.Serial)
@@ -408,14 +408,14 @@ func TestRequestWithASerialFarAheadIsDenied(t *testing.T) {
 
 func TestFlattenThatWillNotSellReportsWhy(t *testing.T) {
 	for want, next := range map[string]command.Request{
-		"A later command has replaced":  {Verb: verb.Pause},
-		"A halted daemon sells nothing": {Verb: verb.Halt, Argument: "audit"},
+		"A later command has replaced":  {Control: controlcmd.Pause},
+		"A halted daemon sells nothing": {Control: controlcmd.Halt, Argument: "audit"},
 	} {
 		r, data := ordering(t)
 		r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 		r.Start()
 		r.Until("a position", 10, r.Holding)
-		flatten := request(r, data, command.Request{Verb: verb.Flatten})
+		flatten := request(r, data, command.Request{Control: controlcmd.Flatten})
 		request(r, data, next)
 		err := r.TryTick(1)
 		if a := answered(r, flatten); a.Done || !strings.Contains(a.Text, want) {

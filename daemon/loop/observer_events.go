@@ -28,9 +28,9 @@ type Status struct {
 	Step *core.Step
 	// Flatten is set while the operator's command to flatten is in force.
 	Flatten bool
-	// Verb reports the incidents in force, and the response to the last pause, flatten, halt or
+	// Control reports the incidents in force, and the response to the last pause, flatten, halt or
 	// resume that came with a serial number.
-	Verb v1alpha1.VerbReport
+	Control v1alpha1.ControlReport
 	// Request is the buy that waits for approval, or nil. Unlike State.Request, it has not expired.
 	// Approval is the response to the last approval.
 	Request  *core.BuyRequest
@@ -128,7 +128,7 @@ func (l *Loop) Status() Status {
 	s.Strategy = l.proposals.Health()
 	s.SourcesUnconfirmed = l.prices.edited.Unconfirmed
 	s.WrongSources = l.wrongSources()
-	s.Verb = l.control.VerbReport()
+	s.Control = l.control.ControlReport()
 	s.loop = l
 	s.Request = l.control.OpenRequest()
 	s.Approval = l.control.LastApproval()

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/budget"
@@ -78,7 +78,7 @@ func TestNewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
 			g.Tick(2)
 			g.expect(g.State().Latch.Paused && g.State().Incident() == "m1", "one pause")
 
-			request(g.Agent, data, command.Request{Verb: verb.Resume})
+			request(g.Agent, data, command.Request{Control: controlcmd.Resume})
 			g.Tick(2)
 			s := g.State()
 			if s.Position != want.Position || s.Peak != want.Peak || s.DayStart.Equity != want.DayStart.Equity {
@@ -94,7 +94,9 @@ func TestNewOrRestoredLedgerOpensPausedAndKeepsItsPosition(t *testing.T) {
 func TestOpenedLedgerSellsForItsStopOrAFlatten(t *testing.T) {
 	for want, cause := range map[reason.Code]func(g *guarded, data string){
 		reason.StopLoss: func(g *guarded, _ string) { g.move("96.5") },
-		reason.Flatten:  func(g *guarded, data string) { request(g.Agent, data, command.Request{Verb: verb.Flatten}) },
+		reason.Flatten: func(g *guarded, data string) {
+			request(g.Agent, data, command.Request{Control: controlcmd.Flatten})
+		},
 	} {
 		g := startGuarded(t)
 		g.reportBooks()
@@ -144,11 +146,11 @@ func TestBinaryTakesOverThePositionOfALostLedgerLong(t *testing.T) {
 func TestLostVolumeEndsNoPauseOfARule(t *testing.T) {
 	g := startGuarded(t, "risk: {rules: [{name: rest, when: sold, for: 1h}]}")
 	g.reportBooks()
-	request(g.Agent, g.reopen(), command.Request{Verb: verb.Flatten})
+	request(g.Agent, g.reopen(), command.Request{Control: controlcmd.Flatten})
 	g.Idle(time.Minute)
 	g.Until("the sale", 3, g.Flat)
 	g.reportBooks()
-	request(g.Agent, g.reopen(), command.Request{Verb: verb.Resume})
+	request(g.Agent, g.reopen(), command.Request{Control: controlcmd.Resume})
 	g.Idle(59 * time.Minute)
 	g.Tick(30)
 	g.expect(g.Flat() && g.State().Incident() == "", "no buy within the hour")
@@ -203,7 +205,7 @@ func TestResumeAfterOpeningBalancesKeepsItsQuarantine(t *testing.T) {
 	g.tick()
 	g.move("100")
 	want := g.reportBooks()
-	request(g.Agent, g.reopen(), command.Request{Verb: verb.Resume})
+	request(g.Agent, g.reopen(), command.Request{Control: controlcmd.Resume})
 	g.Idle(time.Minute)
 	g.tick()
 	if q := g.State().Quarantine; !q.Manual || q.Incident != want.Quarantine.Incident {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -37,11 +37,11 @@ func TestAmountOnlyMakesABuySmaller(t *testing.T) {
 	}
 }
 
-// commands returns what sends a verb, and then a resume, between two ticks.
-func commands(v verb.Verb) func(*pusher) {
+// commands returns what sends a control command, and then a resume, between two ticks.
+func commands(v controlcmd.Name) func(*pusher) {
 	return func(a *pusher) {
-		request(a.Agent, a.data, command.Request{Verb: v})
-		request(a.Agent, a.data, command.Request{Verb: verb.Resume})
+		request(a.Agent, a.data, command.Request{Control: v})
+		request(a.Agent, a.data, command.Request{Control: controlcmd.Resume})
 	}
 }
 
@@ -65,8 +65,8 @@ func TestWaitingLongBuysAtItsPriceUnlessItHasEnded(t *testing.T) {
 		"a lower long":    {send("long&below=90"), "", "0"},
 		"a denied long":   {send("long&amount=1"), reason.BelowMinimum, "0"},
 		"its stop":        {price("98"), reason.FellThroughStop, "0"},
-		"a pause":         {commands(verb.Pause), reason.AgentStopped, "0"},
-		"a flatten":       {commands(verb.Flatten), reason.AgentStopped, "0"},
+		"a pause":         {commands(controlcmd.Pause), reason.AgentStopped, "0"},
+		"a flatten":       {commands(controlcmd.Flatten), reason.AgentStopped, "0"},
 		"a deletion":      {func(a *pusher) { a.Lease.Command.Flatten = true }, reason.AgentStopped, "0"},
 		"a restore": {func(a *pusher) {
 			a.Restored = true
@@ -200,7 +200,7 @@ func TestPauseEndsALongWhoseBuyDidNotReachTheVenue(t *testing.T) {
 	a.venue.answer = venue.OrderStatus{Result: core.Rejected, Transient: true}
 	a.send("long&below=100")
 	a.venue.answer.Result = ""
-	commands(verb.Pause)(a)
+	commands(controlcmd.Pause)(a)
 	a.Tick(5)
 	a.expectHeld("0")
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -17,8 +17,8 @@ import (
 
 // keeping returns the reduce for the agent's present position.
 func keeping(a *agenttest.Agent, percent int) command.Request {
-	asked := verb.Reduction{KeepPercent: percent, EntryTick: int64(a.State().Position.EntryTick)}
-	return command.Request{Verb: verb.Reduce, Argument: asked.String()}
+	asked := controlcmd.Reduction{KeepPercent: percent, EntryTick: int64(a.State().Position.EntryTick)}
+	return command.Request{Control: controlcmd.Reduce, Argument: asked.String()}
 }
 
 // expectResponse gives a request, runs a tick, and checks the response.
@@ -66,7 +66,7 @@ func TestReduceNeverAppliesToALaterPosition(t *testing.T) {
 	a.expectResponse(late, false, "there is no position")
 	a.send("long")
 	a.expectResponse(late, false, "the command is for the position of tick 3")
-	a.Lease.Give(verb.Reduce, late.Argument)
+	a.Lease.Give(controlcmd.Reduce, late.Argument)
 	a.Tick(2)
 	a.expectHeld("4")
 	if got := a.Report(v1alpha1.PhaseRunning).Verb; got.Serial == 0 || got.Done || got.Response == "" {
@@ -78,12 +78,12 @@ func TestReduceEndsNoPauseAndNoFlatten(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t)
 	a.send("long")
-	request(a.Agent, a.data, command.Request{Verb: verb.Pause})
+	request(a.Agent, a.data, command.Request{Control: controlcmd.Pause})
 	a.expectResponse(keeping(a.Agent, 50), true, "sold 2 ")
 	if diff := cmp.Diff(core.Latch{Paused: true, Incidents: 1}, a.State().Latch); diff != "" {
 		t.Error(diff)
 	}
-	request(a.Agent, a.data, command.Request{Verb: verb.Flatten})
+	request(a.Agent, a.data, command.Request{Control: controlcmd.Flatten})
 	a.expectResponse(keeping(a.Agent, 25), false, "the whole position is being sold")
 	a.expectHeld("0")
 }
@@ -92,7 +92,7 @@ func TestReduceEndsNoHalt(t *testing.T) {
 	t.Parallel()
 	a := newPusher(t)
 	a.send("long")
-	request(a.Agent, a.data, command.Request{Verb: verb.Halt, Argument: "audit"})
+	request(a.Agent, a.data, command.Request{Control: controlcmd.Halt, Argument: "audit"})
 	given := request(a.Agent, a.data, keeping(a.Agent, 50))
 	if got := command.HaltAfterQueue(a.data, ""); got != "audit" {
 		t.Errorf("want the queued halt, got %q", got)
@@ -121,7 +121,7 @@ func TestPartialExitNamesWhoeverAskedForTheLowestShare(t *testing.T) {
 	for _, c := range []struct{ hold, held, why string }{{"0.75", "2", "Reduce"}, {"0.25", "1", "ScaleOut"}} {
 		a := newPusher(t)
 		a.send("long")
-		a.Lease.Give(verb.Reduce, keeping(a.Agent, 50).Argument)
+		a.Lease.Give(controlcmd.Reduce, keeping(a.Agent, 50).Argument)
 		a.send("keep&hold=" + c.hold)
 		a.expectHeld(c.held)
 		var all []byte

@@ -14,8 +14,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -347,8 +347,9 @@ func TestEditWhileARequiredPolicyIsPrunedIsTheAgentsMove(t *testing.T) {
 	d.finish()
 }
 
-func TestVerbIsDeliveredOnceAndLatchesUntilAResumeNamesIt(t *testing.T) {
-	for given, code := range map[verb.Verb]reason.Code{verb.Pause: reason.Paused, verb.Flatten: reason.Flatten} {
+func TestControlCommandIsDeliveredOnceAndLatchesUntilAResumeNamesIt(t *testing.T) {
+	codes := map[controlcmd.Name]reason.Code{controlcmd.Pause: reason.Paused, controlcmd.Flatten: reason.Flatten}
+	for given, code := range codes {
 		t.Run(string(given), func(t *testing.T) {
 			d := newDesk(t, false)
 			d.Lease.Command.Verb = "5 " + string(given)
@@ -390,7 +391,7 @@ func TestHighestSerialDoesNotKeepOutAFlatten(t *testing.T) {
 	d.finish()
 }
 
-func TestMalformedVerbBlocksBuys(t *testing.T) {
+func TestMalformedControlCommandBlocksBuys(t *testing.T) {
 	d := newDesk(t, false)
 	d.Lease.Command.Verb = "flaten"
 	d.Start()
@@ -402,11 +403,11 @@ func TestHaltedDaemonTakesAFlatten(t *testing.T) {
 	d := newDesk(t, false)
 	d.Start()
 	d.Until("a position", 10, d.Holding)
-	d.Lease.Give(verb.Halt, "audit")
+	d.Lease.Give(controlcmd.Halt, "audit")
 	if err := d.Loop.Tick(t.Context()); err == nil || !d.Holding() || d.Loop.Delivers(d.Lease.Command) {
 		t.Fatalf("expected a halt that keeps the position, found %v", err)
 	}
-	d.Lease.Give(verb.Flatten, "")
+	d.Lease.Give(controlcmd.Flatten, "")
 	if !d.Loop.Delivers(d.Lease.Command) {
 		t.Error("expected the flatten to wake the daemon")
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -127,10 +127,10 @@ func TestOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
 	if !strings.Contains(r.Decision, id) || !strings.Contains(r.Decision, "Permission denied") {
 		t.Errorf("want the order and the error in the decision, got %q", r.Decision)
 	}
-	a.request(command.Request{Verb: verb.Flatten}, false, "the position is unknown")
+	a.request(command.Request{Control: controlcmd.Flatten}, false, "the position is unknown")
 	a.venue.denies = false
 	a.Until("the exit", 5, a.Flat)
-	a.request(command.Request{Verb: verb.Flatten}, true, "nothing is held")
+	a.request(command.Request{Control: controlcmd.Flatten}, true, "nothing is held")
 	a.CheckReplay()
 }
 
@@ -274,7 +274,7 @@ func TestUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 		if r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
 			t.Fatalf("want the stop unresolved, without a quarantine, got %+v", r)
 		}
-		a.request(command.Request{Verb: verb.Flatten}, false, "the position is unknown")
+		a.request(command.Request{Control: controlcmd.Flatten}, false, "the position is unknown")
 		return a, id
 	}
 	t.Run("filled", func(t *testing.T) {

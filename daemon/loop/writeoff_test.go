@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -95,14 +95,14 @@ func TestReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	l, data := soldManuallyWithInbox(t)
 	l.Tick(70)
 	incident := l.State().Quarantine.Incident
-	given := request(l.Agent, data, command.Request{Verb: verb.Resume})
+	given := request(l.Agent, data, command.Request{Control: controlcmd.Resume})
 	l.step()
 	a := answered(l.Agent, given)
 	if a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
 		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v",
 			l.State().Position.Qty, a)
 	}
-	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: incident})
+	request(l.Agent, data, command.Request{Control: controlcmd.Resume, Argument: incident})
 	if tick := l.step(); tick.Position != 0 {
 		t.Errorf("with the name: expected no position, found %s", tick.Position)
 	}
@@ -136,8 +136,8 @@ func TestSecondShortfallNeedsAManualRelease(t *testing.T) {
 func TestHaltOvertakesAWriteOff(t *testing.T) {
 	l, data := soldManuallyWithInbox(t)
 	l.Tick(70)
-	request(l.Agent, data, command.Request{Verb: verb.Resume, Argument: l.State().Quarantine.Incident})
-	request(l.Agent, data, command.Request{Verb: verb.Halt, Argument: "stop"})
+	request(l.Agent, data, command.Request{Control: controlcmd.Resume, Argument: l.State().Quarantine.Incident})
+	request(l.Agent, data, command.Request{Control: controlcmd.Halt, Argument: "stop"})
 	haltOrderedBy(t, l.TryTick(1), "stop")
 	if held := l.State().Position.Qty; held != fixed.One {
 		t.Errorf("expected the position to stay, found %s", held)

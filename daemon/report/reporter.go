@@ -317,7 +317,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		OpenIntent:   s.Open != nil && !s.Protected() || status.Reconciling,
 		ExchangeStop: ExchangeStop(&status.Boot.Params, s),
 		Draining:     status.Flatten,
-		Verb:         status.Verb,
+		Verb:         status.Control,
 		ReduceOnly:   r.leadership.Commands().ReduceOnly,
 		Policy:       policyReport(status),
 	}

@@ -69,7 +69,7 @@ spec:
     message: >-
       taudaemon.io/verb must be keep-coins position=ID, with the ID from status.position.id, to keep the coins;
       flatten always sells
-  # The annotation holds one verb, so a reduce would cancel a flatten that is still on its way.
+  # The annotation holds one command, so a reduce would cancel a flatten that is still on its way.
   - expression: >-
       !variables.reduces || !variables.verbBefore.matches('^[0-9]{1,10} (pause|flatten|halt|resume|keep-coins)') ||
       int(variables.verbBefore.find('[0-9]+')) <= dyn(oldObject).?status.?verb.?serial.orValue(0)
@@ -163,14 +163,14 @@ spec:
       k == variables.key || variables.before[?k] == variables.after[?k]))
     reason: Forbidden
     message: the on-call role may only pause, flatten and set the kill switch
-  # The daemon ignores a used serial, so such a verb would only cancel the one that is waiting.
+  # The daemon ignores a used serial, so such a command would only cancel the one that is waiting.
   # keep-coins takes a stop away, so it needs the right to edit the agent.
   - expression: >-
       variables.unchanged || request.kind.kind != 'TauDaemon' ||
       variables.value.matches('^[0-9]+ (pause|flatten)( |$)') &&
       variables.number > variables.status.?verb.?serial.orValue(0)
     reason: Forbidden
-    message: the on-call role may only give the verbs pause and flatten, with a serial above status.verb.serial
+    message: the on-call role may only give the commands pause and flatten, with a serial above status.verb.serial
   # The status shows a Flatten that is still latched after its annotation was lost.
   - expression: >-
       variables.unchanged || request.kind.kind != 'RiskPolicy' || variables.value.startsWith('Flatten') ||

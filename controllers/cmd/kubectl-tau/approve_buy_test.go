@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// asking returns an agent whose request has that much time left. Its last verb is still annotated.
+// asking returns an agent whose request has that much time left. Its last control command is still annotated.
 func asking(left time.Duration) *v1alpha1.TauDaemon {
 	td := live("eth", 0)
 	td.Annotations = map[string]string{v1alpha1.AnnotationVerb: "7 resume m1"}

@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
@@ -25,9 +25,9 @@ import (
 // whose name begins with kubectl.
 const fieldManager = client.FieldOwner("taudaemon-cli")
 
-// request is a verb with its flags.
+// request is a control command with its flags.
 type request struct {
-	explain.VerbHelp
+	explain.ControlHelp
 	argument string
 	patience time.Duration
 	json     bool
@@ -35,10 +35,10 @@ type request struct {
 
 // requestCommands returns pause, flatten, halt and resume.
 func requestCommands(p *plugin) (commands []*cobra.Command) {
-	for _, help := range explain.Verbs {
-		r := &request{VerbHelp: help}
+	for _, help := range explain.ControlCommands {
+		r := &request{ControlHelp: help}
 		var keepCoins bool
-		c := p.batchCommand(string(help.Verb), help.Short,
+		c := p.batchCommand(string(help.Control), help.Short,
 			func(ctx context.Context, p *plugin, name string, warn func(string)) (string, error) {
 				if keepCoins {
 					return p.keepCoins(ctx, name, r, warn)
@@ -47,12 +47,12 @@ func requestCommands(p *plugin) (commands []*cobra.Command) {
 			})
 		c.Long = help.Long
 		r.addFlags(c)
-		if help.Verb == verb.Resume { // an incident's ID is unique only within one ledger
+		if help.Control == controlcmd.Resume { // an incident's ID is unique only within one ledger
 			c.MarkFlagsMutuallyExclusive("incident", "all")
 			c.MarkFlagsMutuallyExclusive("incident", "selector")
 		}
-		if help.Verb == verb.Flatten {
-			c.Flags().BoolVar(&keepCoins, string(verb.KeepCoins), false, explain.KeepCoinsUsage)
+		if help.Control == controlcmd.Flatten {
+			c.Flags().BoolVar(&keepCoins, string(controlcmd.KeepCoins), false, explain.KeepCoinsUsage)
 			c.PreRunE = func(_ *cobra.Command, args []string) error {
 				if keepCoins && len(args) == 0 {
 					return errors.New("--keep-coins takes a stop away, so it refuses --all and -l. Name one agent")
@@ -74,40 +74,41 @@ func (r *request) addFlags(c *cobra.Command) {
 	}
 }
 
-// annotatedVerb returns the verb in the agent's annotation, or zero if the daemon would not take it.
-func annotatedVerb(td *v1alpha1.TauDaemon, known v1alpha1.VerbReport) v1alpha1.VerbRequest {
-	v, err := v1alpha1.ParseVerb(td.Annotations[v1alpha1.AnnotationVerb])
+// annotatedCommand returns the control command in the agent's annotation, or zero if the daemon would not take it.
+func annotatedCommand(td *v1alpha1.TauDaemon, known v1alpha1.ControlReport) v1alpha1.ControlRequest {
+	v, err := v1alpha1.ParseControl(td.Annotations[v1alpha1.AnnotationVerb])
 	if err != nil || v1alpha1.CheckSerial(v.Serial, known.Serial, time.Now()) != nil {
-		return v1alpha1.VerbRequest{}
+		return v1alpha1.ControlRequest{}
 	}
 	return v
 }
 
-func notTakenYet(last verb.Verb) error {
+func notTakenYet(last controlcmd.Name) error {
 	return fmt.Errorf("the daemon has not taken the last command, %s, yet. Wait, or remove the annotation %s",
 		last, v1alpha1.AnnotationVerb)
 }
 
-// give delivers a verb to an agent, and returns the daemon's response.
+// give delivers a control command to an agent, and returns the daemon's response.
 func (p *plugin) give(ctx context.Context, name string, r *request, warn func(string)) (string, error) {
 	td, err := p.agent(ctx, name)
 	if err != nil {
 		return "", err
 	}
-	known := p.verbReport(ctx, td)
-	previous := annotatedVerb(td, known)
-	given := v1alpha1.VerbRequest{
+	known := p.controlReport(ctx, td)
+	previous := annotatedCommand(td, known)
+	given := v1alpha1.ControlRequest{
 		Serial:   max(time.Now().Unix(), known.Serial+1, previous.Serial+1),
-		Verb:     r.Verb,
+		Control:  r.Control,
 		Argument: r.argument,
 	}
-	if r.Verb == verb.Resume {
+	if r.Control == controlcmd.Resume {
 		if head := td.Status.RejectedHead; head != nil { // it would wait, and take effect before the books were seen
 			return "", fmt.Errorf("resume does not end the halt for a rejected ledger (%s). See kubectl tau status %s",
 				head.Reason, name)
 		}
-		if previous.Serial > known.Serial && previous.Verb != verb.Resume { // it has no incident yet, and would be lost
-			return "", notTakenYet(previous.Verb)
+		// It has no incident yet, and would be lost.
+		if previous.Serial > known.Serial && previous.Control != controlcmd.Resume {
+			return "", notTakenYet(previous.Control)
 		}
 		given.Argument = cmp.Or(r.argument, known.Incident)
 		if given.Argument == "" {
@@ -118,7 +119,7 @@ func (p *plugin) give(ctx context.Context, name string, r *request, warn func(st
 		return "", err
 	}
 	if td.Spec.Suspend {
-		return "", fmt.Errorf("spec.suspend is true, so %s waits until the agent has a pod again", r.Verb)
+		return "", fmt.Errorf("spec.suspend is true, so %s waits until the agent has a pod again", r.Control)
 	}
 	response, err := p.await(ctx, td, given, r, warn)
 	if err != nil {
@@ -127,7 +128,7 @@ func (p *plugin) give(ctx context.Context, name string, r *request, warn func(st
 	return r.format(response)
 }
 
-// format returns the text of a response, as an error if the verb did not have its effect.
+// format returns the text of a response, as an error if the control command did not have its effect.
 func (r *request) format(response response) (string, error) {
 	text := terminal.Line(response.Text)
 	if r.json {
@@ -159,9 +160,9 @@ func nothingToResume(td *v1alpha1.TauDaemon) error {
 	return skipError("nothing to resume, because there is no pause, flatten, halt or quarantine")
 }
 
-// verbReport returns the daemon's last reported verb state. It prefers the Lease, which is current
+// controlReport returns the daemon's last report on control commands. It prefers the Lease, which is current
 // even without an operator. It falls back to the status, because not every user may read Leases.
-func (p *plugin) verbReport(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.VerbReport {
+func (p *plugin) controlReport(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.ControlReport {
 	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil && r.Verb.Serial >= td.Status.Verb.Serial {
 		return r.Verb
 	}
@@ -179,17 +180,17 @@ func (p *plugin) annotate(ctx context.Context, o client.Object, key, value strin
 	return p.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, patch), fieldManager)
 }
 
-// response is the daemon's response to a verb, as taud prints it with --json.
+// response is the daemon's response to a control command, as taud prints it with --json.
 type response struct {
 	Done bool   `json:"done"`
 	Text string `json:"text"`
 }
 
 // await waits for the daemon's response. If none comes, the operator may be down, so it also gives
-// the verb to taud in the pod. Both copies have the same serial number, so the daemon applies only
+// the control command to taud in the pod. Both copies have the same serial number, so the daemon applies only
 // one.
 func (p *plugin) await(
-	ctx context.Context, td *v1alpha1.TauDaemon, given v1alpha1.VerbRequest, r *request, warn func(string),
+	ctx context.Context, td *v1alpha1.TauDaemon, given v1alpha1.ControlRequest, r *request, warn func(string),
 ) (response, error) {
 	if r.patience == 0 {
 		if stale(td, time.Now()) {
@@ -208,7 +209,7 @@ func (p *plugin) await(
 			return false, err
 		}
 		overdue := stale(td, time.Now()) || time.Since(begin) >= cmp.Or(p.silence, responseTime)
-		switch known := p.verbReport(ctx, td); {
+		switch known := p.controlReport(ctx, td); {
 		case known.Serial > given.Serial:
 			return false, errors.New("another client has since given a later command. See kubectl tau status " + name)
 		case known.Serial == given.Serial:
@@ -228,7 +229,7 @@ func (p *plugin) await(
 	switch {
 	case err == nil:
 		return result, nil
-	case given.Verb == verb.Reduce && wait.Interrupted(err):
+	case given.Control == controlcmd.Reduce && wait.Interrupted(err):
 		return result, errReduceUnanswered
 	case ctx.Err() != nil:
 		return result, errors.New("interrupted while waiting. The command was submitted and remains in effect")
@@ -245,10 +246,10 @@ type podResponse struct {
 	err error
 }
 
-// tryInPod gives a verb to taud in the agent's pod, in the background. A request to a dead node
+// tryInPod gives a control command to taud in the agent's pod, in the background. A request to a dead node
 // hangs, and must not hide the response of the pod that takes over.
 func (p *plugin) tryInPod(
-	ctx context.Context, td *v1alpha1.TauDaemon, given v1alpha1.VerbRequest, r *request, warn func(string),
+	ctx context.Context, td *v1alpha1.TauDaemon, given v1alpha1.ControlRequest, r *request, warn func(string),
 ) <-chan podResponse {
 	responses := make(chan podResponse, 1)
 	delivered := p.delivered(ctx, td.Name, given)
@@ -263,7 +264,7 @@ func (p *plugin) tryInPod(
 		}
 	}
 	args := append(podCommand(given), "--json", fmt.Sprint("--serial=", given.Serial))
-	if r.Flag != "" && r.Verb != verb.Reduce {
+	if r.Flag != "" && r.Control != controlcmd.Reduce {
 		args = append(args, "--"+r.Flag+"="+given.Argument)
 	}
 	go func() {
@@ -277,15 +278,15 @@ func (p *plugin) tryInPod(
 	return responses
 }
 
-// podCommand returns the verb as a command of taud, with the flags that it can't do without.
-func podCommand(given v1alpha1.VerbRequest) []string {
-	if given.Verb == verb.KeepCoins {
-		position, _ := verb.ParsePosition(given.Argument) // the plugin has formatted it
-		return []string{string(verb.Flatten), "--keep-coins", "--position=" + string(position)}
+// podCommand returns the control command as arguments of taud, with the flags that it can't do without.
+func podCommand(given v1alpha1.ControlRequest) []string {
+	if given.Control == controlcmd.KeepCoins {
+		position, _ := controlcmd.ParsePosition(given.Argument) // the plugin has formatted it
+		return []string{string(controlcmd.Flatten), "--keep-coins", "--position=" + string(position)}
 	}
-	args := []string{string(given.Verb)}
-	if given.Verb == verb.Reduce {
-		asked, _ := verb.ParseReduction(given.Argument) // the plugin has formatted it
+	args := []string{string(given.Control)}
+	if given.Control == controlcmd.Reduce {
+		asked, _ := controlcmd.ParseReduction(given.Argument) // the plugin has formatted it
 		args = append(args, fmt.Sprintf("--keep=%d%%", asked.KeepPercent), fmt.Sprint("--entry-tick=", asked.EntryTick))
 	}
 	return args

@@ -46,16 +46,16 @@ func TestCommandsFollowTheAgentAfterAFailover(t *testing.T) {
 
 func TestFlattenWaitsForThePodThatTakesOver(t *testing.T) {
 	lease := leaseOf(t, "eth", func(*v1alpha1.Report) {})
-	verbs := make(chan string, 1)
+	annotations := make(chan string, 1)
 	deliver := func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch,
 		_ ...client.PatchOption) error {
 		if err := c.Patch(ctx, o, patch); err != nil {
 			return err
 		}
-		verb := o.GetAnnotations()[v1alpha1.AnnotationVerb]
-		lease.Annotations[v1alpha1.AnnotationCommands] = fmt.Sprintf(`{"verb":%q}`, verb)
+		annotation := o.GetAnnotations()[v1alpha1.AnnotationVerb]
+		lease.Annotations[v1alpha1.AnnotationCommands] = fmt.Sprintf(`{"verb":%q}`, annotation)
 		err := c.Update(ctx, lease)
-		verbs <- verb
+		annotations <- annotation
 		return err
 	}
 	p := clusterOf(t, interceptor.Funcs{Patch: deliver}, live("eth", 0), lease,
@@ -64,13 +64,13 @@ func TestFlattenWaitsForThePodThatTakesOver(t *testing.T) {
 	ctx := t.Context()
 	// The next pod responds while the request to the dead node hangs.
 	deadNode := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		if len(verbs) == 0 {
+		if len(annotations) == 0 {
 			return
 		}
-		given, _ := v1alpha1.ParseVerb(<-verbs)
+		given, _ := v1alpha1.ParseControl(<-annotations)
 		next := leaseOf(t, "eth", func(r *v1alpha1.Report) {
 			r.PodUID = "next"
-			r.Verb = v1alpha1.VerbReport{Serial: given.Serial, Done: true, Response: "nothing is held"}
+			r.Verb = v1alpha1.ControlReport{Serial: given.Serial, Done: true, Response: "nothing is held"}
 		})
 		next.ResourceVersion = lease.ResourceVersion
 		if err := cluster.Update(ctx, next); err != nil {

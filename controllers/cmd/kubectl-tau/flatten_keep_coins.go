@@ -9,32 +9,32 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // keepCoins asks an agent to end its position without a sale, and returns the daemon's response.
 func (p *plugin) keepCoins(ctx context.Context, name string, r *request, warn func(string)) (string, error) {
-	var previous v1alpha1.VerbRequest
+	var previous v1alpha1.ControlRequest
 	var held v1alpha1.PositionReport
-	given := v1alpha1.VerbRequest{Verb: verb.KeepCoins}
-	td, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
-		known := p.verbReport(ctx, td)
-		previous = annotatedVerb(td, known)
+	given := v1alpha1.ControlRequest{Control: controlcmd.KeepCoins}
+	td, err := p.editCommand(ctx, name, func(td *v1alpha1.TauDaemon) error {
+		known := p.controlReport(ctx, td)
+		previous = annotatedCommand(td, known)
 		if held.ID == "" { // a retry must not name a later position
 			held = p.position(ctx, td)
 		}
 		switch {
-		case previous.Serial > known.Serial && previous.Verb != verb.KeepCoins:
-			return notTakenYet(previous.Verb)
+		case previous.Serial > known.Serial && previous.Control != controlcmd.KeepCoins:
+			return notTakenYet(previous.Control)
 		case held.EntryTick == 0:
 			return errors.New("nothing was done, because the agent reports no position")
 		case held.ID == "":
 			return errors.New("nothing was done, because the agent's daemon or operator is too old for --keep-coins")
 		}
 		given.Serial = max(time.Now().Unix(), known.Serial+1, previous.Serial+1)
-		given.Argument = verb.Position(held.ID).Argument()
+		given.Argument = controlcmd.Position(held.ID).Argument()
 		metav1.SetMetaDataAnnotation(&td.ObjectMeta, v1alpha1.AnnotationVerb, given.String())
 		return nil
 	})
@@ -51,7 +51,7 @@ func (p *plugin) keepCoins(ctx context.Context, name string, r *request, warn fu
 		return "", err
 	}
 	if r.patience != 0 {
-		if err := p.restoreVerb(ctx, name, given, previous); err != nil {
+		if err := p.restoreCommand(ctx, name, given, previous); err != nil {
 			warn(fmt.Sprintf("the annotation %s still has the command: %v", v1alpha1.AnnotationVerb, err))
 		}
 	}

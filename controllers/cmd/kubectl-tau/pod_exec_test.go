@@ -258,7 +258,7 @@ func TestNeitherAnnotationsNorAPodCommandTheTerminal(t *testing.T) {
 	}
 }
 
-func TestVerbCannotForgeALineOfTheStatus(t *testing.T) {
+func TestControlCommandCannotForgeALineOfTheStatus(t *testing.T) {
 	const forged = "\n  position       flat"
 	td := quarantined()
 	td.Status.Verb.Incident = "m1" + forged

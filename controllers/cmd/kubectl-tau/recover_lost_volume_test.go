@@ -99,7 +99,7 @@ func TestRecoverDeletesOnlyTheClaimOfADeletedNode(t *testing.T) {
 }
 
 func TestRejectedLedgerIsNeitherResumedNorSaidToBe(t *testing.T) {
-	unexpected := func(*v1alpha1.TauDaemon) { t.Error("expected no verb, found one") }
+	unexpected := func(*v1alpha1.TauDaemon) { t.Error("expected no command, found one") }
 	out, err := run(t, unexpected, []client.Object{newOrigin()}, "status", "eth")
 	if err != nil || strings.Contains(out, "resume") || !strings.Contains(out, "kubectl tau recover eth") {
 		t.Errorf("expected a status that names recover and not resume, found %v:\n%s", err, out)

@@ -12,8 +12,8 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
@@ -21,7 +21,7 @@ var errReduceUnanswered = errors.New("the daemon has not responded. It may be do
 	"If the command has reached it, it may still sell the part, so check the status. Repeating the command is safe")
 
 func reduceCommand(p *plugin) *cobra.Command {
-	r := &request{VerbHelp: explain.Reduce}
+	r := &request{ControlHelp: explain.Reduce}
 	c := &cobra.Command{
 		Use: "reduce NAME --keep PERCENT", Short: r.Short, Long: r.Long,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
@@ -41,20 +41,20 @@ func reduceCommand(p *plugin) *cobra.Command {
 
 // reduce asks an agent to sell a part of its position, and returns the daemon's response.
 func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(string)) (_ string, err error) {
-	var asked verb.Reduction
-	asked.KeepPercent, err = verb.ParseKeep(r.argument)
+	var asked controlcmd.Reduction
+	asked.KeepPercent, err = controlcmd.ParseKeep(r.argument)
 	if err != nil {
 		return "", err
 	}
-	var previous v1alpha1.VerbRequest
-	given := v1alpha1.VerbRequest{Verb: verb.Reduce}
-	td, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
-		known := p.verbReport(ctx, td)
-		previous = annotatedVerb(td, known)
+	var previous v1alpha1.ControlRequest
+	given := v1alpha1.ControlRequest{Control: controlcmd.Reduce}
+	td, err := p.editCommand(ctx, name, func(td *v1alpha1.TauDaemon) error {
+		known := p.controlReport(ctx, td)
+		previous = annotatedCommand(td, known)
 		asked.EntryTick = cmp.Or(asked.EntryTick, p.position(ctx, td).EntryTick)
 		switch {
-		case previous.Serial > known.Serial && previous.Verb != verb.Reduce:
-			return notTakenYet(previous.Verb)
+		case previous.Serial > known.Serial && previous.Control != controlcmd.Reduce:
+			return notTakenYet(previous.Control)
 		case td.Spec.Suspend:
 			return errors.New("no part is sold, because spec.suspend is true")
 		case asked.EntryTick == 0:
@@ -71,7 +71,7 @@ func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(
 	}
 	response, err := p.await(ctx, td, given, r, warn)
 	if r.patience != 0 {
-		if err := p.restoreVerb(ctx, name, given, previous); err != nil {
+		if err := p.restoreCommand(ctx, name, given, previous); err != nil {
 			warn(fmt.Sprintf("the annotation %s still has the command: %v", v1alpha1.AnnotationVerb, err))
 		}
 	}
@@ -81,7 +81,7 @@ func (p *plugin) reduce(ctx context.Context, name string, r *request, warn func(
 	return r.format(response)
 }
 
-// position returns the position that the agent has last reported. Like verbReport, it prefers the Lease.
+// position returns the position that the agent has last reported. Like controlReport, it prefers the Lease.
 func (p *plugin) position(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.PositionReport {
 	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil {
 		return r.Position
@@ -92,16 +92,16 @@ func (p *plugin) position(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.
 	return *td.Status.Position
 }
 
-// restoreVerb puts the previous verb back, if the annotation still has the given one. An older
-// daemon buys nothing while the annotation has a verb that it does not know, so a reduce or a
+// restoreCommand puts the previous control command back, if the annotation still has the given one. An older
+// daemon buys nothing while the annotation has a control command that it does not know, so a reduce or a
 // keep-coins that stayed there would pause the agent after a rollback.
-func (p *plugin) restoreVerb(ctx context.Context, name string, given, previous v1alpha1.VerbRequest) error {
+func (p *plugin) restoreCommand(ctx context.Context, name string, given, previous v1alpha1.ControlRequest) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second) // also after Ctrl-C
 	defer cancel()
-	_, err := p.editVerb(ctx, name, func(td *v1alpha1.TauDaemon) error {
+	_, err := p.editCommand(ctx, name, func(td *v1alpha1.TauDaemon) error {
 		switch {
 		case td.Annotations[v1alpha1.AnnotationVerb] != given.String():
-		case previous.Verb == "" || previous.Verb == verb.Reduce || previous.Verb == verb.KeepCoins:
+		case previous.Control == "", previous.Control == controlcmd.Reduce, previous.Control == controlcmd.KeepCoins:
 			delete(td.Annotations, v1alpha1.AnnotationVerb)
 		default:
 			td.Annotations[v1alpha1.AnnotationVerb] = previous.String()
@@ -111,9 +111,9 @@ func (p *plugin) restoreVerb(ctx context.Context, name string, given, previous v
 	return err
 }
 
-// editVerb reads an agent, and stores what edit changes. It starts again if the agent has changed
-// meanwhile, so that it never overwrites a verb that edit has not seen.
-func (p *plugin) editVerb(
+// editCommand reads an agent, and stores what edit changes. It starts again if the agent has changed
+// meanwhile, so that it never overwrites a control command that edit has not seen.
+func (p *plugin) editCommand(
 	ctx context.Context, name string, edit func(*v1alpha1.TauDaemon) error,
 ) (td *v1alpha1.TauDaemon, err error) {
 	err = retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {

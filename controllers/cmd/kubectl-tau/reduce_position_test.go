@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestReduceDisplacesNoOtherVerb(t *testing.T) {
+func TestReduceDisplacesNoOtherControlCommand(t *testing.T) {
 	const took = "took reduce keep=75% entry=12"
 	for _, c := range []struct {
 		before, meanwhile string

@@ -75,9 +75,9 @@ func (p *plugin) leaseReport(ctx context.Context, name string) (*v1alpha1.Report
 	return r, nil
 }
 
-// delivered reports whether the verb is known to be on the agent's Lease, where the current or next
+// delivered reports whether the control command is known to be on the agent's Lease, where the current or next
 // daemon will read it.
-func (p *plugin) delivered(ctx context.Context, name string, given v1alpha1.VerbRequest) bool {
+func (p *plugin) delivered(ctx context.Context, name string, given v1alpha1.ControlRequest) bool {
 	lease := &coordinationv1.Lease{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, lease)
 	var commands v1alpha1.Commands

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
@@ -231,11 +231,11 @@ func TestCheckAndRunAgreeOnTheLedgerLong(t *testing.T) {
 		second.must(err)
 	}
 	second.must(os.MkdirAll(agentIn(t, second.dir).Dir, 0o750))
-	queue(requests.Request{Verb: verb.Halt, Argument: "a test"})
+	queue(requests.Request{Control: controlcmd.Halt, Argument: "a test"})
 	second.check(exitWrong, "this manual halt")
 	exited(t, taud(t, append([]string{"run"}, second.flags()...)...))
 	second.refused("this manual halt")
-	queue(requests.Request{Verb: verb.Resume})
+	queue(requests.Request{Control: controlcmd.Resume})
 	second.check(exitGood)
 
 	first.refused("Superseded")

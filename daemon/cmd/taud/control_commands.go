@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -37,19 +37,19 @@ const requestHelp = "\n\nThe request is queued in the agent's state folder, wher
 	"2: no daemon or no response in time; the request stays queued until the daemon next starts.\n" +
 	"A resume without a daemon succeeds, and takes effect at that start."
 
-// verbCommands returns pause, flatten, halt, resume and reduce.
-func verbCommands() (all []*cobra.Command) {
-	for _, help := range explain.Verbs {
+// controlCommands returns pause, flatten, halt, resume and reduce.
+func controlCommands() (all []*cobra.Command) {
+	for _, help := range explain.ControlCommands {
 		var f requestFlags
-		r := requests.Request{Verb: help.Verb}
+		r := requests.Request{Control: help.Control}
 		c := &cobra.Command{
-			Use:   string(help.Verb),
+			Use:   string(help.Control),
 			Short: help.Short,
-			Long:  help.Long + fmt.Sprintf(requestHelp, help.Verb),
+			Long:  help.Long + fmt.Sprintf(requestHelp, help.Control),
 			Args:  cobra.NoArgs,
 			RunE:  func(c *cobra.Command, _ []string) error { return f.give(c, r) },
 		}
-		if help.Verb == verb.Flatten {
+		if help.Control == controlcmd.Flatten {
 			c.Annotations = map[string]string{usage.Advice: "That sells the position. " +
 				"To stop only the buys, run taud pause. To stop buys and sales, even at the stop-loss, run taud halt"}
 		}
@@ -58,7 +58,7 @@ func verbCommands() (all []*cobra.Command) {
 		if help.Flag != "" {
 			c.Flags().StringVar(&r.Argument, help.Flag, help.Default, help.Usage)
 		}
-		if help.Verb == verb.Flatten {
+		if help.Control == controlcmd.Flatten {
 			f.addKeepCoins(c, &r)
 		}
 		serialFlag(c, &r)
@@ -68,7 +68,8 @@ func verbCommands() (all []*cobra.Command) {
 }
 
 func serialFlag(c *cobra.Command, r *requests.Request) {
-	c.Flags().Int64Var(&r.Serial, "serial", 0, "for kubectl tau: the serial of the annotation that has the same verb")
+	c.Flags().Int64Var(&r.Serial, "serial", 0,
+		"for kubectl tau: the serial of the annotation that has the same command")
 	c.Flag("serial").Hidden = true
 }
 
@@ -144,10 +145,10 @@ func (f *requestFlags) flags(c *cobra.Command) {
 // asked at once, so that one that hangs delays no other's exit.
 func (f *requestFlags) give(c *cobra.Command, r requests.Request) error {
 	agents, err := f.Agents()
-	if r.Verb == verb.Resume && r.Argument != "" && len(agents) > 1 {
+	if r.Control == controlcmd.Resume && r.Argument != "" && len(agents) > 1 {
 		return state.Unclear(agents, errors.New("--incident: an incident belongs to one agent"))
 	}
-	if r.Verb == verb.Halt && term.IsTerminal(int(os.Stdin.Fd())) {
+	if r.Control == controlcmd.Halt && term.IsTerminal(int(os.Stdin.Fd())) {
 		if err := confirmHalt(c, f.holders(c.Context(), agents)); err != nil {
 			return err
 		}
@@ -180,7 +181,7 @@ func (f *requestFlags) give(c *cobra.Command, r requests.Request) error {
 		}
 	}
 	err = errors.Join(err, list.Print(c.OutOrStdout()))
-	cli.NoteIdle(c, idle, fmt.Sprintf(" The %s applies to each when it next runs.", r.Verb))
+	cli.NoteIdle(c, idle, fmt.Sprintf(" The %s applies to each when it next runs.", r.Control))
 	if len(agents) == 1 {
 		return f.WithStrays(c, err, agents[0].LedgerDir)
 	}
@@ -227,7 +228,8 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 	if err != nil {
 		return none, err
 	}
-	if !running && r.Verb == verb.Resume { // nothing is lost while a resume waits, and a halted daemon has exited
+	// Nothing is lost while a resume waits, and a halted daemon has exited.
+	if !running && r.Control == controlcmd.Resume {
 		return requests.Response{Done: true, Text: "no daemon is running; the agent resumes at the next taud run"}, nil
 	}
 	if !running {
@@ -238,7 +240,7 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 	defer cancel()
 	response, err := given.Wait(ctx)
 	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-	if timedOut && r.Verb == verb.KeepCoins {
+	if timedOut && r.Control == controlcmd.KeepCoins {
 		return none, fmt.Errorf("no response within %v. The command waits until the exchange has confirmed the "+
 			"status of the agent's orders. Meanwhile the daemon sells nothing, not even at its stop. "+
 			"Delete %s to cancel the command", f.wait, given.Path())

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -15,7 +15,7 @@ import (
 
 // addKeepCoins adds --keep-coins to the command flatten, whose request is r.
 func (f *requestFlags) addKeepCoins(c *cobra.Command, r *requests.Request) {
-	keep := c.Flags().Bool(string(verb.KeepCoins), false, explain.KeepCoinsUsage)
+	keep := c.Flags().Bool(string(controlcmd.KeepCoins), false, explain.KeepCoinsUsage)
 	position := c.Flags().String("position", "", "for kubectl tau: the ID of the position whose coins are kept")
 	c.Flag("position").Hidden = true
 	sell := c.RunE
@@ -24,7 +24,7 @@ func (f *requestFlags) addKeepCoins(c *cobra.Command, r *requests.Request) {
 		case *keep && f.All: // the usual error for two such flags would suggest flatten --all, which sells
 			return errors.New("--keep-coins takes a stop away, so it refuses --all. Name one agent with --agent")
 		case *keep:
-			return f.keepCoins(c, verb.Position(*position), r.Serial)
+			return f.keepCoins(c, controlcmd.Position(*position), r.Serial)
 		case *position != "":
 			return errors.New("--position needs --keep-coins")
 		}
@@ -34,7 +34,7 @@ func (f *requestFlags) addKeepCoins(c *cobra.Command, r *requests.Request) {
 
 // keepCoins asks one agent to end a position without a sale. That is the one in its ledger, unless
 // position is set. The ledger is read, because a halted agent on a host has no daemon to ask.
-func (f *requestFlags) keepCoins(c *cobra.Command, position verb.Position, serial int64) error {
+func (f *requestFlags) keepCoins(c *cobra.Command, position controlcmd.Position, serial int64) error {
 	agent, err := f.Locate() // A position belongs to one agent.
 	if err != nil {
 		return err
@@ -52,5 +52,5 @@ func (f *requestFlags) keepCoins(c *cobra.Command, position verb.Position, seria
 		notice := explain.UnitsAt(head.Boot).KeepCoins(held.Qty.String(), held.Cost.String())
 		fmt.Fprintf(c.ErrOrStderr(), "%s.\n", notice)
 	}
-	return f.give(c, requests.Request{Verb: verb.KeepCoins, Argument: position.Argument(), Serial: serial})
+	return f.give(c, requests.Request{Control: controlcmd.KeepCoins, Argument: position.Argument(), Serial: serial})
 }

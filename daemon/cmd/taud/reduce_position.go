@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -19,8 +19,8 @@ import (
 func reduceCommand() *cobra.Command {
 	var f requestFlags
 	var keep string
-	var asked verb.Reduction
-	r := requests.Request{Verb: verb.Reduce}
+	var asked controlcmd.Reduction
+	r := requests.Request{Control: controlcmd.Reduce}
 	c := &cobra.Command{
 		Use:   "reduce --keep PERCENT",
 		Short: explain.Reduce.Short,
@@ -28,7 +28,7 @@ func reduceCommand() *cobra.Command {
 			"1: it is not, or not yet; the response has the reason.\n2: no daemon, or no response in time.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
-			asked.KeepPercent, err = verb.ParseKeep(keep)
+			asked.KeepPercent, err = controlcmd.ParseKeep(keep)
 			if err != nil {
 				return err
 			}

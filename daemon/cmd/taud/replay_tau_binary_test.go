@@ -30,9 +30,9 @@ func TestReplayNeverIgnoresAFlagOfTheTauBinary(t *testing.T) {
 
 func TestSpecCommandsShowHowAFileRunsInTau(t *testing.T) {
 	for _, c := range []struct {
-		verb, text string
-		code       int
-		want       string
+		subcommand, text string
+		code             int
+		want             string
 	}{
 		{"show", twoLosses(), 0, "(om_iwon[t] = iwon[t])"},
 		{"show", counter, 0, "-B false -b false <spec.tau\n"},
@@ -42,9 +42,9 @@ func TestSpecCommandsShowHowAFileRunsInTau(t *testing.T) {
 		{"check", twoLosses(), 0, "engines embedded, tau (only in taud replay --tau-bin)\n"},
 		{"check", counter, 0, "taud spec show"},
 	} {
-		code, out, stderr := command(t, "spec", c.verb, write(t, "a.tau", c.text))
+		code, out, stderr := command(t, "spec", c.subcommand, write(t, "a.tau", c.text))
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
-			t.Errorf("%s: want exit code %d and %q, got %d and %s%s", c.verb, c.code, c.want, code, out, stderr)
+			t.Errorf("%s: want exit code %d and %q, got %d and %s%s", c.subcommand, c.code, c.want, code, out, stderr)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -62,9 +62,10 @@ func left(t *testing.T, dataDir string) (names []string) {
 func TestOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
-	g := give(t, dir, Request{Verb: verb.Halt, Argument: "maintenance"})
+	g := give(t, dir, Request{Control: controlcmd.Halt, Argument: "maintenance"})
 	requests := pending(t, i)
-	if len(requests) != 1 || requests[0].Argument != "maintenance" || requests[0].Verb != verb.Halt || i.Released() {
+	if len(requests) != 1 || requests[0].Argument != "maintenance" ||
+		requests[0].Control != controlcmd.Halt || i.Released() {
 		t.Fatalf("expected the halt, found %+v", requests)
 	}
 	if again := pending(t, i); len(again) != 1 || again[0] != requests[0] {
@@ -84,7 +85,7 @@ func TestOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 
 func TestOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	dir := t.TempDir()
-	g := give(t, dir, Request{Verb: verb.Resume, Argument: "q4"})
+	g := give(t, dir, Request{Control: controlcmd.Resume, Argument: "q4"})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*poll)
 	defer cancel()
 	if _, err := g.Wait(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -111,7 +112,7 @@ func TestOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 func TestAbandonedCommandIsRemovedAtTheNextStart(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
-	give(t, dir, Request{Verb: verb.Halt, Argument: "answered, and nobody read it"})
+	give(t, dir, Request{Control: controlcmd.Halt, Argument: "answered, and nobody read it"})
 	if err := i.Done(pending(t, i)[0], Response{Done: true}); err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +120,7 @@ func TestAbandonedCommandIsRemovedAtTheNextStart(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, folder, "0-crashed"+tempEnd), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	waits := give(t, dir, Request{Verb: verb.Halt, Argument: "a request is never too old"})
+	waits := give(t, dir, Request{Control: controlcmd.Halt, Argument: "a request is never too old"})
 	for _, name := range left(t, dir) {
 		if err := os.Chtimes(filepath.Join(dir, folder, name), old, old); err != nil {
 			t.Fatal(err)
@@ -135,17 +136,17 @@ func TestInvalidCommandIsRefusedBeforeItIsQueued(t *testing.T) {
 	dir := t.TempDir()
 	for name, o := range map[string]Request{
 		"neither halt nor release":    {},
-		"both":                        {Verb: verb.Halt, Argument: "x", Approve: "1"},
-		"an unknown verb":             {Verb: "flaten"},
-		"an argument with a pause":    {Verb: verb.Pause, Argument: "q1"},
-		"a halt without a reason":     {Verb: verb.Halt},
+		"both":                        {Control: controlcmd.Halt, Argument: "x", Approve: "1"},
+		"an unknown command":          {Control: "flaten"},
+		"an argument with a pause":    {Control: controlcmd.Pause, Argument: "q1"},
+		"a halt without a reason":     {Control: controlcmd.Halt},
 		"an incident and nothing":     {Argument: "q1"},
-		"a line feed":                 {Verb: verb.Halt, Argument: "a\nb"},
-		"an escape for the terminal":  {Verb: verb.Halt, Argument: "a\x1b[2Jb"},
-		"a control character above 7": {Verb: verb.Halt, Argument: "a\u009bb"},
-		"a line separator":            {Verb: verb.Resume, Argument: "q1\u2028"},
-		"bytes that are no text":      {Verb: verb.Halt, Argument: "\xff"},
-		"too long":                    {Verb: verb.Halt, Argument: strings.Repeat("x", maxText+1)},
+		"a line feed":                 {Control: controlcmd.Halt, Argument: "a\nb"},
+		"an escape for the terminal":  {Control: controlcmd.Halt, Argument: "a\x1b[2Jb"},
+		"a control character above 7": {Control: controlcmd.Halt, Argument: "a\u009bb"},
+		"a line separator":            {Control: controlcmd.Resume, Argument: "q1\u2028"},
+		"bytes that are no text":      {Control: controlcmd.Halt, Argument: "\xff"},
+		"too long":                    {Control: controlcmd.Halt, Argument: strings.Repeat("x", maxText+1)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := Submit(dir, o); err == nil || !strings.Contains(err.Error(), "expected") {
@@ -157,7 +158,7 @@ func TestInvalidCommandIsRefusedBeforeItIsQueued(t *testing.T) {
 		t.Fatal("something was written")
 	}
 	gone := filepath.Join(dir, "gone")
-	_, err := Submit(gone, Request{Verb: verb.Halt, Argument: "x"})
+	_, err := Submit(gone, Request{Control: controlcmd.Halt, Argument: "x"})
 	if err == nil || !strings.Contains(err.Error(), gone) {
 		t.Fatalf("expected the folder that is not there to be named, found %v", err)
 	}
@@ -186,7 +187,7 @@ func TestBadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 			if err := os.WriteFile(path+requestEnd, []byte(c.content), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			good := give(t, dir, Request{Verb: verb.Halt, Argument: "good"})
+			good := give(t, dir, Request{Control: controlcmd.Halt, Argument: "good"})
 			requests := pending(t, i)
 			if len(requests) != 1 || requests[0].Argument != "good" {
 				t.Fatalf("expected the good request alone, found %+v", requests)
@@ -257,7 +258,7 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 	if err := errors.Join(os.RemoveAll(in), os.Chown(dir, 65532, 65532)); err != nil {
 		t.Fatal(err)
 	}
-	g := give(t, dir, Request{Verb: verb.Halt, Argument: "x"})
+	g := give(t, dir, Request{Control: controlcmd.Halt, Argument: "x"})
 	for _, path := range []string{in, g.Path()} {
 		var s unix.Stat_t
 		if err := unix.Stat(path, &s); err != nil || s.Uid != 65532 || s.Gid != 65532 {
@@ -298,7 +299,7 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 	for p := range people {
 		all.Go(func() {
 			for n := range each {
-				o := Request{Verb: verb.Halt, Argument: fmt.Sprint(p, " ", n)}
+				o := Request{Control: controlcmd.Halt, Argument: fmt.Sprint(p, " ", n)}
 				g, err := Submit(dir, o)
 				if err != nil {
 					t.Error(err)
@@ -349,7 +350,7 @@ func FuzzOrder(f *testing.F) {
 			}
 			return
 		}
-		if o.check() != nil || o.Argument != "" && o.Verb == "" || strings.ContainsAny(o.Argument, "\n\r\x00\x1b") {
+		if o.check() != nil || o.Argument != "" && o.Control == "" || strings.ContainsAny(o.Argument, "\n\r\x00\x1b") {
 			t.Fatalf("%q was taken for %+v", b, o)
 		}
 		dir := t.TempDir()
@@ -369,7 +370,8 @@ func TestRequestFollowsNoLinkInPlaceOfItsFolder(t *testing.T) {
 	if err := os.Symlink(t.TempDir(), filepath.Join(dir, folder)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Submit(dir, Request{Verb: verb.Pause}); err == nil || !strings.Contains(err.Error(), "found a link") {
+	if _, err := Submit(dir, Request{Control: controlcmd.Pause}); err == nil ||
+		!strings.Contains(err.Error(), "found a link") {
 		t.Errorf("want the link refused, got %v", err)
 	}
 }

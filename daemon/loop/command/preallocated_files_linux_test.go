@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -30,9 +30,9 @@ func TestFullDiskStillTakesRequestsLong(t *testing.T) {
 				n++
 			}
 			for range 2 * spares {
-				g := give(t, dir, Request{Verb: verb.Flatten})
+				g := give(t, dir, Request{Control: controlcmd.Flatten})
 				requests := pending(t, i)
-				if len(requests) != 1 || requests[0].Verb != verb.Flatten {
+				if len(requests) != 1 || requests[0].Control != controlcmd.Flatten {
 					t.Fatalf("expected the flatten, found %+v", requests)
 				}
 				want := Response{Done: true, Text: "sold"}

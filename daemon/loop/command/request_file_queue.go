@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
@@ -110,7 +110,7 @@ func read(path string) (Request, error) {
 	return parse(b)
 }
 
-// HaltAfterQueue returns why an agent is halted once it has applied its queued verbs, or "". halted
+// HaltAfterQueue returns why an agent is halted once it has applied its queued control commands, or "". halted
 // is the reason before that. It writes nothing.
 func HaltAfterQueue(stateDir, halted string) string {
 	dir := filepath.Join(stateDir, folder)
@@ -121,21 +121,21 @@ func HaltAfterQueue(stateDir, halted string) string {
 		}
 		switch o, err := read(filepath.Join(dir, e.Name())); {
 		case err != nil:
-		case o.Verb == verb.Halt:
+		case o.Control == controlcmd.Halt:
 			halted = o.Argument
-		case o.Verb != "" && o.Verb != verb.Reduce:
+		case o.Control != "" && o.Control != controlcmd.Reduce:
 			halted = ""
 		}
 	}
 	return halted
 }
 
-// Released reports whether a verb that ends a halt is queued. A halted daemon then restarts its
+// Released reports whether a control command that ends a halt is queued. A halted daemon then restarts its
 // loop to apply it. A reduce counts too, so that it is refused at once.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
 	return err == nil &&
-		slices.ContainsFunc(requests, func(o Request) bool { return o.Verb != "" && o.Verb != verb.Halt })
+		slices.ContainsFunc(requests, func(o Request) bool { return o.Control != "" && o.Control != controlcmd.Halt })
 }
 
 // Done replaces the request with its response. Call it once the request's record is durable.

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
@@ -25,14 +25,14 @@ const (
 	maxText    = 500
 )
 
-// Request is a manual request. Exactly one of Verb, Approve, Deny and Resolve is set.
+// Request is a manual request. Exactly one of Control, Approve, Deny and Resolve is set.
 type Request struct {
-	Verb verb.Verb `json:"verb,omitempty"`
+	Control controlcmd.Name `json:"verb,omitempty"`
 	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends. A resume
 	// without one ends the current pause, flatten or halt, and no quarantine. For a reduce, it is a
-	// verb.Reduction, and for a keep-coins a verb.Position.
+	// controlcmd.Reduction, and for a keep-coins a controlcmd.Position.
 	Argument string `json:"argument,omitempty"`
-	// Serial is set if the same verb was also sent as an annotation, and is that annotation's
+	// Serial is set if the same control command was also sent as an annotation, and is that annotation's
 	// serial number. Only the copy that arrives first is applied.
 	Serial int64 `json:"serial,omitzero"`
 	// Approve or Deny is the ID of a buy that awaits approval. By is the sender's self-reported
@@ -61,27 +61,27 @@ type Response struct {
 // check validates the request.
 func (o *Request) check() error {
 	kinds := 0
-	for _, asked := range []bool{o.Verb != "", o.Approve != "", o.Deny != "", o.Resolve != core.Resolution{}} {
+	for _, asked := range []bool{o.Control != "", o.Approve != "", o.Deny != "", o.Resolve != core.Resolution{}} {
 		if asked {
 			kinds++
 		}
 	}
 	switch {
-	case kinds != 1 || o.Verb != "" && !o.Verb.Valid():
+	case kinds != 1 || o.Control != "" && !o.Control.Valid():
 		return errors.New("expected one of pause, flatten, halt, resume, reduce, approve, deny and resolve")
 	case o.Resolve != core.Resolution{} && (o.Resolve.ID == "" || o.Resolve.By == ""):
 		return errors.New("expected a resolution with an order ID and the name of who states it")
-	case o.Verb == verb.Halt && o.Argument == "":
+	case o.Control == controlcmd.Halt && o.Argument == "":
 		return errors.New("expected a reason for the halt")
-	case o.Verb == verb.Reduce:
-		if _, err := verb.ParseReduction(o.Argument); err != nil {
+	case o.Control == controlcmd.Reduce:
+		if _, err := controlcmd.ParseReduction(o.Argument); err != nil {
 			return err
 		}
-	case o.Verb == verb.KeepCoins:
-		if _, err := verb.ParsePosition(o.Argument); err != nil {
+	case o.Control == controlcmd.KeepCoins:
+		if _, err := controlcmd.ParsePosition(o.Argument); err != nil {
 			return err
 		}
-	case o.Argument != "" && o.Verb != verb.Halt && o.Verb != verb.Resume:
+	case o.Argument != "" && o.Control != controlcmd.Halt && o.Control != controlcmd.Resume:
 		return errors.New("expected an argument only with a halt, a resume, a reduce or a keep-coins")
 	}
 	for _, text := range []string{o.Argument, o.Approve, o.Deny, o.By, o.Resolve.ID, o.Resolve.By} {

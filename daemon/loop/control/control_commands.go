@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -14,9 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
-// ParseVerb returns the verb in the Lease's commands, or zero if there is none.
-func (k *Handler) ParseVerb(c *v1alpha1.Commands) (v1alpha1.VerbRequest, error) {
-	v, err := v1alpha1.ParseVerb(c.Verb)
+// ParseControl returns the control command in the Lease's commands, or zero if there is none.
+func (k *Handler) ParseControl(c *v1alpha1.Commands) (v1alpha1.ControlRequest, error) {
+	v, err := v1alpha1.ParseControl(c.Verb)
 	if err != nil {
 		return v, err
 	}
@@ -30,32 +30,32 @@ func (k *Handler) checkSerial(serial int64) error {
 	return v1alpha1.CheckSerial(serial, k.State.Latch.Serial, k.Clock.Wall())
 }
 
-// NewVerb returns the verb in c, or zero if it is malformed or already applied.
-func (k *Handler) NewVerb(c v1alpha1.Commands) v1alpha1.VerbRequest {
-	if v, err := k.ParseVerb(&c); err == nil && v.Serial > k.State.Latch.Serial {
+// NewCommand returns the control command in c, or zero if it is malformed or already applied.
+func (k *Handler) NewCommand(c v1alpha1.Commands) v1alpha1.ControlRequest {
+	if v, err := k.ParseControl(&c); err == nil && v.Serial > k.State.Latch.Serial {
 		return v
 	}
-	return v1alpha1.VerbRequest{}
+	return v1alpha1.ControlRequest{}
 }
 
-// takeVerb records and applies a verb, and queues the response.
-func (k *Handler) takeVerb(ms int64, request command.Request) error {
+// takeCommand records and applies a control command, and queues the response.
+func (k *Handler) takeCommand(ms int64, request command.Request) error {
 	before := *k.State
-	c := core.Command{Verb: request.Verb, Serial: request.Serial}
-	switch request.Verb {
-	case verb.Halt:
+	c := core.Command{Control: request.Control, Serial: request.Serial}
+	switch request.Control {
+	case controlcmd.Halt:
 		c.Halt = request.Argument
 		k.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
-	case verb.Resume:
+	case controlcmd.Resume:
 		c.Incidents = cmp.Or(request.Argument, k.State.Incident()) // never the quarantine's
 	}
-	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
+	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
 	if err := k.Commit(ms, &c); err != nil {
 		return err
 	}
 	k.halt = k.State.Halted
-	r := k.confirmStop(c.Verb)
-	if c.Verb == verb.Resume {
+	r := k.confirmStop(c.Control)
+	if c.Control == controlcmd.Resume {
 		r = k.resume(&c, &before)
 	}
 	r.request = request
@@ -65,10 +65,10 @@ func (k *Handler) takeVerb(ms int64, request command.Request) error {
 	return nil
 }
 
-// VerbReport returns the incident in force and the response to the last verb with a serial number,
+// ControlReport returns the incident in force and the response to the last control command with a serial number,
 // for the daemon's report.
-func (k *Handler) VerbReport() v1alpha1.VerbReport {
-	r := v1alpha1.VerbReport{Incident: k.State.Incident(), Serial: k.State.Latch.Serial}
+func (k *Handler) ControlReport() v1alpha1.ControlReport {
+	r := v1alpha1.ControlReport{Incident: k.State.Incident(), Serial: k.State.Latch.Serial}
 	if k.answered.request.Serial == r.Serial {
 		r.Response = k.answered.Text
 		r.Done = k.answered.Done
@@ -77,18 +77,18 @@ func (k *Handler) VerbReport() v1alpha1.VerbReport {
 }
 
 // confirmStop returns the response to a pause or a halt. confirmFlatten responds to a flatten.
-func (k *Handler) confirmStop(v verb.Verb) (r response) {
+func (k *Handler) confirmStop(v controlcmd.Name) (r response) {
 	switch {
-	case v == verb.Halt:
+	case v == controlcmd.Halt:
 		r.Done = true
 		r.Text = fmt.Sprintf("halted after tick %d with %s. It stays halted until you resume",
 			k.State.Tick, k.position())
 		if k.State.Position.Qty > 0 {
 			r.Text += ". Until then the daemon does not sell, even at its stop"
 		}
-	case v == verb.Pause && k.State.Halted != "":
+	case v == controlcmd.Pause && k.State.Halted != "":
 		r.Text = explain.WithDetail("the daemon has halted itself, and only resume ends that", k.State.Halted)
-	case v == verb.Pause:
+	case v == controlcmd.Pause:
 		r.Done = true
 		r.Text = "paused with " + k.position() + ". It buys nothing until you resume"
 	}

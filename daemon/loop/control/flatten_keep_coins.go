@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
@@ -35,7 +35,8 @@ func (k *Handler) Due() bool {
 
 // keepsPosition reports whether a request is a flatten --keep-coins for the present position.
 func (k *Handler) keepsPosition(r command.Request) bool {
-	return r.Verb == verb.KeepCoins && k.State.Position.Qty > 0 && r.Argument == k.State.PositionID().Argument()
+	return r.Control == controlcmd.KeepCoins && k.State.Position.Qty > 0 &&
+		r.Argument == k.State.PositionID().Argument()
 }
 
 // takeKeepCoins ends the position without a sale, and queues the response. If an order is in the way,
@@ -51,7 +52,7 @@ func (k *Handler) takeKeepCoins(ms int64, request command.Request) (waits bool, 
 		}
 		left = id
 	}
-	c := core.Command{Verb: verb.KeepCoins}
+	c := core.Command{Control: controlcmd.KeepCoins}
 	r := response{request: request}
 	switch {
 	case k.keepsPosition(request): // the stop may have filled before its cancel
@@ -63,7 +64,7 @@ func (k *Handler) takeKeepCoins(ms int64, request command.Request) (waits bool, 
 	}
 	c.Serial = request.Serial
 	realized := k.State.RealizedPnL
-	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
+	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
 	if err := k.Commit(ms, &c); err != nil {
 		return true, err
 	}

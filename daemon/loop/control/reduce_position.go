@@ -3,7 +3,7 @@ package control
 import (
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -14,15 +14,15 @@ import (
 // takeReduce records a reduce, and queues the response. A refused reduce is recorded without its
 // share, which uses up its serial number. Otherwise its annotation would sell at some later time.
 func (k *Handler) takeReduce(ms int64, request command.Request) error {
-	asked, _ := verb.ParseReduction(request.Argument) // both the inbox and ParseVerb have checked it
-	c := core.Command{Verb: verb.Reduce, Serial: request.Serial}
+	asked, _ := controlcmd.ParseReduction(request.Argument) // both the inbox and ParseControl have checked it
+	c := core.Command{Control: controlcmd.Reduce, Serial: request.Serial}
 	r := response{request: request, held: k.State.Position.Qty, cash: k.State.Cash}
 	if why := k.refuseReduce(asked); why != "" {
 		r.Text = "no part is sold, because " + why
 	} else {
 		c.KeepShare = fixed.Value(asked.KeepPercent) * (fixed.One / 100)
 	}
-	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Verb), "argument", request.Argument)
+	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
 	if err := k.Commit(ms, &c); err != nil {
 		return err
 	}
@@ -31,7 +31,7 @@ func (k *Handler) takeReduce(ms int64, request command.Request) error {
 }
 
 // refuseReduce returns why no tick is asked to sell the part, or "".
-func (k *Handler) refuseReduce(asked verb.Reduction) string {
+func (k *Handler) refuseReduce(asked controlcmd.Reduction) string {
 	switch s := k.State; {
 	case s.Halted != "":
 		return "the agent is halted. Resume it first"

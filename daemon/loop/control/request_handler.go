@@ -1,4 +1,4 @@
-// Package control handles the user's requests: the verbs, approvals and resolutions. They arrive as
+// Package control handles the user's requests: the control commands, approvals and resolutions. They arrive as
 // files on the daemon's machine, or in an annotation that the operator copies to the Lease.
 //
 // Each request is recorded before it takes effect, and gets one response once that effect is durable.
@@ -14,8 +14,8 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -130,7 +130,7 @@ type response struct {
 	command.Response
 	request  command.Request
 	releases bool
-	// held and cash are the position's quantity and the cash before the verb was applied.
+	// held and cash are the position's quantity and the cash before the control command was applied.
 	held, cash fixed.Value
 }
 
@@ -141,12 +141,12 @@ func (k *Handler) pending() (all []command.Request, err error) {
 		all, err = k.Local.Pending()
 	}
 	commands := k.Commands()
-	if v := k.NewVerb(commands); v.Serial != 0 {
-		r := command.Request{Verb: v.Verb, Serial: v.Serial}
-		switch v.Verb {
-		case verb.Halt:
+	if v := k.NewCommand(commands); v.Serial != 0 {
+		r := command.Request{Control: v.Control, Serial: v.Serial}
+		switch v.Control {
+		case controlcmd.Halt:
 			r.Argument = cmp.Or(v.Argument, "ordered by the user")
-		case verb.Resume, verb.Reduce, verb.KeepCoins:
+		case controlcmd.Resume, controlcmd.Reduce, controlcmd.KeepCoins:
 			r.Argument = v.Argument
 		}
 		all = append(all, r)
@@ -179,7 +179,7 @@ func (k *Handler) take(ms int64, inTick bool) error {
 			// is committed.
 		case request.Serial != 0 && request.Serial <= k.State.Latch.Serial:
 			k.reply(request, command.Response{
-				Text: "the annotation has delivered this verb, or a later one. See the status",
+				Text: "the annotation has delivered this command, or a later one. See the status",
 			})
 		case ahead != nil:
 			k.reply(request, command.Response{Text: ahead.Error()})
@@ -189,19 +189,19 @@ func (k *Handler) take(ms int64, inTick bool) error {
 			err = k.takeDenial(ms, request)
 		case request.Resolve.ID != "":
 			err = k.resolve(request)
-		case request.Verb == verb.Reduce:
+		case request.Control == controlcmd.Reduce:
 			err = k.takeReduce(ms, request)
-		case request.Verb == verb.KeepCoins && slices.ContainsFunc(pending[i+1:], isFlatten):
+		case request.Control == controlcmd.KeepCoins && slices.ContainsFunc(pending[i+1:], isFlatten):
 			const replaced = "no coins were kept, because a later flatten has replaced this command"
 			k.reply(request, command.Response{Text: replaced})
 		case inTick && k.keepsPosition(request):
 			keepWaits = true
-		case request.Verb == verb.KeepCoins:
+		case request.Control == controlcmd.KeepCoins:
 			var waits bool
 			waits, err = k.takeKeepCoins(ms, request)
 			keepWaits = keepWaits || waits
 		default:
-			err = k.takeVerb(ms, request)
+			err = k.takeCommand(ms, request)
 		}
 		if err != nil {
 			return err
@@ -213,7 +213,7 @@ func (k *Handler) take(ms int64, inTick bool) error {
 	return nil
 }
 
-func isFlatten(r command.Request) bool { return r.Verb == verb.Flatten }
+func isFlatten(r command.Request) bool { return r.Control == controlcmd.Flatten }
 
 func (k *Handler) awaitsResponse(request command.Request) bool {
 	same := func(r response) bool { return r.request == request }
@@ -236,7 +236,7 @@ func (k *Handler) resolve(request command.Request) (err error) {
 func (k *Handler) AfterCommit() {
 	var flattens []response
 	for _, r := range k.responses {
-		if r.request.Verb == verb.Flatten {
+		if r.request.Control == controlcmd.Flatten {
 			flattens = append(flattens, r)
 		} else {
 			k.respond(r)

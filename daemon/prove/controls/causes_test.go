@@ -1,7 +1,7 @@
 package controls
 
 import (
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -474,34 +474,35 @@ var causes = []cause{
 		},
 	},
 
-	// The four verbs.
+	// The four control commands.
 	{
-		name: "pause", parts: "verb", blocks: reason.Paused,
-		set: func(w *world) { w.command(core.Command{Verb: verb.Pause}) },
+		name: "pause", parts: "command", blocks: reason.Paused,
+		set: func(w *world) { w.command(core.Command{Control: controlcmd.Pause}) },
 	},
 	{
-		name: "the daemon's own pause", parts: "verb", blocks: reason.OrderUnrecorded,
+		name: "the daemon's own pause", parts: "command", blocks: reason.OrderUnrecorded,
 		set: func(w *world) { w.command(core.Command{Unrecorded: true, OrderID: core.OrderIDMark}) },
 	},
 	{
-		name: "flatten", parts: "verb", blocks: reason.Flatten, exits: reason.Flatten,
-		set: func(w *world) { w.command(core.Command{Verb: verb.Flatten}) },
+		name: "flatten", parts: "command", blocks: reason.Flatten, exits: reason.Flatten,
+		set: func(w *world) { w.command(core.Command{Control: controlcmd.Flatten}) },
 	},
 	{
-		name: "halt", parts: "verb", traits: halts,
-		set: func(w *world) { w.command(core.Command{Verb: verb.Halt, Halt: "by the user"}) },
+		name: "halt", parts: "command", traits: halts,
+		set: func(w *world) { w.command(core.Command{Control: controlcmd.Halt, Halt: "by the user"}) },
 	},
 	{
-		name: "a pause after the daemon's own halt", parts: "verb", traits: halts,
+		name: "a pause after the daemon's own halt", parts: "command", traits: halts,
 		set: func(w *world) {
-			w.command(core.Command{Unrecorded: true, Halt: "by itself"}, core.Command{Verb: verb.Pause})
+			w.command(core.Command{Unrecorded: true, Halt: "by itself"}, core.Command{Control: controlcmd.Pause})
 		},
 	},
 	{
-		name: "pause, halt and resume", parts: "verb",
+		name: "pause, halt and resume", parts: "command",
 		set: func(w *world) {
-			w.command(core.Command{Verb: verb.Pause}, core.Command{Verb: verb.Halt, Halt: "by the user"},
-				core.Command{Verb: verb.Resume, Incidents: "m2"})
+			w.command(core.Command{Control: controlcmd.Pause},
+				core.Command{Control: controlcmd.Halt, Halt: "by the user"},
+				core.Command{Control: controlcmd.Resume, Incidents: "m2"})
 		},
 	},
 

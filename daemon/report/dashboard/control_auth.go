@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
@@ -131,13 +131,13 @@ func parseControl(body io.Reader) (command.Request, error) {
 	if err := d.Decode(&in); err != nil {
 		return command.Request{}, fmt.Errorf("expected an action as JSON: %w", err)
 	}
-	switch v := verb.Verb(in.Action); {
+	switch v := controlcmd.Name(in.Action); {
 	case in.Action == "approve" && in.ID != "":
 		return command.Request{Approve: in.ID, By: "dashboard"}, nil
 	case in.Action == "deny" && in.ID != "":
 		return command.Request{Deny: in.ID, By: "dashboard"}, nil
-	case (v == verb.Pause || v == verb.Flatten) && in.ID == "":
-		return command.Request{Verb: v}, nil
+	case (v == controlcmd.Pause || v == controlcmd.Flatten) && in.ID == "":
+		return command.Request{Control: v}, nil
 	}
 	return command.Request{}, fmt.Errorf("expected approve or deny with an id, or pause or flatten without one, "+
 		"found %q with the id %q", in.Action, in.ID)

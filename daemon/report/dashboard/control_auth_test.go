@@ -76,7 +76,7 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 				pending, err := inbox.Pending()
 				var queued []string
 				for _, r := range pending {
-					queued = append(queued, string(r.Verb)+"/"+r.Approve+"/"+r.Deny)
+					queued = append(queued, string(r.Control)+"/"+r.Approve+"/"+r.Deny)
 				}
 				if err != nil || strings.Join(queued, " ") != c.queued {
 					t.Errorf("expected %q in the queue, found %q, %v", c.queued, queued, err)

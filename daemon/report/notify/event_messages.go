@@ -231,12 +231,12 @@ func (n *Notifier) announceReplacedStop(s *core.State) {
 	})
 }
 
-// command returns the command line that runs a verb on the agent.
-func (n *Notifier) command(verb string) string {
+// command returns the command line that runs a subcommand on the agent.
+func (n *Notifier) command(subcommand string) string {
 	if n.inCluster {
-		return "kubectl tau " + verb + " " + path.Base(n.about.Agent) + n.commandFlags
+		return "kubectl tau " + subcommand + " " + path.Base(n.about.Agent) + n.commandFlags
 	}
-	return "taud " + verb + " --agent " + path.Base(n.about.Agent) + n.commandFlags
+	return "taud " + subcommand + " --agent " + path.Base(n.about.Agent) + n.commandFlags
 }
 
 // withResult adds what is left after a trade.

@@ -3,8 +3,8 @@ package notify
 import (
 	"testing"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -14,7 +14,7 @@ import (
 func TestKeptCoinsAreAnnouncedAsAskedFor(t *testing.T) {
 	r := newRecorder(t)
 	r.see(held("1"))
-	r.Observer().Command(&core.Command{Verb: verb.KeepCoins, WriteOff: at("1", "2000")})
+	r.Observer().Command(&core.Command{Control: controlcmd.KeepCoins, WriteOff: at("1", "2000")})
 	r.see(core.State{})
 	r.see(core.State{})
 	r.expect("Wrote off 1 ETH at 2,000 USD without a sale, as you asked. The coins are yours, and have no stop. " +

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -219,7 +219,7 @@ func TestUnrecordedOrderPausesOnce(t *testing.T) {
 	}
 	h.Crash()
 	h.PodUID = "third"
-	_, err = command.Submit(data, command.Request{Verb: verb.Resume})
+	_, err = command.Submit(data, command.Request{Control: controlcmd.Resume})
 	h.Must(err)
 	h.Start()
 	h.run(10)

@@ -9,8 +9,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -56,9 +56,9 @@ func TestUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 			continue
 		}
 		switch c := body[core.Command](t, rec); {
-		case c.Halt == why && c.Verb == verb.Halt:
+		case c.Halt == why && c.Control == controlcmd.Halt:
 			halts++
-		case c.Verb == verb.Resume:
+		case c.Control == controlcmd.Resume:
 			releases++
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -197,7 +197,7 @@ func TestOneAgentsFaultLeavesTheOthersTheirGuard(t *testing.T) {
 	}{
 		{"none", func(*siblings) {}, 0, "bought", all, 1},
 		{"a halt", func(s *siblings) {
-			must(command.Submit(s.ethDir(), command.Request{Verb: verb.Halt, Argument: "test"}))
+			must(command.Submit(s.ethDir(), command.Request{Control: controlcmd.Halt, Argument: "test"}))
 		}, 10 * time.Second, "halted HaltOrdered", others, 0},
 		{"a panic in a tick", func(s *siblings) {
 			s.locked(func() { s.panics = true })

@@ -19,7 +19,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -162,7 +162,7 @@ func (w *world) loseDisk(arg string) {
 		w.stop()
 		w.pass(3 * time.Second)
 	case ledger.KindCommand:
-		w.repeatVerb()
+		w.repeatCommand()
 		w.pass(time.Second)
 	default:
 	}
@@ -207,7 +207,7 @@ func (w *world) applyFate() {
 	}
 	follows := func(r writtenRecord) bool { return isCommand(r) && r.at.After(a.requested) }
 	if lacksCommand || !a.requested.IsZero() && !slices.ContainsFunc(a.written[:kept], follows) {
-		w.repeatVerb()
+		w.repeatCommand()
 	}
 }
 
@@ -232,16 +232,16 @@ func (w *world) damage(place string) bool {
 	return true
 }
 
-// repeatVerb submits the user's last verb again.
-func (w *world) repeatVerb() {
-	r := command.Request{Verb: verb.Resume}
+// repeatCommand submits the user's last control command again.
+func (w *world) repeatCommand() {
+	r := command.Request{Control: controlcmd.Resume}
 	switch {
 	case w.halted:
-		r = command.Request{Verb: verb.Halt, Argument: "maintenance"}
+		r = command.Request{Control: controlcmd.Halt, Argument: "maintenance"}
 	case w.flattened:
-		r.Verb = verb.Flatten
+		r.Control = controlcmd.Flatten
 	case w.paused:
-		r.Verb = verb.Pause
+		r.Control = controlcmd.Pause
 	}
 	w.request(r)
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -185,27 +185,27 @@ func (w *world) tearTail() {
 	check(f.Close())
 }
 
-// request submits a manual request, as the verbs and resolve do.
+// request submits a manual request, as the control commands and resolve do.
 func (w *world) request(r command.Request) {
 	check(os.MkdirAll(w.dataDir(), 0o700))
 	must(command.Submit(w.dataDir(), r))
 	w.archive.requested = time.Now()
 	switch {
-	case r.Verb == verb.Halt:
+	case r.Control == controlcmd.Halt:
 		w.halted = true
-	case r.Verb != "" && r.Verb != verb.Reduce:
+	case r.Control != "" && r.Control != controlcmd.Reduce:
 		w.halted = false
-		w.flattened = r.Verb == verb.Flatten
-		w.paused = r.Verb == verb.Pause
+		w.flattened = r.Control == controlcmd.Flatten
+		w.paused = r.Control == controlcmd.Pause
 	}
 	w.sleep(time.Millisecond) // requests are ordered by their time
 }
 
 // release ends any pause, flatten or halt, and the quarantine of the last tick. It writes nothing off.
 func (w *world) release() {
-	w.request(command.Request{Verb: verb.Resume})
+	w.request(command.Request{Control: controlcmd.Resume})
 	if q := w.quarantine; q.Active && q.Reason != core.PositionGone {
-		w.request(command.Request{Verb: verb.Resume, Argument: q.Incident})
+		w.request(command.Request{Control: controlcmd.Resume, Argument: q.Incident})
 	}
 }
 

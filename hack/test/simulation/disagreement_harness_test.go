@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -271,7 +271,7 @@ func (d *disagreement) rise() {
 // resume ends a pause, unless the account has a position that the ledger lacks.
 func (d *disagreement) resume() {
 	if !d.lacksPosition {
-		d.request(command.Request{Verb: verb.Resume})
+		d.request(command.Request{Control: controlcmd.Resume})
 		d.mustPause = false
 		d.mayPause = time.Now().Add(commandTime)
 	}

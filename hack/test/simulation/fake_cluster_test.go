@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -40,9 +40,9 @@ type cluster struct {
 	// retries only for a position.
 	needsRestart bool
 
-	// serial counts the verbs in annotations. firstVerb is the first of them, which git still has.
-	serial    int64
-	firstVerb string
+	// serial counts the control commands in annotations. firstCommand is the first of them, which git still has.
+	serial       int64
+	firstCommand string
 
 	// The RiskPolicy.
 	// killSwitch is what the officer has set and not lifted. annotation is what the policy shows of it.
@@ -88,9 +88,9 @@ func (w *world) operate(name string) {
 	case "halt":
 		c.Halt = "the ledger is being examined"
 	case "ack":
-		c.Verb = w.nextVerb(verb.Resume, cmp.Or(w.quarantine.Incident, "q0"))
-	case "oldverb":
-		c.Verb = w.cluster.firstVerb
+		c.Verb = w.nextCommand(controlcmd.Resume, cmp.Or(w.quarantine.Incident, "q0"))
+	case "oldcommand":
+		c.Verb = w.cluster.firstCommand
 	}
 	w.setCommands(c)
 }
@@ -103,12 +103,12 @@ func (w *world) setCommands(c v1alpha1.Commands) {
 	w.storeLease(l)
 }
 
-// nextVerb returns the annotation that delivers a new verb.
-func (w *world) nextVerb(name verb.Verb, argument string) string {
+// nextCommand returns the annotation that delivers a new control command.
+func (w *world) nextCommand(name controlcmd.Name, argument string) string {
 	c := w.cluster
 	c.serial++
-	value := v1alpha1.VerbRequest{Serial: c.serial, Verb: name, Argument: argument}.String()
-	c.firstVerb = cmp.Or(c.firstVerb, value)
+	value := v1alpha1.ControlRequest{Serial: c.serial, Control: name, Argument: argument}.String()
+	c.firstCommand = cmp.Or(c.firstCommand, value)
 	return value
 }
 

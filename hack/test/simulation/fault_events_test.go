@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -152,11 +152,13 @@ var kinds = []kind{
 
 	// The user at the daemon's machine.
 	{
-		name:  "halt",
-		apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Halt, Argument: "maintenance"}) },
+		name: "halt",
+		apply: func(w *world, _ string) {
+			w.request(command.Request{Control: controlcmd.Halt, Argument: "maintenance"})
+		},
 	},
-	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Pause}) }},
-	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Verb: verb.Flatten}) }},
+	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Control: controlcmd.Pause}) }},
+	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Control: controlcmd.Flatten}) }},
 	{
 		name:     "release",
 		weight:   1,
@@ -206,7 +208,7 @@ var kinds = []kind{
 	}},
 	{
 		name:    "operator",
-		args:    "none none flatten reduceonly halt ack oldverb",
+		args:    "none none flatten reduceonly halt ack oldcommand",
 		cluster: true,
 		apply:   func(w *world, c string) { w.operate(c) },
 	},

@@ -15,7 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -218,7 +218,7 @@ func (w *world) finish() {
 		w.operate("none")
 	}
 	if w.halted {
-		w.request(command.Request{Verb: verb.Resume})
+		w.request(command.Request{Control: controlcmd.Resume})
 	}
 	w.want = core.Flat
 	if w.holding() {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -295,7 +295,7 @@ func (m *meddler) finish(elapsed time.Duration) bool {
 	lost := []fixed.Value{fixed.MustParse(r.Losses.LostInDay), fixed.MustParse(r.Losses.LostInTotal)}
 	switch {
 	case elapsed == 0 && !m.falls:
-		m.request(command.Request{Verb: verb.Flatten})
+		m.request(command.Request{Control: controlcmd.Flatten})
 	case elapsed < time.Minute && m.falls:
 		m.shift.Add(-50)
 	case elapsed == 80*time.Second:
@@ -307,7 +307,7 @@ func (m *meddler) finish(elapsed time.Duration) bool {
 			return false
 		}
 		m.lostBefore = lost
-		m.request(command.Request{Verb: verb.Resume, Argument: r.Quarantine.Incident})
+		m.request(command.Request{Control: controlcmd.Resume, Argument: r.Quarantine.Incident})
 	case elapsed == 110*time.Second:
 		if held, _ := m.held(); held > 0 || lost[0] < m.lostBefore[0] || lost[1] < m.lostBefore[1] {
 			m.find(roomGivenBack, dayTime(), "%s is held, and the losses went from %s to %s", held, m.lostBefore, lost)

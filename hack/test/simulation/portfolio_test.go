@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -41,7 +41,7 @@ var portfolioExits = []portfolioStep{
 	{"gap", func(a *portfolioWorld) { a.setPrice(1800, fiveCoins...) }},
 	{"flatten", func(a *portfolioWorld) {
 		for _, coin := range a.held() {
-			must(command.Submit(a.stateDir(coin), command.Request{Verb: verb.Flatten}))
+			must(command.Submit(a.stateDir(coin), command.Request{Control: controlcmd.Flatten}))
 		}
 	}},
 }

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
@@ -108,7 +108,7 @@ func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
 			}
 		}
 		begun := time.Now()
-		must(must(command.Submit(a.stateDir("BTC"), command.Request{Verb: verb.Pause})).Wait(a.t.Context()))
+		must(must(command.Submit(a.stateDir("BTC"), command.Request{Control: controlcmd.Pause})).Wait(a.t.Context()))
 		if took := time.Since(begun); took > 15*time.Second || !repeating.Load() {
 			a.t.Errorf("expected a response within 15s during a preflight (%t), found %v", repeating.Load(), took)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -17,11 +17,11 @@ func (w *world) reduce(percent string) {
 	if err != nil || head.State.Position.Qty == 0 {
 		return
 	}
-	asked := verb.Reduction{KeepPercent: int(number(percent)), EntryTick: int64(head.State.Position.EntryTick)}
+	asked := controlcmd.Reduction{KeepPercent: int(number(percent)), EntryTick: int64(head.State.Position.EntryTick)}
 	share := fixed.Value(asked.KeepPercent) * fixed.One / 100
 	w.parts.asked = min(cmp.Or(w.parts.asked, share), share)
 	w.parts.bought = max(w.parts.bought, w.position())
-	w.request(command.Request{Verb: verb.Reduce, Argument: asked.String()})
+	w.request(command.Request{Control: controlcmd.Reduce, Argument: asked.String()})
 }
 
 func TestReduceSellsOnceWhateverFails(t *testing.T) {

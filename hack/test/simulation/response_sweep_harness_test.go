@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -241,7 +241,7 @@ func (p plot) play(x *alteredExchange) {
 	if p.fills {
 		w.move(-stopBps - 50)
 	} else {
-		w.request(command.Request{Verb: verb.Flatten})
+		w.request(command.Request{Control: controlcmd.Flatten})
 	}
 	x.note(blockedExit, !x.await(stepTime, x.flat))
 	x.note(unbookedSale, x.flat() && !x.await(stepTime, func() bool {

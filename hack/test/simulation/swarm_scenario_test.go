@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -253,7 +253,7 @@ func (s *swarmWorld) requestExit(exit string) bool {
 	case s.trial.has(underPolicy):
 		s.cluster.setSwitch("Flatten")
 	default:
-		s.request(command.Request{Verb: verb.Flatten})
+		s.request(command.Request{Control: controlcmd.Flatten})
 	}
 	return true
 }

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -186,7 +186,7 @@ func (r *timingRun) apply(c cue) {
 	case "stop", "hold":
 		r.send("want=keep&" + c.name + "=" + c.arg)
 	case "pause", "resume":
-		r.command(verb.Verb(c.name))
+		r.command(controlcmd.Name(c.name))
 	case "reduce":
 		r.reduce(must(strconv.Atoi(c.arg)))
 	case "price":
@@ -237,9 +237,9 @@ func (r *timingRun) send(form string) {
 	}
 }
 
-func (r *timingRun) command(v verb.Verb) {
-	r.request(command.Request{Verb: v})
-	if v == verb.Pause {
+func (r *timingRun) command(v controlcmd.Name) {
+	r.request(command.Request{Control: v})
+	if v == controlcmd.Pause {
 		r.pauses = append(r.pauses, period{dayTime(), never})
 	} else {
 		r.pauses[len(r.pauses)-1].to = dayTime()
@@ -250,8 +250,8 @@ func (r *timingRun) reduce(keepPercent int) {
 	var status report.Status
 	check(json.Unmarshal(must(r.call(http.MethodGet, statusAddress+"/eth/statusz", "")), &status))
 	if status.Report != nil && r.markets[0].holds() {
-		reduction := verb.Reduction{KeepPercent: keepPercent, EntryTick: status.Report.Position.EntryTick}
-		r.request(command.Request{Verb: verb.Reduce, Argument: reduction.String()})
+		reduction := controlcmd.Reduction{KeepPercent: keepPercent, EntryTick: status.Report.Position.EntryTick}
+		r.request(command.Request{Control: controlcmd.Reduce, Argument: reduction.String()})
 	}
 }
 

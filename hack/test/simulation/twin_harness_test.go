@@ -20,7 +20,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -215,7 +215,7 @@ func (w *twin) play() {
 				w.begin(s)
 			}
 			if s.to == at && s.disruption == halted {
-				w.request(command.Request{Verb: verb.Resume})
+				w.request(command.Request{Control: controlcmd.Resume})
 			}
 		}
 		if at%(2*time.Second) == 0 { // a stream may be silent for three seconds
@@ -272,7 +272,7 @@ func (w *twin) begin(s spell) {
 		w.text = strings.Replace(w.text, "maxTradesPerDay: 5", "maxTradesPerDay: 6", 1)
 	}
 	if s.disruption == halted {
-		w.request(command.Request{Verb: verb.Halt, Argument: "to sell manually"})
+		w.request(command.Request{Control: controlcmd.Halt, Argument: "to sell manually"})
 	}
 	if s.disruption == powerCut {
 		w.process.kill()

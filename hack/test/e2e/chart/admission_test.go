@@ -142,7 +142,7 @@ func TestAdmission(t *testing.T) {
 		{"what is admitted parses", admittedCommandsParse},
 		{"an old value blocks nothing", oldValues},
 		{"roles", roles},
-		{"a reduce displaces no verb", reduceDisplacesNoVerb},
+		{"a reduce displaces no command", reduceDisplacesNoControlCommand},
 		{"keeping coins needs the right to edit", keepCoinsNeedsAnEditor},
 		{"on call only stops", onCallOnlyStops},
 	} {
@@ -199,11 +199,11 @@ func malformedCommands(d *desk) {
 	d.check(d.admin.Create(d.Context(), fresh.DeepCopy(), client.DryRunAll))
 	fresh.Annotations = d.agent.Annotations
 	if err := d.admin.Create(d.Context(), fresh, client.DryRunAll); !says(err, verbKey+" must be") {
-		d.Errorf("a new agent with a malformed verb: expected a refusal, found %v", err)
+		d.Errorf("a new agent with a malformed command: expected a refusal, found %v", err)
 	}
 }
 
-func reduceDisplacesNoVerb(d *desk) {
+func reduceDisplacesNoControlCommand(d *desk) {
 	agent := &v1alpha1.TauDaemon{Spec: d.agent.Spec}
 	agent.Namespace = d.agent.Namespace
 	agent.Name = "reduced"
@@ -262,7 +262,7 @@ func admittedCommandsParse(d *desk) {
 			"keep-coins position=3f9c01ab", "keep-coins position=3F9C01AB", "flatten keep-coins",
 		} {
 			value := serial + rest
-			v, err := v1alpha1.ParseVerb(value)
+			v, err := v1alpha1.ParseControl(value)
 			compare(d.agent, verbKey, value, err == nil,
 				err == nil && v.String() == value && !milliseconds.MatchString(value))
 		}

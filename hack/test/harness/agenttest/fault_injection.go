@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/api/verb"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -31,16 +31,16 @@ func (l *Lease) Margin() time.Duration { return l.TimeLeft }
 // Commands implements lease.Leadership.
 func (l *Lease) Commands() v1alpha1.Commands { return l.Command }
 
-// Give delivers a verb as the annotation does, with the next serial.
-func (l *Lease) Give(name verb.Verb, argument string) {
+// Give delivers a control command as the annotation does, with the next serial.
+func (l *Lease) Give(name controlcmd.Name, argument string) {
 	l.serial++
-	l.Command.Verb = v1alpha1.VerbRequest{Serial: l.serial, Verb: name, Argument: argument}.String()
+	l.Command.Verb = v1alpha1.ControlRequest{Serial: l.serial, Control: name, Argument: argument}.String()
 }
 
 // Resume delivers a resume of the incident, if there is one.
 func (l *Lease) Resume(incident string) {
 	if incident != "" {
-		l.Give(verb.Resume, incident)
+		l.Give(controlcmd.Resume, incident)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -125,7 +125,7 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.checkPauses()
 		v.Crash()
 		v.Wait()
-		_, err = command.Submit(data, command.Request{Verb: verb.Resume})
+		_, err = command.Submit(data, command.Request{Control: controlcmd.Resume})
 		v.Must(err)
 		v.Start()
 		v.Tick(2) // The sale counts as a stop, so only a new signal buys.

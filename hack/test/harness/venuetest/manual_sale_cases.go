@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/api/verb"
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
@@ -184,7 +184,7 @@ var handSteps = map[string]func(*Venue){
 		v.Tick(1)
 	},
 	"halt": func(v *Venue) {
-		v.Lease.Give(verb.Halt, "to sell manually")
+		v.Lease.Give(controlcmd.Halt, "to sell manually")
 		if v.TryTick(1) == nil {
 			v.T.Fatal("want a halt, got a tick")
 		}
@@ -196,7 +196,9 @@ var handSteps = map[string]func(*Venue){
 	},
 }
 
-func (v *Venue) askToKeepCoins() { v.Lease.Give(verb.KeepCoins, v.State().PositionID().Argument()) }
+func (v *Venue) askToKeepCoins() {
+	v.Lease.Give(controlcmd.KeepCoins, v.State().PositionID().Argument())
+}
 
 // scalesOut is buysOnce with a share to hold, which is 0 at first.
 type scalesOut struct {

@@ -64,7 +64,7 @@ func TestButtonsInABrowser(t *testing.T) {
 			until(fmt.Sprintf(`document.querySelector("#%s:enabled")?.checkVisibility()`, id))
 			must(b.Eval(fmt.Sprintf(`document.getElementById(%q).click()`, id)))
 			r := nextRequest(t, inbox)
-			if got := string(r.Verb) + "/" + r.Approve + "/" + r.Deny; got != want {
+			if got := string(r.Control) + "/" + r.Approve + "/" + r.Deny; got != want {
 				t.Errorf("%s: expected the request %q, found %q", id, want, got)
 			}
 			must(inbox.Done(r, command.Response{Done: true, Text: "taken"}))

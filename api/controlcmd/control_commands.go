@@ -1,31 +1,31 @@
-// Package verb names the commands with which a user stops an agent, resumes it, or sells a part of
+// Package controlcmd names the commands with which a user stops an agent, resumes it, or sells a part of
 // its position. The command line, the annotation, the request file and the ledger all use this
 // type. It needs only the standard library, so that the API and the daemon's core can import it.
-package verb
+package controlcmd
 
-// Verb is one of the verbs, or empty for none.
-type Verb string
+// Name is the name of a control command, or empty for none.
+type Name string
 
-// The verbs. daemon/core/control_commands.go implements their effects.
+// The control commands. daemon/core/control_commands.go implements their effects.
 const (
 	// Pause blocks buys.
-	Pause Verb = "pause"
+	Pause Name = "pause"
 	// Flatten sells the position, and blocks buys.
-	Flatten Verb = "flatten"
+	Flatten Name = "flatten"
 	// Halt stops the ticks, and keeps the position.
-	Halt Verb = "halt"
+	Halt Name = "halt"
 	// Resume ends the other three. It ends a quarantine only if the user names its incident.
-	Resume Verb = "resume"
+	Resume Name = "resume"
 	// Reduce sells a part of one position, and neither begins nor ends a pause, a flatten or a halt.
 	// Its argument is a Reduction, and daemon/core/exit_reduce_command.go implements it.
-	Reduce Verb = "reduce"
+	Reduce Name = "reduce"
 	// KeepCoins is flatten --keep-coins, which ends one position without a sale. Its argument is a
 	// Position, and daemon/core/flatten_keep_coins.go implements it. It is no argument of Flatten, because an
 	// older daemon ignores that argument in an annotation, and would sell.
-	KeepCoins Verb = "keep-coins"
+	KeepCoins Name = "keep-coins"
 )
 
-// Valid reports whether v is one of the verbs.
-func (v Verb) Valid() bool {
-	return v == Pause || v == Flatten || v == Halt || v == Resume || v == Reduce || v == KeepCoins
+// Valid reports whether n is one of the control commands.
+func (n Name) Valid() bool {
+	return n == Pause || n == Flatten || n == Halt || n == Resume || n == Reduce || n == KeepCoins
 }
