@@ -10,7 +10,7 @@ package core
 //     cancelled, the grace begins again, so that there is time to place the next one.
 //
 // The remaining sources and the venue's bid still mark a position that is kept, and every other exit
-// still applies. A missing response does not count as silence.
+// still applies. A missing response does not count as silence, unless Facts.ExitQuorum holds.
 //
 // Specs 02 and 08 get the true freshness, and specs 04 and 07 get Facts.MayHold.
 
@@ -60,3 +60,6 @@ func (s *State) keptWithoutQuorum(p *Params, o *Observation) bool {
 
 // MayHold reports whether the prices allow a position to be kept.
 func (f *Facts) MayHold() bool { return f.Fresh.OK || f.HeldStale }
+
+// heldInOutage reports whether a position is kept although too few sources agree even for its exits.
+func (f *Facts) heldInOutage() bool { return f.HeldStale && !f.ExitQuorum }

@@ -72,3 +72,22 @@ func TestOutageCountsNoSilence(t *testing.T) {
 		}
 	}
 }
+
+func TestStrictQuorumExcusesNoSilence(t *testing.T) {
+	p := ownStrategy()
+	p.Strategy.SilentTicks = 1
+	p.Outage.Hold = core.HoldOnPaper
+	for prices, wantSell := range map[string]bool{"100 100 -": true, "100 - -": false} {
+		w := holder(t, p)
+		var sell *core.Action
+		for _, overdue := range []bool{false, true} {
+			o := w.observeSources(3, prices, "100")
+			o.Proposal = &core.Proposal{Missing: "no response"}
+			o.Response = core.Response{Awaited: true, Overdue: overdue}
+			sell = w.tick(o).Action
+		}
+		if (sell != nil) != wantSell {
+			t.Errorf("at the prices %q: want a sell: %t, got %+v", prices, wantSell, sell)
+		}
+	}
+}

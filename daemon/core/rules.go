@@ -41,8 +41,8 @@ func (f *Facts) rulesNow(s *State, o *Observation) rules.Now {
 	now := rules.Now{MS: o.MS, StepMS: o.ClockStepMS, Holding: s.Position.Qty > 0, Offsets: o.ZoneOffsets}
 	now.IntervalMS = s.IntervalMS
 	now.Stale = !f.Fresh.OK
-	if f.Fresh.OK && !o.SourcesUnconfirmed {
-		now.Price = f.Fresh.Median // f.Price may be a position's mark, which needs no quorum
+	if !o.SourcesUnconfirmed {
+		now.Price = f.median // f.Price may be a position's mark, which needs no quorum
 	}
 	if equity, err := s.Equity(f.Price); err == nil && f.MayHold() {
 		now.DayLoss = shareOf(f.dayStart.Equity, equity, f.dayStart.Equity)

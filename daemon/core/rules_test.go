@@ -125,3 +125,26 @@ func TestPriceFallSellsOnlyAtAPriceWithAQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestPriceRuleSellsDespiteAStrictQuorum(t *testing.T) {
+	p := ownStrategy()
+	p.Outage.Hold = core.HoldOnPaper
+	falls := rules.Source{Name: "falls", When: "fall(price, 1h) >= 1%", Exit: true}
+	p.OwnerRules, _ = rules.Compile([]rules.Source{falls}, &rules.Agent{TickMS: 1000})
+	for _, c := range []struct {
+		prices, bid string
+		sells       bool
+	}{
+		{"99 99 99", "99", true},
+		{"99 99 -", "99", true},
+		{"99 - -", "99", false},
+		{"90 100 -", "100", false},
+		{"100 100 -", "99", false},
+	} {
+		w := holder(t, p)
+		w.tick(w.observe("100"))
+		if got := w.tick(w.observeSources(3, c.prices, c.bid)).Action; (got != nil) != c.sells {
+			t.Errorf("%+v: got the order %+v", c, got)
+		}
+	}
+}

@@ -94,7 +94,8 @@ type Facts struct {
 	balanceCompared   bool // Foreign is known
 	onlyStopCanBlock  bool // the risk guard allows a buy, unless the venue would reject its stop
 	anomalies         []Anomaly
-	quarantine        Quarantine // with this tick's manual release applied
+	quarantine        Quarantine  // with this tick's manual release applied
+	median            fixed.Value // Price before it is lowered to the mark; 0 unless PriceConfirmed
 	peak              fixed.Value
 	dayStart          DayStart
 	losses            budget.Window
@@ -196,6 +197,9 @@ func (f *Facts) setPrice(p *Params, s *State, o *Observation) {
 	}
 	if f.held && !f.Fresh.OK {
 		f.takeExitQuorum(p, s, o)
+	}
+	if f.PriceConfirmed() {
+		f.median = f.Price
 	}
 	if f.Fresh.OK && p.Strategy.Kind == "" {
 		var err error

@@ -73,10 +73,11 @@ func (f *Facts) trackCandle(s *State, o *Observation) {
 	}
 	switch r := o.Response; {
 	case r.Awaited && o.Candles != nil:
-		own.Unanswered = Unanswered{FromMS: cmp.Or(own.Unanswered.FromMS, o.Candles.oldestMS()), Counted: f.HeldStale}
+		fromMS := cmp.Or(own.Unanswered.FromMS, o.Candles.oldestMS())
+		own.Unanswered = Unanswered{FromMS: fromMS, Counted: f.heldInOutage()}
 	case r.Awaited:
 		// An outage of the prices excuses the candle for good, because it may be that of the network.
-		own.Unanswered.Counted = own.Unanswered.Counted || r.Overdue || f.HeldStale
+		own.Unanswered.Counted = own.Unanswered.Counted || r.Overdue || f.heldInOutage()
 	case r.Late, o.Candles != nil:
 		own.Unanswered = Unanswered{}
 	}

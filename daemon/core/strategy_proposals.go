@@ -320,7 +320,7 @@ func (f *Facts) excusesSilence(s *State, o *Observation) bool {
 		return false
 	}
 	noneExpected := (o.Extra || s.Strategy.Heard) && o.Proposal.Missing == NothingPushed
-	return f.HeldStale || s.Strategy.excusesWait(o) || noneExpected
+	return f.heldInOutage() || s.Strategy.excusesWait(o) || noneExpected
 }
 
 // noteStop sets Stopped if a stop was hit while the strategy was long, because the strategy would
