@@ -17,10 +17,6 @@ import (
 // warns of them. An edit that gives one to a Live agent is held back: in a cluster by the trial,
 // and on a host by package portfolio.
 
-// mostMistypedBps is the highest value of a limit that can hold an edit back. A higher value is
-// hardly a percentage, so a deliberate stop of 1 % applies whatever the fees are.
-const mostMistypedBps = 50
-
 // Limit is a limit whose value is suspiciously small.
 type Limit struct {
 	// Field is the limit's name in spec.risk, and Bps is its value.
@@ -72,8 +68,14 @@ func TinyLimits(c *config.Config, worth fixed.Value) (tiny Limits) {
 	check(agentspec.StopLossBps, p.Risk.Stops.LossBps, ofPrice, "the price")
 	check(agentspec.TrailingStopBps, p.Risk.Stops.TrailingBps, ofPrice, "the price")
 	check(agentspec.TakeProfitBps, p.Risk.Stops.ProfitBps, ofPrice, "the price")
+	for _, row := range p.Risk.ProfitByAge {
+		// A row that just pays the fees is a usual way to leave an old position.
+		if bps := int64(row.Bps); bps < p.Costs.FeeBpsBuy+p.Costs.FeeBpsSell {
+			check(agentspec.AgedProfitBps, bps, ofPrice, "the price")
+		}
+	}
 	drawdown := p.Risk.MaxDrawdownBps
-	if c.Mode == config.ModeLive && drawdown <= mostMistypedBps {
+	if c.Mode == config.ModeLive && drawdown <= agentspec.MostMistypedBps {
 		// Earlier losses count towards this limit, so it can sell however little a round trip
 		// costs.
 		return append(tiny, Limit{agentspec.MaxDrawdownBps, drawdown, " of equity"})
@@ -89,8 +91,8 @@ func MistypedLimits(c *config.Config, edited []string) Limits {
 	if c.Mode != config.ModeLive {
 		return nil
 	}
-	// The size of a buy matters only for a drawdown limit above mostMistypedBps.
+	// The size of a buy matters only for a drawdown limit above agentspec.MostMistypedBps.
 	return slices.DeleteFunc(TinyLimits(c, c.Params.Capital), func(l Limit) bool {
-		return l.Bps > mostMistypedBps || !slices.Contains(edited, l.Field)
+		return l.Bps > agentspec.MostMistypedBps || !slices.Contains(edited, l.Field)
 	})
 }

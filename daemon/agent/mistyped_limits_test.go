@@ -16,6 +16,7 @@ func TestMistypedLimitsAreOnlyTheEditedOnesOfALiveAgent(t *testing.T) {
 		cheap  = "economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 5}\n"
 		costly = "economics: {feeBpsBuy: 100, feeBpsSell: 100, slippageBpsLimit: 100}\n"
 		tiny   = "risk: {stopLossBps: 3, takeProfitBps: 5, maxDrawdownBps: 5}\n"
+		aged   = "risk: {takeProfitAfter: [{ticks: 0, bps: 500}, {ticks: 9, bps: 2}]}\n"
 		passes = "^<nil>$"
 	)
 	live := fmt.Sprintf(krakenVenue, nobodyListens) + usual + "economics: {tradeQuantity: 1}\n" +
@@ -26,7 +27,11 @@ func TestMistypedLimitsAreOnlyTheEditedOnesOfALiveAgent(t *testing.T) {
 		"a drawdown that costs can't reach": {cheap, "risk: {maxDrawdownBps: 50}",
 			"^spec.risk.maxDrawdownBps: 50 is only 0.50 % of equity. For 3 %, write 300$"},
 
-		"a first trailing stop":   {"", "risk: {trailingStopBps: 5}", "trailingStopBps: 5 is"},
+		"a first trailing stop": {"", "risk: {trailingStopBps: 5}", "trailingStopBps: 5 is"},
+		"a take-profit by age":  {"", aged, "^spec.risk.takeProfitAfter.bps: 2 is only 0.02 %[^;]*$"},
+		"another row":           {aged, "risk: {takeProfitAfter: [{ticks: 0, bps: 400}, {ticks: 9, bps: 2}]}", passes},
+		"a row that pays the fees": {cheap + "economics: {slippageBpsLimit: 50}",
+			"risk: {takeProfitAfter: [{ticks: 9, bps: 10}]}", passes},
 		"three limits":            {"", tiny, "stopLossBps.*; .*takeProfitBps.*; .*maxDrawdownBps"},
 		"one of three":            {tiny, "risk: {takeProfitBps: 6}", "^spec.risk.takeProfitBps[^;]*$"},
 		"a stop of 50":            {costly, "risk: {stopLossBps: 50}", "stopLossBps: 50 is"},

@@ -36,10 +36,16 @@ const (
 	TrailingStopBps = "trailingStopBps"
 	TakeProfitBps   = "takeProfitBps"
 	MaxDrawdownBps  = "maxDrawdownBps"
+	AgedProfitBps   = "takeProfitAfter.bps"
 )
 
-// EditedLimits returns which of StopLossBps, TrailingStopBps, TakeProfitBps and MaxDrawdownBps an
-// edit sets to a new value. A limit that the edit removes is not among them.
+// MostMistypedBps is the highest value of a limit that is taken for a percentage. So a deliberate
+// stop of 1 % applies whatever the fees are.
+const MostMistypedBps = 50
+
+// EditedLimits returns which of the limits above an edit sets to a new value. A limit that the edit
+// removes is not among them. Of takeProfitAfter, only values up to MostMistypedBps count, so that a
+// small value which is already in force does not hold back an edit of another row.
 func EditedLimits(before, after *v1alpha1.TauDaemonSpec) (fields []string) {
 	compare := func(field string, was, is *int32) {
 		if is != nil && !ptr.Equal(was, is) {
@@ -50,6 +56,12 @@ func EditedLimits(before, after *v1alpha1.TauDaemonSpec) (fields []string) {
 	compare(TrailingStopBps, before.Risk.TrailingStopBps, after.Risk.TrailingStopBps)
 	compare(TakeProfitBps, before.Risk.TakeProfitBps, after.Risk.TakeProfitBps)
 	compare(MaxDrawdownBps, before.Risk.MaxDrawdownBps, after.Risk.MaxDrawdownBps)
+	for _, row := range after.Risk.TakeProfitAfter {
+		sameGain := func(was v1alpha1.AgedProfit) bool { return was.Bps == row.Bps }
+		if row.Bps <= MostMistypedBps && !slices.ContainsFunc(before.Risk.TakeProfitAfter, sameGain) {
+			return append(fields, AgedProfitBps)
+		}
+	}
 	return fields
 }
 
