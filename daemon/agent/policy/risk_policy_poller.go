@@ -167,6 +167,9 @@ func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violati
 	if err := agentspec.Violations(p.o.Agent, p.o.OwnSpecs, &found.Spec).Err(agentspec.Origin{}); err != nil {
 		judged.Verdict = core.PolicyViolated
 		violation = strings.ReplaceAll(err.Error(), "\n", "; ")
+		if agentspec.StopLooksLikePercent(&found.Spec.Limits) {
+			judged.Limits.StopLossBps = nil // Core would impose it, so one typo would sell all positions.
+		}
 	}
 	judged.Clip()
 	return judged, violation

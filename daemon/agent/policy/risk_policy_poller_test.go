@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,4 +61,26 @@ func gapsBetweenReads(t *testing.T, name string, fail func(context.Context) erro
 		policy.NewPoller(policy.Options{Get: get, Agent: agent, Now: func() time.Duration { return 0 }}).Run(ctx)
 	})
 	return gaps[1:]
+}
+
+func TestPolicyImposesNoStopThatLooksLikeAPercentage(t *testing.T) {
+	agent := &v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModeLive}}
+	agent.Spec.Risk.StopLossBps = new(int32(300))
+	type result struct{ Violated, Imposed, Hint bool }
+	for bps, want := range map[int32]result{5: {true, false, true}, 50: {true, false, true}, 51: {true, true, false}} {
+		found := &v1alpha1.RiskPolicy{}
+		found.Spec.Limits.StopLossBps = &bps
+		get := func(context.Context) (*v1alpha1.RiskPolicy, error) { return found, nil }
+		p := policy.NewPoller(policy.Options{Get: get, Agent: agent, Now: func() time.Duration { return 0 }})
+		p.Poll(t.Context())
+		c := p.Latest()
+		got := result{
+			Violated: c.Policy.Verdict == "Violated",
+			Imposed:  c.Policy.Limits.StopLossBps != nil,
+			Hint:     strings.Contains(c.Violation, "basis points"),
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("a limit of %d (-want +got):\n%s", bps, diff)
+		}
+	}
 }

@@ -126,17 +126,26 @@ func (j *judgement) checkCeilings(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyL
 	if s.Risk.TrailingStartBps != nil { // it may never start
 		trailing = nil
 	}
+	earlier := len(j.Problems)
 	// A trailing stop is never below a fixed stop of the same distance, so the tighter one counts.
 	if trailing != nil && (stop == nil || *trailing < *stop) {
 		j.atMost("spec.risk.trailingStopBps", trailing, l.StopLossBps)
 	} else {
 		j.atMost("spec.risk.stopLossBps", stop, l.StopLossBps)
 	}
+	if len(j.Problems) > earlier && StopLooksLikePercent(l) {
+		j.Problems[earlier].Message += " (limits.stopLossBps is in basis points, so write 500 for 5 %)"
+	}
 	j.atMost("spec.economics.slippageBpsLimit", s.Economics.SlippageBpsLimit, l.SlippageBpsLimit)
 	j.atMost("spec.risk.emergencySlippageBps", s.Risk.EmergencySlippageBps, l.EmergencySlippageBps)
 	if l.RequireExchangeStop && !Effective(s).Risk.ExchangeStop {
 		j.expect("spec.risk.exchangeStop", "an exchange stop", none)
 	}
+}
+
+// StopLooksLikePercent reports whether limits.stopLossBps is so small that it may be meant in percent.
+func StopLooksLikePercent(l *v1alpha1.PolicyLimits) bool {
+	return l.StopLossBps != nil && *l.StopLossBps <= MostMistypedBps
 }
 
 func (j *judgement) atMost(path string, value, ceiling *int32) {
