@@ -60,10 +60,11 @@ func (d *daemon) useEarlierSources(r sourceRefusal) {
 	d.load = func() (*config.Config, error) { return kept, nil }
 }
 
-// Fallback returns a copy of kept, to guard a position with while edited is held back.
+// Fallback returns a copy of kept, to guard a position with while edited is held back. edited is nil
+// if the file is invalid or lacks the agent, so that its strategy is unknown.
 func Fallback(kept, edited *config.Config) *config.Config {
 	c := *kept
-	if c.Params.Strategy.Digest != edited.Params.Strategy.Digest {
+	if edited == nil || c.Params.Strategy.Digest != edited.Params.Strategy.Digest {
 		c.Params.Strategy.SilentTicks = 0 // The user may have shut down the strategy that the edit replaces.
 	}
 	return &c

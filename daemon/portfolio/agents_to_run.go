@@ -55,6 +55,7 @@ func newPlan(path string, m config.Machine) *plan {
 		case at >= 0 && unreadable == nil:
 			reduceOnly.Fault = brokenByEdit(reduceOnly.Config, p.members[at].Config)
 			if reduceOnly.Fault != nil && a.Holding() != "" {
+				reduceOnly.Config = agent.Fallback(reduceOnly.Config, p.members[at].Config)
 				p.members[at] = reduceOnly
 			} else if hasOtherSources(reduceOnly.Config, p.members[at].Config) {
 				p.members[at].Kept = reduceOnly.Config
@@ -64,6 +65,7 @@ func newPlan(path string, m config.Machine) *plan {
 			p.leaveOut("%s %s, and can't be started: %w", a.Identity, a.Holding(), unreadable)
 		default:
 			reduceOnly.Fault = cmp.Or(invalid, fmt.Errorf("%s is no longer in %s", a.Name, path))
+			reduceOnly.Config = agent.Fallback(reduceOnly.Config, nil)
 			p.addReduceOnly(reduceOnly)
 		}
 	}

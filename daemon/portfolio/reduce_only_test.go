@@ -58,7 +58,7 @@ economics: {capital: "100000"}
 risk: {stopLossBps: 300, takeProfitBps: 500, exchangeStop: true}
 venue: {kraken: {url: "%[1]s", secretRef: {name: kraken}}}
 oracle: {sources: [{name: feed, http: {url: "%[1]s/eth", price: $.p}}]}
-strategy: {signal: null, http: {url: "%[1]s/strategy"}}
+strategy: {signal: null, silentTicks: 3, http: {url: "%[1]s/strategy"}}
 notifications: {receivers: [{format: JSON, url: "%[1]s/owner"}]}
 `
 
@@ -284,5 +284,24 @@ func TestLimitInPercentIsHeldWhileTheKeyIsMissing(t *testing.T) {
 	members := portfolio.PlannedMembers(filepath.Join(h.dir, h.file), h.machine)
 	if got := members[0].Config.Params.Risk.Stops.LossBps; got != 300 {
 		t.Errorf("want the stop of 300, got %d", got)
+	}
+}
+
+func TestKeptManifestSellsOnSilenceOnlyIfTheStrategyIsUnchanged(t *testing.T) {
+	t.Parallel()
+	h := newHostAgent(t)
+	for name, c := range map[string]struct {
+		edits []string
+		want  uint64
+	}{
+		"an invalid file":             {[]string{"stopLossBps", "stopLosBps", "/strategy", "/moved"}, 0},
+		"another Secret and strategy": {[]string{"name: kraken", "name: other", "/strategy", "/moved"}, 0},
+		"another Secret":              {[]string{"name: kraken", "name: other"}, 3},
+	} {
+		h.put(h.file, strings.NewReplacer(c.edits...).Replace(h.manifest))
+		guard := portfolio.PlannedMembers(filepath.Join(h.dir, h.file), h.machine)[0]
+		if got := guard.Config.Params.Strategy.SilentTicks; got != c.want || guard.Fault == nil {
+			t.Errorf("%s: want silentTicks %d and a fault, got %d and %v", name, c.want, got, guard.Fault)
+		}
 	}
 }
