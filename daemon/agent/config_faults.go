@@ -28,6 +28,15 @@ func (d *daemon) findFault(c *config.Config) error {
 	return errors.Join(d.member.Fault, d.refusal.why, c.CheckFiles(), checkSandbox(c, d.sandboxErr))
 }
 
+// heldEdit returns why a daemon on a host runs an earlier manifest, earlier rules or earlier specs
+// than the configured ones, or nil. In a cluster, the operator reports on edits.
+func (d *daemon) heldEdit(active settings) error {
+	if _, pod := d.platform.(inPod); pod {
+		return nil
+	}
+	return cmp.Or(d.member.Fault, d.refusal.why, active.configDeferred, d.badSpecs)
+}
+
 // mayGuard reports whether the daemon should start despite a fault: a ledger exists or may be
 // restored, so there may be a position, and the files that a sell needs are valid.
 func mayGuard(c *config.Config) bool {

@@ -40,6 +40,8 @@ type holder struct {
 	dashboard string
 	// configured, if set, changes the setup after it has been checked.
 	configured func(*Setup) error
+	// report is the last report of the last run.
+	report v1alpha1.Report
 }
 
 // newHolder returns an agent that has bought at 2000, and is stopped. more is merged into its spec.
@@ -126,7 +128,8 @@ func (h *holder) run(ticks int, started func()) (held bool, decision string, err
 		started()
 		err = l.Drive(t.Context(), func() bool { ticks--; return ticks >= 0 }, func() string { return "end" })
 		held = l.Status().State.Position.Qty > 0
-		decision = d.reporter.Report(l.Status(), v1alpha1.PhaseRunning).Decision
+		h.report = d.reporter.Report(l.Status(), v1alpha1.PhaseRunning)
+		decision = h.report.Decision
 	}
 	return held, decision, d.end(t.Context(), l, err)
 }

@@ -39,6 +39,9 @@ func TestPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
 	if boots := countRecords(h.dir, `90%`); boots < 2 {
 		t.Errorf("expected the earlier rule in both boot records, found it in %d", boots)
 	}
+	if h.report.Problem(v1alpha1.ReasonEditHeld) == nil {
+		t.Errorf("expected the problem EditHeld, found %v", h.report.Problems)
+	}
 	h.expectOnlyAnExit("a typo")
 }
 

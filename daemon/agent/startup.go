@@ -375,7 +375,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.ShutDown)
 	d.reporter.OnReport = d.notifier.Observe
 	d.reporter.DeliveryFailure = d.notifier.DeliveryFailure
-	d.reporter.HeldEdit = cmp.Or(d.member.Fault, d.refusal.why)
+	d.reporter.HeldEdit = d.heldEdit(active)
 	d.reporter.Continue(&d.known.report, c.Digest)
 	if held, ok := d.leadership.(*lease.Held); ok && d.notifier != nil {
 		d.notifier.OnTrade = held.NoteTrade

@@ -48,7 +48,7 @@ type Reporter struct {
 	Archive func() *v1alpha1.ArchiveReport
 	// ArchiveRefused, if set, reports whether the archive fails for a cause that waiting does not end.
 	ArchiveRefused func() bool
-	// HeldEdit is why the daemon runs an earlier manifest than that in its file, or nil.
+	// HeldEdit is why the daemon runs earlier settings than those in its files, or nil.
 	HeldEdit error
 	// DeliveryFailure, if set, returns why notifications do not arrive, or "".
 	DeliveryFailure func() string
