@@ -214,6 +214,8 @@ func (r *Reporter) strategyCheck(status *loop.Status, secret string) check {
 		c.detail = cmp.Or(secret, h.Error, r.earlierStrategyDown.Detail)
 	case testCall != "", r.startedSilent: // A host has no earlier report, but its ledger counts the silence.
 		c.detail = cmp.Or(secret, h.Error, testCall)
+		// A correct script can fail on made-up bars, and then its next response ends the problem.
+		c.needsFix = secret != "" || h.Error != "" || r.startedSilent
 	}
 	if !c.present() {
 		c.detail = orZero(r.strategyProbe.Load())

@@ -78,3 +78,14 @@ func TestStrategyIsDownAtOnceIfAStartKnowsThatItIsBroken(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedTestCallNeedsAFixOnceARealRequestFails(t *testing.T) {
+	for failure, want := range map[string]bool{"": false, "it exited": true} {
+		status := &loop.Status{State: &core.State{}, Boot: &core.Boot{}, Strategy: proposal.Health{Error: failure}}
+		r := NewReporter(nil, nil, nil, status.State, logr.Discard())
+		r.NoteTestCall("no module")
+		if got := r.strategyCheck(status, ""); !got.present() || got.needsFix != want {
+			t.Errorf("after the failure %q: expected a problem with needsFix %t, found %+v", failure, want, got)
+		}
+	}
+}

@@ -123,15 +123,20 @@ func TestDeadReceiverHoldsUpNothing(t *testing.T) {
 }
 
 func TestHeartbeatNeedsAnAgentThatWorks(t *testing.T) {
+	type problems = []v1alpha1.Problem
+	with := func(all problems) v1alpha1.Report { return v1alpha1.Report{OracleFresh: true, Problems: all} }
 	for name, c := range map[string]struct {
 		report v1alpha1.Report
 		want   int
 	}{
-		"working":        {v1alpha1.Report{OracleFresh: true}, 4},
-		"without prices": {v1alpha1.Report{}, 0},
-		"a dead strategy": {
-			v1alpha1.Report{OracleFresh: true, Problems: []v1alpha1.Problem{{Code: "StrategyDown"}}}, 0,
-		},
+		"working":              {v1alpha1.Report{OracleFresh: true}, 4},
+		"without prices":       {v1alpha1.Report{}, 0},
+		"a dead strategy":      {with(problems{{Code: "StrategyDown", NeedsFix: true}}), 0},
+		"a failed test call":   {with(problems{{Code: "StrategyDown"}}), 4},
+		"that and no candles":  {with(problems{{Code: "StrategyDown"}, {Code: "NoCandles"}}), 0},
+		"stale since the tick": {with(problems{{Code: "StalePrices"}}), 0},
+		"without its exchange": {with(problems{{Code: "VenueUnavailable"}}), 0},
+		"without its archive":  {with(problems{{Code: "ArchiveFailing", NeedsFix: true}}), 4},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := &Notifier{beats: make(chan struct{}, 100), beatTo: &config.Endpoint{}, heartbeats: &Heartbeats{}}

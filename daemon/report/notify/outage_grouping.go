@@ -57,11 +57,13 @@ var blockRoles = map[reason.Code]role{
 }
 
 // problemRoles has the problems of a report that are announced at once. No block or other finding
-// covers them.
+// covers them, at least until the next tick.
 var problemRoles = map[string]role{
-	v1alpha1.ReasonStrategyDown:  sideEffect,
-	v1alpha1.ReasonNoCandles:     symptom,
-	v1alpha1.ReasonSignalRefused: unrelated,
+	string(reason.StalePrices):      symptom,
+	v1alpha1.ReasonVenueUnavailable: symptom,
+	v1alpha1.ReasonStrategyDown:     sideEffect,
+	v1alpha1.ReasonNoCandles:        symptom,
+	v1alpha1.ReasonSignalRefused:    unrelated,
 }
 
 // warningsRole returns the role of the block for these warnings, and whether it is a problem at all.

@@ -27,6 +27,8 @@ func (r recorder) show(codes []string, now time.Time) {
 			report.Position.ExitPending = true
 		case "LateCandle":
 			report.Problems = []v1alpha1.Problem{{Code: "NoCandles", Message: "the strategy gets no candles"}}
+		case "ProbedStalePrices", "ProbedVenueUnavailable":
+			report.Problems = []v1alpha1.Problem{{Code: strings.TrimPrefix(code, "Probed")}}
 		case "StrategyDown":
 			report.Problems = []v1alpha1.Problem{{Code: "StrategyDown", Message: "the strategy is down"}}
 		case "ClockStep", "VenueUnreachable", "DiskLow":
@@ -60,6 +62,12 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		"long candles": {
 			[]fault{{"b", "StopUnconfirmed", 0, 900}, {"b", "StalePrices", 300, 900}, {"a", "LateCandle", 600, 910}},
 			[]string{"20 b problem StopUnconfirmed", "910 b resolved StopUnconfirmed"},
+		},
+		"between daily ticks": {
+			[]fault{{"ab", "ProbedStalePrices", 0, 200}, {"a", "StalePrices", 100, 200},
+				{"ab", "ProbedVenueUnavailable", 300, 400}},
+			[]string{"0 a problem StalePrices", "200 a resolved StalePrices",
+				"300 a problem VenueUnavailable", "400 a resolved VenueUnavailable"},
 		},
 		"a wake": {[]fault{{"ab", "ClockStep", 0, 900}, {"ab", "StalePrices", 0, 25}}, nil},
 		"two in a row": {
