@@ -14,6 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
+var errKeepCoinsUnanswered = errors.New("no response yet. The command waits until the exchange has confirmed the " +
+	"status of the agent's orders. Meanwhile the daemon sells nothing, not even at its stop. See kubectl tau status")
+
 // keepCoins asks an agent to end its position without a sale, and returns the daemon's response.
 func (p *plugin) keepCoins(ctx context.Context, name string, r *request, warn func(string)) (string, error) {
 	var previous v1alpha1.ControlRequest

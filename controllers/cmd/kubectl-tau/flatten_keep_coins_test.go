@@ -30,3 +30,12 @@ func TestKeepCoinsNamesThePositionOfOneAgent(t *testing.T) {
 		}
 	}
 }
+
+func TestKeepCoinsWithoutAResponseWarnsThatTheStopIsOff(t *testing.T) {
+	td := quarantined()
+	td.Status.Position.ID = "3f9c01ab"
+	_, err := run(t, func(*v1alpha1.TauDaemon) {}, []client.Object{td}, "flatten", "eth", "--keep-coins", "--wait=1ms")
+	if !strings.Contains(fmt.Sprint(err), "not even at its stop") {
+		t.Errorf("want a warning about the stop, got %v", err)
+	}
+}
