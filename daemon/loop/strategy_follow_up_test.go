@@ -404,6 +404,15 @@ func TestFirstSampledRequestIsRepeatedUntilThePodListens(t *testing.T) {
 	})
 }
 
+func TestRestartAsksAboutANewSampledBar(t *testing.T) {
+	const sampled = "strategy: {candles: Sampled, history: 5}\n" + everyHour
+	runScripts(t, []scripted{
+		{"with a price", sampled, "keep start 30m stop start 31m",
+			topics{"answered": "0s history=0 missed=0 may=true, 30m0s history=1 missed=0 may=true"}},
+		{"without a price", sampled, "keep start 30m stop price= start 31m", topics{"calls": "0s"}},
+	})
+}
+
 func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 	const sampled = "strategy: {candles: Sampled}\n"
 	runScripts(t, []scripted{

@@ -82,6 +82,13 @@ func (b *Bars) Add(tick uint64, ms int64, price, volume fixed.Value) {
 	}
 }
 
+// EndHistory marks the ticks so far as those of an earlier run. The next request then waits for a new
+// price, which an extra tick may supply, so that no old bar is answered twice.
+func (b *Bars) EndHistory() {
+	b.since = sample{}
+	b.priced = false
+}
+
 // AddCandle adds a closed candle. A candle of the warm-up is sent only as history.
 func (b *Bars) AddCandle(c Bar, warmUp bool) {
 	if !warmUp {

@@ -29,6 +29,7 @@ func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, e
 		err := readTicks(dir, from, bars)
 		gap := new(ledger.PrunedError)
 		if !errors.As(err, &gap) {
+			bars.EndHistory()
 			return bars, err
 		}
 		from = gap.To
