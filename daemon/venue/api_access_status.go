@@ -15,7 +15,7 @@ type Access struct {
 	Unlisted, Restricted bool
 }
 
-// Prober is a venue that tracks its Access. No decision depends on it.
+// Prober is a venue that tracks its Access. No sale depends on it.
 type Prober interface {
 	// Access makes no request.
 	Access() Access

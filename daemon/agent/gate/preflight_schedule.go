@@ -21,7 +21,8 @@ import (
 //     competes with it for the venue's rate limit.
 //  3. Buys are blocked until it has passed. A failure is repeated with exponential backoff, also
 //     between ticks. A repetition gives way to a command.
-//  4. After it has passed, it runs again only if a fill pays more than the configured fee.
+//  4. After it has passed, it runs again only if a fill pays more than the configured fee, or if the
+//     exchange refuses the key for a buy.
 
 const (
 	// The backoff keeps repeated preflights within the lowest rate limit of Kraken. Its cap
@@ -46,7 +47,7 @@ type Preflight struct {
 	progress
 }
 
-// progress is the state of the preflight's attempts. A fill with too high a fee resets it.
+// progress is the state of the preflight's attempts. Rule 4 resets it.
 type progress struct {
 	result preflight.Result
 	// feePaid is the warning about the last fill that paid too much, if there was one.
@@ -67,7 +68,7 @@ func newPreflight(deps *loop.Deps, siblings preflight.Siblings) *Preflight {
 		return p.venue, err
 	}
 	// The gate's observer runs first, so that the other observers report its latest result.
-	deps.Observers = slices.Insert(deps.Observers, 0, loop.Observer{Tick: p.noteTick, Outcome: p.checkFees})
+	deps.Observers = slices.Insert(deps.Observers, 0, loop.Observer{Tick: p.noteTick, Outcome: p.noteOutcome})
 	return p
 }
 
@@ -181,6 +182,20 @@ func (p *Preflight) log(r preflight.Result) {
 	default:
 		p.deps.Log.Info("the preflight passed")
 	}
+}
+
+func (p *Preflight) noteOutcome(order venue.Order, out *core.Outcome) {
+	p.checkFees(order, out)
+	if out.Side == core.Buy && out.Result == core.Rejected && p.keyRefused() {
+		// A flat agent makes no other request that needs the permission to trade, so it would look
+		// healthy until its next buy.
+		p.progress = progress{feePaid: p.feePaid}
+	}
+}
+
+func (p *Preflight) keyRefused() bool {
+	prober, ok := p.venue.(venue.Prober)
+	return ok && prober.Access().Refusal != ""
 }
 
 // checkFees warns about a fill that paid more than the configured fee. The account's fee may have
