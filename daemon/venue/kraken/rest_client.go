@@ -151,10 +151,15 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 // tradingMethods are the private methods that a trade needs. A good key may be refused any other.
 var tradingMethods = []string{"AddOrder", "CancelOrder", "BalanceEx", "OpenOrders", "ClosedOrders", "QueryOrders"}
 
-// noteAccess logs the result of a signed call. The preflight's query of an unknown order is left out,
-// because it is meant to fail.
+// showsAccess reports whether a signed call belongs in the access log. The preflight's query of an
+// unknown order is left out, because it is meant to fail.
+func showsAccess(method string, form url.Values) bool {
+	return slices.Contains(tradingMethods, method) && form.Get("txid") != unknownTxID
+}
+
+// noteAccess logs the result of a signed call.
 func (c *client) noteAccess(method string, form url.Values, err *spot.Error) {
-	if !slices.Contains(tradingMethods, method) || form.Get("txid") == unknownTxID {
+	if !showsAccess(method, form) {
 		return
 	}
 	switch {

@@ -221,7 +221,8 @@ func (c *client) inTurn(ctx context.Context, longest time.Duration, send func() 
 	return send()
 }
 
-// lastResponse returns the body of a response that serves the read, or nil.
+// lastResponse returns the body of a response that serves the read, or nil. It notes that response
+// in the access log.
 func (c *client) lastResponse(method string, form url.Values) (body []byte) {
 	maxAge := freshAge
 	switch {
@@ -236,6 +237,9 @@ func (c *client) lastResponse(method string, form url.Values) (body []byte) {
 		r := k.responses[method+form.Encode()]
 		if venue.Within(c.now(), r.asked, maxAge) && !r.asked.Before(k.changedAt[c.pair]) {
 			body = r.body
+			if showsAccess(method, form) {
+				c.access.NoteShared(r.asked, method)
+			}
 		}
 	})
 	return body

@@ -91,6 +91,16 @@ func (l *AccessLog) NotePrivate(now time.Time, request string, err *Error) {
 	}
 }
 
+// NoteShared takes a successful response that another market on the same key requested at the time
+// asked. A market may get all its responses that way, so they must end its earlier faults.
+func (l *AccessLog) NoteShared(asked time.Time, request string) {
+	for _, fault := range []*requestFault{&l.refusal, &l.outage} {
+		if asked.After(fault.at) {
+			fault.noteServed(request)
+		}
+	}
+}
+
 // NoteNoMarket takes why the market's rules can't be read for the first time. No private request is
 // made without them, so any that is served ends this outage.
 func (l *AccessLog) NoteNoMarket(err *Error) { l.outage = requestFault{cause: *err} }

@@ -59,3 +59,15 @@ func TestAccessWhileOnlyQueriesAreServed(t *testing.T) {
 		}
 	}
 }
+
+func TestSharedResponseEndsOnlyAnEarlierFault(t *testing.T) {
+	failed := time.Unix(1_800_000_000, 0)
+	for after, want := range map[time.Duration]string{-time.Second: "denied", time.Second: ""} {
+		var log AccessLog
+		log.NotePrivate(failed, "balances", &Error{Kind: Rejected, Text: "denied"})
+		log.NoteShared(failed.Add(after), "balances")
+		if got := log.accessAt(failed.Add(time.Hour)).Refusal; got != want {
+			t.Errorf("a response from %v after the fault: want the refusal %q, got %q", after, want, got)
+		}
+	}
+}
