@@ -17,7 +17,7 @@ const (
 
 // Block is one reason why an agent does not buy now.
 type Block struct {
-	// code is a reason code of docs/reference/reasons.md.
+	// code is a reason code of docs/reference/troubleshooting.md.
 	Code string    `json:"code"`
 	Kind BlockKind `json:"kind"`
 	// message describes the block, and remedy how it ends. detail may quote an exchange, a price

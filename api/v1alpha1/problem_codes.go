@@ -37,7 +37,7 @@ const (
 // Problem is one way in which a running daemon does not work. No decision depends on it.
 type Problem struct {
 	// code names the problem, such as SellNotPermitted. The codes are explained in
-	// docs/reference/reasons.md.
+	// docs/reference/troubleshooting.md.
 	Code string `json:"code"`
 	// since is when the problem began.
 	Since metav1.Time `json:"since"`

@@ -231,7 +231,7 @@ func (p *plugin) await(
 		return result, nil
 	case given.Control == controlcmd.Reduce && wait.Interrupted(err):
 		return result, errReduceUnanswered
-	case given.Verb == verb.KeepCoins && wait.Interrupted(err):
+	case given.Control == controlcmd.KeepCoins && wait.Interrupted(err):
 		return result, errKeepCoinsUnanswered
 	case ctx.Err() != nil:
 		return result, errors.New("interrupted while waiting. The command was submitted and remains in effect")
