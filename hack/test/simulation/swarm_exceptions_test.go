@@ -153,7 +153,7 @@ var exceptions = []exception{
 		excuses:    missedSales,
 		limitation: "In an outage of the sources, even `flatten` won't sell more than 15 % below the last known price",
 		applies: func(v *violation, w witnesses) bool {
-			return w.outage && w.shown > 0 && w.shown < (crashShare+0.005)*v.start
+			return v.venue == poolVenue && w.jumpedInOutage(v.start)
 		},
 	},
 	{
@@ -243,4 +243,9 @@ func TestSwarmExceptionsAreKnownLimitations(t *testing.T) {
 			t.Errorf("%s: want %q in known-limitations.md or rare-cases.md, got no such text", e.name, e.limitation)
 		}
 	}
+}
+
+// jumpedInOutage reports whether the sources are down, and the venue bids about 15 % or more below start.
+func (w witnesses) jumpedInOutage(start float64) bool {
+	return w.outage && w.shown > 0 && w.shown < (crashShare+0.005)*start
 }

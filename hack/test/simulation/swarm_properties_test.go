@@ -106,6 +106,9 @@ func (s *swarmWorld) saleTime() time.Duration {
 // overdue.
 func (s *swarmWorld) judgeDeadlines(tr *trade) (pending, overdue bool) {
 	judge := func(p property, since time.Time, limit time.Duration) {
+		if slices.ContainsFunc(s.testimony.recent, func(w witnesses) bool { return w.jumpedInOutage(tr.start) }) {
+			limit += tieTime // The daemon first waits to see whether the low bid lasts.
+		}
 		waited := min(time.Since(since), time.Since(tr.obstructed), time.Since(s.hindered))
 		late := s.holds() && waited > limit
 		s.judge(p, tr, !late, "unsold after %v, with the price at %s and the stop at %.2f",

@@ -289,7 +289,7 @@ func runTimingSeeds(t *testing.T, from, to uint64) {
 	for _, c := range slices.Sorted(maps.Keys(seen)) {
 		t.Logf("%d %s", seen[c], c)
 	}
-	if seeds := int(to - from); seeds >= 10 && min(seen[limitExact], seen[boughtLater]) < seeds/2 {
-		t.Errorf("expected at least %d %s, and as many %s", seeds/2, limitExact, boughtLater)
+	if least := leastJudged(int(to - from)); min(seen[limitExact], seen[boughtLater]) < least {
+		t.Errorf("expected at least %d %s, and as many %s", least, limitExact, boughtLater)
 	}
 }
