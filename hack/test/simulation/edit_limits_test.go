@@ -69,7 +69,7 @@ func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 		"the flag forces no other":      typo + "drawdown=5 " + force + "holds drawdown=9000 stop=4 restart holds",
 		"a forced value stays":          forced + "drawdown=8000 restart holds price=1990 sold",
 		"the old strategy is shut down": "move stop=3 silence restart holds",
-		"a policy's tiny stop acts":     typo + "price=1998 policy=Off restart holds price=1990 sold",
+		"a policy's tiny stop waits":    typo + "policy=Off restart holds price=1930 sold",
 		"the kill switch acts":          typo + "price=1998 policy=Flatten restart sold",
 	} {
 		t.Run(name, func(t *testing.T) {
