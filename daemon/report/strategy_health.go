@@ -46,8 +46,8 @@ func (r *Reporter) addStrategy(out *v1alpha1.Report, status *loop.Status) {
 	p := &status.Boot.Params
 	out.StrategyStarting = h.Condition == proposal.Starting
 	switch {
-	case out.NoSignals() != nil, h.Condition == proposal.NoCandles: // A problem describes it.
-	case h.Error != "":
+	case out.NoSignals() != nil, h.Condition == proposal.NoCandles && !h.Recent: // A problem describes it.
+	case h.Error != "" && h.Condition != proposal.NoCandles:
 		out.StrategyWarning = clipped(explain.WithDetail("the last request to the strategy failed", h.Error))
 	case status.State.SuspendsSilentTicks(p):
 		out.StrategyWarning = editedStrategy + ", so strategy.silentTicks does not apply yet"
