@@ -59,7 +59,8 @@ func TestAdministratorsLabelsAreOnEveryChildAndInNoSelector(t *testing.T) {
 	if diff := cmp.Diff(want, w.expectTeam("created", "a")); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff(map[string]string{desired.LabelName: agentName}, w.set().Spec.Selector.MatchLabels); diff != "" {
+	selector := map[string]string{desired.LabelName: agentName}
+	if diff := cmp.Diff(selector, w.set().Spec.Selector.MatchLabels); diff != "" {
 		t.Error(diff)
 	}
 }

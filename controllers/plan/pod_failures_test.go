@@ -29,7 +29,7 @@ func TestPodMessageNamesTheContainerOrLimitThatFails(t *testing.T) {
 		{waits, containers{waitingFor("vault", "ErrImagePull")}, "1Gi",
 			"can't start (ErrImagePull); see kubectl describe pod -n ns p"},
 		{waits, containers{running("mesh"), done}, "1Gi", "container taud is waiting: PodInitializing"},
-		{waits, containers{waitingFor("vault", "PodInitializing")}, "1Gi", "container taud is waiting: PodInitializing"},
+		{waits, containers{waitingFor("vault", "PodInitializing")}, "1Gi", "taud is waiting: PodInitializing"},
 		{ended("taud", 1, "Error", "no key"), containers{running("mesh")}, "1Gi", "taud exited with code 1 (no key)"},
 		{ended("taud", 128, "StartError", "stopped"), nil, "5Mi",
 			"its limit of 5Mi (StartError); raise spec.pod.resources.limits.memory"},

@@ -38,7 +38,7 @@ var fieldsWithoutACheck = map[string]string{
 		risk.approval.bandBps risk.approval.timeout risk.cooldown risk.cooldownTicks risk.emergencySlippageBps
 		risk.exchangeStop risk.maxHoldingTime risk.maxLossPerDay risk.maxPositionQuantity risk.maxPositionTicks
 		risk.maxTotalLoss risk.maxTradesPerDay risk.rules.for risk.rules.name risk.rules.tau risk.rules.then
-		risk.rules.when risk.stopCheckInterval risk.takeProfitAfter.bps risk.takeProfitAfter.ticks
+		risk.rules.when risk.stopCheckInterval risk.takeProfitAfter.ticks
 		risk.tradingHours.days risk.tradingHours.from risk.tradingHours.timeZone risk.tradingHours.to
 		risk.trailingStartBps
 		strategy.signal.bandBps strategy.signal.bandWindow strategy.signal.minVolume strategy.signal.targetBps

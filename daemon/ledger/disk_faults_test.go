@@ -41,14 +41,6 @@ func tornLedger(t testing.TB, dir string) []Hash {
 	return leaves
 }
 
-func linesOf(t testing.TB, dir string) [][]byte {
-	var lines [][]byte
-	for _, r := range records(t, dir, 0) {
-		lines = append(lines, r.Line)
-	}
-	return lines
-}
-
 func leavesOf(t testing.TB, dir string) []Hash {
 	var leaves []Hash
 	for _, r := range records(t, dir, 0) {

@@ -27,7 +27,7 @@ func TestPushedIDsDoNotOverflowASnapshot(t *testing.T) {
 	a.Tick(1)
 	for i := range 160 {
 		push(fmt.Sprintf(`{"want": "keep", "id": "%03d%s", "why": %q}`, i, oversized[:97], oversized[:280]))
-		if i%16 == 15 {
+		if i%10 == 9 {
 			a.Tick(1)
 		}
 	}

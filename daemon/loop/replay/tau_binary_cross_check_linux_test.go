@@ -128,7 +128,7 @@ func TestInTauCallsOnlyACheckedRangeTheSame(t *testing.T) {
 		{"no ledger", t.TempDir(), "", 0, 0, "unchecked: 0+0 ticks, 0 starts, skipped []", "found none"},
 		{"pruned", pruned, "", 20, 25, "unchecked: 0+0 ticks, 0 starts, skipped [{20 25 false}]", "replayed"},
 		{"after pruning", pruned, "", 58, 0, "same: 3+0 ticks, 9 starts, skipped []", ""},
-		{"other version", fmt.Sprint("../testdata/rules-", core.LogicVersion-1), "", 0, 0,
+		{"other version", "../testdata/rules-19", "", 0, 0,
 			"unchecked: 0+0 ticks, 0 starts, skipped [{1 20 true}]", "replayed"},
 		{"one without verdict", failed, "", 0, 0, "same: 9+1 ticks, 9 starts, skipped []", ""},
 		{"all without verdict", failed, "", 7, 7, "unchecked: 0+1 ticks, 0 starts, skipped []", "has a verdict"},

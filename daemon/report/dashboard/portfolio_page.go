@@ -144,11 +144,12 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 	} else if row.Amounts.MaxLossPerDay == v1alpha1.Unlimited {
 		out.Daily.Text = "no limit"
 	}
-	if out.MustAct() || out.Level == status.LevelWarn {
+	switch {
+	case out.MustAct() || out.Level == status.LevelWarn:
 		out.Note = out.Action
-	} else if status.Exceeds(row.StopPrice, "0") {
+	case status.Exceeds(row.StopPrice, "0"):
 		out.Note = "Stop at " + u.Price(row.StopPrice)
-	} else if out.Daily.Level != "" {
+	case out.Daily.Level != "":
 		out.Note = "Too little is left of its daily loss limit"
 	}
 	return out

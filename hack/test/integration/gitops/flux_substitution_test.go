@@ -18,7 +18,8 @@ import (
 func TestFluxSubstitutionChangesNothingThatWeShip(t *testing.T) {
 	const config = "../../../../config/"
 	tier.Reads(t, config)
-	for _, pattern := range []string{"*/kustomization.yaml", "policy/*.yaml", "samples/*/*.yaml", "samples/*/kagent/*"} {
+	patterns := []string{"*/kustomization.yaml", "policy/*.yaml", "samples/*/*.yaml", "samples/*/kagent/*"}
+	for _, pattern := range patterns {
 		files, err := filepath.Glob(config + pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("expected files for %s, found %v, %v", pattern, files, err)
