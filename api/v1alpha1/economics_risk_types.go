@@ -199,8 +199,9 @@ type RiskSpec struct {
 
 	// stopCheckInterval is how often the daemon checks an open position between ticks against its
 	// stops, take-profit and drawdown limit. Prices that a source streams are also checked at each
-	// change. The daemon sells at once if both the price sources and your exchange show that a
-	// limit is reached. Otherwise it checks again a second later, before it sells.
+	// change. When a limit is reached, the daemon checks again a second later, and sells if the
+	// limit is still reached. It sells without waiting if your exchange and at least two price
+	// sources already confirm the move.
 	//
 	// With 0s, the daemon checks prices and retries a failed sale only at ticks. Simulated prices,
 	// and recordings that advance with each tick, do not change between ticks. Default: 10s.

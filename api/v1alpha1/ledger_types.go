@@ -14,7 +14,8 @@ type LedgerSpec struct {
 	Archive ArchiveSpec `json:"archive,omitzero"`
 
 	// retention is how long the daemon keeps a record before deleting it, such as 90d.
-	// By default, records are kept forever. The remaining ledger can still be verified, but
+	// By default, records are kept forever. Without a cluster, records are deleted only if you also
+	// set ledger.archive. The remaining ledger can still be verified, but
 	// you can read deleted records only in an archive or a backup. Changing this field does not
 	// restart the pod.
 	// +kubebuilder:validation:XValidation:rule="self.contains('d') ? duration(self.replace('d', 'h')).getHours() + 23 * int(self.find('[0-9]+')) <= 87600 : duration(self) >= duration('1h') && duration(self) <= duration('87600h')",message="must be from 1h to 3650d (ten years)"

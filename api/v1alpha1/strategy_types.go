@@ -36,8 +36,9 @@ type StrategySpec struct {
 	// candle closes there. With Sampled, the daemon builds candles from the prices that it reads at
 	// its own ticks.
 	//
-	// The default is the first of oracle.exchanges that offers candles as long as tick.interval. If
-	// none does, or if strategy.every is above 1, the default is Sampled. The built-in strategy
+	// The default is the first exchange in oracle.exchanges that offers candles whose length equals
+	// tick.interval. If there is none, or if the strategy is not asked at every tick
+	// (strategy.every), the default is Sampled. The built-in strategy
 	// uses no candles.
 	// +optional
 	Candles CandleSource `json:"candles,omitempty"`
