@@ -44,7 +44,7 @@ import (
 //   - An unknown status of the stop is not an anomaly. All checks of the position continue while
 //     the stop is working.
 //
-// loop/execution/exchange_stop.go has the rules for lost and late requests.
+// loop/execution/exchange_stop_reconciliation.go has the rules for lost and late requests.
 
 // StopState is the state of an exchange stop that is not final.
 type StopState string

@@ -132,7 +132,7 @@ type Observation struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	// Candles holds the candles that closed since the last tick; nil if there are none.
 	Candles *Candles `json:"candle,omitempty"`
-	// Extra marks a tick between the regular ones: see extra_ticks.go.
+	// Extra marks a tick between the regular ones: see extra_tick_counting.go.
 	Extra bool `json:"extra,omitempty"`
 	// TransientFault is true if a problem that can pass by itself, such as an outage, blocks buys. A long
 	// then waits for its try: see entry_pending_signal.go.

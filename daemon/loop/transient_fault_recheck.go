@@ -11,7 +11,7 @@ import (
 // This file holds the complete rule by which a bad minute lasts only a minute, even on daily candles:
 //
 //  1. If a tick meets transient faults, the loop keeps checking for them. As soon as one of them is
-//     over, an extra tick runs: see core/extra_ticks.go.
+//     over, an extra tick runs: see core/extra_tick_counting.go.
 //  2. A flat agent gets the clean ticks that it needs after an anomaly or an unfilled buy as extra ticks.
 //  3. A flat agent leaves its candle for the first tick without a fault, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
@@ -167,7 +167,7 @@ func (l *Loop) observeAgain(ctx context.Context) *core.Observation {
 // extraTick runs a tick between the regular ones.
 func (l *Loop) extraTick(ctx context.Context) error { return l.tick(ctx, tickReason{extra: true}) }
 
-// isExtra reports whether a tick is an extra one: see core/tick_counting.go. On live candles, that is every
+// isExtra reports whether a tick is an extra one: see core/tick_interval_conversion.go. On live candles, that is every
 // tick but the first of its interval, whatever has caused it.
 func (l *Loop) isExtra(o *core.Observation, why tickReason) bool {
 	s := &l.state

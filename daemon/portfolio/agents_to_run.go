@@ -23,7 +23,7 @@ import (
 //  4. If one agent can't start and none has a position to protect, none starts.
 //  5. A holder whose file is gone may have belonged to another file, so it is not started. If the
 //     process then refuses to start, that holder's owner is notified.
-//  6. The file can't start a Live agent whose edited limit looks like a percentage: see mistyped_limits.go.
+//  6. The file can't start a Live agent whose edited limit looks like a percentage: see hold_back_mistyped_limits.go.
 
 // plan is the agents of a process.
 type plan struct {

@@ -1,7 +1,7 @@
 // Package execution submits, polls, cancels and reconciles an agent's orders, and submits the
 // fallback exit. It decides nothing: it carries out the open intent in core's state and records
 // what the venue reports. It knows nothing of ticks. Between them, Execute runs core's execution
-// steps, which sell and manage the exchange stop: see between_ticks.go and exchange_stop.go.
+// steps, which sell and manage the exchange stop: see execution_steps.go and exchange_stop_reconciliation.go.
 //
 // # Guarantees
 //

@@ -169,7 +169,7 @@ func (m *Maintainer) Prune(ctx context.Context, ms int64) (ledger.Pruned, error)
 }
 
 // retention returns the policy from the operator's command, if there is one. Its anchor is the head
-// that the operator witnessed: see controllers/plan/ledger_head.go. Otherwise it returns the configured
+// that the operator witnessed: see controllers/plan/ledger_head_and_retention.go. Otherwise it returns the configured
 // policy, whose anchor is the archived head. Only records before the anchor may be deleted.
 func (m *Maintainer) retention() (r retention, err error) {
 	if c := m.Commands().Retention; c.KeepMillis != 0 {

@@ -5,7 +5,7 @@ package core
 // only decides whether a tick counts.
 //
 //   - The next regular tick is due one interval after State.RegularMS, also across a restart. Any tick
-//     before that is an extra tick: see extra_ticks.go.
+//     before that is an extra tick: see extra_tick_counting.go.
 //   - A buy or a sale begins the interval again, so that the holding time and the cooldown begin with a
 //     whole interval.
 //   - A boot with another interval converts both counts, so that they keep their length in time.
