@@ -9,8 +9,10 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/paste"
 )
 
 // Stray is a ledger that may have been left behind: by an edit of the manifest's name, mode or
@@ -38,13 +40,23 @@ func Strays(root, except string, starting ...agentspec.Identity) (all []Stray) {
 		if held := a.Holding(); held != "" {
 			all = append(all, Stray{
 				blocks: a.Mode == agentspec.Live,
-				Text: fmt.Sprintf("%s %s, and no daemon guards it; run a manifest "+
-					"with that name, mode and market, or move %s out of the data folder to retire it",
-					a.Identity, held, a.Dir),
+				Text:   fmt.Sprintf("%s %s, and no daemon guards it; %s", a.Identity, held, a.strayAdvice()),
 			})
 		}
 	}
 	return all
+}
+
+// strayAdvice returns how to guard a stopped agent's position again. It names the last manifest only
+// if that still leads to this state folder, because any other would run without this ledger.
+func (a *Agent) strayAdvice() string {
+	m, listed, err := manifest.Locate(a.Daemon.Manifest, config.Machine{})
+	isListed := err == nil && slices.Contains(listed, a.Identity)
+	if isListed && Canonical(Find(&m, a.Identity).Dir) == Canonical(a.Dir) {
+		return "start it again with taud run" + paste.Join(paste.Flag{Name: "--config", Value: a.Daemon.Manifest})
+	}
+	return "start it again from a manifest with that name, mode and market. Keep " + a.Dir +
+		" in the data folder until the position is sold and its orders at the exchange are cancelled"
 }
 
 // Holding describes what the agent has at risk, or returns "".

@@ -98,3 +98,27 @@ func TestLedgerIsAStrayOnlyWithoutItsDaemon(t *testing.T) {
 		t.Errorf("want one stray with %q, got %v", want, got)
 	}
 }
+
+func TestStrayAdviceNamesOnlyAManifestThatRunsItsLedger(t *testing.T) {
+	const text = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: eth}\n" +
+		"spec: {mode: Live, market: ETH/USD}\n"
+	for _, c := range []struct{ name, data, want string }{
+		{"eth", "data", "start it again with taud run --config "},
+		{"renamed", "data", "until the position is sold"},
+		{"eth", "copy", "until the position is sold"},
+	} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "agent.yaml")
+		root := filepath.Join(dir, c.data)
+		a := find(root, c.name)
+		start(t, a, state.Daemon{Manifest: file})()
+		for _, path := range []string{file, a.LedgerDir} { // An unreadable ledger may hold a position.
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := state.Strays(root, ""); len(got) != 1 || !strings.Contains(got[0].Text, c.want) {
+			t.Errorf("%s in %s: want one stray with %q, got %v", c.name, c.data, c.want, got)
+		}
+	}
+}
