@@ -75,7 +75,7 @@ var remedies = map[reason.Code]struct {
 	reason.RiskLimit:           {Limit, "review the limit and what breached it"},
 	reason.ReduceOnly:          {Limit, "buying resumes once the operator has applied the change"},
 	reason.NotArchived:         {Limit, "check the store and the archive's Secret"},
-	reason.SellNotPermitted:    {Limit, "check the API key and its permissions"},
+	reason.SellNotPermitted:    {Limit, "check the API key's permissions, or create a new key for the agent alone"},
 	reason.SpecsNotProven:      {Limit, "wait for the proof, or correct the specs"},
 	reason.EngineUnavailable:   {Limit, "see the log if it lasts"},
 	reason.PreflightNotPassed:  {Limit, "correct any finding; it is repeated by itself"},

@@ -17,7 +17,7 @@ var problems = map[string]ProblemWording{
 	},
 	"SellNotPermitted": {
 		"the exchange refuses the agent's requests, so the agent can't sell",
-		"check the API key and its permissions",
+		"check the API key's permissions, or create a new key for the agent alone",
 	},
 	"RestrictedLocation": {
 		"the exchange does not serve the country of this IP address, so the agent can't trade",

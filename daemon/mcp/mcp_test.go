@@ -523,8 +523,8 @@ func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		"10.81 of 20 of the daily loss limit is used, so buying resumes at")
-	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "resumes at")
+		"10.81 of 20 of the daily loss limit is used, which blocks buys until")
+	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "blocks buys until")
 }
 
 func TestReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {

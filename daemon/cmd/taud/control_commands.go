@@ -99,7 +99,9 @@ func resolveCommand() *cobra.Command {
 				return err
 			}
 			if notExecuted == (total.Qty > 0) {
-				return fmt.Errorf("expected --not-executed or a --quantity above 0, found the quantity %s", total.Qty)
+				return errors.New("the order's result is missing. Look the order up at the exchange, " +
+					"and cancel it if it is still open. Then add --not-executed if nothing was filled, " +
+					"or else --quantity (above 0), --price and --fee")
 			}
 			if _, err := f.Locate(); err != nil { // A statement is about one agent's order.
 				return err

@@ -118,7 +118,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		"no order has an unknown status")
 	want("nothing to approve", taud(t, "approve", "3f9c", "--config", config), 1, "",
 		"the agent runs without risk.approval")
-	want("no outcome", resolve(), 2, "", "expected --not-executed or a --quantity above 0")
+	want("no outcome", resolve(), 2, "", "the order's result is missing")
 	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0,
 		"test, paper: halted after tick ", "")
 	if code, out := end(); code != 0 || !strings.Contains(out, "halted: review the cause") {

@@ -81,7 +81,7 @@ func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 			"expected a period within the data, which is from 2000-01-03",
 		"resolve a --quantity 1 --price 1":                "missing --fee or --base-fee; for example:",
 		"resolve a --fee 1 --not-executed":                "use only one of --fee and --not-executed",
-		"resolve a --quantity 0 --price 1 --base-fee 1":   "expected --not-executed or a --quantity above 0",
+		"resolve a --quantity 0 --price 1 --base-fee 1":   "the order's result is missing",
 		"resolve a --quantity 1 --price 1 --not-executed": "use only one of --not-executed and --quantity",
 	} {
 		code, stdout, stderr := command(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)

@@ -150,7 +150,7 @@ func (s *Situation) halted() Verdict {
 func (s *Situation) orderUnknown() Verdict {
 	order := s.Report.UnresolvedOrder
 	v := Verdict{Level: LevelBad, Headline: "The position is unknown"}
-	if stop := s.Report.ExchangeStop; stop.Open() && stop.OrderID == order.ID {
+	if isStop(order, s.Report.ExchangeStop) {
 		v.Action = "If this lasts, check the network and the exchange"
 		v.Text = "The exchange does not confirm the stop order."
 		return v
@@ -234,8 +234,8 @@ func (s *Situation) blocked(b v1alpha1.Block) Verdict {
 	case code == reason.KillSwitch:
 		return Verdict{LevelHeld, NothingToDo, "Paused by the kill switch", explain.Sentences(b.Remedy), ""}
 	case code == reason.StalePrices && s.Report.Position.Quantity != "0":
-		return Verdict{LevelBad, "Check the network and the price sources", "Holding a position without fresh prices",
-			explain.Sentences(cause, s.Report.OutagePlan), ""}
+		return Verdict{LevelBad, "Check the network and the price sources",
+			"Holding a position with too few price sources", explain.Sentences(cause, s.Report.OutagePlan), ""}
 	case code == reason.Quarantined:
 		return s.quarantined(&s.Report.Quarantine)
 	}

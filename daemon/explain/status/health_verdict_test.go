@@ -47,7 +47,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
 		},
-		"bad|Holding a position without fresh prices|Check the network and the price sources|Why. It is kept.": {
+		"bad|Holding a position with too few price sources|Check the network and the price sources|Why. It is kept.": {
 			Position: held, Blocks: blocks("StalePrices"), OutagePlan: "it is kept",
 		},
 		"held|Paused|Resume it when you want to trade again: resume|It buys nothing. " +

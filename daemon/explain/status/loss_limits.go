@@ -157,7 +157,7 @@ func (t LossText) Block(code reason.Code) string {
 	case code == reason.MaxTotalLoss:
 		return explain.Reason(code) + ", with " + t.spent
 	case code == reason.MaxDailyLoss && t.Until != "":
-		return t.daily + ", so buying resumes at " + t.Until
+		return t.daily + ", which blocks buys until " + t.Until
 	case code == reason.MaxDailyLoss:
 		return t.daily
 	}

@@ -70,10 +70,10 @@ func TestBlockSaysWhenBuysCanResume(t *testing.T) {
 		roomBack time.Duration
 		want     string
 	}{
-		{reason.MaxDailyLoss, 125 * time.Minute, day + ", so buying resumes at 14:05 UTC"},
-		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + ", so buying resumes at 14:06 UTC"},
-		{reason.MaxDailyLoss, -time.Millisecond, day + ", so buying resumes at the next fresh price"},
-		{reason.MaxDailyLoss, 24 * time.Hour, day + ", so buying resumes at 12:00 UTC on 18 Dec"},
+		{reason.MaxDailyLoss, 125 * time.Minute, day + ", which blocks buys until 14:05 UTC"},
+		{reason.MaxDailyLoss, 125*time.Minute + time.Millisecond, day + ", which blocks buys until 14:06 UTC"},
+		{reason.MaxDailyLoss, -time.Millisecond, day + ", which blocks buys until the next fresh price"},
+		{reason.MaxDailyLoss, 24 * time.Hour, day + ", which blocks buys until 12:00 UTC on 18 Dec"},
 		{reason.MaxDailyLoss, 0, day},
 		{reason.MaxTotalLoss, time.Hour, "the total loss limit is reached, with 140 USD lost, " +
 			"against a limit of 150 USD, which leaves too little for another buy"},

@@ -30,7 +30,7 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 			},
 			[]string{
 				"The exchange refuses the agent's requests, so the agent can't sell. Why.",
-				"Check the API key and its permissions", "NotNotifying",
+				"Check the API key's permissions, or create a new key for the agent alone", "NotNotifying",
 			},
 		},
 		"a held edit explains its block": {

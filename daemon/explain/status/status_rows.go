@@ -236,7 +236,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	}
 	holds := cmp.Or(p.LastKnownQuantity, p.Quantity, "0") != "0"
 	if stop := a.ExchangeStop; stop.Open() {
-		t.add("exchange stop", Stop(u, stop, p, now))
+		t.add("exchange stop", Stop(u, stop, p, a.UnresolvedOrder, now))
 	} else if stop != nil && holds && p.Missing == "" {
 		t.add("exchange stop", NoStop(stop))
 	}
@@ -250,6 +250,9 @@ func (a *Agent) addExit(t *table, now time.Time) {
 	if o := a.UnresolvedOrder; o != nil && !isCause {
 		rounded := *o
 		rounded.Quantity = u.Quantity(o.Quantity)
+		if isStop(o, a.ExchangeStop) {
+			rounded.Side = "the exchange stop"
+		}
 		advice := "if that lasts, look it up at the exchange, then run " + a.Command("resolve", o.ID)
 		if a.AnotherAccount {
 			advice = "the agent reads its status again once the right API key is back"
@@ -313,13 +316,26 @@ func Equity(capitalText string, p *v1alpha1.PositionReport) string {
 }
 
 // Stop describes the open exchange stop of a position, and when the exchange last confirmed it.
-func Stop(u explain.Units, stop *v1alpha1.ExchangeStopReport, p *v1alpha1.PositionReport, now time.Time) string {
+// unresolved is the order whose status is unknown, or nil.
+func Stop(
+	u explain.Units, stop *v1alpha1.ExchangeStopReport, p *v1alpha1.PositionReport,
+	unresolved *v1alpha1.UnresolvedOrder, now time.Time,
+) string {
+	state := string(stop.State)
+	if isStop(unresolved, stop) {
+		state = "Unconfirmed"
+	}
 	text := fmt.Sprintf("%s: sells %s at %s, order %s",
-		stop.State, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)
+		state, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)
 	if at := p.StopConfirmTime.Time; !at.IsZero() {
 		text += fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)
 	}
 	return text
+}
+
+// isStop reports whether the unresolved order is the exchange stop. Either may be nil.
+func isStop(order *v1alpha1.UnresolvedOrder, stop *v1alpha1.ExchangeStopReport) bool {
+	return order != nil && stop.Open() && stop.OrderID == order.ID
 }
 
 // NoStop describes a position that has no stop order at the exchange.

@@ -17,6 +17,7 @@ func TestRows(t *testing.T) {
 	now := time.Date(2026, 12, 17, 13, 0, 0, 0, time.UTC)
 	noStop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
 	order := &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", Since: metav1.NewTime(now)}
+	stop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c"}
 	quarantine := func(reason string, release v1alpha1.ReleasePolicy) *v1alpha1.QuarantineStatus {
 		return &v1alpha1.QuarantineStatus{Incident: "q7", Reason: reason, Release: release, SinceTick: 7}
 	}
@@ -70,6 +71,9 @@ func TestRows(t *testing.T) {
 		{"a remainder", status.Agent{Position: position{Remainder: "0.009"}}, "0.009 ETH, too little", true},
 		{"no stop is configured", status.Agent{Position: position{Quantity: "1"}}, unguarded, false},
 		{"an unresolved order", status.Agent{UnresolvedOrder: order}, "then run tool resolve 3f9c", true},
+		{"an unresolved stop", status.Agent{UnresolvedOrder: order, ExchangeStop: stop}, "Working", false},
+		{"an unresolved stop is named", status.Agent{UnresolvedOrder: order, ExchangeStop: stop},
+			"unresolved     the exchange stop of 2 ETH", true},
 		{"a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},
 		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},
 		{"an approved request", status.Agent{BuyRequest: request(now.Add(time.Second), true)}, "tool approve", false},

@@ -112,7 +112,8 @@ func (e *Executor) reconciling() string {
 		open = append(open, "exit "+s.fallback)
 	}
 	if s.since != 0 {
-		open = append(open, fmt.Sprintf("orders since %d: %s", s.since, s.why))
+		since := time.UnixMilli(s.since).UTC().Format("15:04 UTC on 2 Jan")
+		open = append(open, fmt.Sprintf("orders since %s: %s", since, s.why))
 	}
 	if e.strays.unread() {
 		open = append(open, e.strays.err.Error())

@@ -178,7 +178,7 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 		all = append(all, fact{Name: "Price check", Value: note})
 	}
 	if stop := r.ExchangeStop; stop.Open() {
-		all = append(all, fact{Name: "Exchange stop", Value: status.Stop(u, stop, p, now)})
+		all = append(all, fact{Name: "Exchange stop", Value: status.Stop(u, stop, p, r.UnresolvedOrder, now)})
 	} else if stop != nil && stop.Skipped {
 		all = append(all, fact{Name: "Exchange stop", Value: status.NoStop(stop)})
 	} else if stop != nil {

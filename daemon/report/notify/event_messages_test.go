@@ -395,7 +395,7 @@ func TestProblems(t *testing.T) {
 		}}, []string{"The last pushed signal was refused. The agent's status shows why."}}},
 		"a wrong key between two ticks": {{0, wrongKey, nil}, {m, wrongKey, []string{
 			"The exchange refuses the agent's requests, so the agent can't sell. " +
-				"Check the API key and its permissions.",
+				"Check the API key's permissions, or create a new key for the agent alone.",
 		}}},
 		"a late exit": {{0, unsold, nil},
 			{m, unsold, []string{"It is trying to sell the position, and has not succeeded yet. " +
