@@ -220,7 +220,7 @@ func TestReleaseOfAnIncident(t *testing.T) {
 		"without its name": {command.Request{Control: controlcmd.Resume}, false,
 			"the quarantine (BalanceLow) stays in effect, and resume --incident q4 ends it", false},
 		"the named one": {command.Request{Control: controlcmd.Resume, Argument: "q4"}, true,
-			"incident q4 (BalanceLow) is released at tick 7", true},
+			"quarantine q4 (BalanceLow) ends at tick 7", true},
 		"one that it is not": {command.Request{Control: controlcmd.Resume, Argument: "q3"}, false,
 			"nothing was released, because the incident is q4 (BalanceLow), not q3", false},
 		"one, as if it were a halt": {command.Request{Control: controlcmd.Resume, Argument: "halt"}, false,
@@ -325,8 +325,8 @@ func TestReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	both := request(r, data, command.Request{Control: controlcmd.Resume, Argument: "m1," + incident})
 	r.Start()
 	r.Tick(1)
-	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, "the halt has ended (stop); incident "+incident) ||
-		r.State().Quarantine.Active {
+	want := "the halt has ended (stop); quarantine " + incident
+	if a := answered(r, both); !a.Done || !strings.HasPrefix(a.Text, want) || r.State().Quarantine.Active {
 		t.Errorf("%+v, quarantine %+v", a, r.State().Quarantine)
 	}
 	r.CheckReplay()

@@ -138,7 +138,7 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 	case named != "" && q.Active && named == q.Incident:
 		r.Done = true
 		r.releases = true
-		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d",
+		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d",
 			q.Incident, cause, k.State.Tick+1))
 	case named == "" && q.Active:
 		text = append(text, fmt.Sprintf("the quarantine (%s) stays in effect, and resume --incident %s %s",
@@ -152,14 +152,26 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 		r.NothingToResume = k.State.Incident() == "" && k.State.Switch.Position == ""
 		text = append(text, "nothing to resume, because there is no pause, flatten, halt or quarantine")
 	}
-	if incident := k.State.Incident(); incident != "" {
-		text = append(text, "incident "+incident+" stays in effect")
+	if k.State.Incident() != "" {
+		text = append(text, "the "+incidentKind(k.State)+" stays in effect until you resume without --incident")
 	}
 	if k.State.Switch.Position != "" {
 		text = append(text, "the kill switch still blocks buys, and only Off on the RiskPolicy lifts it")
 	}
 	r.Text = strings.Join(text, "; ")
 	return r
+}
+
+// incidentKind names the strongest of the halt, flatten and pause in force.
+func incidentKind(s *core.State) string {
+	switch {
+	case s.Halted != "":
+		return "halt"
+	case s.Latch.Flattened:
+		return "flatten"
+	default:
+		return "pause"
+	}
 }
 
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten

@@ -67,6 +67,14 @@ func (n *narrator) say(text string) {
 	}
 }
 
+// tell prints a notification. It leaves out the end of a quarantine, which the Reporter logs, even
+// for a quarantine that was too short for a notification.
+func (n *narrator) tell(m *Notification) {
+	if m.Event != Resolved || m.Reason != string(reason.Quarantined) {
+		n.say(m.Text)
+	}
+}
+
 // noteOutcome tells an outcome that is not announced as a trade. It leaves out the placing and
 // cancelling of the exchange stop, which a trailing stop repeats all day.
 func (n *narrator) noteOutcome(out *core.Outcome) {
